@@ -6,6 +6,7 @@ import prettier from 'eslint-config-prettier';
 import regexp from 'eslint-plugin-regexp';
 import * as jsonc from 'jsonc-eslint-parser';
 import { noBlockingSync } from './tools/lint/blocking-syncs.mjs';
+import { plainCode } from './tools/lint/plain-code.mjs';
 
 const nodeBuiltins = [
   { group: ['node:*'], message: 'Only host and the apps may use Node.js built-ins; use the Host.' },
@@ -102,8 +103,14 @@ const moduleBoundaries = (...more) => [
   {
     // The e2e areas share these folders and dependencies of their parent project.
     allow: [
-      ...['../harness/**', '../../harness/**', '../support/**', '../examples/**'],
-      ...['rocketmq-client-nodejs', 'playwright-core', 'axe-core', 'yaml'],
+      '../harness/**',
+      '../../harness/**',
+      '../support/**',
+      '../examples/**',
+      'rocketmq-client-nodejs',
+      'playwright-core',
+      'axe-core',
+      'yaml',
     ],
     // mqbroker and batonmq load these on demand, but others always need them.
     checkDynamicDependenciesExceptions: ['@batonmq/proxy-node', '@batonmq/console'],
@@ -189,6 +196,7 @@ export default [
     files: ['**/*.{ts,tsx,mjs}'],
   })),
   { ...prettier, files: ['**/*.{ts,tsx,mjs}'] },
+  plainCode,
   {
     files: ['**/*.{ts,tsx,mjs}'],
     rules: {

@@ -1,4 +1,6 @@
-/** `short` or `long` selects spec files; by default all run. BATONMQ_DEPTH multiplies the number of simulation seeds. */
+/**
+ * `short` or `long` selects spec files; by default all run. BATONMQ_DEPTH multiplies the number of simulation seeds.
+ */
 const specs = process.env.BATONMQ_SPECS;
 const long = '\\.long\\.spec\\.ts$';
 const ignored = { short: [long], long: [`^(?!.*${long})`] };

@@ -3,7 +3,10 @@ const { basename } = require('node:path');
 const { testTimeout, ...preset } = require('./jest.preset.cjs');
 const { displayName, rootDir, testMatch, setupFilesAfterEnv } = require('./e2e/integration/jest.config.cjs');
 
-/** Returns the Jest configuration for the package in `directory`: its own specs, and those in `e2e/integration/<package>`. */
+/**
+ * Returns the Jest configuration for the package in `directory`: its own specs, and those in
+ * `e2e/integration/<package>`.
+ */
 module.exports = function withIntegration(directory) {
   const name = basename(directory);
   const own = { ...preset, displayName: name, rootDir: directory };

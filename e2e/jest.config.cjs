@@ -1,6 +1,9 @@
 const preset = require('../jest.preset.cjs');
 
-/** Suites import the built packages, as a user would: no `@batonmq/source` condition here. One at a time: each needs both cores. */
+/**
+ * Suites import the built packages, as a user would: no `@batonmq/source` condition here. One at a time: each needs
+ * both cores.
+ */
 module.exports = {
   ...preset,
   displayName: 'e2e',

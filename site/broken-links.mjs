@@ -3,7 +3,8 @@ const REFERENCE = /<(a|img|link|script)\b[^>]*?\s(?:href|src)="([^"]*)"/g;
 const ID = /<[a-z][^>]*?\sid="([^"]*)"/g;
 
 /**
- * Checks the links of generated HTML. Links to other sites are not followed, and loading a resource from one is an error.
+ * Checks the links of generated HTML. Links to other sites are not followed, and loading a resource from one is an
+ * error.
  * @param files paths of all files of the site
  * @returns one line for each problem
  */

@@ -5,7 +5,9 @@ const RENAMED = new Map([
   ['site/home/zh.md', 'zh/index'],
 ]);
 
-/** Where the site has a Markdown file: `docs/limits.md` is `limits`, `packages/raft/README.md` is `packages/raft/index`. */
+/**
+ * Where the site has a Markdown file: `docs/limits.md` is `limits`, `packages/raft/README.md` is `packages/raft/index`.
+ */
 export const routeOf = (file) =>
   RENAMED.get(file) ??
   file

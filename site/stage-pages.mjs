@@ -10,8 +10,8 @@ const BYTE_ORDER_MARK = '\uFEFF';
 const KEY_TABLES = /<!-- Tables: written by npm run tables -->[^]*<!-- prettier-ignore-end -->/;
 
 /**
- * Converts the repository's Markdown files to the site's input. Links are written for the repository, so they are rewritten:
- * to the page of a Markdown file, to a listing of a directory, or to a plain text copy of any other file.
+ * Converts the repository's Markdown files to the site's input. Links are written for the repository, so they are
+ * rewritten: to the page of a Markdown file, to a listing of a directory, or to a plain text copy of any other file.
  * @param repository `files`, and `read(file)` for their contents
  * @returns contents by path
  * @throws if the target of a link is not in the repository
@@ -57,8 +57,9 @@ export function stagePages({ files, read }) {
       .replace(CODE_OR_LINK, (whole, link, anchor = '') => (link ? `](${urlOf(link, page)}${anchor})` : whole))
       .replace(KEY_TABLES, 'See the [configuration keys](/reference/configuration.html) of all servers.');
     const translation = `/zh/${route}.html`;
-    if (routes.has(`zh/${route}`) && !text.includes(translation))
+    if (routes.has(`zh/${route}`) && !text.includes(translation)) {
       text = text.replace(/^# .+$/m, `$&\n\n[简体中文](${translation})`);
+    }
     staged.set(`${route}.md`, text);
   }
   return staged;

@@ -20,7 +20,9 @@ interopSuite('alerts with the real Prometheus', ['prometheus'], () => {
     directory = await temporaryDirectory('alerts');
     const [controllerPort, port] = (await freePorts(2)) as [number, number];
     cluster = new LocalCluster({
-      ...{ directory: join(directory, 'cluster'), nameServers: 1, brokers: 1 },
+      directory: join(directory, 'cluster'),
+      nameServers: 1,
+      brokers: 1,
       namesrvProperties: { operatorPort: String(controllerPort), operatorHost: '127.0.0.1' },
     });
     await cluster.start();

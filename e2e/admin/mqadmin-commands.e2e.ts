@@ -26,13 +26,22 @@ const PROPERTIES = {
 
 type Tool = 'RocketMQ’s tool' | 'ours';
 
-// In a terminal, our tool would ask for confirmations and fit its tables to the window. Each suite has its own `process`.
+// In a terminal, our tool would ask for confirmations and fit its tables to the window. Each suite has its own
+// `process`.
 for (const stream of ['stdin', 'stdout']) Object.defineProperty(process, stream, { value: new PassThrough() });
 
 /** What @batonmq/mqadmin prints, and its exit code when it is not 0. */
 async function runOurs(words: readonly string[]): Promise<string> {
-  let [stdout, stderr] = ['', ''];
-  const code = await main(words, { out: (text) => void (stdout += text), error: (text) => void (stderr += text) });
+  let stdout = '';
+  let stderr = '';
+  const code = await main(words, {
+    out: (text) => {
+      stdout += text;
+    },
+    error: (text) => {
+      stderr += text;
+    },
+  });
   return `${stdout}${stderr}${code === 0 ? '' : `\nerror ${code}\n`}`;
 }
 

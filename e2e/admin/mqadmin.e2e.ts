@@ -45,14 +45,16 @@ interopSuite('mqadmin 5.4.0', ['jdk', 'maven'], () => {
 
   command('topicStatus shows every queue', async () => {
     const printed = await admin.run('topicStatus', '-n', namesrv, '-t', TOPIC);
-    for (let queue = 0; queue < QUEUES; queue++)
+    for (let queue = 0; queue < QUEUES; queue++) {
       expect(printed).toMatch(new RegExp(`^broker-a\\s+${queue}\\s+0\\s+0`, 'm'));
+    }
   });
 
   command('brokerStatus shows the counters of a broker', async () => {
     const printed = await admin.run('brokerStatus', '-n', namesrv, '-b', (await masterOf(cluster)).address);
-    for (const key of ['bootTimestamp', 'brokerVersionDesc', 'putTps', 'commitLogMaxOffset'])
+    for (const key of ['bootTimestamp', 'brokerVersionDesc', 'putTps', 'commitLogMaxOffset']) {
       expect(printed).toContain(key);
+    }
   });
 
   command('getControllerMetaData names the leader and three peers', async () => {

@@ -35,8 +35,10 @@ const COUNT = 150;
 const RATE = 8;
 const LIMIT_MS = 300_000;
 const BROKER = {
-  ...{ enablePropertyFilter: 'true', enableConsumeQueueExt: 'true' },
-  ...{ transactionTimeOut: '1000', transactionCheckInterval: '1000' },
+  enablePropertyFilter: 'true',
+  enableConsumeQueueExt: 'true',
+  transactionTimeOut: '1000',
+  transactionCheckInterval: '1000',
 };
 
 type Start = (args: ProgramArguments, onEvent: OnEvent) => LineProgram;

@@ -103,8 +103,9 @@ interopSuite('the compatibility matrix', ['jdk', 'maven'], () => {
             void pair.first.start();
             await failsOver(column, pair);
           }
-          for (const column of ['old', 'oursOff', 'javaOff'] as const)
+          for (const column of ['old', 'oursOff', 'javaOff'] as const) {
             if (Object.keys(await pairs.members(waiting, at[column])).length === 0) see(row, [column], OFFLINE);
+          }
           await startAll(alone.processes);
           await failsOver('oldAndController', waiting);
           for (const part of alone.processes) await part.kill();

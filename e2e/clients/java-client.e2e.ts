@@ -26,7 +26,8 @@ interopSuite('G19: the official Java client', ['jdk', 'maven'], () => {
 
   beforeAll(async () => {
     directory = await temporaryDirectory('java-client');
-    for (const artifacts of ['client-5.4.0', 'client-4.9.8'] as const) await client(artifacts); // compiled before anything is timed
+    // compiled before anything is timed
+    for (const artifacts of ['client-5.4.0', 'client-4.9.8'] as const) await client(artifacts);
     cluster = await openCluster({
       directory: join(directory, 'cluster'),
       brokerProperties: { allAckInSyncStateSet: 'false' },

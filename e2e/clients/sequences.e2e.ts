@@ -16,11 +16,26 @@ const SEED = Number(process.env['BATONMQ_E2E_SEED'] ?? 1);
 
 /** Responses of RocketMQ that show that a run has reached the edge states. Equal errors on both sides prove little. */
 const EDGE_STATES = [
-  ...['topic pull 19', 'topic pop 210', 'topic grpcReceive MESSAGE_NOT_FOUND'], // empty queues
-  ...['lmq queryOffset 22', 'moved consumeStats 0'], // nothing committed
-  ...['lmq pull 0', 'lmq pop 0', 'lmq assignment 0', 'lmq grpcSend OK'],
-  ...['moved pull 0', 'moved pull 20', 'moved pop 0', 'moved grpcSend OK', 'moved grpcReceive OK'],
-  ...['topic pull 0', 'topic pop 0', 'topic sendBack 0', 'topic grpcReceive OK'],
+  // empty queues
+  'topic pull 19',
+  'topic pop 210',
+  'topic grpcReceive MESSAGE_NOT_FOUND',
+  // nothing committed
+  'lmq queryOffset 22',
+  'moved consumeStats 0',
+  'lmq pull 0',
+  'lmq pop 0',
+  'lmq assignment 0',
+  'lmq grpcSend OK',
+  'moved pull 0',
+  'moved pull 20',
+  'moved pop 0',
+  'moved grpcSend OK',
+  'moved grpcReceive OK',
+  'topic pull 0',
+  'topic pop 0',
+  'topic sendBack 0',
+  'topic grpcReceive OK',
 ];
 
 interopSuite('random sequences of requests, sent to RocketMQ 5.5.0 and to BatonMQ', ['jdk', 'maven'], () => {
@@ -47,7 +62,8 @@ interopSuite('random sequences of requests, sent to RocketMQ 5.5.0 and to BatonM
     let count = 0;
     const property = fc.asyncProperty(sequences, async (sequence) => {
       const first = await unlistedIn(sequence);
-      if ((count += 1) % PROGRESS_EVERY === 0) process.stderr.write(`${count} sequences compared\n`);
+      count += 1;
+      if (count % PROGRESS_EVERY === 0) process.stderr.write(`${count} sequences compared\n`);
       if (first.length === 0) return;
       process.stderr.write(`${sequence.operations.length} operations: ${first[0]}\n`);
       // On a slow machine, RocketMQ's proxy times out and its broker finds a queue still locked by the previous pop.

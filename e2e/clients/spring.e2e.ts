@@ -93,8 +93,9 @@ describe.each(APPLICATIONS)('$name', ({ name, artifacts, main, kinds, orderedKin
         () => undefined,
       );
       await program.stop();
-      for (const [kind, one] of trackers)
+      for (const [kind, one] of trackers) {
         reportMeasurements('spring', { name, kind, rejected: one.rejected, ...one.report() });
+      }
     });
 
     afterAll(async () => {

@@ -28,8 +28,12 @@ function atBroker(version: '5.4.0' | '4.9.7'): void {
   const admin = async (...argv: string[]): Promise<string> => {
     let out = '';
     const code = await main([...argv, '-n', broker.namesrvAddress], {
-      out: (line) => void (out += line),
-      error: (line) => void (out += line),
+      out: (line) => {
+        out += line;
+      },
+      error: (line) => {
+        out += line;
+      },
     });
     return `${out}exit ${code}`;
   };
@@ -146,7 +150,7 @@ function atBroker(version: '5.4.0' | '4.9.7'): void {
     expect(got).toEqual(['new']);
   });
 
-  if (version !== '4.9.7')
+  if (version !== '4.9.7') {
     it('pops only new messages with the exact tag', async () => {
       const send = (body: string, tags: string) => producer.send({ topic: 'popped', queueId: 0, body, tags });
       await send('old', 'Aa');
@@ -158,6 +162,7 @@ function atBroker(version: '5.4.0' | '4.9.7'): void {
       await send('new', 'Aa');
       expect((await consumer.receive({ timeoutMs: 120_000 })).map(text)).toEqual(['new']);
     });
+  }
 
   it('rejects the start of a consumer whose filter the broker rejects', async () => {
     await expect(consume('filtered', { subscription: { sql: 'n = 1' } }, () => {})).rejects.toThrow('SQL92');

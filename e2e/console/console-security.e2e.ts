@@ -59,8 +59,12 @@ interopSuite('the web console on a cluster with access control', ['chromium'], (
     const { address } = await scene.cluster.masterNode();
     const state = () =>
       Promise.all([
-        ...[admin.topics.configs(address), admin.groups.configs(address), admin.topics.list()],
-        ...[admin.access.users(address), admin.access.acls(address), admin.deadLetters.count('refunds')],
+        admin.topics.configs(address),
+        admin.groups.configs(address),
+        admin.topics.list(),
+        admin.access.users(address),
+        admin.access.acls(address),
+        admin.deadLetters.count('refunds'),
         admin.groups.progress('billing').then(({ queues }) => queues),
         admin.replicaGroup('broker-a'),
       ]);
@@ -68,8 +72,9 @@ interopSuite('the web console on a cluster with access control', ['chromium'], (
     const { inSync, masterBrokerId, masterEpoch } = before.at(-1) as ReplicaGroup;
     const slaveId = inSync.find(({ brokerId }) => brokerId !== masterBrokerId)?.brokerId as number;
     const codes: Record<string, string> = {};
-    for (const [name, data] of Object.entries(everyAction(slaveId, masterEpoch)))
+    for (const [name, data] of Object.entries(everyAction(slaveId, masterEpoch))) {
       codes[name] = (await (await page.request.post(`/api/${name}`, { data })).json()).code;
+    }
     expect(await state()).toEqual(before);
     return codes;
   }
@@ -99,10 +104,11 @@ interopSuite('the web console on a cluster with access control', ['chromium'], (
 
   it('manages users and policies', async () => {
     const { tab, mqconsole } = scene;
-    for (const name of ['viewer', 'intern'])
+    for (const name of ['viewer', 'intern']) {
       expect(await tab.perform('Create user', { 'User name': name, Password: `${name}-password` })).toBe(
         `Created ${name}`,
       );
+    }
     await tab.begin('Edit intern', { Enabled: false });
     await tab.check('access-user');
     expect(await tab.confirm()).toBe('Saved intern');

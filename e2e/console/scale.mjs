@@ -58,7 +58,8 @@ async function load(browser, url, text) {
 
 await withTemporaryDirectory('console-scale', async (directory) => {
   const cluster = new LocalCluster({ directory, nameServers: 1, brokers: 2 });
-  let mqconsole, browser;
+  let mqconsole;
+  let browser;
   try {
     await cluster.start();
     await fill(cluster);

@@ -36,11 +36,20 @@ let operatorPort: number;
 /** Writes the file of a broker, which has no namesrvAddr. */
 async function brokerFile(brokerName: string, keys: Keys = {}) {
   const [port = 0] = await freePorts(1, [-2, 0, 1]);
-  const [file, store] = [join(directory, `${port}.conf`), join(directory, `store-${port}`)];
+  const file = join(directory, `${port}.conf`);
+  const store = join(directory, `store-${port}`);
   const all = {
-    ...{ brokerName, listenPort: port, storePathRootDir: store, mappedFileSizeCommitLog: 4 << 20 },
-    ...{ bindAddress: '127.0.0.1', brokerIP1: '127.0.0.1', brokerIP2: '127.0.0.1' },
-    ...{ enableControllerMode: true, controllerAddr, allAckInSyncStateSet: true, ...keys },
+    brokerName,
+    listenPort: port,
+    storePathRootDir: store,
+    mappedFileSizeCommitLog: 4 << 20,
+    bindAddress: '127.0.0.1',
+    brokerIP1: '127.0.0.1',
+    brokerIP2: '127.0.0.1',
+    enableControllerMode: true,
+    controllerAddr,
+    allAckInSyncStateSet: true,
+    ...keys,
   };
   const lines = Object.entries(all).map(([key, value]) => `${key}=${value}\n`);
   writeFileSync(file, lines.join(''));
@@ -66,10 +75,13 @@ beforeAll(async () => {
   directory = await temporaryDirectory('containers');
   deployment = new Deployment(directory);
   const { names, controllers } = await deployment.nameServers(1, 1);
-  [namesrvAddr, controllerAddr] = [names[0]?.address ?? '', controllers];
+  namesrvAddr = names[0]?.address ?? '';
+  controllerAddr = controllers;
   await startAll(names);
   admin = deployment.admin(namesrvAddr, controllerAddr);
-  [a1, a2, b] = [await brokerFile('broker-a'), await brokerFile('broker-a'), await brokerFile('broker-b')];
+  a1 = await brokerFile('broker-a');
+  a2 = await brokerFile('broker-a');
+  b = await brokerFile('broker-b');
   [operatorPort = 0] = await freePorts(1);
   first = await container([a1, b], { operatorPort });
   second = await container([a2]);
@@ -143,8 +155,9 @@ it('addBroker reads no file outside the allowed directories', async () => {
 
 it('serves its own configuration, in which no request can change a path', async () => {
   expect((await admin.brokers.config(first.address)).get('listenPort')).toBe(String(first.port));
-  for (const key of ['brokerConfigPaths', 'brokerConfigDirs', 'rocketmqHome', 'configBlackList'])
+  for (const key of ['brokerConfigPaths', 'brokerConfigDirs', 'rocketmqHome', 'configBlackList']) {
     await expect(admin.brokers.updateConfig(first.address, key, '/tmp')).rejects.toThrow(/CONFIG_FORBIDDEN/);
+  }
   expect(await admin.brokers.updateConfig(first.address, 'serverChannelMaxIdleTimeSeconds', '7')).toMatch(
     /after a restart/,
   );
@@ -157,8 +170,9 @@ it('with access control, serves only signed requests and shows no secret', async
   const secured = await container([], { ...keys, innerClientAuthenticationCredentials: JSON.stringify(credentials) });
   await secured.start();
   const missing = join(directory, 'missing.conf');
-  for (const address of [secured.address, `127.0.0.1:${secured.port - 2}`])
+  for (const address of [secured.address, `127.0.0.1:${secured.port - 2}`]) {
     await expect(admin.containers.addBroker(address, missing)).rejects.toThrow(/not signed/);
+  }
   const signed = deployment.admin(namesrvAddr, controllerAddr, { credentials });
   await expect(signed.containers.addBroker(secured.address, missing)).rejects.toThrow(/CONFIG_NOT_FOUND/);
   expect([...(await signed.brokers.config(secured.address))].join()).not.toContain(credentials.secretKey);

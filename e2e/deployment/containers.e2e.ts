@@ -18,7 +18,9 @@ async function sendWhile(nameServers: string, task: () => Promise<void>): Promis
   const producer = new Producer({ nameServers });
   let count = 0;
   let isDone = false;
-  const end = task().finally(() => (isDone = true));
+  const end = task().finally(() => {
+    isDone = true;
+  });
   try {
     while (!isDone) {
       await producer.send({ topic: 'orders', body: `order ${count}` });

@@ -67,8 +67,9 @@ class Machines {
     };
     let output = '';
     const blocks = SECTIONS.get(heading)!.split(/^(?=# On )/m);
-    for (const block of blocks.slice(start, end))
+    for (const block of blocks.slice(start, end)) {
       for (const machine of places[/^# On (.*)/.exec(block)![1]!]!) output += await this.run(machine, block);
+    }
     return output;
   }
 
@@ -106,7 +107,8 @@ async function buildDistribution(): Promise<string> {
 function useMachines(): () => Machines {
   let machines: Machines;
   beforeEach(async () => {
-    const directory = await (distribution ??= buildDistribution());
+    distribution ??= buildDistribution();
+    const directory = await distribution;
     machines = new Machines(await Sandbox.open(directory), directory);
     expect(await machines.sandbox.run(TOPOLOGY)).toMatchObject({ code: 0, stderr: '' });
     await machines.follow('Write the configuration');

@@ -129,9 +129,11 @@ test.each(['1', '2'])(
           await Promise.all(victims.map((one) => one.kill()));
           for (const slave of slaves) slave.thaw();
           // By default the master drops its paused slaves and continues alone. Then no other replica may replace it.
-          if (victim === 'master' && minInSyncReplicas === '1')
+          if (victim === 'master' && minInSyncReplicas === '1') {
             await groupWhen(admin, 'it is no longer master', (group) => group.masterAddress !== master.address);
-          else await groupWhen(admin, 'the other replicas continue', inSync(3 - victims.length));
+          } else {
+            await groupWhen(admin, 'the other replicas continue', inSync(3 - victims.length));
+          }
           await startAll(victims);
         }
         expect((await traffic.finish(30_000)).acknowledged).toBeGreaterThan(0);

@@ -76,8 +76,9 @@ describe('G11: storePathEpochFile', () => {
         );
         await producer.send({ topic: TOPIC, body: bodyOf('without it') });
         await victim.kill();
-        for (const part of readdirSync(join(victim.directory, 'store')))
+        for (const part of readdirSync(join(victim.directory, 'store'))) {
           if (!/identity/i.test(part)) rmSync(join(victim.directory, 'store', part), { recursive: true });
+        }
         await victim.start();
         await groupWhen(admin, `in sync again after the ${lost} lost it`, inSync(2));
       }

@@ -114,8 +114,9 @@ interopSuite('the unpacked distribution', ['namespaces', 'script'], () => {
     for (const port of [9876, 8080]) {
       await until(admin(send(port)), /SEND_OK/);
       await until(admin(send(port), ''), /not signed by a known user/);
-      for (const tls of ['', '--tlsConfig no-certificate.conf'])
+      for (const tls of ['', '--tlsConfig no-certificate.conf']) {
         expect((await sandbox.run(admin(send(port), undefined, tls))).code).not.toBe(0);
+      }
     }
 
     await sandbox.run(`pkill -9 -f 'broker-n[${master === '30911' ? 0 : 1}].conf'`);

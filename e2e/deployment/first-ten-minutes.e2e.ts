@@ -24,11 +24,12 @@ async function waitForReplicatedOffsets(clusterList: string): Promise<void> {
   const client = new RemotingClient(nodeHost(silentLog));
   const type = Requests.GetAllConsumerOffset;
   try {
-    for (const [, address = ''] of clusterList.matchAll(/broker-a +\d +(\S+)/g))
+    for (const [, address = ''] of clusterList.matchAll(/broker-a +\d +(\S+)/g)) {
       await eventually(10_000, `the offsets of five messages at ${address}`, async () => {
         const { offsetTable } = type.response.body.of(await client.invoke(address, type.request({}), 10_000));
         return Object.values(offsetTable['orders@billing'] ?? {}).reduce((sum, one) => sum + one, 0) === 5;
       });
+    }
   } finally {
     await client.stop();
   }
@@ -81,7 +82,9 @@ describe('the page "the first ten minutes"', () => {
           await waitForReplicatedOffsets(outputs.at(-1) ?? '');
           const master = /broker-a +0 +(\S+)/.exec(outputs.at(-1) ?? '')?.[1] ?? '';
           process.kill(Number(new RegExp(`${master} +pid (\\d+)`).exec(up.output)?.[1]), 'SIGKILL');
-        } else outputs.push(await run(line));
+        } else {
+          outputs.push(await run(line));
+        }
       }
     }
     const [sent, consumed, before, sentAgain, consumedAgain, after, progress, doctor] = outputs;

@@ -19,8 +19,9 @@ const complaints = (text: string, machine: string): Promise<string> =>
 
 // Not with BATONMQ_E2E_REQUIRED: containers in which CI runs may make no network namespaces.
 const missing = missingTools(['keepalived', 'namespaces']);
-if (missing.length > 0)
+if (missing.length > 0) {
   process.stderr.write(`e2e: "floating addresses" is left out, this machine has no ${missing.join(', no ')}\n`);
+}
 
 (missing.length > 0 ? describe.skip : describe)('floating addresses', () => {
   const deployed = readFileSync(DEPLOYED_FILE, 'utf8');

@@ -47,8 +47,9 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     const standard = ['name', 'instance', 'component', 'version', 'managed-by'].map(
       (name) => `app.kubernetes.io/${name}`,
     );
-    for (const { metadata } of all)
+    for (const { metadata } of all) {
       expect(Object.keys(metadata.labels)).toEqual(expect.arrayContaining([...standard, 'helm.sh/chart', 'team']));
+    }
     expect(new Set(all.map(({ kind, metadata }) => `${kind} ${metadata.name}`)).size).toBe(all.length);
     expect(find(all, 'PodMonitor', 'metrics').metadata.labels['release']).toBe('prometheus');
   });
@@ -89,7 +90,9 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     expect(find(all, 'StatefulSet', 'broker-b').spec.template).toMatchObject({
       metadata: { labels: podLabels, annotations: podAnnotations },
       spec: {
-        ...{ nodeSelector, tolerations, priorityClassName },
+        nodeSelector,
+        tolerations,
+        priorityClassName,
         topologySpreadConstraints: [{ whenUnsatisfiable: 'DoNotSchedule', labelSelector }],
         affinity: {
           podAffinity: {},
@@ -114,7 +117,8 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     [{ brokers: { groups: ['broker-a', 'broker-b'], replicas: 4, learners: 1 }, proxy: { replicas: 3 } }, []],
     [{ commonLabels: { team: 'orders' }, console: { enabled: true }, podMonitor: { enabled: true } }, []],
   ])('restarts only what %j affects', async (values, ids) => {
-    const [before, after] = [await renderChart({}), await renderChart(values)];
+    const before = await renderChart({});
+    const after = await renderChart(values);
     const restarted = before.filter(({ kind, metadata, spec }) => {
       const next = after.find((one) => one.kind === kind && one.metadata.name === metadata.name);
       return JSON.stringify(spec?.template) !== JSON.stringify(next?.spec?.template);

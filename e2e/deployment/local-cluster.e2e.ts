@@ -30,7 +30,10 @@ const isAlive = (pid: number): boolean => {
 
 const accepts = (host: string, port: number): Promise<boolean> =>
   new Promise((resolve) => {
-    const socket = connect(port, host, () => (socket.destroy(), resolve(true))).on('error', () => resolve(false));
+    const socket = connect(port, host, () => {
+      socket.destroy();
+      return resolve(true);
+    }).on('error', () => resolve(false));
   });
 
 interface Up {

@@ -84,12 +84,13 @@ interopSuite('host names, IPv6 and unreachable advertised addresses', ['namespac
   it('a group replicates, fails over, and takes the old master back at a new IP address', async () => {
     const controllers = ['c1', 'c2', 'c3'];
     const controllerDLegerPeers = controllers.map((id) => `${id}-[fd00::${id}]:9877`).join(';');
-    for (const id of controllers)
+    for (const id of controllers) {
       await start(id, 'mqnamesrv', {
         enableControllerInNamesrv: true,
         controllerDLegerPeers,
         controllerDLegerSelfId: id,
       });
+    }
     for (const machine of ['b1', 'b2']) await startBroker(machine);
     const [, master = ''] = await until(SYNC_STATE, /MasterAddr\s+(b\d)\.public[^]*SyncStateSetNums\s+2/);
     await until(`${ADMIN} sendMessage -n '[fd00::c1]:9876' -t Orders -p before`, /SEND_OK/);

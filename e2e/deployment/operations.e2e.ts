@@ -87,8 +87,9 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
   afterAll(() => removeTemporaryDirectory(directory));
 
   it('restarts, adds and replaces replicas, backs up and restores', async () => {
-    for (const heading of ['Restart the brokers', 'Add a replica', 'Replace a replica', 'Back up'])
+    for (const heading of ['Restart the brokers', 'Add a replica', 'Replace a replica', 'Back up']) {
       await followAndCheck(heading);
+    }
     // This one was sent after the backup.
     sent.pop();
     await followAndCheck('Restore');

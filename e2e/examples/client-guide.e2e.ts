@@ -34,8 +34,12 @@ const inTypeScript: Start = async (nameServers, record) => {
     ship: (orderId, step) => shop.ship({ orderId, step }),
     remind: (id, delayMs) => shop.remind({ id, cents: 0 }, delayMs),
     checkOut: (id, cents) => shop.checkOut({ id, cents }),
-    beginCheckOut: (id, cents) => void (begun = shop.checkOut({ id, cents })),
-    payments: (state) => (backend.isPaymentServiceDown = state === 'down'),
+    beginCheckOut: (id, cents) => {
+      begun = shop.checkOut({ id, cents });
+    },
+    payments: (state) => {
+      backend.isPaymentServiceDown = state === 'down';
+    },
   };
   return {
     run: async (command, id, number = 0) => commands[command](id, number),

@@ -1,4 +1,5 @@
-// Runs the programs of docs/composing.md as its reader does: as separate processes, through their ports and their output.
+// Runs the programs of docs/composing.md as its reader does: as separate processes, through their ports and their
+// output.
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { eventually } from '../harness/deadline';
@@ -19,7 +20,9 @@ interopSuite('the guide to composing a deployment', [], () => {
     const output = { outdir: built, format: 'esm', outExtension: { '.js': '.mjs' } } as const;
     buildSync({ entryPoints, bundle: true, packages: 'external', platform: 'node', ...output });
   });
-  beforeEach(async () => (directory = await temporaryDirectory('compose')));
+  beforeEach(async () => {
+    directory = await temporaryDirectory('compose');
+  });
   afterEach(async () => {
     await Promise.all(running.splice(0).map((one) => one.kill()));
     await removeTemporaryDirectory(directory);
@@ -98,10 +101,11 @@ interopSuite('the guide to composing a deployment', [], () => {
     await controller.prints('journal: replica 3 is master; cause: master-disconnected; risk of loss: none');
     await http(httpPort(2), 'POST', 'two');
     journal(0);
-    for (const at of [0, 1, 2])
+    for (const at of [0, 1, 2]) {
       await eventually(LIMIT_MS, 'both lines', async () =>
         /^("one"\n)+("two"\n)+$/.test(await http(httpPort(at), 'GET')),
       );
+    }
     expect(await replicas[2]?.kill('SIGINT')).toBe(0);
     await controller.prints('cause: master-stopped');
   });

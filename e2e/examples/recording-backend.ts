@@ -3,8 +3,8 @@ import type { Backend, Order, Shipment, Transaction } from './shop';
 /**
  * Records what the shop does, as lines of text. ShopBackend.java is its twin.
  *
- * Two order ids are special. `rejected` is not saved. `slow` is saved only after the first transaction check, and the call
- * does not return until `release`, so only a later check can commit its message.
+ * Two order ids are special. `rejected` is not saved. `slow` is saved only after the first transaction check, and the
+ * call does not return until `release`, so only a later check can commit its message.
  */
 export class RecordingBackend implements Backend, Transaction {
   isPaymentServiceDown = false;
@@ -24,9 +24,17 @@ export class RecordingBackend implements Backend, Transaction {
 
   async saveOrder({ id }: Order): Promise<boolean> {
     if (id === 'rejected') return false;
-    if (id === 'slow') await new Promise<void>((resolve) => (this.onSlowOrderCheck = resolve));
+    if (id === 'slow') {
+      await new Promise<void>((resolve) => {
+        this.onSlowOrderCheck = resolve;
+      });
+    }
     this.rows.add(`orders ${id}`);
-    if (id === 'slow') await new Promise<void>((resolve) => (this.release = resolve));
+    if (id === 'slow') {
+      await new Promise<void>((resolve) => {
+        this.release = resolve;
+      });
+    }
     return true;
   }
 

@@ -122,8 +122,9 @@ export async function startShop(nameServers: string, backend: Backend) {
     },
     ({ value: order }) =>
       backend.inTransaction(async (transaction) => {
-        if (await transaction.insertIfAbsent('booked_orders', order.id))
+        if (await transaction.insertIfAbsent('booked_orders', order.id)) {
           await transaction.addRevenue(order.cents);
+        }
       }),
   );
   await accounting.start();

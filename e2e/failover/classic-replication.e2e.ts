@@ -99,21 +99,19 @@ interopSuite('G21: master and slave without a controller, one of them Java', ['j
 
   const send = async (master: string, body: Buffer): Promise<number> => {
     const header = Requests.SendMessageV2.header.encode({
-      ...{
-        producerGroup: 'p',
-        topic: 'T',
-        defaultTopic: 'TBW102',
-        defaultTopicQueueNums: 4,
-        queueId: 0,
-        sysFlag: 0,
-        bornTimestamp: 1,
-        flag: 0,
-        properties: '',
-        reconsumeTimes: 0,
-        unitMode: false,
-        maxReconsumeTimes: undefined,
-        batch: false,
-      },
+      producerGroup: 'p',
+      topic: 'T',
+      defaultTopic: 'TBW102',
+      defaultTopicQueueNums: 4,
+      queueId: 0,
+      sysFlag: 0,
+      bornTimestamp: 1,
+      flag: 0,
+      properties: '',
+      reconsumeTimes: 0,
+      unitMode: false,
+      maxReconsumeTimes: undefined,
+      batch: false,
     });
     return (await client.invoke(master, { code: RequestCode.SEND_MESSAGE_V2, header, body }, 10_000)).code;
   };

@@ -64,8 +64,12 @@ interopSuite('Consensus on a real etcd', ['etcd', 'etcdctl'], () => {
         running.delete(id);
         void consensus?.stop();
       },
-      isolate: (id) => void (isolated = id),
-      heal: () => void (isolated = undefined),
+      isolate: (id) => {
+        isolated = id;
+      },
+      heal: () => {
+        isolated = undefined;
+      },
       until: async (what, condition) => void (await eventually(30_000, what, condition, 10)),
     };
   });

@@ -186,7 +186,7 @@ interopSuite('controllers on etcd', ['etcd', 'etcdctl'], () => {
         Record<string, number[]>
       >;
       // Alternating, so that both see the same load.
-      for (const victims of [...Array<string>(7).fill('master'), ...Array<string>(3).fill('both')])
+      for (const victims of [...Array<string>(7).fill('master'), ...Array<string>(3).fill('both')]) {
         for (const [engine, group] of Object.entries(groups)) {
           const master = await masterOf(group.admin, group.brokers);
           const successor = group.brokers.find((one) => one !== master) as ServerProcess;
@@ -208,6 +208,7 @@ interopSuite('controllers on etcd', ['etcd', 'etcdctl'], () => {
           await controller?.start();
           await deployment.producer(group.nameServers).send({ topic: TOPIC, body: bodyOf('after') });
         }
+      }
       reportMeasurements('etcd-failover-ms', times);
 
       const probe = join(directory, 'loaded.cjs');

@@ -18,13 +18,21 @@ const READ = { success: [{ kind: 'get', key: 'any' }] } as const;
 async function clientOf(etcd: EtcdCluster, password: string): Promise<EtcdClient> {
   const keys = {
     ...etcd.keys,
-    ...{ controllerDLegerPeers: 'n0-127.0.0.1:1', controllerDLegerSelfId: 'n0' },
-    ...{ controllerEtcdUsername: 'root', controllerEtcdPassword: password },
-    ...{ controllerEtcdLeaseSecs: 60, controllerEtcdRequestTimeoutMs: 30_000 },
+    controllerDLegerPeers: 'n0-127.0.0.1:1',
+    controllerDLegerSelfId: 'n0',
+    controllerEtcdUsername: 'root',
+    controllerEtcdPassword: password,
+    controllerEtcdLeaseSecs: 60,
+    controllerEtcdRequestTimeoutMs: 30_000,
   };
   let client!: EtcdClient;
   const state = { apply: (data: Buffer) => data, snapshot: () => Buffer.alloc(0), restore: () => {} };
-  etcdConsensus(nodeHost(silentLog), keys, { client: (configured) => (client = configured) })(state);
+  etcdConsensus(nodeHost(silentLog), keys, {
+    client: (configured) => {
+      client = configured;
+      return configured;
+    },
+  })(state);
   await client.start();
   return client;
 }
@@ -75,7 +83,8 @@ interopSuite('controllers on etcd recover', ['etcd', 'etcdctl'], () => {
       async (deployment, etcd, directory) => {
         allowErrorLogs(/ETCD_ROLLED_BACK|the log in etcd was deleted|ETCD_REJECTED/);
         const group = await ControlledGroup.start(deployment, etcd.keys);
-        const [data, backup] = [join(directory, 'etcd'), join(directory, 'backup')];
+        const data = join(directory, 'etcd');
+        const backup = join(directory, 'backup');
         const copyWhileStopped = async (from: string, to: string): Promise<void> => {
           await etcd.stop();
           rmSync(to, { recursive: true, force: true });

@@ -30,8 +30,14 @@ async function createManyTopics(address: string): Promise<void> {
   const client = new RemotingClient({ ...nodeHost(), log: silentLog });
   for (let first = 0; first < TOPICS; first += TOPICS_AT_ONCE) {
     const topicConfigList = Array.from({ length: TOPICS_AT_ONCE }, (_, index) => ({
-      ...{ topicName: `many-${first + index}`, readQueueNums: 1, writeQueueNums: 1, perm: 6 },
-      ...{ topicFilterType: 'SINGLE_TAG', topicSysFlag: 0, order: false, attributes: {} },
+      topicName: `many-${first + index}`,
+      readQueueNums: 1,
+      writeQueueNums: 1,
+      perm: 6,
+      topicFilterType: 'SINGLE_TAG',
+      topicSysFlag: 0,
+      order: false,
+      attributes: {},
     }));
     const request = { code: RequestCode.UPDATE_AND_CREATE_TOPIC_LIST, body: writeJson({ topicConfigList }) };
     expect(await client.invoke(address, request, 60_000)).toMatchObject({ code: 0 });

@@ -74,7 +74,8 @@ interopSuite('failures under low traffic', ['jdk', 'maven'], () => {
     // The Java client retries an unordered send that was in flight, but not an ordered one.
     { incident: 'kill-9', maxFailed: { unordered: 0, ordered: 1 }, inFlight: 1 },
     { incident: 'slave-kill', maxFailed: { unordered: 0, ordered: 0 }, inFlight: 0 },
-    // Sends time out (3 s each) until the slave leaves the SyncStateSet after haMaxTimeSlaveNotCatchup (15 s, checked every 5 s).
+    // Sends time out (3 s each) until the slave leaves the SyncStateSet after haMaxTimeSlaveNotCatchup (15 s, checked
+    // every 5 s).
     { incident: 'slave-freeze', maxFailed: { unordered: 6, ordered: 6 }, inFlight: 0 },
   ])(
     '$incident: nothing is lost, and only sends in flight are duplicated',

@@ -174,7 +174,8 @@ interopSuite('groups of Java and BatonMQ brokers', ['jdk', 'maven'], () => {
         };
         await group.change('ours are killed, Java leads', async () => {
           if (controllersOf === 'java') {
-            // RocketMQ's controller would elect a slave whose death it has not noticed yet, and then wait for it forever.
+            // RocketMQ's controller would elect a slave whose death it has not noticed yet, and then wait for it
+            // forever.
             const { masterAddress } = await groupWhen(admin, 'a master', () => true);
             for (const slave of ours.filter(({ address }) => address !== masterAddress)) await slave.kill();
             await groupWhen(admin, 'the killed slaves have left', ({ inSync: left }) => left.length < 3, START_MS);

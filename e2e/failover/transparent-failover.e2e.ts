@@ -19,7 +19,9 @@ const childOf = (pid: number): number =>
 // Known loss `clients-wait-30s`: a client on default settings asks for routes every 30 s.
 interopSuite('transparent failover', ['jdk', 'maven'], () => {
   let directory: string;
-  beforeAll(async () => (directory = await temporaryDirectory('transparent-failover')));
+  beforeAll(async () => {
+    directory = await temporaryDirectory('transparent-failover');
+  });
   afterAll(() => removeTemporaryDirectory(directory));
 
   /** Runs a producer with default settings and injects a master fault after a third of the sends. */

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import type { TlsClientOptions } from '@batonmq/host';
 
 /**
- * Writes `name.key` and `name.crt` into the directory: a key and its certificate, signed by `authority` there or by itself.
+ * Writes `name.key` and `name.crt` into the directory: a key and its certificate, signed by `authority` there or by
+ * itself.
  * @param altNames for example `IP:127.0.0.1`
  */
 export function createCertificate(directory: string, name: string, authority?: string, altNames?: string): void {

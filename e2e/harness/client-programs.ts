@@ -24,7 +24,10 @@ const OPENED = ['java.nio', 'java.lang', 'jdk.internal.ref', 'sun.nio.ch'].map(
   (name) => `--add-opens=java.base/${name}=ALL-UNNAMED`,
 );
 
-/** One of our Java programs in a JVM of its own; what RocketMQ's client logs goes to `directory`. @param flags of the JVM */
+/**
+ * One of our Java programs in a JVM of its own; what RocketMQ's client logs goes to `directory`.
+ * @param flags of the JVM
+ */
 export async function javaProgram(
   artifacts: JavaArtifacts,
   directory: string,

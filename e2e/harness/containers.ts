@@ -38,8 +38,9 @@ export class ContainerHost {
     private readonly image: ContainerImage,
     private readonly directory: string,
   ) {
-    for (const path of ['proc', 'dev', 'conf', 'conf-secret', 'conf-merged', 'etc'])
+    for (const path of ['proc', 'dev', 'conf', 'conf-secret', 'conf-merged', 'etc']) {
       mkdirSync(join(image.root, path), { recursive: true });
+    }
     for (const file of ['hosts', 'resolv.conf']) writeFileSync(join(image.root, 'etc', file), '');
   }
 
@@ -108,15 +109,17 @@ export class ContainerHost {
   async close(): Promise<void> {
     this.dns?.close();
     for (const name of this.running.keys()) await this.stop(name, 'SIGKILL');
-    for (let number = 1; number <= this.last; number++)
+    for (let number = 1; number <= this.last; number++) {
       await runCommand('ip', ['netns', 'del', `${this.bridge}n${number}`], { limitMs: LIMIT_MS });
+    }
     await runCommand('ip', ['link', 'del', this.bridge], { limitMs: LIMIT_MS });
   }
 
   /** Waits until a command succeeds in each container. */
   async untilAll(names: readonly string[], what: string, command: (name: string) => readonly string[]): Promise<void> {
-    for (const name of names)
+    for (const name of names) {
       await eventually(LIMIT_MS, `${name} ${what}`, async () => (await this.exec(name, command(name))).code === 0, 500);
+    }
   }
 
   /** @returns a script that prepares the mounts and runs its arguments, and those arguments */

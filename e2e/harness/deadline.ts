@@ -39,8 +39,9 @@ export async function eventually<T>(
     } catch (error) {
       reason = `; last: ${error instanceof Error ? error.message : String(error)}`;
     }
-    if (performance.now() >= end)
+    if (performance.now() >= end) {
       throw new DeadlineError(`${what}: not within ${limitMs * TIMEOUT_FACTOR} ms${reason}`);
+    }
     await new Promise((resolve) => setTimeout(resolve, everyMs));
   }
 }

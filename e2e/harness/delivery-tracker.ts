@@ -1,4 +1,7 @@
-/** One acknowledged send. Times are epoch milliseconds of the client program; `sentAt` is the start of the try that succeeded. */
+/**
+ * One acknowledged send. Times are epoch milliseconds of the client program; `sentAt` is the start of the try that
+ * succeeded.
+ */
 export interface Acknowledgement {
   readonly n: number;
   readonly sentAt: number;

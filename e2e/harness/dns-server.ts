@@ -9,7 +9,10 @@ export async function serveDns(address: string, addressesOf: (name: string) => r
   socket.on('message', (query, peer) => {
     const labels: string[] = [];
     let at = HEADER_BYTES;
-    for (let length; (length = query[at++]); at += length) labels.push(query.toString('latin1', at, at + length));
+    for (let length = query[at++]; length; length = query[at++]) {
+      labels.push(query.toString('latin1', at, at + length));
+      at += length;
+    }
     const found = query.readUInt16BE(at) === TYPE_A ? addressesOf(labels.join('.')) : [];
     const header = Buffer.from([...query.subarray(0, 2), 0x81, 0x80, 0, 1, 0, found.length, 0, 0, 0, 0]);
     // A pointer to the name in the question, type A, class IN, one second to live, four bytes.

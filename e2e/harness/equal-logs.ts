@@ -8,7 +8,10 @@ export interface Replica {
   readonly store: string;
 }
 
-/** Waits until the commit logs of replicas are the same, byte by byte; nothing may be written any more. @returns their end */
+/**
+ * Waits until the commit logs of replicas are the same, byte by byte; nothing may be written any more.
+ * @returns their end
+ */
 export async function equalLogs(replicas: readonly Replica[], limitMs = 60_000): Promise<number> {
   const queries = new AdminQueries();
   try {

@@ -56,7 +56,9 @@ export class EtcdCluster {
   static async start(directory: string, { tls = false, flags = [] }: EtcdClusterOptions = {}): Promise<EtcdCluster> {
     mkdirSync(directory, { recursive: true });
     const file = (name: string): string => join(directory, name);
-    const [ca, cert, key] = [file('authority.crt'), file('client.crt'), file('client.key')];
+    const ca = file('authority.crt');
+    const cert = file('client.crt');
+    const key = file('client.key');
     if (tls) {
       createCertificate(directory, 'authority');
       createCertificate(directory, 'server', 'authority', 'IP:127.0.0.1');
@@ -68,9 +70,12 @@ export class EtcdCluster {
     const members = peerUrls.map((peerUrl, at) => {
       const url = `${tls ? 'https' : 'http'}://127.0.0.1:${ports[at]}`;
       return new EtcdMember(url, file(`e${at}.log`), [
-        ...[`--name=e${at}`, `--data-dir=${file(`e${at}`)}`],
-        ...[`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`],
-        ...[`--listen-peer-urls=${peerUrl}`, `--initial-advertise-peer-urls=${peerUrl}`],
+        `--name=e${at}`,
+        `--data-dir=${file(`e${at}`)}`,
+        `--listen-client-urls=${url}`,
+        `--advertise-client-urls=${url}`,
+        `--listen-peer-urls=${peerUrl}`,
+        `--initial-advertise-peer-urls=${peerUrl}`,
         `--initial-cluster=${peerUrls.map((one, number) => `e${number}=${one}`).join()}`,
         ...(tls ? [...serverTls, `--trusted-ca-file=${ca}`, '--client-cert-auth'] : []),
         ...flags,

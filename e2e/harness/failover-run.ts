@@ -142,8 +142,9 @@ async function timeToFullSyncStateSet(cluster: Cluster, size: number): Promise<n
 function assertKnownStoreHosts(tracker: DeliveryTracker, nodes: readonly ClusterNode[]): void {
   const known = new Set(nodes.map((node) => node.address));
   const unknown = tracker.acknowledgements.find(({ by }) => by !== undefined && !known.has(by));
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw new Error(`message ${unknown.n} says it is stored by ${unknown.by}, which is no node of the cluster`);
+  }
 }
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));

@@ -19,13 +19,19 @@ export async function grpcCall(
   const session = connect(`http://${endpoint}`).on('error', () => {}); // its stream fails with it
   try {
     const stream = session.request({
-      ...{ ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers' },
-      ...{ 'x-mq-client-id': `client-of-${who?.accessKey}`, 'x-mq-date-time': NOW },
+      ':method': 'POST',
+      ':path': path,
+      'content-type': 'application/grpc',
+      te: 'trailers',
+      'x-mq-client-id': `client-of-${who?.accessKey}`,
+      'x-mq-date-time': NOW,
       ...(who && { authorization: `MQv2-HMAC-SHA1 Credential=${who.accessKey}, Signature=${signature}` }),
     });
     let failure = '';
     for (const event of ['response', 'trailers']) {
-      stream.on(event, (headers: Record<string, string>) => (failure += headers['grpc-message'] ?? ''));
+      stream.on(event, (headers: Record<string, string>) => {
+        failure += headers['grpc-message'] ?? '';
+      });
     }
     const framed = Buffer.concat([Buffer.alloc(PREFIX), requestSerialize(request)]);
     framed.writeUInt32BE(framed.length - PREFIX, 1);

@@ -35,8 +35,8 @@ class JavaNode implements ClusterNode {
 }
 
 /**
- * RocketMQ's own processes in controller mode: three name servers with embedded controllers and a replica group of three brokers.
- * Running the suites on it (BATONMQ_E2E_CLUSTER=java) validates them and provides baseline measurements.
+ * RocketMQ's own processes in controller mode: three name servers with embedded controllers and a replica group of
+ * three brokers. Running the suites on it (BATONMQ_E2E_CLUSTER=java) validates them and provides baseline measurements.
  */
 export class JavaCluster implements Cluster {
   private members: JavaNode[] = [];
@@ -71,8 +71,9 @@ export class JavaCluster implements Cluster {
   async start(): Promise<void> {
     const classPath = await javaClassPath(this.options.artifacts ?? 'server-5.4.0');
     const ports: { namesrv: number; controller: number }[] = [];
-    for (let i = 0; i < (this.options.nameServers ?? 3); i++)
+    for (let i = 0; i < (this.options.nameServers ?? 3); i++) {
       ports.push({ namesrv: await freePorts(), controller: await freePorts() });
+    }
     this.controllers = ports.map(({ controller }) => `${this.here}:${controller}`);
     const peers = ports.map(({ controller }, i) => `n${i}-${this.here}:${controller}`).join(';');
     this.members = ports.map(({ namesrv }, i) => this.nameServer(i, namesrv, peers, classPath));

@@ -25,7 +25,9 @@ export class JavaPair {
     private readonly slaveAddress: string,
   ) {}
 
-  /** @param directory of the later cluster; the master's store is that of its first broker, the slave's of its second */
+  /**
+   * @param directory of the later cluster; the master's store is that of its first broker, the slave's of its second
+   */
   static start(directory: string, properties: Record<string, string>): Promise<JavaPair> {
     return JavaPair.started(directory, properties, true);
   }
@@ -43,7 +45,8 @@ export class JavaPair {
     const classPath = await javaClassPath('server-5.4.0');
     const namesrvPort = await freePorts();
     const namesrvAddress = `127.0.0.1:${namesrvPort}`;
-    const [masterPort, slavePort] = [(await freePorts(4)) + 2, (await freePorts(4)) + 2];
+    const masterPort = (await freePorts(4)) + 2;
+    const slavePort = (await freePorts(4)) + 2;
     const broker = (name: string, port: number, own: Record<string, string>): JavaServer => {
       const store = join(directory, BROKER_NAME, String(Number(own['brokerId']) + 1), 'store');
       mkdirSync(store, { recursive: true });
@@ -107,10 +110,8 @@ export class JavaPair {
   /** Until the slave's log is as long as the master's. */
   async aligned(): Promise<void> {
     await eventually(60_000, 'aligned logs', async () => {
-      const [master, slave] = [
-        await this.queries.logEnd(this.masterAddress),
-        await this.queries.logEnd(this.slaveAddress),
-      ];
+      const master = await this.queries.logEnd(this.masterAddress);
+      const slave = await this.queries.logEnd(this.slaveAddress);
       return master === slave;
     });
   }

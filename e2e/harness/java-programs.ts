@@ -22,7 +22,9 @@ export type JavaArtifacts =
   | StoreArtifacts;
 export type StoreArtifacts = 'store-5.4.0' | 'store-4.9.7';
 
-/** The programs of e2e/programs/java/programs, and of the folders store, grpc, spring* and admin for their artifacts. */
+/**
+ * The programs of e2e/programs/java/programs, and of the folders store, grpc, spring* and admin for their artifacts.
+ */
 export type JavaProgram =
   | 'StoreDriver'
   | 'Producer'
@@ -116,14 +118,18 @@ function sourcesFor(artifacts: JavaArtifacts): string[] {
       .filter((path) => path.endsWith('.java'));
   const ground = COMMON_SOURCES.map((name) => join(JAVA, 'programs', PACKAGE, name));
   if (artifacts.startsWith('server-')) return [...ground, ...filesIn('admin')];
-  if (artifacts.startsWith('grpc-'))
+  if (artifacts.startsWith('grpc-')) {
     return [...ground, ...filesIn('grpc'), ...filesIn('rounds'), ...filesIn(artifacts)];
+  }
   if (artifacts.startsWith('spring-')) return [...ground, ...filesIn('spring'), ...filesIn(artifacts)];
   if (!artifacts.startsWith('store-')) return [...filesIn('programs'), ...filesIn('rounds')];
   return [...ground, ...filesIn('store'), ...filesIn(artifacts)];
 }
 
-/** JVM flags that keep RocketMQ's logs and state in `directory` instead of the home directory, and a small process small. */
+/**
+ * JVM flags that keep RocketMQ's logs and state in `directory` instead of the home directory, and a small process
+ * small.
+ */
 export function javaFlags(directory: string, heap = '256m'): string[] {
   return [
     `-Xms64m`,

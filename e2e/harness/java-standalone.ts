@@ -17,7 +17,10 @@ async function checkpointMetadata(store: string): Promise<void> {
   if (code !== 0) throw new Error(`mqbroker checkpointMetadata ended with ${code}: ${stderr}`);
 }
 
-/** A Java name server and a Java broker, master by configuration and without controllers, on a store directory that already exists. */
+/**
+ * A Java name server and a Java broker, master by configuration and without controllers, on a store directory that
+ * already exists.
+ */
 export class JavaBrokerOnStore {
   private constructor(
     readonly namesrvAddress: string,
@@ -26,7 +29,10 @@ export class JavaBrokerOnStore {
     readonly logEnd: number,
   ) {}
 
-  /** @param properties of the broker; file sizes must be those with which the store was written: Java does not load others */
+  /**
+   * @param properties of the broker; file sizes must be those with which the store was written: Java does not load
+   * others
+   */
   static async open(
     store: string,
     directory: string,

@@ -35,7 +35,8 @@ export class LineProgram {
     const onOutput = (text: string, stream: string): void => {
       if (stream === 'stderr') this.errorTail = (this.errorTail + text).slice(-ERROR_TAIL_CHARS);
     };
-    const program = (this.program = new TestProcess([command, ...args], { cwd, env, hasInput: true, onOutput }));
+    const program = new TestProcess([command, ...args], { cwd, env, hasInput: true, onOutput });
+    this.program = program;
     createInterface({ input: program.child.stdout! }).on('line', (line) => this.onLine(line));
     this.ended = program.closed.then(
       (code) => program.startError?.message ?? program.child.signalCode ?? `exit code ${code}`,

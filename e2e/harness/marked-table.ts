@@ -31,8 +31,10 @@ export class MarkedTable {
 
   private sections(): [string, string, string] {
     const text = readFileSync(this.page, 'utf8');
-    const [open, close] = [`<!-- ${this.name} -->`, `<!-- /${this.name} -->`];
-    const [from, to] = [text.indexOf(open) + open.length, text.indexOf(close)];
+    const open = `<!-- ${this.name} -->`;
+    const close = `<!-- /${this.name} -->`;
+    const from = text.indexOf(open) + open.length;
+    const to = text.indexOf(close);
     if (from < open.length || to < from) throw new Error(`${this.page} has no ${open} … ${close}`);
     return [text.slice(0, from), text.slice(from, to), text.slice(to)];
   }

@@ -24,24 +24,20 @@ async function brokerIdAt(client: RemotingClient, address: string): Promise<numb
 /** Sends like a client with a stale route. @returns whether the send was acknowledged */
 async function send(client: RemotingClient, address: string): Promise<boolean> {
   const header = Requests.SendMessageV2.header.encode({
-    ...{
-      producerGroup: 'shop',
-      topic: TOPIC,
-      defaultTopic: 'TBW102',
-      defaultTopicQueueNums: 4,
-      queueId: 0,
-      sysFlag: 0,
-      bornTimestamp: Date.now(),
-      flag: 0,
-    },
-    ...{
-      properties: '',
-      reconsumeTimes: 0,
-      unitMode: false,
-      maxReconsumeTimes: undefined,
-      batch: false,
-      bname: undefined,
-    },
+    producerGroup: 'shop',
+    topic: TOPIC,
+    defaultTopic: 'TBW102',
+    defaultTopicQueueNums: 4,
+    queueId: 0,
+    sysFlag: 0,
+    bornTimestamp: Date.now(),
+    flag: 0,
+    properties: '',
+    reconsumeTimes: 0,
+    unitMode: false,
+    maxReconsumeTimes: undefined,
+    batch: false,
+    bname: undefined,
   });
   const request = { code: RequestCode.SEND_MESSAGE_V2, header, body: Buffer.from('an order') };
   return (await client.invoke(address, request, TIMEOUT_MS)).code === ResponseCode.SUCCESS;

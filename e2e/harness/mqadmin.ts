@@ -44,8 +44,9 @@ export class MqAdmin {
     );
     const printed = withoutLogback(`${result.stdout}\n${result.stderr}`);
     const failed = /Exception|CODE: \d+|doesn't exist/.test(printed) || printed.trim() === '';
-    if (failed)
+    if (failed) {
       throw new Error(`mqadmin ${command} ${args.join(' ')} (${result.code ?? 'killed'}):\n${printed.slice(0, 3000)}`);
+    }
     return printed;
   }
 }
@@ -65,11 +66,12 @@ export function controllersOf(cluster: Cluster): string[] {
       const peers = /^\s*controllerDLegerPeers\s*=\s*(.+)$/m.exec(
         readFileSync(join(node.directory, file), 'utf8'),
       )?.[1];
-      if (peers !== undefined)
+      if (peers !== undefined) {
         return peers
           .trim()
           .split(';')
           .map((peer) => peer.slice(peer.indexOf('-') + 1));
+      }
     }
   }
   throw new Error('no name server of the cluster has controllerDLegerPeers in its configuration');

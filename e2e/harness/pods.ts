@@ -7,11 +7,12 @@ export type Pod = ContainerSpec & { readonly preStop: readonly string[] | undefi
 
 /** The pods that Kubernetes would make of these objects. Each has a node of its own, and its ordinal names its zone. */
 export function podsOf(manifests: readonly Manifest[], volumes: string): Pod[] {
-  for (const { metadata, data, stringData = data } of manifests)
+  for (const { metadata, data, stringData = data } of manifests) {
     for (const [file, text] of Object.entries(stringData ?? {})) {
       mkdirSync(join(volumes, metadata.name), { recursive: true });
       writeFileSync(join(volumes, metadata.name, file), text);
     }
+  }
   return manifests.flatMap(({ metadata, spec: { template, replicas = 1, serviceName } = {} }) =>
     Array.from({ length: template === undefined ? 0 : replicas }, (_, ordinal) => {
       const name = `${metadata.name}-${ordinal}`;

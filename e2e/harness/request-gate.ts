@@ -2,7 +2,9 @@ import { once } from 'node:events';
 import { createServer, request as send, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-/** An HTTP relay on loopback that stops at a chosen request, so that a test can kill a process at exactly that point. */
+/**
+ * An HTTP relay on loopback that stops at a chosen request, so that a test can kill a process at exactly that point.
+ */
 export class RequestGate {
   private readonly server: Server;
   private gate: { readonly pattern: RegExp; readonly reached: (line: string) => void } | undefined;
@@ -39,7 +41,9 @@ export class RequestGate {
 
   /** Holds all requests from the next one whose `METHOD /path` matches. @returns that line */
   closeAt(pattern: RegExp): Promise<string> {
-    return new Promise((reached) => (this.gate = { pattern, reached }));
+    return new Promise((reached) => {
+      this.gate = { pattern, reached };
+    });
   }
 
   open(): void {

@@ -2,7 +2,9 @@ import { readFileSync } from 'node:fs';
 import { runCommand, type CommandResult } from './run-command';
 import { TestProcess } from './test-process';
 
-/** Private network and PID namespaces, where standard ports are free and `mqshutdown` sees only the test's processes. */
+/**
+ * Private network and PID namespaces, where standard ports are free and `mqshutdown` sees only the test's processes.
+ */
 export class Sandbox {
   private constructor(
     private readonly holder: TestProcess,

@@ -60,8 +60,16 @@ export class Seaweed {
   async start(): Promise<void> {
     const { directory, port } = this;
     const args = [
-      ...['server', '-s3', `-dir=${directory}`, `-ip=${HOST}`, `-ip.bind=${HOST}`, `-s3.config=${USERS}`],
-      ...['-s3.port.iceberg=0', '-master.telemetry=false', '-master.volumeSizeLimitMB=1024', '-volume.max=20'],
+      'server',
+      '-s3',
+      `-dir=${directory}`,
+      `-ip=${HOST}`,
+      `-ip.bind=${HOST}`,
+      `-s3.config=${USERS}`,
+      '-s3.port.iceberg=0',
+      '-master.telemetry=false',
+      '-master.volumeSizeLimitMB=1024',
+      '-volume.max=20',
       ...SERVICES.flatMap((name, at) => [`-${name}.port=${port + 2 * at}`, `-${name}.port.grpc=${port + 2 * at + 1}`]),
     ];
     this.child = new TestProcess(['weed', ...args], { cwd: directory, logFile: join(directory, 'log') });
@@ -80,8 +88,9 @@ export class Seaweed {
   /** The keys of all objects, sorted. */
   async keys(): Promise<string[]> {
     const keys: string[] = [];
-    for await (const { Contents = [] } of paginateListObjectsV2({ client: this.client }, { Bucket: BUCKET }))
+    for await (const { Contents = [] } of paginateListObjectsV2({ client: this.client }, { Bucket: BUCKET })) {
       keys.push(...Contents.map(({ Key = '' }) => Key));
+    }
     return keys.sort();
   }
 

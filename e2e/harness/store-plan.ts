@@ -252,9 +252,18 @@ export function planText(plan: Pick<StorePlan, 'steps'>): string {
 function messageLine(message: PlannedMessage): string {
   const { bornHost, storeHost, body } = message;
   const fields = [
-    ...[message.word, message.topic, message.queueId, message.flag, message.sysFlag],
-    ...[bornHost.host, bornHost.port, message.bornTimestamp, storeHost.host, storeHost.port],
-    ...[message.reconsumeTimes, message.prepared],
+    message.word,
+    message.topic,
+    message.queueId,
+    message.flag,
+    message.sysFlag,
+    bornHost.host,
+    bornHost.port,
+    message.bornTimestamp,
+    storeHost.host,
+    storeHost.port,
+    message.reconsumeTimes,
+    message.prepared,
     typeof body === 'string' ? body : body.toString('base64'),
     Buffer.from(message.properties).toString('base64'),
   ];

@@ -52,11 +52,15 @@ export class TestProcess {
     if (output !== 'pipe') closeSync(output);
     this.child = child;
     this.name = [program, ...args].join(' ').slice(0, 200);
-    child.on('error', (error) => (this.startError ??= error));
+    child.on('error', (error) => {
+      this.startError ??= error;
+      return this.startError;
+    });
     // A write fails if the program has exited, which the caller learns from `exited`.
     child.stdin?.on('error', () => {});
-    for (const stream of ['stdout', 'stderr'] as const)
+    for (const stream of ['stdout', 'stderr'] as const) {
       child[stream]?.setEncoding('utf8').on('data', (text: string) => this.receive(text, stream));
+    }
     const codeAt = (event: 'exit' | 'close') =>
       new Promise<number | null>((resolve) => child.once(event, resolve).once('error', () => resolve(null)));
     this.exited = codeAt('exit');
@@ -87,7 +91,10 @@ export class TestProcess {
     return within(LIMIT_MS, `${this.name} is up`, Promise.race([this.reportedReady, this.exited.then(() => false)]));
   }
 
-  /** Waits for a text, which may have been printed already. @throws Error with the last lines if the program ends first */
+  /**
+   * Waits for a text, which may have been printed already.
+   * @throws Error with the last lines if the program ends first
+   */
   async prints(wanted: RegExp | string): Promise<void> {
     const isPrinted = () => (typeof wanted === 'string' ? this.output.includes(wanted) : wanted.test(this.output));
     await eventually(LIMIT_MS, `${this.name} prints ${wanted}`, () => isPrinted() || !this.running);

@@ -78,20 +78,18 @@ interopSuite('pop consumption of the Java client 5.4.0', ['jdk', 'maven'], () =>
     const { address, directory } = await masterOf(cluster);
     for (const body of BODIES) {
       const header = Requests.SendMessageV2.header.encode({
-        ...{
-          producerGroup: 'p',
-          topic: HALF_DONE,
-          defaultTopic: 'TBW102',
-          defaultTopicQueueNums: 1,
-          queueId: 0,
-          sysFlag: 0,
-          bornTimestamp: Date.now(),
-          flag: 0,
-          properties: '',
-          reconsumeTimes: 0,
-          unitMode: false,
-          batch: false,
-        },
+        producerGroup: 'p',
+        topic: HALF_DONE,
+        defaultTopic: 'TBW102',
+        defaultTopicQueueNums: 1,
+        queueId: 0,
+        sysFlag: 0,
+        bornTimestamp: Date.now(),
+        flag: 0,
+        properties: '',
+        reconsumeTimes: 0,
+        unitMode: false,
+        batch: false,
       });
       const request = { code: RequestCode.SEND_MESSAGE_V2, header, body: Buffer.from(body) };
       expect((await client.invoke(address, request, 30_000)).code).toBe(0);
@@ -125,8 +123,15 @@ interopSuite('pop consumption of the Java client 5.4.0', ['jdk', 'maven'], () =>
 
   const pop = async (address: string): Promise<PoppedMessage[]> => {
     const header = Requests.PopMessage.header.encode({
-      ...{ consumerGroup: GROUP, topic: HALF_DONE, queueId: -1, maxMsgNums: 32, invisibleTime: 60_000 },
-      ...{ pollTime: 1000, bornTime: Date.now(), initMode: 0, order: false },
+      consumerGroup: GROUP,
+      topic: HALF_DONE,
+      queueId: -1,
+      maxMsgNums: 32,
+      invisibleTime: 60_000,
+      pollTime: 1000,
+      bornTime: Date.now(),
+      initMode: 0,
+      order: false,
     });
     const response = await client.invoke(address, { code: RequestCode.POP_MESSAGE, header }, 30_000);
     if (response.code !== 0) return [];

@@ -34,11 +34,17 @@ interopSuite('static topics with mqadmin and the Java client 5.4.0', ['jdk', 'ma
       return one.start();
     };
     await run('mqnamesrv', 'namesrv', { listenPort: String(port) });
-    for (const [at, brokerName] of ['broker-a', 'broker-b'].entries())
+    for (const [at, brokerName] of ['broker-a', 'broker-b'].entries()) {
       await run('mqbroker', brokerName, {
-        ...{ brokerName, namesrvAddr: namesrv, brokerIP1: '127.0.0.1', brokerId: '0', brokerRole: 'ASYNC_MASTER' },
-        ...{ listenPort: String(port + 3 + 4 * at), storePathRootDir: join(directory, brokerName, 'store') },
+        brokerName,
+        namesrvAddr: namesrv,
+        brokerIP1: '127.0.0.1',
+        brokerId: '0',
+        brokerRole: 'ASYNC_MASTER',
+        listenPort: String(port + 3 + 4 * at),
+        storePathRootDir: join(directory, brokerName, 'store'),
       });
+    }
     await eventually(60_000, 'both brokers', async () => {
       const printed = await admin.run('clusterList', '-n', namesrv).catch(() => '');
       return printed.includes('broker-a') && printed.includes('broker-b');
@@ -56,8 +62,9 @@ interopSuite('static topics with mqadmin and the Java client 5.4.0', ['jdk', 'ma
     const target = { namesrv, topic: TOPIC };
     const seen = new Map<number, { queue: number; offset: number }>();
     const consumer = start('Consumer', { ...target, group: 'static' }, (event) => {
-      if (event.event === 'consumed')
+      if (event.event === 'consumed') {
         seen.set(Number(event['n']), { queue: Number(event['queue']), offset: Number(event['offset']) });
+      }
     });
     let producer: LineProgram | undefined;
     try {

@@ -88,8 +88,9 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
 
   // Both directions mostly wait for the messages to become due, so they run at the same time.
   it('pending in our store are delivered by the Java broker 5.4.0, and the reverse', async () => {
-    for (const result of await Promise.allSettled([fromOursToJava(), fromJavaToOurs()]))
+    for (const result of await Promise.allSettled([fromOursToJava(), fromJavaToOurs()])) {
       if (result.status === 'rejected') throw result.reason;
+    }
   });
 
   async function fromOursToJava(): Promise<void> {
@@ -142,8 +143,9 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
       const timed = numbersOf(sending, 'timed');
       expect(timed.length).toBe(PENDING);
       await eventually(120_000, 'all messages', () => new Set(numbersOf(events, 'delivered')).size === timed.length);
-      for (const { due, stored } of events.filter(({ event }) => event === 'delivered'))
+      for (const { due, stored } of events.filter(({ event }) => event === 'delivered')) {
         expect(Number(stored)).toBeGreaterThan(Number(due) - 1_000);
+      }
       await program.stop();
     } finally {
       program.kill();

@@ -17,10 +17,13 @@ const missing = new Map(others.map((client) => [client, missingTools(client.need
 const clients = isLong
   ? grpcClients.filter((client) => toolsAreRequired() || !missing.get(client)?.length)
   : grpcClients.slice(0, 1);
-if (isLong)
-  for (const [{ language }, tools] of missing)
-    if (tools.length > 0)
+if (isLong) {
+  for (const [{ language }, tools] of missing) {
+    if (tools.length > 0) {
       process.stderr.write(`e2e: no ${language} client, this machine has no ${tools.join(', no ')}\n`);
+    }
+  }
+}
 
 /** What one client saw. */
 class Seen {
@@ -114,7 +117,8 @@ describeOurs('5.x clients that send every kind of message', () => {
       await proxied.stop();
       await removeTemporaryDirectory(directory);
     }
-    for (const [client, one] of seen)
+    for (const [client, one] of seen) {
       expect({ client, failed: one.failed, lost: one.lost() }).toEqual({ client, failed: [], lost: [] });
+    }
   }, 1_200_000);
 });

@@ -67,7 +67,8 @@ function liteTopicSuite(title: string, needs: Tool[], start: Start, isEmbedded: 
 
     beforeAll(async () => {
       directory = await temporaryDirectory('lite-topics');
-      const [port, proxyConfigPath] = [await freePorts(1), join(directory, 'rmq-proxy.json')];
+      const port = await freePorts(1);
+      const proxyConfigPath = join(directory, 'rmq-proxy.json');
       writeFileSync(proxyConfigPath, JSON.stringify({ grpcServerPort: port }));
       const embedded = { brokers: 1, brokerProperties: { ...KEYS, enableProxy: 'true', proxyConfigPath } };
       const standalone = { brokers: 2, brokerProperties: KEYS, proxy: true };

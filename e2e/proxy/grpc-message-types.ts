@@ -14,8 +14,9 @@ export async function expectEveryKind(
   const received: string[] = [];
   const asked: unknown[] = [];
   const onEvent = ({ event, body, attempt, corrupted }: ProgramEvent): void => {
-    if (event === 'received')
+    if (event === 'received') {
       received.push(`${String(body)}/${String(attempt)}${corrupted === true ? ' corrupted' : ''}`);
+    }
     if (event === 'asked') asked.push(body);
   };
   const program = await client.start('client', directory, args, onEvent);

@@ -28,7 +28,10 @@ describe('a broker with the four keys of access control and a proxy in its proce
     const proxyConfigPath = join(directory, 'rmq-proxy.json');
     writeFileSync(proxyConfigPath, JSON.stringify({ grpcServerPort: port }));
     cluster = new LocalCluster({
-      ...{ directory: join(directory, 'cluster'), nameServers: 1, brokers: 1, credentials: inner },
+      directory: join(directory, 'cluster'),
+      nameServers: 1,
+      brokers: 1,
+      credentials: inner,
       namesrvProperties: KEYS,
       brokerProperties: { ...KEYS, enableProxy: 'true', proxyConfigPath, operatorPort: String(port + 1) },
     });

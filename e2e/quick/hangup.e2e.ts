@@ -40,8 +40,14 @@ it('a name server, a controller and a broker keep serving after SIGHUP', () =>
     await startAll(names);
     const [port] = await freePorts(1, [-2, 0, 1]);
     const properties = {
-      ...{ listenPort: port, bindAddress: '127.0.0.1', brokerIP1: '127.0.0.1', storePathRootDir: directory },
-      ...{ enableControllerMode: true, controllerAddr: controllers, namesrvAddr: nameServers, keepAddress: true },
+      listenPort: port,
+      bindAddress: '127.0.0.1',
+      brokerIP1: '127.0.0.1',
+      storePathRootDir: directory,
+      enableControllerMode: true,
+      controllerAddr: controllers,
+      namesrvAddr: nameServers,
+      keepAddress: true,
     };
     const flags = Object.entries(properties).map(([key, value]) => `--property '${key}=${value}'`);
     const command = `exec '${process.execPath}' '${cliOf('mqbroker')}' ${flags.join(' ')}`;

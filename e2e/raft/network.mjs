@@ -94,12 +94,17 @@ export class Namespaces {
    */
   cut(i, way = 'both') {
     const name = this.#name(i);
-    if (way === 'both') ip('link', 'set', name, 'down');
-    else if (way === 'members')
-      for (const { from, to } of this.#waysOf(i))
+    if (way === 'both') {
+      ip('link', 'set', name, 'down');
+    } else if (way === 'members') {
+      for (const { from, to } of this.#waysOf(i)) {
         ip('-n', from, 'neigh', 'replace', to, 'lladdr', UNUSED_MAC, 'dev', 'eth0', 'nud', 'permanent');
-    else if (way === 'mute') ip('netns', 'exec', name, 'tc', 'qdisc', 'replace', 'dev', 'eth0', ...DROP_ALL);
-    else run('tc', 'qdisc', 'replace', 'dev', name, ...DROP_ALL);
+      }
+    } else if (way === 'mute') {
+      ip('netns', 'exec', name, 'tc', 'qdisc', 'replace', 'dev', 'eth0', ...DROP_ALL);
+    } else {
+      run('tc', 'qdisc', 'replace', 'dev', name, ...DROP_ALL);
+    }
   }
 
   /** Ends the partition. Packets were dropped, but connections stay open. */

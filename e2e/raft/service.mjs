@@ -60,7 +60,9 @@ export class Service {
     }
   }
 
-  /** @returns `{ value }` or `{ error, leaderHint }`; LOST and LATE: not known. NOT_SENT, NOT_LEADER: it did not happen */
+  /**
+   * @returns `{ value }` or `{ error, leaderHint }`; LOST and LATE: not known. NOT_SENT, NOT_LEADER: it did not happen
+   */
   invoke(i, op, name, limitMs = 6000, more = {}) {
     const child = this.#children[i];
     if (child?.connected !== true) return Promise.resolve({ error: 'NOT_SENT' });

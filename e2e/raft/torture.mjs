@@ -88,7 +88,9 @@ async function client(number) {
     if (error === undefined) {
       history.push({ ...operation, value, ended: performance.now() });
       if (kind === 'increment') progress(to);
-    } else if (kind === 'increment' && !didNotHappen(error)) history.push(operation);
+    } else if (kind === 'increment' && !didNotHappen(error)) {
+      history.push(operation);
+    }
     if (error !== undefined) {
       to = leaderHint === undefined ? (to + 1) % SIZE : Number(leaderHint.slice(1));
       await sleep(20);

@@ -34,8 +34,12 @@ interopSuite('access control with the Java client and mqadmin', ['jdk', 'maven']
       innerClientAuthenticationCredentials: JSON.stringify(inner),
     };
     cluster = new LocalCluster({
-      ...{ directory: join(directory, 'cluster'), nameServers: 1, brokers: 2 },
-      ...{ brokerProperties: keys, namesrvProperties: keys, credentials: inner },
+      directory: join(directory, 'cluster'),
+      nameServers: 1,
+      brokers: 2,
+      brokerProperties: keys,
+      namesrvProperties: keys,
+      credentials: inner,
     });
     await cluster.start();
     await cluster.createTopic('orders', 4);

@@ -59,7 +59,8 @@ beforeAll(async () => {
   directory = await temporaryDirectory('connection-limit');
   deployment = new Deployment(directory);
   const { names, controllers } = await deployment.nameServers(1, 1, keys);
-  const namesrvAddr = (addresses['name server'] = names[0]?.address ?? '');
+  const namesrvAddr = names[0]?.address ?? '';
+  addresses['name server'] = namesrvAddr;
   const brokers = await deployment.brokers(1, namesrvAddr, controllers, keys);
   await startAll(deployment.processes);
   const admin = deployment.admin(namesrvAddr, controllers, { credentials: credentialsOf('cluster') });
@@ -84,7 +85,8 @@ beforeAll(async () => {
   const [port = 0] = await freePorts(1, [0, 1]);
   const ports = { grpcServerPort: port, remotingListenPort: port + 1, bindAddress: '127.0.0.1' };
   await deployment.add('proxy', 'mqproxy', port, { ...keys, ...ports, namesrvAddr }).start();
-  [addresses.grpc, addresses.proxy] = [`127.0.0.1:${port}`, `127.0.0.1:${port + 1}`];
+  addresses.grpc = `127.0.0.1:${port}`;
+  addresses.proxy = `127.0.0.1:${port + 1}`;
 });
 
 afterEach(async () => {
@@ -108,7 +110,9 @@ describe.each([
       let lost = 0;
       const connectHonestly = async (): Promise<RemotingClient> => {
         const client = await hold('honest', address);
-        client.onConnectionLost(() => (lost += 1));
+        client.onConnectionLost(() => {
+          lost += 1;
+        });
         return client;
       };
       const honest = [await connectHonestly()];

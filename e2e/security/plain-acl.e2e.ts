@@ -55,8 +55,14 @@ const send = (topic: string, group = 'g', code: number = RequestCode.SEND_MESSAG
 const sendV1 = (topic: string): OutgoingRequest => ({
   code: RequestCode.SEND_MESSAGE,
   header: {
-    ...{ producerGroup: 'g', topic, defaultTopic: 'TBW102', defaultTopicQueueNums: 1 },
-    ...{ queueId: 0, sysFlag: 0, bornTimestamp: 1, flag: 0 },
+    producerGroup: 'g',
+    topic,
+    defaultTopic: 'TBW102',
+    defaultTopicQueueNums: 1,
+    queueId: 0,
+    sysFlag: 0,
+    bornTimestamp: 1,
+    flag: 0,
   },
   body: Buffer.from('text'),
 });
@@ -73,8 +79,11 @@ const heartbeat = (data: object): OutgoingRequest => ({
 function requestsOn(topic: string): OutgoingRequest[] {
   const pull = { queueOffset: 0, maxMsgNums: 1, sysFlag: 4, commitOffset: 0, suspendTimeoutMillis: 0, subVersion: 0 };
   const consumer = {
-    ...{ groupName: 'g', consumeType: 'CONSUME_ACTIVELY', messageModel: 'CLUSTERING' },
-    ...{ consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET', subscriptionDataSet: [{ topic, subString: '*' }] },
+    groupName: 'g',
+    consumeType: 'CONSUME_ACTIVELY',
+    messageModel: 'CLUSTERING',
+    consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET',
+    subscriptionDataSet: [{ topic, subString: '*' }],
   };
   return [
     send(topic),
@@ -161,8 +170,9 @@ interopSuite('ACL 1.0 compared with RocketMQ 4.9.7', ['jdk', 'maven'], () => {
     plain = await start({ aclEnable: 'true' });
     const on = { authenticationEnabled: 'true', authorizationEnabled: 'true' };
     migrated = await start({ ...on, migrateAuthFromV1Enabled: 'true' });
-    for (const broker of [java, plain, migrated])
+    for (const broker of [java, plain, migrated]) {
       await eventually(LIMIT_MS, `the accounts at ${broker.address}`, () => allows(broker, GROUP_ONLY, send(RETRY)));
+    }
     for (const account of ACCOUNTS) inJava.set(account, await decisions(java, account, CHECKED));
   });
 
@@ -175,12 +185,14 @@ interopSuite('ACL 1.0 compared with RocketMQ 4.9.7', ['jdk', 'maven'], () => {
 
   async function differences(broker: ServerProcess, accounts: readonly Account[]): Promise<object[]> {
     const found: object[] = [];
-    for (const account of accounts)
+    for (const account of accounts) {
       for (const [index, isAllowed] of (await decisions(broker, account, CHECKED)).entries()) {
         const { code, header, body } = CHECKED[index] as OutgoingRequest;
-        if (isAllowed !== inJava.get(account)?.[index])
+        if (isAllowed !== inJava.get(account)?.[index]) {
           found.push({ account, code, header, body: String(body), isAllowed });
+        }
       }
+    }
     return found.slice(0, 5);
   }
 
@@ -226,7 +238,8 @@ interopSuite('ACL 1.0 compared with RocketMQ 4.9.7', ['jdk', 'maven'], () => {
   it("checks the original topic of a send-back, and the group of a retry topic instead of the sender's", async () => {
     const requests = [sendBack('t'), send('%RETRY%other', 'g'), send(RETRY, 'other')];
     expect(await decisions(java, GROUP_ONLY, requests)).toEqual([true, true, false]);
-    for (const broker of [plain, migrated])
+    for (const broker of [plain, migrated]) {
       expect(await decisions(broker, GROUP_ONLY, requests)).toEqual([false, false, true]);
+    }
   });
 });

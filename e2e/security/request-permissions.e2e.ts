@@ -36,8 +36,14 @@ beforeAll(async () => {
     innerClientAuthenticationCredentials: JSON.stringify(inner),
   };
   cluster = new LocalCluster({
-    ...{ directory, nameServers: 1, brokers: 1, credentials: inner },
-    ...{ namesrvProperties: keys, brokerProperties: keys, proxy: true, proxyProperties: keys },
+    directory,
+    nameServers: 1,
+    brokers: 1,
+    credentials: inner,
+    namesrvProperties: keys,
+    brokerProperties: keys,
+    proxy: true,
+    proxyProperties: keys,
   });
   await cluster.start();
 }, LIMIT_MS);
@@ -74,7 +80,8 @@ async function callRows(broker: string, endpoint: string): Promise<string[]> {
     await createUser(broker, user, { policies: [{ entries }] });
     users.set(permissions.join(' and '), user);
   }
-  const [topic, group] = [{ name: 'called' }, { name: 'called' }];
+  const topic = { name: 'called' };
+  const group = { name: 'called' };
   const naming = { topic, group, messageQueue: { topic }, messages: [{ topic }] };
   const calls: (readonly [string, object])[] = [
     ['Telemetry of a producer', { settings: { publishing: { topics: [topic] } } }],

@@ -46,7 +46,8 @@ describe.each([
     if (tlsKeys !== undefined) tls = isEnforced ? clientTlsOptions(directory, 'client') : { rejectUnauthorized: false };
     deployment = new Deployment(directory);
     const { names, controllers } = await deployment.nameServers(1, 1, keys);
-    [nameServer, controller] = [names[0] as ServerProcess, controllers];
+    nameServer = names[0] as ServerProcess;
+    controller = controllers;
     replicas = await deployment.brokers(2, nameServer.address, controller, keys);
     await startAll(deployment.processes);
     operator = deployment.admin(nameServer.address, controller, { credentials: inner, ...(tls && { tls }) });
@@ -106,9 +107,11 @@ describe.each([
         [RequestCode.UPDATE_CONTROLLER_CONFIG]: {},
         [RequestCode.CLEAN_BROKER_DATA]: { ...group, isCleanLivingBroker: 'true' },
       };
-      for (const [code, header] of Object.entries(steps))
-        for (const user of [undefined, poor])
+      for (const [code, header] of Object.entries(steps)) {
+        for (const user of [undefined, poor]) {
           expect([code, (await invoke(controller, Number(code), user, header)).code]).toEqual([code, NO_PERMISSION]);
+        }
+      }
       expect(await groupState()).toEqual(before);
     },
     LIMIT_MS,
@@ -149,12 +152,14 @@ describe.each([
         h: '0',
         batonHop: '1',
       } as const;
-      for (const { name, address } of replicas)
-        for (const user of [undefined, poor])
+      for (const { name, address } of replicas) {
+        for (const user of [undefined, poor]) {
           expect([name, (await invoke(address, RequestCode.SEND_MESSAGE_V2, user, header)).code]).toEqual([
             name,
             NO_PERMISSION,
           ]);
+        }
+      }
     },
     LIMIT_MS,
   );
@@ -162,7 +167,9 @@ describe.each([
   it(
     'expensive requests and role changes are rejected',
     async () => {
-      const [names, broker, before] = [nameServer.address, await master(), await groupState()];
+      const names = nameServer.address;
+      const broker = await master();
+      const before = await groupState();
       const invented = {
         clusterName: 'Evil',
         brokerName: 'evil',
@@ -198,9 +205,11 @@ describe.each([
           { syncStateSet: [3] },
         ],
       ];
-      for (const [address, code, header, body] of attacks)
-        for (const user of [undefined, poor])
+      for (const [address, code, header, body] of attacks) {
+        for (const user of [undefined, poor]) {
           expect([code, (await invoke(address, code, user, header, body)).code]).toEqual([code, NO_PERMISSION]);
+        }
+      }
       expect(await groupState()).toEqual(before);
     },
     LIMIT_MS,
@@ -211,8 +220,9 @@ describe.each([
     async () => {
       const names = Array.from({ length: 20 }, (_, index) => `guess-${index}`);
       const broker = await masterOf(operator, replicas);
-      for (const accessKey of names)
+      for (const accessKey of names) {
         await invoke(broker.address, RequestCode.GET_BROKER_CONFIG, { accessKey, secretKey: 'x' });
+      }
       await eventually(LIMIT_MS, 'all are written', () => names.every((name) => broker.output.includes(`"${name}"`)));
     },
     LIMIT_MS,
@@ -225,8 +235,9 @@ describe.each([
       const before = await groupState();
       // At most the handshake response: max offset and epochs.
       const most = 20 + 12 * before.masterEpoch;
-      for (const way of new Set([undefined, tls]))
+      for (const way of new Set([undefined, tls])) {
         expect(await probePort(port + 1, way, replicaHandshake(id), most)).toBeLessThanOrEqual(most);
+      }
       expect(await groupState()).toEqual(before);
     },
     LIMIT_MS,

@@ -165,8 +165,9 @@ interopSuite('the Java broker 5.4.0 opens a store of ours', ['jdk', 'maven'], ()
 
   it('as its successor left it after a clean stop', async () => {
     const events = await readThrough(stoppedStore);
-    for (const load of LOADS)
+    for (const load of LOADS) {
       expectLoad(events, load, load.topic === 'store-orders' ? load.count + AFTER_FAILOVER : load.count);
+    }
     reportMeasurements('java-opens-our-store', { store: 'stopped', events: events.length });
   });
 });

@@ -258,7 +258,8 @@ interopSuite("stores of RocketMQ's and of ours, opened by each other", ['jdk', '
 
   it('store-5.4.0 wrote extended queue units; we find their tags, write more, and it reads that', async () => {
     const more = { enableConsumeQueueExt: 'true', mappedFileSizeConsumeQueueExt: '4096' };
-    const [extended, plain] = [fresh(), fresh()];
+    const extended = fresh();
+    const plain = fresh();
     const steps = plan(5, 'store-5.4.0');
     await write('store-5.4.0', extended, steps, 'stop', more);
     await write('store-5.4.0', plain, steps);

@@ -28,8 +28,9 @@ export function checkErrorLogs(): void {
     log.partialLine = lines.pop() ?? '';
     return lines.filter(isUnexpected).map((line) => `${path}: ${line}`);
   });
-  if (unexpected.length > 0)
+  if (unexpected.length > 0) {
     throw new Error(`unexpected error logs (see allowErrorLogs):\n${unexpected.slice(0, MAX_LINES).join('\n')}`);
+  }
 }
 
 const startCluster = LocalCluster.prototype.start;

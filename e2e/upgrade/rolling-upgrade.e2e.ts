@@ -55,11 +55,12 @@ class Tables {
       const number = index + 1;
       return { topic: `Stage-${number}`, queues: number, retries: number, offsets: `{"0":${number}}` };
     });
-    for (const { name, address } of this.brokers)
+    for (const { name, address } of this.brokers) {
       await eventually(LIMIT_MS, `${name} has all tables`, async () => {
         expect(await this.of(address)).toEqual(due);
         return true as const;
       });
+    }
   }
 
   private async of(address: string): Promise<unknown[]> {
@@ -83,8 +84,8 @@ class Tables {
 }
 
 /**
- * Merges the journal of a killed broker into its JSON files. The command may find nothing to do, because a running broker
- * also rewrites those files within seconds of a change.
+ * Merges the journal of a killed broker into its JSON files. The command may find nothing to do, because a running
+ * broker also rewrites those files within seconds of a change.
  */
 function checkpointMetadata(broker: ServerProcess): void {
   const bin = cliOf('mqbroker');
@@ -108,8 +109,9 @@ async function replace(
   });
   await part.kill(signal);
   if (signal === 'SIGKILL') checkpointMetadata(part);
-  if (latestTopic !== undefined)
+  if (latestTopic !== undefined) {
     expect(readFileSync(join(part.directory, 'store/config/topics.json'), 'utf8')).toContain(`"${latestTopic}"`);
+  }
   part.build = by;
   await part.start();
 }

@@ -73,7 +73,9 @@ interopSuite('a Java master and slave become a group of ours, on the same files'
     let rejected = 0;
     // The client does not retry within this time.
     const args = { namesrv, group: 'upgrade-p', sendTimeoutMs: 30_000, ...what };
-    const producer = run('Producer', args, ({ event }) => (rejected += event === 'rejected' ? 1 : 0));
+    const producer = run('Producer', args, ({ event }) => {
+      rejected += event === 'rejected' ? 1 : 0;
+    });
     expect(await producer.first('done', STEP_MS)).toMatchObject({ acked: count, gaveUp: 0 });
     await producer.stop();
     return rejected;
@@ -275,8 +277,9 @@ interopSuite('a Java master and slave become a group of ours, on the same files'
     }
     const { master, slave, cluster } = stores();
     const kept = join(directory, 'kept');
-    for (const file of ['topics.json', 'subscriptionGroup.json'])
+    for (const file of ['topics.json', 'subscriptionGroup.json']) {
       await cp(join(master, 'config', file), join(kept, file));
+    }
     for (const store of [master, slave]) {
       rmSync(store, { recursive: true, force: true });
       await cp(kept, join(store, 'config'), { recursive: true });

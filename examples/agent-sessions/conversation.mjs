@@ -1,7 +1,7 @@
 // The state of a conversation, derived from the events in its lite topic. The worker and the browser both use it.
 //
-// A worker that takes a prompt first appends `start` with a new claim, which fences earlier workers. Tokens are numbered, so an
-// event that is stored or delivered twice changes nothing.
+// A worker that takes a prompt first appends `start` with a new claim, which fences earlier workers. Tokens are
+// numbered, so an event that is stored or delivered twice changes nothing.
 //
 //   { type: 'start', turn, claim, prompt }
 //   { type: 'token', turn, claim, index, text }

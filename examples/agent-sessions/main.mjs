@@ -15,7 +15,8 @@ const cluster = new LocalCluster({
   brokers: 2,
   brokerProperties: { allAckInSyncStateSet: 'true' },
 });
-let worker, gateway;
+let worker;
+let gateway;
 
 async function createTopicsAndGroups() {
   const { topics, groups } = cluster.admin;
@@ -32,11 +33,12 @@ async function createTopicsAndGroups() {
     groupName: 'workers',
     attributes: { '+lite.bind.topic': 'prompts', '+lite.sub.wildcard': 'true' },
   });
-  for (const groupName of ['gateway', 'history'])
+  for (const groupName of ['gateway', 'history']) {
     await groups.save(address, {
       groupName,
       attributes: { '+lite.bind.topic': 'replies', '+lite.sub.model': 'Exclusive' },
     });
+  }
 }
 
 function startWorker() {

@@ -49,8 +49,9 @@ async function handlePrompt({ liteTopic: id, body }) {
     ...(one.isDone ? [{ role: 'assistant', content: one.tokens.join('') }] : []),
   ]);
   let index = tokens.length;
-  for await (const text of model.reply({ messages, partial: tokens.join('') }))
+  for await (const text of model.reply({ messages, partial: tokens.join('') })) {
     await append({ type: 'token', index: index++, text });
+  }
   await append({ type: 'end' });
 }
 

@@ -23,7 +23,9 @@ async function open(machine: SimMachine): Promise<ReplicaLogFixture> {
 /** Simulated time passes only while the world runs. */
 async function simulate(run: () => Promise<void>) {
   let isDone = false;
-  const result = run().finally(() => (isDone = true));
+  const result = run().finally(() => {
+    isDone = true;
+  });
   await Promise.all([result, world.run(600_000, () => isDone).then(() => assert.ok(isDone, 'the test hangs'))]);
 }
 

@@ -29,10 +29,14 @@ export class LineLog implements ReplicaLog {
   minOffset = () => (this.maxOffset() > 0 ? 0 : -1);
   maxOffset = () => this.file.bytes();
   confirmOffset = () => this.confirmed;
-  setConfirmOffset = (offset: number) => void (this.confirmed = offset);
+  setConfirmOffset = (offset: number) => {
+    this.confirmed = offset;
+  };
   confirmedEnd = () => this.endBefore(this.confirmed);
   unsyncedTailLost = () => this.mayHaveLostTail;
-  clearLostTail = () => void (this.mayHaveLostTail = false);
+  clearLostTail = () => {
+    this.mayHaveLostTail = false;
+  };
   failure = () => this.error;
   truncateIncompleteTail = () => this.truncate(this.endBefore(Infinity)).then(this.maxOffset);
 
@@ -79,7 +83,8 @@ export class LineLog implements ReplicaLog {
 
   /** After a failed write or sync, the content of the file is unknown until the next start. */
   private fail = (error: unknown): never => {
-    throw (this.error = error as Error);
+    this.error = error as Error;
+    throw this.error;
   };
 
   private read(start: number, end: number) {
@@ -92,6 +97,9 @@ export class LineLog implements ReplicaLog {
   private findLines() {
     let end = this.endBefore(Infinity);
     const [intact = ''] = this.read(end, Infinity).toString('latin1').split('\0');
-    for (const line of intact.split('\n').slice(0, -1)) this.bounds.push((end += line.length + 1));
+    for (const line of intact.split('\n').slice(0, -1)) {
+      end += line.length + 1;
+      this.bounds.push(end);
+    }
   }
 }

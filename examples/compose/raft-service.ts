@@ -15,7 +15,9 @@ class KeyValueStore implements StateMachine {
     return Buffer.from('stored');
   }
   snapshot = () => encode([...this.values]);
-  restore = (snapshot: Buffer) => void (this.values = new Map(JSON.parse(snapshot.toString())));
+  restore = (snapshot: Buffer) => {
+    this.values = new Map(JSON.parse(snapshot.toString()));
+  };
 }
 
 const [directory = 'data/kv', index = '0', portList = '7100,7110,7120'] = process.argv.slice(2);

@@ -13,7 +13,10 @@ const matching = (pattern) =>
   pages
     .filter(({ route }) => pattern.test(route))
     .map(({ route, title }) => ({ text: title.split(':')[0], link: linkOf(route) }));
-/** `target` makes the browser load TypeDoc's pages, which VitePress's router does not know. A sidebar's "Next page" would drop it. */
+/**
+ * `target` makes the browser load TypeDoc's pages, which VitePress's router does not know. A sidebar's "Next page"
+ * would drop it.
+ */
 const api = { text: 'API', link: '/api/', target: '_self' };
 
 /** Lists the pages of docs/ that no group names, so that a new page is never unreachable. */

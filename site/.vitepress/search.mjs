@@ -1,6 +1,7 @@
 /**
- * Chinese has no spaces, so a run of Chinese characters is split into single characters and overlapping pairs. Together with
- * `combineWith: 'AND'`, that finds any phrase. VitePress sends the source of this function to the browser: it must be self-contained.
+ * Chinese has no spaces, so a run of Chinese characters is split into single characters and overlapping pairs. Together
+ * with `combineWith: 'AND'`, that finds any phrase. VitePress sends the source of this function to the browser: it must
+ * be self-contained.
  */
 export function tokenize(text) {
   const words = text.match(/\p{Script=Han}+|(?:(?!\p{Script=Han})[\p{L}\p{N}])+/gu) ?? [];

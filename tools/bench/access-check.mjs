@@ -25,10 +25,14 @@ const READ_AT_ONCE = 50;
 const host = nodeHost(silentLog);
 const credentials = (user) => ({ accessKey: `user-${user}`, secretKey: `secret-${user}` });
 const entries = Array.from({ length: number('rules') }, (_, rule) => ({
-  ...{ resource: `Topic:orders-${rule}`, actions: ['Pub'], decision: 'Allow' },
+  resource: `Topic:orders-${rule}`,
+  actions: ['Pub'],
+  decision: 'Allow',
 }));
 const users = Array.from({ length: number('users') }, (_, user) => ({
-  ...{ username: credentials(user).accessKey, password: credentials(user).secretKey, userType: 'Normal' },
+  username: credentials(user).accessKey,
+  password: credentials(user).secretKey,
+  userType: 'Normal',
   policies: [{ policyType: 'Custom', entries }],
 }));
 const directory = new Directory();
@@ -46,22 +50,18 @@ const peer = { remote: '127.0.0.1:50000' };
 const body = Buffer.alloc(1024, 'x');
 const sends = Array.from({ length: SENDS }, (_, at) => {
   const header = Requests.SendMessageV2.header.encode({
-    ...{
-      producerGroup: 'bench',
-      topic: `orders-${at % entries.length}`,
-      defaultTopic: 'TBW102',
-      defaultTopicQueueNums: 4,
-      queueId: at % 4,
-      sysFlag: 0,
-      bornTimestamp: Date.now(),
-      flag: 0,
-    },
-    ...{
-      properties: `UNIQ_KEY\u0001${String(at).padStart(32, '0')}\u0002WAIT\u0001true\u0002`,
-      reconsumeTimes: 0,
-      unitMode: false,
-      batch: false,
-    },
+    producerGroup: 'bench',
+    topic: `orders-${at % entries.length}`,
+    defaultTopic: 'TBW102',
+    defaultTopicQueueNums: 4,
+    queueId: at % 4,
+    sysFlag: 0,
+    bornTimestamp: Date.now(),
+    flag: 0,
+    properties: `UNIQ_KEY\u0001${String(at).padStart(32, '0')}\u0002WAIT\u0001true\u0002`,
+    reconsumeTimes: 0,
+    unitMode: false,
+    batch: false,
   });
   const who = credentials(at % users.length);
   const signed = signWith(host.checksums, who)({ code: RequestCode.SEND_MESSAGE_V2, header, body });

@@ -51,14 +51,15 @@ async function benchClients(args) {
       const where = { namesrv: cluster.namesrvAddress, endpoint: cluster.grpcEndpoint ?? '' };
       const { producers, consumers } = await clientsIn(join(directory, 'client'));
       let sent = 0;
-      for (let round = 1; round <= Number(values.rounds); round++)
+      for (let round = 1; round <= Number(values.rounds); round++) {
         for (const [client, start] of Object.entries(producers)) {
           const measurements = await measure(start({ ...load, ...where }), limitMs);
           process.stdout.write(`${JSON.stringify({ client, round, ...measurements })}\n`);
           sent += measurements.sent;
         }
+      }
       const messages = Math.min(sent, MAX_CONSUMED);
-      for (let round = 1; round <= Number(values.rounds); round++)
+      for (let round = 1; round <= Number(values.rounds); round++) {
         for (const [index, [client, start]] of Object.entries(consumers).entries()) {
           const measurements = await measure(
             start({ ...where, topic: TOPIC, group: `bench-${round}-${index}`, messages }),
@@ -66,6 +67,7 @@ async function benchClients(args) {
           );
           process.stdout.write(`${JSON.stringify({ client, round, messages, ...measurements })}\n`);
         }
+      }
     } finally {
       await cluster.stop();
     }

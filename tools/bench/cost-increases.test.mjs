@@ -11,7 +11,10 @@ const git = (...args) =>
   spawnSync('git', args, { cwd: new URL('../..', import.meta.url), encoding: 'utf8' }).stdout ?? '';
 const baselineAt = (commit) => JSON.parse(git('show', `${commit}:${BASELINE}`) || '{}');
 
-/** The costs that have risen without a reason in `message`. A new workload raises nothing, an absent cost is 0, and a removed workload could hide any increase. */
+/**
+ * The costs that have risen without a reason in `message`. A new workload raises nothing, an absent cost is 0, and a
+ * removed workload could hide any increase.
+ */
 function unexplainedIncreases(before, after, message) {
   if (/^Cost-Increase: *\S/m.test(message)) return [];
   const removed = Object.keys(before).filter((workload) => !(workload in after));

@@ -18,8 +18,10 @@ export function table(head, rows, textColumns = 1) {
 
 /** Replaces what is between `<!-- name -->` and `<!-- /name -->`. @throws Error if a marker is missing */
 export function withSection(page, name, text) {
-  const [open, close] = [`<!-- ${name} -->`, `<!-- /${name} -->`];
-  const [from, to] = [page.indexOf(open), page.indexOf(close)];
+  const open = `<!-- ${name} -->`;
+  const close = `<!-- /${name} -->`;
+  const from = page.indexOf(open);
+  const to = page.indexOf(close);
   if (from < 0 || to < from) throw new Error(`expected ${open} and ${close} in the page`);
   return `${page.slice(0, from)}${open}\n\n${text}\n\n${page.slice(to)}`;
 }

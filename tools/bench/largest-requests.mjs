@@ -78,8 +78,13 @@ const sent = {
 };
 const group = { clusterName: 'DefaultCluster', brokerName: 'broker-a' };
 const registered = (brokerName, compressed) => ({
-  ...{ clusterName: 'Other', brokerName, brokerId: '0', brokerAddr: '127.0.0.1:1', haServerAddr: '127.0.0.1:2' },
-  ...{ bodyCrc32: '0', compressed: String(compressed) },
+  clusterName: 'Other',
+  brokerName,
+  brokerId: '0',
+  brokerAddr: '127.0.0.1:1',
+  haServerAddr: '127.0.0.1:2',
+  bodyCrc32: '0',
+  compressed: String(compressed),
 });
 const role = { masterAddress: 'x:1', masterEpoch: '0', syncStateSetEpoch: '0', masterBrokerId: '1' };
 const staticTopic = { topic: 'Static', readQueueNums: '4', writeQueueNums: '4', perm: '6' };

@@ -1,5 +1,6 @@
 // Measures a broker with more and more lite topics, and writes the tables and the plot of docs/benchmarks.md:
-//   node tools/bench/lite-topics.mjs [--side batonmq] [--side java] [--counts 1000,10000,100000,1000000] [--messages 100000]
+//   node tools/bench/lite-topics.mjs [--side batonmq] [--side java] [--counts 1000,10000,100000,1000000] [--messages
+//   100000]
 // A side that is not measured keeps its results, in lite-topics/results.json; `--side none` only writes the documents.
 // Needs Linux and a build of the working tree; the Java side also a JDK and Maven.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';

@@ -5,8 +5,9 @@ export async function sideBySide(sides, open, rounds) {
   const heard = sides.map(() => []);
   const opened = [];
   for (const side of sides) opened.push(await open(side));
-  for (let round = 0; round < rounds; round++)
+  for (let round = 0; round < rounds; round++) {
     for (const [index, { round: run }] of opened.entries()) heard[index].push(await run());
+  }
   for (const { close } of opened) await close();
   return heard;
 }
@@ -26,13 +27,14 @@ export async function alternateSuspended(sides, open, rounds) {
       opened.push(await open(side));
       side.signal('SIGSTOP');
     }
-    for (let round = 0; round < rounds; round++)
+    for (let round = 0; round < rounds; round++) {
       for (const [index, { round: run }] of opened.entries()) {
         sides[index].signal('SIGCONT');
         await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
         heard[index].push(await run());
         sides[index].signal('SIGSTOP');
       }
+    }
   } finally {
     // Resume even after a failure: a suspended process cannot shut down.
     for (const side of sides) side.signal('SIGCONT');

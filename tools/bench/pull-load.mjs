@@ -72,8 +72,16 @@ export class Heads {
 /** @returns a function that encodes the request for an offset, reusing one buffer */
 function requestFor(topic, queueId, filter) {
   const header = Requests.PullMessage.header.encode({
-    ...{ consumerGroup: 'bench', topic, queueId, queueOffset: SOMEWHERE, maxMsgNums: 32, commitOffset: 0 },
-    ...{ sysFlag: WITH_SUBSCRIPTION, suspendTimeoutMillis: 0, subVersion: 0, ...filter },
+    consumerGroup: 'bench',
+    topic,
+    queueId,
+    queueOffset: SOMEWHERE,
+    maxMsgNums: 32,
+    commitOffset: 0,
+    sysFlag: WITH_SUBSCRIPTION,
+    suspendTimeoutMillis: 0,
+    subVersion: 0,
+    ...filter,
   });
   const parts = [];
   encodeFrame({ code: RequestCode.PULL_MESSAGE, opaque: queueId, flag: 0, header }, (part) => parts.push(part));
@@ -96,7 +104,9 @@ export async function pullLoad(address, topic) {
   let failed = (_error) => {};
   const heads = new Heads((head, bodyBytes) => heard(head, bodyBytes));
   const socket = createConnection({
-    ...{ host: address.slice(0, split), port: Number(address.slice(split + 1)), noDelay: true },
+    host: address.slice(0, split),
+    port: Number(address.slice(split + 1)),
+    noDelay: true,
     onread: {
       buffer: Buffer.alloc(READ_BYTES),
       callback: (size, buffer) => {
@@ -129,15 +139,23 @@ export async function pullLoad(address, topic) {
         failed = reject;
         const offsets = new Float64Array(queues);
         heard = (head, bodyBytes) => {
-          const [opaque, code, next] = [numberAt(head, OPAQUE), numberAt(head, CODE), numberAt(head, NEXT)];
-          if (code === OFFSET_MOVED || !(next > offsets[opaque]))
+          const opaque = numberAt(head, OPAQUE);
+          const code = numberAt(head, CODE);
+          const next = numberAt(head, NEXT);
+          if (code === OFFSET_MOVED || !(next > offsets[opaque])) {
             return reject(new Error(`pull at ${offsets[opaque]}: ${head}`));
+          }
           latencies.push(performance.now() - askedAt[opaque]);
           if (code === 0) bytes += bodyBytes;
           offsets[opaque] = next;
-          if (next < count) sendPull(opaque, next);
-          else if (--left === 0) resolve(undefined);
-          else if (left >= queues) sendPull(opaque, (offsets[opaque] = 0));
+          if (next < count) {
+            sendPull(opaque, next);
+          } else if (--left === 0) {
+            resolve(undefined);
+          } else if (left >= queues) {
+            offsets[opaque] = 0;
+            sendPull(opaque, 0);
+          }
         };
         for (let queueId = 0; queueId < queues; queueId++) sendPull(queueId, 0);
       });

@@ -1,5 +1,6 @@
-// Runs the special cases, in alternating rounds on the same disk. A case is a file in cases/ that exports title, variants,
-// measurements and open(side, variant) -> { round(), close() }. Tables go to standard error, and JSON to standard output.
+// Runs the special cases, in alternating rounds on the same disk. A case is a file in cases/ that exports title,
+// variants, measurements and open(side, variant) -> { round(), close() }. Tables go to standard error, and JSON to
+// standard output.
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { PLACE } from '../build/old-build.mjs';

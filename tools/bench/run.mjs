@@ -1,10 +1,13 @@
-// Compares this build with RocketMQ (java), Kafka, NATS JetStream, all three, or a commit; without --against, measures it alone:
-//   npm run bench -- [--against <all | java | kafka | nats | commit>] [--before COMMIT] [--row ID] [--rounds 3] [--minutes N] [--quick]
-// Against all it rewrites comparison/results.json, and the documents that quote it; other results go to .nx/bench/results.
-// Needs Linux, a JDK, Maven, Go, 60 GB of free disk space, and an otherwise idle machine.
+// Compares this build with RocketMQ (java), Kafka, NATS JetStream, all three, or a commit; without --against, measures
+// it alone:
+//   npm run bench -- [--against <all | java | kafka | nats | commit>] [--before COMMIT] [--row ID] [--rounds 3]
+//   [--minutes N] [--quick]
+// Against all it rewrites comparison/results.json, and the documents that quote it; other results go to
+// .nx/bench/results. Needs Linux, a JDK, Maven, Go, 60 GB of free disk space, and an otherwise idle machine.
 //   --before  also measures this earlier commit in six rows, for a table of before and after
 //   --minutes stops after this time, and reports the remaining rows as missing
-//   --row     only the rows whose id starts with this, such as three/ or one/grpc; repeatable. The others keep their results
+//   --row     only the rows whose id starts with this, such as three/ or one/grpc; repeatable.
+//             The others keep their results
 //   --quick   checks that everything works: one short round, which is not published
 //   --report  only rewrites the documents from results.json
 //   --case    runs a special case in cases/ instead, for 7 rounds; repeatable
@@ -43,9 +46,11 @@ expect(
   'no --before, --minutes, --row or --quick with --case',
 );
 
-if (values.report) await report();
-else if (cases.length > 0) await runCases(cases, against, rounds);
-else {
+if (values.report) {
+  await report();
+} else if (cases.length > 0) {
+  await runCases(cases, against, rounds);
+} else {
   // The exit handlers kill the servers, which may be suspended.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(1));
   const ids = ROW_IDS.filter((id) => prefixes.length === 0 || prefixes.some((prefix) => id.startsWith(prefix)));

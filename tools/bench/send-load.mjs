@@ -82,7 +82,8 @@ class SendConnection {
   /** Sends a number of messages. @returns each message's latency in ms */
   run(count) {
     this.#latencies = new Float64Array(count);
-    this.#toSend = this.#toHear = count;
+    this.#toSend = count;
+    this.#toHear = count;
     return new Promise((resolve, reject) => {
       this.#done = (error) => (error ? reject(error) : resolve(this.#latencies));
       this.#send(Math.min(count, this.#window));
@@ -95,7 +96,8 @@ class SendConnection {
     while (count > 0) {
       const size = Math.min(count, BATCH);
       for (let i = 0, at = 0; i < size; i++, at += this.#frame.length) {
-        const opaque = (this.#next = (this.#next + 1) & 0x7fff_ffff);
+        const opaque = (this.#next + 1) & 0x7fff_ffff;
+        this.#next = opaque;
         this.#sentAt[opaque % this.#window] = now;
         this.#batch.writeInt32BE(opaque, at + OPAQUE_AT);
         this.#batch.write(hex(opaque), at + this.#idAt, 'latin1');
@@ -126,8 +128,8 @@ class SendConnection {
 
 /**
  * @param address of the master
- * @param options topic with at least as many queues as connections, bytes of a body; `nextLiteTopic` returns the number of
- * each message's lite topic
+ * @param options topic with at least as many queues as connections, bytes of a body; `nextLiteTopic` returns the number
+ * of each message's lite topic
  */
 export async function sendLoad(address, options) {
   const { topic, bytes, connections = 4, window = 64, nextLiteTopic } = options;

@@ -39,8 +39,9 @@ class Side {
 
   /** Signals all processes of this side. */
   signal(name) {
-    for (const { running, pid } of this.#clusters.flatMap(({ nodes }) => [...nodes]))
+    for (const { running, pid } of this.#clusters.flatMap(({ nodes }) => [...nodes])) {
       if (running) process.kill(pid, name);
+    }
   }
 
   /** Total CPU time of this side's processes; NaN if unavailable. */

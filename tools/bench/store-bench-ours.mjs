@@ -1,4 +1,5 @@
-// Our side of the store benchmark, the twin of tools/bench/java/store/StoreBench.java: the same arguments, steps and events.
+// Our side of the store benchmark, the twin of tools/bench/java/store/StoreBench.java: the same arguments, steps and
+// events.
 import { closeSync, ftruncateSync, openSync, readFileSync, readSync, unlinkSync, writeSync } from 'node:fs';
 import { createRequire } from 'node:module';
 
@@ -158,16 +159,18 @@ function memory() {
 
 async function step([word, first, second]) {
   if (word === 'append') return append(Number(first), Number(second));
-  if (word === 'read')
+  if (word === 'read') {
     return read(
       (max) => Math.max(0, max - Math.floor(TAIL_MESSAGES / QUEUES)),
       (max) => max,
     );
-  if (word === 'readOld')
+  }
+  if (word === 'readOld') {
     return read(
       () => 0,
       (max) => Math.floor((max * 3) / 4),
     );
+  }
   if (word === 'write') return write(Number(first) * 2 ** 20, Number(second));
   if (word === 'memory') return memory();
   if (word === 'backMemory') return backMemory(Number(first));

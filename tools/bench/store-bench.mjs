@@ -58,7 +58,10 @@ const say = (text) => process.stderr.write(`${text}\n`);
 
 /** Results by metric name and implementation, one number per round. */
 const measurements = {};
-const note = (name, make, value) => (measurements[name] ??= { ours: [], java: [] })[make].push(value);
+const note = (name, make, value) => {
+  measurements[name] ??= { ours: [], java: [] };
+  return measurements[name][make].push(value);
+};
 
 async function javaCommand() {
   const programs = join(HERE, '..', '..', 'e2e', 'dist', 'java-programs.js');
@@ -108,7 +111,9 @@ async function run(make, dir, steps, { sync = false, fileMb = 0 } = {}) {
   given.push(`steps=${steps.join(',')}`);
   const child = spawn(command, [...args, ...given], { stdio: ['pipe', 'pipe', 'pipe'] });
   let errors = '';
-  child.stderr.on('data', (bytes) => (errors = (errors + bytes).slice(-4000)));
+  child.stderr.on('data', (bytes) => {
+    errors = (errors + bytes).slice(-4000);
+  });
   child.stdin.on('error', () => {});
   const seen = [];
   const ended = new Promise((resolve) => child.once('close', resolve));
@@ -196,8 +201,9 @@ async function coldRead() {
   const megabytes = Number(values['cold-mb']);
   if (megabytes < 128) throw new Error('--cold-mb: at least 128, so that the tail reads stay in the last quarter');
   const options = { fileMb: Math.max(1, Math.floor(megabytes / 16)) };
-  for (const make of IMPLEMENTATIONS)
+  for (const make of IMPLEMENTATIONS) {
     await run(make, join(root, `cold-${make}`), [`write:${megabytes}:1`, 'stop'], options);
+  }
   await alternate(async (make) => {
     const dir = join(root, `cold-${make}`);
     evict(dir);
@@ -208,8 +214,9 @@ async function coldRead() {
       options,
     );
     const { perSecond, cpuNs, bytes, diskBytes } = events.filter(({ event }) => event === 'read')[WARM_UPS];
-    if (diskBytes < bytes * 0.8)
+    if (diskBytes < bytes * 0.8) {
       throw new Error(`${make} read ${bytes} bytes, only ${diskBytes} of them from the disk`);
+    }
     note('coldRead', make, perSecond);
     note('coldReadCpuNs', make, cpuNs);
   });
@@ -237,7 +244,8 @@ const ratio = (name) => {
   const of = measurements[name];
   if (of === undefined) return null;
   const lessIsBetter = /Ms$|Us$|Ns$|^memory$/.test(name);
-  const [ours, java] = [median(of.ours), median(of.java)];
+  const ours = median(of.ours);
+  const java = median(of.java);
   return round(lessIsBetter ? java / ours : ours / java);
 };
 

@@ -65,7 +65,9 @@ async function sendRound(broker, load, status) {
 
 /** Downloads the objects with the SDK alone, and discards them. */
 async function rawRound(keys) {
-  const [left, beganMs, cpu] = [[...keys], performance.now(), process.cpuUsage()];
+  const left = [...keys];
+  const beganMs = performance.now();
+  const cpu = process.cpuUsage();
   let bytes = 0;
   const download = async () => {
     for (let Key = left.pop(); Key !== undefined; Key = left.pop()) {
@@ -74,7 +76,8 @@ async function rawRound(keys) {
     }
   };
   await Promise.all(Array.from({ length: RAW_DOWNLOADS_AT_ONCE }, download));
-  const [mebibytes, { user, system }] = [bytes / 2 ** 20, process.cpuUsage(cpu)];
+  const mebibytes = bytes / 2 ** 20;
+  const { user, system } = process.cpuUsage(cpu);
   return {
     MiBPerSecond: (mebibytes * 1000) / (performance.now() - beganMs),
     cpuMsPerMiB: (user + system) / 1000 / mebibytes,
@@ -83,7 +86,9 @@ async function rawRound(keys) {
 
 /** The backlog is several times the cache, so each round is cold. */
 async function readRound(broker, reader, perQueue, status) {
-  const [before, threadBefore, beganMs] = [cpuMsOf(broker), mainThreadMsOf(broker), performance.now()];
+  const before = cpuMsOf(broker);
+  const threadBefore = mainThreadMsOf(broker);
+  const beganMs = performance.now();
   const mebibytes = (await reader.run(QUEUES, perQueue)).bytes / 2 ** 20;
   return {
     MiBPerSecond: (mebibytes * 1000) / (performance.now() - beganMs),
@@ -142,7 +147,8 @@ try {
   );
   const chunks = (await seaweed.keys()).filter((key) => /\/segments\/.*\/\d+$/.test(key));
   const reader = await pullLoad(tiered.address, TOPIC);
-  const [raw, cold] = [[], []];
+  const raw = [];
+  const cold = [];
   for (let round = 0; round <= rounds; round++) {
     raw.push(await rawRound(chunks));
     cold.push(await readRound(tiered, reader, (rounds * PER_ROUND) / QUEUES, status));

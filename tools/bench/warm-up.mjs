@@ -1,5 +1,5 @@
-// Repeats a load until its rate has stopped rising and the JVMs have stopped compiling. The rate alone is not enough: on
-// few cores, a JVM can stay at half its final rate for a minute.
+// Repeats a load until its rate has stopped rising and the JVMs have stopped compiling. The rate alone is not enough:
+// on few cores, a JVM can stay at half its final rate for a minute.
 import { compilerCpuDuring, sum } from './capacity/usage.mjs';
 import { median } from './statistics.mjs';
 

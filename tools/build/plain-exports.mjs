@@ -1,7 +1,8 @@
-// TypeScript compiles `export { name } from` to a getter on `exports`. V8 keeps an object with such getters as a hash table
-// and cannot inline through it, so every use of another package's constant or function costs a lookup and a call. That was
-// 8 % of a broker's CPU time per send. The build therefore turns the getters of the packages' entry points into assignments.
-// Both forms behave alike as long as no exported name is reassigned, and no package imports its own entry point.
+// TypeScript compiles `export { name } from` to a getter on `exports`. V8 keeps an object with such getters as a hash
+// table and cannot inline through it, so every use of another package's constant or function costs a lookup and a call.
+// That was 8 % of a broker's CPU time per send. The build therefore turns the getters of the packages' entry points
+// into assignments. Both forms behave alike as long as no exported name is reassigned, and no package imports its own
+// entry point.
 import { existsSync, readFileSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 
 const GETTER =

@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 
 const ROOT = join(import.meta.dirname, '../..');
-/** On Windows, npm runs scripts with cmd.exe: no variable assignments, `$`, single quotes, globs or POSIX file commands. */
+/**
+ * On Windows, npm runs scripts with cmd.exe: no variable assignments, `$`, single quotes, globs or POSIX file commands.
+ */
 const POSIX_ONLY = /(^|&& )(\w+=|(rm|cp|mv|mkdir|export) )|[$'*]/;
 
 test('npm scripts also run on Windows', () => {

@@ -1,5 +1,6 @@
 // Compiles with TypeScript 7: node tools/build/tsc.mjs build|typecheck [project directories...]
-// Without directories it compiles all workspaces in one process. (`tsc` on the PATH is TypeScript 6, which ESLint and Nx need.)
+// Without directories it compiles all workspaces in one process. (`tsc` on the PATH is TypeScript 6, which ESLint and
+// Nx need.)
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { entryPoints, makeExportsPlain } from './plain-exports.mjs';
@@ -18,5 +19,6 @@ const tsc = (...args) =>
 process.exitCode = tsc('--build', ...configs);
 entryPoints().forEach(makeExportsPlain);
 // These import the packages' build output, so they are checked once it is complete.
-if (mode === 'typecheck' && named.length === 0)
+if (mode === 'typecheck' && named.length === 0) {
   for (const project of ['tools', 'examples/compose']) process.exitCode ||= tsc('--project', project);
+}

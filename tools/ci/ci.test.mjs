@@ -40,19 +40,21 @@ test('shards are balanced by duration', () => {
 });
 
 test('steps whose inputs changed come first in every run', () => {
-  for (let run = 0; run < SHARDS; run++)
+  for (let run = 0; run < SHARDS; run++) {
     assert.deepEqual(selected(['docs/glossary.md', 'e2e/admin/alerts.e2e.ts'], run).slice(0, 2), [
       'site',
       'admin/alerts',
     ]);
+  }
 });
 
 test('the mandatory suites exist', () => {
-  for (const pattern of MANDATORY_SUITES)
+  for (const pattern of MANDATORY_SUITES) {
     assert.ok(
       steps.some(({ name }) => pattern.test(name)),
       String(pattern),
     );
+  }
 });
 
 test('the command of a suite selects only that suite and exits with 0', () => {
@@ -86,7 +88,8 @@ test('a step fails on an exit code or a signal', NEEDS_BASH, async (t) => {
 
 test('a step that passes when repeated is flaky, and one that fails twice fails', NEEDS_BASH, async (t) => {
   t.mock.method(console, 'log', () => {});
-  const [runner, file] = [new Runner(), temporaryFile(t)];
+  const runner = new Runner();
+  const file = temporaryFile(t);
   await runner.run({ name: 'flaky', command: `test -e '${file}' || ! touch '${file}'` }, { repeat: true });
   await runner.run({ name: 'broken', command: 'false' }, { repeat: true });
   assert.deepEqual([runner.flakySteps, runner.failedSteps, runner.failed], [['flaky'], ['broken'], 1]);
@@ -94,7 +97,9 @@ test('a step that passes when repeated is flaky, and one that fails twice fails'
 
 test('a step that ignores SIGTERM is stopped at the time limit, and does not fail', NEEDS_BASH, async (t) => {
   t.mock.method(console, 'log', () => {});
-  const [runner, file, limit] = [new Runner(), temporaryFile(t), new AbortController()];
+  const runner = new Runner();
+  const file = temporaryFile(t);
+  const limit = new AbortController();
   const command = `trap '' TERM; sleep 3600 & touch '${file}'; wait`;
   const running = runner.run({ name: 'slow', command }, { repeat: true, stop: limit.signal });
   while (!existsSync(file)) await setTimeout(10);
@@ -112,7 +117,9 @@ test('a step ends although it leaves a process behind that holds its output', NE
 
 test('a step that hangs is repeated without a time limit', NEEDS_BASH, async (t) => {
   t.mock.method(console, 'log', () => {});
-  const [runner, file, limit] = [new Runner(), temporaryFile(t), new AbortController()];
+  const runner = new Runner();
+  const file = temporaryFile(t);
+  const limit = new AbortController();
   const command = `test -e '${file}' || { touch '${file}'; sleep 3600; }`;
   const running = runner.run({ name: 'hung', command }, { hung: limit.signal });
   while (!existsSync(file)) await setTimeout(10);

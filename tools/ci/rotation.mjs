@@ -31,8 +31,8 @@ export function shardsOf(steps, durations) {
 /**
  * The optional steps of one run, in order: those whose inputs have changed, then the run's shard.
  * @param changedFiles paths relative to the repository root
- * @param runNumber selects the shard. Each turn of a shard starts at another step, so that a machine that has no time for
- * the whole shard does not always leave out the same steps.
+ * @param runNumber selects the shard. Each turn of a shard starts at another step, so that a machine that has no time
+ * for the whole shard does not always leave out the same steps.
  */
 export function selectSteps(steps, durations, changedFiles, runNumber) {
   const changed = steps.filter(({ inputs }) => inputs.some((input) => changedFiles.some((file) => input.test(file))));

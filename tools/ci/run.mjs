@@ -48,8 +48,9 @@ printList(`Optional steps (changed inputs, then shard ${(RUN_NUMBER % SHARDS) + 
 const runner = new Runner();
 for (const command of readme) await runner.run({ name: command, command });
 await runSteps(mandatoryChecks, 2, (check) => runner.run(check));
-for (const suite of suites.filter(isMandatory))
+for (const suite of suites.filter(isMandatory)) {
   await runner.run(suite, { repeat: true, hung: AbortSignal.timeout(HUNG_MINUTES * 60_000) });
+}
 
 const stop = AbortSignal.timeout(msUntil(STOP_MINUTES));
 const mayStart = () => msUntil(START_MINUTES) > 0;

@@ -28,11 +28,12 @@ function signalGroup(pid, signal) {
   }
 }
 
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
   process.once(signal, () => {
     for (const pid of groups) signalGroup(pid, signal);
     process.kill(process.pid, signal);
   });
+}
 
 /**
  * Runs a command in bash until it ends or `stop` aborts. Prints the output at the end, so that concurrent steps do not
@@ -49,7 +50,11 @@ async function attempt({ name, command }, stop) {
   groups.add(child.pid);
   const streams = [child.stdout, child.stderr];
   let output = '';
-  for (const stream of streams) stream.setEncoding('utf8').on('data', (text) => (output += text));
+  for (const stream of streams) {
+    stream.setEncoding('utf8').on('data', (text) => {
+      output += text;
+    });
+  }
   const kill = () => {
     signalGroup(child.pid, 'SIGKILL');
     // A process that has left the group may still hold the pipes.
@@ -91,9 +96,9 @@ export class Runner {
 
   /**
    * @param {{ name: string, command: string }} step
-   * @param {{ repeat?: boolean, stop?: AbortSignal, hung?: AbortSignal }} options `repeat` runs a failed step once more.
-   * `stop` ends the step without a result. `hung`, used instead of `stop`, ends only the first attempt and then repeats the
-   * step, so that a machine that is merely slow does not fail it.
+   * @param {{ repeat?: boolean, stop?: AbortSignal, hung?: AbortSignal }} options `repeat` runs a failed step once
+   * more. `stop` ends the step without a result. `hung`, used instead of `stop`, ends only the first attempt and then
+   * repeats the step, so that a machine that is merely slow does not fail it.
    * @returns the duration in seconds if the step passed
    */
   async run(step, { repeat = false, stop, hung } = {}) {
@@ -126,7 +131,10 @@ export function printList(title, names) {
   if (names.length > 0) console.log(`\n${title}: ${names.join('; ')}`);
 }
 
-/** Calls `run` for the steps in order, `jobs` at a time, while `mayStart()` holds. Resolves to the steps that were not started. */
+/**
+ * Calls `run` for the steps in order, `jobs` at a time, while `mayStart()` holds. Resolves to the steps that were not
+ * started.
+ */
 export async function runSteps(steps, jobs, run, mayStart = () => true) {
   const queue = [...steps];
   const worker = async () => {

@@ -1,6 +1,9 @@
 import { readdirSync } from 'node:fs';
 
-/** The suites of every CI run: the deployment guide's page, a group with Java brokers, the upgrades and the official clients. */
+/**
+ * The suites of every CI run: the deployment guide's page, a group with Java brokers, the upgrades and the official
+ * clients.
+ */
 export const MANDATORY_SUITES = [
   /^deployment\/controller-mode$/,
   /^failover\/mixed-groups$/,
@@ -19,7 +22,8 @@ export function listSuites() {
       .map((file) => ({
         name: `${area}/${file.replace('.e2e.ts', '')}`,
         inputs: [new RegExp(`^e2e/${area}/${file}$`)],
-        // Without --forceExit, Jest waits forever for a server that a failed test has left behind. The runner ends that server.
+        // Without --forceExit, Jest waits forever for a server that a failed test has left behind. The runner ends that
+        // server.
         command: `npm run e2e --silent --workspace @batonmq/e2e -- --forceExit --runTestsByPath ${area}/${file}`,
       })),
   );

@@ -1,6 +1,9 @@
 // Pure parsers for references in comments and docs: sections (`broker.md 2.3`), known losses and links.
 
-/** What can be cited of a page of docs/protocol: sections (`4`, `4.3`), numbered points of a section (`15.22`), rows (`A1`, `14.1 #3`). */
+/**
+ * What can be cited of a page of docs/protocol: sections (`4`, `4.3`), numbered points of a section (`15.22`), rows
+ * (`A1`, `14.1 #3`).
+ */
 export function citable(page) {
   const found = new Set();
   let section = '';
@@ -8,9 +11,14 @@ export function citable(page) {
     const heading = /^#{2,4} (\d+(?:\.\d+)*)\b/.exec(line);
     const point = /^(\d+)\. /.exec(line);
     const row = /^\| ([A-Z]?)(\d+) \|/.exec(line);
-    if (heading) found.add((section = heading[1]));
-    else if (point) found.add(`${section}.${point[1]}`);
-    else if (row) found.add(row[1] === '' ? `${section} #${row[2]}` : row[1] + row[2]);
+    if (heading) {
+      section = heading[1];
+      found.add(section);
+    } else if (point) {
+      found.add(`${section}.${point[1]}`);
+    } else if (row) {
+      found.add(row[1] === '' ? `${section} #${row[2]}` : row[1] + row[2]);
+    }
   }
   return found;
 }

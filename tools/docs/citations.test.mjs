@@ -65,8 +65,9 @@ test('every link resolves', () => {
       const target = path === '' ? file : join(dirname(file), path);
       const isThere = existsSync(target);
       const page = isThere && statSync(target).isDirectory() ? join(target, 'README.md') : target;
-      if (!isThere || (anchor && !anchors(textOf.get(page) ?? '').has(anchor)))
+      if (!isThere || (anchor && !anchors(textOf.get(page) ?? '').has(anchor))) {
         dead.push(`${file}: ${path}#${anchor ?? ''}`);
+      }
     }
   }
   assert.deepEqual(dead, []);

@@ -53,9 +53,11 @@ export function testsByName() {
     Boolean,
   );
   const found = new Map();
-  for (const file of files.sort())
-    for (const { name, title } of heldBy(read(file), file.endsWith('.txt')))
+  for (const file of files.sort()) {
+    for (const { name, title } of heldBy(read(file), file.endsWith('.txt'))) {
       found.set(name, [...(found.get(name) ?? []), { file, title }]);
+    }
+  }
   return found;
 }
 

@@ -10,7 +10,9 @@ const pagesIn = (folder) =>
 const FENCE = /^```[^]*?^```/gm;
 const COMMENT = /(^| +)(#|\/\/) .*$/gm;
 
-/** What a translation must keep. Comments in code may be translated, and sentences may mention things in another order. */
+/**
+ * What a translation must keep. Comments in code may be translated, and sentences may mention things in another order.
+ */
 function untranslatedPartsOf(page) {
   const prose = page.replace(FENCE, '');
   return {
@@ -24,7 +26,11 @@ function untranslatedPartsOf(page) {
 }
 
 const translated = new Set([
-  ...['client-guide.md', 'durability.md', 'first-ten-minutes.md', 'operations.md', 'upgrade.md'],
+  'client-guide.md',
+  'durability.md',
+  'first-ten-minutes.md',
+  'operations.md',
+  'upgrade.md',
   ...pagesIn('docs/deployment').map((file) => `deployment/${file}`),
   ...pagesIn('docs/zh').map((file) => file.replaceAll('\\', '/')),
 ]);

@@ -1,5 +1,7 @@
-// Compares each package's public API with its api.txt: node tools/lint/api-report.mjs [--write] [package directories...]
-// Reads the build output. The reports are API Extractor's; they are not Markdown files, because they are no documentation.
+// Compares each package's public API with its api.txt: node tools/lint/api-report.mjs [--write] [package
+// directories...]
+// Reads the build output. The reports are API Extractor's; they are not Markdown files, because they are no
+// documentation.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -66,8 +68,8 @@ const nameOf = (block) =>
   block.match(block.startsWith('import ') ? /(\w+)(?: \})? from / : /^(?:declare |abstract )?\w+ (\w+)/)?.[1];
 
 /**
- * Keeps the exports and what they refer to. API Extractor also lists what is referred to only by `@internal` members, or
- * by the constructors of classes that are not exported: most of the store and of the broker.
+ * Keeps the exports and what they refer to. API Extractor also lists what is referred to only by `@internal` members,
+ * or by the constructors of classes that are not exported: most of the store and of the broker.
  */
 function reachableIn(declarations) {
   const isHiddenClass = (block) => /^class /.test(block) && !declarations.includes(`export { ${nameOf(block)} `);
@@ -88,7 +90,9 @@ function reportOf({ specifier, config }) {
   const { succeeded } = Extractor.invoke(config, {
     compilerState,
     localBuild: true,
-    messageCallback: (message) => (message.handled = message.logLevel !== ExtractorLogLevel.Error),
+    messageCallback: (message) => {
+      message.handled = message.logLevel !== ExtractorLogLevel.Error;
+    },
   });
   if (!succeeded) throw new Error(`API Extractor failed for ${specifier}; see its errors above`);
   const [report] = readdirSync(join(scratch, 'new'));

@@ -142,7 +142,8 @@ try {
 /** ESLint's output for one file: from its name to the next empty line. */
 const about = (file) => said.split(file)[1]?.split(/\n\s*\n/)[0] ?? '';
 const missed = violations.filter(({ file, rule }) => !about(file).includes(rule));
-for (const violation of violations)
+for (const violation of violations) {
   console.log(`${missed.includes(violation) ? 'MISSED' : 'caught'}: ${violation.what} (${violation.rule})`);
+}
 if (missed.length > 0) console.log(said.slice(-6000));
 process.exit(missed.length === 0 ? 0 : 1);

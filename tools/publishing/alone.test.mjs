@@ -1,5 +1,6 @@
-// Installs each published package in its own project, where it can load only the dependencies that it declares, and runs
-// its README's example there. Needs a build. To test some packages: node tools/publishing/alone.test.mjs raft mqbroker
+// Installs each published package in its own project, where it can load only the dependencies that it declares, and
+// runs its README's example there. Needs a build. To test some packages: node tools/publishing/alone.test.mjs raft
+// mqbroker
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
@@ -24,7 +25,9 @@ const selected = all.filter(({ shortName }) => isSelected(shortName));
 
 const directory = mkdtempSync(join(tmpdir(), 'batonmq-alone-'));
 process.once('exit', () => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));
-let env, registry, broker;
+let env;
+let registry;
+let broker;
 
 /** The cluster that examples expect at 127.0.0.1:9876: the group `billing` has consumed from the topic `orders`. */
 async function startExampleCluster() {
@@ -64,7 +67,9 @@ function emptyProject(name, registryUrl) {
   };
 }
 
-/** Returns a function that points an example at the test's cluster, and moves its own servers to free ports of loopback. */
+/**
+ * Returns a function that points an example at the test's cluster, and moves its own servers to free ports of loopback.
+ */
 async function relocation() {
   const [port, ...others] = await freePorts(5, [-2, 0, 1]);
   const moved = new Map();

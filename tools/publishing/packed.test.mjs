@@ -83,13 +83,14 @@ describe('process life cycle', () => {
     ['Consumer', 'start'],
     ['PullConsumer', 'receive'],
     ['SimpleConsumer', 'receive'],
-  ])
+  ]) {
     it(`a ${type} without a server keeps the process alive until it is stopped`, async () => {
       const source = `const consumer = new ${type}({ nameServers, group: 'g', topic: 't' }, () => {});
         setTimeout(() => consumer.stop().then(() => console.log('stopped')), 500).unref();
         await consumer.${call}().catch(() => {});`;
       assert.deepEqual(await offline(source), ['stopped']);
     });
+  }
 
   it('await using flushes and stops, and handler errors are visible by default', async () => {
     const { stderr } = await script(
@@ -151,7 +152,7 @@ describe('platforms', () => {
   for (const [format, outfile] of [
     ['esm', 'bundle.mjs'],
     ['cjs', 'bundle.cjs'],
-  ])
+  ]) {
     it(`the client works in an esbuild bundle (${format})`, async () => {
       const entryPoints = [write('entry.mjs', roundTrip(format))];
       const { warnings } = buildSync({
@@ -165,6 +166,7 @@ describe('platforms', () => {
       });
       assert.deepEqual([warnings, lines(await node(outfile))], [[], ['5000']]);
     });
+  }
 
   for (const [runtime, ...args] of [['bun'], ['deno', 'run', '--allow-all']]) {
     const skip = spawnSync(runtime, ['--version']).status !== 0 && `${runtime} is not installed`;
@@ -228,10 +230,11 @@ describe('README code', () => {
   // alone.test.mjs runs the first example of each package.
   for (const { file, code } of blocks.filter(
     ({ file, context }) => /^README\.md|\/client\/README\.md\.(?!1\.)/.test(file) && context === '',
-  ))
+  )) {
     it(`runs: ${file}`, async () => {
       await script(
         `${code.replaceAll('127.0.0.1:9876', broker.nameServers).replace("directory: 'data'", '$&, port: 0')}\nprocess.exit(0);`,
       );
     });
+  }
 });

@@ -20,7 +20,9 @@ export async function until(what, condition) {
   const deadline = performance.now() + TIMEOUT_MS;
   for (let last; ; await sleep(250)) {
     if (performance.now() > deadline) throw new Error(`timed out: ${what}`, { cause: last });
-    const result = await condition().catch((error) => void (last = error));
+    const result = await condition().catch((error) => {
+      last = error;
+    });
     if (result) return result;
   }
 }
@@ -45,8 +47,12 @@ export function startServer(command, args, options, ready) {
   const timer = setTimeout(kill, TIMEOUT_MS);
   return new Promise((resolve, reject) => {
     let output = '';
-    for (const stream of [child.stdout, child.stderr])
-      stream.on('data', (text) => ready.test((output += text)) && resolve(kill));
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.on('data', (text) => {
+        output += text;
+        return ready.test(output) && resolve(kill);
+      });
+    }
     child.once('error', reject);
     void closed.then((code) => {
       void kill();

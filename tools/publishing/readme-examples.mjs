@@ -29,8 +29,8 @@ const COMMANDS = {
 const BROKER_KEYS = `new Map([['storePathRootDir', 'store'], ['listenPort', '$PORT'], ['bindAddress', '127.0.0.1'], ['brokerIP1', '127.0.0.1']])`;
 
 /**
- * The libraries. The README's first code block runs, between `first` and `then`. It must print `prints`, and each text that the
- * README has in a comment after a `console.log`. It must exit with 0, unless it has `ready`.
+ * The libraries. The README's first code block runs, between `first` and `then`. It must print `prints`, and each text
+ * that the README has in a comment after a `console.log`. It must exit with 0, unless it has `ready`.
  */
 const PROGRAMS = {
   admin: { prints: /queueId/ },
@@ -89,14 +89,16 @@ function commandOf(readme, bin, { command = new RegExp(`^${bin} [^#\\n]*`, 'm'),
 function programOf(readme, { first = '', then = '', ready = undefined, prints = undefined }) {
   const code = /^```[tj]s\n([^]*?)^```/m.exec(readme)?.[1];
   if (code === undefined) return undefined;
-  if (/^export (async )?function /m.test(code) && then === '')
+  if (/^export (async )?function /m.test(code) && then === '') {
     throw new Error('the example only defines a function; call it, in the README or in PROGRAMS');
+  }
   const specifiers = [...code.matchAll(/ from '(@[^/']+\/[^/']+|[^/']+)/g)].map(([, name]) => name);
   return {
     source: `${first}\n${code}\n${then}`,
     imports: specifiers.filter((name) => !isBuiltin(name)),
     // A comment may go on with an explanation: `// 5: committed and applied`.
     printedLines: [...code.matchAll(/^ *console\.log\(.*\); \/\/ ([^:\n]*)/gm)].map(([, text]) => text),
-    ...{ ready, prints },
+    ready,
+    prints,
   };
 }

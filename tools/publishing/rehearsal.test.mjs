@@ -18,14 +18,18 @@ const VERSION = '99.0.0';
 const WEB = 'https://github.com/Example/batonmq';
 const lacks = (command, ...args) => spawnSync(command, args).status !== 0 && `${command} is not installed`;
 const names = publicPackages().map(({ manifest }) => manifest.name);
-let directory, clone, registry;
+let directory;
+let clone;
+let registry;
 
 /** Copies the built working tree to a repository whose remote is `WEB`. */
 async function copyClone() {
   const files = (await run('git', ['ls-files', '-co', '--exclude-standard'], { cwd: ROOT })).split('\n');
-  for (const path of [...files, ...publicPackages().map((one) => `${one.directory}/dist`)])
-    if (path !== '' && fs.existsSync(join(ROOT, path)))
+  for (const path of [...files, ...publicPackages().map((one) => `${one.directory}/dist`)]) {
+    if (path !== '' && fs.existsSync(join(ROOT, path))) {
       fs.cpSync(join(ROOT, path), join(clone, path), { recursive: true });
+    }
+  }
   fs.symlinkSync(join(ROOT, 'node_modules'), join(clone, 'node_modules'));
   await run('git', ['init'], { cwd: clone });
   await run('git', ['remote', 'add', 'origin', 'git@github.com:Example/batonmq.git'], { cwd: clone });
@@ -53,8 +57,11 @@ function emptyDirectory(name) {
   fs.mkdirSync(cwd);
   const env = {
     ...process.env,
-    ...{ 'npm_config_@batonmq:registry': registry, npm_config_cache: join(directory, 'cache') },
-    ...{ npm_config_prefer_offline: 'true', npm_config_audit: 'false', npm_config_update_notifier: 'false' },
+    'npm_config_@batonmq:registry': registry,
+    npm_config_cache: join(directory, 'cache'),
+    npm_config_prefer_offline: 'true',
+    npm_config_audit: 'false',
+    npm_config_update_notifier: 'false',
   };
   const options = { cwd, env };
   const write = (file, text) => fs.writeFileSync(join(cwd, file), text);
@@ -91,19 +98,27 @@ async function clusterKeys() {
   const [port, controllerPort] = await freePorts(2);
   const [namesrvAddr, controllerAddr] = [port, controllerPort].map((one) => `127.0.0.1:${one}`);
   const nameServer = {
-    ...{ listenPort: port, bindAddress: '127.0.0.1', kvConfigPath: 'kvConfig.json', enableControllerInNamesrv: true },
-    ...{
-      controllerDLegerPeers: `n0-${controllerAddr}`,
-      controllerDLegerSelfId: 'n0',
-      controllerStorePath: 'controller',
-    },
+    listenPort: port,
+    bindAddress: '127.0.0.1',
+    kvConfigPath: 'kvConfig.json',
+    enableControllerInNamesrv: true,
+    controllerDLegerPeers: `n0-${controllerAddr}`,
+    controllerDLegerSelfId: 'n0',
+    controllerStorePath: 'controller',
   };
   const replica = async () => {
     const [listenPort] = await freePorts(1, [-2, 0, 1]);
     return {
-      ...{ brokerName: 'broker-a', brokerIP1: '127.0.0.1', brokerIP2: '127.0.0.1', bindAddress: '127.0.0.1' },
-      ...{ listenPort, storePathRootDir: `store-${listenPort}`, namesrvAddr, controllerAddr },
-      ...{ enableControllerMode: true, allAckInSyncStateSet: true },
+      brokerName: 'broker-a',
+      brokerIP1: '127.0.0.1',
+      brokerIP2: '127.0.0.1',
+      bindAddress: '127.0.0.1',
+      listenPort,
+      storePathRootDir: `store-${listenPort}`,
+      namesrvAddr,
+      controllerAddr,
+      enableControllerMode: true,
+      allAckInSyncStateSet: true,
     };
   };
   return { namesrvAddr, controllerAddr, nameServer, replica };
@@ -131,8 +146,9 @@ describe('a release', { skip }, () => {
   const published = async (name) => /** @type {any} */ (await (await fetch(registry + name)).json());
 
   it('has one version for the workspace, its lock file, the chart and the image', () => {
-    for (const { file, field } of VERSION_FIELDS)
+    for (const { file, field } of VERSION_FIELDS) {
       assert.equal(fs.readFileSync(join(clone, file), 'utf8').match(field).at(-1), VERSION, file);
+    }
     for (const [path, entry] of Object.entries(readJson(clone, 'package-lock.json').packages)) {
       if (path.includes('node_modules')) continue;
       const ranges = Object.entries({ ...entry.dependencies, ...entry.devDependencies, ...entry.peerDependencies });
@@ -203,7 +219,8 @@ describe('a release', { skip }, () => {
   });
 
   it('fails over when started with npx, and loses no message of a client that is installed alone', async (t) => {
-    const [servers, app] = [emptyDirectory('servers'), emptyDirectory('app')];
+    const servers = emptyDirectory('servers');
+    const app = emptyDirectory('app');
     const { namesrvAddr, controllerAddr, nameServer, replica } = await clusterKeys();
     const stateIs = (expected) =>
       until(String(expected), async () =>

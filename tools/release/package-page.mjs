@@ -11,8 +11,9 @@ const NOT_PUBLISHED = /^Not yet on npm: .*(\n.+)*$/m;
  */
 export function webAddressOf(remote) {
   const url = URL.parse(remote.replace(/^(?![a-z+]+:\/\/)([^/:]{2,}):/, 'ssh://$1/'));
-  if (!['https:', 'ssh:'].includes(url?.protocol))
+  if (!['https:', 'ssh:'].includes(url?.protocol)) {
     throw new Error('expected an https or ssh address as the remote "origin"; change it with git remote set-url');
+  }
   return `https://${url.protocol === 'ssh:' ? url.hostname : url.host}${url.pathname.replace(/(\.git)?\/*$/, '')}`;
 }
 

@@ -27,8 +27,9 @@ test('no program depends on OpenTelemetry, etcd or the AWS SDK, except as an opt
 
 test('a package is published after its dependencies', () => {
   const names = packages.map(({ manifest }) => manifest.name);
-  for (const [at, { manifest }] of packages.entries())
+  for (const [at, { manifest }] of packages.entries()) {
     for (const name of Object.keys(manifest.dependencies ?? {})) assert.ok(names.indexOf(name) < at, manifest.name);
+  }
 });
 
 test('every form of a remote gives the web address, without credentials', () => {
@@ -38,10 +39,12 @@ test('every form of a remote gives the web address, without credentials', () => 
     'https://user:secret@example.com/Shop/mq.git/',
     'git@example.com:Shop/mq.git',
     'ssh://git@example.com:2222/Shop/mq.git',
-  ])
+  ]) {
     assert.equal(webAddressOf(remote), WEB, remote);
-  for (const remote of ['/srv/mq.git', '../mq', 'file:///srv/mq.git', 'C:/mq'])
+  }
+  for (const remote of ['/srv/mq.git', '../mq', 'file:///srv/mq.git', 'C:/mq']) {
     assert.throws(() => webAddressOf(remote), /git remote set-url/, remote);
+  }
 });
 
 test('only relative links outside code are changed', () => {
@@ -63,7 +66,8 @@ test('the links of each package page lead to files of the repository, and none s
   for (const one of packages) {
     const page = readmeWithLinks(read(one.directory, 'README.md'), one, WEB);
     assert.doesNotMatch(page, /\]\(\.|not (yet |published )+on npm/i, one.directory);
-    for (const [, path] of page.matchAll(/example\.com\/Shop\/mq\/\w+\/v[^/]+\/([^#)]*)/g))
+    for (const [, path] of page.matchAll(/example\.com\/Shop\/mq\/\w+\/v[^/]+\/([^#)]*)/g)) {
       assert.ok(existsSync(join(ROOT, path)), `${one.directory}: ${path}`);
+    }
   }
 });

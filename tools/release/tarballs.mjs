@@ -22,8 +22,9 @@ const wanted = process.argv
   );
 if (wanted.length === 0) fail(usage);
 const packages = withDependencies(wanted, all);
-if (!packages.every(({ directory, manifest }) => existsSync(join(ROOT, directory, manifest.main))))
+if (!packages.every(({ directory, manifest }) => existsSync(join(ROOT, directory, manifest.main)))) {
   fail(`the packages are not built: run "npm ci" and "npm run build" in ${ROOT}`);
+}
 
 /**
  * npm and pnpm look up a dependency in the registry even if the project has its tarball, but take a peer from the
@@ -31,7 +32,8 @@ if (!packages.every(({ directory, manifest }) => existsSync(join(ROOT, directory
  */
 function withoutLookups(manifest) {
   const isIn = (list, name) => list.some((one) => one.manifest.name === name);
-  const [dependencies, peerDependencies] = [{ ...manifest.dependencies }, { ...manifest.peerDependencies }];
+  const dependencies = { ...manifest.dependencies };
+  const peerDependencies = { ...manifest.peerDependencies };
   const peerDependenciesMeta = { ...manifest.peerDependenciesMeta };
   for (const [name, range] of Object.entries({ ...dependencies, ...peerDependencies })) {
     if (!isIn(all, name)) continue;

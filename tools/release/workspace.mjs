@@ -45,8 +45,9 @@ export function publicPackages(root = ROOT) {
 /** Returns the packages with those of `all` that they depend on, but without optional peers. */
 export function withDependencies(packages, all) {
   const found = new Set(packages);
-  for (const { manifest } of found)
+  for (const { manifest } of found) {
     for (const other of all) if (other.manifest.name in { ...manifest.dependencies }) found.add(other);
+  }
   return [...found];
 }
 

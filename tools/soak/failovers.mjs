@@ -16,7 +16,10 @@ export function nextFailover(master, previous) {
   return { kind: restarts % 3 === 1 ? 'stop' : 'kill' };
 }
 
-/** Replaces the master, and waits until all replicas are in sync again. A kill also hits a name server with its controller. */
+/**
+ * Replaces the master, and waits until all replicas are in sync again. A kill also hits a name server with its
+ * controller.
+ */
 export async function failOver(cluster, previous) {
   const master = await cluster.masterNode();
   const { kind, to } = nextFailover(master.name, previous);

@@ -107,9 +107,11 @@ export const FEATURES = {
         /** A new group must find the newest message of every key. */
         async verify(limitMs) {
           const reader = own(new PullConsumer({ ...consumer, group: 'compaction-reader' }));
-          for (const end = performance.now() + limitMs; newest.size > 0 && performance.now() < end;)
-            for (const n of (await reader.receive({ timeoutMs: 1000 })).map(numberOf))
+          for (const end = performance.now() + limitMs; newest.size > 0 && performance.now() < end;) {
+            for (const n of (await reader.receive({ timeoutMs: 1000 })).map(numberOf)) {
               if (n >= newest.get(compactionKeyOf(n))) newest.delete(compactionKeyOf(n));
+            }
+          }
           if (newest.size > 0) throw new Error(`${newest.size} keys lost their newest message: ${[...newest][0]}`);
         },
       };
@@ -131,8 +133,9 @@ export const FEATURES = {
     async open({ own, cluster, consumer: { topic, group }, deliver, repeat }) {
       // A new 5.x group would start at the end of each queue.
       const { address } = await cluster.masterNode();
-      for (let queueId = 0; queueId < QUEUES; queueId++)
+      for (let queueId = 0; queueId < QUEUES; queueId++) {
         await cluster.admin.groups.commit(address, group, { topic, queueId }, 0);
+      }
       const logger = { info() {}, debug() {}, warn() {}, error() {}, close() {} };
       const base = { endpoints: cluster.grpcEndpoint, namespace: '', logger, requestTimeout: 30_000 };
       const producer = new official.Producer({ ...base, topics: [topic] });

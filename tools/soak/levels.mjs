@@ -21,11 +21,14 @@ export function levelOf(values, slack) {
       part.filter((value) => value !== null),
       PEAK,
     );
-  const [middle, last] = [peakOf(values.slice(third, 2 * third)), peakOf(values.slice(2 * third))];
+  const middle = peakOf(values.slice(third, 2 * third));
+  const last = peakOf(values.slice(2 * third));
   return { middle, last, isLevel: last - middle <= Math.max(slack, TOLERATED_GROWTH * middle) };
 }
 
-/** @returns a description of each resource that still grows. Memory and descriptors of restarted nodes prove nothing. */
+/**
+ * @returns a description of each resource that still grows. Memory and descriptors of restarted nodes prove nothing.
+ */
 export const growthOf = (nodes) =>
   Object.entries(nodes).flatMap(([name, node]) =>
     Object.entries(RESOURCES).flatMap(([key, { title, slack }]) => {

@@ -34,12 +34,16 @@ export async function injectRandomFaults(cluster, prng, goesOn, onFault) {
 
   while (goesOn() && failure === undefined) {
     await sleep(prng.between(100, MAX_PAUSE_MS));
-    const [anyNode, fault] = [nodes[prng.int(nodes.length)], FAULTS[prng.int(FAULTS.length)]];
+    const anyNode = nodes[prng.int(nodes.length)];
+    const fault = FAULTS[prng.int(FAULTS.length)];
     const durationMs = prng.between(50, fault.maxMs);
     const { masterAddress } = prng.chance(MASTER_SHARE) ? await cluster.groupState().catch(() => ({})) : {};
     const node = nodes.find(({ address }) => address === masterAddress) ?? anyNode;
     if (active.has(node) || active.size >= MAX_AT_ONCE) continue;
-    const ended = inject(node, fault, durationMs).catch((error) => (failure ??= error));
+    const ended = inject(node, fault, durationMs).catch((error) => {
+      failure ??= error;
+      return failure;
+    });
     active.set(node, ended);
     void ended.then(() => active.delete(node));
   }

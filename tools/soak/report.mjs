@@ -35,7 +35,12 @@ export function markdown({ minutes, environment, node, load, failovers, features
   ].join('\n\n');
 }
 
-const [WIDTH, LEFT, RIGHT, HEADER, PANEL, PLOT] = [900, 55, 880, 50, 210, 150];
+const WIDTH = 900;
+const LEFT = 55;
+const RIGHT = 880;
+const HEADER = 50;
+const PANEL = 210;
+const PLOT = 150;
 
 export function plot({ minutes, seconds, failovers, nodes }) {
   const x = (second) => Math.round(LEFT + (second / (60 * minutes)) * (RIGHT - LEFT));

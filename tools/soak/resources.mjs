@@ -34,12 +34,15 @@ function unlessGone(read) {
   }
 }
 
-/** `fileReservedTime` is in whole hours, so files older than `retentionMs` are backdated; the broker then deletes them. */
+/**
+ * `fileReservedTime` is in whole hours, so files older than `retentionMs` are backdated; the broker then deletes them.
+ */
 export function expireFiles(broker, retentionMs) {
   const directory = join(broker.directory, 'store', 'commitlog');
   const expired = new Date(Date.now() - 2 * HOUR_MS);
-  for (const path of readdirSync(directory).map((name) => join(directory, name)))
+  for (const path of readdirSync(directory).map((name) => join(directory, name))) {
     unlessGone(() => Date.now() - statSync(path).mtimeMs > retentionMs && utimesSync(path, expired, expired));
+  }
 }
 
 export function deletedLogFiles(broker) {

@@ -1,8 +1,8 @@
 // Runs a three-replica cluster and its proxy with mixed traffic, retention and failovers:
 //   npm run soak -- [--minutes 30] [--rate 6] [--keep DIR] [--chaos SEED] [--inject-loss] [--report]
 // Exits with 0 only if no acknowledged message was lost, and memory, descriptors and disk use have levelled off.
-// A run of 30 minutes or more that passes rewrites tools/soak/results.json and the section of docs/benchmarks.md. A shorter
-// run does not judge the levels. Needs Linux.
+// A run of 30 minutes or more that passes rewrites tools/soak/results.json and the section of docs/benchmarks.md. A
+// shorter run does not judge the levels. Needs Linux.
 //   --rate         sends per second of each feature
 //   --keep         keeps stores, logs, results and the plot in DIR; a failed run keeps them anyway
 //   --chaos        kills, stops and freezes random nodes every few seconds, two at a time. Only loss is judged, because
@@ -40,7 +40,8 @@ const values = optionsOf(import.meta.url, {
   'inject-loss': { type: 'boolean', default: false },
   report: { type: 'boolean', default: false },
 });
-const [minutes, sendsPerSecond] = [Number(values.minutes), Number(values.rate)];
+const minutes = Number(values.minutes);
+const sendsPerSecond = Number(values.rate);
 const chaosSeed = values.chaos === undefined ? undefined : Number(values.chaos);
 if (!(minutes >= 2 && sendsPerSecond > 0 && Number.isInteger(chaosSeed ?? 0))) {
   process.stderr.write(
@@ -83,15 +84,17 @@ const say = (text) => process.stderr.write(`${(elapsedMs() / 60_000).toFixed(1).
 
 async function sampleResources() {
   const loads = [];
-  for (const { name } of cluster.nodes)
+  for (const { name } of cluster.nodes) {
     results.nodes[name] = { restarts: 0, memoryMb: [], descriptors: [], diskMb: [] };
+  }
   const pids = new Map(cluster.nodes.map(({ name, pid }) => [name, pid]));
   for (let index = 0; index <= SAMPLES && problems.length === 0; index++) {
     await sleepUntil((index * durationMs) / SAMPLES);
     results.seconds.push(Math.round(elapsedMs() / 1000));
     loads.push(loadavg()[0]);
     for (const node of cluster.nodes) {
-      const [usage, series] = [usageOf(node), results.nodes[node.name]];
+      const usage = usageOf(node);
+      const series = results.nodes[node.name];
       for (const key of Object.keys(RESOURCES)) series[key].push(usage?.[key] ?? null);
       if (node.running && node.pid !== pids.get(node.name)) series.restarts++;
       if (node.running) pids.set(node.name, node.pid);
@@ -141,8 +144,9 @@ async function soak() {
   results.features = traffic.counts();
   results.deletedLogFiles = Math.min(...brokers().map(deletedLogFiles));
   // Under random faults, a broker may never run for long enough to begin its retention.
-  if (results.deletedLogFiles === 0 && chaosSeed === undefined)
+  if (results.deletedLogFiles === 0 && chaosSeed === undefined) {
     problems.push('a broker has deleted no commit log file');
+  }
   if (judgesLevels) problems.push(...growthOf(results.nodes));
   checkAllRunning();
 }

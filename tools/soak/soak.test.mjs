@@ -59,7 +59,8 @@ test('of a restarted node, only the disk is judged', () => {
 
 test('the long-lived broker is never stopped, and is master after every third failover at least', () => {
   for (const elected of [LONG_LIVED_BROKER, 'broker-a/3']) {
-    const [kinds, masters] = [[], ['broker-a/2']];
+    const kinds = [];
+    const masters = ['broker-a/2'];
     while (kinds.length < 11) {
       const { kind, to = elected } = nextFailover(masters.at(-1), kinds);
       assert.ok(kind === 'switch' || masters.at(-1) !== LONG_LIVED_BROKER);

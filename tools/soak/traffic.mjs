@@ -48,8 +48,9 @@ export class Traffic {
       const opened = await feature.open({ ...shared, deliver, consumer: { nameServers, topic: name, group: name } });
       this.#streams.push({ name, checker, ...feature, ...opened });
     }
-    for (const stream of this.#streams)
+    for (const stream of this.#streams) {
       stream.sending = this.#send(stream).catch((error) => stream.checker.violation(error.message));
+    }
   }
 
   /** Counts by feature. Until `finish` has resolved, `lost` includes messages that are on their way. */
@@ -64,10 +65,12 @@ export class Traffic {
     this.#isSending = false;
     await Promise.all(this.#streams.map(({ sending }) => sending));
     const end = performance.now() + limitMs;
-    while (performance.now() < end && this.#streams.some(({ checker }) => checker.missing().length > 0))
+    while (performance.now() < end && this.#streams.some(({ checker }) => checker.missing().length > 0)) {
       await sleep(RETRY_MS);
-    for (const { verify, checker } of this.#streams)
+    }
+    for (const { verify, checker } of this.#streams) {
       await verify?.(limitMs).catch((error) => checker.violation(error.message));
+    }
     return this.#streams.flatMap(({ name, checker }) => checker.problems().map((problem) => `${name}: ${problem}`));
   }
 
@@ -77,7 +80,10 @@ export class Traffic {
     await Promise.allSettled(this.#clients.map((client) => client.stop()));
   }
 
-  /** @param {string} name   @param {{ open: Function, attributes?: string | Function, groupAttributes?: {} }} feature */
+  /**
+   * @param {string} name  
+   * @param {{ open: Function, attributes?: string | Function, groupAttributes?: {} }} feature
+   */
   async #create(name, { attributes = '', groupAttributes = {} }) {
     const { cluster } = this;
     const topic = { topicName: name, readQueueNums: QUEUES, writeQueueNums: QUEUES, perm: 6 };
@@ -91,7 +97,10 @@ export class Traffic {
     });
   }
 
-  /** One send at a time, on a fixed schedule: after a pause it catches up, so the average rate does not depend on the machine. */
+  /**
+   * One send at a time, on a fixed schedule: after a pause it catches up, so the average rate does not depend on the
+   * machine.
+   */
   async #send({ name, checker, send, batch = 1, isRolledBack = (_n) => false }) {
     const began = performance.now();
     for (let index = 0; this.#isSending; index++) {

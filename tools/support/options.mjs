@@ -6,7 +6,8 @@ import { parseArgs } from 'node:util';
  * @template {import('node:util').ParseArgsConfig['options']} Options
  * @param {string} url the tool's `import.meta.url`
  * @param {Options} options as for `parseArgs`
- * @returns {{ [Name in keyof Options]: any }} the option values; exits with code 0 on --help and with code 2 on an invalid option
+ * @returns {{ [Name in keyof Options]: any }} the option values; exits with code 0 on --help and with code 2 on an
+ * invalid option
  */
 export function optionsOf(url, options, usage = openingComment(url)) {
   try {

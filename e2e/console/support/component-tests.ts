@@ -23,13 +23,16 @@ export function componentTests(scene: { readonly tab: Tab }): void {
   it('keeps a dialog open until its change has ended, to show the error', async () => {
     const { tab } = scene;
     let pending: Route | undefined;
-    await tab.page.route('/api/createUser', (route) => void (pending = route));
+    await tab.page.route('/api/createUser', (route) => {
+      pending = route;
+    });
     await tab.begin('Create user', { 'User name': 'ann', Password: 'secret' });
     await tab.click('Create', tab.dialog);
     await soon('the change runs', async () => {
       expect(pending).toBeDefined();
-      for (const name of ['Cancel', 'Close'])
+      for (const name of ['Cancel', 'Close']) {
         expect(await tab.dialog.getByRole('button', { name }).isDisabled()).toBe(true);
+      }
     });
     await tab.page.keyboard.press('Escape');
     await pending?.fulfill({ status: 502, json: { code: 'CLUSTER_ERROR', message: 'changed only a' } });

@@ -13,7 +13,9 @@ export function groupTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
   it('shows the lag and the owner of each queue, and why a group is stuck', async () => {
     const { tab, cluster } = scene;
     let release = (): void => {};
-    const released = new Promise<void>((resolve) => (release = resolve));
+    const released = new Promise<void>((resolve) => {
+      release = resolve;
+    });
     const consumer = await shop().consume('shipping', 'orders', (body) =>
       body.includes('"c-3"') ? released : undefined,
     );

@@ -20,8 +20,9 @@ export function liteTopicTests(scene: Scene<LocalCluster>): void {
       attributes: { '+lite.bind.topic': 'replies', '+lite.sub.wildcard': 'true' },
     });
     const producer = new Producer({ nameServers: cluster.namesrvAddress });
-    for (const liteTopic of ['session-1', 'session-2', 'session-2'])
+    for (const liteTopic of ['session-1', 'session-2', 'session-2']) {
       await producer.send({ topic: 'replies', liteTopic, body: 'x' });
+    }
     await producer.stop();
 
     await tab.page.goto('/lite-topics');

@@ -48,12 +48,13 @@ export function messageTests(scene: Scene<LocalCluster>, shop: () => Shop): void
   it('pages through a search by tag and body, which can be cancelled and continued', async () => {
     const { tab, cluster } = scene;
     await cluster.createTopic('parcels', 2);
-    for (let at = 0; at < 180; at++)
+    for (let at = 0; at < 180; at++) {
       await shop().producer.send({
         topic: 'parcels',
         tags: at % 3 === 0 ? 'sea' : 'air',
         body: `${at % 2 ? '上海' : 'Oslo'} ${at}`,
       });
+    }
     const shows = async (count: number) => {
       await soon('the page', async () => expect(await tab.rows('Messages')).toHaveLength(count));
       return (await tab.rows('Messages')).map((row) => row[4]);

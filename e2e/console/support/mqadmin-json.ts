@@ -6,8 +6,16 @@ export type MqadminJson = <T>(command: string) => Promise<T>;
 export const mqadminJson =
   (...flags: string[]): MqadminJson =>
   async (command) => {
-    let [out, error] = ['', ''];
-    const streams = { out: (text: string) => void (out += text), error: (text: string) => void (error += text) };
+    let out = '';
+    let error = '';
+    const streams = {
+      out: (text: string) => {
+        out += text;
+      },
+      error: (text: string) => {
+        error += text;
+      },
+    };
     await main([...command.split(' '), '--json', ...flags], streams);
     if (out === '') throw new Error(`mqadmin ${command}: ${error}`);
     return JSON.parse(out);

@@ -5,7 +5,9 @@ import type { Cluster } from '../../harness/cluster';
 export const ORDERS = 40;
 export const HOSTILE = `<img src=x onerror="alert(1)"><script>alert(2)</script><a href="javascript:alert(3)">pay</a>`;
 
-/** Sample data: `billing` consumes `orders`, and `refunds` fails on every message of `payments` until it is repaired. */
+/**
+ * Sample data: `billing` consumes `orders`, and `refunds` fails on every message of `payments` until it is repaired.
+ */
 export class Shop {
   readonly receipts: SendReceipt[] = [];
   readonly refunded: string[] = [];
@@ -25,8 +27,9 @@ export class Shop {
   }
 
   async start(): Promise<void> {
-    for (const [topic, queues] of Object.entries({ orders: 4, payments: 1, clicks: 2 }))
+    for (const [topic, queues] of Object.entries({ orders: 4, payments: 1, clicks: 2 })) {
       await this.cluster.createTopic(topic, queues);
+    }
     for (let number = 0; number < ORDERS; number++) {
       const body = `{"order":900719925474099${number + 10},"customer":"c-${number % 7}","items":[{"sku":"tea","count":2}]}`;
       const tags = number % 10 === 0 ? 'express' : 'standard';

@@ -11,7 +11,15 @@ const SCREENSHOTS = process.env['BATONMQ_E2E_SCREENSHOTS'];
 
 /** Retries assertions until they hold. */
 export const soon = (what: string, assert: () => unknown): Promise<true> =>
-  eventually(LIMIT_MS, what, async () => (await assert(), true as const), 250);
+  eventually(
+    LIMIT_MS,
+    what,
+    async () => {
+      await assert();
+      return true as const;
+    },
+    250,
+  );
 
 /** A browser tab of the console, operated by roles and labels as a user would. It records every browser error. */
 export class Tab {
@@ -34,10 +42,14 @@ export class Tab {
     page.on('console', (line) => {
       if (['error', 'warning'].includes(line.type())) tab.errors.push(`${line.text()} ${line.location().url}`);
     });
-    page.on('dialog', (dialog) => (tab.errors.push(`a script opened a dialog: ${dialog.message()}`), dialog.dismiss()));
+    page.on('dialog', (dialog) => {
+      tab.errors.push(`a script opened a dialog: ${dialog.message()}`);
+      return dialog.dismiss();
+    });
     page.on('request', (request) => {
-      if (!/^data:/.test(request.url()) && !request.url().startsWith(baseURL))
+      if (!/^data:/.test(request.url()) && !request.url().startsWith(baseURL)) {
         tab.errors.push(`requested ${request.url()}`);
+      }
     });
     return tab;
   }
@@ -123,8 +135,9 @@ export class Tab {
 
   /** Also reaches the buttons behind a dialog, or in the closed menu. */
   private async press(...names: string[]): Promise<void> {
-    for (const name of names)
+    for (const name of names) {
       await this.page.locator(`.tools > button:is([title="${name}"], :text-is("${name}"))`).dispatchEvent('click');
+    }
   }
 
   private async inspect(name: string): Promise<void> {

@@ -10,7 +10,10 @@ export interface AdminCommand {
   readonly remember?: string;
   /** RocketMQ rejects it as well. */
   readonly rejected?: boolean;
-  /** Commands that cause the traffic that it counts. Brokers sample traffic every 10 s, and RocketMQ can forget it after a minute. */
+  /**
+   * Commands that cause the traffic that it counts. Brokers sample traffic every 10 s, and RocketMQ can forget it after
+   * a minute.
+   */
   readonly traffic?: readonly string[];
   /** The reason for an intended difference in BatonMQ's output. */
   readonly otherwise?: string;

@@ -57,9 +57,17 @@ async function sendOrders(cluster: Cluster, count: number): Promise<{ message: s
       const id = uniqueKey(n);
       const properties = { UNIQ_KEY: id, TAGS: n % 4 === 0 ? 'paid' : 'new', KEYS: `order-${n}`, WAIT: 'true' };
       const request = Requests.SendMessage.request({
-        ...{ producerGroup: 'writers', topic: 'orders', defaultTopic: 'TBW102', defaultTopicQueueNums: QUEUES },
-        ...{ queueId: n % QUEUES, sysFlag: 0, bornTimestamp: Date.now(), flag: 0 },
-        ...{ batch: false, reconsumeTimes: 0, unitMode: false },
+        producerGroup: 'writers',
+        topic: 'orders',
+        defaultTopic: 'TBW102',
+        defaultTopicQueueNums: QUEUES,
+        queueId: n % QUEUES,
+        sysFlag: 0,
+        bornTimestamp: Date.now(),
+        flag: 0,
+        batch: false,
+        reconsumeTimes: 0,
+        unitMode: false,
         properties: Object.entries(properties)
           .map(([name, value]) => pair(name, value))
           .join(''),
@@ -118,13 +126,14 @@ export class AdminState {
       });
       const { address } = await masterOf(cluster);
       await admin.groups.save(address, { groupName: 'halfway' });
-      for (let queueId = 0; queueId < QUEUES; queueId++)
+      for (let queueId = 0; queueId < QUEUES; queueId++) {
         await admin.groups.commit(
           address,
           'halfway',
           { brokerName: 'broker-a', topic: 'orders', queueId },
           MESSAGES / QUEUES / 2,
         );
+      }
       const client = (await admin.groups.connection('readers'))?.connectionSet[0]?.clientId ?? '';
       writeFileSync(
         join(directory, 'topics.json'),

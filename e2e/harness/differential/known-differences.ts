@@ -18,8 +18,16 @@ const TABLES: readonly KnownDifference[] = [
     reason: 'BatonMQ has no thread pools, request queues or Netty.',
     tables: {
       key: [
-        ...['*ThreadPoolNums', '*QueueCapacity', '*PoolSize', '*LoopNum', 'remotingWaitTimeMillsIn*', 'print*InMillis'],
-        ...['enablePrintJstack', 'enableGrpcEpoll', 'popReviveConcurrency', 'sharedByteBufferNum'],
+        '*ThreadPoolNums',
+        '*QueueCapacity',
+        '*PoolSize',
+        '*LoopNum',
+        'remotingWaitTimeMillsIn*',
+        'print*InMillis',
+        'enablePrintJstack',
+        'enableGrpcEpoll',
+        'popReviveConcurrency',
+        'sharedByteBufferNum',
       ],
     },
   },
@@ -28,7 +36,10 @@ const TABLES: readonly KnownDifference[] = [
     reason: 'They tune RocksDB, or add a copy of an index in it.',
     tables: {
       key: [
-        ...['*RocksDB*', '*Rocksdb*', 'persistConsumerOffsetIncrementally', 'transWriteOriginTransHalfEnable'],
+        '*RocksDB*',
+        '*Rocksdb*',
+        'persistConsumerOffsetIncrementally',
+        'transWriteOriginTransHalfEnable',
         'timerRecallToTimelineEnable',
       ],
     },
@@ -38,13 +49,13 @@ const TABLES: readonly KnownDifference[] = [
     reason: 'Recovery, lite delivery, recalls, redelivery and metrics export have no such variants.',
     tables: {
       key: [
-        ...[
-          'checkCommitLogOffsetOnRecover',
-          'commitLogRecoverMaxNum',
-          'enableLiteEventMode',
-          'popReviveSkipIfGroupAbsent',
-        ],
-        ...['appendTopicForTimerDeleteKey', 'timerRecallToTimeWheelEnable', 'timerWheelSnapshotIntervalMs'],
+        'checkCommitLogOffsetOnRecover',
+        'commitLogRecoverMaxNum',
+        'enableLiteEventMode',
+        'popReviveSkipIfGroupAbsent',
+        'appendTopicForTimerDeleteKey',
+        'timerRecallToTimeWheelEnable',
+        'timerWheelSnapshotIntervalMs',
         'metricsExportBatchMaxDataPoints',
       ],
     },
@@ -68,9 +79,17 @@ const TABLES: readonly KnownDifference[] = [
     reason: 'Its caches and internal timeouts are fixed.',
     tables: {
       key: [
-        ...['*CacheExpiredSeconds', '*CacheMaxNum', '*CacheRefreshSeconds', '*ExpiredInSeconds', 'transactionData*'],
-        ...['grpcProxyRelayRequestTimeoutInSeconds', 'localProxyConnectTimeoutMs', 'lockTimeoutMsInHandleGroup'],
-        ...['longPollingReserveTimeInMillis', 'maxLiteRenewNumPerChannel', 'grpcMaxConcurrentCallsPerConnection'],
+        '*CacheExpiredSeconds',
+        '*CacheMaxNum',
+        '*CacheRefreshSeconds',
+        '*ExpiredInSeconds',
+        'transactionData*',
+        'grpcProxyRelayRequestTimeoutInSeconds',
+        'localProxyConnectTimeoutMs',
+        'lockTimeoutMsInHandleGroup',
+        'longPollingReserveTimeInMillis',
+        'maxLiteRenewNumPerChannel',
+        'grpcMaxConcurrentCallsPerConnection',
       ],
     },
   },
@@ -79,8 +98,14 @@ const TABLES: readonly KnownDifference[] = [
     reason: 'It has no address server, latency probes, own traces or collection of client metrics.',
     tables: {
       key: [
-        ...['namesrvDomain*', 'sendLatencyEnable', 'startDetectorEnable', 'detectInterval', 'detectTimeout'],
-        ...['traceOn', 'regionId', 'metricCollector*'],
+        'namesrvDomain*',
+        'sendLatencyEnable',
+        'startDetectorEnable',
+        'detectInterval',
+        'detectTimeout',
+        'traceOn',
+        'regionId',
+        'metricCollector*',
       ],
     },
   },
@@ -393,7 +418,9 @@ const BEHAVIOR: readonly KnownDifference[] = [
 /** Every difference from RocketMQ's tables, and the known differences in behavior. */
 export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [...BEHAVIOR, ...REQUESTS, ...TABLES];
 
-/** The entries about responses and permissions, by step. One that no longer applies fails the differential suite too. */
+/**
+ * The entries about responses and permissions, by step. One that no longer applies fails the differential suite too.
+ */
 export const responseDifferenceList = Object.fromEntries(
   KNOWN_DIFFERENCES.flatMap(({ responses = {} }) => Object.entries(responses)),
 );

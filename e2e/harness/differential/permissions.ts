@@ -21,8 +21,8 @@ function requiredBy({ permissions }: RequestDeclaration, request: OutgoingReques
 }
 
 /**
- * Asks RocketMQ's authorization code what each step requires. Steps for which it requires nothing are left out: BatonMQ denies by
- * default.
+ * Asks RocketMQ's authorization code what each step requires. Steps for which it requires nothing are left out: BatonMQ
+ * denies by default.
  * @returns by step, both requirements
  */
 export async function requiredPermissions(

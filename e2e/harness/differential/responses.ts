@@ -27,8 +27,9 @@ export async function recordResponses(implementation: 'batonmq' | 'java', direct
       : new LocalCluster(options);
   const client = new RemotingClient(nodeHost(silentLog));
   for (const { code, servedBy } of standardRequests.values()) {
-    if (servedBy === 'client')
+    if (servedBy === 'client') {
       client.handle(code, () => Requests.GetConsumerStatusFromClient.reply({}, { messageQueueTable: new Map() }));
+    }
   }
   try {
     await cluster.start();
@@ -77,7 +78,8 @@ function fieldsOf(type: RequestDeclaration, { extFields, body }: RemotingCommand
 export function responseDifferences(java: Responses, ours: Responses): Record<string, string> {
   const differences: Record<string, string> = {};
   for (const { name, type } of steps) {
-    const [expected, found] = [java.get(name)!, ours.get(name)!];
+    const expected = java.get(name)!;
+    const found = ours.get(name)!;
     if (expected.code !== found.code) {
       differences[name] = `code ${found.code}, Java ${expected.code}`;
       continue;

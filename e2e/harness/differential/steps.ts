@@ -43,7 +43,11 @@ const variant = (label: string, ...all: Step[]): Step[] =>
 const eventually = (one: Step): Step => ({ ...one, eventually: true });
 
 export const clusterName = 'DefaultCluster';
-const [brokerName, topic, group, clientId, producerGroup] = ['broker-a', 'Orders', 'billing', 'client-1', 'shop'];
+const brokerName = 'broker-a';
+const topic = 'Orders';
+const group = 'billing';
+const clientId = 'client-1';
+const producerGroup = 'shop';
 const consumerGroup = group;
 const queue = { topic, queueId: 0 };
 const consumed = { ...queue, consumerGroup };

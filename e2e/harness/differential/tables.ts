@@ -59,16 +59,17 @@ export function rejectedKeys(): [key: string, remedy: string][] {
 
 /** Reads the tables from the jars of RocketMQ 5.5.0. */
 export async function readJavaTables(directory: string): Promise<JavaTables> {
-  const [program, output] = [
-    join(E2E_ROOT, 'programs/java', 'proxy-5.5.0', 'Tables.java'),
-    join(directory, 'tables.json'),
-  ];
+  const program = join(E2E_ROOT, 'programs/java', 'proxy-5.5.0', 'Tables.java');
+  const output = join(directory, 'tables.json');
   const args = ['-cp', await javaClassPath('proxy-5.5.0'), program, output, ...Object.keys(SCHEMAS)];
   await mustRun('java', [...javaFlags(directory), ...args], { limitMs: 300_000 });
   return JSON.parse(readFileSync(output, 'utf8')) as JavaTables;
 }
 
-/** One line per difference, as `<table> <subject>`. What BatonMQ only adds is no difference, unless it takes a name from users. */
+/**
+ * One line per difference, as `<table> <subject>`. What BatonMQ only adds is no difference, unless it takes a name from
+ * users.
+ */
 export async function tableDifferences(java: JavaTables, directory: string): Promise<string[]> {
   const { RESERVED_NAMES } = built<{ RESERVED_NAMES: ReadonlySet<string> }>('proxy', 'send/reserved-names');
   const codes = (table: string, theirs: Table<number>, ours: Table<number>): string[] =>
@@ -117,8 +118,9 @@ function* headerDifferences({ requestCodes, requestHeaders, responseHeaders }: J
       continue;
     }
     for (const field of missing(requestHeaders[code], type.header.shape)) yield `field ${name}.${field}`;
-    for (const field of missing(responseHeaders[code], type.response.header.shape))
+    for (const field of missing(responseHeaders[code], type.response.header.shape)) {
       yield `responseField ${name}.${field}`;
+    }
   }
 }
 

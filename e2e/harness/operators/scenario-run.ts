@@ -9,7 +9,8 @@ import { mustRun } from '../run-command';
 import type { Replica, Scenario, Step } from './scenarios';
 import type { Server, Servers } from './servers';
 
-const [TOPIC, GROUP] = ['Orders', 'billing'];
+const TOPIC = 'Orders';
+const GROUP = 'billing';
 const LIMIT_MS = 10_000;
 const BATCH_SIZE = 12;
 const BODY_BYTES = 100_000;
@@ -113,8 +114,9 @@ export class ScenarioRun {
     await until('the name server and the controller', () =>
       Promise.all([this.admin.clusterInfo(), this.admin.controllerLeader()]),
     );
-    for (const replica of this.running)
+    for (const replica of this.running) {
       await this.admin.brokers.updateConfig(this.addressOf(replica), 'namesrvAddr', server.address);
+    }
   }
 
   private async launch(replica: Replica): Promise<void> {
@@ -154,8 +156,9 @@ export class ScenarioRun {
 
   private async send(batch: string): Promise<void> {
     const groups = new Set([...this.running].map(groupOf));
-    for (const name of groups)
+    for (const name of groups) {
       await until(`a route to ${name}`, () => this.admin.nameServers.isWritable(this.nameServers, TOPIC, name));
+    }
     const producer = new Producer({ nameServers: this.nameServers });
     const lastIds = new Map<string, string>();
     try {

@@ -30,7 +30,10 @@ export interface Scenario {
   readonly steps: readonly Step[];
   /** The batches of which the consumer never gets some messages. Those of `java` were recorded with RocketMQ 5.5.0. */
   readonly lost: Readonly<Record<'batonmq' | 'java', readonly string[]>>;
-  /** Where BatonMQ waits for the operator: how the kind of the doctor's finding begins, whose first command the suite then runs. */
+  /**
+   * Where BatonMQ waits for the operator: how the kind of the doctor's finding begins, whose first command the suite
+   * then runs.
+   */
   readonly refusal?: { readonly kind: string; readonly description: string };
 }
 

@@ -34,7 +34,8 @@ export class Comparison {
 
   /** @returns lines such as `topic pull header.minOffset: 0, Java -1` */
   async differences(sequence: Sequence): Promise<string[]> {
-    const name = `Topic_${(this.runs += 1)}_`;
+    this.runs += 1;
+    const name = `Topic_${this.runs}_`;
     const [java, ours] = await Promise.all([this.run(this.java, sequence, name), this.run(this.ours, sequence, name)]);
     let state: string = sequence.subject;
     const operations: readonly Operation[] = sequence.operations;
@@ -60,8 +61,9 @@ export class Comparison {
     const grpc = new GrpcOperations(this.channels.get(side) as Client, subject);
     const observations: Observation[] = [];
     try {
-      for (const one of sequence.operations)
+      for (const one of sequence.operations) {
         observations.push(await (isGrpc(one) ? grpc.perform(one) : remoting.perform(one)));
+      }
     } finally {
       grpc.close();
     }

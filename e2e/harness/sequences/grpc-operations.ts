@@ -6,7 +6,12 @@ import { SKIPPED, type Observation } from './observation';
 import type { Operation } from './operations';
 import { GRPC_OK, INVISIBLE_MS, POPPERS, TIMEOUT_MS, type Subject } from './subject';
 
-const [SIMPLE_CONSUMER, JAVA, IPV4, TAG, NORMAL, IDENTITY] = [3, 1, 1, 1, 1, 1];
+const SIMPLE_CONSUMER = 3;
+const JAVA = 1;
+const IPV4 = 1;
+const TAG = 1;
+const NORMAL = 1;
+const IDENTITY = 1;
 const group = { name: POPPERS };
 const invisibleDuration = { seconds: INVISIBLE_MS / 1000 };
 /** Fields whose values differ between any two runs. Only their presence is compared. */
@@ -47,13 +52,17 @@ export class GrpcOperations {
       case 'grpcReceive': {
         await this.announce();
         const replies = await this.call('ReceiveMessage', {
-          ...{ group, invisibleDuration, batchSize: operation.count, longPollingTimeout: { seconds: 0 } },
+          group,
+          invisibleDuration,
+          batchSize: operation.count,
+          longPollingTimeout: { seconds: 0 },
           messageQueue: { topic, id: -1, broker: { name: subject.leader } },
           filterExpression: { type: TAG, expression: operation.filter },
         });
         const messages = replies.flatMap(({ message }) => message ?? []);
-        for (const { systemProperties: one } of messages)
+        for (const { systemProperties: one } of messages) {
           received.push({ messageId: one.messageId, receiptHandle: one.receiptHandle });
+        }
         return observation([{ status: replies.find(({ status }) => status)?.status, messages } as Reply]);
       }
       case 'grpcAck': {

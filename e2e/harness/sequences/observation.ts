@@ -49,9 +49,12 @@ function* inValues(java: unknown, ours: unknown, path: string): Generator<string
     if (java.length !== ours.length) yield `${path}.length: ${ours.length}, Java ${java.length}`;
     else for (const [at, item] of java.entries()) yield* inValues(item, ours[at], `${path}[]`);
   } else if (isObject(java) && isObject(ours)) {
-    for (const key of new Set([...Object.keys(java), ...Object.keys(ours)]))
+    for (const key of new Set([...Object.keys(java), ...Object.keys(ours)])) {
       yield* inValues(java[key], ours[key], path === '' ? key : `${path}.${key}`);
-  } else if (shown(java) !== shown(ours)) yield `${path}: ${shown(ours)}, Java ${shown(java)}`;
+    }
+  } else if (shown(java) !== shown(ours)) {
+    yield `${path}: ${shown(ours)}, Java ${shown(java)}`;
+  }
 }
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;

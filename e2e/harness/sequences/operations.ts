@@ -21,7 +21,13 @@ const operation = <const Type extends string, Fields extends object>(
 const send = operation('send', { tag, property });
 const pull = operation('pull', { queueId, offset, count, filter, commits: fc.boolean() });
 const byOffset = fc.oneof(
-  ...[send, send, send, pull, pull, pull, pull],
+  send,
+  send,
+  send,
+  pull,
+  pull,
+  pull,
+  pull,
   operation('sendBatch', { tag }),
   operation('sendBack', { nth }),
   operation('queryKey', { tag }),
@@ -39,10 +45,18 @@ const byOffset = fc.oneof(
 
 const pop = operation('pop', {
   queueId: fc.oneof(queueId, fc.constant(-1)),
-  ...{ count, filter, order: fc.boolean(), fromEnd: fc.boolean() },
+  count,
+  filter,
+  order: fc.boolean(),
+  fromEnd: fc.boolean(),
 });
 const byPop = fc.oneof(
-  ...[send, send, send, pop, pop, pop],
+  send,
+  send,
+  send,
+  pop,
+  pop,
+  pop,
   operation('assignment', {}),
   operation('peek', { count }),
   operation('notification', { order: fc.boolean() }),
@@ -53,7 +67,12 @@ const byPop = fc.oneof(
 const grpcSend = operation('grpcSend', { tag, property });
 const grpcReceive = operation('grpcReceive', { count, filter });
 const byGrpc = fc.oneof(
-  ...[grpcSend, grpcSend, grpcSend, grpcReceive, grpcReceive, grpcReceive],
+  grpcSend,
+  grpcSend,
+  grpcSend,
+  grpcReceive,
+  grpcReceive,
+  grpcReceive,
   operation('grpcRoute', {}),
   operation('grpcAssignment', {}),
   operation('grpcAck', { nth }),

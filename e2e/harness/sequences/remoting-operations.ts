@@ -161,8 +161,16 @@ export class RemotingOperations {
     const commits = operation.commits && !this.isResetPending && leader === 'broker-a';
     this.isResetPending &&= queueId !== 0;
     const request = R.PullMessage.request({
-      ...{ consumerGroup: PULLERS, topic, queueId, queueOffset: offset, maxMsgNums: count, commitOffset: offset },
-      ...{ subscription: filter, expressionType: 'TAG', subVersion: 0, suspendTimeoutMillis: 0 },
+      consumerGroup: PULLERS,
+      topic,
+      queueId,
+      queueOffset: offset,
+      maxMsgNums: count,
+      commitOffset: offset,
+      subscription: filter,
+      expressionType: 'TAG',
+      subVersion: 0,
+      suspendTimeoutMillis: 0,
       sysFlag: SUBSCRIPTION_FLAG | (commits ? COMMIT_FLAG : 0),
     });
     const observed = await this.observe(request, withMessages);

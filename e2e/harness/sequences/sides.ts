@@ -49,19 +49,29 @@ export async function startSide(
     const port = (await freePorts(4)) + 2;
     brokers[brokerName] = `127.0.0.1:${port}`;
     await start('broker', brokerName, {
-      ...{ brokerName, namesrvAddr: namesrv, brokerIP1: '127.0.0.1', bindAddress: '127.0.0.1' },
-      ...{ listenPort: String(port), haListenPort: String(port + 1), enableLmq: 'true', enableMultiDispatch: 'true' },
-      ...{ mappedFileSizeCommitLog: String(64 << 20), mappedFileSizeConsumeQueue: '20000' },
+      brokerName,
+      namesrvAddr: namesrv,
+      brokerIP1: '127.0.0.1',
+      bindAddress: '127.0.0.1',
+      listenPort: String(port),
+      haListenPort: String(port + 1),
+      enableLmq: 'true',
+      enableMultiDispatch: 'true',
+      mappedFileSizeCommitLog: String(64 << 20),
+      mappedFileSizeConsumeQueue: '20000',
       // A slow machine must not cause flow control.
-      ...{ brokerFastFailureEnable: 'false', osPageCacheBusyTimeOutMills: '60000', forwardTimeout: '60000' },
+      brokerFastFailureEnable: 'false',
+      osPageCacheBusyTimeOutMills: '60000',
+      forwardTimeout: '60000',
     });
   }
-  for (const name of BROKER_NAMES)
+  for (const name of BROKER_NAMES) {
     await eventually(
       START_LIMIT_MS,
       `${name} is registered`,
       async () => (await queries.brokerAddresses(namesrv, name))['0'],
     );
+  }
 
   if (implementation === 'java') {
     const proxy = await JavaProxy.start(join(directory, 'proxy'), namesrv, undefined, { keys: PROXY_KEYS });

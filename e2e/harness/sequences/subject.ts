@@ -16,18 +16,35 @@ export const TIMEOUT_MS = 60_000;
 /** Nothing is redelivered during a run. */
 export const INVISIBLE_MS = 3_600_000;
 export const GRPC_OK = 'OK';
-export const [COMMIT_FLAG, SUBSCRIPTION_FLAG] = [1, 4];
-export const [PULLERS, POPPERS, ORDERED_POPPERS] = ['pullers', 'poppers', 'ordered-poppers'];
+export const COMMIT_FLAG = 1;
+export const SUBSCRIPTION_FLAG = 4;
+export const PULLERS = 'pullers';
+export const POPPERS = 'poppers';
+export const ORDERED_POPPERS = 'ordered-poppers';
 
 const DISPATCH_MS = 3000;
 const SETTINGS = {
-  ...{ defaultTopic: 'TBW102', readQueueNums: 1, writeQueueNums: 1, perm: 6, order: false },
-  ...{ topicFilterType: 'SINGLE_TAG', topicSysFlag: 0, force: false },
+  defaultTopic: 'TBW102',
+  readQueueNums: 1,
+  writeQueueNums: 1,
+  perm: 6,
+  order: false,
+  topicFilterType: 'SINGLE_TAG',
+  topicSysFlag: 0,
+  force: false,
 };
 
 export const SEND_FIELDS = {
-  ...{ producerGroup: 'shop', defaultTopic: 'TBW102', defaultTopicQueueNums: 1, queueId: 0, sysFlag: 0, flag: 7 },
-  ...{ bornTimestamp: 1, reconsumeTimes: 0, unitMode: false, batch: false },
+  producerGroup: 'shop',
+  defaultTopic: 'TBW102',
+  defaultTopicQueueNums: 1,
+  queueId: 0,
+  sysFlag: 0,
+  flag: 7,
+  bornTimestamp: 1,
+  reconsumeTimes: 0,
+  unitMode: false,
+  batch: false,
 };
 
 const isSuccess = ({ code }: Observation): boolean => code === ResponseCode.SUCCESS || code === GRPC_OK;
@@ -56,9 +73,11 @@ export class Subject {
   /** Creates the groups, and waits until the second broker can read from the first. */
   static async prepare(client: RemotingClient, side: Side): Promise<void> {
     const subject = new Subject(client, side, 'static', 'Preparation');
-    for (const broker of BROKER_NAMES)
-      for (const groupName of [PULLERS, POPPERS, ORDERED_POPPERS])
+    for (const broker of BROKER_NAMES) {
+      for (const groupName of [PULLERS, POPPERS, ORDERED_POPPERS]) {
         await subject.change(R.UpdateAndCreateSubscriptionGroup.request({}, { groupName }), broker);
+      }
+    }
     await subject.create();
     await subject.move();
     const request = R.GetMinOffset.request({ topic: subject.topic, queueId: 0 });
@@ -91,7 +110,12 @@ export class Subject {
   /** Calls `send` with `count` new message ids. If it succeeds, waits until consumers can read the messages. */
   async sending(count: number, send: (ids: string[]) => Promise<Observation>): Promise<Observation> {
     const before = await this.endOf(this.topic);
-    const result = await send(Array.from({ length: count }, () => String((this.sent += 1)).padStart(34, '0')));
+    const result = await send(
+      Array.from({ length: count }, () => {
+        this.sent += 1;
+        return String(this.sent).padStart(34, '0');
+      }),
+    );
     if (!isSuccess(result)) return result;
     this.storedAtLeader += count;
     await eventually(DISPATCH_MS, 'the dispatch', async () => (await this.endOf(this.topic)) >= before + count, 1);
@@ -111,14 +135,17 @@ export class Subject {
   /** Pulls one message of queue 0, without affecting the groups. */
   read(topic: string, queueOffset: number): Promise<RemotingCommand> {
     const header = {
-      ...{ consumerGroup: 'TOOLS_CONSUMER', topic, queueId: 0, queueOffset, maxMsgNums: 1, commitOffset: 0 },
-      ...{
-        sysFlag: SUBSCRIPTION_FLAG,
-        subscription: '*',
-        expressionType: 'TAG',
-        subVersion: 0,
-        suspendTimeoutMillis: 0,
-      },
+      consumerGroup: 'TOOLS_CONSUMER',
+      topic,
+      queueId: 0,
+      queueOffset,
+      maxMsgNums: 1,
+      commitOffset: 0,
+      sysFlag: SUBSCRIPTION_FLAG,
+      subscription: '*',
+      expressionType: 'TAG',
+      subVersion: 0,
+      suspendTimeoutMillis: 0,
     };
     return this.ask(R.PullMessage.request(header));
   }

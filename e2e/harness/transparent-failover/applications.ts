@@ -98,7 +98,9 @@ export class Application {
     const [topic, orderedTopic] = this.topics;
     const { start } = clients[this.client] as { start: Start };
     let flows = (): void => {};
-    const flowing = new Promise<void>((resolve) => (flows = resolve));
+    const flowing = new Promise<void>((resolve) => {
+      flows = resolve;
+    });
     const args = [`namesrv=${namesrv}`, `topic=${topic}`, `orderedTopic=${orderedTopic}`];
     // A client fails to start if a name server does not respond within 3 s, which happens on a busy machine.
     for (let attempt = 1; this.program === undefined; attempt++) {

@@ -12,7 +12,9 @@ const KINDS = [
   { of: ", and its address moves, RocketMQ's own servers", servers: 'java', control: false, floating: true },
 ] as const;
 
-/** Observations of any number of runs as a table in Markdown: failed sends in all, and the longest pause of a thread. */
+/**
+ * Observations of any number of runs as a table in Markdown: failed sends in all, and the longest pause of a thread.
+ */
 export function tableOf(all: readonly Observation[]): string {
   const columns = Object.keys(clients)
     .flatMap((client) => MODES.map((mode) => ({ client, mode })))

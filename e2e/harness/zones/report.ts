@@ -4,7 +4,9 @@ import { MarkedTable } from '../marked-table';
 import { E2E_ROOT } from '../paths';
 import type { Stream } from './stream';
 
-/** Times are wall-clock ms. It ends when the cluster has recovered and everything from before the repair is delivered. */
+/**
+ * Times are wall-clock ms. It ends when the cluster has recovered and everything from before the repair is delivered.
+ */
 export interface Incident {
   readonly name: string;
   readonly cutMs: number;
@@ -37,8 +39,13 @@ export function writeReport(incidents: readonly Incident[], streams: readonly St
   writeFileSync(join(DOCS, 'images/zones.svg'), plotOf(incidents, streams));
 }
 
-const [LEFT, WIDTH, TOP, ROW] = [150, 720, 62, 20];
-const [FROM_MS, TO_MS, BIN_MS] = [-3000, 22_000, 500];
+const LEFT = 150;
+const WIDTH = 720;
+const TOP = 62;
+const ROW = 20;
+const FROM_MS = -3000;
+const TO_MS = 22_000;
+const BIN_MS = 500;
 /** From Okabe and Ito's palette, like the other plots. */
 const COLORS = { sent: '#0072b2', received: '#009e73', failed: '#d55e00' };
 
@@ -67,7 +74,8 @@ function plotOf(incidents: readonly Incident[], streams: readonly Stream[]): str
 }
 
 function panelOf({ name, cutMs, healedMs }: Incident, streams: readonly Stream[], top: number): string[] {
-  const [first, height] = [top + 8, ROW * streams.length];
+  const first = top + 8;
+  const height = ROW * streams.length;
   const cutWidth = xOf(Math.min(TO_MS, healedMs - cutMs)) - xOf(0);
   const ticks = [0, 5, 10, 15, 20].flatMap((second) => [
     `<path d="M${xOf(second * 1000)} ${first}v${height + 4}" stroke="#555" stroke-width="0.5"/>`,

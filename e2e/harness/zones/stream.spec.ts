@@ -3,8 +3,9 @@ import { Stream } from './stream';
 /** @param events `event key number time` */
 function streamOf(kind: string, ...events: string[]): Stream {
   const stream = new Stream('client', kind);
-  for (const [event = '', key, number, atMs] of events.map((line) => line.split(' ')))
+  for (const [event = '', key, number, atMs] of events.map((line) => line.split(' '))) {
     stream.add({ event, body: `${kind} ${key} ${number}`, atMs: Number(atMs) });
+  }
   return stream;
 }
 
@@ -19,8 +20,13 @@ it('counts losses, duplicates and the longest pause of any key', () => {
     'received a 1 70',
   );
   expect(stream.impact(0, 100)).toEqual({
-    ...{ acknowledged: 4, failed: 1, lost: 1, duplicates: 1 },
-    ...{ senderPauseMs: 70, consumerPauseMs: 85, delayMs: 40 },
+    acknowledged: 4,
+    failed: 1,
+    lost: 1,
+    duplicates: 1,
+    senderPauseMs: 70,
+    consumerPauseMs: 85,
+    delayMs: 40,
   });
   expect([stream.undelivered(), stream.flowsSince(0), stream.flowsSince(11)]).toEqual([['ordinary a 3'], true, false]);
 });

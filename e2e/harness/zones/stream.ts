@@ -36,8 +36,9 @@ export class Stream {
 
   add(event: StreamEvent): void {
     this.events.push(event);
-    if (event.event === 'received' && !this.firstDeliveries.has(event.body))
+    if (event.event === 'received' && !this.firstDeliveries.has(event.body)) {
       this.firstDeliveries.set(event.body, event);
+    }
   }
 
   /** Whether every key has had a message delivered that was sent after this time. */
@@ -55,8 +56,9 @@ export class Stream {
   violations(): string[] {
     const sent = new Set(this.between('sent').map(({ body }) => body));
     const deliveries = [...this.firstDeliveries.values()];
-    if (this.kind === 'transactional')
+    if (this.kind === 'transactional') {
       return deliveries.flatMap(({ body }) => (sent.has(body) ? [] : `uncommitted: ${body}`));
+    }
     if (this.kind !== 'ordered') return [];
     const last = new Map<string, number>();
     return deliveries.flatMap((one) => {

@@ -35,7 +35,7 @@ async function backlogAt(brokerName: string) {
         { groupName: consumerGroup, messageModel, subscriptionDataSet: [{ topic: subscribed }] },
       ];
       const client = new RemotingClient(host);
-      for (const name of [A, B])
+      for (const name of [A, B]) {
         await run(
           client.invoke(
             relayed.master(name).address,
@@ -43,6 +43,7 @@ async function backlogAt(brokerName: string) {
             3000,
           ),
         );
+      }
     },
     /** Connects a gRPC consumer to the proxy, and waits for the proxy's next report. */
     async joinByProxy(name: string) {
@@ -113,8 +114,9 @@ describe('for gRPC consumers', () => {
     await run(admin.groups.commit(address, consumerGroup, { topic: 'Other', brokerName: A, queueId: 0 }, 0));
     await joinByProxy('Other');
     expect(await seen()).toEqual([0, 0, 0]);
-    for (const replica of relayed.cluster.brokers)
+    for (const replica of relayed.cluster.brokers) {
       expect((await run(admin.lag.atBroker(replica.address))).totalDiff).toBe(0);
+    }
     expect(await run(admin.groups.connectionAt(address, consumerGroup))).toBeUndefined();
     await relayed.cluster.world.run(200_000);
     expect((await seen()).slice(0, 3)).toEqual([2, 2, 2]);

@@ -5,7 +5,9 @@ import { settle } from '../support/raw-client';
 /** Two groups of two. Controllers are all in the zone `east`, and brokers in the given zones. */
 async function start(...zones: string[]) {
   const cluster: SimulatedCluster = new SimulatedCluster({
-    ...{ seed: 1, brokers: 2, controllerProperties: { zoneName: 'east' } },
+    seed: 1,
+    brokers: 2,
+    controllerProperties: { zoneName: 'east' },
     brokerPropertiesAt: (address) => {
       const at = [...cluster.brokers, ...cluster.otherBrokers].findIndex(({ machine }) => machine.address === address);
       return { zoneName: zones[at] ?? '' };

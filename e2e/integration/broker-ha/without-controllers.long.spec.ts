@@ -97,8 +97,9 @@ it('a master that is cut off from the only controller, but reaches its successor
   world.partition([master.name], [cluster.controllers[0]!.name]);
   await world.run(1500);
   const header = { a: 'shop', b: 'Orders', c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0' };
-  for (let attempt = 0; attempt < 5; attempt++)
+  for (let attempt = 0; attempt < 5; attempt++) {
     expect((await group.invoke(RequestCode.SEND_MESSAGE_V2, header, 'm', master.address)).code).not.toBe(0);
+  }
 });
 
 describe('the slave with the second copy', () => {

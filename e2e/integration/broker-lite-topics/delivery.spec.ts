@@ -143,7 +143,8 @@ describe('a lite consumer', () => {
 
   it('is limited by the quotas of its group and of the broker', async () => {
     const { consume, run } = await liteFixture({ '+lite.sub.client.quota': '2' }, { maxLiteSubscriptionCount: '3' });
-    const [{ consumer: one }, { consumer: two }] = [await consume('one'), await consume('two')];
+    const { consumer: one } = await consume('one');
+    const { consumer: two } = await consume('two');
     for (const name of ['a', 'b']) await run(one.subscribe(name));
     await expect(run(one.subscribe('c'))).rejects.toMatchObject({ responseCode: 2018 });
     await run(two.subscribe('c'));
@@ -156,7 +157,8 @@ describe('a lite consumer', () => {
 describe('an exclusive group', () => {
   it('gives a lite topic to the latest subscriber, and tells the previous one', async () => {
     const { consume, send, run, until } = await liteFixture(EXCLUSIVE);
-    const [first, second] = [await consume('first'), await consume('second')];
+    const first = await consume('first');
+    const second = await consume('second');
     await run(first.consumer.subscribe('a'));
     await send('a', '0');
     await until(() => first.received.length === 1);
@@ -168,7 +170,8 @@ describe('an exclusive group', () => {
 
   it('keeps its owner across a failover, although the previous one missed the notice and registers first', async () => {
     const { cluster, consume, send, run, until, failover } = await liteFixture(EXCLUSIVE);
-    const [first, second] = [await consume('first'), await consume('second')];
+    const first = await consume('first');
+    const second = await consume('second');
     const brokers = cluster.brokers.map(({ name }) => name);
     await run(first.consumer.subscribe('a'));
     cluster.partition(['first'], [cluster.master?.name ?? '']);
@@ -187,7 +190,8 @@ describe('an exclusive group', () => {
     ['lite.sub.reset.offset.unsubscribe', true],
   ])('starts again with %s', async (attribute, unsubscribes) => {
     const { cluster, consume, send, run, until } = await liteFixture({ ...EXCLUSIVE, [`+${attribute}`]: 'true' });
-    const [first, second] = [await consume('first'), await consume('second')];
+    const first = await consume('first');
+    const second = await consume('second');
     await run(first.consumer.subscribe('a'));
     await send('a', '0', '1');
     await cluster.world.run(100);

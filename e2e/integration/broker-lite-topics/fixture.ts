@@ -22,28 +22,39 @@ export async function liteFixture(
   await cluster.world.run(1000);
   const run = <T>(work: Promise<T>): Promise<T> => settle(cluster, work);
   const client = { host: cluster.client('application'), nameServers: cluster.namesrvAddress };
-  const [admin, producer] = [new Admin(client), new Producer(client)];
+  const admin = new Admin(client);
+  const producer = new Producer(client);
   const masters = (): string[] => [cluster.master, ...others].map((node) => node?.address ?? '');
   const createParent = async (): Promise<void> => {
     const topic = { topicName: PARENT, readQueueNums: 2, writeQueueNums: 2, perm: 6 };
-    for (const address of masters())
+    for (const address of masters()) {
       await run(admin.topics.save(address, { ...topic, attributes: '+message.type=LITE,+lite.topic.expiration=1' }));
+    }
   };
   const createGroup = async (
     groupName: string,
     more: Record<string, string> = {},
     retryMaxTimes = 16,
   ): Promise<void> => {
-    for (const address of masters())
+    for (const address of masters()) {
       await run(
         admin.groups.save(address, { groupName, retryMaxTimes, attributes: { '+lite.bind.topic': PARENT, ...more } }),
       );
+    }
   };
   await createParent();
   await createGroup('gateway', attributes);
   const until = (condition: () => boolean, limitMs = 120_000) => cluster.until(String(condition), limitMs, condition);
   return {
-    ...{ cluster, client, admin, producer, run, until, createParent, createGroup, others },
+    cluster,
+    client,
+    admin,
+    producer,
+    run,
+    until,
+    createParent,
+    createGroup,
+    others,
     send: (liteTopic: string, ...bodies: string[]) =>
       run(Promise.all(bodies.map((body) => producer.send({ topic: PARENT, liteTopic, body })))),
     sendToEach: (names: readonly string[], bodyOf: (name: string) => string) =>

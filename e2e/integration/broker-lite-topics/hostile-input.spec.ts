@@ -21,7 +21,10 @@ it.each(['x', FOREIGN])('ignores the lite topic %s of a transaction that is olde
   const { msgId, queueOffset } = await group.send(topic, 1, properties, { sysFlag: 4 });
   await group.createTopic(topic, LITE);
   await group.invoke(RequestCode.END_TRANSACTION, {
-    ...{ producerGroup: 'shop', topic, commitOrRollback: '8', msgId: 'k1' },
+    producerGroup: 'shop',
+    topic,
+    commitOrRollback: '8',
+    msgId: 'k1',
     tranStateTableOffset: String(queueOffset),
     commitLogOffset: String(parseOffsetMessageId(String(msgId)).physicalOffset),
   });
@@ -36,7 +39,10 @@ it('appends a deletion of lite topics only when the previous one is applied', as
   const { store } = group;
   const put = store.put.bind(store);
   const remaining: number[] = [];
-  store.put = (message) => (message.topic === DELETIONS && remaining.push(store.lmqs.count()), put(message));
+  store.put = (message) => {
+    message.topic === DELETIONS && remaining.push(store.lmqs.count());
+    return put(message);
+  };
   await group.invoke(RequestCode.DELETE_TOPIC_IN_BROKER, { topic: 'Own' });
   await group.cluster.world.run(3000);
   expect(remaining).toEqual([350, 250, 150, 50]);

@@ -40,7 +40,8 @@ describe('a lite topic', () => {
   it('accepts a message that arrives while its expiry is being replicated', async () => {
     const { cluster, producer, send, run, until, ends } = await liteFixture({}, EXPIRING);
     await send('a', '0', '1');
-    const [master, slave] = [cluster.master, cluster.brokers.find((one) => one !== cluster.master)];
+    const master = cluster.master;
+    const slave = cluster.brokers.find((one) => one !== cluster.master);
     await cluster.world.run(55_000);
     const logEnd = master?.service?.store.log.maxOffset() ?? 0;
     await until(() => (master?.service?.store.log.maxOffset() ?? 0) > logEnd);
@@ -181,16 +182,26 @@ describe('a lite topic', () => {
     const remoting = new RemotingClient(client.host);
     const codeOf = async (topic: string, lmqNames?: string): Promise<number> => {
       const header = {
-        ...{ producerGroup: 'p', topic, defaultTopic: 'TBW102', defaultTopicQueueNums: 1, queueId: 0 },
-        ...{ sysFlag: 0, bornTimestamp: 0, flag: 0, reconsumeTimes: 0, unitMode: false, batch: false },
+        producerGroup: 'p',
+        topic,
+        defaultTopic: 'TBW102',
+        defaultTopicQueueNums: 1,
+        queueId: 0,
+        sysFlag: 0,
+        bornTimestamp: 0,
+        flag: 0,
+        reconsumeTimes: 0,
+        unitMode: false,
+        batch: false,
         properties: lmqNames === undefined ? '' : `INNER_MULTI_DISPATCH\u0001${lmqNames}\u0002`,
       };
       const request = Requests.SendMessageV2.request(header, Buffer.from('x'));
       return (await run(remoting.invoke(cluster.master?.address ?? '', request, 5000))).code;
     };
     const codes = [];
-    for (const lmq of [`%LMQ%$${PARENT}$a`, `%LMQ%$${PARENT}@gateway$a`, '%LMQ%$other$a', '%LMQ%device'])
+    for (const lmq of [`%LMQ%$${PARENT}$a`, `%LMQ%$${PARENT}@gateway$a`, '%LMQ%$other$a', '%LMQ%device']) {
       codes.push([await codeOf(lmq), await codeOf('orders', `%LMQ%first,${lmq}`)].join());
+    }
     expect(codes).toEqual(['13,13', '13,13', '0,0', '0,0']);
   });
 

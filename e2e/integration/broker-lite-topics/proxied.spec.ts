@@ -5,9 +5,12 @@ import { GROUP, OK, TOPIC, createProxy, roundTrip } from '../support/proxied-run
 import { SecuredProxy } from '../support/secured-proxy';
 import { PARENT, liteFixture } from './fixture';
 
-const [topic, group] = [{ name: PARENT }, { name: 'gateway' }];
-const [PARTIAL_ADD, COMPLETE_ADD] = [0, 2];
-const [PUSH_CONSUMER, LITE_PUSH_CONSUMER] = [2, 5];
+const topic = { name: PARENT };
+const group = { name: 'gateway' };
+const PARTIAL_ADD = 0;
+const COMPLETE_ADD = 2;
+const PUSH_CONSUMER = 2;
+const LITE_PUSH_CONSUMER = 5;
 
 async function proxied(...parameters: Parameters<typeof liteFixture>) {
   const fixture = await liteFixture(...parameters);

@@ -10,8 +10,9 @@ it.each([false, true])('a filtered pop scans a backlog without sleeping (ordered
   const batch = encodeBatch(Array.from({ length: 50 }, () => paid));
   const send = { a: 'shop', b: 'Orders', c: 'TBW102', d: 1, e: 0, f: 0, g: 1, h: 0, m: true };
   // One read scans 800 messages.
-  for (let sent = 0; sent < 4000; sent += 50)
+  for (let sent = 0; sent < 4000; sent += 50) {
     expect(await group.invoke(RequestCode.SEND_BATCH_MESSAGE, send, batch)).toMatchObject({ code: 0 });
+  }
   await group.send('Orders', 1, { TAGS: 'refunded' }, { body: 'refund' });
 
   const queue = { consumerGroup: 'refunds', topic: 'Orders', queueId: -1, initMode: 0, order };

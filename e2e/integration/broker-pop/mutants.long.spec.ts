@@ -15,7 +15,8 @@ it('detects a new master that skips open checkpoints', async () => {
   });
   // Only a failover while the reviver holds an open checkpoint exposes this mutant, and not every seed has one.
   let invisible = 0;
-  for (let seed = 1; seed <= 10 && invisible === 0; seed++)
+  for (let seed = 1; seed <= 10 && invisible === 0; seed++) {
     invisible = verdictOf(await runPopping(seed, 'kill')).invisible.length;
+  }
   expect(invisible).toBeGreaterThan(0);
 });

@@ -54,15 +54,18 @@ class PopConsumer {
 
   async pop(wallMs: number): Promise<void> {
     const header = Requests.PopMessage.header.encode({
-      ...{ consumerGroup: GROUP, topic: TOPIC, queueId: -1, maxMsgNums: 32, invisibleTime: INVISIBLE_MS, initMode: 0 },
-      ...{
-        pollTime: POLL_MS,
-        bornTime: wallMs,
-        order: false,
-        expType: undefined,
-        exp: undefined,
-        attemptId: undefined,
-      },
+      consumerGroup: GROUP,
+      topic: TOPIC,
+      queueId: -1,
+      maxMsgNums: 32,
+      invisibleTime: INVISIBLE_MS,
+      initMode: 0,
+      pollTime: POLL_MS,
+      bornTime: wallMs,
+      order: false,
+      expType: undefined,
+      exp: undefined,
+      attemptId: undefined,
     });
     const response = await this.invoke(RequestCode.POP_MESSAGE, header);
     if (response?.code !== 0) return;

@@ -7,7 +7,8 @@ it('an unacked message returns within the timer precision after its invisible ti
   const lateMs: number[] = [];
   for (let i = 0; i < 10; i++) {
     await one.send('T', String(i), '');
-    const [consumerGroup, invisibleMs] = [`g${i}`, 3000 + 137 * i];
+    const consumerGroup = `g${i}`;
+    const invisibleMs = 3000 + 137 * i;
     const header = { consumerGroup, topic: 'T', queueId: '0', maxMsgNums: '1', pollTime: '0', initMode: '0' };
     const times = { bornTime: String(one.wallMs), invisibleTime: String(invisibleMs) };
     const { popTime } = await one.invoke(RequestCode.POP_MESSAGE, { ...header, ...times });

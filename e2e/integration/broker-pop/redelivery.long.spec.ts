@@ -119,11 +119,13 @@ it('a forged handle or group name injects no property', async () => {
   await at.send('a');
   const [popped] = await at.pop();
   const injected = 'x\u0002TIMER_OUT_MS\u00011\u0002X\u0001';
-  for (const forged of [{ extraInfo: `0 1 1000 0 0 ${injected} 0 0` }, { consumerGroup: injected }])
-    for (const code of [RequestCode.ACK_MESSAGE, RequestCode.CHANGE_MESSAGE_INVISIBLETIME])
+  for (const forged of [{ extraInfo: `0 1 1000 0 0 ${injected} 0 0` }, { consumerGroup: injected }]) {
+    for (const code of [RequestCode.ACK_MESSAGE, RequestCode.CHANGE_MESSAGE_INVISIBLETIME]) {
       expect((await at.invoke(code, { ...popped?.receipt, invisibleTime: 3e11, ...forged })).code).toBe(
         ResponseCode.INVALID_PARAMETER,
       );
+    }
+  }
   expect(await at.drain(8000)).toEqual(['a']);
 });
 

@@ -111,7 +111,8 @@ describe('groups whose retry topics have the same name', () => {
 });
 
 describe('a pull group whose retry topic is that of a pop group', () => {
-  const [group, topic] = ['billing_Orders', '%RETRY%billing_Orders'];
+  const group = 'billing_Orders';
+  const topic = '%RETRY%billing_Orders';
   const start = async () => {
     const at = await PopScenario.start({ messageDelayLevel: '1s' });
     await at.ok(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, {}, { groupName: group });

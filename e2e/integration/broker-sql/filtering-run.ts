@@ -51,10 +51,12 @@ export async function runFiltering(seed: number, mutate?: (broker: Broker) => vo
 
   const sent = new Map<string, number>();
   const producer = new Producer({ host: cluster.client('producer'), nameServers });
-  let [count, over] = [0, false];
+  let count = 0;
+  let over = false;
   const send = (): void => {
     if (over) return;
-    const [body, price] = [`m${count++}`, Math.floor(world.random.next() * 100)];
+    const body = `m${count++}`;
+    const price = Math.floor(world.random.next() * 100);
     void producer
       .send({ topic: TOPIC, body, properties: { price: String(price) } })
       .then(

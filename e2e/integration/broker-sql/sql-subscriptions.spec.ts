@@ -14,15 +14,25 @@ describe('SQL subscriptions', () => {
 
   const pull = async (subscription: string, from = 0): Promise<string[]> => {
     const bodies: string[] = [];
-    for (let [queueOffset, end] = [from, from + 1]; queueOffset < end;) {
+    for (let queueOffset = from, end = from + 1; queueOffset < end;) {
       const header = Requests.PullMessage.header.encode({
-        ...{ consumerGroup: 'dear', topic: TOPIC, queueId: 0, queueOffset, maxMsgNums: 32, sysFlag: 4 },
-        ...{ commitOffset: 0, suspendTimeoutMillis: 0, subVersion: 0, subscription, expressionType: 'SQL92' },
+        consumerGroup: 'dear',
+        topic: TOPIC,
+        queueId: 0,
+        queueOffset,
+        maxMsgNums: 32,
+        sysFlag: 4,
+        commitOffset: 0,
+        suspendTimeoutMillis: 0,
+        subVersion: 0,
+        subscription,
+        expressionType: 'SQL92',
       });
       const request = { code: RequestCode.PULL_MESSAGE, header };
       const { body, extFields } = await one.wait(client.invoke(address(), request, 30_000));
       bodies.push(...decodeMessages(body ?? Buffer.alloc(0)).map((message) => String(message.body)));
-      [queueOffset, end] = [Number(extFields['nextBeginOffset']), Number(extFields['maxOffset'])];
+      queueOffset = Number(extFields['nextBeginOffset']);
+      end = Number(extFields['maxOffset']);
     }
     return bodies;
   };
@@ -53,8 +63,16 @@ describe('SQL subscriptions', () => {
   it('wait for the heartbeat of a newer subscription, because clients do not evaluate SQL', async () => {
     const codeOf = async (subVersion: number): Promise<number> => {
       const header = Requests.PullMessage.header.encode({
-        ...{ consumerGroup: 'dear', topic: TOPIC, queueId: 0, queueOffset: 0, maxMsgNums: 32, sysFlag: 0 },
-        ...{ commitOffset: 0, suspendTimeoutMillis: 0, subVersion, expressionType: 'SQL92' },
+        consumerGroup: 'dear',
+        topic: TOPIC,
+        queueId: 0,
+        queueOffset: 0,
+        maxMsgNums: 32,
+        sysFlag: 0,
+        commitOffset: 0,
+        suspendTimeoutMillis: 0,
+        subVersion,
+        expressionType: 'SQL92',
       });
       return (await one.wait(client.invoke(address(), { code: RequestCode.PULL_MESSAGE, header }, 30_000))).code;
     };

@@ -11,8 +11,9 @@ describe('SQL filters', () => {
   const start = async (enablePropertyFilter: boolean): Promise<void> => {
     one = new OneBroker(1, { enablePropertyFilter: String(enablePropertyFilter) });
     await one.start();
-    for (const price of [5, 12, 20, 99])
+    for (const price of [5, 12, 20, 99]) {
       await one.send(TOPIC, String(price), pair('price', String(price)) + pair('TAGS', 'x'));
+    }
   };
   afterEach(() => one.stop());
 
@@ -27,8 +28,17 @@ describe('SQL filters', () => {
     invoke(
       RequestCode.PULL_MESSAGE,
       Requests.PullMessage.header.encode({
-        ...{ consumerGroup: 'g', topic: TOPIC, queueId: 0, queueOffset: 0, maxMsgNums: 32, sysFlag: BY_SUBSCRIPTION },
-        ...{ commitOffset: 0, suspendTimeoutMillis: 0, subVersion: 0, subscription, expressionType: 'SQL92' },
+        consumerGroup: 'g',
+        topic: TOPIC,
+        queueId: 0,
+        queueOffset: 0,
+        maxMsgNums: 32,
+        sysFlag: BY_SUBSCRIPTION,
+        commitOffset: 0,
+        suspendTimeoutMillis: 0,
+        subVersion: 0,
+        subscription,
+        expressionType: 'SQL92',
       }),
     );
 
@@ -39,8 +49,17 @@ describe('SQL filters', () => {
     const [code, remark] = await pull('price >> 3');
     expect([code, remark.split(', ').at(-1)]).toEqual([23, 'at character 8: price >▸> 3']);
     const header = Requests.PopMessage.header.encode({
-      ...{ consumerGroup: 'p', topic: TOPIC, queueId: -1, maxMsgNums: 32, invisibleTime: 60_000, pollTime: 0 },
-      ...{ bornTime: 0, initMode: 0, expType: 'SQL92', exp: 'price < 15', order: false },
+      consumerGroup: 'p',
+      topic: TOPIC,
+      queueId: -1,
+      maxMsgNums: 32,
+      invisibleTime: 60_000,
+      pollTime: 0,
+      bornTime: 0,
+      initMode: 0,
+      expType: 'SQL92',
+      exp: 'price < 15',
+      order: false,
     });
     expect(await invoke(RequestCode.POP_MESSAGE, header)).toEqual([0, '5,12']);
   });

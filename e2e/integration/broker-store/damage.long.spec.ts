@@ -191,8 +191,9 @@ describe('a batch queue whose last record is damaged', () => {
       await running.send('Orders');
     });
     allowErrorLogs(/corrupt range in the commit log/);
-    for (const node of onAll ? cluster.brokers : [master])
+    for (const node of onAll ? cluster.brokers : [master]) {
       onDisk(node, (files) => flip(files, FIRST_SEGMENT, last + 88));
+    }
     await startAll(group);
     return { group, cluster, master, last };
   }
@@ -291,8 +292,9 @@ it('a changed topics.json on the last master is found by verifyStore, and undone
   master.kill();
   await startAll(group);
   await group.inSync(3);
-  for (const { service } of cluster.brokers)
+  for (const { service } of cluster.brokers) {
     expect(['Orders', 'Offers'].filter((name) => service!.core.topics.get(name) !== undefined)).toEqual(['Orders']);
+  }
 });
 
 it('a former master whose disk brings back the tail that it truncated rejoins', async () => {
@@ -329,7 +331,8 @@ describe('a replica stays out of the SyncStateSet, untruncated,', () => {
     ['with another size of commit log files', { mappedFileSizeCommitLog: 1 << 20 }, /mappedFileSizeCommitLog is/],
     ['with other timer slots', { timerPrecisionMs: 100 }, /timerPrecisionMs=100,.* on the master/],
   ])('%s', async (_name, change, reason) => {
-    const [group, other] = [await Group.start(DEFAULTS), await Group.start(DEFAULTS, { seed: 2 })];
+    const group = await Group.start(DEFAULTS);
+    const other = await Group.start(DEFAULTS, { seed: 2 });
     const { cluster, slave } = group;
     await group.send('Orders', 10);
     await other.send('Orders', 20, {}, { body: 'foreign' });
@@ -341,8 +344,9 @@ describe('a replica stays out of the SyncStateSet, untruncated,', () => {
     host.files.removeTree('/store');
     host.files.makeDirs('/store/commitlog');
     const isForeign = Object.keys(change).length === 0;
-    for (const path of isForeign ? [FIRST_SEGMENT, '/store/epochFileCheckpoint'] : [])
+    for (const path of isForeign ? [FIRST_SEGMENT, '/store/epochFileCheckpoint'] : []) {
       host.files.replace(path, foreign.readAll(path)!);
+    }
     const warn = jest.spyOn(host.log, 'warn');
     const broker = new Broker(host, { ...config, ...change }, [delayLevels]);
     await settle(cluster, broker.start());

@@ -149,8 +149,9 @@ class Trial {
     await cluster.world.run(1000);
     const brokerId = String(node.service!.core.role.replicaId);
     const header = { clusterName: 'DefaultCluster', brokerName: 'broker-a', brokerId, designateElect: 'true' };
-    if (cluster.master !== node)
+    if (cluster.master !== node) {
       await this.group.invoke(RequestCode.CONTROLLER_ELECT_MASTER, header, '', cluster.controllerAddress);
+    }
     await cluster.until('the election', 10_000, () => cluster.master === node);
     await this.whenComplete();
     const delayed = this.sent['Later']!;
@@ -171,11 +172,14 @@ class Trial {
     const found = (topic: string) => (body: string) =>
       store.queryByKey(topic, body.slice(0, body.indexOf(':')), 8, 0, Infinity).records.length === 1;
     await this.eventually(() => {
-      for (const [topic, bodies] of Object.entries({ Orders, Batches }))
-        for (const [at, tag] of TAGS.entries())
+      for (const [topic, bodies] of Object.entries({ Orders, Batches })) {
+        for (const [at, tag] of TAGS.entries()) {
           expect(keysOf(read(node, topic, tag))).toEqual(keysOf(bodies.filter((_, index) => index % 2 === at)));
-      for (const [topic, bodies] of Object.entries({ Orders, Batches, Compacted, [LMQ]: Orders }))
+        }
+      }
+      for (const [topic, bodies] of Object.entries({ Orders, Batches, Compacted, [LMQ]: Orders })) {
         expect(keysOf(read(node, topic))).toEqual(keysOf(bodies));
+      }
       expect(keysOf(Orders.filter(found('Orders')))).toEqual(keysOf(Orders));
       expect(store.damage.ranges).toEqual([]);
     });

@@ -33,14 +33,19 @@ describe.each(['ASYNC_FLUSH', 'SYNC_FLUSH'] as const)('the log of a store with %
       log: store.log,
       write: (text) =>
         store.put({ ...message, reconsumeTimes: 0, preparedTransactionOffset: 0, body: Buffer.from(text) }),
-      restart: ({ powerLoss }) => (powerLoss ? machine.crash() : machine.kill(), open(machine)),
+      restart: ({ powerLoss }) => {
+        powerLoss ? machine.crash() : machine.kill();
+        return open(machine);
+      },
     };
   }
 
   async function simulate(run: () => Promise<void>): Promise<void> {
     world = new World({ seed: 1 });
     let isDone = false;
-    const result = run().finally(() => (isDone = true));
+    const result = run().finally(() => {
+      isDone = true;
+    });
     await Promise.all([result, world.run(600_000, () => isDone).then(() => expect(isDone).toBe(true))]);
   }
 

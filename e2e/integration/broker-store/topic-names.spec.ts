@@ -20,8 +20,9 @@ function moveToWindows({ machine }: BrokerNode): void {
       open: (path, mode) => real.open(resolve(path), mode),
       rename: (from, to) => real.rename(resolve(from), resolve(to)),
     } satisfies Partial<Files>);
-    for (const name of ['stat', 'list', 'makeDirs', 'remove', 'removeTree', 'syncDir', 'readAll'] as const)
+    for (const name of ['stat', 'list', 'makeDirs', 'remove', 'removeTree', 'syncDir', 'readAll'] as const) {
       Object.assign(files, { [name]: (path: string) => real[name](resolve(path)) });
+    }
     return { ...host, files };
   };
 }

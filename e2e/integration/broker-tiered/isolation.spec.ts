@@ -178,9 +178,11 @@ it('index pages stay small despite repeated keys and colliding names', async () 
   await group.expireLog();
   await tiered.uploaded();
   const sizes: number[] = [];
-  for (const [key, object] of bucket.objects)
-    for (let at = 0; key.includes('/index-') && at < object.length; at += 8 + sizes.at(-1)!)
+  for (const [key, object] of bucket.objects) {
+    for (let at = 0; key.includes('/index-') && at < object.length; at += 8 + sizes.at(-1)!) {
       sizes.push(object.readUInt32BE(at));
+    }
+  }
   expect(Math.max(...sizes)).toBeLessThan(150_000);
   expect(bodies(await tiered.readAll(colliding(8000)))).toEqual(['m']);
   expect(bodiesOf(await query('x'))).toEqual(['m']);

@@ -27,16 +27,23 @@ async function archived(properties: (index: number) => ExtFields = () => ({}), k
 
 const pop = ({ group }: TieredGroup, fields: ExtFields = {}) =>
   group.invoke(RequestCode.POP_MESSAGE, {
-    ...{ consumerGroup: 'poppers', topic: 'Orders', queueId: '-1', maxMsgNums: '32' },
-    ...{ pollTime: '0', invisibleTime: '5000', initMode: '0', ...fields },
+    consumerGroup: 'poppers',
+    topic: 'Orders',
+    queueId: '-1',
+    maxMsgNums: '32',
+    pollTime: '0',
+    invisibleTime: '5000',
+    initMode: '0',
+    ...fields,
   });
 
 describe('messages that only the object store has', () => {
   it('are pulled in order, from any offset, up to the local ones', async () => {
     const { tiered, group } = await archived();
     await group.send('Orders', 1, {}, { body: 'm60' });
-    for (const from of [37, 0, 59, 12])
+    for (const from of [37, 0, 59, 12]) {
       expect(bodies(await tiered.readAll('Orders', from))).toEqual(numbered(61 - from, from));
+    }
     expect((await tiered.pull('Orders', 60)).extFields).toMatchObject({ minOffset: '0', maxOffset: '61' });
     const min = await group.invoke(RequestCode.GET_MIN_OFFSET, { topic: 'Orders', queueId: '0' });
     expect(min.extFields).toMatchObject({ offset: '0' });
@@ -152,8 +159,9 @@ describe('messages that only the object store has', () => {
       invisibleTime: 0,
       extraInfo: '0 1 1 0 0 b 0',
     };
-    for (let offset = 59; offset >= 0; offset--)
+    for (let offset = 59; offset >= 0; offset--) {
       await group.invoke(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, { ...forged, offset });
+    }
     const other = { consumerGroup: 'others', topic: 'Local', invisibleTime: '1000' };
     expect(bodiesOf(await pop(tiered, other))).toEqual(['m']);
     await tiered.cluster.world.run(2500);

@@ -126,7 +126,8 @@ describe('uploads', () => {
     bucket.fault = 'down';
     await group.fill();
     const { log } = group.store;
-    const [read, readUnverified] = [log.read.bind(log), log.readUnverified.bind(log)];
+    const read = log.read.bind(log);
+    const readUnverified = log.readUnverified.bind(log);
     const corrupt = (bytes: Buffer) => Buffer.from(bytes.toString('latin1').replace('xxxx', 'xx?x'), 'latin1');
     log.read = (offset, maxBytes) => {
       const bytes = read(offset, maxBytes);

@@ -23,7 +23,9 @@ it('the workload passes', async () => {
 });
 
 it('the workload detects a broker that reports uploaded messages as expired', async () => {
-  const violations = await violationsWith(({ queues, store }) => (queues.getMessages = store.getMessages.bind(store)));
+  const violations = await violationsWith(({ queues, store }) => {
+    queues.getMessages = store.getMessages.bind(store);
+  });
   expect(violations).toMatch(/a pull moved queue/);
   expect(violations).toMatch(/was not popped/);
 });

@@ -56,8 +56,18 @@ class Reading {
 
   async request(address: string, queueOffset: number, maxMsgNums: number, consumerGroup: string): Promise<Pulled> {
     const header = Requests.PullMessage.header.encode({
-      ...{ consumerGroup, topic: TOPIC, queueId: 0, queueOffset, maxMsgNums, sysFlag: 4, maxMsgBytes: undefined },
-      ...{ commitOffset: 0, suspendTimeoutMillis: 0, subVersion: 0, subscription: '*', expressionType: 'TAG' },
+      consumerGroup,
+      topic: TOPIC,
+      queueId: 0,
+      queueOffset,
+      maxMsgNums,
+      sysFlag: 4,
+      maxMsgBytes: undefined,
+      commitOffset: 0,
+      suspendTimeoutMillis: 0,
+      subVersion: 0,
+      subscription: '*',
+      expressionType: 'TAG',
     });
     const before = this.cluster.world.now();
     const request = this.client.invoke(address, { code: RequestCode.PULL_MESSAGE, header }, 30_000);
@@ -76,11 +86,15 @@ it('a lagging consumer reads from a slave, then returns to the master', async ()
   const reading = new Reading();
   await reading.start();
   const places: number[] = [];
-  let [brokerId, offset, read] = [0, 0, 0];
+  let brokerId = 0;
+  let offset = 0;
+  let read = 0;
   while (read < 60 && places.length < 30) {
     const { next, suggested, count } = await reading.pull(await reading.addressOf(brokerId), offset);
     places.push(brokerId);
-    [offset, brokerId, read] = [next, suggested, read + count];
+    offset = next;
+    brokerId = suggested;
+    read = read + count;
   }
   expect(read).toBe(60);
   const masterId = reading.cluster.groupState()?.masterBrokerId;
@@ -112,7 +126,8 @@ it('cold read flow control throttles only the group over its limit', async () =>
   const reading = new Reading({ coldDataFlowControlEnable: 'true', cgColdReadThreshold: '5000' });
   await reading.start();
   const master = reading.cluster.master?.address ?? '';
-  let [offset, slowest] = [0, 0];
+  let offset = 0;
+  let slowest = 0;
   while (offset < 50) {
     const { next, tookMs } = await reading.pull(master, offset);
     expect(next).toBeGreaterThan(offset);

@@ -30,7 +30,9 @@ describe('clients-wait-30s: a stale route', () => {
     const client = new FixedRouteClient(cluster, former?.address ?? '');
     await client.sendAll(5);
     let stopped = false;
-    void former?.service?.stop().then(() => (stopped = true));
+    void former?.service?.stop().then(() => {
+      stopped = true;
+    });
     await client.sendAll(50);
     expect(client.responses).toEqual(new Array(55).fill('ok'));
     await cluster.until('it stops', 60_000, () => stopped);
@@ -45,7 +47,9 @@ describe('clients-wait-30s: a stale route', () => {
     const tool = new RemotingClient(cluster.client('tool'));
     let code = -1;
     const request = { code: RequestCode.DELETE_TOPIC_IN_BROKER, header: { topic: 'Orders' } };
-    void tool.invoke(slave?.address ?? '', request, TIMEOUT_MS).then((response) => (code = response.code));
+    void tool.invoke(slave?.address ?? '', request, TIMEOUT_MS).then((response) => {
+      code = response.code;
+    });
     await cluster.until('a response', 60_000, () => code >= 0);
     expect(code).toBe(0);
     const knows = (): boolean => cluster.brokers.some((node) => node.service?.core.topics.get('Orders') !== undefined);
@@ -72,7 +76,9 @@ describe('clients-wait-30s: a stale route', () => {
       let said: string | undefined;
       void tool
         .invoke(address, { code, header, ...(body && { body: writeJson(body) }) }, TIMEOUT_MS)
-        .then((response) => (said = response.code === 0 ? String(response.body) : `rejected: ${response.remark}`));
+        .then((response) => {
+          said = response.code === 0 ? String(response.body) : `rejected: ${response.remark}`;
+        });
       await cluster.until('a response', 60_000, () => said !== undefined);
       return said ?? '';
     };

@@ -13,7 +13,9 @@ const TOPICS = { Orders: '', Batches: '+queue.type=BatchCQ', Rooms: '+message.ty
 
 /** Two replicas that share the hooks, so a call on either is recorded. */
 async function start({ sendHooks = [], consumeHooks = [] }: MessageHooks = {}) {
-  const [sent, results, delivered]: [string[], number[], string[]] = [[], [], []];
+  const sent: string[] = [];
+  const results: number[] = [];
+  const delivered: string[] = [];
   const recorder: SendMessageHook & ConsumeMessageHook = {
     name: 'recorder',
     sendMessageBefore: ({ topic, isReply, messages }) =>
@@ -23,7 +25,9 @@ async function start({ sendHooks = [], consumeHooks = [] }: MessageHooks = {}) {
       delivered.push(...messages.map(({ body }) => `${mode} ${consumerGroup} ${body}`)),
   };
   const cluster = new SimulatedCluster({
-    ...{ seed: 1, brokers: 2, controllers: 1 },
+    seed: 1,
+    brokers: 2,
+    controllers: 1,
     brokerProperties: { allAckInSyncStateSet: 'true', enableLmq: 'true', enableMultiDispatch: 'true' },
     hooks: { sendHooks: [...sendHooks, recorder], consumeHooks: [...consumeHooks, recorder] },
   });
@@ -33,8 +37,9 @@ async function start({ sendHooks = [], consumeHooks = [] }: MessageHooks = {}) {
   const client = { host: cluster.client('application'), nameServers: cluster.namesrvAddress };
   const admin = new Admin(client);
   const { address } = cluster.master!;
-  for (const [topicName, attributes] of Object.entries(TOPICS))
+  for (const [topicName, attributes] of Object.entries(TOPICS)) {
     await run(admin.topics.save(address, { topicName, readQueueNums: 1, writeQueueNums: 1, perm: 6, attributes }));
+  }
   await run(admin.groups.save(address, { groupName: 'gateway', attributes: { '+lite.bind.topic': 'Rooms' } }));
   const producer = new Producer({ ...client, group: 'shop', checkTransaction: async () => 'commit' });
   return { cluster, run, client, producer, raw: new RawClient(cluster), sent, results, delivered };
@@ -60,8 +65,16 @@ describe('send hooks', () => {
     await cluster.world.run(6000);
     expect(bodiesOf(await raw.pull(0))).toHaveLength(7);
     expect(sent).toEqual([
-      ...['Orders plain', 'Orders batch 1', 'Orders batch 2', 'Batches inner 1', 'Batches inner 2'],
-      ...['Orders level', 'Orders timer', 'Orders transaction', 'Rooms lite', 'Orders lmq'],
+      'Orders plain',
+      'Orders batch 1',
+      'Orders batch 2',
+      'Batches inner 1',
+      'Batches inner 2',
+      'Orders level',
+      'Orders timer',
+      'Orders transaction',
+      'Rooms lite',
+      'Orders lmq',
     ]);
     expect(results).toEqual(Object.keys(KINDS).map(() => 0));
   });
@@ -147,7 +160,10 @@ describe('consume hooks', () => {
     await run(consumer.subscribe('a', { from: 'first' }));
     await cluster.world.run(3000);
     expect(delivered).toEqual([
-      ...['pop fifo lmq', 'pull billing lmq', 'pull billing inner 2', 'pull billing lmq'],
+      'pop fifo lmq',
+      'pull billing lmq',
+      'pull billing inner 2',
+      'pull billing lmq',
       'lite gateway lite',
     ]);
   });

@@ -10,7 +10,9 @@ const MESSAGE_NOT_FOUND = 40401;
 
 describe('a long poll', () => {
   let cluster: SimulatedCluster;
-  beforeEach(async () => void (cluster = await startOrders()));
+  beforeEach(async () => {
+    cluster = await startOrders();
+  });
 
   it.each(['kill', 'switch'] as const)(
     'that a proxy retries after a %s ends on time, and takes no later message',
@@ -68,7 +70,8 @@ describe('a long poll', () => {
 it.each([false, true])('a signed pop abandoned at a slave hides no message (FIFO: %s)', async (order) => {
   const secured = await new SecuredProxy().start();
   const { cluster } = secured;
-  const [master, slave] = [cluster.master, cluster.brokers.find((one) => one !== cluster.master)];
+  const master = cluster.master;
+  const slave = cluster.brokers.find((one) => one !== cluster.master);
   const allow = (resource: string) => ({ resource, actions: ['Sub'], decision: 'Allow' });
   await secured.user('ann', allow(`Topic:${TOPIC.name}`), allow('Group:billing'));
   await cluster.world.run(1000);

@@ -4,7 +4,8 @@ import type { SimulatedCluster } from '@batonmq/testing';
 import { RawClient, bodiesOf, settle, startOrders, switchMaster } from '../support/raw-client';
 
 const { SUCCESS, NO_PERMISSION, INVALID_PARAMETER } = ResponseCode;
-const [topic, group] = ['Orders', 'billing'];
+const topic = 'Orders';
+const group = 'billing';
 
 let cluster: SimulatedCluster;
 let client: RawClient;
@@ -43,8 +44,9 @@ it('forbids a group to pull and pop one topic, on every replica, until it is all
   ];
   expect(attempts.map(({ code }) => code)).toEqual([NO_PERMISSION, NO_PERMISSION, NO_PERMISSION]);
   expect(attempts[0]?.extFields['forbiddenType']).toBe('5');
-  for (const name of [`%RETRY%${group}_${topic}`, `%RETRY%${group}+${topic}`])
+  for (const name of [`%RETRY%${group}_${topic}`, `%RETRY%${group}+${topic}`]) {
     expect((await client.pull(0, { topic: name })).code).toBe(NO_PERMISSION);
+  }
   expect((await client.pull(0, { consumerGroup: 'others' })).code).toBe(SUCCESS);
   for (const page of [{}, { from: 0, count: 100 }]) {
     const { body } = await ask(Requests.GetAllSubscriptionGroupConfig.request(page));

@@ -8,7 +8,7 @@ it('reports each role of a broker, despite a listener that throws', async () => 
   const cluster = new SimulatedCluster({ seed: 1, brokers: 2, controllers: 1 });
   const changes = new Map(cluster.brokers.map((node) => [node, [] as RoleChange[]]));
   const removed = jest.fn();
-  for (const node of cluster.brokers)
+  for (const node of cluster.brokers) {
     node.onCreated((broker) => {
       broker.onRoleChange(() => {
         throw new Error('a bug');
@@ -16,6 +16,7 @@ it('reports each role of a broker, despite a listener that throws', async () => 
       broker.onRoleChange(removed)();
       broker.onRoleChange((change) => changes.get(node)?.push(change));
     });
+  }
   await cluster.start();
   await cluster.createTopic('Orders', 1);
   const first = cluster.master!;

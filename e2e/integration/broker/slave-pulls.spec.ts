@@ -13,7 +13,8 @@ describe('a pull outside the log of a slave', () => {
   let slave: RawClient;
   beforeEach(async () => {
     cluster = await startOrders();
-    [master, slave] = [new RawClient(cluster), new RawClient(cluster, 'slave')];
+    master = new RawClient(cluster);
+    slave = new RawClient(cluster, 'slave');
     await master.pull(0);
     await cluster.world.run(1000);
   });

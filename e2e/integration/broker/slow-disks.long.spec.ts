@@ -39,9 +39,16 @@ async function begin(brokers: number, brokerProperties: Record<string, string> =
 
 it('with ASYNC_FLUSH, slow disks delay no send and cause no election', async () => {
   const { cluster, world, ask, send, slowDown } = await begin(2, {
-    ...{ allAckInSyncStateSet: 'true', enableLmq: 'true', enableMultiDispatch: 'true', fileReservedTime: '0' },
-    ...{ mappedFileSizeCommitLog: '32768', mappedFileSizeConsumeQueue: '400', brokerConfigPath: '/etc/broker.conf' },
-    ...{ compactionMappedFileSize: '4600', compactionCqMappedFileSize: '920', compactionScheduleInternal: '10000' },
+    allAckInSyncStateSet: 'true',
+    enableLmq: 'true',
+    enableMultiDispatch: 'true',
+    fileReservedTime: '0',
+    mappedFileSizeCommitLog: '32768',
+    mappedFileSizeConsumeQueue: '400',
+    brokerConfigPath: '/etc/broker.conf',
+    compactionMappedFileSize: '4600',
+    compactionCqMappedFileSize: '920',
+    compactionScheduleInternal: '10000',
   });
   const create = (topic: string, attributes = '') =>
     ask(RequestCode.UPDATE_AND_CREATE_TOPIC, { topic, ...QUEUES, attributes });
@@ -96,8 +103,9 @@ it.each(['ASYNC_FLUSH', 'SYNC_FLUSH'])('with %s, failovers end if all disks are 
   const { cluster, world, send, slowDown } = await begin(3, { flushDiskType, allAckInSyncStateSet: 'false' });
   const sendFor = async (ms: number): Promise<number[]> => {
     const codes = new Set<number>();
-    for (const endMs = world.now() + ms; world.now() < endMs; await world.run(500))
+    for (const endMs = world.now() + ms; world.now() < endMs; await world.run(500)) {
       codes.add(await settle(cluster, send('Orders')));
+    }
     return [...codes];
   };
   await sendFor(12_000);

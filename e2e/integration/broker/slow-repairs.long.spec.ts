@@ -16,7 +16,8 @@ async function start(keys: Record<string, string> = {}) {
   async function withoutBlocking(act: () => unknown, isDone: () => boolean): Promise<void> {
     master.machine.disk.slow(SYNC_MS);
     const { clock, timers } = master.service!.core.host;
-    let [lastMs, longestMs] = [clock.monotonicMs(), 0];
+    let lastMs = clock.monotonicMs();
+    let longestMs = 0;
     timers.every(50, () => {
       longestMs = Math.max(longestMs, clock.monotonicMs() - lastMs);
       lastMs = clock.monotonicMs();

@@ -28,7 +28,8 @@ async function delivered(): Promise<string[]> {
 describe('a recall that is still waiting for the slaves', () => {
   it('cancels a message that falls due meanwhile', async () => {
     await start();
-    const [handle] = [await sendTimer('recalled', 4), await sendTimer('kept', 4)];
+    const handle = await sendTimer('recalled', 4);
+    await sendTimer('kept', 4);
     await cluster.world.run(3600);
     pauseSlaves(900);
     expect(await settle(cluster, recall(handle))).toMatchObject({ code: 0 });
@@ -38,7 +39,8 @@ describe('a recall that is still waiting for the slaves', () => {
   it('cancels a message that falls due because the clock jumps', async () => {
     allowErrorLogs(/clock/);
     await start();
-    const [handle] = [await sendTimer('recalled', 60), await sendTimer('kept', 60)];
+    const handle = await sendTimer('recalled', 60);
+    await sendTimer('kept', 60);
     await cluster.world.run(1500);
     pauseSlaves(900);
     const response = recall(handle);
@@ -52,7 +54,8 @@ describe('a recall that is still waiting for the slaves', () => {
     allowErrorLogs(/clock/);
     await start();
     shiftClock(HOUR_MS);
-    const [handle] = [await sendTimer('recalled', 3), await sendTimer('kept', 3)];
+    const handle = await sendTimer('recalled', 3);
+    await sendTimer('kept', 3);
     await cluster.world.run(200);
     shiftClock(-HOUR_MS);
     await cluster.world.run(2600);
@@ -93,7 +96,8 @@ it('keeps a message cancelled while the rolled copy of its marker is waiting for
 
 it('recalls a message while `timerStopEnqueue` is set', async () => {
   await start();
-  const [handle] = [await sendTimer('recalled', 3), await sendTimer('kept', 3)];
+  const handle = await sendTimer('recalled', 3);
+  await sendTimer('kept', 3);
   await cluster.world.run(1500);
   const update = client.invoke(RequestCode.UPDATE_BROKER_CONFIG, {}, 'timerStopEnqueue=true');
   expect(await settle(cluster, update)).toMatchObject({ code: 0 });
@@ -107,7 +111,8 @@ it.each(['before', 'after'])(
     allowErrorLogs(/clock/);
     await start({ messageIndexEnable: 'false' });
     shiftClock(HOUR_MS);
-    const [handle] = [await sendTimer('recalled', 3), await sendTimer('kept', 3)];
+    const handle = await sendTimer('recalled', 3);
+    await sendTimer('kept', 3);
     if (when === 'before') expect(await settle(cluster, recall(handle))).toMatchObject({ code: 0 });
     await cluster.world.run(200);
     shiftClock(-HOUR_MS);

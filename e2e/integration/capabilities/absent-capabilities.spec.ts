@@ -47,8 +47,9 @@ describe('a broker with only delay levels', () => {
       const request = { code: RequestCode.SEND_BATCH_MESSAGE, header, body };
       return settle(cluster, client.remoting.invoke(cluster.master!.address, request, 10_000));
     };
-    for (const response of [await send('x', properties), await batch(properties, ''), await batch('', properties)])
+    for (const response of [await send('x', properties), await batch(properties, ''), await batch('', properties)]) {
       expect(response).toMatchObject(rejectionFor(name));
+    }
     expect(await batch('', '')).toMatchObject({ code: 0 });
     expect(bodiesOf(await client.pull(0))).toHaveLength(2);
   });

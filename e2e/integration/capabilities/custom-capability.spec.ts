@@ -45,32 +45,32 @@ it('the README capability holds messages across a failover and releases them on 
     let responded: number | undefined;
     const request = { code, header, ...(body === '' ? {} : { body: Buffer.from(body) }) };
     client.invoke(cluster.master?.address ?? '', request, TIMEOUT_MS).then(
-      (response) => (responded = response.code),
-      () => (responded = -1),
+      (response) => {
+        responded = response.code;
+      },
+      () => {
+        responded = -1;
+      },
     );
     await cluster.until('a response', 60_000, () => responded !== undefined);
     return responded as number;
   };
   const send = (body: string, properties: string): Promise<number> => {
     const header = Requests.SendMessageV2.header.encode({
-      ...{
-        producerGroup: 'shop',
-        topic: 'Orders',
-        defaultTopic: 'TBW102',
-        defaultTopicQueueNums: 1,
-        queueId: 0,
-        sysFlag: 0,
-        bornTimestamp: 1,
-        flag: 0,
-      },
-      ...{
-        properties,
-        reconsumeTimes: 0,
-        unitMode: false,
-        maxReconsumeTimes: undefined,
-        batch: false,
-        bname: undefined,
-      },
+      producerGroup: 'shop',
+      topic: 'Orders',
+      defaultTopic: 'TBW102',
+      defaultTopicQueueNums: 1,
+      queueId: 0,
+      sysFlag: 0,
+      bornTimestamp: 1,
+      flag: 0,
+      properties,
+      reconsumeTimes: 0,
+      unitMode: false,
+      maxReconsumeTimes: undefined,
+      batch: false,
+      bname: undefined,
     });
     return invokeMaster(RequestCode.SEND_MESSAGE_V2, header, body);
   };
@@ -113,7 +113,9 @@ it('its request, key and permission work through a proxy, a slave and a failover
   const invoke = async (accessKey: string, address: string, request: OutgoingRequest): Promise<RemotingCommand> => {
     let settled = false;
     const signed = signWith(host.checksums, { accessKey, secretKey: 'secret' })(request);
-    const response = client.invoke(address, signed, 10_000).finally(() => (settled = true));
+    const response = client.invoke(address, signed, 10_000).finally(() => {
+      settled = true;
+    });
     await cluster.until('a response', 60_000, () => settled);
     return response;
   };

@@ -80,8 +80,9 @@ describe('consumers at a real broker', () => {
 
   test('delivers every message to every broadcast consumer', async () => {
     const inboxes = [new Inbox<string>(), new Inbox<string>()];
-    for (const inbox of inboxes)
+    for (const inbox of inboxes) {
       await consume({ group: 'news', topic: 'news', broadcast: true }, (message) => inbox.take(text(message)));
+    }
     await send('news', '1', '2');
     await Promise.all(inboxes.map((inbox) => inbox.count(2)));
     expect(inboxes.map(({ items }) => [...items].sort())).toEqual([
@@ -102,8 +103,9 @@ describe('consumers at a real broker', () => {
   });
 
   test('filters by an SQL expression on properties', async () => {
-    for (const price of ['3', '7', '9'])
+    for (const price of ['3', '7', '9']) {
       await producer.send({ topic: 'priced', body: price, properties: { price }, queueId: 0 });
+    }
     const inbox = new Inbox<string>();
     await consume({ group: 'rich', topic: 'priced', subscription: { sql: 'price > 5' } }, (message) =>
       inbox.take(text(message)),

@@ -60,7 +60,8 @@ it('flushes a send that its schema is still validating', async () => {
 
 it('aborts a send that waits for an earlier one with its order key', async () => {
   const { producer, run, admin } = await clientFixture();
-  const [first, second] = [new AbortController(), new AbortController()];
+  const first = new AbortController();
+  const second = new AbortController();
   const keyed = { ...order, orderKey: 'k' };
   const blocked = producer.send({ ...keyed, brokerName: 'missing' }, { timeoutMs: 3_600_000, signal: first.signal });
   const waiting = producer.send(keyed, { signal: second.signal });
@@ -155,7 +156,8 @@ it('creates the directory of the offset file', async () => {
 it('calls a once listener once, and works with once() of node:events', async () => {
   const { send, consume, run, until, committed } = await clientFixture();
   const consumer = await consume({ maxRetries: 0 }, () => Promise.reject(new Error('declined')));
-  const [listener, removed] = [jest.fn(), jest.fn()];
+  const listener = jest.fn();
+  const removed = jest.fn();
   consumer.once('deadLetter', listener).once('deadLetter', removed).off('deadLetter', removed);
   const failure = once(consumer as never, 'error');
   await send('1', '2');

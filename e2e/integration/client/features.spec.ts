@@ -17,7 +17,9 @@ describe.each([false, true])('failed messages (ordered: %s)', (ordered) => {
         if (!isDead) throw attempt === 2 ? new RetryLaterError(20_000) : new Error(`declined\u0002${attempt}`);
       },
     );
-    consumer.on('deadLetter', () => (isDead = true));
+    consumer.on('deadLetter', () => {
+      isDead = true;
+    });
     await until(() => isDead);
     const [first = 0, second = 0, third = 0] = times;
     expect(Math.abs(second - first - 3000)).toBeLessThan(1500);

@@ -16,7 +16,8 @@ describe.each(['concurrent', 'ordered', 'batch', 'pull'])(
       await run(Promise.all(Array.from({ length: total }, () => producer.send({ topic: 'orders', body: 'x' }))));
 
       function join(maxHandlerMs: number): () => Promise<void> {
-        let [stopping, running] = [false, 0];
+        let stopping = false;
+        let running = 0;
         const handle = async (...messages: Delivery[]): Promise<void> => {
           const { queueId, queueOffset } = messages[0] as Delivery;
           if (stopping) violations.push('a handler started after stop()');
@@ -94,7 +95,10 @@ describe('stop', () => {
     const { cluster, send, consume, run, until, sleep, committed } = await clientFixture({ brokers: 2 });
     await send('1');
     let began = false;
-    const consumer = await consume({}, () => ((began = true), sleep(50)));
+    const consumer = await consume({}, () => {
+      began = true;
+      return sleep(50);
+    });
     await until(() => began);
     cluster.kill(cluster.master?.name ?? '');
     await run(consumer.stop());

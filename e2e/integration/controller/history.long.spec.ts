@@ -10,7 +10,8 @@ const unreplicated = { allAckInSyncStateSet: 'false', inSyncReplicas: '1' };
 
 /** A group of two replicas with traffic, and its history as an operator reads it. */
 async function begin(brokerProperties: Record<string, string>) {
-  // With about 1 % of the seeds, a killed slave counts as `behind`: the master reports it before the controller has noticed.
+  // With about 1 % of the seeds, a killed slave counts as `behind`: the master reports it before the controller has
+  // noticed.
   const cluster = new SimulatedCluster({ seed: 6, pace: 'default', brokers: 2, brokerProperties });
   await cluster.start();
   const traffic = await Traffic.on(cluster);

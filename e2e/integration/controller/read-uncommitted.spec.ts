@@ -16,7 +16,9 @@ it('read-uncommitted: a message is not readable until all SyncStateSet members h
   const producer = new Producer({ host: cluster.client('producer'), nameServers: cluster.namesrvAddress });
   const before = store.log.maxOffset();
   let acknowledged = false;
-  void producer.send({ topic: TOPIC, body: 'first' }).then(() => (acknowledged = true));
+  void producer.send({ topic: TOPIC, body: 'first' }).then(() => {
+    acknowledged = true;
+  });
   await cluster.until('the master has it', 10_000, () => store.log.writtenOffset() > before);
   const other = cluster.brokers.find((node) => node !== master && node !== member)?.service?.store.log;
   await cluster.until('another member has it', 10_000, () => other?.maxOffset() === store.log.maxOffset());

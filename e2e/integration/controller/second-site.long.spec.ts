@@ -11,11 +11,14 @@ const QUEUE = { consumerGroup: 'billing', topic: 'Orders', queueId: '0' };
 it('a learner takes over under new controllers, and a master that was elected meanwhile steps down', async () => {
   let overrides = {};
   const cluster: SimulatedCluster = new SimulatedCluster({
-    ...{ seed: 6, brokers: 3, controllers: 1 },
+    seed: 6,
+    brokers: 3,
+    controllers: 1,
     brokerPropertiesAt: (address) =>
       address === learner.machine.address ? { asyncLearner: 'true', ...overrides } : {},
   });
-  const [learner, firstSite] = [cluster.brokers[2]!, cluster.brokers.slice(0, 2)];
+  const learner = cluster.brokers[2]!;
+  const firstSite = cluster.brokers.slice(0, 2);
   for (const node of cluster.nodes) node.start();
   await cluster.until('the learner is ready', 20_000, () => learner.service?.notReady() === undefined);
   await cluster.createTopic('Orders', 1);
@@ -69,7 +72,9 @@ it('a learner that reads old packets reports the time of its last message, also 
   const cluster = new SimulatedCluster({ seed: 2, pace: 'default', brokers: 2, learners: 1, controllers: 1 });
   await cluster.start();
   await cluster.createTopic('Orders', 1);
-  const [learner, { remoting }, { clock }] = [cluster.learners[0]!, new RawClient(cluster), cluster.client('clock')];
+  const learner = cluster.learners[0]!;
+  const { remoting } = new RawClient(cluster);
+  const { clock } = cluster.client('clock');
   const call = (address: string, request: OutgoingRequest) => settle(cluster, remoting.invoke(address, request, 3000));
   const behindMs = () => learner.service!.replication!.behindMs(learner.service!.core.store.status().lastTimestamp)!;
   const reportedMs = async (): Promise<number> => {

@@ -36,7 +36,9 @@ it('a master that was replaced while sends waited can be elected again', async (
 type Breakage = (node: BrokerNode) => void;
 const never = (): Promise<never> => new Promise(() => {});
 const BREAKAGES: Record<string, Breakage> = {
-  'dispatch hangs': ({ service }) => void (service!.store.whenDispatched = never),
+  'dispatch hangs': ({ service }) => {
+    service!.store.whenDispatched = never;
+  },
   'a step keeps failing': ({ service }) => {
     service!.core.offsets.clampTo = () => {
       throw new Error('injected');

@@ -14,7 +14,12 @@ it('a master reports the lag of each replica in bytes and in time', async () => 
     let text = '';
     const machine = {
       clock: { monotonicMs: () => 0 },
-      timers: { after: (_: number, task: () => void) => (task(), () => {}) },
+      timers: {
+        after: (_: number, task: () => void) => {
+          task();
+          return () => {};
+        },
+      },
     };
     for await (const piece of prometheusText(machine, master.service!.core.metrics)) text += piece;
     const names = ['lag_bytes', 'delay_milliseconds', 'in_sync'];

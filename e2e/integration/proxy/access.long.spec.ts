@@ -7,11 +7,15 @@ const HALF = 4;
 const rule =
   (decision: string) =>
   (resource: string, ...sourceIps: string[]) => ({ resource, actions: ['Pub', 'Sub', 'Get'], decision, sourceIps });
-const [allow, deny] = [rule('Allow'), rule('Deny')];
+const allow = rule('Allow');
+const deny = rule('Deny');
 const publishing = { publishing: { topics: [TOPIC] } };
 const subscription = { subscription: { group: GROUP, subscriptions: [{ topic: TOPIC }] } };
 const header = {
-  ...{ topic: TOPIC.name, queueId: '0', consumerGroup: GROUP.name, clientId: 'worker' },
+  topic: TOPIC.name,
+  queueId: '0',
+  consumerGroup: GROUP.name,
+  clientId: 'worker',
   msgId: '0'.repeat(32),
 };
 
@@ -111,7 +115,9 @@ describe('a proxy with access control', () => {
 
   it('sends transaction checks only to users who currently have publish permission', async () => {
     await at.user('former', allow('Topic:Orders'));
-    const [owner, thief, former] = [at.client('shop'), at.client('poor', 'thief'), at.client('former')];
+    const owner = at.client('shop');
+    const thief = at.client('poor', 'thief');
+    const former = at.client('former');
     await former.tell(publishing);
     await at.user('former', deny('Topic:Orders'));
     await owner.tell(publishing);
@@ -135,7 +141,8 @@ describe('a proxy with access control', () => {
   });
 
   it('serves a client whose id another user has registered first', async () => {
-    const [other, late] = [at.client('poor', 'late'), at.client('shop', 'late')];
+    const other = at.client('poor', 'late');
+    const late = at.client('shop', 'late');
     expect(await other.tell({ publishing: { topics: [] } })).toBe('OK');
     expect([await late.tell(subscription), await late.send()]).toEqual(['OK', 'OK']);
     expect([await other.invoke('NotifyClientTermination'), await late.invoke('Heartbeat')]).toEqual(['OK', 'OK']);

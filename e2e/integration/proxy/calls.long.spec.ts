@@ -9,7 +9,8 @@ const DEAD = { name: `%DLQ%${GROUP.name}` };
 const NORMAL = 1;
 const FIFO = 2;
 const DELAY = 3;
-const [BEGINNING, END] = [0, 1];
+const BEGINNING = 0;
+const END = 1;
 const queueOf = (topic: object) => ({ topic, id: 0, broker: { name: 'broker-a' } });
 
 interface Sent extends GrpcResponse {
@@ -37,8 +38,15 @@ describe('a 5.x client', () => {
     await cluster.start();
     await cluster.createTopic(TOPIC.name, 1);
     const header = Requests.UpdateAndCreateTopic.header.encode({
-      ...{ topic: LATER.name, defaultTopic: 'TBW102', readQueueNums: 1, writeQueueNums: 1, perm: 6, order: false },
-      ...{ topicFilterType: 'SINGLE_TAG', topicSysFlag: 0, attributes: '+message.type=DELAY' },
+      topic: LATER.name,
+      defaultTopic: 'TBW102',
+      readQueueNums: 1,
+      writeQueueNums: 1,
+      perm: 6,
+      order: false,
+      topicFilterType: 'SINGLE_TAG',
+      topicSysFlag: 0,
+      attributes: '+message.type=DELAY',
     });
     const request = { code: RequestCode.UPDATE_AND_CREATE_TOPIC, header };
     const operator = cluster.client('operator');

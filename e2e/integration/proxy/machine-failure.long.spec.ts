@@ -4,7 +4,9 @@ import { RawClient, settle, switchMaster } from '../support/raw-client';
 import { createProxy } from '../support/proxied-run';
 import { A, RelayedCluster, send } from '../support/relayed-cluster';
 
-/** One group of three with the timing and the acknowledgements of deploy/conf/zones, and a client that never retries. */
+/**
+ * One group of three with the timing and the acknowledgements of deploy/conf/zones, and a client that never retries.
+ */
 async function start(seed: number) {
   const cluster = new SimulatedCluster({ seed, pace: 'default', brokerProperties: { minInSyncReplicas: '2' } });
   await cluster.start();
@@ -36,8 +38,9 @@ describe.each([1, 2, 3])('no send through the proxy fails (seed %i)', (seed) => 
   it('when the controller leader fails together with a slave', async () => {
     const { cluster, seen } = await start(seed);
     const leader = cluster.controllers.find(({ service }) => service?.status().role === 'leader')!;
-    for (const { name } of [leader, cluster.brokers.find((one) => one !== cluster.master)!])
+    for (const { name } of [leader, cluster.brokers.find((one) => one !== cluster.master)!]) {
       cluster.crash(name, { silent: true });
+    }
     await cluster.world.run(6000);
     expect([...seen.codes]).toEqual([0]);
   });

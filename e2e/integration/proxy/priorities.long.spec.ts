@@ -22,13 +22,17 @@ async function setUp(brokerProperties: Record<string, string> = {}) {
   const receive = async (count: number): Promise<Received[]> =>
     (await done(client.receive(count))).flatMap(({ message }) => message?.systemProperties ?? []);
   return {
-    ...{ cluster, done, options, receive },
+    cluster,
+    done,
+    options,
+    receive,
     levels: async (count: number) => (await receive(count)).map(({ priority }) => priority),
     setGroup: (attributes: Record<string, string>) =>
       done(admin.groups.save(master, { groupName: GROUP.name, attributes })),
     async send(...priorities: number[]): Promise<void> {
-      for (const priority of priorities)
+      for (const priority of priorities) {
         expect((await done(client.send(String(sent++), { priority }))).status?.code).toBe(OK);
+      }
       await cluster.world.run(100);
     },
     /** Returns a message and waits until it is visible again. */

@@ -66,8 +66,9 @@ describe.each(['master', 'slave', 'proxy'] as const)('through the %s', (path) =>
 it('counts a gRPC send for its user, also if the proxy signs it', async () => {
   const { at } = await start({ sentMessages: '1' }, '*');
   await at.user('office', { resource: 'Topic:*', actions: ['Pub'], decision: 'Allow', sourceIps: ['0.0.0.0/0'] });
-  for (const client of [at.client(USER), at.client('office')])
+  for (const client of [at.client(USER), at.client('office')]) {
     expect([await client.send(), await client.send()]).toEqual(['OK', TOO_MANY_REQUESTS]);
+  }
 });
 
 it('applies the default to each user but that of the nodes, and keeps it in a failover', async () => {

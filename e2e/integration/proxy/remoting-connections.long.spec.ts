@@ -33,14 +33,21 @@ describe('the end of a connection to the remoting port', () => {
     const run = await RelayedCluster.start();
     const { world } = run.cluster;
     world.slowLink('proxy', run.master(A).name, 100);
-    let [acknowledged, isStopped] = [0, false];
+    let acknowledged = 0;
+    let isStopped = false;
     const sendAgain = (): void =>
       void run.begin(send(A)).then(
-        ({ code }) => (acknowledged += Number(code === ResponseCode.SUCCESS)),
+        ({ code }) => {
+          acknowledged += Number(code === ResponseCode.SUCCESS);
+        },
         () => {},
       );
     for (let n = 0; !isStopped; n += 1) {
-      if (n === 10) void run.proxy.port.stop().then(() => (isStopped = true));
+      if (n === 10) {
+        void run.proxy.port.stop().then(() => {
+          isStopped = true;
+        });
+      }
       sendAgain();
       await world.run(50);
     }

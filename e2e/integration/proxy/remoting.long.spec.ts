@@ -18,7 +18,9 @@ describe('clients that speak the remoting protocol, behind a proxy', () => {
 
   async function done<T>(work: Promise<T>): Promise<T> {
     let isOver = false;
-    const mark = (): void => void (isOver = true);
+    const mark = (): void => {
+      isOver = true;
+    };
     work.then(mark, mark);
     await cluster.until('a response', 60_000, () => isOver);
     return work;

@@ -44,7 +44,8 @@ describe('30 s after a revocation', () => {
 
   it.each(Object.keys(REVOCATIONS))('by %s, a user has no poll, registration or stream left', async (how) => {
     const name = how.replaceAll(' ', '-');
-    const [leaver, stayer] = [await join(`leaver-${name}`), await join(`stayer-${name}`)];
+    const leaver = await join(`leaver-${name}`);
+    const stayer = await join(`stayer-${name}`);
     const ended: number[] = [];
     const polls = [
       { code: RequestCode.PULL_MESSAGE, header: { ...pull, suspendTimeoutMillis: DAY_MS } },
@@ -76,7 +77,8 @@ describe.each(['ReceiveMessage', 'PullMessage'])('a %s call that the proxy signs
     expect(await at.client('shop').invoke('Heartbeat')).not.toBe('UNAUTHORIZED');
     const { messaging, host } = at.proxy;
     const request = roundTrip(method, {
-      ...{ group: GROUP, messageQueue: { topic: TOPIC, broker: { name: 'broker-a' } } },
+      group: GROUP,
+      messageQueue: { topic: TOPIC, broker: { name: 'broker-a' } },
       longPollingTimeout: { seconds: 20 },
     });
     const credentials = { accessKey: 'shop', secretKey: 'shop-secret' };

@@ -58,7 +58,9 @@ it.each([
     const startReads = (): void => {
       for (let index = 0; index < READS; index++) {
         const request = {
-          ...{ group: { name: `hostile${index}` }, batchSize: 1, longPollingTimeout: { seconds: 10 } },
+          group: { name: `hostile${index}` },
+          batchSize: 1,
+          longPollingTimeout: { seconds: 10 },
           messageQueue: { topic: { name: 'hostile' }, broker: { name: 'broker-a' } },
         };
         const call: Call = { ...who, deadlineMs: host.clock.monotonicMs() + 30_000, cancelled: false };
@@ -83,12 +85,14 @@ it.each([
 
 it("retries a relayed send in a failover, although another user's sends have long been rejected", async () => {
   const at = await startTenants({ maxClientMemoryBytes: '200000' });
-  const [honest, hostile] = [connect(at, 'honest'), connect(at, 'hostile')];
+  const honest = connect(at, 'honest');
+  const hostile = connect(at, 'hostile');
   expect(await honest(send(TOPIC.name))).toBe(ResponseCode.SUCCESS);
   const half = send('hostile', { sysFlag: HALF, properties: pair('TRAN_MSG', 'true') + pair('PGROUP', 'p') });
   let rejections = 0;
-  for (let count = 0; count < 200 && rejections < 3; count++)
+  for (let count = 0; count < 200 && rejections < 3; count++) {
     if ((await hostile(half)) === ResponseCode.SYSTEM_BUSY) rejections += 1;
+  }
   expect(rejections).toBe(3);
   at.cluster.kill(at.cluster.master?.name ?? '');
   expect(await honest(send(TOPIC.name))).toBe(ResponseCode.SUCCESS);
@@ -96,7 +100,8 @@ it("retries a relayed send in a failover, although another user's sends have lon
 
 it("keeps relaying while the name server lists no broker, although another user's request has failed", async () => {
   const at = await startTenants({});
-  const [honest, hostile] = [connect(at, 'honest'), connect(at, 'hostile')];
+  const honest = connect(at, 'honest');
+  const hostile = connect(at, 'hostile');
   const { cluster } = at;
   expect(await honest(send(TOPIC.name))).toBe(ResponseCode.SUCCESS);
   cluster.partition(

@@ -8,11 +8,11 @@ it('relays the requests for a logical queue to its leader, also after the queue 
   const groups = new TwoGroups(1);
   await groups.start();
   const { cluster } = groups;
-  const [topic, consumerGroup, bname] = ['Static', 'readers', '__syslo__global__'];
-  const [atA, atB] = [
-    { gen: 0, queueId: 0, bname: 'broker-a', logicOffset: 0 },
-    { gen: 0, queueId: 0, bname: 'broker-b', logicOffset: 0 },
-  ];
+  const topic = 'Static';
+  const consumerGroup = 'readers';
+  const bname = '__syslo__global__';
+  const atA = { gen: 0, queueId: 0, bname: 'broker-a', logicOffset: 0 };
+  const atB = { gen: 0, queueId: 0, bname: 'broker-b', logicOffset: 0 };
   await groups.map('broker-a', topic, { 0: [atA] });
   await groups.map('broker-b', topic, { 1: [atB] });
   await groups.send('broker-a', topic, 0, 'a');

@@ -40,8 +40,16 @@ const commit = (topic: string, consumerGroup: string, commitOffset = 0): Outgoin
 const pull = (topic: string, consumerGroup: string): OutgoingRequest => ({
   code: RequestCode.PULL_MESSAGE,
   header: {
-    ...{ topic, consumerGroup, queueId: 0, queueOffset: 0, maxMsgNums: 1, sysFlag: 5, commitOffset: 0 },
-    ...{ subscription: '*', subVersion: 0, suspendTimeoutMillis: 0 },
+    topic,
+    consumerGroup,
+    queueId: 0,
+    queueOffset: 0,
+    maxMsgNums: 1,
+    sysFlag: 5,
+    commitOffset: 0,
+    subscription: '*',
+    subVersion: 0,
+    suspendTimeoutMillis: 0,
   },
 });
 const pop = (topic: string, consumerGroup: string, invisibleTime = 5000): OutgoingRequest => ({
@@ -73,8 +81,10 @@ const staticTopic = (topic: string, bname: string, more = {}): OutgoingRequest =
   body: writeJson({ topic, bname, totalQueues: 1, hostedQueues: { 0: [{ bname }] }, ...more }),
 });
 
-const [TOPICS, GROUPS] = [{ maxTopicEntries: '40' }, { maxGroupEntries: '30' }];
-const [OFFSETS, LMQS] = [{ maxOffsetEntries: '24' }, { maxLmqEntries: '16', ...LMQ }];
+const TOPICS = { maxTopicEntries: '40' };
+const GROUPS = { maxGroupEntries: '30' };
+const OFFSETS = { maxOffsetEntries: '24' };
+const LMQS = { maxLmqEntries: '16', ...LMQ };
 
 /** @param name a new one that begins with `user` */
 type Create = (user: string, name: string) => OutgoingRequest;
@@ -120,8 +130,9 @@ it('limits the compacted queues of a tenant, including those that it has removed
 
 it('keeps charging for the queues that a tenant removes from its topic, where delayed messages can still arrive', async () => {
   const { at, invoke } = await startTenants({ maxTopicEntries: '70' });
-  for (const writeQueueNums of [1024, 1, 32])
+  for (const writeQueueNums of [1024, 1, 32]) {
     expect(await invoke('hostile', createTopic('hostile', { writeQueueNums }))).toBe(SUCCESS);
+  }
   await at.cluster.world.run(31_000);
   expect(await invoke('hostile', createTopic('hostile-new', { writeQueueNums: 1024 }))).toBe(SYSTEM_BUSY);
 });
@@ -133,8 +144,9 @@ it('deletes a long list of topics in several records, on all replicas', async ()
   expect(await invoke('hostile', Requests.DeleteTopicInBrokerList.request({}, { topicList }))).toBe(SUCCESS);
   await at.cluster.world.run(1000);
   expect(new Set(topicList.map((topic) => core.topics.deletedAt(topic))).size).toBe(2);
-  for (const { service } of at.cluster.brokers)
+  for (const { service } of at.cluster.brokers) {
     expect(topicList.filter((one) => service!.core.topics.get(one))).toEqual([]);
+  }
 });
 
 it("cannot make a broker accept the offsets of another's deleted topic by deleting many names", async () => {
@@ -153,8 +165,9 @@ it('charges for all offsets that pops create', async () => {
   await invoke('hostile', createTopic('%RETRY%hostile_hostile', { readQueueNums: 1024 }));
   await invoke('hostile', createTopic('hostile', { writeQueueNums: 1024 }));
   const one = commit('hostile', 'hostile');
-  for (let queueId = 924; queueId < 1024; queueId++)
+  for (let queueId = 924; queueId < 1024; queueId++) {
     await invoke('hostile', { ...one, header: { ...one.header, queueId } });
+  }
   for (let readQueueNums = 100; readQueueNums < 900; readQueueNums += 100) {
     await invoke('hostile', createTopic('hostile', { readQueueNums, writeQueueNums: 1024 }));
     await invoke('hostile', pop('hostile', 'hostile'));
@@ -178,11 +191,12 @@ it('lets every group retry and dead-letter although the topics are full, and fre
   for (const name of names) await invoke('hostile', createTopic(name));
   const offset = core.store.log.maxOffset();
   await invoke('hostile', send('hostile'));
-  for (const group of names)
+  for (const group of names) {
     for (const delayLevel of [0, -1]) {
       const header = { offset, group, delayLevel, originTopic: 'hostile' };
       expect(await invoke('hostile', { code: RequestCode.CONSUMER_SEND_MSG_BACK, header })).toBe(SUCCESS);
     }
+  }
   expect(await invoke('hostile', createTopic('hostile-new'))).toBe(SYSTEM_BUSY);
   await invoke('hostile', Requests.DeleteTopicInBrokerList.request({}, { topicList: names }));
   await at.cluster.world.run(31_000);
@@ -211,9 +225,11 @@ it('keeps static topic mappings and the names in offsets small enough for a fram
   expect(await invoke('hostile', commit(`%LMQ%hostile${long}`, 'hostile'))).toBe(TOPIC_NOT_EXIST);
   expect(await invoke('hostile', commit('hostile', `%LMQ%hostile${long}`))).not.toBe(SUCCESS);
 
-  // A name server also limits their number, so these count for more than their size. Otherwise a seventh large one would fit.
-  for (let index = 0; index < 20; index += 1)
+  // A name server also limits their number, so these count for more than their size. Otherwise a seventh large one
+  // would fit.
+  for (let index = 0; index < 20; index += 1) {
     expect(await invoke('hostile', staticTopic(`hostile-${index}`, brokerName))).toBe(SUCCESS);
+  }
   const large = (topic: string) =>
     invoke('hostile', staticTopic(topic, brokerName, { hostedQueues: { 0: [{ bname: 'x'.repeat(1_047_500) }] } }));
   for (const index of [1, 2, 3, 4, 5, 6]) expect(await large(`hostile${index}`)).toBe(SUCCESS);
@@ -225,14 +241,16 @@ it('stores no static topic mapping for which name servers would reject the regis
   const { at, invoke, core } = await startTenants({});
   const { brokerName: bname } = core.config;
   const codes: number[] = [];
-  for (const id of ['x', '0.5', '-1', '01', '65536'])
+  for (const id of ['x', '0.5', '-1', '01', '65536']) {
     codes.push(await invoke('hostile', staticTopic('hostile-s', bname, { hostedQueues: { [id]: [{ bname }] } })));
+  }
   for (const more of [
     { totalQueues: -1 },
     { scope: 'x'.repeat(256) },
     { hostedQueues: { 0: [{ bname, queueId: 2 ** 31 }] } },
-  ])
+  ]) {
     codes.push(await invoke('hostile', staticTopic('hostile-s', bname, more)));
+  }
   at.cluster.restart('namesrv-1');
   await at.cluster.world.run(15_000);
   const route = { code: RequestCode.GET_ROUTEINFO_BY_TOPIC, header: { topic: 'honest' } };
@@ -252,10 +270,11 @@ it('registers a static topic mapping only when it has changed or the name server
     expect(registrations).not.toEqual([]);
     return registrations.some(([, { body }]) => String(body).includes('currIdMap'));
   };
-  for (const epoch of [1, 2])
+  for (const epoch of [1, 2]) {
     expect(
       await registersMapping(() => invoke('hostile', staticTopic('hostile-s', core.config.brokerName, { epoch }))),
     ).toBe(true);
+  }
   expect(await registersMapping(() => invoke('hostile', createTopic('hostile1')))).toBe(false);
   expect(await registersMapping(() => at.cluster.restart('namesrv-1'))).toBe(true);
   sent.mockRestore();

@@ -48,10 +48,12 @@ describe('a tenant', () => {
     const { at, hostile } = await startTenants({ enableLmq: 'true', enableMultiDispatch: 'true' });
     await at.user('hostile', { resource: 'Topic:%LMQ%own*', actions: ['All'], decision: 'Allow' });
     const remove = (topic: string) => hostile.invoke({ code: RequestCode.DELETE_TOPIC_IN_BROKER, header: { topic } });
-    for (const separator of ['/', '\\'])
+    for (const separator of ['/', '\\']) {
       expect((await remove(['%LMQ%own', '..', '..', '..', 'commitlog'].join(separator))).code).toBe(INVALID_PARAMETER);
-    for (const end of ['\0', '\ud800', '单'.repeat(100)])
+    }
+    for (const end of ['\0', '\ud800', '单'.repeat(100)]) {
       expect((await remove(`%LMQ%own${end}`)).code).toBe(INVALID_PARAMETER);
+    }
     expect((await remove('%LMQ%own.room')).code).toBe(SUCCESS);
   });
 
@@ -126,10 +128,11 @@ describe('a tenant cannot fill the memory', () => {
   it('by asking for queues that its compacted topic does not have', async () => {
     const { at, hostile } = await startTenants({}, { topic: '+cleanup.policy=COMPACTION', group: () => ({}) });
     const list = jest.spyOn(at.cluster.master!.service!.core.host.files, 'list');
-    for (const queueId of [-777, 777])
+    for (const queueId of [-777, 777]) {
       expect(
         (await hostile.invoke({ code: RequestCode.GET_MIN_OFFSET, header: { topic: 'hostile', queueId } })).code,
       ).toBe(SUCCESS);
+    }
     expect(list.mock.calls.filter(([path]) => path.endsWith('777'))).toEqual([]);
   });
 
@@ -192,8 +195,9 @@ describe('a tenant cannot fill the memory', () => {
       marker('a') + pair('__TIMER_DEL_CRC', LONG),
       marker('a') + half('p'),
       half(escaped),
-    ])
+    ]) {
       codes.push((await hostile.invoke(send('hostile', properties))).code);
+    }
     expect(codes).toEqual(Array(4).fill(MESSAGE_ILLEGAL));
     expect((await hostile.invoke(send('hostile', marker('a')))).code).toBe(SUCCESS);
 
@@ -235,7 +239,8 @@ describe('a tenant cannot fill the memory', () => {
       const sent = await invoke(send(user, isLite ? pair('__LITE_TOPIC', 'a') : '', 1 << 20));
       return () => start(requestOf(sent, user)).then(({ code }) => code);
     };
-    const [honest, hostile] = [await prepare('honest'), await prepare('hostile')];
+    const honest = await prepare('honest');
+    const hostile = await prepare('hostile');
     await tenants.world.run(100);
     cluster.brokers.find((one) => one !== cluster.master)?.machine.freeze(500);
     const codes = await settle(cluster, Promise.all([...Array.from({ length: 40 }, hostile), honest()]));

@@ -6,8 +6,21 @@ const QUEUES = { readQueueNums: 1, writeQueueNums: 1, perm: 6 };
 const MARK = '<value>';
 /** As JSON text, because `JSON.stringify` cannot write all of them. */
 const ODD_VALUES = [
-  ...['null', 'true', '-1', '0.5', '2147483648', '1e400', '9007199254740993', '""', '"\\ud800\\u0000"', '[]', '[null]'],
-  ...['{"__proto__":{"a":1}}', '{"\\u0024ref":"$"}', '{"-1":[{}]}', `${'['.repeat(126)}${']'.repeat(126)}`],
+  'null',
+  'true',
+  '-1',
+  '0.5',
+  '2147483648',
+  '1e400',
+  '9007199254740993',
+  '""',
+  '"\\ud800\\u0000"',
+  '[]',
+  '[null]',
+  '{"__proto__":{"a":1}}',
+  '{"\\u0024ref":"$"}',
+  '{"-1":[{}]}',
+  `${'['.repeat(126)}${']'.repeat(126)}`,
 ];
 
 /** Copies of a value, in each of which one member, at any depth, is `MARK`. */
@@ -25,12 +38,15 @@ const templates = (bname: string): [code: number, body: object][] => [
   [
     RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
     {
-      ...{ groupName: 'hostile-name', retryQueueNums: 1, retryMaxTimes: 1, brokerId: 0, groupSysFlag: 0, other: 0 },
-      ...{
-        attributes: {},
-        subscriptionDataSet: [],
-        groupRetryPolicy: { type: 'CUSTOMIZED', customizedRetryPolicy: {} },
-      },
+      groupName: 'hostile-name',
+      retryQueueNums: 1,
+      retryMaxTimes: 1,
+      brokerId: 0,
+      groupSysFlag: 0,
+      other: 0,
+      attributes: {},
+      subscriptionDataSet: [],
+      groupRetryPolicy: { type: 'CUSTOMIZED', customizedRetryPolicy: {} },
     },
   ],
   [
@@ -51,7 +67,13 @@ const templates = (bname: string): [code: number, body: object][] => [
   [
     RequestCode.UPDATE_AND_CREATE_STATIC_TOPIC,
     {
-      ...{ topic: 'hostile-name', bname, totalQueues: 1, epoch: 1, scope: 's', currIdMap: {}, other: 0 },
+      topic: 'hostile-name',
+      bname,
+      totalQueues: 1,
+      epoch: 1,
+      scope: 's',
+      currIdMap: {},
+      other: 0,
       hostedQueues: { 0: [{ bname, gen: 0, queueId: 0, logicOffset: 0, startOffset: 0, endOffset: -1 }] },
     },
   ],

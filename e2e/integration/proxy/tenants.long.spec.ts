@@ -71,18 +71,20 @@ describe("a tenant whose group is named like another's pop retry topic", () => {
     await honest.invoke(send('honest', pair('KEYS', 'order')));
     expect((await honest.invoke(pop)).code).toBe(SUCCESS);
     await world.run(10_000);
-    for (const request of wholeTopicRequests(SHARED))
+    for (const request of wholeTopicRequests(SHARED)) {
       expect(await hostile.invoke(request)).toMatchObject({
         code: NO_PERMISSION,
         remark: expect.stringContaining('Group:honest ('),
       });
+    }
     expect((await honest.invoke(pop)).code).toBe(SUCCESS);
   });
 
   it('manages a retry topic that is not shared', async () => {
     const { hostile } = await share('honest_nothing');
-    for (const request of wholeTopicRequests('%RETRY%honest_nothing'))
+    for (const request of wholeTopicRequests('%RETRY%honest_nothing')) {
       expect((await hostile.invoke(request)).code).not.toBe(NO_PERMISSION);
+    }
   });
 
   it('cannot prepare that topic to drop retries', async () => {
@@ -98,8 +100,9 @@ describe("a tenant whose group is named like another's pop retry topic", () => {
     for (const more of [{ attributes: '+cleanup.policy=COMPACTION' }, { readQueueNums: 1025 }] as Record<
       string,
       string | number
-    >[])
+    >[]) {
       expect((await honest.invoke(create(more))).code).toBe(INVALID_PARAMETER);
+    }
     expect((await honest.invoke(create({}))).code).toBe(SUCCESS);
     await honest.invoke(send('honest', ''));
     expect((await honest.invoke(pop)).code).toBe(SUCCESS);
@@ -109,8 +112,9 @@ describe("a tenant whose group is named like another's pop retry topic", () => {
 
   it('cannot send messages to the other group', async () => {
     const { honest, hostile, world } = await share('honest_honest');
-    for (const properties of ['', pair('1ST_POP_TIME', '1'), pair('DELAY', '1')])
+    for (const properties of ['', pair('1ST_POP_TIME', '1'), pair('DELAY', '1')]) {
       expect((await hostile.invoke(send(SHARED, properties))).code).toBe(SUCCESS);
+    }
     await world.run(3000);
     expect((await honest.invoke(pop)).body).toBeUndefined();
   });
@@ -155,11 +159,12 @@ describe('a tenant cannot use up', () => {
       pair('DELAY', '9'),
       pair('TIMER_DELAY_SEC', '60'),
       pair('INNER_MULTI_DISPATCH', '%LMQ%other'),
-    ])
+    ]) {
       await hostile.invoke({
         ...send(replyTopic, pair('REPLY_TO_CLIENT', 'me#user=hostile') + more),
         code: RequestCode.SEND_REPLY_MESSAGE_V2,
       });
+    }
     await world.run(500);
     const counts = ['%DLQ%hostile', replyTopic, HALF_TOPIC, TIMER_TOPIC, '%LMQ%other'].map((topic) =>
       store?.maxOffsetInQueue(topic, 0),
@@ -171,8 +176,9 @@ describe('a tenant cannot use up', () => {
     const store = { mappedFileSizeCommitLog: String(32 << 20), maxMessageSize: String(4 << 20) };
     const { honest, hostile, world } = await startTenants(store);
     const half = (group: string): string => pair('TRAN_MSG', 'true') + pair('PGROUP', group);
-    for (let count = 0; count < 6; count++)
+    for (let count = 0; count < 6; count++) {
       expect((await hostile.invoke(send('hostile', half('large'), 3 << 20))).code).toBe(SUCCESS);
+    }
     await honest.invoke(send('honest', half('small')));
     await world.run(1000);
     await hostile.join('hostile', 'large');

@@ -31,8 +31,12 @@ export async function startTenants(
     const sign = signWith(at.clientHost.checksums, { accessKey: user, secretKey: `${user}-secret` });
     const client = new RemotingClient(at.clientHost, { sign });
     const pushed: string[] = [];
-    for (const code of [RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, RequestCode.CHECK_TRANSACTION_STATE])
-      client.handle(code, ({ extFields }) => (pushed.push(String(extFields['topic'])), { code: SUCCESS }));
+    for (const code of [RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, RequestCode.CHECK_TRANSACTION_STATE]) {
+      client.handle(code, ({ extFields }) => {
+        pushed.push(String(extFields['topic']));
+        return { code: SUCCESS };
+      });
+    }
     const start = (request: OutgoingRequest) => client.invoke(at.cluster.master?.address ?? '', request, 60_000);
     const invoke = (request: OutgoingRequest) => settle(at.cluster, start(request));
     const join = (clientID: string, groupName: string) =>

@@ -20,7 +20,14 @@ const allow = (resource: string) => ({ resource, actions: ['Pub'], decision: 'Al
 const half = (topic: string, group: string, bytes = 1): OutgoingRequest => ({
   code: RequestCode.SEND_MESSAGE_V2,
   header: {
-    ...{ a: group, b: topic, c: 'TBW102', d: 1, e: 0, f: HALF, g: 1, h: 0 },
+    a: group,
+    b: topic,
+    c: 'TBW102',
+    d: 1,
+    e: 0,
+    f: HALF,
+    g: 1,
+    h: 0,
     i: pair('TRAN_MSG', 'true') + pair('PGROUP', group) + pair('UNIQ_KEY', 'id'),
   },
   body: Buffer.alloc(bytes),
@@ -29,8 +36,9 @@ const half = (topic: string, group: string, bytes = 1): OutgoingRequest => ({
 async function startTenants(keys: Record<string, string>) {
   const at = await new SecuredProxy(keys).start();
   const queues = { defaultTopic: 'TBW102', readQueueNums: '1', writeQueueNums: '1', perm: '6' };
-  for (const topic of HOSTILE_TOPICS)
+  for (const topic of HOSTILE_TOPICS) {
     await at.operate(RequestCode.UPDATE_AND_CREATE_TOPIC, { topic, ...queues, attributes: '+message.type=MIXED' });
+  }
   await at.user('honest', allow(`Topic:${TOPIC.name}`));
   await at.user('hostile', allow('Topic:hostile*'));
   const connect = (user: string, address = at.cluster.master?.address ?? '') => {
@@ -93,12 +101,16 @@ it("hides others' transactions from the clients of a proxy whose address is whit
   const { extFields } = await honest.invoke(half(TOPIC.name, 'shop'));
   await world.run(5000);
   const header = {
-    ...{ producerGroup: 'shop', tranStateTableOffset: 0, commitOrRollback: 12, msgId: 'id' },
+    producerGroup: 'shop',
+    tranStateTableOffset: 0,
+    commitOrRollback: 12,
+    msgId: 'id',
     commitLogOffset: parseOffsetMessageId(String(extFields['msgId'])).physicalOffset,
   };
   const codes: number[] = [];
-  for (const one of [hostile, honest])
+  for (const one of [hostile, honest]) {
     codes.push((await one.invoke({ code: RequestCode.END_TRANSACTION, header })).code);
+  }
   expect({ honest: honest.checked[0], hostile: hostile.checked, codes }).toEqual({
     honest: TOPIC.name,
     hostile: [],

@@ -19,24 +19,20 @@ export class FixedRouteClient {
 
   send(): void {
     const header = Requests.SendMessageV2.header.encode({
-      ...{
-        producerGroup: 'shop',
-        topic: 'Orders',
-        defaultTopic: 'TBW102',
-        defaultTopicQueueNums: 1,
-        queueId: 0,
-        sysFlag: 0,
-        bornTimestamp: 1,
-        flag: 0,
-      },
-      ...{
-        properties: `UNIQ_KEY\u0001message-${this.sent}\u0002`,
-        reconsumeTimes: 0,
-        unitMode: false,
-        maxReconsumeTimes: undefined,
-        batch: false,
-        bname: undefined,
-      },
+      producerGroup: 'shop',
+      topic: 'Orders',
+      defaultTopic: 'TBW102',
+      defaultTopicQueueNums: 1,
+      queueId: 0,
+      sysFlag: 0,
+      bornTimestamp: 1,
+      flag: 0,
+      properties: `UNIQ_KEY\u0001message-${this.sent}\u0002`,
+      reconsumeTimes: 0,
+      unitMode: false,
+      maxReconsumeTimes: undefined,
+      batch: false,
+      bname: undefined,
     });
     const request = { code: RequestCode.SEND_MESSAGE_V2, header, body: Buffer.from(String(this.sent++)) };
     this.client.invoke(this.address, request, TIMEOUT_MS).then(

@@ -179,15 +179,18 @@ export async function runProxied(seed: number, failovers: number, end: End = 'ki
       if (status?.code === OK) {
         sent.push(body);
         if (!deliveries.has(body)) open.add(body);
-      } else failed.push(`send ${body}: ${status?.message}`);
+      } else {
+        failed.push(`send ${body}: ${status?.message}`);
+      }
       await new Promise<void>((resolve) => void world.after(10, resolve));
     }
   };
   const consume = async (consumer: SimulatedClient): Promise<void> => {
     while (sending || open.size > 0) {
       for (const { status, message } of await consumer.receive(16)) {
-        if (status !== undefined && status.code !== OK && status.code !== 40401)
+        if (status !== undefined && status.code !== OK && status.code !== 40401) {
           failed.push(`receive: ${status.message}`);
+        }
         if (message === undefined) continue;
         const { messageId, receiptHandle, queueId, queueOffset } = message.systemProperties;
         const body = String(message.body);

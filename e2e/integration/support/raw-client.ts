@@ -20,7 +20,9 @@ export async function startOrders(more: Record<string, string> = {}): Promise<Si
 /** Advances simulated time until `work` settles. */
 export async function settle<T>(cluster: SimulatedCluster, work: Promise<T>): Promise<T> {
   let isSettled = false;
-  void Promise.allSettled([work]).then(() => (isSettled = true));
+  void Promise.allSettled([work]).then(() => {
+    isSettled = true;
+  });
   await cluster.until('a response', 2 * TIMEOUT_MS, () => isSettled);
   return work;
 }

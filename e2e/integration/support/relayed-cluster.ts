@@ -6,7 +6,8 @@ import { SimulatedCluster } from '@batonmq/testing';
 import { settle } from './raw-client';
 import { createProxy } from './proxied-run';
 
-export const [A, B] = ['broker-a', 'broker-b'];
+export const A = 'broker-a';
+export const B = 'broker-b';
 export const topic = 'Orders';
 export const consumerGroup = 'billing';
 
@@ -35,7 +36,8 @@ export const heartbeat = (): OutgoingRequest =>
 let sendCount = 0;
 /** A message with the key `order`, for queue 0. */
 export function send(bname: string | undefined, body = 'x'): OutgoingRequest {
-  const properties = pair('UNIQ_KEY', `id${(sendCount += 1)}`) + pair('KEYS', 'order') + pair('WAIT', 'true');
+  sendCount += 1;
+  const properties = pair('UNIQ_KEY', `id${sendCount}`) + pair('KEYS', 'order') + pair('WAIT', 'true');
   return {
     code: Requests.SendMessageV2.code,
     header: { b: topic, e: '0', i: properties, n: bname },
@@ -62,7 +64,10 @@ export class RelayedCluster {
       innerClientAuthenticationCredentials,
     };
     this.cluster = new SimulatedCluster({
-      ...{ seed: 4, brokers: replicas, controllers: 1, ...(pace && { pace }) },
+      seed: 4,
+      brokers: replicas,
+      controllers: 1,
+      ...(pace && { pace }),
       brokerProperties: { ...(hasAccessControl && access), ...brokerProperties },
     });
     this.cluster.addReplicaGroup(B, 1);

@@ -22,10 +22,16 @@ export class SecuredProxy {
 
   constructor(brokerKeys: Record<string, string> = {}) {
     this.cluster = new SimulatedCluster({
-      ...{ seed: 3, brokers: 2, controllers: 1 },
+      seed: 3,
+      brokers: 2,
+      controllers: 1,
       brokerProperties: {
-        ...{ authenticationEnabled: 'true', authorizationEnabled: 'true', innerClientAuthenticationCredentials },
-        ...{ transactionCheckInterval: '1000', transactionTimeOut: '1000', transactionCheckMax: '100' },
+        authenticationEnabled: 'true',
+        authorizationEnabled: 'true',
+        innerClientAuthenticationCredentials,
+        transactionCheckInterval: '1000',
+        transactionTimeOut: '1000',
+        transactionCheckMax: '100',
         ...brokerKeys,
       },
     });
@@ -95,7 +101,9 @@ export class SecuredProxy {
 
   private async done<T>(work: Promise<T>): Promise<T> {
     let isOver = false;
-    const mark = (): void => void (isOver = true);
+    const mark = (): void => {
+      isOver = true;
+    };
     work.then(mark, mark);
     await this.cluster.until('a response', 60_000, () => isOver);
     return work;

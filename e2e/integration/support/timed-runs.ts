@@ -72,7 +72,9 @@ export class OneBroker {
 
   async wait<T>(promise: Promise<T>, limitMs = 60_000): Promise<T> {
     let done = false;
-    const settled = promise.finally(() => (done = true));
+    const settled = promise.finally(() => {
+      done = true;
+    });
     settled.catch(() => undefined);
     if (!(await this.world.run(limitMs, () => done))) throw new Error(`not done\n${this.world.trace.join('\n')}`);
     return settled;
@@ -80,24 +82,20 @@ export class OneBroker {
 
   async send(topic: string, body: string, properties: string): Promise<ExtFields> {
     const header = Requests.SendMessageV2.header.encode({
-      ...{
-        producerGroup: 'producers',
-        topic,
-        defaultTopic: 'TBW102',
-        defaultTopicQueueNums: 1,
-        queueId: 0,
-        sysFlag: 0,
-        bornTimestamp: this.number++,
-        flag: 0,
-      },
-      ...{
-        properties,
-        reconsumeTimes: 0,
-        unitMode: false,
-        maxReconsumeTimes: undefined,
-        batch: false,
-        bname: undefined,
-      },
+      producerGroup: 'producers',
+      topic,
+      defaultTopic: 'TBW102',
+      defaultTopicQueueNums: 1,
+      queueId: 0,
+      sysFlag: 0,
+      bornTimestamp: this.number++,
+      flag: 0,
+      properties,
+      reconsumeTimes: 0,
+      unitMode: false,
+      maxReconsumeTimes: undefined,
+      batch: false,
+      bname: undefined,
     });
     return this.invoke(RequestCode.SEND_MESSAGE_V2, header, Buffer.from(body));
   }
@@ -215,7 +213,9 @@ export async function runGroup(seed: number, end: 'kill' | 'crash', delaying: De
       .send({ topic: 'T', body: Buffer.from(body), properties })
       .then(() => sent.add(body))
       .catch(() => undefined)
-      .finally(() => (done = true));
+      .finally(() => {
+        done = true;
+      });
     await cluster.until('the send has a response', 60_000, () => done);
   };
   const delivered = (): string[] => bodies(messagesOf(cluster.master?.service as Broker, 'T'));

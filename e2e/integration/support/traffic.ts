@@ -60,7 +60,9 @@ export class Traffic {
 /** Runs the world until the work is done. */
 export async function settle<T>(cluster: SimulatedCluster, work: Promise<T>): Promise<T> {
   let done = false;
-  const end = (): void => void (done = true);
+  const end = (): void => {
+    done = true;
+  };
   work.then(end, end);
   await cluster.until('a response', 60_000, () => done);
   return work;

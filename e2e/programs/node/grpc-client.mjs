@@ -1,5 +1,5 @@
-// Sends every kind of message with the official 5.x client for Node.js, and consumes them, until its standard input ends.
-// Arguments and events: as java/grpc/batonmq/e2e/GrpcClient.java.
+// Sends every kind of message with the official 5.x client for Node.js, and consumes them, until its standard input
+// ends. Arguments and events: as java/grpc/batonmq/e2e/GrpcClient.java.
 import { createRequire } from 'node:module';
 
 const { ConsumeResult, Producer, PushConsumer } = createRequire(import.meta.url)('rocketmq-client-nodejs');

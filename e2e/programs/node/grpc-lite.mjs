@@ -7,7 +7,10 @@ const { ConsumeResult, LitePushConsumerImpl, Producer } = createRequire(import.m
 const options = Object.fromEntries(process.argv.slice(2).map((arg) => arg.split(/=(.*)/s)));
 const emit = (event, fields = {}) => process.stdout.write(`${JSON.stringify({ event, ...fields })}\n`);
 const say = (...words) => console.error(...words);
-/** Version 1.0.8 does not act on the notice of an eviction: it logs it as an unknown command, and keeps listing the lite topic. */
+/**
+ * Version 1.0.8 does not act on the notice of an eviction: it logs it as an unknown command, and keeps listing the lite
+ * topic.
+ */
 const notices = new Set();
 const warn = (...words) => {
   const notice = words.find((word) => word?.notifyUnsubscribeLiteCommand)?.notifyUnsubscribeLiteCommand;

@@ -1,5 +1,5 @@
-// One producer and one consumer of the official 5.x client for Node.js, without retries of their own, until standard input ends.
-// Arguments and events: as java/grpc/batonmq/e2e/GrpcTraffic.java.
+// One producer and one consumer of the official 5.x client for Node.js, without retries of their own, until standard
+// input ends. Arguments and events: as java/grpc/batonmq/e2e/GrpcTraffic.java.
 import { createRequire } from 'node:module';
 
 const { Producer, SimpleConsumer } = createRequire(import.meta.url)('rocketmq-client-nodejs');
@@ -18,7 +18,11 @@ await producer.startup();
 await consumer.startup();
 
 let stopping = false;
-process.stdin.on('end', () => (stopping = true)).resume();
+process.stdin
+  .on('end', () => {
+    stopping = true;
+  })
+  .resume();
 const open = new Set();
 const received = new Set();
 /** @returns false after a failure */

@@ -1,4 +1,5 @@
-// The twin of java/store StoreDriver: the same arguments, plan and events, on @batonmq/broker-store. A process of its own, so that it can be killed.
+// The twin of java/store StoreDriver: the same arguments, plan and events, on @batonmq/broker-store. A process of its
+// own, so that it can be killed.
 import { readFileSync, writeSync } from 'node:fs';
 import { MessageStore } from '@batonmq/broker-store';
 import { decodeMessage, decodeProperties } from '@batonmq/message';
@@ -110,8 +111,9 @@ function dumpMessage(topic, queue, at, bytes, tagsCode) {
 /** A slice may hold several records. */
 function* recordsOf(slices) {
   for (const slice of slices) {
-    for (let at = 0; at < slice.length; at += slice.readInt32BE(at))
+    for (let at = 0; at < slice.length; at += slice.readInt32BE(at)) {
       yield slice.subarray(at, at + slice.readInt32BE(at));
+    }
   }
 }
 

@@ -26,7 +26,8 @@ Workloads: ${NAMES.join(', ')}
 The last line of output is JSON. Exit code: 0 passed, 1 failed, 2 bad arguments.`;
 
 function parseOptions() {
-  const [text, flag] = [{ type: 'string' }, { type: 'boolean' }];
+  const text = { type: 'string' };
+  const flag = { type: 'boolean' };
   const { values } = parseArgs({
     options: {
       seeds: text,
@@ -40,14 +41,17 @@ function parseOptions() {
     },
   });
   const integer = (option, value) => {
-    if (!/^[1-9]\d{0,8}$/.test(value))
+    if (!/^[1-9]\d{0,8}$/.test(value)) {
       throw new Error(`--${option}: expected an integer from 1 to 999999999, found "${value}"`);
+    }
     return Number(value);
   };
-  if (values.seed !== undefined && (values.seeds ?? values.from) !== undefined)
+  if (values.seed !== undefined && (values.seeds ?? values.from) !== undefined) {
     throw new Error('--seed cannot be combined with --seeds or --from');
-  if (values.mutants && (values.workloads ?? values.replication ?? values.trace) !== undefined)
+  }
+  if (values.mutants && (values.workloads ?? values.replication ?? values.trace) !== undefined) {
     throw new Error('--mutants cannot be combined with --workloads, --replication or --trace');
+  }
   const from = integer('from', values.from ?? 1 + Math.floor(Math.random() * 9e8));
   const seeds =
     values.seed?.split(',').map((seed) => integer('seed', seed)) ??

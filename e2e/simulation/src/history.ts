@@ -20,7 +20,10 @@ export interface BrokerAck {
   readonly ackedMs: number;
   /** The master went on without the controllers, under the only settings for which docs/replication.md allows that. */
   readonly isCutOff: boolean;
-  /** The table of guarantees allows the loss of the message, and of the fencing if a forced election replaced its master. */
+  /**
+   * The table of guarantees allows the loss of the message, and of the fencing if a forced election replaced its
+   * master.
+   */
   excusedBy?: 'replication-lag' | 'forced-election';
 }
 

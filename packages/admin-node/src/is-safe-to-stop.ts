@@ -21,7 +21,9 @@ export function isSafeToStop(host: Host, node: StoppedNode): () => Promise<strin
   return () => {
     pending ??= risksOf(host, node)
       .catch((error: unknown) => `check failed: ${textOf(error)}`)
-      .finally(() => (pending = undefined));
+      .finally(() => {
+        pending = undefined;
+      });
     return pending;
   };
 }

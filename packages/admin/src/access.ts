@@ -12,7 +12,9 @@ export type Acl = AclInfo;
 /** The rates of a user, or the default rates if `username` is `*`. */
 type UserQuota = Quota & { readonly username: string };
 
-/** Manages users, ACLs and quotas on one broker. RocketMQ brokers do not replicate them: apply changes to slaves too. */
+/**
+ * Manages users, ACLs and quotas on one broker. RocketMQ brokers do not replicate them: apply changes to slaves too.
+ */
 export class AccessAdmin {
   constructor(private readonly rpc: AdminRpc) {}
 

@@ -58,7 +58,9 @@ export class AdminRpc {
     return decodeReply(type, await this.invokeNameServer(what, type.request(header))).body;
   }
 
-  /** Sends to every name server, because they do not replicate changes. See `changeEach` for `doneBefore` and errors. */
+  /**
+   * Sends to every name server, because they do not replicate changes. See `changeEach` for `doneBefore` and errors.
+   */
   async invokeAllNameServers(
     what: string,
     request: AdminRequest,

@@ -125,7 +125,10 @@ export class BrokerAdmin {
     return decodeReply(Requests.GetDamage, response).body;
   }
 
-  /** Gives up the messages of the corrupt range that begins at a commit log offset, or of a compacted queue, on one broker. Irreversible. */
+  /**
+   * Gives up the messages of the corrupt range that begins at a commit log offset, or of a compacted queue, on one
+   * broker. Irreversible.
+   */
   async giveUpDamage(address: string, what: number | { topic: string; queueId: number }): Promise<void> {
     await this.rpc.invoke(address, 'giving up damage', {
       ...Requests.GiveUpDamage.request(typeof what === 'number' ? { offset: what } : what),

@@ -5,8 +5,8 @@ import { mapLimited } from './concurrency';
  * Applies a change to every server, even if some fail.
  * @param doneBefore the addresses at which an earlier step of the same change is done
  * @returns the results, in the order of `servers`
- * @throws the first failure if nothing was done; otherwise BatonError PARTLY_DONE, which says where the change is done and
- * where it failed, with the first failure as its `cause`
+ * @throws the first failure if nothing was done; otherwise BatonError PARTLY_DONE, which says where the change is done
+ * and where it failed, with the first failure as its `cause`
  */
 export async function changeEach<S extends { readonly address: string }, R>(
   servers: readonly S[],

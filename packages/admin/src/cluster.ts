@@ -72,10 +72,12 @@ export async function findBrokers(
       (brokerName === undefined || one.brokerName === brokerName),
   );
   // Allow unregistered addresses, such as a VIP channel port or a broker that is still starting.
-  if (selected.length === 0 && address !== undefined)
+  if (selected.length === 0 && address !== undefined) {
     return [{ cluster: cluster ?? '', brokerName: brokerName ?? '', brokerId: 0, address }];
-  if (brokers.size === 0)
+  }
+  if (brokers.size === 0) {
     throw new ClientError('NOT_FOUND', 'no broker is registered with the name server', { hint: 'run mqadmin doctor' });
+  }
   if (selected.length === 0) {
     const wanted = brokerName === undefined ? `cluster ${cluster ?? ''}` : `broker ${brokerName}`;
     const known = brokerName === undefined ? [...clusters.keys()] : [...brokers.keys()];

@@ -64,8 +64,9 @@ export class ControllerAdmin {
    */
   async all(): Promise<readonly string[]> {
     if (this.addresses.length === 0) this.addresses = await discoverControllers(this.rpc);
-    if (this.addresses.length === 0)
+    if (this.addresses.length === 0) {
       throw new ClientError('NO_LEADER', 'no controller address was given or found in the broker configuration');
+    }
     return this.addresses;
   }
 

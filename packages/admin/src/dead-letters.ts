@@ -18,7 +18,9 @@ import type { KeySearch, MessageAdmin } from './messages';
 export interface RedriveOptions {
   /** Default: all that are in the queue when the call starts. */
   readonly max?: number | undefined;
-  /** Publishes to this topic, for all its groups. Default: the retry topic, which only the group's push consumers read. */
+  /**
+   * Publishes to this topic, for all its groups. Default: the retry topic, which only the group's push consumers read.
+   */
   readonly topic?: string | undefined;
 }
 
@@ -45,8 +47,9 @@ export class DeadLetterAdmin {
 
   /** The dead letters that were not redriven, oldest first per broker. */
   async *read(group: string, { except }: Skipped = {}): AsyncGenerator<Delivery, void, undefined> {
-    for (const range of await this.ranges(group, except))
+    for (const range of await this.ranges(group, except)) {
       yield* this.messages.read(range, range.minOffset, range.maxOffset);
+    }
   }
 
   /**
@@ -78,10 +81,11 @@ export class DeadLetterAdmin {
     const topic = DLQ_PREFIX + group;
     const address = await session.routes.masterOf(topic, brokerName);
     const retryQueue = { topic: RETRY_PREFIX + group, brokerName, queueId: 0 };
-    if ((await new BrokerOffsetStore(session, group).load(address, retryQueue)) === undefined)
+    if ((await new BrokerOffsetStore(session, group).load(address, retryQueue)) === undefined) {
       throw new ClientError('BAD_OPTION', `no push consumer has read ${retryQueue.topic} on ${brokerName}`, {
         hint: 'start one; for pop and gRPC consumers, name a topic to publish to',
       });
+    }
     const request = Requests.ConsumerSendMsgBack.request({
       offset,
       group,

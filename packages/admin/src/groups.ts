@@ -88,8 +88,9 @@ export class GroupAdmin {
   /** Deletes a group's retry and dead-letter topics from the selected masters, if they have them. */
   async deleteTopics(group: string, selector: BrokerSelector): Promise<void> {
     const topics = new TopicAdmin(this.rpc);
-    for (const topic of [DLQ_PREFIX + group, RETRY_PREFIX + group])
+    for (const topic of [DLQ_PREFIX + group, RETRY_PREFIX + group]) {
       if ((await topics.configsOf(topic, selector)).length > 0) await topics.delete(topic, selector);
+    }
   }
 
   /** Returns members and subscriptions, or undefined if no member is online. */
@@ -125,8 +126,9 @@ export class GroupAdmin {
       .filter((name) => !name.startsWith('%'))
       .join(';');
     if (topic !== undefined || topicList === '') return reported;
-    // A master that has never served the group may still hold messages of its topics. It cannot know those topics while the
-    // members are offline or use gRPC. Naming them needs permissions that a user may lack; the first response then stands.
+    // A master that has never served the group may still hold messages of its topics. It cannot know those topics while
+    // the members are offline or use gRPC. Naming them needs permissions that a user may lack; the first response then
+    // stands.
     const completed = masters.map(async ({ address }, index) => {
       const first = responses[index] as ConsumeProgress;
       if (first.queues.length > 0) return first;

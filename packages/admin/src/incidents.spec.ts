@@ -21,12 +21,10 @@ it.each([
 ])('the loss of %s', (_, fields, loss) => expect(lossOf(election(fields))).toEqual(loss));
 
 it('groups the steps of an incident, and keeps their worst loss', () => {
-  const [third, other, second, first] = [
-    election({ sinceMs: 9 }),
-    election({ brokerName: 'b' }),
-    election({ masterEpoch: 3 }),
-    election({ lossRisk: 'forced' }),
-  ];
+  const third = election({ sinceMs: 9 });
+  const other = election({ brokerName: 'b' });
+  const second = election({ masterEpoch: 3 });
+  const first = election({ lossRisk: 'forced' });
   expect(incidentsOf([third, second, other, first])).toEqual([
     { steps: [third], loss: { verdict: 'none' } },
     { steps: [first, second], loss: { verdict: 'possible' } },

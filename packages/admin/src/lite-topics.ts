@@ -37,7 +37,10 @@ export class LiteTopicAdmin {
     return this.rpc.json(address, `reading the lite consumer ${clientId}`, Requests.GetLiteClientInfo, header);
   }
 
-  /** The lag of a group in one lite topic, or in total and in the `topK` (default 20) with the largest and the oldest lag. */
+  /**
+   * The lag of a group in one lite topic, or in total and in the `topK` (default 20) with the largest and the oldest
+   * lag.
+   */
   group(
     address: string,
     group: string,

@@ -46,7 +46,10 @@ describe('byOffsetId', () => {
   ])('asks only registered brokers: host %s, topic %s', async (host, topic, expected) => {
     const asked: string[] = [];
     const rpc = {
-      invoke: async (address: string) => (asked.push(address), { body: deadLetter() }),
+      invoke: async (address: string) => {
+        asked.push(address);
+        return { body: deadLetter() };
+      },
       nameServerJson: async () => cluster,
       session: { host: nodeHost(silentLog), routes: { of: route, refresh: route } },
     } as unknown as AdminRpc;

@@ -59,8 +59,8 @@ export class MessageAdmin {
 
   /**
    * Finds a message by `SendReceipt.offsetMessageId`. If the broker named in the id fails and `topic` is given, the
-   * current masters are tried: the offset is the same on every replica. Anyone can make up an id, so its address is used
-   * only if it is in the topic's route or, without `topic`, registered with the name server.
+   * current masters are tried: the offset is the same on every replica. Anyone can make up an id, so its address is
+   * used only if it is in the topic's route or, without `topic`, registered with the name server.
    * @throws ClientError NOT_FOUND, BAD_OPTION
    */
   async byOffsetId(id: string, topic?: string): Promise<Delivery> {
@@ -204,8 +204,9 @@ export class MessageAdmin {
   /** Loads all messages of a topic into memory, queue by queue. Use `read` for large topics. */
   async all(topic: string): Promise<Delivery[]> {
     const messages: Delivery[] = [];
-    for (const range of await this.ranges(topic))
+    for (const range of await this.ranges(topic)) {
       for await (const message of this.read(range, range.minOffset, range.maxOffset)) messages.push(message);
+    }
     return messages;
   }
 
@@ -322,7 +323,8 @@ export class MessageAdmin {
 
 /** The queue that a producer would select. */
 function queueFor({ properties, queueOffset }: Delivery, route: TopicRoute) {
-  const [liteTopic, key] = [properties.get(PROPERTY.liteTopic), properties.get('__SHARDINGKEY')];
+  const liteTopic = properties.get(PROPERTY.liteTopic);
+  const key = properties.get('__SHARDINGKEY');
   if (liteTopic === undefined) return key === undefined ? nextQueue(route, queueOffset, {}) : queueOfKey(route, key);
   const queue = queueOfHash(route, liteTopic);
   return queue && onBroker(queue.brokerName, queue.queueId)(route);

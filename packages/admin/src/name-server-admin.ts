@@ -5,7 +5,10 @@ import { clusterInfo, type ClusterInfo } from './cluster';
 const ORDER_NAMESPACE = 'ORDER_TOPIC_CONFIG';
 const WRITE = 2;
 
-/** Manages name server settings and KV configuration. Changes go to every name server, and reject with PARTLY_DONE if only some apply them. */
+/**
+ * Manages name server settings and KV configuration. Changes go to every name server, and reject with PARTLY_DONE if
+ * only some apply them.
+ */
 export class NameServerAdmin {
   constructor(private readonly rpc: AdminRpc) {}
 

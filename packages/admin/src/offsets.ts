@@ -28,7 +28,9 @@ const planOf = <Result>(queues: readonly QueueProgress[], apply: () => Promise<R
   apply,
 });
 
-/** Changes a group's offsets on all masters of a topic. Methods reject with ClientError NO_ROUTE for an unknown topic. */
+/**
+ * Changes a group's offsets on all masters of a topic. Methods reject with ClientError NO_ROUTE for an unknown topic.
+ */
 export class OffsetAdmin {
   constructor(private readonly admin: AdminApis) {}
 
@@ -74,7 +76,7 @@ export class OffsetAdmin {
   ): Promise<ResetPlan<QueueReset[]>> {
     const { groups, messages, topics } = this.admin;
     const online = (await groups.connection(group))?.connectionSet.length ?? 0;
-    if (online > 0)
+    if (online > 0) {
       throw new ClientError(
         'REQUEST_FAILED',
         `${online} members of ${group} are online and would overwrite the offsets`,
@@ -82,6 +84,7 @@ export class OffsetAdmin {
           hint: 'stop them, or use resetOffsetByTime',
         },
       );
+    }
     const { queues } = await groups.progress(group, topic, selector);
     const rows = await Promise.all(
       queues.map(async (queue) => ({ ...queue, resetOffset: await messages.offsetAt(queue, timestamp) })),
@@ -89,9 +92,11 @@ export class OffsetAdmin {
     const masters = await topics.masters(topic, selector);
     return planOf(queues, async () => {
       await changeEach(masters, async ({ address, brokerName }) => {
-        for (const row of rows)
-          if (row.brokerName === brokerName || brokerName === '')
+        for (const row of rows) {
+          if (row.brokerName === brokerName || brokerName === '') {
             await groups.commit(address, group, row, row.resetOffset);
+          }
+        }
       });
       return rows;
     });
@@ -112,8 +117,9 @@ export class OffsetAdmin {
           await brokers.cloneOffsets(address, from, to, topic, true);
         } catch (error) {
           if (responseCodeOf(error) !== ResponseCode.REQUEST_CODE_NOT_SUPPORTED) throw error;
-          for (const queue of queues)
+          for (const queue of queues) {
             if (queue.brokerName === brokerName) await groups.commit(address, to, queue, queue.consumerOffset);
+          }
         }
       });
     });

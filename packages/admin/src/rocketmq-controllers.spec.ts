@@ -75,8 +75,12 @@ it('restores a group with high epochs and raises both, even if that takes minute
   const state = JSON.stringify({ sets: [{ ...saved, members: [{ brokerId: 1, address: ADDRESS }] }] });
   let restored: unknown;
   controllers.restore(state, true).then(
-    (count) => (restored = count),
-    (error: unknown) => (restored = error),
+    (count) => {
+      restored = count;
+    },
+    (error: unknown) => {
+      restored = error;
+    },
   );
   await world.run(400_000);
   expect(restored).toBe(1);

@@ -88,8 +88,9 @@ export class RocketMqControllers {
     });
     const reached = await this.raiseSetEpoch(group, master, dummyBrokerId);
     // Each election without a winner raises the epoch. At least one is needed, or the master would only be confirmed.
-    for (let epoch = reached; epoch < Math.max(master.epoch, reached + 1); epoch++)
+    for (let epoch = reached; epoch < Math.max(master.epoch, reached + 1); epoch++) {
       await this.elect(group, NO_MASTER, true);
+    }
     await this.elect(group, master.brokerId, true);
     const ids = Array.from({ length: dummyBrokerId }, (_, at) => at + 1);
     const empty = ids.filter((id) => !members.some(({ brokerId }) => brokerId === id));
@@ -147,14 +148,14 @@ export class RocketMqControllers {
     let stopBeating = (): void => {};
     try {
       const request = Requests.BrokerHeartbeat.request({
-        ...{
-          clusterName,
-          brokerName,
-          brokerAddr: DUMMY_ADDRESS,
-          brokerId: dummyBrokerId,
-          heartbeatTimeoutMills: 3_600_000,
-        },
-        ...{ epoch: -1, maxOffset: -1, confirmOffset: -1 },
+        clusterName,
+        brokerName,
+        brokerAddr: DUMMY_ADDRESS,
+        brokerId: dummyBrokerId,
+        heartbeatTimeoutMills: 3_600_000,
+        epoch: -1,
+        maxOffset: -1,
+        confirmOffset: -1,
       });
       const beat = () => dummyClient.invoke(this.deps.leader, request, TIMEOUT_MS);
       await beat();
@@ -215,7 +216,9 @@ export class RocketMqControllers {
   /** @param ids dead brokers to remove; undefined removes the whole group, including live brokers */
   private async clean({ clusterName, brokerName }: SavedGroup, ids: readonly number[] | undefined): Promise<void> {
     const header = Requests.CleanBrokerData.header.encode({
-      ...{ clusterName, brokerName, isCleanLivingBroker: ids === undefined },
+      clusterName,
+      brokerName,
+      isCleanLivingBroker: ids === undefined,
       brokerControllerIdsToClean: ids?.join(';'),
     });
     await this.invoke(`cleaning ${brokerName}`, RequestCode.CLEAN_BROKER_DATA, header);

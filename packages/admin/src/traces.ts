@@ -14,7 +14,7 @@ export function tracesOf(text: string, id: string, clientHost: string): Trace[] 
   const records = text.split('\u0002').map((record) => record.split('\u0001'));
   const begun = new Map(records.flatMap((one) => (one[0] === 'SubBefore' ? [[one[4], one] as const] : [])));
   return records.flatMap((one): Trace[] => {
-    if (one[0] === 'Pub' && one[5] === id)
+    if (one[0] === 'Pub' && one[5] === id) {
       return [
         {
           type: 'Pub',
@@ -25,6 +25,7 @@ export function tracesOf(text: string, id: string, clientHost: string): Trace[] 
           isOk: one[13] === 'true',
         },
       ];
+    }
     if (one[0] !== 'SubAfter' || one[2] !== id) return [];
     const before = begun.get(one[1]);
     const group = one[8] ?? before?.[3] ?? '';

@@ -31,7 +31,10 @@ export interface AccessInterceptorOptions {
   readonly enableLmq?: boolean | undefined;
   /** On a broker, tells which groups share a retry topic. Default: none. */
   readonly mayHavePopped?: MayHavePopped | undefined;
-  /** Told the user of each connection (`ip:port`) with an authenticated request; empty for a trusted address without a known user. */
+  /**
+   * Told the user of each connection (`ip:port`) with an authenticated request; empty for a trusted address without a
+   * known user.
+   */
   readonly onUser?: ((remote: string, user: string) => void) | undefined;
   /** Log every granted request. */
   readonly auditGrants?: boolean;
@@ -67,7 +70,8 @@ export interface Principal {
   readonly isTrusted?: boolean;
   /**
    * Whether the sender's credentials are still valid, and it would now be admitted with this request.
-   * @param request called only if the account has changed; without a result, that is a denial. Default: no policy is needed
+   * @param request called only if the account has changed; without a result, that is a denial. Default: no policy is
+   * needed
    */
   isStillAllowed(request?: () => RemotingCommand | undefined): boolean;
 }
@@ -116,7 +120,9 @@ export class AccessInterceptor implements Publishers {
     const bytes = entryBytes(request);
     this.waitingBytes += bytes;
     return refreshed
-      .finally(() => (this.waitingBytes -= bytes))
+      .finally(() => {
+        this.waitingBytes -= bytes;
+      })
       .then(() => {
         const again = this.signerOf(request);
         return typeof again === 'string'
@@ -172,7 +178,8 @@ export class AccessInterceptor implements Publishers {
 
   /** Whether the origin of an admitted request may also send `implied`, which names what only the handler knows. */
   alsoAllows(admitted: RemotingCommand, sender: string, implied: RemotingCommand): boolean {
-    const [signer, source] = [accessKeyOf(admitted), this.sourceOf(admitted, sender)];
+    const signer = accessKeyOf(admitted);
+    const source = this.sourceOf(admitted, sender);
     if (!this.requiresAuthorization(admitted.code)) return true;
     const user = this.originOf(admitted) ?? signer;
     const remote = (user !== signer && ForwardingHeader.field(admitted, 'bornAt')) || source;
@@ -321,7 +328,10 @@ export class AccessInterceptor implements Publishers {
       const permissions = (this.options.catalog ?? standardRequests).get(request.code)?.permissions;
       if (permissions === undefined || permissions === 'super') return 'this request requires a Super user';
       let address: AddressSegments | undefined;
-      const source = (): typeof address => (address ??= addressOf(peer.remote));
+      const source = (): typeof address => {
+        address ??= addressOf(peer.remote);
+        return address;
+      };
       const { clusterName, enableLmq, mayHavePopped } = this.options;
       const context = { request, acl: account.acl, source, clusterName, mayHavePopped };
       const denied = permissions === 'authenticated' ? undefined : findDeniedPermission(context, permissions);

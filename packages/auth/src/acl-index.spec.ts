@@ -76,8 +76,9 @@ describe('AclIndex', () => {
     const acl = aclFor(['Topic:a Pub Allow 10.0.0.0/8', 'Topic:a Sub Allow']);
     const requests = ['Topic:a Pub 10.0.0.1', 'Topic:a Pub 11.0.0.1', 'Topic:a Sub 11.0.0.1', 'Topic:a Pub 11.0.0.1'];
     const responses = ['allowed', 'not mentioned', 'allowed', 'not mentioned'];
-    for (let round = 0; round < 2; round += 1)
+    for (let round = 0; round < 2; round += 1) {
       expect(requests.map((request) => decide(acl, request))).toEqual(responses);
+    }
   });
 
   it('lets a denial win among rules that are equally specific', () => {

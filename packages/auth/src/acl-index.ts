@@ -16,9 +16,11 @@ class TypeRules {
     const { resource } = entry;
     if (resource.type === 'Any') return;
     if (!entry.allow) this.denials.push(entry);
-    if (resource.pattern === 'any') this.any.push(entry);
-    else
+    if (resource.pattern === 'any') {
+      this.any.push(entry);
+    } else {
       push(resource.pattern === 'literal' ? this.literal : this.ofLength(resource.name.length), resource.name, entry);
+    }
   }
 
   private ofLength(length: number): Map<string, PolicyEntry[]> {
@@ -159,8 +161,9 @@ export class AclIndex {
       isAddressIndependent = false;
       return source();
     });
-    if (isAddressIndependent && name !== undefined && name.length <= MAX_CACHED_NAME_LENGTH)
+    if (isAddressIndependent && name !== undefined && name.length <= MAX_CACHED_NAME_LENGTH) {
       this.last[type] = { name, actions, verdict };
+    }
     return verdict;
   }
 

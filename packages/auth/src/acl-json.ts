@@ -31,8 +31,9 @@ export function readPolicies(json: unknown): Policies {
 export function readPolicyType(value: unknown): PolicyType {
   if (value === undefined || value === null || value === '') return 'Custom';
   const name = String(value).toLowerCase();
-  if (name !== 'custom' && name !== 'default')
+  if (name !== 'custom' && name !== 'default') {
     throw bad(`the policy type is "${String(value)}", expected Custom or Default`);
+  }
   return name === 'custom' ? 'Custom' : 'Default';
 }
 

@@ -5,7 +5,13 @@ function setup() {
   let nowMs = 0;
   const lines: Fields[] = [];
   const log = { ...silentLog, warn: (fields: Fields) => void lines.push(fields) };
-  return { audit: new Audit({ clock: { monotonicMs: () => nowMs }, log }), lines, pass: (ms: number) => (nowMs += ms) };
+  return {
+    audit: new Audit({ clock: { monotonicMs: () => nowMs }, log }),
+    lines,
+    pass: (ms: number) => {
+      nowMs += ms;
+    },
+  };
 }
 const of = (user: string) => ({ user, request: 10, from: '10.0.0.1:4711', reason: 'no' });
 

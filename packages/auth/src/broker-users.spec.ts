@@ -10,7 +10,12 @@ describe('BrokerUsers', () => {
   const broker = new Directory();
   const responses = userRequests(broker, () => true);
   const waits: (() => void)[] = [];
-  const timers = { after: (_: number, task: () => void) => (waits.push(task), () => {}) };
+  const timers = {
+    after: (_: number, task: () => void) => {
+      waits.push(task);
+      return () => {};
+    },
+  };
   const masters = ['a:1', 'dead:1'];
   const users = new BrokerUsers(
     { ...host, clock: { monotonicMs: () => nowMs, wallMs: () => 0 }, timers: timers as never },
@@ -54,7 +59,9 @@ describe('BrokerUsers', () => {
 
 it('pauses longer after a table that was slow to load', async () => {
   let nowMs = 0;
-  const load = jest.spyOn(Directory.prototype, 'load').mockImplementation(() => void (nowMs += 100));
+  const load = jest.spyOn(Directory.prototype, 'load').mockImplementation(() => {
+    nowMs += 100;
+  });
   const after = jest.fn();
   const users = new BrokerUsers(
     { ...host, clock: { monotonicMs: () => nowMs, wallMs: () => 0 }, timers: { after } as never },

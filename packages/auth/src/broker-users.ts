@@ -85,7 +85,9 @@ export class BrokerUsers implements Accounts {
     if (waitMs > 0) await new Promise<void>((resolve) => void this.host.timers.after(waitMs, resolve));
   }
 
-  /** While no master responds, the users are kept: otherwise an outage would also lock out those who read from slaves. */
+  /**
+   * While no master responds, the users are kept: otherwise an outage would also lock out those who read from slaves.
+   */
   private async read(): Promise<void> {
     const addresses = (await this.masters()).slice(0, MAX_BROKERS);
     if (addresses.length === 0) return;
@@ -94,8 +96,9 @@ export class BrokerUsers implements Accounts {
     for (const address of this.replaced()) this.demote(address, beganMs + FORMER_MS);
     const loaded = await Promise.all(addresses.map((address) => this.readOne(address)));
     if (!loaded.includes(true)) return;
-    for (const [address, { fetchedMs }] of [...this.tables])
+    for (const [address, { fetchedMs }] of [...this.tables]) {
       if (fetchedMs < beganMs) this.demote(address, fetchedMs + MAX_AGE_MS);
+    }
   }
 
   private replaced(): string[] {

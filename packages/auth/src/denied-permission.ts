@@ -45,7 +45,9 @@ export function findDeniedPermission(
 /** The store's limit. It bounds the work for a made-up name. */
 const MAX_TOPIC_LENGTH = 255;
 
-/** A prefix grants names of any length, and handlers can hash a name once per queue. No resource has such a long one. */
+/**
+ * A prefix grants names of any length, and handlers can hash a name once per queue. No resource has such a long one.
+ */
 const MAX_NAME_LENGTH = 2048;
 
 /** Every underscore in the name of a retry topic can take a check of its own. */
@@ -89,11 +91,12 @@ function checkRetryOwnerCount(names: readonly string[]): void {
   let count = 0;
   for (const name of names) {
     if (name.startsWith(RETRY_PREFIX)) count += popGroupsIn(name.slice(RETRY_PREFIX.length)).length;
-    if (count > MAX_RETRY_OWNERS)
+    if (count > MAX_RETRY_OWNERS) {
       throw new RemotingError(
         'BODY_MALFORMED',
         `its retry topics have more than ${MAX_RETRY_OWNERS} underscores; split the request`,
       );
+    }
   }
 }
 
@@ -102,19 +105,22 @@ function checkNamedResource(
   permission: RequiredPermission,
   name: string,
 ): DeniedPermission | undefined {
-  if (name.length > MAX_NAME_LENGTH)
+  if (name.length > MAX_NAME_LENGTH) {
     return {
       on: permission.on,
       name: name.slice(0, MAX_TOPIC_LENGTH),
       oneOf: permission.oneOf,
       because: 'the name is too long',
     };
+  }
   if (name === permission.except) return undefined;
-  if (permission.on !== 'Topic' || !name.startsWith(RETRY_PREFIX))
+  if (permission.on !== 'Topic' || !name.startsWith(RETRY_PREFIX)) {
     return checkResource(context, permission, permission.on, name);
+  }
   const rest = name.slice(RETRY_PREFIX.length);
   const isRead = permission.oneOf === Action.Sub;
-  // Ordered consumers, and others whose send-back failed, send retries and dead letters to their retry topic themselves.
+  // Ordered consumers, and others whose send-back failed, send retries and dead letters to their retry topic
+  // themselves.
   if (permission.oneOf === Action.Pub) permission = { ...permission, oneOf: Action.Sub };
   const plus = rest.indexOf('+');
   if (plus >= 0) return checkResource(context, permission, 'Group', rest.slice(0, plus));

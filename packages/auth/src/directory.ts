@@ -101,8 +101,9 @@ export class Directory implements Accounts {
     const known = this.accounts.get(username);
     if (known !== undefined) {
       const wanted = newUser(username, info);
-      if ((Object.keys(wanted) as (keyof User)[]).every((key) => wanted[key] === known.user[key]))
+      if ((Object.keys(wanted) as (keyof User)[]).every((key) => wanted[key] === known.user[key])) {
         return this.put(known.user, known.policies);
+      }
       throw new AuthError('USER_EXISTS', 'The user is existed');
     }
     if (this.accounts.size >= MAX_USERS) throw new AuthError('TOO_MANY', `there are ${MAX_USERS} users already`);

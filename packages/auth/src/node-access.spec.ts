@@ -21,10 +21,17 @@ function machine(): { files: Map<string, string>; second: () => void; warnings: 
     },
     readAll: (path) => (files.has(path) ? Buffer.from(files.get(path) as string) : undefined),
   };
-  const timers = { every: (_: number, task: () => void) => (tasks.push(task), () => {}) };
+  const timers = {
+    every: (_: number, task: () => void) => {
+      tasks.push(task);
+      return () => {};
+    },
+  };
   const log = { ...silentLog, error: (_: unknown, text: string) => warnings.push(text) };
   return {
-    ...{ files, warnings, second: () => tasks.forEach((task) => task()) },
+    files,
+    warnings,
+    second: () => tasks.forEach((task) => task()),
     host: { ...host, files: disk, network: {}, timers, log } as unknown as Host,
   };
 }
@@ -42,7 +49,8 @@ describe('NodeAccess', () => {
 
   it('accepts and signs with the cluster credentials', () => {
     const keys = {
-      ...{ authenticationEnabled: true, authorizationEnabled: true },
+      authenticationEnabled: true,
+      authorizationEnabled: true,
       innerClientAuthenticationCredentials: '{"accessKey":"inner","secretKey":"s"}',
       initAuthenticationUser: '{"username":"admin","password":"p"}',
     };

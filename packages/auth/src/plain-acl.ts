@@ -113,8 +113,9 @@ const textOf = (json: Json, name: string): string => String(json[name] ?? '').tr
 
 function whiteAddresses(text: string): AddressRange[] {
   const ranges = readWhitelist(text);
-  if (ranges === undefined)
+  if (ranges === undefined) {
     throw bad(`invalid address "${text}", expected a pattern such as 10.0.0.1, 10.0.0.* or 10.0.0.{1,2}`);
+  }
   return ranges;
 }
 
@@ -151,8 +152,9 @@ function rulesOf(json: Json): Record<'Topic' | 'Group', Map<string, number>> {
     for (const perm of listOf(json[key], key).map(String)) {
       const [name, right, ...more] = perm.split('=').map((part) => part.trim());
       const topic = key === 'groupPerms' ? RETRY_PREFIX + name : name;
-      if (!name || !topic || topic === RETRY_PREFIX || right === undefined || more.length > 0)
+      if (!name || !topic || topic === RETRY_PREFIX || right === undefined || more.length > 0) {
         throw bad(`invalid permission "${perm}", expected a value such as name=PUB|SUB`);
+      }
       if (topic.startsWith(RETRY_PREFIX)) rules.Group.set(topic.slice(RETRY_PREFIX.length), actionsOf(right));
       else rules.Topic.set(topic, actionsOf(right));
     }

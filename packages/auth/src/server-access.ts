@@ -4,7 +4,9 @@ import { RemotingClient, RequestCode, type RequestInterceptor, type Sign } from 
 import { BrokerUsers } from './broker-users';
 import { NodeAccess, type NodeAccessOptions } from './node-access';
 
-/** RocketMQ's keys for access control, which is off without any. `aclEnable` reads `<rocketmqHome>/conf/plain_acl.yml`. */
+/**
+ * RocketMQ's keys for access control, which is off without any. `aclEnable` reads `<rocketmqHome>/conf/plain_acl.yml`.
+ */
 export type ServerAccessKeys = Options<AccessConfig & { rocketmqHome: string }>;
 
 /** Access control for one server. Pass it to the server as its options, and start it before the server. */
@@ -29,8 +31,8 @@ export function controllerAccess(host: Host, keys: ServerAccessKeys): ServerAcce
 }
 
 /**
- * Access control for a name server. Clients sign their requests as they do for brokers. A name server stores no users, so
- * this fetches them from the brokers.
+ * Access control for a name server. Clients sign their requests as they do for brokers. A name server stores no users,
+ * so this fetches them from the brokers.
  * @param masters returns the addresses of the registered masters
  * @throws ConfigError for an unknown key; AuthError BAD_SETTING
  * @example
@@ -61,7 +63,9 @@ function accessOf(host: Host, given: ServerAccessKeys, options: NodeAccessOption
 function lifecycleOf(host: Host, components: readonly Lifecycle[]): Lifecycle {
   let stop: (() => Promise<void>) | undefined;
   return {
-    start: async () => void (stop = await startAll(components, host.log)),
+    start: async () => {
+      stop = await startAll(components, host.log);
+    },
     stop: async () => stop?.(),
   };
 }

@@ -51,8 +51,9 @@ function word<T extends string>(
   const value = fields[name];
   if (value === undefined || value === null || value === '') return undefined;
   const found = words.find((one) => one.toLowerCase() === String(value).toLowerCase());
-  if (found === undefined)
+  if (found === undefined) {
     throw new AuthError('BAD_USER', `${name} is "${String(value)}", expected ${words.join(' or ')}`);
+  }
   return found;
 }
 

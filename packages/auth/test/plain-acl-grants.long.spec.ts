@@ -74,7 +74,8 @@ const loaded = (account: PlainAccount): PlainAcl =>
 
 /** Through JSON, as on the way to a replica. */
 function migrated(account: PlainAccount): Directory {
-  const [master, replica] = [new Directory(), new Directory()];
+  const master = new Directory();
+  const replica = new Directory();
   master.adopt(loaded(account).all());
   replica.load(master.toJson());
   return replica;

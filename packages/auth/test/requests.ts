@@ -22,7 +22,13 @@ export function request(
   const [accessKey = '', secretKey = ''] = credentials ?? [];
   const signed = credentials ? new RequestSigner(nodeChecksums).sign({ accessKey, secretKey }, plain) : plain;
   return {
-    ...{ code, opaque: 1, flag: 0, version: 479, language: 'JAVA', remark: undefined, serializeType: 'JSON' },
+    code,
+    opaque: 1,
+    flag: 0,
+    version: 479,
+    language: 'JAVA',
+    remark: undefined,
+    serializeType: 'JSON',
     extFields: signed.header,
     body: bytes,
   };

@@ -20,8 +20,9 @@ interface CommonOptions {
 
 function count(text: string): number {
   const number = Number(text);
-  if (!Number.isInteger(number) || number < 1 || number > 99)
+  if (!Number.isInteger(number) || number < 1 || number > 99) {
     throw new InvalidArgumentError('expected a whole number from 1 to 99');
+  }
   return number;
 }
 
@@ -64,7 +65,9 @@ async function runUntilSignal(
   cleanUp: () => void,
 ): Promise<number> {
   let requestStop: () => void = () => {};
-  const stopRequested = new Promise<number>((done) => (requestStop = () => done(130)));
+  const stopRequested = new Promise<number>((done) => {
+    requestStop = () => done(130);
+  });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => requestStop());
   let code: number;
   try {
@@ -95,8 +98,9 @@ async function demo(options: CommonOptions & { readonly failovers: number }): Pr
   };
   const code = await runUntilSignal(work, () => run.stop(), cleanUp);
   const command = process.env['npm_lifecycle_event'] === 'demo' ? 'npm start' : 'batonmq up';
-  if (code === 0 && !options.json)
+  if (code === 0 && !options.json) {
     process.stdout.write(`\nNext: "${command}" keeps a cluster running, with a web console, for your own clients.\n`);
+  }
   return code;
 }
 

@@ -24,8 +24,8 @@ export interface LocalClusterOptions {
   /** Replicas of the one group. Default 3. */
   readonly brokers?: number;
   /**
-   * Port of the first name server. With 9876, the first controller uses 9878, the first broker 10911 and the proxy 8081;
-   * another value shifts them all. Further nodes add 10 each. Default: random free ports.
+   * Port of the first name server. With 9876, the first controller uses 9878, the first broker 10911 and the proxy
+   * 8081; another value shifts them all. Further nodes add 10 each. Default: random free ports.
    */
   readonly port?: number | undefined;
   /** The IP address that the nodes advertise. Default `127.0.0.1`, which other machines cannot reach. */
@@ -71,8 +71,8 @@ const programOf = (name: string): string =>
   join(dirname(require.resolve(`@batonmq/${name}/package.json`)), 'dist', 'cli.js');
 
 /**
- * A cluster of real processes, by default on loopback: name servers with embedded controllers, and one replica group. They exit
- * with this process, even if it is killed.
+ * A cluster of real processes, by default on loopback: name servers with embedded controllers, and one replica group.
+ * They exit with this process, even if it is killed.
  * @example
  * const cluster = new LocalCluster({ directory });
  * await cluster.start();
@@ -149,11 +149,12 @@ export class LocalCluster {
   /** Finds a node by name. @throws ClusterError BAD_OPTION, listing the valid names */
   node(name: string): NodeProcess {
     const found = this.nodes.find((node) => node.name === name);
-    if (found === undefined)
+    if (found === undefined) {
       throw new ClusterError(
         'BAD_OPTION',
         `no node ${name}; there are ${this.nodes.map((node) => node.name).join(', ')}`,
       );
+    }
     return found;
   }
 
@@ -237,8 +238,9 @@ export class LocalCluster {
       } catch (error) {
         problem = `: ${textOf(error)}`;
       }
-      if (performance.now() > deadline)
+      if (performance.now() > deadline) {
         throw new ClusterError('TIMEOUT', `not within ${limitMs} ms: ${what}${problem}`);
+      }
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
     throw new ClusterError('NOT_RUNNING', `the cluster was stopped before ${what}`);

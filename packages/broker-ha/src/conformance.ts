@@ -7,8 +7,8 @@ export interface ReplicaLogFixture {
   /** Appends one record that contains `text`, as a master does. The texts are ASCII letters. */
   write(text: string): void;
   /**
-   * Ends the process without closing the log, and opens the log again. With `powerLoss`, the disk must also forget data that
-   * was not synced; the machines of `@batonmq/simulator` do.
+   * Ends the process without closing the log, and opens the log again. With `powerLoss`, the disk must also forget data
+   * that was not synced; the machines of `@batonmq/simulator` do.
    */
   restart(options: { readonly powerLoss: boolean }): Promise<ReplicaLogFixture>;
 }
@@ -22,7 +22,8 @@ const POWER_LOSSES = 8;
 const textOf = (letter: string): string => letter.repeat(700);
 
 /**
- * Registers the tests that a `ReplicaLog` must pass. A log that never calls its `onAppended` listeners fails by a timeout.
+ * Registers the tests that a `ReplicaLog` must pass. A log that never calls its `onAppended` listeners fails by a
+ * timeout.
  * @param it the `it` of any test runner
  * @param open returns a new, empty log each time
  * @example describe('MyLog', () => replicaLogConformance(it, async () => myFixture()));
@@ -54,16 +55,19 @@ function copying(it: It, open: Open): void {
   });
 
   it('copies another log in pieces that split records, and keeps no reference to them', async () => {
-    const [master, slave] = [await open(), await open()];
+    const master = await open();
+    const slave = await open();
     const ends = await writeAll(master, 'abc');
     await copy(master.log, slave.log, master.log.maxOffset());
     same('the bytes of the copy', contentOf(slave.log), contentOf(master.log));
-    for (const end of ends)
+    for (const end of ends) {
       same(`checksumBefore(${end})`, slave.log.checksumBefore(end), master.log.checksumBefore(end));
+    }
   });
 
   it('rejects bytes that do not begin at its end', async () => {
-    const [master, slave] = [await open(), await open()];
+    const master = await open();
+    const slave = await open();
     const [first = 0, second = 0] = await writeAll(master, 'abc');
     await copy(master.log, slave.log, first);
     for (const offset of [0, second]) {
@@ -78,8 +82,10 @@ function copying(it: It, open: Open): void {
   });
 
   it('has other checksums than a log with other records', async () => {
-    const [one, other] = [await open(), await open()];
-    const [[end = 0]] = [await writeAll(one, 'a'), await writeAll(other, 'b')];
+    const one = await open();
+    const other = await open();
+    const [end = 0] = await writeAll(one, 'a');
+    await writeAll(other, 'b');
     same('whether the checksums differ', one.log.checksumBefore(end) !== other.log.checksumBefore(end), true);
   });
 
@@ -100,7 +106,8 @@ function copying(it: It, open: Open): void {
 
 function truncating(it: It, open: Open): void {
   it('truncates a partial record, and no whole one', async () => {
-    const [master, slave] = [await open(), await open()];
+    const master = await open();
+    const slave = await open();
     const [first = 0, second = 0] = await writeAll(master, 'ab');
     await copy(master.log, slave.log, second - 10);
     same('truncateIncompleteTail', await slave.log.truncateIncompleteTail(), first);
@@ -216,8 +223,9 @@ async function copy(master: ReplicaLog, slave: ReplicaLog, end: number): Promise
 
 function read(log: ReplicaLog, offset: number, maxBytes: number): Buffer {
   const borrowed = log.borrow(offset, maxBytes);
-  if (!borrowed?.bytes.length)
+  if (!borrowed?.bytes.length) {
     throw new Error(`borrow(${offset}): expected bytes below the end ${log.maxOffset()}, found none`);
+  }
   const bytes = Buffer.from(borrowed.bytes);
   borrowed.release?.();
   return bytes;
@@ -244,6 +252,7 @@ function throws(run: () => void): boolean {
 function same(what: string, found: unknown, expected: unknown): void {
   const show = (value: unknown): string =>
     Array.isArray(value) ? value.map(show).join(', ') : String(JSON.stringify(value));
-  if (show(found) !== show(expected))
+  if (show(found) !== show(expected)) {
     throw new Error(`${what}: expected ${show(expected).slice(0, 200)}, found ${show(found).slice(0, 200)}`);
+  }
 }

@@ -47,8 +47,8 @@ export interface HaOptions {
   /** BatonMQ extension: allows truncating below the confirm offset. Default false. */
   readonly haTruncateBelowConfirm?: boolean;
   /**
-   * BatonMQ extension: evicts a member without ack progress for this long, if two members and those that sends need remain. Default 600;
-   * grows up to 4 × for a slave that was only slow.
+   * BatonMQ extension: evicts a member without ack progress for this long, if two members and those that sends need
+   * remain. Default 600; grows up to 4 × for a slave that was only slow.
    */
   readonly haStalledSlaveMs?: number;
   /**
@@ -57,9 +57,10 @@ export interface HaOptions {
    */
   readonly haLateSlaveMs?: number;
   /**
-   * BatonMQ extension: whether a master that reaches neither the controllers nor some member goes on acknowledging sends, as
-   * in RocketMQ. If it has been replaced meanwhile, those are lost. Applies only with `allAckInSyncStateSet` off and
-   * `inSyncReplicas` and `minInSyncReplicas` at 1. Default: true if the controller has said that it is the only voter.
+   * BatonMQ extension: whether a master that reaches neither the controllers nor some member goes on acknowledging
+   * sends, as in RocketMQ. If it has been replaced meanwhile, those are lost. Applies only with `allAckInSyncStateSet`
+   * off and `inSyncReplicas` and `minInSyncReplicas` at 1. Default: true if the controller has said that it is the only
+   * voter.
    */
   readonly haContinueWhenCutOff?: boolean | undefined;
   /**
@@ -86,8 +87,8 @@ export interface RoleListener {
    */
   becomeSlave(masterId: number, masterAddress: string, epoch: number): Promise<void>;
   /**
-   * Whether this slave has all state that the log cannot give it. While false it replicates as a learner, which no master
-   * adds to the SyncStateSet. Called before every acknowledgement. Default: true.
+   * Whether this slave has all state that the log cannot give it. While false it replicates as a learner, which no
+   * master adds to the SyncStateSet. Called before every acknowledgement. Default: true.
    * @param uncopiedBytes how much of the master's confirmed log this slave is known to lack
    */
   isComplete?(uncopiedBytes: number): boolean;
@@ -99,17 +100,18 @@ export interface RoleListener {
   beforeTransfer?(masterAddress: string, epoch: number): Promise<void>;
   /**
    * A random id that the group chose when its log began, and that every replica has copied. Equal epochs prove a common
-   * history only together with it. Undefined if it is unknown, or if this master still needs data from its slaves' stores.
+   * history only together with it. Undefined if it is unknown, or if this master still needs data from its slaves'
+   * stores.
    */
   historyId?(): string | undefined;
   /**
-   * The master has deleted all of this slave's log and more. Must stop the replication service in this tick, discard the log
-   * and the epochs, and start a new service. Without this method the slave stays out of the SyncStateSet.
+   * The master has deleted all of this slave's log and more. Must stop the replication service in this tick, discard
+   * the log and the epochs, and start a new service. Without this method the slave stays out of the SyncStateSet.
    */
   startOver?(): void;
   /**
-   * Called with true when this master has rejected all sends for 5 s because it is cut off, and with false when that ends.
-   * Meanwhile clients should not be routed to it as master.
+   * Called with true when this master has rejected all sends for 5 s because it is cut off, and with false when that
+   * ends. Meanwhile clients should not be routed to it as master.
    */
   withdrawnChanged?(isWithdrawn: boolean): void;
   /** Called with the initial set right before `becomeMaster`, and after every change. */

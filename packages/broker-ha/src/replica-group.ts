@@ -46,8 +46,9 @@ export interface ReplicaGroup extends Lifecycle {
   /** Call before appending a message. */
   canAccept(): Acceptance;
   /**
-   * Why this master cannot count on its replicas, and what ends that; undefined if it can. It reaches neither a controller nor
-   * every member of its SyncStateSet. Administrative changes cannot be confirmed then, even if sends are accepted.
+   * Why this master cannot count on its replicas, and what ends that; undefined if it can. It reaches neither a
+   * controller nor every member of its SyncStateSet. Administrative changes cannot be confirmed then, even if sends are
+   * accepted.
    */
   cutOffReason?(): string | undefined;
   /** Calls back when enough replicas have the log up to `endOffset`, on timeout, or on losing the master role. */

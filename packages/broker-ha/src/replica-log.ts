@@ -1,9 +1,10 @@
 /**
- * An append-only log of records that can be replicated. `store.log` of `@batonmq/broker-store` is one; to check your own,
- * run `replicaLogConformance` of `@batonmq/broker-ha/conformance`.
+ * An append-only log of records that can be replicated. `store.log` of `@batonmq/broker-store` is one; to check your
+ * own, run `replicaLogConformance` of `@batonmq/broker-ha/conformance`.
  *
- * Offsets count bytes from the beginning of the group's history, and the end of a log is the offset after its last byte.
- * Replication copies bytes without knowing where records begin, so a slave's log and the confirm offset can end inside a record.
+ * Offsets count bytes from the beginning of the group's history, and the end of a log is the offset after its last
+ * byte. Replication copies bytes without knowing where records begin, so a slave's log and the confirm offset can end
+ * inside a record.
  */
 export interface ReplicaLog extends Partial<ReplicaLogExtensions> {
   /** The log consists of files of this size, and no read crosses the end of one. It must be equal on all replicas. */
@@ -13,8 +14,8 @@ export interface ReplicaLog extends Partial<ReplicaLogExtensions> {
   /** The end of the log, including appends that are still in a write buffer. */
   maxOffset(): number;
   /**
-   * Calls `listener` with the end of the bytes that `borrow` can read, after each write or batch of writes. It must not be
-   * called synchronously from `append`.
+   * Calls `listener` with the end of the bytes that `borrow` can read, after each write or batch of writes. It must not
+   * be called synchronously from `append`.
    * @returns a function that unsubscribes
    */
   onAppended(listener: (maxOffset: number) => void): () => void;
@@ -24,19 +25,23 @@ export interface ReplicaLog extends Partial<ReplicaLogExtensions> {
    */
   borrow(offset: number, maxBytes: number): { bytes: Buffer; release?: (() => void) | undefined } | undefined;
   /**
-   * Appends the master's bytes on a slave. `offset` is the end of the log; for an empty log, it is where the master's log
-   * begins. `bytes` is valid only during the call. When `onAppended` reports them, they must survive the end of the process.
+   * Appends the master's bytes on a slave. `offset` is the end of the log; for an empty log, it is where the master's
+   * log begins. `bytes` is valid only during the call. When `onAppended` reports them, they must survive the end of the
+   * process.
    * @throws if they do not fit there or are not valid records; nothing is appended then
    */
   append(offset: number, bytes: Buffer): void;
-  /** Removes everything from the record boundary `offset` on, and lowers the confirm offset to it. Resolves once that is durable. */
+  /**
+   * Removes everything from the record boundary `offset` on, and lowers the confirm offset to it. Resolves once that is
+   * durable.
+   */
   truncate(offset: number): Promise<void>;
   /** Truncates a partial record at the end, if there is one. @returns the new end of the log */
   truncateIncompleteTail(): Promise<number>;
 
   /**
-   * Records below this offset have been replicated as the settings require, and may be shown to readers. It may be lower
-   * after a restart. A log that keeps it is better protected: a replica refuses to truncate below it.
+   * Records below this offset have been replicated as the settings require, and may be shown to readers. It may be
+   * lower after a restart. A log that keeps it is better protected: a replica refuses to truncate below it.
    */
   confirmOffset(): number;
   /** Raises the confirm offset, at most to the end of the log. */
@@ -44,16 +49,20 @@ export interface ReplicaLog extends Partial<ReplicaLogExtensions> {
   /** The end of the last whole record at or below the confirm offset. */
   confirmedEnd(): number;
   /**
-   * A CRC-32 of the last record that starts before `offset`; undefined if there is none, or if it is damaged. Without this
-   * comparison, a slave would continue the log of an unrelated installation that happens to have the same epochs.
+   * A CRC-32 of the last record that starts before `offset`; undefined if there is none, or if it is damaged. Without
+   * this comparison, a slave would continue the log of an unrelated installation that happens to have the same epochs.
    */
   checksumBefore(offset: number): number | undefined;
 
-  /** Resolves when all that was appended before the call survives a power loss. A master calls it before it relies on its own copy alone. */
+  /**
+   * Resolves when all that was appended before the call survives a power loss. A master calls it before it relies on
+   * its own copy alone.
+   */
   sync(): Promise<void>;
   /**
-   * Whether a power loss may have removed records that this log had reported. The controller then prefers other replicas. It
-   * must stay true, also across restarts, until `clearLostTail`. A log that cannot tell may return true after every start.
+   * Whether a power loss may have removed records that this log had reported. The controller then prefers other
+   * replicas. It must stay true, also across restarts, until `clearLostTail`. A log that cannot tell may return true
+   * after every start.
    */
   unsyncedTailLost(): boolean;
   /** Called once this replica has caught up with a master, or has become master. */
@@ -65,8 +74,8 @@ export interface ReplicaLog extends Partial<ReplicaLogExtensions> {
 /** What a log may offer in addition. Replication is safe without these. */
 export interface ReplicaLogExtensions {
   /**
-   * For a log that syncs every write (SYNC_FLUSH): its synced end, beyond which nothing is confirmed or acknowledged to a
-   * master. Requires `onDurable`.
+   * For a log that syncs every write (SYNC_FLUSH): its synced end, beyond which nothing is confirmed or acknowledged to
+   * a master. Requires `onDurable`.
    */
   durableOffset(): number;
   /** Calls `listener` when `durableOffset` has grown. @returns a function that unsubscribes */
@@ -83,7 +92,10 @@ export interface ReplicaLogExtensions {
   /** Called on a new master before its first write, to recompute the next offset of every queue. */
   rebuildQueueOffsets(): void;
 
-  /** For a log with retention: the lowest offset of a record with pending work, or Infinity. A new replica starts no later. */
+  /**
+   * For a log with retention: the lowest offset of a record with pending work, or Infinity. A new replica starts no
+   * later.
+   */
   heldOffset(): number;
   /**
    * Keeps retention from deleting the log from `offset()` on, unless the disk is about to be full.

@@ -38,10 +38,10 @@ const KEYS = [
 ] as const;
 
 /**
- * A broker's keys, as far as they concern replication. Replicas with the same `brokerName` form a group. Each keeps its id and
- * its epochs in its own `storePathRootDir`, and is reached at `brokerIP1`, on `listenPort` and the port after it. The defaults
- * are RocketMQ's, except that `allAckInSyncStateSet` is true unless `inSyncReplicas` is given, so that a failover loses no
- * acknowledged write.
+ * A broker's keys, as far as they concern replication. Replicas with the same `brokerName` form a group. Each keeps its
+ * id and its epochs in its own `storePathRootDir`, and is reached at `brokerIP1`, on `listenPort` and the port after
+ * it. The defaults are RocketMQ's, except that `allAckInSyncStateSet` is true unless `inSyncReplicas` is given, so that
+ * a failover loses no acknowledged write.
  */
 export type ReplicaOptions = Pick<BrokerConfig, (typeof REQUIRED_KEYS)[number]> &
   Options<Pick<BrokerConfig, (typeof KEYS)[number]> & { bindAddress: string }>;
@@ -131,14 +131,19 @@ export class Replica implements Lifecycle {
    * @throws HostError ADDRESS_IN_USE; HaError HA_IDENTITY_MISMATCH if the directory belongs to another group
    */
   async start(): Promise<void> {
-    if (this.stopping !== undefined)
+    if (this.stopping !== undefined) {
       throw new HaError('HA_STOPPED', 'a replica cannot start after stop()', { hint: 'construct a new Replica' });
+    }
     this.stopComponents = await startAll(this.components, this.host.log);
   }
 
-  /** Rejects new writes, hands the master role to a slave if there is one, and closes the ports. The log stays open. Idempotent. */
+  /**
+   * Rejects new writes, hands the master role to a slave if there is one, and closes the ports. The log stays open.
+   * Idempotent.
+   */
   stop(): Promise<void> {
-    return (this.stopping ??= this.service.stepDown(STEP_DOWN_MS).then(() => this.stopComponents?.()));
+    this.stopping ??= this.service.stepDown(STEP_DOWN_MS).then(() => this.stopComponents?.());
+    return this.stopping;
   }
 
   /** The role, the epoch, the master's address and the offsets of the log. */
@@ -155,7 +160,8 @@ export class Replica implements Lifecycle {
    * Appends on the master, and resolves once the group has the record as the settings require.
    * @param append must add whole records to the log before it returns. It is not called if the write is rejected.
    * @returns the end offset of the record
-   * @throws HaError HA_NOT_MASTER or HA_NOT_ENOUGH_IN_SYNC: nothing was appended. HA_OUTCOME_UNKNOWN: the record was appended,
+   * @throws HaError HA_NOT_MASTER or HA_NOT_ENOUGH_IN_SYNC: nothing was appended. HA_OUTCOME_UNKNOWN: the record was
+   *   appended,
    *   and may or may not be kept, so a retry can duplicate it.
    */
   async write(append: () => void): Promise<number> {
@@ -165,17 +171,19 @@ export class Replica implements Lifecycle {
       const hint = `write to the master, which was last known at ${service.state().masterAddress || 'no address'}`;
       throw new HaError('HA_NOT_MASTER', 'this replica does not accept writes now', { hint });
     }
-    if (acceptance === 'not-enough-in-sync')
+    if (acceptance === 'not-enough-in-sync') {
       throw new HaError('HA_NOT_ENOUGH_IN_SYNC', 'fewer replicas than minInSyncReplicas are in sync', {
         hint: 'start the other replicas',
       });
+    }
     const start = log.maxOffset();
     append();
     const end = log.maxOffset();
-    if (end <= start)
+    if (end <= start) {
       throw new HaError('HA_BAD_LOG', 'the log did not grow', {
         hint: 'the argument of write must append synchronously',
       });
+    }
     // A log with `durableOffset` reports no power loss, so the master's own copy counts only once it is synced.
     const [outcome] = await Promise.all([service.whenReplicated(end), log.durableOffset && log.sync()]);
     if (outcome === 'ok') return end;
@@ -198,9 +206,10 @@ function readKeys(host: Host, options: ReplicaOptions) {
   const config = readOptions(schemas, given, 'the options of Replica', host.machine);
   const missing = REQUIRED_KEYS.find((key) => !options[key]);
   if (missing !== undefined) throw new HaError('HA_BAD_OPTION', `expected the option ${missing}, found none`);
-  if (config.listenPort === 0)
+  if (config.listenPort === 0) {
     throw new HaError('HA_BAD_OPTION', 'expected a listenPort to advertise, found 0', {
       hint: 'take one from freePorts of @batonmq/host',
     });
+  }
   return config;
 }

@@ -84,7 +84,8 @@ export class ReplicationService implements ReplicaGroup {
     private listener?: RoleListener,
   ) {
     checkLog(log);
-    const options = (this.options = withDefaults(given, {}) as HaOptions);
+    const options = withDefaults(given, {}) as HaOptions;
+    this.options = options;
     this.roleListeners = new Listeners(host.log, 'role change');
     this.epochs = new EpochFile(host, options.storePathEpochFile);
     this.declined = new DeclinedElection(host, `${options.storePathEpochFile}.declined`);
@@ -182,8 +183,8 @@ export class ReplicationService implements ReplicaGroup {
   }
 
   /**
-   * Calls `listener` with the new state after each change of the role, the epoch or the master. Unlike a `RoleListener`, it only
-   * observes: the change does not wait for it, and its exceptions are logged.
+   * Calls `listener` with the new state after each change of the role, the epoch or the master. Unlike a
+   * `RoleListener`, it only observes: the change does not wait for it, and its exceptions are logged.
    * @returns a function that unsubscribes
    */
   onRoleChange(listener: (state: ReplicationState) => unknown): Cancel {
@@ -268,8 +269,9 @@ export class ReplicationService implements ReplicaGroup {
     const { mastership, roles, log } = this;
     if (roles.own.role !== 'master' || mastership === undefined || mastership.set.ids.length < 2) return false;
     const lagBytes = (): number => (mastership.scope.hasEnded ? 0 : log.maxOffset() - mastership.set.replicatedToAll());
-    if (!(await this.waitUntil(() => lagBytes() <= 0, limitMs)))
+    if (!(await this.waitUntil(() => lagBytes() <= 0, limitMs))) {
       this.host.log.warn({ lagBytes: lagBytes() }, 'stepping down before all in-sync replicas have caught up');
+    }
     this.session.suspendHeartbeats(lagBytes() <= 0 ? 'transfer' : 'stop');
     return this.waitUntil(() => roles.own.role === 'slave' && roles.own.masterId !== undefined, limitMs);
   }
@@ -398,8 +400,9 @@ export class ReplicationService implements ReplicaGroup {
         header: Requests.ExchangeBrokerHaInfo.header.encode({ linkProven, provenBrokerId: brokerId }),
       };
     }
-    if (this.mastership === undefined)
+    if (this.mastership === undefined) {
       return { code: ResponseCode.SUCCESS, header: Requests.ExchangeBrokerHaInfo.header.encode({ haTls: true }) };
+    }
     const header = Requests.ExchangeBrokerHaInfo.header.encode({
       masterHaAddress: this.options.haServerAddr,
       masterFlushOffset: this.log.maxOffset(),

@@ -84,7 +84,9 @@ class Pair {
   async put(text: string): Promise<ReplicationOutcome> {
     expect(this.master.service.canAccept()).toBe('ok');
     let outcome: ReplicationOutcome | undefined;
-    this.master.service.onReplicated(this.master.log.put(text), (said) => (outcome = said));
+    this.master.service.onReplicated(this.master.log.put(text), (said) => {
+      outcome = said;
+    });
     await this.until('an outcome', () => outcome !== undefined);
     return outcome as ReplicationOutcome;
   }

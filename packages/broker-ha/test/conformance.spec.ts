@@ -7,7 +7,9 @@ import { OPTIONS } from './world/group';
 
 type Bug = (log: FileLog) => Partial<ReplicaLog>;
 
-/** The names of the conformance tests that the log of these specs fails, once `bug` has replaced some of its methods. */
+/**
+ * The names of the conformance tests that the log of these specs fails, once `bug` has replaced some of its methods.
+ */
 async function failuresWith(bug: Bug): Promise<string[]> {
   const world = new World({ seed: 1 });
   let machines = 0;
@@ -18,7 +20,10 @@ async function failuresWith(bug: Bug): Promise<string[]> {
     return {
       log: Object.assign(log, bug(log)),
       write: (text) => log.put(text),
-      restart: ({ powerLoss }) => (powerLoss ? machine.crash() : machine.kill(), open(machine)),
+      restart: ({ powerLoss }) => {
+        powerLoss ? machine.crash() : machine.kill();
+        return open(machine);
+      },
     };
   };
   const tests: [string, () => Promise<void>][] = [];
@@ -30,8 +35,12 @@ async function failuresWith(bug: Bug): Promise<string[]> {
   for (const [name, run] of tests) {
     let hasPassed: boolean | undefined;
     run().then(
-      () => (hasPassed = true),
-      () => (hasPassed = false),
+      () => {
+        hasPassed = true;
+      },
+      () => {
+        hasPassed = false;
+      },
     );
     await world.run(600_000, () => hasPassed !== undefined);
     if (hasPassed !== true) failures.push(name);

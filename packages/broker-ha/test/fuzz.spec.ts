@@ -76,7 +76,12 @@ it('malformed connections receive no log data, count as no ack and block no slav
   let responded = 0;
   for (let left = effort.inputs / 20; left > 0; left -= 1) {
     void network.connect({ host: '10.1.0.1', port: 10912, timeoutMs: 1000 }).then((connection) => {
-      connection.receive({ data: (bytes) => (responded = Math.max(responded, bytes.length)), close: () => {} });
+      connection.receive({
+        data: (bytes) => {
+          responded = Math.max(responded, bytes.length);
+        },
+        close: () => {},
+      });
       connection.write(mutator.next());
     });
     await world.run(50);

@@ -11,7 +11,9 @@ function scriptedPort(hasUsers = true) {
   let accept: (connection: Connection) => void;
   const identified: string[] = [];
   const network = {
-    listen: async (_: unknown, onConnection: typeof accept) => void (accept = onConnection),
+    listen: async (_: unknown, onConnection: typeof accept) => {
+      accept = onConnection;
+    },
     timeShares: hasUsers ? {} : undefined,
     shareConnections: () => (remote: string) => identified.push(remote),
   } as unknown as Network;
@@ -20,9 +22,13 @@ function scriptedPort(hasUsers = true) {
     const connection = {
       remote,
       closed: false,
-      receive: (given: ConnectionHandlers) => (handlers = given),
+      receive: (given: ConnectionHandlers) => {
+        handlers = given;
+      },
       write: () => {},
-      destroy: (): void => void (connection.closed = true),
+      destroy: (): void => {
+        connection.closed = true;
+      },
       send: (bytes: Buffer) => handlers.data(bytes),
     };
     accept(connection as unknown as Connection);

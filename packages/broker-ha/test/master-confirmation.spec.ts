@@ -84,7 +84,12 @@ it('a lost tail is reported in every heartbeat until the replica has caught up',
   const group = await formed(16);
   let isLost = true;
   group.eachReplica = ({ log }) =>
-    void Object.assign(log, { unsyncedTailLost: () => isLost, clearLostTail: () => (isLost = false) });
+    void Object.assign(log, {
+      unsyncedTailLost: () => isLost,
+      clearLostTail: () => {
+        isLost = false;
+      },
+    });
   const told: unknown[] = [];
   group.byId(3).machine.kill();
   await group.world.run(10);

@@ -20,7 +20,9 @@ beforeEach(() => {
 
 async function settle<T>(work: Promise<T>): Promise<T> {
   let isDone = false;
-  const finish = () => (isDone = true);
+  const finish = () => {
+    isDone = true;
+  };
   work.then(finish, finish);
   expect(await world.run(60_000, () => isDone)).toBe(true);
   return work;
@@ -41,7 +43,8 @@ async function member(id: number, options: Partial<ReplicaOptions> = {}) {
 const code = (code: string) => expect.objectContaining({ code });
 
 it('acknowledges a write once the slave has it, and hands over when it stops', async () => {
-  const [master, slave] = [await member(1), await member(2)];
+  const master = await member(1);
+  const slave = await member(2);
   await master.write('one');
   expect(slave.log.texts()).toEqual(['one']);
   await expect(slave.write('rejected')).rejects.toEqual(code('HA_NOT_MASTER'));
@@ -59,7 +62,8 @@ it('acknowledges a write once the slave has it, and hands over when it stops', a
 });
 
 it('by default does not acknowledge a write that an in-sync slave lacks', async () => {
-  const [master] = [await member(1), await member(2)];
+  const master = await member(1);
+  await member(2);
   world.partition(['b1'], ['b2']);
   await expect(master.write('one')).rejects.toEqual(code('HA_OUTCOME_UNKNOWN'));
 });

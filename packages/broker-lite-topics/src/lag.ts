@@ -38,7 +38,9 @@ const UNMEASURED: GroupLag = {
   measuredAt: 0,
 };
 
-/** The unacknowledged messages of a lite topic; undefined if the group neither subscribes to it nor has ever read it. */
+/**
+ * The unacknowledged messages of a lite topic; undefined if the group neither subscribes to it nor has ever read it.
+ */
 export function lagOf(
   state: MasterState,
   group: BoundGroup,
@@ -92,11 +94,16 @@ export class LagMeter {
     entry.dueMs = Infinity;
     void this.scheduler
       .run(this.measure(group), () => !this.state.isClosed && this.latest.get(group.name) === entry)
-      .then((lag) => (entry.lag = lag ?? entry.lag))
+      .then((lag) => {
+        entry.lag = lag ?? entry.lag;
+        return entry.lag;
+      })
       .catch((error: unknown) =>
         log.warn({ group: group.name, error: textOf(error) }, 'failed to measure the lag of a lite group'),
       )
-      .finally(() => (entry.dueMs = clock.monotonicMs() + REFRESH_MS));
+      .finally(() => {
+        entry.dueMs = clock.monotonicMs() + REFRESH_MS;
+      });
     return entry.lag;
   }
 
@@ -104,8 +111,10 @@ export class LagMeter {
     const { store, host } = this.core;
     const prefix = liteQueueName(group.parent, '');
     const measuredAt = host.clock.wallMs();
-    let [largest, oldest]: [LiteLag[], LiteLag[]] = [[], []];
-    let [totalLagCount, examined] = [0, 0];
+    let largest: LiteLag[] = [];
+    let oldest: LiteLag[] = [];
+    let totalLagCount = 0;
+    let examined = 0;
     const trim = (): void => {
       const { liteLagLatencyTopK: topK } = this.settings;
       largest = largest.sort((a, b) => b.lagCount - a.lagCount).slice(0, topK);

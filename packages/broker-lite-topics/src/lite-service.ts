@@ -56,8 +56,10 @@ export class LiteService implements LifecycleHooks {
     readonly settings: LiteSettings,
   ) {
     const { store, topics, groups } = core;
-    const catalog = (this.catalog = new Catalog(core));
-    const deletions = (this.deletions = new DeletionLog(core, (queues) => this.deleted(queues)));
+    const catalog = new Catalog(core);
+    this.catalog = catalog;
+    const deletions = new DeletionLog(core, (queues) => this.deleted(queues));
+    this.deletions = deletions;
     this.expiry = new Expiry(core, settings, catalog, deletions);
     const sends = new LiteSends(core, settings, catalog, deletions);
     topics.reserve({ topicName: CURSOR_TOPIC, closed: true }, { topicName: DELETION_TOPIC, closed: true });
@@ -112,8 +114,9 @@ export class LiteService implements LifecycleHooks {
     const { state } = this.requireMaster();
     this.requireReadable(parent);
     const group = this.catalog.requireGroup(name, parent);
-    if (this.core.groups.get(name)?.consumeEnable !== true)
+    if (this.core.groups.get(name)?.consumeEnable !== true) {
       throw new RequestRejected(ResponseCode.NO_PERMISSION, `subscription group no permission, ${name}`);
+    }
     this.core.groups.forbidden.requireReadable(name, parent);
     return { state, session: state.open(group) };
   }
@@ -121,8 +124,9 @@ export class LiteService implements LifecycleHooks {
   /** @throws RequestRejected */
   requireReadable(parent: string): void {
     this.catalog.requireParent(parent);
-    if ((this.settings.brokerPermission & (this.core.topics.get(parent)?.perm ?? 0) & PERM_READ) === 0)
+    if ((this.settings.brokerPermission & (this.core.topics.get(parent)?.perm ?? 0) & PERM_READ) === 0) {
       throw new RequestRejected(ResponseCode.NO_PERMISSION, `the topic[${parent}] or its broker is not readable`);
+    }
   }
 
   private deleted(queues: readonly string[]): void {

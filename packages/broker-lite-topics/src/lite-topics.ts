@@ -24,8 +24,8 @@ const { CloneGroupOffset, InvokeBrokerToResetOffset, UpdateConsumerOffset } = Re
 const declaration = { keys, requests: [Requests.PopLiteMessage, Requests.LiteSubscriptionCtl, ...adminRequests] };
 
 /**
- * Adds lite topics (news-5.5.md 1): ordered channels under a parent topic, created by their first message and deleted some time
- * after their last one. Each consumer of a lite group subscribes to its own set of them.
+ * Adds lite topics (news-5.5.md 1): ordered channels under a parent topic, created by their first message and deleted
+ * some time after their last one. Each consumer of a lite group subscribes to its own set of them.
  * @example
  * const broker = new Broker(host, config, [delayLevels, liteTopics]);
  */

@@ -10,8 +10,9 @@ export function liteMetrics(service: LiteService): Metric[] {
   function* lag(valueOf: (lag: GroupLag) => number): Iterable<Point> {
     if (!service.leadership?.state.isReady) return;
     for (const [group, measured] of service.leadership.lag.ofEach(catalog.groups())) {
-      if (measured.measuredAt)
+      if (measured.measuredAt) {
         yield { labels: { consumer_group: group.name, topic: group.parent }, value: valueOf(measured) };
+      }
     }
   }
   const ageOf = ({ earliestUnconsumedTimestamp: storedMs }: GroupLag): number =>
@@ -19,31 +20,34 @@ export function liteMetrics(service: LiteService): Metric[] {
   return [
     { name: 'rocketmq_lmq_number', kind: 'gauge', help: 'lite topics', read: () => catalog.count() },
     {
-      ...{ name: 'batonmq_lite_subscriptions', kind: 'gauge', help: 'pairs of a consumer and a lite topic' },
+      name: 'batonmq_lite_subscriptions',
+      kind: 'gauge',
+      help: 'pairs of a consumer and a lite topic',
       read: () => service.leadership?.state.totals.subscriptions ?? 0,
     },
     {
-      ...{
-        name: 'batonmq_lite_expired_total',
-        kind: 'counter',
-        help: 'lite topics that this broker has expired as master',
-      },
+      name: 'batonmq_lite_expired_total',
+      kind: 'counter',
+      help: 'lite topics that this broker has expired as master',
       read: () => byLabel('topic', expiry.expired),
     },
     {
-      ...{
-        name: 'batonmq_lite_expired_unread_messages_total',
-        kind: 'counter',
-        help: 'unacked messages of expired lite topics',
-      },
+      name: 'batonmq_lite_expired_unread_messages_total',
+      kind: 'counter',
+      help: 'unacked messages of expired lite topics',
       read: () => byLabel('consumer_group', expiry.expiredUnread),
     },
     {
-      ...{ name: 'batonmq_lite_lag_messages', kind: 'gauge', help: 'messages that a lite group has not acknowledged' },
+      name: 'batonmq_lite_lag_messages',
+      kind: 'gauge',
+      help: 'messages that a lite group has not acknowledged',
       read: () => (settings.liteLagCountMetricsEnable ? lag(({ totalLagCount }) => totalLagCount) : []),
     },
     {
-      ...{ name: 'batonmq_lite_lag_latency', kind: 'gauge', unit: 'milliseconds', help: 'age of the oldest of them' },
+      name: 'batonmq_lite_lag_latency',
+      kind: 'gauge',
+      unit: 'milliseconds',
+      help: 'age of the oldest of them',
       read: () => (settings.liteLagLatencyMetricsEnable ? lag(ageOf) : []),
     },
   ];

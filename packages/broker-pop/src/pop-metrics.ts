@@ -21,7 +21,10 @@ export class PopCounts {
   /** Counts of the records read from one revive queue. */
   readOf(queueId: number): Kinds {
     let found = this.read.get(queueId);
-    if (found === undefined) this.read.set(queueId, (found = kinds()));
+    if (found === undefined) {
+      found = kinds();
+      this.read.set(queueId, found);
+    }
     return found;
   }
 
@@ -32,12 +35,14 @@ export class PopCounts {
 
 /** Avoids object spread for labels, which is expensive to garbage-collect (see `lagMetrics` in the broker). */
 function* pointsOf(counts: Kinds, put_status?: string, queue_id?: number): Generator<Point, void> {
-  for (const revive_message_type of ['CK', 'ACK'] as const)
-    for (const { topic, group, count } of counts[revive_message_type])
+  for (const revive_message_type of ['CK', 'ACK'] as const) {
+    for (const { topic, group, count } of counts[revive_message_type]) {
       yield {
         labels: { consumer_group: group, topic, revive_message_type, put_status, queue_id },
         value: count.messages,
       };
+    }
+  }
 }
 
 /** The service state that the gauges read. */
@@ -54,24 +59,33 @@ const PUT_OK = 'PUT_OK';
 export function popMetrics(counts: PopCounts, view: PopView): readonly Metric[] {
   const gauge = (name: string, help: string, read: () => number): Metric => ({ name, kind: 'gauge', help, read });
   const byQueue = (name: string, help: string, of: (queue: PopView['queues'][number]) => number): Metric => ({
-    ...{ name, kind: 'gauge', unit: 'milliseconds', help },
+    name,
+    kind: 'gauge',
+    unit: 'milliseconds',
+    help,
     read: () => view.queues.map((queue, queue_id) => ({ labels: { queue_id }, value: of(queue) })),
   });
   return [
     {
-      ...{ name: 'rocketmq_pop_revive_in_message_total', kind: 'counter', help: 'checkpoints and acks written' },
+      name: 'rocketmq_pop_revive_in_message_total',
+      kind: 'counter',
+      help: 'checkpoints and acks written',
       read: () => pointsOf(counts.stored, PUT_OK),
     },
     {
-      ...{ name: 'rocketmq_pop_revive_out_message_total', kind: 'counter', help: 'checkpoints and acks read' },
+      name: 'rocketmq_pop_revive_out_message_total',
+      kind: 'counter',
+      help: 'checkpoints and acks read',
       read: () => counts.allRead(),
     },
     {
-      ...{ name: 'rocketmq_pop_revive_retry_messages_total', kind: 'counter' },
+      name: 'rocketmq_pop_revive_retry_messages_total',
+      kind: 'counter',
       help: 'messages revived because they were not acked in time',
       *read() {
-        for (const { topic, group, count } of counts.returned)
+        for (const { topic, group, count } of counts.returned) {
           yield { labels: { consumer_group: group, topic, put_status: PUT_OK }, value: count.messages };
+        }
       },
     },
     byQueue(
@@ -83,8 +97,11 @@ export function popMetrics(counts: PopCounts, view: PopView): readonly Metric[] 
     gauge('rocketmq_pop_offset_buffer_size', 'pops with an uncommitted offset', () => view.uncommittedBatches),
     gauge('rocketmq_pop_checkpoint_buffer_size', 'buffered checkpoints', () => view.checkPoints),
     {
-      ...{ name: 'rocketmq_pop_buffer_scan_time_consume', kind: 'histogram', unit: 'milliseconds' },
-      ...{ bounds: SCAN_BOUNDS_MS, help: 'duration of a checkpoint buffer scan' },
+      name: 'rocketmq_pop_buffer_scan_time_consume',
+      kind: 'histogram',
+      unit: 'milliseconds',
+      bounds: SCAN_BOUNDS_MS,
+      help: 'duration of a checkpoint buffer scan',
       read: () => [counts.scans],
     },
   ];

@@ -296,8 +296,9 @@ export class PopService {
 
   private wake(topic: string, group: string, queueId: number): void {
     if (!this.suspended.wakeOne(topic, group, -1)) this.suspended.wakeOne(topic, group, queueId);
-    if (!this.suspendedNotifications.wakeOne(topic, group, -1))
+    if (!this.suspendedNotifications.wakeOne(topic, group, -1)) {
       this.suspendedNotifications.wakeOne(topic, group, queueId);
+    }
   }
 
   /** The offset up to which the commit log is both flushed and replicated. */
@@ -322,7 +323,10 @@ export class PopService {
     if (this.isSyncing) return;
     this.isSyncing = true;
     const { store, host } = this.deps;
-    const done = (): void => void host.timers.after(SYNC_MS, () => (this.isSyncing = false));
+    const done = (): void =>
+      void host.timers.after(SYNC_MS, () => {
+        this.isSyncing = false;
+      });
     store.log.sync().then(done, done);
   }
 }

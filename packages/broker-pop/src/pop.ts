@@ -188,7 +188,15 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
 function partsOf(core: Core): PopDeps {
   const { host, store, queues, role, topics, groups, offsets, acks, putHooks, filters, traffic, tenants } = core;
   return {
-    ...{ host, store, queues, role, topics, groups, offsets, traffic, tenants },
+    host,
+    store,
+    queues,
+    role,
+    topics,
+    groups,
+    offsets,
+    traffic,
+    tenants,
     limits: core.limits,
     consumeHooks: core.consumeHooks,
     popSubscriptions: core.popSubscriptions,

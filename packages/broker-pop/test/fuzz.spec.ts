@@ -4,8 +4,15 @@ import { decodeCheckPoint, encodeCheckPoint } from '../src/records/check-point';
 
 const effort = fuzzEffort(process, 2000);
 const point = {
-  ...{ topic: 'orders', group: 'billing', brokerName: 'broker-a', queueId: 1, startOffset: 7, offsets: [7, 9] },
-  ...{ popTime: 1_700_000_000_000, invisibleTime: 30_000, rePutTimes: 1 },
+  topic: 'orders',
+  group: 'billing',
+  brokerName: 'broker-a',
+  queueId: 1,
+  startOffset: 7,
+  offsets: [7, 9],
+  popTime: 1_700_000_000_000,
+  invisibleTime: 30_000,
+  rePutTimes: 1,
 };
 
 jest.setTimeout(24 * 3600_000);

@@ -102,7 +102,9 @@ export class PopFixture {
   private makeRuntime(): StateRuntime {
     const { host, store } = this;
     const deps = {
-      ...{ host, store, replication: undefined },
+      host,
+      store,
+      replication: undefined,
       acks: { rejection: () => undefined },
       topics: { reserve: () => {} },
       admission: { addReader: () => {}, recheckReaders: () => {} },
@@ -127,7 +129,11 @@ export class PopFixture {
     this.queues = Object.create(store) as MessageStore;
     return new PopService(
       {
-        ...{ host, store, queues: this.queues, role, state: this.state },
+        host,
+        store,
+        queues: this.queues,
+        role,
+        state: this.state,
         orderFile: { read: () => undefined, save: () => Promise.resolve() },
         topics: { get: (name) => topics.get(name), deletedAt: () => undefined },
         groups: {
@@ -162,8 +168,9 @@ export class PopFixture {
   }
 
   makeTopic(name: string, queues: number): void {
-    if (!this.topics.has(name))
+    if (!this.topics.has(name)) {
       this.topics.set(name, { readQueueNums: queues, writeQueueNums: queues, perm: READ_WRITE });
+    }
   }
 
   /** The timer delivers with the precision of a second. */
@@ -199,16 +206,20 @@ export class PopFixture {
 
   async send(topic: string, queueId: number, ...bodies: readonly string[]): Promise<void> {
     this.makeTopic(topic, 2);
-    for (const body of bodies)
+    for (const body of bodies) {
       this.store.put({
-        ...{ topic, queueId, body: Buffer.from(body), properties: 'TAGS\u0001a\u0002', flag: 0, sysFlag: 0 },
-        ...{
-          bornTimestamp: 1,
-          bornHost: { host: '10.0.0.2', port: 1 },
-          reconsumeTimes: 0,
-          preparedTransactionOffset: 0,
-        },
+        topic,
+        queueId,
+        body: Buffer.from(body),
+        properties: 'TAGS\u0001a\u0002',
+        flag: 0,
+        sysFlag: 0,
+        bornTimestamp: 1,
+        bornHost: { host: '10.0.0.2', port: 1 },
+        reconsumeTimes: 0,
+        preparedTransactionOffset: 0,
       });
+    }
     await this.pass(0);
   }
 
@@ -218,7 +229,9 @@ export class PopFixture {
 
   async until<T>(work: Promise<T>): Promise<T> {
     let done = false;
-    const mark = (): void => void (done = true);
+    const mark = (): void => {
+      done = true;
+    };
     work.then(mark, mark);
     await this.world.run(600_000, () => done);
     return work;
@@ -227,11 +240,20 @@ export class PopFixture {
   /** Sends POP_MESSAGE. Returns undefined if it is suspended; `later` then gets the response. */
   popNow(fields: Partial<ExtFields> = {}, later: (response: Response) => void = () => {}): Response | undefined {
     const header: ExtFields = {
-      ...{ consumerGroup: 'g', topic: 't', queueId: '-1', maxMsgNums: '32', invisibleTime: '10000', pollTime: '0' },
-      ...{ bornTime: String(this.host.clock.wallMs()), initMode: '0', ...fields },
+      consumerGroup: 'g',
+      topic: 't',
+      queueId: '-1',
+      maxMsgNums: '32',
+      invisibleTime: '10000',
+      pollTime: '0',
+      bornTime: String(this.host.clock.wallMs()),
+      initMode: '0',
+      ...fields,
     };
     let immediate: Response | undefined;
-    let respond = (response: Response): void => void (immediate = response);
+    let respond = (response: Response): void => {
+      immediate = response;
+    };
     const returned = this.invoke(
       (request, peer) => this.pop.pops.pop(decodeRequest(Requests.PopMessage, request, peer)),
       header,

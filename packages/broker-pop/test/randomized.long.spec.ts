@@ -26,9 +26,11 @@ async function runScenario(seed: number, order: boolean, merge: boolean): Promis
   const take = (): PoppedMessage[] => work.take({ ...fields, maxMsgNums: String(1 + chance(5)) });
   const ack = async (one: PoppedMessage): Promise<void> => {
     if ((await work.ack(one)) === 0) acked.add(String(one.message.body));
-    for (const queue of order ? [0, 1] : [])
-      for (let number = 0; number < (work.offsets.get(`t@g@${queue}`) ?? 0); number++)
+    for (const queue of order ? [0, 1] : []) {
+      for (let number = 0; number < (work.offsets.get(`t@g@${queue}`) ?? 0); number++) {
         if (!acked.has(`${queue}-${number}`)) skipped.push(`${queue}-${number}`);
+      }
+    }
   };
   const counts: [number, number] = [0, 0];
   let held: PoppedMessage[] = [];
@@ -41,12 +43,19 @@ async function runScenario(seed: number, order: boolean, merge: boolean): Promis
       // Sent messages are durable, so later faults affect only pop state.
       await work.until(work.store.log.sync());
       sent.push(body);
-    } else if (deed < 24) held.push(...take());
-    else if (deed < 32) for (const one of held.splice(0, 1 + chance(4))) await ack(one);
-    else if (deed < 33) held = [];
-    else if (deed < 34) work.takeOver();
-    else if (deed < 35) await work.losePower();
-    else await work.pass(chance(1500));
+    } else if (deed < 24) {
+      held.push(...take());
+    } else if (deed < 32) {
+      for (const one of held.splice(0, 1 + chance(4))) await ack(one);
+    } else if (deed < 33) {
+      held = [];
+    } else if (deed < 34) {
+      work.takeOver();
+    } else if (deed < 35) {
+      await work.losePower();
+    } else {
+      await work.pass(chance(1500));
+    }
   }
   for (let round = 0; round < 40 && acked.size < sent.length; round++) {
     for (const one of take()) await ack(one);
@@ -79,8 +88,9 @@ it('detects a broker that treats the log as durable too early', async () => {
   const safeEnd = jest.spyOn(PopService.prototype as unknown as { safeEnd(): number }, 'safeEnd');
   safeEnd.mockReturnValue(Infinity);
   const lost: string[] = [];
-  for (let seed = 1; seed <= 40 && lost.length === 0; seed++)
+  for (let seed = 1; seed <= 40 && lost.length === 0; seed++) {
     lost.push(...(await runScenario(seed, false, false)).lost);
+  }
   safeEnd.mockRestore();
   expect(lost.length).toBeGreaterThan(0);
 }, 240_000);

@@ -42,7 +42,8 @@ it('peeks at a limited number of messages', () => {
 
 it('takes a retry from the log, where a compacted queue could read another message', async () => {
   fixture.take({ maxMsgNums: '1' });
-  const getMessages = (fixture.queues.getMessages = jest.fn());
+  const getMessages = jest.fn();
+  fixture.queues.getMessages = getMessages;
   await fixture.pass(20_000);
   expect(fixture.store.maxOffsetInQueue('%RETRY%g_t', 0)).toBe(1);
   expect(getMessages).not.toHaveBeenCalled();

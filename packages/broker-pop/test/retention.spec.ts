@@ -8,9 +8,15 @@ import { messagesOf } from './pop-fixture';
 const TOPIC = 'SELF_TEST_TOPIC';
 const QUEUE = { consumerGroup: 'g', topic: TOPIC, queueId: '0' };
 const SETTINGS = {
-  ...{ brokerName: 'broker-a', brokerIP1: '10.0.0.1', storePathRootDir: '/store', fileReservedTime: '0' },
-  ...{ mappedFileSizeCommitLog: '65536', mappedFileSizeConsumeQueue: '20000', mappedFileSizeTimerLog: '52000' },
-  ...{ maxHashSlotNum: '100', maxIndexNum: '4000' },
+  brokerName: 'broker-a',
+  brokerIP1: '10.0.0.1',
+  storePathRootDir: '/store',
+  fileReservedTime: '0',
+  mappedFileSizeCommitLog: '65536',
+  mappedFileSizeConsumeQueue: '20000',
+  mappedFileSizeTimerLog: '52000',
+  maxHashSlotNum: '100',
+  maxIndexNum: '4000',
 };
 
 /** A broker in virtual time, with `count` messages in files that have expired. */
@@ -20,7 +26,9 @@ async function setUp(more: Record<string, string> = {}, count = 1) {
   const client = new RemotingClient(host);
   const until = async <T>(work: Promise<T>): Promise<T> => {
     let done = false;
-    void Promise.allSettled([work]).then(() => (done = true));
+    void Promise.allSettled([work]).then(() => {
+      done = true;
+    });
     await world.run(60_000, () => done);
     return work;
   };
@@ -30,8 +38,16 @@ async function setUp(more: Record<string, string> = {}, count = 1) {
   await until(broker.start());
   const put = (topic: string, body: Buffer) =>
     broker.core.store.put({
-      ...{ topic, queueId: 0, body, properties: '', flag: 0, sysFlag: 0, bornTimestamp: 1, reconsumeTimes: 0 },
-      ...{ bornHost: { host: '10.0.0.2', port: 1 }, preparedTransactionOffset: 0 },
+      topic,
+      queueId: 0,
+      body,
+      properties: '',
+      flag: 0,
+      sysFlag: 0,
+      bornTimestamp: 1,
+      reconsumeTimes: 0,
+      bornHost: { host: '10.0.0.2', port: 1 },
+      preparedTransactionOffset: 0,
     });
   for (let i = 0; i < count; i++) put(TOPIC, Buffer.from('order'));
   for (let i = 0; i < 3; i++) put('filler', Buffer.alloc(40_000));
@@ -100,8 +116,9 @@ it('finds the oldest message behind more checkpoints than one pass reads', async
   const { take, invoke, clean } = await setUp({}, 2000);
   const [popped] = await take({ invisibleTime: '1000' });
   const header = { extraInfo: popped?.handle ?? '', invisibleTime: '600000' };
-  for (let i = 0; i <= 2100; i++)
+  for (let i = 0; i <= 2100; i++) {
     await invoke(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, { ...header, offset: i < 2100 ? '1999' : '1000' });
+  }
   const min = await clean(15);
   expect(min).toBeGreaterThan(0);
   expect(min).toBeLessThanOrEqual(1000);

@@ -68,9 +68,11 @@ export class Compiler {
 
   private comparison({ operator, left, right }: Of<'compare'>): Evaluate<Truth> {
     if (operator === '=' || operator === '<>') {
-      for (const side of [left, right])
-        if (side.kind === 'constant' && side.value === null)
+      for (const side of [left, right]) {
+        if (side.kind === 'constant' && side.value === null) {
           throw this.reject(side, 'cannot compare with NULL; use IS NULL');
+        }
+      }
       return this.equality(left, right, operator === '<>');
     }
     for (const side of [left, right]) this.expectNumber(side);
@@ -82,7 +84,8 @@ export class Compiler {
         return number === undefined ? null : inOrder(operator, number, limit);
       };
     }
-    const [a, b] = [this.value(left), this.value(right)];
+    const a = this.value(left);
+    const b = this.value(right);
     return (properties) => ordered(operator, a(properties), b(properties));
   }
 
@@ -95,16 +98,20 @@ export class Compiler {
         return value === undefined ? null : (value === text) !== differs;
       };
     }
-    const [a, b] = [this.value(left), this.value(right)];
+    const a = this.value(left);
+    const b = this.value(right);
     if (differs) return (properties) => not(equal(a(properties), b(properties)));
     return (properties) => equal(a(properties), b(properties));
   }
 
   private between({ of, low, high, not: outside }: Of<'between'>): Evaluate<Truth> {
-    if (low.kind === 'constant' && high.kind === 'constant' && ordered('>', low.value, high.value) === true)
+    if (low.kind === 'constant' && high.kind === 'constant' && ordered('>', low.value, high.value) === true) {
       throw this.reject(low, 'the lower bound of BETWEEN must come first');
+    }
     for (const side of [of, low, high]) this.expectNumber(side);
-    const [value, from, to] = [this.value(of), this.value(low), this.value(high)];
+    const value = this.value(of);
+    const from = this.value(low);
+    const to = this.value(high);
     return (properties) => {
       const number = value(properties);
       const above = ordered('>=', number, from(properties));
@@ -140,8 +147,9 @@ export class Compiler {
 
   private expectNumber(node: Expression): void {
     if (node.kind === 'constant' && isNumber(node.value)) return;
-    if (node.kind === 'constant' || isCondition(node))
+    if (node.kind === 'constant' || isCondition(node)) {
       throw this.reject(node, 'only numbers and properties can be ordered');
+    }
   }
 
   private reject(node: Expression, what: string): SqlError {

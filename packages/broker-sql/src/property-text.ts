@@ -39,7 +39,10 @@ export class PropertyText implements Properties {
 
   private keyOf(name: string): string {
     let key = this.keys.get(name);
-    if (key === undefined) this.keys.set(name, (key = PAIR_END + name + NAME_END));
+    if (key === undefined) {
+      key = PAIR_END + name + NAME_END;
+      this.keys.set(name, key);
+    }
     return key;
   }
 }

@@ -12,8 +12,9 @@ export function scansOf(root: Expression, text: string): number {
   const nodes = [root];
   for (const node of nodes) {
     if (node.kind === 'property') names.add(node.name);
-    if (node.kind === 'search' && node.operator === 'contains')
+    if (node.kind === 'search' && node.operator === 'contains') {
       searches += Math.ceil(node.search.length / CHARS_PER_SCAN);
+    }
     if (names.size + searches > MAX_SCANS) {
       const what = `at most ${MAX_SCANS} property names and CONTAINS terms (one per ${CHARS_PER_SCAN} characters)`;
       throw new SqlError('TOO_LARGE', what, text, node.at);

@@ -114,8 +114,9 @@ describe('a bad expression', () => {
   it('may be as large as the bounds allow', () => {
     const deep = '('.repeat(100) + 'a=1' + ')'.repeat(100);
     const long = Array.from({ length: 1600 }, () => 'a = 1').join(' OR ');
-    for (const expression of [deep, long, 'a=1' + ' is null'.repeat(2000)])
+    for (const expression of [deep, long, 'a=1' + ' is null'.repeat(2000)]) {
       expect(typeof new SqlFilter(expression).matches(new Map())).toBe('boolean');
+    }
   });
 });
 

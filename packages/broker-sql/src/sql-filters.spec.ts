@@ -10,7 +10,10 @@ jest.mock('@batonmq/message/internals', () => ({
 
 it('keeps only the text of an idle filter, and compiles it again when needed', async () => {
   setFlagsFromString('--expose-gc');
-  const heapBytes = (): number => (runInNewContext('gc()'), process.memoryUsage().heapUsed);
+  const heapBytes = (): number => {
+    runInNewContext('gc()');
+    return process.memoryUsage().heapUsed;
+  };
   const before = heapBytes();
   const filters = Array.from({ length: 20 }, (_, n) => filterOf(`b=${n}${` or a${'=a'.repeat(198)}`.repeat(40)}`));
   // A WeakRef keeps its target until the end of the task.

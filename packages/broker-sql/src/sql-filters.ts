@@ -38,7 +38,10 @@ export function filterOf(expression: string): MessageFilter {
     let work = 0;
     const matchesMessage = (bytes: Buffer, at: number): boolean => {
       let filter = compiled.deref();
-      if (filter === undefined) compiled = new WeakRef((filter = new SqlFilter(expression)));
+      if (filter === undefined) {
+        filter = new SqlFilter(expression);
+        compiled = new WeakRef(filter);
+      }
       const text = propertiesOf(bytes, at);
       work += (1 + filter.scans) * text.length + WORK_PER_CHAR * expression.length;
       return filter.matchesText(text);

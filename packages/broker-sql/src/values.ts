@@ -14,7 +14,8 @@ export function equal(left: Value, right: Value): Truth {
   if (right === null) return false;
   if (typeof left === typeof right && typeof left !== 'number' && typeof left !== 'bigint') return left === right;
   if (typeof left === 'boolean' || typeof right === 'boolean') return truthOf(left) === truthOf(right);
-  const [a, b] = [numeric(left), numeric(right)];
+  const a = numeric(left);
+  const b = numeric(right);
   return a === undefined || b === undefined ? null : equalNumbers(a, b);
 }
 
@@ -26,7 +27,8 @@ function truthOf(value: string | Numeric | boolean): boolean | undefined {
 
 /** Compares numerically. The result is unknown if an operand is not a number. */
 export function ordered(operator: Operator, left: Value, right: Value): Truth {
-  const [a, b] = [numeric(left), numeric(right)];
+  const a = numeric(left);
+  const b = numeric(right);
   return a === undefined || b === undefined ? null : inOrder(operator, a, b);
 }
 

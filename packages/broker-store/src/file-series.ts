@@ -74,8 +74,8 @@ export class FileSeries {
   }
 
   /**
-   * Lists and validates the files. Unrecognized entries are logged and ignored; for an oversized file see `trim`. A short
-   * file is zero-extended if a crash can explain it: always for the last file, and for any file after an unclean
+   * Lists and validates the files. Unrecognized entries are logged and ignored; for an oversized file see `trim`. A
+   * short file is zero-extended if a crash can explain it: always for the last file, and for any file after an unclean
    * shutdown. Recovery then detects the missing data.
    * @param isRepairable missing data can be fetched or rebuilt, so any short file is accepted and added to `holes`
    * @throws StoreError STORE_CORRUPT
@@ -129,7 +129,10 @@ export class FileSeries {
     return this.provisional.size > 0;
   }
 
-  /** Makes file creations and deletions durable in all directories, and names the provisional files. @throws HostError */
+  /**
+   * Makes file creations and deletions durable in all directories, and names the provisional files.
+   * @throws HostError
+   */
   async syncDirectories(): Promise<void> {
     const { removals, hasProvisional } = this;
     await this.files.syncDirs([this.directory, ...this.others]);
@@ -190,8 +193,8 @@ export class FileSeries {
   }
 
   /**
-   * Cuts what was appended to a repairable file. Only an adjacent file of the configured size proves that the setting was
-   * not lowered, in which case the excess would be data.
+   * Cuts what was appended to a repairable file. Only an adjacent file of the configured size proves that the setting
+   * was not lowered, in which case the excess would be data.
    */
   private trim(start: number, bytes: number): void {
     const { fileSize, repairLog } = this;
@@ -201,10 +204,11 @@ export class FileSeries {
         Math.abs((startOffsetOf(name) ?? start) - start) === fileSize &&
         this.files.stat(`${directory}/${name}`)?.bytes === fileSize,
     );
-    if (repairLog === undefined || !isSizeProven)
+    if (repairLog === undefined || !isSizeProven) {
       throw new StoreError('STORE_CORRUPT', `${path}: it has ${bytes} bytes, expected ${fileSize}`, {
         hint: `if the configured file size was changed, change it back; otherwise back up the file and run: truncate -s ${fileSize} ${path}`,
       });
+    }
     repairLog.warn({ path, bytes, expected: fileSize }, 'truncating oversized file');
     const file = this.open.get(path);
     file.truncateSync(fileSize);
@@ -257,7 +261,8 @@ export class FileSeries {
   }
 
   /**
-   * Replaces a file that someone else has deleted by zeros, which reads find as damage. Not if its directory is gone too.
+   * Replaces a file that someone else has deleted by zeros, which reads find as damage. Not if its directory is gone
+   * too.
    * @returns whether it did
    * @throws HostError
    */
@@ -326,8 +331,9 @@ export class FileSeries {
    */
   clear(position: number): void {
     this.removals++;
-    for (let last = this.last; last !== undefined && last > position; last = this.last)
+    for (let last = this.last; last !== undefined && last > position; last = this.last) {
       this.removeAt(this.starts.length - 1);
+    }
     const end = (this.last ?? 0) + this.fileSize;
     if (this.last === undefined || end <= position) return;
     const zeros = Buffer.alloc(CLEAR_BYTES);
@@ -341,8 +347,8 @@ export class FileSeries {
   }
 
   /**
-   * Deletes the oldest file at once, and resolves when that is durable. Wait for it before deleting the next one: a power
-   * loss that undid only some deletions would leave a gap.
+   * Deletes the oldest file at once, and resolves when that is durable. Wait for it before deleting the next one: a
+   * power loss that undid only some deletions would leave a gap.
    * @throws HostError
    */
   removeFirst(): Promise<void> {
@@ -387,8 +393,9 @@ export class FileSeries {
   takeUnsyncedDirs(depth: number, into: Set<string>): void {
     if (this.unsyncedDirs === 'none') return;
     into.add(this.directory);
-    for (const other of this.others)
+    for (const other of this.others) {
       if (this.files.stat(other) !== undefined) into.add(other).add(parentDirectory(other));
+    }
     let directory = this.directory;
     for (let up = 0; up < depth && this.unsyncedDirs === 'directory'; up++) {
       directory = parentDirectory(directory);

@@ -85,7 +85,9 @@ export class MessageStore extends StoreReader implements Lifecycle {
     return this.services.directoryLock.wasOurs;
   }
 
-  /** Known after `takeLock`: whether a Java broker has left its mark. A missing or damaged `lock` is no such evidence. */
+  /**
+   * Known after `takeLock`: whether a Java broker has left its mark. A missing or damaged `lock` is no such evidence.
+   */
   get wasJavas(): boolean {
     return this.services.directoryLock.wasJavas;
   }
@@ -102,13 +104,15 @@ export class MessageStore extends StoreReader implements Lifecycle {
    */
   async load(deletions: Iterable<readonly [topic: string, logEnd: number]> = []): Promise<void> {
     const { state, directoryLock } = this.services;
-    if (state.phase !== 'new')
+    if (state.phase !== 'new') {
       throw new StoreError('STORE_STOPPED', `a store can be loaded only once; this one is ${state.phase}`);
+    }
     await directoryLock.take();
     try {
       await loadStore(this.services, () => {
-        for (const [topic, logEnd] of deletions)
+        for (const [topic, logEnd] of deletions) {
           if (!this.deleteLmq(topic, logEnd)) this.services.deps.table.topic(topic).ignoreBelow = logEnd;
+        }
       });
       state.phase = 'loaded';
     } catch (error) {
@@ -120,8 +124,9 @@ export class MessageStore extends StoreReader implements Lifecycle {
   /** Starts accepting puts and running background tasks. @throws StoreError STORE_STOPPED unless just loaded */
   async start(): Promise<void> {
     const { state } = this.services;
-    if (state.phase !== 'loaded')
+    if (state.phase !== 'loaded') {
       throw new StoreError('STORE_STOPPED', `load before start; the store is ${state.phase}`);
+    }
     this.bootTimestamp = this.host.clock.wallMs();
     this.services.start();
   }
@@ -212,8 +217,8 @@ export class MessageStore extends StoreReader implements Lifecycle {
   }
 
   /**
-   * Subscribes to truncations that are about to happen. The listener must durably rewind whatever it has saved about the
-   * log from `offset` on: after a crash, that would describe other records. If it fails, the log is not truncated.
+   * Subscribes to truncations that are about to happen. The listener must durably rewind whatever it has saved about
+   * the log from `offset` on: after a crash, that would describe other records. If it fails, the log is not truncated.
    * @returns a function that unsubscribes
    */
   beforeTruncate(rewind: (offset: number) => void | Promise<void>): () => void {
@@ -222,7 +227,8 @@ export class MessageStore extends StoreReader implements Lifecycle {
   }
 
   /**
-   * Subscribes to log truncations, including the loss of buffered appends to a failed write. Called before any new append.
+   * Subscribes to log truncations, including the loss of buffered appends to a failed write. Called before any new
+   * append.
    * @returns a function that unsubscribes
    */
   onTruncate(listener: (offset: number) => void): () => void {
@@ -237,7 +243,10 @@ export class MessageStore extends StoreReader implements Lifecycle {
     this.services.readService.refreshLimits();
   }
 
-  /** The ends of the queues without a record at or after `logStart`; yields undefined for every other queue. @internal */
+  /**
+   * The ends of the queues without a record at or after `logStart`; yields undefined for every other queue.
+   * @internal
+   */
   *queueEndsBelow(logStart: number): Iterator<QueueEnd | undefined, void> {
     const { table, unreachedEnds } = this.services.deps;
     yield* queueEndsBelow(table, logStart);
@@ -261,8 +270,9 @@ export class MessageStore extends StoreReader implements Lifecycle {
     const { table } = this.services.deps;
     const { syncFailures } = table;
     const isWritten = await this.services.housekeeping.syncAllQueues();
-    if (!isWritten || table.syncFailures > syncFailures)
+    if (!isWritten || table.syncFailures > syncFailures) {
       throw new StoreError('STORE_FAILED', 'consume queues could not be synced', { hint: 'check the disk' });
+    }
   }
 
   /**

@@ -20,13 +20,18 @@ export function moveFile(files: Files, from: string, to: string): void {
 
 /** Skips zeros, because most of a log segment may be unwritten. */
 function copySparse(files: Files, from: string, to: string): void {
-  const [chunk, zeros] = [Buffer.alloc(CHUNK_BYTES), Buffer.alloc(CHUNK_BYTES)];
+  const chunk = Buffer.alloc(CHUNK_BYTES);
+  const zeros = Buffer.alloc(CHUNK_BYTES);
   const source = files.open(from, 'read');
   try {
     const target = files.open(to, 'create');
     try {
-      for (let at = 0, got; (got = source.readSync(chunk, 0, CHUNK_BYTES, at)) > 0; at += got)
+      for (let at = 0; ;) {
+        const got = source.readSync(chunk, 0, CHUNK_BYTES, at);
+        if (got === 0) break;
         if (chunk.compare(zeros, 0, got, 0, got) !== 0) target.writeSync(chunk, 0, got, at);
+        at += got;
+      }
       target.truncateSync(source.bytes());
       target.datasyncSync();
     } finally {

@@ -18,9 +18,13 @@ export class OpenFiles {
   get(path: string): OpenFile {
     if (this.newest !== undefined && this.newestPath === path) return this.newest;
     let file = this.open.get(path);
-    if (file === undefined) this.open.set(path, (file = this.files.open(path, 'write')));
+    if (file === undefined) {
+      file = this.files.open(path, 'write');
+      this.open.set(path, file);
+    }
     this.newestPath = path;
-    return (this.newest = file);
+    this.newest = file;
+    return file;
   }
 
   /** Closes the cached handle. Call before deleting or renaming the file. */

@@ -158,12 +158,15 @@ export function logDirectories(storePathCommitLog: string): readonly [string, ..
 function checkValues(options: ResolvedOptions): void {
   const bad = (key: keyof StoreOptions, expected: string): StoreError =>
     new StoreError('BAD_OPTION', `${key}: expected ${expected}, found ${typeof options[key]} ${String(options[key])}`);
-  if (typeof options.storePathRootDir !== 'string' || options.storePathRootDir === '')
+  if (typeof options.storePathRootDir !== 'string' || options.storePathRootDir === '') {
     throw bad('storePathRootDir', 'a directory');
-  for (const key of Object.keys(DEFAULTS) as (keyof typeof DEFAULTS)[])
+  }
+  for (const key of Object.keys(DEFAULTS) as (keyof typeof DEFAULTS)[]) {
     if (typeof options[key] !== typeof DEFAULTS[key]) throw bad(key, `a value of type ${typeof DEFAULTS[key]}`);
-  if (!['ASYNC_FLUSH', 'SYNC_FLUSH'].includes(options.flushDiskType))
+  }
+  if (!['ASYNC_FLUSH', 'SYNC_FLUSH'].includes(options.flushDiskType)) {
     throw bad('flushDiskType', 'ASYNC_FLUSH or SYNC_FLUSH');
+  }
 }
 
 /** Applies defaults and validates the options. @throws StoreError BAD_OPTION */
@@ -175,8 +178,9 @@ export function resolveOptions(options: StoreOptions): ResolvedOptions {
   const resolved: ResolvedOptions = { ...DEFAULTS, ...given, storePathCommitLog };
   checkValues(resolved);
   const directories = logDirectories(storePathCommitLog);
-  if (new Set(directories).size < directories.length)
+  if (new Set(directories).size < directories.length) {
     throw new StoreError('BAD_OPTION', `storePathCommitLog=${storePathCommitLog} names a directory twice`);
+  }
   if (resolved.mappedFileSizeCommitLog < MIN_LOG_FILE_BYTES) {
     throw new StoreError(
       'BAD_OPTION',

@@ -149,8 +149,8 @@ export class ReplicaLog {
   }
 
   /**
-   * Reads written bytes of one file without blocking, for a caller that verifies them elsewhere: with `RecordCheck`, and
-   * then with `matchesChecksum`.
+   * Reads written bytes of one file without blocking, for a caller that verifies them elsewhere: with `RecordCheck`,
+   * and then with `matchesChecksum`.
    * @returns a new buffer @throws HostError
    * @internal
    */
@@ -168,13 +168,14 @@ export class ReplicaLog {
   }
 
   /**
-   * Validates replicated bytes and writes them immediately, without syncing. `offset` must be the log end unless the log
-   * is empty.
+   * Validates replicated bytes and writes them immediately, without syncing. `offset` must be the log end unless the
+   * log is empty.
    * @throws StoreError OFFSET_MISMATCH, INVALID_RECORD, STORE_FAILED; HostError
    */
   append(offset: number, bytes: Buffer): void {
-    if (this.hooks.isTruncating())
+    if (this.hooks.isTruncating()) {
       throw new StoreError('OFFSET_MISMATCH', 'cannot append while the log is being truncated');
+    }
     this.commitLog.appendRaw(offset, bytes, () => this.appendCheck.verify(offset, bytes));
     this.hooks.appended();
   }
@@ -190,7 +191,9 @@ export class ReplicaLog {
     return this.hooks.wasOurs();
   }
 
-  /** Whether the log has known damage that is not repaired yet, or a topic that the file system cannot store by name. */
+  /**
+   * Whether the log has known damage that is not repaired yet, or a topic that the file system cannot store by name.
+   */
   isDamaged(): boolean {
     return this.deps.damage.ranges.length > 0 || this.deps.topicDirectories.substituted.length > 0;
   }
@@ -224,9 +227,9 @@ export class ReplicaLog {
   }
 
   /**
-   * Truncates the log and the queues to `offset`, backing up the removed messages (`truncatedMessages`). On resolution the
-   * removed range is zeroed and synced, so a crash cannot restore it (`truncate-then-crash`, `cut-comes-back`). Puts
-   * and appends are rejected until then.
+   * Truncates the log and the queues to `offset`, backing up the removed messages (`truncatedMessages`). On resolution
+   * the removed range is zeroed and synced, so a crash cannot restore it (`truncate-then-crash`, `cut-comes-back`).
+   * Puts and appends are rejected until then.
    * @throws StoreError NOT_A_MESSAGE_BOUNDARY if no record starts at `offset`; HostError
    */
   async truncate(offset: number): Promise<void> {
@@ -301,8 +304,8 @@ export class ReplicaLog {
   }
 
   /**
-   * For a clean shutdown, after which recovery takes any bytes behind the last record for damage: removes a record that was
-   * only partly copied. Nothing derives from it, so no listener is called.
+   * For a clean shutdown, after which recovery takes any bytes behind the last record for damage: removes a record that
+   * was only partly copied. Nothing derives from it, so no listener is called.
    * @throws HostError
    */
   async discardPartialRecord(): Promise<void> {

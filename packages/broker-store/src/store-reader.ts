@@ -14,8 +14,9 @@ export class StoreReader {
   ) {}
 
   /**
-   * Reads the visible messages of a queue, starting at queue offset `offset`. A message is visible once it is dispatched.
-   * A read ends before a damaged message, and makes no progress there (status DAMAGED) until it is repaired or given up.
+   * Reads the visible messages of a queue, starting at queue offset `offset`. A message is visible once it is
+   * dispatched. A read ends before a damaged message, and makes no progress there (status DAMAGED) until it is repaired
+   * or given up.
    * @throws HostError if the disk cannot be read
    * @example
    * const { messages, nextBeginOffset } = store.read('Orders', 0, offset, { maxCount: 100 });
@@ -24,9 +25,11 @@ export class StoreReader {
     const { maxCount = 32, maxBytes = 1 << 20, filter } = options;
     const found = this.scan(topic, queueId, offset, maxCount, maxBytes, filter);
     const messages: StoredMessage[] = [];
-    for (const chunk of found.chunks)
-      for (let at = 0; at < chunk.length; at += (messages.at(-1) as StoredMessage).totalSize)
+    for (const chunk of found.chunks) {
+      for (let at = 0; at < chunk.length; at += (messages.at(-1) as StoredMessage).totalSize) {
         messages.push(decodeMessage(chunk, at));
+      }
+    }
     const { status, nextBeginOffset, minOffset, maxOffset } = found;
     return { status, messages, nextBeginOffset, minOffset, maxOffset };
   }
@@ -97,7 +100,10 @@ export class StoreReader {
     return this.services.readService.logOffsetOf(topic, queueId, offset);
   }
 
-  /** Whether the message that `logOffsetOf` finds is older than `accessMessageInMemoryMaxRatio` allows. Does not read it. */
+  /**
+   * Whether the message that `logOffsetOf` finds is older than `accessMessageInMemoryMaxRatio` allows. Does not read
+   * it.
+   */
   isCold(topic: string, queueId: number, offset: number): boolean {
     return this.services.readService.isCold(topic, queueId, offset);
   }
@@ -135,7 +141,10 @@ export class StoreReader {
     return this.services.readService.earliestTime(topic, queueId);
   }
 
-  /** storeTimestamp of the record at a trusted offset; -1 if there is none, or it is damaged. For statistics. @internal */
+  /**
+   * storeTimestamp of the record at a trusted offset; -1 if there is none, or it is damaged. For statistics.
+   * @internal
+   */
   timeOfRecord(physicalOffset: TrustedOffset): number {
     return this.services.readService.timeOfRecord(physicalOffset);
   }
@@ -157,7 +166,8 @@ export class StoreReader {
 
   /**
    * The written record at an offset that an index or the log itself supplied, confirmed or not; undefined if there is
-   * none. A message body can contain bytes that look like a record, so an offset from a request needs `indexedRecordAt`.
+   * none. A message body can contain bytes that look like a record, so an offset from a request needs
+   * `indexedRecordAt`.
    * @throws StoreError RECORD_DAMAGED until the record is repaired or given up
    * @internal
    */
@@ -165,7 +175,10 @@ export class StoreReader {
     return this.services.readService.recordAtTrustedOffset(physicalOffset);
   }
 
-  /** The 8-byte header of the blank record that pads a log file from this offset; undefined if there is none. @internal */
+  /**
+   * The 8-byte header of the blank record that pads a log file from this offset; undefined if there is none.
+   * @internal
+   */
   blankAt(physicalOffset: number): Buffer | undefined {
     return this.services.readService.blankAt(physicalOffset);
   }
@@ -182,7 +195,8 @@ export class StoreReader {
 
   /**
    * Finds the latest `maxNum` records with this topic and UNIQ_KEY that `queryByKey` cannot return yet, because they
-   * are not confirmed or not dispatched. Without a working index, also those in the last 16 MiB. Returns them oldest first.
+   * are not confirmed or not dispatched. Without a working index, also those in the last 16 MiB. Returns them oldest
+   * first.
    */
   queryUnindexed(topic: string, uniqueKey: string, maxNum: number): Buffer[] {
     return this.services.readService.queryUnindexed(topic, uniqueKey, maxNum);

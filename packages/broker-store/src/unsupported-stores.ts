@@ -13,16 +13,18 @@ export function rejectUnsupportedStores(files: Files, root: string, log: Logger)
   const rocks = files
     .list(`${root}/consumequeue`)
     .find((name) => ROCKSDB_FILE.test(name) && isFile(files, `${root}/consumequeue/${name}`));
-  if (rocks !== undefined)
+  if (rocks !== undefined) {
     reject(`${root}/consumequeue/${rocks}`, 'consume queues in RocksDB (storeType=defaultRocksDB)');
+  }
   for (const name of ['rdb', 'topics', 'subscriptionGroups', 'consumerOffsets']) {
     if (isDirectory(files, `${root}/config/${name}`)) reject(`${root}/config/${name}`, 'configuration in RocksDB');
   }
   const dLedgerDirectory = files.list(root).find((name) => name.startsWith('dledger-'));
   if (dLedgerDirectory !== undefined) reject(`${root}/${dLedgerDirectory}`, 'a DLedger log');
   for (const name of IGNORED) {
-    if (files.stat(`${root}/${name}`) !== undefined)
+    if (files.stat(`${root}/${name}`) !== undefined) {
       log.warn({ path: `${root}/${name}` }, 'ignoring directory of an unsupported feature');
+    }
   }
 }
 

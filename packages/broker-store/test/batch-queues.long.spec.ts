@@ -30,8 +30,9 @@ function read({ store }: Fixture, topic: string, offset: number, maxCount = 1000
   const found = store.getMessages(topic, 0, offset, maxCount, 1 << 20);
   const bodies: string[] = [];
   for (const bytes of found.chunks) {
-    for (let at = 0; at < bytes.length; at += decodeMessage(bytes, at).totalSize)
+    for (let at = 0; at < bytes.length; at += decodeMessage(bytes, at).totalSize) {
       bodies.push(decodeMessage(bytes, at).body.toString());
+    }
   }
   return { bodies, next: found.nextBeginOffset, count: found.count };
 }

@@ -39,7 +39,8 @@ class Reads {
   }
 
   private counting(file: OpenFile): OpenFile {
-    const inMemory: { from: number; to: number }[] = (this.inMemory[file.path] ??= []);
+    const inMemory = this.inMemory[file.path] ?? [];
+    this.inMemory[file.path] = inMemory;
     return Object.assign(Object.create(file) as OpenFile, {
       readSync: (target: Buffer, start: number, length: number, position: number) => {
         this.blocking.push(length);
@@ -179,8 +180,9 @@ describe('reading data older than the tail cache', () => {
     await store.stop();
     const again = await reopened(root, reads);
     for (let offset = 0; offset < 900; offset += 32) {
-      for (let queue = 0; queue < QUEUES; queue++)
+      for (let queue = 0; queue < QUEUES; queue++) {
         expect(again.getMessages('T', queue, offset, 32, MiB).nextBeginOffset).toBe(offset + 32);
+      }
     }
     expect(reads.queues).toEqual(Array(QUEUES).fill(1000 * 20));
     await again.stop();

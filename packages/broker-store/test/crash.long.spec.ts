@@ -84,8 +84,9 @@ class History {
       const wanted = this.written[q] as string[];
       expect(found).toEqual(wanted.slice(0, found.length));
       if (how === 'stop') expect(found).toHaveLength(wanted.length);
-      if (how !== 'power' || this.mode === 'SYNC_FLUSH')
+      if (how !== 'power' || this.mode === 'SYNC_FLUSH') {
         expect(found.length).toBeGreaterThanOrEqual(this.durable[q] as number);
+      }
       wanted.length = found.length;
       this.durable[q] = found.length;
     }

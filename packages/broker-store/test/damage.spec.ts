@@ -31,7 +31,10 @@ async function stopped() {
     const file = world.disk.boot().open(path, 'write');
     file.writeSync(bytes, 0, bytes.length, 0);
   };
-  const flipIn = (path: string, position: number): void => change(path, (bytes) => (bytes[position]! ^= 1));
+  const flipIn = (path: string, position: number): void =>
+    change(path, (bytes) => {
+      bytes[position]! ^= 1;
+    });
   const flip = (offset: number): void => flipIn(logFile(offset - (offset % LOG_FILE)), offset % LOG_FILE);
   return { world, at: (index: number) => at[index] as number, end, replica, change, flipIn, flip };
 }
@@ -55,8 +58,11 @@ async function repairAll(store: MessageStore, replica: RecordSource): Promise<vo
 }
 
 function copyLog(from: MessageStore, to: MessageStore): void {
-  for (let bytes; (bytes = from.log.read(to.log.maxOffset(), 75)) !== undefined;)
+  for (;;) {
+    const bytes = from.log.read(to.log.maxOffset(), 75);
+    if (bytes === undefined) return;
     to.log.append(to.log.maxOffset(), bytes);
+  }
 }
 
 describe('an oversized file', () => {
@@ -129,11 +135,13 @@ describe('a damaged record', () => {
       await world.leave('stop');
       return { world, log: Buffer.from(world.disk.content(logFile(0)) as Buffer) };
     };
-    const [{ world, log }, older] = [await written(400, 400, 400), await written(200, 400, 400, 400)];
+    const { world, log } = await written(400, 400, 400);
+    const older = await written(200, 400, 400, 400);
     world.disk.boot().open(logFile(0), 'write').writeSync(older.log, 0, older.log.length, 0);
     const { store } = await world.open();
-    for (const offset of [0, 400, 800, 1000])
+    for (const offset of [0, 400, 800, 1000]) {
       await store.damage.repair({ from: offset, to: 1200 }, (at) => Promise.resolve(log.subarray(at, at + 400)));
+    }
     expect([800, 1200]).toContain(store.dispatchedOffset());
     expect(consume(store)).toHaveLength(3);
     await world.leave('stop');
@@ -178,8 +186,9 @@ describe('a damaged record', () => {
     const cached = Buffer.from(store.log.read(physicalOffset, LOG_FILE) as Buffer);
     flip(physicalOffset + 16);
     const parts: Buffer[] = [];
-    for (let at = end - SIZE; at < endOffset; at += (parts.at(-1) as Buffer).length)
+    for (let at = end - SIZE; at < endOffset; at += (parts.at(-1) as Buffer).length) {
       parts.push(store.log.read(at, LOG_FILE) as Buffer);
+    }
     expect(Buffer.concat(parts).subarray(SIZE)).toEqual(cached);
     await world.leave('stop');
   });
@@ -260,7 +269,9 @@ describe('the checksums', () => {
 
   it('hide no message if they are damaged themselves', async () => {
     const { world, change } = await stopped();
-    change(SUMS, (bytes) => bytes.forEach((_, at) => at % 5 === 0 && (bytes[at]! ^= 4)));
+    change(SUMS, (bytes) => {
+      for (let at = 0; at < bytes.length; at += 5) bytes[at]! ^= 4;
+    });
     expect(consume((await world.open()).store)).toEqual(ALL);
     await world.leave('stop');
   });
@@ -279,7 +290,8 @@ describe('the checksums', () => {
 it('a slave rejects the end of a file whose size differs from its own', async () => {
   const { world, at } = await stopped();
   const slave = new EdgeWorld({ ...OPTIONS, mappedFileSizeCommitLog: 2 * LOG_FILE });
-  const [master, { store }] = [await world.open(), await slave.open()];
+  const master = await world.open();
+  const { store } = await slave.open();
   expect(() => copyLog(master.store, store)).toThrow(expect.objectContaining({ code: 'INVALID_RECORD' }));
   expect(store.log.maxOffset()).toBeLessThan(at(18) + SIZE + 8);
   for (const each of [world, slave]) await each.leave('stop');

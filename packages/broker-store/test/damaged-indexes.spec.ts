@@ -35,7 +35,9 @@ function consume(store: MessageStore, topic: string, tag?: string): string[] {
 
 it('a flipped bit in a tags code hides no message from a filter', async () => {
   const world = await stopped();
-  change(world, `/store/consumequeue/T/0/${FIRST}`, (bytes) => (bytes[5 * 20 + 19]! ^= 1));
+  change(world, `/store/consumequeue/T/0/${FIRST}`, (bytes) => {
+    bytes[5 * 20 + 19]! ^= 1;
+  });
   const { store } = await world.open();
   expect(consume(store, 'T', 'red')).toEqual(ALL);
   expect(consume(store, 'T', 'blue')).toEqual([]);
@@ -46,7 +48,9 @@ it.each([5, 11])('a flipped bit anywhere in batch unit %i changes no message or 
   const world = await stopped();
   // The lowest bytes of phy, size, base and count.
   for (const at of [7, 11, 35, 37]) {
-    change(world, `/store/batchconsumequeue/B/0/${FIRST}`, (bytes) => (bytes[index * 46 + at]! ^= 2));
+    change(world, `/store/batchconsumequeue/B/0/${FIRST}`, (bytes) => {
+      bytes[index * 46 + at]! ^= 2;
+    });
     const { store } = await world.open();
     expect({ at, got: consume(store, 'B'), end: store.maxOffsetInQueue('B', 0) }).toEqual({ at, got: ALL, end: 12 });
     await world.leave('stop');
@@ -87,7 +91,9 @@ describe('the key index is rebuilt', () => {
     ['an entry', 40 + 16 + 20 + 11],
   ])('in the background if %s has changed', async (_what, at) => {
     const world = await stopped();
-    change(world, oldest(world), (bytes) => (bytes[at]! ^= 1));
+    change(world, oldest(world), (bytes) => {
+      bytes[at]! ^= 1;
+    });
     const { store } = await world.open();
     while (!world.lines.some((line) => line.includes('key index was rebuilt'))) await new Promise(setImmediate);
     expect(found(store)).toEqual(ALL);

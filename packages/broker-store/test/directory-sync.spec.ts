@@ -31,6 +31,7 @@ it('syncs the directory entries of new queue and index files before treating the
   steps.length = 0;
   await fixture.store.stop();
   const before = steps.slice(0, steps.indexOf('remove /abort'));
-  for (const path of ['/consumequeue/T/0', '/consumequeue/T/1', '/consumequeue/T', '/consumequeue', '/index', ''])
+  for (const path of ['/consumequeue/T/0', '/consumequeue/T/1', '/consumequeue/T', '/consumequeue', '/index', '']) {
     expect(before).toContain(path);
+  }
 });

@@ -39,8 +39,9 @@ async function extended(fileBytes: number): Promise<string> {
   writeFileSync(queue, units);
   const directory = join(root, 'consumequeue_ext/T/0');
   mkdirSync(directory, { recursive: true });
-  for (const start of [0, fileBytes])
+  for (const start of [0, fileBytes]) {
     writeFileSync(join(directory, String(start).padStart(20, '0')), ext.subarray(start, start + fileBytes));
+  }
   return root;
 }
 
@@ -49,8 +50,9 @@ function bodies({ store }: Fixture, tag: string): string[] {
   for (let from = 0; from < store.maxOffsetInQueue('T', 0);) {
     const found = store.getMessages('T', 0, from, 32, 1 << 20, { matchesTags: (code) => code === javaHash(tag) });
     for (const bytes of found.chunks) {
-      for (let at = 0; at < bytes.length; at += decodeMessage(bytes, at).totalSize)
+      for (let at = 0; at < bytes.length; at += decodeMessage(bytes, at).totalSize) {
         all.push(decodeMessage(bytes, at).body.toString());
+      }
     }
     from = found.nextBeginOffset;
   }

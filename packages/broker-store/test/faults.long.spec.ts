@@ -112,9 +112,11 @@ describe('a file system that fails', () => {
       const flushed = f.store.status().flushedOffset;
       disk.failSyncs(inLog);
       const { endOffset } = accepted(f.store.put(message('T', 0, 'unsure')));
-      if (flushDiskType === 'SYNC_FLUSH')
+      if (flushDiskType === 'SYNC_FLUSH') {
         await expect(f.store.whenDurable(endOffset)).rejects.toMatchObject({ code: 'STORE_FAILED' });
-      else await until('failed', () => !f.store.writable);
+      } else {
+        await until('failed', () => !f.store.writable);
+      }
       await expect(f.store.whenDurable(endOffset)).rejects.toMatchObject({ code: 'STORE_FAILED' });
       disk.heal();
       await until('writable', () => f.store.writable);
@@ -330,8 +332,9 @@ describe('a damaged directory', () => {
     const root = tempRoot();
     const { f } = await open(root);
     const begins: number[] = [];
-    for (let i = 0; i < 20; i++)
+    for (let i = 0; i < 20; i++) {
       begins.push((await f.put(message('T', 0, `m${String(i).padStart(2, '0')}`.slice(1)))) as number);
+    }
     await f.kill();
     const begin = begins[9] as number;
     const file = openSync(join(root, 'commitlog', '0'.repeat(20)), 'r+');

@@ -25,7 +25,8 @@ export class FaultyFiles {
   }
 
   heal(): void {
-    this.writes = this.syncs = undefined;
+    this.writes = undefined;
+    this.syncs = undefined;
   }
 
   private changing(path: string): void {

@@ -75,8 +75,9 @@ describe.each(STOP_MODES)('after a %s, a bit flipped', (how) => {
       await world.open();
       const { store } = world.fixture;
       for (const body of numbered(COUNT)) {
-        for (const record of store.queryByKey('T', body, 64, 0, 2 ** 50).records)
+        for (const record of store.queryByKey('T', body, 64, 0, 2 ** 50).records) {
           expect(decodeMessage(record).body.toString()).toBe(body);
+        }
       }
       await world.fixture.put(message('T', 0, 'new', { properties: 'KEYS\u0001new\u0002' }));
       expect({ bit, found: store.queryByKey('T', 'new', 64, 0, 2 ** 50).records.length }).toEqual({ bit, found: 1 });

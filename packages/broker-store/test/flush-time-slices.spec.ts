@@ -17,7 +17,10 @@ it.each([
   let flush = (): unknown => undefined;
   const files = Object.assign(Object.create(host.files) as Host['files'], {
     open: (path: string, mode: OpenMode) => {
-      if (mode === 'create' && path.includes('consumequeue')) [made, nowMs] = [made + 1, nowMs + 1];
+      if (mode === 'create' && path.includes('consumequeue')) {
+        made = made + 1;
+        nowMs = nowMs + 1;
+      }
       return host.files.open(path, mode);
     },
   });

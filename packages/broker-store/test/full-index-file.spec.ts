@@ -9,8 +9,9 @@ it('keys that filled an index file after a clean stop are found after a kill', a
   const root = tempRoot();
   const options = { maxIndexNum: 11, maxHashSlotNum: 4 };
   const put = async (fixture: Fixture, from: number, to: number): Promise<void> => {
-    for (let i = from; i < to; i++)
+    for (let i = from; i < to; i++) {
       await fixture.put(message('T', 0, `m${i}`, { properties: `KEYS\u0001k${i}\u0002` }));
+    }
     await fixture.store.whenDispatched(fixture.store.log.maxOffset());
   };
   const first = await Fixture.open(root, options);
@@ -33,8 +34,9 @@ it('keys in the newer of two index files are found after a kill during truncatio
   const root = tempRoot();
   const first = await Fixture.open(root, { maxIndexNum: 11, maxHashSlotNum: 4 });
   const ends: number[] = [];
-  for (let i = 0; i < 16; i++)
+  for (let i = 0; i < 16; i++) {
     ends.push(await first.put(message('T', 0, `m${i}`, { properties: `KEYS\u0001k${i}\u0002` })));
+  }
   await first.store.whenDispatched(first.store.log.maxOffset());
   (first.store['services'] as unknown as { deps: { index: { tick(): void } } }).deps.index.tick();
   await first.kill();

@@ -54,8 +54,15 @@ describe('inspect', () => {
     expect(report.checkpoint?.confirmOffset).toBe(report.maxOffset);
     expect(report.indexFiles).toMatchObject([{ entries: 60 }]);
     const text = reportText(report);
-    for (const part of ['last stop    clean', '60 records', 'T 1  0 to 30', '4  from 2000', 'problem      none found'])
+    for (const part of [
+      'last stop    clean',
+      '60 records',
+      'T 1  0 to 30',
+      '4  from 2000',
+      'problem      none found',
+    ]) {
       expect(text).toContain(part);
+    }
   });
 
   it('reports a running or killed store with a 24-byte Java checkpoint', async () => {

@@ -43,7 +43,9 @@ class SimulatedNode {
     let done = false;
     let failure: unknown;
     work.then(
-      () => (done = true),
+      () => {
+        done = true;
+      },
       (error: unknown) => {
         done = true;
         failure = error;

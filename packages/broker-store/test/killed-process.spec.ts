@@ -28,11 +28,12 @@ function instrumentedHost(bootId: string): InstrumentedHost {
     open: (path: string, mode: 'read' | 'write' | 'create') => {
       const file = host.files.open(path, mode);
       const { truncateSync } = file;
-      if (path.includes('consumequeue'))
+      if (path.includes('consumequeue')) {
         file.truncateSync = (bytes) => {
           seen.cuts++;
           truncateSync.call(file, bytes);
         };
+      }
       return file;
     },
     remove: (path: string) => {
@@ -59,8 +60,9 @@ async function killedStore(): Promise<string> {
 async function reopened(root: string, bootId: string): Promise<InstrumentedHost> {
   const seen = instrumentedHost(bootId);
   const fixture = await Fixture.open(root, {}, seen.host);
-  for (let queue = 0; queue < QUEUES; queue++)
+  for (let queue = 0; queue < QUEUES; queue++) {
     expect(bodiesOf(fixture.store, 'T', queue)).toEqual(BODIES.filter((_, at) => at % QUEUES === queue));
+  }
   const put = accepted(fixture.store.put(message('T', 0, 'next')));
   expect(put.queueOffset).toBe(BODIES.length / QUEUES);
   await fixture.store.stop();
@@ -110,8 +112,9 @@ describe('recovery after a kill', () => {
     let markAtRebuild: string | undefined;
     const files: Host['files'] = Object.assign(Object.create(host.files) as Host['files'], {
       open: (path: string, mode: 'read' | 'write' | 'create') => {
-        if (mode === 'create' && path.includes('consumequeue'))
+        if (mode === 'create' && path.includes('consumequeue')) {
           markAtRebuild ??= readFileSync(join(root, 'abort'), 'latin1');
+        }
         return host.files.open(path, mode);
       },
     });
@@ -149,8 +152,9 @@ it('a failed queue sync invalidates the written mark', async () => {
     },
   );
   await fixture.put(message('T', 0, 'm'));
-  while (!/^written -{16} a /m.test(readFileSync(join(root, 'abort'), 'latin1')))
+  while (!/^written -{16} a /m.test(readFileSync(join(root, 'abort'), 'latin1'))) {
     await new Promise((resolve) => setImmediate(resolve));
+  }
   await fixture.kill();
 });
 

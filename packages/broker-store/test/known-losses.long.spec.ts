@@ -116,9 +116,11 @@ describe('known losses', () => {
       await f.put(message('T', 0, 'a'));
       disk.failSyncs();
       const { endOffset } = accepted(f.store.put(message('T', 0, 'b')));
-      if (flushDiskType === 'SYNC_FLUSH')
+      if (flushDiskType === 'SYNC_FLUSH') {
         await expect(f.store.whenDurable(endOffset)).rejects.toMatchObject({ code: 'STORE_FAILED' });
-      else while (f.store.writable) await new Promise((resolve) => setTimeout(resolve, 1));
+      } else {
+        while (f.store.writable) await new Promise((resolve) => setTimeout(resolve, 1));
+      }
       disk.heal();
       expect(f.store.writable).toBe(false);
       expect(f.store.put(message('T', 0, 'c')).status).toBe('SERVICE_NOT_AVAILABLE');
@@ -262,7 +264,8 @@ describe('known losses', () => {
     await m.store.whenDispatched(end);
     const s = await setUp().open({ ...big, enableControllerMode: true });
     const { log } = s.store;
-    let [most, at] = [0, 0];
+    let most = 0;
+    let at = 0;
     while (at < end) {
       // Far more than the network delivers in one tick.
       for (const from = at; at < end && at < from + 2 * MiB;) {

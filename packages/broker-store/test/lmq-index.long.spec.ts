@@ -25,7 +25,12 @@ function countingHost(part: string): { host: Host; reads: { count: number } } {
   files.open = (path, mode) => {
     const file = host.files.open(path, mode);
     const readSync: OpenFile['readSync'] = file.readSync.bind(file);
-    if (path.includes(part)) file.readSync = (...args) => (reads.count++, readSync(...args));
+    if (path.includes(part)) {
+      file.readSync = (...args) => {
+        reads.count++;
+        return readSync(...args);
+      };
+    }
     return file;
   };
   return { host: { ...host, files }, reads };
@@ -81,11 +86,12 @@ describe('the LMQ index', () => {
 
   it('translates commit log offsets like a queue in files, also expired ones', async () => {
     const { store } = (await partlyExpired(tempRoot())).one;
-    for (let phy = 0; phy < store.log.maxOffset() + 200; phy += 97)
+    for (let phy = 0; phy < store.log.maxOffset() + 200; phy += 97) {
       expect([LONG, QUIET].map((lmq) => store.queueOffsetAt(lmq, 0, phy))).toEqual([
         store.queueOffsetAt('T', 0, phy) - 2,
         2,
       ]);
+    }
     await store.stop();
   });
 
@@ -96,7 +102,8 @@ describe('the LMQ index', () => {
     const time = one.store.lmqs.get(QUIET)?.lastStoreTimestamp;
     let end = 0;
     while (existsSync(join(root, 'lmqindex/00000000000000000000')) || end < 1000) {
-      await one.put(...numbers(end, (end += 100)).map((body) => to(LONG, body)));
+      await one.put(...numbers(end, end + 100).map((body) => to(LONG, body)));
+      end += 100;
       await one.store.deleteExpired();
     }
     await one.store.stop();
@@ -115,8 +122,9 @@ describe('the LMQ index', () => {
     await one.store.whenDispatched(endOffset);
     one.store.forgetTopic(QUIET, logEnd);
     await one.put(to(LONG, 2), to(QUIET, 2));
-    for (const name of [LONG, QUIET])
+    for (const name of [LONG, QUIET]) {
       expect([one.store.minOffsetInQueue(name, 0), read(one.store, name)]).toEqual([1, ['1', '2']]);
+    }
     await one.store.stop();
   });
 
@@ -136,10 +144,11 @@ describe('the LMQ index', () => {
     const root = tempRoot();
     let replica = await Fixture.open(root);
     const { log } = master.store;
-    for (let at = log.minOffset(); at < log.maxOffset(); at = replica.store.log.maxOffset())
+    for (let at = log.minOffset(); at < log.maxOffset(); at = replica.store.log.maxOffset()) {
       replica.store.log.append(at, log.read(at, 1 << 20) as Buffer);
+    }
     await replica.store.whenDispatched(log.maxOffset());
-    const ends = [...{ [Symbol.iterator]: () => master.store.queueEndsBelow(log.minOffset()) }];
+    const ends = Array.from({ [Symbol.iterator]: () => master.store.queueEndsBelow(log.minOffset()) });
     await replica.store.restoreQueueEnds(ends.filter((end) => end !== undefined));
     await replica.kill();
     replica = await Fixture.open(root);
@@ -204,7 +213,8 @@ describe('the LMQ index', () => {
   });
 
   it('is rebuilt if a broker that does not know it has replaced the end of the log', async () => {
-    const [root, saved] = [tempRoot(), tempRoot()];
+    const root = tempRoot();
+    const saved = tempRoot();
     let one = await Fixture.open(root);
     const kept = await one.put(to(LONG, 0));
     await one.put(to(LONG, 'truncated'), to(LONG, 'truncated too'));

@@ -13,8 +13,9 @@ function bodies({ store }: Fixture, topic: string, offset = 0): string[] {
   for (let from = offset; from < store.maxOffsetInQueue(topic, 0);) {
     const found = store.getMessages(topic, 0, from, 32, 1 << 20);
     for (const bytes of found.chunks) {
-      for (let at = 0; at < bytes.length; at += decodeMessage(bytes, at).totalSize)
+      for (let at = 0; at < bytes.length; at += decodeMessage(bytes, at).totalSize) {
         all.push(decodeMessage(bytes, at).body.toString());
+      }
     }
     from = found.nextBeginOffset;
   }
@@ -158,8 +159,9 @@ describe('LMQs', () => {
   it.each(['stop', 'kill'])('continue their offsets after a %s', async (end) => {
     const root = tempRoot();
     let one = await Fixture.open(root, LMQ);
-    for (let i = 0; i < 300; i++)
+    for (let i = 0; i < 300; i++) {
       await one.put(message('T', i % 2, `${i}`, to(i % 3 === 0 ? '%LMQ%x,%LMQ%y' : '%LMQ%y')));
+    }
     if (end === 'stop') await one.store.stop();
     else await one.kill();
     one = await Fixture.open(root, LMQ);

@@ -11,7 +11,14 @@ function fastHost(): Host {
   let now = 1_700_000_000_000;
   return {
     ...host,
-    clock: { ...host.clock, monotonicMs: () => host.clock.monotonicMs(), wallMs: () => (now += 10_000) },
+    clock: {
+      ...host.clock,
+      monotonicMs: () => host.clock.monotonicMs(),
+      wallMs: () => {
+        now += 10_000;
+        return now;
+      },
+    },
   };
 }
 
@@ -24,8 +31,9 @@ it('keys are found after a power loss drops 30 s of the index across a segment r
   const saved = join(root, 'saved');
   const run = async (from: number, to: number): Promise<void> => {
     const fixture = await Fixture.open(root, segments, host);
-    for (let i = from; i < to; i++)
+    for (let i = from; i < to; i++) {
       await fixture.put(message('T', 0, 'x'.repeat(800), { properties: `KEYS\u0001k${i}\u0002` }));
+    }
     await fixture.store.stop();
   };
   await run(0, 4);

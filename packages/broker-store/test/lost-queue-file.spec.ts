@@ -29,8 +29,9 @@ it.each([
   expect(files.length).toBe(4);
   rmSync(join(directory, files[lost] as string));
   if (others === 'zero') {
-    for (const name of files.slice(lost + 1).map((file) => join(directory, file)))
+    for (const name of files.slice(lost + 1).map((file) => join(directory, file))) {
       writeFileSync(name, Buffer.alloc(statSync(name).size));
+    }
   }
   const third = await Fixture.open(root, options, hostOfBoot('another'));
   expect(third.store.minOffsetInQueue('T', 0)).toBe(0);

@@ -24,17 +24,20 @@ function observed() {
       else if (path.includes('/commitlog/')) seen.logBytes += length;
       return readSync.call(file, target, start, length, position);
     };
-    if (isQueue)
+    if (isQueue) {
       file.datasync = async () => {
         seen.syncs++;
         await seen.beforeSync();
         await datasync.call(file);
       };
+    }
     return file;
   };
   const log = {
     ...silentLog,
-    info: ({ way }: { way?: string }) => void (seen.way = way ?? seen.way),
+    info: ({ way }: { way?: string }) => {
+      seen.way = way ?? seen.way;
+    },
     child: () => log,
   };
   const host: Host = { ...real, log, files: Object.assign(Object.create(real.files) as Host['files'], { open }) };
@@ -80,7 +83,9 @@ describe.each(['ordinary', 'batch'])('a replica with unsynced %s queues', (topic
   it('syncs and truncates its log while several queues are being synced', async () => {
     const { store, seen, confirmed } = await replica();
     let resume = (): void => {};
-    const held = new Promise<void>((resolve) => (resume = resolve));
+    const held = new Promise<void>((resolve) => {
+      resume = resolve;
+    });
     seen.beforeSync = () => held;
     const synced = store.syncQueues();
     await store.log.truncateIncompleteTail();
@@ -163,8 +168,9 @@ describe('opening batch queues', () => {
     const path = join(first.root, 'batchconsumequeue/batch/0', '0'.repeat(20));
     writeFileSync(path, readFileSync(path).fill(0, index * 46, (index + 1) * 46));
     const { store } = await Fixture.open(first.root, options);
-    for (let at = 0; at < 300; at++)
+    for (let at = 0; at < 300; at++) {
       expect(Buffer.concat(store.getMessages('batch', 0, at, 1, 1 << 20).chunks).includes(`<${at}>`)).toBe(true);
+    }
     await store.stop();
   });
 

@@ -6,15 +6,17 @@ import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
 
 afterAll(removeTempRoots);
 
-const [NAME_END, PAIR_END] = ['\u0001', '\u0002'];
+const NAME_END = '\u0001';
+const PAIR_END = '\u0002';
 const CRC = new RegExp(`${PAIR_END}?__CRC32#${NAME_END}\\d{10}${PAIR_END}$`);
 const WALK = { scrubInterval: 0, scrubBytesPerSecond: 0, flushDiskType: 'SYNC_FLUSH' } as const;
 
 const propertiesOf = (f: Fixture): string[] =>
   f.store.getMessages('T', 0, 0, 32, 1 << 20).chunks.flatMap((slice) => {
     const all: string[] = [];
-    for (let at = 0; at < slice.length; at += decodeMessage(slice, at).totalSize)
+    for (let at = 0; at < slice.length; at += decodeMessage(slice, at).totalSize) {
       all.push(decodeMessage(slice, at).properties);
+    }
     return all;
   });
 
@@ -40,8 +42,9 @@ describe('enabledAppendPropCRC', () => {
   it('gives every record its CRC, once, whatever the producer sent', async () => {
     const f = await Fixture.open(tempRoot(), { enabledAppendPropCRC: true });
     const made = '__CRC32#\u00011111111111\u0002';
-    for (const properties of ['', 'A\u0001b', 'A\u0001b\u0002', `A\u0001b\u0002${made}`, `${made}A\u0001b\u0002`])
+    for (const properties of ['', 'A\u0001b', 'A\u0001b\u0002', `A\u0001b\u0002${made}`, `${made}A\u0001b\u0002`]) {
       await f.put(message('T', 0, 'x', { properties }));
+    }
     const found = propertiesOf(f);
     expect(found.map((text) => text.replace(CRC, ''))).toEqual(['', 'A\u0001b', 'A\u0001b', 'A\u0001b', 'A\u0001b']);
     expect(found.every((text) => CRC.test(text) && text.split('__CRC32#').length === 2)).toBe(true);

@@ -100,8 +100,9 @@ describe('queryByKey', () => {
   it('finds each key once over many index files, also after a crash', async () => {
     const disk = new MemoryDisk();
     const first = await open(disk);
-    for (let i = 0; i < 1000; i++)
+    for (let i = 0; i < 1000; i++) {
       first.store.put(message('T', 0, `m${i}`, { properties: `KEYS\u0001k${i}  both\u0002` }));
+    }
     await first.store.whenDispatched(first.store.log.maxOffset());
     expect(disk.paths().filter((path) => path.includes('/index/')).length).toBeGreaterThan(3);
     const hits = (store: MessageStore): number[] =>

@@ -16,16 +16,18 @@ function instrumentedHost(): { host: Host; steps: (string | bigint)[] } {
     open: (path: string, mode: 'read' | 'write' | 'create') => {
       const file = host.files.open(path, mode);
       const { truncateSync, writeSync } = file;
-      if (path.includes('consumequeue'))
+      if (path.includes('consumequeue')) {
         file.truncateSync = (bytes) => {
           if (bytes < MESSAGES * 20) steps.push('cut');
           truncateSync.call(file, bytes);
         };
-      if (path.endsWith('checkpoint'))
+      }
+      if (path.endsWith('checkpoint')) {
         file.writeSync = (source, start, length, position) => {
           if (length > 8) steps.push(source.readBigInt64BE(start + QUEUES_TIME_AT));
           writeSync.call(file, source, start, length, position);
         };
+      }
       return file;
     },
     remove: (path: string) => {

@@ -173,7 +173,10 @@ it.each(Array.from({ length: 8 }, (_, index) => index))(
     await again.store.log.sync();
     await again.kill();
     let state = seed + 1;
-    disk.powerLoss(() => (state = (state * 48_271) % 0x7fff_ffff) / 0x7fff_ffff);
+    disk.powerLoss(() => {
+      state = (state * 48_271) % 0x7fff_ffff;
+      return state / 0x7fff_ffff;
+    });
     const third = await openOn(disk, '/store');
     expect(third.store.log.confirmOffset()).toBe(first);
     expect(bodiesOf(third.store, 'Other', 0)).toEqual(['kept']);

@@ -46,7 +46,8 @@ it.each([
   { yieldsToFullDisk: true, cleanFileForciblyEnable: false, isForCopy: true, isExpired: true, deleted: 2 },
 ])('a hold yields only as far as sends need: %j', async (row) => {
   const { yieldsToFullDisk, cleanFileForciblyEnable, isForCopy = false, isExpired = false, deleted } = row;
-  const [host, root] = [nodeHost(silentLog), tempRoot()];
+  const host = nodeHost(silentLog);
+  const root = tempRoot();
   const files = Object.assign(Object.create(host.files) as Files, {
     diskUsage: (path: string) => {
       const percent = 86 + host.files.list(`${root}/commitlog`).length;

@@ -3,7 +3,9 @@ import { Fixture, hostOfBoot, message, removeTempRoots, tempRoot } from './store
 
 afterAll(removeTempRoots);
 
-/** 399 entries fit in an index file of maxIndexNum=400, so the 200th message of two keys has one in each of two files. */
+/**
+ * 399 entries fit in an index file of maxIndexNum=400, so the 200th message of two keys has one in each of two files.
+ */
 const MESSAGES = 200;
 
 it.each([

@@ -49,10 +49,11 @@ describe('MessageStore', () => {
     const wanted: string[] = [];
     for (let i = 0; i < 1000; i++) wanted.push(`message ${i} ${'x'.repeat(i % 300)}`);
     let end = 0;
-    for (const each of wanted)
+    for (const each of wanted) {
       end = accepted(
         store.put(message('T', 1, each, { properties: `KEYS\u0001${each.slice(0, 12)}\u0002` })),
       ).endOffset;
+    }
     await store.whenDispatched(end);
     await (how === 'stop' ? store.stop() : kill());
     void rest;
@@ -77,8 +78,9 @@ describe('MessageStore', () => {
   it('replicates raw bytes, serves confirmed messages and truncates', async () => {
     const master = await Fixture.open(tempRoot());
     const ends: number[] = [];
-    for (let i = 0; i < 600; i++)
+    for (let i = 0; i < 600; i++) {
       ends.push(accepted(master.store.put(message('T', i % 4, `m${i}${'y'.repeat(i % 200)}`))).endOffset);
+    }
     await master.store.whenDurable(ends.at(-1) as number);
     const root = tempRoot();
     const slave = await Fixture.open(root, { enableControllerMode: true });

@@ -12,7 +12,8 @@ it.each([
   ['is intact in two sectors', 102, '010101a4', true],
   ['has zeros within one sector', 101, '000001a4', true],
 ])('a checksum slot that %s', (_name, slot, hex, isKnown) => {
-  const [directory, content] = [tempRoot(), Buffer.alloc(1024)];
+  const directory = tempRoot();
+  const content = Buffer.alloc(1024);
   content.write(hex, 5 * slot, 'hex');
   writeFileSync(join(directory, '0'.repeat(20)), content);
   const checksums = new RecordChecksums(hostOfBoot('a'), directory, 1 << 20, false);

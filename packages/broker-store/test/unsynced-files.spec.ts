@@ -3,7 +3,9 @@ import { Fixture, message } from './store-fixture';
 
 async function settleIn<T>(world: World, work: Promise<T>): Promise<T> {
   let isDone = false;
-  void Promise.allSettled([work]).then(() => (isDone = true));
+  void Promise.allSettled([work]).then(() => {
+    isDone = true;
+  });
   await world.run(60_000, () => isDone);
   return work;
 }

@@ -49,8 +49,9 @@ export class Bucket {
     const { isEqual, size } = await this.request(`GET ${path}`, 'matches', { key, bytes });
     this.counts.downloadedBytes += size;
     if (isEqual) return;
-    if (size === 0 && mayBeRemoved)
+    if (size === 0 && mayBeRemoved) {
       throw new TieredError('TIERED_UNAVAILABLE', `object ${key} is missing after its upload`);
+    }
     throw new TieredError('TIERED_CORRUPT', `object ${this.folder}${path} did not read back as it was uploaded`, {
       hint: 'check the object store; the upload is repeated',
     });
@@ -106,7 +107,9 @@ export class Bucket {
     if (runner === undefined) throw stopped();
     const controller = new AbortController();
     let abort: (error: Error) => void = () => {};
-    const aborted = new Promise<never>((_, reject) => (abort = reject));
+    const aborted = new Promise<never>((_, reject) => {
+      abort = reject;
+    });
     const cancel = this.host.timers.after(timeoutMs, () =>
       abort(new TieredError('TIERED_UNAVAILABLE', `no response from the object store in ${timeoutMs} ms: ${what}`)),
     );

@@ -11,9 +11,13 @@ export const TABLES = { state: 'batonTieredState', segments: 'batonTieredSegment
 export interface CatalogState {
   /** The folder that uploads go to; empty if the next master has to choose one. */
   readonly history: string;
-  /** Fences uploads. Every master raises it, also without a controller, and above that of every earlier master epoch. */
+  /**
+   * Fences uploads. Every master raises it, also without a controller, and above that of every earlier master epoch.
+   */
   readonly epoch: number;
-  /** The histories that this one was restored from. Their segments below `end` are read, and deleted once they expire. */
+  /**
+   * The histories that this one was restored from. Their segments below `end` are read, and deleted once they expire.
+   */
   readonly inherited: readonly { readonly history: string; readonly end: number }[];
   /** The commit log offset below which the uploads have expired. A missing row alone does not prove that. */
   readonly expiredBelow?: number;
@@ -40,7 +44,9 @@ export interface RemoteQueue {
   readonly minOffset: number;
   readonly endOffset: number;
   readonly earliestMs: number;
-  /** Commit log offsets of its first and last run. Earlier runs have expired, or are of a deleted topic of this name. */
+  /**
+   * Commit log offsets of its first and last run. Earlier runs have expired, or are of a deleted topic of this name.
+   */
   readonly firstRun: number;
   readonly lastRun: number;
   /** Of the segments after its first. */
@@ -116,8 +122,9 @@ export class Catalog {
   /** Whether a queue has messages in a segment that is not listed yet. */
   hasQueuesBeyondEnd(): boolean {
     const { end } = this;
-    for (const queues of this.queueTable.confirmed.values())
+    for (const queues of this.queueTable.confirmed.values()) {
       if (Object.values(queues).some(({ lastRun }) => lastRun >= end)) return true;
+    }
     return false;
   }
 

@@ -1,6 +1,9 @@
-/** Bisects [0, `length`) for the first index that satisfies a condition, as all later ones must. `length` if none does. */
+/**
+ * Bisects [0, `length`) for the first index that satisfies a condition, as all later ones must. `length` if none does.
+ */
 export function firstIndex(length: number, isReached: (index: number) => boolean): number {
-  let [low, high] = [0, length];
+  let low = 0;
+  let high = length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (isReached(middle)) high = middle;

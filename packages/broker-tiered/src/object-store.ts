@@ -32,8 +32,8 @@ export interface ObjectStore {
 export interface OpenObjectStore {
   (settings: TieredSettings, host: Host): Promise<ObjectStore>;
   /**
-   * The file that exports this function, and its name there. If given, the client runs on a worker thread, together with
-   * the encoding and the checksums of objects.
+   * The file that exports this function, and its name there. If given, the client runs on a worker thread, together
+   * with the encoding and the checksums of objects.
    */
   readonly source?: readonly [path: string, name: string];
 }

@@ -46,8 +46,9 @@ type Core = Pick<
 export const tieredStorage = (openObjectStore: OpenObjectStore): Capability =>
   standardCapability(tieredKeys, (core: Core, settings) => {
     if (settings.tieredStorageLevel !== 'DISABLE') return enable(core, settings, openObjectStore);
-    if (settings.objectStoreBucket !== undefined)
+    if (settings.objectStoreBucket !== undefined) {
       core.host.log.warn({}, 'objectStoreBucket has no effect without tieredStorageLevel=NOT_IN_DISK');
+    }
     return {};
   });
 
@@ -76,10 +77,11 @@ function enable(core: Core, settings: TieredSettings, openObjectStore: OpenObjec
   let cancelProbe: Cancel = () => {};
   return {
     async start() {
-      if (host.files.stat(restoreMarker(config)) !== undefined)
+      if (host.files.stat(restoreMarker(config)) !== undefined) {
         throw new TieredError('TIERED_RESTORE', 'the restore of this store did not finish', {
           hint: 'empty the store directory and restore it again',
         });
+      }
       await bucket.open(openObjectStore);
       cancelProbe = host.timers.every(PROBE_MS, probe, 0);
     },
@@ -109,19 +111,24 @@ function validate(config: BrokerCore['config'], settings: TieredSettings): void 
     throw new BrokerError('BAD_CONFIG', problem, { hint });
   };
   if (objectStoreBucket === undefined) fail('tieredStorageLevel=NOT_IN_DISK requires objectStoreBucket');
-  if (/[/\s]/.test(objectStoreBucket ?? ''))
+  if (/[/\s]/.test(objectStoreBucket ?? '')) {
     fail(`expected objectStoreBucket to be a name, without a scheme or folder, found ${objectStoreBucket}`);
+  }
   // The endpoint appears in logs, in responses to clients and in the configuration that the broker reports.
-  if (endpoint?.includes('@') === true)
+  if (endpoint?.includes('@') === true) {
     fail('objectStoreEndpoint must not contain credentials', 'use objectStoreAccessKey and objectStoreSecretKey');
-  if (endpoint !== undefined && !(/^https?:\/\/./.test(endpoint) && URL.canParse(endpoint)))
+  }
+  if (endpoint !== undefined && !(/^https?:\/\/./.test(endpoint) && URL.canParse(endpoint))) {
     fail(`expected objectStoreEndpoint to start with http:// or https:// and be a valid URL, found ${endpoint}`);
-  if ((settings.objectStoreAccessKey === undefined) !== (settings.objectStoreSecretKey === undefined))
+  }
+  if ((settings.objectStoreAccessKey === undefined) !== (settings.objectStoreSecretKey === undefined)) {
     fail('objectStoreAccessKey and objectStoreSecretKey must be set together');
+  }
   const hasUsers = config.authenticationEnabled || config.authorizationEnabled || config.aclEnable;
-  if (secret === undefined ? hasUsers : secret.length < MIN_SECRET_LENGTH)
+  if (secret === undefined ? hasUsers : secret.length < MIN_SECRET_LENGTH) {
     fail(
       `expected a tieredSnapshotSecret of at least ${MIN_SECRET_LENGTH} characters: it encrypts the uploaded passwords`,
       'generate one with `openssl rand -hex 32`, use it on all replicas, and keep a copy for a restore',
     );
+  }
 }

@@ -50,7 +50,9 @@ const NEEDS: Readonly<Record<string, Needs>> = {
   pop: { requests: [Requests.PopMessage, Requests.QueryAssignment] },
 };
 
-/** Rejects the messages and requests that need a capability that is not in the list. Adds nothing to a complete broker. */
+/**
+ * Rejects the messages and requests that need a capability that is not in the list. Adds nothing to a complete broker.
+ */
 export function rejectWhatIsAbsent(
   { putHooks, requests, topics, config }: Pick<BrokerCore, 'putHooks' | 'requests' | 'topics' | 'config'>,
   capabilities: readonly CapabilityDeclaration[],
@@ -58,11 +60,12 @@ export function rejectWhatIsAbsent(
   for (const [name, needs] of Object.entries(NEEDS)) {
     if (capabilities.some(({ keys }) => keys.name === name)) continue;
     const lack = `needs the capability "${name}", which the broker ${config.brokerName} does not have`;
-    for (const { code, name: request } of needs.requests ?? [])
+    for (const { code, name: request } of needs.requests ?? []) {
       requests.handleFallback(code, () => ({
         code: ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
         remark: `${request} ${lack}`,
       }));
+    }
     const isNeeded = needs.message;
     if (isNeeded === undefined) continue;
     putHooks.addValidator((message, isBatch) => {

@@ -40,7 +40,10 @@ interface Basic {
   build(core: BrokerCore): LifecycleHooks;
 }
 
-/** Slows down clients that write faster than this broker can apply their writes. Every consumer would wait behind the backlog. */
+/**
+ * Slows down clients that write faster than this broker can apply their writes. Every consumer would wait behind the
+ * backlog.
+ */
 const backpressure: Basic = {
   build({ host, requests, catalog, store, role, metadataLog }) {
     const sends = new Backpressure(host, requests, {

@@ -60,8 +60,8 @@ export class Broker implements Lifecycle {
    * @param config RocketMQ's keys; those that are left out have their defaults
    * @param capabilities features in addition to send and pull, at least `delayLevels`; `@batonmq/capabilities` has the
    * standard list. A message that needs an absent one is rejected.
-   * @throws ConfigError for an unknown key or an invalid value; BrokerError BAD_CONFIG; StoreError BAD_OPTION; RemotingError DUPLICATE_HANDLER if two capabilities handle the
-   * same request code
+   * @throws ConfigError for an unknown key or an invalid value; BrokerError BAD_CONFIG; StoreError BAD_OPTION;
+   * RemotingError DUPLICATE_HANDLER if two capabilities handle the same request code
    */
   constructor(
     private readonly host: Host,
@@ -130,8 +130,8 @@ export class Broker implements Lifecycle {
   }
 
   /**
-   * Calls `listener` after each change of the role or the epoch, in order. Add it before `start` to learn the first role.
-   * If it throws or its promise is rejected, the error is logged and the broker goes on.
+   * Calls `listener` after each change of the role or the epoch, in order. Add it before `start` to learn the first
+   * role. If it throws or its promise is rejected, the error is logged and the broker goes on.
    * @returns a function that removes the listener
    */
   onRoleChange(listener: (change: RoleChange) => void): () => void {
@@ -143,7 +143,10 @@ export class Broker implements Lifecycle {
     return this.core.config;
   }
 
-  /** The broker's message store. Use it only between `start` and `stop`, and do not keep it: a slave that starts over gets a new one. */
+  /**
+   * The broker's message store. Use it only between `start` and `stop`, and do not keep it: a slave that starts over
+   * gets a new one.
+   */
   get store(): MessageStore {
     return this.core.store;
   }
@@ -154,8 +157,8 @@ export class Broker implements Lifecycle {
   }
 
   /**
-   * Why a rolling update must not go on to the next replica yet. In controller mode a broker is ready once it has been in
-   * sync, and stays ready: a failure of another node must not make this one look broken.
+   * Why a rolling update must not go on to the next replica yet. In controller mode a broker is ready once it has been
+   * in sync, and stays ready: a failure of another node must not make this one look broken.
    */
   notReady(): string | undefined {
     const { replication, role } = this.core;
@@ -190,8 +193,8 @@ export class Broker implements Lifecycle {
   }
 
   /**
-   * Restarts this slave without its log (docs/replication.md, "Retention"). Every component is built again, so that none
-   * needs a way to forget the old log, and the slave takes the same path as a new replica.
+   * Restarts this slave without its log (docs/replication.md, "Retention"). Every component is built again, so that
+   * none needs a way to forget the old log, and the slave takes the same path as a new replica.
    */
   private startOver(): void {
     if (this.isStopping || this.restart !== undefined) return;

@@ -51,8 +51,8 @@ export interface CapabilityContext {
   readonly requests: Pick<RequestRouter, 'handle' | 'intercept'>;
   readonly putHooks: {
     /**
-     * Adds a kind of message that is stored elsewhere first, as timer messages are. Only the first hook that redirects a
-     * message runs. To validate or observe messages, use a `SendMessageHook` instead.
+     * Adds a kind of message that is stored elsewhere first, as timer messages are. Only the first hook that redirects
+     * a message runs. To validate or observe messages, use a `SendMessageHook` instead.
      */
     add(hook: PutMessageHook): void;
   };
@@ -80,7 +80,8 @@ export interface CapabilityContext {
   };
   readonly state: {
     /**
-     * Adds state that is derived from the log, and work that only the master does (docs/architecture.md, "Derived state").
+     * Adds state that is derived from the log, and work that only the master does (docs/architecture.md, "Derived
+     * state").
      * @throws BrokerError BAD_CONFIG if the name is taken or not in kebab case
      */
     add<Progress = never, Snapshot = undefined, L extends Leader<Progress> = Leader<Progress>>(
@@ -118,7 +119,20 @@ export function contextOf(core: CapabilityContext): CapabilityContext {
   const { host, role, store, topics, groups, offsets, requests, putHooks } = core;
   const { internalProducer, metadata, metadataLog, state, filters, metrics, runtimeInfo } = core;
   return {
-    ...{ host, role, store, topics, groups, offsets, requests, putHooks },
-    ...{ internalProducer, metadata, metadataLog, state, filters, metrics, runtimeInfo },
+    host,
+    role,
+    store,
+    topics,
+    groups,
+    offsets,
+    requests,
+    putHooks,
+    internalProducer,
+    metadata,
+    metadataLog,
+    state,
+    filters,
+    metrics,
+    runtimeInfo,
   };
 }

@@ -24,7 +24,10 @@ export interface LifecycleHooks {
 
 /** What a capability declares before it is built. The supervisor and the proxy read it too. */
 export interface CapabilityDeclaration<Keys extends AnySchema = AnySchema> {
-  /** Its own schema, or RocketMQ keys selected with `part` from `@batonmq/config`. The schema's name is the capability's. */
+  /**
+   * Its own schema, or RocketMQ keys selected with `part` from `@batonmq/config`. The schema's name is the
+   * capability's.
+   */
   readonly keys: Keys;
   /** The requests that it handles. */
   readonly requests?: readonly RequestDeclaration[];
@@ -112,10 +115,11 @@ export function checkDependencies(capabilities: readonly Capability[]): void {
     });
   }
   // Every broker accepts send-backs. Without the delay, a failing message would use up its retries within a second.
-  if (!names.includes('delay levels'))
+  if (!names.includes('delay levels')) {
     throw new BrokerError('BAD_CONFIG', 'the retries of consumers require the capability "delay levels"', {
       hint: 'add `delayLevels` to the list of capabilities',
     });
+  }
 }
 
 /**

@@ -6,8 +6,8 @@ import { checkpointMetadata, importMetadata } from './core/metadata/checkpoint-m
 import { verifyStore } from './core/storage/verify-store';
 
 /**
- * Maintenance of the files of a broker that is not running. Each method holds the store's lock, and fails with HostError
- * FILE_LOCKED while a broker uses the store.
+ * Maintenance of the files of a broker that is not running. Each method holds the store's lock, and fails with
+ * HostError FILE_LOCKED while a broker uses the store.
  * @example
  * const problems = await new StoppedStore(nodeHost(), { storePathRootDir: 'store' }).verify();
  */
@@ -41,7 +41,8 @@ export class StoppedStore {
   }
 
   /**
-   * Merges the metadata journal of a killed broker into RocketMQ's JSON files, so that a Java broker can open the store.
+   * Merges the metadata journal of a killed broker into RocketMQ's JSON files, so that a Java broker can open the
+   * store.
    * @returns the names of the files written; none after a clean stop
    * @throws BrokerError METADATA_UNREADABLE
    */

@@ -51,7 +51,9 @@ describe('access control', () => {
     const secret = await work.send('bills', 'not for the shop');
     const own = await work.send('orders', 'for the shop');
     const entries = ['Topic:orders', 'Group:readers'].map((resource) => ({
-      ...{ resource, actions: ['Pub', 'Sub'], decision: 'Allow' },
+      resource,
+      actions: ['Pub', 'Sub'],
+      decision: 'Allow',
     }));
     const acl = writeJson({ policies: [{ entries }] });
     await work.invoke(RequestCode.AUTH_UPDATE_ACL, { subject: 'User:shop' }, acl);
@@ -72,8 +74,11 @@ describe('access control', () => {
     const properties = 'TRAN_MSG\u0001true\u0002PGROUP\u0001payers\u0002UNIQ_KEY\u0001only-the-payer-knows\u0002';
     const half = (await work.send('bills', 'a half', { properties })).extFields;
     const header = {
-      ...{ producerGroup: 'payers', tranStateTableOffset: String(half['queueOffset']), commitOrRollback: '8' },
-      ...{ commitLogOffset: String(parseInt(String(half['msgId']).slice(-16), 16)), fromTransactionCheck: 'false' },
+      producerGroup: 'payers',
+      tranStateTableOffset: String(half['queueOffset']),
+      commitOrRollback: '8',
+      commitLogOffset: String(parseInt(String(half['msgId']).slice(-16), 16)),
+      fromTransactionCheck: 'false',
     };
     const end = (more: Record<string, string>): Promise<number> =>
       codeOf(work.invoke(RequestCode.END_TRANSACTION, { ...header, ...more }));

@@ -40,10 +40,12 @@ describe('properties that refer to an unauthorized topic', () => {
     expect(await send('shop', 'orders', 'x', DELAYED + light('%LMQ%shop-1') + light('%LMQ%bank'))).toBe(16);
     const short = { b: 'orders', i: light('%LMQ%bank'), topic: '%RETRY%readers', properties: 'a' };
     const long = { topic: 'orders', properties: light('%LMQ%bank'), b: '%RETRY%readers', i: 'a' };
-    for (const code of [RequestCode.SEND_BATCH_MESSAGE, RequestCode.SEND_REPLY_MESSAGE_V2])
+    for (const code of [RequestCode.SEND_BATCH_MESSAGE, RequestCode.SEND_REPLY_MESSAGE_V2]) {
       expect((await work.invoke(code, short)).code).toBe(16);
-    for (const code of [RequestCode.SEND_MESSAGE, RequestCode.SEND_REPLY_MESSAGE])
+    }
+    for (const code of [RequestCode.SEND_MESSAGE, RequestCode.SEND_REPLY_MESSAGE]) {
       expect((await work.invoke(code, long)).code).toBe(16);
+    }
   });
 
   it('do not dispatch a retry message to an LMQ', async () => {

@@ -45,7 +45,10 @@ describe('a relayed request under access control', () => {
     async (user) => {
       let sent: ExtFields | undefined;
       const client = {
-        invoke: async (_: string, { header }: { header?: ExtFields }) => ((sent = header), commandOf({ code: 0 })),
+        invoke: async (_: string, { header }: { header?: ExtFields }) => {
+          sent = header;
+          return commandOf({ code: 0 });
+        },
         closeIfIdle: () => {},
       };
       const watch = { current: () => ({ address: 'master', epoch: 3 }), whenChanged: () => () => {} };

@@ -54,7 +54,8 @@ describe.each([true, false])('the copy of a reply, with authorizationEnabled=%s'
     const i = pair('REPLY_TO_CLIENT', 'himself');
     const send = async (body: Buffer) =>
       (await work.as('shop').invoke(RequestCode.SEND_REPLY_MESSAGE_V2, { ...header, i }, body)).code;
-    const [bomb, small] = [deflateSync(Buffer.alloc(5 << 20)), deflateSync('small')];
+    const bomb = deflateSync(Buffer.alloc(5 << 20));
+    const small = deflateSync('small');
     pushed.length = 0;
     expect([await send(bomb), await send(small)]).toEqual([checked ? 13 : 0, 0]);
     expect(pushed).toEqual(checked ? [['0', Buffer.from('small')]] : [bomb, small].map((body) => ['1', body]));

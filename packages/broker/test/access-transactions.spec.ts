@@ -7,9 +7,12 @@ import { AuthBrokerFixture, credentialsOf } from './auth-broker-fixture';
 describe('transactions under access control', () => {
   const work = new AuthBrokerFixture(
     {
-      ...{ transactionTimeOut: '10', transactionCheckInterval: '20', transactionCheckMax: '100000' },
+      transactionTimeOut: '10',
+      transactionCheckInterval: '20',
+      transactionCheckMax: '100000',
       // Lets a heartbeat claim a user without a valid signature.
-      ...{ authenticationWhitelist: '34', authorizationWhitelist: '34' },
+      authenticationWhitelist: '34',
+      authorizationWhitelist: '34',
     },
     [replies],
   );

@@ -180,7 +180,8 @@ interface Pull {
 export function clientBatch(bodies: readonly string[], properties: string): Buffer {
   return Buffer.concat(
     bodies.map((text) => {
-      const [body, pairs] = [Buffer.from(text), Buffer.from(properties)];
+      const body = Buffer.from(text);
+      const pairs = Buffer.from(properties);
       const head = Buffer.alloc(20);
       head.writeInt32BE(20 + body.length + 2 + pairs.length, 0);
       head.writeInt32BE(body.length, 16);

@@ -63,8 +63,9 @@ describe('a commit log offset from a client', () => {
     await broker.invoke(RequestCode.HEART_BEAT, {}, writeJson({ clientID: 'c', consumerDataSet: [consumer] }));
     const real = await broker.send('Orders', 'real');
     const imitated = idOf(real).slice(0, 16) + (await imitate(real)).toString(16).padStart(16, '0');
-    for (const msgId of [imitated, idOf(real)])
+    for (const msgId of [imitated, idOf(real)]) {
       await broker.invoke(RequestCode.CONSUME_MESSAGE_DIRECTLY, { consumerGroup: 'readers', clientId: 'c', msgId });
+    }
     expect(delivered).toEqual(['real']);
   });
 

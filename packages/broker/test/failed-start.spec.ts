@@ -17,8 +17,12 @@ describe('a broker that fails to start leaves nothing locked', () => {
   const outcomeOf = async (work: Promise<void>): Promise<string> => {
     let outcome = '';
     work.then(
-      () => (outcome = 'done'),
-      (error: { code: string }) => (outcome = error.code),
+      () => {
+        outcome = 'done';
+      },
+      (error: { code: string }) => {
+        outcome = error.code;
+      },
     );
     await world.run(60_000, () => outcome !== '');
     return outcome;

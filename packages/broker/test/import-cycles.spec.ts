@@ -34,6 +34,7 @@ it('the source has no import cycle, not even through types', () => {
 });
 
 it('a component of the core that imports the core is a cycle', () => {
-  const [core, role] = [join('core', 'core.ts'), join('core', 'role', 'role.ts')];
+  const core = join('core', 'core.ts');
+  const role = join('core', 'role', 'role.ts');
   expect(findCycle(readImports().set(role, [core]))).toEqual(expect.arrayContaining([core, role]));
 });

@@ -80,7 +80,8 @@ describe('a request yields to the event loop', () => {
   });
 
   it('as does the cleanup of a mapping, which changes it once', async () => {
-    const [turn, dropOldest] = [jest.fn(), jest.fn(async () => {})];
+    const turn = jest.fn();
+    const dropOldest = jest.fn(async () => {});
     const all = () => [{ topic: 't', hostedQueues: { 0: items, 1: items } }];
     const table = { all, leaderQueue: () => ({ items }), dropOldest };
     const physical = { min: () => 0, max: () => 0, groups: () => [] };

@@ -7,7 +7,8 @@ let seed = 0;
 
 /** The dependencies of a table, on a simulated disk, with a log that confirms every record immediately. */
 export function memoryTables() {
-  const host = new World({ seed: (seed += 1) }).machine('broker').boot();
+  seed += 1;
+  const host = new World({ seed: seed }).machine('broker').boot();
   const tables = new Tables(host, '/config');
   const metadata = new Metadata(host, tables);
   const append = (changes: readonly MetadataChange[]): boolean => {

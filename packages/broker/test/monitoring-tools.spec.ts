@@ -40,7 +40,8 @@ describe('responses for rocketmq-exporter and rocketmq-dashboard', () => {
     JSON.parse(String((await broker.invoke(RequestCode.GET_BROKER_RUNTIME_INFO)).body)).table;
 
   it.each([0, 3])('have every runtime value in a format that they parse, after %i messages', async (count) => {
-    await (broker = new BrokerFixture()).start();
+    broker = new BrokerFixture();
+    await broker.start();
     for (let n = 0; n < count; n++) await broker.send('orders', 'x');
     if (count > 0) await broker.pull('orders', 0);
     const expected = RUNTIME_INFO.map(([key, format]) => [key, expect.stringMatching(format)]);
@@ -50,7 +51,8 @@ describe('responses for rocketmq-exporter and rocketmq-dashboard', () => {
   it('have the disk usage of a broker whose commit log directories do not exist yet', async () => {
     const disks = mkdtempSync(`${tmpdir()}/broker-disks-`);
     try {
-      await (broker = new BrokerFixture({ storePathCommitLog: `${disks}/a,${disks}/b` })).start();
+      broker = new BrokerFixture({ storePathCommitLog: `${disks}/a,${disks}/b` });
+      await broker.start();
       expect(await runtimeInfo()).toMatchObject({
         commitLogDiskRatio: expect.stringMatching(/^[01]\.\d+$/),
         commitLogDirCapacity: expect.stringMatching(/^Total : /),

@@ -18,7 +18,10 @@ describe('admin requests', () => {
   const offsetIn = ({ extFields }: RemotingCommand): number => Number(extFields['offset']);
   const offset = async (): Promise<number> => {
     const header = Requests.QueryConsumerOffset.header.encode({
-      ...{ topic: TOPIC, consumerGroup: GROUP, queueId: 0, setZeroIfNotFound: undefined },
+      topic: TOPIC,
+      consumerGroup: GROUP,
+      queueId: 0,
+      setZeroIfNotFound: undefined,
     });
     return offsetIn(await broker.invoke(RequestCode.QUERY_CONSUMER_OFFSET, header));
   };
@@ -85,8 +88,9 @@ describe('admin requests', () => {
       expect((await broker.invoke(RequestCode.DELETE_EXPIRED_COMMITLOG)).code).toBe(ResponseCode.SUCCESS);
       return (await oldest()) > 0;
     });
-    for (const code of [RequestCode.CLEAN_EXPIRED_CONSUMEQUEUE, RequestCode.CLEAN_UNUSED_TOPIC])
+    for (const code of [RequestCode.CLEAN_EXPIRED_CONSUMEQUEUE, RequestCode.CLEAN_UNUSED_TOPIC]) {
       expect((await broker.invoke(code)).code).toBe(ResponseCode.SUCCESS);
+    }
     expect((await broker.pull(TOPIC, 42)).code).toBe(ResponseCode.SUCCESS);
   });
 });

@@ -51,8 +51,9 @@ describe('a broker with ACL 1.0 files', () => {
     const both = async (): Promise<boolean[]> => [await may('the-shop', 'orders'), await may('the-bank', 'bills')];
     expect(await both()).toEqual([true, true]);
     expect([await may('the-shop', 'bills'), await may(undefined, 'bills')]).toEqual([false, false]);
-    for (const username of ['the-shop', 'the-bank'])
+    for (const username of ['the-shop', 'the-bank']) {
       await work.as('admin').invoke(RequestCode.AUTH_DELETE_USER, { username });
+    }
     write('acl/more.yml', '');
     await work.restart();
     await work.until('a new connection', () => may('admin', 'orders').catch(() => false));

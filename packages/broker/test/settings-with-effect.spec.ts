@@ -80,8 +80,9 @@ describe('group and topic settings', () => {
       return broker.invoke(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST, {}, writeJson({ topicConfigList }));
     };
     expect((await create({ '+reserve.time': '3' })).code).toBe(ResponseCode.SYSTEM_ERROR);
-    for (const form of ['+queue.type', 'queue.type'])
+    for (const form of ['+queue.type', 'queue.type']) {
       expect((await create({ [form]: 'BatchCQ' })).code).toBe(ResponseCode.SUCCESS);
+    }
     expect((await create({ '-queue.type': '' })).code).toBe(ResponseCode.SYSTEM_ERROR);
     expect((await createGroup('told', { attributes: { '+a': 'b' } })).remark).toContain('"+a"');
   });

@@ -66,14 +66,20 @@ async function runRestarts(seed: number): Promise<void> {
       words.set([...new Set(names)].map((name) => [name, prng.chance(0.3) ? null : { n: words.version, text: 'é\n' }]));
       const { version } = words;
       states.set(version, textOfRows(words.rows));
-      if (prng.chance(0.3)) void words.tables.synced().then(() => (confirmed = Math.max(confirmed, version)));
+      if (prng.chance(0.3)) {
+        void words.tables.synced().then(() => {
+          confirmed = Math.max(confirmed, version);
+        });
+      }
       if (prng.chance(0.1)) words.tables.checkpoint().catch(() => {});
       if (prng.chance(0.4)) await world.run(prng.int(3));
     }
     const end = prng.int(4);
     if (end === 0) {
       let stopped = false;
-      void words.tables.stop().then(() => (stopped = true));
+      void words.tables.stop().then(() => {
+        stopped = true;
+      });
       expect(await world.run(60_000, () => stopped)).toBe(true);
       expect(host.files.list(DIRECTORY).filter((name) => name.endsWith('.journal'))).toEqual([]);
       confirmed = words.version;
@@ -90,7 +96,9 @@ async function runRestarts(seed: number): Promise<void> {
         expect(textOfRows(Object.entries(file.words ?? {}))).toBe(states.get(words.version));
       }
       machine.kill();
-    } else machine.crash();
+    } else {
+      machine.crash();
+    }
   }
 }
 
@@ -120,7 +128,9 @@ describe('metadata tables', () => {
     const machine = world.machine('broker');
     const words = started(machine.boot());
     let finish = (): void => {};
-    const flushed = new Promise<void>((resolve) => (finish = resolve));
+    const flushed = new Promise<void>((resolve) => {
+      finish = resolve;
+    });
     words.tables.prerequisites.push({ isSaved: false, flush: () => flushed });
     words.set([['a', 1]]);
     words.set([['a', 2]]);
@@ -188,7 +198,9 @@ describe('metadata tables', () => {
     machine.disk.failSyncs((path) => path.endsWith('tables-1.journal'));
     words.set([['a', 1]]);
     let done = false;
-    void words.tables.synced().then(() => (done = true));
+    void words.tables.synced().then(() => {
+      done = true;
+    });
     expect(await world.run(60_000, () => done)).toBe(true);
     machine.crash();
     // The power loss may have restored the deleted segment.
@@ -218,7 +230,9 @@ it('leaves the files and the journal alone when it stops without having loaded t
   running.set([['a', 1]]);
   const before = host.files.list(DIRECTORY);
   let stopped = false;
-  void new TestTable(host).tables.stop().then(() => (stopped = true));
+  void new TestTable(host).tables.stop().then(() => {
+    stopped = true;
+  });
   await world.run(60_000, () => stopped);
   expect(host.files.list(DIRECTORY)).toEqual(before);
 });

@@ -58,8 +58,9 @@ describe('transactions', () => {
       asked.push(request);
       const verdict = decide(request);
       const { tranStateTableOffset: offset = '', commitLogOffset: physical = '' } = request.extFields;
-      if (verdict !== undefined)
+      if (verdict !== undefined) {
         void end({ offset: String(offset), physical: String(physical), queueId: '' }, verdict, GROUP, true);
+      }
       return undefined;
     });
   });
@@ -181,7 +182,8 @@ describe('transactions', () => {
   });
 
   it('recovers open and ended transactions after a restart', async () => {
-    const [open, ended] = [await sendHalf('Again', 'open', '', 'away'), await sendHalf('Again', 'ended', '', 'away')];
+    const open = await sendHalf('Again', 'open', '', 'away');
+    const ended = await sendHalf('Again', 'ended', '', 'away');
     await end(ended, COMMIT, 'away');
     await broker.restart();
     expect((await end(ended, COMMIT, 'away')).code).toBe(0);

@@ -16,12 +16,21 @@ it('does not buffer a message for every pull of a client that stopped reading', 
     });
     connection.pause();
     const header = {
-      ...{ consumerGroup: 'readers', topic: 'Orders', queueId: '0', queueOffset: '1', maxMsgNums: '32', sysFlag: '6' },
-      ...{ commitOffset: '0', suspendTimeoutMillis: '60000', subscription: '*', subVersion: '0' },
+      consumerGroup: 'readers',
+      topic: 'Orders',
+      queueId: '0',
+      queueOffset: '1',
+      maxMsgNums: '32',
+      sysFlag: '6',
+      commitOffset: '0',
+      suspendTimeoutMillis: '60000',
+      subscription: '*',
+      subVersion: '0',
     };
     const write = (bytes: Buffer): void => connection.write(bytes);
-    for (let opaque = 1; opaque <= 300; opaque++)
+    for (let opaque = 1; opaque <= 300; opaque++) {
       encodeFrame({ code: RequestCode.PULL_MESSAGE, opaque, flag: 0, header }, write);
+    }
     // Uses the same connection, so it arrives after all pulls are suspended.
     const message = {
       a: 'p',
@@ -78,8 +87,9 @@ it.each(['VIEW_MESSAGE_BY_ID', 'QUERY_MESSAGE'] as const)(
         endTimestamp: '9'.repeat(14),
       };
       const frames: Buffer[] = [];
-      for (let opaque = 1; opaque <= 100; opaque++)
+      for (let opaque = 1; opaque <= 100; opaque++) {
         encodeFrame({ code, opaque, flag: 0, header }, (bytes) => frames.push(bytes));
+      }
       connection.write(Buffer.concat(frames));
       await work.until('the first have a response', async () => work.responded(code) > 0);
       // 4 MiB plus the kernel's socket buffers.

@@ -44,6 +44,7 @@ it('a capability is handed its context, without the rest of the core', () => {
   const { core } = new Broker(nodeHost(silentLog), values, [delayLevels, capability(schema('probe', {}), build)]);
   const [context] = build.mock.calls[0]!;
   expect(context.topics).toBe(core.topics);
-  for (const name of ['tables', 'registration', 'acks', 'stop'])
+  for (const name of ['tables', 'registration', 'acks', 'stop']) {
     expect([name in core, name in context]).toEqual([true, false]);
+  }
 });

@@ -6,7 +6,9 @@ import { FakeCluster } from './fake-cluster';
 function collector(count: number): { give: (value: string) => void; all: Promise<string[]> } {
   const values: string[] = [];
   let done: (values: string[]) => void = () => {};
-  const all = new Promise<string[]>((resolve) => (done = resolve));
+  const all = new Promise<string[]>((resolve) => {
+    done = resolve;
+  });
   const give = (value: string): void => void (values.push(value) === count && done([...values]));
   return { give, all };
 }
@@ -77,7 +79,9 @@ describe('Consumer', () => {
     for (const body of ['slow', 'fast', 'fast']) put(body);
     const { give, all } = collector(2);
     let finish: () => void = () => {};
-    const slow = new Promise<void>((resolve) => (finish = resolve));
+    const slow = new Promise<void>((resolve) => {
+      finish = resolve;
+    });
     const consumer = new Consumer({ ...options(), stopTimeoutMs: 1 }, ({ body }) => {
       if (String(body) === 'slow') return slow;
       give(String(body));
@@ -97,7 +101,9 @@ describe('Consumer', () => {
       endOfTick: host.timers.endOfTick.bind(host.timers),
       every: () => {
         running += 1;
-        return () => void (running -= 1);
+        return () => {
+          running -= 1;
+        };
       },
     };
     const consumer = new Consumer({ ...options(), host: { ...host, timers } }, () => {});

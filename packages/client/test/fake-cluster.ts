@@ -33,7 +33,9 @@ export class FakeCluster {
   constructor(readonly topic: string) {
     const { server } = this;
     let greeted: (client: Peer) => void = () => {};
-    this.firstClient = new Promise((resolve) => (greeted = resolve));
+    this.firstClient = new Promise((resolve) => {
+      greeted = resolve;
+    });
     server.handle(RequestCode.GET_ROUTEINFO_BY_TOPIC, (request) => this.route(request));
     server.handle(RequestCode.SEND_MESSAGE_V2, (request) => this.send(request));
     server.handle(RequestCode.PULL_MESSAGE, (request) => this.pull(request));

@@ -28,7 +28,9 @@ describe('the example of the README', () => {
     const { run, promised } = exampleAt(cluster.address);
     const printed: string[] = [];
     let print: () => void = () => {};
-    const isPrinted = new Promise<void>((resolve) => (print = resolve));
+    const isPrinted = new Promise<void>((resolve) => {
+      print = resolve;
+    });
     const log = (text: string): void => {
       printed.push(text);
       print();

@@ -22,10 +22,11 @@ describe('options', () => {
     [{ nameServers: 'http://a:9876' }, 'is not host:port'],
     [{ credentials: 'user:secret' }, 'expected { accessKey, secretKey }'],
   ])('rejects %j', (more, text) => {
-    for (const Type of [Consumer, PullConsumer, SimpleConsumer])
+    for (const Type of [Consumer, PullConsumer, SimpleConsumer]) {
       expect(() => new Type({ ...valid, ...more } as never, () => {})).toThrow(
         expect.objectContaining(badOption(text)),
       );
+    }
   });
 
   it('rejects a batch size that would fail every message of the batch', () => {
@@ -82,7 +83,8 @@ describe('calls', () => {
 
   it('validates injected properties', async () => {
     const inject = (properties: object) => Object.assign(properties, { traceparent: undefined });
-    producer = (await producer.stop(), new Producer({ nameServers: cluster.address, inject }));
+    await producer.stop();
+    producer = new Producer({ nameServers: cluster.address, inject });
     await expect(producer.send({ topic: 't', body: 'x' })).rejects.toMatchObject(badOption('"traceparent"'));
   });
 

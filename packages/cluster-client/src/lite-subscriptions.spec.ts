@@ -10,7 +10,9 @@ it('bounds the changes that wait in the background for a broker that does not re
   const subscriptions = new LiteSubscriptions({ clientId: 'c', group: 'g', topic: 'T' });
   const names = [...'abcdefghijkl'].filter((name) => queueOfHash(route, name)?.brokerName === 'up').slice(0, 1);
   let recover = (): void => {};
-  const recovered = new Promise<void>((resolve) => (recover = resolve));
+  const recovered = new Promise<void>((resolve) => {
+    recover = resolve;
+  });
   let sent = 0;
   const invoke = async (brokerName: string) => brokerName === 'down' && recovered.then(() => sent++);
   for (let count = 0; count < 6000; count++) await subscriptions.add(route, names, undefined, invoke);
@@ -25,7 +27,12 @@ it('reports the failure of one broker only when nothing waits for another', asyn
   const invoke = (brokerName: string) =>
     brokerName === 'up'
       ? Promise.reject(new Error('rejected'))
-      : new Promise((resolve) => setImmediate(() => resolve((hasEnded = true))));
+      : new Promise((resolve) =>
+          setImmediate(() => {
+            hasEnded = true;
+            return resolve(true);
+          }),
+        );
   await expect(subscriptions.remove(route, [...'abcdefghijkl'], invoke)).rejects.toThrow('rejected');
   expect(hasEnded).toBe(true);
 });

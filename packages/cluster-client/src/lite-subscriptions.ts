@@ -15,8 +15,9 @@ const MAX_QUEUED = 5000;
 type Change = Pick<LiteSubscriptionChange, 'action' | 'liteTopicSet' | 'offsetOption'>;
 
 /**
- * The lite topics of one consumer, and their registration with the brokers (news-5.5.md 4.3). A change waits only for the broker
- * that gets the lite topic's messages. The others are told in the background, because they may have older ones.
+ * The lite topics of one consumer, and their registration with the brokers (news-5.5.md 4.3). A change waits only for
+ * the broker that gets the lite topic's messages. The others are told in the background, because they may have older
+ * ones.
  */
 export class LiteSubscriptions {
   /** The confirmed subscriptions. Delete a name when a broker reports a takeover. */
@@ -26,7 +27,10 @@ export class LiteSubscriptions {
   private readonly tails = new Map<string, Promise<unknown>>();
   private readonly queued = new Map<string, number>();
 
-  /** @param tryReserve charges for a change of so many names that nobody waits for; undefined leaves it to the next full list */
+  /**
+   * @param tryReserve charges for a change of so many names that nobody waits for; undefined leaves it to the next full
+   * list
+   */
   constructor(
     private readonly consumer: Pick<LiteSubscriptionChange, 'clientId' | 'group' | 'topic'>,
     private readonly tryReserve: (nameCount: number) => { release(): void } | undefined = () => ({ release() {} }),
@@ -101,15 +105,18 @@ export class LiteSubscriptions {
   }
 
   private async send(route: TopicRoute, brokerName: string, change: Change, invoke: InvokeBroker): Promise<unknown> {
-    if (this.isClosed && change.action !== 'COMPLETE_REMOVE')
+    if (this.isClosed && change.action !== 'COMPLETE_REMOVE') {
       throw new ClientError('STOPPED', `the subscriptions of ${this.consumer.clientId} were dropped; send them again`);
+    }
     const batonForeignSet = change.liteTopicSet.filter((name) => !isAt(route, name, brokerName));
     const subscriptionSet = [{ ...this.consumer, ...change, batonForeignSet }];
     return invoke(brokerName, Requests.LiteSubscriptionCtl.request({ bname: brokerName }, { subscriptionSet }));
   }
 }
 
-/** Like `Promise.all`, but also waits after a failure: the caller is charged for the queued requests only until then. */
+/**
+ * Like `Promise.all`, but also waits after a failure: the caller is charged for the queued requests only until then.
+ */
 async function allEnded(requests: readonly unknown[]): Promise<void> {
   for (const result of await Promise.allSettled(requests)) if (result.status === 'rejected') throw result.reason;
 }

@@ -16,8 +16,9 @@ interface Known {
 }
 
 /**
- * Selects the queue of a lite topic. A replica group whose brokers are all down drops out of the route, which would move lite
- * topics and let new messages overtake unread ones. Its queues therefore count for two more minutes, and sends to them wait.
+ * Selects the queue of a lite topic. A replica group whose brokers are all down drops out of the route, which would
+ * move lite topics and let new messages overtake unread ones. Its queues therefore count for two more minutes, and
+ * sends to them wait.
  */
 export class LiteTopicSelector {
   private readonly known = new LRUCache<string, Known>({ maxSize: MAX_TOPICS, sizeCalculation: () => 1 });

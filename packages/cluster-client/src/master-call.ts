@@ -15,7 +15,9 @@ export interface RetryRules {
   retriesResponse(response: RemotingCommand): boolean;
   /** @param error why an attempt has no response */
   retriesError(error: unknown): boolean;
-  /** Whether a master may already have processed the request, so that the next attempt must be marked for deduplication. */
+  /**
+   * Whether a master may already have processed the request, so that the next attempt must be marked for deduplication.
+   */
   isResend(): boolean;
   /** False if an attempt is awaited even after its master was replaced, because it could not be repeated. */
   readonly abandonsReplaced: boolean;

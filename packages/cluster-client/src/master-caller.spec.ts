@@ -35,15 +35,26 @@ async function call(
   new MasterCaller(host, { backoffMs: [10, 100], watchMs: 500 })
     .invoke({
       client: { invoke },
-      lookup: { cachedMaster: () => master, refresh: async () => (master = 'new') },
+      lookup: {
+        cachedMaster: () => master,
+        refresh: async () => {
+          master = 'new';
+          return 'new';
+        },
+      },
       deadlineMs: host.clock.monotonicMs() + timeoutMs,
       target: () => ({ brokerName: 'a', address: master }),
       request: () => ({ code }),
       ...more,
     })
     .then(
-      ({ target }) => (outcome = target.address),
-      (error: RemotingError) => ([outcome, message] = [error.code, error.message]),
+      ({ target }) => {
+        outcome = target.address;
+      },
+      (error: RemotingError) => {
+        outcome = error.code;
+        message = error.message;
+      },
     );
   await world.run(2100, () => outcome !== undefined);
   return { outcome, message, sent };

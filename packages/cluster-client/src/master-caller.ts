@@ -115,9 +115,11 @@ export class MasterCaller {
 
   /** Abandons the attempts whose master was replaced, so that they are retried at once. */
   abandonReplaced(): void {
-    for (const { attempt, lookup, abandonsReplaced, interrupt } of this.active)
-      if (attempt !== undefined && abandonsReplaced && isReplaced(lookup, attempt.target))
+    for (const { attempt, lookup, abandonsReplaced, interrupt } of this.active) {
+      if (attempt !== undefined && abandonsReplaced && isReplaced(lookup, attempt.target)) {
         interrupt(replacedError(attempt.target));
+      }
+    }
   }
 
   /** Rejects all pending and future calls with STOPPED. */
@@ -165,7 +167,9 @@ export class MasterCaller {
           // Without name servers, however, forwarding is the only way to the new master.
           if (type?.leasesMessages && !lookupFailed) fields[HOP] ??= '0';
           request = { ...request, header: fields };
-        } else if (outlivesCaller(type, header, nowMs - begunMs)) break;
+        } else if (outlivesCaller(type, header, nowMs - begunMs)) {
+          break;
+        }
         attempts += 1;
         try {
           const response = await this.attempt(call, active, target, request, nowMs);
@@ -199,7 +203,10 @@ export class MasterCaller {
     return retriesLimit || isNotMaster(type, response) || call.isRetryable?.(response) === true;
   }
 
-  /** @returns undefined if no attempt can follow the delay. A reported change ends a delay early, so then one always can. */
+  /**
+   * @returns undefined if no attempt can follow the delay. A reported change ends a delay early, so then one always
+   * can.
+   */
   private delayAfter(call: MasterCall, failures: number, hasMaster: boolean): number | undefined {
     const [min, max] = this.options.backoffMs;
     const delayMs = Backoff.after(failures, { min, max });
@@ -207,14 +214,18 @@ export class MasterCaller {
     return call.deadlineMs - this.host.clock.monotonicMs() > delayMs ? delayMs : undefined;
   }
 
-  /** Ends the delay of a call, or soon abandons its attempt if the master was replaced. A re-elected master still responds. */
+  /**
+   * Ends the delay of a call, or soon abandons its attempt if the master was replaced. A re-elected master still
+   * responds.
+   */
   private onChange(active: ActiveCall): void {
     const { attempt, lookup, interrupt } = active;
     if (attempt === undefined) return interrupt(undefined);
-    if (active.abandonsReplaced && isReplaced(lookup, attempt.target))
+    if (active.abandonsReplaced && isReplaced(lookup, attempt.target)) {
       active.cancelAbandonment ??= this.host.timers.after(LAST_RESPONSE_MS, () =>
         interrupt(replacedError(attempt.target)),
       );
+    }
   }
 
   private attempt<T extends MasterTarget>(
@@ -228,7 +239,8 @@ export class MasterCaller {
     return new Promise((resolve, reject) => {
       this.checkActive(call);
       const type = (this.options.catalog ?? standardRequests).get(request.code);
-      const attempt = (active.attempt = { target, sinceMs, isLongPoll: pollTimeOf(type, request.header) > 0 });
+      const attempt = { target, sinceMs, isLongPoll: pollTimeOf(type, request.header) > 0 };
+      active.attempt = attempt;
       // Not assigned directly, which would keep the request alive until a full collection (decision 21).
       const interrupt = (reason: unknown): void => {
         active.attempt = undefined;
@@ -279,8 +291,9 @@ export class MasterCaller {
     for (const { attempt, lookup } of this.active) {
       if (attempt === undefined) continue;
       const waitedMs = nowMs - attempt.sinceMs;
-      if ((watchesAll && waitedMs >= watchMs / 2) || (!attempt.isLongPoll && waitedMs >= overdueWatchMs))
+      if ((watchesAll && waitedMs >= watchMs / 2) || (!attempt.isLongPoll && waitedMs >= overdueWatchMs)) {
         lookups.add(lookup);
+      }
     }
     void Promise.allSettled([...lookups].map((lookup) => lookup.refresh?.())).then(() => this.abandonReplaced());
   }

@@ -58,7 +58,9 @@ export class MasterTable implements MasterLookup {
   }
 
   refresh(): Promise<void> {
-    this.inFlight ??= this.fetch().finally(() => (this.inFlight = undefined));
+    this.inFlight ??= this.fetch().finally(() => {
+      this.inFlight = undefined;
+    });
     return this.inFlight;
   }
 
@@ -71,7 +73,8 @@ export class MasterTable implements MasterLookup {
     let changed = false;
     for (const [brokerName, { brokerAddrs }] of Object.entries(brokerAddrTable)) {
       replicas.set(brokerName, Object.values(brokerAddrs));
-      const [before, master] = [this.masters.get(brokerName), brokerAddrs[MASTER_ID]];
+      const before = this.masters.get(brokerName);
+      const master = brokerAddrs[MASTER_ID];
       if (master === undefined) continue;
       masters.set(brokerName, master);
       changed ||= master !== before;

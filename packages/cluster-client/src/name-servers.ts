@@ -72,10 +72,11 @@ export class NameServers {
     const isFinal = ({ code }: RemotingCommand) =>
       code === ResponseCode.SUCCESS || code === ResponseCode.TOPIC_NOT_EXIST;
     const response = await this.invoke(type.request({ topic, acceptStandardJsonOnly: true }), undefined, isFinal);
-    if (response.code === ResponseCode.TOPIC_NOT_EXIST)
+    if (response.code === ResponseCode.TOPIC_NOT_EXIST) {
       throw new ClientError('NO_ROUTE', `no name server knows the topic ${topic}`, {
         hint: 'create it with mqadmin updateTopic, or set autoCreateTopicEnable=true at the brokers',
       });
+    }
     return toTopicRoute(type.response.body.of(succeeded(response, `the route of ${topic}`)));
   }
 
@@ -90,15 +91,15 @@ export class NameServers {
   }
 
   /**
-   * `brokerIP2:listenPort` of the broker that advertises `address`; undefined if it has no other address, or if the name
-   * server is RocketMQ's. Concurrent calls share one request.
+   * `brokerIP2:listenPort` of the broker that advertises `address`; undefined if it has no other address, or if the
+   * name server is RocketMQ's. Concurrent calls share one request.
    * @throws ClientError NO_NAME_SERVER, REQUEST_FAILED
    */
   async internalAddressOf(address: string): Promise<string | undefined> {
     const type = Requests.GetBrokerClusterInfo;
-    this.pendingAddresses ??= this.invoke(type.request({ withInternalAddresses: true })).finally(
-      () => (this.pendingAddresses = undefined),
-    );
+    this.pendingAddresses ??= this.invoke(type.request({ withInternalAddresses: true })).finally(() => {
+      this.pendingAddresses = undefined;
+    });
     return type.response.body.of(succeeded(await this.pendingAddresses, type.name)).internalAddresses?.[address];
   }
 

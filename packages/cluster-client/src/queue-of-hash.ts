@@ -2,8 +2,8 @@ import { javaHash } from '@batonmq/message/internals';
 import { writableCount, writableQueueAt, type TopicRoute, type WritableQueue } from './topic-route';
 
 /**
- * Selects the queue for a message group of a 5.x client, or for a lite topic. All proxies and clients, including Java's, must
- * agree to preserve ordering.
+ * Selects the queue for a message group of a 5.x client, or for a lite topic. All proxies and clients, including
+ * Java's, must agree to preserve ordering.
  * @source Guava's Hashing.consistentHash of String.hashCode
  */
 export function queueOfHash(route: TopicRoute, name: string): WritableQueue | undefined {

@@ -64,7 +64,9 @@ export function readableQueues(topic: string, route: TopicRoute): MessageQueue[]
 
 const writable = new WeakMap<TopicRoute, readonly WritableQueue[]>();
 
-/** The writable queues by broker name, then by id, including those of groups without a master. Computed once per route. */
+/**
+ * The writable queues by broker name, then by id, including those of groups without a master. Computed once per route.
+ */
 export function writableQueues(route: TopicRoute): readonly WritableQueue[] {
   let queues = writable.get(route);
   if (queues !== undefined) return queues;
@@ -84,7 +86,8 @@ export const writableCount = ({ queues }: TopicRoute): number =>
 
 /**
  * An element of `writableQueues`, without that list: a proxy cannot keep megabytes for each topic that a user creates.
- * @param isPreferred if false for that queue's group, the first queue of the next preferred group is taken, if there is one
+ * @param isPreferred if false for that queue's group, the first queue of the next preferred group is taken, if there is
+ * one
  */
 export function writableQueueAt(
   route: TopicRoute,

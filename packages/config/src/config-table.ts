@@ -1,15 +1,20 @@
 import { type KeySpec } from './key-spec';
 import { type AnySchema } from './schema';
 
-/** Renders a schema as a Markdown table (key, default, type and unit, description), then its keys without effect by reason. */
+/**
+ * Renders a schema as a Markdown table (key, default, type and unit, description), then its keys without effect by
+ * reason.
+ */
 export function configTable({ keys }: AnySchema): string {
   const rows: string[] = [];
   const withoutEffect = new Map<string, string[]>();
   for (const [key, spec] of Object.entries(keys)) {
     const { accepted, remedy, reason = '' } = spec;
-    if (accepted === undefined || remedy !== undefined)
+    if (accepted === undefined || remedy !== undefined) {
       rows.push(`| ${key} | ${shownDefault(spec)} | ${kindOf(spec)} | ${meaning(spec)} |`);
-    else withoutEffect.set(reason, [...(withoutEffect.get(reason) ?? []), key]);
+    } else {
+      withoutEffect.set(reason, [...(withoutEffect.get(reason) ?? []), key]);
+    }
   }
   const table = ['| key | default | kind | meaning |', '|---|---|---|---|', ...rows].join('\n');
   const lists = [...withoutEffect].map(([reason, names]) => `*No effect* (${cell(reason)}): ${names.join(', ')}`);

@@ -31,8 +31,9 @@ const PAIRS = [
  */
 export function controllerEtcd(config: EtcdKeys): EtcdSettings | undefined {
   if (config.controllerConsensus !== 'etcd') {
-    for (const [key, { fallback }] of Object.entries(etcdKeys))
+    for (const [key, { fallback }] of Object.entries(etcdKeys)) {
       if (config[key as keyof EtcdKeys] !== fallback) throw invalid(key, 'has no effect', 'controllerConsensus=etcd');
+    }
     return undefined;
   }
   const { endpoints, isSecure } = parseEndpoints(config.controllerEtcdEndpoints ?? '');

@@ -50,8 +50,9 @@ export class ConfiguredTls implements HostTls {
     this.isTest = config['tls.test.mode.enable'] ?? paths.length === 0;
     const hasCertificate = config['tls.server.certPath'] !== undefined && config['tls.server.keyPath'] !== undefined;
     if (this.isTest || !hasCertificate) rejectIneffectiveVerification(config);
-    if (this.isTest && hasCertificate)
+    if (this.isTest && hasCertificate) {
       host.log.warn({}, 'tls.server.certPath is ignored in test mode: set tls.test.mode.enable=false');
+    }
     if (!this.isTest) {
       rejectIncompleteKeyPair(config);
       for (const gap of clientAuthWarnings(config)) host.log.warn({}, gap);
@@ -153,8 +154,9 @@ class CertificateFiles {
       return true;
     } catch (error) {
       const problem = textOf(error);
-      if (problem !== this.problem)
+      if (problem !== this.problem) {
         this.host.log.warn({ error: problem }, 'failed to reload TLS files; keeping the previous ones');
+      }
       this.problem = problem;
       return false;
     }
@@ -178,8 +180,9 @@ class CertificateFiles {
     );
     const passphrase = config[`tls.${side}.keyPassword`];
     // Key derivation is slow, so an unchanged key is not checked again.
-    if (key !== undefined && key !== this.checkedKey && hasLegacyEncryption(key, passphrase))
+    if (key !== undefined && key !== this.checkedKey && hasLegacyEncryption(key, passphrase)) {
       throw legacyKeyError(config[`tls.${side}.keyPath`] ?? '');
+    }
     this.checkedKey = key;
     return {
       ...(cert === undefined ? {} : { cert }),

@@ -67,11 +67,13 @@ export function readEnvironment(env: Variables): EnvironmentSettings {
     if (setting !== undefined) keys.set(key, asPercent(key, setting));
   }
   for (const [name, setting] of properties) {
-    if (name.startsWith('tls.') && name in networkConfig.keys) keys.set(name, setting);
-    else {
+    if (name.startsWith('tls.') && name in networkConfig.keys) {
+      keys.set(name, setting);
+    } else {
       rejectSecurityOption(name, setting);
-      if (ROCKETMQ_VARIABLES.includes(setting.variable) || name.includes('rocketmq'))
+      if (ROCKETMQ_VARIABLES.includes(setting.variable) || name.includes('rocketmq')) {
         ignored.push(`-D${name} in ${setting.variable}`);
+      }
     }
   }
   ignored.push(...MISTAKEN_VARIABLES.flatMap((variable) => misplacedOptions(variable, env[variable] ?? '')));
@@ -90,13 +92,15 @@ function parseOptions(env: Variables): { properties: Map<string, Setting>; ignor
       const option = unquoted(word);
       const [, name, value = ''] = /^-D([^=]+)(?:=(.*))?$/s.exec(option) ?? [];
       if (ROCKETMQ_VARIABLES.includes(variable) && !isKnownKey(name)) rejectMalformedSwitch(option, variable);
-      if (name !== undefined) properties.set(name, { value: unquoted(value), variable });
-      else if (/^(@|-XX:VMOptionsFile=)/.test(option)) {
+      if (name !== undefined) {
+        properties.set(name, { value: unquoted(value), variable });
+      } else if (/^(@|-XX:VMOptionsFile=)/.test(option)) {
         throw new ConfigError('CONFIG_INVALID', `${option} in ${variable}: option files are not read`, {
           hint: `put its -D options into ${variable}`,
         });
-      } else if (ROCKETMQ_VARIABLES.includes(variable) && option.startsWith('-'))
+      } else if (ROCKETMQ_VARIABLES.includes(variable) && option.startsWith('-')) {
         ignored.push(`${option.split('=')[0]} in ${variable}`);
+      }
     }
   }
   return { properties, ignored };
@@ -147,8 +151,10 @@ function rejectSecurityOption(name: string, { value, variable }: Setting): void 
     throw ineffective(name, variable, hint);
   };
   if (Object.hasOwn(accessConfig.keys, name) || name === 'useTLS') reject(`set ${name} in the configuration file`);
-  if (name.startsWith('rocketmq.acl.') && !/^\/?conf\/plain_acl\.yml$/.test(value))
+  if (name.startsWith('rocketmq.acl.') && !/^\/?conf\/plain_acl\.yml$/.test(value)) {
     reject('remove it and move the accounts to $ROCKETMQ_HOME/conf/plain_acl.yml');
-  if (/^tls/i.test(name) || (JVM_SECURITY.test(name) && ROCKETMQ_VARIABLES.includes(variable)))
+  }
+  if (/^tls/i.test(name) || (JVM_SECURITY.test(name) && ROCKETMQ_VARIABLES.includes(variable))) {
     reject('replace it with the tls.* keys in docs/access-control.md');
+  }
 }

@@ -93,7 +93,9 @@ export function long(fallback: Fallback<number>, options: NumberOptions): KeySpe
   };
 }
 
-/** Reads a value outside `low` to `high` as the nearest of the two, as RocketMQ does for this key, but with a warning. */
+/**
+ * Reads a value outside `low` to `high` as the nearest of the two, as RocketMQ does for this key, but with a warning.
+ */
 export function clamped(spec: KeySpec<number>, low: number, high: number): KeySpec<number> {
   return {
     ...spec,
@@ -187,8 +189,8 @@ export function choice<const T extends string>(
 }
 
 /**
- * Restricts a key of RocketMQ to its default. For features that BatonMQ lacks, where a start without them could lose or hide
- * data, or weaken security.
+ * Restricts a key of RocketMQ to its default. For features that BatonMQ lacks, where a start without them could lose or
+ * hide data, or weaken security.
  * @param remedy the reason and what to do
  */
 export function onlyDefault<T>(spec: KeySpec<T>, remedy: string): KeySpec<T> {

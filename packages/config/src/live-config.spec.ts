@@ -13,7 +13,9 @@ const keys = schema('test', {
 });
 
 let directory: string;
-beforeEach(() => (directory = mkdtempSync(`${tmpdir()}/live-config-`)));
+beforeEach(() => {
+  directory = mkdtempSync(`${tmpdir()}/live-config-`);
+});
 afterEach(() => rmSync(directory, { recursive: true }));
 
 function setUp(content?: string) {

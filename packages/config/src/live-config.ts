@@ -98,10 +98,12 @@ export class LiveConfig<T extends object> {
     }
     const properties = parseProperties(text, 'the request');
     for (const key of properties.keys()) {
-      if (this.blackList.has(key))
+      if (this.blackList.has(key)) {
         throw new ConfigError('CONFIG_FORBIDDEN', 'Can not update config in black list.', { key });
-      if (this.keys[key]?.fileOnly === true)
+      }
+      if (this.keys[key]?.fileOnly === true) {
         throw new ConfigError('CONFIG_FORBIDDEN', `${key} can only be changed in the configuration file`, { key });
+      }
     }
     const texts = new Map<string, string>();
     const values: Record<string, unknown> = {};
@@ -109,8 +111,9 @@ export class LiveConfig<T extends object> {
     const warnings: string[] = [];
     for (const [key, value] of properties) {
       const spec = this.keys[key];
-      if (spec === undefined) unknown.push(key);
-      else {
+      if (spec === undefined) {
+        unknown.push(key);
+      } else {
         const read = readValue(key, spec, value, 'the request');
         if (read.warning !== undefined) warnings.push(`${key}: ${read.warning}`);
         values[key] = read.value;
@@ -122,8 +125,9 @@ export class LiveConfig<T extends object> {
     const changed = [...texts.keys()].filter((key) => this.live.has(key));
     const afterRestart = [...texts.keys()].filter((key) => !this.live.has(key) && isChanged(key));
     const { file } = this.options;
-    if (texts.size > 0 && file !== undefined)
+    if (texts.size > 0 && file !== undefined) {
       yield* updatingFile(this.host, file, (old) => replaceProperties(old, texts));
+    }
     for (const key of changed) (this.options.values as Record<string, unknown>)[key] = values[key];
     this.host.log.info({ audit: 'changed', changed, afterRestart, unknown }, 'configuration updated by request');
     if (warnings.length > 0) this.host.log.warn({ warnings }, 'updated values are probably not what was intended');
@@ -139,12 +143,14 @@ export class LiveConfig<T extends object> {
       const nearest = nearestKey(key, Object.keys(this.keys));
       return `unknown key ${key} is ignored${nearest === undefined ? '' : `; did you mean ${nearest}?`}`;
     });
-    if (unknown.length > MAX_UNKNOWN_KEYS_SHOWN)
+    if (unknown.length > MAX_UNKNOWN_KEYS_SHOWN) {
       remarks.push(`${unknown.length - MAX_UNKNOWN_KEYS_SHOWN} more unknown keys are ignored`);
+    }
     remarks.push(...warnings);
     if (afterRestart.length > 0) remarks.unshift(`in effect after a restart: ${afterRestart.join(', ')}`);
-    if (this.options.file === undefined)
+    if (this.options.file === undefined) {
       remarks.unshift('there is no configuration file: changes will be lost on restart');
+    }
     return remarks.length === 0 ? undefined : remarks.join('; ');
   }
 }

@@ -86,9 +86,11 @@ function jRaftPeers(config: PeerKeys): ControllerPeers {
     const counts = `has ${addresses.length} addresses, jRaftInitConf has ${ids.length}`;
     throw invalid('jRaftControllerRPCAddr', counts, 'one request address for each Raft address, in the same order');
   }
-  for (const id of ids)
-    if (parseAddress(id) === undefined)
+  for (const id of ids) {
+    if (parseAddress(id) === undefined) {
       throw invalid('jRaftInitConf', `"${id}" is not an address`, 'host:port,host:port');
+    }
+  }
   const peers = checked(
     ids.map((id, at) => peerOf(id, addresses[at] as string, 'jRaftControllerRPCAddr')),
     'jRaftInitConf',
@@ -105,8 +107,9 @@ function withSelf(
   peersKey: string,
 ): ControllerPeers {
   const self = peers.find((peer) => peer.id === selfId);
-  if (self === undefined)
+  if (self === undefined) {
     throw invalid(key, `"${selfId}" is not among the ids of ${peersKey}`, `one of ${idsOf(peers)}`);
+  }
   return { group, selfId, self, peers };
 }
 

@@ -68,7 +68,9 @@ describe('readConfig', () => {
   it('reports a misspelt security key as an error', () => {
     const secured = schema('secured', { locked: flag(false, { securitySensitive: true, doc: 'denies access' }) });
     expect(readConfig(secured, new Map([['loked', 'true']]), 'secured.conf').misspelt).toMatchObject({
-      ...{ code: 'CONFIG_INVALID', key: 'loked', hint: 'did you mean locked?' },
+      code: 'CONFIG_INVALID',
+      key: 'loked',
+      hint: 'did you mean locked?',
     });
   });
 

@@ -69,11 +69,15 @@ export function readConfig(
     if (spec === undefined) {
       const nearest = nearestKey(key, known.keys());
       const securityKey = isSuperseded(key, properties) ? undefined : securityKeyIn(key, text);
-      if (nearest !== undefined && known.get(nearest)?.securitySensitive)
+      if (nearest !== undefined && known.get(nearest)?.securitySensitive) {
         misspelt ??= misspeltSecurityKeyError(key, nearest, source);
-      else if (securityKey !== undefined) misspelt ??= unknownSecurityKeyError(securityKey, source);
-      else if (nearest === undefined) unknownKeys.push(key);
-      else warnings.push(`unknown key ${key} in ${source} is ignored; did you mean ${nearest}?`);
+      } else if (securityKey !== undefined) {
+        misspelt ??= unknownSecurityKeyError(securityKey, source);
+      } else if (nearest === undefined) {
+        unknownKeys.push(key);
+      } else {
+        warnings.push(`unknown key ${key} in ${source} is ignored; did you mean ${nearest}?`);
+      }
       continue;
     }
     const { value, warning } = readValue(key, spec, text, source);

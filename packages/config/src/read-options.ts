@@ -9,9 +9,9 @@ import type { AnySchema } from './schema';
 export type Options<T> = { readonly [K in keyof T]?: T[K] | undefined };
 
 /**
- * Completes the options that a program passes to a server with their defaults, and checks them like the values in a file.
- * An unknown key is only a warning in a file, which several servers may share. Here it is an error, because a program
- * that passes `authenticationEnabled` to a server that does not read it would otherwise run unprotected.
+ * Completes the options that a program passes to a server with their defaults, and checks them like the values in a
+ * file. An unknown key is only a warning in a file, which several servers may share. Here it is an error, because a
+ * program that passes `authenticationEnabled` to a server that does not read it would otherwise run unprotected.
  *
  * @param source names the options in errors, such as `the options of NameServer`
  * @returns a new object with a value for every key of `schemas`

@@ -1,4 +1,6 @@
-/** Includes the names of other releases and common variants. `enableACL` is the proxy's switch in early 5.x releases. */
+/**
+ * Includes the names of other releases and common variants. `enableACL` is the proxy's switch in early 5.x releases.
+ */
 const SWITCH =
   /(acl|authentication|authorization)Enabled?|enable(acl|authentication|authorization)|tls\.(server\.mode|enable)/;
 const TURNED_ON = new RegExp(`(${SWITCH.source})\\W+(?:true|enforcing)\\b`, 'i');

@@ -58,7 +58,10 @@ export function storePaths(
   };
 }
 
-/** Directory of the controller's Raft log; its default depends on controllerType, as in RocketMQ. @source ControllerConfig */
+/**
+ * Directory of the controller's Raft log; its default depends on controllerType, as in RocketMQ.
+ * @source ControllerConfig
+ */
 export function controllerStorePath(
   config: { readonly controllerStorePath: string | undefined; readonly controllerType: string },
   homeDir: string,
@@ -66,7 +69,10 @@ export function controllerStorePath(
   return config.controllerStorePath ?? `${homeDir}/${config.controllerType}Controller`;
 }
 
-/** Directory of one controller's Raft store. Several controllers may be given the same controllerStorePath, as with DLedger. */
+/**
+ * Directory of one controller's Raft store. Several controllers may be given the same controllerStorePath, as with
+ * DLedger.
+ */
 export function controllerRaftPath(
   config: Parameters<typeof controllerStorePath>[0],
   homeDir: string,

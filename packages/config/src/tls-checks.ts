@@ -50,6 +50,7 @@ export function rejectIncompleteKeyPair(config: NetworkConfig): void {
   const pair = ['tls.server.certPath', 'tls.server.keyPath'] as const;
   const key = pair.find((one) => config[one] !== undefined);
   const missing = pair.find((one) => config[one] === undefined);
-  if (key !== undefined && missing !== undefined)
+  if (key !== undefined && missing !== undefined) {
     throw new ConfigError('CONFIG_INVALID', `${key} would have no effect alone`, { key, hint: `also set ${missing}` });
+  }
 }

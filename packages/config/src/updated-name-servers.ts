@@ -3,7 +3,8 @@ import { parseProperties } from './properties';
 
 /**
  * Follows a broker's `namesrvAddr` from another process, through the file to which the broker writes its updates.
- * @returns a function that reads the file. It returns the initial value, which may come from `-n`, until the file's has changed
+ * @returns a function that reads the file. It returns the initial value, which may come from `-n`, until the file's has
+ * changed
  */
 export function updatedNameServers(
   { files, log }: Pick<Host, 'files' | 'log'>,

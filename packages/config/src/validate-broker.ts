@@ -53,12 +53,13 @@ export function validateBroker(config: ValidatedKeys): string[] {
 
 function checkMode(config: ValidatedKeys): void {
   if (!config.enableControllerMode) {
-    if (config.enableDLegerCommitLog)
+    if (config.enableDLegerCommitLog) {
       throw invalid(
         'enableDLegerCommitLog',
         'is not supported',
         'use enableControllerMode=true for automatic failover',
       );
+    }
     return;
   }
   for (const key of ['enableDLegerCommitLog', 'duplicationEnable'] as const) {
@@ -107,12 +108,13 @@ function checkPorts(config: ValidatedKeys): void {
   const { listenPort, fastPort, haPort } = brokerAddresses(config);
   if (haPort > 65535) throw invalid('listenPort', `${listenPort} leaves no HA port above it`, 'set haListenPort');
   const clash = haPort !== 0 && (haPort === listenPort || haPort === fastPort);
-  if (clash)
+  if (clash) {
     throw invalid(
       'haListenPort',
       `${haPort} is taken by ${haPort === listenPort ? 'listenPort' : 'the fast port (listenPort - 2)'}`,
       'choose another',
     );
+  }
 }
 
 function warningsFor(config: ValidatedKeys): string[] {

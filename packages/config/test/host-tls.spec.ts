@@ -23,7 +23,14 @@ function setUp(given: string, files: Record<string, string> = {}) {
     } as unknown as Files,
   };
   const tls = new ConfiguredTls(host, readNetworkConfig(host, parseProperties(given), 'x.conf'));
-  return { tls, disk, logged, pass: (ms: number) => (nowMs += ms) };
+  return {
+    tls,
+    disk,
+    logged,
+    pass: (ms: number) => {
+      nowMs += ms;
+    },
+  };
 }
 
 const PAIR = 'tls.server.certPath=/cert\ntls.server.keyPath=/key\n';
@@ -142,7 +149,9 @@ describe('TLS from configuration keys', () => {
 
   it('reloads a renewed certificate for the same key immediately', () => {
     const pair = newKeyPair();
-    const [first, renewed, other] = [selfSigned(pair), selfSigned(pair), selfSigned()];
+    const first = selfSigned(pair);
+    const renewed = selfSigned(pair);
+    const other = selfSigned();
     const { tls, disk, pass } = setUp(PAIR, { '/cert': first.cert, '/key': first.key });
     for (const [found, expected] of [
       [renewed, renewed],

@@ -36,8 +36,9 @@ function sourceText(isElsewhere = /^$/): string {
  */
 function namesRead(text: string): Set<string> {
   const read = new Set([...text.matchAll(/\.(\w+)|'(\w+)'/g)].map(([, member, quoted]) => member ?? quoted ?? ''));
-  for (const [, pattern = ''] of text.matchAll(/\{((?:[^{}]|\{\})*)\}\s*(?::[^=;)]*)?(?:=[^>]|\)\s*(?::|=>))/g))
+  for (const [, pattern = ''] of text.matchAll(/\{((?:[^{}]|\{\})*)\}\s*(?::[^=;)]*)?(?:=[^>]|\)\s*(?::|=>))/g)) {
     for (const [name] of pattern.matchAll(/\w+/g)) read.add(name);
+  }
   return read;
 }
 

@@ -48,8 +48,14 @@ async function buildUi() {
     loader: { '.svg': 'copy', '.woff2': 'file' },
     tsconfig: 'tsconfig.ui.json',
     target: ['chrome123', 'firefox120', 'safari17.5'],
-    ...{ bundle: true, minify: true, format: 'esm', charset: 'utf8', legalComments: 'none' },
-    ...{ write: false, metafile: true, logLevel: 'warning' },
+    bundle: true,
+    minify: true,
+    format: 'esm',
+    charset: 'utf8',
+    legalComments: 'none',
+    write: false,
+    metafile: true,
+    logLevel: 'warning',
   });
   rmSync(OUTPUT, { recursive: true, force: true });
   mkdirSync(join(OUTPUT, 'assets'), { recursive: true });
@@ -58,8 +64,9 @@ async function buildUi() {
   const page = readFileSync(join(SOURCES, 'index.html'), 'utf8').replace(/asset:(\.\w+)/g, (_, one) => urlOf(one));
   writeFileSync(join(OUTPUT, 'index.html'), page);
   mkdirSync(join(OUTPUT, 'help'));
-  for (const [language, html] of await helpPages(urlOf('.css'), urlOf('.svg')))
+  for (const [language, html] of await helpPages(urlOf('.css'), urlOf('.svg'))) {
     writeFileSync(join(OUTPUT, `help/${language}.html`), html);
+  }
   writeFileSync(join(OUTPUT, 'LICENSES.txt'), licensesOf(Object.keys(metafile.inputs)).join('\n\n'));
 }
 

@@ -31,8 +31,9 @@ function port(text: string): number {
 
 function httpsOf({ httpsCert, httpsKey }: Flags): { cert: Buffer; key: Buffer } | undefined {
   if (httpsCert === undefined && httpsKey === undefined) return undefined;
-  if (httpsCert === undefined || httpsKey === undefined)
+  if (httpsCert === undefined || httpsKey === undefined) {
     throw new ConsoleError('BAD_OPTION', '--httpsCert and --httpsKey must be given together');
+  }
   return { cert: readFileSync(httpsCert), key: readFileSync(httpsKey) };
 }
 
@@ -42,7 +43,14 @@ async function run(flags: Flags): Promise<void> {
   const https = httpsOf(flags);
   const log = pinoLog('mqconsole');
   const running = await startConsole({
-    ...{ nameServers, controllers, host, port, login, readOnly, https, log },
+    nameServers,
+    controllers,
+    host,
+    port,
+    login,
+    readOnly,
+    https,
+    log,
     ...(tls && { tls }),
     // With login, the credentials in the environment and in tools.yml are mqadmin's alone.
     ...(credentials && !login && { credentials }),
@@ -52,11 +60,13 @@ async function run(flags: Flags): Promise<void> {
       .filter(Boolean),
     allowedHosts: flags.allowedHosts?.split(',').map((name) => name.trim()),
   });
-  if (https === undefined && !isLoopback(host))
+  if (https === undefined && !isLoopback(host)) {
     log.warn({ host }, 'passwords are sent unencrypted: use --httpsCert, or a proxy that terminates TLS');
+  }
   process.stdout.write(`console: ${running.url}\n`);
-  for (const signal of ['SIGINT', 'SIGTERM'] as const)
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => void running.stop().finally(() => process.exit(0)));
+  }
 }
 
 ignoreClosedPipes();

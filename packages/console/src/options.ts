@@ -15,7 +15,9 @@ export interface ConsoleOptions extends ClusterAccess {
   readonly port?: number | undefined;
   /** Users log in with their cluster account, and their requests are signed with it. Excludes `credentials`. */
   readonly login?: boolean | undefined;
-  /** `host:port` of the remoting port of each proxy to show. Proxies register nowhere, so the console cannot find them. */
+  /**
+   * `host:port` of the remoting port of each proxy to show. Proxies register nowhere, so the console cannot find them.
+   */
   readonly proxies?: readonly string[] | undefined;
   /** Rejects every change, for all users. */
   readonly readOnly?: boolean | undefined;

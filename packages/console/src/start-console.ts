@@ -20,8 +20,9 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   const { host = '127.0.0.1', port = CONSOLE_PORT, log = silentLog } = options;
   checkExposure({ ...options, host });
   const malformed = options.proxies?.find((address) => !/^[^\s,;/]+:\d{1,5}$/.test(address));
-  if (malformed !== undefined)
+  if (malformed !== undefined) {
     throw new ConsoleError('BAD_OPTION', `expected host:port for a proxy, found "${malformed}"`);
+  }
   const app = await createApp(options, log);
   try {
     await app.listen({ host, port });

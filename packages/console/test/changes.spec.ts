@@ -8,7 +8,9 @@ const RESET = { group: 'billing', topic: 'orders', to: 'end' };
 /** Replica groups `a` and `b`, of which `a` has the topic `orders` and the group `billing`. */
 function cluster(registered = ['a', 'b'], brokerIdOfB = 0) {
   const brokers = registered.map((name) => ({
-    ...{ cluster: 'main', brokerName: name, address: name },
+    cluster: 'main',
+    brokerName: name,
+    address: name,
     brokerId: name === 'b' ? brokerIdOfB : 0,
   }));
   const change = jest.fn(async (..._: unknown[]) => 1);
@@ -21,12 +23,15 @@ function cluster(registered = ['a', 'b'], brokerIdOfB = 0) {
       masters: async () => brokers.slice(0, 1),
       config: async () => TOPIC,
       configsOf: async () => [{ address: 'a', config: TOPIC }],
-      ...{ save: change, delete: change },
+      save: change,
+      delete: change,
     },
     groups: {
       configs: async (address: string) =>
         address === 'a' ? ['billing', 'TOOLS_CONSUMER'].map((groupName) => ({ groupName, ...GROUP })) : [],
-      ...{ save: change, delete: change, deleteTopics: change },
+      save: change,
+      delete: change,
+      deleteTopics: change,
     },
     offsets: { previewReset: async () => [], planReset: async () => ({ apply: change }) },
     access: { updateUser: change, deleteUser: change },
@@ -77,7 +82,8 @@ it('keeps the group that records redrives', () =>
   expect(cluster().run('deleteGroup', { name: 'TOOLS_CONSUMER' })).rejects.toThrow('redriven'));
 
 it('runs one redrive of a group at a time, over all users', async () => {
-  const [ann, bob] = [cluster(), cluster()];
+  const ann = cluster();
+  const bob = cluster();
   const input = { group: 'billing', max: 1 };
   ann.change.mockRejectedValue(new Error('timeout'));
   expect(await Promise.allSettled([ann.run('redrive', input), bob.run('redrive', input)])).toMatchObject([

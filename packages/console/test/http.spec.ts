@@ -7,8 +7,9 @@ import { actions, queries } from '../src/api';
 
 let running: RunningConsole;
 /** No cluster: every rule here must hold before one is asked. */
-const start = async (options: Partial<ConsoleOptions>): Promise<void> =>
-  void (running = await startConsole({ nameServers: '127.0.0.1:1', port: 0, ...options }));
+const start = async (options: Partial<ConsoleOptions>): Promise<void> => {
+  running = await startConsole({ nameServers: '127.0.0.1:1', port: 0, ...options });
+};
 afterEach(() => running.stop());
 
 const get = (path: string, headers = {}) => fetch(`${running.url}${path}`, { headers });
@@ -70,8 +71,9 @@ it('sends the content security policy with every response, and no file outside t
 
 it('reads no large body without a session', async () => {
   await start({ login: true });
-  for (const name of ['login', 'logout', 'none'])
+  for (const name of ['login', 'logout', 'none']) {
     expect(await (await post(name, { text: 'x'.repeat(10_000) })).text()).toContain('too large');
+  }
 });
 
 it('reads a large message, and the live tail position of 2,048 queues', async () => {
@@ -97,7 +99,9 @@ it.each(['http', 'https'])('closes an %s connection with many unanswered request
   socket.write(`${head}\r\n`);
   expect(String(await once(socket, 'data'))).toContain('200 OK');
   let text = '';
-  socket.on('data', (bytes) => (text += String(bytes)));
+  socket.on('data', (bytes) => {
+    text += String(bytes);
+  });
   socket.write(`${`${head}\r\n`.repeat(200)}${head}Connection: close\r\n\r\n`);
   await new Promise((resolve) => socket.once('close', resolve));
   expect(text.split('200 OK').length).toBeLessThan(100);

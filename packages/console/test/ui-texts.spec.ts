@@ -7,8 +7,9 @@ describe('the Chinese texts', () => {
   const placeholdersOf = (text: string) => text.match(/\{\w+\}/g)?.sort();
 
   it('have the placeholders of the English ones', () => {
-    for (const [english, text] of Object.entries(chinese))
+    for (const [english, text] of Object.entries(chinese)) {
       expect(placeholdersOf(text)).toEqual(placeholdersOf(english));
+    }
   });
 
   it('are all used', () => {

@@ -17,12 +17,16 @@ export const language = preference(
   'language',
   ['en', 'zh-CN'],
   navigator.language.startsWith('zh') ? 'zh-CN' : 'en',
-  (value) => (root.lang = value),
+  (value) => {
+    root.lang = value;
+  },
 );
 
 export const theme = preference(
   'theme',
   ['light', 'dark'],
   matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light',
-  (value) => (root.style.colorScheme = value),
+  (value) => {
+    root.style.colorScheme = value;
+  },
 );

@@ -78,7 +78,8 @@ function method<Request extends object, Response>(
   input: string,
   output: string,
 ): Method<Request, Response> {
-  const [request, response] = [root.lookupType(input), root.lookupType(output)];
+  const request = root.lookupType(input);
+  const response = root.lookupType(output);
   return {
     path: `/etcdserverpb.${name}`,
     encode: (message) => Buffer.from(request.encode(request.fromObject(message)).finish()),

@@ -55,7 +55,8 @@ export function etcdConsensus(
 
 /**
  * `Consensus` on etcd, without local data. One loop does all work, one request at a time: the leader appends the queued
- * proposals as one entry; otherwise the controller reads new entries and the leader key, and campaigns if there is none.
+ * proposals as one entry; otherwise the controller reads new entries and the leader key, and campaigns if there is
+ * none.
  */
 export class EtcdConsensus implements Consensus {
   readonly externalStore = 'etcd';
@@ -94,12 +95,14 @@ export class EtcdConsensus implements Consensus {
     );
     this.group = controllerPeers(this.config);
     const settings = controllerEtcd(this.config);
-    if (settings === undefined)
+    if (settings === undefined) {
       throw new ConfigError('CONFIG_INVALID', 'expected controllerConsensus=etcd, found raft');
+    }
     const { controllerEtcdPrefix: prefix, controllerEtcdLeaseSecs: leaseSeconds } = this.config;
     const keys = keysUnder(`${prefix.replace(/\/$/, '')}/${this.group.group}/`);
     const configured = new GrpcEtcdClient(host, settings);
-    const etcd = (this.etcd = options.client?.(configured) ?? configured);
+    const etcd = options.client?.(configured) ?? configured;
+    this.etcd = etcd;
     const changed = (): void => this.announce();
     this.log = new EtcdLog(host, etcd, keys, state);
     this.election = new Election(host, { etcd, key: keys.leader, self: this.group.self, leaseSeconds, changed });
@@ -188,7 +191,12 @@ export class EtcdConsensus implements Consensus {
   private async append(writer: LeaderRecord): Promise<number> {
     const isRetry = this.inDoubt.length > 0;
     let bytes = 0;
-    if (!isRetry) this.inDoubt = this.proposals.take((data) => (bytes += data.length) <= MAX_VALUE_BYTES);
+    if (!isRetry) {
+      this.inDoubt = this.proposals.take((data) => {
+        bytes += data.length;
+        return bytes <= MAX_VALUE_BYTES;
+      });
+    }
     const batch = this.inDoubt;
     const reads = this.reads.peek();
     const commands = batch.map(({ request }) => request);
@@ -270,8 +278,9 @@ export class EtcdConsensus implements Consensus {
   }
 
   private abandonInDoubt(): void {
-    for (const proposal of this.inDoubt.splice(0))
+    for (const proposal of this.inDoubt.splice(0)) {
       proposal.reject(new EtcdError('OUTCOME_UNKNOWN', 'this controller stepped down before etcd responded'));
+    }
   }
 
   private idleMs(): number {

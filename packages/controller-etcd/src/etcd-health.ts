@@ -52,11 +52,15 @@ export class EtcdHealth {
   metrics(): Metric[] {
     return [
       {
-        ...{ name: 'batonmq_etcd_usable', kind: 'gauge', help: '0 while this controller cannot read or write etcd' },
+        name: 'batonmq_etcd_usable',
+        kind: 'gauge',
+        help: '0 while this controller cannot read or write etcd',
         read: () => (this.problems.size === 0 ? 1 : 0),
       },
       {
-        ...{ name: 'batonmq_etcd_failures_total', kind: 'counter', help: 'failed attempts to read or write etcd' },
+        name: 'batonmq_etcd_failures_total',
+        kind: 'counter',
+        help: 'failed attempts to read or write etcd',
         read: () => this.failures,
       },
     ];

@@ -163,7 +163,8 @@ export class EtcdLog {
 
   private async read() {
     const { keys } = this;
-    const [from, end] = [keys.entry(this.position.index + 1), keys.entry(Number.MAX_SAFE_INTEGER)];
+    const from = keys.entry(this.position.index + 1);
+    const end = keys.entry(Number.MAX_SAFE_INTEGER);
     const { results } = await this.etcd.transact({
       success: [
         { kind: 'get', key: keys.leader },
@@ -194,8 +195,9 @@ export class EtcdLog {
         ],
       });
       const [current, chunk] = results.map(([first]) => first);
-      if (current === undefined || !isSamePosition(decodeRecord<Manifest>(current).position, position))
+      if (current === undefined || !isSamePosition(decodeRecord<Manifest>(current).position, position)) {
         throw new EtcdError('ETCD_UNAVAILABLE', `the snapshot at ${position.index} was replaced while it was read`);
+      }
       if (chunk === undefined) throw corrupt(`${this.keys.chunk(position.index, at)} is missing`);
       parts.push(chunk.value);
     }

@@ -10,11 +10,14 @@ const CHANNEL_OPTIONS = {
 };
 /** etcd hashes the password, which takes far longer than other requests. */
 const AUTHENTICATION_TIMEOUT_MS = 10_000;
-/** A wrong password is remembered for this long: retries would overload etcd, and time out instead of naming the cause. */
+/**
+ * A wrong password is remembered for this long: retries would overload etcd, and time out instead of naming the cause.
+ */
 const WRONG_PASSWORD_MS = 5000;
 /**
- * The statuses that a new token may resolve. A token that has expired, or whose member has restarted, is UNAUTHENTICATED.
- * One from before a change of users or roles is INVALID_ARGUMENT, or UNKNOWN in early releases of etcd 3.4.
+ * The statuses that a new token may resolve. A token that has expired, or whose member has restarted, is
+ * UNAUTHENTICATED. One from before a change of users or roles is INVALID_ARGUMENT, or UNKNOWN in early releases of etcd
+ * 3.4.
  */
 const STALE_TOKEN: readonly status[] = [status.UNAUTHENTICATED, status.INVALID_ARGUMENT, status.UNKNOWN];
 
@@ -70,7 +73,8 @@ export class EtcdMember {
       this.token = undefined;
       this.retryAtMs = Infinity;
     }
-    return (this.token ??= this.authenticate(user));
+    this.token ??= this.authenticate(user);
+    return this.token;
   }
 
   private authenticate({ username: name, password }: NonNullable<EtcdSettings['user']>): Promise<string> {

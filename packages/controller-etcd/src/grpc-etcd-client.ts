@@ -81,8 +81,9 @@ export class GrpcEtcdClient implements EtcdClient {
       const error = classify(endpoint, cause);
       if (error.code !== 'ETCD_UNAVAILABLE') throw error;
       if (this.current === at) this.current = (at + 1) % endpoints.length;
-      if (!this.failing.has(endpoint))
+      if (!this.failing.has(endpoint)) {
         log.info({ endpoint, error: textOf(cause) }, 'a request to an etcd member failed');
+      }
       this.failing.add(endpoint);
       throw error;
     }

@@ -23,8 +23,9 @@ export class PendingRequests<Request, Result> {
   /** @throws EtcdError TIMEOUT; DROPPED if the queue is full */
   add(request: Request, timeoutMs: number): Promise<Result> {
     return new Promise((resolve, reject) => {
-      if (this.queued.size >= MAX_PENDING)
+      if (this.queued.size >= MAX_PENDING) {
         throw new EtcdError('DROPPED', `${MAX_PENDING} requests are waiting for etcd`);
+      }
       const settle =
         <T>(finish: (value: T) => void) =>
         (value: T): void => {

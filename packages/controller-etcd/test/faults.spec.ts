@@ -7,7 +7,9 @@ const puts = (transaction: Transaction | undefined, part: string): boolean =>
   transaction?.success.some(({ kind, key }) => kind === 'put' && key.includes(part)) === true;
 
 let group: TestGroup;
-beforeEach(() => void (group = new TestGroup().start(...IDS)));
+beforeEach(() => {
+  group = new TestGroup().start(...IDS);
+});
 
 describe('the lease', () => {
   it('fences a leader that has not noticed its expiry', async () => {

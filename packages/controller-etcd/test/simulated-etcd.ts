@@ -42,7 +42,8 @@ export class SimulatedEtcd {
       transact: (transaction) => call(() => this.transact(transaction), transaction),
       grantLease: (ttlSeconds) =>
         call(() => {
-          const [id, ttlMs] = [String(++this.revision), ttlSeconds * 1000];
+          const id = String(++this.revision);
+          const ttlMs = ttlSeconds * 1000;
           this.leases.set(id, { ttlMs, expiresMs: this.world.now() + ttlMs });
           return { id, ttlMs };
         }),
@@ -69,14 +70,16 @@ export class SimulatedEtcd {
   private transact({ conditions = [], success, failure = [] }: Transaction) {
     const puts = success.filter((operation) => operation.kind === 'put');
     if (puts.length > 0 && this.writeError !== undefined) throw this.writeError;
-    if (puts.reduce((sum, { value }) => sum + value.length, 0) > MAX_REQUEST_BYTES)
+    if (puts.reduce((sum, { value }) => sum + value.length, 0) > MAX_REQUEST_BYTES) {
       throw new EtcdError('ETCD_REJECTED', 'request is too large');
+    }
     const succeeded = conditions.every(({ key, value }) => {
       const stored = this.keys.get(key)?.value;
       return value === undefined ? stored === undefined : stored?.equals(value) === true;
     });
-    if (succeeded && puts.some(({ leaseId }) => leaseId !== undefined && !this.leases.has(leaseId)))
+    if (succeeded && puts.some(({ leaseId }) => leaseId !== undefined && !this.leases.has(leaseId))) {
       throw new EtcdError('ETCD_UNAVAILABLE', 'requested lease not found');
+    }
     this.revision += 1;
     return { succeeded, results: (succeeded ? success : failure).map((operation) => this.run(operation)) };
   }

@@ -20,10 +20,13 @@ async function simulate(group: TestGroup): Promise<void> {
   etcd.fault = () => (chance(0.03) ? pick(FAULTS) : 'none');
   for (let step = 0; step < 1500; step++) {
     for (const { id, consensus, state } of group.leaders) {
-      const [command, before] = [`${id}-${step}`, highest];
+      const command = `${id}-${step}`;
+      const before = highest;
       if (chance(0.5)) {
         consensus.readIndex().then(
-          () => (staleReads += Number(state.commands.length < before)),
+          () => {
+            staleReads += Number(state.commands.length < before);
+          },
           () => {},
         );
       } else {
@@ -37,9 +40,11 @@ async function simulate(group: TestGroup): Promise<void> {
       }
     }
     const id = pick(IDS);
-    if (chance(0.02)) etcd.revokeAll();
-    else if (chance(0.006)) world.machine(id).freeze(world.random.next() * 6000);
-    else if (chance(0.005)) {
+    if (chance(0.02)) {
+      etcd.revokeAll();
+    } else if (chance(0.006)) {
+      world.machine(id).freeze(world.random.next() * 6000);
+    } else if (chance(0.005)) {
       group.kill(id);
       group.start(id);
     }

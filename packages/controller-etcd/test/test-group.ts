@@ -12,7 +12,9 @@ export class Journal implements ReplicatedState {
   commands: string[] = [];
   apply = (data: Buffer): Buffer => Buffer.from(String(this.commands.push(data.toString())));
   snapshot = (): Buffer => Buffer.from(JSON.stringify(this.commands));
-  restore = (snapshot: Buffer): void => void (this.commands = JSON.parse(snapshot.toString()) as string[]);
+  restore = (snapshot: Buffer): void => {
+    this.commands = JSON.parse(snapshot.toString()) as string[];
+  };
 }
 
 export interface Member {
@@ -89,8 +91,12 @@ export class TestGroup implements ConsensusFixture {
   async outcome(work: Promise<unknown>): Promise<string> {
     let outcome: string | undefined;
     work.then(
-      () => (outcome = 'ok'),
-      (error: unknown) => (outcome = codeOf(error) ?? String(error)),
+      () => {
+        outcome = 'ok';
+      },
+      (error: unknown) => {
+        outcome = codeOf(error) ?? String(error);
+      },
     );
     await this.until('a call returns', () => outcome !== undefined);
     return outcome as string;

@@ -168,7 +168,9 @@ class Group {
     const started = ids.map((id) => {
       const state = new Journal();
       const member: Member = { id, state, consensus: this.fixture.create(id, state) };
-      member.consensus.onRoleChange(({ leaderId }) => (member.announced = leaderId));
+      member.consensus.onRoleChange(({ leaderId }) => {
+        member.announced = leaderId;
+      });
       this.members.set(id, member);
       return member.consensus.start();
     });
@@ -207,16 +209,18 @@ class Group {
     const leader = await this.leader();
     const outcomes = await this.settle(Promise.all(commands.map((command) => this.propose(leader, command))));
     const retries = commands.filter((_, at) => outcomes[at] !== 'ok').map((command) => `${command}'`);
-    if (retries.length > 0 && attempt === 5)
+    if (retries.length > 0 && attempt === 5) {
       throw new Error(`proposals keep failing: ${[...new Set(outcomes)].join()}`);
+    }
     if (retries.length > 0) await this.commit(retries, attempt + 1);
   }
 
   /** Checks the leader's state against all promises, and waits until every member has that state. */
   async converge(): Promise<void> {
     let leader = await this.leader();
-    while ((await this.settle(outcomeOf(leader.consensus.readIndex(TIMEOUT_MS)))) === 'NOT_LEADER')
+    while ((await this.settle(outcomeOf(leader.consensus.readIndex(TIMEOUT_MS)))) === 'NOT_LEADER') {
       leader = await this.leader();
+    }
     const { commands } = leader.state;
     same('the number of distinct commands', new Set(commands).size, commands.length);
     same('the applied commands that were rejected', commands.filter((one) => this.rejected.has(one)).join(), '');
@@ -230,7 +234,9 @@ class Group {
 
   async settle<T>(work: Promise<T>): Promise<T> {
     let isDone = false;
-    const finish = (): void => void (isDone = true);
+    const finish = (): void => {
+      isDone = true;
+    };
     work.then(finish, finish);
     await this.fixture.until('a call returns', () => isDone);
     return work;

@@ -27,7 +27,10 @@ export interface ControllerMember {
   readonly learner: boolean;
 }
 
-/** The consensus engine that a controller depends on. `raftConsensus` is the built-in implementation. `@batonmq/controller/conformance` tests others. */
+/**
+ * The consensus engine that a controller depends on. `raftConsensus` is the built-in implementation.
+ * `@batonmq/controller/conformance` tests others.
+ */
 export interface Consensus extends Lifecycle {
   /** Names the service that holds the state, if the controllers do not. They then need no quorum of their own. */
   readonly externalStore?: string;

@@ -177,9 +177,9 @@ export class Controller implements Lifecycle {
   }
 
   /**
-   * Calls `listener` when an election of a master has become final. Only the controller leader does so, so subscribe on every
-   * controller to hear of each election once. An election that is committed while the leader changes may be missed;
-   * `mqadmin electionHistory` has the complete history. A listener's exception is logged.
+   * Calls `listener` when an election of a master has become final. Only the controller leader does so, so subscribe on
+   * every controller to hear of each election once. An election that is committed while the leader changes may be
+   * missed; `mqadmin electionHistory` has the complete history. A listener's exception is logged.
    * @returns a function that unsubscribes
    */
   onElection(listener: (election: Election) => unknown): Cancel {
@@ -324,7 +324,9 @@ export class Controller implements Lifecycle {
     const failover = new Failover(host, scope, machine, liveness, consensus, executor, settings, counters);
     const history = new HistoryRecorder(host, scope, { machine, liveness, consensus });
     this.leadership = { term, scope, failover, history };
-    scope.onEnd(() => (this.leadership = undefined));
+    scope.onEnd(() => {
+      this.leadership = undefined;
+    });
     failover.start();
     history.start();
     new PreferredMasters(host, scope, {

@@ -23,12 +23,13 @@ export interface ElectionChoice {
  * Chooses the successor of a failed master, for example by its zone. It runs on the controller leader, and must be
  * synchronous and fast, because the group has no master meanwhile.
  *
- * A policy can neither lose a message nor prevent a failover. If it throws or returns anything but a candidate's id, the
- * controller logs an error and elects the first candidate. It is not asked for a group's first master, for an operator's or an
- * unclean election, or when `brokerElectionPriority` moves the role back to a preferred broker.
+ * A policy can neither lose a message nor prevent a failover. If it throws or returns anything but a candidate's id,
+ * the controller logs an error and elects the first candidate. It is not asked for a group's first master, for an
+ * operator's or an unclean election, or when `brokerElectionPriority` moves the role back to a preferred broker.
  *
  * @returns the `brokerId` of one candidate, or undefined for the built-in choice
- * @example const sameZone: ElectionPolicy = ({ candidates }) => candidates.find((one) => one.address.startsWith('10.1.'))?.brokerId;
+ * @example const sameZone: ElectionPolicy = ({ candidates }) => candidates.find((one) =>
+ * one.address.startsWith('10.1.'))?.brokerId;
  * @source ElectPolicy
  */
 export type ElectionPolicy = (choice: ElectionChoice) => number | undefined;

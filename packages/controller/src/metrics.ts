@@ -25,11 +25,15 @@ export function controllerMetrics({
 }: Sources): readonly Metric[] {
   return [
     {
-      ...{ name: 'role', kind: 'gauge', help: '0 unknown, 1 candidate, 2 follower, 3 leader' },
+      name: 'role',
+      kind: 'gauge',
+      help: '0 unknown, 1 candidate, 2 follower, 3 leader',
       read: () => ROLES[status().role] ?? 0,
     },
     {
-      ...{ name: 'active_broker_num', kind: 'gauge', help: 'brokers that are alive, by their group' },
+      name: 'active_broker_num',
+      kind: 'gauge',
+      help: 'brokers that are alive, by their group',
       *read() {
         const groups = new Map<string, { labels: Labels; value: number }>();
         for (const { clusterName: cluster, brokerName: broker_set } of liveness.living()) {
@@ -41,56 +45,78 @@ export function controllerMetrics({
       },
     },
     {
-      ...{ name: 'request_total', kind: 'counter', help: 'requests handled' },
+      name: 'request_total',
+      kind: 'counter',
+      help: 'requests handled',
       *read() {
-        for (const [request_type, totals] of counters.requests)
-          for (const [request_handle_status, value] of Object.entries(totals))
+        for (const [request_type, totals] of counters.requests) {
+          for (const [request_handle_status, value] of Object.entries(totals)) {
             yield { labels: { request_type, request_handle_status }, value };
+          }
+        }
       },
     },
     {
-      ...{ name: 'request_latency', kind: 'histogram', unit: 'microseconds', bounds: LATENCY_BUCKETS_US },
+      name: 'request_latency',
+      kind: 'histogram',
+      unit: 'microseconds',
+      bounds: LATENCY_BUCKETS_US,
       help: 'duration of successful requests',
       *read() {
-        for (const [request_type, { buckets, sumUs }] of counters.latencies)
+        for (const [request_type, { buckets, sumUs }] of counters.latencies) {
           yield { labels: { request_type }, buckets, sum: sumUs };
+        }
       },
     },
     {
-      ...{ name: 'election_total', kind: 'counter', help: 'elections of masters, by their result' },
+      name: 'election_total',
+      kind: 'counter',
+      help: 'elections of masters, by their result',
       *read() {
         const { sets } = status();
-        for (const [broker_set, results] of counters.elections)
-          for (const [election_result, value] of Object.entries(results))
+        for (const [broker_set, results] of counters.elections) {
+          for (const [election_result, value] of Object.entries(results)) {
             yield { labels: { cluster: sets.get(broker_set)?.clusterName, broker_set, election_result }, value };
+          }
+        }
       },
     },
     {
-      ...{ name: 'batonmq_elections_total', kind: 'counter', help: 'elections that were accepted, by their cause' },
+      name: 'batonmq_elections_total',
+      kind: 'counter',
+      help: 'elections that were accepted, by their cause',
       *read() {
         for (const [cause, value] of failoverStats.elections) yield { labels: { cause }, value };
       },
     },
     {
-      ...{ name: 'batonmq_without_master', kind: 'histogram', unit: 'seconds', bounds: FAILOVER_BUCKETS_S },
+      name: 'batonmq_without_master',
+      kind: 'histogram',
+      unit: 'seconds',
+      bounds: FAILOVER_BUCKETS_S,
       help: 'time from the loss of a master until its successor serves, measured by the controller leader',
       read: () => [failoverStats.durations],
     },
     {
-      ...{ name: 'batonmq_group_has_master', kind: 'gauge' },
+      name: 'batonmq_group_has_master',
+      kind: 'gauge',
       help: '0 while a replica group has no live master; reported only by the controller leader',
       *read() {
         const { role, ready, sets } = status();
         if (role !== 'leader' || !ready) return;
-        for (const [broker_set, set] of sets)
+        for (const [broker_set, set] of sets) {
           yield { labels: { cluster: set.clusterName, broker_set }, value: hasMaster(set) ? 1 : 0 };
+        }
       },
     },
     {
-      ...{ name: 'batonmq_group_master_epoch', kind: 'gauge', help: 'grows with each election of a replica group' },
+      name: 'batonmq_group_master_epoch',
+      kind: 'gauge',
+      help: 'grows with each election of a replica group',
       *read() {
-        for (const [broker_set, { clusterName: cluster, masterEpoch }] of status().sets)
+        for (const [broker_set, { clusterName: cluster, masterEpoch }] of status().sets) {
           yield { labels: { cluster, broker_set }, value: masterEpoch };
+        }
       },
     },
   ];

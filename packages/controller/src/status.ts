@@ -4,7 +4,9 @@ import type { ConsensusStatus } from './consensus';
 export interface ReplicaGroupStatus {
   readonly clusterName: string;
   readonly brokerName: string;
-  /** The registered brokers by id, running or not. Each `address` is the `host:port` at which clients reach the broker. */
+  /**
+   * The registered brokers by id, running or not. Each `address` is the `host:port` at which clients reach the broker.
+   */
   readonly members: ReadonlyMap<number, { readonly brokerId: number; readonly address: string }>;
   /** The last elected broker, which may have failed since. Undefined if there is no master. */
   readonly masterBrokerId: number | undefined;

@@ -37,7 +37,8 @@ describe('an untrusted peer that impersonates a broker', () => {
   });
 
   test('cannot keep it alive when another replica has its address', async () => {
-    const [one, two] = [cluster.brokers.get(1), cluster.brokers.get(2)] as [FakeBroker, FakeBroker];
+    const one = cluster.brokers.get(1) as FakeBroker;
+    const two = cluster.brokers.get(2) as FakeBroker;
     pretend(1, one.address);
     await cluster.pass(3000);
     one.vanish(two);

@@ -77,7 +77,10 @@ describe('three controllers', () => {
 
   it("elect the policy's choice, and replay it without the policy", async () => {
     const asked: ElectionChoice[] = [];
-    const cluster = await inSync((choice) => (asked.push(choice), choice.candidates.at(-1)?.brokerId));
+    const cluster = await inSync((choice) => {
+      asked.push(choice);
+      return choice.candidates.at(-1)?.brokerId;
+    });
     expect(await failOver(cluster)).toBe(3);
     const candidates = [2, 3].map((brokerId) => ({ brokerId, address: cluster.brokers.get(brokerId)?.address }));
     expect(asked).toMatchObject([{ brokerName: 'broker-a', candidates }]);

@@ -188,7 +188,13 @@ describe('a master that hangs', () => {
 
   test.each<[string, () => void]>([
     ['is busy for 5 s', () => b2().stall(5000)],
-    ['is busy with a disk that takes 300 ms for a sync', () => (b2().disk.slow(300), b2().stall(5000))],
+    [
+      'is busy with a disk that takes 300 ms for a sync',
+      () => {
+        b2().disk.slow(300);
+        return b2().stall(5000);
+      },
+    ],
     ['is partitioned together with all other brokers', () => cluster.world.partition(['b1', 'b2', 'b3'], IDS)],
   ])('one that %s stays', async (_what, trouble) => {
     expect(await replacedWithin({}, trouble, 8000)).toBeUndefined();

@@ -79,9 +79,14 @@ class Member {
       keys,
       { snapshotEvery: 16 },
       {
-        apply: (data) => (this.applied.push(String(data)), data),
+        apply: (data) => {
+          this.applied.push(String(data));
+          return data;
+        },
         snapshot: () => Buffer.from(JSON.stringify(this.applied)),
-        restore: (bytes) => void (this.applied = JSON.parse(String(bytes)) as string[]),
+        restore: (bytes) => {
+          this.applied = JSON.parse(String(bytes)) as string[];
+        },
       },
     );
     this.controller = new Controller(host, keys, () => this.consensus);
@@ -238,7 +243,8 @@ it(
   async () => {
     await startGroup(3);
     const member = members[0]!;
-    const [store, copy] = [join(member.directory, 'raft-n0'), join(member.directory, 'copy')];
+    const store = join(member.directory, 'raft-n0');
+    const copy = join(member.directory, 'copy');
     await lead(member, false);
     await member.stop();
     fs.cpSync(store, copy, { recursive: true });

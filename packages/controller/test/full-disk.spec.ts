@@ -42,8 +42,12 @@ it('a controller recovers from a full disk with its whole state', async () => {
   const propose = async (text: string): Promise<string> => {
     let outcome = '';
     consensus.propose(Buffer.from(text), 5000).then(
-      () => (outcome = 'done'),
-      () => (outcome = 'rejected'),
+      () => {
+        outcome = 'done';
+      },
+      () => {
+        outcome = 'rejected';
+      },
     );
     await world.run(10_000, () => outcome !== '');
     return outcome;

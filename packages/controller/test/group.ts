@@ -12,7 +12,10 @@ import { decodeSnapshot, encodeSnapshot } from '../src/core/snapshot';
 import { markStale, staleReplicas } from '../src/core/stale-replicas';
 import { addressOf, brokerSet, CLUSTER, NAME } from './sets';
 
-/** The reports of the live brokers, by id. A number is a final log end; in brackets, one that predates the present election. */
+/**
+ * The reports of the live brokers, by id. A number is a final log end; in brackets, one that predates the present
+ * election.
+ */
 export type Ends = Record<number, number | [number] | Partial<LiveBroker>>;
 
 /** The report of a broker that has just registered. */
@@ -32,7 +35,9 @@ export class Group {
     const set = brokerSet({ members: ids, syncStateSet: ids, lastMaster: { brokerId: 1, ackReplicas, epoch: 2 } });
     const members = [...set.members.values()].map((member) => ({
       ...member,
-      ...{ confirmsMastership: true, ackReplicas, ...changes[member.brokerId] },
+      confirmsMastership: true,
+      ackReplicas,
+      ...changes[member.brokerId],
     }));
     this.set = { ...set, members: new Map(members.map((member) => [member.brokerId, member])) };
   }
@@ -48,7 +53,11 @@ export class Group {
 
   view(ends: Ends): LiveView {
     const alive = Object.entries(ends).map(([id, end]) => ({
-      ...{ clusterName: CLUSTER, brokerId: Number(id), epoch: 2, maxOffset: 100, electionPriority: Number(id) },
+      clusterName: CLUSTER,
+      brokerId: Number(id),
+      epoch: 2,
+      maxOffset: 100,
+      electionPriority: Number(id),
       assignedEpoch: Array.isArray(end) ? 2 : this.set.masterEpoch,
       ...(typeof end === 'number' ? { maxOffset: end } : Array.isArray(end) ? { maxOffset: end[0] } : end),
     }));
@@ -110,7 +119,8 @@ export class Group {
   /** Replaces the set by what a snapshot restores. */
   restoreFromSnapshot(): BrokerSet {
     const content = { sets: new Map([[NAME, this.set]]), elections: new ElectionHistory(), cleaned: new Set<string>() };
-    return (this.set = decodeSnapshot(encodeSnapshot(content)).sets.get(NAME) as BrokerSet);
+    this.set = decodeSnapshot(encodeSnapshot(content)).sets.get(NAME) as BrokerSet;
+    return this.set;
   }
 
   private apply(decision: Decision): Decision {

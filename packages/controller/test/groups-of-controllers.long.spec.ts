@@ -52,7 +52,10 @@ test.each([
   ['one', ['n0']],
   ['all', IDS],
 ])('the disk of %s is full once: afterwards the group works again with its whole state', async (_, ids) => {
-  const full = (failure: Error | undefined): void => ids.forEach((id) => (cluster.diskOf(id).failure = failure));
+  const full = (failure: Error | undefined): void =>
+    ids.forEach((id) => {
+      cluster.diskOf(id).failure = failure;
+    });
   full(new Error('no space left on device'));
   const one = cluster.brokers.get(1) as FakeBroker;
   const epoch = cluster.set.syncStateSetEpoch;

@@ -185,11 +185,12 @@ describe('three controllers', () => {
   test('a list without a majority of the voters stops the start, until the former list is back', async () => {
     for (const id of IDS) cluster.killController(id);
     cluster.listed = ['n0'];
-    for (let tries = 0; tries < 2; tries++)
+    for (let tries = 0; tries < 2; tries++) {
       await expect(restart('n0')).rejects.toMatchObject({
         code: 'PEERS_CHANGED',
         message: expect.stringMatching(/no longer names n1, n2.*removeControllerPeer/s),
       });
+    }
     cluster.listed = IDS;
     await restart(...IDS);
     await failsOver();

@@ -5,7 +5,10 @@ import type { LiveView } from '../src/core/live-view';
 import { ControllerStateMachine, decodeOutcome } from '../src/core/state-machine';
 import { addressOf, checkCodeOf, CLUSTER, NAME as brokerName } from './sets';
 
-/** Never change a released entry. A change of the rules needs a new version, while the commands of earlier ones keep their outcomes. */
+/**
+ * Never change a released entry. A change of the rules needs a new version, while the commands of earlier ones keep
+ * their outcomes.
+ */
 const DIGESTS: Record<number, string> = { 2: '6d746d95766e46d5' };
 const IDS = [1, 2, 3];
 
@@ -19,13 +22,15 @@ function nextCommand(machine: ControllerStateMachine, random: Prng): Command {
   } = machine.sets.get(brokerName) ?? {};
   const sometimes = <T>(value: T): T | undefined => (random.chance(0.25) ? value : undefined);
   const alive = IDS.filter(() => random.chance(0.7)).map((brokerId) => ({
-    ...{ clusterName: CLUSTER, brokerId, electionPriority: random.int(2), maxOffset: random.int(3) },
-    ...{ epoch: sometimes(0) ?? lastMaster?.epoch ?? -1, assignedEpoch: sometimes(0) ?? masterEpoch },
-    ...{
-      hasLostTail: sometimes(true),
-      isDamaged: sometimes(true),
-      sinceRestartMs: random.pick([0, 9999, 10_000, undefined]),
-    },
+    clusterName: CLUSTER,
+    brokerId,
+    electionPriority: random.int(2),
+    maxOffset: random.int(3),
+    epoch: sometimes(0) ?? lastMaster?.epoch ?? -1,
+    assignedEpoch: sometimes(0) ?? masterEpoch,
+    hasLostTail: sometimes(true),
+    isDamaged: sometimes(true),
+    sinceRestartMs: random.pick([0, 9999, 10_000, undefined]),
     isStale: sometimes(sometimes(true)),
   }));
   const live: LiveView = { alive, lost: [], isInGracePeriod: random.chance(0.1) };
@@ -73,7 +78,9 @@ function nextCommand(machine: ControllerStateMachine, random: Prng): Command {
 }
 
 it('the commands of a version keep their outcomes', () => {
-  const [machine, random, digest] = [new ControllerStateMachine(), new Prng(1), createHash('sha256')];
+  const machine = new ControllerStateMachine();
+  const random = new Prng(1);
+  const digest = createHash('sha256');
   for (let count = 0; count < 3000; count++) {
     const { code } = decodeOutcome(machine.apply(encodeCommand(nextCommand(machine, random))));
     const { masterBrokerId, masterEpoch, syncStateSet, syncStateSetEpoch, lossyEpoch } =

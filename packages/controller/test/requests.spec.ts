@@ -17,7 +17,10 @@ class TestCluster {
     const peers = `n0-${this.machine.address}:9878;n1-other:9868`;
     const group = { controllerDLegerGroup: 'g', controllerDLegerPeers: peers, controllerDLegerSelfId: 'n0' };
     const config = { ...group, configStorePath: '/data/conf/controller.properties', ...keys };
-    const consensus = (state: ReplicatedState) => (this.consensus = new FakeConsensus(state));
+    const consensus = (state: ReplicatedState) => {
+      this.consensus = new FakeConsensus(state);
+      return this.consensus;
+    };
     this.controller = new Controller(this.host, config, consensus, properties === undefined ? {} : { properties });
   }
 
@@ -27,7 +30,9 @@ class TestCluster {
 
   async settle<T>(work: Promise<T>): Promise<T> {
     let done = false;
-    const finish = (): void => void (done = true);
+    const finish = (): void => {
+      done = true;
+    };
     work.then(finish, finish);
     await this.world.run(60_000, () => done);
     return work;

@@ -89,7 +89,9 @@ export class TestCluster {
 
   async settle<T>(work: Promise<T>): Promise<T> {
     let done = false;
-    const finish = (): void => void (done = true);
+    const finish = (): void => {
+      done = true;
+    };
     work.then(finish, finish);
     await this.world.run(60_000, () => done);
     expect(done).toBe(true);

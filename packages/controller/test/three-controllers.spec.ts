@@ -145,8 +145,9 @@ describe('three controllers in one process', () => {
 
   test("exports metrics with RocketMQ's labels", async () => {
     let text = '';
-    for (const controller of controllers.values())
+    for (const controller of controllers.values()) {
       for await (const piece of prometheusText(host, controller.metrics())) text += piece;
+    }
     /** From all three, since the leader may have changed. */
     const sum = (series: string): number =>
       text
@@ -164,8 +165,9 @@ describe('three controllers in one process', () => {
       `batonmq_group_has_master{${group}}`,
       'dledger_disk_usage_bytes',
       `dledger_op_latency_microseconds_count{${appended}}`,
-    ])
+    ]) {
       if (sum(series) === 0) throw new Error(`no samples of ${series}`);
+    }
     expect(sum(`dledger_op_total{${appended}}`)).toBe(sum(`dledger_op_latency_microseconds_count{${appended}}`));
   });
 
@@ -189,7 +191,8 @@ describe('three controllers in one process', () => {
   });
 
   test('an operator elects, inspects and cleans', async () => {
-    const two = (puppets[1] = new FakeBroker(host, 2, addresses));
+    const two = new FakeBroker(host, 2, addresses);
+    puppets[1] = two;
     await two.start();
     expect((await (puppets[2] as FakeBroker).alterSyncStateSet([2, 3], 3, 5)).code).toBe(0);
     const request = Requests.ControllerElectMaster.header.encode({

@@ -8,7 +8,9 @@ interface BackoffLimits {
   readonly halfLifeMs?: number;
 }
 
-/** A delay or timeout that doubles after each failure, from `min` up to `max`. Performs no I/O; times are monotonic ms. */
+/**
+ * A delay or timeout that doubles after each failure, from `min` up to `max`. Performs no I/O; times are monotonic ms.
+ */
 export class Backoff {
   private raised: number;
   private raisedMs = 0;

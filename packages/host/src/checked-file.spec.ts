@@ -34,8 +34,9 @@ it('takes no changed, cut or zeroed content, and none of another kind, for a val
   // The final newline carries no information.
   for (let at = 0; at < intact.length - 1; at += 1) {
     contents.push(intact.subarray(0, at));
-    for (let bit = 1; bit < 256; bit *= 2)
+    for (let bit = 1; bit < 256; bit *= 2) {
       contents.push(Buffer.from(intact).fill(intact.readUInt8(at) ^ bit, at, at + 1));
+    }
   }
   for (const content of contents) {
     writeFileSync(file.path, content);

@@ -1,6 +1,8 @@
 import { copyString } from './copy-string';
 
-/** Deleted keys are remembered until there is one for every so many entries. A hash bucket then gets about 100 at most. */
+/**
+ * Deleted keys are remembered until there is one for every so many entries. A hash bucket then gets about 100 at most.
+ */
 const ENTRIES_PER_DELETED_KEY = 32;
 
 /** Takes the place of a key that was added again. As a new object, it has a random hash. */
@@ -44,9 +46,9 @@ class Slots<K> {
 }
 
 /**
- * A Map in which clients can have the same key added and deleted many times. V8 leaves each deleted entry in its hash bucket
- * until the table is full, so in a plain Map of 130,000 entries, a lookup of that key can be made to take 0.4 ms.
- * Order and iteration are those of a Map. Copy it to one for `structuredClone`.
+ * A Map in which clients can have the same key added and deleted many times. V8 leaves each deleted entry in its hash
+ * bucket until the table is full, so in a plain Map of 130,000 entries, a lookup of that key can be made to take
+ * 0.4 ms. Order and iteration are those of a Map. Copy it to one for `structuredClone`.
  */
 export class ChurnMap<K, V> extends Map<K, V> {
   #slots: Slots<K> | undefined;

@@ -17,8 +17,8 @@ export interface Host {
   readonly log: Logger;
   readonly limits: Limits;
   /**
-   * Ends the process at once, as a crash would, because its state contradicts an invariant and must not reach the disk or
-   * a peer. Only for bugs: input, a peer or a disk must never lead here.
+   * Ends the process at once, as a crash would, because its state contradicts an invariant and must not reach the disk
+   * or a peer. Only for bugs: input, a peer or a disk must never lead here.
    * @param violation what was expected and what was found
    */
   readonly halt: (violation: string) => never;
@@ -391,7 +391,10 @@ export interface ConnectionHandlers {
   close(reason: Error | undefined): void;
   /** Called when the send buffer becomes empty. */
   drain?(): void;
-  /** Makes each call of `data` a task of {@link TimeShares}. Reading pauses while data waits. Not with `readBufferBytes`. */
+  /**
+   * Makes each call of `data` a task of {@link TimeShares}. Reading pauses while data waits. Not with
+   * `readBufferBytes`.
+   */
   readonly turns?: InputTurns | undefined;
 }
 
@@ -405,7 +408,8 @@ export type TimeOwner = string | symbol;
 export interface TimeShares {
   /**
    * Runs `task` asynchronously, after the owner's earlier ones. The time of its promise callbacks is charged too.
-   * @param task returns true if it has more work. It is then called again: at once while the owner has time, else after its other tasks
+   * @param task returns true if it has more work. It is then called again: at once while the owner has time, else after
+   * its other tasks
    */
   run(owner: TimeOwner, task: () => boolean | void): void;
   /** Like `run`, for the code that awaits the result. */
@@ -417,8 +421,8 @@ export interface TimeShares {
    */
   charge(turns: number): void;
   /**
-   * For work outside the turns that advances by a fixed amount per tick, such as reading a socket: owners who have used up their
-   * turn skip the next tick. They keep half of the time.
+   * For work outside the turns that advances by a fixed amount per tick, such as reading a socket: owners who have used
+   * up their turn skip the next tick. They keep half of the time.
    */
   requestTick(): void;
 }
@@ -427,7 +431,10 @@ export interface TimeShares {
 export interface InputTurns {
   readonly shares: TimeShares;
   ownerOf(next: Buffer): TimeOwner;
-  /** Called once before each delivery. @returns how many bytes to deliver, at least one: usually up to the end of a frame */
+  /**
+   * Called once before each delivery.
+   * @returns how many bytes to deliver, at least one: usually up to the end of a frame
+   */
   lengthOf(next: Buffer): number;
 }
 

@@ -1,8 +1,8 @@
 import type { Network } from './host';
 
 /**
- * Makes the verified link of a slave or a Raft member a user of its own. Anonymous connections share their turns, and the
- * connection limit closes them first.
+ * Makes the verified link of a slave or a Raft member a user of its own. Anonymous connections share their turns, and
+ * the connection limit closes them first.
  */
 export function identifyNode(network: Network, remote: string): void {
   // Without access control, the call would turn the sharing on.

@@ -1,7 +1,7 @@
 /**
- * Operations in progress, by an id that it assigns, oldest first. Use it instead of a `Map` or `Set` that gains and loses
- * an entry per message: V8 replaces their tables all the time, and the discarded ones keep their values alive until the
- * next full collection (decision 21).
+ * Operations in progress, by an id that it assigns, oldest first. Use it instead of a `Map` or `Set` that gains and
+ * loses an entry per message: V8 replaces their tables all the time, and the discarded ones keep their values alive
+ * until the next full collection (decision 21).
  */
 export class InFlight<T extends object> {
   private readonly slots = new Map<number, { value: T | undefined }>();
@@ -13,7 +13,8 @@ export class InFlight<T extends object> {
 
   /** Uses up an id. Ids are int32 values that count from 1 and wrap around. */
   nextId(): number {
-    return (this.lastId = (this.lastId + 1) | 0);
+    this.lastId = (this.lastId + 1) | 0;
+    return this.lastId;
   }
 
   /** @returns the id */

@@ -13,8 +13,8 @@ export const MEMORY_PARTS = {
 export type MemoryName = keyof typeof MEMORY_PARTS;
 
 /**
- * The limits that can reject, delay or disconnect a well-formed request. A limit with a configuration key has the name of
- * that key. docs/quotas.md explains each.
+ * The limits that can reject, delay or disconnect a well-formed request. A limit with a configuration key has the name
+ * of that key. docs/quotas.md explains each.
  */
 export type LimitName =
   | MemoryName

@@ -31,7 +31,8 @@ export class Limits {
   ) {}
 
   /**
-   * Counts a rejection, delay or disconnection in `batonmq_limited_total`, and logs it at most every ten seconds per limit.
+   * Counts a rejection, delay or disconnection in `batonmq_limited_total`, and logs it at most every ten seconds per
+   * limit.
    * @param user undefined without access control
    * @param reason what was found, and what to do about it
    * @returns the text for the client's error

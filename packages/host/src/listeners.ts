@@ -21,7 +21,9 @@ export class Listeners<Event> {
     return () => void this.subscriptions.delete(subscription);
   }
 
-  /** Calls the listeners in a microtask, so that a listener that calls back into the emitter finds its change complete. */
+  /**
+   * Calls the listeners in a microtask, so that a listener that calls back into the emitter finds its change complete.
+   */
   emit(event: Event): void {
     for (const subscription of this.subscriptions) {
       Promise.resolve()

@@ -87,8 +87,8 @@ export class Scope {
   }
 
   /**
-   * Settles like `work`, which is not itself interrupted. Another microtask can end the scope before the caller resumes,
-   * so call `throwIfEnded` before a step that would then be unsafe.
+   * Settles like `work`, which is not itself interrupted. Another microtask can end the scope before the caller
+   * resumes, so call `throwIfEnded` before a step that would then be unsafe.
    * @throws BatonError SCOPE_ENDED as soon as the scope ends
    */
   wait<T>(work: Promise<T> | T): Promise<T> {

@@ -58,7 +58,8 @@ export class SyncQueue {
   }
 
   private continueWith(failure: Failure): void {
-    const sync = (this.awaited = this.advance(failure));
+    const sync = this.advance(failure);
+    this.awaited = sync;
     if (sync === undefined) return;
     const done = (outcome: Failure): void => {
       // Otherwise `finishBlocking` has repeated this sync and gone on.

@@ -14,8 +14,8 @@ export class TaskScheduler {
   private isWorking = false;
 
   /**
-   * @param share where users take turns, the steps fill this owner's turns instead. Use it for work that a request waits for:
-   * one short step per tick is next to no time while others fill the ticks
+   * @param share where users take turns, the steps fill this owner's turns instead. Use it for work that a request
+   * waits for: one short step per tick is next to no time while others fill the ticks
    */
   constructor(
     private readonly timers: Pick<Timers, 'after'>,
@@ -52,9 +52,11 @@ export class TaskScheduler {
 
   private runStep(work: Task): void {
     const { share } = this;
-    if (share?.network.timeShares === undefined)
+    if (share?.network.timeShares === undefined) {
       this.timers.after(0, () => (work.runStep() ? this.next() : this.runStep(work)));
-    else share.network.timeShares.run(share.owner, () => (work.runStep() ? this.next() : true));
+    } else {
+      share.network.timeShares.run(share.owner, () => (work.runStep() ? this.next() : true));
+    }
   }
 }
 

@@ -11,7 +11,9 @@ const network = nodeNetwork(silentLog);
   [{ host: '[::1]' }, '::1'],
 ])('a listener on %j accepts %s (needs IPv6)', async (bind, host) => {
   let accepted: (remote: string) => void;
-  const remote = new Promise<string>((resolve) => (accepted = resolve));
+  const remote = new Promise<string>((resolve) => {
+    accepted = resolve;
+  });
   const listener = await network.listen({ ...bind, port: 0 }, (connection) => {
     accepted(connection.remote);
     connection.receive({ data: () => {}, close: () => {} });

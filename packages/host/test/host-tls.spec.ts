@@ -87,7 +87,13 @@ describe('a listener with host TLS settings', () => {
     });
     const texts: string[] = [];
     let arrived = (): void => {};
-    old.receive({ data: (bytes) => (texts.push(String(bytes)), arrived()), close() {} });
+    old.receive({
+      data: (bytes) => {
+        texts.push(String(bytes));
+        return arrived();
+      },
+      close() {},
+    });
     const say = (text: string) =>
       new Promise<void>((resolve) => {
         arrived = resolve;
@@ -129,7 +135,9 @@ describe('a listener with host TLS settings', () => {
     for (const limits of [{ maxConnections: 2 }, { maxConnectionsPerAddress: 2 }]) {
       const { network, listener, port } = await serve(limits);
       const open = () => network.connect({ host: '127.0.0.1', port, timeoutMs: 30_000 });
-      const [first, second, third] = [await open(), await open(), await open()];
+      const first = await open();
+      const second = await open();
+      const third = await open();
       expect(await heard(second, 'x')).toBeDefined();
       expect(await heard(third, 'x')).toBeUndefined();
       first.destroy();

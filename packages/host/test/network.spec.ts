@@ -28,10 +28,12 @@ function hear(connection: Connection, response?: string): Heard {
 
 describe('TLS', () => {
   const directory = fs.mkdtempSync(join(tmpdir(), 'tls-'));
-  const [keyFile, certFile] = [join(directory, 'key'), join(directory, 'cert')];
+  const keyFile = join(directory, 'key');
+  const certFile = join(directory, 'cert');
   const request = 'req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=DNS:localhost';
   execFileSync('openssl', [...request.split(' '), '-keyout', keyFile, '-out', certFile], { stdio: 'ignore' });
-  const [key, cert] = [fs.readFileSync(keyFile, 'utf8'), fs.readFileSync(certFile, 'utf8')];
+  const key = fs.readFileSync(keyFile, 'utf8');
+  const cert = fs.readFileSync(certFile, 'utf8');
   afterAll(() => fs.rmSync(directory, { recursive: true }));
 
   it('transfers data, including a response after half-close', async () => {
@@ -115,10 +117,15 @@ describe('connections', () => {
   it('log what a close handler throws, and stay up', async () => {
     const lines: string[] = [];
     let logged: () => void = () => {};
-    const done = new Promise<void>((resolve) => (logged = resolve));
+    const done = new Promise<void>((resolve) => {
+      logged = resolve;
+    });
     const log: Logger = {
       ...silentLog,
-      error: (fields, message) => (lines.push(`${message}: ${fields['error']}`), logged()),
+      error: (fields, message) => {
+        lines.push(`${message}: ${fields['error']}`);
+        return logged();
+      },
     };
     const host = nodeHost(log);
     const bang = (): void => {
@@ -156,7 +163,9 @@ describe('bytes that were written', () => {
     await new Promise<void>((taken) => client.write(Buffer.from('ping'), taken));
     let wasTaken = false;
     // Larger than any kernel socket buffer.
-    client.write(Buffer.alloc(64 << 20), () => (wasTaken = true));
+    client.write(Buffer.alloc(64 << 20), () => {
+      wasTaken = true;
+    });
     client.destroy();
     await closed;
     await new Promise((resolve) => setImmediate(resolve));

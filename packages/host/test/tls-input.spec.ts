@@ -19,7 +19,13 @@ async function connect(hasUsers: boolean, maxVersion: SecureVersion = 'TLSv1.3')
     connection.receive({ data: (bytes) => connection.write(Buffer.from(bytes)), close() {} });
   });
   const socket = connectTcp({ host, port: listener.port, allowHalfOpen: true }).on('error', () => {});
-  const stream = new Duplex({ read() {}, write: (bytes, _encoding, done) => (socket.write(bytes), done()) });
+  const stream = new Duplex({
+    read() {},
+    write: (bytes, _encoding, done) => {
+      socket.write(bytes);
+      return done();
+    },
+  });
   socket.on('data', (bytes) => stream.push(bytes));
   const client = connectTls({ socket: stream, maxVersion, ecdhCurve: 'auto', rejectUnauthorized: false }).on(
     'error',

@@ -63,10 +63,13 @@ describe('launch', () => {
   });
   beforeEach(() => {
     steps.length = 0;
-    out = err = '';
+    out = '';
+    err = '';
   });
   const env = { ...process.env, BATONMQ_LOG_LEVEL: 'silent' };
-  beforeEach(() => void (process.env = { ...env }));
+  beforeEach(() => {
+    process.env = { ...env };
+  });
   afterAll(() => {
     jest.restoreAllMocks();
     rmSync(directory, { recursive: true });

@@ -50,7 +50,10 @@ export interface Program extends OwnFlags {
   readonly storedAt?: (machine: Defaults) => string;
   /** Finds a file to use without `-c`. Unlike `storedAt`, a returned file must exist. */
   readonly defaultFile?: (files: Host['files'], machine: Defaults, flags: Flags) => string | undefined;
-  /** Commands that run instead of the server if the first argument names them. They get the other arguments, and return the exit code. */
+  /**
+   * Commands that run instead of the server if the first argument names them. They get the other arguments, and return
+   * the exit code.
+   */
   readonly subcommands?: ReadonlyMap<string, (args: string[]) => Promise<number>>;
   /** Selects another program to run in this process instead, and its flags. */
   readonly delegate?: (properties: Properties, flags: Flags) => Promise<{ program: Program; flags: Flags } | undefined>;
@@ -185,7 +188,9 @@ async function serve(
   stopLimitMs: number,
 ): Promise<number> {
   let requestStop: (signal: string) => void = () => {};
-  const stopRequested = new Promise<string>((resolve) => (requestStop = resolve));
+  const stopRequested = new Promise<string>((resolve) => {
+    requestStop = resolve;
+  });
   const endNow = (): never => process.exit(130);
   // Ctrl-C also reaches the supervisor, which then stops the child with SIGTERM.
   if (isSupervised()) process.on('SIGINT', () => {}).on('SIGTERM', requestStop);
@@ -214,9 +219,11 @@ async function serve(
     if (!isSupervised()) process.on('SIGINT', endNow);
     log.info({ reason: await stopRequested }, 'stopping');
     const limit = new Promise((resolve) => setTimeout(resolve, stopLimitMs, 'timeout').unref());
-    if ((await Promise.race([starting.then((stop) => stop()), limit])) === 'timeout')
+    if ((await Promise.race([starting.then((stop) => stop()), limit])) === 'timeout') {
       log.warn({ stopLimitMs }, 'graceful stop timed out');
-    else log.info({}, 'stopped');
+    } else {
+      log.info({}, 'stopped');
+    }
     return 0;
   } finally {
     for (const signal of SIGNALS) process.off(signal, requestStop).off(signal, endNow);

@@ -11,8 +11,8 @@ const HTTP_INPUT = Symbol('HTTP input');
 const shares = new NodeTimeShares({ monotonicMs: () => performance.now() }, nodeScheduler);
 
 /**
- * Makes an HTTP/1 server parse its input in turns, and closes connections with too many unanswered requests. By itself, Node.js
- * parses up to 2 MiB of every connection in one tick, which takes seconds for small requests or chunks.
+ * Makes an HTTP/1 server parse its input in turns, and closes connections with too many unanswered requests. By itself,
+ * Node.js parses up to 2 MiB of every connection in one tick, which takes seconds for small requests or chunks.
  * @param event `secureConnection` for HTTPS. Its present listeners get the stream that requests have as their `socket`
  */
 export function paceHttpInput(server: Server, event: 'connection' | 'secureConnection' = 'connection'): void {

@@ -97,8 +97,9 @@ function keysOf(own: readonly OwnFlag[], values: Record<string, unknown>): Map<s
       .replace(/ .*/, '')
       .replace(/-(\w)/g, (_all, letter: string) => letter.toUpperCase());
     // Commander stores `--no-x` as x, which defaults to true.
-    if (values[name] !== undefined && !(flag.startsWith('--no-') && values[name] === true))
+    if (values[name] !== undefined && !(flag.startsWith('--no-') && values[name] === true)) {
       keys.set(key, String(values[name]));
+    }
   }
   return keys;
 }

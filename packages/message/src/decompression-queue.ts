@@ -43,10 +43,11 @@ export class DecompressionQueue {
   run<T>(topic: string, bytes: number, steps: Steps<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const backlog = this.backlogs.get(topic) ?? { tasks: [], bytes: 0 };
-      if (backlog.bytes >= this.maxWaitingBytes)
+      if (backlog.bytes >= this.maxWaitingBytes) {
         throw new MessageError('TOO_MANY_REQUESTS', `${backlog.bytes} B of ${topic} are waiting to be decompressed`, {
           hint: 'retry later',
         });
+      }
       const runStep = (): boolean => {
         try {
           const step = steps.next();

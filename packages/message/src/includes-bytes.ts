@@ -1,6 +1,6 @@
 /**
- * Whether `bytes[start, end)` contain `wanted`. For the few dozen bytes of a message's properties, this is several times
- * faster than `subarray` and `includes`, which call into native code.
+ * Whether `bytes[start, end)` contain `wanted`. For the few dozen bytes of a message's properties, this is several
+ * times faster than `subarray` and `includes`, which call into native code.
  */
 export function includesBytes(bytes: Buffer, start: number, end: number, wanted: Buffer): boolean {
   const first = wanted[0];

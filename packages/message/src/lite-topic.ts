@@ -8,8 +8,9 @@ export const MAX_LITE_TOPIC_LENGTH = 64;
  * @returns an error message, or undefined if valid
  */
 export function liteTopicProblem(name: string): string | undefined {
-  if (name.length > MAX_LITE_TOPIC_LENGTH)
+  if (name.length > MAX_LITE_TOPIC_LENGTH) {
     return `the lite topic has ${name.length} characters, at most ${MAX_LITE_TOPIC_LENGTH} are allowed`;
+  }
   return /^[\w-]+$/.test(name)
     ? undefined
     : `the lite topic ${JSON.stringify(name)} must consist of letters, digits, _ and -`;

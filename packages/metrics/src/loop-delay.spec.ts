@@ -3,7 +3,12 @@ import { LoopDelay } from './loop-delay';
 it('records the delay when a busy event loop runs a timer late', () => {
   let nowMs = 0;
   let due: () => void = () => {};
-  const after = (_: number, task: () => void) => ((due = task), () => (due = () => {}));
+  const after = (_: number, task: () => void) => {
+    due = task;
+    return () => {
+      due = () => {};
+    };
+  };
   const delay = new LoopDelay({ clock: { monotonicMs: () => nowMs }, timers: { after } });
   delay.start();
   for (const lateMs of [0, 70, 0]) {

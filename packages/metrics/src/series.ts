@@ -12,8 +12,12 @@ export function* scalarSeries(metric: ScalarMetric, maxSeries: number): Generato
   const overflow = { labels: OVERFLOW, value: 0 };
   let count = 0;
   for (const point of value) {
-    if (++count <= maxSeries) yield point;
-    else yield void (overflow.value += point.value);
+    if (++count <= maxSeries) {
+      yield point;
+    } else {
+      overflow.value += point.value;
+      yield void overflow.value;
+    }
   }
   if (count > maxSeries) yield overflow;
 }
@@ -23,10 +27,13 @@ export function* histogramSeries(metric: Histogram, maxSeries: number): Generato
   const overflow = { labels: OVERFLOW, buckets: new Array<number>(metric.bounds.length + 1).fill(0), sum: 0 };
   let count = 0;
   for (const point of metric.read()) {
-    if (++count <= maxSeries) yield point;
-    else {
+    if (++count <= maxSeries) {
+      yield point;
+    } else {
       overflow.sum += point.sum;
-      point.buckets.forEach((one, index) => (overflow.buckets[index] = (overflow.buckets[index] as number) + one));
+      point.buckets.forEach((one, index) => {
+        overflow.buckets[index] = (overflow.buckets[index] as number) + one;
+      });
       yield undefined;
     }
   }

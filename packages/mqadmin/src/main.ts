@@ -29,8 +29,9 @@ export async function main(argv: readonly string[], streams: Streams): Promise<n
   if (name === '__complete') return complete(rest, streams);
   if (name === 'completion') return completionScript(rest[0], streams);
   const reason = Object.entries(unsupportedCommands).find(([known]) => isNamed(known))?.[1];
-  if (reason !== undefined) streams.error(`mqadmin: no ${name} here: ${reason}\n`);
-  else {
+  if (reason !== undefined) {
+    streams.error(`mqadmin: no ${name} here: ${reason}\n`);
+  } else {
     const guess = nearest(name);
     const hint = guess === undefined ? 'see mqadmin help' : `did you mean ${guess}?`;
     streams.error(`mqadmin: there is no subcommand ${name} (${hint})\n`);

@@ -20,7 +20,7 @@ describe('mqadmin against a cluster', () => {
     mq = await startCluster({ brokerProperties: { enableLmq: 'true', enableMultiDispatch: 'true' } });
     await mq.createTopic(TOPIC, 2);
     producer = new Producer({ nameServers: mq.nameServers, group: 'shop' });
-    for (const number of ['1', '2', '3'])
+    for (const number of ['1', '2', '3']) {
       await producer.send({
         topic: TOPIC,
         body: `order ${number}`,
@@ -28,6 +28,7 @@ describe('mqadmin against a cluster', () => {
         tags: 'new',
         queueId: 0,
       });
+    }
     master = (await mq.master()).address;
   }, LIMIT_MS);
   afterAll(async () => {
@@ -96,8 +97,9 @@ describe('mqadmin against a cluster', () => {
     'finds a message by both of its ids',
     async () => {
       const { messageId, offsetMessageId } = await producer.send({ topic: TOPIC, body: 'wanted' });
-      for (const id of [messageId, offsetMessageId])
+      for (const id of [messageId, offsetMessageId]) {
         expect(await json('queryMsgById', '-t', TOPIC, '-i', id)).toMatchObject([{ body: 'wanted', messageId }]);
+      }
     },
     LIMIT_MS,
   );
@@ -183,10 +185,11 @@ describe('mqadmin against a cluster', () => {
       const { messageId } = (await json('sendMessage', ...sent, '-m', 'true')) as { messageId: string };
       const { out } = await run('queryMsgTraceById', '-i', messageId);
       expect(out).toMatch(/^Pub +TOOLS_PRODUCER +127\.0\.0\.1:\d+ .*success$/m);
-      for (const broker of [master, 'broker-a'])
+      for (const broker of [master, 'broker-a']) {
         expect((await run('queryCq', '-t', TOPIC, '-q', '1', '-i', '0', '-b', broker)).out).toMatch(
           /^max: \d+, min: 0$/m,
         );
+      }
       expect((await run('queryCq', '-t', TOPIC, '-q', '1', '-i', '0', '-b', 'broker-z')).code).toBe(3);
     },
     LIMIT_MS,
@@ -196,7 +199,9 @@ describe('mqadmin against a cluster', () => {
     'shows the offsets and members of a group',
     async () => {
       let all: () => void = () => {};
-      const done = new Promise<void>((resolve) => (all = resolve));
+      const done = new Promise<void>((resolve) => {
+        all = resolve;
+      });
       const seen = new Set<string>();
       const consumer = new Consumer({ nameServers: mq.nameServers, group: 'billing', topic: TOPIC }, ({ body }) => {
         if (seen.add(String(body)).size >= 3) all();

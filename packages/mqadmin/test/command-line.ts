@@ -4,8 +4,12 @@ import { main } from '../src';
 export async function mqadmin(...argv: string[]): Promise<{ code: number; out: string; error: string }> {
   const result = { out: '', error: '' };
   const code = await main(argv, {
-    out: (text) => void (result.out += text),
-    error: (text) => void (result.error += text),
+    out: (text) => {
+      result.out += text;
+    },
+    error: (text) => {
+      result.error += text;
+    },
   });
   return { code, ...result };
 }

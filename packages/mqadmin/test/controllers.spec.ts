@@ -76,9 +76,11 @@ describe('mqadmin against running controllers and brokers', () => {
   });
 
   it('reports what is safe to stop, with exit codes', async () => {
-    const [safe, unsafe] = [/can be stopped\nexit 0$/, /exit 1$/];
-    for (const name of ['broker-1', 'broker-2', 'controller-1', 'namesrv-1'])
+    const safe = /can be stopped\nexit 0$/;
+    const unsafe = /exit 1$/;
+    for (const name of ['broker-1', 'broker-2', 'controller-1', 'namesrv-1']) {
       expect([name, await run('isSafeToStop', addressOf(name))]).toEqual([name, expect.stringMatching(safe)]);
+    }
     await mq.kill('controller-2');
     expect(await run('isSafeToStop', addressOf('controller-1'))).toMatch(/^quorum: 1 of 3 .* needs 2\nexit 1$/);
     await mq.kill('namesrv-2');

@@ -3,7 +3,8 @@ import { startCluster, type LiveCluster } from '@batonmq/testing';
 import { mqadmin } from './command-line';
 
 const LIMIT_MS = 120_000;
-const [GROUP, TOPIC] = ['billing', 'orders'];
+const GROUP = 'billing';
+const TOPIC = 'orders';
 
 describe('mqadmin in an incident', () => {
   let mq: LiveCluster;

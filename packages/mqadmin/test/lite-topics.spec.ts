@@ -8,7 +8,10 @@ describe('mqadmin with lite topics', () => {
   let mq: LiveCluster;
   let consumer: LiteConsumer;
   let onMessage = (): void => {};
-  const nextMessage = (): Promise<void> => new Promise((resolve) => (onMessage = resolve));
+  const nextMessage = (): Promise<void> =>
+    new Promise((resolve) => {
+      onMessage = resolve;
+    });
   const run = async (line: string): Promise<string> => {
     const { code, out, error } = await mqadmin(...line.split(' '), '-n', mq.nameServers);
     if (code !== 0) throw new Error(`${line} ended with ${code}: ${error}${out}`);
@@ -22,8 +25,9 @@ describe('mqadmin with lite topics', () => {
       'updateSubGroup -c DefaultCluster -g gateway --attributes +lite.bind.topic=replies,+lite.sub.model=Exclusive',
     );
     const producer = new Producer({ nameServers: mq.nameServers });
-    for (const liteTopic of ['slow', 'slow', 'slow', 'bad'])
+    for (const liteTopic of ['slow', 'slow', 'slow', 'bad']) {
       await producer.send({ topic: 'replies', liteTopic, body: 'x' });
+    }
     await producer.stop();
     const options = { nameServers: mq.nameServers, group: 'gateway', topic: 'replies', stopTimeoutMs: 0 };
     consumer = new LiteConsumer(options, ({ liteTopic }) => {

@@ -7,7 +7,8 @@ import { mqadmin } from './command-line';
 
 describe('mqadmin against a TLS-only name server', () => {
   const directory = mkdtempSync(`${tmpdir()}/mqadmin-tls-`);
-  const [node, operator] = [selfSigned(), selfSigned()];
+  const node = selfSigned();
+  const operator = selfSigned();
   let rules: HostTlsServer = { mode: 'enforcing', certificate: node };
   const network = nodeNetwork(silentLog, { tls: { server: () => rules, client: () => undefined } });
   const namesrv = new RemotingServer({ ...nodeHost(silentLog), network }, { host: '127.0.0.1', port: 0 });

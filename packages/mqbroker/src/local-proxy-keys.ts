@@ -11,7 +11,8 @@ export interface BrokerKeys extends AccessConfig {
 }
 
 /**
- * Merges the proxy's file with the broker's name servers. `bindAddress` and access control keys default to the broker's values.
+ * Merges the proxy's file with the broker's name servers. `bindAddress` and access control keys default to the broker's
+ * values.
  * @throws BatonError BAD_CONFIG if the file disables access control that the broker enables
  */
 export function localProxyKeys(file: ReadonlyMap<string, string>, broker: BrokerKeys): Map<string, string> {

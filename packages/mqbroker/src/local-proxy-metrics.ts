@@ -19,7 +19,9 @@ export function withProxyMetrics(ofBroker: Iterable<Metric>, ofProxy: (name: str
     };
   };
   const ofProxyOnly = (name: string, kind: 'gauge' | 'counter', help: string): Metric => ({
-    ...{ name, kind, help },
+    name,
+    kind,
+    help,
     read: () => {
       const metric = ofProxy(name);
       return metric === undefined || metric.kind === 'histogram' ? [] : metric.read();
@@ -28,7 +30,9 @@ export function withProxyMetrics(ofBroker: Iterable<Metric>, ofProxy: (name: str
   return [
     ...Array.from(ofBroker, joined),
     {
-      ...{ name: 'rocketmq_proxy_up', kind: 'gauge', help: 'always 1' },
+      name: 'rocketmq_proxy_up',
+      kind: 'gauge',
+      help: 'always 1',
       read: () => [{ labels: { proxy_mode: 'local' }, value: 1 }],
     },
     ofProxyOnly('batonmq_proxy_clients', 'gauge', '5.x clients that are connected'),

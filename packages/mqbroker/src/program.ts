@@ -123,8 +123,9 @@ function withoutOwnKeys(config: ReturnType<typeof read>): Partial<BrokerSettings
 
 function validate(config: ReturnType<typeof read>): void {
   const warnings = validateBroker(config);
-  if (config.proxyConfigPath !== undefined && !config.enableProxy)
+  if (config.proxyConfigPath !== undefined && !config.enableProxy) {
     warnings.push(`${config.proxyConfigPath} has no effect without --enable-proxy`);
+  }
   for (const line of warnings) process.stderr.write(`mqbroker: ${line}\n`);
 }
 

@@ -13,7 +13,10 @@ export interface BrokerIdentity {
   readonly brokerId: number;
 }
 
-/** The brokers of a container. A broker keeps its claims from before its start until after its exit. @source BrokerContainer */
+/**
+ * The brokers of a container. A broker keeps its claims from before its start until after its exit.
+ * @source BrokerContainer
+ */
 export class BrokerContainer implements Lifecycle {
   private readonly members = new Set<ContainedBroker>();
   private stopping = false;
@@ -67,10 +70,11 @@ export class BrokerContainer implements Lifecycle {
 
   private reserve(file: string): ContainedBroker {
     if (this.stopping) throw new ContainerError('STOPPING', 'the container is stopping');
-    if (this.members.size >= MAX_BROKERS)
+    if (this.members.size >= MAX_BROKERS) {
       throw new ContainerError('TOO_MANY_BROKERS', `the container has ${MAX_BROKERS} brokers`, {
         hint: 'start another',
       });
+    }
     const broker = new ContainedBroker(this.host, this.config, file);
     const conflict = findConflict(broker.claims, [this.own, ...this.brokers.map(({ claims }) => claims)]);
     if (conflict !== undefined) {
@@ -86,8 +90,9 @@ export class BrokerContainer implements Lifecycle {
     const [found, other] = this.brokers.filter((broker) => identitiesOf(broker).includes(wanted));
     const hint = `the container has ${this.brokers.map((one) => identitiesOf(one).join(' = ')).join(', ') || 'no brokers'}`;
     if (found === undefined) throw new ContainerError('BROKER_NOT_FOUND', `there is no broker ${wanted}`, { hint });
-    if (other !== undefined)
+    if (other !== undefined) {
       throw new ContainerError('BROKER_AMBIGUOUS', `${wanted} matches ${found.file} and ${other.file}`, { hint });
+    }
     return found;
   }
 }

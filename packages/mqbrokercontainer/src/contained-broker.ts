@@ -57,13 +57,15 @@ export class ContainedBroker {
     this.checkFor(container);
     const { supervisor } = mqbroker;
     const addresses = supervisor?.addresses(properties, false);
-    if (supervisor === undefined || addresses === undefined)
+    if (supervisor === undefined || addresses === undefined) {
       throw this.invalid('keepAddress', 'is false, but a container always supervises its brokers', 'remove the key');
+    }
 
     const instance = `${config.brokerName}_${config.listenPort}`;
     const log = host.log.child({ instance });
-    if (container.namesrvAddr !== undefined && container.namesrvAddr !== config.namesrvAddr)
+    if (container.namesrvAddr !== undefined && container.namesrvAddr !== config.namesrvAddr) {
       warnings.push(`namesrvAddr in ${file} overrides that of the container`);
+    }
     for (const line of warnings) log.warn({}, line);
     const program = join(dirname(require.resolve('@batonmq/mqbroker/package.json')), 'dist', 'cli.js');
     const command = { program, args: ['-c', file], env, instance, killAfterMs: KILL_AFTER_MS };
@@ -97,7 +99,8 @@ export class ContainedBroker {
   /** Resolves when the broker's ports are open. @throws ContainerError BROKER_FAILED */
   async start(): Promise<void> {
     try {
-      await (this.started ??= startAll(this.supervised.components, this.host.log));
+      this.started ??= startAll(this.supervised.components, this.host.log);
+      await this.started;
     } catch (error) {
       const cause = (codeOf(error) === 'CHILD_FAILED' && (error as Error).cause) || error;
       const text = `the broker of ${this.file} did not start: ${textOf(cause)} [${codeOf(cause)}]`;
@@ -108,10 +111,11 @@ export class ContainedBroker {
   /** Resolves when the process has exited and its ports are free. Waits for a start that is in progress. Idempotent. */
   async stop(): Promise<void> {
     // A failed start has already been undone and reported.
-    await (this.stopped ??= this.started?.then(
+    this.stopped ??= this.started?.then(
       (stop) => stop(),
       () => {},
-    ));
+    );
+    await this.stopped;
   }
 
   private checkFor(container: ContainerConfig): void {

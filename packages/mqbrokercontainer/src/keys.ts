@@ -40,7 +40,8 @@ export const containerConfig = schema('broker container', {
     doc: 'keys that may not change at run time',
   }),
   brokerContainerIP: optionalText({
-    ...{ accepted: 'no effect', reason: 'a container advertises no address; see bindAddress and brokerIP1' },
+    accepted: 'no effect',
+    reason: 'a container advertises no address; see bindAddress and brokerIP1',
     doc: 'address of the container',
   }),
   fetchNameSrvAddrByDnsLookup: flag(false, { ...perBroker, doc: 'resolves namesrvAddr to all its addresses' }),

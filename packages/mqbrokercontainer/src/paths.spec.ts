@@ -9,10 +9,12 @@ const check = (path: string): string =>
   checkRequestedPath(nodeHost(silentLog).files, `${root}/${path}`, [join(root, 'conf')]);
 
 beforeAll(() => {
-  for (const name of ['conf/..data', 'conf/directory.conf', 'conf-other'])
+  for (const name of ['conf/..data', 'conf/directory.conf', 'conf-other']) {
     mkdirSync(join(root, name), { recursive: true });
-  for (const name of ['conf/a.conf', 'conf/a.sh', 'conf/..data/b.conf', 'conf-other/a.conf'])
+  }
+  for (const name of ['conf/a.conf', 'conf/a.sh', 'conf/..data/b.conf', 'conf-other/a.conf']) {
     writeFileSync(join(root, name), 'brokerName=a\n');
+  }
   writeFileSync(join(root, 'conf/secret.conf'), 'password=hunter2\n');
   symlinkSync('..data/b.conf', join(root, 'conf/b.conf'));
   symlinkSync('../conf-other/a.conf', join(root, 'conf/link.conf'));

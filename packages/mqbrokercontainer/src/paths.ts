@@ -34,12 +34,15 @@ export function checkRequestedPath(files: Files, requested: string, directories:
     throw forbidden('is not a .conf or .properties file in an allowed directory', `brokerConfigDirs: ${allowed}`);
   }
   // Links may lead into a subdirectory, as those of a Kubernetes ConfigMap do.
-  if (!directories.some((directory) => canonicalPath(path).startsWith(join(canonicalPath(directory), sep))))
+  if (!directories.some((directory) => canonicalPath(path).startsWith(join(canonicalPath(directory), sep)))) {
     throw forbidden('is a link that leaves the allowed directories', 'add its target to brokerConfigDirs');
+  }
   const stat = files.stat(path);
-  if (stat !== undefined && (stat.kind !== 'file' || stat.bytes > MAX_FILE_BYTES))
+  if (stat !== undefined && (stat.kind !== 'file' || stat.bytes > MAX_FILE_BYTES)) {
     throw forbidden('is not a regular file of at most 1 MiB', 'name a broker configuration file');
-  if (!loadConfigFile(files, path).has('brokerName'))
+  }
+  if (!loadConfigFile(files, path).has('brokerName')) {
     throw forbidden('is not a broker configuration', 'the file must set brokerName');
+  }
   return path;
 }

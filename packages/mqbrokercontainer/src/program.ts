@@ -59,7 +59,9 @@ function monitoringOf(container: BrokerContainer, { machine }: Host): Monitoring
     labels: { node_type: 'container', node_id: machine.hostName },
     metrics: [
       {
-        ...{ name: 'batonmq_container_broker_up', kind: 'gauge', help: "1 if the broker's process is running" },
+        name: 'batonmq_container_broker_up',
+        kind: 'gauge',
+        help: "1 if the broker's process is running",
         read: () =>
           container.brokers.map(({ config, isUp }) => ({
             labels: { cluster: config.brokerClusterName, broker_name: config.brokerName, port: config.listenPort },

@@ -38,8 +38,13 @@ it('admits only cluster nodes and users known to the brokers', async () => {
   const stop = await startAll([...components, broker], silentLog);
   try {
     const registration = {
-      ...{ brokerName: 'a', brokerAddr: `127.0.0.1:${brokerPort}`, clusterName: 'c', haServerAddr: '', brokerId: '0' },
-      ...{ compressed: 'false', bodyCrc32: '0' },
+      brokerName: 'a',
+      brokerAddr: `127.0.0.1:${brokerPort}`,
+      clusterName: 'c',
+      haServerAddr: '',
+      brokerId: '0',
+      compressed: 'false',
+      bodyCrc32: '0',
     };
     const topics = writeJson({ topicConfigSerializeWrapper: { topicConfigTable: {} }, filterServerList: [] });
     expect(await invoke(RequestCode.REGISTER_BROKER, undefined, registration, topics)).toBe(16);

@@ -112,8 +112,9 @@ function* registerBroker(
           'broker registered',
         );
       }
-      if (brokerId === MASTER_ID) deps.awaited.registered(brokerName);
-      else if (request.language === 'JAVA' && isMasterPending(result.master, registration)) {
+      if (brokerId === MASTER_ID) {
+        deps.awaited.registered(brokerName);
+      } else if (request.language === 'JAVA' && isMasterPending(result.master, registration)) {
         return respondWithNextMaster(deps, brokerName);
       }
       return registrationResponse(deps, result.master, registration.delta && table.group(brokerName)?.topicsVersion);

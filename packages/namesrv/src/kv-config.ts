@@ -64,11 +64,12 @@ export class KvConfig {
     else after.set(key, value);
     const configTable = new Map(this.table).set(namespace, after);
     const text = writeJson({ configTable });
-    if (text.length > MAX_BYTES && after.size > (before?.size ?? 0))
+    if (text.length > MAX_BYTES && after.size > (before?.size ?? 0)) {
       throw new NamesrvError(
         'KV_CONFIG_FULL',
         `the KV configuration would have ${text.length} B, limit ${MAX_BYTES} B`,
       );
+    }
     this.files.makeDirs(parentDirectory(this.path));
     yield* replacing(this.files, this.path, text);
     this.table = configTable;

@@ -155,7 +155,9 @@ function* readCompressed(bytes: Buffer, form: BodyForm): Steps<TopicTableRegistr
   return { version, topics, gone: [], mappings, filterServers };
 }
 
-/** `name readQueueNums writeQueueNums perm topicFilterType attributes`; carries neither the order nor the unit flags. */
+/**
+ * `name readQueueNums writeQueueNums perm topicFilterType attributes`; carries neither the order nor the unit flags.
+ */
 function readTopicLine(line: string): TopicRegistration {
   const [topic, read, write, perm, filterType] = line.split(' ');
   if (topic === undefined || filterType === undefined) throw malformed(`topic line "${line.slice(0, 200)}"`);
@@ -188,8 +190,9 @@ class SectionReader {
   /** Parses a section synchronously, so its size is limited. */
   json(): unknown {
     const piece = this.piece();
-    if (piece.length > MAX_SYNC_JSON_BYTES)
+    if (piece.length > MAX_SYNC_JSON_BYTES) {
       throw malformed(`JSON section of ${piece.length} B, at most ${MAX_SYNC_JSON_BYTES}`);
+    }
     return readJson(piece);
   }
 

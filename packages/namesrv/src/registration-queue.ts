@@ -17,11 +17,12 @@ export class RegistrationQueue {
     isWanted: () => boolean,
   ): MaybeAsyncResponse | Promise<Response | undefined> {
     const before = this.inProgress.get(group);
-    if (before !== undefined)
+    if (before !== undefined) {
       return this.track(
         group,
         before.then(() => this.scheduler.run(steps, isWanted)),
       );
+    }
     const first = steps.next();
     return first.done === true ? first.value : this.track(group, this.scheduler.run(steps, isWanted));
   }

@@ -102,8 +102,9 @@ export class RouteTable {
     // An incremental registration keeps the operator's permission overrides on other topics.
     const resetsOverrides = from.delta === undefined ? isNew : holder !== from.brokerAddr;
     if (group.routeFingerprint() !== before) this.topics.touchAll(group);
-    if (isTopicOwner(group, from))
+    if (isTopicOwner(group, from)) {
       yield* this.applyTopics(group, from, resetsOverrides, options.deleteUnnamedTopics === true);
+    }
     const master = from.brokerId === MASTER_ID ? undefined : group.members.get(MASTER_ID);
     return { outcome: 'registered', master };
   }
@@ -270,8 +271,9 @@ export class RouteTable {
       if (!group.isGone) this.topics.put(group, topic, version);
     });
     yield* inSteps(mappings, (mapping) => {
-      if (isNew || group.topics.get(mapping.topic)?.mapping === undefined)
+      if (isNew || group.topics.get(mapping.topic)?.mapping === undefined) {
         this.topics.setMapping(group, mapping.topic, mapping);
+      }
     });
     if (deleteUnnamed && mappings.length === 0) yield* this.topics.removeUnnamed(group, version);
   }
@@ -295,7 +297,9 @@ export class RouteTable {
     if (group.topics.size > TOPICS_PER_STEP) {
       this.listener.allChanged();
       this.listener.runInBackground(this.topics.removeAll(group));
-    } else runToCompletion(this.topics.removeAll(group));
+    } else {
+      runToCompletion(this.topics.removeAll(group));
+    }
     for (const [cluster, names] of [...this.clusters]) {
       if (names.delete(group.name) && names.size === 0) this.clusters.delete(cluster);
     }

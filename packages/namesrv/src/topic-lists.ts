@@ -31,8 +31,9 @@ export type UnitKind = 'unit' | 'has-unit-subscription' | 'has-unit-subscription
 /** 224: topics with queues in any group of the cluster. */
 export function* topicsOfCluster(table: RouteTable, cluster: string): TopicNames {
   const groups = table.allClusters().get(cluster) ?? new Set<string>();
-  for (const topic of table.topics.names())
+  for (const topic of table.topics.names()) {
     yield table.queuesOf(topic).some(({ group }) => groups.has(group.name)) ? topic : undefined;
+  }
 }
 
 /** 304: cluster and broker names are topics by convention. */

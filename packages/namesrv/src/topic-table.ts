@@ -135,11 +135,12 @@ export class TopicTable {
     group.deletedTopics.delete(topic);
     const entries = this.entries(topic);
     // A new group of the same name may have replaced the entry.
-    if (entries.includes(entry))
+    if (entries.includes(entry)) {
       this.setEntries(
         topic,
         entries.filter((one) => one !== entry),
       );
+    }
     this.changed(topic);
   }
 

@@ -12,8 +12,13 @@ function registration(brokerId: number, address: string, stateVersion: number) {
   const topicConfigTable = Object.fromEntries(['T', 'U'].map((topicName) => [topicName, { topicName, ...queues }]));
   const dataVersion = { counter: 1, stateVersion, timestamp: 1 };
   const extFields = Requests.RegisterBroker.header.encode({
-    ...{ clusterName: 'C', brokerName: 'b', brokerId, enableActingMaster: false, compressed: false },
-    ...{ brokerAddr: `${address}:10911`, haServerAddr: `${address}:10912` },
+    clusterName: 'C',
+    brokerName: 'b',
+    brokerId,
+    enableActingMaster: false,
+    compressed: false,
+    brokerAddr: `${address}:10911`,
+    haServerAddr: `${address}:10912`,
   });
   const body = writeJson({ topicConfigSerializeWrapper: { dataVersion, topicConfigTable } });
   return { code: RequestCode.REGISTER_BROKER, extFields, body };

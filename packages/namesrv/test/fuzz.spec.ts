@@ -87,8 +87,9 @@ it(
       }
       router.dispatch(request, peer);
       if (at % 2000 !== 0) continue;
-      for (const topic of table.topics.names())
+      for (const topic of table.topics.names()) {
         router.dispatch({ ...request, code: 105, extFields: { topic } }, strict);
+      }
       ({ router, table } = handlers(at));
     }
     expect(responses.get('code 0')).toBeGreaterThan(count / 50);
@@ -102,8 +103,12 @@ it('the content of a compressed registration is decoded or rejected', () => {
   const piece = (text: string): Buffer[] => [int(text.length), Buffer.from(text)];
   const sample = Buffer.concat([
     ...piece('{"counter":1,"timestamp":2}'),
-    ...[int(2), ...piece('orders 4 4 6 SINGLE_TAG {}'), ...piece('bills 1 1 6 SINGLE_TAG'), ...piece('[]')],
-    ...[int(1), ...piece('{"topic":"orders","bname":"a","epoch":1,"totalQueues":2,"currIdMap":{0:0}}')],
+    int(2),
+    ...piece('orders 4 4 6 SINGLE_TAG {}'),
+    ...piece('bills 1 1 6 SINGLE_TAG'),
+    ...piece('[]'),
+    int(1),
+    ...piece('{"topic":"orders","bname":"a","epoch":1,"totalQueues":2,"currIdMap":{0:0}}'),
   ]);
   const effort = fuzzEffort(process, 2000);
   const stored = { inflate: (bytes: Buffer) => bytes, deflate: (bytes: Buffer) => bytes };

@@ -16,7 +16,11 @@ const MANY = 10_000;
 
 function registration(topics: number, version: number, queues = 4) {
   const header = Requests.RegisterBroker.header.encode({
-    ...{ clusterName: 'C', brokerName: 'b', brokerAddr: 'b:10911', brokerId: 0, haServerAddr: 'b:10912' },
+    clusterName: 'C',
+    brokerName: 'b',
+    brokerAddr: 'b:10911',
+    brokerId: 0,
+    haServerAddr: 'b:10912',
     compressed: false,
   });
   const topic = { perm: 6, readQueueNums: queues, writeQueueNums: queues };
@@ -52,7 +56,9 @@ class Fixture {
 
   async finish<T>(promise: Promise<T>): Promise<T> {
     let isDone = false;
-    const done = (): void => void (isDone = true);
+    const done = (): void => {
+      isDone = true;
+    };
     promise.then(done, done);
     await this.world.run(60_000, () => isDone);
     return promise;
@@ -134,8 +140,9 @@ describe('a registration with many topics', () => {
   it('has each route encoded once for all unknown zones', async () => {
     await fixture.finish(fixture.register(fixture.client, MANY, 1));
     const get = jest.spyOn(RouteCache.prototype, 'get');
-    for (const zone of ['x', 'y', 'z'])
+    for (const zone of ['x', 'y', 'z']) {
       expect(await fixture.queuesOf('T0', { __ZONE_MODE: 'true', __ZONE_NAME: zone })).toBeUndefined();
+    }
     expect(await fixture.queuesOf('T0')).toBe(4);
     expect(new Set(get.mock.results.map(({ value }): unknown => value)).size).toBe(2);
     get.mockRestore();

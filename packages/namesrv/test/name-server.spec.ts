@@ -337,8 +337,9 @@ describe('a name server on loopback', () => {
       expect([code, response.code, jsonOf(response)]).toEqual([code, 0, expected]);
     }
     await invoke(RequestCode.UPDATE_NAMESRV_CONFIG, {}, 'enableTopicList=false\nenableAllTopicList=false');
-    for (const [code, header] of lists.slice(0, 3))
+    for (const [code, header] of lists.slice(0, 3)) {
       expect(await invoke(code, header)).toMatchObject({ code: 1, remark: 'disable' });
+    }
   });
 
   it('registers and deletes single topics (217, 216)', async () => {

@@ -114,10 +114,12 @@ export class RouteScript {
       const zoneText = broker?.zoneName === undefined ? '' : ` zone=${broker.zoneName}`;
       return `${queue.brokerName}: perm=${queue.perm} queues=${queue.readQueueNums}/${queue.writeQueueNums} ${addresses.join(' ')}${zoneText}`;
     });
-    for (const [address, servers] of Object.entries(route.filterServerTable))
+    for (const [address, servers] of Object.entries(route.filterServerTable)) {
       lines.push(`filters of ${address}: ${servers.join(' ')}`);
-    for (const [name, info] of Object.entries(route.topicQueueMappingByBroker ?? {}))
+    }
+    for (const [name, info] of Object.entries(route.topicQueueMappingByBroker ?? {})) {
       lines.push(`mapping of ${name}: ${JSON.stringify(info)}`);
+    }
     return lines.length === 0 ? 'empty' : lines.join('\n');
   }
 }

@@ -49,7 +49,10 @@ class Fixture {
 
   client(name: string): RemotingClient {
     let client = this.clients.get(name);
-    if (client === undefined) this.clients.set(name, (client = new RemotingClient(this.machine(name).boot())));
+    if (client === undefined) {
+      client = new RemotingClient(this.machine(name).boot());
+      this.clients.set(name, client);
+    }
     return client;
   }
 
@@ -67,7 +70,9 @@ class Fixture {
 
   async finish<T>(promise: Promise<T>): Promise<T> {
     let isDone = false;
-    const done = (): void => void (isDone = true);
+    const done = (): void => {
+      isDone = true;
+    };
     promise.then(done, done);
     expect(await this.world.run(60_000, () => isDone)).toBe(true);
     return promise;

@@ -45,7 +45,10 @@ export class Batch {
 
   add(metric: Metric, temporality: AggregationTemporality, point: object): void {
     let data = this.metrics.get(metric);
-    if (data === undefined) this.metrics.set(metric, (data = emptyMetric(metric, temporality)));
+    if (data === undefined) {
+      data = emptyMetric(metric, temporality);
+      this.metrics.set(metric, data);
+    }
     (data.dataPoints as object[]).push(point);
     this.size += 1;
   }

@@ -50,13 +50,12 @@ export class Collector {
       {
         Export: {
           path: '/opentelemetry.proto.collector.metrics.v1.MetricsService/Export',
-          ...{ requestStream: false, responseStream: false },
-          ...{
-            requestSerialize: bytes,
-            requestDeserialize: bytes,
-            responseSerialize: bytes,
-            responseDeserialize: bytes,
-          },
+          requestStream: false,
+          responseStream: false,
+          requestSerialize: bytes,
+          requestDeserialize: bytes,
+          responseSerialize: bytes,
+          responseDeserialize: bytes,
         },
       },
       {

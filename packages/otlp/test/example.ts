@@ -10,7 +10,9 @@ export async function example(): Promise<string> {
   const { values } = readConfig(monitoringConfig, new Map(Object.entries(keys)), 'this program');
 
   let say: (line: string) => void = () => {};
-  const line = new Promise<string>((resolve) => (say = resolve));
+  const line = new Promise<string>((resolve) => {
+    say = resolve;
+  });
   const host = nodeHost({ ...silentLog, info: (fields) => say(JSON.stringify(fields)) });
   const program = { metrics: metricList, labels: { shop: 'main' }, maxSeries: 1000, hasStarted: () => true };
   const metrics = new OtlpExport(host, program, values);

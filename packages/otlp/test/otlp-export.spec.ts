@@ -13,15 +13,22 @@ function shop() {
   const metrics = new MetricRegistry();
   metrics.add(
     {
-      ...{ name: 'rocketmq_messages_in_total', kind: 'counter', help: 'h' },
+      name: 'rocketmq_messages_in_total',
+      kind: 'counter',
+      help: 'h',
       *read() {
-        for (let topic = 0; topic < 600; topic++)
+        for (let topic = 0; topic < 600; topic++) {
           yield { labels: { topic: `topic-${topic}`, is_system: false }, value: topic === 0 ? sold.orders : 0 };
+        }
       },
     },
     { name: 'rocketmq_topic_number', kind: 'gauge', help: 'h', read: () => 600 },
     {
-      ...{ name: 'rocketmq_rpc_latency', kind: 'histogram', unit: 'milliseconds', help: 'h', bounds: [1, 3] },
+      name: 'rocketmq_rpc_latency',
+      kind: 'histogram',
+      unit: 'milliseconds',
+      help: 'h',
+      bounds: [1, 3],
       read: () => [latency],
     },
   );
@@ -41,7 +48,10 @@ class Rounds {
   constructor() {
     const real = nodeHost(silentLog);
     const note = (fields: Fields, text: string): void => void this.lines.push({ fields, text });
-    const every = (_: number, task: () => void) => ((this.tick = task), () => {});
+    const every = (_: number, task: () => void) => {
+      this.tick = task;
+      return () => {};
+    };
     this.host = {
       ...real,
       log: { ...silentLog, info: note, warn: note },
@@ -87,13 +97,19 @@ describe('metricsExporterType=OTLP_GRPC', () => {
       expect(collector.messages).toBe(2);
       expect(first).toHaveLength(602);
       expect(first[0]).toMatchObject({
-        ...{ name: 'rocketmq_messages_in_total', unit: '', kind: 'sum', temporality: 2 },
+        name: 'rocketmq_messages_in_total',
+        unit: '',
+        kind: 'sum',
+        temporality: 2,
         labels: { node_type: 'broker', zone: 'a', topic: 'topic-0', is_system: false },
         value: { double: 3 },
       });
       expect(find(first, 'rocketmq_topic_number')).toMatchObject({ kind: 'gauge', value: { double: 600 } });
       expect(first.at(-1)).toMatchObject({
-        ...{ name: 'rocketmq_rpc_latency', unit: 'milliseconds', kind: 'histogram', temporality: 2 },
+        name: 'rocketmq_rpc_latency',
+        unit: 'milliseconds',
+        kind: 'histogram',
+        temporality: 2,
         value: { count: 3, sum: 13, buckets: [0, 2, 1], bounds: [1, 3] },
       });
       expect(collector.headers[0]?.getMap()).toMatchObject({ token: 'secret', 'x-tenant': 'shop' });

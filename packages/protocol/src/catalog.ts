@@ -3,7 +3,10 @@ import type { RequestDeclaration } from './define-request';
 import { sendRequests, variantOf } from './families';
 import * as Requests from './requests';
 
-/** The requests that a node knows, by code. Other codes are reserved for super users, and are neither forwarded nor retried. */
+/**
+ * The requests that a node knows, by code. Other codes are reserved for super users, and are neither forwarded nor
+ * retried.
+ */
 export type RequestCatalog = ReadonlyMap<number, RequestDeclaration>;
 
 /**

@@ -24,7 +24,8 @@ import type { PermissionSource, RequiredPermission, RequiredPermissions } from '
  * - `master`: the master of a replica group. Slaves, and the supervisor of a restarting broker, forward it there.
  * - `replica`: any replica of a group. The supervisor of a restarting broker forwards it.
  * - `broker`: the broker that it was sent to. Never forwarded; a slave may reject it.
- * - `all-brokers`: every replica group. A proxy sends it to each; a supervisor acknowledges it, since clients repeat it.
+ * - `all-brokers`: every replica group. A proxy sends it to each; a supervisor acknowledges it, since clients repeat
+ *   it.
  * - `container`: a broker container, on its own port. Brokers reject it.
  * - `client`: a client, on its connection to a broker. A proxy relays it to the client.
  */
@@ -55,9 +56,14 @@ interface RoutingRules {
   readonly retry: RetryRule;
   /** If it names no broker, a proxy tries the replica groups in turn. */
   readonly anyGroup?: true;
-  /** Without a controller no master is elected, so a slave serves it while its master is unreachable. So does a master that is cut off. */
+  /**
+   * Without a controller no master is elected, so a slave serves it while its master is unreachable. So does a master
+   * that is cut off.
+   */
   readonly classicSlaveFallback?: true;
-  /** How long RocketMQ's clients wait for the response, if less than their default of 3000 ms. A proxy responds earlier. */
+  /**
+   * How long RocketMQ's clients wait for the response, if less than their default of 3000 ms. A proxy responds earlier.
+   */
   readonly clientTimeoutMs?: number;
   /** Whether the broker leaves this request without a response, even if it is not marked as one-way. */
   readonly hasNoResponse?: (request: RemotingCommand) => boolean;
@@ -171,7 +177,9 @@ export function defineRequest<
   };
 }
 
-/** Authorization reads the wire fields, so omitting such a field would give the handler a name that was never checked. */
+/**
+ * Authorization reads the wire fields, so omitting such a field would give the handler a name that was never checked.
+ */
 function rejectUncheckedDefaults(name: string, shape: HeaderShape, permissions: readonly RequiredPermission[]): void {
   for (const { source, ifNamed } of permissions) {
     if (ifNamed && source !== undefined && shape[source]?.read(undefined)) {

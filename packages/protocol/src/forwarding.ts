@@ -4,8 +4,9 @@ import { sentAs } from '@batonmq/remoting/internals';
 import { standardRequests } from './catalog';
 
 /**
- * Header field that identifies one send request across the retries of a proxy or a forwarding broker. The master stores it with the
- * message. `UNIQ_KEY` cannot serve: Java's producer keeps it when a `Message` object is reused. Java's brokers ignore the field.
+ * Header field that identifies one send request across the retries of a proxy or a forwarding broker. The master stores
+ * it with the message. `UNIQ_KEY` cannot serve: Java's producer keeps it when a `Message` object is reused. Java's
+ * brokers ignore the field.
  */
 export const SEND_ID = 'batonSendId';
 
@@ -13,13 +14,14 @@ export const SEND_ID = 'batonSendId';
 export const SEND_ID_PROPERTY = '__SEND_ID';
 
 /**
- * Header field on a retry after an attempt with an unknown outcome. A master that finds a message with the same {@link SEND_ID} in its
- * log responds with that message's position instead of storing it again.
+ * Header field on a retry after an attempt with an unknown outcome. A master that finds a message with the same
+ * {@link SEND_ID} in its log responds with that message's position instead of storing it again.
  */
 export const RESEND_FLAG = 'batonAgain';
 
 /**
- * Header field on a request that must not be forwarded (again): the lowest master epoch that may serve it. Any other replica rejects it.
+ * Header field on a request that must not be forwarded (again): the lowest master epoch that may serve it. Any other
+ * replica rejects it.
  */
 export const HOP = 'batonHop';
 

@@ -25,7 +25,10 @@ export function remainingPollTime(type: Rules, header: ExtFields, elapsedMs: num
   return bornTimeOf(header) > 0 ? { ...remaining, bornTime: String(bornTimeOf(header) + spentMs) } : remaining;
 }
 
-/** Whether a request sent unchanged (it is signed) and `elapsedMs` late could take messages after its caller has timed out. */
+/**
+ * Whether a request sent unchanged (it is signed) and `elapsedMs` late could take messages after its caller has timed
+ * out.
+ */
 export const outlivesCaller = (type: Rules, header: ExtFields, elapsedMs: number): boolean =>
   type?.leasesMessages === true &&
   elapsedMs > TOLERATED_DELAY_MS &&

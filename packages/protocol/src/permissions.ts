@@ -11,7 +11,9 @@ export interface RequiredPermission<Source extends string = string> {
   readonly on: 'Cluster' | 'Topic' | 'Group';
   /** Bit mask of {@link Action}; any one suffices. */
   readonly oneOf: number;
-  /** A header field (`topic`) or a path into the JSON body (`body.mqSet[].topic`). Absent: all resources of the type. */
+  /**
+   * A header field (`topic`) or a path into the JSON body (`body.mqSet[].topic`). Absent: all resources of the type.
+   */
   readonly source?: Source;
   /** Separator, if the field holds several names. */
   readonly split?: string;
@@ -71,9 +73,9 @@ export const readCluster: RequiredPermission<never> = { on: 'Cluster', oneOf: Ac
 export const updateCluster: RequiredPermission<never> = { on: 'Cluster', oneOf: Action.Update };
 
 /**
- * Returns the resource names that a request has in a permission's `source`. The body is not validated first: a proxy relays it
- * unchanged, and a Java broker may accept what the schema would drop. A schema must therefore not transform a resource name, or
- * default it to anything but the empty string.
+ * Returns the resource names that a request has in a permission's `source`. The body is not validated first: a proxy
+ * relays it unchanged, and a Java broker may accept what the schema would drop. A schema must therefore not transform a
+ * resource name, or default it to anything but the empty string.
  * @throws RemotingError BODY_MALFORMED
  */
 export function resourceNames(request: RemotingCommand, source: string, split?: string): string[] {

@@ -18,7 +18,10 @@ const RELEASE_MS = 5000;
 /** All keys of `rmq-proxy.json`. */
 export const proxySchemas = [proxyConfig, modeKeys, unusedProxyConfig] as const;
 
-/** The file that RocketMQ's proxy reads without `-pc`; undefined if there is none. @source Configuration.loadJsonConfig */
+/**
+ * The file that RocketMQ's proxy reads without `-pc`; undefined if there is none.
+ * @source Configuration.loadJsonConfig
+ */
 export function defaultProxyFile(files: Pick<Files, 'stat'>, machine: Defaults): string | undefined {
   const path = `${machine.proxyHome ?? machine.rocketmqHome ?? '.'}/conf/rmq-proxy.json`;
   // RMQ_PROXY_HOME exists only to locate this file, so a missing file is then an error.
@@ -57,12 +60,15 @@ export function composeProxy(
   if (config.namesrvAddr === undefined) {
     throw new BatonError('BAD_CONFIG', 'no name server is given', { hint: '-n host:port, or namesrvAddr in the file' });
   }
-  if (!map.has('namesrvAddr'))
+  if (!map.has('namesrvAddr')) {
     readValue('namesrvAddr', proxyConfig.keys.namesrvAddr, config.namesrvAddr, 'NAMESRV_ADDR');
-  if (certificateKey && config.tlsTestModeEnable)
+  }
+  if (certificateKey && config.tlsTestModeEnable) {
     host.log.warn({}, `${certificateKey} is ignored in test mode: set tlsTestModeEnable=false`);
-  if (map.get('brokerConfigPath') && options.local === undefined)
+  }
+  if (map.get('brokerConfigPath') && options.local === undefined) {
     host.log.warn({}, 'brokerConfigPath has no effect without -pm local');
+  }
   const proxy = new NodeProxy(host, config, options);
   return {
     components: [proxy],

@@ -115,10 +115,13 @@ describe('a proxy on its port', () => {
   it('counts calls by status', async () => {
     await invoke(clientWith(), 'QueryRoute', { topic: { name: 'Nowhere' } }, 'c');
     const labels = [];
-    for (const metric of proxy.metrics)
+    for (const metric of proxy.metrics) {
       if (metric.kind === 'histogram') for (const one of metric.read()) labels.push(one.labels);
+    }
     expect(labels).toContainEqual({
-      ...{ protocol_type: 'grpc', request_code: 'query_route', response_code: 'topic_not_found' },
+      protocol_type: 'grpc',
+      request_code: 'query_route',
+      response_code: 'topic_not_found',
     });
   });
 
@@ -152,7 +155,16 @@ describe('a proxy on its port', () => {
   it('resets the stream of a client that never reads', async () => {
     let nowMs = 0;
     const hurried = new NodeProxy(
-      { ...host, clock: { ...host.clock, monotonicMs: () => (nowMs += 1000) } },
+      {
+        ...host,
+        clock: {
+          ...host.clock,
+          monotonicMs: () => {
+            nowMs += 1000;
+            return nowMs;
+          },
+        },
+      },
       settings(),
     );
     await hurried.start();
@@ -215,7 +227,11 @@ describe('a proxy on its port', () => {
       new Promise((resolve) => {
         let heard = '';
         const socket = connect(acceptor.port, '127.0.0.1').on('error', () => {});
-        socket.on('data', (bytes) => (heard += String(bytes))).on('close', () => resolve(heard));
+        socket
+          .on('data', (bytes) => {
+            heard += String(bytes);
+          })
+          .on('close', () => resolve(heard));
         if (text !== '') socket.write(text);
         else silent.push(socket);
       });
@@ -249,7 +265,8 @@ describe('a proxy on its port', () => {
 
   it('reloads a changed certificate without closing connections', async () => {
     const directory = mkdtempSync(`${tmpdir()}/proxy-tls-`);
-    const [tlsCertPath, tlsKeyPath] = [`${directory}/cert`, `${directory}/key`];
+    const tlsCertPath = `${directory}/cert`;
+    const tlsKeyPath = `${directory}/key`;
     const renew = (): string => {
       const { cert, key } = selfSigned();
       writeFileSync(tlsCertPath, cert);

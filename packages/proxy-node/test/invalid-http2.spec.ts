@@ -4,8 +4,12 @@ import { nodeHost, silentLog } from '@batonmq/host';
 import { RawGrpcClient } from './raw-grpc-client';
 import { standaloneProxy } from './standalone-proxy';
 
-const [DATA, HEADERS, SETTINGS, GOAWAY] = [0, 1, 4, 7];
-const [ACK, END_HEADERS] = [1, 4];
+const DATA = 0;
+const HEADERS = 1;
+const SETTINGS = 4;
+const GOAWAY = 7;
+const ACK = 1;
+const END_HEADERS = 4;
 
 function frame(type: number, flags: number, stream: number, payload: Buffer = Buffer.alloc(0)): Buffer {
   const header = Buffer.of(0, 0, payload.length, type, flags, 0, 0, 0, stream);

@@ -27,8 +27,9 @@ async function setUp(which: 'grpc' | 'remoting' = 'grpc') {
   const modest = new RawGrpcClient('http', port);
   /** Sends until the count is reached or the proxy closes the connection. */
   const repeat = async (times: number, call: (sent: () => void) => void): Promise<void> => {
-    for (let left = times; left > 0 && closed.length === 0; left -= 1)
+    for (let left = times; left > 0 && closed.length === 0; left -= 1) {
       await Promise.race([new Promise<void>(call), greedy.closed]);
+    }
   };
   return { greedy, modest, closed, repeat };
 }

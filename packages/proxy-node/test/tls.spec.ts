@@ -7,7 +7,10 @@ import { selfSigned, type HostTlsServer } from '@batonmq/host/internals';
 import { RawGrpcClient } from './raw-grpc-client';
 import { standaloneProxy } from './standalone-proxy';
 
-const [node, member, untrustedPeer, own] = [selfSigned(), selfSigned(), selfSigned(), selfSigned()];
+const node = selfSigned();
+const member = selfSigned();
+const untrustedPeer = selfSigned();
+const own = selfSigned();
 const membersOnly: HostTlsServer = {
   mode: 'enforcing',
   certificate: { ...node, ca: member.cert, requireClientCertificate: true },

@@ -19,11 +19,12 @@ it.each(['grpc', 'remoting'] as const)("reads frames in their user's turns, on t
   const shares = host.network.timeShares as TimeShares;
   const run = shares.run.bind(shares);
   const steps = { user: 0, anonymous: 0 };
-  jest
-    .spyOn(shares, 'run')
-    .mockImplementation((owner, task) =>
-      run(owner, () => ((steps[owner === 'user' ? owner : 'anonymous'] += 1), task())),
-    );
+  jest.spyOn(shares, 'run').mockImplementation((owner, task) =>
+    run(owner, () => {
+      steps[owner === 'user' ? owner : 'anonymous'] += 1;
+      return task();
+    }),
+  );
   const client = new RawGrpcClient('http', ports[port]);
 
   // 100 frames, which must not wait among the anonymous ones for the end of the request.

@@ -1,5 +1,6 @@
-// Compiles src/proto/*.proto with protobufjs-cli into src/proto/messaging.gen.ts: a JSON descriptor in a TypeScript file, so
-// that the same source runs under jest, tsc and in the published package, and a type for each message. Usage: npm run generate
+// Compiles src/proto/*.proto with protobufjs-cli into src/proto/messaging.gen.ts: a JSON descriptor in a TypeScript
+// file, so that the same source runs under jest, tsc and in the published package, and a type for each message. Usage:
+// npm run generate
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -44,19 +44,21 @@ export function brokerError(response: RemotingCommand, what: string): StatusErro
 
 /** @source ResponseBuilder */
 export function statusOf(error: unknown): WrittenStatus {
-  if ((error as Partial<RequestRejected> | undefined)?.responseCode === ResponseCode.SYSTEM_BUSY)
+  if ((error as Partial<RequestRejected> | undefined)?.responseCode === ResponseCode.SYSTEM_BUSY) {
     return { code: Code.TOO_MANY_REQUESTS, message: textOf(error) };
+  }
   const code = codeOf(error);
   // REQUEST_TIMEOUT is also the name of a status (40800), which older clients do not know.
-  if (code !== undefined && !(error instanceof RemotingError) && Object.hasOwn(Code, code))
+  if (code !== undefined && !(error instanceof RemotingError) && Object.hasOwn(Code, code)) {
     return { code: Code[code as StatusName], message: textOf(error) };
+  }
   const isLate = code === 'REQUEST_TIMEOUT' || code === 'CONNECT_FAILED' || code === 'CONNECTION_CLOSED';
   return { code: isLate ? Code.PROXY_TIMEOUT : Code.INTERNAL_SERVER_ERROR, message: textOf(error) };
 }
 
 /**
- * Returns the status shared by all entries, or MULTIPLE_RESULTS. An error starts with the name of its code, as in RocketMQ: Java
- * applications can tell some errors apart only by the text.
+ * Returns the status shared by all entries, or MULTIPLE_RESULTS. An error starts with the name of its code, as in
+ * RocketMQ: Java applications can tell some errors apart only by the text.
  */
 export function commonStatus(all: readonly WrittenStatus[]): WrittenStatus {
   const [first] = all;

@@ -103,26 +103,30 @@ export class Messaging implements Lifecycle {
     // The lookups that find a new master must not wait behind the route queries of clients.
     this.lookupClient = new RemotingClient(host);
     const lookups = new NameServers(this.lookupClient, addresses, { sign, timeoutMs });
-    const brokers = (this.brokers = new Brokers(host, this.client, lookups, own, catalog));
-    const access = (this.access = own && new ProxyAccess(host, config, brokers, catalog));
+    const brokers = new Brokers(host, this.client, lookups, own, catalog);
+    this.brokers = brokers;
+    const access = own && new ProxyAccess(host, config, brokers, catalog);
+    this.access = access;
     this.identity = access?.identity;
     const routes = new Routes(host, nameServers, CACHE);
     const metadataCache = new MetadataCache(host, brokers, routes, CACHE);
-    const sessions = (this.sessions = new Sessions(host, config.channelExpiredTimeout, memory, access?.isStillAllowed));
+    const sessions = new Sessions(host, config.channelExpiredTimeout, memory, access?.isStillAllowed);
+    this.sessions = sessions;
     const deliveries = new Deliveries(brokers);
     const receiptLookup = new ReceiptLookup(brokers);
-    const renewals = (this.renewals = new Renewals(host, deliveries, receiptLookup, config, (key) =>
-      sessions.isDisconnected(key),
-    ));
+    const renewals = new Renewals(host, deliveries, receiptLookup, config, (key) => sessions.isDisconnected(key));
+    this.renewals = renewals;
     sessions.onLeave(({ key }) => renewals.release(key));
     const here = (requested: Endpoints | null | undefined): object =>
       endpointsFor(requested, config, { host: host.machine.address, port: port() });
     const clientBodies = new ClientBodies(host);
     const consuming = { deliveries, renewals, receiptLookup, clientBodies };
     const shared = { host, config, client: this.client, brokers, routes, metadataCache, sessions, ...consuming };
-    const transactions = (this.transactions = new TransactionProducers(shared));
+    const transactions = new TransactionProducers(shared);
+    this.transactions = transactions;
     this.subscriptions = new SubscriptionReporter(shared);
-    const liteConsumers = (this.liteConsumers = new LiteConsumers({ ...shared, memory }));
+    const liteConsumers = new LiteConsumers({ ...shared, memory });
+    this.liteConsumers = liteConsumers;
     sessions.onLeave((session, isSilent) => void (isSilent || liteConsumers.remove(session)));
     const deps = { ...shared, transactions, liteConsumers };
     const orphans = new OrphanedTransactions({ ...deps, access });

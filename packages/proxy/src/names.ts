@@ -40,11 +40,13 @@ export function liteTopicName(name: string, { maxLiteTopicSize: max }: { readonl
 function checked(resource: Resource | null | undefined, what: string, max: number, code: StatusName): string {
   const name = resource?.name ?? '';
   if (name === '') throw new StatusError(code, `the ${what} has no name`);
-  if (name.length > max)
+  if (name.length > max) {
     throw new StatusError(code, `the name of the ${what} has ${name.length} characters, at most ${max}`);
+  }
   // Responses repeat it for every queue or message.
-  if ((resource?.resourceNamespace?.length ?? 0) > MAX_NAMESPACE)
+  if ((resource?.resourceNamespace?.length ?? 0) > MAX_NAMESPACE) {
     throw new StatusError(code, `the namespace of the ${what} has more than ${MAX_NAMESPACE} characters`);
+  }
   if (!NAME.test(name)) {
     throw new StatusError(code, `invalid ${what} name ${JSON.stringify(name.slice(0, 300))}`, {
       hint: 'letters, digits, %, |, _ and - only',

@@ -22,7 +22,10 @@ export interface ProxyOptions {
   readonly remoting?: boolean | undefined;
   /** A broker in the same process. */
   readonly local?: LocalServer | undefined;
-  /** Returns the current `host:port;host:port`, if the list can change, as that of a local broker can. Default: `namesrvAddr`. */
+  /**
+   * Returns the current `host:port;host:port`, if the list can change, as that of a local broker can. Default:
+   * `namesrvAddr`.
+   */
   readonly nameServers?: (() => string | undefined) | undefined;
   /** Other proxies behind the same ports, whose clients the remoting port then also shows to admin tools. */
   readonly siblings?: SiblingProxies | undefined;
@@ -73,20 +76,24 @@ export class Proxy implements Lifecycle {
     }: ProxyOptions,
   ) {
     const config = readOptions([proxyConfig], given, 'the options of Proxy', host.machine);
-    const messaging = (this.messaging = new Messaging(host, config, () => this.port, local, catalog, nameServers));
+    const messaging = new Messaging(host, config, () => this.port, local, catalog, nameServers);
+    this.messaging = messaging;
     const calls = new AdmissionControl(host, messaging.identity, 'ordinary');
     const control = new AdmissionControl(host, messaging.identity, 'control');
     const waiting = new AdmissionControl(host, messaging.identity, 'poll');
     const methods = new Map([[pathOf('Telemetry'), telemetry(control, messaging.telemetry)]]);
-    for (const [name, handler] of Object.entries(messaging.unaryHandlers))
+    for (const [name, handler] of Object.entries(messaging.unaryHandlers)) {
       methods.set(pathOf(name), unary(name, CONTROL_CALLS.has(name) ? control : calls, handler, latencies));
-    for (const [name, handler] of Object.entries(messaging.streamingHandlers))
+    }
+    for (const [name, handler] of Object.entries(messaging.streamingHandlers)) {
       methods.set(pathOf(name), streaming(name, waiting, handler));
+    }
     this.grpc = transport(methods);
-    if (remoting)
+    if (remoting) {
       this.forRemoting = new RemotingPort(host, config, { ...messaging.remoting, siblings }, (connection) =>
         this.grpc.take(connection),
       );
+    }
   }
 
   /** The TCP port of the gRPC server, after `start`. */

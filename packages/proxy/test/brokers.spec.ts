@@ -23,8 +23,12 @@ function clusterOf(brokers: Record<string, RequestHandler>) {
     outcome = '';
     all
       .invoke('broker-a', SOME_REQUEST, { deadlineMs: cluster.proxyHost.clock.monotonicMs() + TIMEOUT_MS })
-      .then(({ remark = '' }) => (outcome = remark))
-      .catch((error: Error) => (outcome = `failed: ${error.message}`));
+      .then(({ remark = '' }) => {
+        outcome = remark;
+      })
+      .catch((error: Error) => {
+        outcome = `failed: ${error.message}`;
+      });
   };
   const end = async (limitMs = 10_000): Promise<string> => {
     await cluster.world.run(limitMs, () => outcome !== '');
@@ -38,8 +42,12 @@ describe('a call to a group of brokers', () => {
     const { cluster, world, invoke, end } = clusterOf({ one: silent, two: responses('from two') });
     invoke();
     world.after(500, () => world.machine('one').kill());
-    world.after(900, () => (cluster.master = undefined));
-    world.after(1300, () => (cluster.master = 'two'));
+    world.after(900, () => {
+      cluster.master = undefined;
+    });
+    world.after(1300, () => {
+      cluster.master = 'two';
+    });
     expect(await end()).toBe('from two');
     expect(world.now()).toBeLessThan(2000);
   });
@@ -59,7 +67,9 @@ describe('a call to a group of brokers', () => {
   it('abandons a hung master as soon as a new one is routed', async () => {
     const { cluster, world, invoke, end } = clusterOf({ one: silent, two: responses('from two') });
     invoke();
-    world.after(600, () => (cluster.master = 'two'));
+    world.after(600, () => {
+      cluster.master = 'two';
+    });
     expect(await end()).toBe('from two');
     expect(world.now()).toBeLessThan(2500);
   });
@@ -67,7 +77,9 @@ describe('a call to a group of brokers', () => {
   it('whose master has become a slave waits for the next one', async () => {
     const { cluster, world, invoke, end } = clusterOf({ one: rejects, two: responses('from two') });
     invoke();
-    world.after(700, () => (cluster.master = 'two'));
+    world.after(700, () => {
+      cluster.master = 'two';
+    });
     expect(await end()).toBe('from two');
   });
 
@@ -91,7 +103,10 @@ it.each([
 ])('names the user for whom the proxy signs: %j', async (identity, sentBy) => {
   const seen: unknown[] = [];
   const { world, all, proxyHost } = clusterOf({
-    one: ({ extFields }) => (seen.push(extFields['batonSentBy']), { code: 0 }),
+    one: ({ extFields }) => {
+      seen.push(extFields['batonSentBy']);
+      return { code: 0 };
+    },
   });
   void all.invoke('broker-a', SOME_REQUEST, { ...identity, deadlineMs: proxyHost.clock.monotonicMs() + TIMEOUT_MS });
   await world.run(1000);

@@ -35,8 +35,12 @@ describe('client authentication', () => {
   const check = async (authorization: string, time = NOW): Promise<string> => {
     let outcome = '';
     identity.check(authorization, time).then(
-      ({ accessKey, secretKey }) => (outcome = `${accessKey}/${secretKey}`),
-      (error: { code: string }) => (outcome = error.code),
+      ({ accessKey, secretKey }) => {
+        outcome = `${accessKey}/${secretKey}`;
+      },
+      (error: { code: string }) => {
+        outcome = error.code;
+      },
     );
     await cluster.world.run(10_000, () => outcome !== '');
     return outcome;

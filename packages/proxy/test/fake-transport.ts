@@ -7,7 +7,9 @@ export class FakeTransport {
 
   readonly create = (methods: GrpcMethods): GrpcTransport => {
     this.methods = methods;
-    const start = async (): Promise<void> => void (this.isStarted = true);
+    const start = async (): Promise<void> => {
+      this.isStarted = true;
+    };
     return { port: 8081, start, stop: async () => {}, close: async () => {}, take: () => {} };
   };
 }
@@ -33,6 +35,7 @@ export class FakeCall implements GrpcStream {
   }
 
   reset(): void {
-    this.wasReset = this.cancelled = true;
+    this.wasReset = true;
+    this.cancelled = true;
   }
 }

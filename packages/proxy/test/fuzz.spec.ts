@@ -113,7 +113,9 @@ it('malformed calls cause no internal error, and the proxy keeps working', async
   expect([...codes].filter(([, found]) => found.has(20000) || found.has(0)).length).toBeGreaterThan(samples.size - 3);
 
   let route: object | undefined;
-  invoke('QueryRoute', encoded('QueryRoute', { topic: resource }), (response) => (route = response));
+  invoke('QueryRoute', encoded('QueryRoute', { topic: resource }), (response) => {
+    route = response;
+  });
   await world.run(10_000, () => route !== undefined);
   expect(route).toMatchObject({ status: { code: 20000 } });
 });

@@ -16,8 +16,9 @@ it('fails the queued lists of a consumer one per tick', async () => {
   } as never);
   const context = { deadlineMs: 0, user: 'u' };
   const { subscriptions } = consumers.touch('c', 'g', 't', context);
-  for (let count = 0; count < 3; count++)
+  for (let count = 0; count < 3; count++) {
     subscriptions.register({} as never, consumers.invoker(context), ['a']).catch(() => {});
+  }
   for (const count of [1, 2, 3]) {
     await world.run(1);
     expect(invoke).toHaveBeenCalledTimes(count);
@@ -35,8 +36,9 @@ it("charges a user for its consumers' changes in the background", async () => {
   const waiting: (() => void)[] = [];
   const invoke = () => new Promise<void>((resolve) => waiting.push(resolve));
   for (const _round of [0, 1]) {
-    for (let id = 0; id < 50; id++)
+    for (let id = 0; id < 50; id++) {
       await consumers.touch(`c${id}`, 'g', 't', { deadlineMs: 0, user: 'u' }).subscriptions.remove(route, [], invoke);
+    }
     expect(waiting).toHaveLength(10);
     for (const respond of waiting.splice(0)) respond();
     await world.run(1);

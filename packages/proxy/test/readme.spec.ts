@@ -20,7 +20,9 @@ it('has an example that starts a proxy', async () => {
   const { proxyHost, world } = new FakeCluster(1, {});
   const transport = new FakeTransport();
   let proxy: Proxy | undefined;
-  void module.exports.example(proxyHost, transport.create).then((started) => (proxy = started));
+  void module.exports.example(proxyHost, transport.create).then((started) => {
+    proxy = started;
+  });
   await world.run(10_000, () => proxy !== undefined);
   expect(transport.isStarted).toBe(true);
   expect(proxy?.port).toBe(8081);

@@ -10,7 +10,8 @@ it('keeps few unregistrations for a failover, however small they are', () => {
   const registration = new Registration(host.clock, new RemotingClient(host), () => budget.payer('u'));
   const producerDataSet = Array.from({ length: 20 }, (_, id) => ({ groupName: `g${id}` }));
   registration.record(commandOf(Requests.Heartbeat.request({}, { producerDataSet })));
-  for (const { groupName: producerGroup } of producerDataSet.slice(1))
+  for (const { groupName: producerGroup } of producerDataSet.slice(1)) {
     registration.record(commandOf(Requests.UnregisterClient.request({ clientID: 'c', producerGroup })));
+  }
   expect([host.limits.counts()[0]?.count, budget.used]).toEqual([1, 0]);
 });

@@ -103,7 +103,15 @@ it('renews 100,000 messages in time at 40 ms per call, although another broker h
   const machine = world.machine('proxy');
   const host = machine.boot();
   let tick: Promise<void> | undefined;
-  const roundTrip = () => (tick ??= new Promise((resolve) => host.timers.after(40, () => resolve((tick = undefined)))));
+  const roundTrip = () => {
+    tick ??= new Promise((resolve) =>
+      host.timers.after(40, () => {
+        tick = undefined;
+        return resolve(undefined);
+      }),
+    );
+    return tick;
+  };
   const renewals = new Renewals(
     host,
     {
@@ -135,8 +143,9 @@ it('releases the messages of many clients 512 at a time, and stops after that', 
   const { world, host, calls, renewals, given } = setUp();
   const endOfTick = jest.spyOn(host.timers, 'endOfTick').mockImplementation(() => {});
   renewals.forget('client', given);
-  for (let id = 0; id < 1000; id++)
+  for (let id = 0; id < 1000; id++) {
     renewals.add(`c${id}`, given, { group: 'g', topic: 't', handle: readHandle(given) }, 1, 'u');
+  }
   const stopped = renewals.stop().then(() => calls.length);
   for (const released of [0, 512]) {
     await world.run(1);

@@ -10,7 +10,9 @@ it('asks other workers about a group without listing its consumers', async () =>
   const handle = jest.fn();
   let serve: Parameters<SiblingProxies['serve']>[0];
   const channel: SiblingProxies = {
-    serve: (handler) => (serve = handler),
+    serve: (handler) => {
+      serve = handler;
+    },
     invoke: async (query) => [await serve(query)],
   };
   const siblings = new SiblingRequests({ hasConsumers: (group) => group === 'a' }, { handle }, channel);

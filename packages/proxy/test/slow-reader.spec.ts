@@ -6,7 +6,9 @@ import { FakeCall } from './fake-transport';
 
 describe('a telemetry stream', () => {
   it('takes a burst of commands, and is closed once the client has stopped reading', async () => {
-    const stream: FakeCall = new FakeCall(Infinity, () => (stream.unsentBytes += 300));
+    const stream: FakeCall = new FakeCall(Infinity, () => {
+      stream.unsentBytes += 300;
+    });
     let nowMs = 0;
     const clock = { monotonicMs: () => nowMs, wallMs: () => 0 };
     const gate = new AdmissionControl({ ...nodeHost(silentLog), clock }, undefined, 'ordinary');

@@ -103,11 +103,17 @@ describe('telemetry', () => {
 
 it('sweeps slow sessions in separate ticks', async () => {
   const { world, host, call, sessions, take } = setUp();
-  for (const clientId of ['a', 'b']) await (Object.assign(call, { clientId }), take(subscriber));
+  for (const clientId of ['a', 'b']) {
+    Object.assign(call, { clientId });
+    await take(subscriber);
+  }
   await world.run(2 * MINUTE + 5000);
   const endOfTick = jest.spyOn(host.timers, 'endOfTick').mockImplementation(() => {});
   let nowMs = host.clock.monotonicMs() + MINUTE;
-  jest.spyOn(host.clock, 'monotonicMs').mockImplementation(() => (nowMs += 20));
+  jest.spyOn(host.clock, 'monotonicMs').mockImplementation(() => {
+    nowMs += 20;
+    return nowMs;
+  });
   for (const left of [2, 1, 0]) {
     await world.run(MINUTE);
     expect(sessions.consumersOf('g')).toHaveLength(left);
@@ -118,9 +124,17 @@ it('sweeps slow sessions in separate ticks', async () => {
 
 it('offers a transaction check to 64 producers, and the next check to the following ones', async () => {
   const { call, sessions, take } = setUp();
-  for (let id = 0; id < 100; id++) await (Object.assign(call, { clientId: `c${id}` }), take(publisher));
+  for (let id = 0; id < 100; id++) {
+    Object.assign(call, { clientId: `c${id}` });
+    await take(publisher);
+  }
   const asked: string[] = [];
-  for (const takes of [false, true]) sessions.offerToProducers('t', ({ clientId }) => (asked.push(clientId), takes));
+  for (const takes of [false, true]) {
+    sessions.offerToProducers('t', ({ clientId }) => {
+      asked.push(clientId);
+      return takes;
+    });
+  }
   expect(asked).toEqual(Array.from({ length: 65 }, (_, id) => `c${id}`));
 });
 
@@ -129,7 +143,10 @@ it('keeps sweeping after a session has failed', async () => {
   sessions.onLeave(() => {
     throw new Error('injected by the test');
   });
-  for (const clientId of ['a', 'b']) await (Object.assign(call, { clientId }), take(subscriber));
+  for (const clientId of ['a', 'b']) {
+    Object.assign(call, { clientId });
+    await take(subscriber);
+  }
   await world.run(3 * MINUTE);
   expect(sessions.size).toBe(0);
 });
@@ -137,13 +154,17 @@ it('keeps sweeping after a session has failed', async () => {
 it('queues one lookup for a client, however often it replaces its settings, and none after it has left', async () => {
   const { world, call, metadataCache, sessions, take } = setUp();
   let respond = (_: never[]): void => {};
-  const typesOf = jest
-    .spyOn(metadataCache, 'typesOf')
-    .mockReturnValueOnce(new Promise((resolve) => (respond = resolve)));
+  const typesOf = jest.spyOn(metadataCache, 'typesOf').mockReturnValueOnce(
+    new Promise((resolve) => {
+      respond = resolve;
+    }),
+  );
   Object.assign(call, { credentials: { accessKey: 'u' } });
   for (let id = 0; id < 100; id++) {
-    await (Object.assign(call, { clientId: 'stays' }), take(publisher));
-    await (Object.assign(call, { clientId: `leaves${id}` }), take(publisher));
+    Object.assign(call, { clientId: 'stays' });
+    await take(publisher);
+    Object.assign(call, { clientId: `leaves${id}` });
+    await take(publisher);
     sessions.unregister(clientKeyOf(call));
   }
   const visits = jest.spyOn(sessions, 'of');

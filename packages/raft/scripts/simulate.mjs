@@ -43,8 +43,11 @@ async function conduct() {
     },
   });
   const [seeds, from, workers] = [values.seeds, values.from, values.workers].map(Number);
-  const [counts, failed] = [{}, []];
-  let [next, done, reported] = [from, 0, 0];
+  const counts = {};
+  const failed = [];
+  let next = from;
+  let done = 0;
+  let reported = 0;
   const begin = performance.now();
   const perSecond = () => Math.round((done / (performance.now() - begin)) * 1000);
   const progress = setInterval(

@@ -178,7 +178,8 @@ function snapshot(index: number, bytes = 100): Snapshot {
 }
 
 function same(found: Recovered, expected: Recovered): void {
-  const [a, b] = [show(found), show(expected)];
+  const a = show(found);
+  const b = show(expected);
   if (a !== b) throw new Error(`recovered\n${a}\nexpected\n${b}`);
 }
 

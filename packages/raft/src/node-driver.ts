@@ -71,7 +71,8 @@ export class NodeDriver {
     this.phase = 'starting';
     this.releaseProcess = this.options.host.keepAlive?.();
     try {
-      await (this.opening = this.open());
+      this.opening = this.open();
+      await this.opening;
     } catch (error) {
       await this.stop();
       throw error;
@@ -312,8 +313,9 @@ export class NodeDriver {
     if (role !== 'leader') return;
     const voters = [...progress].filter(([id]) => isVoter(configuration, id));
     const [best] = voters.sort(([, a], [, b]) => b.matchIndex - a.matchIndex);
-    if (best !== undefined)
+    if (best !== undefined) {
       this.options.transport.send(best[0], withHistory(this.state, { kind: 'timeout-now', term }));
+    }
   }
 
   private halt(reason: RaftError): void {

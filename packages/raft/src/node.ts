@@ -37,7 +37,9 @@ export class RaftNode implements Lifecycle {
     return this.driver.start();
   }
 
-  /** Rejects pending calls with STOPPED, completes the current write and closes the transport and storage. Idempotent. */
+  /**
+   * Rejects pending calls with STOPPED, completes the current write and closes the transport and storage. Idempotent.
+   */
   stop(): Promise<void> {
     return this.driver.stop();
   }

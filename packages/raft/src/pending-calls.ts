@@ -36,8 +36,14 @@ export class PendingCalls {
     const forget = (): boolean => this.readsById.delete(id);
     const waiter = this.reads.add(
       timeoutMs,
-      () => void (forget(), resolve()),
-      (error) => void (forget(), reject(error)),
+      () => {
+        forget();
+        resolve();
+      },
+      (error) => {
+        forget();
+        reject(error);
+      },
     );
     this.readsById.set(id, waiter);
     return id;
@@ -73,7 +79,8 @@ export class PendingCalls {
   }
 
   rejectAll(reason: RaftError): void {
-    for (const calls of [this.proposals, this.changes, this.leaderWaits, this.reads, this.transfers])
+    for (const calls of [this.proposals, this.changes, this.leaderWaits, this.reads, this.transfers]) {
       calls.rejectAll(reason);
+    }
   }
 }

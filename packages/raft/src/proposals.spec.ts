@@ -27,8 +27,12 @@ function fixture() {
     proposals.add(
       Buffer.from(name),
       timeoutMs,
-      (result) => void (outcomes[name] = `ok ${String(result)}`),
-      (error) => void (outcomes[name] = (error as RaftError).code),
+      (result) => {
+        outcomes[name] = `ok ${String(result)}`;
+      },
+      (error) => {
+        outcomes[name] = (error as RaftError).code;
+      },
     );
   return {
     proposals,

@@ -4,7 +4,8 @@ import { RaftError } from './errors';
 import type { RaftNodeOptions } from './node-options';
 import { addressOf, type Peer } from './transport/transport';
 
-// An exception inside the core stops the node, so arguments are checked before they reach it. All throw RaftError CONFIG.
+// An exception inside the core stops the node, so arguments are checked before they reach it. All throw RaftError
+// CONFIG.
 
 export function check(isValid: boolean, name: string, expected: string, found: unknown): void {
   if (isValid) return;
@@ -68,8 +69,9 @@ const MEMBERS = {
 function checkKeys(name: string, options: object, known: readonly string[]): void {
   check(typeof options === 'object' && options !== null, name, 'an object', options);
   const unknown = Object.keys(options).find((key) => !known.includes(key));
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw new RaftError('CONFIG', `${name} has no key "${unknown}"`, { hint: `expected one of ${known.join(', ')}` });
+  }
 }
 
 /** @param known the transport's options besides `listen`; those that end in `Ms` are durations */
@@ -80,9 +82,11 @@ export function checkTransportOptions(
 ): void {
   check('network' in Object(host), 'host', 'a Host, such as nodeHost()', host);
   checkKeys('options', options, ['listen', ...known]);
-  for (const [key, value] of Object.entries(options as Record<string, unknown>))
-    if (key.endsWith('Ms') && value !== undefined)
+  for (const [key, value] of Object.entries(options as Record<string, unknown>)) {
+    if (key.endsWith('Ms') && value !== undefined) {
       check(typeof value === 'number' && value > 0, key, 'a number above 0', value);
+    }
+  }
   if (options.listen === undefined) return;
   checkKeys('listen', options.listen, ['host', 'port', ...known.filter((key) => key === 'tls')]);
   const { port } = options.listen;

@@ -48,8 +48,9 @@ describe('a membership change', () => {
         if (next === undefined || next.voters.length === 0) return;
         const end = isJoint(next) ? leaveJoint(next, 10) : next;
         const wanted = new Set([...now.voters, ...(change.voters ?? []).map(({ id }) => id)]);
-        for (const id of [...(change.removed ?? []), ...(change.learners ?? []).map((one) => one.id)])
+        for (const id of [...(change.removed ?? []), ...(change.learners ?? []).map((one) => one.id)]) {
           wanted.delete(id);
+        }
         expect(new Set(end.voters)).toEqual(wanted);
         expect(end.voters.filter((id) => end.learners.includes(id))).toEqual([]);
         expect(Object.keys(end.addresses).sort()).toEqual(

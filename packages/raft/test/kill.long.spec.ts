@@ -44,7 +44,9 @@ it('keeps what it acknowledged through kill -9, whole batches only', async () =>
     let said = '';
     await new Promise<void>((resolve) => {
       process_.stdout.once('data', () => setTimeout(() => process_.kill('SIGKILL'), 100 + Math.random() * 300));
-      process_.stdout.on('data', (bytes: Buffer) => (said += String(bytes)));
+      process_.stdout.on('data', (bytes: Buffer) => {
+        said += String(bytes);
+      });
       process_.on('close', () => resolve());
     });
     const lines = said.split('\n');

@@ -81,7 +81,8 @@ describe.each(['memory and frames', 'level and RSocket'])('on %s', (kind) => {
         new FramedTransport(host, { listen: { host: localhost, port } });
       return new Changing(peers, (id) => new MemoryStorage(diskOf(id)), transport);
     }
-    const folder = (directory = mkdtempSync(join(tmpdir(), 'raft-members-')));
+    const folder = mkdtempSync(join(tmpdir(), 'raft-members-'));
+    directory = folder;
     const transport = (port: number): RaftTransport =>
       new RSocketTransport(host, { listen: { host: localhost, port } });
     return new Changing(peers, (id) => new LevelStorage(join(folder, id)), transport);

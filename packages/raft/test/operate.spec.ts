@@ -32,9 +32,27 @@ describe('a snapshot file', () => {
   it.each<[string, (bytes: Buffer) => Buffer]>([
     ['nothing in it', () => Buffer.alloc(0)],
     ['another beginning', (bytes) => Buffer.concat([Buffer.from('X'), bytes])],
-    ['a changed header', (bytes) => (bytes.writeUInt8(0x30, 30), bytes)],
-    ['a header that claims too much', (bytes) => (bytes.writeUInt32BE(0xffff_ffff, 12), bytes)],
-    ['a changed byte of data', (bytes) => (bytes.writeUInt8(0, bytes.length - 5), bytes)],
+    [
+      'a changed header',
+      (bytes) => {
+        bytes.writeUInt8(0x30, 30);
+        return bytes;
+      },
+    ],
+    [
+      'a header that claims too much',
+      (bytes) => {
+        bytes.writeUInt32BE(0xffff_ffff, 12);
+        return bytes;
+      },
+    ],
+    [
+      'a changed byte of data',
+      (bytes) => {
+        bytes.writeUInt8(0, bytes.length - 5);
+        return bytes;
+      },
+    ],
     ['an end that is missing', (bytes) => bytes.subarray(0, -1)],
     ['more than its own', (bytes) => Buffer.concat([bytes, Buffer.alloc(1)])],
   ])('is rejected with %s', async (_, change) => {
@@ -84,10 +102,11 @@ it('the survivor of a lost majority leads alone, after a warning', async () => {
   await expect(forceNewCluster(deps.storage('empty'), self, { dataMayBeLost: true })).rejects.toMatchObject({
     code: 'CONFIG',
   });
-  for (const invalid of ['n1', { id: 'n1' }, { id: 'n1', address: 'no-port' }])
+  for (const invalid of ['n1', { id: 'n1' }, { id: 'n1', address: 'no-port' }]) {
     await expect(forceNewCluster(deps.storage('n1'), invalid as never, { dataMayBeLost: true })).rejects.toMatchObject({
       code: 'CONFIG',
     });
+  }
   const forced = await forceNewCluster(deps.storage('n1'), self, { dataMayBeLost: true });
   expect(forced.lastIndex).toBeGreaterThanOrEqual(3);
   expect(forced.warnings.join()).toMatch(/is lost.*never start again/s);

@@ -52,8 +52,9 @@ it('invalid arguments do not stop the leader', async () => {
     () => node.addVoter(undefined as never),
     () => node.changeMembership({ removed: 7 } as never),
     async () => node.onRoleChange(undefined as never),
-  ])
+  ]) {
     await expect(call()).rejects.toMatchObject({ code: 'CONFIG' });
+  }
   expect(String(await node.propose(new TextEncoder().encode('5')))).toBe('5');
 });
 
@@ -87,7 +88,8 @@ describe('start', () => {
   /** A node on a storage that reports whether it is open. */
   async function create(more: Partial<RaftNodeOptions> = {}) {
     const [options] = (await optionsOf(1)) as [RaftNodeOptions];
-    const [open, close] = [jest.spyOn(options.storage, 'open'), jest.spyOn(options.storage, 'close')];
+    const open = jest.spyOn(options.storage, 'open');
+    const close = jest.spyOn(options.storage, 'close');
     const node = new RaftNode({ ...options, ...more });
     nodes.push(node);
     return { node, options, isOpen: () => open.mock.calls.length > close.mock.calls.length };
@@ -119,7 +121,12 @@ describe('start', () => {
 
   it('keeps the process alive until the end of an await using block', async () => {
     let holds = 0;
-    const keepAlive = () => ((holds += 1), () => void (holds -= 1));
+    const keepAlive = () => {
+      holds += 1;
+      return () => {
+        holds -= 1;
+      };
+    };
     const { node } = await create({ host: { ...host, keepAlive } });
     await node.start();
     expect(holds).toBe(1);
@@ -131,8 +138,9 @@ describe('start', () => {
 it.each([{ listen: 9870 }, { listen: { port: '9870' } }, { port: 9870 }, { connectTimeoutMs: 0 }, null])(
   'transports reject the options %j',
   (options) => {
-    for (const Type of [RSocketTransport, FramedTransport])
+    for (const Type of [RSocketTransport, FramedTransport]) {
       expect(() => new Type(host, options as never)).toThrow(expect.objectContaining({ code: 'CONFIG' }));
+    }
   },
 );
 
@@ -148,6 +156,7 @@ it('accepts a Uint8Array as a snapshot, and rejects text', async () => {
 });
 
 it('transports reject options in place of the host', () => {
-  for (const Type of [RSocketTransport, FramedTransport])
+  for (const Type of [RSocketTransport, FramedTransport]) {
     expect(() => new Type({ listen: { port: 9870 } } as never)).toThrow('host must be');
+  }
 });

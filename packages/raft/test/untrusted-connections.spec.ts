@@ -31,7 +31,9 @@ let untrusted: ReturnType<ReturnType<World['machine']>['boot']>;
 beforeEach(async () => {
   world = new World({ seed: 1, network: { lossRate: 0 } });
   untrusted = world.machine('untrusted').boot();
-  [members, heard, connects] = [[], [], []];
+  members = [];
+  heard = [];
+  connects = [];
   const peers = ['a', 'b'].map((id) => ({ id, address: `${world.machine(id).address}:${PORT}` }));
   for (const { id } of peers) {
     const host = world.machine(id).boot();
@@ -53,7 +55,14 @@ async function sendBehindQuery(...frames: Buffer[]) {
   void untrusted.network
     .connect({ host: world.machine('a').address, port: PORT, timeoutMs: 1000 })
     .then((connection) => {
-      connection.receive({ data: () => (seen.isAnswered = true), close: () => (seen.isClosed = true) });
+      connection.receive({
+        data: () => {
+          seen.isAnswered = true;
+        },
+        close: () => {
+          seen.isClosed = true;
+        },
+      });
       connection.write(Buffer.concat([QUERY, ...frames]));
     });
   await world.run(100);

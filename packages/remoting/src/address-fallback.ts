@@ -72,7 +72,10 @@ export class AddressFallback {
         if (await this.source.verify(address, invokeOn(peer), user).catch(() => false)) offer(peer, 'fallback');
         else peer.close();
       };
-      const startSecond = (): Promise<void> => (second ??= dialSecond().catch(() => {}));
+      const startSecond = (): Promise<void> => {
+        second ??= dialSecond().catch(() => {});
+        return second;
+      };
       const cancelDelay = this.timers.after(FALLBACK_DELAY_MS, () => void startSecond());
       const onFailure = (error: Error): void => {
         const fail = (): void => {

@@ -68,13 +68,14 @@ export class Backpressure {
     if (!rule.appliesTo(request) || (!backlogs.has(peer) && !rule.isOverloaded(request, peer))) return undefined;
     // Access control rejects such a request next. It must not occupy memory until then.
     if (this.router.isUnauthenticated(peer)) return undefined;
-    if (this.abandonedBytes > host.limits.bytesOf('memory.input'))
+    if (this.abandonedBytes > host.limits.bytesOf('memory.input')) {
       throw new LimitExceeded(
         host.limits,
         'memory.input',
         peer.user,
         'too many requests of closed connections are waiting',
       );
+    }
     host.limits.reached(rule.limit, peer.user, 'delaying requests until earlier ones have been processed');
     if (backlogs.size === 0) host.timers.endOfTick(this.releaseSome);
     const backlog = backlogs.get(peer) ?? { user: peer.user, requests: [], bytes: 0, resume: undefined };
@@ -97,7 +98,8 @@ export class Backpressure {
       if (!(peer.closed && rule.dropsAbandoned)) this.router.resume(next.request, peer, this.intercept);
       backlogs.delete(peer);
       if (backlog.requests.length > 0) backlogs.set(peer, backlog);
-      if ((releasedBytes += next.bytes) >= BYTES_PER_TICK) break;
+      releasedBytes += next.bytes;
+      if (releasedBytes >= BYTES_PER_TICK) break;
     }
     this.abandonedBytes = 0;
     for (const [peer, { bytes }] of backlogs) if (peer.closed) this.abandonedBytes += bytes;
@@ -109,8 +111,9 @@ export class Backpressure {
   private count(peer: Peer, backlog: Backlog, bytes: number): void {
     backlog.bytes += bytes;
     this.input.addWaiting(backlog.user, bytes);
-    if (backlog.bytes > (this.input.hasBacklog ? 0 : READ_AHEAD_BYTES)) backlog.resume ??= peer.pause?.();
-    else {
+    if (backlog.bytes > (this.input.hasBacklog ? 0 : READ_AHEAD_BYTES)) {
+      backlog.resume ??= peer.pause?.();
+    } else {
       backlog.resume?.();
       backlog.resume = undefined;
     }

@@ -13,8 +13,8 @@ const TRUNCATED_CODES = new Map<number, number>(
 );
 
 /**
- * A map up to this size is converted to one string and then sliced, since each call into Node.js costs more than a short
- * field. A retained field may keep that string alive, hence the limit.
+ * A map up to this size is converted to one string and then sliced, since each call into Node.js costs more than a
+ * short field. A retained field may keep that string alive, hence the limit.
  */
 const MAX_SLICED_MAP_BYTES = 1024;
 /** Up to this length, a loop encodes ASCII faster than a call into Node.js. */

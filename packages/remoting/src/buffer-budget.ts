@@ -25,8 +25,9 @@ const ANONYMOUS_SHARE = 1 / 8;
 const SMALL_FRAME = 1 / 16;
 
 /**
- * Limits buffers that pausing a connection cannot shrink, such as unread output. When the limit is exceeded, anonymous connections
- * or those of the user that holds most are aborted with FRAME_UNFINISHED, oldest first: a well-behaved peer empties its buffer quickly.
+ * Limits buffers that pausing a connection cannot shrink, such as unread output. When the limit is exceeded, anonymous
+ * connections or those of the user that holds most are aborted with FRAME_UNFINISHED, oldest first: a well-behaved peer
+ * empties its buffer quickly.
  */
 export class BufferBudget {
   private readonly shares = new Map<string | undefined, Share>();

@@ -12,8 +12,8 @@ const JOINED_ON_READ: PropertyDescriptor = {
 };
 
 /**
- * Gives a command a body that arrived in several reads. They are joined only if `body` is read, so that a relay can pass
- * them on as they are. A spread of the command has an ordinary body.
+ * Gives a command a body that arrived in several reads. They are joined only if `body` is read, so that a relay can
+ * pass them on as they are. A spread of the command has an ordinary body.
  */
 export function withChunkedBody(command: RemotingCommand, chunks: readonly Buffer[]): RemotingCommand {
   return Object.defineProperties(command, { [CHUNKS]: { value: chunks, writable: true }, body: JOINED_ON_READ });

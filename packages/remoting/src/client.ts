@@ -72,9 +72,9 @@ export class RemotingClient {
   }
 
   /**
-   * A client with connections of its own, for the requests that a node passes on for an authenticated user. Frames cannot overtake
-   * each other, so on a shared connection one user's requests would delay all others until they time out. It has this client's
-   * options and handlers, but not its listeners, and stops with it.
+   * A client with connections of its own, for the requests that a node passes on for an authenticated user. Frames
+   * cannot overtake each other, so on a shared connection one user's requests would delay all others until they time
+   * out. It has this client's options and handlers, but not its listeners, and stops with it.
    * @internal
    */
   forUser(user: string | undefined): Pick<RemotingClient, 'invoke' | 'closeIfIdle'> {
@@ -126,10 +126,11 @@ export class RemotingClient {
 
   private invokeOn(address: string, peer: Peer, request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand> {
     const response = peer.invoke(this.signed(request, address), timeoutMs);
-    if (this.hostNames.has(peer))
+    if (this.hostNames.has(peer)) {
       response.catch((error: unknown) => {
         if (codeOf(error) === 'REQUEST_TIMEOUT') void this.closeIfMoved(peer);
       });
+    }
     return response;
   }
 
@@ -140,8 +141,9 @@ export class RemotingClient {
     this.hostNames.delete(peer);
     const current = await this.host.network.resolve(name).catch(() => undefined);
     this.hostNames.set(peer, name);
-    if (current?.includes(parseAddress(peer.remote)?.host ?? '') === false)
+    if (current?.includes(parseAddress(peer.remote)?.host ?? '') === false) {
       peer.close(new RemotingError('CONNECTION_CLOSED', `${name} now resolves to ${current.join(', ')}`));
+    }
   }
 
   private async connectAndInvoke(

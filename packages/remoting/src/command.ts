@@ -60,7 +60,9 @@ export interface Response {
   readonly fieldsJson?: string;
   /** An array is written in order; large bodies are copied only if they are slices of much larger buffers. */
   readonly body?: Buffer | readonly Buffer[];
-  /** Called at most once, when the body has been flushed or copied, and its buffers may be reused. May never be called. */
+  /**
+   * Called at most once, when the body has been flushed or copied, and its buffers may be reused. May never be called.
+   */
   readonly onFlushed?: (() => void) | undefined;
 }
 

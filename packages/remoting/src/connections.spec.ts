@@ -302,7 +302,8 @@ describe('connections', () => {
       const { server } = await serve();
       const gone: number[] = [];
       server.onPeerClosed((peer) => gone.push(peer.id));
-      const [good, bad] = [await raw(server), await raw(server)];
+      const good = await raw(server);
+      const bad = await raw(server);
       bad.connection.write(Buffer.from('GET / HTTP/1.1\r\n\r\n'));
       await bad.until(() => bad.closed);
       good.send({ code: 9999 });
@@ -366,7 +367,8 @@ describe('connections', () => {
   describe('idle connections (21.15)', () => {
     it('are closed, others are not', async () => {
       const { server } = await serve({ idleMs: 120_000 });
-      const [idle, busy] = [await raw(server), await raw(server)];
+      const idle = await raw(server);
+      const busy = await raw(server);
       for (const client of [idle, busy]) {
         client.send({ code: 9999 });
         await client.until(() => client.responses.length === 1);

@@ -286,8 +286,9 @@ describe('untrusted length fields', () => {
     const receive = (step: number): RemotingCommand => {
       const reader = new FrameReader(undefined, undefined, true);
       const commands: RemotingCommand[] = [];
-      for (let at = 0; at < bytes.length; at += step)
+      for (let at = 0; at < bytes.length; at += step) {
         reader.push(bytes.subarray(at, at + step), (command) => void commands.push(command));
+      }
       return commands[0] as RemotingCommand;
     };
     const verify = (command: RemotingCommand) => signer.verify(Buffer.from('secret'), command, () => true);
@@ -314,7 +315,9 @@ describe('untrusted length fields', () => {
     ]);
     for (const step of [1021, 16_384, 65_536, 299_999]) {
       let room = 0;
-      const reader = new FrameReader(undefined, (now) => void (room = now));
+      const reader = new FrameReader(undefined, (now) => {
+        room = now;
+      });
       const bodies: (Buffer | undefined)[] = [];
       for (let at = 0; at < bytes.length; at += step) {
         reader.push(bytes.subarray(at, at + step), (command) => void bodies.push(command.body));
@@ -342,7 +345,8 @@ it.each([
 ])('slices of %i B keep a buffer of 1 MiB until they are sent: %s', (bytes, isKept) => {
   const backing = Buffer.alloc(1 << 20, 'abc');
   const body = [backing.subarray(0, bytes), backing.subarray(-bytes)];
-  const [parts, onFlushed] = [[] as Buffer[], jest.fn()];
+  const parts: Buffer[] = [];
+  const onFlushed = jest.fn();
   encodeFrame({ code: 0, opaque: 1, flag: 1, body }, (part) => parts.push(part), onFlushed);
   expect(parts.some(({ buffer }) => buffer === backing.buffer)).toBe(isKept);
   expect(onFlushed).toHaveBeenCalledTimes(isKept ? 0 : 1);

@@ -58,7 +58,8 @@ export class FrameReader {
         at += total;
         continue;
       }
-      const partial = (this.partial ??= new PartialFrame(at));
+      this.partial ??= new PartialFrame(at);
+      const partial = this.partial;
       partial.total ??= total;
       const part = bytes.subarray(at, at + (partial.total ?? 4) - partial.length);
       partial.append(part);
@@ -123,10 +124,12 @@ export function decodeFrame(bytes: Buffer, at: number, end: number, isRelay = fa
   const codec = bytes.readUInt8(at + 4);
   const headerBytes = bytes.readUIntBE(at + 5, 3);
   const bodyAt = at + 8 + headerBytes;
-  if (bodyAt > end)
+  if (bodyAt > end) {
     throw new RemotingError('FRAME_MALFORMED', `header of ${headerBytes} B in a frame of ${end - at} B`);
-  if (headerBytes > MAX_HEADER_BYTES)
+  }
+  if (headerBytes > MAX_HEADER_BYTES) {
     throw new RemotingError('HEADER_TOO_LARGE', `header of ${headerBytes} B, limit ${MAX_HEADER_BYTES} B`);
+  }
   const header = bytes.subarray(at + 8, bodyAt);
   const body = bodyAt === end ? undefined : bytes.subarray(bodyAt, end);
   if (codec === 0) return (isRelay ? UnparsedResponse.read(header, body) : undefined) ?? readJsonHeader(header, body);
@@ -165,7 +168,8 @@ function backingBytes(body: Buffer | readonly Buffer[] = []): number {
 }
 
 /**
- * Encodes a frame and calls `write` for each buffer. Bodies are copied only up to 4 KiB, or if they are slices of much larger buffers.
+ * Encodes a frame and calls `write` for each buffer. Bodies are copied only up to 4 KiB, or if they are slices of much
+ * larger buffers.
  * @param onFlushed passed to `write` with the last buffer, or called at once if the body is copied
  * @throws RemotingError FRAME_TOO_LARGE, HEADER_TOO_LARGE
  */

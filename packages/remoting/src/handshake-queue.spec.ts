@@ -9,7 +9,8 @@ const STEP_MS = 10;
 /** A server that divides its time among all handshakes in progress. One alone takes `costMs`. */
 function start(costMs: number) {
   const world = new World({ seed: 1 });
-  const [host, serverHost] = [world.machine('proxy').boot(), world.machine('broker').boot()];
+  const host = world.machine('proxy').boot();
+  const serverHost = world.machine('broker').boot();
   for (const port of [1, 2]) {
     const server = new RemotingServer(serverHost, { host: '0.0.0.0', port });
     server.handle(1, () => ({ code: 0 }));
@@ -18,7 +19,10 @@ function start(costMs: number) {
   const running = new Set<{ leftMs: number; finish(): void }>();
   host.timers.every(STEP_MS, () => {
     const shareMs = STEP_MS / running.size;
-    for (const one of running) if ((one.leftMs -= shareMs) <= 0 && running.delete(one)) one.finish();
+    for (const one of running) {
+      one.leftMs -= shareMs;
+      if (one.leftMs <= 0 && running.delete(one)) one.finish();
+    }
   });
   const connect = host.network.connect.bind(host.network);
   host.network.connectsWithTls = () => true;

@@ -1,7 +1,10 @@
 import type { Host } from '@batonmq/host';
 import { RemotingError } from './errors';
 
-/** With mutual TLS, a new connection costs a server on Node.js 20 up to 30 ms. So many fit into a connect timeout on a busy machine. */
+/**
+ * With mutual TLS, a new connection costs a server on Node.js 20 up to 30 ms. So many fit into a connect timeout on a
+ * busy machine.
+ */
 const MAX_RUNNING = 16;
 /** Longer than a connect timeout. */
 const PROGRESS_MS = 5000;
@@ -34,8 +37,9 @@ export class HandshakeQueue {
     const key = keyOf(address, user);
     const destination = this.destinations.get(key) ?? { running: 0, waiting: new Set(), succeededMs: -Infinity };
     this.destinations.set(key, destination);
-    if (destination.running < MAX_RUNNING) destination.running += 1;
-    else {
+    if (destination.running < MAX_RUNNING) {
+      destination.running += 1;
+    } else {
       const text = this.host.limits.reached('tlsHandshakes', user, `waiting for earlier connections to ${address}`);
       if (!(await this.waitForPlace(destination, maxWaitMs))) throw new RemotingError('CONNECT_FAILED', text);
     }
@@ -50,7 +54,9 @@ export class HandshakeQueue {
     }
   }
 
-  /** Whether handshakes with this server are running and succeeding. A connection that has failed was then only late. */
+  /**
+   * Whether handshakes with this server are running and succeeding. A connection that has failed was then only late.
+   */
   isAdvancing(address: string, user: string | undefined): boolean {
     const { succeededMs = -Infinity } = this.destinations.get(keyOf(address, user)) ?? {};
     return this.host.clock.monotonicMs() - succeededMs < PROGRESS_MS;

@@ -74,8 +74,9 @@ describe.each<SerializeType>(['JSON', 'ROCKETMQ'])('typed values and their text 
     (value) => {
       const written = onTheWire({ value })['value'];
       expect(written).toBe(String(value));
-      for (const { read } of [text(), int32(), int64(), timeBound(), flag(true)])
+      for (const { read } of [text(), int32(), int64(), timeBound(), flag(true)]) {
         expect(read(value)).toBe(read(written));
+      }
     },
   );
 });

@@ -105,7 +105,9 @@ export interface HeaderCodec<T> {
   decode(fields: ExtFields): T;
   /** Decodes the header of a command. @throws RemotingError FIELD_MISSING */
   of(command: HasFields): T;
-  /** Decodes one field; undefined if it is missing or invalid. For interceptors, which must be cheap and must not throw. */
+  /**
+   * Decodes one field; undefined if it is missing or invalid. For interceptors, which must be cheap and must not throw.
+   */
   field<K extends keyof T>(command: HasFields, key: K): T[K] | undefined;
   /** Whether a field is present, even if its value is invalid. */
   has(command: HasFields, key: keyof T): boolean;

@@ -17,16 +17,22 @@ interface Frame {
   progress: { readonly bytes: number; readonly ms: number };
 }
 
-/** One read from a socket. A frame of this size is never paused, and a larger one makes progress by growing this much. */
+/**
+ * One read from a socket. A frame of this size is never paused, and a larger one makes progress by growing this much.
+ */
 const READ_BYTES = 64 << 10;
 const STALLED_MS = 5000;
 const CHECK_MS = 1000;
-/** So many frames are read to their end although the budget is full. If all were paused, none would ever free its memory. */
+/**
+ * So many frames are read to their end although the budget is full. If all were paused, none would ever free its
+ * memory.
+ */
 const MAX_FINISHING = 4;
 
 /**
- * Limits the memory of partial frames, and of complete requests that wait to be handled. While it is full, connections that
- * are receiving a large frame are paused and finish a few at a time. Only stalled and unauthenticated ones are closed.
+ * Limits the memory of partial frames, and of complete requests that wait to be handled. While it is full, connections
+ * that are receiving a large frame are paused and finish a few at a time. Only stalled and unauthenticated ones are
+ * closed.
  */
 export class InputBudget {
   private readonly frames = new Map<FrameReceiver, Frame>();
@@ -105,7 +111,8 @@ export class InputBudget {
   }
 
   private resume(receiver: FrameReceiver): void {
-    const [resume, frame] = [this.paused.get(receiver), this.frames.get(receiver)];
+    const resume = this.paused.get(receiver);
+    const frame = this.frames.get(receiver);
     if (resume === undefined || frame === undefined) return;
     this.paused.delete(receiver);
     frame.progress = this.progressAt(frame.bytes);

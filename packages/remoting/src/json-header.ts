@@ -13,8 +13,9 @@ type Parsed = Record<string, unknown>;
  */
 export function readJsonHeader(bytes: Buffer, body: Buffer | undefined): RemotingCommand {
   const text = bytes.toString('utf8');
-  if (hasManyValues(text))
+  if (hasManyValues(text)) {
     throw new RemotingError('HEADER_MALFORMED', `the header has more than ${MAX_HEADER_VALUES} values`);
+  }
   if (hasLongKey(text)) throw new RemotingError('HEADER_MALFORMED', 'the name of a header field is too long');
   let parsed: unknown;
   try {
@@ -60,8 +61,9 @@ function readExtFields(value: unknown): ExtFields {
   }
   const fields = value as Record<string, unknown>;
   for (const name in fields) {
-    if (isLargeIndex(name))
+    if (isLargeIndex(name)) {
       throw new RemotingError('HEADER_MALFORMED', 'the name of a header field is a number above 9');
+    }
     const item = fields[name];
     if (typeof item === 'string') continue;
     fields[name] =

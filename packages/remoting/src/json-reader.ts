@@ -59,7 +59,9 @@ interface OpenContainer {
   names?: string[];
 }
 
-/** V8 allocates a slot for every smaller index, 12 KB for `{1023:0}`, unless the object has ever had a very large one. */
+/**
+ * V8 allocates a slot for every smaller index, 12 KB for `{1023:0}`, unless the object has ever had a very large one.
+ */
 export function makeSparse(object: Record<string, unknown>): void {
   const index = 2 ** 30;
   if (index in object) return;
@@ -168,8 +170,9 @@ export class JsonReader {
         this.next = 'value';
         return;
       case 'separator':
-        if (char !== COMMA && char !== inner?.end)
+        if (char !== COMMA && char !== inner?.end) {
           throw this.error(`"," or "${String.fromCharCode(inner?.end ?? 0)}" expected`);
+        }
         this.next = 'item';
         return;
       case 'item':
@@ -254,9 +257,11 @@ export class JsonReader {
     inner.names?.push(name);
     if (Number(name) > inner.members) makeSparse(into);
     // An assignment would change the object's prototype.
-    if (name === '__proto__')
+    if (name === '__proto__') {
       Object.defineProperty(into, name, { value, enumerable: true, configurable: true, writable: true });
-    else into[name] = value;
+    } else {
+      into[name] = value;
+    }
   }
 
   /** Fast path for small unsigned integers, the most common bare words. */

@@ -38,8 +38,9 @@ describe('JSON bodies as fastjson writes them (21.19)', () => {
   it('limits the expansion of nested references', () => {
     const levels = (count: number): string => {
       const members: Record<string, unknown> = { l0: 'x'.repeat(10) };
-      for (let at = 1; at <= count; at += 1)
+      for (let at = 1; at <= count; at += 1) {
         members[`l${at}`] = Array.from({ length: 10 }, () => ({ $ref: `$.l${at - 1}` }));
+      }
       return JSON.stringify(members);
     };
     expect(JSON.stringify(read(levels(3))).length).toBeLessThan(100_000);

@@ -16,7 +16,9 @@ const HEAP_BYTES_PER_VALUE = 200;
 const HEAP_BYTES_PER_BYTE = 32;
 const decoded = new WeakSet<Buffer>();
 
-/** Notes that a handler has the parsed form of this body, so that {@link preparsedBytes} counts it even if it is small. */
+/**
+ * Notes that a handler has the parsed form of this body, so that {@link preparsedBytes} counts it even if it is small.
+ */
 export function markDecoded(body: Buffer): void {
   if (body.length <= MAX_SYNC_JSON_BYTES) decoded.add(body);
 }
@@ -51,8 +53,9 @@ export function readJson(bytes: Buffer): unknown {
     return known.value;
   }
   // A large scalar was not parsed incrementally, and no request has one.
-  if (bytes.length > MAX_SYNC_JSON_BYTES && !looksLikeJson(bytes))
+  if (bytes.length > MAX_SYNC_JSON_BYTES && !looksLikeJson(bytes)) {
     throw malformed(bytes, new Error('expected an object or array'));
+  }
   try {
     return parse(bytes.toString('utf8'));
   } catch (cause) {
@@ -118,7 +121,8 @@ interface TextBudget {
 
 function quoted(value: string, budget: TextBudget): string {
   const text = JSON.stringify(value);
-  if ((budget.used += text.length) <= budget.max) return text;
+  budget.used += text.length;
+  if (budget.used <= budget.max) return text;
   throw new RemotingError('FRAME_TOO_LARGE', `the body to send exceeds the limit of ${budget.max} B`);
 }
 

@@ -12,7 +12,10 @@ import { contentBytesOf } from './relay';
 import type { RequestType } from './request-type';
 
 setFlagsFromString('--expose-gc');
-const heapBytes = (): number => (runInNewContext('gc()'), process.memoryUsage().heapUsed);
+const heapBytes = (): number => {
+  runInNewContext('gc()');
+  return process.memoryUsage().heapUsed;
+};
 const host = nodeHost(silentLog);
 const large = (text: string): Buffer => Buffer.from(text.repeat(Math.ceil((2 * 1024 * 1024) / text.length)));
 
@@ -59,7 +62,8 @@ describe('large JSON bodies', () => {
     ['integer keys', `[${Array(10_000).fill('{1023:0}')}]`],
     ['an error at the end', `[${Array(1900).fill('['.repeat(100) + ']'.repeat(100))}`],
   ])('with %s keep no more memory than they are charged', (_name, text) => {
-    const [body, before] = [Buffer.from(text), heapBytes()];
+    const body = Buffer.from(text);
+    const before = heapBytes();
     readAhead(body);
     expect(heapBytes() - before).toBeLessThan(retainedBytes(body) + (8 << 20));
   });
@@ -116,7 +120,9 @@ describe('large JSON bodies', () => {
     it('other requests are served while one is parsed', async () => {
       const body = Buffer.from(`[${'[1],'.repeat(200_000)}0]`);
       let isRead = false;
-      const response = invoke(clients[0], RequestCode.REGISTER_BROKER, body).finally(() => (isRead = true));
+      const response = invoke(clients[0], RequestCode.REGISTER_BROKER, body).finally(() => {
+        isRead = true;
+      });
       let respondedMeanwhile = 0;
       while (!isRead) {
         await invoke(clients[1], RequestCode.GET_BROKER_CONFIG);

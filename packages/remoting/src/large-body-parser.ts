@@ -21,8 +21,8 @@ interface Backlog {
 }
 
 /**
- * Parses large JSON request bodies before dispatch, one per user at a time and in that user's turns, so that they do not block the
- * event loop. Handlers still call `readJson`.
+ * Parses large JSON request bodies before dispatch, one per user at a time and in that user's turns, so that they do
+ * not block the event loop. Handlers still call `readJson`.
  */
 export class LargeBodyParser {
   private readonly backlogs = new Map<string | undefined, Backlog>();

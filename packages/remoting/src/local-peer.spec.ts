@@ -21,8 +21,10 @@ describe('a server in the same process', () => {
   it('returns complete responses without a socket', async () => {
     const { router, invoke } = setUp();
     router.handle(1, ({ extFields, body }) => ({
-      ...{ code: ResponseCode.SUCCESS, remark: 'here' },
-      ...{ header: { said: extFields['say'] }, body: [Buffer.from('you sent '), body ?? Buffer.alloc(0)] },
+      code: ResponseCode.SUCCESS,
+      remark: 'here',
+      header: { said: extFields['say'] },
+      body: [Buffer.from('you sent '), body ?? Buffer.alloc(0)],
     }));
     const { code, remark, extFields, body } = await invoke(1, { header: { say: 'hello' }, body: Buffer.from('this') });
     expect([code, remark, extFields, String(body)]).toEqual([0, 'here', { said: 'hello' }, 'you sent this']);
@@ -43,7 +45,10 @@ describe('a server in the same process', () => {
     const { world, router, invoke } = setUp();
     const served: unknown[] = [];
     const body = Buffer.alloc(3 << 20);
-    router.handle(1, ({ extFields }) => (served.push(extFields['n']), { code: ResponseCode.SUCCESS, body }));
+    router.handle(1, ({ extFields }) => {
+      served.push(extFields['n']);
+      return { code: ResponseCode.SUCCESS, body };
+    });
     await invoke(2); // connects
     const responses = [0, 1, 2, 3, 4].map((n) => invoke(1, { header: { n } }));
     await responses[1];
@@ -85,13 +90,18 @@ describe('a server in the same process', () => {
     Object.defineProperty(host.network, 'timeShares', {
       value: { run: (_: string, task: () => boolean) => tasks.push(task) },
     });
-    let [served, delivered] = [0, 0];
-    router.handle(1, () => (served++, { code: 0, body: Buffer.alloc(32 << 10) }));
-    for (let count = 0; count < 200; count++)
+    let served = 0;
+    let delivered = 0;
+    router.handle(1, () => {
+      served++;
+      return { code: 0, body: Buffer.alloc(32 << 10) };
+    });
+    for (let count = 0; count < 200; count++) {
       void client
         .forUser('u')
         .invoke(ADDRESS, { code: 1 }, 1000)
         .then(() => delivered++);
+    }
     const progress = [];
     for (let round = 0; round < 5; round++) {
       await world.run(10);

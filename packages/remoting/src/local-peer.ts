@@ -51,8 +51,8 @@ const SMALL_BYTES = 32 << 10;
 const HIGH_WATER_BYTES = 4 << 20;
 
 /**
- * One end of an in-process connection. Commands are passed by reference, without encoding. Responses count as unread until the
- * end of the tick, by when the caller has charged them to its own budget.
+ * One end of an in-process connection. Commands are passed by reference, without encoding. Responses count as unread
+ * until the end of the tick, by when the caller has charged them to its own budget.
  */
 export class LocalPeer implements Peer {
   readonly id = nextPeerId();
@@ -149,7 +149,10 @@ export class LocalPeer implements Peer {
     if (bytes === 0) return this.other?.settle(opaque)?.resolve(response);
     // One message can wake thousands of polls, and decoding a response takes much longer than sending it.
     this.waitingBytes += bytes;
-    this.schedule(() => (this.deliver(response, bytes), false));
+    this.schedule(() => {
+      this.deliver(response, bytes);
+      return false;
+    });
     // Responses to suspended requests cannot be deferred, so the connection is closed, as a socket would be.
     const { limits } = this.host;
     if (this.respondedBytes + this.waitingBytes <= limits.bytesOf('memory.output')) return;

@@ -1,7 +1,8 @@
 import { encodeFrame, FrameReader } from './frame';
 import { readJson } from './json';
 
-const [FITS, LONG] = ['k'.repeat(16_383), 'k'.repeat(16_384)];
+const FITS = 'k'.repeat(16_383);
+const LONG = 'k'.repeat(16_384);
 const ALLOWED = { a: `${LONG}":\\`, [FITS]: ':' };
 
 it('rejects long names in a body, but not long values', () => {
@@ -19,6 +20,7 @@ it.each(['JSON', 'ROCKETMQ'] as const)('rejects long, numeric and too many names
   const fields = (length: number) => Object.fromEntries(Array.from({ length }, (_, at) => [`f${at}`, '",[{']));
   expect(read(fields(240))).not.toThrow();
   expect(read(fields(257))).toThrow('more than 256');
-  for (const name of [LONG, '1023'])
+  for (const name of [LONG, '1023']) {
     expect(read({ [name]: 'v' })).toThrow(expect.objectContaining({ code: 'HEADER_MALFORMED' }));
+  }
 });

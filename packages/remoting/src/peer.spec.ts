@@ -19,8 +19,12 @@ function flooded(pushBudget: Pool, user: string) {
   let handlers: Parameters<Connection['receive']>[0] | undefined;
   const connection = {
     bufferedBytes: 0,
-    write: (bytes: Buffer) => void (connection.bufferedBytes += bytes.length),
-    receive: (given: typeof handlers) => void (handlers = given),
+    write: (bytes: Buffer) => {
+      connection.bufferedBytes += bytes.length;
+    },
+    receive: (given: typeof handlers) => {
+      handlers = given;
+    },
   };
   const { host } = hostWithManualClock();
   const peer = new RemotingPeer(host, connection as unknown as Connection, new RequestRouter(), () => {}, {
@@ -47,9 +51,16 @@ it('slows down, then disconnects, the user who leaves most responses unread', ()
   const respondTo = (user: string) => {
     let handlers: Parameters<Connection['receive']>[0] | undefined;
     const connection = {
-      ...{ bufferedBytes: 0, pause: jest.fn(), resume: jest.fn(), destroy: jest.fn() },
-      write: (bytes: Buffer) => void (connection.bufferedBytes += bytes.length),
-      receive: (given: typeof handlers) => void (handlers = given),
+      bufferedBytes: 0,
+      pause: jest.fn(),
+      resume: jest.fn(),
+      destroy: jest.fn(),
+      write: (bytes: Buffer) => {
+        connection.bufferedBytes += bytes.length;
+      },
+      receive: (given: typeof handlers) => {
+        handlers = given;
+      },
     };
     const { host } = hostWithManualClock();
     const options = { outputBudget };
@@ -81,7 +92,9 @@ it('is freed if it closes while it waits for the first turn of its user', async 
   const tasks: (() => void)[] = [];
   const shares = { run: (_user: unknown, task: () => void) => void tasks.push(task) } as never;
   const router = new RequestRouter();
-  router.identifyWith((_request, peer) => (peer.user = 'hostile'));
+  router.identifyWith((_request, peer) => {
+    peer.user = 'hostile';
+  });
   const receive: Connection['receive'] = (handlers) => {
     encodeFrame({ code: 1, opaque: 1, flag: 0 }, (part) => handlers.data(part));
     handlers.close(undefined);

@@ -58,12 +58,16 @@ export interface PeerOptions {
   readonly highWaterBytes?: number | undefined;
   /** Memory limit for partial frames, shared between connections. @internal */
   readonly inputBudget?: InputBudget | undefined;
-  /** Memory limit for responses that the other end has not read, shared between connections. Default: none. @internal */
+  /**
+   * Memory limit for responses that the other end has not read, shared between connections. Default: none.
+   * @internal
+   */
   readonly outputBudget?: BufferBudget | undefined;
   /** Memory limit for requests that the other end has not read, shared between connections. Default: none. @internal */
   readonly pushBudget?: Pool | undefined;
   /**
-   * Memory limit for the unsent requests of a client that sends for others: a request that has timed out stays in the output buffer.
+   * Memory limit for the unsent requests of a client that sends for others: a request that has timed out stays in the
+   * output buffer.
    * @internal
    */
   readonly requestBudget?: BufferBudget | undefined;
@@ -75,7 +79,8 @@ export interface PeerOptions {
   /** Shared by the connections of a server: one large JSON body per user is read at a time. @internal */
   readonly largeBodyParser?: LargeBodyParser | undefined;
   /**
-   * Commands are mostly passed on, so the fields of a response are parsed, and a body is joined, only when they are read.
+   * Commands are mostly passed on, so the fields of a response are parsed, and a body is joined, only when they are
+   * read.
    * @internal
    */
   readonly isRelay?: boolean | undefined;
@@ -90,7 +95,9 @@ interface Pending {
 /** One connection's limit in `pushBudget`. */
 const MAX_UNREAD_BYTES = 2 * MAX_FRAME_BYTES;
 
-/** Less output is not charged to `outputBudget`. It is also the high-water mark of a user who has much unread output. */
+/**
+ * Less output is not charged to `outputBudget`. It is also the high-water mark of a user who has much unread output.
+ */
 const SMALL_OUTPUT_BYTES = 32 * 1024;
 
 /** Larger headers take long to authenticate. */
@@ -102,7 +109,10 @@ const LARGE_FIRST_HEADER = Symbol('large first header');
 const weakly = (task: WeakRef<() => void>) => (): void => task.deref()?.();
 
 let lastPeerId = 0;
-export const nextPeerId = (): number => (lastPeerId += 1);
+export const nextPeerId = (): number => {
+  lastPeerId += 1;
+  return lastPeerId;
+};
 
 /** Maps an error to a response. Logs SYSTEM_ERROR only; other codes are deliberate rejections. */
 export function responseToFailure(log: Logger, peer: Peer, request: RemotingCommand, error: unknown): Response {
@@ -265,11 +275,12 @@ export class RemotingPeer implements Peer, FrameReceiver {
       });
       this.pending.add({ resolve, reject, cancelTimer }, opaque);
       try {
-        if (!this.sendRequest(request, opaque, 0))
+        if (!this.sendRequest(request, opaque, 0)) {
           throw new RemotingError(
             'TOO_MANY_REQUESTS',
             `[LIMIT memory.pushes] ${this.remote} or its user has not read the earlier requests`,
           );
+        }
       } catch (error) {
         this.settle(opaque)?.reject(error as Error);
       }
@@ -301,7 +312,8 @@ export class RemotingPeer implements Peer, FrameReceiver {
 
   /**
    * Pausing the input limits responses, but not requests, which other connections cause.
-   * @returns false if `pushBudget` has no room. The connection stays open, because its peer may be the one who is flooded
+   * @returns false if `pushBudget` has no room. The connection stays open, because its peer may be the one who is
+   * flooded
    */
   private sendRequest({ code, header, body }: OutgoingRequest, opaque: number, flag: number): boolean {
     const { pushBudget } = this.options;
@@ -347,7 +359,9 @@ export class RemotingPeer implements Peer, FrameReceiver {
     else this.handle(command);
   };
 
-  /** Only authenticates in the anonymous turn. Otherwise a user could escape its share with a connection per request. */
+  /**
+   * Only authenticates in the anonymous turn. Otherwise a user could escape its share with a connection per request.
+   */
   private handleAnonymous(command: RemotingCommand, shares: TimeShares): void {
     this.router.identify(command, this);
     if (this.user === undefined) return this.handle(command);
@@ -381,8 +395,9 @@ export class RemotingPeer implements Peer, FrameReceiver {
         this.router.typeOf(command.code)?.body,
         this.user,
       );
-      if (bodyIsRead === undefined) this.router.dispatch(command, this);
-      else {
+      if (bodyIsRead === undefined) {
+        this.router.dispatch(command, this);
+      } else {
         bodyIsRead.then(
           () => this.closed || this.router.dispatch(command, this),
           (error: unknown) => this.fail(command, error),
@@ -435,8 +450,9 @@ export class RemotingPeer implements Peer, FrameReceiver {
     this.releaseUnread();
     this.failAll(reason);
     // A client may close as soon as it has written a one-way request.
-    for (const request of this.deferredRequests.splice(0))
+    for (const request of this.deferredRequests.splice(0)) {
       if (reason === undefined && isOneway(request)) this.handle(request);
+    }
     this.onClosed(this, reason);
   }
 }

@@ -28,8 +28,8 @@ const USER_SHARE = 7 / 8;
 const RESERVE = 1 / 8;
 
 /**
- * A named amount that all users share: bytes of memory, or entries of a list. Callers without a user are limited only by
- * the capacity.
+ * A named amount that all users share: bytes of memory, or entries of a list. Callers without a user are limited only
+ * by the capacity.
  * @example
  * const reservation = pool.payer(user).reserve(retainedBytes(subscription));
  * reservation.release();
@@ -77,8 +77,9 @@ export class Pool {
 
   /** Like `admits`. @throws RequestRejected SYSTEM_BUSY */
   requireRoom(user: string | undefined, amount = 1, isControl = false): void {
-    if (!this.hasRoom(user, amount, isControl))
+    if (!this.hasRoom(user, amount, isControl)) {
       throw new LimitExceeded(this.limits, this.name, user, this.shortage(amount));
+    }
   }
 
   /** Charges without a check, for callers that keep track of their entries. @param amount negative to release */

@@ -18,7 +18,10 @@ export function percentileOf(steps: readonly number[], share: number): number {
   const wanted = Math.ceil(steps.reduce((all, count) => all + count, 0) * share);
   if (wanted === 0) return 0;
   let seen = 0;
-  const at = steps.findIndex((count) => (seen += count) >= wanted);
+  const at = steps.findIndex((count) => {
+    seen += count;
+    return seen >= wanted;
+  });
   return at === STEP_COUNT ? Infinity : FIRST_STEP_MS * 2 ** (at / STEPS_PER_DOUBLING);
 }
 
@@ -81,8 +84,9 @@ export class RequestStats {
 
   /** Iterates over the cumulative statistics, one entry per combination that `record` has seen. Times are in ms. */
   *entries(): IterableIterator<{ requestCode: number; responseCode: number; responses: Readonly<ResponseStats> }> {
-    for (const [requestCode, byKind] of this.table)
+    for (const [requestCode, byKind] of this.table) {
       for (const [kind, responses] of byKind) yield { requestCode, responseCode: kind >> KIND_BITS, responses };
+    }
   }
 
   private find(
@@ -94,13 +98,15 @@ export class RequestStats {
     let responses = this.table.get(requestCode);
     if (responses === undefined) {
       if (this.table.size >= MAX_CODES && requestCode !== -1) return this.find(-1, responseCode, result, isLongPolling);
-      this.table.set(requestCode, (responses = new Map()));
+      responses = new Map();
+      this.table.set(requestCode, responses);
     }
     const kind = (responseCode << KIND_BITS) | (RESULTS.indexOf(result) << 1) | Number(isLongPolling);
     let one = responses.get(kind);
     if (one === undefined) {
-      if (responses.size >= MAX_RESPONSE_KINDS && responseCode !== -1)
+      if (responses.size >= MAX_RESPONSE_KINDS && responseCode !== -1) {
         return this.find(requestCode, -1, result, isLongPolling);
+      }
       const buckets = new Array<number>(LATENCY_BOUNDS_MS.length + 1).fill(0);
       const distribution = DISTRIBUTION_BOUNDS_MS.map(() => 0);
       const steps = new Array<number>(STEP_COUNT + 1).fill(0);

@@ -62,8 +62,9 @@ export const decodeRequest = <T extends RequestType>(type: T, request: RemotingC
  */
 export function decodeReply<T extends RequestType>(type: T, response: RemotingCommand): Reply<T> {
   const { code, remark = '' } = response;
-  if (code !== ResponseCode.SUCCESS)
+  if (code !== ResponseCode.SUCCESS) {
     throw new RequestRejected(code, `${type.name} failed with code ${code}: ${remark}`);
+  }
   return { header: type.response.header.of(response), body: type.response.body.of(response) } as Reply<T>;
 }
 

@@ -12,13 +12,15 @@ export function retainedBytes(value: unknown): number {
   if (typeof value !== 'object' || value === null) return 8;
   if (ArrayBuffer.isView(value)) return 64 + value.buffer.byteLength + preparsedBytes(value as Buffer);
   let bytes = 64;
-  if (Array.isArray(value)) for (const item of value) bytes += 8 + retainedBytes(item);
-  else {
+  if (Array.isArray(value)) {
+    for (const item of value) bytes += 8 + retainedBytes(item);
+  } else {
     const entries = Object.entries(value);
     // A large object is a hash table, with names of its own.
     const slotBytes = entries.length > 64 ? 96 : 8;
-    for (const [key, item] of entries)
+    for (const [key, item] of entries) {
       bytes += (/^\d+$/.test(key) ? INDEX_BYTES : slotBytes) + key.length + retainedBytes(item);
+    }
   }
   return bytes;
 }

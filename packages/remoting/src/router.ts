@@ -19,7 +19,10 @@ export type RequestHandler = (
  * response. Errors are treated like handler errors.
  */
 export type RequestInterceptor = RequestHandler & {
-  /** Sets `peer.user` if the request proves who sent it. Called before any other work, so that it is charged to that user. */
+  /**
+   * Sets `peer.user` if the request proves who sent it. Called before any other work, so that it is charged to that
+   * user.
+   */
   readonly identify?: ((request: RemotingCommand, peer: Peer) => void) | undefined;
 };
 

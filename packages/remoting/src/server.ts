@@ -187,8 +187,9 @@ export class RemotingServer implements Lifecycle {
   private closeIdle(): void {
     const limit = this.host.clock.monotonicMs() - this.idleMs;
     const idle = (): Error => new RemotingError('CONNECTION_CLOSED', `idle for ${this.idleMs} ms`);
-    for (const peer of [...this.peers.values()])
+    for (const peer of [...this.peers.values()]) {
       if (peer.lastActiveMs < limit && this.options.isWaiting?.(peer) !== true) peer.close(idle());
+    }
     for (const [connection, sinceMs] of [...this.undetected]) if (sinceMs < limit) connection.destroy(idle());
   }
 }

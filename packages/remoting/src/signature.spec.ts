@@ -9,15 +9,28 @@ const secret = Buffer.from(credentials.secretKey);
 const send = {
   code: 310,
   header: {
-    ...{ n: 'broker-a', a: 'PG', b: 'TopicTest', c: 'TBW102', d: '4', e: '1', f: '0', g: '1700000000000', h: '0' },
-    ...{ i: 'UNIQ_KEY\x01AC\x02TAGS\x01TagA\x02', j: '0', k: 'false', m: 'false' },
+    n: 'broker-a',
+    a: 'PG',
+    b: 'TopicTest',
+    c: 'TBW102',
+    d: '4',
+    e: '1',
+    f: '0',
+    g: '1700000000000',
+    h: '0',
+    i: 'UNIQ_KEY\x01AC\x02TAGS\x01TagA\x02',
+    j: '0',
+    k: 'false',
+    m: 'false',
   },
   body: Buffer.from('hello'),
 };
 
 const received = (code: number, extFields: RemotingCommand['extFields'], body?: Buffer, version = 479) => ({
   ...commandOf({ code }),
-  ...{ extFields, body, version },
+  extFields,
+  body,
+  version,
 });
 
 const signer = new RequestSigner(nodeChecksums);

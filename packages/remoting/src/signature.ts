@@ -71,8 +71,9 @@ export class RequestSigner {
         this.checksums.signature(secretKey, text, unjoinedBodyOf(request)),
         signatureOf(request) ?? '',
       )
-    )
+    ) {
       return 'wrong';
+    }
     const start =
       text.length >= NODE_MARK.length ? text : text + (request.body?.toString('latin1', 0, NODE_MARK.length) ?? '');
     if (!start.startsWith(NODE_MARK)) return 'valid';

@@ -7,8 +7,32 @@ import { UnparsedResponse } from './unparsed-response';
 
 /** Pieces that change how a header is read, if they are misplaced or not escaped. */
 const PIECES = [
-  ...['"', '\\', ',', ':', '{', '}', ' ', '\n', '\u0001', '0', '-', '1e3', '☃', '\ud800', 'null', '\\u0061', '\\"'],
-  ...['a', '__proto__', 'toJSON', '"a":"other",', '"a":1,', '"opaque":7,', '"flag":0,', '},"extFields":{', '","'],
+  '"',
+  '\\',
+  ',',
+  ':',
+  '{',
+  '}',
+  ' ',
+  '\n',
+  '\u0001',
+  '0',
+  '-',
+  '1e3',
+  '☃',
+  '\ud800',
+  'null',
+  '\\u0061',
+  '\\"',
+  'a',
+  '__proto__',
+  'toJSON',
+  '"a":"other",',
+  '"a":1,',
+  '"opaque":7,',
+  '"flag":0,',
+  '},"extFields":{',
+  '","',
 ];
 const piece = fc.constantFrom(...PIECES);
 const plain = fc.stringMatching(/^[a-z0-9 {}:,]{0,6}$/);

@@ -50,6 +50,7 @@ export class UnparsedResponse implements RemotingCommand {
   }
 
   get extFields(): ExtFields {
-    return (this.fields ??= JSON.parse(this.fieldsJson) as ExtFields);
+    this.fields ??= JSON.parse(this.fieldsJson) as ExtFields;
+    return this.fields;
   }
 }

@@ -4,18 +4,22 @@ import { RemotingClient } from '../src/client';
 import { InputBudget } from '../src/input-budget';
 import { RemotingServer } from '../src/server';
 
-const [SEND, ACK] = [1, 2];
+const SEND = 1;
+const ACK = 2;
 const MIB = 1 << 20;
 
 async function start(hasUsers: boolean, dropsAbandoned = false) {
   const world = new World({ seed: 1 });
-  const [host, clientHost] = [world.machine('server').boot(), world.machine('client').boot()];
+  const host = world.machine('server').boot();
+  const clientHost = world.machine('client').boot();
   const input = host.limits.budget('memory.input', () => new InputBudget(host, 4 * MIB));
   const server = new RemotingServer(host, { host: '0.0.0.0', port: 1 });
   const { router } = server;
   if (hasUsers) {
     host.network.shareConnections?.();
-    router.identifyWith((_request, peer) => (peer.user = 'shop'));
+    router.identifyWith((_request, peer) => {
+      peer.user = 'shop';
+    });
   }
   const state = { isOverloaded: false, served: [] as number[], peakBytes: 0 };
   router.intercept(
@@ -48,7 +52,8 @@ async function start(hasUsers: boolean, dropsAbandoned = false) {
   const stall = async (isAuthenticated: boolean) => {
     const connecting = clientHost.network.connect({ host: host.machine.address, port: 1, timeoutMs: 1000 });
     await world.run(50);
-    const [connection, frame] = [await connecting, Buffer.alloc(3 * MIB)];
+    const connection = await connecting;
+    const frame = Buffer.alloc(3 * MIB);
     connection.receive({ data() {}, close() {} });
     if (isAuthenticated) connection.write(new RemotingClient(clientHost).frameOf({ code: ACK }));
     frame.writeUInt32BE(4 * MIB);

@@ -43,7 +43,10 @@ export class RawClient {
   constructor(readonly connection: Connection) {
     connection.receive({
       data: (bytes) => this.reader.push(bytes, (command) => this.note(() => this.responses.push(command))),
-      close: () => this.note(() => (this.closed = true)),
+      close: () =>
+        this.note(() => {
+          this.closed = true;
+        }),
     });
   }
 

@@ -17,14 +17,24 @@ afterEach(() => Promise.all(started.splice(0).map((one) => one.stop())));
 /** A server whose requests name their user. Each takes a whole turn, after an `await`. */
 async function setUp() {
   const now = { ms: 0, tick: 0, owner: '' as TimeOwner };
-  const nextIteration = (task: () => void): void => void setImmediate(() => ((now.tick += 1), task()));
+  const nextIteration = (task: () => void): void =>
+    void setImmediate(() => {
+      now.tick += 1;
+      return task();
+    });
   const shares = new NodeTimeShares({ monotonicMs: () => now.ms }, { ...nodeScheduler, nextIteration });
   const run = shares.run.bind(shares);
-  shares.run = (owner, task) => run(owner, () => ((now.owner = owner), task()));
+  shares.run = (owner, task) =>
+    run(owner, () => {
+      now.owner = owner;
+      return task();
+    });
   const host = nodeHost(silentLog);
   Object.defineProperty(host.network, 'timeShares', { value: shares });
   const server = new RemotingServer(host, { host: '127.0.0.1', port: 0 });
-  const identify = (request: RemotingCommand, peer: Peer) => void (peer.user = request.extFields?.['user']?.toString());
+  const identify = (request: RemotingCommand, peer: Peer) => {
+    peer.user = request.extFields?.['user']?.toString();
+  };
   server.router.intercept(Object.assign(() => undefined, { identify }));
   const handled: (typeof now & { opaque: number; peer: number })[] = [];
   server.handle(1, async ({ opaque }, peer) => {
@@ -103,7 +113,10 @@ it("opens few of a user's TLS connections per tick, without delaying its other w
   const ticks = new Set<number>();
   Object.assign(host.network, {
     connectsWithTls: () => true,
-    connect: () => (ticks.add(now.tick), Promise.reject(new Error('connection refused'))),
+    connect: () => {
+      ticks.add(now.tick);
+      return Promise.reject(new Error('connection refused'));
+    },
   });
   const calls = Promise.allSettled(
     Array.from({ length: 40 }, (_, id) =>

@@ -175,7 +175,8 @@ export class SimMachine implements NetworkNode {
     const now = loop.now();
     if (clockStepMs === 0) return now;
     if (this.lastReadingMs < now) this.lastReadingMs = now;
-    return (this.lastReadingMs += this.prng.next() * clockStepMs);
+    this.lastReadingMs += this.prng.next() * clockStepMs;
+    return this.lastReadingMs;
   }
 
   private monotonicMs(): number {

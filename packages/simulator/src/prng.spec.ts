@@ -16,7 +16,8 @@ describe('Prng', () => {
   });
 
   it('splits into streams that are independent of earlier use', () => {
-    const [fresh, used] = [new Prng(3), new Prng(3)];
+    const fresh = new Prng(3);
+    const used = new Prng(3);
     used.bytes(100);
     expect(used.split('disk').next()).toBe(fresh.split('disk').next());
     expect(fresh.split('disk').next()).not.toBe(fresh.split('net').next());

@@ -5,13 +5,14 @@ import type { SimProcess } from './process';
 
 /** Most tasks take microseconds. This share of them uses up one or two turns. */
 const SLOW_RATE = 0.02;
-const [QUICK_MS, SLOW_MS] = [0.1, 25];
+const QUICK_MS = 0.1;
+const SLOW_MS = 25;
 /** The virtual time for which an owner waits after it has used up a turn. */
 const ITERATION_MS = 0.1;
 
 /**
- * Runs the production scheduler in a simulated process. Computing takes no virtual time, so the scheduler gets a clock of its
- * own, on which each task has a seeded cost.
+ * Runs the production scheduler in a simulated process. Computing takes no virtual time, so the scheduler gets a clock
+ * of its own, on which each task has a seeded cost.
  */
 export function simTimeShares(loop: EventLoop, process: SimProcess, prng: Prng): TimeShares {
   let cpuMs = 0;

@@ -19,7 +19,9 @@ async function simulated(): Promise<HostUnderTest> {
     directory: '/test',
     async drive(promise) {
       let settled = false;
-      const mark = (): void => void (settled = true);
+      const mark = (): void => {
+        settled = true;
+      };
       promise.then(mark, mark);
       if (!(await world.run(60_000, () => settled))) throw new Error(`seed ${world.seed}: nothing happens any more`);
       return promise;

@@ -56,7 +56,9 @@ describe('a crash', () => {
       await settle(world, file.datasync());
       file.writeSync(Buffer.from('other'), 0, 5, 0);
       let synced = false;
-      void file.datasync().then(() => (synced = true));
+      void file.datasync().then(() => {
+        synced = true;
+      });
       file.writeSync(Buffer.from('third'), 0, 5, 0);
       const inTime = seed % 2 === 0;
       if (inTime) await world.run(100, () => synced);

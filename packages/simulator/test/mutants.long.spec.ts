@@ -65,7 +65,13 @@ const MUTANTS: Record<string, (host: Host) => Host> = {
   }),
   'timers that cannot be cancelled': (host) => ({
     ...host,
-    timers: { ...host.timers, after: (ms, task) => (host.timers.after(ms, task), () => {}) },
+    timers: {
+      ...host.timers,
+      after: (ms, task) => {
+        host.timers.after(ms, task);
+        return () => {};
+      },
+    },
   }),
   'timers that fire early': (host) => ({
     ...host,
@@ -110,7 +116,9 @@ async function mutatedHost(inject: (host: Host) => Host): Promise<HostUnderTest>
     directory: '/test',
     async drive(promise) {
       let settled = false;
-      const mark = (): void => void (settled = true);
+      const mark = (): void => {
+        settled = true;
+      };
       promise.then(mark, mark);
       if (!(await world.run(60_000, () => settled))) throw new Error('nothing happens any more');
       return promise;

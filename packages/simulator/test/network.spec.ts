@@ -14,11 +14,14 @@ interface Ends {
 
 async function ends(seed = 1, network: Partial<NetworkFaults> = {}): Promise<Ends> {
   const world = new World({ seed, network });
-  const [server, client] = [world.machine('s').boot(), world.machine('c').boot()];
+  const server = world.machine('s').boot();
+  const client = world.machine('c').boot();
   let far: Connection | undefined;
   await settle(
     world,
-    server.network.listen({ host: '0.0.0.0', port: 1 }, (connection) => (far = connection)),
+    server.network.listen({ host: '0.0.0.0', port: 1 }, (connection) => {
+      far = connection;
+    }),
   );
   const near = await settle(world, client.network.connect({ host: 's', port: 1, timeoutMs: 1000 }));
   await world.run(1000, () => far !== undefined);
@@ -33,7 +36,9 @@ async function ends(seed = 1, network: Partial<NetworkFaults> = {}): Promise<End
   };
   for (const end of ['near', 'far'] as const) {
     result[end].receive({
-      data: (bytes) => (result.heard[end] += bytes.toString('latin1')),
+      data: (bytes) => {
+        result.heard[end] += bytes.toString('latin1');
+      },
       close: (reason) => result.closes[end].push(reason?.message),
     });
   }
@@ -43,7 +48,8 @@ async function ends(seed = 1, network: Partial<NetworkFaults> = {}): Promise<End
 describe('simulated network', () => {
   it('takes a round trip to connect', async () => {
     const world = new World({ seed: 1, network: { minDelayMs: 10, maxDelayMs: 10, lossRate: 0 } });
-    const [a, b] = [world.machine('a').boot(), world.machine('b').boot()];
+    const a = world.machine('a').boot();
+    const b = world.machine('b').boot();
     await settle(
       world,
       a.network.listen({ host: '0.0.0.0', port: 1 }, () => {}),
@@ -60,7 +66,8 @@ describe('simulated network', () => {
 
   it('retries connecting, so a short partition only adds delay', async () => {
     const world = new World({ seed: 1 });
-    const [a, b] = [world.machine('a').boot(), world.machine('b').boot()];
+    const a = world.machine('a').boot();
+    const b = world.machine('b').boot();
     await settle(
       world,
       a.network.listen({ host: '0.0.0.0', port: 1 }, () => {}),

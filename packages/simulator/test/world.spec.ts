@@ -88,7 +88,9 @@ describe('World', () => {
     const world = new World({ seed: 1 });
     const { timers } = world.machine('a').boot();
     let done = false;
-    timers.after(70, () => (done = true));
+    timers.after(70, () => {
+      done = true;
+    });
     expect(await world.run(50, () => done)).toBe(false);
     expect(await world.run(50, () => done)).toBe(true);
     expect(world.now()).toBe(70);
@@ -163,7 +165,12 @@ describe('World', () => {
     await settle(
       world,
       server.network.listen({ host: '0.0.0.0', port: 5 }, (connection) =>
-        connection.receive({ data: (bytes) => (got += bytes.toString()), close: () => closed++ }),
+        connection.receive({
+          data: (bytes) => {
+            got += bytes.toString();
+          },
+          close: () => closed++,
+        }),
       ),
     );
     const connection = await settle(world, client.network.connect({ host: 's', port: 5, timeoutMs: 100 }));

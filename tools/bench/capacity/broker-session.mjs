@@ -42,12 +42,19 @@ export class BrokerSession {
   /** @param address a loopback address at which nothing listens  @param keys broker keys */
   constructor(brokerName, address, keys) {
     const options = {
-      ...{ ...defaults, ...keys, brokerName, brokerAddr: address, haServerAddr: address },
-      ...{ storePathBrokerIdentity: `/${address}/identity`, watchdogProbeFile: 'unused' },
+      ...defaults,
+      ...keys,
+      brokerName,
+      brokerAddr: address,
+      haServerAddr: address,
+      storePathBrokerIdentity: `/${address}/identity`,
+      watchdogProbeFile: 'unused',
     };
     this.session = new ControllerSession({ ...base, files, watchdog }, options, this.#client, {
       heartbeat: () => ({ epoch: this.role?.epoch ?? 0, assignedEpoch: 0, maxOffset: 0, confirmOffset: 0 }),
-      assignment: (role) => (this.role = role),
+      assignment: (role) => {
+        this.role = role;
+      },
       hasRole: () => this.role?.masterId !== undefined,
       isMaster: () => this.isMaster,
       identified() {},

@@ -23,15 +23,17 @@ const options = optionsOf(import.meta.url, {
   'all-ack': { type: 'boolean', default: false },
   etcd: { type: 'boolean', default: false },
 });
-const [groupCount, controllerCount] = [Number(options.groups), Number(options.controllers)];
+const groupCount = Number(options.groups);
+const controllerCount = Number(options.controllers);
 const WINDOW_MS = 15_000;
 
 /** Requests that a controller has handled, by type. */
 async function requestsAt(port) {
   const text = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
   const counts = {};
-  for (const [, type, value] of text.matchAll(/^request_total\{.*request_type="CONTROLLER_(\w+)".*\} (\d+)/gm))
+  for (const [, type, value] of text.matchAll(/^request_total\{.*request_type="CONTROLLER_(\w+)".*\} (\d+)/gm)) {
     counts[type] = (counts[type] ?? 0) + Number(value);
+  }
   return counts;
 }
 
@@ -81,13 +83,17 @@ try {
   const before = await requestsAt(ports[leader]);
   let after;
   const { cpuMs, seconds } = await cpuDuring(pids, () =>
-    sleep(WINDOW_MS).then(async () => (after = await requestsAt(ports[leader]))),
+    sleep(WINDOW_MS).then(async () => {
+      after = await requestsAt(ports[leader]);
+    }),
   );
   /** @type {[string, number][]} */
   const rates = Object.entries(after).map(([type, count]) => [type, (count - (before[type] ?? 0)) / seconds]);
   const perSecond = rates.reduce((sum, [, rate]) => sum + rate, 0);
   report('steady state; the leader, the followers, then etcd', {
-    ...{ ...options, perSecond, rates: Object.fromEntries(rates.filter(([, rate]) => rate > 0)) },
+    ...options,
+    perSecond,
+    rates: Object.fromEntries(rates.filter(([, rate]) => rate > 0)),
     corePercent: cpuMs.map((ms) => ms / seconds / 10),
     leaderUsPerRequest: (cpuMs[0] * 1000) / (perSecond * seconds),
     residentMb: pids.map(residentMbOf),

@@ -52,8 +52,9 @@ function register(group, replica, brokerId, stateVersion) {
 /** @returns the server's CPU ms per call */
 async function costOf(count, call) {
   const { cpuMs } = await cpuDuring([server.pid], async () => {
-    for (let first = 0; first < count; first += AT_ONCE)
+    for (let first = 0; first < count; first += AT_ONCE) {
       await Promise.all(Array.from({ length: Math.min(AT_ONCE, count - first) }, (_, at) => call(first + at)));
+    }
   });
   return cpuMs[0] / count;
 }
@@ -69,8 +70,15 @@ try {
   await register(0, 1, 0, 2);
   const routeAfterFailoverMs = await costOf(topics.length, route);
   report('name server', {
-    ...{ ...options, registrationMs, routeBytes: (await route(0)).length },
-    ...{ firstRouteMs, cachedRouteMs, routeAfterFailoverMs, emptyMb, registeredMb, cachedMb },
+    ...options,
+    registrationMs,
+    routeBytes: (await route(0)).length,
+    firstRouteMs,
+    cachedRouteMs,
+    routeAfterFailoverMs,
+    emptyMb,
+    registeredMb,
+    cachedMb,
   });
 } finally {
   await client.stop();

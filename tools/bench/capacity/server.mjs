@@ -3,7 +3,10 @@ import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Starts `mqnamesrv` or `mqcontroller` in `directory`. It exits with this process. @returns the child, once it is ready */
+/**
+ * Starts `mqnamesrv` or `mqcontroller` in `directory`. It exits with this process.
+ * @returns the child, once it is ready
+ */
 export async function startServer(program, directory, keys) {
   mkdirSync(directory, { recursive: true });
   const file = join(directory, 'conf');

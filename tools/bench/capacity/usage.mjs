@@ -20,7 +20,8 @@ export const residentMbOf = (pid) =>
 
 /** @returns the CPU ms that each process used during `work`, and the elapsed seconds */
 export async function cpuDuring(pids, work) {
-  const [before, startMs] = [pids.map(cpuMsOf), performance.now()];
+  const before = pids.map(cpuMsOf);
+  const startMs = performance.now();
   await work();
   return { cpuMs: pids.map((pid, at) => cpuMsOf(pid) - before[at]), seconds: (performance.now() - startMs) / 1000 };
 }

@@ -24,8 +24,9 @@ export async function open(side) {
   const { pid } = cluster.nodes.find(({ name }) => name.startsWith('proxy'));
   const clients = [];
   const gather = async (count, each) => {
-    for (let begun = 0; begun < count; begun += AT_ONCE)
+    for (let begun = 0; begun < count; begun += AT_ONCE) {
       await Promise.all(Array.from({ length: Math.min(AT_ONCE, count - begun) }, () => each()));
+    }
   };
   const idle = async () => {
     const stream = telemetry(cluster.grpcEndpoint, clients);
@@ -38,8 +39,9 @@ export async function open(side) {
     const stream = telemetry(cluster.grpcEndpoint, clients);
     const request = settings('x'.repeat(10_000));
     const closed = new Promise((resolve) => stream.once('close', resolve));
-    for (let asked = 0; asked < RESPONSES && !stream.destroyed; asked += 1)
+    for (let asked = 0; asked < RESPONSES && !stream.destroyed; asked += 1) {
       await Promise.race([closed, new Promise((resolve) => stream.write(request, resolve))]);
+    }
   };
   return {
     async round() {
@@ -62,8 +64,13 @@ function telemetry(endpoint, clients) {
   const client = connect(`http://${endpoint}`).on('error', () => {});
   clients.push(client);
   const headers = {
-    ...{ ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers' },
-    ...{ 'x-mq-client-id': `idle-${names++}`, 'x-mq-language': 'JAVA', 'x-mq-client-version': '5.0.7' },
+    ':method': 'POST',
+    ':path': path,
+    'content-type': 'application/grpc',
+    te: 'trailers',
+    'x-mq-client-id': `idle-${names++}`,
+    'x-mq-language': 'JAVA',
+    'x-mq-client-version': '5.0.7',
   };
   return client.request(headers, { endStream: false }).on('error', () => {});
 }
@@ -81,7 +88,10 @@ async function settledKb(pid) {
   const read = () => Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1]);
   for (let lowest = Infinity, since = 0; ; since += 1) {
     const now = read();
-    if (now < lowest * 0.99) [lowest, since] = [now, 0];
+    if (now < lowest * 0.99) {
+      lowest = now;
+      since = 0;
+    }
     if (since >= 5) return lowest;
     await new Promise((resolve) => setTimeout(resolve, 1000));
   }

@@ -14,7 +14,12 @@ export const variants = { '10 topics': 10, '1,000 topics': 1000, '100,000 topics
  * event-loop stall, in CPU time. The last two are not measured for RocketMQ.
  */
 export const measurements = {
-  ...{ topicMs: 'less', groupMs: 'less', offsetsMs: 'less', registrationMs: 'less', epochMs: 'less', holdMs: 'less' },
+  topicMs: 'less',
+  groupMs: 'less',
+  offsetsMs: 'less',
+  registrationMs: 'less',
+  epochMs: 'less',
+  holdMs: 'less',
 };
 
 const OFFSETS_PER_TOPIC = 10;
@@ -42,7 +47,10 @@ export async function open(side, count) {
     invoke(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST, {}, { topicConfigList: names.map(configOf) });
   const commit = (topic, queueId, commitOffset) =>
     invoke(RequestCode.UPDATE_CONSUMER_OFFSET, {
-      ...{ consumerGroup: 'readers', topic, queueId: String(queueId), commitOffset: String(commitOffset) },
+      consumerGroup: 'readers',
+      topic,
+      queueId: String(queueId),
+      commitOffset: String(commitOffset),
     });
   const heartbeat = (groupName) => {
     const subscriptionDataSet = [{ topic: 'TBW102', subString: '*', subVersion: 1 }];
@@ -67,8 +75,9 @@ export async function open(side, count) {
   for (let at = 0; at < count; at += AT_ONCE) {
     const some = names.slice(at, at + AT_ONCE);
     await createTopics(some);
-    for (let queue = 0; queue < OFFSETS_PER_TOPIC; queue += 1)
+    for (let queue = 0; queue < OFFSETS_PER_TOPIC; queue += 1) {
       await Promise.all(some.map((topic) => commit(topic, queue, 0)));
+    }
   }
   // Wait until everything is replicated, persisted and registered.
   await pause(REGISTRATION_MS + 5000);
@@ -76,7 +85,10 @@ export async function open(side, count) {
   let number = 0;
   const costOf = async (times, change) => {
     const before = side.cpuMs();
-    for (let left = times; left > 0; left -= 1) await change((number += 1));
+    for (let left = times; left > 0; left -= 1) {
+      number += 1;
+      await change(number);
+    }
     return (side.cpuMs() - before) / times;
   };
   return {
@@ -93,7 +105,8 @@ export async function open(side, count) {
       };
       if (cluster.admin === undefined) return { ...costs, holdMs: NaN };
       const holdMs = await longestHold(cluster.nodes, async () => {
-        await createTopics([`new-${(number += 1)}`]);
+        number += 1;
+        await createTopics([`new-${number}`]);
         await heartbeat(`new-${number}`);
         await commit(names[0], 0, number);
         await switchMaster();

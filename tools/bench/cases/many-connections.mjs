@@ -40,7 +40,8 @@ export async function open(side, window) {
   const crowd = await gather((await groups[1].groupState()).masterAddress);
   return {
     async round() {
-      const [alone, crowded] = [await loads[0].run(MESSAGES), await loads[1].run(MESSAGES)];
+      const alone = await loads[0].run(MESSAGES);
+      const crowded = await loads[1].run(MESSAGES);
       const [aloneMb, crowdedMb] = groups.map(({ nodes }) =>
         Math.max(...nodes.filter(({ running }) => running).map(({ pid }) => residentMb(pid))),
       );
@@ -84,7 +85,9 @@ async function gather(address) {
     } else if (at < READERS + POLLS) {
       socket.resume();
       socket.write(pull('Fat', 64, 3600_000));
-    } else socket.resume();
+    } else {
+      socket.resume();
+    }
   }
   await new Promise((resolve) => setTimeout(resolve, 3000));
   return crowd;
@@ -92,8 +95,17 @@ async function gather(address) {
 
 function pull(topic, queueOffset, suspendTimeoutMillis) {
   const header = Requests.PullMessage.header.encode({
-    ...{ consumerGroup: 'crowd', topic, queueId: 0, queueOffset, maxMsgNums: 32, commitOffset: 0, subVersion: 0 },
-    ...{ sysFlag: suspendTimeoutMillis > 0 ? 6 : 4, suspendTimeoutMillis, subscription: '*', expressionType: 'TAG' },
+    consumerGroup: 'crowd',
+    topic,
+    queueId: 0,
+    queueOffset,
+    maxMsgNums: 32,
+    commitOffset: 0,
+    subVersion: 0,
+    sysFlag: suspendTimeoutMillis > 0 ? 6 : 4,
+    suspendTimeoutMillis,
+    subscription: '*',
+    expressionType: 'TAG',
   });
   const parts = [];
   encodeFrame({ code: RequestCode.PULL_MESSAGE, opaque: 1, flag: 0, header }, (part) => parts.push(part));

@@ -21,7 +21,8 @@ export async function open(side, count) {
   const host = nodeHost(silentLog);
   const [port] = await freePorts(1);
   const cluster = await side.cluster({
-    ...{ brokers: 1, nameServers: 1 },
+    brokers: 1,
+    nameServers: 1,
     brokerProperties: { metricsExporterType: 'PROM', metricsPromExporterPort: String(port) },
   });
   const client = new RemotingClient(host);
@@ -58,17 +59,18 @@ export async function open(side, count) {
 
 async function sendAndRead(invoke, topic) {
   const header = Requests.SendMessageV2.header.encode({
-    ...{
-      producerGroup: 'bench',
-      topic,
-      defaultTopic: 'TBW102',
-      defaultTopicQueueNums: 4,
-      queueId: 0,
-      sysFlag: 0,
-      bornTimestamp: Date.now(),
-      flag: 0,
-    },
-    ...{ properties: '', reconsumeTimes: 0, unitMode: false, batch: false },
+    producerGroup: 'bench',
+    topic,
+    defaultTopic: 'TBW102',
+    defaultTopicQueueNums: 4,
+    queueId: 0,
+    sysFlag: 0,
+    bornTimestamp: Date.now(),
+    flag: 0,
+    properties: '',
+    reconsumeTimes: 0,
+    unitMode: false,
+    batch: false,
   });
   await invoke(RequestCode.SEND_MESSAGE_V2, header, Buffer.from('x'));
   const place = { consumerGroup: 'readers', topic, queueId: '0' };

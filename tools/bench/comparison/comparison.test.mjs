@@ -47,11 +47,15 @@ test('a closed loop stops at its limit, and fails with its first error', async (
 
 /** Runs an open loop for a simulated second. `serviceMs(now)` is the time that an operation takes if it starts then. */
 function simulated(laneCount, perSecond, serviceMs) {
-  let [now, pending, tick] = [0, [], undefined];
+  let now = 0;
+  let pending = [];
+  let tick = undefined;
   const lane = (done) => pending.push({ at: now + serviceMs(now), done });
   const everyMs = (task) => {
     tick = task;
-    return () => (tick = undefined);
+    return () => {
+      tick = undefined;
+    };
   };
   const result = openLoop(Array(laneCount).fill(lane), perSecond, 1000, { now: () => now, everyMs });
   for (; tick; now++) {
@@ -224,14 +228,17 @@ test('missing results leave the documents intact', () => {
     id,
     { sides: { batonmq: { error: 'timeout' }, rocketmq: { error: 'timeout' } } },
   ]);
-  for (const generate of [plot, latencyPlot, tables, opening, readme, costPerMessage])
-    for (const rows of [RESULTS.rows, {}, Object.fromEntries(failures)])
+  for (const generate of [plot, latencyPlot, tables, opening, readme, costPerMessage]) {
+    for (const rows of [RESULTS.rows, {}, Object.fromEntries(failures)]) {
       assert.doesNotMatch(generate({ ...RESULTS, rows }), /NaN|Infinity|undefined/);
+    }
+  }
 });
 
 test('the published documents agree with results.json', async () => {
-  for (const [path, text] of Object.entries(await documentsOf(readResults())))
+  for (const [path, text] of Object.entries(await documentsOf(readResults()))) {
     assert.equal(readFileSync(join(ROOT, path), 'utf8'), text, `${path} differs; run: npm run bench -- --report`);
+  }
 });
 
 test('only the marked section of a page is replaced', () => {

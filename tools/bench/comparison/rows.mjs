@@ -1,6 +1,7 @@
-// What is measured, the most important first. A configuration is one cluster per side, which serves all its rows in this
-// order. A row has an `id`, a `title`, and:
-//   open        for each role of a side that takes part, (cluster, topic, javaClients) => a load; see loads/closed-loop.mjs
+// What is measured, the most important first. A configuration is one cluster per side, which serves all its rows in
+// this order. A row has an `id`, a `title`, and:
+//   open        for each role of a side that takes part, (cluster, topic, javaClients) => a load;
+//               see loads/closed-loop.mjs
 //   paths       the code that it needs compiled; see COLD_SECONDS
 //   warmedBy    a row that runs first on a cold cluster, because this one is unfit for a long warm-up
 //   maxRounds   for long rounds

@@ -24,7 +24,10 @@ const MIN_FREE_GB = 16;
 
 const ofTrees = (pids, measure) => sum(pids.flatMap(processTreeOf).map(measure));
 
-/** The CPU time of all brokers and proxies, of the average slave, and of the main threads of the master and of a standalone proxy. */
+/**
+ * The CPU time of all brokers and proxies, of the average slave, and of the main threads of the master and of a
+ * standalone proxy.
+ */
 const cpuMsOfParts = ({ pids, master, proxy, slaves = [] }) => ({
   all: ofTrees(pids, cpuMsOf),
   ...(slaves.length > 0 && { slave: sum(slaves.map(({ pid }) => ofTrees([pid], cpuMsOf))) / slaves.length }),
@@ -40,7 +43,9 @@ export class Runner {
   #warmUp;
   #rounds;
 
-  /** @param options directory; javaClients; `scale`, a factor for all durations; `isFirst`, if it warms up the clients */
+  /**
+   * @param options directory; javaClients; `scale`, a factor for all durations; `isFirst`, if it warms up the clients
+   */
   constructor(side, configuration, options) {
     this.side = side;
     this.options = options;
@@ -56,7 +61,8 @@ export class Runner {
       await this.prepare(row.warmedBy);
       await this.finish();
     }
-    [this.#row, this.#rounds] = [row, []];
+    this.#row = row;
+    this.#rounds = [];
     const minMs = 1000 * this.#warmUpSeconds(row) * this.options.scale;
     const maxMs = row.isFailover ? minMs : WARM_UP.maxFactor * minMs;
     await this.#turn(async () => {
@@ -68,7 +74,8 @@ export class Runner {
   }
 
   round() {
-    const [load, { scale }] = [this.#load, this.options];
+    const load = this.#load;
+    const { scale } = this.options;
     const counted = () => load.round?.(scale) ?? load.run(this.#row.roundMs * scale);
     return this.#turn(async () => {
       await load.run((this.side.isJvm && this.#rounds.length === 0 ? FIRST_LEAD_IN_MS : LEAD_IN_MS) * scale);

@@ -5,7 +5,10 @@ import { JavaClients } from './loads/clients.mjs';
 /** A side that has failed gets a new cluster for its next row, until it has failed this often. */
 const MAX_FAILURES = 2;
 
-/** The clusters of all sides for one configuration. They take turns, because machine speed varies too much to measure one after the other. */
+/**
+ * The clusters of all sides for one configuration. They take turns, because machine speed varies too much to measure
+ * one after the other.
+ */
 export class Session {
   #runners = new Map();
   /** A side for each failure. */
@@ -62,8 +65,9 @@ export class Session {
   }
 
   #start(side) {
-    if (this.#failures.filter((failed) => failed === side).length >= MAX_FAILURES)
+    if (this.#failures.filter((failed) => failed === side).length >= MAX_FAILURES) {
       throw new Error(`skipped after ${MAX_FAILURES} failures`);
+    }
     const runner = this.runnerOf(side, {
       directory: mkdtempSync(join(this.options.directory, `${side.id}-`)),
       javaClients: this.#javaClients,

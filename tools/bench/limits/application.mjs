@@ -33,9 +33,14 @@ const drain =
   async ({ cluster, connect, topic, tally, restartClock }) => {
     await inParallel(messages / 20, 4, async () => succeeded(await cluster.admin.sendBatch(topic, batchOf(20, bytes))));
     restartClock();
-    let [consumed, isOver] = [0, false];
+    let consumed = 0;
+    let isOver = false;
     times(8, connect).forEach(async (client) => {
-      while (!isOver) await client.consume(topic, tally).then((count) => (consumed += count));
+      while (!isOver) {
+        await client.consume(topic, tally).then((count) => {
+          consumed += count;
+        });
+      }
     });
     await eventually(() => consumed >= messages, 60_000);
     isOver = true;
@@ -60,7 +65,8 @@ async function routesBesideSends(context) {
   const sending = times(500, async (index) => {
     while (!isOver) await tally.of(clients[index % 50].send(topic, KB));
   });
-  const [routes, queries] = [new Tally(), []];
+  const routes = new Tally();
+  const queries = [];
   for (let index = 0; index < 2000; index++) {
     queries.push(tally.of(routes.of(clients[50 + (index % 50)].route(topic))));
     if (index % 25 === 0) await sleep(50);
@@ -72,7 +78,8 @@ async function routesBesideSends(context) {
 }
 
 async function burst(context) {
-  const [clients, body] = [await openConnections(1200, context), Buffer.alloc(200_000)];
+  const clients = await openConnections(1200, context);
+  const body = Buffer.alloc(200_000);
   await Promise.all(clients.map((client) => context.tally.of(client.send(context.topic, body))));
   return { messages: 2 * clients.length };
 }
@@ -92,7 +99,10 @@ async function bulkImport({ cluster, connect, topic, tally }) {
   return { messages: 200_000, unreadableAtEnd: 200_000 - (await cluster.admin.count(topic)) };
 }
 
-/** Creates 1,500 topics and groups. Each group retries and dead-letters a message. Then 1,000 topics are deleted at once. */
+/**
+ * Creates 1,500 topics and groups. Each group retries and dead-letters a message. Then 1,000 topics are deleted at
+ * once.
+ */
 async function provisioning({ connect, topic, tally }) {
   const client = connect();
   const sent = succeeded(await client.send(topic, KB));
@@ -112,7 +122,8 @@ async function masterKill(cluster) {
   const topic = 'app-kill';
   const clients = await openConnections(1000, { connect: () => cluster.connect(PROXY, 'app'), topic });
   cluster.kill('broker-n0');
-  const [attempts, startMs] = [new Tally(), performance.now()];
+  const attempts = new Tally();
+  const startMs = performance.now();
   const recovered = await Promise.all(
     clients.map((client) => eventually(async () => (await attempts.of(client.send(topic, KB))).code === 0, 60_000)),
   );
@@ -156,15 +167,18 @@ async function measure(cluster, path, workload, topic) {
     connect,
     topic,
     tally,
-    restartClock: () => (before = usage()),
+    restartClock: () => {
+      before = usage();
+    },
   });
   const summary = tally.summary();
   let lost = 0;
-  if (messages)
-    await eventually(
-      async () => (lost = Math.max(0, messages - summary.errors - (await cluster.admin.count(topic)))) === 0,
-      30_000,
-    );
+  if (messages) {
+    await eventually(async () => {
+      lost = Math.max(0, messages - summary.errors - (await cluster.admin.count(topic)));
+      return lost === 0;
+    }, 30_000);
+  }
   const [ms, brokerMs, proxyMs] = usage().map((value, index) => value - before[index]);
   const cpu = messages && { brokerUs: (1000 * brokerMs) / messages, proxyUs: (1000 * proxyMs) / messages };
   return { ...summary, disconnections: cluster.closeClients(), lost, ...details, seconds: ms / 1000, ...cpu };

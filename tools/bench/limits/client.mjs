@@ -47,7 +47,9 @@ export class Client {
   constructor({ address, credentials, tls }) {
     this.#address = address;
     this.#remoting = new RemotingClient(host, { tls, sign: credentials && signWith(host.checksums, credentials) });
-    this.#remoting.onConnectionLost(() => (this.disconnections += 1));
+    this.#remoting.onConnectionLost(() => {
+      this.disconnections += 1;
+    });
   }
 
   call(code, header, content) {
@@ -162,7 +164,8 @@ export class Client {
 const offsetOf = (sent) => parseInt(sent.extFields.msgId.slice(-16), 16);
 
 function sendHeader(topic, properties) {
-  const [queueId, sysFlag] = [idCount % QUEUES, properties?.TRAN_MSG ? 4 : 0];
+  const queueId = idCount % QUEUES;
+  const sysFlag = properties?.TRAN_MSG ? 4 : 0;
   return {
     a: topic,
     b: topic,
@@ -189,9 +192,14 @@ export class GrpcClient {
     this.#session = connect(`${tls ? 'https' : 'http'}://${address}`, options, (session) =>
       session.setLocalWindowSize(2 ** 20),
     );
-    this.#session.on('error', () => {}).on('close', () => (this.disconnections += 1));
+    this.#session
+      .on('error', () => {})
+      .on('close', () => {
+        this.disconnections += 1;
+      });
     if (credentials === undefined) return;
-    const date = (this.#headers['x-mq-date-time'] = '20260101T000000Z');
+    const date = '20260101T000000Z';
+    this.#headers['x-mq-date-time'] = date;
     const signature = createHmac('sha1', credentials.secretKey).update(date).digest('hex').toUpperCase();
     this.#headers.authorization = `MQv2-HMAC-SHA1 Credential=${credentials.accessKey}, SignedHeaders=x-mq-date-time, Signature=${signature}`;
   }
@@ -202,11 +210,14 @@ export class GrpcClient {
   }
 
   async consume(name, tally) {
-    const [topic, group, expression] = [{ name }, { name }, { type: 1, expression: '*' }];
+    const topic = { name };
+    const group = { name };
+    const expression = { type: 1, expression: '*' };
     const settings = { clientType: 2, subscription: { group, subscriptions: [{ topic, expression }] } };
-    await (this.#subscribed ??= new Promise((resolve) =>
+    this.#subscribed ??= new Promise((resolve) =>
       this.#open('Telemetry', { settings }).on('data', resolve).on('close', resolve),
-    ));
+    );
+    await this.#subscribed;
     const messageQueue = { topic, id: -1, broker: { name: BROKER } };
     const options = {
       filterExpression: expression,

@@ -37,8 +37,9 @@ export class Cluster {
   async start(users, keys = []) {
     execFileSync('sh', [join(this.build, 'deploy/conf/secure/setup.sh')], { cwd: this.#directory, stdio: 'ignore' });
     this.#passwords.admin = /"password":"(\w+)"/.exec(this.#read('namesrv.conf'))[1];
-    if (this.profile === 'secure')
+    if (this.profile === 'secure') {
       this.#tls = { ca: this.#read('authority.crt'), cert: this.#read('client.crt'), key: this.#read('client.key') };
+    }
     this.admin = new Client(this.target(MASTER, 'admin'));
     await this.#launch('namesrv', 'mqnamesrv', keys);
     await this.#launch('broker-n0', 'mqbroker', keys);
@@ -120,7 +121,8 @@ export class Cluster {
   }
 
   async #launch(name, program, keys) {
-    const [cwd, file] = [this.#directory, join(this.#directory, `${name}.conf`)];
+    const cwd = this.#directory;
+    const file = join(this.#directory, `${name}.conf`);
     const lines = this.#read(`${name}.conf`).split('\n').filter(PROFILES[this.profile]);
     writeFileSync(file, [...lines, ...keys].join('\n'));
     const log = openSync(`${file}.log`, 'a');
@@ -134,7 +136,8 @@ export class Cluster {
   }
 
   async #createUser(username) {
-    const password = (this.#passwords[username] = `${username}-password`);
+    const password = `${username}-password`;
+    this.#passwords[username] = password;
     succeeded(await this.admin.call(Code.AUTH_CREATE_USER, { username }, { username, password, userType: 'Normal' }));
     const subject = `User:${username}`;
     const entries = ['Topic', 'Group'].map((type) => ({

@@ -1,6 +1,6 @@
-// Six floods by one user, beside a quiet user, on the secure example with quotas and a connection limit. No process may die,
-// the master must stay, and the quiet user must get no error. Prints a JSON line per flood. The list of floods is fixed.
-// Needs Linux, OpenSSL and the ports of the secure example.
+// Six floods by one user, beside a quiet user, on the secure example with quotas and a connection limit. No process may
+// die, the master must stay, and the quiet user must get no error. Prints a JSON line per flood. The list of floods is
+// fixed. Needs Linux, OpenSSL and the ports of the secure example.
 //
 // node tools/bench/limits/floods.mjs [--build CHECKOUT] [--no-quotas] [--seconds 6] [--only PATTERN]
 import { once } from 'node:events';
@@ -19,7 +19,8 @@ const options = optionsOf(import.meta.url, {
   only: { type: 'string', default: '' },
 });
 const QUOTA = { sentMessages: 5000, sentBytes: 10 * 2 ** 20, readBytes: 20 * 2 ** 20, changes: 20 };
-const [SMALL, LARGE] = [Buffer.alloc(100), Buffer.alloc(4_000_000)];
+const SMALL = Buffer.alloc(100);
+const LARGE = Buffer.alloc(4_000_000);
 let topicCount = 0;
 
 async function churnTopic(client) {
@@ -30,7 +31,9 @@ async function churnTopic(client) {
   return client.call(Code.DELETE_TOPIC_IN_BROKER, { topic });
 }
 
-/** Each flood keeps `width` requests in flight, on 16 connections, and repeats each one at once, whatever its result. */
+/**
+ * Each flood keeps `width` requests in flight, on 16 connections, and repeats each one at once, whatever its result.
+ */
 const FLOODS = {
   none: { width: 0 },
   'small sends': { width: 4000, request: (client) => client.send('noisy', SMALL) },
@@ -43,7 +46,9 @@ const FLOODS = {
 
 async function flood(cluster, { width, request, addresses = [MASTER, PROXY] }) {
   const connect = (index) => cluster.connect(addresses[index % addresses.length], 'noisy');
-  const [clients, tally, ms] = [times(16, connect), new Tally(), 1000 * Number(options.seconds)];
+  const clients = times(16, connect);
+  const tally = new Tally();
+  const ms = 1000 * Number(options.seconds);
   const endMs = performance.now() + ms;
   const loops = times(width, async (index) => {
     while (performance.now() < endMs) await tally.of(request(clients[index % clients.length], index, connect));
@@ -59,7 +64,8 @@ await inParallel(64, 4, async () => succeeded(await cluster.admin.sendBatch('noi
 if (!options['no-quotas']) succeeded(await cluster.admin.call(Code.UPDATE_QUOTA, { username: 'noisy', ...QUOTA }));
 
 for (const name of Object.keys(FLOODS).filter((one) => new RegExp(options.only).test(one))) {
-  const [pids, { masterEpoch }] = [cluster.pids(), await cluster.state()];
+  const pids = cluster.pids();
+  const { masterEpoch } = await cluster.state();
   const workerData = [MASTER, PROXY].map((address) => cluster.target(address, 'quiet'));
   const quietUser = new Worker(new URL('quiet-user.mjs', import.meta.url), { workerData });
   await once(quietUser, 'message');

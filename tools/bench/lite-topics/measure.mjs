@@ -48,7 +48,9 @@ const memoryMb = (node) =>
 async function until(what, holds) {
   const began = performance.now();
   let problem = '';
-  const note = (error) => void (problem = `: ${error.message}`);
+  const note = (error) => {
+    problem = `: ${error.message}`;
+  };
   while (!(await holds().catch(note))) {
     if (performance.now() - began > LIMIT_MS) throw new Error(`not within ${LIMIT_MS} ms: ${what}${problem}`);
     await sleep(POLL_MS);
@@ -67,8 +69,9 @@ export class LiteTopicBench {
     const bench = new LiteTopicBench(await side.cluster({ nameServers: 1, brokers: 2, brokerProperties }), messages);
     const { master, slave } = await bench.#roles();
     // A Java slave copies the topics of its master only every few seconds.
-    for (const { address } of isJava ? [master, slave] : [master])
+    for (const { address } of isJava ? [master, slave] : [master]) {
       await bench.#queries.createTopic(address, TOPIC, 4, '+message.type=LITE');
+    }
     return bench;
   }
 
@@ -83,7 +86,10 @@ export class LiteTopicBench {
     const added = count - this.#count;
     await this.#send(master, added, () => this.#count++);
     let at = 0;
-    const next = () => (at = (at + STEP) % count);
+    const next = () => {
+      at = (at + STEP) % count;
+      return at;
+    };
     const sample = () => this.#sendAndDispatch(master, next);
     const warm = await warmUp(async () => (await sample()).perSecond, WARM_UP);
     const samples = [];
@@ -132,7 +138,8 @@ export class LiteTopicBench {
   /** Includes the time to index the messages, which both brokers do after the acknowledgement. */
   async #sendAndDispatch(master, next) {
     await this.#dispatched(master);
-    const [began, cpuBefore] = [performance.now(), cpuMs(master)];
+    const began = performance.now();
+    const cpuBefore = cpuMs(master);
     await this.#send(master, this.messages, next);
     await this.#dispatched(master);
     const perSecond = (1000 * this.messages) / (performance.now() - began);

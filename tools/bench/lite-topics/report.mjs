@@ -33,7 +33,9 @@ const PANELS = {
   'stop, s': (row) => row.stopMs / 1000,
 };
 const COLORS = ['#0072b2', '#d55e00'];
-const [WIDTH, HEIGHT, LEGEND] = [300, 200, 30];
+const WIDTH = 300;
+const HEIGHT = 200;
+const LEGEND = 30;
 const AREA = { left: 55, right: 275, top: 30, bottom: 170 };
 
 /** The smallest of 1, 2, 4, 6, 8 or 10 times a power of ten that is at least `value`. */
@@ -72,7 +74,8 @@ function panel(title, valueOf, series) {
 
 /** One panel per measurement, over the number of lite topics on a logarithmic axis. */
 export function plot(results) {
-  const [width, height] = [3 * WIDTH, 2 * HEIGHT + LEGEND];
+  const width = 3 * WIDTH;
+  const height = 2 * HEIGHT + LEGEND;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" font-family="sans-serif" font-size="12">`,
     `<rect width="${width}" height="${height}" fill="#fff"/>`,

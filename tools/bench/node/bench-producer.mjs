@@ -50,7 +50,14 @@ const quantile = (q) => Math.round((took[Math.min(took.length - 1, Math.floor(q 
 const seconds = Number(options.seconds);
 const perSecond = Math.round(took.length / seconds);
 emit('result', {
-  ...{ sent: took.length, failed, seconds, perSecond, firstFailure },
-  ...{ p50Ms: quantile(0.5), p99Ms: quantile(0.99), p999Ms: quantile(0.999), maxMs: quantile(1) },
+  sent: took.length,
+  failed,
+  seconds,
+  perSecond,
+  firstFailure,
+  p50Ms: quantile(0.5),
+  p99Ms: quantile(0.99),
+  p999Ms: quantile(0.999),
+  maxMs: quantile(1),
 });
 process.stdin.on('end', () => process.exit(0)).resume();

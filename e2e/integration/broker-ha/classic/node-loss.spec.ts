@@ -10,8 +10,14 @@ const commit = (group: string, commitOffset: number) =>
   Requests.UpdateConsumerOffset.request({ ...queueOf(group), commitOffset });
 const pull = (group: string, queueOffset: number) =>
   Requests.PullMessage.request({
-    ...{ ...queueOf(group), queueOffset, commitOffset: queueOffset, sysFlag: 5 },
-    ...{ maxMsgNums: 32, subscription: '*', subVersion: 0, suspendTimeoutMillis: 0 },
+    ...queueOf(group),
+    queueOffset,
+    commitOffset: queueOffset,
+    sysFlag: 5,
+    maxMsgNums: 32,
+    subscription: '*',
+    subVersion: 0,
+    suspendTimeoutMillis: 0,
   });
 
 /** A pair with 20 messages, of which `billing` has consumed 5. */
@@ -50,8 +56,13 @@ describe.each<[string, Record<string, string>]>([
   [
     'container/2container-2m-2s',
     {
-      ...{ totalReplicas: '2', minInSyncReplicas: '1', enableAutoInSyncReplicas: 'true', slaveReadEnable: 'true' },
-      ...{ enableSlaveActingMaster: 'true', brokerHeartbeatInterval: '1000', brokerNotActiveTimeoutMillis: '5000' },
+      totalReplicas: '2',
+      minInSyncReplicas: '1',
+      enableAutoInSyncReplicas: 'true',
+      slaveReadEnable: 'true',
+      enableSlaveActingMaster: 'true',
+      brokerHeartbeatInterval: '1000',
+      brokerNotActiveTimeoutMillis: '5000',
     },
   ],
 ])("a group with the keys of RocketMQ's conf/%s", (_name, keys) => {
@@ -108,7 +119,8 @@ describe('an offset that was committed at the slave', () => {
     allowErrorLogs(/commit log is corrupt|truncating the log/);
     // Until the first 20 messages are flushed.
     await pair.cluster.world.run(6000);
-    const [master, slave] = [pair.node('master').name, pair.node('slave').name];
+    const master = pair.node('master').name;
+    const slave = pair.node('slave').name;
     if (!isCopied) pair.cluster.partition([master], [slave]);
     await pair.send(topic, 8);
     if (isCopied) await pair.level();

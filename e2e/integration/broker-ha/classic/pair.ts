@@ -56,7 +56,9 @@ export class Pair {
 
   async wait<T>(what: string, promise: Promise<T>): Promise<T> {
     let done = false;
-    const settled = promise.finally(() => (done = true));
+    const settled = promise.finally(() => {
+      done = true;
+    });
     settled.catch(() => undefined);
     await this.cluster.until(what, 60_000, () => done);
     return settled;
@@ -88,7 +90,8 @@ export class Pair {
 
   async level(): Promise<void> {
     await this.cluster.until('both logs are identical', 30_000, () => {
-      const [one, other] = [this.master.store.log, this.slave.store.log];
+      const one = this.master.store.log;
+      const other = this.slave.store.log;
       return one.maxOffset() === other.maxOffset() && other.maxOffset() === this.slave.store.dispatchedOffset();
     });
   }

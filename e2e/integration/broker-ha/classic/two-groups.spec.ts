@@ -20,7 +20,8 @@ it.each([
     await cluster.world.run(1000);
   }
   const client = { host: cluster.client('application'), nameServers: cluster.namesrvAddress };
-  const [admin, producer] = [new Admin(client), new Producer(client)];
+  const admin = new Admin(client);
+  const producer = new Producer(client);
   const [lost, other] = groups.map(([master]) => master);
   for (const master of [lost, other]) await settle(cluster, admin.createTopic(master?.address ?? '', topic, 1));
   const sendEverySecond = async (count: number): Promise<void> => {

@@ -160,9 +160,11 @@ describe('consumer offsets that return late', () => {
     removeOffsets(master);
     master.start();
     await group.inSync(1);
-    if (meanwhile === 'no commit')
+    if (meanwhile === 'no commit') {
       await group.invoke(RequestCode.QUERY_CONSUMER_OFFSET, { ...queue, setZeroIfNotFound: 'false' });
-    else await commit(group, 24);
+    } else {
+      await commit(group, 24);
+    }
     const reset = { topic: 'Filler', group: 'billing', queueId: '0', offset: '20', timestamp: '0', isForce: 'true' };
     if (meanwhile === 'reset') await group.invoke(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, reset);
     if (meanwhile === 'restart') {

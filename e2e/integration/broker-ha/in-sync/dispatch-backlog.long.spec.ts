@@ -11,7 +11,10 @@ async function start(keys: Record<string, string> = {}): Promise<Group> {
   return group;
 }
 
-/** Dispatch takes no virtual time, so it is suspended instead, also in later processes. @returns a function that resumes it */
+/**
+ * Dispatch takes no virtual time, so it is suspended instead, also in later processes.
+ * @returns a function that resumes it
+ */
 function suspendDispatch(node: BrokerNode): () => void {
   let isSuspended = true;
   const suspend = ({ store }: Broker): void => {
@@ -21,7 +24,9 @@ function suspendDispatch(node: BrokerNode): () => void {
   };
   node.onCreated(suspend);
   if (node.service !== undefined) suspend(node.service);
-  return () => void (isSuspended = false);
+  return () => {
+    isSuspended = false;
+  };
 }
 
 const send = (group: Group, mib: number) => group.send('Orders', mib, {}, { body: 'x'.repeat(MIB) });
@@ -63,7 +68,10 @@ it('a new replica does not join on the strength of having dispatched its empty l
 });
 
 describe('a replica joins once its derived state has caught up', () => {
-  /** Each read of the topic returns one message and takes `readMs`, also in later processes. @returns the last offset read */
+  /**
+   * Each read of the topic returns one message and takes `readMs`, also in later processes.
+   * @returns the last offset read
+   */
   function slowReads(node: BrokerNode, topic: string, readMs: number): () => number {
     let position = -1;
     node.onCreated(({ store }) => {
@@ -113,7 +121,9 @@ describe('a replica joins once its derived state has caught up', () => {
     };
     node.onCreated(stall);
     stall(node.service!);
-    return () => void (isStalled = false);
+    return () => {
+      isStalled = false;
+    };
   }
 
   const sendTimers = (group: Group, count: number) => group.send('Orders', count, { TIMER_DELAY_SEC: '3600' });

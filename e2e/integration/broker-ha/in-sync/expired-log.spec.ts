@@ -58,7 +58,8 @@ describe('a replica that was away for longer than the retention', () => {
       let hasCrashed = false;
       absent.onCreated(({ core }) => {
         const { files } = core.host;
-        const [remove, rename] = [files.remove.bind(files), files.rename.bind(files)];
+        const remove = files.remove.bind(files);
+        const rename = files.rename.bind(files);
         if (!core.isLogExpired) return;
         const removed = (path: string): void => {
           if (hasCrashed || !path.includes(`/store/${name}`)) return;

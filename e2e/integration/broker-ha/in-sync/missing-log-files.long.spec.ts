@@ -64,8 +64,9 @@ describe('a queue whose last messages were in deleted files, and are newer than 
       for (const topic of ['Idle', 'New']) {
         const queue = `/store/consumequeue/${topic}/0`;
         for (const name of files.list(queue)) files.open(`${queue}/${name}`, 'write').datasyncSync();
-        for (const directory of [queue, `/store/consumequeue/${topic}`, '/store/consumequeue'])
+        for (const directory of [queue, `/store/consumequeue/${topic}`, '/store/consumequeue']) {
           files.syncDir(directory);
+        }
       }
       master.crash();
     }

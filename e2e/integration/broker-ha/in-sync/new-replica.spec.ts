@@ -11,10 +11,11 @@ describe('a replica with a new disk', () => {
       await group.send(topic, 60);
     }
     await group.expireLog();
-    if (master === 'Java')
+    if (master === 'Java') {
       group.master.service!.core.requests.intercept(({ code }) =>
         code === RequestCode.GET_QUEUE_ENDS ? { code: ResponseCode.REQUEST_CODE_NOT_SUPPORTED } : undefined,
       );
+    }
     await group.replaceDisk();
     await group.failOver();
     expect(group.count('Prices')).toBe(60);
@@ -55,7 +56,8 @@ describe('a replica with a new disk', () => {
     const group = await Group.start();
     await group.send('Orders');
     await group.expireLog();
-    let [isMet, canCopy] = [false, false];
+    let isMet = false;
+    let canCopy = false;
     group.slave.onCreated(({ core }) => {
       core.admission.require('condition', () => isMet);
       core.admission.addTransfer('copy', () => (canCopy ? Promise.resolve() : Promise.reject(new Error('not yet'))));

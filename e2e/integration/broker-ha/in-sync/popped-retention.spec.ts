@@ -6,8 +6,15 @@ it.each(['false', 'true'])('a slave keeps a popped message and redelivers it as 
   const { world } = group.cluster;
   const pop = () =>
     group.invoke(RequestCode.POP_MESSAGE, {
-      ...{ consumerGroup: 'g', topic: 'Orders', queueId: '-1', maxMsgNums: '1', initMode: '0', order },
-      ...{ invisibleTime: '30000', pollTime: '0', bornTime: String(group.master.service!.core.host.clock.wallMs()) },
+      consumerGroup: 'g',
+      topic: 'Orders',
+      queueId: '-1',
+      maxMsgNums: '1',
+      initMode: '0',
+      order,
+      invisibleTime: '30000',
+      pollTime: '0',
+      bornTime: String(group.master.service!.core.host.clock.wallMs()),
     });
   await group.send('Orders');
   await group.fill();

@@ -32,7 +32,8 @@ it('a compacted topic has the last message of each key: without its log, after r
   expect(values).toEqual(topic.last);
   expect(messages).toBeLessThan(150);
 
-  allowErrorLogs(/gap in consume queue offsets topic=Prices/); // the new replica's log starts in the middle of the queue
+  // the new replica's log starts in the middle of the queue
+  allowErrorLogs(/gap in consume queue offsets topic=Prices/);
   cluster.restart(second.name);
   await cluster.until('the group is complete', 60_000, () => cluster.isComplete());
   await cluster.world.run(10_000);

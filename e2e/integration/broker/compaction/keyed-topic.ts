@@ -22,8 +22,15 @@ export class KeyedTopic {
 
   async create(): Promise<void> {
     const header = Requests.UpdateAndCreateTopic.header.encode({
-      ...{ topic: TOPIC, defaultTopic: 'TBW102', readQueueNums: 1, writeQueueNums: 1, perm: 6, order: false },
-      ...{ topicFilterType: 'SINGLE_TAG', topicSysFlag: 0, attributes: '+cleanup.policy=COMPACTION' },
+      topic: TOPIC,
+      defaultTopic: 'TBW102',
+      readQueueNums: 1,
+      writeQueueNums: 1,
+      perm: 6,
+      order: false,
+      topicFilterType: 'SINGLE_TAG',
+      topicSysFlag: 0,
+      attributes: '+cleanup.policy=COMPACTION',
     });
     const request = { code: RequestCode.UPDATE_AND_CREATE_TOPIC, header };
     await settle(this.cluster, this.client.invoke(this.master, request, 5000));
@@ -32,7 +39,8 @@ export class KeyedTopic {
   /** Sends until so many are acknowledged, each with one of `keys`. */
   async send(messages: number, keys: number): Promise<void> {
     for (let sent = 0; sent < messages;) {
-      const [key, value] = [`k${Math.floor(this.cluster.world.random.next() * keys)}`, `v${++this.count}`];
+      const key = `k${Math.floor(this.cluster.world.random.next() * keys)}`;
+      const value = `v${++this.count}`;
       const message = { topic: TOPIC, keys: [key], body: Buffer.from(value) };
       const isSent = await settle(
         this.cluster,
@@ -54,8 +62,17 @@ export class KeyedTopic {
     let messages = 0;
     for (let from = 0; ;) {
       const header = Requests.PullMessage.header.encode({
-        ...{ consumerGroup: 'readers', topic: TOPIC, queueId: 0, queueOffset: from, maxMsgNums: 32, sysFlag: 4 },
-        ...{ commitOffset: 0, suspendTimeoutMillis: 0, subVersion: 0, subscription: '*', expressionType: 'TAG' },
+        consumerGroup: 'readers',
+        topic: TOPIC,
+        queueId: 0,
+        queueOffset: from,
+        maxMsgNums: 32,
+        sysFlag: 4,
+        commitOffset: 0,
+        suspendTimeoutMillis: 0,
+        subVersion: 0,
+        subscription: '*',
+        expressionType: 'TAG',
         maxMsgBytes: undefined,
       });
       const request = { code: RequestCode.PULL_MESSAGE, header };

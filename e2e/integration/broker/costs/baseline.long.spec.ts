@@ -1,4 +1,5 @@
-// Compares the work per message with baseline.json; see "Cost checks" in docs/benchmarks.md. REWRITE=1 records the present costs.
+// Compares the work per message with baseline.json; see "Cost checks" in docs/benchmarks.md. REWRITE=1 records the
+// present costs.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Host } from '@batonmq/host';
@@ -33,8 +34,9 @@ function differences(name: WorkloadName, costs: Costs): Partial<Costs> {
 
 it.each(names)('%s: has the recorded costs', async (name) => {
   const found = { ...baseline[name], ...differences(name, await costsOf(name)) };
-  if (process.env['REWRITE'] === '1')
+  if (process.env['REWRITE'] === '1') {
     writeFileSync(FILE, `${JSON.stringify(Object.assign(baseline, { [name]: found }), null, 2)}\n`);
+  }
   expect(found).toEqual(baseline[name]);
 });
 
@@ -45,7 +47,8 @@ it.each<[string, (body: Buffer) => unknown]>([
   ['Buffer.copyBytesFrom', (body) => Buffer.copyBytesFrom(body)],
   ['Buffer.fill', (body) => Buffer.allocUnsafe(KIB).fill(body)],
 ])('the meter counts a copy by %s', (_, copy) => {
-  const [costs, body] = [noCosts(), Buffer.alloc(KIB)];
+  const costs = noCosts();
+  const body = Buffer.alloc(KIB);
   const restore = countBuiltIns(costs);
   copy(body);
   restore();

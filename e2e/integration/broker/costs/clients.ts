@@ -8,7 +8,9 @@ import { GROUP, OK, TOPIC, type GrpcResponse } from '../../support/proxied-run';
 import { settle } from '../../support/raw-client';
 import { CostMeter } from './cost-meter';
 
-const [topic, consumerGroup, bname] = [TOPIC.name, GROUP.name, 'broker-a'];
+const topic = TOPIC.name;
+const consumerGroup = GROUP.name;
+const bname = 'broker-a';
 
 const definitionOf = (method: string) => messagingService[method] as (typeof messagingService)[string];
 
@@ -135,8 +137,11 @@ export class Clients {
 
   async grpcReceiveAndAck(): Promise<void> {
     const responses = await this.call('ReceiveMessage', {
-      ...{ group: GROUP, messageQueue: { topic: TOPIC, broker: { name: bname } }, batchSize: 1 },
-      ...{ invisibleDuration: { seconds: 60 }, longPollingTimeout: { seconds: 5 } },
+      group: GROUP,
+      messageQueue: { topic: TOPIC, broker: { name: bname } },
+      batchSize: 1,
+      invisibleDuration: { seconds: 60 },
+      longPollingTimeout: { seconds: 5 },
     });
     const entries = responses.flatMap(({ message }) => message?.systemProperties ?? []);
     expect(entries).toHaveLength(1);
@@ -144,7 +149,8 @@ export class Clients {
   }
 
   private async createResources(): Promise<void> {
-    const [readQueueNums, writeQueueNums] = [this.setup.queues, this.setup.queues];
+    const readQueueNums = this.setup.queues;
+    const writeQueueNums = this.setup.queues;
     const header = { topic, defaultTopic: 'TBW102', readQueueNums, writeQueueNums, perm: 6 };
     await this.ok('broker', { code: Requests.UpdateAndCreateTopic.code, header });
     if (!this.setup.hasAccessControl) return;

@@ -33,7 +33,10 @@ export const noCosts = () => ({
   jsonCalls: 0,
 });
 
-/** Calls per message, and bytes per byte of the body. Files and sockets count for servers only, the rest also for clients. */
+/**
+ * Calls per message, and bytes per byte of the body. Files and sockets count for servers only, the rest also for
+ * clients.
+ */
 export type Costs = ReturnType<typeof noCosts>;
 
 const FILE_COSTS: Record<string, keyof Costs> = { writeSync: 'fileWrites', readSync: 'fileReads', read: 'fileReads' };
@@ -50,7 +53,9 @@ export function after<T extends object, K extends keyof T>(
     (observe as (...all: unknown[]) => void)(result, ...args);
     return result;
   } as T[K];
-  return () => void (target[method] = original as T[K]);
+  return () => {
+    target[method] = original as T[K];
+  };
 }
 
 /** Like `after`, for `new Uint8Array(otherArray)`. */
@@ -63,7 +68,9 @@ function afterCopyConstructor(observe: (copy: Uint8Array) => void): () => void {
       return made;
     },
   });
-  return () => void (globalThis.Uint8Array = original);
+  return () => {
+    globalThis.Uint8Array = original;
+  };
 }
 
 /** The names of an object's methods, including those of its class. */
@@ -89,11 +96,14 @@ function countFileCalls(files: Files, costs: Costs): void {
           const result = original.apply(target, args);
           if (name === 'open') countMethods(result as OpenFile);
           if (name === 'readSync') costs.fileBytesRead += result as number;
-          if (name === 'read')
+          if (name === 'read') {
             void (result as Promise<number>).then(
-              (bytes) => (costs.fileBytesRead += bytes),
+              (bytes) => {
+                costs.fileBytesRead += bytes;
+              },
               () => {},
             );
+          }
           return result;
         } finally {
           depth--;

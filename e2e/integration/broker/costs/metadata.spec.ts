@@ -12,14 +12,16 @@ class Work {
   syncs: string[] = [];
 
   constructor({ files }: Host) {
-    const [open, syncDir] = [files.open.bind(files), files.syncDir.bind(files)];
+    const open = files.open.bind(files);
+    const syncDir = files.syncDir.bind(files);
     files.syncDir = (path) => {
       this.syncs.push(path);
       syncDir(path);
     };
     files.open = (path, mode) => {
       const file = open(path, mode);
-      const [writeSync, datasyncSync] = [file.writeSync.bind(file), file.datasyncSync.bind(file)];
+      const writeSync = file.writeSync.bind(file);
+      const datasyncSync = file.datasyncSync.bind(file);
       file.writeSync = (source, start, length, position) => {
         const isCheckpoint =
           /\.json\.(new|bak\.new|sum)$/.test(path) || /\{"(files|whole)":/.test(source.toString('latin1', 0, 40));
@@ -68,7 +70,9 @@ async function costsAt(count: number): Promise<Record<string, number>> {
   const measure = async (what: string, change: () => Promise<unknown>): Promise<void> => {
     for (const one of work.values()) one.restart();
     let done = false;
-    void change().then(() => (done = true));
+    void change().then(() => {
+      done = true;
+    });
     await cluster.until(what, 60_000, () => done);
     // Offsets are saved every 5 s, and slaves copy them every second.
     await cluster.world.run(6000);
@@ -105,7 +109,9 @@ async function costsAt(count: number): Promise<Record<string, number>> {
   const producer = new Producer({ host: cluster.client('producer'), nameServers: cluster.namesrvAddress });
   const send = async (what: string): Promise<void> => {
     let sent = false;
-    void producer.send({ topic: 'more', body: Buffer.from('x') }).then(() => (sent = true));
+    void producer.send({ topic: 'more', body: Buffer.from('x') }).then(() => {
+      sent = true;
+    });
     await cluster.until(what, 60_000, () => sent);
   };
   await send('a message');
@@ -120,7 +126,8 @@ async function costsAt(count: number): Promise<Record<string, number>> {
 }
 
 it('the cost of a change does not depend on table size, and a failover writes only the epoch file', async () => {
-  const [few, many] = [await costsAt(5), await costsAt(300)];
+  const few = await costsAt(5);
+  const many = await costsAt(300);
   for (const [what, bytes] of Object.entries(many)) {
     // The journal is written twice.
     expect([what, bytes < 2 * 1050]).toEqual([what, true]);

@@ -1,4 +1,5 @@
-// The workloads run on the simulator's host. This checks that the Node.js host adds no work to the calls that they count.
+// The workloads run on the simulator's host. This checks that the Node.js host adds no work to the calls that they
+// count.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +10,8 @@ const MODULES = [process.getBuiltinModule('node:fs'), process.getBuiltinModule('
 
 /** The functions of `node:fs` and `node:zlib` that `work` calls, and the bytes that it copies. */
 function workOf(work: () => unknown): { calls: string[]; copiedBytes: number } {
-  const [costs, calls] = [noCosts(), [] as string[]];
+  const costs = noCosts();
+  const calls: string[] = [];
   const restores = MODULES.flatMap((module) =>
     Object.entries(Object.getOwnPropertyDescriptors(module))
       .filter(([name, { value, writable }]) => /^[a-z]/.test(name) && typeof value === 'function' && writable)

@@ -29,12 +29,17 @@ export const WORKLOADS = {
   'replicated send of 64 KiB': { ...send, replicas: 3, bodyBytes: 64 * KIB, count: 90 },
   'replicated send of 1 MiB': { ...send, replicas: 3, bodyBytes: MIB, count: 6 },
   'replicated sends, 32 at once': {
-    ...{ replicas: 3, queues: 8, count: 10, messagesPerStep: 32 },
+    replicas: 3,
+    queues: 8,
+    count: 10,
+    messagesPerStep: 32,
     step: (clients, index) =>
       Promise.all(Array.from({ length: 32 }, (_, at) => clients.send('broker', 32 * index + at))),
   },
   'replicated batch of 32': {
-    ...{ replicas: 3, count: 10, messagesPerStep: 32 },
+    replicas: 3,
+    count: 10,
+    messagesPerStep: 32,
     prepare: (clients) => clients.prepareBatch(32),
     step: (clients, index) => clients.sendBatch(index),
   },
@@ -46,7 +51,10 @@ export const WORKLOADS = {
     // Twice as many messages follow, so that those which are read have left the tail cache.
     prepare: (clients, messages) => clients.fill(3 * messages),
     step: (clients, index) => clients.pull('broker', index, 32),
-    ...{ queues: 8, count: 16, messagesPerStep: 32, brokerKeys: { tailCacheBytes: String(MIB) } },
+    queues: 8,
+    count: 16,
+    messagesPerStep: 32,
+    brokerKeys: { tailCacheBytes: String(MIB) },
   },
   'pop of 16 KiB': { ...pop, ...large },
   'replicated pop with access control': { ...pop, replicas: 3, hasAccessControl: true },

@@ -114,7 +114,9 @@ it.each(['broker', 'controller', 'namesrv', 'proxy'] as const)(
     const producer = new Producer({ host: cluster.client('producer'), nameServers: cluster.namesrvAddress });
     await cluster.createTopic('afterwards', 1);
     let isSent = false;
-    void producer.send({ topic: 'afterwards', body: Buffer.from('still here') }).then(() => (isSent = true));
+    void producer.send({ topic: 'afterwards', body: Buffer.from('still here') }).then(() => {
+      isSent = true;
+    });
     await cluster.until('a message is taken', 60_000, () => isSent);
   },
 );

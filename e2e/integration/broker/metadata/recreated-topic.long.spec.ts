@@ -95,8 +95,9 @@ it('the next user of a deleted LMQ gets neither its waiting messages nor its old
   });
   await group.cluster.world.run(8000);
   expect(names.map((name) => group.count(name))).toEqual([4, 0]);
-  for (const [code, originTopic] of names.entries())
+  for (const [code, originTopic] of names.entries()) {
     expect(
       await group.invoke(RequestCode.CONSUMER_SEND_MSG_BACK, { offset, group: 'billing', delayLevel: 1, originTopic }),
     ).toMatchObject({ code });
+  }
 });

@@ -67,20 +67,23 @@ it.each([
   await group.stop(slave);
   const { config } = coreOf(master);
   const { files, root } = await group.stop(master);
-  for (const path of [`${root}/config/topics.json`, `${root}/config/authUsers.json`])
+  for (const path of [`${root}/config/topics.json`, `${root}/config/authUsers.json`]) {
     files.replace(
       path,
       rewrite(String(files.readAll(path)))
         .replaceAll('Orders', 'Edited')
         .replace('"ann"', '"bob"'),
     );
+  }
   if (how === 'edited by hand') {
     const host = { ...nodeHost(silentLog), files };
     expect(await settle(group.cluster, new StoppedStore(host, config).importMetadata())).toEqual([
       'authUsers.json',
       'topics.json',
     ]);
-  } else files.replace(`${root}/lock`, 'lock');
+  } else {
+    files.replace(`${root}/lock`, 'lock');
+  }
   master.start();
   await group.until(() => group.master === master);
   slave.start();

@@ -37,15 +37,19 @@ it.each([
     if (kind === 'a name for all') {
       keys['fetchControllerAddrByDnsLookup'] = 'true';
       world.setDnsRecords('controllers', ['1.0.0.1', ...ips]); // the first record is stale
-    } else if (kind === 'a name for one follower') world.setDnsRecords('controllers', ips.slice(0, 1));
-    else if (kind === 'a list of the followers')
+    } else if (kind === 'a name for one follower') {
+      world.setDnsRecords('controllers', ips.slice(0, 1));
+    } else if (kind === 'a list of the followers') {
       keys['controllerAddr'] = followers.map(({ address }) => address).join(';');
-    else balance(cluster.client('controllers'), port, ips);
-    if (kind === 'a load balancer that hides the controllers')
+    } else {
+      balance(cluster.client('controllers'), port, ips);
+    }
+    if (kind === 'a load balancer that hides the controllers') {
       cluster.partition(
         controllers.map(({ name }) => name),
         brokers.map(({ name }) => name),
       );
+    }
 
     await cluster.start();
     await world.run(15_000);

@@ -35,8 +35,15 @@ export async function runRequestReply(
   const { world } = cluster;
   await two.start();
   const header = Requests.UpdateAndCreateTopic.header.encode({
-    ...{ topic: TOPIC, defaultTopic: 'TBW102', readQueueNums: 4, writeQueueNums: 4, perm: 6, order: false },
-    ...{ topicFilterType: 'SINGLE_TAG', topicSysFlag: 0, attributes: undefined },
+    topic: TOPIC,
+    defaultTopic: 'TBW102',
+    readQueueNums: 4,
+    writeQueueNums: 4,
+    perm: 6,
+    order: false,
+    topicFilterType: 'SINGLE_TAG',
+    topicSysFlag: 0,
+    attributes: undefined,
   });
   await two.invoke('broker-a', RequestCode.UPDATE_AND_CREATE_TOPIC, header);
 
@@ -48,7 +55,9 @@ export async function runRequestReply(
   }
 
   const run = { responded: [], rejected: [], silent: [], mistaken: [] } as Record<keyof RequestReplyRun, string[]>;
-  let [count, open, over] = [0, 0, false];
+  let count = 0;
+  let open = 0;
+  let over = false;
   const requesters = ['carl', 'dora'].map((name) => new Producer({ host: cluster.client(name), nameServers }));
   const sendRequest = (caller: Producer): void => {
     if (over) return;

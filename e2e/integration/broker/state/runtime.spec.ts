@@ -136,7 +136,8 @@ it('delivers the other timer messages while one is damaged, and that one after i
   await one.send('T', 'damaged', pair('TIMER_DELAY_SEC', '2'));
   await one.send('T', 'intact', pair('TIMER_DELAY_SEC', '3'));
   const { store } = one.broker!;
-  const [offset, read] = [store.logOffsetOf('rmq_sys_wheel_timer', 0, 0), store.recordAtTrustedOffset.bind(store)];
+  const offset = store.logOffsetOf('rmq_sys_wheel_timer', 0, 0);
+  const read = store.recordAtTrustedOffset.bind(store);
   const damage = jest
     .spyOn(store, 'recordAtTrustedOffset')
     .mockImplementation((at) => (at === offset ? undefined : read(at)));

@@ -20,8 +20,12 @@ export const send = (broker: TestBroker, body: string, properties: string, sysFl
 
 const commit = (broker: TestBroker, { queueOffset, physicalOffset, body }: StoredMessage): Promise<ExtFields> =>
   invoke(broker, RequestCode.END_TRANSACTION, {
-    ...{ producerGroup: 'producers', msgId: String(body), commitOrRollback: COMMIT, fromTransactionCheck: 'true' },
-    ...{ tranStateTableOffset: String(queueOffset), commitLogOffset: String(physicalOffset) },
+    producerGroup: 'producers',
+    msgId: String(body),
+    commitOrRollback: COMMIT,
+    fromTransactionCheck: 'true',
+    tranStateTableOffset: String(queueOffset),
+    commitLogOffset: String(physicalOffset),
   });
 
 const halvesOf = (broker: TestBroker): StoredMessage[] => broker.records.filter(({ topic }) => topic === HALF_TOPIC);

@@ -31,8 +31,13 @@ it('a static topic is remapped from two groups to one: offsets continue and old 
   const consumer = { topic: 'fixed', queueId: String(moving), consumerGroup: 'reset' };
   const pull = (queueOffset = '10000') =>
     groups.invoke('broker-b', RequestCode.PULL_MESSAGE, {
-      ...{ ...consumer, queueOffset, maxMsgNums: '1', sysFlag: '5', commitOffset: '10000' },
-      ...{ subscription: '*', subVersion: '0' },
+      ...consumer,
+      queueOffset,
+      maxMsgNums: '1',
+      sysFlag: '5',
+      commitOffset: '10000',
+      subscription: '*',
+      subVersion: '0',
     });
   await pull();
   await groups.invoke('broker-b', RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, { topic: 'fixed', group: 'reset' });

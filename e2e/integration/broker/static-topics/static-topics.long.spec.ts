@@ -17,8 +17,9 @@ describe('a logical queue that moves to another group', () => {
       const { code, remark, body, extFields } = await two.pull('broker-b', TOPIC, 0, offset);
       if (extFields['nextBeginOffset'] === undefined) throw new Error(`code ${code}: ${remark}`);
       const delta = Number(extFields['offsetDelta']);
-      for (const message of decodeMessages(code === 0 ? (body as Buffer) : Buffer.alloc(0)))
+      for (const message of decodeMessages(code === 0 ? (body as Buffer) : Buffer.alloc(0))) {
         all.push(`${message.queueOffset + delta} ${String(message.body)}`);
+      }
       const next = Number(extFields['nextBeginOffset']);
       if (next === offset) return all;
       offset = next;
@@ -70,8 +71,14 @@ describe('a logical queue that moves to another group', () => {
     expect(await two.offset('broker-b', RequestCode.QUERY_CONSUMER_OFFSET, group)).toBe(-ResponseCode.QUERY_NOT_FOUND);
     // A pull auto-creates its group.
     await two.invoke('broker-a', RequestCode.PULL_MESSAGE, {
-      ...{ topic: TOPIC, queueId: '0', queueOffset: '0', maxMsgNums: '1', sysFlag: '4', subscription: '*' },
-      ...{ consumerGroup: 'billing', lo: 'false' },
+      topic: TOPIC,
+      queueId: '0',
+      queueOffset: '0',
+      maxMsgNums: '1',
+      sysFlag: '4',
+      subscription: '*',
+      consumerGroup: 'billing',
+      lo: 'false',
     });
     for (const commitOffset of ['5', '1001']) {
       const { code } = await two.invoke('broker-b', RequestCode.UPDATE_CONSUMER_OFFSET, { ...group, commitOffset });

@@ -73,8 +73,16 @@ export class TwoGroups {
     hostedQueues: Record<number, readonly MappingItem[]>,
   ): Promise<RemotingCommand> {
     const header = Requests.UpdateAndCreateStaticTopic.header.encode({
-      ...{ topic, defaultTopic: 'TBW102', readQueueNums: 2, writeQueueNums: 2, perm: 6, order: false, force: false },
-      ...{ topicFilterType: 'SINGLE_TAG', topicSysFlag: 0, attributes: undefined },
+      topic,
+      defaultTopic: 'TBW102',
+      readQueueNums: 2,
+      writeQueueNums: 2,
+      perm: 6,
+      order: false,
+      force: false,
+      topicFilterType: 'SINGLE_TAG',
+      topicSysFlag: 0,
+      attributes: undefined,
     });
     const more = { startOffset: 0, endOffset: -1, timeOfStart: -1, timeOfEnd: -1 };
     const full = Object.entries(hostedQueues).map(([id, all]) => [id, all.map((one) => ({ ...one, ...more }))]);
@@ -92,32 +100,38 @@ export class TwoGroups {
 
   send(brokerName: string, topic: string, queueId: number, body: string): Promise<RemotingCommand> {
     const header = Requests.SendMessageV2.header.encode({
-      ...{
-        producerGroup: 'shop',
-        topic,
-        defaultTopic: 'TBW102',
-        defaultTopicQueueNums: 1,
-        queueId,
-        sysFlag: 0,
-        bornTimestamp: 1,
-        flag: 0,
-      },
-      ...{
-        properties: '',
-        reconsumeTimes: 0,
-        unitMode: false,
-        maxReconsumeTimes: undefined,
-        batch: false,
-        bname: brokerName,
-      },
+      producerGroup: 'shop',
+      topic,
+      defaultTopic: 'TBW102',
+      defaultTopicQueueNums: 1,
+      queueId,
+      sysFlag: 0,
+      bornTimestamp: 1,
+      flag: 0,
+      properties: '',
+      reconsumeTimes: 0,
+      unitMode: false,
+      maxReconsumeTimes: undefined,
+      batch: false,
+      bname: brokerName,
     });
     return this.invoke(brokerName, RequestCode.SEND_MESSAGE_V2, header, Buffer.from(body));
   }
 
   pull(brokerName: string, topic: string, queueId: number, queueOffset: number): Promise<RemotingCommand> {
     const header = Requests.PullMessage.header.encode({
-      ...{ consumerGroup: 'readers', topic, queueId, queueOffset, maxMsgNums: 4, sysFlag: 4, maxMsgBytes: undefined },
-      ...{ commitOffset: 0, suspendTimeoutMillis: 0, subVersion: 0, subscription: '*', expressionType: 'TAG' },
+      consumerGroup: 'readers',
+      topic,
+      queueId,
+      queueOffset,
+      maxMsgNums: 4,
+      sysFlag: 4,
+      maxMsgBytes: undefined,
+      commitOffset: 0,
+      suspendTimeoutMillis: 0,
+      subVersion: 0,
+      subscription: '*',
+      expressionType: 'TAG',
     });
     return this.invoke(brokerName, RequestCode.PULL_MESSAGE, header);
   }

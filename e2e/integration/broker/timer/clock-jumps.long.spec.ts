@@ -17,7 +17,9 @@ jest.mock('@batonmq/broker-store/internals', () => {
     store.putTime(stamp, mockMutant.on ? undefined : told);
   return Object.defineProperty({ ...store }, 'putTime', { value: putTime });
 });
-afterEach(() => (mockMutant.on = false));
+afterEach(() => {
+  mockMutant.on = false;
+});
 
 /** Each message's actual delay in seconds; Infinity if it is not delivered within 20 s. */
 async function delaysOf(
@@ -33,8 +35,9 @@ async function delaysOf(
   }
   while (one.world.now() - beganMs < 20_000) {
     await one.world.run(100);
-    for (const body of bodies(one.messages(topic)))
+    for (const body of bodies(one.messages(topic))) {
       seconds[body] = Math.min(seconds[body] as number, (one.world.now() - beganMs) / 1000);
+    }
   }
   return seconds;
 }
@@ -45,8 +48,9 @@ async function jumpAndBack(): Promise<void> {
   const one = new OneBroker(1);
   await one.start();
   const check = async (topic: string): Promise<void> => {
-    for (const [how, seconds] of Object.entries(await delaysOf(one, topic, DELAYED)))
+    for (const [how, seconds] of Object.entries(await delaysOf(one, topic, DELAYED))) {
       expect([topic, how, seconds, seconds > 4.9 && seconds < 6.5]).toEqual([topic, how, seconds, true]);
+    }
   };
   await check('Before');
   one.shiftClock(400 * DAY_MS);
@@ -76,8 +80,9 @@ it('does not redeliver messages delivered while the clock was ahead', async () =
   for (const [body, delay] of [
     ['a', 50_000],
     ['b', 200_000],
-  ] as const)
+  ] as const) {
     await one.send('T', body, pair('TIMER_DELAY_MS', String(delay)) + pair('UNIQ_KEY', `key-${body}`));
+  }
   one.shiftClock(DAY_MS);
   await one.world.run(3000, () => one.messages('T').length === 2);
   one.shiftClock(-DAY_MS);

@@ -83,7 +83,8 @@ it('does not queue snapshots behind a slow disk', async () => {
   const one = await started(1);
   await sendTimer(one, 'pending', 3600);
   const save = TimerStore.prototype.sync;
-  let [running, most] = [0, 0];
+  let running = 0;
+  let most = 0;
   jest.spyOn(TimerStore.prototype, 'sync').mockImplementation(function (this: TimerStore, ...args) {
     most = Math.max(most, ++running);
     return save.apply(this, args).finally(() => running--);

@@ -52,24 +52,20 @@ class TransactionProducer {
     const key = `t${this.sent++}`;
     const properties = pair('TRAN_MSG', 'true') + pair('PGROUP', GROUP) + pair('UNIQ_KEY', key);
     const header = Requests.SendMessageV2.header.encode({
-      ...{
-        producerGroup: GROUP,
-        topic: TOPIC,
-        defaultTopic: 'TBW102',
-        defaultTopicQueueNums: 1,
-        queueId: 0,
-        sysFlag: 4,
-        bornTimestamp: this.sent,
-        flag: 0,
-      },
-      ...{
-        properties,
-        reconsumeTimes: 0,
-        unitMode: false,
-        maxReconsumeTimes: undefined,
-        batch: false,
-        bname: undefined,
-      },
+      producerGroup: GROUP,
+      topic: TOPIC,
+      defaultTopic: 'TBW102',
+      defaultTopicQueueNums: 1,
+      queueId: 0,
+      sysFlag: 4,
+      bornTimestamp: this.sent,
+      flag: 0,
+      properties,
+      reconsumeTimes: 0,
+      unitMode: false,
+      maxReconsumeTimes: undefined,
+      batch: false,
+      bname: undefined,
     });
     const response = await this.invoke(RequestCode.SEND_MESSAGE_V2, header, Buffer.from(key));
     if (response?.code !== 0) return;
@@ -85,7 +81,9 @@ class TransactionProducer {
     const { tranStateTableOffset, commitLogOffset, msgId } = half;
     const header = {
       producerGroup: GROUP,
-      ...{ tranStateTableOffset, commitLogOffset, msgId },
+      tranStateTableOffset,
+      commitLogOffset,
+      msgId,
       commitOrRollback: String(verdict),
       fromTransactionCheck: String(fromCheck),
     };
@@ -146,7 +144,9 @@ export async function runTransactions(seed: number, end: 'kill' | 'crash' | 'par
     if (end === 'partition') {
       const rest = cluster.nodes.map(({ name }) => name).filter((name) => name !== master);
       cluster.partition([master], rest);
-    } else cluster[end](master);
+    } else {
+      cluster[end](master);
+    }
     await cluster.until('another master', 60_000, () => (cluster.groupState()?.masterEpoch ?? 0) > epoch);
     await world.run(chance(2500));
     if (end === 'partition') cluster.heal();
@@ -233,7 +233,9 @@ export async function runTooFewReplicas(): Promise<string[]> {
   const forgets = (limit: number): number => (limit === 3 ? 1 : 0);
   const transactionProducer = new TransactionProducer(cluster.client('teller'), forgets, () => cluster.master?.address);
   let sent = false;
-  void transactionProducer.transact().then(() => (sent = true));
+  void transactionProducer.transact().then(() => {
+    sent = true;
+  });
   await cluster.until('the half message is there', 10_000, () => sent);
   const slave = cluster.brokers.find(({ name }) => name !== cluster.master?.name);
   cluster.kill(slave?.name ?? '');

@@ -10,10 +10,11 @@ export const consumerSawOnlyTheLog: Check = {
     const wrong: string[] = [];
     for (const { number, queueId, queueOffset, atMs } of history.delivered) {
       const found = master.queues.get(queueId)?.get(queueOffset)?.number;
-      if (found !== number)
+      if (found !== number) {
         wrong.push(
           `the consumer got ${number} from ${queueId}@${queueOffset} at ${atMs.toFixed(1)}, where ${found ?? 'nothing'} is in the end`,
         );
+      }
     }
     return firstFew(wrong);
   },

@@ -5,8 +5,8 @@ import type { History } from '../history';
 const POLL_INTERVAL_MS = 500;
 
 /**
- * For the rest of the run, compares the derived state of the master with that of each slave that has dispatched the same
- * log. A final check would not do: later progress replaces a wrong one.
+ * For the rest of the run, compares the derived state of the master with that of each slave that has dispatched the
+ * same log. A final check would not do: later progress replaces a wrong one.
  */
 export function watchDerivedState(cluster: SimulatedCluster, history: History): void {
   const poll = (): void => {

@@ -13,9 +13,12 @@ export function observeBrokerAcks(cluster: SimulatedCluster, history: History): 
       replication.onReplicated = (endOffset, callback) => {
         const { epoch } = broker.role;
         const acceptedMs = world.now();
-        // After a failed write the response is an error, although later records may still carry the log past this offset.
+        // After a failed write the response is an error, although later records may still carry the log past this
+        // offset.
         let hasFailed = false;
-        broker.store.whenDurable(endOffset).catch(() => (hasFailed = true));
+        broker.store.whenDurable(endOffset).catch(() => {
+          hasFailed = true;
+        });
         inner(endOffset, (outcome) => {
           if (hasFailed) return callback(outcome);
           const ackedMs = world.now();

@@ -6,8 +6,8 @@ import { firstFew, type Check } from './check';
  * after its successor's first ack. In the final log, every acknowledged message precedes the successor's epoch. It may
  * be in an earlier epoch, because a re-forwarded send is deduplicated against the log.
  *
- * This holds for messages whose loss the table of guarantees excuses too. The two exceptions are a master that its settings
- * allow to continue while it is cut off, and one that a forced election has replaced.
+ * This holds for messages whose loss the table of guarantees excuses too. The two exceptions are a master that its
+ * settings allow to continue while it is cut off, and one that a forced election has replaced.
  *
  * A deposed master may respond late if a replica's ack was delayed. That is safe: the successor has the message.
  */
@@ -18,9 +18,11 @@ export const oneAcknowledgingMaster: Check = {
     const firstByEpoch = new Map<number, BrokerAck>();
     for (const ack of history.brokerAcks) {
       const first = firstByEpoch.get(ack.epoch);
-      if (first === undefined) firstByEpoch.set(ack.epoch, ack);
-      else if (first.broker !== ack.broker)
+      if (first === undefined) {
+        firstByEpoch.set(ack.epoch, ack);
+      } else if (first.broker !== ack.broker) {
         wrong.push(`${first.broker} and ${ack.broker} both acknowledged in epoch ${ack.epoch}`);
+      }
     }
     const firsts = [...firstByEpoch.values()];
     for (const ack of history.brokerAcks) {
@@ -36,10 +38,11 @@ export const oneAcknowledgingMaster: Check = {
       const index = master.epochs.findLastIndex((entry) => entry.startOffset < endOffset);
       const owner = master.epochs[index]?.epoch;
       // The epochs of deleted files are unknown.
-      if (excusedBy === undefined && owner !== undefined && owner > epoch)
+      if (excusedBy === undefined && owner !== undefined && owner > epoch) {
         wrong.push(
           `${broker} acknowledged up to ${endOffset} in epoch ${epoch}; that part of the log is epoch ${owner}'s`,
         );
+      }
     }
     return firstFew([...new Set(wrong)]);
   },

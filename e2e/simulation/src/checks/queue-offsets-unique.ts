@@ -12,14 +12,16 @@ export const queueOffsetsUnique: Check = {
     for (const { number, queueId, queueOffset, physicalOffset, broker } of history.acknowledged) {
       const key = `${queueId}@${queueOffset}`;
       const other = given.get(key);
-      if (other !== undefined && other !== number)
+      if (other !== undefined && other !== number) {
         wrong.push(`${key} was given to ${other} and, by ${broker}, to ${number}`);
+      }
       given.set(key, number);
       const found = master.queues.get(queueId)?.get(queueOffset);
       // Reported by noAcknowledgedMessageLost.
       if (found === undefined) continue;
-      if (found.number !== number) wrong.push(`${key} was given to ${number} by ${broker}, and has ${found.number}`);
-      else if (found.physicalOffset !== physicalOffset) {
+      if (found.number !== number) {
+        wrong.push(`${key} was given to ${number} by ${broker}, and has ${found.number}`);
+      } else if (found.physicalOffset !== physicalOffset) {
         wrong.push(`${key} (${number}) was at ${physicalOffset} in the log, and is at ${found.physicalOffset}`);
       }
     }

@@ -21,15 +21,18 @@ export const replicasIdentical: Check = {
 
 function logDiffers(master: ReplicaState, slave: ReplicaState): string[] {
   const { confirmOffset } = master;
-  if (slave.maxOffset < confirmOffset)
+  if (slave.maxOffset < confirmOffset) {
     return [`the log of ${slave.node.name} ends at ${slave.maxOffset}, below the confirm offset ${confirmOffset}`];
-  const [own, other] = [master.node.service?.store.log, slave.node.service?.store.log];
+  }
+  const own = master.node.service?.store.log;
+  const other = slave.node.service?.store.log;
   for (let at = Math.max(master.minOffset, slave.minOffset, 0); at < confirmOffset;) {
     const ours = own?.read(at, confirmOffset - at);
     const theirs = other?.read(at, ours?.length ?? 0);
     const length = Math.min(ours?.length ?? 0, theirs?.length ?? 0);
-    if (ours === undefined || theirs === undefined || length === 0)
+    if (ours === undefined || theirs === undefined || length === 0) {
       return [`the log cannot be read at ${at} on ${ours === undefined ? master.node.name : slave.node.name}`];
+    }
     if (!ours.subarray(0, length).equals(theirs.subarray(0, length))) {
       const index = ours.subarray(0, length).findIndex((byte, position) => byte !== theirs[position]);
       const pieces = [ours, theirs].map((bytes) => bytes.toString('latin1', index - 100, index + 60));
@@ -49,10 +52,11 @@ function queuesDiffer(master: ReplicaState, slave: ReplicaState): string[] {
     for (const [offset, { number, physicalOffset }] of messages) {
       if (physicalOffset < slave.minOffset) continue;
       const other = others?.get(offset)?.number;
-      if (other !== number)
+      if (other !== number) {
         wrong.push(
           `${queueId}@${offset} is ${number} on ${master.node.name}, ${other ?? 'missing'} on ${slave.node.name}`,
         );
+      }
     }
   }
   return firstFew(wrong, 3);

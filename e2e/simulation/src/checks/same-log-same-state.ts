@@ -13,8 +13,9 @@ export function findStateDivergence(cluster: SimulatedCluster): string | undefin
     if (service === undefined || entry === undefined) continue;
     const text = textOf(service.sets.get(BROKER_NAME));
     const other = known.get(entry);
-    if (other !== undefined && other.text !== text)
+    if (other !== undefined && other.text !== text) {
       return `controllers differ at entry ${entry} of their log: ${other.name} knows ${other.text}, ${name} ${text}`;
+    }
     known.set(entry, { name, text });
   }
   return undefined;

@@ -36,7 +36,8 @@ export function watchElections(environment: Environment): void {
   const judge = (record: ElectionRecord, nameOf: (brokerId?: number) => string | undefined): void => {
     const { brokerName, masterEpoch, cause } = record;
     const mayLoseMessages = record.lossRisk === 'forced';
-    const [former, elected] = [nameOf(record.formerMasterBrokerId), nameOf(record.masterBrokerId)];
+    const former = nameOf(record.formerMasterBrokerId);
+    const elected = nameOf(record.masterBrokerId);
     const what = `epoch ${masterEpoch} of ${brokerName}, from ${former} to ${elected} (${cause})`;
     cluster.world.note(`election: ${what}${mayLoseMessages ? ', may lose messages' : ''}`);
     if (elected !== undefined) {
@@ -46,8 +47,9 @@ export function watchElections(environment: Environment): void {
       losses.elected({ ...election, former: lastElected.get(brokerName), elected, compared });
       lastElected.set(brokerName, elected);
     }
-    if (cause !== 'operator' && cluster.learners.some(({ name }) => name === elected))
+    if (cause !== 'operator' && cluster.learners.some(({ name }) => name === elected)) {
       environment.fail(`a learner was elected: ${what}`);
+    }
     // These continue an election that was judged before.
     const lackedReports = cause === 'broker-request' && former === elected && mayLoseMessages;
     if (former === undefined || lackedReports || cause === 'longer-log' || cause === 'master-unconfirmed') return;

@@ -3,7 +3,9 @@ import type { Consumption } from '../model/message-model';
 import type { WorkloadContext } from '../scenario/workload-context';
 import { expectOk } from './wire-client';
 
-/** @returns a function that declares a message as always failing, so that it must reach the group's dead-letter queue */
+/**
+ * @returns a function that declares a message as always failing, so that it must reach the group's dead-letter queue
+ */
 export async function expectDeadLetters(
   context: WorkloadContext,
   group: string,
@@ -12,8 +14,9 @@ export async function expectDeadLetters(
   for (const admin of context.admins) await expectOk(admin.createGroup(queue.consumerGroup));
   const missing = new Set<string>();
   context.eventually(async () => {
-    for (const admin of context.admins)
+    for (const admin of context.admins) {
       for (const { body } of (await admin.readAll(queue)).messages) missing.delete(String(body));
+    }
     return [...missing]
       .filter(
         (body) => !context.losses.includes(context.name, body) && !context.losses.mayBeSkipped(context.name, body),

@@ -52,7 +52,10 @@ export class Intruder {
     private readonly client: WireClient,
   ) {}
 
-  /** Requests that name the topic or the group of another tenant, or a queue that no topic has. None of them may succeed. */
+  /**
+   * Requests that name the topic or the group of another tenant, or a queue that no topic has. None of them may
+   * succeed.
+   */
   useNames({ record, topic, group, handle, queue }: Target): Promise<Reply>[] {
     const names = this.context.random.pick([
       { topic, consumerGroup: group },
@@ -62,9 +65,23 @@ export class Intruder {
       { topic: `${RETRY_PREFIX}${group}_${topic}`, consumerGroup: INTRUDER },
     ]);
     const header = {
-      ...{ ...names, ...queue, extraInfo: handle, maxMsgNums: 8, commitOffset: 1000, sysFlag: 5, subscription: '*' },
-      ...{ suspendTimeoutMillis: 0, subVersion: 0, invisibleTime: 60_000, pollTime: 0, bornTime: 0, initMode: 0 },
-      ...{ key: record.properties.get('UNIQ_KEY') ?? '', maxNum: 8, beginTimestamp: 0, endTimestamp: 2 ** 50 },
+      ...names,
+      ...queue,
+      extraInfo: handle,
+      maxMsgNums: 8,
+      commitOffset: 1000,
+      sysFlag: 5,
+      subscription: '*',
+      suspendTimeoutMillis: 0,
+      subVersion: 0,
+      invisibleTime: 60_000,
+      pollTime: 0,
+      bornTime: 0,
+      initMode: 0,
+      key: record.properties.get('UNIQ_KEY') ?? '',
+      maxNum: 8,
+      beginTimestamp: 0,
+      endTimestamp: 2 ** 50,
     };
     const mqSet = [{ topic: names.topic, brokerName: BROKER_NAME, queueId: queue['queueId'] }];
     return [
@@ -94,8 +111,12 @@ export class Intruder {
     return [
       this.sendBack(physicalOffset),
       client.call(RequestCode.END_TRANSACTION, {
-        ...{ topic: context.random.pick([INTRUDER, undefined]), producerGroup: properties.get('PGROUP') ?? topic },
-        ...{ tranStateTableOffset: record.queueOffset, commitLogOffset: physicalOffset, msgId: id, transactionId: id },
+        topic: context.random.pick([INTRUDER, undefined]),
+        producerGroup: properties.get('PGROUP') ?? topic,
+        tranStateTableOffset: record.queueOffset,
+        commitLogOffset: physicalOffset,
+        msgId: id,
+        transactionId: id,
         commitOrRollback: context.random.pick([8, 12]),
       }),
       client.call(RequestCode.ACK_MESSAGE, own),
@@ -118,7 +139,7 @@ export class Intruder {
       { ...redirected, TIMER_DELAY_MS: 1200 },
       { ...redirected, INNER_MULTI_DISPATCH: `%LMQ%${topic}`, INNER_MULTI_QUEUE_OFFSET: 0 },
       {
-        ...{ TIMER_DELIVER_MS: record.properties.get('TIMER_OUT_MS') ?? this.context.wallMs() + 1200 },
+        TIMER_DELIVER_MS: record.properties.get('TIMER_OUT_MS') ?? this.context.wallMs() + 1200,
         TIMER_DEL_UNIQKEY: this.context.random.pick([id, `${topic}+${id}`]),
       },
     ].map((forged) =>
@@ -148,8 +169,16 @@ export class Intruder {
   flood({ topic }: Target): Promise<Reply>[] {
     const master = this.client.to(this.context.masterAddress());
     const poll = {
-      ...{ topic: INTRUDER, consumerGroup: INTRUDER, queueId: 1, queueOffset: 0, maxMsgNums: 1, commitOffset: 0 },
-      ...{ sysFlag: 6, suspendTimeoutMillis: 1000, subscription: '*', subVersion: 0 },
+      topic: INTRUDER,
+      consumerGroup: INTRUDER,
+      queueId: 1,
+      queueOffset: 0,
+      maxMsgNums: 1,
+      commitOffset: 0,
+      sysFlag: 6,
+      suspendTimeoutMillis: 1000,
+      subscription: '*',
+      subVersion: 0,
     };
     return [
       master.call(RequestCode.HEART_BEAT, {}, { clientID: topic, producerDataSet: [{ groupName: topic }] }),

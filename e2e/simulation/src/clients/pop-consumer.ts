@@ -22,8 +22,15 @@ export async function popMessages(
   overrides: Fields = {},
 ): Promise<Popped[]> {
   const { ok, fields, body } = await client.call(RequestCode.POP_MESSAGE, {
-    ...{ topic, consumerGroup, queueId: -1, maxMsgNums: 16, invisibleTime: INVISIBLE_MS },
-    ...{ pollTime: 0, bornTime: 0, initMode: 0, order: false },
+    topic,
+    consumerGroup,
+    queueId: -1,
+    maxMsgNums: 16,
+    invisibleTime: INVISIBLE_MS,
+    pollTime: 0,
+    bornTime: 0,
+    initMode: 0,
+    order: false,
     ...overrides,
   });
   if (!ok) return [];
@@ -38,7 +45,9 @@ export async function popMessages(
   );
 }
 
-/** Starts a consumer group that pops from any replica. It drops some messages, and changes the invisible time of others. */
+/**
+ * Starts a consumer group that pops from any replica. It drops some messages, and changes the invisible time of others.
+ */
 export async function consumeByPop(
   topic: TestTopic,
   { name = 'pop', filter, matches }: Subscription = {},

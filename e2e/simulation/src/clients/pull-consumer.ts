@@ -13,7 +13,9 @@ export interface Subscription {
   readonly matches?: (message: ModelMessage) => boolean;
 }
 
-/** Starts a consumer group that pulls from any replica, commits, and now and then restarts from its committed offset. */
+/**
+ * Starts a consumer group that pulls from any replica, commits, and now and then restarts from its committed offset.
+ */
 export async function consumeByPull(
   topic: TestTopic,
   { name = 'pull', filter, matches }: Subscription = {},
@@ -24,8 +26,9 @@ export async function consumeByPull(
   // RocketMQ's consumers stay with the master unless they fall far behind. Reads can hide that a slave lags.
   const reader = topic.context.has('high-rate') ? client.to(() => topic.context.masterAddress()) : client;
   const expression = filter && { expressionType: filter.type, subscription: filter.expression };
-  for (let queueId = 0; queueId < topic.queues; queueId++)
+  for (let queueId = 0; queueId < topic.queues; queueId++) {
     pullQueue(topic, reader, model, { topic: topic.name, consumerGroup, queueId, ...expression });
+  }
 }
 
 export function pullQueue(
@@ -47,13 +50,15 @@ export function pullQueue(
       code === ResponseCode.PULL_OFFSET_MOVED &&
       next < offset &&
       !context.losses.hasOffset(String(queue['topic']), Number(queue['queueId']), next)
-    )
+    ) {
       context.fail(`${model.group} was moved back from offset ${offset} to ${next}`);
+    }
     for (const { body, queueOffset } of messages) {
       const consumption = model.deliver(body);
       const before = seen.get(queueOffset) ?? consumption.message;
-      if (before !== consumption.message && !isLost(before) && !isLost(consumption.message))
+      if (before !== consumption.message && !isLost(before) && !isLost(consumption.message)) {
         context.fail(`offset ${queueOffset} held ${before.body}, then ${consumption.message.body}`);
+      }
       seen.set(queueOffset, consumption.message);
       consumption.processed = true;
       uncommitted.push(consumption);
@@ -71,8 +76,9 @@ export function pullQueue(
     if (!ok) return;
     context.note(`${model.group} restarts at ${fields['offset']} after reaching ${offset}`);
     offset = Number(fields['offset']);
-    if (offset > highest)
+    if (offset > highest) {
       context.fail(`${model.group} reached offset ${highest}, but its committed offset is ${offset}`);
+    }
   });
 
   // What was consumed must still be there after later faults, on every replica.
@@ -85,9 +91,11 @@ export function pullQueue(
       // Compaction keeps only the later copy of a message that was sent again.
       const isSuperseded = (at: number, body: string): boolean =>
         isCompacted && !bodies.has(at) && [...bodies].some(([later, one]) => later > at && one === body);
-      for (const [at, { body }] of expected)
-        if (bodies.get(at) !== body && !isSuperseded(at, body))
+      for (const [at, { body }] of expected) {
+        if (bodies.get(at) !== body && !isSuperseded(at, body)) {
           problems.push(`${name} has ${bodies.get(at) ?? 'nothing'} at offset ${at}, where ${body} was consumed`);
+        }
+      }
     }
     return problems;
   });

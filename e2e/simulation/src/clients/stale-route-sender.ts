@@ -135,24 +135,20 @@ export class StaleRouteSender {
 
   private async attempt(sent: Sent, queue: Queue): Promise<boolean> {
     const header = Requests.SendMessageV2.header.encode({
-      ...{
-        producerGroup: 'aged',
-        topic: this.topic,
-        defaultTopic: 'TBW102',
-        defaultTopicQueueNums: 4,
-        queueId: queue.id,
-        sysFlag: 0,
-        bornTimestamp: this.host.clock.wallMs(),
-        flag: 0,
-      },
-      ...{
-        properties: `UNIQ_KEY\u0001aged-${sent.number}\u0002`,
-        reconsumeTimes: 0,
-        unitMode: false,
-        maxReconsumeTimes: undefined,
-        batch: false,
-        bname: undefined,
-      },
+      producerGroup: 'aged',
+      topic: this.topic,
+      defaultTopic: 'TBW102',
+      defaultTopicQueueNums: 4,
+      queueId: queue.id,
+      sysFlag: 0,
+      bornTimestamp: this.host.clock.wallMs(),
+      flag: 0,
+      properties: `UNIQ_KEY\u0001aged-${sent.number}\u0002`,
+      reconsumeTimes: 0,
+      unitMode: false,
+      maxReconsumeTimes: undefined,
+      batch: false,
+      bname: undefined,
     });
     const request = { code: RequestCode.SEND_MESSAGE_V2, header, body: bodyOf(sent.number) };
     const response = await this.client.invoke(queue.address, request, TIMEOUT_MS);

@@ -30,8 +30,9 @@ export class TestTopic {
     { queues = 1, attributes, allGroups }: TopicOptions = {},
   ): Promise<TestTopic> {
     const { name } = context;
-    for (const admin of allGroups ? context.admins : [context.admin])
+    for (const admin of allGroups ? context.admins : [context.admin]) {
       await expectOk(admin.createTopic(name, queues, attributes));
+    }
     return new TestTopic(
       context,
       name,
@@ -65,11 +66,13 @@ export class TestTopic {
     const earlier = new Map(this.lastOffsets);
     const { ok, fields } = await this.send(message, properties);
     if (!ok) return false;
-    const [queueId, offset] = [Number(fields['queueId']), Number(fields['queueOffset'])];
+    const queueId = Number(fields['queueId']);
+    const offset = Number(fields['queueOffset']);
     const last = earlier.get(queueId);
     const isLost = (one?: ModelMessage): boolean => one?.state === 'unknown';
-    if (!(offset > (last?.offset ?? -1)) && !isLost(last?.message) && !isLost(message))
+    if (!(offset > (last?.offset ?? -1)) && !isLost(last?.message) && !isLost(message)) {
       this.context.fail(`${message.body} was confirmed at queue offset ${offset}, after offset ${last?.offset}`);
+    }
     this.lastOffsets.set(queueId, { offset, message });
     return true;
   }

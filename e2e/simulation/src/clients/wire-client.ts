@@ -36,8 +36,8 @@ const TIMEOUT_MS = 3500;
 const EMPTY = Buffer.alloc(0);
 
 /**
- * Sends single requests and never retries, so the model knows the outcome of every attempt. Headers are spelled out here as
- * in a foreign client: sharing the product's declarations would hide mistakes in them.
+ * Sends single requests and never retries, so the model knows the outcome of every attempt. Headers are spelled out
+ * here as in a foreign client: sharing the product's declarations would hide mistakes in them.
  */
 export class WireClient {
   constructor(
@@ -62,8 +62,9 @@ export class WireClient {
     const signed = this.credentials === undefined ? request : signWith(host.checksums, this.credentials)(request);
     const address = this.address();
     const reply = await remoting.invoke(address, signed, TIMEOUT_MS).then(replyOf, noReply);
-    if (!reply.ok && reply.code !== ResponseCode.PULL_NOT_FOUND && reply.code !== ResponseCode.POLLING_TIMEOUT)
+    if (!reply.ok && reply.code !== ResponseCode.PULL_NOT_FOUND && reply.code !== ResponseCode.POLLING_TIMEOUT) {
       note(`request ${code} to ${address}: ${reply.code} ${reply.remark}`);
+    }
     return reply;
   }
 
@@ -112,16 +113,24 @@ export class WireClient {
       m: batch,
     };
     const reply = await this.call(batch ? RequestCode.SEND_BATCH_MESSAGE : RequestCode.SEND_MESSAGE_V2, header, body);
-    if (typeof body === 'string')
+    if (typeof body === 'string') {
       note(`sent ${body} to ${topic}: ${reply.code} @${reply.fields['queueOffset']} ${reply.fields['msgId']}`);
+    }
     return reply;
   }
 
   /** @param queue `topic`, `consumerGroup`, and any header field to override */
   async pull(queue: Fields, queueOffset: number, suspendTimeoutMillis = 0): Promise<Pulled> {
     const reply = await this.call(RequestCode.PULL_MESSAGE, {
-      ...{ queueId: 0, queueOffset, maxMsgNums: 32, commitOffset: 0, suspendTimeoutMillis },
-      ...{ sysFlag: suspendTimeoutMillis > 0 ? 6 : 4, subscription: '*', subVersion: 0, expressionType: 'TAG' },
+      queueId: 0,
+      queueOffset,
+      maxMsgNums: 32,
+      commitOffset: 0,
+      suspendTimeoutMillis,
+      sysFlag: suspendTimeoutMillis > 0 ? 6 : 4,
+      subscription: '*',
+      subVersion: 0,
+      expressionType: 'TAG',
       ...queue,
     });
     const next = Number(reply.fields['nextBeginOffset'] ?? queueOffset);

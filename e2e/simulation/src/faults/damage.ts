@@ -61,8 +61,9 @@ export function filesByKind(files: Files): Map<FileKind, string[]> {
   const found = new Map<FileKind, string[]>();
   const kinds = Object.keys(FILE_KINDS) as FileKind[];
   const visit = (path: string): void => {
-    if (files.stat(ROOT + path)?.kind === 'directory')
+    if (files.stat(ROOT + path)?.kind === 'directory') {
       return files.list(ROOT + path).forEach((name) => visit(path === '' ? name : `${path}/${name}`));
+    }
     const kind = kinds.find((one) => FILE_KINDS[one].test(path));
     if (kind === undefined) throw new Error(`unknown kind of file: ${path}`);
     found.set(kind, [...(found.get(kind) ?? []), ROOT + path]);
@@ -88,9 +89,11 @@ export function damageFile(
   if (content === undefined) return 0;
   // Most files are created at their full size.
   const at = prng.int(Math.min(usedBytes(content), usedBytes(older ?? content)) || 1);
-  if (how === 'a read error') machine.disk.breakSector(path, at);
-  else if (how === 'deletion') files.remove(path);
-  else {
+  if (how === 'a read error') {
+    machine.disk.breakSector(path, at);
+  } else if (how === 'deletion') {
+    files.remove(path);
+  } else {
     const file = files.open(path, 'write');
     const write = (bytes: Buffer, position: number): void => file.writeSync(bytes, 0, bytes.length, position);
     const block = at - (at % BLOCK_BYTES);

@@ -74,6 +74,6 @@ export class Damager {
 /** Reads the whole log, which starts the repair of any damage in it. @returns whether it has none */
 export function isLogIntact({ store: { log, damage } }: Broker): boolean {
   let at = Math.max(0, log.minOffset());
-  for (let bytes; (bytes = log.read(at, 1 << 20)) !== undefined;) at += bytes.length;
+  for (let bytes = log.read(at, 1 << 20); bytes !== undefined; bytes = log.read(at, 1 << 20)) at += bytes.length;
   return at >= log.writtenOffset() && damage.ranges.length === 0;
 }

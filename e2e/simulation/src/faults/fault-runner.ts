@@ -89,8 +89,8 @@ export class FaultRunner {
   }
 
   /**
-   * Kills the next broker that truncates its log, `afterMs` later, and restarts it at once. Most truncations happen during
-   * the recovery, so this outlasts `end`.
+   * Kills the next broker that truncates its log, `afterMs` later, and restarts it at once. Most truncations happen
+   * during the recovery, so this outlasts `end`.
    * @returns stops waiting for a truncation
    */
   restartAfterTruncation(afterMs: number): () => void {
@@ -112,7 +112,9 @@ export class FaultRunner {
       if (node.service !== undefined) watch(node.service);
       node.onCreated(watch);
     }
-    return () => (isArmed = false);
+    return () => {
+      isArmed = false;
+    };
   }
 
   /** Stops injecting faults, heals the network and disks, and restarts stopped nodes. */
@@ -143,7 +145,9 @@ export class FaultRunner {
     for (const node of this.cluster.nodes) if (node.problem?.includes('(simulated)')) node.start();
   }
 
-  /** The documented remedy for a replica whose log ends before the master's begins, if it does not start over by itself. */
+  /**
+   * The documented remedy for a replica whose log ends before the master's begins, if it does not start over by itself.
+   */
   emptyExpiredReplicas(): void {
     const { brokers, master, world } = this.cluster;
     const masterStart = master?.service?.store.log.minOffset() ?? 0;
@@ -174,7 +178,8 @@ export class FaultRunner {
       case 'crash-all':
         return this.guard.admitAll();
       case 'replace-disk': {
-        // A disturbed master may have asked to shrink the set to itself. Only an operator can recover from losing that disk.
+        // A disturbed master may have asked to shrink the set to itself. Only an operator can recover from losing that
+        // disk.
         const masterId = cluster.groupState()?.masterBrokerId;
         const isElected = masterId === undefined || masterId === cluster.brokerIdOf(node.name);
         const mayBeMaster = cluster.controllers.length > 0 && isElected;
@@ -225,8 +230,9 @@ export class FaultRunner {
       case 'split':
         return this.split(fault.mask, fault.direction);
       case 'slow-link':
-        for (const other of cluster.brokers)
+        for (const other of cluster.brokers) {
           if (other !== node) cluster.world.slowLink(node.name, other.name, fault.ms);
+        }
         return;
       case 'slow-disk':
         return machine.disk.slow(fault.ms);
@@ -304,8 +310,9 @@ export class FaultRunner {
       // A shutdown can take longer than the recovery may.
       const when = damager.when === 'stopped' && this.over ? 'killed' : damager.when;
       this.onFault(fault, node);
-      if (when !== 'running')
+      if (when !== 'running') {
         this.onFault({ kind: when === 'killed' ? 'kill' : 'stop', target: 'replica', downMs: 0 }, node);
+      }
       if (when === 'killed') node.kill();
       if (when !== 'stopped') return applyAndRestart();
       this.stopping.add(node.service);

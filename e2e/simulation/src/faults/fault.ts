@@ -2,15 +2,18 @@ import type { Prng } from '@batonmq/simulator';
 import { DAMAGES, type Damage } from './damage';
 
 /**
- * The fault model. Durations are in virtual ms. Except in `crash-all` and `site`, one SyncStateSet member keeps its data:
+ * The fault model. Durations are in virtual ms. Except in `crash-all` and `site`, one SyncStateSet member keeps its
+ * data:
  *
  * - Any process may be killed at any time, even all brokers at once, because the page cache survives.
  * - One broker may lose power, and unsynced data with it, if the set has another member. It may restart immediately.
  *   The next may follow only after recovery: with ASYNC_FLUSH, an ack only covers each member's page cache.
  * - All brokers of a group may lose power at once, unless one of them has not recovered from an earlier loss.
  * - A whole healthy site, with its controllers and name servers, may be stopped, be killed or lose power.
- * - One broker's disk may temporarily fail or fill up, or be replaced by an empty one, under the same rule as power loss.
- * - One file of one broker may be damaged, once in a run. If it is in the commit log, another member has the same records.
+ * - One broker's disk may temporarily fail or fill up, or be replaced by an empty one, under the same rule as power
+ *   loss.
+ * - One file of one broker may be damaged, once in a run. If it is in the commit log, another member has the same
+ *   records.
  * - Without controllers, only slaves may lose data.
  * - An operator may switch the master at any time, also to a replaced replica as soon as it is in sync (`promote`).
  * - Controllers and name servers may lose power at any time, because controllers sync before responding.
@@ -61,19 +64,38 @@ export type Fault =
 /** What a lasting `slow` fault adds to each round trip. */
 export const SLOW_ROUND_TRIP_MS = 300;
 
-/** A fault that does not heal by itself. A slow broker is slow towards the other brokers; other nodes, towards all nodes. */
+/**
+ * A fault that does not heal by itself. A slow broker is slow towards the other brokers; other nodes, towards all
+ * nodes.
+ */
 export interface LastingFault {
   /** `controllers`: all of them. */
   readonly target: 'master' | 'replica' | 'controller-leader' | 'controllers' | 'namesrv';
   readonly how: 'dead' | 'partitioned' | 'slow';
-  /** As in the failure of a zone, it also hits the largest minority of the controllers, and all name servers but one. */
+  /**
+   * As in the failure of a zone, it also hits the largest minority of the controllers, and all name servers but one.
+   */
   readonly withMinority?: boolean;
 }
 
 /** The columns of the coverage table. */
 export const FAULT_KINDS = Object.keys({
-  ...{ kill: 0, 'kill-all': 0, stop: 0, crash: 0, freeze: 0, isolate: 0, split: 0, 'slow-link': 0, 'slow-disk': 0 },
-  ...{ 'bad-disk': 0, 'full-disk': 0, 'replace-disk': 0, switch: 0, 'lose-store': 0, clock: 0, impersonate: 0 },
+  kill: 0,
+  'kill-all': 0,
+  stop: 0,
+  crash: 0,
+  freeze: 0,
+  isolate: 0,
+  split: 0,
+  'slow-link': 0,
+  'slow-disk': 0,
+  'bad-disk': 0,
+  'full-disk': 0,
+  'replace-disk': 0,
+  switch: 0,
+  'lose-store': 0,
+  clock: 0,
+  impersonate: 0,
   'crash-all': 0,
   site: 0,
   damage: 0,
@@ -118,21 +140,24 @@ export function generateFaults(prng: Prng, forMs: number): PlannedFault[] {
     const atMs = prng.next() * forMs;
     planned.push({ atMs, fault: randomFault(prng), random: prng.next() });
     // Overlapping faults find more bugs than isolated ones.
-    if (prng.chance(0.4))
+    if (prng.chance(0.4)) {
       planned.push({ atMs: atMs + prng.next() * 300, fault: randomFault(prng), random: prng.next() });
+    }
   }
   planned.sort((a, b) => a.atMs - b.atMs);
   // Separate random streams keep the other faults of existing seeds unchanged.
   const clocks = prng.split('clocks');
-  if (clocks.chance(0.3))
+  if (clocks.chance(0.3)) {
     planned.push({ atMs: clocks.next() * forMs, fault: randomClockFault(clocks), random: clocks.next() });
+  }
   const untrustedPeers = prng.split('strangers');
-  if (untrustedPeers.chance(0.2))
+  if (untrustedPeers.chance(0.2)) {
     planned.push({
       atMs: untrustedPeers.next() * forMs,
       fault: { kind: 'impersonate', ms: untrustedPeers.between(300, 2500) },
       random: untrustedPeers.next(),
     });
+  }
   return planned;
 }
 
@@ -140,19 +165,21 @@ export function generateFaults(prng: Prng, forMs: number): PlannedFault[] {
 export function generateOperatorActions(prng: Prng, forMs: number, hasOtherGroup: boolean): PlannedFault[] {
   const faults: Fault[] = Array.from({ length: prng.int(3) }, () => ({ kind: 'switch' }));
   const downMs = prng.between(1, 2000);
-  if (prng.chance(0.35))
+  if (prng.chance(0.35)) {
     faults.push({
       kind: 'replace-disk',
       target: prng.pick(['master', 'replica', 'replica']),
       downMs,
       promote: prng.chance(0.7),
     });
+  }
   if (hasOtherGroup) faults.push({ kind: prng.pick(['kill', 'stop']), target: 'other-group', downMs });
   return faults.map((fault) => ({ atMs: prng.next() * forMs, fault, random: prng.next() }));
 }
 
 export function generateDamage(prng: Prng): Extract<Fault, { kind: 'damage' }> {
-  const [target, how] = [prng.pick(BROKERS), prng.pick([...DAMAGES, 'a flipped bit'] as const)];
+  const target = prng.pick(BROKERS);
+  const how = prng.pick([...DAMAGES, 'a flipped bit'] as const);
   const when = prng.pick(['running', 'killed', 'stopped'] as const);
   return {
     kind: 'damage',
@@ -198,19 +225,21 @@ function randomFault(prng: Prng): Fault {
   if (choice < 8) return { kind: 'crash', target: prng.pick(TARGETS), downMs, silent: prng.chance(0.5) };
   if (choice < 9) return { kind: 'kill-all', downMs };
   if (choice < 11) return { kind: 'freeze', target: prng.pick(TARGETS), ms: prng.between(20, 3500) };
-  if (choice < 14)
+  if (choice < 14) {
     return { kind: 'isolate', target: prng.pick(TARGETS), from: prng.pick(PEERS), direction: prng.pick(DIRECTIONS) };
+  }
   if (choice < 16) return { kind: 'split', mask: prng.int(1 << 16), direction: prng.pick(DIRECTIONS) };
   if (choice < 17) return { kind: 'slow-link', target: prng.pick(BROKERS), ms: prng.between(5, 150) };
   if (choice < 18) return { kind: 'slow-disk', target: prng.pick(TARGETS), ms: prng.between(5, 200) };
   if (choice === 21) return { kind: 'full-disk', target: prng.pick(BROKERS), ms: prng.between(50, 2500) };
-  if (choice < 19)
+  if (choice < 19) {
     return {
       kind: 'bad-disk',
       target: prng.pick(BROKERS),
       ms: prng.between(50, 2500),
       failure: prng.pick(DISK_FAILURES),
     };
+  }
   if (choice < 20) return { kind: 'lose-store', downMs };
   return { kind: 'heal' };
 }

@@ -56,5 +56,10 @@ const replaceWritingMaster = (prng: Prng, cutOffMs: number): Step[] => [
 
 function schedule(prng: Prng, steps: readonly Step[]): Sequence {
   let atMs = 0;
-  return { faults: steps.map(([afterMs, fault]) => ({ atMs: (atMs += afterMs), fault, random: prng.next() })) };
+  return {
+    faults: steps.map(([afterMs, fault]) => {
+      atMs += afterMs;
+      return { atMs: atMs, fault, random: prng.next() };
+    }),
+  };
 }

@@ -66,8 +66,9 @@ export class SimulatedObjectStore {
 
   private transferred(bytes: Buffer): Buffer {
     const copy = Buffer.from(bytes);
-    if (this.fault === 'corrupting' && copy.length > 0 && this.random.chance(0.3))
+    if (this.fault === 'corrupting' && copy.length > 0 && this.random.chance(0.3)) {
       (copy[this.random.int(copy.length)] as number) ^= 0x10;
+    }
     return copy;
   }
 
@@ -77,7 +78,11 @@ export class SimulatedObjectStore {
     const hasEffect = !fails || (fault === 'flaky' && random.chance(0.5));
     const delayMs = random.between(1, fault === 'hung' ? 8000 : fault === 'slow' ? 1000 : 10);
     let result: T;
-    if (hasEffect) this.world.after(delayMs, () => (result = effect()));
+    if (hasEffect) {
+      this.world.after(delayMs, () => {
+        result = effect();
+      });
+    }
     return new Promise((resolve, reject) => {
       if (fault === 'hung') return;
       const code = fault === 'denied' ? 'TIERED_DENIED' : 'TIERED_UNAVAILABLE';

@@ -22,8 +22,9 @@ export function restartSite(
 ): void {
   const { world } = cluster;
   const { how, downMs, silent } = fault;
-  if (how !== 'stop')
+  if (how !== 'stop') {
     onFault({ kind: how === 'kill' ? 'kill-all' : 'crash-all', downMs, silent }, cluster.brokers[0] as SimulatedNode);
+  }
   for (const node of cluster.nodes) {
     if (how === 'stop' || node.kind !== 'broker') onFault({ kind: how, target: 'replica', downMs, silent }, node);
     if (how === 'stop') world.after(world.random.next() * STOP_SPREAD_MS, () => void node.stop());

@@ -4,7 +4,10 @@ import type { Fault } from '../faults/fault';
 const REPLICATION_LAG_MS = 2000;
 /** It is saved every five seconds, so a restarted process may have lost that much more. */
 const SAVE_LAG_MS = 5000 + REPLICATION_LAG_MS;
-/** A pop ack waits in the timer until the invisible time (at most 5 s here) ends, where a clock step delays it (decision 17). */
+/**
+ * A pop ack waits in the timer until the invisible time (at most 5 s here) ends, where a clock step delays it (decision
+ * 17).
+ */
 const ACK_IN_TIMER_MS = 6000;
 const LOSES_MEMORY: readonly Fault['kind'][] = [
   'kill',
@@ -29,10 +32,15 @@ const OF_ALL_NODES: readonly Fault['kind'][] = ['kill-all', 'crash-all', 'site',
 const KEEPS_MASTER: readonly Fault['kind'][] = ['clock', 'slow-link'];
 const PLANNED: readonly Fault['kind'][] = ['switch', 'stop'];
 
-/** Replicas that start this close together report within the wait of docs/replication.md, whenever the controllers return. */
+/**
+ * Replicas that start this close together report within the wait of docs/replication.md, whenever the controllers
+ * return.
+ */
 const TOGETHER_MS = 5000;
 
-/** The time from a message's send or redelivery until the next confirmed commit, which is Infinity while there is none. */
+/**
+ * The time from a message's send or redelivery until the next confirmed commit, which is Infinity while there is none.
+ */
 export interface Exposure {
   readonly fromMs: number;
   committedMs: number;
@@ -148,9 +156,10 @@ export class Disruptions {
   }
 
   /**
-   * How many duplicates of a message are acceptable by now. Only faults count that were in effect during an exposure, or
-   * before its commit was replicated and saved. After a commit was lost, that of the redelivery can be lost in turn.
-   * @param wasInFlight whether a request for the message was slow or unconfirmed. If not, only lost broker state explains one.
+   * How many duplicates of a message are acceptable by now. Only faults count that were in effect during an exposure,
+   * or before its commit was replicated and saved. After a commit was lost, that of the redelivery can be lost in turn.
+   * @param wasInFlight whether a request for the message was slow or unconfirmed. If not, only lost broker state
+   * explains one.
    */
   allowedDuplicates(sentMs: number, exposures: readonly Exposure[], wasInFlight: boolean): number {
     const hasMasterChanged = this.hasMasterChanged(sentMs);

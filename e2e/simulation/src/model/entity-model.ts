@@ -19,9 +19,9 @@ export interface EntityKind {
 export const UNSPECIFIED = 'unspecified';
 
 /**
- * The reference model of administrative state. Takes fresh entities through a random prefix of their life cycle, and checks
- * that each ends in the state of its last confirmed change. An unconfirmed change may take effect at any later time, so its
- * entity is not changed again and may end in either state.
+ * The reference model of administrative state. Takes fresh entities through a random prefix of their life cycle, and
+ * checks that each ends in the state of its last confirmed change. An unconfirmed change may take effect at any later
+ * time, so its entity is not changed again and may end in either state.
  */
 export function modelEntities(context: WorkloadContext, kind: EntityKind): void {
   const { random } = context;

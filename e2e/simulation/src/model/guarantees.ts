@@ -27,8 +27,8 @@ const row = (ack: AckRule, flush: Flush, failover: Loss, powerLoss: Loss): Guara
 });
 
 /**
- * The table of docs/durability.md; a spec compares the two. What consumers have seen is as safe as what was acknowledged.
- * The simulation excuses a missing message only by a cell of this table.
+ * The table of docs/durability.md; a spec compares the two. What consumers have seen is as safe as what was
+ * acknowledged. The simulation excuses a missing message only by a cell of this table.
  */
 export const GUARANTEES: readonly Guarantee[] = [
   row('one', 'ASYNC_FLUSH', 'unreplicated', 'unsynced'),
@@ -65,7 +65,9 @@ export function outrunsSlowSlave(keys: DurabilityKeys, replicas: number): boolea
   return survivesLossOfOne(keys, replicas) && (replicas > 2 || !keys.allAckInSyncStateSet);
 }
 
-/** Whether a complete group of `replicas` (not counting learners) accepts sends after one of them has failed for good. */
+/**
+ * Whether a complete group of `replicas` (not counting learners) accepts sends after one of them has failed for good.
+ */
 export function survivesLossOfOne(keys: DurabilityKeys, replicas: number): boolean {
   return replicas - 1 >= Math.max(keys.minInSyncReplicas, keys.allAckInSyncStateSet ? 1 : keys.inSyncReplicas);
 }

@@ -23,7 +23,8 @@ const LOSES_UNSYNCED: readonly Fault['kind'][] = ['crash', 'crash-all', 'bad-dis
 
 /**
  * The columns of the table of guarantees that explain why a record is gone. There are none if every replica that was
- * elected since had copied the record, and no fault took it from that replica's disk, or if it should have yielded to such a replica.
+ * elected since had copied the record, and no fault took it from that replica's disk, or if it should have yielded to
+ * such a replica.
  */
 export function hazardsOf(record: Written, elections: readonly Election[], disruptions: Disruptions): Hazard[] {
   const lacking = elections.filter(

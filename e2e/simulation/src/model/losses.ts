@@ -70,8 +70,8 @@ export class Losses {
   }
 
   /**
-   * The losses that replication lag does not explain. A successor may lack what was acknowledged until its election, and
-   * for as long afterwards as the old master's lease could last.
+   * The losses that replication lag does not explain. A successor may lack what was acknowledged until its election,
+   * and for as long afterwards as the old master's lease could last.
    */
   beyondLag(history: History, leaseMs: number): string[] {
     return this.acksOfLost(history).flatMap(({ ack, record }) => {
@@ -103,10 +103,12 @@ export class Losses {
     for (const { number } of history.delivered) history.excused.add(number);
     history.acknowledged = history.acknowledged.filter(isKept);
     history.delivered = history.delivered.filter(isKept);
-    for (const { ack, record } of this.acksOfLost(history))
+    for (const { ack, record } of this.acksOfLost(history)) {
       ack.excusedBy = record.hazards.includes('forced-election') ? 'forced-election' : 'replication-lag';
-    for (const { number } of history.acknowledged)
+    }
+    for (const { number } of history.acknowledged) {
       if (!history.excused.has(number) && this.mayBeSkipped(topic, String(bodyOf(number)))) history.excused.add(number);
+    }
   }
 
   /** Compares the log of each new master with what was written before. */

@@ -8,8 +8,8 @@ export interface ModelMessage {
   readonly number: number;
   readonly sentMs: number;
   /**
-   * `confirmed` must be delivered, `cancelled` must not, `unknown` (no successful response) may be. It becomes `unknown`
-   * again if the record that decided it is among the permitted losses.
+   * `confirmed` must be delivered, `cancelled` must not, `unknown` (no successful response) may be. It becomes
+   * `unknown` again if the record that decided it is among the permitted losses.
    */
   state: 'unknown' | 'confirmed' | 'cancelled';
   notBeforeMs: number;
@@ -54,7 +54,8 @@ export class MessageModel {
     const body = `${label}-${number}`;
     const { context, topic } = this;
     let state: ModelMessage['state'] = 'unknown';
-    let [confirmedMs, decidedMs] = [Infinity, Infinity];
+    let confirmedMs = Infinity;
+    let decidedMs = Infinity;
     const message: ModelMessage = {
       body,
       number,
@@ -95,8 +96,8 @@ export class GroupModel {
   /** An offset commit without a response may still arrive, and undo later ones. */
   hasUnconfirmedCommit = false;
   /**
-   * For consumers that return to the committed offset when they find a new master: how long they may keep reading from the
-   * former one. A message that is sent in that time can arrive once more, although the cluster has recovered.
+   * For consumers that return to the committed offset when they find a new master: how long they may keep reading from
+   * the former one. A message that is sent in that time can arrive once more, although the cluster has recovered.
    */
   followsMasterWithinMs: number | undefined;
   private readonly consumptions = new Map<ModelMessage, Consumption>();
@@ -169,12 +170,16 @@ export class GroupModel {
       const { body, state } = message;
       const consumption = this.consumptions.get(message);
       if (consumption === undefined) {
-        if (this.mustReceive(message)) problems.push(`${this.group} never received confirmed message ${body}`);
-        else if (state === 'cancelled' && this.context.now() < message.notBeforeMs + 2000)
+        if (this.mustReceive(message)) {
+          problems.push(`${this.group} never received confirmed message ${body}`);
+        } else if (state === 'cancelled' && this.context.now() < message.notBeforeMs + 2000) {
           problems.push(`${body} is not due yet`);
-      } else if (state === 'cancelled') this.context.fail(`${this.group} received cancelled message ${body}`);
-      else if (!consumption.processed && !this.mayBeGone(message))
+        }
+      } else if (state === 'cancelled') {
+        this.context.fail(`${this.group} received cancelled message ${body}`);
+      } else if (!consumption.processed && !this.mayBeGone(message)) {
         problems.push(`${body} was not redelivered to ${this.group}`);
+      }
     }
     return problems;
   }

@@ -28,7 +28,10 @@ type Log = Broker['store']['log'];
 const HEADER_BYTES = 72;
 const MAGIC_BLANK = -875286124;
 
-/** Every record that a master of one replica group has written, which replicas copied it, and whether a later master lacked it. */
+/**
+ * Every record that a master of one replica group has written, which replicas copied it, and whether a later master
+ * lacked it.
+ */
 export class WrittenRecords {
   readonly all: WrittenRecord[] = [];
   private kept: WrittenRecord[] = [];
@@ -89,7 +92,8 @@ export class WrittenRecords {
     // The log grows by the broker's own records from the time it prepares its queues until it copies from a master.
     let next: number | undefined;
     let epoch = 0;
-    const [append, rebuild] = [log.append.bind(log), log.rebuildQueueOffsets.bind(log)];
+    const append = log.append.bind(log);
+    const rebuild = log.rebuildQueueOffsets.bind(log);
     log.append = (offset, bytes) => {
       next = undefined;
       append(offset, bytes);

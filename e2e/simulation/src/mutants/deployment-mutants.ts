@@ -151,7 +151,10 @@ export const deploymentMutants: readonly DeploymentMutant[] = [
     seed: 78,
     isPromising: (plan) =>
       copiesOf(plan) === Infinity && lastingOf(plan)?.how === 'slow' && lastingOf(plan)?.target === 'replica',
-    mutate: (broker) => inMasterships(broker, ({ set }) => void (set.options.lateMs = 0)),
+    mutate: (broker) =>
+      inMasterships(broker, ({ set }) => {
+        set.options.lateMs = 0;
+      }),
     detectedBy: /^unavailable .* the median send takes/,
   },
 ];

@@ -43,8 +43,9 @@ export class Availability {
     inject();
     const deadlineMs = cluster.world.now() + limitMs;
     // Only messages show that a slave is slow.
-    while (fault.how === 'slow' && cluster.world.now() < deadlineMs)
+    while (fault.how === 'slow' && cluster.world.now() < deadlineMs) {
       await Promise.all([this.client.send(TOPIC, 'probe'), environment.sleep(PAUSE_MS)]);
+    }
     await environment.sleep(Math.max(0, deadlineMs - cluster.world.now()));
     const replicas = cluster.brokers.length - cluster.learners.length;
     const isOfBroker = fault.target === 'master' || fault.target === 'replica';
@@ -63,16 +64,18 @@ export class Availability {
       if (cluster.master?.service?.role.epoch !== epoch) return fail('the master changed');
       await environment.sleep(PAUSE_MS + config.controllerHeartBeatTimeoutMills / 20);
     }
-    if (fault.target !== 'controllers' && cluster.controllers.length > 2 && cluster.groupState() === undefined)
+    if (fault.target !== 'controllers' && cluster.controllers.length > 2 && cluster.groupState() === undefined) {
       fail('the controllers have no leader');
+    }
     if (fault.how !== 'slow') return;
     if (fault.target !== 'replica') return cluster.isComplete() ? undefined : fail('a slave left the SyncStateSet');
     // A slow controller leader cannot renew the lease, without which the master waits for all members.
     if (fault.withMinority && !config.allAckInSyncStateSet && cluster.controllers.length > 2) return;
     // A lost packet can delay any single send.
     const medianMs = this.latenciesMs.sort((a, b) => a - b)[(this.latenciesMs.length - 1) >> 1] ?? 0;
-    if (outrunsSlowSlave(config, replicas) && medianMs >= SLOW_ROUND_TRIP_MS)
+    if (outrunsSlowSlave(config, replicas) && medianMs >= SLOW_ROUND_TRIP_MS) {
       fail(`the median send takes ${Math.round(medianMs)} ms`);
+    }
   }
 
   /** Creates the topic and waits for its route at every name server, some of which may just have restarted. */

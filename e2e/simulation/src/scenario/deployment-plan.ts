@@ -162,7 +162,8 @@ const APPLY: Record<keyof typeof DEPLOYMENT_SETTINGS, (plan: ScenarioPlan, prng:
   },
   hours: (plan, prng) => {
     const later = (round: Round): Round => ({ ...round, pauseMs: prng.between(1, 1.2) * HOUR_MS });
-    const [first, last] = [plan.rounds[0] as Round, plan.rounds.at(-1) as Round];
+    const first = plan.rounds[0] as Round;
+    const last = plan.rounds.at(-1) as Round;
     // The cost is that of the heartbeats, so there are few nodes and no shortened intervals.
     const costly: readonly Setting[] = ['retention', 'idle', 'high-rate', 'two-groups'];
     const settings = [...new Set<Setting>([...plan.settings, 'default-timeouts'])].filter(
@@ -201,8 +202,9 @@ function drawSequence(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
   const { brokerProperties = {}, classic } = plan.cluster;
   // Replicas differ most if they need not all acknowledge.
   const share = brokerProperties['allAckInSyncStateSet'] === 'false' ? 0.5 : 0.1;
-  if (!hasFaults(plan) || classic !== undefined || plan.settings.includes('high-rate') || !prng.chance(share))
+  if (!hasFaults(plan) || classic !== undefined || plan.settings.includes('high-rate') || !prng.chance(share)) {
     return plan;
+  }
   const isQuorum = Number(brokerProperties['inSyncReplicas']) > 1;
   const draw = prng.chance(isQuorum ? 0.8 : 0.1) ? failoverWithLag : prng.pick([failoverAndBack, quietFailoverAndBack]);
   const sequence = draw(prng);

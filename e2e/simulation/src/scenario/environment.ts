@@ -77,7 +77,9 @@ export class Environment {
     });
     this.groups.set(BROKER_NAME, this.cluster.brokers);
     if (this.has('two-groups')) this.groups.set(SECOND_GROUP, this.cluster.addReplicaGroup(SECOND_GROUP, 2));
-    this.cluster.brokers[0]?.onCreated(({ core }) => (this.brokerConfig = core.config));
+    this.cluster.brokers[0]?.onCreated(({ core }) => {
+      this.brokerConfig = core.config;
+    });
     this.cluster.controllers[0]?.onCreated((controller) => {
       const { configuration } = controller as unknown as { configuration: { current: Timeouts } };
       const { scanNotActiveBrokerInterval, jRaftElectionTimeoutMs } = configuration.current;
@@ -93,12 +95,15 @@ export class Environment {
     return { ...(this.brokerConfig as Broker['core']['config']), ...this.controllerTimeouts };
   }
 
-  /** From now on, what the table of guarantees names for the brokers' settings may be lost. What exists so far may not. */
+  /**
+   * From now on, what the table of guarantees names for the brokers' settings may be lost. What exists so far may not.
+   */
   async allowLosses(): Promise<void> {
     if (this.has('classic')) return;
     const brokers = [...this.groups.values()].flat().map(({ service }) => service as Broker);
-    if (this.has('power-loss-of-set') || this.has('site-restart') || this.has('unclean-elections'))
+    if (this.has('power-loss-of-set') || this.has('site-restart') || this.has('unclean-elections')) {
       await Promise.all(brokers.map(({ store }) => store.log.sync()));
+    }
     this.losses.allow(guaranteeOf((brokers[0] as Broker).core.config), this.logs);
   }
 
@@ -172,8 +177,9 @@ export class Environment {
       this.cluster.isComplete() &&
       [...this.groups].every(([name, replicas]) => {
         const [master, ...deposed] = this.masters(name);
-        if (this.has('classic'))
+        if (this.has('classic')) {
           return replicas.every((node) => node === master || node.service?.core.group.state().transferring);
+        }
         const { syncStateSet, masterEpoch, controllerLeader } = master?.service?.replication?.state() ?? {};
         const follows = ({ service }: SimulatedNode<Broker>): boolean =>
           service?.replication?.state().masterEpoch === masterEpoch;

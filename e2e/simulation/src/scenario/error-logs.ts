@@ -75,7 +75,10 @@ export class ErrorLogs {
     this.excuses.push({ line, isExplained });
   }
 
-  /** The timestamps of a clock that was ahead reach the log of every replica, where they are in the future for that long. */
+  /**
+   * The timestamps of a clock that was ahead reach the log of every replica, where they are in the future for that
+   * long.
+   */
   clockJumped({ aheadMs, ms }: Extract<Fault, { kind: 'clock' }>, broker: string, replicas: readonly string[]): void {
     for (const name of aheadMs > 0 ? replicas : [broker]) {
       const fromMs = Math.max(this.now(), this.behindUntilMs.get(name) ?? 0);

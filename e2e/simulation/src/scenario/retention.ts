@@ -27,8 +27,9 @@ export async function expireLog(environment: Environment, admin: WireClient): Pr
   const deletedUpTo = (): number => Math.min(...brokers.map(({ service }) => service?.store.log.minOffset() ?? 0));
   for (let attempt = 0; attempt < ATTEMPTS && deletedUpTo() < end; attempt++) {
     await environment.sleep(1000);
-    for (const { address } of brokers)
+    for (const { address } of brokers) {
       await expectOkAfterFaults(() => admin.to(address).call(RequestCode.DELETE_EXPIRED_COMMITLOG));
+    }
   }
   world.note(`the log is deleted up to ${deletedUpTo()} of ${end}`);
   return deletedUpTo() > 0;

@@ -81,7 +81,10 @@ export function planFeatures(seed: number): ScenarioPlan {
 
 const RARE: readonly string[] = ['clock', 'impersonate', 'lose-store', 'full-disk', 'bad-disk'];
 
-/** A plan that stresses only the replicated log: three brokers and controllers, heavy load, many faults, fast clock drift. */
+/**
+ * A plan that stresses only the replicated log: three brokers and controllers, heavy load, many faults, fast clock
+ * drift.
+ */
 export function planReplication(seed: number): ScenarioPlan {
   const prng = new Prng(seed).split('scenario');
   const durationMs = prng.between(2000, 4000);

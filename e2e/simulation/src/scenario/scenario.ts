@@ -75,7 +75,9 @@ export async function runScenario(
   void scenario
     .run()
     .catch(crashed)
-    .finally(() => (isOver = true));
+    .finally(() => {
+      isOver = true;
+    });
   const limitMs = plan.rounds.reduce((sum, { pauseMs = 0 }) => sum + pauseMs, RUN_LIMIT_MS);
   await cluster.until('the scenario ends', limitMs, () => isOver).catch(crashed);
   return {
@@ -220,8 +222,9 @@ class Scenario {
     await this.forEach(async (context) => {
       for (const condition of context.conditions) {
         let problems = await condition();
-        for (; problems.length > 0 && context.now() < deadlineMs; problems = await condition())
+        for (; problems.length > 0 && context.now() < deadlineMs; problems = await condition()) {
           await context.sleep(300);
+        }
         for (const problem of firstFew(problems, 3)) context.fail(problem);
       }
     });
@@ -232,12 +235,13 @@ class Scenario {
       .catch((error: unknown) => environment.fail(textOf(error)));
     this.checkLog(allChecks);
     // A reservation that is never released would become an outage.
-    for (const node of environment.cluster.brokers)
+    for (const node of environment.cluster.brokers) {
       await environment.until(
         `${node.name} holds no memory for requests`,
         () => node.service === undefined || clientMemoryOf(node.service.core.host).requests.used === 0,
         STALE_ROUTE_MS,
       );
+    }
   }
 
   private hasConverged(): boolean {
@@ -247,8 +251,9 @@ class Scenario {
       service?.store.log.confirmOffset(),
     ]);
     const isDamaged = this.environment.disruptions.since(0, 'damage');
-    if (isDamaged && !cluster.brokers.every(({ service }) => service !== undefined && isLogIntact(service)))
+    if (isDamaged && !cluster.brokers.every(({ service }) => service !== undefined && isLogIntact(service))) {
       return false;
+    }
     return new Set(ends).size === 1 && cluster.isComplete() && controllersConverged(cluster);
   }
 
@@ -259,15 +264,17 @@ class Scenario {
     const unexplained = environment.losses.beyondLag(history, leaseMs(environment.timeouts));
     for (const line of firstFew(unexplained)) environment.fail(`loss is bounded: ${line}`);
     environment.losses.removeFrom(history, replication.name);
-    if (master === undefined)
+    if (master === undefined) {
       return environment.fail(`there is no master at the end: ${JSON.stringify(cluster.groupState())}`);
+    }
     const slaves = cluster.brokers.filter((node) => node !== master && node.service !== undefined);
     const final = {
       master: readReplica(master, replication.name),
       slaves: slaves.map((node) => readReplica(node, replication.name)),
     };
-    for (const check of checks)
+    for (const check of checks) {
       for (const line of check.run({ cluster, history, final })) environment.fail(`${check.name}: ${line}`);
+    }
   }
 
   private enter(phase: Phase): void {

@@ -33,8 +33,8 @@ export function serviceLimitMs({ target, how, withMinority }: LastingFault, time
 }
 
 /**
- * The time from the end of all faults until every replica is in sync. In turn, the controllers elect a leader, dead masters and
- * connections are detected, and the brokers ask for their roles. Each of these steps can lose a request.
+ * The time from the end of all faults until every replica is in sync. In turn, the controllers elect a leader, dead
+ * masters and connections are detected, and the brokers ask for their roles. Each of these steps can lose a request.
  */
 export function recoveryLimitMs(timeouts: Timeouts): number {
   const detectionMs = Math.max(masterSilenceMs(timeouts), timeouts.haHousekeepingInterval);
@@ -42,7 +42,10 @@ export function recoveryLimitMs(timeouts: Timeouts): number {
   return stepsMs + 3 * REQUEST_TIMEOUT_MS + ROUND_TRIPS_MS;
 }
 
-/** The longest lease of a master (docs/replication.md). Only the default heartbeat timeout comes with the watchdog's short one. */
+/**
+ * The longest lease of a master (docs/replication.md). Only the default heartbeat timeout comes with the watchdog's
+ * short one.
+ */
 export const leaseMs = ({ controllerHeartBeatTimeoutMills: timeoutMs }: Timeouts): number =>
   timeoutMs === 10_000 ? 800 : timeoutMs;
 

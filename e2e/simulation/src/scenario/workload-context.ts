@@ -44,8 +44,8 @@ export class WorkloadContext {
   }
 
   /**
-   * Repeats an operation, about every `pauseMs`, while the workload is under load. It must succeed until the first fault,
-   * and again after each recovery. @param operation resolves to whether it was confirmed
+   * Repeats an operation, about every `pauseMs`, while the workload is under load. It must succeed until the first
+   * fault, and again after each recovery. @param operation resolves to whether it was confirmed
    */
   produce(pauseMs: number, operation: () => Promise<boolean>): void {
     if (!this.has('high-rate')) return this.traffic.produce(pauseMs, operation);

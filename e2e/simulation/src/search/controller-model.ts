@@ -62,9 +62,15 @@ export class ControllerModel {
       ackReplicas,
     });
     return this.share({
-      ...{ clusterName: CLUSTER, brokerName: GROUP, highestBrokerId: ids.length },
+      clusterName: CLUSTER,
+      brokerName: GROUP,
+      highestBrokerId: ids.length,
       members: new Map(ids.map((id) => [id, memberOf(id)])),
-      ...{ masterBrokerId: 1, masterEpoch: 1, syncStateSet: ids, syncStateSetEpoch: 1, everInSync: ids },
+      masterBrokerId: 1,
+      masterEpoch: 1,
+      syncStateSet: ids,
+      syncStateSetEpoch: 1,
+      everInSync: ids,
       phase: { kind: 'serving' },
       lastMaster: { brokerId: 1, epoch: 1, ackReplicas },
     });
@@ -139,14 +145,17 @@ export class ControllerModel {
     for (const replica of state.replicas) {
       const { seenAs } = replica;
       const report = seenAs === 'alive' ? reportOf(replica) : seenAs;
-      if (typeof report === 'string') key += report;
-      else
+      if (typeof report === 'string') {
+        key += report;
+      } else {
         key += `|${report.epoch} ${report.maxOffset}${report.acknowledgedOffset}${report.assignedEpoch}${report.hasLostTail}${report.sinceRestartMs}`;
+      }
     }
     let result = this.results.get(key);
     if (result === undefined) {
       if (this.results.size >= MAX_CACHED_RESULTS) this.results.clear();
-      this.results.set(key, (result = this.apply(state.group, decide())));
+      result = this.apply(state.group, decide());
+      this.results.set(key, result);
     }
     return result;
   }

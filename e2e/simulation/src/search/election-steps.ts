@@ -23,16 +23,18 @@ export function* electionSteps(model: Model, state: State): Generator<Step> {
 function* processSteps(model: Model, state: State, replica: Replica): Generator<Step> {
   const { id, process, seenAs, assignment } = replica;
   if (process === 'registered') {
-    if (seenAs !== 'alive')
+    if (seenAs !== 'alive') {
       yield {
         kind: 'progress',
         name: `a heartbeat of ${id} arrives`,
         next: withReplica(state, id, { seenAs: 'alive' }),
       };
+    }
     return;
   }
-  if (typeof seenAs === 'object')
+  if (typeof seenAs === 'object') {
     yield { kind: 'progress', name: `the controller misses ${id}`, next: withReplica(state, id, { seenAs: 'lost' }) };
+  }
   const restart = process === 'down' ? 'waiting' : replica.restart;
   const started = withReplica(state, id, { process: 'registered', restart, seenAs: 'lost' });
   const registered = withReplica({ ...started, group: model.controller.register(started, id).group }, id, {
@@ -87,8 +89,9 @@ function afterPoll(model: Model, state: State, replica: Replica): State | undefi
   } = state.group;
   if (takeover?.epoch === epoch) return undefined;
   const decision = decideRole({ epoch, masterId, masterAddress: '' }, role, id);
-  if (decision.kind === 'ignore' || (decision.kind === 'elect' && role.role === 'none' && role.epoch === epoch))
+  if (decision.kind === 'ignore' || (decision.kind === 'elect' && role.role === 'none' && role.epoch === epoch)) {
     return undefined;
+  }
   if (decision.kind === 'adopt-set' && mastership !== undefined) {
     // Overtaking the response would have the same effect as receiving it.
     if (mastership.pending !== undefined) return undefined;
@@ -102,8 +105,9 @@ function afterPoll(model: Model, state: State, replica: Replica): State | undefi
   const fenced = mustFence(decision) ? withReplica(withoutMastership(state, id), id, { catchUpEnd: undefined }) : state;
   const informed = { assignment: { epoch, masterId }, takeover: masterId === id ? { epoch } : undefined };
   if (decision.kind === 'renew-mastership') return withReplica(fenced, id, informed);
-  if (decision.kind === 'become-master')
+  if (decision.kind === 'become-master') {
     return withReplica(fenced, id, { ...informed, role: { ...NO_ROLE, epoch: role.epoch } });
+  }
   const next = { ...NO_ROLE, role: masterId === undefined ? 'none' : 'slave', epoch, masterId } as const;
   return withReplica(fenced, id, { ...informed, role: next });
 }
@@ -133,7 +137,9 @@ function serve(model: Model, state: State, replica: Replica): Pick<Step, 'next'>
   const serving = withReplica(keepsSlaves ? state : withoutMastership(state, id), id, {
     role: { ...NO_ROLE, role: 'master', epoch: masterEpoch, masterId: id },
     epochs: withEpoch(replica, masterEpoch, log.length),
-    ...{ takeover: undefined, restart: undefined, hasLostTail: false },
+    takeover: undefined,
+    restart: undefined,
+    hasLostTail: false,
   });
   return { next: settled(model, serving, id, { set, links: keepsSlaves ? mastership.links : [] }) };
 }

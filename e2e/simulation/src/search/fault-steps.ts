@@ -1,5 +1,5 @@
-// A delay of any length is not a fault here, since the search tries every order of the other steps. A partition is therefore
-// what timeouts make of a delay: a closed connection, a lost request or response, or a false suspicion.
+// A delay of any length is not a fault here, since the search tries every order of the other steps. A partition is
+// therefore what timeouts make of a delay: a closed connection, a lost request or response, or a false suspicion.
 import type { Model } from './model';
 import { completed, disconnected, propose } from './replication-steps';
 import { hasTwin, NO_ROLE, replicaOf, reportOf, withFacts, withoutMastership, withReplica } from './state';
@@ -13,8 +13,9 @@ export function* faultSteps(model: Model, state: State): Generator<Fault> {
     if (process === 'down' || hasTwin(state, replica)) continue;
     yield { name: `${id} is killed`, next: killed(state, id) };
     for (const next of afterPowerLoss(state, id)) yield { name: `${id} loses power`, next };
-    if (seenAs === 'alive')
+    if (seenAs === 'alive') {
       yield { name: `the controller falsely suspects ${id}`, next: withReplica(state, id, { seenAs: 'lost' }) };
+    }
     yield* connectionFaults(model, state, replica);
   }
   yield { name: 'the controller restarts', next: withNewController(state) };
@@ -33,8 +34,9 @@ function* connectionFaults(model: Model, state: State, master: Replica): Generat
     const next = disconnected(model, withReplica(state, slaveId, { catchUpEnd: undefined }), master, slaveId);
     yield { name: `${id} closes its connection to ${slaveId}`, next };
   }
-  if (mastership.pending !== undefined)
+  if (mastership.pending !== undefined) {
     return yield { name: `the response to ${id} is lost`, next: completed(model, state, master, { kind: 'unknown' }) };
+  }
   const lost = propose(model, state, master, mastership, true);
   if (lost?.kind === 'optional') yield lost;
 }
@@ -43,11 +45,12 @@ function* electionFaults({ controller, bounds }: Model, state: State): Generator
   const { phase, masterBrokerId: brokerId, masterEpoch } = state.group;
   if (brokerId === undefined) return;
   const { takeover, seenAs } = replicaOf(state, brokerId);
-  if (phase.kind === 'provisional')
+  if (phase.kind === 'provisional') {
     yield {
       name: `${brokerId} does not confirm in time`,
       next: { ...state, group: controller.request(state, { passOver: true }).group },
     };
+  }
   if (takeover?.epoch === masterEpoch && seenAs === 'alive') {
     const { group } = controller.request(state, { brokerId, declinedEpoch: masterEpoch });
     const next = withReplica({ ...state, group }, brokerId, { takeover: { epoch: masterEpoch } });
@@ -60,12 +63,14 @@ function* electionFaults({ controller, bounds }: Model, state: State): Generator
     phase.kind !== 'serving' ||
     seenAs !== 'alive' ||
     !(bounds.rule.allAckInSyncStateSet || bounds.rule.inSyncReplicas > 1)
-  )
+  ) {
     return;
+  }
   for (const id of state.group.syncStateSet.filter((one) => one !== brokerId)) {
     const { group } = controller.request(state, { brokerId: id, designateElect: true });
-    if (group.phase.kind === 'provisional' && !group.phase.isImposed)
+    if (group.phase.kind === 'provisional' && !group.phase.isImposed) {
       yield { name: `an operator elects ${id}`, next: { ...state, group } };
+    }
   }
 }
 
@@ -83,7 +88,10 @@ function afterPowerLoss(state: State, id: number): State[] {
   return Array.from({ length: log.length - synced + 1 }, (_, kept) => {
     const end = synced + kept;
     const next = withReplica(killed(state, id), id, {
-      ...{ log: log.slice(0, end), synced: end, confirm: Math.min(confirm, end), hasLostTail: true },
+      log: log.slice(0, end),
+      synced: end,
+      confirm: Math.min(confirm, end),
+      hasLostTail: true,
       epochs: epochs.filter(({ startOffset }) => startOffset <= end),
     });
     // A record that this replica has acknowledged may still be confirmed after it is gone.

@@ -6,7 +6,10 @@ import { replicationSteps } from './replication-steps';
 import { SharedSyncStateSet } from './shared-sync-state-set';
 import type { Bounds, Replica, State, Step } from './state';
 
-/** A replica group as a state machine. The decisions are production code; what surrounds them is in the `*-steps.ts` files. */
+/**
+ * A replica group as a state machine. The decisions are production code; what surrounds them is in the `*-steps.ts`
+ * files.
+ */
 export class Model {
   readonly controller: ControllerModel;
   readonly unusedSet: SharedSyncStateSet;
@@ -34,7 +37,12 @@ export class Model {
       for (const id of links) one.report(id, 0, 1, 0);
     });
     const replicas = ids.map((id): Replica => ({
-      ...{ id, log: '_', synced: 1, confirm: 1, epochs: [{ epoch: 1, startOffset: 0 }], hasLostTail: false },
+      id,
+      log: '_',
+      synced: 1,
+      confirm: 1,
+      epochs: [{ epoch: 1, startOffset: 0 }],
+      hasLostTail: false,
       process: 'registered',
       seenAs: 'alive',
       assignment: { epoch: 1, masterId: 1 },
@@ -52,14 +60,18 @@ export class Model {
     return { group: this.controller.initialGroup(ids), replicas, facts, faults: 0, sends: 0 };
   }
 
-  /** The possible transitions. The first one of kind `progress`, or else `start`, is the one that the recovery check follows. */
+  /**
+   * The possible transitions. The first one of kind `progress`, or else `start`, is the one that the recovery check
+   * follows.
+   */
   stepsFrom(state: State): Step[] {
     const mayFail = state.faults < this.bounds.faults;
     if (!mayFail && isSettled(state)) return this.scheduledStepFrom(state);
     const steps = [...this.healthySteps(state)];
     if (!mayFail) return steps;
-    for (const step of faultSteps(this, state))
+    for (const step of faultSteps(this, state)) {
       steps.push({ ...step, kind: 'fault', next: { ...step.next, faults: state.faults + 1 } });
+    }
     return steps;
   }
 
@@ -77,7 +89,9 @@ export class Model {
     return start === undefined ? [] : [start];
   }
 
-  /** Equal for states that have the same future. What only a further fault could reveal is left out after the last one. */
+  /**
+   * Equal for states that have the same future. What only a further fault could reveal is left out after the last one.
+   */
   keyOf({ group, replicas, facts, faults, sends }: State): string {
     const { confirmed, members, lastMasterId, lastToLeave, haveLostData, hasConfirmedAlone } = facts;
     const mayFail = faults < this.bounds.faults;
@@ -89,8 +103,9 @@ export class Model {
       if (mayFail) key += `s${synced}`;
       if (mayFail || process === 'down') key += `a${assignment.epoch}:${assignment.masterId ?? ''}`;
       if (takeover) key += `t${takeover.epoch}:${takeover.setEpoch}${takeover.hasEligibleReplicas}`;
-      if (mastership)
+      if (mastership) {
         key += `m${mastership.set.id}:${mastership.links.join('')}${mastership.pending ? JSON.stringify(mastership.pending) : ''}`;
+      }
       key += `${+replica.hasLostTail}${replica.restart ?? ''}${seenKeyOf(replica)}`;
     }
     return key;
@@ -98,8 +113,9 @@ export class Model {
 }
 
 /**
- * Whether only a further fault could cause another election, and no replaced master can still confirm anything. After the
- * last fault, it is enough to let the other replicas return in one order from here. All orders are tried before that fault.
+ * Whether only a further fault could cause another election, and no replaced master can still confirm anything. After
+ * the last fault, it is enough to let the other replicas return in one order from here. All orders are tried before
+ * that fault.
  */
 function isSettled({ group, replicas }: State): boolean {
   if (group.phase.kind === 'provisional' || group.phase.kind === 'vacant') return false;

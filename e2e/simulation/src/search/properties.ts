@@ -1,9 +1,13 @@
-// The properties of docs/replication.md. They read the disks and `Facts`, and trust none of the controller's conclusions.
+// The properties of docs/replication.md. They read the disks and `Facts`, and trust none of the controller's
+// conclusions.
 import { lastEpochOf, replicaOf, withFacts, type Bounds, type Replica, type State, type Step } from './state';
 
 const copiesOf = ({ rule }: Bounds): number => (rule.allAckInSyncStateSet ? Infinity : rule.inSyncReplicas);
 
-/** Judges an election as it becomes final. A record that the table of guarantees allows it to lose is no longer expected. */
+/**
+ * Judges an election as it becomes final. A record that the table of guarantees allows it to lose is no longer
+ * expected.
+ */
 export function checkElection(
   bounds: Bounds,
   before: State,

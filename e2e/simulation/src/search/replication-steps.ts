@@ -21,9 +21,9 @@ export function* replicationSteps(model: Model, state: State): Generator<Step> {
 }
 
 /**
- * Stores a master's changed state and raises its confirm offset, which its slaves learn at once. With one copy, the lease
- * is taken to be exact: it has expired if and only if the controller has begun a later epoch. With more copies it never
- * expires, because fencing must then hold without any clock.
+ * Stores a master's changed state and raises its confirm offset, which its slaves learn at once. With one copy, the
+ * lease is taken to be exact: it has expired if and only if the controller has begun a later epoch. With more copies it
+ * never expires, because fencing must then hold without any clock.
  */
 export function settled({ bounds: { rule }, lease }: Model, state: State, id: number, mastership: Mastership): State {
   const master = replicaOf(state, id);
@@ -36,8 +36,9 @@ export function settled({ bounds: { rule }, lease }: Model, state: State, id: nu
   const waitsForDisk = set.mayHaveShrunk || master.takeover !== undefined;
   let next = withReplica(state, id, { mastership, confirm, synced: waitsForDisk ? master.log.length : master.synced });
   for (const slave of state.replicas) {
-    if (slave.role.masterId === id && slave.catchUpEnd !== undefined)
+    if (slave.role.masterId === id && slave.catchUpEnd !== undefined) {
       next = withReplica(next, slave.id, { confirm: Math.max(slave.confirm, Math.min(confirm, slave.log.length)) });
+    }
   }
   const confirmed = master.log.slice(0, confirm);
   // A master that takes over after it has been replaced again confirms records that it never acknowledges.
@@ -112,8 +113,9 @@ export function propose(
   const set = mastership.set.after('check', (one) => one.takeProposal(0));
   const proposal = set.value.inFlight;
   const checked = set === mastership.set ? state : settled(model, state, id, { ...mastership, set });
-  if (proposal === undefined)
+  if (proposal === undefined) {
     return checked === state ? undefined : { kind: 'progress', name: `${id} reviews its set`, next: checked };
+  }
   const synced =
     proposal.syncedOffset !== undefined ? withReplica(checked, id, { synced: master.log.length }) : checked;
   const { group, code } = isLost
@@ -132,8 +134,9 @@ export function propose(
   });
   const name = `${id} proposes [${proposal.ids}]: ${isLost ? 'the request is lost' : outcome.kind}`;
   // A master that keeps failing is not what recovery depends on; its next poll is.
-  if (group === state.group)
+  if (group === state.group) {
     return { kind: 'optional', name, next: completed(model, next, replicaOf(next, id), outcome) };
+  }
   const { members, lastToLeave } = state.facts;
   const isEnough = (ids: readonly number[]): boolean => ids.length >= model.bounds.rule.minInSyncReplicas;
   const left =
@@ -153,8 +156,13 @@ function connect(model: Model, state: State, slave: Replica, master: Replica): S
     common = alignWith(
       { maxOffset, lastEpoch: lastEpochOf(master), epochs: master.epochs },
       {
-        ...{ epochs: slave.epochs, minOffset: 0, maxOffset: slave.log.length, confirmOffset: slave.confirm },
-        ...{ assignedEpoch: slave.role.epoch, acceptUnrecorded: true, mayTruncateConfirmed: false },
+        epochs: slave.epochs,
+        minOffset: 0,
+        maxOffset: slave.log.length,
+        confirmOffset: slave.confirm,
+        assignedEpoch: slave.role.epoch,
+        acceptUnrecorded: true,
+        mayTruncateConfirmed: false,
         confirmIsGuaranteed: allAckInSyncStateSet || inSyncReplicas > 1,
         lossyEpoch: slave.process === 'registered' ? state.group.lossyEpoch : undefined,
       },
@@ -165,7 +173,9 @@ function connect(model: Model, state: State, slave: Replica, master: Replica): S
   const { point } = common;
   const log = slave.log.slice(0, point);
   const aligned = withReplica(state, slave.id, {
-    ...{ log, confirm: Math.min(Math.max(slave.confirm, master.confirm), point), catchUpEnd: maxOffset },
+    log,
+    confirm: Math.min(Math.max(slave.confirm, master.confirm), point),
+    catchUpEnd: maxOffset,
     synced: log === slave.log ? slave.synced : point,
     epochs: epochsAt(master, point),
   });

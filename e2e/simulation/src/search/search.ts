@@ -25,14 +25,19 @@ export interface SearchResult {
  * Visits every reachable state, breadth first.
  *
  * Recovery is checked from every state too. Each state has one successor under a fair schedule without faults, which is
- * itself a reachable state. So it suffices that every state without such a successor is healthy, and that the schedule has
- * no cycle.
+ * itself a reachable state. So it suffices that every state without such a successor is healthy, and that the schedule
+ * has no cycle.
  */
 export function search(bounds: Bounds, rules?: Partial<ControllerRules>): SearchResult {
   const model = new Model(bounds, rules);
   const index = new StateIndex();
-  /** By the number of a state: from where and by which of its steps it was reached, and its successor in the fair schedule. */
-  const [parents, choices, successors] = [[-1], [-1], [] as number[]];
+  /**
+   * By the number of a state: from where and by which of its steps it was reached, and its successor in the fair
+   * schedule.
+   */
+  const parents = [-1];
+  const choices = [-1];
+  const successors: number[] = [];
   const failure = (violation: string, number: number, ...last: number[]): SearchResult => {
     const path = last;
     for (let at = number; at > 0; at = parents[at] as number) path.unshift(choices[at] as number);

@@ -1,14 +1,19 @@
 import { SyncStateSet } from '@batonmq/broker-ha/internals';
 import type { AckRule } from './state';
 
-/** Fields that only decide when something happens, or validate a slave's input. The search tries every order, so it does not tell them apart. */
+/**
+ * Fields that only decide when something happens, or validate a slave's input. The search tries every order, so it does
+ * not tell them apart.
+ */
 const TIMING_FIELDS = new Set(
   'options lateness stallFactor lastDelay markEnd markMs markSentMs sentMs evictedMs lastProgressMs notBeforeMs nextProposalMs rejections sent'.split(
     ' ',
   ),
 );
 
-/** An immutable copy of the production `SyncStateSet`. Equal copies are one object, and each operation on it runs once. */
+/**
+ * An immutable copy of the production `SyncStateSet`. Equal copies are one object, and each operation on it runs once.
+ */
 export class SharedSyncStateSet {
   private readonly results = new Map<string, SharedSyncStateSet>();
 

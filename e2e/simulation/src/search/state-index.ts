@@ -1,6 +1,6 @@
 /**
- * Numbers the states of a search in the order of their discovery. It keeps a 64-bit hash of each key, because a `Map` of
- * strings holds at most 2^24 entries. With 10^8 states, the chance that two share a hash is about 1 in 4,000.
+ * Numbers the states of a search in the order of their discovery. It keeps a 64-bit hash of each key, because a `Map`
+ * of strings holds at most 2^24 entries. With 10^8 states, the chance that two share a hash is about 1 in 4,000.
  */
 export class StateIndex {
   size = 0;
@@ -9,7 +9,8 @@ export class StateIndex {
 
   /** The number of this key. A new key gets the number `size`, which then grows. */
   numberOf(key: string): number {
-    let [high, low] = [0x811c9dc5, 0x9e3779b9];
+    let high = 0x811c9dc5;
+    let low = 0x9e3779b9;
     for (let at = 0; at < key.length; at++) {
       const code = key.charCodeAt(at);
       high = Math.imul(high ^ code, 0x85ebca6b);
@@ -34,8 +35,10 @@ export class StateIndex {
   private grow(): void {
     const old = this.slots;
     this.slots = new Int32Array(old.length * 2);
-    for (let at = 0; at < old.length; at += 3)
-      if (old[at + 2] !== 0)
+    for (let at = 0; at < old.length; at += 3) {
+      if (old[at + 2] !== 0) {
         this.slots.set(old.subarray(at, at + 3), this.slotOf(old[at] as number, old[at + 1] as number));
+      }
+    }
   }
 }

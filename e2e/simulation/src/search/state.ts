@@ -72,7 +72,10 @@ export interface Facts {
   readonly lastToLeave: readonly number[];
   /** The replicas that have lost a confirmed record with their power. */
   readonly haveLostData: readonly number[];
-  /** A sole member has shown consumers an unsynced record, whose send it did not acknowledge if more copies are promised. */
+  /**
+   * A sole member has shown consumers an unsynced record, whose send it did not acknowledge if more copies are
+   * promised.
+   */
   readonly hasConfirmedAlone: boolean;
 }
 
@@ -104,7 +107,9 @@ export const NO_ROLE: OwnRole = { role: 'none', epoch: 0, masterId: undefined, m
 
 export const replicaOf = (state: State, id: number): Replica => state.replicas[id - 1] as Replica;
 
-/** Before the first fault, slaves with equal logs are interchangeable, so only the first of them needs to take a step. */
+/**
+ * Before the first fault, slaves with equal logs are interchangeable, so only the first of them needs to take a step.
+ */
 export function hasTwin({ faults, replicas }: State, { id, log }: Replica): boolean {
   return faults === 0 && id > 2 && replicas[id - 2]?.log === log;
 }

@@ -42,9 +42,11 @@ export const clientOrdered: Workload = {
       const consumption = ordered.model.deliver(body);
       const { message } = consumption;
       seen.add(message);
-      for (const earlier of [...topic.model.messages.values()].slice(0, message.number))
-        if (keyOf(earlier) === keyOf(message) && !seen.has(earlier) && ordered.model.mustReceive(earlier))
+      for (const earlier of [...topic.model.messages.values()].slice(0, message.number)) {
+        if (keyOf(earlier) === keyOf(message) && !seen.has(earlier) && ordered.model.mustReceive(earlier)) {
           context.fail(`${message.body} overtook ${earlier.body}`);
+        }
+      }
       ordered.model.commit(consumption, COMMIT_INTERVAL_MS);
     }).start();
     const { options, model } = await subscribe(topic, 'broadcast');

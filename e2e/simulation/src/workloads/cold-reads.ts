@@ -15,10 +15,11 @@ export const coldReads: Workload = {
     const queue = { topic: topic.name, consumerGroup: 'cold-readers' };
     const reader = await topic.createGroup(queue.consumerGroup);
     const model = topic.model.subscribeByPull(queue.consumerGroup);
-    for (const { address } of context.cluster.brokers)
+    for (const { address } of context.cluster.brokers) {
       await expectOk(
         context.admin.to(address).call(RequestCode.UPDATE_COLD_DATA_FLOW_CTR_CONFIG, {}, `${queue.consumerGroup}=1500`),
       );
+    }
     let offset = 0;
     context.consume(async () => {
       const { messages, next } = await reader.pull(queue, offset, 1000);

@@ -38,8 +38,9 @@ export const compaction: Workload = {
           const expected = all.findLast(({ state }) => state === 'confirmed')?.body;
           const found = values.get(key);
           // An unconfirmed write may have arrived after later ones.
-          if (found !== expected && !all.some(({ state, body }) => state === 'unknown' && body === found))
+          if (found !== expected && !all.some(({ state, body }) => state === 'unknown' && body === found)) {
             problems.push(`${name} has ${found ?? 'no value'} for ${key}, expected ${expected}`);
+          }
         }
       }
       return problems;

@@ -5,7 +5,10 @@ import type { Workload } from './workload';
 
 const CLOCK_SKEW_MS = 200;
 
-/** Two consumers compete for one FIFO queue: no message overtakes an unprocessed one, and one consumer holds it at a time. */
+/**
+ * Two consumers compete for one FIFO queue: no message overtakes an unprocessed one, and one consumer holds it at a
+ * time.
+ */
 export const fifoPop: Workload = {
   name: 'fifo-pop',
   async setUp(context) {
@@ -21,9 +24,11 @@ export const fifoPop: Workload = {
     // Two consumers may hold the queue if the lock of one is among the permitted losses. That is known only afterwards
     // if a replaced master has granted it while it was cut off (`haContinueWhenCutOff`).
     context.verify(async () => {
-      for (const { sinceMs, untilMs, offset } of overlapping.splice(0))
-        if (!context.losses.between(sinceMs, untilMs))
+      for (const { sinceMs, untilMs, offset } of overlapping.splice(0)) {
+        if (!context.losses.between(sinceMs, untilMs)) {
           context.fail(`two consumers hold the queue at offset ${offset}, since ${untilMs.toFixed(1)}`);
+        }
+      }
     });
 
     const consume = async (): Promise<void> => {
@@ -35,8 +40,9 @@ export const fifoPop: Workload = {
       const sinceMs = Math.min(holder.requestedMs, requestedMs);
       const overlaps = holder.lastOffset >= firstUnprocessed && context.now() < sinceMs + INVISIBLE_MS - CLOCK_SKEW_MS;
       // A clock that jumps ahead ends the invisible time early.
-      if (overlaps && !disruptions.since(sinceMs, 'clock'))
+      if (overlaps && !disruptions.since(sinceMs, 'clock')) {
         overlapping.push({ sinceMs, untilMs: context.now(), offset: firstUnprocessed });
+      }
       holder = { requestedMs, lastOffset };
 
       const consumptions = batch.map((popped) => ({ ...popped, consumption: model.deliver(popped.message.body) }));
@@ -48,8 +54,9 @@ export const fifoPop: Workload = {
           consumption.failures++;
           continue;
         }
-        if (message.queueOffset > firstUnprocessed)
+        if (message.queueOffset > firstUnprocessed) {
           context.fail(`offset ${message.queueOffset} overtook offset ${firstUnprocessed}`);
+        }
         firstUnprocessed = Math.max(firstUnprocessed, message.queueOffset + 1);
         consumption.processed = true;
         failed = !(await client.call(RequestCode.ACK_MESSAGE, receipt)).ok;

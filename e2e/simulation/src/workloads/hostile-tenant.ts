@@ -15,8 +15,8 @@ const HOLDING_TOPICS = [HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC, TRANS_CHECK_MAX
 const RECENT_RECORDS = 30;
 
 /**
- * A tenant attacks this workload's topic and those of all other workloads, knowing every record but its body. Their checks
- * show that it does no damage. This one checks that no message crosses between its topics and theirs.
+ * A tenant attacks this workload's topic and those of all other workloads, knowing every record but its body. Their
+ * checks show that it does no damage. This one checks that no message crosses between its topics and theirs.
  */
 export const hostileTenant: Workload = {
   name: 'hostile-tenant',
@@ -34,8 +34,9 @@ export const hostileTenant: Workload = {
     const intruder = new Intruder(context, client);
     const isSentByIntruder = ({ body }: ReceivedMessage): boolean => intruder.sentBodies.has(body.toString('latin1'));
     const inspect = ({ body }: Reply): void => {
-      if (body.includes('secret-') || !decodeMessages(body).every(isSentByIntruder))
+      if (body.includes('secret-') || !decodeMessages(body).every(isSentByIntruder)) {
         context.fail('the intruder received a message of another tenant');
+      }
     };
     client.onRequest(RequestCode.CHECK_TRANSACTION_STATE, inspect);
 
@@ -71,10 +72,12 @@ export const hostileTenant: Workload = {
           destination.includes(INTRUDER) &&
           !isSentByIntruder(message) &&
           !message.properties.has('TIMER_DEL_UNIQKEY')
-        )
+        ) {
           context.fail(`the intruder obtained a message that it did not send, in ${destination}`);
-        if (message.properties.has(FORGED) && !destination.includes(INTRUDER))
+        }
+        if (message.properties.has(FORGED) && !destination.includes(INTRUDER)) {
           context.fail(`a message of the intruder reached ${destination}`);
+        }
       }
     });
   },

@@ -15,7 +15,9 @@ const ACK_WITHIN_MS = 5000;
 
 const nameOf = ({ number }: ModelMessage): string => NAMES[number % NAMES.length] as string;
 
-/** A shared and a wildcard group of two consumers each get every lite topic in order, although they fail and suspend. */
+/**
+ * A shared and a wildcard group of two consumers each get every lite topic in order, although they fail and suspend.
+ */
 export const liteTopics: Workload = {
   name: 'lite',
   capabilities: [capability],
@@ -35,9 +37,11 @@ export const liteTopics: Workload = {
             const consumption = model.deliver(body);
             const { message } = consumption;
             if (liteTopic !== nameOf(message)) context.fail(`${message.body} arrived in ${liteTopic}`);
-            for (const earlier of [...topic.model.messages.values()].slice(0, message.number))
-              if (earlier.state === 'confirmed' && nameOf(earlier) === liteTopic && !processed.has(earlier))
+            for (const earlier of [...topic.model.messages.values()].slice(0, message.number)) {
+              if (earlier.state === 'confirmed' && nameOf(earlier) === liteTopic && !processed.has(earlier)) {
                 context.fail(`${message.body} overtook ${earlier.body} in ${group}`);
+              }
+            }
             if (context.isLoaded() && context.random.chance(0.1)) {
               consumption.failures++;
               throw context.random.chance(0.5) ? new SuspendError(150) : new Error('handler failure (simulated)');
@@ -69,8 +73,8 @@ export const liteTopics: Workload = {
 };
 
 /**
- * Two consumers take a lite topic from each other. Both ignore the notice and keep listing it, as a client that missed the
- * notice does. Only the latest subscriber may get the messages that are sent after its subscription was confirmed.
+ * Two consumers take a lite topic from each other. Both ignore the notice and keep listing it, as a client that missed
+ * the notice does. Only the latest subscriber may get the messages that are sent after its subscription was confirmed.
  */
 export const liteExclusive: Workload = {
   name: 'lite-exclusive',
@@ -101,32 +105,43 @@ export const liteExclusive: Workload = {
       next.evictedMs = Infinity;
       const evictingMs = context.now();
       const { ok } = await control(next.id, 'PARTIAL_ADD');
-      if (!ok) next.unconfirmedMs = context.now();
-      else if (context.now() > previous.unconfirmedMs + LATE_MS)
+      if (!ok) {
+        next.unconfirmedMs = context.now();
+      } else if (context.now() > previous.unconfirmedMs + LATE_MS) {
         Object.assign(previous, { evictingMs, evictedMs: context.now() });
+      }
       return ok;
     };
     await takeOver();
     context.produce(2500, takeOver);
     context.produce(200, () => topic.append(topic.model.add(), { __LITE_TOPIC: 'chat' }));
     // The owner is a record in the log, and expires with it.
-    context.on('expired', async () => consumers.forEach((consumer) => (consumer.evictedMs = Infinity)));
+    context.on('expired', async () =>
+      consumers.forEach((consumer) => {
+        consumer.evictedMs = Infinity;
+      }),
+    );
 
     for (const consumer of consumers) {
       context.consume(async () => {
         await control(consumer.id, 'COMPLETE_ADD');
         const common = { consumerGroup: group, topic: topic.name };
         const popped = await client.call(RequestCode.POP_LITE_MESSAGE, {
-          ...{ ...common, clientId: consumer.id, maxMsgNum: 8 },
-          ...{ invisibleTime: 3000, pollTime: 500, bornTime: context.wallMs() },
+          ...common,
+          clientId: consumer.id,
+          maxMsgNum: 8,
+          invisibleTime: 3000,
+          pollTime: 500,
+          bornTime: context.wallMs(),
         });
         if (!popped.ok) return context.sleep(100);
         for (const { body, properties } of decodeMessages(popped.body)) {
           const consumption = model.deliver(body);
           // The change of owner is as durable as a message.
           const { evictingMs, evictedMs } = consumer;
-          if (consumption.message.sentMs > evictedMs && !context.losses.between(evictingMs, evictedMs))
+          if (consumption.message.sentMs > evictedMs && !context.losses.between(evictingMs, evictedMs)) {
             context.fail(`two owners: ${consumer.id} received ${String(body)} after it was evicted`);
+          }
           consumption.processed = true;
           const offset = properties.get('INNER_MULTI_QUEUE_OFFSET');
           const extraInfo = `${offset} ${popped.fields['popTime']} 3000 999 0 broker-a 0 ${offset}`;
@@ -164,8 +179,9 @@ export const liteExpiry: Workload = {
       );
       // A truncation does not restore what a master whose clock was ahead has expired.
       const mayDiffer = context.disruptions.since(0, 'clock') && context.losses.between(0);
-      if (new Set(texts).size > 1 && !mayDiffer)
+      if (new Set(texts).size > 1 && !mayDiffer) {
         return [`the replicas have different lite topics: ${texts.join(' | ')}`];
+      }
       if (context.disruptions.since(0, 'clock')) return [];
       const overdue = lists.flat().filter(({ lastStoreTimestamp }) => context.wallMs() - lastStoreTimestamp > 65_000);
       return overdue.map(({ name }) => `${name} has not expired`);

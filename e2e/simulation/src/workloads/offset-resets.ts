@@ -9,7 +9,10 @@ const MESSAGES = 5;
 /** Longer than any run, so that only the reset can make a message visible again. */
 const INVISIBLE_MS = 6 * 3_600_000;
 
-/** A group consumes by pull, pop or FIFO pop and is then reset. It must resume at the offset of the last confirmed reset. */
+/**
+ * A group consumes by pull, pop or FIFO pop and is then reset. It must resume at the offset of the last confirmed
+ * reset.
+ */
 export const offsetResets: Workload = {
   name: 'offset-resets',
   capabilities: [operators],
@@ -28,13 +31,14 @@ export const offsetResets: Workload = {
     const consume = async (consumerGroup: string): Promise<Reply> => {
       const created = await admin.createGroup(consumerGroup);
       if (!created.ok) return created;
-      if (mode === 'pull')
+      if (mode === 'pull') {
         return admin.call(RequestCode.UPDATE_CONSUMER_OFFSET, {
           topic,
           consumerGroup,
           queueId: 0,
           commitOffset: start + MESSAGES,
         });
+      }
       const popped = await popMessages(admin, topic, consumerGroup, {
         order: mode === 'fifo',
         invisibleTime: INVISIBLE_MS,
@@ -64,8 +68,9 @@ export const offsetResets: Workload = {
         reset(group, start + context.random.pick([1, 3])),
       ],
       async observe(consumerGroup) {
-        if (mode === 'pull')
+        if (mode === 'pull') {
           return `offset ${(await admin.call(RequestCode.QUERY_CONSUMER_OFFSET, { topic, consumerGroup, queueId: 0 })).fields['offset']}`;
+        }
         const popped = await popMessages(admin, topic, consumerGroup, { order: mode === 'fifo' });
         for (const { receipt } of popped) await admin.call(RequestCode.ACK_MESSAGE, receipt);
         return `offset ${popped.find(({ receipt }) => receipt['topic'] === topic)?.receipt['offset']}`;

@@ -25,8 +25,9 @@ export const priorities: Workload = {
     context.produce(200, async () => {
       const priority = context.random.int(topic.queues);
       const { ok, fields } = await topic.send(topic.model.add(), { _SYS_MSG_PRIORITY_: priority });
-      if (ok && Number(fields['queueId']) !== priority)
+      if (ok && Number(fields['queueId']) !== priority) {
         context.fail(`priority ${priority} was stored in queue ${fields['queueId']}`);
+      }
       return ok;
     });
   },

@@ -22,7 +22,10 @@ export const proxySettings = (context: WorkloadContext): ProxySettings => ({
   }),
 });
 
-/** 5.x clients send, receive and acknowledge through the proxy. A message that is never acknowledged becomes a dead letter. */
+/**
+ * 5.x clients send, receive and acknowledge through the proxy. A message that is never acknowledged becomes a dead
+ * letter.
+ */
 export const proxy: Workload = {
   name: 'proxy',
   async setUp(context) {
@@ -83,8 +86,9 @@ export const proxy: Workload = {
       for (const { body } of messages) {
         const consumption = model.deliver(body);
         consumption.processed = true;
-        if (String(body) !== poison && !context.disruptions.since(consumption.message.sentMs))
+        if (String(body) !== poison && !context.disruptions.since(consumption.message.sentMs)) {
           context.fail(`${String(body)} became a dead letter without failing`);
+        }
       }
       await context.sleep(800);
     });

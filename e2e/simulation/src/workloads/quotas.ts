@@ -6,7 +6,9 @@ import type { Workload } from './workload';
 
 const SENDS_PER_SECOND = 3;
 
-/** A producer and a consumer exceed their quotas. Every confirmed message arrives, and the quota outlives the faults. */
+/**
+ * A producer and a consumer exceed their quotas. Every confirmed message arrives, and the quota outlives the faults.
+ */
 export const quotas: Workload = {
   name: 'quotas',
   capabilities: [capability.quotas],
@@ -17,7 +19,7 @@ export const quotas: Workload = {
     const queue = { topic: topic.name, consumerGroup: 'limited-readers' };
     const reader = await topic.createGroup(queue.consumerGroup);
     const model = topic.model.subscribeByPull(queue.consumerGroup);
-    for (const { credentials } of [topic.producer, reader])
+    for (const { credentials } of [topic.producer, reader]) {
       await expectOk(
         context.admin.call(RequestCode.UPDATE_QUOTA, {
           username: credentials?.accessKey,
@@ -25,6 +27,7 @@ export const quotas: Workload = {
           readBytes: 1000,
         }),
       );
+    }
     let offset = 0;
     context.consume(async () => {
       const { messages, next } = await reader.pull(queue, offset, 1000);
@@ -46,8 +49,9 @@ export const quotas: Workload = {
           topic.producer.send(topic.name, 'burst', {}, { queueId: topic.queues }),
         ),
       );
-      if (burst.every(({ code }) => code === ResponseCode.INVALID_PARAMETER))
+      if (burst.every(({ code }) => code === ResponseCode.INVALID_PARAMETER)) {
         context.fail('the master does not apply the quota');
+      }
     });
   },
 };

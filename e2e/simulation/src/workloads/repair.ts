@@ -4,8 +4,8 @@ import { TestTopic } from '../clients/test-topic';
 import type { Workload } from './workload';
 
 /**
- * After each recovery, a byte of a message that was confirmed during the faults is corrupted on one disk, and must be restored
- * from another replica. Corruption during the faults could hit the only remaining copy.
+ * After each recovery, a byte of a message that was confirmed during the faults is corrupted on one disk, and must be
+ * restored from another replica. Corruption during the faults could hit the only remaining copy.
  */
 export const repair: Workload = {
   name: 'repair',

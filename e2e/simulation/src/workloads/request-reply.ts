@@ -21,8 +21,9 @@ export const requestReply: Workload = {
     context.produce(300, async () => {
       const { body } = topic.model.add();
       const reply = await context.attempt(requester.request({ topic: topic.name, body }, { timeoutMs: 3000 }));
-      if (reply !== undefined && String(reply.body) !== `re: ${body}`)
+      if (reply !== undefined && String(reply.body) !== `re: ${body}`) {
         context.fail(`${body} got the reply ${String(reply.body)}`);
+      }
       return reply !== undefined;
     });
   },

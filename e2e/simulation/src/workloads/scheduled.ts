@@ -36,8 +36,9 @@ export const timers: Workload = {
     await consumeByPullOrPop(topic);
     context.produce(200, async () => (await sendTimer(topic)).reply.ok);
     context.on('expiry', async () => {
-      if (context.random.chance(0.5))
+      if (context.random.chance(0.5)) {
         await expectOk(topic.send(topic.model.add('long'), { TIMER_DELAY_MS: TIME_SKIP_MS + 10_000 }));
+      }
     });
   },
 };

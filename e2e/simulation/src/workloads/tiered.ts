@@ -76,11 +76,13 @@ function injectFaults(context: WorkloadContext, store: SimulatedObjectStore): vo
     /tiered storage failed .*(fails its checksum|incomplete frame|did not read back)/,
     (node) => isBroker(node) && isRecent('corrupting'),
   );
-  for (const fault of OBJECT_STORE_FAULTS)
+  for (const fault of OBJECT_STORE_FAULTS) {
     context.expectErrorLogs(new RegExp(`${fault} \\(simulated\\)`), (node) => isBroker(node) && isRecent(fault));
+  }
   context.consume(async () => {
     if (!context.isLoaded() || !context.disruptions.since(0) || random.chance(0.5)) return;
-    const [fault, ms] = [random.pick(OBJECT_STORE_FAULTS), random.between(100, 1500)];
+    const fault = random.pick(OBJECT_STORE_FAULTS);
+    const ms = random.between(100, 1500);
     store.fault = fault;
     lastMs.set(fault, context.now() + ms);
     context.note(`the object store is ${fault}`);
@@ -101,16 +103,19 @@ function replay(context: WorkloadContext, reader: WireClient, queueId: number, s
       if (
         queueOffset !== offset + at ||
         (String(body) !== (expected ?? String(body)) && !context.losses.includes(context.name, String(body)))
-      )
+      ) {
         context.fail(
           `expected ${expected} at ${queueId}@${offset + at}, found ${String(body)} of offset ${queueOffset}`,
         );
+      }
     }
     offset = code === ResponseCode.PULL_NOT_FOUND ? 0 : next;
   });
 }
 
-/** Starts a pop group once the log has expired. It drops some messages, which are then revived from the object store. */
+/**
+ * Starts a pop group once the log has expired. It drops some messages, which are then revived from the object store.
+ */
 async function popAfterExpiry(topic: TestTopic, sent: () => Sent[]): Promise<void> {
   const { context } = topic;
   const client = await topic.createGroup('tiered-pop');
@@ -150,9 +155,11 @@ async function unreadable(context: WorkloadContext, reader: WireClient, sent: re
   for (const { name, address, service } of context.cluster.brokers) {
     for (let queueId = 0; queueId < QUEUES; queueId++) {
       const { messages } = await reader.to(address).readAll({ topic, consumerGroup: 'tiered-pull', queueId });
-      for (const { body, queueOffset } of sent.filter((one) => one.queueId === queueId))
-        if (String(messages[queueOffset]?.body) !== body)
+      for (const { body, queueOffset } of sent.filter((one) => one.queueId === queueId)) {
+        if (String(messages[queueOffset]?.body) !== body) {
           problems.push(`${name} lacks ${body} at ${queueId}@${queueOffset}`);
+        }
+      }
     }
     const [oldest] = sent;
     if (oldest === undefined) continue;
@@ -166,9 +173,11 @@ async function unreadable(context: WorkloadContext, reader: WireClient, sent: re
       id: await admin.call(RequestCode.VIEW_MESSAGE_BY_ID, { topic, offset: oldest.logOffset }),
       ...(!mayLackKey && { key: await admin.call(RequestCode.QUERY_MESSAGE, { topic, key: oldest.body, ...range }) }),
     };
-    for (const [by, { ok, body }] of Object.entries(lookups))
-      if (!ok || String(decodeMessages(body)[0]?.body) !== oldest.body)
+    for (const [by, { ok, body }] of Object.entries(lookups)) {
+      if (!ok || String(decodeMessages(body)[0]?.body) !== oldest.body) {
         problems.push(`${name} does not find ${oldest.body} by ${by}`);
+      }
+    }
     const { fields } = await admin.call(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, {
       topic,
       queueId: oldest.queueId,

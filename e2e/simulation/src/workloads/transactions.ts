@@ -5,7 +5,9 @@ import { consumeByPullOrPop } from '../clients/pop-consumer';
 import { TestTopic } from '../clients/test-topic';
 import type { Workload } from './workload';
 
-const [PREPARED, COMMIT, ROLLBACK] = [4, 8, 12];
+const PREPARED = 4;
+const COMMIT = 8;
+const ROLLBACK = 12;
 
 /** Commits and rollbacks. Some transactions stay open until the broker checks back with the producer. */
 export const transactions: Workload = {
@@ -55,7 +57,11 @@ export const transactions: Workload = {
       if (!ok || context.random.chance(0.3)) return ok;
       const { msgId = '', queueOffset, transactionId } = fields;
       const ended = await producer.call(RequestCode.END_TRANSACTION, {
-        ...{ topic: topic.name, producerGroup, msgId: transactionId, transactionId, fromTransactionCheck: false },
+        topic: topic.name,
+        producerGroup,
+        msgId: transactionId,
+        transactionId,
+        fromTransactionCheck: false,
         tranStateTableOffset: queueOffset,
         commitLogOffset: parseOffsetMessageId(String(msgId)).physicalOffset,
         commitOrRollback: decide(message.body),

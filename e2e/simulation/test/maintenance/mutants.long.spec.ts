@@ -19,7 +19,7 @@ const mutants: readonly Mutant[] = [
     name: 'a broker that cannot verify its HA connection is treated as untrusted',
     during: alternatingProtocols,
     mutate: ({ brokers }) => {
-      for (const node of brokers)
+      for (const node of brokers) {
         node.onCreated(({ core: { remoting } }: Broker) => {
           const invoke = remoting.invoke.bind(remoting);
           remoting.invoke = async (address, request, ...rest) => {
@@ -30,6 +30,7 @@ const mutants: readonly Mutant[] = [
             return response;
           };
         });
+      }
     },
     detectedBy: /complete/,
   },

@@ -11,7 +11,10 @@ it.each(operations)('$name, and nothing is lost', async ({ adjust, begin }) => {
   for (let seed = FROM; seed < FROM + SEEDS; seed++) {
     let done = (): number => 0;
     const plan = planReplication(seed);
-    const report = await runScenario(adjust?.(plan) ?? plan, (cluster) => (done = begin(cluster)));
+    const report = await runScenario(adjust?.(plan) ?? plan, (cluster) => {
+      done = begin(cluster);
+      return done;
+    });
     times += done();
     violations.push(...report.violations.map((violation) => `seed ${seed}: ${violation}`));
   }

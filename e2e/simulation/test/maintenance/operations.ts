@@ -76,11 +76,12 @@ export const controllersReplaced: Operation = {
     const pause = (): Promise<void> => new Promise((resolve) => void cluster.world.after(PAUSE_MS, resolve));
     /** Retries until it succeeds, since there may be no leader. */
     const retryUntilDone = async (step: () => Promise<unknown>): Promise<void> => {
-      for (let isDone = false; !isDone; await pause())
+      for (let isDone = false; !isDone; await pause()) {
         isDone = await step().then(
           () => true,
           () => false,
         );
+      }
     };
     let replaced = 0;
     const replaceAll = async (): Promise<void> => {

@@ -33,8 +33,9 @@ const mutants: readonly Mutant[] = [
     features: ['sends', 'reused-keys'],
     mutate: ({ requests, store }) =>
       requests.intercept((request) => {
-        if (request.code !== Requests.SendMessageV2.code || ForwardingHeader.field(request, 'hop') === undefined)
+        if (request.code !== Requests.SendMessageV2.code || ForwardingHeader.field(request, 'hop') === undefined) {
           return undefined;
+        }
         const { topic, properties = '' } = Requests.SendMessageV2.header.of(request);
         const [record] = store.queryByKey(
           topic,

@@ -8,7 +8,8 @@ const DEFAULT_ACKS = { allAckInSyncStateSet: 'false', inSyncReplicas: '1', minIn
 function planIsolatedMaster(seed: number, controllers: number): ScenarioPlan {
   const plan = planReplication(seed);
   const faults = (['brokers', 'controllers'] as const).map((from) => ({
-    ...{ atMs: 300, random: 0 },
+    atMs: 300,
+    random: 0,
     fault: { kind: 'isolate', target: 'master', from, direction: 'both' } as const,
   }));
   const brokerProperties = { ...plan.cluster.brokerProperties, ...DEFAULT_ACKS };
@@ -27,8 +28,9 @@ it('a master without a lease is detected within 30 seeds, although its messages 
   const violations: string[] = [];
   const expected = [/^one master acknowledges at a time/, /^loss is bounded/];
   const missing = (): RegExp[] => expected.filter((pattern) => !violations.some((line) => pattern.test(line)));
-  for (let seed = 1; seed <= 30 && missing().length > 0; seed++)
+  for (let seed = 1; seed <= 30 && missing().length > 0; seed++) {
     violations.push(...(await runScenario(planIsolatedMaster(seed, 3))).violations);
+  }
   expect(missing()).toEqual([]);
 });
 

@@ -27,7 +27,9 @@ it('a hostile tenant exceeds its memory budget, and harms no other', async () =>
 it.each<[string, (core: BrokerCore) => void, RegExp]>([
   [
     'bytes that look like a record are one',
-    ({ store }) => (store.indexedRecordAt = (offset) => store.recordAtTrustedOffset(offset as number as TrustedOffset)),
+    ({ store }) => {
+      store.indexedRecordAt = (offset) => store.recordAtTrustedOffset(offset as number as TrustedOffset);
+    },
     /obtained a message that it did not send/,
   ],
   [

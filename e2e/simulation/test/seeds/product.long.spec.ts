@@ -11,7 +11,8 @@ it('runs all workloads at once, and replays the run exactly', async () => {
     settings: ['acl', 'two-groups'] as const,
     workloads: workloads.map(({ name }) => name),
   };
-  const [first, second] = [await runScenario(plan), await runScenario(plan)];
+  const first = await runScenario(plan);
+  const second = await runScenario(plan);
   expect(first.violations).toEqual([]);
   expect(first.faults).toBeGreaterThan(0);
   expect(second).toEqual(first);

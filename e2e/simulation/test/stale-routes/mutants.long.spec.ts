@@ -56,30 +56,28 @@ describe('forwarding mutants are detected', () => {
     const client = new RemotingClient(cluster.client('replica'));
     const sendFor = async (epoch: number): Promise<number> => {
       const header = Requests.SendMessageV2.header.encode({
-        ...{
-          producerGroup: 'shop',
-          topic: 'orders',
-          defaultTopic: 'TBW102',
-          defaultTopicQueueNums: 1,
-          queueId: 0,
-          sysFlag: 0,
-          bornTimestamp: 1,
-          flag: 0,
-        },
-        ...{
-          properties: '',
-          reconsumeTimes: 0,
-          unitMode: false,
-          maxReconsumeTimes: undefined,
-          batch: false,
-          bname: undefined,
-        },
+        producerGroup: 'shop',
+        topic: 'orders',
+        defaultTopic: 'TBW102',
+        defaultTopicQueueNums: 1,
+        queueId: 0,
+        sysFlag: 0,
+        bornTimestamp: 1,
+        flag: 0,
+        properties: '',
+        reconsumeTimes: 0,
+        unitMode: false,
+        maxReconsumeTimes: undefined,
+        batch: false,
+        bname: undefined,
       });
       const request = { code: RequestCode.SEND_MESSAGE_V2, header: { ...header, [HOP]: String(epoch) } };
       let code = -1;
       void client
         .invoke(cluster.master?.address ?? '', { ...request, body: Buffer.from('x') }, 3000)
-        .then((response) => (code = response.code));
+        .then((response) => {
+          code = response.code;
+        });
       await cluster.until('a response', 10_000, () => code >= 0);
       return code;
     };

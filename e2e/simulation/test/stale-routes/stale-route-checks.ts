@@ -19,8 +19,9 @@ type Check = (evidence: StaleRouteContext) => string[];
 /** Each client attempt stores at most one message, however often it is forwarded. */
 const executedOnce: Check = ({ sent, master }) => {
   const copies = new Map<number, number>();
-  for (const messages of master.queues.values())
+  for (const messages of master.queues.values()) {
     for (const { number } of messages.values()) copies.set(number, (copies.get(number) ?? 0) + 1);
+  }
   return sent.flatMap(({ number, addresses }) =>
     (copies.get(number) ?? 0) > addresses.length
       ? [`message ${number} is there ${copies.get(number)} times after ${addresses.length} attempts`]

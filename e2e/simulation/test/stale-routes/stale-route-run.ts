@@ -109,8 +109,9 @@ function observeForwarding(cluster: SimulatedCluster): ForwardedRequest[] {
     node.onCreated(({ core: { remoting } }) => {
       const invoke = remoting.invoke.bind(remoting);
       remoting.invoke = (address: string, request: OutgoingRequest, timeoutMs: number) => {
-        if (request.code === RequestCode.SEND_MESSAGE_V2 && request.header?.[HOP] !== undefined)
+        if (request.code === RequestCode.SEND_MESSAGE_V2 && request.header?.[HOP] !== undefined) {
           passed.push({ from: node.address, number: numberOf(Buffer.concat([request.body ?? []].flat())) });
+        }
         return invoke(address, request, timeoutMs);
       };
     });

@@ -1,6 +1,6 @@
 /**
- * Every kind of finding. `section` is an anchor in docs/troubleshooting.md. In the texts, `{name}` stands for a value and
- * `{count|one|many}` for the word that agrees with one. The console has the Chinese texts.
+ * Every kind of finding. `section` is an anchor in docs/troubleshooting.md. In the texts, `{name}` stands for a value
+ * and `{count|one|many}` for the word that agrees with one. The console has the Chinese texts.
  */
 export const FINDING_KINDS = {
   'name-server-down': {

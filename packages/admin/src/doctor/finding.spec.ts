@@ -22,9 +22,10 @@ it('links each kind to a section of the troubleshooting page', () => {
 
 it('has the same placeholders in the Chinese texts of the console', () => {
   const [, ...entries] = read('packages/console/ui/i18n/chinese-findings.ts').split(/^ {2}'?([a-z-]+)'?: \[/m);
-  for (const [kind, { what, why, remedy }] of Object.entries(FINDING_KINDS))
+  for (const [kind, { what, why, remedy }] of Object.entries(FINDING_KINDS)) {
     expect([kind, placeholdersOf(entries[entries.indexOf(kind) + 1] ?? '')]).toEqual([
       kind,
       placeholdersOf(what + why + remedy),
     ]);
+  }
 });

@@ -120,7 +120,8 @@ export function clockOf(status: Values, requestedMs: number, respondedMs: number
   const bootMs = Number(status.get('bootTimestamp'));
   if (seconds === undefined || !Number.isFinite(bootMs) || bootMs <= 0) return undefined;
   const runMs = (((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
-  const [earliest, latest] = [bootMs + runMs, bootMs + runMs + 1000];
+  const earliest = bootMs + runMs;
+  const latest = bootMs + runMs + 1000;
   if (earliest > respondedMs) return earliest - respondedMs;
   return latest < requestedMs ? latest - requestedMs : 0;
 }

@@ -49,20 +49,22 @@ export function planSpread(groups: readonly PlacedGroup[]): SwitchPlan {
   const places = new Map(groups.flatMap(({ master, slaves }) => [master, ...slaves]).map((one) => [one.machine, one]));
   for (let hasMoved = true; hasMoved;) {
     hasMoved = false;
-    for (const place of [...places.values()].sort((a, b) => masters.compare(b, a, 0)))
+    for (const place of [...places.values()].sort((a, b) => masters.compare(b, a, 0))) {
       if (relieve(masters, place)) hasMoved = true;
+    }
   }
   return { switches: masters.switches(), obstacles: [] };
 }
 
 /**
  * Moves one master off a machine, if that makes the distribution more even. A less loaded machine may have no replica
- * of its groups, so this searches for the shortest chain of switches, which leaves the machines in between as they were.
+ * of its groups, so this searches for the shortest chain of switches, which leaves the machines in between as they
+ * were.
  */
 function relieve(masters: Masters, source: Place): boolean {
   const chains = new Map<string, (readonly [PlacedGroup, PlacedReplica])[]>([[source.machine, []]]);
-  for (const [machine, before] of chains)
-    for (const group of masters.on(machine))
+  for (const [machine, before] of chains) {
+    for (const group of masters.on(machine)) {
       for (const replica of [group.master, ...group.slaves]) {
         if (chains.has(replica.machine) || replica.priority > group.master.priority) continue;
         const chain = [...before, [group, replica] as const];
@@ -71,6 +73,8 @@ function relieve(masters: Masters, source: Place): boolean {
         for (const step of chain) masters.move(...step);
         return true;
       }
+    }
+  }
   return false;
 }
 
@@ -83,8 +87,9 @@ class Masters {
   private readonly zones = new Map<string, string | undefined>();
 
   constructor(groups: readonly PlacedGroup[]) {
-    for (const { master, slaves } of groups)
+    for (const { master, slaves } of groups) {
       for (const one of [master, ...slaves]) this.zones.set(one.machine, one.zone);
+    }
     for (const group of groups) this.move(group, group.master);
   }
 
@@ -94,7 +99,8 @@ class Masters {
 
   /** Negative if `a`, with `extra` more masters, has fewer than `b`: on its machine, or else in its zone. */
   compare(a: Place, b: Place, extra: number): number {
-    const [zoneA, zoneB] = [this.zones.get(a.machine), this.zones.get(b.machine)];
+    const zoneA = this.zones.get(a.machine);
+    const zoneB = this.zones.get(b.machine);
     const byZone = zoneA === zoneB ? 0 : this.inZone(zoneA) + extra - this.inZone(zoneB);
     return this.on(a.machine).size + extra - this.on(b.machine).size || byZone;
   }

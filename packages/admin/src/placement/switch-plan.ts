@@ -19,10 +19,11 @@ export async function switchPlan(admin: Apis, goal: SwitchGoal): Promise<SwitchP
   if (goal.kind === 'spread') return { ...planSpread(groups), obstacles };
   const { domain, name } = goal;
   const known = new Set(places.flatMap((place) => place[domain] ?? []));
-  if (!known.has(name))
+  if (!known.has(name)) {
     throw new ClientError('NOT_FOUND', `no running broker reports the ${domain} ${name}`, {
       hint: known.size === 0 ? 'set ROCKETMQ_ZONE at the brokers' : `they report ${[...known].sort().join(', ')}`,
     });
+  }
   // A replica that reports no zone may be in the drained one.
   const isDrained = (place: Place): boolean => (place[domain] ?? name) === name;
   const unknown = groups.filter(({ master }) => master[domain] === undefined);

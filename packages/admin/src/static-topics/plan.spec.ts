@@ -48,6 +48,7 @@ it('a moved queue gets a mapping item that starts after the last offset of the o
   const fresh = { gen: 1, queueId: 0, bname: 'b', logicOffset: -1, ...open };
   expect(after.get('b')?.hosted.get(0)).toEqual([old, fresh]);
   const decided = withLogicOffset(after, moves[0]!, 7321);
-  for (const broker of ['a', 'b'])
+  for (const broker of ['a', 'b']) {
     expect(decided.get(broker)?.hosted.get(0)).toEqual([old, { ...fresh, logicOffset: 20_000 }]);
+  }
 });

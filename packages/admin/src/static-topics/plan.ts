@@ -41,8 +41,9 @@ export function leadersOf(mappings: BrokerMappings): Map<number, string> {
     for (const [queueId, items] of hosted) {
       if (items.at(-1)?.bname !== broker) continue;
       const other = leaders.get(queueId);
-      if (other !== undefined)
+      if (other !== undefined) {
         throw new ClientError('REQUEST_FAILED', `queue ${queueId} has two leaders, ${other} and ${broker}`);
+      }
       leaders.set(queueId, broker);
     }
   }
@@ -61,16 +62,18 @@ export function assignLeaders(count: number, leaders: ReadonlyMap<number, string
     for (const queueId of kept) wanted.set(queueId, broker);
     freeSlots.push(...new Array<string>(share - kept.length).fill(broker));
   });
-  for (let queueId = 0; queueId < count; queueId++)
+  for (let queueId = 0; queueId < count; queueId++) {
     if (!wanted.has(queueId)) wanted.set(queueId, freeSlots.shift() as string);
+  }
   return wanted;
 }
 
 /** Returns mappings extended to `count` queues. Existing queues do not move. */
 export function planGrowth(mappings: BrokerMappings, count: number, brokers: readonly string[]): BrokerMappings {
   const leaders = leadersOf(mappings);
-  if (count <= leaders.size)
+  if (count <= leaders.size) {
     throw new ClientError('BAD_OPTION', `the topic has ${leaders.size} queues, and a static topic only grows`);
+  }
   const after = new Map(mappings);
   const led = new Map(brokers.map((broker) => [broker, 0]));
   for (const broker of leaders.values()) led.set(broker, (led.get(broker) ?? 0) + 1);

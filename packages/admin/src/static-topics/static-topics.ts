@@ -55,8 +55,9 @@ export class StaticTopicAdmin {
       leaders: leadersOf(after),
       moves: [],
       apply: async () => {
-        for (const location of await this.clusterMasters(after))
+        for (const location of await this.clusterMasters(after)) {
           await this.write(topic, location, after, queues, epoch);
+        }
       },
     };
   }
@@ -82,10 +83,12 @@ export class StaticTopicAdmin {
     const locations = await this.clusterMasters(planned);
     const queues = leadersOf(planned).size;
     const writeTo = async (names: ReadonlySet<string>, mappings: BrokerMappings): Promise<void> => {
-      for (const location of locations)
+      for (const location of locations) {
         if (names.has(location.brokerName)) await this.write(topic, location, mappings, queues, epoch);
+      }
     };
-    const [from, to] = [new Set(moves.map((one) => one.from)), new Set(moves.map((one) => one.to))];
+    const from = new Set(moves.map((one) => one.from));
+    const to = new Set(moves.map((one) => one.to));
     // Enable the new leaders before disabling the old ones. The start offsets are known only after that.
     await writeTo(to, planned);
     await writeTo(from, planned);
@@ -95,8 +98,9 @@ export class StaticTopicAdmin {
       const old = planned.get(move.to)?.hosted.get(move.queueId)?.at(-2);
       const { queues: ends } = await this.topics.statusAt(location?.address ?? '', topic);
       const end = ends.find(({ queueId }) => queueId === old?.queueId)?.maxOffset;
-      if (end === undefined)
+      if (end === undefined) {
         throw new ClientError('REQUEST_FAILED', `${move.from} did not report the max offset of queue ${old?.queueId}`);
+      }
       mappings = withLogicOffset(mappings, move, end);
     }
     await writeTo(new Set(locations.map(({ brokerName }) => brokerName)), mappings);
@@ -149,8 +153,16 @@ export class StaticTopicAdmin {
     const request = {
       ...Requests.UpdateAndCreateStaticTopic.request(
         {
-          ...{ topic, defaultTopic: DEFAULT_TOPIC, readQueueNums: queues, writeQueueNums: queues, perm: 6 },
-          ...{ topicFilterType: 'SINGLE_TAG', topicSysFlag: 0, order: false, attributes: undefined, force: false },
+          topic,
+          defaultTopic: DEFAULT_TOPIC,
+          readQueueNums: queues,
+          writeQueueNums: queues,
+          perm: 6,
+          topicFilterType: 'SINGLE_TAG',
+          topicSysFlag: 0,
+          order: false,
+          attributes: undefined,
+          force: false,
         },
         body,
       ),

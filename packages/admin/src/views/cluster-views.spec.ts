@@ -60,15 +60,21 @@ function cluster() {
       queues: async () => names.map(queueOf),
       range: async () => ({ minOffset: 0, maxOffset: state.end }),
       *read({ brokerName }: { brokerName: string }, from: number, to: number) {
-        for (let offset = from; offset < to; offset++)
+        for (let offset = from; offset < to; offset++) {
           yield { id: brokerName + offset, storeTimestamp: offset, physicalOffset: 0 };
+        }
       },
       byMessageId: async () => [],
       atLogOffset: jest.fn(async (_: { address: string }) => ({ storeHost: '10.0.0.1:10911' })),
     },
   };
   // Every timer fires as soon as the requests that do not hang have settled.
-  const timers = { after: (_: number, task: () => void) => (setImmediate(task), () => {}) };
+  const timers = {
+    after: (_: number, task: () => void) => {
+      setImmediate(task);
+      return () => {};
+    },
+  };
   const clock = { wallMs: () => state.nowMs, monotonicMs: () => 0 };
   const apis = admin as unknown as AdminApis;
   const reach = new Reachability(apis, { timers, clock } as never);

@@ -65,7 +65,9 @@ export async function scanQueues(
   { max, cursor, signal }: ScanOptions,
 ): Promise<ScanStep> {
   const items: Delivery[] = [];
-  let [scanned, bytes, opened] = [0, 0, 0];
+  let scanned = 0;
+  let bytes = 0;
+  let opened = 0;
   const isFull = (): boolean => items.length >= max || scanned >= MAX_MESSAGES || bytes >= MAX_BYTES;
   for (const [index, queue] of [...queues].sort(compare).entries()) {
     const order = cursor === undefined ? 1 : compare(queue, cursor);

@@ -96,10 +96,11 @@ export class MessageSearch {
 
   private async readableQueues(topic: string): Promise<[Sources, MessageQueue[]]> {
     const [sources, queues] = await Promise.all([this.reach.sources(topic), this.messages.queues(topic)]);
-    if (queues.length === 0)
+    if (queues.length === 0) {
       throw new ClientError('REQUEST_FAILED', `the topic ${topic} has no readable queue`, {
         hint: 'check its permission, and that of its brokers',
       });
+    }
     return [sources, queues];
   }
 

@@ -27,8 +27,9 @@ export function stuckReasons(detail: GroupDetail, config?: Pick<GroupConfig, 'co
   if (connection === undefined) return lagging.length > 0 ? [{ kind: 'offline' }] : [];
   const reasons: StuckReason[] = [];
   const reporting = members.filter(({ problem }) => problem === undefined);
-  if (new Set(reporting.map(({ subscriptions }) => subscriptions.join('\n'))).size > 1)
+  if (new Set(reporting.map(({ subscriptions }) => subscriptions.join('\n'))).size > 1) {
     reasons.push({ kind: 'subscriptionsDiffer' });
+  }
   // Broadcasting members keep their offsets to themselves.
   if (connection.messageModel === 'BROADCASTING') return reasons;
 

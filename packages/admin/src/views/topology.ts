@@ -75,9 +75,10 @@ export async function readTopology(admin: AdminApis, reach: Reachability, previo
   const inventory =
     controllers.length === 0
       ? undefined
-      : await reach
-          .promptly(admin.controllers.inventory(names))
-          .catch((error: unknown) => void (controllerProblem = textOf(error)));
+      : await reach.promptly(admin.controllers.inventory(names)).catch((error: unknown) => {
+          controllerProblem = textOf(error);
+          return undefined;
+        });
   const groups = membershipsOf(registered, inventory, previous?.groups ?? [], atMs);
   return {
     atMs,
@@ -107,13 +108,19 @@ function membershipsOf(
               .filter(({ listedAtMs }) => nowMs - listedAtMs < UNLISTED_KEPT_MS)
               .map((one) => ({ ...one, isMaster: false, inSync: undefined })),
             ...locations.map(({ brokerId, address }) => ({
-              ...{ brokerId, address, isMaster: brokerId === 0 },
-              ...{ inSync: undefined, listedAtMs: nowMs },
+              brokerId,
+              address,
+              isMaster: brokerId === 0,
+              inSync: undefined,
+              listedAtMs: nowMs,
             })),
           ]
         : [...group.inSync, ...group.notInSync].map((one) => ({
-            ...{ brokerId: one.brokerId, address: one.brokerAddress, isMaster: one.brokerId === group.masterBrokerId },
-            ...{ inSync: group.inSync.includes(one), listedAtMs: nowMs },
+            brokerId: one.brokerId,
+            address: one.brokerAddress,
+            isMaster: one.brokerId === group.masterBrokerId,
+            inSync: group.inSync.includes(one),
+            listedAtMs: nowMs,
           }));
     if (members.length === 0) return [];
     return {

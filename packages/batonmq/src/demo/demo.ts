@@ -59,8 +59,10 @@ export class Demo {
     await cluster.start();
     const clusterUpMs = Math.round(performance.now() - startMs);
     await cluster.createTopic(TOPIC, QUEUES);
-    const view = (this.view = new LiveView(() => cluster.replicaGroup(), counts));
-    const traffic = (this.traffic = new Traffic(cluster.namesrvAddress, TOPIC, counts, (text) => view.print(text)));
+    const view = new LiveView(() => cluster.replicaGroup(), counts);
+    this.view = view;
+    const traffic = new Traffic(cluster.namesrvAddress, TOPIC, counts, (text) => view.print(text));
+    this.traffic = traffic;
     view.print(`up after ${clusterUpMs} ms`);
     view.start();
     await traffic.start();

@@ -28,10 +28,11 @@ export const embedProgram = (program: Program, host: Host, keys: Keys): Composit
 export function strictProperties(program: Program, host: Host, keys: Keys): Properties {
   const { defaults, config = {}, derived } = keys;
   const duplicate = Object.keys(config).find((key) => key in derived);
-  if (duplicate !== undefined)
+  if (duplicate !== undefined) {
     throw new ClusterError('BAD_OPTION', `config.${duplicate} cannot be set`, {
       hint: 'use the options directory, port, brokerName, nameServers, controllers or controller',
     });
+  }
   const entries = [defaults, config, derived].flatMap((values) => Object.entries(values));
   const map = new Map(entries.filter(([, value]) => value !== undefined).map(([key, value]) => [key, String(value)]));
   const machine = { ...host.machine, cores: availableParallelism() };

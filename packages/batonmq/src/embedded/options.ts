@@ -20,7 +20,10 @@ export interface ServerOptions {
   readonly directory: string;
   /** The IP address to listen on and to advertise. Default `127.0.0.1`, which other machines cannot reach. */
   readonly address?: string;
-  /** Default 9876 for a name server. Default 10911 for a broker, which also uses `port - 2` and `port + 1`. 0 selects a free port. */
+  /**
+   * Default 9876 for a name server. Default 10911 for a broker, which also uses `port - 2` and `port + 1`. 0 selects a
+   * free port.
+   */
   readonly port?: number;
   /** Default: warnings and errors go to standard error. */
   readonly log?: ClientLogger;

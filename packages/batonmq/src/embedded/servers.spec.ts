@@ -20,7 +20,10 @@ it('resolves once the broker is registered with the name server', async () => {
 it('runs the chosen capabilities and the hooks, and reports its role', async () => {
   const onRoleChange = jest.fn();
   await using broker = await startBroker({
-    ...{ directory, port: 0, log: silentLog, onRoleChange },
+    directory,
+    port: 0,
+    log: silentLog,
+    onRoleChange,
     standardCapabilities: [delayLevels],
     sendHooks: [{ name: 'closed', sendMessageBefore: () => ({ reject: 'not today' }) }],
   });

@@ -38,7 +38,8 @@ const REGISTER_TIMEOUT_MS = 10_000;
  * Starts a name server, and optionally a controller. Does not wait for the other controllers.
  * @throws ClusterError BAD_OPTION; ConfigError; HostError ADDRESS_IN_USE
  * @example
- * await using server = await startNameServer({ directory: 'data', controller: { id: 'n0', peers: { n0: '127.0.0.1:9878' } } });
+ * const controller = { id: 'n0', peers: { n0: '127.0.0.1:9878' } };
+ * await using server = await startNameServer({ directory: 'data', controller });
  */
 export async function startNameServer(options: NameServerOptions): Promise<EmbeddedServer> {
   validate(nameServerOptions, options);
@@ -129,8 +130,8 @@ const readiness = (broker: Broker, { startTimeoutMs = 60_000, controllers }: Bro
       const deadlineMs = performance.now() + startTimeoutMs;
       broker.role.current === 'none';
       await delay(READY_POLL_MS)
-    )
-      if (performance.now() > deadlineMs)
+    ) {
+      if (performance.now() > deadlineMs) {
         throw new ClusterError(
           'TIMEOUT',
           `the broker is not ready after ${startTimeoutMs} ms: neither master nor slave yet`,
@@ -138,6 +139,8 @@ const readiness = (broker: Broker, { startTimeoutMs = 60_000, controllers }: Bro
             hint: `check that a majority of the controllers ${controllers} is running`,
           },
         );
+      }
+    }
     // Otherwise a client that starts next finds no route, and cannot check its group and filter.
     await broker.core.registration.registered(REGISTER_TIMEOUT_MS);
   },
@@ -154,7 +157,10 @@ async function start(
   const release = host.keepAlive?.();
   const stopAll = await startAll([{ start: async () => {}, stop: async () => release?.() }, ...components], host.log);
   let stopping: Promise<void> | undefined;
-  const stop = (): Promise<void> => (stopping ??= stopAll());
+  const stop = (): Promise<void> => {
+    stopping ??= stopAll();
+    return stopping;
+  };
   return { address, nameServers, stop, [Symbol.asyncDispose]: stop };
 }
 

@@ -28,10 +28,12 @@ const MANAGED_KEYS: Readonly<Record<string, string | undefined>> = {
  * @throws ClusterError BAD_OPTION for an unknown or managed key; ConfigError for an invalid value
  */
 export function checkBrokerKeys(brokerKeys: Readonly<Record<string, string>>): void {
-  for (const [key, flag] of Object.entries(MANAGED_KEYS))
-    if (key in brokerKeys)
+  for (const [key, flag] of Object.entries(MANAGED_KEYS)) {
+    if (key in brokerKeys) {
       throw new ClusterError('BAD_OPTION', `${key} is set by batonmq up`, {
         hint: flag === undefined ? 'run mqbroker to choose it' : `use ${flag}`,
       });
+    }
+  }
   strictProperties(program, nodeHost(silentLog), { defaults: {}, config: brokerKeys, derived: {} });
 }

@@ -7,8 +7,14 @@ import type { ClusterSettings, DevelopmentCluster } from './development-cluster'
 export function separateProcesses(settings: ClusterSettings, nameServers: number, brokers: number): DevelopmentCluster {
   const { directory, port, listen, advertised, brokerKeys } = settings;
   const cluster = new LocalCluster({
-    ...{ directory, nameServers, brokers, port, proxy: true },
-    ...{ address: advertised, bindAddress: listen, brokerProperties: brokerKeys },
+    directory,
+    nameServers,
+    brokers,
+    port,
+    proxy: true,
+    address: advertised,
+    bindAddress: listen,
+    brokerProperties: brokerKeys,
   });
   let prompt: RestartPrompt | undefined;
   return {

@@ -18,7 +18,10 @@ export function singleProcess(settings: ClusterSettings): DevelopmentCluster {
     process.stderr.write(`starting a name server, a broker and a proxy in one process, in ${directory}\n`);
     const [brokerPort = 0] = await shiftedPorts(port, LISTEN_PORT, 1, [-2, 0, 1]);
     broker = await startBroker({
-      ...{ directory, address: advertised, port: brokerPort, nameServerPort: port ?? 0 },
+      directory,
+      address: advertised,
+      port: brokerPort,
+      nameServerPort: port ?? 0,
       config: { ...BROKER_KEYS, ...bindKeys(listen), ...brokerKeys },
     });
     const [grpcPort = 0] = await shiftedPorts(port, GRPC_PORT, 1, [0, 1]);
@@ -28,7 +31,10 @@ export function singleProcess(settings: ClusterSettings): DevelopmentCluster {
     const grpcEndpoint = joinAddress(advertised, grpcPort);
     const { pid } = process;
     return {
-      ...{ namesrvAddr: broker.nameServers, grpcEndpoint, controllerAddr: undefined, failoverHint: undefined },
+      namesrvAddr: broker.nameServers,
+      grpcEndpoint,
+      controllerAddr: undefined,
+      failoverHint: undefined,
       nodes: [
         { name: 'namesrv-0', kind: 'namesrv', address: broker.nameServers, pid },
         { name: 'broker-a', kind: 'broker', address: broker.address, pid },
@@ -38,7 +44,10 @@ export function singleProcess(settings: ClusterSettings): DevelopmentCluster {
   }
 
   return {
-    start: () => (starting = start()),
+    start: () => {
+      starting = start();
+      return starting;
+    },
     async stop() {
       // The caller of `start` reports its failure.
       await starting?.catch(() => {});

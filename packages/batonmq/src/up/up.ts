@@ -37,8 +37,9 @@ export class Up {
     this.cluster = cluster;
     const addresses = await cluster.start();
     if (options.console) this.webConsole = await serveConsole(addresses, options.port);
-    if (!/^127\.|^::1$/.test(listen))
+    if (!/^127\.|^::1$/.test(listen)) {
       process.stderr.write(`warning: every machine that reaches ${listen} can use and reconfigure this cluster\n`);
+    }
     const consoleUrl = this.webConsole?.url;
     const { failoverHint: _, ...fields } = addresses;
     const json = JSON.stringify({ ...fields, consoleUrl, directory });
@@ -59,7 +60,10 @@ export class Up {
   }
 }
 
-/** Shifts the console's port like all others, and takes a free one if that is in use. It has no login, so it stays on loopback. */
+/**
+ * Shifts the console's port like all others, and takes a free one if that is in use. It has no login, so it stays on
+ * loopback.
+ */
 async function serveConsole(
   { namesrvAddr, controllerAddr, grpcEndpoint }: ClusterAddresses,
   firstPort: number,

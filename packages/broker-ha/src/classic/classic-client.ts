@@ -68,11 +68,12 @@ export class ClassicClient {
         await this.session();
       } catch (error) {
         const { hint } = error as { hint?: string };
-        if (this.logLimiter.due(codeOf(error) ?? 'other'))
+        if (this.logLimiter.due(codeOf(error) ?? 'other')) {
           this.host.log.warn(
             { ha: this.address, error: textOf(error), hint },
             'failed to replicate from the master; retrying',
           );
+        }
       }
       this.transferring = false;
       if (!this.stopped) await this.pause.wait(this.backoff.next());
@@ -134,9 +135,11 @@ export class ClassicClient {
         log.onAppended((written) => written > reported && report(written)),
         host.timers.every(period, () => {
           const now = host.clock.monotonicMs();
-          if (now - this.lastReadMs > options.haHousekeepingInterval)
+          if (now - this.lastReadMs > options.haHousekeepingInterval) {
             connection.destroy(new HaError('HA_PROTOCOL', 'timed out waiting for data from the master'));
-          else if (now - this.lastWriteMs > options.haSendHeartbeatInterval / 2) report(Math.max(reported, 0));
+          } else if (now - this.lastWriteMs > options.haSendHeartbeatInterval / 2) {
+            report(Math.max(reported, 0));
+          }
         }),
       );
       report(log.maxOffset());

@@ -38,7 +38,9 @@ export interface ClassicOptions extends Pick<
   readonly brokerId: number;
   /** The master's HA address (`ip:port`). Default: the one that the name servers return. */
   readonly haMasterAddress?: string | undefined;
-  /** A send waits only for as many brokers as are in sync, and is rejected if those are fewer than `minInSyncReplicas`. */
+  /**
+   * A send waits only for as many brokers as are in sync, and is rejected if those are fewer than `minInSyncReplicas`.
+   */
   readonly enableAutoInSyncReplicas: boolean;
   /** A connected slave is in sync while it lags by less than this. */
   readonly haMaxGapNotInSync: number;
@@ -77,7 +79,8 @@ export class ClassicReplication implements ReplicaGroup {
     remoting: Pick<RemotingClient, 'invoke'>,
   ) {
     checkLog(log);
-    const options = (this.options = withDefaults(given, defaultsOf(part(brokerConfig, 'roles', ROLE_KEYS))));
+    const options = withDefaults(given, defaultsOf(part(brokerConfig, 'roles', ROLE_KEYS)));
+    this.options = options;
     const { brokerRole, brokerId } = options;
     if (this.isSlave && brokerId <= 0) {
       throw new HaError('HA_ROLE', `brokerRole=${brokerRole} with brokerId=${brokerId}`, {
@@ -117,10 +120,11 @@ export class ClassicReplication implements ReplicaGroup {
    */
   async start(): Promise<void> {
     const { listener, host, log, options } = this;
-    if (listener === undefined)
+    if (listener === undefined) {
       throw new HaError('HA_NO_LISTENER', 'no role listener is set', {
         hint: 'set a RoleListener before calling start()',
       });
+    }
     listener.identified?.(this.ownId);
     if (this.isSlave) {
       this.notifySlaveRole();
@@ -218,8 +222,9 @@ export class ClassicReplication implements ReplicaGroup {
   }
 
   exchangeHaInfo(_request: RemotingCommand): Response {
-    if (this.isSlave)
+    if (this.isSlave) {
       return { code: ResponseCode.SUCCESS, header: Requests.ExchangeBrokerHaInfo.header.encode({ haTls: true }) };
+    }
     const { haServerAddr: masterHaAddress, brokerAddr: masterAddress } = this.options;
     const header = { masterHaAddress, masterAddress, masterFlushOffset: this.log.maxOffset(), haTls: true };
     return { code: ResponseCode.SUCCESS, header: Requests.ExchangeBrokerHaInfo.header.encode(header) };

@@ -110,9 +110,11 @@ export class ClassicServer implements Lifecycle {
     for (const slave of [...this.connections]) {
       const silentMs = now - slave.lastReadMs;
       const timeoutMs = slave.ack < 0 ? FIRST_REPORT_TIMEOUT_MS : this.options.haHousekeepingInterval;
-      if (silentMs > timeoutMs)
+      if (silentMs > timeoutMs) {
         slave.close(new HaError('HA_PROTOCOL', `no data received from ${slave.remote} for ${Math.round(silentMs)} ms`));
-      else if (now - slave.lastWriteMs > this.options.haSendHeartbeatInterval / 2) slave.heartbeat();
+      } else if (now - slave.lastWriteMs > this.options.haSendHeartbeatInterval / 2) {
+        slave.heartbeat();
+      }
     }
   }
 

@@ -45,7 +45,8 @@ export class ClassicSlave {
       isNeeded: () => context.isNeeded(this),
       sendChunk: (end) => this.sendChunk(end),
     });
-    this.lastReadMs = this.lastWriteMs = context.host.clock.monotonicMs();
+    this.lastWriteMs = context.host.clock.monotonicMs();
+    this.lastReadMs = this.lastWriteMs;
   }
 
   open(): void {
@@ -81,8 +82,9 @@ export class ClassicSlave {
   }
 
   private onReport(offset: number): void {
-    if (this.ack < 0) this.next = this.startFor(offset);
-    else if (offset < 0 || offset > this.next) {
+    if (this.ack < 0) {
+      this.next = this.startFor(offset);
+    } else if (offset < 0 || offset > this.next) {
       throw new HaError('HA_PROTOCOL', `a slave reported ${offset}, above the ${this.next} that it was sent`);
     }
     const first = this.ack < 0;

@@ -41,8 +41,9 @@ export class ClassicReportReader {
     if (whole > 0) {
       // The last complete report starts either in the buffered remainder or in `bytes`.
       const start = whole - REPORT_BYTES - this.count;
-      if (start >= 0) last = readInt64(bytes, start);
-      else {
+      if (start >= 0) {
+        last = readInt64(bytes, start);
+      } else {
         bytes.copy(this.partial, this.count, 0, REPORT_BYTES - this.count);
         last = readInt64(this.partial, 0);
       }

@@ -23,7 +23,9 @@ const CALL_TIMEOUT_MS = 3000;
 /** Per attempt, so that a hung leader does not use up the whole deadline. */
 const TRY_TIMEOUT_MS = 1500;
 const RETRY_MS = 50;
-/** While the leader does not respond, the other controllers are asked at this interval whether they have replaced it. */
+/**
+ * While the leader does not respond, the other controllers are asked at this interval whether they have replaced it.
+ */
 const SUCCESSOR_POLL_MS = 250;
 
 /** Sends requests to the controller leader. Rediscovers it after CONTROLLER_NOT_LEADER or a lost connection. */
@@ -139,8 +141,9 @@ export class ControllerClient {
 
   /** The next request reconnects. @param last sent first on each open connection */
   closeConnections(last?: OutgoingRequest): void {
-    for (const address of new Set([...this.heartbeatTargets(), ...this.known.candidates]))
+    for (const address of new Set([...this.heartbeatTargets(), ...this.known.candidates])) {
       this.remoting.closeAddress(address, last);
+    }
   }
 
   private heartbeatTargets(): readonly string[] {
@@ -153,7 +156,9 @@ export class ControllerClient {
    */
   findLeader(): Promise<string | undefined> {
     if (this.options.fetchControllerAddrByDnsLookup === true) void this.resolveName();
-    this.finding ??= this.queryAll().finally(() => (this.finding = undefined));
+    this.finding ??= this.queryAll().finally(() => {
+      this.finding = undefined;
+    });
     return this.finding;
   }
 
@@ -196,8 +201,11 @@ export class ControllerClient {
           known.needsSharedAddress = false;
           this.setLeader(address);
           finish();
-        } else if (leader && leader !== this.suspect) named = leader;
-        else if (leader && !queried.has(leader)) void this.recheckSuspect(leader);
+        } else if (leader && leader !== this.suspect) {
+          named = leader;
+        } else if (leader && !queried.has(leader)) {
+          void this.recheckSuspect(leader);
+        }
       };
       const isAwaited = (address: string): boolean =>
         !known.needsSharedAddress || (sharedLeader === undefined && known.isShared(address));
@@ -245,8 +253,9 @@ export class ControllerClient {
   private async invoke(address: string, request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand> {
     const now = this.host.clock.monotonicMs();
     const pendingSince = this.pendingSinceMs.get(address);
-    if (pendingSince === undefined) this.pendingSinceMs.set(address, now);
-    else if (now - pendingSince > this.options.silenceMs) {
+    if (pendingSince === undefined) {
+      this.pendingSinceMs.set(address, now);
+    } else if (now - pendingSince > this.options.silenceMs) {
       this.pendingSinceMs.set(address, now);
       this.remoting.closeAddress(address);
     }

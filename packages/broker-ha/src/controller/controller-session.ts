@@ -152,8 +152,8 @@ export class ControllerSession {
   }
 
   /**
-   * Requests an election for this broker, or responds to its election. A Java controller ignores `response`, and names the
-   * same master and epoch (controller.md 5.1: 2011).
+   * Requests an election for this broker, or responds to its election. A Java controller ignores `response`, and names
+   * the same master and epoch (controller.md 5.1: 2011).
    */
   async requestElection(response?: ElectionResponse): Promise<RoleAssignment | undefined> {
     if (this.suspended) return undefined;
@@ -233,8 +233,9 @@ export class ControllerSession {
     const sentMs = this.now();
     const response = await this.controller.call(replicaInfoRequest(this.options));
     if (response.code === ResponseCode.CONTROLLER_BROKER_METADATA_NOT_EXIST) return this.join();
-    if (response.code !== ResponseCode.SUCCESS)
+    if (response.code !== ResponseCode.SUCCESS) {
       return this.logFailure('read', `${response.code} ${response.remark ?? ''}`);
+    }
     this.contact(sentMs);
     this.extensions = Requests.ControllerGetReplicaInfo.response.header.of(response);
     this.ports.assignment(assignmentOf(response), sentMs);

@@ -39,14 +39,16 @@ export class IdentityFile {
    */
   read(): Identity | undefined {
     if (this.host.files.stat(this.path) === undefined) return undefined;
-    const [own, copy] = [this.fields(this.path, 3), this.copy()];
+    const own = this.fields(this.path, 3);
+    const copy = this.copy();
     const isValid = own !== undefined && identityOf(own) !== undefined;
     // With the same id, the names are damaged: no edit of them keeps the id valid at the controller.
     const fields = isValid && own[2] !== copy?.[2] ? own : copy;
-    if (copy !== undefined && fields !== undefined && fields[2] !== copy[2])
+    if (copy !== undefined && fields !== undefined && fields[2] !== copy[2]) {
       throw new HaError('HA_IDENTITY_MISMATCH', `${this.path} has the id ${fields[2]}, but its .bak has ${copy[2]}`, {
         hint: 'correct the file; if it is right (see mqadmin getSyncStateSet), delete the .bak',
       });
+    }
     return fields === undefined ? undefined : identityOf(fields);
   }
 
@@ -60,8 +62,9 @@ export class IdentityFile {
   /** Stores the granted identity and its copy durably, unless they are there already. @throws HostError */
   write({ clusterName, brokerName, id }: Identity): void {
     const text = `${clusterName}#${brokerName}#${id}`;
-    if (this.copy()?.join('#') !== text)
+    if (this.copy()?.join('#') !== text) {
       this.replace(this.copyFile.path, this.copyFile.encode([clusterName, brokerName, String(id)]));
+    }
     if (this.fields(this.path, 3)?.join('#') !== text) this.replace(this.path, text);
   }
 

@@ -1,7 +1,10 @@
 import { textOf, type Host } from '@batonmq/host';
 import { acknowledgedEnd, type ReplicaLog } from '../replica-log';
 
-/** The heartbeat fields that tell the controllers how far this replica's log can be trusted (docs/replication.md, "Reports"). */
+/**
+ * The heartbeat fields that tell the controllers how far this replica's log can be trusted (docs/replication.md,
+ * "Reports").
+ */
 export interface LogReport {
   /** End of the last message that this replica knows to be acknowledged. */
   readonly acknowledgedOffset?: number | undefined;
@@ -13,7 +16,10 @@ export interface LogReport {
   readonly isDamaged?: true | undefined;
 }
 
-/** Tracks what has happened to the log between the start of this process and the first time that it is known to be current. */
+/**
+ * Tracks what has happened to the log between the start of this process and the first time that it is known to be
+ * current.
+ */
 export class LogReporter {
   private isCurrent = false;
   private hasLostTail = false;

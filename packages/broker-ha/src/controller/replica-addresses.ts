@@ -53,8 +53,12 @@ export class ReplicaAddresses {
     if (this.dueMs - now > BURST * PERIOD_MS) return Promise.resolve();
     this.dueMs = Math.max(this.dueMs, now) + PERIOD_MS;
     this.reading = this.read().then(
-      () => (this.reading = undefined),
-      () => (this.reading = undefined),
+      () => {
+        this.reading = undefined;
+      },
+      () => {
+        this.reading = undefined;
+      },
     );
     return this.reading;
   }

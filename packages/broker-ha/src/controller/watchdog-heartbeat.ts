@@ -35,8 +35,9 @@ export class WatchdogHeartbeat {
     const request = Requests.BrokerWatchdogHeartbeat.request({ clusterName, brokerName, brokerId });
     const probeAll = (): void => {
       const controllers = this.controllers();
-      for (const address of this.supportingControllers)
+      for (const address of this.supportingControllers) {
         if (!controllers.includes(address)) this.supportingControllers.delete(address);
+      }
       for (const address of controllers) void this.probe(address, request);
     };
     probeAll();

@@ -11,7 +11,10 @@ export function promisesCopies(rule: Pick<AckRule, 'allAckInSyncStateSet' | 'inS
   return rule.allAckInSyncStateSet || rule.inSyncReplicas > 1;
 }
 
-/** Whether a set of this size rejects sends under a rule that promises copies, so that those who leave it can stay eligible. */
+/**
+ * Whether a set of this size rejects sends under a rule that promises copies, so that those who leave it can stay
+ * eligible.
+ */
 export function mayHoldConfirmOffset(rule: AckRule, size: number): boolean {
   return promisesCopies(rule) && size < rule.minInSyncReplicas;
 }

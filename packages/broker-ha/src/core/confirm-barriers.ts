@@ -22,7 +22,9 @@ export class ConfirmBarriers {
     while ((this.ranges[0]?.end ?? Infinity) <= replicatedToAll) this.ranges.shift()?.done?.('ok');
   }
 
-  /** Shortens and fails the ranges whose bytes a failed write has discarded, so that they do not block later messages. */
+  /**
+   * Shortens and fails the ranges whose bytes a failed write has discarded, so that they do not block later messages.
+   */
   truncate(logEnd: number): void {
     if ((this.ranges.at(-1)?.end ?? 0) <= logEnd) return;
     for (const range of this.ranges.filter(({ end }) => end > logEnd)) {

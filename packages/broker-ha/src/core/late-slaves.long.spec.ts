@@ -49,8 +49,9 @@ class Group {
   private step(): void {
     const { set, nowMs } = this;
     if (nowMs % this.writeEveryMs < this.burst * STEP_MS) this.write();
-    for (const { id, offset, atMs } of this.acks)
+    for (const { id, offset, atMs } of this.acks) {
       if (atMs <= nowMs && offset > set.ackOf(id)) set.report(id, id, offset, nowMs);
+    }
     this.acks = this.acks.filter(({ atMs }) => atMs > nowMs);
     const proposal = nowMs % CHECK_MS === 0 || set.hasCandidates ? set.takeProposal(nowMs) : undefined;
     if (proposal === undefined) return;

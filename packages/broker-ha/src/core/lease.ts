@@ -34,9 +34,9 @@ const WITHDRAW_AFTER_MS = 5000;
  * Decides whether a master may acknowledge messages that some members of its SyncStateSet lack (docs/replication.md,
  * "Fencing"). Performs no I/O.
  *
- * The controllers may have elected any member without this master's knowledge. The master therefore acknowledges without a
- * member only while its last contact with the controllers is too recent for that. Afterwards it waits for all members: a
- * successor would be among them, and would have stopped acknowledging.
+ * The controllers may have elected any member without this master's knowledge. The master therefore acknowledges
+ * without a member only while its last contact with the controllers is too recent for that. Afterwards it waits for all
+ * members: a successor would be among them, and would have stopped acknowledging.
  *
  * The one exception gives up this protection for RocketMQ's availability, under settings that promise no second copy.
  */
@@ -51,14 +51,17 @@ export class Lease {
 
   constructor(private readonly options: LeaseOptions) {}
 
-  /** Whether the master continues although it reaches neither the controllers nor every member, and may have been replaced. */
+  /**
+   * Whether the master continues although it reaches neither the controllers nor every member, and may have been
+   * replaced.
+   */
   get isContinuing(): boolean {
     return this.continues;
   }
 
   /**
-   * Whether the owner should ask the other replicas for their epochs, and pass the result to `probed`. A member that has
-   * been elected falls silent just like one that has failed.
+   * Whether the owner should ask the other replicas for their epochs, and pass the result to `probed`. A member that
+   * has been elected falls silent just like one that has failed.
    */
   get needsProbe(): boolean {
     return this.wantsToContinue && this.checksWithoutLease > CHECKS_BEFORE_PROBING && !this.hasSuccessor;
@@ -95,7 +98,10 @@ export class Lease {
     this.continues &&= !hasLaterEpoch;
   }
 
-  /** Whether acknowledgements, and what consumers see, must wait for every member whatever the acknowledgement rule allows. */
+  /**
+   * Whether acknowledgements, and what consumers see, must wait for every member whatever the acknowledgement rule
+   * allows.
+   */
   needsAllMembers(msSinceContact: number): boolean {
     return !this.continues && !this.isValid(msSinceContact);
   }

@@ -10,7 +10,10 @@ export interface RoleAssignment {
   readonly hasEligibleReplicas?: boolean | undefined;
 }
 
-/** An elected broker's response to its election: it has synced its log and will serve, or it has not served and never will. */
+/**
+ * An elected broker's response to its election: it has synced its log and will serve, or it has not served and never
+ * will.
+ */
 export type ElectionResponse =
   | {
       readonly confirmedEpoch: number;

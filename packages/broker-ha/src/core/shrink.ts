@@ -33,8 +33,8 @@ export function memberVerdict(member: Replica, rule: ShrinkRule): MemberVerdict 
 }
 
 /**
- * The size below which only RocketMQ's rules shrink the set: a closed connection, or haMaxTimeSlaveNotCatchup. Evicting the
- * slave with the second copy any sooner would leave no successor if the master failed next.
+ * The size below which only RocketMQ's rules shrink the set: a closed connection, or haMaxTimeSlaveNotCatchup. Evicting
+ * the slave with the second copy any sooner would leave no successor if the master failed next.
  */
 export const membersToKeep = (rule: AckRule): number => Math.max(2, requiredMembers(rule));
 

@@ -79,11 +79,12 @@ export const LOST_PROPOSAL_MS = 10_000;
  * and the joining candidates. With allAck, acks and the confirm offset wait for all of them, so any possible successor
  * has every acknowledged message (`expand-window`).
  *
- * With `inSyncReplicas` = k, elections rely on k members of the controller's set having every acknowledged message. Acks
- * of leaving members therefore do not count, and a set is proposed only when it has k copies.
+ * With `inSyncReplicas` = k, elections rely on k members of the controller's set having every acknowledged message.
+ * Acks of leaving members therefore do not count, and a set is proposed only when it has k copies.
  *
- * A set that falls below `minInSyncReplicas` accepts no sends, so the members that left it keep every confirmed message and
- * can still succeed the master. The master holds its confirm offset for as long as the controller lists them as eligible.
+ * A set that falls below `minInSyncReplicas` accepts no sends, so the members that left it keep every confirmed message
+ * and can still succeed the master. The master holds its confirm offset for as long as the controller lists them as
+ * eligible.
  *
  * Invariants: the master is in the local set. The confirm offset never decreases within an epoch, and never advances
  * beyond the written log or what a clean election can lose under the ack rule.
@@ -365,7 +366,10 @@ export class SyncStateSet {
 
   private replicaOf(id: number, nowMs: number): Replica {
     let replica = this.replicas.get(id);
-    if (replica === undefined) this.replicas.set(id, (replica = new Replica(id, nowMs)));
+    if (replica === undefined) {
+      replica = new Replica(id, nowMs);
+      this.replicas.set(id, replica);
+    }
     return replica;
   }
 
@@ -436,7 +440,9 @@ export class SyncStateSet {
     if (this.localIds.length >= options.minInSyncReplicas) this.acked = Math.max(this.acked, acked);
   }
 
-  /** The members whose acks the rule counts. Without allAck, those that are in every set that the controller may have. */
+  /**
+   * The members whose acks the rule counts. Without allAck, those that are in every set that the controller may have.
+   */
   private countedIds(): readonly number[] {
     if (this.options.allAckInSyncStateSet) return this.inForce;
     if (this.leaving.length === 0 && this.proposedOut.size === 0) return this.localIds;

@@ -4,8 +4,8 @@ import type { EpochEntry } from './epoch-entry';
  * The epochs sent in the handshake: the recorded ones, preceded by the empty epochs that the first one has replaced.
  *
  * A master that is elected twice without a write in between records only the later epoch. Slaves still need the earlier
- * ones. A Java slave that has seen only an empty epoch needs a matching entry. A slave whose log predates controller mode
- * needs epoch 1, which marks the end of the records without an epoch.
+ * ones. A Java slave that has seen only an empty epoch needs a matching entry. A slave whose log predates controller
+ * mode needs epoch 1, which marks the end of the records without an epoch.
  *
  * The earlier epochs are known to be empty if the first recorded one starts at offset 0, or after the start of the log.
  * Otherwise they may have been deleted together with old files.

@@ -56,7 +56,8 @@ function preControllerConsistency(
   master: readonly EpochEntry[],
   ownMin: number,
 ): Consistency | undefined {
-  const [mine, theirs] = [own[0], master[0]];
+  const mine = own[0];
+  const theirs = master[0];
   if (mine === undefined || mine.startOffset <= ownMin || !theirs?.startOffset) return undefined;
   if (mine.epoch !== 1 && theirs.epoch !== 1) return undefined;
   return { point: Math.min(mine.startOffset, theirs.startOffset), epoch: -1 };

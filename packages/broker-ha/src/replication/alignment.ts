@@ -39,8 +39,8 @@ export function alignWith(master: HandshakeResponse, own: OwnHistory): Consisten
     const text = `no common epoch: own ${show(own.epochs)} up to ${own.maxOffset}, master's ${show(master.epochs)}`;
     throw new HaError('HA_NO_COMMON_EPOCH', text, { hint: SET_STORE_ASIDE });
   }
-  // This replica may hold the last copy of what it confirmed, so it gives that up only for a loss that the controller has
-  // recorded. Discarding the whole log always needs the operator's permission.
+  // This replica may hold the last copy of what it confirmed, so it gives that up only for a loss that the controller
+  // has recorded. Discarding the whole log always needs the operator's permission.
   const isGuaranteed = own.confirmIsGuaranteed && ownLast >= (own.lossyEpoch ?? -1);
   const broken = found.point < own.confirmOffset && (isGuaranteed || found.point === 0);
   if (broken && !own.mayTruncateConfirmed) {

@@ -24,7 +24,12 @@ it('pushes the HA address only to unconnected slaves, for a limited time', async
   const connected = [3];
   const addressPusher = new HaAddressPusher(
     new RemotingClient(host),
-    { others, refresh: async () => void (ids = [2, 3]) },
+    {
+      others,
+      refresh: async () => {
+        ids = [2, 3];
+      },
+    },
     own,
     {
       selfId: () => 1,

@@ -31,7 +31,8 @@ export class HaAddressPusher {
   /** Call for each master epoch. @param master the scope of the master role */
   begin(master: Scope): void {
     this.scope?.end();
-    const scope = (this.scope = master.child('a new master'));
+    const scope = master.child('a new master');
+    this.scope = scope;
     scope.timers.after(DURATION_MS, () => scope.end());
     scope.timers.every(PERIOD_MS, () => scope.spawn('push the HA address', () => this.push(scope)));
   }

@@ -141,7 +141,8 @@ export class HaClient {
     this.masterConfirm = 0;
     this.followedSinceMs = this.host.clock.monotonicMs();
     this.backoff.reset();
-    const scope = (this.scope = new Scope(this.host, `a slave of ${master.address}`));
+    const scope = new Scope(this.host, `a slave of ${master.address}`);
+    this.scope = scope;
     scope.spawn('replicate', () => this.run(scope));
   }
 
@@ -239,7 +240,8 @@ export class HaClient {
       onTransfer: () => this.onTransfer(master),
       onCaughtUp: () => this.ports.onCaughtUp(),
       onTruncated: (point, { epoch, end }) => {
-        const [bytes, confirmedBytes] = [Math.max(0, end - point), Math.max(0, Math.min(end, promisedEnd) - point)];
+        const bytes = Math.max(0, end - point);
+        const confirmedBytes = Math.max(0, Math.min(end, promisedEnd) - point);
         if (epoch > 0 && epoch < master.epoch) this.ports.onTruncated({ epoch, bytes, confirmedBytes });
       },
       onPacket: ({ confirmOffset, offset, bodyBytes }) => {
@@ -261,7 +263,8 @@ export class HaClient {
   }
 
   private requireDiscardable({ logStart: masterStart = 0, historyId: masterHistory }: HaInfo, commonEnd: number): void {
-    const [ownHistory, mayBeMember] = [this.ports.historyId(), this.ports.mayBeMember()];
+    const ownHistory = this.ports.historyId();
+    const mayBeMember = this.ports.mayBeMember();
     requireDiscardable({ commonEnd, masterStart, ownHistory, masterHistory, mayBeMember });
   }
 
@@ -278,15 +281,19 @@ export class HaClient {
   private maySkipOldFiles(master: HaInfo | undefined): boolean {
     const { syncFromLastFile, asyncLearner } = this.options;
     if (!syncFromLastFile || asyncLearner || master?.sendsHeldLog === true) return syncFromLastFile;
-    if (this.log.minOffset() < 0 && this.logLimiter.due('syncFromLastFile'))
+    if (this.log.minOffset() < 0 && this.logLimiter.due('syncFromLastFile')) {
       this.host.log.warn(
         { master: this.master?.address },
         'copying the whole log despite syncFromLastFile: this master would omit pending messages',
       );
+    }
     return false;
   }
 
-  /** An election by heartbeats, as with a Java broker or controller, keeps what all members have, but not what only k have. */
+  /**
+   * An election by heartbeats, as with a Java broker or controller, keeps what all members have, but not what only k
+   * have.
+   */
   private isConfirmGuaranteed(): boolean {
     const { allAckInSyncStateSet, inSyncReplicas } = this.options;
     return allAckInSyncStateSet || (inSyncReplicas > 1 && this.ports.elections().comparesLogs === true);
@@ -350,8 +357,9 @@ export class HaClient {
     const ownConfirmed = confirmed < point ? this.log.checksumBefore(confirmed) : undefined;
     return this.ports.fetchChecksum(address, point).then(async (theirs) => {
       if (theirs === undefined || theirs === own) return point;
-      if (ownConfirmed !== undefined && ownConfirmed === (await this.ports.fetchChecksum(address, confirmed)))
+      if (ownConfirmed !== undefined && ownConfirmed === (await this.ports.fetchChecksum(address, confirmed))) {
         return confirmed;
+      }
       throw new HaError('HA_FOREIGN_HISTORY', `the epochs are equal up to ${point}, but the records there differ`, {
         hint: 'one of the two stores is damaged or from another installation; if the master is right, move this one away',
       });

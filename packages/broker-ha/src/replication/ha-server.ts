@@ -208,9 +208,11 @@ export class HaServer implements Lifecycle {
     if (!link.admitted && !this.logLimiter.due(codeOf(reason) ?? 'other')) return;
     const { hint } = reason as { hint?: string };
     const fields = { slave: link.slaveId, peer: link.remote, error: textOf(reason), hint };
-    if (codeOf(reason) !== 'HA_LOG_EXPIRED') this.host.log.info(fields, 'a slave connection closed');
-    else if (!link.admitted || this.logLimiter.due(`expired ${link.slaveId}`))
+    if (codeOf(reason) !== 'HA_LOG_EXPIRED') {
+      this.host.log.info(fields, 'a slave connection closed');
+    } else if (!link.admitted || this.logLimiter.due(`expired ${link.slaveId}`)) {
       this.host.log.warn(fields, 'a slave is behind the retained log and cannot catch up');
+    }
   }
 
   private makeContext(): LinkContext {

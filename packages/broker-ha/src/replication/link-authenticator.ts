@@ -61,15 +61,17 @@ export class LinkAuthenticator {
   }
 
   /**
-   * A slave also echoes the proofs for connections that forge its id, so each probe during the life of a link raises its limit.
+   * A slave also echoes the proofs for connections that forge its id, so each probe during the life of a link raises
+   * its limit.
    * @throws HaError HA_PROTOCOL above the limit
    */
   countInput(link: SlaveLink, bytes: number): void {
     const input = this.input.get(link);
     if (input === undefined) return;
     input.bytes += bytes;
-    if (input.bytes > MAX_UNVERIFIED_BYTES + (this.startedProbes - input.earlierProbes) * REPORT_BYTES)
+    if (input.bytes > MAX_UNVERIFIED_BYTES + (this.startedProbes - input.earlierProbes) * REPORT_BYTES) {
       throw new HaError('HA_PROTOCOL', `${link.remote} sent ${input.bytes} bytes before its identity was verified`);
+    }
   }
 
   async check(link: SlaveLink): Promise<void> {
@@ -83,9 +85,11 @@ export class LinkAuthenticator {
     if (result === 'mute' && this.isTrusted(link.remote)) {
       link.keepsEmptyEpochs = false;
       this.accept(link);
-    } else if (result === 'shown')
+    } else if (result === 'shown') {
       this.host.timers.after(HANDSHAKE_TIMEOUT_MS, () => this.proofs.has(link) && this.reject(link, 'denied'));
-    else this.reject(link, result);
+    } else {
+      this.reject(link, result);
+    }
   }
 
   /** Accepts `link` if the proof was issued for it, or rejects the link it was issued for. Ignores unknown proofs. */

@@ -11,7 +11,8 @@ it.each([
   const due: (() => void)[] = [];
   const host = { clock, network, timers: { ...timers, endOfTick: (task: () => void) => void due.push(task) } };
   const flowControl = { haFlowControlEnable: false, maxHaTransferByteInSecond: 1 };
-  let [next, written] = [0, 1 << 30];
+  let next = 0;
+  let written = 1 << 30;
   const sendChunk = (end: number): number => {
     const bytes = end - next;
     next = end;

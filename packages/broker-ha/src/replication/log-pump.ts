@@ -5,7 +5,10 @@ import { CatchUpLimit, type FlowControlOptions } from './catch-up-limit';
 const HIGH_WATER_BYTES = 2 * 1024 * 1024;
 /** Per-slave limit, so that a slave that is catching up does not delay the others. */
 const MAX_BYTES_PER_TICK = 4 * 1024 * 1024;
-/** What a slave that sends do not depend on gets at a time, besides new writes. Every request waits while it is read and verified. */
+/**
+ * What a slave that sends do not depend on gets at a time, besides new writes. Every request waits while it is read and
+ * verified.
+ */
 const BACKLOG_STEP_BYTES = 128 * 1024;
 /** Further unsent writes, as after a stall of the slave, count as backlog. */
 const MAX_NEW_BYTES = 64 * 1024 * 1024;

@@ -22,7 +22,9 @@ export interface MasterLinkOptions {
    * @throws HaError to reject this master
    */
   align(response: HandshakeResponse): { point: number; epoch: number };
-  /** Resolves to the truncation point that the records allow, at most `point`. Rejects with HaError if there is none. */
+  /**
+   * Resolves to the truncation point that the records allow, at most `point`. Rejects with HaError if there is none.
+   */
   compareContent(point: number): Promise<number> | undefined;
   /** Called when the transfer starts. */
   onTransfer(): void;
@@ -67,9 +69,12 @@ export class MasterLink {
     private readonly options: MasterLinkOptions,
   ) {
     this.rate = new Rate(host.clock);
-    this.lastReadMs = this.lastWriteMs = host.clock.monotonicMs();
+    this.lastWriteMs = host.clock.monotonicMs();
+    this.lastReadMs = this.lastWriteMs;
     this.written = log.maxOffset();
-    this.done = new Promise((resolve) => (this.settle = resolve));
+    this.done = new Promise((resolve) => {
+      this.settle = resolve;
+    });
     this.reader = new MasterMessageReader({
       response: (response) => this.onResponse(response),
       packet: (header) => this.onPacket(header),
@@ -185,8 +190,8 @@ export class MasterLink {
   }
 
   /**
-   * Records the packet's epoch before its bytes. A Java master labels the last packet of an epoch with the next one; that
-   * is recorded when the log has reached it: the file never reaches beyond the log.
+   * Records the packet's epoch before its bytes. A Java master labels the last packet of an epoch with the next one;
+   * that is recorded when the log has reached it: the file never reaches beyond the log.
    */
   private recordEpoch(header: PacketHeader, end: number): void {
     const { epoch, epochStart } = header;
@@ -208,7 +213,9 @@ export class MasterLink {
     if (this.durableEnd() > this.reported) this.report();
   }
 
-  /** A SYNC_FLUSH replica does not report a power loss, so it must not acknowledge anything that one could take from it. */
+  /**
+   * A SYNC_FLUSH replica does not report a power loss, so it must not acknowledge anything that one could take from it.
+   */
   private durableEnd(): number {
     return Math.min(this.written, this.log.durableOffset?.() ?? Infinity);
   }

@@ -12,8 +12,8 @@ interface OwnLog {
 }
 
 /**
- * The brokers whose epochs show that their log equals this one up to `end`. Their role does not matter: a damaged master
- * may need replicas that left the SyncStateSet, and a slave's master may have diverged from it. Never throws.
+ * The brokers whose epochs show that their log equals this one up to `end`. Their role does not matter: a damaged
+ * master may need replicas that left the SyncStateSet, and a slave's master may have diverged from it. Never throws.
  */
 export async function matchingReplicas(
   remoting: Pick<RemotingClient, 'invoke'>,

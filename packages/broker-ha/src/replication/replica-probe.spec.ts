@@ -12,7 +12,9 @@ describe('replica probe', () => {
         isStale
           ? Promise.reject(new RemotingError('REQUEST_TIMEOUT', 'no response'))
           : Promise.resolve({ code: 0, extFields: { linkProven: 'true' } } as never),
-      closeIfIdle: (address) => void (isStale &&= address !== ADDRESS),
+      closeIfIdle: (address) => {
+        isStale &&= address !== ADDRESS;
+      },
     };
     const probe = new ReplicaProbe(remoting, replicaAddresses, () => 3);
     expect(await probe.verify(1, 42)).toBe('silent');

@@ -83,7 +83,8 @@ export class SlaveLink {
       isNeeded: () => context.isNeeded(this),
       sendChunk: (end) => this.sendChunk(end),
     });
-    this.lastReadMs = this.lastWriteMs = context.host.clock.monotonicMs();
+    this.lastWriteMs = context.host.clock.monotonicMs();
+    this.lastReadMs = this.lastWriteMs;
   }
 
   open(): void {

@@ -4,12 +4,12 @@ import type { RoleAssignment } from '../core/role-machine';
 import { OncePerMinute } from '../replication/once-per-minute';
 
 /**
- * The last role assignment that this replica received. With it, a restarted slave finds its master while no controller is
- * reachable.
+ * The last role assignment that this replica received. With it, a restarted slave finds its master while no controller
+ * is reachable.
  *
- * An election relies on a replica's report that it has stopped acknowledging earlier masters. That must still hold after a
- * restart, so the replica reports an epoch only once this file durably names no earlier master. A missing or torn file names
- * none, which is always safe.
+ * An election relies on a replica's report that it has stopped acknowledging earlier masters. That must still hold
+ * after a restart, so the replica reports an epoch only once this file durably names no earlier master. A missing or
+ * torn file names none, which is always safe.
  */
 export class AssignmentFile {
   private durable = 0;
@@ -53,15 +53,17 @@ export class AssignmentFile {
       // On a full disk, removing the file is the only write that may succeed.
       await this.write({ epoch, masterId, masterAddress }).catch(() => this.remove());
       const hasGrown = epoch > this.durable;
-      [this.saved, this.durable] = [line, epoch];
+      this.saved = line;
+      this.durable = epoch;
       return hasGrown;
     });
     const settled = done.catch((error: unknown) => {
-      if (this.logLimiter.due('save'))
+      if (this.logLimiter.due('save')) {
         this.host.log.warn(
           { path: this.path, error: textOf(error) },
           'cannot save the role assignment; elections cannot count this replica',
         );
+      }
       return false;
     });
     this.writing = settled.then(() => {});

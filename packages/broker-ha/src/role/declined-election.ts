@@ -8,8 +8,8 @@ interface Declined {
 
 /**
  * The last election that this broker gave up. An elected broker confirms its whole log before
- * it serves. If it gives up instead, only `offset`, its earlier confirm offset, is guaranteed to be in its successor's log.
- * The record is obsolete once the log's last epoch is another one.
+ * it serves. If it gives up instead, only `offset`, its earlier confirm offset, is guaranteed to be in its successor's
+ * log. The record is obsolete once the log's last epoch is another one.
  */
 export class DeclinedElection {
   private record: Declined | undefined;

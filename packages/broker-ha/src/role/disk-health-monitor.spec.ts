@@ -15,8 +15,12 @@ it('waits longer for the disk after each step-down, and less again after a perio
       diskWaitMs,
       isMaster: () => true,
       isReplaceable: () => true,
-      suspendHeartbeats: () => (isSuspended = true),
-      resumeHeartbeats: () => (isSuspended = false),
+      suspendHeartbeats: () => {
+        isSuspended = true;
+      },
+      resumeHeartbeats: () => {
+        isSuspended = false;
+      },
     },
   ).start();
   const secondsToStepDown = async (quietMs: number): Promise<number> => {

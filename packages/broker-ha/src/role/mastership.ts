@@ -274,7 +274,10 @@ export class Mastership implements SlaveListener {
 
   private readonly hasTimedOutMember = (): boolean => this.set.hasSilentMember(this.now(), this.options.slaveTimeout);
 
-  /** The offset beyond which nothing may be acknowledged or shown to consumers, whatever the ack rule allows. See `Lease`. */
+  /**
+   * The offset beyond which nothing may be acknowledged or shown to consumers, whatever the ack rule allows. See
+   * `Lease`.
+   */
   private fenceOffset(): number {
     if (this.options.allAckInSyncStateSet) return Infinity;
     return this.lease.needsAllMembers(this.msSinceContact()) ? this.set.replicatedToAll() : Infinity;
@@ -312,8 +315,9 @@ export class Mastership implements SlaveListener {
   private settle(): void {
     if (this.scope.hasEnded) return;
     const { ackedOffset, confirmOffset: safe, written } = this.set;
-    if (ackedOffset > safe || safe > written)
+    if (ackedOffset > safe || safe > written) {
       this.host.halt(`expected acknowledged <= confirmed <= written, found ${ackedOffset}, ${safe}, ${written}`);
+    }
     if (this.barriers.limit !== Infinity) {
       this.barriers.truncate(this.log.maxOffset());
       this.barriers.release(this.set.replicatedToAll());
@@ -348,7 +352,9 @@ export class Mastership implements SlaveListener {
     if (this.syncing) return;
     this.syncing = true;
     this.scope.spawn('sync the log; acknowledgements are delayed', async () => {
-      await this.makeDurable().finally(() => (this.syncing = false));
+      await this.makeDurable().finally(() => {
+        this.syncing = false;
+      });
       this.settle();
     });
   }

@@ -113,8 +113,9 @@ export class RoleChanger {
       return;
     }
     if (decision.kind === 'ignore') {
-      if (decision.because === 'contradiction')
+      if (decision.because === 'contradiction') {
         this.logFailure('contradiction', assignment, 'two masters in one epoch');
+      }
       return;
     }
     this.fenceFor(assignment);
@@ -150,7 +151,9 @@ export class RoleChanger {
     void this.deps.assignments.save(this.latest).then((hasGrown) => hasGrown && !this.stopped && this.deps.report());
   }
 
-  /** Continues with the assignment in a response to this broker's own request, unless a newer one was offered meanwhile. */
+  /**
+   * Continues with the assignment in a response to this broker's own request, unless a newer one was offered meanwhile.
+   */
   private continueWith(assignment: RoleAssignment): void {
     if (this.next !== undefined) return;
     this.fenceFor(assignment);
@@ -163,7 +166,8 @@ export class RoleChanger {
       const assignment = this.next;
       this.next = undefined;
       this.target = assignment;
-      const attempt = (this.attempt = new Scope(this.host, `changing the role for epoch ${assignment.epoch}`));
+      const attempt = new Scope(this.host, `changing the role for epoch ${assignment.epoch}`);
+      this.attempt = attempt;
       try {
         await this.execute(assignment, attempt);
         this.backoff.reset();
@@ -231,8 +235,9 @@ export class RoleChanger {
 
   /** Ends the attempt unless the controller's response `now` still names this broker in the assigned epoch. */
   private requireOwn({ epoch }: RoleAssignment, now: RoleAssignment | undefined, attempt: Scope): RoleAssignment {
-    if (now === undefined || now.epoch < epoch)
+    if (now === undefined || now.epoch < epoch) {
       throw new HaError('HA_CONTROLLER', `epoch ${epoch} could not be confirmed`);
+    }
     if (now.epoch > epoch || now.masterId !== this.selfId) {
       this.continueWith(now);
       attempt.end();
@@ -302,11 +307,15 @@ export class RoleChanger {
   }
 
   private beginMastership(): Mastership {
-    if (this.current !== undefined || this.deps.client.transferring)
+    if (this.current !== undefined || this.deps.client.transferring) {
       this.host.halt('a master role began before the previous role had ended');
+    }
     const scope = new Scope(this.host, 'master');
-    scope.onEnd(() => (this.current = undefined));
-    return (this.current = this.deps.createMastership(scope));
+    scope.onEnd(() => {
+      this.current = undefined;
+    });
+    this.current = this.deps.createMastership(scope);
+    return this.current;
   }
 
   /** Synchronous after the confirmation, so that nothing is appended between reading the log end and the new epoch. */
@@ -386,8 +395,9 @@ export class RoleChanger {
 
   private setRole(role: OwnRole): void {
     if (role.epoch < this.role.epoch) this.host.halt(`the master epoch fell from ${this.role.epoch} to ${role.epoch}`);
-    if ((role.role === 'master') !== (this.current !== undefined))
+    if ((role.role === 'master') !== (this.current !== undefined)) {
       this.host.halt(`the role is ${role.role}, but the master role has ${this.current ? 'not ' : ''}ended`);
+    }
     this.role = role;
     const { masterId, masterAddress, epoch } = role;
     this.host.log.info({ role: role.role, epoch, masterId, masterAddress, id: this.selfId }, 'role changed');

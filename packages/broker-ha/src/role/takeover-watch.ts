@@ -3,8 +3,8 @@ import { Backoff } from '@batonmq/host/internals';
 
 const CHECK_INTERVAL_MS = 250;
 /**
- * At first as long as the controller waits for a confirmation. The limit doubles after each election given up, so that a
- * takeover that is only slow succeeds in the end.
+ * At first as long as the controller waits for a confirmation. The limit doubles after each election given up, so that
+ * a takeover that is only slow succeeds in the end.
  */
 const LIMIT_MS = { min: 5000, max: 80_000 };
 
@@ -48,7 +48,8 @@ export class TakeoverWatch {
     let response: T | undefined;
     this.controllerCalls++;
     try {
-      return (response = await call);
+      response = await call;
+      return response;
     } finally {
       this.controllerCalls--;
       if (response === undefined) this.idleMs = 0;

@@ -151,7 +151,9 @@ describe('fragmentation', () => {
     const reader = new MasterMessageReader({
       response: () => {},
       packet: () => {},
-      body: (_, piece) => (bytes += piece.length),
+      body: (_, piece) => {
+        bytes += piece.length;
+      },
     });
     const header = { bodyBytes: MAX_BODY_BYTES, offset: 0, epoch: 1, epochStart: 0, confirmOffset: 0 };
     reader.push(encodePacketHeader(header));

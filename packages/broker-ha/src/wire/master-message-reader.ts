@@ -72,8 +72,9 @@ export class MasterMessageReader {
       if (size < 0 || size > MAX_PACKET_BODY) throw new HaError('HA_PROTOCOL', `the master sent a packet of ${size} B`);
       return PACKET_HEADER_BYTES;
     }
-    if (state !== HaState.HANDSHAKE)
+    if (state !== HaState.HANDSHAKE) {
       throw new HaError('HA_PROTOCOL', `the master sent state ${state}, expected 1 or 2`);
+    }
     if (size < 0 || size > MAX_RESPONSE_BODY || size % EPOCH_ENTRY_BYTES !== 0) {
       throw new HaError('HA_PROTOCOL', `the master sent ${size} B of epoch entries`);
     }

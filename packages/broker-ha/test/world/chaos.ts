@@ -72,14 +72,20 @@ export class Chaos {
       () => group.world.heal(),
       () => group.world.heal(),
       () => any.machine.freeze(this.random() * 4000),
-      () => (this.loseRate = this.random() < 0.5 ? 0 : this.random()),
+      () => {
+        this.loseRate = this.random() < 0.5 ? 0 : this.random();
+      },
       () =>
         group.state.masterId !== undefined && this.faults.resets && void group.controller.crown(group.state.masterId),
-      () => (group.controller.notify = this.random() < 0.7),
+      () => {
+        group.controller.notify = this.random() < 0.7;
+      },
       () => this.faults.resets && this.restartController(),
       () => this.faults.resets && this.forceElection(),
       () => this.faults.resets && this.forceElection(),
-      () => (this.faultOnSetChange = this.faults.resets),
+      () => {
+        this.faultOnSetChange = this.faults.resets;
+      },
       () => this.receiveUntrustedPeer(),
     ];
     this.pick(kinds)();
@@ -191,7 +197,8 @@ export class Chaos {
     }
     if (present.size !== first?.length) fail('a message is in the log twice');
     for (let i = 1; i < acks.length; i++) {
-      const [before, ack] = [acks[i - 1], acks[i]];
+      const before = acks[i - 1];
+      const ack = acks[i];
       if (before !== undefined && ack !== undefined && ack.epoch < before.epoch) {
         fail(`${ack.by} acknowledged in epoch ${ack.epoch} after ${before.by} in ${before.epoch}`);
       }

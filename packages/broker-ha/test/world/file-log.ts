@@ -96,7 +96,8 @@ export class FileLog implements ReplicaLog {
   append(offset: number, bytes: Buffer): void {
     if (this.empty) {
       this.base = offset;
-      this.end = this.written = offset;
+      this.end = offset;
+      this.written = offset;
     }
     if (offset !== this.end) throw new Error(`append at ${offset}, end is ${this.end}`);
     this.add(bytes);
@@ -105,7 +106,8 @@ export class FileLog implements ReplicaLog {
   async truncate(offset: number): Promise<void> {
     if (!this.isBoundary(offset)) throw new Error(`NOT_A_MESSAGE_BOUNDARY ${offset}`);
     this.truncations.push(offset);
-    this.end = this.written = offset;
+    this.end = offset;
+    this.written = offset;
     this.confirm = Math.min(this.confirm, offset);
     this.file.truncateSync(offset - this.base);
     this.onTruncate();
@@ -152,7 +154,8 @@ export class FileLog implements ReplicaLog {
   checksumBefore(offset: number): number | undefined {
     const bounds = [this.base, ...this.recordEnds()];
     const at = bounds.findLastIndex((start) => start < offset);
-    const [start, end] = [bounds[at], bounds[at + 1]];
+    const start = bounds[at];
+    const end = bounds[at + 1];
     if (start === undefined || end === undefined) return undefined;
     return this.host.checksums.crc32(this.bytes.subarray(start - this.base, end - this.base));
   }

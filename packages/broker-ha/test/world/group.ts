@@ -70,7 +70,8 @@ export class Replica {
 
   async boot(): Promise<void> {
     this.booted++;
-    const host = (this.host = this.machine.boot());
+    const host = this.machine.boot();
+    this.host = host;
     this.writableEpoch = 0;
     this.log = new FileLog(host, '/store');
     const { address } = this.machine;

@@ -87,7 +87,8 @@ export class ScriptedController {
     }
     const pool = designated === undefined ? candidates : candidates.filter((id) => id === designated);
     pool.sort((a, b) => {
-      const [x, y] = [this.live.get(a) as Live, this.live.get(b) as Live];
+      const x = this.live.get(a) as Live;
+      const y = this.live.get(b) as Live;
       return y.epoch - x.epoch || y.maxOffset - x.maxOffset || a - b;
     });
     if (pool[0] !== undefined) return this.crown(pool[0]);
@@ -178,8 +179,9 @@ export class ScriptedController {
       case RequestCode.CONTROLLER_APPLY_BROKER_ID: {
         const { appliedBrokerId, registerCheckCode } = Requests.ControllerApplyBrokerId.header.decode(fields);
         const known = state.members.get(appliedBrokerId);
-        if (known !== undefined && known.checkCode !== registerCheckCode)
+        if (known !== undefined && known.checkCode !== registerCheckCode) {
           return { code: ResponseCode.CONTROLLER_BROKER_ID_INVALID };
+        }
         const address = registerCheckCode.split(';')[0] as string;
         if (known === undefined) state.members.set(appliedBrokerId, { address, checkCode: registerCheckCode });
         return { code: 0 };
@@ -227,11 +229,13 @@ export class ScriptedController {
     if (same) return { code: ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED };
     if (masterBrokerId !== state.masterId) return { code: ResponseCode.CONTROLLER_INVALID_MASTER };
     if (masterEpoch !== state.masterEpoch) return { code: ResponseCode.CONTROLLER_FENCED_MASTER_EPOCH };
-    if (params.syncStateSetEpoch !== state.setEpoch)
+    if (params.syncStateSetEpoch !== state.setEpoch) {
       return { code: ResponseCode.CONTROLLER_FENCED_SYNC_STATE_SET_EPOCH };
+    }
     if (!params.syncStateSet.every((id) => this.alive(id))) return { code: ResponseCode.CONTROLLER_BROKER_NOT_ALIVE };
-    if (!params.syncStateSet.includes(state.masterId as number))
+    if (!params.syncStateSet.includes(state.masterId as number)) {
       return { code: ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED };
+    }
     state.set = [...params.syncStateSet];
     state.setEpoch++;
     this.host.log.info({ set: state.set, setEpoch: state.setEpoch }, 'set altered');

@@ -40,8 +40,9 @@ export const cursorAt = (next: number): Cursor => ({ next, leases: [], popTime: 
 const MAX_POP_TIME_LEAD_MS = 100;
 
 /**
- * The pop time of the next batches of these cursors. It does not count on from one that a wrong clock has left: a former
- * master would have given the same value to a batch that the failover lost, and its acks would apply to other messages.
+ * The pop time of the next batches of these cursors. It does not count on from one that a wrong clock has left: a
+ * former master would have given the same value to a batch that the failover lost, and its acks would apply to other
+ * messages.
  */
 export const nextPopTime = (cursors: readonly Cursor[], nowMs: number): number =>
   Math.max(nowMs, ...cursors.map(({ popTime }) => (popTime - nowMs < MAX_POP_TIME_LEAD_MS ? popTime + 1 : 0)));
@@ -92,8 +93,8 @@ export function endBatch(cursor: Cursor, attemptId: string | undefined): Cursor 
 }
 
 /**
- * How many messages from the committed offset the next batch may have, after {@link endBatch}. A message that has failed is
- * delivered alone, so that it does not use up the attempts of those behind it.
+ * How many messages from the committed offset the next batch may have, after {@link endBatch}. A message that has
+ * failed is delivered alone, so that it does not use up the attempts of those behind it.
  */
 export function batchLimit({ leases }: Cursor): number {
   const [first] = leases;
@@ -135,7 +136,9 @@ export const acknowledge = (cursor: Cursor, offset: number): Cursor =>
     cursor.leases.filter((one) => one.offset !== offset),
   );
 
-/** Changes the invisible time of one message. It does not undo a suspension, because proxies renew all that they hold. */
+/**
+ * Changes the invisible time of one message. It does not undo a suspension, because proxies renew all that they hold.
+ */
 export function hide(cursor: Cursor, offset: number, nowMs: number, invisibleMs: number): Cursor {
   const change = (one: Lease): Lease =>
     one.offset === offset && one.state === 'delivered' ? { ...one, untilMs: nowMs + invisibleMs } : one;

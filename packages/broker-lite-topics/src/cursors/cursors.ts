@@ -22,8 +22,8 @@ export interface Position extends Bounds {
 }
 
 /**
- * The cursors of all groups, on the master. A cursor that is older than every message of its lite topic says nothing about
- * them, so the group starts at the first. That one rule covers new groups, expiry, deleted parents and retention.
+ * The cursors of all groups, on the master. A cursor that is older than every message of its lite topic says nothing
+ * about them, so the group starts at the first. That one rule covers new groups, expiry, deleted parents and retention.
  */
 export class Cursors {
   constructor(

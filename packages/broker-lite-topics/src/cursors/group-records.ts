@@ -23,13 +23,14 @@ export function parseCursorQueueName(name: string): { parent: string; group: str
 /** @throws RequestRejected INVALID_PARAMETER if the names do not fit into the name of an LMQ */
 export function checkNameLengths(group: BoundGroup): void {
   const excess = cursorQueueName(group, '').length + MAX_LITE_TOPIC_LENGTH - MAX_LMQ_NAME;
-  if (excess > 0)
+  if (excess > 0) {
     throw invalid(`the names ${group.name} and ${group.parent} are together ${excess} characters too long`);
+  }
 }
 
 /**
- * One value per group and lite topic, in the commit log. Each change is a record in an LMQ of its own, whose last record is the
- * value. Every replica therefore has the values, and a new master loads only those that it is asked for.
+ * One value per group and lite topic, in the commit log. Each change is a record in an LMQ of its own, whose last
+ * record is the value. Every replica therefore has the values, and a new master loads only those that it is asked for.
  */
 export class GroupRecords {
   /** A response that depends on a value must wait until the log is replicated up to here. */
@@ -69,8 +70,9 @@ export class GroupRecords {
   /** Call before a `set` that may be the first. @throws RequestRejected SYSTEM_BUSY if it is, and `user` has no room */
   charge(group: BoundGroup, liteTopic: string, user: string | undefined): void {
     const lmq = cursorQueueName(group, liteTopic);
-    if (!this.cache.has(lmq) && this.core.store.maxOffsetInQueue(lmq, 0) === 0)
+    if (!this.cache.has(lmq) && this.core.store.maxOffsetInQueue(lmq, 0) === 0) {
       this.core.limits.chargeLmq(user, cursorQueueName(group, ''), lmq);
+    }
   }
 
   /** Call when an LMQ was deleted. */

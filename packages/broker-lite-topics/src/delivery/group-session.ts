@@ -63,8 +63,8 @@ const RESUME_SCAN_MS = 500;
 const NOBODY: ReadonlySet<LiteClient> = new Set();
 
 /**
- * The consumers of one lite group on the master, and which of them to notify of what. Only in memory: clients send their
- * subscriptions to the next master, which finds everything else in the cursors.
+ * The consumers of one lite group on the master, and which of them to notify of what. Only in memory: clients send
+ * their subscriptions to the next master, which finds everything else in the cursors.
  */
 export class GroupSession {
   readonly clients = new ChurnMap<string, LiteClient>();
@@ -189,8 +189,9 @@ export class GroupSession {
   block(liteTopic: string, forMs: number, attemptId?: string): void {
     this.unblock(liteTopic);
     this.blocked.set(liteTopic, { cancel: this.host.timers.after(forMs, () => this.recheck(liteTopic)), attemptId });
-    if (attemptId !== undefined)
+    if (attemptId !== undefined) {
       this.byAttempt.set(attemptId, (this.byAttempt.get(attemptId) ?? new ChurnSet<string>()).add(liteTopic));
+    }
   }
 
   /** The blocked lite topics whose batches went to the pop with this id. */

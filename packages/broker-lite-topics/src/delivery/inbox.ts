@@ -13,8 +13,8 @@ export interface Waiter {
 }
 
 /**
- * The lite topics that may have work for a consumer, and its suspended requests. An entry is only a reason to look at the cursor,
- * so a superfluous one is harmless. It is removed only by looking.
+ * The lite topics that may have work for a consumer, and its suspended requests. An entry is only a reason to look at
+ * the cursor, so a superfluous one is harmless. It is removed only by looking.
  */
 export class Inbox {
   readonly candidates = new ChurnSet<string>();

@@ -8,7 +8,12 @@ import { MasterState } from './master-state';
 function subscribed(count: number) {
   const due: (() => void)[] = [];
   const work = { ms: 0 };
-  const timers = { after: (_: number, task: () => void) => (due.push(task), () => {}) };
+  const timers = {
+    after: (_: number, task: () => void) => {
+      due.push(task);
+      return () => {};
+    },
+  };
   const core = {
     host: { limits: silentLimits(), clock: { monotonicMs: () => work.ms }, timers },
     store: { log: { maxOffset: () => 0 } },
@@ -20,7 +25,10 @@ function subscribed(count: number) {
     session.subscribe(client, 'l');
     client.inbox.waiters.set(id, { retry: () => ++work.ms > 0, end() {} });
   }
-  const tick = (): number => (due.splice(0).forEach((task) => task()), work.ms);
+  const tick = (): number => {
+    due.splice(0).forEach((task) => task());
+    return work.ms;
+  };
   return { state, session, work, tick, arrive: () => state.arrived(liteQueueName('P', 'l')) };
 }
 
@@ -40,7 +48,15 @@ it('merges the arrivals that do not fit in a tick', () => {
 it('answers many requests of one client over several ticks', () => {
   const { session, work, tick, arrive } = subscribed(1);
   const { waiters } = session.clients.get('c0')!.inbox;
-  for (let id = 0; id < 20; id++) waiters.set(id, { retry: () => (work.ms++, waiters.delete(id)), end() {} });
+  for (let id = 0; id < 20; id++) {
+    waiters.set(id, {
+      retry: () => {
+        work.ms++;
+        return waiters.delete(id);
+      },
+      end() {},
+    });
+  }
   arrive();
   expect([tick(), tick(), tick()]).toEqual([8, 16, 20]);
 });

@@ -15,7 +15,10 @@ import { WildcardScan } from './wildcard-scan';
 /** Client and attempt ids are stored in cursors. */
 export const MAX_ID_LENGTH = 256;
 
-/** Everything that lasts for one period as master. It starts empty, so a failover does not depend on the number of lite topics. */
+/**
+ * Everything that lasts for one period as master. It starts empty, so a failover does not depend on the number of lite
+ * topics.
+ */
 export class MasterState {
   readonly cursors: Cursors;
   readonly totals: Totals = { clients: 0, subscriptions: 0 };
@@ -26,7 +29,10 @@ export class MasterState {
   private readonly inheritedEnd: number;
   /** One message can wake any number of groups and clients. Users take turns, or parent topics if there is no user. */
   private readonly slices: TimeSlices;
-  /** For what wildcard groups have found. It is separate, so that a backlog leaves room for its user's polls and heartbeats. */
+  /**
+   * For what wildcard groups have found. It is separate, so that a backlog leaves room for its user's polls and
+   * heartbeats.
+   */
   private readonly backlogs: Pool;
 
   constructor(
@@ -64,11 +70,15 @@ export class MasterState {
     return parent === undefined ? this.sessions.values() : (this.byParent.get(parent) ?? []);
   }
 
-  /** Returns the session of a group with its current attributes, creating it if needed. @throws RequestRejected; HostError */
+  /**
+   * Returns the session of a group with its current attributes, creating it if needed.
+   * @throws RequestRejected; HostError
+   */
   open(group: BoundGroup): GroupSession {
     const known = this.sessions.get(group.name);
-    if (known?.group.parent === group.parent && known.group.isWildcard === group.isWildcard)
+    if (known?.group.parent === group.parent && known.group.isWildcard === group.isWildcard) {
       return Object.assign(known, { group });
+    }
     if (known !== undefined) this.closeSession(known);
     checkNameLengths(group);
     const scan = group.isWildcard ? new WildcardScan(this.core, this.records, group, this.backlogs) : undefined;
@@ -83,8 +93,9 @@ export class MasterState {
 
   /** @throws RequestRejected INVALID_PARAMETER, SYSTEM_BUSY */
   join(session: GroupSession, clientId: string, peer: Peer, payer: Payer): LiteClient {
-    if (clientId === '' || clientId.length > MAX_ID_LENGTH)
+    if (clientId === '' || clientId.length > MAX_ID_LENGTH) {
       throw invalid(`a client id has 1 to ${MAX_ID_LENGTH} characters, not ${clientId.length}`);
+    }
     return session.join(clientId, peer, payer);
   }
 
@@ -107,8 +118,9 @@ export class MasterState {
 
   removeSilentClients(): void {
     const limitMs = this.core.host.clock.monotonicMs() - this.settings.liteSubscriptionCheckTimeoutMills;
-    for (const session of this.sessions.values())
+    for (const session of this.sessions.values()) {
       for (const client of session.clients.values()) if (client.seenMs < limitMs) session.leave(client);
+    }
     this.closeSessions(({ clients }) => clients.size === 0);
   }
 

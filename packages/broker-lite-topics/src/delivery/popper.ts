@@ -52,7 +52,10 @@ export interface Popped {
 export class Popper {
   constructor(private readonly core: Pick<BrokerCore, 'host' | 'queues'>) {}
 
-  /** Leases up to `maxCount` messages. @throws RequestRejected SYSTEM_BUSY if there are some, but none could be leased */
+  /**
+   * Leases up to `maxCount` messages.
+   * @throws RequestRejected SYSTEM_BUSY if there are some, but none could be leased
+   */
   pop(call: PopCall): Popped {
     const { state, session, client, attemptId, invisibleMs } = call;
     const nowMs = this.core.host.clock.wallMs();
@@ -116,7 +119,9 @@ export class Popper {
     const openCount = session.scan?.openCount;
     for (const liteTopic of scanned ?? []) session.arrived(liteTopic);
     const found: Found[] = [];
-    let [count, bytes, examined] = [0, 0, 0];
+    let count = 0;
+    let bytes = 0;
+    let examined = 0;
     for (const liteTopic of candidates) {
       if (count >= call.maxCount || bytes >= MAX_RESPONSE_BYTES || examined++ >= MAX_EXAMINED) break;
       candidates.delete(liteTopic);
@@ -170,13 +175,14 @@ export class Popper {
       return { record, offset: lmqOffsetOf(decodeMessage(record).properties, queue) ?? -1 };
     });
     const wanted = all.filter(({ offset }) => offset >= from && offset < from + limit);
-    if (wanted.length > 0)
+    if (wanted.length > 0) {
       return {
         liteTopic,
         cursor,
         records: wanted.map(({ record }) => record),
         offsets: wanted.map(({ offset }) => offset),
       };
+    }
     // The store has skipped messages that are expired or corrupt.
     const next = Math.min(read.nextBeginOffset, from + limit);
     if (next > from) state.cursors.set(group, liteTopic, skipBelow(cursor, next), client.payer);
@@ -186,7 +192,8 @@ export class Popper {
 
 function recordsIn(bytes: Buffer): Buffer[] {
   const records: Buffer[] = [];
-  for (let at = 0; at < bytes.length; at += bytes.readInt32BE(at))
+  for (let at = 0; at < bytes.length; at += bytes.readInt32BE(at)) {
     records.push(bytes.subarray(at, at + bytes.readInt32BE(at)));
+  }
   return records;
 }

@@ -25,7 +25,9 @@ it('saves a position only for queues with messages, from which the next master f
   const records = {
     charge: jest.fn(),
     get: () => value && { value, logEnd: 1 },
-    set: (...args: unknown[]) => (value = args[2]),
+    set: (...args: unknown[]) => {
+      value = args[2];
+    },
   };
   const newScan = () => new WildcardScan(core as never, records as never, { parent: 'P' } as never, budget);
   const namesOf = (scan: WildcardScan) => Array.from({ length: 9 }, () => scan.advance(consumer) ?? []).flat();
@@ -43,7 +45,12 @@ describe('with 1,000 lite topics and memory for about 100 per user', () => {
 
   function fixture() {
     const due = new Set<() => void>();
-    const timers = { after: (_: number, task: () => void) => (due.add(task), () => due.delete(task)) };
+    const timers = {
+      after: (_: number, task: () => void) => {
+        due.add(task);
+        return () => due.delete(task);
+      },
+    };
     const core = {
       host: {
         clock: { monotonicMs: () => 0, wallMs: () => 0 },

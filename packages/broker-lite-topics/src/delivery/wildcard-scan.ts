@@ -35,8 +35,8 @@ interface Consumer {
 }
 
 /**
- * Finds the lite topics that have work for a wildcard group by reading the parent's own queues, which list every message.
- * A new master continues at the oldest unfinished one, however many lite topics there are.
+ * Finds the lite topics that have work for a wildcard group by reading the parent's own queues, which list every
+ * message. A new master continues at the oldest unfinished one, however many lite topics there are.
  */
 export class WildcardScan {
   /** Whether the last read stopped at a lite topic for which there was no memory. */
@@ -63,13 +63,17 @@ export class WildcardScan {
     this.saved = JSON.stringify(this.offsets);
   }
 
-  /** Reads some messages of the next queue that has any. @returns their lite topics; undefined if it made no progress */
+  /**
+   * Reads some messages of the next queue that has any.
+   * @returns their lite topics; undefined if it made no progress
+   */
   advance(consumer: Consumer): string[] | undefined {
     // Lite topics expire with the local log, so the scan does not read the archive.
     const { store, topics } = this.core;
     const { parent } = this.group;
     const { readQueueNums = 0, writeQueueNums = 0 } = topics.get(parent) ?? {};
-    const length = (this.width = Math.max(readQueueNums, writeQueueNums, this.width));
+    const length = Math.max(readQueueNums, writeQueueNums, this.width);
+    this.width = length;
     const openBefore = this.open.size;
     for (let tried = 0; tried < length && this.open.size < MAX_OPEN; tried++) {
       const queueId = this.nextQueue++ % length;

@@ -5,7 +5,10 @@ import { acknowledge, blockedMs, hide, standingOf, suspend, type Cursor } from '
 import type { LiteService } from '../lite-service';
 import { invalid } from '../topics/catalog';
 
-/** ACK_MESSAGE and CHANGE_MESSAGE_INVISIBLETIME with a lite topic (news-5.5.md 3.6). A successful one survives a failover. */
+/**
+ * ACK_MESSAGE and CHANGE_MESSAGE_INVISIBLETIME with a lite topic (news-5.5.md 3.6). A successful one survives a
+ * failover.
+ */
 export class AckRequests {
   constructor(private readonly service: LiteService) {}
 
@@ -35,20 +38,23 @@ export class AckRequests {
     const { state } = this.service.requireMaster();
     const group = state.catalog.requireGroup(consumerGroup, topic);
     const handle = parsePopHandle(extraInfo);
-    if (queueId !== 0 || handle?.reviveQueueId !== ORDERED)
+    if (queueId !== 0 || handle?.reviveQueueId !== ORDERED) {
       throw invalid(`"${extraInfo.slice(0, 100)}" is not the receipt handle of a lite topic`);
+    }
     const { cursor, end } = state.cursors.get(group, liteTopic);
-    if (offset < 0 || offset >= end)
+    if (offset < 0 || offset >= end) {
       throw new RequestRejected(
         ResponseCode.NO_MESSAGE,
         `offset is illegal: ${offset}, but ${liteTopic} ends at ${end}`,
       );
+    }
     const standing = standingOf(cursor, offset, handle.popTime);
-    if (standing === 'unknown')
+    if (standing === 'unknown') {
       throw new RequestRejected(
         ResponseCode.MESSAGE_ILLEGAL,
         `offset is illegal: ${offset} is not in the popped batch`,
       );
+    }
     if (standing === 'leased') {
       const changed = apply(cursor);
       state.cursors.set(group, liteTopic, changed);

@@ -12,7 +12,8 @@ it('charges queries that wait for a route, and lists the subscribers in a later 
   jest.spyOn(Routes.prototype, 'of').mockRejectedValue(new Error('no name server'));
   const host = new World({ seed: 1 }).machine('broker').boot();
   const endOfTick = jest.spyOn(host.timers, 'endOfTick');
-  const [requests, sessionsOf] = [new RequestRouter(), jest.fn(() => [])];
+  const requests = new RequestRouter();
+  const sessionsOf = jest.fn(() => []);
   routeAdminRequests({
     core: { requests, host, topics: { onDeleted() {} }, tenants: new Tenants({ ...host, limits: silentLimits(0) }) },
     catalog: { requireParent() {}, bounds: () => ({ first: 0, end: 0 }) },

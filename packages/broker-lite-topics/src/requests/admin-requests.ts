@@ -110,7 +110,10 @@ function routeGroupRequests(service: LiteService): void {
     return reply(
       {},
       {
-        ...{ parentTopic, group, clientId, lastConsumeTime: 0 },
+        parentTopic,
+        group,
+        clientId,
+        lastConsumeTime: 0,
         lastAccessTime:
           client === undefined ? 0 : Math.round(host.clock.wallMs() - host.clock.monotonicMs() + client.seenMs),
         liteTopicCount: client?.liteTopics.size ?? -1,
@@ -124,11 +127,12 @@ function routeGroupRequests(service: LiteService): void {
     const group = catalog.requireGroup(name);
     // Binding a group to a topic requires no permission on that topic.
     const readParent = commandOf(Requests.GetParentTopicInfo.request({ topic: group.parent }));
-    if (core.tenants.access?.alsoAllows(request, peer.remote, readParent) === false)
+    if (core.tenants.access?.alsoAllows(request, peer.remote, readParent) === false) {
       throw new RequestRejected(
         ResponseCode.NO_PERMISSION,
         `the lag of ${name} also requires Get on Topic:${group.parent}`,
       );
+    }
     const batonClients = [...(state.sessionOf(name)?.clients.keys() ?? [])].slice(0, MAX_LISTED_CLIENTS);
     const common = { group: name, parentTopic: group.parent, batonClients };
     if (!liteTopic) {
@@ -143,7 +147,9 @@ function routeGroupRequests(service: LiteService): void {
     return reply(
       {},
       {
-        ...{ ...common, liteTopic, batonMeasuredAt: host.clock.wallMs() },
+        ...common,
+        liteTopic,
+        batonMeasuredAt: host.clock.wallMs(),
         totalLagCount: end - consumerOffset,
         earliestUnconsumedTimestamp: timeAt(consumerOffset),
         liteTopicOffsetWrapper: { brokerOffset: end, consumerOffset, lastTimestamp: timeAt(consumerOffset - 1) },

@@ -61,11 +61,13 @@ export class PopRequests {
 
   readonly pop = ({ header, request, peer }: Incoming<typeof PopLiteMessage>): Response | undefined => {
     const { maxMsgNum: maxCount, invisibleTime: invisibleMs } = header;
-    if (maxCount < 1 || maxCount > MAX_COUNT)
+    if (maxCount < 1 || maxCount > MAX_COUNT) {
       throw invalid(`maxMsgNum must be from 1 to ${MAX_COUNT}, not ${maxCount}`);
+    }
     if (invisibleMs < 0) throw invalid(`invisibleTime must not be negative, found ${invisibleMs}`);
-    if ((header.attemptId?.length ?? 0) > MAX_ID_LENGTH)
+    if ((header.attemptId?.length ?? 0) > MAX_ID_LENGTH) {
       throw invalid(`attemptId is longer than ${MAX_ID_LENGTH} characters`);
+    }
     const attemptId = currentAttempt(this.consumer(header, request, peer).client, header.attemptId || undefined);
     const attempt = (call: PopCall): boolean => {
       if (header.hasSubscriptions && !call.client.isComplete) {
@@ -90,7 +92,9 @@ export class PopRequests {
 
   readonly notify = ({ header, request, peer, reply }: Incoming<typeof Requests.Notification>): Response | undefined =>
     this.poll({
-      ...{ request, peer, header },
+      request,
+      peer,
+      header,
       call: () => ({ ...this.consumer(header, request, peer), maxCount: 1, invisibleMs: 0, attemptId: undefined }),
       attempt: (call) => {
         const hasMsg = this.popper.hasMessages(call);
@@ -116,8 +120,9 @@ export class PopRequests {
     const { bornTime, pollTime } = poll.header;
     const nowMs = core.host.clock.wallMs();
     const waitMs = Math.min(bornTime || nowMs, nowMs) + pollTime - nowMs;
-    if (waitMs < -LATE_MS)
+    if (waitMs < -LATE_MS) {
       throw new RequestRejected(ResponseCode.POLLING_TIMEOUT, `the request arrived ${-waitMs} ms too late`);
+    }
     const call = poll.call();
     const { session, client, attemptId } = call;
     // The caller has given up the earlier request with this id, and has not received its messages.
@@ -126,8 +131,9 @@ export class PopRequests {
     if (poll.attempt(call)) return undefined;
     if (waitMs <= EARLY_MS) return poll.empty;
     const payer = core.tenants.payerOf(poll.request);
-    if (this.suspended >= settings.maxPopPollingSize)
+    if (this.suspended >= settings.maxPopPollingSize) {
       return { ...poll.full, remark: core.host.limits.reached('maxPopPollingSize', payer.user, TOO_MANY) };
+    }
     const reservation = payer.tryReserve(entryBytes(poll.request));
     if (reservation === undefined) return { ...poll.full, remark: `[LIMIT memory.state] ${TOO_MANY}` };
     this.suspend(poll, call, core.tenants.waitMs(waitMs - EARLY_MS), reservation);
@@ -150,7 +156,8 @@ export class PopRequests {
       reservation.release();
       inbox.waiters.delete(key);
       this.suspended -= 1;
-      return (isOver = true);
+      isOver = true;
+      return true;
     };
     const end = (): void => void (finish() && peer.respond(request, poll.empty));
     const retry = (): boolean => {

@@ -4,7 +4,10 @@ import type { LiteService } from '../lite-service';
 
 const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 
-/** Reads a lite topic without consuming it: PULL_MESSAGE and SEARCH_OFFSET_BY_TIMESTAMP with a lite topic (news-5.5.md 3.1). */
+/**
+ * Reads a lite topic without consuming it: PULL_MESSAGE and SEARCH_OFFSET_BY_TIMESTAMP with a lite topic
+ * (news-5.5.md 3.1).
+ */
 export class ReadRequests {
   constructor(private readonly service: LiteService) {}
 
@@ -18,8 +21,9 @@ export class ReadRequests {
     const at = (nextBeginOffset: number): Response =>
       reply({ suggestWhichBrokerId: 0, nextBeginOffset, minOffset: first, maxOffset: end });
     if (queueOffset === end) return { ...at(end), code: ResponseCode.PULL_NOT_FOUND };
-    if (queueOffset < first || queueOffset > end)
+    if (queueOffset < first || queueOffset > end) {
       return { ...at(queueOffset < first ? first : end), code: ResponseCode.PULL_OFFSET_MOVED };
+    }
     const { chunks, count, nextBeginOffset, status } = core.queues.getMessages(
       queue,
       0,

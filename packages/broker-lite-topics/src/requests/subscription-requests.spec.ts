@@ -5,13 +5,24 @@ import { SubscriptionRequests } from './subscription-requests';
 function applying(action: string) {
   const ticks: string[][] = [[]];
   const peer = {};
-  const timers = { endOfTick: (task: () => void) => (ticks.push([]), task()) };
+  const timers = {
+    endOfTick: (task: () => void) => {
+      ticks.push([]);
+      return task();
+    },
+  };
   const payer = new Pool(silentLimits(), 'memory.state', Infinity).payer('tenant');
   const client = { liteTopics: new Set(), payer, peer, id: 'c' };
   const state = {
     join: () => client,
     totals: { subscriptions: 0 },
-    cursors: { get: (_group: unknown, name: string) => (ticks.at(-1)?.push(name), { cursor: {} }), set: jest.fn() },
+    cursors: {
+      get: (_group: unknown, name: string) => {
+        ticks.at(-1)?.push(name);
+        return { cursor: {} };
+      },
+      set: jest.fn(),
+    },
     confirmed: jest.fn(),
   };
   const session = {

@@ -41,8 +41,9 @@ export class SubscriptionRequests {
     reply,
   }: Incoming<typeof Requests.LiteSubscriptionCtl>): Promise<Response> => {
     if (body.subscriptionSet.length === 0) throw illegal('the request has no subscriptions');
-    if (body.subscriptionSet.length > MAX_ENTRIES)
+    if (body.subscriptionSet.length > MAX_ENTRIES) {
       throw illegal(`the request has ${body.subscriptionSet.length} entries, at most ${MAX_ENTRIES} are allowed`);
+    }
     const { core, settings } = this.service;
     const count = body.subscriptionSet.reduce(
       (sum, one) => sum + Math.max(one.liteTopicSet.length, one.batonForeignSet?.length ?? 0),
@@ -76,8 +77,9 @@ export class SubscriptionRequests {
     const client = state.join(session, clientId, peer, payer);
     const subscriber = { state, session, client };
     if (session.group.isWildcard) {
-      if (action === 'PARTIAL_ADD')
+      if (action === 'PARTIAL_ADD') {
         throw illegal(`the wildcard group ${group} gets every lite topic without subscribing`);
+      }
       return;
     }
     const inParts = async (names: readonly string[], work: (part: string[]) => unknown): Promise<void> => {
@@ -107,14 +109,16 @@ export class SubscriptionRequests {
     const { group } = session;
     const { maxLiteSubscriptionCount: max } = this.service.settings;
     const added = names.filter((name) => !client.liteTopics.has(name)).length;
-    if (added > 0 && client.liteTopics.size + added > group.quota)
+    if (added > 0 && client.liteTopics.size + added > group.quota) {
       throw this.overLimit(
         'lite.sub.client.quota',
         client,
         `lite.sub.client.quota of ${group.name} allows ${group.quota} lite topics per consumer`,
       );
-    if (added > 0 && state.totals.subscriptions + added > max)
+    }
+    if (added > 0 && state.totals.subscriptions + added > max) {
       throw this.overLimit('maxLiteSubscriptionCount', client, `a broker allows ${max} subscriptions`);
+    }
     reserveSubscriptions(client, added);
   }
 
@@ -180,8 +184,9 @@ export class SubscriptionRequests {
     const max = 2 * this.service.settings.maxLiteSubscriptionCount;
     const missing = names.filter((name) => !client.liteTopics.has(name));
     const added = missing.length;
-    if (added > 0 && state.totals.subscriptions + added > max)
+    if (added > 0 && state.totals.subscriptions + added > max) {
       throw this.overLimit('maxLiteSubscriptionCount', client, `a broker restores at most ${max} subscriptions`);
+    }
     reserveSubscriptions(client, added);
     return missing;
   }

@@ -30,8 +30,9 @@ export class Catalog {
     topics.attributes.define('lite.topic.expiration', { min: -1, max: MAX_EXPIRATION_MINUTES });
     groups.attributes.allow('lite.bind.topic', /^[%|\w-]{1,127}$/);
     groups.attributes.allow('lite.sub.model', ['Shared', 'Exclusive']);
-    for (const flag of ['wildcard', 'reset.offset.exclusive', 'reset.offset.unsubscribe'])
+    for (const flag of ['wildcard', 'reset.offset.exclusive', 'reset.offset.unsubscribe']) {
       groups.attributes.allow(`lite.sub.${flag}`, ['true', 'false']);
+    }
     groups.attributes.allow('lite.sub.client.quota', { min: -1, max: 2 ** 31 - 1 });
     topics.onChanged((changed) => this.remember(changed.map(({ topicName }) => topicName)));
     topics.onDeleted((topic) => this.candidates.delete(topic));
@@ -84,22 +85,25 @@ export class Catalog {
 
   /** @throws RequestRejected TOPIC_NOT_EXIST, INVALID_PARAMETER */
   requireParent(topic: string): void {
-    if (this.core.topics.get(topic) === undefined)
+    if (this.core.topics.get(topic) === undefined) {
       throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${topic}] not exist, apply first please!`);
+    }
     if (!this.isParent(topic)) throw invalid(`the topic ${topic} has no lite topics; create it with message.type=LITE`);
   }
 
   /** @throws RequestRejected SUBSCRIPTION_GROUP_NOT_EXIST, INVALID_PARAMETER */
   requireGroup(name: string, parent?: string): BoundGroup {
-    if (this.core.groups.get(name) === undefined)
+    if (this.core.groups.get(name) === undefined) {
       throw new RequestRejected(
         ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
         `subscription group [${name}] does not exist`,
       );
+    }
     const group = this.group(name);
     if (group === undefined) throw invalid(`the group ${name} is not a lite group; set its attribute lite.bind.topic`);
-    if (parent !== undefined && group.parent !== parent)
+    if (parent !== undefined && group.parent !== parent) {
       throw invalid(`the group ${name} is bound to the topic ${group.parent}, not to ${parent}`);
+    }
     return group;
   }
 

@@ -17,8 +17,8 @@ const REPLAYED_AT_START = 200;
 const RETRY_MS = 5000;
 
 /**
- * Replicates the deletion of LMQs through the commit log. Every replica applies a record when the store dispatches it, in
- * order with the messages around it. Applying one again has no effect.
+ * Replicates the deletion of LMQs through the commit log. Every replica applies a record when the store dispatches it,
+ * in order with the messages around it. Applying one again has no effect.
  */
 export class DeletionLog {
   /** On the master: the LMQs in records that are not applied yet. */
@@ -42,9 +42,13 @@ export class DeletionLog {
         topic: DELETION_TOPIC,
         from: () => (this.isRunning ? this.replayedBelow : undefined),
         apply: ({ body }) => this.apply(JSON.parse(String(body)) as Deletion),
-        applied: () => (this.replayedBelow = core.store.dispatchedOffset()),
+        applied: () => {
+          this.replayedBelow = core.store.dispatchedOffset();
+        },
       },
-      rewind: (offset) => (this.replayedBelow = Math.min(this.replayedBelow, offset)),
+      rewind: (offset) => {
+        this.replayedBelow = Math.min(this.replayedBelow, offset);
+      },
       digest: () => (this.isReplayed ? this.digest() : undefined),
     });
   }
@@ -120,7 +124,9 @@ export class DeletionLog {
     }
   }
 
-  /** A hash of what the retained deletions have yet to delete. A replica may lack more: a truncation restores no LMQ. */
+  /**
+   * A hash of what the retained deletions have yet to delete. A replica may lack more: a truncation restores no LMQ.
+   */
   private digest(): number {
     const { host, store } = this.core;
     const left = [...this.retained(store.maxOffsetInQueue(DELETION_TOPIC, 0))].flatMap((one) => this.affectedBy(one));

@@ -19,7 +19,9 @@ const LOOKUPS_PER_STEP = 5000;
 /** Of one parent. A metric must not hold up the broker. */
 const MAX_COUNTED_GROUPS = 1000;
 
-/** Finds what the master has to delete (news-5.5.md 3.7): expired lite topics, and cursors that are no longer needed. */
+/**
+ * Finds what the master has to delete (news-5.5.md 3.7): expired lite topics, and cursors that are no longer needed.
+ */
 export class Expiry {
   /** Lite topics deleted since the start, by parent. */
   readonly expired = new Map<string, number>();
@@ -42,14 +44,19 @@ export class Expiry {
     const { host, store } = this.core;
     let groups: Map<string, BoundGroup[]> | undefined;
     let doomed: string[] = [];
-    let [examined, lookups] = [0, 0];
-    const groupsOf = (queue: string): readonly BoundGroup[] =>
-      (groups ??= this.groupsByParent()).get(parseLiteQueueName(queue)?.parent ?? '') ?? [];
+    let examined = 0;
+    let lookups = 0;
+    const groupsOf = (queue: string): readonly BoundGroup[] => {
+      groups ??= this.groupsByParent();
+      return groups.get(parseLiteQueueName(queue)?.parent ?? '') ?? [];
+    };
     // Decisions are appended in the tick in which they were made.
     const flush = (): void => {
       if (doomed.length > 0) this.deletions.append(doomed);
       for (const queue of doomed) this.count(state, queue, groupsOf(queue));
-      [doomed, examined, lookups] = [[], 0, 0];
+      doomed = [];
+      examined = 0;
+      lookups = 0;
     };
     const nowMs = byAge ? host.clock.wallMs() : -Infinity;
     for (const lmq of store.lmqs.list(LITE_PREFIX)) {

@@ -53,8 +53,9 @@ export class LiteSends {
   private total(): number {
     const { catalog } = this;
     const nowMs = this.core.host.clock.monotonicMs();
-    if (nowMs >= this.counted.untilMs)
+    if (nowMs >= this.counted.untilMs) {
       this.counted = { total: catalog.count(), untilMs: nowMs + Math.floor(catalog.parents().length / PARENTS_PER_MS) };
+    }
     return this.counted.total;
   }
 
@@ -66,8 +67,9 @@ export class LiteSends {
     if (
       liteTopic === undefined ||
       !this.deletions.isPending(liteQueueName(fields?.field(request, 'topic') ?? '', liteTopic))
-    )
+    ) {
       return undefined;
+    }
     return new Promise((resolve) => {
       const resume = (): void => {
         cancel();
@@ -81,15 +83,17 @@ export class LiteSends {
   /** RocketMQ acknowledges these messages, although no lite consumer gets them. */
   private rejectionOf({ topic, properties, body, sysFlag }: MessageInput, isBatch: boolean): Response | undefined {
     const hasSeveral = isBatch || (sysFlag & SYS_FLAG.innerBatch) !== 0;
-    if (hasSeveral && this.catalog.isParent(topic) && body.includes(KEY))
+    if (hasSeveral && this.catalog.isParent(topic) && body.includes(KEY)) {
       return illegal('the messages of a batch cannot have a lite topic; send them one by one');
+    }
     if (!properties.includes(KEY)) return undefined;
     const liteTopic = propertyOf(properties, PROPERTY.liteTopic);
     if (liteTopic === undefined) return undefined;
-    if (!this.catalog.isParent(topic))
+    if (!this.catalog.isParent(topic)) {
       return holdsCopies(topic)
         ? undefined
         : illegal(`the topic ${topic} has no lite topics; create it with message.type=LITE`);
+    }
     const isRedirected =
       (sysFlag & SYS_FLAG.transactionMask) !== 0 ||
       propertyOf(properties, 'TRAN_MSG')?.toLowerCase() === 'true' ||
@@ -124,8 +128,9 @@ export class LiteSends {
     const problem = liteTopicProblem(liteTopic);
     if (problem !== undefined) return illegal(problem);
     const lmq = liteQueueName(message.topic, liteTopic);
-    if (this.deletions.isPending(lmq))
+    if (this.deletions.isPending(lmq)) {
       return { code: ResponseCode.SYSTEM_BUSY, remark: `[REJECTREQUEST]system busy: ${liteTopic} may be expiring` };
+    }
     return { ...message, lmq };
   }
 
@@ -134,7 +139,7 @@ export class LiteSends {
     if (lmq === undefined || store.maxOffsetInQueue(lmq, 0) > 0) return;
     const { enableLmqQuota, maxLmqConsumeQueueNum: max } = this.settings;
     if (enableLmqQuota && !this.creating.has(lmq)) {
-      if (this.total() + this.creating.size >= max)
+      if (this.total() + this.creating.size >= max) {
         throw new LimitExceeded(
           host.limits,
           'maxLmqConsumeQueueNum',
@@ -142,6 +147,7 @@ export class LiteSends {
           `a broker allows ${max} lite topics`,
           ResponseCode.LMQ_QUOTA_EXCEEDED,
         );
+      }
       this.reserve(lmq);
     }
     limits.chargeLmq(user, liteQueueName(topic, ''), lmq);

@@ -57,7 +57,8 @@ export class CheckpointBuffer {
   }
 
   add(point: CheckPoint, reviveQueueId: number, inFlightBatch: InFlightBatch): void {
-    const [key, queue] = [pointKey(point), keyOf(point.topic, point.group, point.queueId)];
+    const key = pointKey(point);
+    const queue = keyOf(point.topic, point.group, point.queueId);
     this.points.set(key, { point, reviveQueueId, inFlightBatch, acked: [] });
     this.byQueue.set(queue, (this.byQueue.get(queue) ?? new Set<string>()).add(key));
   }

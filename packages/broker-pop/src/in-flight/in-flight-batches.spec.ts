@@ -76,8 +76,15 @@ describe('buffered checkpoints', () => {
     popCkMaxBufferSize: 2,
   };
   const point = (startOffset: number, invisibleTime = 60_000): CheckPoint => ({
-    ...{ topic: 't', group: 'g', queueId: 0, brokerName: 'b', popTime: 1000, rePutTimes: 0 },
-    ...{ startOffset, invisibleTime, offsets: [startOffset, startOffset + 1] },
+    topic: 't',
+    group: 'g',
+    queueId: 0,
+    brokerName: 'b',
+    popTime: 1000,
+    rePutTimes: 0,
+    startOffset,
+    invisibleTime,
+    offsets: [startOffset, startOffset + 1],
   });
   const inFlightBatch = (next: number) => ({ next, logEnd: Infinity });
 
@@ -94,7 +101,8 @@ describe('buffered checkpoints', () => {
 
   it('are written with their acks on expiry or near their revive time', () => {
     const buffer = new CheckpointBuffer(() => limits);
-    const [old, soon] = [inFlightBatch(2), inFlightBatch(4)];
+    const old = inFlightBatch(2);
+    const soon = inFlightBatch(4);
     buffer.add(point(0), 1, old);
     buffer.add(point(2, 5000), 2, soon);
     buffer.ack({ ...point(0), offsets: [1] });

@@ -64,7 +64,8 @@ export class InFlightBatches {
     let queue = this.queues.get(key);
     if (queue === undefined) {
       const committed = this.offsets.query(topic, group, queueId);
-      this.queues.set(key, (queue = { topic, group, queueId, committed, inFlightBatches: [] }));
+      queue = { topic, group, queueId, committed, inFlightBatches: [] };
+      this.queues.set(key, queue);
     }
     const inFlightBatch = { next, logEnd };
     queue.inFlightBatches.push(inFlightBatch);
@@ -81,7 +82,10 @@ export class InFlightBatches {
       }
       const open = inFlightBatches.findIndex(({ logEnd }) => logEnd > safeEnd);
       const settled = inFlightBatches.splice(0, open < 0 ? inFlightBatches.length : open).at(-1);
-      if (settled !== undefined) this.offsets.commit(topic, group, queueId, (queue.committed = settled.next));
+      if (settled !== undefined) {
+        queue.committed = settled.next;
+        this.offsets.commit(topic, group, queueId, queue.committed);
+      }
       if (inFlightBatches.length === 0) this.queues.delete(key);
     }
   }

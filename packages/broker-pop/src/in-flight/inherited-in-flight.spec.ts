@@ -2,7 +2,14 @@ import type { CheckPoint } from '../records/check-point';
 import { InheritedInFlight } from './inherited-in-flight';
 
 const point = (startOffset: number, ...offsets: number[]): CheckPoint => ({
-  ...{ topic: 't', group: 'g', queueId: 0, startOffset, popTime: 1, brokerName: 'b', invisibleTime: 9, rePutTimes: 0 },
+  topic: 't',
+  group: 'g',
+  queueId: 0,
+  startOffset,
+  popTime: 1,
+  brokerName: 'b',
+  invisibleTime: 9,
+  rePutTimes: 0,
   offsets,
 });
 

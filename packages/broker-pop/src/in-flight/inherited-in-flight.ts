@@ -33,10 +33,8 @@ export class InheritedInFlight {
       let queue = this.queues.get(key);
       if (queue === undefined) {
         const from = this.offsets.query(topic, group, queueId) ?? 0;
-        this.queues.set(
-          key,
-          (queue = { topic, group, queueId, from, first: startOffset, last: 0, offsets: new Set() }),
-        );
+        queue = { topic, group, queueId, from, first: startOffset, last: 0, offsets: new Set() };
+        this.queues.set(key, queue);
       }
       for (const offset of offsets) {
         if (offset < queue.from) continue;

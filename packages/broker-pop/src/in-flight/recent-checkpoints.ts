@@ -56,7 +56,7 @@ export class RecentCheckpoints {
     let at = Math.max(since.queueOffset, end - MAX_RECORDS);
     for (let left = MAX_BYTES; at < end && left > 0;) {
       const read = this.store.scan(TIMER_TOPIC, 0, at, AT_ONCE, AT_ONCE_BYTES, onlyPoints);
-      for (const bytes of read.chunks)
+      for (const bytes of read.chunks) {
         for (const { at: start, size } of recordsOf(bytes)) {
           const { body, properties } = decodeMessage(bytes.subarray(start, start + size));
           // Any producer can schedule a message that looks like a checkpoint, but not for the revive topic.
@@ -65,6 +65,7 @@ export class RecentCheckpoints {
           // delivered, not skipped.
           if (point !== undefined && generationOf(this.history, point) < since.logOffset) yield point;
         }
+      }
       if (read.nextBeginOffset <= at) return;
       left -= read.bytes;
       at = read.nextBeginOffset;

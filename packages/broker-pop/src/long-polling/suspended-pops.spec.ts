@@ -129,7 +129,16 @@ describe('suspended pops', () => {
       { timers, limits: silentLimits(), clock: { monotonicMs: () => nowMs } },
       () => limits,
     );
-    busy.suspend(pop('a', -1, { topic, matchesTags: () => ((nowMs += 25), false) }), 1000);
+    busy.suspend(
+      pop('a', -1, {
+        topic,
+        matchesTags: () => {
+          nowMs += 25;
+          return false;
+        },
+      }),
+      1000,
+    );
     for (const offset of [1, 2]) busy.arrived(topic, 0, offset, 8);
     expect(busy.sizeOf(topic, 'g', -1)).toBe(left);
   });

@@ -18,7 +18,10 @@ export interface SuspendedPop {
   isOpen(): boolean;
   /** Whether a message with this tag hash may match the request's filter. */
   matchesTags(tagsCode: number): boolean;
-  /** Runs the request again; it may be suspended again. @param isEnding respond without reading, as all others do in this tick */
+  /**
+   * Runs the request again; it may be suspended again.
+   * @param isEnding respond without reading, as all others do in this tick
+   */
   wake(isEnding: boolean): void;
 }
 
@@ -44,7 +47,10 @@ interface WaitList {
 }
 
 const ANY = -1;
-/** Comparing this many groups with every message of a tick is cheap enough, except in LMQs: one message can reach thousands. */
+/**
+ * Comparing this many groups with every message of a tick is cheap enough, except in LMQs: one message can reach
+ * thousands.
+ */
 const FEW_GROUPS = 32;
 
 /**
@@ -133,9 +139,11 @@ export class SuspendedPops {
   /** Ends all requests, because this broker stops being master. */
   wakeAll(): void {
     this.isEnding = true;
-    for (const waitList of [...this.waitLists.values()])
-      for (const [queueId, waiters] of [...waitList.queues])
+    for (const waitList of [...this.waitLists.values()]) {
+      for (const [queueId, waiters] of [...waitList.queues]) {
         for (const waiter of [...waiters]) if (this.remove(waitList, queueId, waiter)) this.release(waiter).wake(true);
+      }
+    }
     this.slices.flush();
     this.isEnding = false;
   }

@@ -58,7 +58,13 @@ describe('for consumers that pop', () => {
 
   it.each([...STRATEGIES])('%s takes linear time however many consumers share a queue', (_name, one) => {
     let reads = 0;
-    const counted = <T>(list: T[]): T[] => new Proxy(list, { get: (...args) => (reads++, Reflect.get(...args)) });
+    const counted = <T>(list: T[]): T[] =>
+      new Proxy(list, {
+        get: (...args) => {
+          reads++;
+          return Reflect.get(...args);
+        },
+      });
     const many = ids(queues(200)).map(String);
     expect(allocateForPop(one, counted(queues(200)), counted(many), '7', 198)).toHaveLength(199);
     expect(reads).toBeLessThan(4000);

@@ -1,6 +1,9 @@
 import type { MessageQueue } from '@batonmq/protocol';
 
-/** Allocates a topic's queues to the consumer at `index` of `count`. Queues and consumers must be sorted identically on all brokers. */
+/**
+ * Allocates a topic's queues to the consumer at `index` of `count`. Queues and consumers must be sorted identically on
+ * all brokers.
+ */
 export type Strategy = (queues: readonly MessageQueue[], count: number, index: number) => MessageQueue[];
 
 /**

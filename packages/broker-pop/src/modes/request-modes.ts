@@ -70,8 +70,9 @@ const keyOf = (topic: string, group: string): string => `${topic}@${group}`;
 
 export function writeModes(modes: Iterable<RequestMode>): RequestModesJson {
   const topics = new Map<string, Map<string, RequestMode>>();
-  for (const mode of modes)
+  for (const mode of modes) {
     topics.set(mode.topic, (topics.get(mode.topic) ?? new Map<string, RequestMode>()).set(mode.consumerGroup, mode));
+  }
   const rows = [...topics].map(([topic, groups]) => [topic, Object.fromEntries(groups)] as const);
   return { messageRequestModeMap: Object.fromEntries(rows) };
 }
@@ -86,8 +87,9 @@ export function readModes(json: unknown): [key: string, mode: RequestMode][] {
 /** @returns undefined if the topic or group is missing, or the mode is unknown */
 export function requestModeOf(value: unknown): RequestMode | undefined {
   const { topic, consumerGroup, mode = 'PULL', popShareQueueNum = 0 } = recordOf(value);
-  if (typeof topic !== 'string' || typeof consumerGroup !== 'string' || (mode !== 'PULL' && mode !== 'POP'))
+  if (typeof topic !== 'string' || typeof consumerGroup !== 'string' || (mode !== 'PULL' && mode !== 'POP')) {
     return undefined;
+  }
   return {
     topic,
     consumerGroup,

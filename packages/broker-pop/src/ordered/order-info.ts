@@ -107,8 +107,9 @@ export class OrderInfo implements BatchLog {
         offsets.query(topic, group, queueId) ?? 0,
         store.minOffsetInQueue(topic, queueId),
       );
-      if (next < batch.end && host.clock.wallMs() - batch.expiresMs <= KEEP_MS)
+      if (next < batch.end && host.clock.wallMs() - batch.expiresMs <= KEEP_MS) {
         lowest = Math.min(lowest, store.logOffsetOf(topic, queueId, next));
+      }
     }
     return lowest;
   }
@@ -116,9 +117,11 @@ export class OrderInfo implements BatchLog {
   /** The rows that no deletion or offset reset has invalidated. */
   private *current(keys: Iterable<string> = this.journal.rows.keys()): Iterable<LockedQueue> {
     for (const key of keys) {
-      const [row, queue] = [this.journal.rows.get(key), queueOf(key)];
-      if (row !== undefined && (row.g ?? -1) >= generationOf(this.deps, queue))
+      const row = this.journal.rows.get(key);
+      const queue = queueOf(key);
+      if (row !== undefined && (row.g ?? -1) >= generationOf(this.deps, queue)) {
         yield { ...queue, batch: OrderedBatch.fromJson(row) as OrderedBatch };
+      }
     }
   }
 
@@ -132,8 +135,9 @@ export class OrderInfo implements BatchLog {
     const { store, offsets } = this.deps;
     const { journal, appended } = this;
     if (!journal.catchUp()) return;
-    for (const [key, end] of appended)
+    for (const [key, end] of appended) {
       if (end <= store.dispatchedOffset() || end > store.log.maxOffset()) appended.delete(key);
+    }
     // An unfinished batch is kept for a day after it expires. A fully acknowledged batch is kept only until the slaves
     // have copied the consumer offset, because until then its row is their only record of the acks.
     const isObsolete = (queue: LockedQueue): boolean =>
@@ -144,8 +148,9 @@ export class OrderInfo implements BatchLog {
     if (this.unchecked.length === 0) this.unchecked = [...journal.rows.keys()];
     for (const key of this.unchecked.splice(0, MAX_CHECKED)) {
       const [queue] = this.current([key]);
-      if (journal.rows.has(key) && !appended.has(key) && (queue === undefined || isObsolete(queue)))
+      if (journal.rows.has(key) && !appended.has(key) && (queue === undefined || isObsolete(queue))) {
         this.append(queueOf(key), undefined);
+      }
     }
     this.bytes = 0;
     for (const key of journal.rows.keys()) this.bytes += this.bytesOf(key);
@@ -162,7 +167,9 @@ function tableOf(rows: Iterable<readonly [string, Row]>): OrderInfoTable {
   const table: OrderInfoTable = {};
   for (const [key, row] of rows) {
     const { topic, group, queueId } = queueOf(key);
-    (table[`${topic}@${group}`] ??= {})[queueId] = row;
+    const name = `${topic}@${group}`;
+    table[name] ??= {};
+    table[name][queueId] = row;
   }
   return table;
 }

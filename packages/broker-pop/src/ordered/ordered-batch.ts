@@ -75,9 +75,11 @@ export class OrderedBatch {
     if (attemptId !== undefined && attemptId === this.attemptId) return undefined;
     this.followClock(nowMs);
     let until = 0;
-    for (const offset of this.offsets)
-      if (!this.acked.has(offset))
+    for (const offset of this.offsets) {
+      if (!this.acked.has(offset)) {
         until = Math.max(until, this.visibleAt.get(offset) ?? this.popTime + this.invisibleTime);
+      }
+    }
     return until > nowMs ? until : undefined;
   }
 
@@ -103,8 +105,9 @@ export class OrderedBatch {
   private followClock(nowMs: number): void {
     const backMs = aheadByMs(this.changedMs, nowMs);
     if (backMs === 0) return;
-    for (const offset of this.offsets)
+    for (const offset of this.offsets) {
       this.visibleAt.set(offset, (this.visibleAt.get(offset) ?? this.popTime + this.invisibleTime) - backMs);
+    }
     this.changedMs = nowMs;
   }
 

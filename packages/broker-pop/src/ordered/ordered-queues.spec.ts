@@ -6,12 +6,26 @@ describe('queues of an ordered group', () => {
   let logged: LockedQueue[] | undefined;
   let rejection: string | undefined;
   const log: BatchLog = {
-    append: (queue, batch) => rejection ?? (logged = batch ? [{ ...queue, batch: batch.copy() }] : []).length,
+    append: (queue, batch) => {
+      if (rejection !== undefined) return rejection;
+      logged = batch ? [{ ...queue, batch: batch.copy() }] : [];
+      return logged.length;
+    },
     inherited: () => logged,
   };
   beforeEach(() => {
-    [offset, logged, rejection] = [10, [], undefined];
-    queues = new OrderedQueues({ query: () => offset, commit: (_topic, _group, _queueId, to) => (offset = to) }, log);
+    offset = 10;
+    logged = [];
+    rejection = undefined;
+    queues = new OrderedQueues(
+      {
+        query: () => offset,
+        commit: (_topic, _group, _queueId, to) => {
+          offset = to;
+        },
+      },
+      log,
+    );
   });
   const give = (popTime: number, ...offsets: number[]) => queues.give('t', 'g', 0, undefined, popTime, 500, offsets);
   const ack = (at: number, popTime: number): [number[], number | undefined] => [

@@ -44,7 +44,8 @@ export class OrderedQueues {
       if (committed < batch.next) this.offsets.commit(topic, group, queueId, batch.next);
       if (batch.next < batch.end) this.queues.set(keyOf(topic, group, queueId), queue);
     }
-    return (this.isRestored = true);
+    this.isRestored = true;
+    return true;
   }
 
   /** @returns when the queue can be popped again, in epoch ms; undefined if it can be now */
@@ -115,8 +116,9 @@ export class OrderedQueues {
   }
 
   private get(topic: string, group: string, queueId: number): OrderedBatch | undefined {
-    if (!this.restore())
+    if (!this.restore()) {
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, 'the FIFO locks are being restored; retry');
+    }
     const key = keyOf(topic, group, queueId);
     const queue = this.queues.get(key);
     if (queue === undefined || this.offsets.query(topic, group, queueId) === queue.batch.next) return queue?.batch;

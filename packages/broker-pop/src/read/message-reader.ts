@@ -32,13 +32,15 @@ const BYTES_PER_PROPERTY_BYTE = 32;
 function splitCost({ bytes, count, chunks }: Pick<GetResult, 'bytes' | 'count' | 'chunks'>): number {
   let cost = bytes + count * BYTES_PER_STEP;
   const header = new RecordHeader();
-  for (const records of chunks)
-    for (const { at, size } of recordsOf(records))
+  for (const records of chunks) {
+    for (const { at, size } of recordsOf(records)) {
       if (isInnerBatch(records, at) && header.read(records, at, at + size) > 0) {
         // Stored handles are removed before their messages are weighed.
         const hasHandles = records.subarray(at, at + size).includes(HANDLE_PROPERTY);
         cost += BYTES_PER_PROPERTY_BYTE * (hasHandles ? size : header.propertiesEnd - header.propertiesStart);
       }
+    }
+  }
   return cost;
 }
 
@@ -103,17 +105,19 @@ export class MessageReader implements QueueReader {
   }
 
   private *rewrite(topic: string, from: number, buffers: readonly Buffer[]): Generator<Buffer> {
-    for (const bytes of buffers)
+    for (const bytes of buffers) {
       for (const { at, size } of recordsOf(bytes)) {
         const record = bytes.subarray(at, at + size);
         const lmqOffset = topic.startsWith(LMQ_PREFIX) ? lmqOffsetOf(propertiesOf(record), topic) : undefined;
         const singles =
           lmqOffset === undefined ? splitRecord(record, this.checksums, from) : [inLmq(record, topic, lmqOffset)];
-        for (const single of singles)
+        for (const single of singles) {
           yield !this.keepsHandles && single.includes(HANDLE_PROPERTY)
             ? withEditedProperties(single, (text) => withoutProperty(text, 'POP_CK'))
             : single;
+        }
       }
+    }
   }
 }
 

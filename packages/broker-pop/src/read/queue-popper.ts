@@ -70,8 +70,9 @@ export class QueuePopper {
     }
     const { result, start } = this.read(call, topic, queueId, from, popped);
     popped.skippedBytes += result.skippedBytes ?? 0;
-    if (result.count > 0) this.deliver(call, topic, queueId, start, result, popped);
-    else if (result.nextBeginOffset > start) {
+    if (result.count > 0) {
+      this.deliver(call, topic, queueId, start, result, popped);
+    } else if (result.nextBeginOffset > start) {
       this.advance(call, topic, queueId, result.nextBeginOffset);
       popped.hasUnscanned ||= result.nextBeginOffset < result.maxOffset;
     }
@@ -192,12 +193,14 @@ export class QueuePopper {
     const { store, offsets, out } = this.deps;
     const first = store.minOffsetInQueue(topic, queueId);
     let offset = retryMark(topic) === '0' ? first : this.deps.retryTopics.initialOffset(topic, call.group, queueId);
-    if (call.begin === 'last' && retryMark(topic) === '0' && !this.isRecent(topic, queueId, first))
+    if (call.begin === 'last' && retryMark(topic) === '0' && !this.isRecent(topic, queueId, first)) {
       offset = out.begin(topic, call.group, queueId) ?? Math.max(0, store.maxOffsetInQueue(topic, queueId) - 1);
+    }
     call.chargeOffset(topic, queueId);
     offsets.commit(topic, call.group, queueId, offset);
-    if (call.begin === 'last' && retryMark(topic) === '0')
+    if (call.begin === 'last' && retryMark(topic) === '0') {
       popped.starts.push({ topic, group: call.group, queueId, offset });
+    }
     return offset;
   }
 

@@ -73,8 +73,9 @@ export class TopicPopper {
   ): Generator<{ topic: string; queueId: number }> {
     for (const id of this.queuesOf(topic, queueId, 0)) yield { topic, queueId: id };
     if (order) return;
-    for (const retryTopic of this.retryTopics(topic, group))
+    for (const retryTopic of this.retryTopics(topic, group)) {
       for (const id of this.queuesOf(retryTopic, -1, 0)) yield { topic: retryTopic, queueId: id };
+    }
   }
 
   /** Returns the requested queue, or all queues rotated by a random amount for fairness. */

@@ -61,7 +61,12 @@ describe('acks', () => {
     const long =
       '{"ackOffset":7,"startOffset":5,"consumerGroup":"g","topic":"t","queueId":1,"popTime":9,"brokerName":"b"}';
     expect(decodeAck(Buffer.from(long))).toEqual({
-      ...{ topic: 't', group: 'g', queueId: 1, startOffset: 5, popTime: 9, brokerName: 'b' },
+      topic: 't',
+      group: 'g',
+      queueId: 1,
+      startOffset: 5,
+      popTime: 9,
+      brokerName: 'b',
       offsets: [7],
     });
     expect(decodeAck(Buffer.from('{"ao":7}'))).toBeUndefined();

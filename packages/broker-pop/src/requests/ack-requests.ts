@@ -151,8 +151,9 @@ export class AckRequests {
 
   private handleOf(extraInfo: string): PopHandle {
     const handle = parsePopHandle(extraInfo);
-    if (handle !== undefined && this.deps.validator.hasReviveQueue(handle.reviveQueueId))
+    if (handle !== undefined && this.deps.validator.hasReviveQueue(handle.reviveQueueId)) {
       return handle.brokerName === this.deps.brokerName ? handle : { ...handle, brokerName: this.deps.brokerName };
+    }
     throw new RequestRejected(
       ResponseCode.INVALID_PARAMETER,
       `"${extraInfo.slice(0, 100)}" is not a valid receipt handle for this broker`,

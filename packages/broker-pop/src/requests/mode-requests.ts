@@ -50,13 +50,16 @@ export class ModeRequests {
   /** SET_MESSAGE_REQUEST_MODE */
   readonly set = async ({ body, request }: Incoming<typeof Requests.SetMessageRequestMode>): Promise<Response> => {
     const { topic, consumerGroup, mode, popShareQueueNum } = body;
-    if (topic.startsWith(RETRY_PREFIX))
+    if (topic.startsWith(RETRY_PREFIX)) {
       throw new RequestRejected(ResponseCode.NO_PERMISSION, 'retry topic is not allowed to set mode');
-    if (this.deps.topics.get(topic) === undefined)
+    }
+    if (this.deps.topics.get(topic) === undefined) {
       throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${topic}] not exist`);
+    }
     const charges = this.deps.limits.of(request);
-    if (this.deps.groups.find(consumerGroup, charges) === undefined)
+    if (this.deps.groups.find(consumerGroup, charges) === undefined) {
       throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, 'subscription group does not exist');
+    }
     await this.deps.modes.set({ topic, consumerGroup, mode, popShareQueueNum }, charges.user);
     return { code: ResponseCode.SUCCESS };
   };

@@ -10,7 +10,8 @@ it('answers suspended notifications without visiting their queues when the broke
     { clock, limits: silentLimits(), timers: { after: () => () => {} } },
     () => limits,
   );
-  const [sources, respond] = [jest.fn(() => []), jest.fn()];
+  const sources = jest.fn(() => []);
+  const respond = jest.fn();
   new NotificationRequests({
     clock,
     suspendedNotifications,

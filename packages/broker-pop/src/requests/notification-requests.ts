@@ -73,7 +73,8 @@ export class NotificationRequests {
         peer.fail(request, error);
       }
     };
-    const [payer, bytes] = [this.deps.tenants.payerOf(request), entryBytes(request)];
+    const payer = this.deps.tenants.payerOf(request);
+    const bytes = entryBytes(request);
     const pop = { topic, group, queueId, wake, payer, bytes, isOpen: () => !peer.closed, matchesTags: () => true };
     return this.deps.suspendedNotifications.suspend(pop, waitMs) === undefined
       ? undefined

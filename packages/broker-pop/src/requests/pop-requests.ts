@@ -96,16 +96,19 @@ export class PopRequests {
     validator.requireMaster();
     const now = clock.wallMs();
     const waitMs = Math.min(header.bornTime || now, now) + header.pollTime - now;
-    if (waitMs < -LATE_MS)
+    if (waitMs < -LATE_MS) {
       throw new RequestRejected(ResponseCode.POLLING_TIMEOUT, `the request arrived ${-waitMs} ms too late`);
-    if (header.maxMsgNums > MAX_COUNT)
+    }
+    if (header.maxMsgNums > MAX_COUNT) {
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `the pop message's num is greater than ${MAX_COUNT}`);
+    }
     const { attemptId = '' } = header;
-    if ((header.order ? JSON.stringify(attemptId).length - 2 : attemptId.length) > MAX_ATTEMPT_ID)
+    if ((header.order ? JSON.stringify(attemptId).length - 2 : attemptId.length) > MAX_ATTEMPT_ID) {
       throw new RequestRejected(
         ResponseCode.INVALID_PARAMETER,
         `attemptId is longer than ${MAX_ATTEMPT_ID} characters`,
       );
+    }
     validator.validateConsumer(header, this.deps.limits.of(request));
     if (!header.order) validator.validateRevivable(header.topic, header.consumerGroup, header.invisibleTime);
     const filter = compile(header.expType, header.exp);
@@ -128,8 +131,9 @@ export class PopRequests {
     const popped = call.order ? this.deps.topicPopper.pop(call) : this.popWithRetries(call, charges);
     const { logEnd } = ordered;
     if (popped.count === 0 && popped.error !== undefined) throw popped.error;
-    if (popped.count === 0 && popped.rejection !== undefined)
+    if (popped.count === 0 && popped.rejection !== undefined) {
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, popped.rejection);
+    }
     if (popped.count === 0) {
       // A pop that ended early continues in a later tick, without waiting for a new message.
       const resumeAt = popped.isSpent || popped.hasUnscanned ? 0 : popped.blockedUntil;
@@ -186,13 +190,17 @@ export class PopRequests {
     const wake = (isEnding: boolean): void =>
       resume({ peer, request }, () => {
         this.deps.validator.requireMaster();
-        if (isEnding || clock.monotonicMs() > deadlineMs + MAX_OVERDUE_MS)
+        if (isEnding || clock.monotonicMs() > deadlineMs + MAX_OVERDUE_MS) {
           throw new RequestRejected(ResponseCode.POLLING_TIMEOUT, 'the request was resumed too late');
+        }
         this.deps.validator.validateConsumer(header, this.deps.limits.of(request));
         return this.handle(request, peer, header, filter, deadlineMs);
       });
     const pop = {
-      ...{ topic, group, queueId, wake },
+      topic,
+      group,
+      queueId,
+      wake,
       payer: this.deps.tenants.payerOf(request),
       bytes: entryBytes(request),
       isOpen: () => !peer.closed,
@@ -231,7 +239,10 @@ export class PopRequests {
 function responseOf(code: number, call: PopCall, { rest, info, messages }: PopAccumulator): Response {
   const { popTime, invisibleTime, reviveQueueId: reviveQid, order } = call;
   const header = Requests.PopMessage.response.header.encode({
-    ...{ popTime, invisibleTime, reviveQid, restNum: rest },
+    popTime,
+    invisibleTime,
+    reviveQid,
+    restNum: rest,
     startOffsetInfo: info.startOffsets,
     msgOffsetInfo: info.messageOffsets,
     orderCountInfo: order ? info.orderCounts : undefined,

@@ -47,8 +47,9 @@ export class PoppedRetention implements LongLivedState {
       }
       let lowest = Math.min(orderInfo.lowestLogOffset(), ...scanners.map(({ needed }) => needed));
       // These checkpoints are still buffered, or not dispatched yet.
-      for (const { topic, queueId, committed = 0 } of inFlightBatches.uncommitted())
+      for (const { topic, queueId, committed = 0 } of inFlightBatches.uncommitted()) {
         lowest = Math.min(lowest, store.logOffsetOf(topic, queueId, committed));
+      }
       return lowest;
     } catch (error) {
       this.logFailure(error);
@@ -69,8 +70,9 @@ export class PoppedRetention implements LongLivedState {
     const { reviveTopic } = this.service;
     this.timed ??= new CheckpointScanner(store, TIMER_TOPIC, 0, reviveTopic);
     this.timed.skipTo(this.core.pendingTimers.oldestOffset());
-    for (let queueId = this.delivered.length; queueId < (topics.get(reviveTopic)?.readQueueNums ?? 0); queueId++)
+    for (let queueId = this.delivered.length; queueId < (topics.get(reviveTopic)?.readQueueNums ?? 0); queueId++) {
       this.delivered.push(new CheckpointScanner(store, reviveTopic, queueId, reviveTopic));
+    }
     const unprocessed = this.service.oldestUnprocessed();
     for (const scanner of this.delivered) scanner.skipTo(unprocessed);
     return [this.timed, ...this.delivered];

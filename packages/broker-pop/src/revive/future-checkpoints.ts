@@ -55,8 +55,9 @@ export class FutureCheckpoints {
   run(now: Now): boolean {
     const { store } = this.deps;
     const futureMs = now.wallMs + MAX_CLOCK_SKEW_MS;
-    if (this.lastWallMs > futureMs)
+    if (this.lastWallMs > futureMs) {
       this.position = Math.min(this.position ?? Infinity, store.offsetByTime(TIMER_TOPIC, 0, futureMs, 'LOWER'));
+    }
     this.lastWallMs = now.wallMs;
     if (this.position === undefined) return false;
     const { records, next } = readQueue(store, TIMER_TOPIC, 0, this.position);
@@ -94,7 +95,8 @@ export class FutureCheckpoints {
     let count = 0;
     for (const [key, open] of this.open) {
       if (open.countdown.remainingMs(open.point.popTime, open.point.invisibleTime, now) > 0) continue;
-      if ((count += open.left.size) > PER_TICK) return true;
+      count += open.left.size;
+      if (count > PER_TICK) return true;
       if (this.isHeldByTimer(open, now) && !this.revive(open)) return !redelivery.hasBudget;
       this.open.delete(key);
     }

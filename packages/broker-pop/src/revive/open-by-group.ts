@@ -29,8 +29,12 @@ export class OpenByGroup<T> {
   push(name: string, value: T, bytes: number): void {
     const link = { value };
     const group = this.groups.get(name);
-    if (group === undefined) this.groups.set(name, { bytes: 0, oldest: link, newest: link });
-    else group.newest = group.newest.next = link;
+    if (group === undefined) {
+      this.groups.set(name, { bytes: 0, oldest: link, newest: link });
+    } else {
+      group.newest.next = link;
+      group.newest = link;
+    }
     this.resize(name, bytes);
   }
 
@@ -44,7 +48,8 @@ export class OpenByGroup<T> {
 
   resize(name: string, change: number): void {
     const group = this.groups.get(name) as Group<T>;
-    const [from, to] = [Math.clz32(group.bytes), Math.clz32(group.bytes + change)];
+    const from = Math.clz32(group.bytes);
+    const to = Math.clz32(group.bytes + change);
     group.bytes += change;
     this.bytes += change;
     if (from === to) return;

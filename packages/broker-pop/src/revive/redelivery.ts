@@ -125,8 +125,9 @@ export class Redelivery {
       const outcome = this.copy(expired, offset);
       return typeof outcome === 'string' ? this.postpone(expired.point, offset, reviveQueueId, outcome, time) : outcome;
     } catch (error) {
-      if (!(error instanceof NotLoaded))
+      if (!(error instanceof NotLoaded)) {
         return this.postpone(expired.point, offset, reviveQueueId, textOf(error), time);
+      }
       error.user = expired.point.user;
       if (this.waitsFor(error, expired.point, time)) return undefined;
       // Waiting for a load must not use up the last attempt, after which the message may be dropped. The delay can be
@@ -140,7 +141,11 @@ export class Redelivery {
 
   private waitsFor({ loaded }: NotLoaded, point: CheckPoint, time: Time): boolean {
     const { onLoaded } = this.deps;
-    void loaded.catch(() => (this.loadFailedMs = time.now().monotonicMs)).then(onLoaded);
+    void loaded
+      .catch(() => {
+        this.loadFailedMs = time.now().monotonicMs;
+      })
+      .then(onLoaded);
     if (time.now().wallMs - reviveTime(point) > MAX_ARCHIVE_DELAY_MS) return false;
     return time.now().monotonicMs - this.loadFailedMs > ARCHIVE_BACKOFF_MS;
   }
@@ -181,16 +186,18 @@ export class Redelivery {
     const retryQueueId = queueId < queues ? queueId : 0;
     makeTopic(retryTopic, queues);
     // If the limit on consumer offsets is reached, store the retry anyway. The group's next pop creates the offset.
-    if (offsets.query(retryTopic, group, retryQueueId) === undefined)
+    if (offsets.query(retryTopic, group, retryQueueId) === undefined) {
       ifRoom(() => {
         this.deps.limits.of().offset(retryTopic, group, retryQueueId);
         offsets.commit(retryTopic, group, retryQueueId, retryTopics.initialOffset(retryTopic, group, retryQueueId));
       });
+    }
     const properties = withoutProperty(message.properties, 'POP_CK');
     const retry = toRetryMessage({ ...message, properties }, retryTopic, retryQueueId, point);
     let result = store.put(retry);
-    if (result.status === 'PROPERTIES_SIZE_EXCEEDED')
+    if (result.status === 'PROPERTIES_SIZE_EXCEEDED') {
       result = store.put({ ...retry, properties: withoutProperty(retry.properties, '1ST_POP_TIME') });
+    }
     const { status } = result;
     if (status === 'MESSAGE_ILLEGAL' || status === 'PROPERTIES_SIZE_EXCEEDED') return result.reason;
     if (status !== 'PUT_OK') return undefined;
@@ -211,11 +218,12 @@ export class Redelivery {
       const { status, chunks, storedBytes }: MessagesRead = reader.getMessages(topic, queueId, offset, count, 1);
       isDamaged ||= status === 'DAMAGED';
       const [record, ...others] = chunks;
-      if (others.length > 0)
+      if (others.length > 0) {
         this.split.set(
           point,
           others.map((bytes) => decodeMessage(bytes)),
         );
+      }
       this.spend(storedBytes ?? record?.length ?? 0);
       const message = record && decodeMessage(record);
       if (message?.queueOffset === offset) return message;
@@ -228,8 +236,9 @@ export class Redelivery {
     const { monotonicMs } = time.now();
     const suppressed = Math.max(0, this.warnings.count - WARNINGS_PER_SECOND);
     if (monotonicMs - this.warnings.sinceMs >= 1000) this.warnings = { sinceMs: monotonicMs, count: 0 };
-    if (++this.warnings.count <= WARNINGS_PER_SECOND)
+    if (++this.warnings.count <= WARNINGS_PER_SECOND) {
       this.deps.host.log.warn({ ...fields, suppressed }, 'failed to revive popped message');
+    }
   }
 
   private postpone(

@@ -6,7 +6,9 @@ import { FutureCheckpoints } from './future-checkpoints';
 import { Redelivery } from './redelivery';
 import { Reviver } from './reviver';
 
-/** One checkpoint of three offsets. Each read returns another, large message, as after compaction, so nothing is copied. */
+/**
+ * One checkpoint of three offsets. Each read returns another, large message, as after compaction, so nothing is copied.
+ */
 function fixture(popTime: number, { bytes = 1 << 20, storedBytes = bytes, ms = 0 }: Record<string, number> = {}) {
   const id = { topic: 'T', group: 'g', queueId: 0, startOffset: 1, popTime, brokerName: 'b' };
   const { body, properties } = pointMessage('R', 0, { ...id, invisibleTime: 0, offsets: [1, 2, 3], rePutTimes: 0 }, 0);
@@ -21,7 +23,10 @@ function fixture(popTime: number, { bytes = 1 << 20, storedBytes = bytes, ms = 0
     queryByKey: () => ({ records: [] }),
   };
   let nowMs = 0;
-  const getMessages = jest.fn(() => ((nowMs += ms), { chunks: [recordOf(Buffer.alloc(bytes), '')], storedBytes }));
+  const getMessages = jest.fn(() => {
+    nowMs += ms;
+    return { chunks: [recordOf(Buffer.alloc(bytes), '')], storedBytes };
+  });
   const table = { get: () => ({}), deletedAt() {} };
   const shared = {
     host: { log: { warn() {} } },

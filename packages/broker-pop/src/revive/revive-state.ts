@@ -65,7 +65,8 @@ export class ReviveLeader implements Leader<ReviveOffsets> {
   /** @returns the time up to which the timer has put all timely acks into the revive queues */
   private ackedUntil({ wallMs }: Now): number {
     if (this.expiry === undefined && this.dueMs > wallMs) return -Infinity;
-    const expiry = (this.expiry ??= { wallMs, logEnd: this.deps.log.end });
+    this.expiry ??= { wallMs, logEnd: this.deps.log.end };
+    const expiry = this.expiry;
     const pendingFromMs = this.deps.timersPendingFrom(expiry.logEnd);
     if (pendingFromMs === undefined) return -Infinity;
     this.expiry = undefined;

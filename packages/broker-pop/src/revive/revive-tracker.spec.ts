@@ -2,13 +2,22 @@ import type { CheckPoint } from '../records/check-point';
 import { ReviveTracker } from './revive-tracker';
 
 const point = (startOffset: number, popTime: number, count = 3): CheckPoint => ({
-  ...{ topic: 't', group: 'g', queueId: 0, brokerName: 'b', invisibleTime: 10_000, rePutTimes: 0 },
-  ...{ startOffset, popTime, offsets: Array.from({ length: count }, (_, at) => startOffset + at) },
+  topic: 't',
+  group: 'g',
+  queueId: 0,
+  brokerName: 'b',
+  invisibleTime: 10_000,
+  rePutTimes: 0,
+  startOffset,
+  popTime,
+  offsets: Array.from({ length: count }, (_, at) => startOffset + at),
 });
 
 describe('a revive queue', () => {
   let tracker: ReviveTracker;
-  beforeEach(() => (tracker = new ReviveTracker(6)));
+  beforeEach(() => {
+    tracker = new ReviveTracker(6);
+  });
   const nothing = { ...point(99, 1), offsets: [] };
   const left = (): number[] | undefined => {
     const due = tracker.due();
@@ -43,8 +52,9 @@ describe('a revive queue', () => {
 
   it('applies an ack only to its own checkpoint', () => {
     tracker.readPoint(7, 10_000, point(0, 1000));
-    for (const other of [{ topic: 'u' }, { group: 'h' }, { queueId: 1 }, { popTime: 1 }, { startOffset: 1 }])
+    for (const other of [{ topic: 'u' }, { group: 'h' }, { queueId: 1 }, { popTime: 1 }, { startOffset: 1 }]) {
       tracker.readAck(8, 11_000, { ...point(0, 1000), ...other, offsets: [0] });
+    }
     tracker.readAck(90, 20_000, nothing);
     expect(left()).toEqual([0, 1, 2]);
   });

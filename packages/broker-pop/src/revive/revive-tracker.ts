@@ -110,8 +110,8 @@ export class ReviveTracker {
   }
 
   /**
-   * Returns the oldest checkpoint if it is expired or fully acked, or one that must make room. Call after each record, and
-   * `close` the result.
+   * Returns the oldest checkpoint if it is expired or fully acked, or one that must make room. Call after each record,
+   * and `close` the result.
    * @param ackedUntilMs all timely acks of the checkpoints that expire by this time have been read
    */
   due(ackedUntilMs = -Infinity): OpenCheckpoint | undefined {

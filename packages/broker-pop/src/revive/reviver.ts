@@ -117,8 +117,9 @@ export class Reviver {
     const writtenAt = originOf(message) ?? physicalOffset;
     const { point, ack } = decodeReviveRecord(message);
     const record = point ?? ack;
-    if (record !== undefined)
+    if (record !== undefined) {
       this.deps.counts.readOf(this.queueId)[point === undefined ? 'ACK' : 'CK'].add(record.topic, record.group, 1, 0);
+    }
     if (point !== undefined) this.tracker.readPoint(queueOffset, deliverMs, point, writtenAt);
     else if (ack !== undefined) this.tracker.readAck(queueOffset, deliverMs, ack);
     else this.tracker.skipTo(queueOffset);

@@ -15,13 +15,14 @@ interface Expected {
 
 /** @throws SqlError SYNTAX, TOO_LARGE */
 export function parse(text: string): Expression {
-  if (text.length > MAX_LENGTH)
+  if (text.length > MAX_LENGTH) {
     throw new SqlError(
       'TOO_LARGE',
       `an expression has at most ${MAX_LENGTH} characters, not ${text.length}`,
       text,
       MAX_LENGTH,
     );
+  }
   try {
     return (parseSql as (text: string, options: object) => Expression)(text, { maxDepth: MAX_DEPTH });
   } catch (error) {

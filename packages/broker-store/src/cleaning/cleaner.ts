@@ -74,7 +74,9 @@ export class Cleaner {
     let removed = 0;
     if (wanted || this.log.min < this.emptyBelow) {
       const expiryMs = wanted ? nowMs - this.options.fileReservedTime * HOUR_MS : -Infinity;
-      this.removing = this.removeFiles(ports, nowMs, expiryMs).finally(() => (this.removing = undefined));
+      this.removing = this.removeFiles(ports, nowMs, expiryMs).finally(() => {
+        this.removing = undefined;
+      });
       removed = await this.removing;
     }
     // Writes are rejected only if the deletions have not made room.
@@ -90,7 +92,9 @@ export class Cleaner {
     await this.dependents.whenIdle();
   }
 
-  /** Makes the next passes delete the files below `offset`, whatever their age and holds, because they have no content. */
+  /**
+   * Makes the next passes delete the files below `offset`, whatever their age and holds, because they have no content.
+   */
   expireBelow(offset: number): void {
     this.emptyBelow = offset;
   }
@@ -111,8 +115,8 @@ export class Cleaner {
   }
 
   /**
-   * The higher of two ratios: that of the store's root, and that of the emptiest log directory, because the log can grow
-   * while any directory has space. -1 if unknown.
+   * The higher of two ratios: that of the store's root, and that of the emptiest log directory, because the log can
+   * grow while any directory has space. -1 if unknown.
    */
   private measure(ratioOf: (usage: DiskUsage) => number): number {
     const { files } = this.host;
@@ -221,9 +225,11 @@ export class Cleaner {
     const fields = { path: this.log.series.path(start), heldBy: holds.map(({ name }) => name) };
     if (holds.every((hold) => hold.yieldsToFullDisk && (isForced || hold.isForCopy)) && this.decide().nearlyFull) {
       this.heldFilesDeleted++;
-      if (holds.every((hold) => hold.isForCopy))
+      if (holds.every((hold) => hold.isForCopy)) {
         this.host.log.warn(fields, 'disk full; deleting a commit log file that a replica has not copied yet');
-      else this.host.log.error(fields, 'disk full; deleting a commit log file with pending messages');
+      } else {
+        this.host.log.error(fields, 'disk full; deleting a commit log file with pending messages');
+      }
       return false;
     }
     if (this.reportedHeld !== start) this.host.log.info(fields, 'commit log file is still needed; deletion postponed');
@@ -238,8 +244,9 @@ export class Cleaner {
     try {
       this.queues.correctMin(this.log.min);
       this.index?.removeExpired(min);
-      for (const queue of [...this.queues.all()])
+      for (const queue of [...this.queues.all()]) {
         if (queue.series.starts.length > 1 && !this.isStopped) await this.queues.removeExpired(queue, min);
+      }
     } catch (error) {
       this.host.log.error({ error: textOf(error) }, 'removing expired queue and index files failed');
     }

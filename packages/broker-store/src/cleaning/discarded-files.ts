@@ -1,8 +1,8 @@
 import type { Files } from '@batonmq/host';
 
 /**
- * A slave that starts over moves what may be the only copy to `<directory>/discarded/<time in ms>/`. The backup is inside
- * the directory that it comes from, because that may be a volume of its own.
+ * A slave that starts over moves what may be the only copy to `<directory>/discarded/<time in ms>/`. The backup is
+ * inside the directory that it comes from, because that may be a volume of its own.
  */
 export const DISCARDED = 'discarded';
 

@@ -1,6 +1,7 @@
 import { ExpiryClock } from './expiry-clock';
 
-const [HOUR, YEAR] = [3_600_000, 365 * 86_400_000];
+const HOUR = 3_600_000;
+const YEAR = 365 * 86_400_000;
 
 it.each([
   ['follows a small step at once', [[10, 30_010]], 30_010],

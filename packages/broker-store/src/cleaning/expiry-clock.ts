@@ -17,10 +17,13 @@ export class ExpiryClock {
 
   /** Epoch milliseconds. Call it regularly: steps are noticed only here. */
   nowMs(): number {
-    const [wallMs, monotonicMs] = [this.clock.wallMs(), this.clock.monotonicMs()];
+    const wallMs = this.clock.wallMs();
+    const monotonicMs = this.clock.monotonicMs();
     const isAhead = wallMs - monotonicMs > this.trustedOffsetMs + TOLERANCE_MS;
-    if (isAhead && monotonicMs - (this.aheadSinceMs ??= monotonicMs) < GRACE_MS)
-      return monotonicMs + this.trustedOffsetMs;
+    if (isAhead) {
+      this.aheadSinceMs ??= monotonicMs;
+      if (monotonicMs - this.aheadSinceMs < GRACE_MS) return monotonicMs + this.trustedOffsetMs;
+    }
     this.aheadSinceMs = undefined;
     this.trustedOffsetMs = wallMs - monotonicMs;
     return wallMs;

@@ -5,8 +5,8 @@ export interface RetentionHold {
   /** Lowest commit log offset that is still needed; Infinity if none is. Called on every replica. Must not throw. */
   offset(): number;
   /**
-   * Whether forced cleaning overrides the hold just before a full disk would reject writes. Set it if releasing the hold
-   * takes a write to the log: a full disk rejects that write, so the broker could never recover. Default: false.
+   * Whether forced cleaning overrides the hold just before a full disk would reject writes. Set it if releasing the
+   * hold takes a write to the log: a full disk rejects that write, so the broker could never recover. Default: false.
    */
   readonly yieldsToFullDisk?: boolean;
   /**

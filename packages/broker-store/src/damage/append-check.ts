@@ -36,15 +36,19 @@ export class AppendCheck {
       let [buffer, start] = at < offset ? [this.joined(at, BLANK_BYTES, offset, bytes), 0] : [bytes, at - offset];
       const found = header.read(buffer, start, BLANK_BYTES);
       const size = buffer.readInt32BE(start);
-      if (found === FOUND.blank ? size !== left : found === FOUND.bad || size + BLANK_BYTES > left)
+      if (found === FOUND.blank ? size !== left : found === FOUND.bad || size + BLANK_BYTES > left) {
         throw invalid(at, `it has ${size} bytes, and ${left} are left in the file`);
+      }
       if (found !== FOUND.blank) {
         if (at >= offset) {
           begun.from = Math.min(begun.from, at);
           begun.to = at + size;
         }
         if (at + size > end) break;
-        if (at < offset) [buffer, start] = [this.joined(at, size, offset, bytes), 0];
+        if (at < offset) {
+          buffer = this.joined(at, size, offset, bytes);
+          start = 0;
+        }
         if (this.check.size(header, buffer, start, size, at) !== size) throw invalid(at, 'its checks fail');
       }
       at += size;

@@ -65,7 +65,9 @@ export class IndexRepair {
   private *beginRebuild(from: number): Steps<void> {
     let outcome: PromiseSettledResult<void> | undefined;
     const written = this.marking.then(() => this.index.markRebuild(from));
-    this.marking = Promise.allSettled([written]).then(([settled]) => (outcome = settled));
+    this.marking = Promise.allSettled([written]).then(([settled]) => {
+      outcome = settled;
+    });
     while (outcome === undefined) yield;
     if (outcome.status === 'rejected') throw outcome.reason;
     this.index.beginRebuild(from);

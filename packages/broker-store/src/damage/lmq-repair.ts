@@ -76,8 +76,9 @@ export class LmqRepair {
       this.finder.cursor.reset();
       const end = this.finder.run(at, lastPhy + 1, (bytes, header) =>
         dispatcher.lmqUnitsOf(bytes, header, (name, offset) => {
-          if (name === fallback.topic)
+          if (name === fallback.topic) {
             fallback.add(offset, header.physicalOffset, header.size, dispatcher.tagsCodeOf(bytes, header));
+          }
         }),
       );
       if (end === at) return void damage.checkRecord(at);

@@ -107,7 +107,8 @@ export class RangeRepair {
     this.ports.changed();
     if (!this.ports.mayWrite()) return false;
     // Sync the directories too, because recovery may have just created this file in place of a missing one.
-    await (this.syncing = series.syncFile(series.startOf(offset)).then(() => series.syncDirectories()));
+    this.syncing = series.syncFile(series.startOf(offset)).then(() => series.syncDirectories());
+    await this.syncing;
     return true;
   }
 

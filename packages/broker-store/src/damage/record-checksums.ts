@@ -25,14 +25,15 @@ interface Page {
 }
 
 /**
- * `<root>/checksums/`: a checksum of each dispatched record, because RocketMQ's covers only the body. Each commit log file
- * has a file of the same name, in which the record at position p has the slot ⌊p / 91⌋.
+ * `<root>/checksums/`: a checksum of each dispatched record, because RocketMQ's covers only the body. Each commit log
+ * file has a file of the same name, in which the record at position p has the slot ⌊p / 91⌋.
  *
  *     0                              3                                  4                                       5
  *     | low 24 bits of `recordCrc`   | XOR of these bytes and of 0xa5   | XOR of the bytes of the tags code, too  |
  *
  * A slot that fails its own check, such as a zeroed one, is unknown: the record then gets RocketMQ's checks, and the
- * scrubber fills the slot. The files therefore need no syncs, except for truncations, and their I/O errors fail no read.
+ * scrubber fills the slot. The files therefore need no syncs, except for truncations, and their I/O errors fail no
+ * read.
  */
 export class RecordChecksums extends RecordCheck {
   /** The number of pages read from files. */
@@ -174,7 +175,8 @@ export class RecordChecksums extends RecordCheck {
     const page = pages.get(from) ?? this.load(from);
     pages.delete(from);
     pages.set(from, page);
-    return (this.last = page);
+    this.last = page;
+    return page;
   }
 
   private load(from: number): Page {
@@ -220,8 +222,9 @@ export class RecordChecksums extends RecordCheck {
   }
 
   private fail(error: unknown): void {
-    if (!this.hasFailed)
+    if (!this.hasFailed) {
       this.host.log.warn({ error: textOf(error) }, 'record checksums are unavailable; the scrubber will restore them');
+    }
     this.hasFailed = true;
   }
 

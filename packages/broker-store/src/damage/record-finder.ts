@@ -13,7 +13,9 @@ const MAGIC_AT = 4;
 /** Work per event-loop tick. */
 const STEP_BYTES = 1 << 20;
 
-/** Verifies records of the written log, and finds their boundaries where damage hides them. All methods throw HostError. */
+/**
+ * Verifies records of the written log, and finds their boundaries where damage hides them. All methods throw HostError.
+ */
 export class RecordFinder {
   /** Describe the record that `sizeAt` found last. */
   readonly header = new RecordHeader();
@@ -58,7 +60,8 @@ export class RecordFinder {
     if (log.writtenEnd - offset < BLANK_BYTES) return true;
     const numberAt = (position: number, bytes: number): number =>
       cursor.seek(offset + position, bytes) ? cursor.buffer.readUIntBE(cursor.at, bytes) : NaN;
-    const [size, magic] = [numberAt(0, 4), numberAt(MAGIC_AT, 4) | 0];
+    const size = numberAt(0, 4);
+    const magic = numberAt(MAGIC_AT, 4) | 0;
     if ((magic !== MAGIC_V1 && magic !== MAGIC_V2) || offset + size <= log.writtenEnd) return false;
     if ((offset % log.fileSize) + size > log.fileSize) return false;
     const sysFlag = numberAt(36, 4);
@@ -110,7 +113,7 @@ export class RecordFinder {
     if (offset > log.writtenEnd || !log.hasFile(offset - 1)) return undefined;
     cursor.reset();
     let at = this.startBefore(offset - 1);
-    for (let size = this.sizeAt(at); size > 0; size = this.sizeAt((at += size))) {
+    for (let size = this.sizeAt(at); size > 0; at += size, size = this.sizeAt(at)) {
       if (at + size < offset && this.sizeAt(at + size) !== FOUND.blank) continue;
       return cursor.seek(at, size) ? cursor.buffer.subarray(cursor.at, cursor.at + size) : undefined;
     }
@@ -122,8 +125,9 @@ export class RecordFinder {
     const buffer = Buffer.allocUnsafeSlow(to - from + MAGIC_AT + MAGIC_PREFIX.length - 1);
     const bytes = buffer.subarray(0, this.log.readInto(buffer, 0, buffer.length, from));
     const found: number[] = [];
-    for (let at = bytes.indexOf(MAGIC_PREFIX, MAGIC_AT); at >= 0; at = bytes.indexOf(MAGIC_PREFIX, at + 1))
+    for (let at = bytes.indexOf(MAGIC_PREFIX, MAGIC_AT); at >= 0; at = bytes.indexOf(MAGIC_PREFIX, at + 1)) {
       found.push(from + at - MAGIC_AT);
+    }
     return found;
   }
 }

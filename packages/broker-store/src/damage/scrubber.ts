@@ -14,8 +14,9 @@ const FIRST_MS = 60_000;
  * each corrupt range once per pass, and adds missing checksums. Uses the thread pool.
  *
  * A pass goes from the oldest file to the newest, and resumes in the same file after a restart. If the log grows faster
- * than it is scrubbed, that pass only ever sees files that are about to expire. So while a pass is in older files, up to
- * half of the rate goes to recent data: the newest file is verified to its end, and then the one that is newest by then.
+ * than it is scrubbed, that pass only ever sees files that are about to expire. So while a pass is in older files, up
+ * to half of the rate goes to recent data: the newest file is verified to its end, and then the one that is newest by
+ * then.
  */
 export class Scrubber {
   checkedBytes = 0;
@@ -68,7 +69,9 @@ export class Scrubber {
       .catch((error: unknown) =>
         this.deps.host.log.warn({ error: textOf(error) }, 'scrubber failed to read the commit log'),
       )
-      .finally(() => (this.running = undefined));
+      .finally(() => {
+        this.running = undefined;
+      });
   }
 
   /** Verifies approximately the next `bytes` of the pass. */
@@ -91,8 +94,9 @@ export class Scrubber {
     const { series, min } = this.deps.commitLog;
     const lastStep = this.syncedEnd() - bytes;
     if (this.passAt < 0 || lastStep < 0) return false;
-    if (this.recentAt % series.fileSize === 0 || this.recentAt <= Math.max(min, this.passAt))
+    if (this.recentAt % series.fileSize === 0 || this.recentAt <= Math.max(min, this.passAt)) {
       this.recentAt = Math.max(this.recentAt, series.startOf(lastStep));
+    }
     return this.passAt < series.startOf(this.recentAt) && this.recentAt <= lastStep;
   }
 

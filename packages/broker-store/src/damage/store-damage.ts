@@ -126,16 +126,18 @@ export class StoreDamage {
     const { host, options, commitLog, damage } = this.deps;
     const { removals } = commitLog.series;
     const path = await backUpRange(host.files, options.storePathRootDir, commitLog, range);
-    if (removals !== commitLog.series.removals)
+    if (removals !== commitLog.series.removals) {
       throw new StoreError('STORE_FAILED', `the log changed while the range ${range.from} to ${range.to} was copied`, {
         hint: 'try again',
       });
+    }
     const before = damage.finder.recordBefore(range.from);
     const timestamp = before === undefined ? 0 : decodeMessage(before).storeTimestamp;
-    if (!(await this.rangeRepair.fill(range, timestamp, this.placesIn(range))) || !this.mayWrite)
+    if (!(await this.rangeRepair.fill(range, timestamp, this.placesIn(range))) || !this.mayWrite) {
       throw new StoreError('STORE_FAILED', `the range ${range.from} to ${range.to} cannot be rewritten now`, {
         hint: 'try again when the store is running and writable',
       });
+    }
     // Ignore the result. A concurrent repair may have seen the fillers during the sync, and resolved the range already.
     this.resolve(range);
     host.log.warn({ ...range, path }, 'gave up a corrupt range of the commit log');
@@ -178,7 +180,8 @@ export class StoreDamage {
     for (const { topic, queueId, from, to } of this.messagesIn(range)) {
       for (let queueOffset = from; queueOffset < to; queueOffset++) {
         if (table.find(topic, queueId)?.view(queueOffset, 1, view) !== 1) continue;
-        const [phy, size] = [unitPhy(view.units, view.at), unitSize(view.units, view.at)];
+        const phy = unitPhy(view.units, view.at);
+        const size = unitSize(view.units, view.at);
         const fits =
           size > MIN_FILLER_BYTES + Buffer.byteLength(topic) && (phy % commitLog.fileSize) + size < commitLog.fileSize;
         if (fits && phy >= range.from) places.set(phy, { topic, queueId, queueOffset, size });

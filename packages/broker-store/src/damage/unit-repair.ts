@@ -155,8 +155,9 @@ export class UnitRepair {
     const found = new Map<number, Unit & { readonly tagsCode: number }>();
     const isComplete = yield* this.scan(queue, before, after, (bytes, header) => {
       const { queueOffset, physicalOffset: phy, size } = header;
-      if (queueOffset > low && queueOffset < high)
+      if (queueOffset > low && queueOffset < high) {
         found.set(queueOffset, { phy, size, tagsCode: dispatcher.tagsCodeOf(bytes, header) });
+      }
     });
     for (const [at, { phy, size, tagsCode }] of found) queue.rewrite(at, phy, size, tagsCode);
     if (found.size > 0) {
@@ -178,8 +179,9 @@ export class UnitRepair {
     const [low, before] = yield* nearest(intactAt, Math.max(queue.firstIndex, index - 1), queue.firstIndex - 1);
     const [high, after] = yield* nearest(intactAt, index, queue.endIndex);
     const found: BatchFields[] = [];
-    if (!(yield* this.scan(queue, before, after, (bytes, header) => found.push(this.batchUnitOf(bytes, header)))))
+    if (!(yield* this.scan(queue, before, after, (bytes, header) => found.push(this.batchUnitOf(bytes, header))))) {
       return;
+    }
     // If the counts differ, a record was given up and only its unit remains. Matching by position would then assign
     // units to the wrong records.
     if (before !== undefined && found.length !== high - low - 1) return;
@@ -243,8 +245,9 @@ export class UnitRepair {
     const { finder } = this;
     const unit = this.unitAt(queue, offset);
     if (unit === undefined || !this.deps.commitLog.hasFile(unit.phy)) return undefined;
-    if (finder.sizeAt(unit.phy) !== unit.size || !this.isOf(queue, finder.cursor.buffer, finder.header))
+    if (finder.sizeAt(unit.phy) !== unit.size || !this.isOf(queue, finder.cursor.buffer, finder.header)) {
       return undefined;
+    }
     if (finder.header.queueOffset === offset) return unit;
     // A write to the wrong sector copies a run of units from elsewhere in the queue. The copies are in order among
     // themselves, so the test below would accept them. They are recognized because the original unit points to the same

@@ -56,8 +56,9 @@ export class DispatchService {
       if (state.queueFailure === undefined) host.log.error({ error: textOf(error) }, 'dispatch failed; retrying');
       state.queueFailure = `queues cannot be written: ${textOf(error)}`;
     }
-    if (dispatcher.position > limit)
+    if (dispatcher.position > limit) {
       host.halt(`dispatch reached ${dispatcher.position}, beyond the confirmed ${limit}`);
+    }
     this.waiters.reach(dispatcher.position);
     if (options.enableControllerMode) this.writeConfirmOffset();
   }

@@ -49,8 +49,8 @@ export class Listeners<Args extends unknown[]> {
 }
 
 /**
- * Builds queue units, checksums and index entries from commit log records, in log order. Malformed message content never
- * blocks dispatch (`poison-dispatch`). A damaged record does, until it is repaired or given up.
+ * Builds queue units, checksums and index entries from commit log records, in log order. Malformed message content
+ * never blocks dispatch (`poison-dispatch`). A damaged record does, until it is repaired or given up.
  * @source DefaultMessageStore.ReputMessageService
  */
 export class Dispatcher {

@@ -6,7 +6,9 @@ import { nodeChecksums } from '@batonmq/host/internals';
 import { IndexFile } from './index-file';
 
 let directory: string;
-beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'index-file-'))));
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'index-file-'));
+});
 afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Files whose syncs complete only when the test calls `endSync`. */

@@ -27,8 +27,8 @@ export interface ChainWalk {
  * them when it is full or on clean shutdown. After a crash the slots are rebuilt from the entries.
  *
  *     0      8      16     24     32     36     40           40+4H          H slots: number of the newest entry, 0 none
- *     | begin| end  | begin| end  | used | next | slots i32  | entries      entry: hash i32, phy i64, seconds i32, previous i32
- *     | time | time | phy  | phy  | slots| entry|            |              of the slot; number 0 is never used
+ *     | begin| end  | begin| end  | used | next | slots i32  | entries      entry: hash i32, phy i64, seconds i32,
+ *     | time | time | phy  | phy  | slots| entry|            |              previous i32 of the slot (0 is never used)
  *
  * @source IndexFile, IndexHeader
  */
@@ -71,15 +71,18 @@ export class IndexFile {
   }
 
   private opened(): OpenFile {
-    return (this.file ??= this.host.files.open(this.path, 'write'));
+    this.file ??= this.host.files.open(this.path, 'write');
+    return this.file;
   }
 
   /** Creates the file, starting from the end values of the previous file. */
   create(endTimestamp: number, endPhy: number): void {
     this.file = this.host.files.open(this.path, 'create');
     this.file.truncateSync(this.bytes);
-    this.beginTimestamp = this.endTimestamp = endTimestamp;
-    this.beginPhy = this.endPhy = endPhy;
+    this.beginTimestamp = endTimestamp;
+    this.endTimestamp = endTimestamp;
+    this.beginPhy = endPhy;
+    this.endPhy = endPhy;
     this.slots = new Int32Array(this.slotCount);
     this.headerChanged = true;
     this.writeHeader();
@@ -93,7 +96,8 @@ export class IndexFile {
     this.beginPhy = readInt64(head, 16);
     this.endPhy = readInt64(head, 24);
     this.usedSlots = head.readInt32BE(32);
-    this.count = this.pendingFrom = Math.min(Math.max(1, head.readInt32BE(36)), this.maxEntries);
+    this.pendingFrom = Math.min(Math.max(1, head.readInt32BE(36)), this.maxEntries);
+    this.count = this.pendingFrom;
   }
 
   /**
@@ -109,8 +113,10 @@ export class IndexFile {
   /** Restores a header lost in a crash: a file cannot start before its predecessor ends. */
   follow(previous: IndexFile): void {
     if (this.endPhy >= previous.endPhy) return;
-    this.beginPhy = this.endPhy = previous.endPhy;
-    this.beginTimestamp = this.endTimestamp = previous.endTimestamp;
+    this.endPhy = previous.endPhy;
+    this.beginPhy = this.endPhy;
+    this.endTimestamp = previous.endTimestamp;
+    this.beginTimestamp = this.endTimestamp;
     this.headerChanged = true;
   }
 
@@ -153,7 +159,8 @@ export class IndexFile {
         const former = slots[slot] as number;
         if (phy < message.phy || (former !== 0 && isBlank(words, at))) {
           used -= message.rollBack(slots);
-          this.count = this.pendingFrom = message.firstEntry;
+          this.pendingFrom = message.firstEntry;
+          this.count = this.pendingFrom;
           this.endPhy = message.phyBefore;
           this.droppedPhy = message.phy;
           this.headerChanged = true;
@@ -214,8 +221,9 @@ export class IndexFile {
     if (entries === 0) return;
     this.opened().writeSync(this.pending, 0, entries * ENTRY_BYTES, this.entryPosition(this.pendingFrom));
     const [count, crc] = this.sum;
-    if (count === this.pendingFrom)
+    if (count === this.pendingFrom) {
       this.sum = [this.count, this.host.checksums.crc32(this.pending.subarray(0, entries * ENTRY_BYTES), crc)];
+    }
     this.pendingFrom = this.count;
   }
 
@@ -227,7 +235,9 @@ export class IndexFile {
     const { truncations, sum: expected } = this;
     const slots = new Int32Array(this.slotCount);
     const words = new Int32Array(READ_ENTRIES * ENTRY_WORDS);
-    let [number, crc, phy] = [1, 0, this.endPhy];
+    let number = 1;
+    let crc = 0;
+    let phy = this.endPhy;
     for (this.writeEntries(); number < this.count; this.writeEntries()) {
       const end = Math.min(number + READ_ENTRIES, this.count, number < expected[0] ? expected[0] : Infinity);
       const bytes = bytesOf(words).subarray(0, (end - number) * ENTRY_BYTES);

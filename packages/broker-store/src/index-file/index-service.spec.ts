@@ -68,8 +68,9 @@ it.each([
   const after = open();
   after.load(false, 0);
   addAll(after);
-  for (let at = 0; at < 60; at++)
+  for (let at = 0; at < 60; at++) {
     expect([found(after, `id-${at}`), found(after, `order-${at}`)]).toEqual([[100 * at], [100 * at]]);
+  }
   after.closeFiles();
   rmSync(directory, { recursive: true });
 });
@@ -80,7 +81,8 @@ it.each([
 ])('%s', async (_what, isCorrupt, lastPhyOffset) => {
   const directory = mkdtempSync(join(tmpdir(), 'index-service-'));
   const open = (): IndexService => new IndexService(nodeHost(silentLog), directory, 10, 100);
-  const [before, after] = [open(), open()];
+  const before = open();
+  const after = open();
   const bytes = Buffer.from('UNIQ_KEY\u0001a\u0002');
   const places = new PropertyOffsets();
   places.scan(bytes, 0, bytes.length);

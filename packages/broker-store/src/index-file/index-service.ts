@@ -100,7 +100,10 @@ export class IndexService implements RecordIndexer {
     return this.list.filter(({ count }) => count > 1).map(rowOf);
   }
 
-  /** After recovery: begins a rebuild if one was interrupted, or a file of the manifest is missing or short. @throws HostError */
+  /**
+   * After recovery: begins a rebuild if one was interrupted, or a file of the manifest is missing or short.
+   * @throws HostError
+   */
   compareWith(rows: readonly IndexRow[], logStart: number, reindexedFrom: number): void {
     const from = this.marker.read();
     if (from !== 'missing') return this.rebuildAtStart(from === 'damaged' ? 0 : from);
@@ -113,8 +116,9 @@ export class IndexService implements RecordIndexer {
       const isComplete = file !== undefined && file.count >= sum[0] && file.endPhy >= endPhy;
       // A truncation keeps the end time, so later entries can lower it.
       const leastEndMs = file?.endPhy === endPhy ? endMs : beginMs;
-      if (!isComplete || file.beginTimestamp !== beginMs || file.endTimestamp < leastEndMs)
+      if (!isComplete || file.beginTimestamp !== beginMs || file.endTimestamp < leastEndMs) {
         return this.rebuildAtStart(beginPhy);
+      }
       if (file.sum[0] <= 1) file.sum = sum;
     }
   }
@@ -130,7 +134,11 @@ export class IndexService implements RecordIndexer {
       if (this.list.includes(file) && this.host.files.stat(file.path)?.bytes !== file.bytes) return file.beginPhy;
       const steps = file.verify();
       let step: IteratorResult<undefined, boolean | undefined> | undefined;
-      while (this.list.includes(file) && !this.broken && (step = steps.next()).done !== true) yield;
+      while (this.list.includes(file) && !this.broken) {
+        step = steps.next();
+        if (step.done === true) break;
+        yield;
+      }
       if (step?.value === false) return file.beginPhy;
       yield;
     }
@@ -154,8 +162,9 @@ export class IndexService implements RecordIndexer {
   /** Call after `markRebuild`. @param from where the first damaged file begins in the commit log @throws HostError */
   beginRebuild(from: number): void {
     this.host.log.error({ from }, 'the key index is corrupt; rebuilding it from the log');
-    while (this.list.some(({ endPhy }) => endPhy > from) || this.list.at(-1)?.beginPhy === from)
+    while (this.list.some(({ endPhy }) => endPhy > from) || this.list.at(-1)?.beginPhy === from) {
       this.remove(this.list.length - 1);
+    }
     for (const path of this.ignored.splice(0)) this.host.files.remove(path);
     // The keys of one message can span two files.
     this.truncateAbove(from);
@@ -284,14 +293,17 @@ export class IndexService implements RecordIndexer {
     return Math.min(...this.list.map(({ droppedPhy }) => (droppedPhy < 0 ? Infinity : droppedPhy)));
   }
 
-  /** Visits matching physical offsets, newest first, until `visit` or `mayStep` (see `IndexFile.query`) returns false. */
+  /**
+   * Visits matching physical offsets, newest first, until `visit` or `mayStep` (see `IndexFile.query`) returns false.
+   */
   query(hash: number, begin: number, end: number, visit: (phy: number) => boolean, walk?: ChainWalk): void {
     const first = walk?.next === undefined ? this.list.length - 1 : this.list.indexOf(walk.next.file);
     for (let i = first; i >= 0; i--) {
       const file = this.list[i] as IndexFile;
       if (i === this.list.length - 1 && !this.trusted) file.prepare(false);
-      if (file.beginTimestamp <= end && file.endTimestamp >= begin && !file.query(hash, begin, end, visit, walk))
+      if (file.beginTimestamp <= end && file.endTimestamp >= begin && !file.query(hash, begin, end, visit, walk)) {
         return;
+      }
       if (file.beginTimestamp < begin) return;
     }
   }

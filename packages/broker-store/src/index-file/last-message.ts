@@ -15,7 +15,8 @@ export class LastMessage {
       this.phyBefore = this.phy;
       this.phy = phy;
       this.firstEntry = entry;
-      this.slots.length = this.formers.length = 0;
+      this.slots.length = 0;
+      this.formers.length = 0;
     }
     this.slots.push(slot);
     this.formers.push(former);

@@ -111,14 +111,16 @@ function checkLogEnds(
   maxOffset: number,
   problems: StoreProblem[],
 ): void {
-  const [first, last] = [segments[0], segments.at(-1)];
-  if (first !== undefined && checkpoint.durableEnd > 0 && first.start > checkpoint.logStart)
+  const first = segments[0];
+  const last = segments.at(-1);
+  if (first !== undefined && checkpoint.durableEnd > 0 && first.start > checkpoint.logStart) {
     problems.push({
       file: 'commitlog',
       offset: checkpoint.logStart,
       what: `the log begins at ${first.start}, but retention has deleted it only up to ${checkpoint.logStart}`,
       advice: 'in controller mode, the next start fetches a single missing file from another replica',
     });
+  }
   // The mark can be at the end of a file, behind its blank record.
   if (checkpoint.durableEnd <= maxOffset || checkpoint.durableEnd === (last?.start ?? 0) + (last?.bytes ?? 0)) return;
   problems.push({

@@ -92,7 +92,11 @@ export function readBatchQueueFiles(
 ): QueueReport & { problem?: StoreProblem } {
   const folder = `batchconsumequeue/${topic}/${queueId}`;
   const unit = new BatchUnit();
-  let [minOffset, maxOffset, endOffset, count, lastPhy] = [-1, 0, -1, 0, -1];
+  let minOffset = -1;
+  let maxOffset = 0;
+  let endOffset = -1;
+  let count = 0;
+  let lastPhy = -1;
   let problem: StoreProblem | undefined;
   for (const { file, units } of queueFiles(files, `${root}/${folder}`)) {
     count++;

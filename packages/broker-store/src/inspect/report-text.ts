@@ -13,12 +13,14 @@ export function reportText(report: StoreReport): string {
     lines.push(`  ${each.file}  ${each.bytes} B, ${each.records} records up to ${each.endOffset}${times}`);
   }
   lines.push(`queues       ${queues.length}`);
-  for (const { topic, queueId, minOffset, maxOffset, files, endOffset } of queues)
+  for (const { topic, queueId, minOffset, maxOffset, files, endOffset } of queues) {
     lines.push(`  ${topic} ${queueId}  ${minOffset} to ${maxOffset}, ${files} files, up to ${endOffset} in the log`);
+  }
   lines.push(`epochs       ${epochs.length === 0 ? 'none' : ''}`.trimEnd());
   for (const { epoch, startOffset } of epochs) lines.push(`  ${epoch}  from ${startOffset}`);
-  if (checkpoint === undefined) lines.push('checkpoint   none');
-  else {
+  if (checkpoint === undefined) {
+    lines.push('checkpoint   none');
+  } else {
     const { logTimestamp, queuesTimestamp, indexTimestamp, confirmOffset, masterFlushedOffset } = checkpoint;
     lines.push(
       `checkpoint   log ${time(logTimestamp)}, queues ${time(queuesTimestamp)}, index ${time(indexTimestamp)}`,
@@ -26,8 +28,9 @@ export function reportText(report: StoreReport): string {
     );
   }
   lines.push(`index        ${indexFiles.length} files`);
-  for (const { file, entries, beginOffset, endOffset } of indexFiles)
+  for (const { file, entries, beginOffset, endOffset } of indexFiles) {
     lines.push(`  ${file}  ${entries} keys, of records from ${beginOffset} to ${endOffset}`);
+  }
   if (problem === undefined) lines.push('problem      none found');
   else lines.push(`problem      ${problem.file}: ${problem.what}`, `             ${problem.advice}`);
   return `${lines.join('\n')}\n`;

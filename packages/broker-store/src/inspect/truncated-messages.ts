@@ -48,15 +48,21 @@ function* records(file: OpenFile, start: number, check: RecordCheck): Generator<
       if (found > 0) {
         yield window.subarray(at, at + found);
         at += found;
-      } else if (found === FOUND.blank) return;
-      else if (found === FOUND.incomplete && from + got < length) break;
-      else at = nextMagic(window, at + 1, got);
+      } else if (found === FOUND.blank) {
+        return;
+      } else if (found === FOUND.incomplete && from + got < length) {
+        break;
+      } else {
+        at = nextMagic(window, at + 1, got);
+      }
     }
     // A record that is longer than the window.
     if (at === 0 && from + got < length) {
-      if (header.size > window.length && header.size <= Math.min(MAX_RECORD_BYTES, length - from))
+      if (header.size > window.length && header.size <= Math.min(MAX_RECORD_BYTES, length - from)) {
         window = Buffer.allocUnsafeSlow(header.size);
-      else at = nextMagic(window, 1, got);
+      } else {
+        at = nextMagic(window, 1, got);
+      }
     }
     from += at;
   }

@@ -29,8 +29,9 @@ export type LmqExportHost = Pick<Host, 'files' | 'checksums' | 'machine' | 'log'
  */
 export async function exportLmqs(host: LmqExportHost, root: string, queueFileSize?: number): Promise<number> {
   const { files } = host;
-  if (files.stat(`${root}/checkpoint`) === undefined)
+  if (files.stat(`${root}/checkpoint`) === undefined) {
     throw new StoreError('BAD_OPTION', `${root} is not a message store: it has no checkpoint file`);
+  }
   const lock = new DirectoryLock(host, root, '');
   const table = new LmqTable(host, root, Infinity);
   await lock.take();
@@ -48,8 +49,9 @@ export async function exportLmqs(host: LmqExportHost, root: string, queueFileSiz
     const index = new LmqIndex(table, { min: 0 });
     const names = Array.from(index.queues(), ({ topic }) => topic);
     const problem = new TopicDirectories(host, root, []).problemOf(names, () => files.list(queues));
-    if (problem !== undefined)
+    if (problem !== undefined) {
       throw new StoreError('BAD_OPTION', problem, { hint: 'export a copy of the store on Linux' });
+    }
     try {
       await writeQueues(host, root, fileSize, index.queues());
     } catch (error) {
@@ -109,9 +111,11 @@ async function writeQueues(
 function copyUnits(lmq: LmqQueue, queue: ConsumeQueue, view: UnitView): void {
   for (let offset = lmq.firstStored; offset < lmq.maxOffset;) {
     const count = lmq.view(offset, Infinity, view);
-    for (let i = 0, { units, at } = view; i < count; i++, offset++, at += UNIT_BYTES)
-      if (!isBlankUnit(units, at))
+    for (let i = 0, { units, at } = view; i < count; i++, offset++, at += UNIT_BYTES) {
+      if (!isBlankUnit(units, at)) {
         queue.append(offset, unitPhy(units, at), unitSize(units, at), unitTagsCode(units, at));
+      }
+    }
   }
   if (queue.maxOffset === 0) queue.append(lmq.maxOffset - 1, EXPIRED_UNIT.phy, EXPIRED_UNIT.size, 0);
   queue.flush();

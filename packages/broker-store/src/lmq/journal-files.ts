@@ -105,7 +105,8 @@ export class JournalFiles {
   }
 
   private startOf(position: number): number | undefined {
-    let [low, high] = [0, this.starts.length];
+    let low = 0;
+    let high = this.starts.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((this.starts[middle] as number) <= position) low = middle + 1;

@@ -50,7 +50,8 @@ export interface Head {
 
 /** A queue without units, whose next message gets `offset`. */
 export function emptyHead(offset: number, lastStoreTimestamp: number): Head {
-  const [minOffset, maxOffset] = [offset, offset];
+  const minOffset = offset;
+  const maxOffset = offset;
   return { minOffset, maxOffset, lastStoreTimestamp, minPhy: NONE, lastPhy: NONE, last: NONE, lastJump: NONE };
 }
 

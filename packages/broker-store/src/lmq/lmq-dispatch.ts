@@ -29,7 +29,10 @@ export interface LmqPlan {
  * @source LmqDispatch, MultiDispatchUtils
  */
 export class LmqDispatch {
-  /** @param isEnabled whether properties can name LMQs. An offset that is assigned but never dispatched would stay in memory */
+  /**
+   * @param isEnabled whether properties can name LMQs. An offset that is assigned but never dispatched would stay in
+   * memory
+   */
   constructor(
     private readonly index: LmqIndex,
     private readonly isEnabled: boolean,
@@ -54,8 +57,9 @@ export class LmqDispatch {
 
   /** Unlike RocketMQ, excludes dead letters and half messages: a consumer can create them without LMQ permissions. */
   private supportsLmq(topic: string): boolean {
-    if (!this.isEnabled || topic === SCHEDULE_TOPIC || topic === HALF_TOPIC || topic === TRANS_CHECK_MAX_TIME_TOPIC)
+    if (!this.isEnabled || topic === SCHEDULE_TOPIC || topic === HALF_TOPIC || topic === TRANS_CHECK_MAX_TIME_TOPIC) {
       return false;
+    }
     return !topic.startsWith(RETRY_PREFIX) && !topic.startsWith(DLQ_PREFIX) && !topic.startsWith(SYSTEM_PREFIX);
   }
 
@@ -66,7 +70,8 @@ export class LmqDispatch {
   /** Visits each LMQ of a stored record with its offset. Takes the raw property values, and ignores malformed ones. */
   eachUnit(names: string, offsets: string, unit: (name: string, offset: number) => void): void {
     if (!this.isEnabled && !names.startsWith(LITE_PREFIX)) return;
-    const [nameList, offsetList] = [splitLmqNames(names), offsets.split(',')];
+    const nameList = splitLmqNames(names);
+    const offsetList = offsets.split(',');
     if (nameList.length !== offsetList.length) return;
     for (const [i, name] of nameList.entries()) {
       const offset = offsetList[i] as string;

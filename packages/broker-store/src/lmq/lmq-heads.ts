@@ -4,13 +4,18 @@ import { HEAD_RECORD_BYTES, type Head } from './journal-records';
 
 const CELLS = 7;
 
-/** `%LMQ%$parent$` for the LMQ of a lite topic, or a longer prefix of it; `%LMQ%$` without a second `$`; otherwise empty. */
+/**
+ * `%LMQ%$parent$` for the LMQ of a lite topic, or a longer prefix of it; `%LMQ%$` without a second `$`; otherwise
+ * empty.
+ */
 function namespaceOf(name: string): string {
   if (name[LMQ_PREFIX.length] !== '$') return '';
   return name.slice(0, name.indexOf('$', LITE_PREFIX.length) + 1) || LITE_PREFIX;
 }
 
-/** The names and heads of all LMQs, by id. The heads share one typed array, which the garbage collector never visits. */
+/**
+ * The names and heads of all LMQs, by id. The heads share one typed array, which the garbage collector never visits.
+ */
 export class LmqHeads {
   size = 0;
   /** The size of a snapshot, roughly. */
@@ -37,8 +42,9 @@ export class LmqHeads {
   }
 
   unusedId(): number {
-    for (let id = this.spareIds.pop(); id !== undefined; id = this.spareIds.pop())
+    for (let id = this.spareIds.pop(); id !== undefined; id = this.spareIds.pop()) {
       if (this.names[id] === undefined) return id;
+    }
     return this.names.length;
   }
 
@@ -74,7 +80,10 @@ export class LmqHeads {
 
   clear(): void {
     this.namespaces.clear();
-    this.size = this.bytes = this.names.length = this.spareIds.length = 0;
+    this.size = 0;
+    this.bytes = 0;
+    this.names.length = 0;
+    this.spareIds.length = 0;
   }
 
   get(id: number): Head {
@@ -105,8 +114,9 @@ export class LmqHeads {
 
   /** The queues with a record that starts at or after `phy`. */
   *reaching(phy: number): IterableIterator<number> {
-    for (let id = 0; id < this.names.length; id++)
+    for (let id = 0; id < this.names.length; id++) {
       if ((this.cells[id * CELLS + 4] as number) >= phy && this.names[id] !== undefined) yield id;
+    }
   }
 
   /** Takes constant time for a namespace, and for no prefix. */

@@ -97,7 +97,10 @@ export class LmqIndex implements LmqCatalog {
 
   // ---- dispatch ----
 
-  /** Adds the unit of a record. Offset 0 restarts the queue, because it was deleted. @throws HostError; safe to retry */
+  /**
+   * Adds the unit of a record. Offset 0 restarts the queue, because it was deleted.
+   * @throws HostError; safe to retry
+   */
   append(name: string, offset: number, record: IndexedRecord, tagsCode: number): AppendResult {
     const { table } = this;
     if (!this.isLoaded) this.firstSkipped = Math.min(this.firstSkipped, record.physicalOffset);

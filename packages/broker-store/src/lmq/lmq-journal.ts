@@ -58,12 +58,16 @@ export class LmqJournal {
     let end = range.replayFrom;
     for (let block = this.blockAt(end); block !== undefined; block = this.blockAt(end)) {
       apply(block.subarray(HEADER_BYTES), end + HEADER_BYTES);
-      this.logEnd = this.writtenLogEnd = block.readDoubleBE(8);
+      this.writtenLogEnd = block.readDoubleBE(8);
+      this.logEnd = this.writtenLogEnd;
       end += block.length;
     }
     if (end < range.syncedEnd) return 'corrupt';
     this.files.truncate(end);
-    [this.saved, this.first, this.replayFrom, this.writtenEnd] = [range, range.first, range.replayFrom, end];
+    this.saved = range;
+    this.first = range.first;
+    this.replayFrom = range.replayFrom;
+    this.writtenEnd = end;
     return 'loaded';
   }
 
@@ -81,13 +85,20 @@ export class LmqJournal {
   reset(): void {
     this.remove();
     this.files.starts = [];
-    this.logEnd = this.writtenLogEnd = this.first = this.replayFrom = this.writtenEnd = 0;
-    [this.used, this.saved, this.needsRewrite, this.isInvalid] = [HEADER_BYTES, START, true, false];
+    this.logEnd = 0;
+    this.writtenLogEnd = 0;
+    this.first = 0;
+    this.replayFrom = 0;
+    this.writtenEnd = 0;
+    this.used = HEADER_BYTES;
+    this.saved = START;
+    this.needsRewrite = true;
+    this.isInvalid = false;
   }
 
   /**
-   * Makes the next start rebuild the index from the commit log. Durable after the next `sync`. If a power loss restores the
-   * checkpoint before that, the damage is found again.
+   * Makes the next start rebuild the index from the commit log. Durable after the next `sync`. If a power loss restores
+   * the checkpoint before that, the damage is found again.
    */
   invalidate(reason: string): void {
     if (this.isInvalid) return;
@@ -150,7 +161,8 @@ export class LmqJournal {
    */
   sync(logStart: number): Promise<void> {
     const run = (): Promise<void> => this.syncNow(logStart);
-    return (this.syncing = this.syncing.then(run, run));
+    this.syncing = this.syncing.then(run, run);
+    return this.syncing;
   }
 
   private async syncNow(logStart: number): Promise<void> {
@@ -166,8 +178,11 @@ export class LmqJournal {
     if (this.isInvalid) {
       this.checkpoint.remove();
       await this.host.files.syncDirs([this.directory]);
-    } else await this.checkpoint.save(range);
-    [this.saved, this.needsRewrite] = [range, false];
+    } else {
+      await this.checkpoint.save(range);
+    }
+    this.saved = range;
+    this.needsRewrite = false;
     files.removeBelow(range.first);
   }
 

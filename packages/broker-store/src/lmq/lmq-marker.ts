@@ -34,8 +34,8 @@ export class LmqMarker {
   }
 
   /**
-   * `lowerTo` for a running store. The first marker is durable only after `sync`. Until then the checkpoint does not cover
-   * the record, so recovery finds it again. An existing marker is too high only after a truncation.
+   * `lowerTo` for a running store. The first marker is durable only after `sync`. Until then the checkpoint does not
+   * cover the record, so recovery finds it again. An existing marker is too high only after a truncation.
    * @throws HostError
    */
   cover(offset: number): void {

@@ -129,10 +129,12 @@ export class LmqTable {
     const distance = SNAPSHOT_FACTOR * heads.bytes + Math.min(MIN_SNAPSHOT_DISTANCE, this.fileSize);
     if (this.snapshot === undefined && journal.writtenEnd - journal.replayFrom < distance) return false;
     journal.flush();
-    const snapshot = (this.snapshot ??= { start: journal.writtenEnd, nextId: 0 });
+    this.snapshot ??= { start: journal.writtenEnd, nextId: 0 };
+    const snapshot = this.snapshot;
     const end = Math.min(heads.idLimit, snapshot.nextId + Math.min(HEADS_PER_STEP, this.fileSize / HEAD_RECORD_BYTES));
-    for (; snapshot.nextId < end; snapshot.nextId++)
+    for (; snapshot.nextId < end; snapshot.nextId++) {
       if (heads.nameOf(snapshot.nextId) !== undefined) this.replace(snapshot.nextId, heads.get(snapshot.nextId));
+    }
     if (snapshot.nextId < heads.idLimit) return true;
     journal.flush(true);
     journal.replayFrom = snapshot.start;

@@ -51,14 +51,16 @@ export async function recoverLmqs(deps: LmqRecoveryDeps, filesCompleteTo: number
   const directories = [...queues].filter(({ topic, queueId }) => lmq.owns(topic, queueId));
   marker.load();
   const found = log.series.first === undefined ? 'missing' : await loadIndex(deps);
-  if (found !== 'loaded' && log.series.first !== undefined && (found !== 'missing' || marker.offset < Infinity))
+  if (found !== 'loaded' && log.series.first !== undefined && (found !== 'missing' || marker.offset < Infinity)) {
     logger.warn({ path: journal.directory, found }, 'rebuilding the LMQ index; fully expired LMQs may restart at 0');
+  }
   if (hasUnknownStart(deps, found, directories.length > 0)) marker.lowerTo(0);
   lmq.isLoaded = true;
   if (found !== 'loaded') await startIndex(deps, directories, filesCompleteTo);
   catchUp(deps);
-  for (const { topic: name, maxOffset, maxPhysic } of found === 'loaded' && log.min > 0 ? directories : [])
+  for (const { topic: name, maxOffset, maxPhysic } of found === 'loaded' && log.min > 0 ? directories : []) {
     if (maxPhysic <= log.min) lmq.restoreEnd({ name, maxOffset, lastStoreTimestamp: clock.wallMs() });
+  }
   await lmq.sync();
   if (directories.length === 0) return;
   for (const queue of directories) queues.deleteQueue(queue);
@@ -140,11 +142,13 @@ function matchesLog({ log, queues, dispatcher, damage }: LmqRecoveryDeps): boole
   const isDamaged = (phy: number): boolean => damage.checkAround(phy) !== undefined;
   const { logEnd } = journal;
   const isBehind = logEnd > log.min && logEnd < dispatcher.position;
-  if (isBehind && !isRecord(logEnd) && cursor.record(logEnd, header, log.end) !== FOUND.blank && !isDamaged(logEnd))
+  if (isBehind && !isRecord(logEnd) && cursor.record(logEnd, header, log.end) !== FOUND.blank && !isDamaged(logEnd)) {
     return false;
+  }
   let newest: number | undefined;
-  for (const id of heads.reaching(log.min))
+  for (const id of heads.reaching(log.min)) {
     if (newest === undefined || heads.get(id).lastPhy > heads.get(newest).lastPhy) newest = id;
+  }
   if (newest === undefined) return true;
   const { lastPhy, lastStoreTimestamp } = heads.get(newest);
   return (isRecord(lastPhy) && header.storeTimestamp <= lastStoreTimestamp) || isDamaged(lastPhy);

@@ -29,7 +29,8 @@ export class UnitChains {
     if (position < journal.first) return undefined;
     let unit = cache.get(position);
     if (unit === undefined && journal.read(bytes, position) && isIntactUnit(bytes, this.checksums)) {
-      cache.set(position, (unit = decodeUnit(bytes, 0, position)));
+      unit = decodeUnit(bytes, 0, position);
+      cache.set(position, unit);
     }
     if (unit?.id === id) return unit;
     const reason = `the unit at ${position} is corrupt`;

@@ -139,9 +139,10 @@ export class CommitLog {
   }
 
   /**
-   * `sync` makes the directory entry durable, and recovery notices a file that a power loss took before that. It could not
-   * notice the loss of the very first file, because a log can begin anywhere. So if a new log fills that file before its
-   * first sync has finished, the next files are provisional until then: recovery keeps them only if it finds the first one.
+   * `sync` makes the directory entry durable, and recovery notices a file that a power loss took before that. It could
+   * not notice the loss of the very first file, because a log can begin anywhere. So if a new log fills that file
+   * before its first sync has finished, the next files are provisional until then: recovery keeps them only if it finds
+   * the first one.
    */
   private createFile(start: number): void {
     const isFirst = this.series.first === undefined;
@@ -185,7 +186,8 @@ export class CommitLog {
   /**
    * Appends replicated bytes and writes them immediately, so they can be acknowledged in the same tick. An empty log
    * starts with the file that contains `offset`.
-   * @param validate called if the bytes fit; throws to reject them, or returns the range of the records that begin in them
+   * @param validate called if the bytes fit; throws to reject them, or returns the range of the records that begin in
+   * them
    * @throws StoreError OFFSET_MISMATCH, STORE_FAILED; HostError
    */
   appendRaw(offset: number, bytes: Buffer, validate: () => { from: number; to: number }): void {
@@ -246,8 +248,9 @@ export class CommitLog {
    * @throws HostError; retrying does not make the affected data durable
    */
   async sync(): Promise<void> {
-    for (const result of await Promise.allSettled([this.syncFiles(), this.syncPendingDirs()]))
+    for (const result of await Promise.allSettled([this.syncFiles(), this.syncPendingDirs()])) {
       if (result.status === 'rejected') throw result.reason;
+    }
   }
 
   private async syncFiles(): Promise<void> {
@@ -262,7 +265,10 @@ export class CommitLog {
     return offset < this.written ? this.cache.find(offset) : undefined;
   }
 
-  /** Reads written bytes from the files into `target`. @returns 0 when the file is gone or `offset` is not below `writtenEnd` */
+  /**
+   * Reads written bytes from the files into `target`.
+   * @returns 0 when the file is gone or `offset` is not below `writtenEnd`
+   */
   readInto(target: Buffer, targetStart: number, length: number, offset: number): number {
     const count = Math.min(length, this.written - offset, this.fileSize - (offset % this.fileSize));
     if (count <= 0 || !this.hasFile(offset)) return 0;

@@ -40,16 +40,18 @@ export class LogCursor {
         this.buffer = segment.buffer;
         this.at = offset - segment.start;
         this.available = end - offset;
-        return (this.isCached = true);
+        this.isCached = true;
+        return true;
       }
     }
-    // A range that starts in the cache spans two segments, as it can on slaves. What follows it is cached, so do not read ahead.
+    // A range that starts in the cache spans two segments, as it can on slaves. What follows it is cached, so do not
+    // read ahead.
     return this.seekInFile(offset, bytes, segment === undefined ? this.windowSize : 0);
   }
 
   /**
-   * Counts as a reader of the segment, so that it is not reused. Otherwise a put could overwrite the current record, and a
-   * failed write could leave discarded records in the segment for a later `seek` to find.
+   * Counts as a reader of the segment, so that it is not reused. Otherwise a put could overwrite the current record,
+   * and a failed write could leave discarded records in the segment for a later `seek` to find.
    */
   private hold(segment: Segment | undefined): void {
     this.segment?.release();
@@ -86,7 +88,8 @@ export class LogCursor {
   /** Invalidates cached data after a truncation. */
   reset(): void {
     this.hold(undefined);
-    this.window = this.buffer = Buffer.alloc(0);
+    this.buffer = Buffer.alloc(0);
+    this.window = this.buffer;
     this.windowBytes = 0;
     this.available = 0;
   }

@@ -7,7 +7,10 @@ it.each(['ASYNC_FLUSH', 'SYNC_FLUSH'])(
     const log = { writtenEnd: 0, sync: () => new Promise<void>((resolve) => syncs.push(resolve)) };
     const host = { clock: { monotonicMs: () => 0 } };
     const flusher = new LogFlusher(host as never, log as never, { flushDiskType } as never, () => 0, jest.fn());
-    const write = (): void => (log.writtenEnd++, flusher.written());
+    const write = (): void => {
+      log.writtenEnd++;
+      return flusher.written();
+    };
     const flushed: number[] = [];
     for (let caller = 0; caller < 4; caller++) {
       write();

@@ -65,10 +65,11 @@ export class LogFlusher {
 
   /** Joins the sync in flight: a concurrent one would find no dirty files and report durability too early. */
   private sync(): Promise<void> {
-    return (this.running ??= this.syncOnce().finally(() => {
+    this.running ??= this.syncOnce().finally(() => {
       this.running = undefined;
       if (this.log.failed === undefined) this.written();
-    }));
+    });
+    return this.running;
   }
 
   private async syncOnce(): Promise<void> {
@@ -89,7 +90,10 @@ export class LogFlusher {
     this.onFlushed();
   }
 
-  /** Syncs everything written so far, within two syncs however many callers wait. Also resolves on failure; check `log.failed`. */
+  /**
+   * Syncs everything written so far, within two syncs however many callers wait. Also resolves on failure; check
+   * `log.failed`.
+   */
   async flushNow(): Promise<void> {
     const target = this.log.writtenEnd;
     if (this.running !== undefined) await this.running;

@@ -50,15 +50,18 @@ export class LogRepair {
   private check(from: number, end: number): void {
     const { log, scanner } = this;
     let at = from;
-    for (let segment = log.cached(at); at < end && segment === undefined; segment = log.cached(at))
+    for (let segment = log.cached(at); at < end && segment === undefined; segment = log.cached(at)) {
       at = Math.min(end, at + STEP_BYTES);
+    }
     if (at === from) return;
     scanner.cursor.reset();
-    const start = (scanner.tornFrom = this.recordStart(from));
+    const start = this.recordStart(from);
+    scanner.tornFrom = start;
     const good = scanner.run(start, end, () => {});
     scanner.tornFrom = Infinity;
-    if (good < at)
+    if (good < at) {
       throw new StoreError('STORE_CORRUPT', `written bytes from ${good} on cannot be read back after the failed sync`);
+    }
   }
 
   /** Start of the record that contains `offset`. On a slave, a sync can end inside a record. */

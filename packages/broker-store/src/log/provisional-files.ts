@@ -2,8 +2,8 @@ import type { Files } from '@batonmq/host';
 import { PROVISIONAL, startOffsetOf } from '../format/file-name';
 
 /**
- * Call before the log is loaded. Gives the provisional files of a new log (see `CommitLog.createFile`) their names. If a power
- * loss has taken the first file, nothing in them was ever synced, and they are deleted.
+ * Call before the log is loaded. Gives the provisional files of a new log (see `CommitLog.createFile`) their names. If
+ * a power loss has taken the first file, nothing in them was ever synced, and they are deleted.
  * @throws HostError
  */
 export function adoptProvisionalFiles(files: Files, directories: readonly string[]): void {

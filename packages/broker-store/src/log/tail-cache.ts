@@ -2,7 +2,9 @@
 export class Segment {
   used = 0;
   readonly view: DataView;
-  /** Number of readers that may hold a slice. One that never releases it leaves the segment to the garbage collector. */
+  /**
+   * Number of readers that may hold a slice. One that never releases it leaves the segment to the garbage collector.
+   */
   readers = 0;
   /** Ends the use by one reader. */
   readonly release = (): void => void this.readers--;
@@ -82,8 +84,9 @@ export class TailCache {
   private keepSpare(segment: Segment): void {
     this.spare.push(segment);
     this.spareBytes += segment.buffer.length;
-    while (this.spareBytes > MAX_SPARE * this.segmentBytes)
+    while (this.spareBytes > MAX_SPARE * this.segmentBytes) {
       this.spareBytes -= (this.spare.shift() as Segment).buffer.length;
+    }
   }
 
   /** The segment that holds the byte at `offset`. */
@@ -100,9 +103,14 @@ export class TailCache {
     while (low <= high) {
       const middle = (low + high) >> 1;
       const segment = segments[middle] as Segment;
-      if (offset < segment.start) high = middle - 1;
-      else if (offset >= segment.end) low = middle + 1;
-      else return (this.found = segment);
+      if (offset < segment.start) {
+        high = middle - 1;
+      } else if (offset >= segment.end) {
+        low = middle + 1;
+      } else {
+        this.found = segment;
+        return segment;
+      }
     }
     return undefined;
   }

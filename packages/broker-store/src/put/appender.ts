@@ -96,8 +96,9 @@ export class Appender {
     if (plan instanceof RejectedPut) return plan;
     const { encoder } = this;
     const { body } = message;
-    if (body.length > this.options.maxMessageSize)
+    if (body.length > this.options.maxMessageSize) {
       return putFailure('MESSAGE_ILLEGAL', `body of ${body.length} B, limit ${this.options.maxMessageSize} B`);
+    }
     // The stored property is a list, so a comma would name further LMQs.
     if (message.lmq?.includes(',')) return putFailure('MESSAGE_ILLEGAL', 'the name of an LMQ cannot have a comma');
     const numbered = takesQueueOffset(message.sysFlag);
@@ -138,8 +139,9 @@ export class Appender {
   putBatch(batch: BatchInput): PutResult {
     const plan = this.plan(batch);
     if (plan instanceof RejectedPut) return plan;
-    if ((batch.sysFlag & SYS_FLAG.transactionMask) !== 0)
+    if ((batch.sysFlag & SYS_FLAG.transactionMask) !== 0) {
       return putFailure('MESSAGE_ILLEGAL', 'a batch cannot be transactional');
+    }
     if (hasProperty(batch.properties, 'DELAY')) return putFailure('MESSAGE_ILLEGAL', 'a batch cannot be delayed');
     if (batch.body.length > this.options.maxMessageSize) {
       return putFailure('MESSAGE_ILLEGAL', `batch of ${batch.body.length} B, limit ${this.options.maxMessageSize} B`);
@@ -187,8 +189,9 @@ export class Appender {
       if (step === 'malformed') return putFailure('MESSAGE_ILLEGAL', 'the batch is malformed');
       if (step === 'end') break;
       if (count === most) return putFailure('MESSAGE_ILLEGAL', `the batch has more than ${most} messages`);
-      if (propertyCrcBefore(batch.body, reader.propertiesEnd) !== undefined)
+      if (propertyCrcBefore(batch.body, reader.propertiesEnd) !== undefined) {
         return putFailure('MESSAGE_ILLEGAL', `${PROPERTY_CRC} in a batch`);
+      }
       // LMQ offsets inside a batch cannot be rewritten, and other brokers would trust them.
       if (reader.propertiesInclude(LMQ_OFFSETS_NAME)) return putFailure('MESSAGE_ILLEGAL', `${LMQ_OFFSETS} in a batch`);
       this.measureOne(batch, plan, reader);
@@ -197,8 +200,9 @@ export class Appender {
       total += this.encoder.size;
     }
     if (total === 0) return putFailure('MESSAGE_ILLEGAL', 'the batch is empty');
-    if (total > this.log.fileSize - BLANK_BYTES)
+    if (total > this.log.fileSize - BLANK_BYTES) {
       return putFailure('MESSAGE_ILLEGAL', 'the batch is larger than a commit log file');
+    }
     return total;
   }
 
@@ -237,20 +241,26 @@ export class Appender {
     const { topic: name, queueId } = message;
     if (queueId < 0) return putFailure('MESSAGE_ILLEGAL', `queue id ${queueId}`);
     const topic = this.topic(name);
-    if (topic === undefined)
+    if (topic === undefined) {
       return putFailure('MESSAGE_ILLEGAL', `topic ${JSON.stringify(name)} cannot be stored, or is too long`);
+    }
     if (this.queues.lmq.owns(name, queueId) && this.queues.lmq.hasNoRoomFor(name)) return tooManyLmqs();
     const messages = innerCount(message);
-    if (messages === undefined)
+    if (messages === undefined) {
       return putFailure('MESSAGE_ILLEGAL', 'INNER_NUM is invalid or does not match the inner batch flag');
+    }
     const batch = this.queues.isBatch(topic, false);
-    if (isInnerBatch(message) && !batch)
+    if (isInnerBatch(message) && !batch) {
       return putFailure('MESSAGE_ILLEGAL', `an inner batch, but the topic ${name} is not of queue.type=BatchCQ`);
+    }
     const bornHost = this.bornHost(message.bornHost.host, message.bornHost.port);
     return { topic, bornHost, messages, batch };
   }
 
-  /** Returns undefined if the name is invalid or too long. A new topic is not in the table yet, because its put may fail. */
+  /**
+   * Returns undefined if the name is invalid or too long. A new topic is not in the table yet, because its put may
+   * fail.
+   */
   private topic(name: string): Topic | undefined {
     const known = this.queues.topics.get(name);
     if (known !== undefined) return known.usable ? known : undefined;
@@ -285,7 +295,8 @@ export class Appender {
     this.stamped = true;
     const clockMs = this.clock.wallMs();
     this.behindMs = this.lastTimestamp - clockMs;
-    return (this.lastTimestamp = Math.max(this.lastTimestamp, clockMs));
+    this.lastTimestamp = Math.max(this.lastTimestamp, clockMs);
+    return this.lastTimestamp;
   }
 
   /** Adds CLOCK_AT_PUT to delayed and timer messages if storeTimestamp is ahead of the wall clock. */

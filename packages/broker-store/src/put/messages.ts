@@ -17,8 +17,8 @@ export interface MessageInput {
   /** RocketMQ's text form: `name 0x01 value 0x02` repeated. */
   readonly properties: string;
   /**
-   * An LMQ (`%LMQ%$...`) that also gets the message, whatever the topic and `enableLmq` are. It replaces the LMQs listed in
-   * the properties. Ignored for batches.
+   * An LMQ (`%LMQ%$...`) that also gets the message, whatever the topic and `enableLmq` are. It replaces the LMQs
+   * listed in the properties. Ignored for batches.
    */
   readonly lmq?: string;
 }

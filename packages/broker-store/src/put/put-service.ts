@@ -115,8 +115,9 @@ export class PutService {
     const { commitLog } = this.deps;
     if (commitLog.failed !== undefined) return Promise.reject(commitLog.failed);
     if (endOffset <= this.durableEnd) return Promise.resolve();
-    if (this.state.phase !== 'started')
+    if (this.state.phase !== 'started') {
       return Promise.reject(new StoreError('STORE_STOPPED', 'the store is not started'));
+    }
     if (this.sync && endOffset <= commitLog.writtenEnd) this.flusher.written();
     return this.durable.wait(endOffset);
   }

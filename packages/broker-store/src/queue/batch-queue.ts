@@ -83,8 +83,13 @@ export class BatchQueue {
   /** Empties the queue before it is rebuilt from the log. */
   resetToEmpty(): void {
     this.series.truncate(0, false);
-    this.end = this.minOffset = this.maxOffset = this.nextOffset = 0;
-    this.firstPhy = this.lastPhy = this.maxPhysic = -1;
+    this.end = 0;
+    this.minOffset = 0;
+    this.maxOffset = 0;
+    this.nextOffset = 0;
+    this.firstPhy = -1;
+    this.lastPhy = -1;
+    this.maxPhysic = -1;
   }
 
   /** Units are numbered by their place in the files. */
@@ -145,8 +150,9 @@ export class BatchQueue {
     while (position < this.end && series.has(series.startOf(position))) {
       const length = series.read(view, 0, Math.min(view.length, this.end - position), position);
       if (length < BATCH_UNIT_BYTES) break;
-      for (let at = 0; at + BATCH_UNIT_BYTES <= length; at += BATCH_UNIT_BYTES, position += BATCH_UNIT_BYTES)
+      for (let at = 0; at + BATCH_UNIT_BYTES <= length; at += BATCH_UNIT_BYTES, position += BATCH_UNIT_BYTES) {
         if (!unit.read(view, at) || !visit(unit)) return position / BATCH_UNIT_BYTES;
+      }
     }
     return position / BATCH_UNIT_BYTES;
   }
@@ -184,11 +190,12 @@ export class BatchQueue {
       series.truncate(this.end, false);
       this.unsyncedFrom = Math.min(this.unsyncedFrom, this.end);
     }
-    if (series.first !== undefined && this.end < limit && clean && this.readAt(this.end))
+    if (series.first !== undefined && this.end < limit && clean && this.readAt(this.end)) {
       log.warn(
         { topic: this.topic, queueId: this.queueId, position: this.end },
         'units of a batch queue are out of order',
       );
+    }
     this.takeEnd(0);
     const first = this.at(this.first);
     this.minOffset = first?.base ?? this.maxOffset;
@@ -197,7 +204,8 @@ export class BatchQueue {
 
   /** `start`, or the position of a valid unit that is at most one read before the end of contiguous units. */
   private nearEnd(start: number): number {
-    let [position, step] = [start, VIEW_BYTES];
+    let position = start;
+    let step = VIEW_BYTES;
     for (; this.at(position + step) !== undefined; step *= 2) position += step;
     for (step /= 2; step >= VIEW_BYTES; step /= 2) if (this.at(position + step) !== undefined) position += step;
     return position;
@@ -224,7 +232,8 @@ export class BatchQueue {
     const last = this.at(this.end - BATCH_UNIT_BYTES);
     this.lastPhy = last?.phy ?? -1;
     this.maxPhysic = last === undefined ? -1 : last.phy + last.size;
-    this.maxOffset = this.nextOffset = last === undefined ? ifEmpty : last.base + last.count;
+    this.nextOffset = last === undefined ? ifEmpty : last.base + last.count;
+    this.maxOffset = this.nextOffset;
     this.minOffset = Math.min(this.minOffset, this.maxOffset);
   }
 
@@ -242,7 +251,11 @@ export class BatchQueue {
     this.firstPhy = -1;
     this.unsyncedFrom = Math.min(this.unsyncedFrom, position);
     this.takeEnd(next);
-    if (this.isEmpty) this.minOffset = this.maxOffset = this.nextOffset = next;
+    if (this.isEmpty) {
+      this.minOffset = next;
+      this.maxOffset = next;
+      this.nextOffset = next;
+    }
   }
 
   /** Sets minOffset to the first record that is not below the log's beginning. */
@@ -251,8 +264,9 @@ export class BatchQueue {
     const position = this.search((unit) => unit.phy >= minPhy);
     // A damaged unit must not hide the messages before it.
     const isExpired = (at: number): boolean => at < this.first || (this.at(at)?.phy ?? Infinity) < minPhy;
-    if (isExpired(position - BATCH_UNIT_BYTES) && isExpired(position - 2 * BATCH_UNIT_BYTES))
+    if (isExpired(position - BATCH_UNIT_BYTES) && isExpired(position - 2 * BATCH_UNIT_BYTES)) {
       this.minOffset = this.at(position)?.base ?? this.maxOffset;
+    }
   }
 
   /** Removes oldest files (never the newest) whose last record is below the log's beginning. @returns files removed */
@@ -270,8 +284,9 @@ export class BatchQueue {
 
   /** Marks the queue as unsynced if the previous process wrote units for records after `phy`. */
   markUnsynced(phy: number): void {
-    if (this.series.first !== undefined && this.maxPhysic > phy)
+    if (this.series.first !== undefined && this.maxPhysic > phy) {
       this.unsyncedFrom = Math.min(this.unsyncedFrom, this.series.first);
+    }
   }
 
   /** Syncs the files written since the last call. @throws HostError */
@@ -279,7 +294,8 @@ export class BatchQueue {
     const from = this.unsyncedFrom;
     this.unsyncedFrom = Infinity;
     if (from === Infinity) return;
-    for (const start of this.series.starts.filter((each) => each + this.series.fileSize > from))
+    for (const start of this.series.starts.filter((each) => each + this.series.fileSize > from)) {
       await this.series.syncFile(start);
+    }
   }
 }

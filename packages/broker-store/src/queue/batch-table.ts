@@ -45,7 +45,10 @@ export class BatchTable {
 
   queue(topic: string, queueId: number): BatchQueue {
     let queues = this.topics.get(topic);
-    if (queues === undefined) this.topics.set(topic, (queues = new Map()));
+    if (queues === undefined) {
+      queues = new Map();
+      this.topics.set(topic, queues);
+    }
     let queue = queues.get(queueId);
     if (queue === undefined) {
       const directory = `${this.directory}/${topic}/${queueId}`;
@@ -61,8 +64,9 @@ export class BatchTable {
     for (const name of this.files.list(this.directory)) {
       if (this.files.stat(`${this.directory}/${name}`)?.kind !== 'directory') continue;
       for (const id of this.files.list(`${this.directory}/${name}`)) {
-        if (/^\d{1,9}$/.test(id) && this.files.stat(`${this.directory}/${name}/${id}`)?.kind === 'directory')
+        if (/^\d{1,9}$/.test(id) && this.files.stat(`${this.directory}/${name}/${id}`)?.kind === 'directory') {
           this.queue(name, Number(id)).series.load(clean, this.log, true);
+        }
       }
     }
   }

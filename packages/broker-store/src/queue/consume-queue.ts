@@ -78,9 +78,11 @@ export class ConsumeQueue implements ReadableQueue {
     if (phy + size <= this.maxPhysic) return 'present';
     let result: 'appended' | 'gap' = 'appended';
     if (queueOffset > this.maxOffset) {
-      if (this.maxOffset === 0 && this.series.first === undefined) this.beginAt(queueOffset);
-      else if (queueOffset - this.maxOffset > MAX_GAP_UNITS) return 'rejected';
-      else {
+      if (this.maxOffset === 0 && this.series.first === undefined) {
+        this.beginAt(queueOffset);
+      } else if (queueOffset - this.maxOffset > MAX_GAP_UNITS) {
+        return 'rejected';
+      } else {
         this.fillUpTo(queueOffset);
         result = 'gap';
       }
@@ -92,7 +94,9 @@ export class ConsumeQueue implements ReadableQueue {
     return result;
   }
 
-  /** Appends units for the offsets `[from, to)`, whose records are unreadable. They all point at the damage at `phy`. */
+  /**
+   * Appends units for the offsets `[from, to)`, whose records are unreadable. They all point at the damage at `phy`.
+   */
   appendUnknown(from: number, to: number, phy: number): void {
     for (let offset = from; offset < to; offset++) {
       // `append` would take a second unit with this position for a duplicate.
@@ -107,8 +111,9 @@ export class ConsumeQueue implements ReadableQueue {
     const position = offset * UNIT_BYTES;
     const unit = Buffer.alloc(UNIT_BYTES);
     writeUnit(unit, 0, phy, size, tagsCode);
-    if (this.tail !== undefined && offset >= this.tailStart)
+    if (this.tail !== undefined && offset >= this.tailStart) {
       unit.copy(this.tail, position - this.tailStart * UNIT_BYTES);
+    }
     if (offset === this.maxOffset - 1) this.maxPhysic = phy + size;
     this.knownOffset = -1;
     series.removals++;
@@ -120,9 +125,11 @@ export class ConsumeQueue implements ReadableQueue {
 
   private beginAt(queueOffset: number): void {
     this.knownOffset = -1;
-    this.minOffset = this.maxOffset = queueOffset;
+    this.minOffset = queueOffset;
+    this.maxOffset = queueOffset;
     this.tail = undefined;
-    this.tailStart = this.flushed = queueOffset;
+    this.tailStart = queueOffset;
+    this.flushed = queueOffset;
   }
 
   private fillUpTo(queueOffset: number): void {
@@ -144,14 +151,16 @@ export class ConsumeQueue implements ReadableQueue {
     const units = this.maxOffset - this.tailStart;
     if (tail === undefined) {
       this.tailStart = this.maxOffset;
-      return (this.tail = Buffer.allocUnsafeSlow(FIRST_TAIL_UNITS * UNIT_BYTES));
+      this.tail = Buffer.allocUnsafeSlow(FIRST_TAIL_UNITS * UNIT_BYTES);
+      return this.tail;
     }
     const capacity = tail.length / UNIT_BYTES;
     if (units < capacity) return tail;
     if (capacity < MAX_TAIL_UNITS) {
       const bigger = Buffer.allocUnsafeSlow(tail.length * 4);
       tail.copy(bigger);
-      return (this.tail = bigger);
+      this.tail = bigger;
+      return bigger;
     }
     this.flush();
     const kept = units >> 1;
@@ -313,7 +322,10 @@ export class ConsumeQueue implements ReadableQueue {
   }
 
   private setEnd(end: number, maxPhysic: number): void {
-    this.maxOffset = this.nextOffset = this.tailStart = this.flushed = end;
+    this.maxOffset = end;
+    this.nextOffset = end;
+    this.tailStart = end;
+    this.flushed = end;
     this.minOffset = Math.min(this.minOffset, end);
     this.maxPhysic = maxPhysic;
   }
@@ -373,7 +385,8 @@ export class ConsumeQueue implements ReadableQueue {
     );
     if (end < this.flushed || this.hasDirtyTail) this.truncateFiles(end, log, whole);
     if (end <= this.knownOffset) this.knownOffset = -1;
-    this.maxOffset = this.nextOffset = end;
+    this.maxOffset = end;
+    this.nextOffset = end;
     this.flushed = Math.min(this.flushed, end);
     if (this.tailStart > end) {
       this.tail = undefined;

@@ -30,7 +30,9 @@ export function substituteFor(topic: string, number: number): string {
   return name.startsWith(RETRY_PREFIX) ? `#${number}%${name.slice(RETRY_PREFIX.length)}` : `#${number}#${name}`;
 }
 
-/** The topic whose files a directory holds. The inverse of {@link substituteFor}; other names are returned unchanged. */
+/**
+ * The topic whose files a directory holds. The inverse of {@link substituteFor}; other names are returned unchanged.
+ */
 export function topicIn(directory: string): string {
   const [, separator, escaped] = SUBSTITUTE.exec(directory) ?? [];
   if (escaped === undefined) return directory;

@@ -26,8 +26,9 @@ export function* queueEndsBelow(table: QueueTable, logStart: number): Generator<
     yield maxOffset > 0 && maxPhysic <= logStart ? { topic, queueId, maxOffset, isBatch } : undefined;
   }
   for (const lmq of table.lmq.endingBelow(logStart)) {
-    if (lmq === undefined) yield undefined;
-    else {
+    if (lmq === undefined) {
+      yield undefined;
+    } else {
       const { name: topic, maxOffset, lastStoreTimestamp } = lmq;
       yield { topic, queueId: 0, maxOffset, isBatch: false, lastStoreTimestamp };
     }
@@ -43,8 +44,9 @@ export function* queueEndsBelow(table: QueueTable, logStart: number): Generator<
 export function restoreQueueEnd(table: QueueTable, end: QueueEnd, logStart: number, nowMs: number): void {
   const { queueId, maxOffset, lastStoreTimestamp = nowMs } = end;
   if (logStart <= 0 || maxOffset <= 0) return;
-  if (table.lmq.owns(end.topic, queueId))
+  if (table.lmq.owns(end.topic, queueId)) {
     return table.lmq.restoreEnd({ name: end.topic, maxOffset, lastStoreTimestamp });
+  }
   const topic = table.topic(end.topic);
   if (!topic.usable || topic.ignoreBelow > logStart) return;
   const queue = table.isBatch(topic, end.isBatch)
@@ -54,10 +56,12 @@ export function restoreQueueEnd(table: QueueTable, end: QueueEnd, logStart: numb
   // Data that a failed sync has dropped reaches the disk only if it is written again.
   if (queue.maxOffset === maxOffset && table.syncFailures === 0) return;
   queue.resetToEmpty();
-  if (queue instanceof BatchQueue) queue.append({ ...EXPIRED_UNIT, base: maxOffset - 1 });
-  else {
+  if (queue instanceof BatchQueue) {
+    queue.append({ ...EXPIRED_UNIT, base: maxOffset - 1 });
+  } else {
     queue.append(maxOffset - 1, EXPIRED_UNIT.phy, EXPIRED_UNIT.size, EXPIRED_UNIT.tagsCode);
     table.touch(queue);
   }
-  queue.minOffset = queue.nextOffset = maxOffset;
+  queue.minOffset = maxOffset;
+  queue.nextOffset = maxOffset;
 }

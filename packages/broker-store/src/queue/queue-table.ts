@@ -105,7 +105,8 @@ export class QueueTable {
     const slot = javaHashOfBytes(bytes, start, end) & (CACHED_TOPICS - 1);
     const cached = this.byHash[slot];
     if (cached !== undefined && sameBytes(cached.bytes, bytes, start, end)) return cached;
-    return (this.byHash[slot] = this.topic(bytes.toString('utf8', start, end)));
+    this.byHash[slot] = this.topic(bytes.toString('utf8', start, end));
+    return this.byHash[slot];
   }
 
   find(topic: string, queueId: number): ConsumeQueue | undefined {
@@ -297,7 +298,10 @@ export class QueueTable {
     this.batch.correctMin(minPhy);
   }
 
-  /** Deletes the files of a queue that refer only to the log below `minPhy`. Call `correctMin` first. @throws HostError */
+  /**
+   * Deletes the files of a queue that refer only to the log below `minPhy`. Call `correctMin` first.
+   * @throws HostError
+   */
   async removeExpired(queue: ConsumeQueue | BatchQueue, minPhy: number): Promise<void> {
     await queue.removeExpired(minPhy, this.unitView);
   }
@@ -382,7 +386,8 @@ export class QueueTable {
   forgetTopic(name: string, logEnd: number): void {
     const topic = this.topics.get(name);
     const isOld = ({ maxPhysic }: ConsumeQueue | BatchQueue): boolean => maxPhysic <= logEnd;
-    const [batch, plain] = [this.batch.allOf(name), [...(topic?.queues.values() ?? [])]];
+    const batch = this.batch.allOf(name);
+    const plain = [...(topic?.queues.values() ?? [])];
     if (batch.every(isOld) && plain.every(isOld)) {
       this.deleteTopic(name, logEnd);
       this.extUnits.deleteTopic(name);

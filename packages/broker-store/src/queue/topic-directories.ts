@@ -60,14 +60,16 @@ export class TopicDirectories {
   problemOf(added: readonly string[], existing: () => Iterable<string>): string | undefined {
     const { rules } = this;
     const forbidden = added.find((topic) => isForbidden(topic, rules));
-    if (forbidden !== undefined)
+    if (forbidden !== undefined) {
       return `the topic "${forbidden}" is not a valid file name on Windows, where this broker runs`;
+    }
     if (!rules.ignoresCase || added.length === 0) return undefined;
     const byKey = new Map(added.map((topic) => [keyOf(topic, rules), topic]));
     for (const other of [...added, ...existing()]) {
       const topic = byKey.get(keyOf(other, rules)) ?? other;
-      if (topic !== other)
+      if (topic !== other) {
         return `the topics "${topic}" and "${other}" differ only in case, which this broker's file system ignores`;
+      }
     }
     return undefined;
   }
@@ -117,11 +119,12 @@ export class TopicDirectories {
 
   private add(listing: Listing, parent: string, name: string): void {
     const topic = topicIn(name);
-    if (topic !== name && !listing.substitutes.has(topic))
+    if (topic !== name && !listing.substitutes.has(topic)) {
       this.host.log.warn(
         { topic, path: `${parent}/${name}` },
         'the file system cannot store this topic under its name; this replica counts as damaged until the topic is deleted',
       );
+    }
     listing.add(name);
   }
 }

@@ -9,8 +9,9 @@ export class UnitView {
 
   /** Returns a reusable scratch buffer of at least `bytes`. */
   reserve(bytes: number): Buffer {
-    if (this.scratch === undefined || this.scratch.length < bytes)
+    if (this.scratch === undefined || this.scratch.length < bytes) {
       this.scratch = Buffer.allocUnsafeSlow(Math.max(16_000, bytes));
+    }
     return this.scratch;
   }
 

@@ -3,7 +3,8 @@ import { SharedTask } from '@batonmq/host/internals';
 
 /**
  * Makes the deletion of topics durable in the background. Recovery copes with old queue files that a power loss has
- * restored, unless a new topic of that name has files of the other queue type. Only for such a topic does dispatch wait.
+ * restored, unless a new topic of that name has files of the other queue type. Only for such a topic does dispatch
+ * wait.
  */
 export class UnsyncedDeletions {
   private readonly topics = new Map<string, { readonly wasBatch: boolean }>();

@@ -30,8 +30,14 @@ export function getBatches(
 ): GetResult {
   const { minOffset, maxOffset } = queue;
   reader.begin();
-  let [count, bytes, skippedBytes, units, next, lastPhy] = [0, 0, 0, 0, offset, 0];
-  let [hasGap, isDamaged] = [false, false];
+  let count = 0;
+  let bytes = 0;
+  let skippedBytes = 0;
+  let units = 0;
+  let next = offset;
+  let lastPhy = 0;
+  let hasGap = false;
+  let isDamaged = false;
   let status: GetStatus | undefined = outside(queue, offset);
   if (status === 'OFFSET_TOO_SMALL') next = minOffset;
   if (status === 'OFFSET_OVERFLOW_BADLY') next = maxOffset;
@@ -45,7 +51,8 @@ export function getBatches(
       const near = log.writtenEnd - unit.phy <= limits.memoryBytes;
       const most = near ? limits.maxTransferBytesOnMessageInMemory : limits.maxTransferBytesOnMessageInDisk;
       isFull = count > 0 && (count + unit.count > maxCount || bytes + unit.size > Math.min(byteLimit, most));
-      if ((isFull ||= units++ >= MAX_UNITS || isSpent(skippedBytes))) return false;
+      isFull ||= units++ >= MAX_UNITS || isSpent(skippedBytes);
+      if (isFull) return false;
       const follows = next === offset ? unit.base <= next && next < unit.base + unit.count : unit.base === next;
       if (!follows && !(isChecked && unit.base > next)) return false;
       // Even a unit that the filter rejects is checked, because its count decides where the read continues.
@@ -55,7 +62,9 @@ export function getBatches(
         reader.take(unit.size);
         count += unit.count;
         bytes += unit.size;
-      } else skippedBytes += skipCost(reader.bytesReadFor(unit.size, unit.phy - lastPhy));
+      } else {
+        skippedBytes += skipCost(reader.bytesReadFor(unit.size, unit.phy - lastPhy));
+      }
       next = unit.base + unit.count;
       lastPhy = unit.phy;
       return true;
@@ -66,11 +75,17 @@ export function getBatches(
       index = Math.min(index, queue.endIndex - 1);
       const verdict = repair.judgeBatch(queue, index);
       const unit = queue.unitAt(index++);
-      if (verdict === 'retry') index = queue.indexOf(next);
-      else if (verdict === 'serve') isDamaged = unit === undefined || (!take(unit, true) && !isFull);
-      else if (verdict === 'wait') isDamaged = true;
-      else
-        [hasGap, status, next] = [true, 'MESSAGE_WAS_REMOVING', Math.max(next, queue.unitAt(index)?.base ?? maxOffset)];
+      if (verdict === 'retry') {
+        index = queue.indexOf(next);
+      } else if (verdict === 'serve') {
+        isDamaged = unit === undefined || (!take(unit, true) && !isFull);
+      } else if (verdict === 'wait') {
+        isDamaged = true;
+      } else {
+        hasGap = true;
+        status = 'MESSAGE_WAS_REMOVING';
+        next = Math.max(next, queue.unitAt(index)?.base ?? maxOffset);
+      }
     }
     if (count > 0) status = 'FOUND';
     else if (next === offset) status = 'DAMAGED';

@@ -87,7 +87,10 @@ export class MessageGetter {
     this.limits = limits;
     this.topic = topic;
     this.reader.begin();
-    this.count = this.bytes = this.skippedBytes = this.lastPhy = 0;
+    this.count = 0;
+    this.bytes = 0;
+    this.skippedBytes = 0;
+    this.lastPhy = 0;
     this.hasGap = false;
     this.doubtedTagsCode = undefined;
     this.lastLoad = this.checksums.loads + MAX_CHECKSUM_PAGES;
@@ -117,8 +120,9 @@ export class MessageGetter {
     this.skipped = 'NO_MATCHED_MESSAGE';
     // Without a filter, nearly every unit yields a message.
     let units = queue.view(offset, filter === undefined ? maxCount : maxUnits, this.view);
-    if (units === 0 && this.topic === undefined)
+    if (units === 0 && this.topic === undefined) {
       return this.result('OFFSET_FOUND_NULL', queue.nextFileOffset(offset), minOffset, maxOffset);
+    }
     // A view ends with its queue file, or where the units in memory begin: continue until a limit is reached.
     for (const end = Math.min(maxOffset, offset + maxUnits); this.next < end && this.count < maxCount;) {
       const step = units > 0 ? this.take(queue, units, maxCount, byteLimit, filter) : this.atMissingUnit(queue);
@@ -179,7 +183,9 @@ export class MessageGetter {
     this.hasGap = true;
   }
 
-  /** Whether the current record is the next of this queue. Units have no checksum, so one may lead to another record. */
+  /**
+   * Whether the current record is the next of this queue. Units have no checksum, so one may lead to another record.
+   */
   private isOwn({ queueId }: ReadableQueue): boolean {
     const { header, bytes } = this.reader;
     if (!takesQueueOffset(header.sysFlag)) return false;

@@ -68,7 +68,10 @@ export interface GetResult {
   readonly hasGap?: boolean;
   readonly count: number;
   readonly bytes: number;
-  /** An estimate of what was read but not returned. A read ends early after 16 MiB; one of many queues should add them up. */
+  /**
+   * An estimate of what was read but not returned. A read ends early after 16 MiB; one of many queues should add them
+   * up.
+   */
   readonly skippedBytes?: number;
   readonly suggestPullingFromSlave: boolean;
 }

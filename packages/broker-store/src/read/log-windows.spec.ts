@@ -29,8 +29,9 @@ class FakeLog {
 
   readInto(target: Buffer, at: number, length: number, offset: number): number {
     const count = Math.min(length, this.writtenEnd - offset);
-    for (let done = 0; done < count; done += RECORD_BYTES)
+    for (let done = 0; done < count; done += RECORD_BYTES) {
       target.writeUInt32BE((offset + done) / RECORD_BYTES, at + done);
+    }
     this.blocking.push({ from: offset, to: offset + count });
     return count;
   }
@@ -78,8 +79,9 @@ class Reader {
   read(count: number): void {
     for (let i = 0; i < count; i++, this.at += RECORD_BYTES) {
       const { windows, at } = this;
-      if (!windows.inLast(at, RECORD_BYTES) && !windows.find(at, RECORD_BYTES, true))
+      if (!windows.inLast(at, RECORD_BYTES) && !windows.find(at, RECORD_BYTES, true)) {
         throw new Error(`nothing at ${at}`);
+      }
       const found = windows.buffer.readUInt32BE(windows.at);
       if (found !== at / RECORD_BYTES) throw new Error(`at ${at}: record ${found}`);
     }

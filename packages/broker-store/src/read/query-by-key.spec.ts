@@ -71,8 +71,9 @@ describe('behind the colliding keys of another topic', () => {
 
   it('finds a message that is not indexed yet', async () => {
     const { store } = await Fixture.open(tempRoot());
-    for (const topic of ['T', 'U', 'U'])
+    for (const topic of ['T', 'U', 'U']) {
       store.put(message(topic, 0, `of ${topic}`, { properties: 'UNIQ_KEY\u0001k\u0002' }));
+    }
     expect(store.queryUnindexed('T', 'k', 2).map((record) => record.includes('of T'))).toEqual([true]);
     await store.stop();
   });

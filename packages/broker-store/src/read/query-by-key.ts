@@ -12,7 +12,8 @@ const MAX_WASTED_BYTES = 32 << 20;
 /** Bytes of matches after which older ones are omitted. No response could carry more. */
 export const MAX_FOUND_BYTES = 16 << 20;
 /** The cost of a read, and of parsing one character of properties, in bytes read. */
-const [READ_COST, PARSE_COST] = [2048, 32];
+const READ_COST = 2048;
+const PARSE_COST = 32;
 
 /** `key` matches UNIQ_KEY or any key in KEYS; `tag` matches the entire TAGS value. */
 export type KeyKind = 'key' | 'tag';
@@ -80,7 +81,9 @@ export function queryByKey(
     if (record !== undefined && hasKey(record, topic, key, kind)) {
       records.push(record);
       budget.match(record);
-    } else budget.miss(record);
+    } else {
+      budget.miss(record);
+    }
     return records.length < maxNum && !budget.isSpent;
   };
   const step = (from: ChainWalk['next']): KeyQueryResult => {

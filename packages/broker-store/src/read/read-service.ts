@@ -122,8 +122,9 @@ export class ReadService {
     if (queue instanceof BatchQueue) return queue.logOffsetOf(from);
     if (queue instanceof LmqQueue && from === queue.maxOffset - 1) return queue.records.last;
     const view = table.unitView;
-    for (let at = from; queue.view(at, 1, view) === 1; at++)
+    for (let at = from; queue.view(at, 1, view) === 1; at++) {
       if (!isBlankUnit(view.units, view.at)) return unitPhy(view.units, view.at);
+    }
     return Infinity;
   }
 
@@ -135,11 +136,13 @@ export class ReadService {
     const { table, dispatcher } = this.deps;
     const inFiles = table.find(topic, queueId) ?? table.batch.find(topic, queueId);
     // A truncation asks this of every compacted queue, and must not read them all.
-    if (inFiles !== undefined && logOffset >= Math.max(dispatcher.position, inFiles.maxPhysic))
+    if (inFiles !== undefined && logOffset >= Math.max(dispatcher.position, inFiles.maxPhysic)) {
       return inFiles.maxOffset;
+    }
     const queue = table.bounds(topic, queueId);
     if (queue instanceof LmqQueue) return queue.offsetAt(logOffset);
-    let [low, high] = [queue?.minOffset ?? 0, queue?.maxOffset ?? 0];
+    let low = queue?.minOffset ?? 0;
+    let high = queue?.maxOffset ?? 0;
     while (low < high) {
       const middle = Math.floor((low + high) / 2);
       if (this.logOffsetOf(topic, queueId, middle) < logOffset) low = middle + 1;
@@ -194,10 +197,11 @@ export class ReadService {
   queryByKey(topic: string, key: string, maxNum: number, begin: number, end: number, kind?: KeyKind): KeyQueryResult {
     const { index, options, dispatcher } = this.deps;
     const limit = Math.min(maxNum, options.maxMsgsNumBatch);
-    if (index?.isRebuilding === true)
+    if (index?.isRebuilding === true) {
       throw new StoreError('RECORD_DAMAGED', `the key index is being rebuilt, and has reached ${index.rebuildAt}`, {
         hint: 'try again later, or ask another replica',
       });
+    }
     return queryByKey(
       index,
       {
@@ -233,7 +237,8 @@ export class ReadService {
       const record = this.reader.recordAt(offset);
       if (record === undefined) continue;
       records.unshift(record);
-      if ((bytes += record.length) >= MAX_FOUND_BYTES) break;
+      bytes += record.length;
+      if (bytes >= MAX_FOUND_BYTES) break;
     }
     return records;
   }

@@ -23,7 +23,9 @@ export function claimedPosition(
   reader.expectGap(Infinity);
   const head = read(0, HEAD_BYTES);
   if (head === undefined || head.readInt32BE(0) < MIN_RECORD_BYTES) return undefined;
-  const [size, queueId, queueOffset] = [head.readInt32BE(0), head.readInt32BE(12), readInt64(head, 20)];
+  const size = head.readInt32BE(0);
+  const queueId = head.readInt32BE(12);
+  const queueOffset = readInt64(head, 20);
   const lengthBytes = head.readInt32BE(4) === MAGIC_V2 ? 2 : 1;
   const sysFlag = head.readInt32BE(36);
   const bodyStart = storeTimestampPosition(sysFlag) + ((sysFlag & SYS_FLAG.storeHostV6) === 0 ? 32 : 44);

@@ -60,7 +60,9 @@ export class RecordReader {
     this.scattered = bytes > MAX_GAP_BYTES;
   }
 
-  /** The bytes read for the current record, `distance` after the previous one: a window includes what is between them. */
+  /**
+   * The bytes read for the current record, `distance` after the previous one: a window includes what is between them.
+   */
   bytesReadFor(size: number, distance: number): number {
     return this.own || this.segment !== undefined ? size : Math.max(size, Math.min(distance, MAX_GAP_BYTES));
   }

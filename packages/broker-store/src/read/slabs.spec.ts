@@ -36,7 +36,10 @@ describe('a slab', () => {
     const slabs = new Slabs();
     let held: Response[] = [];
     let state = 1;
-    const below = (most: number): number => (state = (state * 48_271) % 2_147_483_647) % most;
+    const below = (most: number): number => {
+      state = (state * 48_271) % 2_147_483_647;
+      return state % most;
+    };
     for (let turn = 0; turn < 3000; turn++) {
       held.push(
         responseOf(

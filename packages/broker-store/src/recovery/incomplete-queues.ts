@@ -41,12 +41,14 @@ export function incompleteQueues(
   // Check the last unit of each queue. If it points past the end of the log, the queue would ignore new records as
   // already dispatched. In a batch queue, it also determines the next queue offset. Batch queues are checked in log
   // order, so that each page of checksums is loaded once.
-  for (const queue of [...queues, ...[...queues.batch].sort((a, b) => a.lastPhy - b.lastPhy)])
+  for (const queue of [...queues, ...[...queues.batch].sort((a, b) => a.lastPhy - b.lastPhy)]) {
     if (
       queue.maxPhysic > log.end ||
       (queue instanceof BatchQueue && (queue.hasGap || !endsWithItsRecord(queue, log, single, damage)))
-    )
+    ) {
       add(queue.topic, queue.queueId, Infinity, 0);
+    }
+  }
   if (position > dispatched || position < log.min) return names;
   const expect = (topic: string, queueId: number, min: number, max: number, lowest: number): void => {
     const queue = queues.bounds(topic, queueId);
@@ -64,12 +66,14 @@ export function incompleteQueues(
     const { queueId, queueOffset } = scanner.header;
     const topic = queuedTopic(queues, scanner);
     // A queue that the manifest does not list got its first record after the manifest was saved, so it must start at 0.
-    if (topic !== undefined)
+    if (topic !== undefined) {
       expect(topic, queueId, queueOffset, queueOffset + 1, listedMins.get(`${topic}/${queueId}`) ?? 0);
+    }
   };
   scanner.cursor.reset();
-  for (let at = position; at < dispatched;)
+  for (let at = position; at < dispatched;) {
     at = damage.checkRecord(scanner.run(at, dispatched, visit))?.to ?? dispatched;
+  }
   return names;
 }
 

@@ -78,7 +78,8 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   const { directoryLock, dispatchService, putService, housekeeping } = services;
   const { files, log: logger, clock } = deps.host;
   const { storePathRootDir: root, enableControllerMode: hasReplicas, isLiteTopic } = options;
-  const [check, bodyCheck] = [checksums, new RecordCheck(deps.host.checksums, false)];
+  const check = checksums;
+  const bodyCheck = new RecordCheck(deps.host.checksums, false);
   const invalidateMark = (): void => directoryLock.setWrittenMark(-1);
   const markLostTail = (): void => directoryLock.markLostTail();
   const listed = deps.manifest.read();
@@ -105,8 +106,9 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   table.correctMin(Math.max(0, log.min));
   services.log.rebuildQueueOffsets();
   const isListed = listed !== undefined && listed.position <= dispatcher.position;
-  if (!damage.hidesQueueOffsets) await restoreEnds(deps);
-  else if (!isListed && listed !== undefined && listed.position <= end) {
+  if (!damage.hidesQueueOffsets) {
+    await restoreEnds(deps);
+  } else if (!isListed && listed !== undefined && listed.position <= end) {
     unreachedEnds.addListed(listed);
     await unreachedEnds.save();
   }

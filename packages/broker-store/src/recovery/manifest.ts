@@ -41,7 +41,9 @@ export class Manifest {
     return readManifest(this.host, this.root, this.name);
   }
 
-  /** Calls must not overlap. The rename is synced, because recovery relies on a recent version if log files are missing. */
+  /**
+   * Calls must not overlap. The rename is synced, because recovery relies on a recent version if log files are missing.
+   */
   async save(): Promise<void> {
     const { generation } = this;
     const contents = this.contents();

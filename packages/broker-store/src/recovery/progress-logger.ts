@@ -17,7 +17,8 @@ export class ProgressLogger {
     private readonly from: number,
     private readonly to: number,
   ) {
-    this.beganMs = this.loggedMs = clock.monotonicMs();
+    this.loggedMs = clock.monotonicMs();
+    this.beganMs = this.loggedMs;
     this.nextCheckAt = from + CHECK_INTERVAL_BYTES;
   }
 

@@ -126,7 +126,8 @@ interface ReplayPlan {
  * Finds the end of the log, truncates there, and brings the queues up to date.
  *
  * - The log ends after its last valid record. The rest is zeroed and synced (`cut-comes-back`).
- * - An invalid record below the durable end mark is damage, and is kept. If its queue offset is unknown, dispatch waits there.
+ * - An invalid record below the durable end mark is damage, and is kept. If its queue offset is unknown, dispatch waits
+ *   there.
  * - Dispatch resumes at the last dispatched record, inclusive (`dispatch-off-by-one`).
  * - Queues that lack what the manifest lists are rebuilt from the entire log.
  * - After a process crash the page cache is intact, so records below `mark` are not replayed.
@@ -237,8 +238,9 @@ function readPastDamage(
   while (read.end < intactEnd) {
     const readFrom = damage.finder.next(read.end, intactEnd);
     damage.report({ from: read.end, to: readFrom });
-    if (readFrom > unitsEnd && !(readFrom <= confirmed && addUnitsByHeader(deps, scanner, read.end, readFrom)))
+    if (readFrom > unitsEnd && !(readFrom <= confirmed && addUnitsByHeader(deps, scanner, read.end, readFrom))) {
       confirmed = Math.min(confirmed, read.end);
+    }
     const dispatched = readFrom <= confirmed ? Math.max(read.dispatched, readFrom) : read.dispatched;
     const rest = readLog(deps, scanner, { ...start, confirmed }, { ...replay, readFrom, dispatched }, log.writtenEnd);
     read = { ...rest, lastTimestamp: Math.max(read.lastTimestamp, rest.lastTimestamp) };
@@ -305,8 +307,8 @@ function chooseStart(
 }
 
 /**
- * Skips the missing oldest files as far as the manifest covers them. If a queue lacks units that the manifest lists, dispatch
- * must wait at the missing files instead, because they may still be repaired.
+ * Skips the missing oldest files as far as the manifest covers them. If a queue lacks units that the manifest lists,
+ * dispatch must wait at the missing files instead, because they may still be repaired.
  * @param present start of the oldest file that is not missing
  */
 function earliestStart({ log, queues, listed, checkpoint }: RecoveryDeps, present: number): number {
@@ -337,8 +339,9 @@ function withKeys({ log, index }: RecoveryDeps, from: number): number {
 function rewindIndex({ log, index, dispatcher }: RecoveryDeps, scanner: LogScanner, from: number): void {
   const dropped = index?.droppedPhy ?? Infinity;
   index?.truncateAbove(from);
-  if (dropped < from && scanner.at(dropped, log.writtenEnd) > 0)
+  if (dropped < from && scanner.at(dropped, log.writtenEnd) > 0) {
     dispatcher.reindex(scanner.cursor.buffer, scanner.header);
+  }
 }
 
 /**
@@ -381,8 +384,9 @@ function prepareReplay(
   { way, from }: Start,
   mark: number,
 ): ReplayPlan {
-  if (way === 'lost')
+  if (way === 'lost') {
     return { readFrom: from, dispatchFrom: -1, dispatched: from, settle: queues.truncateForRebuild(from, false) };
+  }
   if (way === 'stopped') {
     const { start } = queues.lastDispatched();
     const near = queues.recordNear(Math.max(from, start - CLEAN_START_SCAN_BYTES));
@@ -406,7 +410,8 @@ function readLog(
   { readFrom, dispatchFrom, dispatched: from }: ReplayPlan,
   limit: number,
 ): { end: number; dispatched: number; lastTimestamp: number } {
-  let [dispatched, lastTimestamp] = [from, 0];
+  let dispatched = from;
+  let lastTimestamp = 0;
   const progress = new ProgressLogger(clock, logger, 'recovering the commit log', readFrom, limit);
   const end = scanner.run(readFrom, limit, (size) => {
     const { header } = scanner;
@@ -433,33 +438,38 @@ function closeGaps({ log: { series }, checkpoint, logger }: RecoveryDeps, hasRep
   const to = Math.max(series.last ?? 0, hasMarks ? markedEnd : 0);
   const present = new Set(starts);
   const missing: number[] = [];
-  for (let due = from; due < to && missing.length <= MAX_MISSING; due += fileSize)
+  for (let due = from; due < to && missing.length <= MAX_MISSING; due += fileSize) {
     if (!present.has(due)) missing.push(due);
+  }
   const [first] = missing;
   if (first === undefined) return;
   const next = starts.find((start) => start > first);
-  if (next === undefined && missing.length > MAX_MISSING)
+  if (next === undefined && missing.length > MAX_MISSING) {
     throw new StoreError('STORE_CORRUPT', `${directory}: the log ends at ${first}, but had reached ${to}`, {
       hint: 'restore the missing segments, or delete the file `checkpoint` to continue without them',
     });
-  if (!hasReplicas || missing.length > MAX_MISSING)
+  }
+  if (!hasReplicas || missing.length > MAX_MISSING) {
     throw new StoreError('STORE_CORRUPT', `${directory}: the log has a gap from ${first} to ${next}`, {
       hint: `restore the missing segments, or move those below ${next} away to continue without them`,
     });
+  }
   logger.error({ missing }, 'commit log segments are missing and must be restored from another replica');
   series.fillGaps(missing);
 }
 
 /**
- * Handles oldest segments that retention has not deleted, but that are missing. They become holes, which are repaired from
- * another replica, or expire if the others lack them too. Without replicas they are expired at once, as in RocketMQ.
+ * Handles oldest segments that retention has not deleted, but that are missing. They become holes, which are repaired
+ * from another replica, or expire if the others lack them too. Without replicas they are expired at once, as in
+ * RocketMQ.
  */
 function replaceOldest({ log: { series }, checkpoint, logger }: RecoveryDeps, hasReplicas: boolean): void {
   const { fileSize, first: to = 0 } = series;
   const { logStart: from, durableEnd: markedEnd } = checkpoint;
   if (markedEnd <= from || to <= from) return;
-  if (!hasReplicas)
+  if (!hasReplicas) {
     return logger.warn({ from, to }, 'the oldest commit log files are missing; treating them as expired');
+  }
   logger.warn({ from, to }, 'the oldest commit log files are missing; asking the other replicas for them');
   const count = Math.floor((to - from) / fileSize);
   // Create the newest file first. An interruption then leaves no gap in the log, which the next start might reject.
@@ -471,8 +481,9 @@ function replaceOldest({ log: { series }, checkpoint, logger }: RecoveryDeps, ha
 async function truncateAfterRecovery(deps: RecoveryDeps, { way, from }: Start, end: number): Promise<void> {
   const { log, queues } = deps;
   const untouched = way !== 'lost' && end >= (log.series.last as number) && isZeroAt(log, end);
-  if (untouched) log.openAt(end);
-  else {
+  if (untouched) {
+    log.openAt(end);
+  } else {
     backUpTail(deps.files, deps.logger, deps.root, log, end);
     await log.truncate(end);
   }

@@ -74,8 +74,9 @@ export async function backUpRange(
   files.makeDirs(directory);
   const file = files.open(path, 'create');
   try {
-    for (let at = from; at < to; at += chunk.length)
+    for (let at = from; at < to; at += chunk.length) {
       file.writeSync(chunk, 0, log.readInto(chunk, 0, Math.min(chunk.length, to - at), at), at - from);
+    }
     await file.datasync();
   } finally {
     file.close();

@@ -53,7 +53,8 @@ export class Housekeeping {
 
   /** Sets the log offset up to which queues are synced after recovery. */
   beginAt(offset: number): void {
-    this.lastQueueSyncAt = this.queuesSyncedTo = offset;
+    this.lastQueueSyncAt = offset;
+    this.queuesSyncedTo = offset;
   }
 
   /** Starts the timers. The callback runs every second to retry recovery from a log failure. */
@@ -86,7 +87,8 @@ export class Housekeeping {
     const { table, index, host, options, dispatcher } = this.deps;
     this.flushScheduled = false;
     if (state.truncating) return;
-    const round = (this.round ??= { position: dispatcher.position, timestamp: dispatcher.lastTimestamp });
+    this.round ??= { position: dispatcher.position, timestamp: dispatcher.lastTimestamp };
+    const round = this.round;
     const untilMs = host.clock.monotonicMs() + FLUSH_SLICE_MS;
     try {
       if (table.flushSome(undefined, () => host.clock.monotonicMs() >= untilMs)) {
@@ -110,11 +112,16 @@ export class Housekeeping {
       now - this.lastQueueSyncMs >= options.flushConsumeQueueThoroughInterval ||
       round.position - this.lastQueueSyncAt >= SYNC_QUEUES_AFTER_BYTES;
     if (state.phase !== 'started') return;
-    if (!due && this.deps.manifest.isDue)
-      this.syncing ??= this.saveManifest().finally(() => (this.syncing = undefined));
+    if (!due && this.deps.manifest.isDue) {
+      this.syncing ??= this.saveManifest().finally(() => {
+        this.syncing = undefined;
+      });
+    }
     if (!due) return;
     this.lastQueueSyncMs = now;
-    this.syncing ??= this.syncQueues(round).finally(() => (this.syncing = undefined));
+    this.syncing ??= this.syncQueues(round).finally(() => {
+      this.syncing = undefined;
+    });
   }
 
   /** Writes a snapshot of the LMQ index if one is due, one part per event-loop tick. */
@@ -194,7 +201,9 @@ export class Housekeeping {
         { behindMs, hint: 'the clock may have been ahead here or on a previous master; verify that it is correct now' },
         'the clock went back: new messages reuse the latest storeTimestamp until it catches up',
       );
-    } else host.log.info({}, 'the clock has caught up with the log');
+    } else {
+      host.log.info({}, 'the clock has caught up with the log');
+    }
   }
 
   private saveCheckpoint(): void {
@@ -212,8 +221,9 @@ export class Housekeeping {
     const { checkpoint, commitLog, dispatcher } = this.deps;
     if (this.state.truncating || commitLog.failed !== undefined || commitLog.min < 0) return;
     const synced = this.ports.syncedEnd();
-    for (const end of [this.nextDurableEnd, dispatcher.position])
+    for (const end of [this.nextDurableEnd, dispatcher.position]) {
       if (end <= synced) checkpoint.durableEnd = Math.max(checkpoint.durableEnd, end);
+    }
     if (this.nextDurableEnd <= synced) this.nextDurableEnd = dispatcher.position;
     checkpoint.logStart = commitLog.min;
   }
@@ -223,8 +233,9 @@ export class Housekeeping {
     const { checkpoint, commitLog, index, dispatcher } = this.deps;
     if (commitLog.failed === undefined) checkpoint.logTimestamp = lastTimestamp(this.deps);
     // Use the dispatcher's timestamp: records above the confirm offset are not in any queue.
-    if (commitLog.failed === undefined && !this.queuesLost)
+    if (commitLog.failed === undefined && !this.queuesLost) {
       checkpoint.queuesTimestamp = Math.max(checkpoint.queuesTimestamp, dispatcher.lastTimestamp);
+    }
     if (index !== undefined) checkpoint.indexTimestamp = index.savedTimestamp;
     // It may have been inside a partial record that is now discarded.
     checkpoint.confirmOffset = Math.min(this.dispatchService.confirmOffset(), commitLog.end);
@@ -274,7 +285,9 @@ export class Housekeeping {
       host.log.error({ error: textOf(error) }, 'writing consume queues failed');
       return false;
     }
-    this.syncing = this.syncQueues({ position, timestamp }).finally(() => (this.syncing = undefined));
+    this.syncing = this.syncQueues({ position, timestamp }).finally(() => {
+      this.syncing = undefined;
+    });
     await this.syncing;
     return true;
   }

@@ -39,9 +39,12 @@ export class StoreServices {
   readonly rewinders = new Set<(offset: number) => void | Promise<void>>();
 
   constructor(host: Host, options: ResolvedOptions) {
-    const deps = (this.deps = createComponents(host, options));
-    const state = (this.state = new StoreState(deps));
-    const tickScheduler = (this.tickScheduler = new TickScheduler(host.timers, state, () => this.endTick()));
+    const deps = createComponents(host, options);
+    this.deps = deps;
+    const state = new StoreState(deps);
+    this.state = state;
+    const tickScheduler = new TickScheduler(host.timers, state, () => this.endTick());
+    this.tickScheduler = tickScheduler;
     this.truncateListeners = new Listeners(host.log);
     this.directoryLock = new DirectoryLock(host, options.storePathRootDir, options.flushDiskType);
     this.indexRepair = deps.index && new IndexRepair(deps, deps.index, () => state.truncating);
@@ -163,8 +166,9 @@ export class StoreServices {
       const written = Math.min(this.directoryLock.writtenTo, offset);
       this.directoryLock.setWrittenMark(-1);
       this.housekeeping.truncateTo(offset);
-      if (offset <= Math.max(this.deps.dispatcher.position - 1, this.deps.index?.lastPhyOffset ?? 0))
+      if (offset <= Math.max(this.deps.dispatcher.position - 1, this.deps.index?.lastPhyOffset ?? 0)) {
         await this.deps.manifest.discardDurably();
+      }
       await work(this.isRemovingUnits);
       this.isRemovingUnits = false;
       this.damage.truncated();

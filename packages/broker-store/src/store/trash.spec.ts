@@ -5,7 +5,12 @@ import { Trash } from './trash';
 
 const { files, random } = nodeHost(silentLog);
 const due: (() => void)[] = [];
-const timers = { after: (_: number, task: () => void) => (due.push(task), () => due.splice(0)) };
+const timers = {
+  after: (_: number, task: () => void) => {
+    due.push(task);
+    return () => due.splice(0);
+  },
+};
 const newTrash = (): Trash => new Trash({ files, random, timers, log: silentLog } as never, `${root}/trash`);
 let root: string;
 

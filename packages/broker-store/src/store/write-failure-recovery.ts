@@ -78,7 +78,9 @@ export class WriteFailureRecovery {
   tick(): void {
     if (this.deps.commitLog.failed === undefined || this.unrecoverable || this.state.phase !== 'started') return;
     if (this.state.truncating) return;
-    this.running ??= this.tryRecover().finally(() => (this.running = undefined));
+    this.running ??= this.tryRecover().finally(() => {
+      this.running = undefined;
+    });
   }
 
   private async tryRecover(): Promise<void> {
@@ -99,9 +101,11 @@ export class WriteFailureRecovery {
       log.warn({ end: commitLog.writtenEnd }, 'commit log is writable again; accepting messages');
     } catch (error) {
       this.unrecoverable = codeOf(error) === 'STORE_CORRUPT';
-      if (this.unrecoverable)
+      if (this.unrecoverable) {
         log.error({ error: textOf(error) }, 'the log cannot be repaired while running: restart the store');
-      else log.debug({ error: textOf(error) }, 'commit log is still not writable; retrying');
+      } else {
+        log.debug({ error: textOf(error) }, 'commit log is still not writable; retrying');
+      }
     } finally {
       this.state.truncating = false;
       this.tickScheduler.schedule();

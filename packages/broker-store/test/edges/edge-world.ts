@@ -39,7 +39,8 @@ export class EdgeWorld {
       },
     };
     const options = { mappedFileSizeCommitLog: LOG_FILE, ...this.options, ...more };
-    return (this.fixture = await Fixture.open('/store', options, host));
+    this.fixture = await Fixture.open('/store', options, host);
+    return this.fixture;
   }
 
   /** Stops or kills the store, keeping its files for the next start. */

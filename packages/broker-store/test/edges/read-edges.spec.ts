@@ -36,7 +36,8 @@ describe('20.11 offsets by time', () => {
         [60, 59],
       ]);
       expect(world.fixture.store.offsetByTime('T', 7, 3000, 'LOWER')).toBe(0);
-      now = world.elapsedMs = 1000 * 3_600_000;
+      world.elapsedMs = 1000 * 3_600_000;
+      now = world.elapsedMs;
       world.disk.touch(logFile(0), 0);
       await clean(world.fixture);
       const min = world.fixture.store.minOffsetInQueue('T', 0);
@@ -138,8 +139,9 @@ describe('20.12 pull results', () => {
     const world = new EdgeWorld({ enableControllerMode: true });
     const { store } = await world.open();
     const ends: number[] = [];
-    for (const body of numbered(20))
+    for (const body of numbered(20)) {
       ends.push(await world.fixture.put(message('T', 0, body, { properties: 'KEYS\u0001k\u0002' })));
+    }
     for (const [i, end] of ends.entries()) {
       store.log.setConfirmOffset(end);
       await store.whenDispatched(end);
@@ -252,8 +254,13 @@ describe('20.14 retention', () => {
     const seen: string[] = [];
     for (const percent of [89.9, 90, 90.1, 86, 85.1, 85, 90]) seen.push(await status(percent));
     expect(seen).toEqual([
-      ...['PUT_OK', 'PUT_OK', 'SERVICE_NOT_AVAILABLE', 'SERVICE_NOT_AVAILABLE', 'SERVICE_NOT_AVAILABLE'],
-      ...['PUT_OK', 'PUT_OK'],
+      'PUT_OK',
+      'PUT_OK',
+      'SERVICE_NOT_AVAILABLE',
+      'SERVICE_NOT_AVAILABLE',
+      'SERVICE_NOT_AVAILABLE',
+      'PUT_OK',
+      'PUT_OK',
     ]);
     expect(store.status().diskUsedRatio).toBe(0.9);
     Object.defineProperty(world.disk, 'usage', {

@@ -285,7 +285,12 @@ describe('20.16 delay levels', () => {
   const SCHEDULE = 'SCHEDULE_TOPIC_XXXX';
   const codeOf = (world: EdgeWorld, offset: number): number => {
     let seen = NaN;
-    world.fixture.store.getMessages(SCHEDULE, 0, offset, 1, 1000, { matchesTags: (code) => ((seen = code), true) });
+    world.fixture.store.getMessages(SCHEDULE, 0, offset, 1, 1000, {
+      matchesTags: (code) => {
+        seen = code;
+        return true;
+      },
+    });
     return seen;
   };
 

@@ -71,8 +71,14 @@ const COMMANDS = {
     while (!statSync(queue, { throwIfNoEntry: false })?.blocks) await new Promise((resolve) => setTimeout(resolve, 5));
     return {};
   },
-  inflate: () => (inflate(), {}),
-  deflate: () => (rmSync(balloon), {}),
+  inflate: () => {
+    inflate();
+    return {};
+  },
+  deflate: () => {
+    rmSync(balloon);
+    return {};
+  },
   rejected: async () => {
     while (store.writable) await new Promise((resolve) => setTimeout(resolve, 5));
     return { failed: store.status().failed };
@@ -86,7 +92,10 @@ const COMMANDS = {
     for (let turn = 0; turn < 10; turn++) await new Promise((resolve) => setImmediate(resolve));
     return { bodies: bodiesOf(store, 'T', 0).map((body) => body.replace(/x+$/, '')) };
   },
-  stop: async () => (await store.stop(), {}),
+  stop: async () => {
+    await store.stop();
+    return {};
+  },
   die: () => process.kill(process.pid, 'SIGKILL'),
 };
 

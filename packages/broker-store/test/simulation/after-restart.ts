@@ -18,25 +18,28 @@ export function adopt(harness: Harness, writer: Writer, power: boolean): void {
   history.forgetBelow(store.log.minOffset());
   checkPromises(harness, end, power);
   const inside = end % harness.fileSize !== 0;
-  if (end > history.end && inside && end !== store.log.minOffset())
+  if (end > history.end && inside && end !== store.log.minOffset()) {
     throw new InvariantViolation(
       'the log ends with a message',
       `it ends at ${end}, the last message at ${history.end}`,
     );
+  }
   history.dropBehind(end);
   const last = history.entries.at(-1);
-  if (last !== undefined && end > last.end && inside)
+  if (last !== undefined && end > last.end && inside) {
     throw new InvariantViolation('the log ends with a message', `it ends at ${end}, the last message at ${last.end}`);
+  }
   history.cuttingAt = undefined;
   harness.syncedEnd = end;
   harness.writtenEnd = end;
   writer.forgetStream();
   const confirm = store.log.confirmOffset();
-  if (harness.runConfig.role === 'controlled' && confirm > Math.max(history.confirmed, 0))
+  if (harness.runConfig.role === 'controlled' && confirm > Math.max(history.confirmed, 0)) {
     throw new InvariantViolation(
       'reads stay below the confirm offset',
       `after a restart it is ${confirm}, was ${history.confirmed}`,
     );
+  }
 }
 
 function checkPromises(harness: Harness, end: number, power: boolean): void {
@@ -47,16 +50,18 @@ function checkPromises(harness: Harness, end: number, power: boolean): void {
     : Math.max(history.promisedEnd, harness.writtenEnd);
   const bound = history.cuttingAt === undefined ? must : Math.min(must, history.cuttingAt);
   const lost = history.entries.find((each) => each.end > end && each.end <= bound);
-  if (lost !== undefined)
+  if (lost !== undefined) {
     throw new InvariantViolation(
       'acknowledged messages survive',
       `the log ends at ${end}, ${lost.offset}..${lost.end} was acknowledged`,
     );
-  if (power && sync && runConfig.role === 'alone' && history.seenEnd > end)
+  }
+  if (power && sync && runConfig.role === 'alone' && history.seenEnd > end) {
     throw new InvariantViolation(
       'consumed messages survive',
       `the log ends at ${end}, a consumer read up to ${history.seenEnd}`,
     );
+  }
 }
 
 /** Checks a running store, occasionally reading as a consumer. */
@@ -97,8 +102,10 @@ function adoptDeletedTopics({ history, store }: Harness): void {
     if (history.lifeOf(topic) === 0) continue;
     const found = readQueue(store, history, topic, queueId);
     const targets = new Set(found.map((each) => each.physicalOffset));
-    for (const each of history.entries)
-      if ((targets.has(each.offset) || each.offset >= dispatched) && each.topic === topic && each.queueId === queueId)
+    for (const each of history.entries) {
+      if ((targets.has(each.offset) || each.offset >= dispatched) && each.topic === topic && each.queueId === queueId) {
         each.generation = history.lifeOf(topic);
+      }
+    }
   }
 }

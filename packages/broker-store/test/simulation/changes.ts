@@ -26,8 +26,9 @@ async function becomeMaster(harness: Harness, writer: Writer): Promise<boolean> 
   history.cuttingAt = log.maxOffset();
   history.endCut();
   writer.forgetStream();
-  if (log.maxOffset() !== history.end && log.maxOffset() % harness.fileSize !== 0)
+  if (log.maxOffset() !== history.end && log.maxOffset() % harness.fileSize !== 0) {
     throw new InvariantViolation('the log ends with a message', `${log.maxOffset()}, last message ${history.end}`);
+  }
   log.rebuildQueueOffsets();
   return true;
 }

@@ -37,18 +37,21 @@ export function readQueue(store: MessageStore, history: History, topic: string, 
   const where = `${topic.slice(0, 8)}-${queueId}`;
   for (let offset = store.minOffsetInQueue(topic, queueId); offset < max;) {
     const found = store.getMessages(topic, queueId, offset, 32, 1 << 20);
-    if (found.status !== 'FOUND')
+    if (found.status !== 'FOUND') {
       throw new InvariantViolation('queue is contiguous', `${where} at ${offset}: ${found.status}`);
+    }
     for (const slice of found.chunks) {
       for (let at = 0; at < slice.length;) {
         const each = decodeMessage(slice, at);
-        if (each.queueOffset > offset && history.beginsLife(each.physicalOffset, list.at(-1)?.physicalOffset))
+        if (each.queueOffset > offset && history.beginsLife(each.physicalOffset, list.at(-1)?.physicalOffset)) {
           offset = each.queueOffset;
-        if (each.topic !== topic || each.queueId !== queueId || each.queueOffset !== offset)
+        }
+        if (each.topic !== topic || each.queueId !== queueId || each.queueOffset !== offset) {
           throw new InvariantViolation(
             'queue is contiguous',
             `${where} at ${offset}: got ${each.topic.slice(0, 8)}-${each.queueId}@${each.queueOffset}`,
           );
+        }
         list.push(each);
         offset++;
         at += each.totalSize;
@@ -62,11 +65,12 @@ export function readQueue(store: MessageStore, history: History, topic: string, 
 export function checkConsumed(store: MessageStore, history: History, topic: string, queueId: number): void {
   for (const { physicalOffset, queueOffset, body } of readQueue(store, history, topic, queueId)) {
     const entry = history.entries.find((each) => each.offset === physicalOffset);
-    if (entry?.body !== body.toString())
+    if (entry?.body !== body.toString()) {
       throw new InvariantViolation(
         'a consumer gets what was put',
         `${topic.slice(0, 8)}-${queueId}@${queueOffset} at ${physicalOffset}: ${show(entry)}`,
       );
+    }
   }
 }
 
@@ -78,20 +82,23 @@ export function checkQueues(store: MessageStore, history: History, limit: number
     const where = `${topic.slice(0, 8)}-${queueId}`;
     found.forEach((each, at) => {
       const entry = wanted[at];
-      if (entry === undefined || each.physicalOffset !== entry.offset || each.body.toString() !== entry.body)
+      if (entry === undefined || each.physicalOffset !== entry.offset || each.body.toString() !== entry.body) {
         throw new InvariantViolation(
           'queue matches the log',
           `${where}: ${each.queueOffset} at ${each.physicalOffset} where ${show(entry)} is due`,
         );
+      }
     });
-    if (found.length < wanted.length)
+    if (found.length < wanted.length) {
       throw new InvariantViolation('queue matches the log', `${where}: ${show(wanted[found.length])} is missing`);
+    }
     const floor = history.floorOf(topic, queueId);
-    if (found.length === 0 && store.maxOffsetInQueue(topic, queueId) < floor)
+    if (found.length === 0 && store.maxOffsetInQueue(topic, queueId) < floor) {
       throw new InvariantViolation(
         'offsets continue',
         `${where} ends at ${store.maxOffsetInQueue(topic, queueId)}, was ${floor}`,
       );
+    }
   }
 }
 
@@ -103,11 +110,12 @@ export function checkTags(store: MessageStore, history: History): void {
     for (const tag of TAGS) {
       const found = new Set(queueOffsetsOf(store, topic, queueId, javaHash(tag)));
       const missed = all.find((each) => each.properties.startsWith(`TAGS\u0001${tag}`) && !found.has(each.queueOffset));
-      if (missed !== undefined)
+      if (missed !== undefined) {
         throw new InvariantViolation(
           'tags are preserved',
           `${topic.slice(0, 8)}-${queueId}@${missed.queueOffset} ${tag}`,
         );
+      }
     }
   }
 }
@@ -118,14 +126,17 @@ function queueOffsetsOf(store: MessageStore, topic: string, queueId: number, tag
   const max = store.maxOffsetInQueue(topic, queueId);
   for (let next = store.minOffsetInQueue(topic, queueId); next < max;) {
     const result = store.getMessages(topic, queueId, next, 32, 1 << 20, filter);
-    for (const slice of result.chunks)
-      for (let at = 0; at < slice.length; at += decodeMessage(slice, at).totalSize)
+    for (const slice of result.chunks) {
+      for (let at = 0; at < slice.length; at += decodeMessage(slice, at).totalSize) {
         found.push(decodeMessage(slice, at).queueOffset);
-    if (result.nextBeginOffset <= next)
+      }
+    }
+    if (result.nextBeginOffset <= next) {
       throw new InvariantViolation(
         'queue is contiguous',
         `${topic.slice(0, 8)}-${queueId} at ${next}: ${result.status}`,
       );
+    }
     next = result.nextBeginOffset;
   }
   return found;
@@ -155,17 +166,19 @@ export function checkIndex(store: MessageStore, history: History, limit: number,
         .queryByKey(topic, key, 64, 0, Number.MAX_SAFE_INTEGER)
         .records.map((each) => decodeMessage(each));
       for (const each of found) {
-        if (!wanted.some((entry) => entry.offset === each.physicalOffset && entry.body === each.body.toString()))
+        if (!wanted.some((entry) => entry.offset === each.physicalOffset && entry.body === each.body.toString())) {
           throw new InvariantViolation(
             'index results are correct',
             `${topic} ${key}: ${each.physicalOffset} was not put with it`,
           );
+        }
       }
-      if (complete && found.length < Math.min(64, wanted.length))
+      if (complete && found.length < Math.min(64, wanted.length)) {
         throw new InvariantViolation(
           'index is complete',
           `${topic.slice(0, 8)} ${key}: ${found.length} of ${wanted.length}`,
         );
+      }
     }
   }
 }

@@ -52,11 +52,12 @@ export async function endDamaged(harness: Harness, offset: number, writer: Write
   const due = history.entries.filter((each) => each.end <= Math.min(offset, harness.writtenEnd));
   const lost = due.find((each) => each.end > end);
   const cut = history.cuttingAt ?? Infinity;
-  if (lost !== undefined && lost.end <= cut)
+  if (lost !== undefined && lost.end <= cut) {
     throw new InvariantViolation(
       'corruption loses no earlier data',
       `the log ends at ${end}, ${lost.offset}..${lost.end} was valid`,
     );
+  }
   if (hit >= 0) history.entries.splice(hit, 1);
   if (harness.isLmqIndexDamaged) writer.completeUpTo(end);
   history.dropBehind(end);
@@ -66,7 +67,9 @@ export async function endDamaged(harness: Harness, offset: number, writer: Write
   await harness.stop();
 }
 
-/** A corrupt LMQ index is rebuilt at startup, or fails the read and is rebuilt at the next one. No message is skipped. */
+/**
+ * A corrupt LMQ index is rebuilt at startup, or fails the read and is rebuilt at the next one. No message is skipped.
+ */
 async function checkRebuiltLmqs(harness: Harness): Promise<void> {
   for (const deletion of harness.history.lmqDeletions.values()) deletion.mayReturn = true;
   const check = (): void => {

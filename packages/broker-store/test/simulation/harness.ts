@@ -127,7 +127,9 @@ export class Harness {
     let done: 'no' | 'yes' | 'failed' = 'no';
     let failure: unknown;
     work.then(
-      () => (done = 'yes'),
+      () => {
+        done = 'yes';
+      },
       (error: unknown) => {
         done = 'failed';
         failure = error;
@@ -136,8 +138,9 @@ export class Harness {
     await this.runWorld(LIMIT_MS, () => done !== 'no' || !this.machine.running);
     if (!this.machine.running) return false;
     if ((done as string) === 'failed') throw failure;
-    if (done === 'no')
+    if (done === 'no') {
       throw new InvariantViolation('every operation completes', 'a promise of the store is never settled');
+    }
     return true;
   }
 
@@ -208,14 +211,17 @@ export class Harness {
     const { prng, machine } = this;
     if (this.faulty) return this.heal();
     if (!this.runConfig.faults) return;
-    this.faulty = this.hadFault = true;
+    this.faulty = true;
+    this.hadFault = true;
     this.indexComplete = false;
     this.counts['faults']!++;
     const kind = this.runConfig.faults === 'sync' ? 2 : prng.int(3);
     this.note(`disk fails: ${['full', 'write', 'sync'][kind]}`);
-    if (kind === 0) machine.disk.failWrites('DISK_FULL');
-    else if (kind === 1) machine.disk.failWrites('FILE_IO');
-    else {
+    if (kind === 0) {
+      machine.disk.failWrites('DISK_FULL');
+    } else if (kind === 1) {
+      machine.disk.failWrites('FILE_IO');
+    } else {
       this.losesPages = true;
       machine.disk.failSyncs();
     }
@@ -224,7 +230,8 @@ export class Harness {
   heal(): void {
     this.note('disk heals');
     this.machine.disk.heal();
-    this.faulty = this.losesPages = false;
+    this.faulty = false;
+    this.losesPages = false;
   }
 
   /** Once the disk has recovered, the store must soon accept puts. */
@@ -232,8 +239,9 @@ export class Harness {
     if (!this.hadFault || this.faulty) return;
     await this.runWorld(10_000, () => !this.machine.running || this.store.writable);
     if (!this.machine.running) return;
-    if (!this.store.writable)
+    if (!this.store.writable) {
       throw new InvariantViolation('the store recovers with its disk', String(this.store.status().failed));
+    }
     this.history.dropBehind(this.store.log.maxOffset());
     this.hadFault = false;
   }
@@ -246,11 +254,12 @@ export class Harness {
     const { history, store } = this;
     if (!this.machine.running || !this.hadFault) return;
     const end = store.log.maxOffset();
-    if (end < history.promisedEnd)
+    if (end < history.promisedEnd) {
       throw new InvariantViolation(
         'acknowledged messages survive',
         `after a failed write the log ends at ${end}, promised ${history.promisedEnd}`,
       );
+    }
     if (store.writable) history.dropBehind(end);
   }
 }

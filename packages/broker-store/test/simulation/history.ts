@@ -37,7 +37,9 @@ export class History {
   private readonly floors = new Map<string, number>();
   /** The queue offset after the highest truncated message, keyed by `topic/queue`. */
   private readonly cutOff = new Map<string, number>();
-  /** The last deletion of each LMQ. `mayReturn`: a restart or truncation since may have restored messages or offsets. */
+  /**
+   * The last deletion of each LMQ. `mayReturn`: a restart or truncation since may have restored messages or offsets.
+   */
   readonly lmqDeletions = new Map<string, { logEnd: number; mayReturn: boolean }>();
   /** Next offsets of LMQs whose records have expired. */
   readonly lmqFloors = new Map<string, number>();
@@ -98,10 +100,12 @@ export class History {
   forgetBelow(min: number): void {
     while (this.entries.length > 0 && (this.entries[0] as Entry).offset < min) {
       const gone = this.entries.shift() as Entry;
-      if (gone.queueOffset !== undefined)
+      if (gone.queueOffset !== undefined) {
         this.floors.set(`${gone.generation} ${gone.topic}/${gone.queueId}`, gone.queueOffset + 1);
-      for (const [name, offset] of Object.entries(gone.lmqs ?? {}))
+      }
+      for (const [name, offset] of Object.entries(gone.lmqs ?? {})) {
         if (gone.offset >= (this.lmqDeletions.get(name)?.logEnd ?? 0)) this.lmqFloors.set(name, offset + 1);
+      }
     }
   }
 

@@ -37,11 +37,13 @@ export function assignedOffsets({ store, history }: Harness, names: readonly str
   const offsets: Record<string, number> = {};
   for (const name of names) {
     // The record is not written yet, so no public method reveals them.
-    const offset = (offsets[name] = store['services'].deps.table.lmq.nextOffset(name) - 1);
+    const offset = store['services'].deps.table.lmq.nextOffset(name) - 1;
+    offsets[name] = offset;
     const due = nextLmqOffset(history, name);
     // A deleted LMQ may continue after its restored messages.
-    if (offset !== due && (due > 0 || history.lmqDeletions.get(name)?.mayReturn !== true))
+    if (offset !== due && (due > 0 || history.lmqDeletions.get(name)?.mayReturn !== true)) {
       throw new InvariantViolation('LMQ offsets are unique', `${name}: ${offset}, due ${due}`);
+    }
   }
   return offsets;
 }
@@ -77,29 +79,34 @@ export function checkLmqs({ store, history }: Harness, hasFloors = true): void {
     if (has !== due) throw new InvariantViolation('LMQ matches the log', `${name}: [${has}], due [${due}]`);
     const info = store.lmqs.get(name);
     const floor = hasFloors ? (history.lmqFloors.get(name) ?? 0) : 0;
-    if (found.length === 0 && (info?.maxOffset ?? 0) < floor)
+    if (found.length === 0 && (info?.maxOffset ?? 0) < floor) {
       throw new InvariantViolation('LMQ offsets continue', `${name} ends at ${info?.maxOffset}, was ${floor}`);
-    if ((info?.lastStoreTimestamp ?? 0) < (found.at(-1)?.timestamp ?? 0))
+    }
+    if ((info?.lastStoreTimestamp ?? 0) < (found.at(-1)?.timestamp ?? 0)) {
       throw new InvariantViolation('an LMQ is as recent as its last message', JSON.stringify(info));
+    }
   }
   const listed = [...store.lmqs.list('%LMQ%$A$')].map(({ name }) => name).sort();
   const known = LMQS.filter((name) => name.includes('$A$') && store.maxOffsetInQueue(name, 0) > 0);
-  if (listed.join() !== known.join() || store.lmqs.count('%LMQ%$A$') !== known.length)
+  if (listed.join() !== known.join() || store.lmqs.count('%LMQ%$A$') !== known.length) {
     throw new InvariantViolation('LMQs are listed', `${listed.join()}, due ${known.join()}`);
+  }
 }
 
 function readLmq(store: Harness['store'], history: History, name: string): Entry[] {
   const list: Entry[] = [];
   for (let offset = store.minOffsetInQueue(name, 0); offset < store.maxOffsetInQueue(name, 0);) {
     const found = store.getMessages(name, 0, offset, 5, 1 << 20);
-    if (found.status !== 'FOUND')
+    if (found.status !== 'FOUND') {
       throw new InvariantViolation('LMQ is contiguous', `${name} at ${offset}: ${found.status}`);
+    }
     for (const slice of found.chunks) {
       for (let at = 0; at < slice.length; offset++) {
         const { physicalOffset, body, totalSize } = decodeMessage(slice, at);
         const entry = history.entries.find((each) => each.offset === physicalOffset);
-        if (entry?.body !== body.toString() || offsetIn(entry, name) !== offset)
+        if (entry?.body !== body.toString() || offsetIn(entry, name) !== offset) {
           throw new InvariantViolation('LMQ is contiguous', `${name} at ${offset}: the record at ${physicalOffset}`);
+        }
         list.push(entry);
         at += totalSize;
       }

@@ -86,8 +86,9 @@ const bugs: readonly Bug[] = [
     find: '    log.series.write(bytes, 0, bytes.length, at);',
     replace: '',
     caughtBy: /acknowledged messages survive|consumed messages survive/,
-    // Later writes to the same page would mask the bug, so use files larger than one page. It takes a failed sync of a full
-    // page, a repair and a power loss, in this order: long runs with no other faults have that in about one seed of seven.
+    // Later writes to the same page would mask the bug, so use files larger than one page. It takes a failed sync of a
+    // full page, a repair and a power loss, in this order: long runs with no other faults have that in about one seed
+    // of seven.
     runConfig: {
       role: 'alone',
       faults: 'sync',
@@ -201,8 +202,8 @@ const bugs: readonly Bug[] = [
   {
     name: 'queues count as written before they are',
     file: 'store/housekeeping.ts',
-    find: '    const round = (this.round ??=',
-    replace: '    this.advanceWrittenMark(dispatcher.position);\n    const round = (this.round ??=',
+    find: '    this.round ??=',
+    replace: '    this.advanceWrittenMark(dispatcher.position);\n    this.round ??=',
     also: skipMarkVerification,
     caughtBy: /queue|offset/,
     runConfig: { powerLosses: 0 },
@@ -261,8 +262,9 @@ const bugs: readonly Bug[] = [
 /** Verification could otherwise mask a written mark that is too high. */
 it('the written mark is correct without verification', async () => {
   const store = mutatedStore(skipMarkVerification);
-  for (let seed = 1; seed <= Math.min(10 * DEPTH, SEEDS / 4); seed++)
+  for (let seed = 1; seed <= Math.min(10 * DEPTH, SEEDS / 4); seed++) {
     expect((await simulate(seed, store)).why).toBe('');
+  }
 });
 
 describe('store mutants', () => {

@@ -10,10 +10,11 @@ describe('store crash simulation', () => {
     async (from) => {
       for (let seed = from; seed < from + PER_TEST; seed++) {
         const outcome = await simulate(seed);
-        if (outcome.failed)
+        if (outcome.failed) {
           throw new Error(
             `seed ${seed}: ${outcome.why}\n${JSON.stringify(outcome.runConfig)}\n${outcome.trace.join('\n')}`,
           );
+        }
       }
     },
   );
@@ -27,7 +28,8 @@ describe('store crash simulation', () => {
   });
 
   it('is deterministic for a seed', async () => {
-    const [first, second] = [await simulate(77), await simulate(77)];
+    const first = await simulate(77);
+    const second = await simulate(77);
     expect(second.trace).toEqual(first.trace);
     expect(first.trace.length).toBeGreaterThan(10);
   });

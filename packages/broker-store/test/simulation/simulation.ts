@@ -122,7 +122,9 @@ class Run {
     harness.counts[{ stop: 'stops', kill: 'kills', power: 'powerLosses' }[how]]!++;
     if (harness.faulty) harness.heal();
     let power = how === 'power';
-    await harness.openUntilUp(() => (power ||= harness.howToDie === 'power'));
+    await harness.openUntilUp(() => {
+      power ||= harness.howToDie === 'power';
+    });
     const finalTo = harness.store.dispatchedOffset() < dispatchedAtStop ? -1 : dispatchedAtStop;
     for (const deletion of harness.history.lmqDeletions.values()) deletion.mayReturn ||= deletion.logEnd > finalTo;
     adopt(harness, this.writer, power);

@@ -118,20 +118,23 @@ export class Writer {
   private took(entry: Omit<Entry, 'generation' | 'born'>): void {
     const { history } = this.harness;
     const { offset, end, topic, queueId, queueOffset, key } = entry;
-    if (offset < history.end)
+    if (offset < history.end) {
       throw new InvariantViolation('log positions are unique', `${offset} is below ${history.end}`);
+    }
     if (queueOffset !== undefined) {
       const due = history.nextOffset(topic, queueId, queueOffset);
-      if (queueOffset !== due)
+      if (queueOffset !== due) {
         throw new InvariantViolation(
           'queue offsets are unique',
           `${topic.slice(0, 8)}-${queueId}: ${queueOffset}, due ${due}`,
         );
+      }
     }
     this.harness.note(`put ${topic.slice(0, 8)}-${queueId}@${queueOffset} [${offset},${end}) ${key ?? ''}`);
     if (this.harness.hasLmqs) this.harness.note(`  in ${JSON.stringify(entry.lmqs ?? {})}`);
-    if (entry.timestamp < (history.entries.at(-1)?.timestamp ?? 0))
+    if (entry.timestamp < (history.entries.at(-1)?.timestamp ?? 0)) {
       throw new InvariantViolation('times do not go back along the log', `${entry.timestamp} at ${offset}`);
+    }
     const generation = history.lifeOf(topic);
     history.entries.push({ ...entry, generation, born: generation });
   }
@@ -177,7 +180,8 @@ export class Writer {
     if (this.stream !== undefined) return this.stream;
     const { skewMs, world } = this.harness;
     this.streamAt = at;
-    return (this.stream = this.feed.next(at, this.startWallMs + skewMs + Math.floor(world.now())));
+    this.stream = this.feed.next(at, this.startWallMs + skewMs + Math.floor(world.now()));
+    return this.stream;
   }
 
   /** Abandons the partially replicated record after a master change, truncation or restart. */

@@ -17,7 +17,10 @@ export class Block {
   /** @param bytes a verified frame's payload */
   constructor(readonly bytes: Buffer) {
     const starts = [0];
-    for (let at = 0; at < bytes.length;) starts.push((at += bytes.readInt32BE(at)));
+    for (let at = 0; at < bytes.length;) {
+      at += bytes.readInt32BE(at);
+      starts.push(at);
+    }
     this.starts = Uint32Array.from(starts);
   }
 
@@ -57,7 +60,8 @@ export class Block {
   }
 
   private lastAtMost(field: number, value: number): number {
-    let [low, high] = [0, this.length - 1];
+    let low = 0;
+    let high = this.length - 1;
     while (low < high) {
       const middle = (low + high + 1) >> 1;
       if (readInt64(this.bytes, (this.starts[middle] as number) + field) <= value) low = middle;

@@ -42,7 +42,8 @@ export function decodeFrame(checksums: Checksums, path: string, position: number
   const end = bytes.length < FRAME_HEADER_BYTES ? Infinity : FRAME_HEADER_BYTES + bytes.readUInt32BE(0);
   if (end > bytes.length) throw corruptObject(path, `has an incomplete frame at byte ${position}`);
   const payload = payloadOf(bytes);
-  if (crcOf(checksums, path, position, payload) !== bytes.readUInt32BE(4))
+  if (crcOf(checksums, path, position, payload) !== bytes.readUInt32BE(4)) {
     throw corruptObject(path, `fails its checksum at byte ${position}`);
+  }
   return payload;
 }

@@ -92,7 +92,8 @@ export class Paging {
 
 /** The page that has the runs of a queue, if any has. */
 export function runPageOf(indexPath: string, { runPages, largeQueues }: IndexHeader, name: string): Extent {
-  const [shared, own] = [runPages.length - largeQueues.length, largeQueues.indexOf(name)];
+  const shared = runPages.length - largeQueues.length;
+  const own = largeQueues.indexOf(name);
   return runPages[own < 0 ? new Paging(indexPath, shared).ofQueue(name) : shared + own] as Extent;
 }
 
@@ -104,7 +105,8 @@ export function blocksWithKey(page: Buffer, hash: number): BlockLocation[] {
   const blocks: BlockLocation[] = [];
   for (let at = 0; at < page.length; at += KEY_ENTRY_BYTES) {
     if (page.readInt32BE(at) !== hash) continue;
-    const [chunk, position] = [page.readInt32BE(at + 4), page.readInt32BE(at + 8)];
+    const chunk = page.readInt32BE(at + 4);
+    const position = page.readInt32BE(at + 8);
     blocks.push({ chunk, position, bytes: page.readInt32BE(at + 12) });
   }
   return blocks;

@@ -28,10 +28,13 @@ export interface Chunk extends EncodedChunk {
 
 /** Encodes the valid records at the start of `bytes`. */
 export function buildChunk(checksums: Checksums, { bytes, start, limit, fileEnd, path, deletions }: ChunkInput): Chunk {
-  const [header, check] = [new RecordHeader(), new RecordCheck(checksums, false)];
+  const header = new RecordHeader();
+  const check = new RecordCheck(checksums, false);
   const builder = new ChunkBuilder(deletions);
   const crcs: number[] = [];
-  let [at, firstMs, lastMs] = [0, Number.MAX_SAFE_INTEGER, 0];
+  let at = 0;
+  let firstMs = Number.MAX_SAFE_INTEGER;
+  let lastMs = 0;
   for (;;) {
     const size = check.size(header, bytes, at, bytes.length - at, start + at);
     if (size === FOUND.blank && bytes.readInt32BE(at) === fileEnd - start - at) at = fileEnd - start;

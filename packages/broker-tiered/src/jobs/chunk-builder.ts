@@ -17,7 +17,9 @@ const BLOCK_BYTES = 1 << 20;
 const MAX_LMQ_ENTRIES = 10_000;
 const SPACE = 0x20;
 
-/** Lite topics and their cursors are never read from the bucket, and leave no tombstone that would remove their rows. */
+/**
+ * Lite topics and their cursors are never read from the bucket, and leave no tombstone that would remove their rows.
+ */
 const isLocalOnly = (name: string): boolean => parseLiteQueueName(name) !== undefined;
 
 interface OpenBlock {
@@ -102,10 +104,12 @@ export class ChunkBuilder {
 
   finish(checksums: Checksums, path: string): EncodedChunk {
     const object = Buffer.allocUnsafeSlow(this.bytes + FRAME_HEADER_BYTES * this.blocks.length);
-    let [at, fingerprint] = [0, 0];
+    let at = 0;
+    let fingerprint = 0;
     const blocks = this.blocks.map((block) => {
       const { topic, bytes, records, keyHashes } = block;
-      const position = (block.position = at);
+      const position = at;
+      block.position = position;
       at += FRAME_HEADER_BYTES;
       for (const record of records) {
         object.set(record, at);
@@ -117,7 +121,10 @@ export class ChunkBuilder {
     return { bytes: object, fingerprint, runs: this.entries.map(runOf), blocks };
   }
 
-  /** Usually allocates no string for a known topic. Clients can choose names with equal hashes, so `byHash` has no chains. */
+  /**
+   * Usually allocates no string for a known topic. Clients can choose names with equal hashes, so `byHash` has no
+   * chains.
+   */
   private topicOf(window: Buffer, { topicStart, topicEnd }: RecordHeader): TopicBlocks {
     const hash = javaHashOfBytes(window, topicStart, topicEnd);
     const cached = this.byHash.get(hash & 0xffff);
@@ -126,7 +133,8 @@ export class ChunkBuilder {
     const name = bytes.toString('utf8');
     const known = this.topics.get(name);
     if (known !== undefined) return known;
-    const [keyHash, tagHash] = [keyPrefixHash(name, 'key'), keyPrefixHash(name, 'tag')];
+    const keyHash = keyPrefixHash(name, 'key');
+    const tagHash = keyPrefixHash(name, 'tag');
     const topic = { name, bytes, keyHash, tagHash, deletedAt: this.deletions.get(name) ?? 0, open: new Map() };
     this.topics.set(name, topic);
     this.byHash.set(hash & 0xffff, topic);

@@ -45,8 +45,9 @@ const jobs = {
   /** Like `get`, and verifies every frame. @throws TieredError TIERED_CORRUPT */
   async getFrames({ checksums, store, signal }: JobContext, { key, extent, path }: Place & { readonly path: string }) {
     const bytes = await store.get(key, extent, signal);
-    for (let at = 0; bytes !== undefined && (at === 0 || at < bytes.length);)
+    for (let at = 0; bytes !== undefined && (at === 0 || at < bytes.length);) {
       at += FRAME_HEADER_BYTES + decodeFrame(checksums, path, (extent?.[0] ?? 0) + at, bytes.subarray(at)).length;
+    }
     return { bytes };
   },
 

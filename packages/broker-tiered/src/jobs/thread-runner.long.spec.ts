@@ -35,14 +35,17 @@ exports.open = async () => {
     return ThreadRunner.start({ source: [join(directory, 'store.cjs'), name], settings: {} as TieredSettings });
   }
 
-  beforeAll(async () => void (runner = await start('open')));
+  beforeAll(async () => {
+    runner = await start('open');
+  });
   afterAll(() => {
     runner.close();
     rmSync(directory, { recursive: true });
   });
 
   it('moves a buffer that owns its memory, and copies a part of a larger one', async () => {
-    const [whole, shared] = [Buffer.alloc(100_000, 'a'), Buffer.alloc(100_000, 'b')];
+    const whole = Buffer.alloc(100_000, 'a');
+    const shared = Buffer.alloc(100_000, 'b');
     const { bytes } = await runner.run('put', { key: 'whole', bytes: whole }, signal);
     await runner.run('put', { key: 'part', bytes: shared.subarray(10, 13) }, signal);
     expect([whole.length, shared.length]).toEqual([0, 100_000]);

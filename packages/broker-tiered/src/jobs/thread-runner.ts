@@ -6,7 +6,9 @@ import type { JobInput, JobName, JobOutput, JobRunner } from './jobs';
 import { OPENED, movable, received } from './thread-messages';
 import type { JobRequest, JobResponse, JobThreadData, Payload } from './thread-messages';
 
-/** Runs jobs on a worker thread. If it exits, its jobs fail with TIERED_UNAVAILABLE, and the next job starts another. */
+/**
+ * Runs jobs on a worker thread. If it exits, its jobs fail with TIERED_UNAVAILABLE, and the next job starts another.
+ */
 export class ThreadRunner implements JobRunner {
   private readonly waiting = new Map<number, { resolve(output: Payload): void; reject(error: Error): void }>();
   private worker: Worker | undefined;
@@ -28,7 +30,8 @@ export class ThreadRunner implements JobRunner {
   }
 
   run<Name extends JobName>(name: Name, input: JobInput<Name>, signal: AbortSignal): Promise<JobOutput<Name>> {
-    const [worker, id] = [this.thread(), ++this.lastId];
+    const worker = this.thread();
+    const id = ++this.lastId;
     const job = { name, input: input as Payload };
     worker.postMessage({ id, job } satisfies JobRequest, movable(job.input));
     signal.addEventListener('abort', () => worker.postMessage({ id } satisfies JobRequest), { once: true });
@@ -48,13 +51,16 @@ export class ThreadRunner implements JobRunner {
     const worker = new Worker(join(__dirname, 'job-thread.js'), { workerData: this.data });
     let reason = 'it was stopped';
     worker.on('message', (response: JobResponse) => this.settle(response));
-    worker.on('error', (error) => (reason = textOf(error)));
+    worker.on('error', (error) => {
+      reason = textOf(error);
+    });
     worker.on('exit', () => {
       this.worker = undefined;
       const error = { code: undefined, message: `the thread of tiered storage has exited: ${reason}` };
       for (const id of this.waiting.keys()) this.settle({ id, error });
     });
-    return (this.worker = worker);
+    this.worker = worker;
+    return worker;
   }
 
   private settle(response: JobResponse): void {

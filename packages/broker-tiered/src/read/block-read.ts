@@ -38,7 +38,8 @@ export class BlockRead {
     const first = isLmq ? block.indexOfLogOffset(run.logOffset) : block.indexOfQueueOffset(this.next);
     const last = isLmq ? first : block.length - 1;
     // Adjacent matches share a buffer, because each buffer is a write to the socket.
-    let [from, index] = [first, first];
+    let from = first;
+    let index = first;
     for (; index <= last && !this.isSpent(this.skippedBytes); index++) {
       const size = block.sizeOf(index);
       const end = index === last ? endOf(run) : block.queueOffsetOf(index + 1);

@@ -73,12 +73,13 @@ export class QueueReader implements ArchivedQueue {
     for (let run = span.runs[at]; run !== undefined; run = span.runs[++at]) {
       if (run.queueOffset > read.next && at === first) return this.skipTo(read, run.queueOffset);
       const block = run.queueOffset > read.next ? undefined : reader.cachedBlock(span.segment, run);
-      if (block === undefined && at === first)
+      if (block === undefined && at === first) {
         throw this.notLoaded((charged) => {
           const loaded = charged.block(span.segment, run);
           if (maxCount > 1) this.readAhead(span, at);
           return loaded;
         });
+      }
       if (block === undefined || !read.take(run, block, isLmqTopic(this.topic))) break;
     }
     // Single messages are read at random offsets, for redelivery, and they continue the same run for many reads.
@@ -139,9 +140,11 @@ export class QueueReader implements ArchivedQueue {
     const left = at + 1 + READ_AHEAD_RUNS - span.runs.length;
     if (left <= 0 || span.end >= Math.min(localMin, this.queue.endOffset)) return;
     const next = this.spanAt(span.end);
-    if (next !== undefined) prefetch(next, 0, left);
-    else if (!span.isFollowed && reader.cache.hasSpareCapacity(reader.account))
+    if (next !== undefined) {
+      prefetch(next, 0, left);
+    } else if (!span.isFollowed && reader.cache.hasSpareCapacity(reader.account)) {
       this.loadSpan(reader, span.end).catch(() => {});
+    }
     span.isFollowed = true;
   }
 
@@ -166,16 +169,23 @@ export class QueueReader implements ArchivedQueue {
     const previous = this.spans().find(({ end, segment }) => end === offset && catalog.has(segment));
     const range = { ...queue, minOffset: offset, firstRun: previous?.segment.end ?? queue.firstRun };
     const found = await new RunFinder(catalog, reader).find(topic, queueId, range, (run) => endOf(run) > offset);
-    if (found === undefined)
+    if (found === undefined) {
       throw new TieredError('TIERED_CORRUPT', `no segment has offset ${offset} of queue ${queueId} of ${topic}`, {
         hint: 'the catalog lists it; reset the offsets of the group to continue without it',
       });
+    }
     const { segment, runs } = found;
     const from = Math.min(offset, (runs[0] as Run).queueOffset);
     const others = this.spans().filter((span) => span.segment !== segment);
     const span: Span = { segment, runs, reader, from, end: endOf(runs.at(-1) as Run), isFollowed: false };
     let left = MAX_OTHER_RUNS;
-    const spans = [span, ...others.filter((one) => (left -= one.runs.length) >= 0)].slice(0, MAX_SPANS);
+    const spans = [
+      span,
+      ...others.filter((one) => {
+        left -= one.runs.length;
+        return left >= 0;
+      }),
+    ].slice(0, MAX_SPANS);
     reader.cache.set(
       this.spansKey,
       spans,

@@ -45,7 +45,9 @@ it.each([1, 1 << 20])('leaves room for other topics when one floods it with down
 it('runs few downloads of one account at a time, and lets another overtake the rest', async () => {
   const cache = new ReadCache(64 << 20, silentLimits());
   let open = (_: string): void => {};
-  const gate = new Promise<string>((resolve) => (open = resolve));
+  const gate = new Promise<string>((resolve) => {
+    open = resolve;
+  });
   const fetch = jest.fn(() => gate);
   const flood = Array.from({ length: 500 }, (_, key) => cache.load(`${key}`, 1, fetch, 'A'));
   expect(await cache.load('499', 1, async () => 'of B', 'B')).toBe('of B');

@@ -28,8 +28,8 @@ interface Lane {
 }
 
 /**
- * A least-recently-used cache with a limit in bytes, which includes downloads in progress. A read needs several entries at
- * once, so accounts that have little keep theirs, however fast another one loads.
+ * A least-recently-used cache with a limit in bytes, which includes downloads in progress. A read needs several entries
+ * at once, so accounts that have little keep theirs, however fast another one loads.
  */
 export class ReadCache {
   /** In order of use. */
@@ -55,8 +55,9 @@ export class ReadCache {
   hasSpareCapacity(account?: string, bytes = 0): boolean {
     const { running = 0, bytes: held = 0, waiting = [] } = this.lanes.get(account) ?? {};
     const { used } = this.loadingBytes;
-    if (waiting.length > 0 || running >= ACCOUNT_LOADS - RESERVED_LOADS || this.loads.size >= MAX_LOADS / 16)
+    if (waiting.length > 0 || running >= ACCOUNT_LOADS - RESERVED_LOADS || this.loads.size >= MAX_LOADS / 16) {
       return false;
+    }
     // One account can hold half, which must not end the reading ahead of others.
     return used < this.maxBytes / 4 || held + bytes <= (this.maxBytes - used) / 8;
   }
@@ -92,11 +93,12 @@ export class ReadCache {
     if (known !== undefined) return known;
     const lane = this.lanes.get(account) ?? { running: 0, bytes: 0, waiting: [] };
     // Not in `loads` yet: another account that needs the same key must not wait in this lane.
-    if (this.mustWait(lane, account, bytes))
+    if (this.mustWait(lane, account, bytes)) {
       return new Promise((resolve, fail) =>
         lane.waiting.push({ bytes, start: () => resolve(this.load(key, bytes, fetch, account)), fail }),
       );
-    if (this.loads.size >= MAX_LOADS || (this.loads.size > 0 && !this.loadingBytes.hasRoom(account, bytes)))
+    }
+    if (this.loads.size >= MAX_LOADS || (this.loads.size > 0 && !this.loadingBytes.hasRoom(account, bytes))) {
       throw new TieredError(
         'TIERED_BUSY',
         this.limits.reached('tieredReadCacheSize', account, 'too many downloads from the object store are in progress'),
@@ -104,6 +106,7 @@ export class ReadCache {
           hint: 'try again, or raise tieredReadCacheSize',
         },
       );
+    }
     this.makeRoom(bytes);
     this.loadingBytes.add(account, bytes);
     this.lanes.set(account, lane);
@@ -123,8 +126,9 @@ export class ReadCache {
       this.loads.delete(key);
       lane.running--;
       lane.bytes -= bytes;
-      while (lane.waiting[0] !== undefined && !this.mustWait(lane, account, lane.waiting[0].bytes))
+      while (lane.waiting[0] !== undefined && !this.mustWait(lane, account, lane.waiting[0].bytes)) {
         lane.waiting.shift()?.start();
+      }
       if (lane.running === 0) this.lanes.delete(account);
     }
   }

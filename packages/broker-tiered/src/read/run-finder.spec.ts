@@ -11,12 +11,18 @@ function archiveOf(own: readonly number[], extend: typeof extendTrail = extendTr
     runs.set(number, [{ queueOffset, count: 1, logOffset: number, trail }]);
     if (queueOffset > 0) trail = extend(trail, number);
   }
-  const [firstRun = 0, lastRun = 0] = [own[0], own.at(-1)];
+  const firstRun = own[0] ?? 0;
+  const lastRun = own.at(-1) ?? 0;
   const segments = Array.from({ length: lastRun - firstRun + 1 }, (_, at) => ({ number: firstRun + at }));
   const queue = { minOffset: 0, firstRun, lastRun, trail };
   return async (offset: number, likely = 0) => {
     let reads = 0;
-    const reader = { runs: async ({ number }: { number: number }) => (reads++, runs.get(number) ?? []) };
+    const reader = {
+      runs: async ({ number }: { number: number }) => {
+        reads++;
+        return runs.get(number) ?? [];
+      },
+    };
     const finder = new RunFinder({ between: () => segments } as never, reader as never);
     const found = await finder.find(
       'T',
@@ -50,8 +56,9 @@ it('finds the right segment whatever the trails say', () =>
       async (own, wrong, likely) => {
         own.sort((a, b) => a - b);
         const find = archiveOf(own, (_, number) => [1, ...wrong(number)]);
-        for (let offset = 0; offset <= own.length; offset++)
+        for (let offset = 0; offset <= own.length; offset++) {
           expect((await find(offset, likely)).number).toBe(own[offset]);
+        }
       },
     ),
   ));

@@ -18,8 +18,9 @@ export class RunFinder {
   ) {}
 
   /**
-   * Finds the first segment with a run that satisfies a condition. It tries the likely one, which suits sequential reads, and
-   * then bisects along the queue's trails. Without those it must pass over every segment that has nothing of the queue.
+   * Finds the first segment with a run that satisfies a condition. It tries the likely one, which suits sequential
+   * reads, and then bisects along the queue's trails. Without those it must pass over every segment that has nothing of
+   * the queue.
    * @param queue no run that ends by its `minOffset` satisfies the condition
    * @param isReached must also hold for all later runs
    * @throws TieredError
@@ -36,18 +37,27 @@ export class RunFinder {
       one?.slice(1).map((number) => number - (segments[0]?.number ?? 0)) ?? [];
     const runsIn = (index: number) =>
       this.runsFrom(firstRun, segments[index] as RemoteSegment, queueName(topic, queueId));
-    let [low, high, passedOffset] = [0, segments.length, minOffset];
+    let low = 0;
+    let high = segments.length;
+    let passedOffset = minOffset;
     let hints = [0, ...indexesOf(trail)];
     let hint: number | undefined = Math.max(0, segments.findIndex(isLikely));
     let found: SegmentRuns | undefined;
     while (low < high) {
       const middle: number = hint ?? (low + high) >> 1;
-      let [at, runs] = [middle, await runsIn(middle)];
+      let at = middle;
+      let runs = await runsIn(middle);
       while (runs.length === 0 && hint === undefined && ++at < high) runs = await runsIn(at);
       const last = runs.at(-1);
-      if (last === undefined) high = hint === undefined ? middle : high;
-      else if (isReached(last)) [high, found] = [middle, { segment: segments[at] as RemoteSegment, runs }];
-      else [low, passedOffset] = [at + 1, Math.max(passedOffset, endOf(last))];
+      if (last === undefined) {
+        high = hint === undefined ? middle : high;
+      } else if (isReached(last)) {
+        high = middle;
+        found = { segment: segments[at] as RemoteSegment, runs };
+      } else {
+        low = at + 1;
+        passedOffset = Math.max(passedOffset, endOf(last));
+      }
       const first = found?.runs[0];
       if (first !== undefined && (first.queueOffset <= passedOffset || !isReached(first))) break;
       hints = [...hints, ...indexesOf(runs[0]?.trail)].filter((one) => one >= low && one < high && one !== middle);

@@ -87,8 +87,9 @@ export class SegmentReader {
 
   /** Starts loading a block if there is capacity. A failure shows when the block is read. */
   prefetch(segment: RemoteSegment, location: BlockLocation): void {
-    if (this.cache.hasSpareCapacity(this.account, location.bytes) && !this.cache.knows(blockKey(segment, location)))
+    if (this.cache.hasSpareCapacity(this.account, location.bytes) && !this.cache.knows(blockKey(segment, location))) {
       this.block(segment, location).catch(() => {});
+    }
   }
 
   /** All blocks of the chunk that contains a commit log offset. */

@@ -12,7 +12,9 @@ import type { SegmentReader } from './segment-reader';
 const MAX_KEY_QUERIES = 32;
 /** Reads that share a download still hold their requests, until an unresponsive object store times out. */
 const MAX_WAITING = 4096;
-/** The limits are shared among users, or else topics. Reads by log offset, whose topic is unknown, then count as one. */
+/**
+ * The limits are shared among users, or else topics. Reads by log offset, whose topic is unknown, then count as one.
+ */
 const BY_OFFSET = '';
 
 /** Serves the messages that the local log no longer has from the object store. */
@@ -58,8 +60,9 @@ export class TieredArchive implements Archive {
     const [segment] = catalog.between(logOffset, logOffset);
     if (segment === undefined) return undefined;
     const blocks = reader.cachedChunkAt(segment, logOffset);
-    if (blocks === undefined)
+    if (blocks === undefined) {
       throw new NotLoaded((user) => watched(user ?? BY_OFFSET, (charged) => charged.chunkAt(segment, logOffset)));
+    }
     const records = blocks.map((block) => block.record(block.indexOfLogOffset(logOffset)));
     return records.find((record) => logOffsetOf(record) === logOffset);
   }

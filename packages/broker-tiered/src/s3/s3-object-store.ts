@@ -92,8 +92,9 @@ export class S3ObjectStore implements ObjectStore {
     const { name, $metadata } = cause as Partial<S3ServiceException>;
     const message = `${method} ${key} in ${this.place} failed: ${name}: ${textOf(cause)}`;
     const status = $metadata?.httpStatusCode ?? 0;
-    if (name === 'NoSuchBucket' || status === 301)
+    if (name === 'NoSuchBucket' || status === 301) {
       throw new TieredError('TIERED_DENIED', message, { cause, hint: 'check objectStoreBucket and objectStoreRegion' });
+    }
     if (name === 'CredentialsProviderError' || status === 401 || status === 403) {
       const hint = 'check objectStoreAccessKey, objectStoreSecretKey and their permissions';
       throw new TieredError('TIERED_DENIED', message, { cause, hint });

@@ -31,14 +31,16 @@ export async function findRestorePoint(bucket: Bucket, load: LoadSnapshot, wante
     const rowsOf = <T>(name: string): T[] =>
       snapshot.rows.flatMap(([table, , row]) => (table === name ? [row as T] : []));
     const segments = sortedSegments(rowsOf<RemoteSegment>(TABLES.segments));
-    const [[state], last] = [rowsOf<CatalogState>(TABLES.state), segments.at(-1)];
+    const [state] = rowsOf<CatalogState>(TABLES.state);
+    const last = segments.at(-1);
     if (state !== undefined && last !== undefined) points.push({ history, snapshots, snapshot, state, segments, last });
   }
   const [point, other] = points;
-  if (point === undefined)
+  if (point === undefined) {
     throw new TieredError('TIERED_RESTORE', `the bucket has no uploaded segment in ${bucket.folder}${wanted ?? ''}`, {
       hint: 'check objectStoreBucket, brokerClusterName and brokerName',
     });
+  }
   if (other === undefined) return point;
   const list = points.map(({ history, last }) => `${history} (up to offset ${last.end}, ${timeText(last.lastMs)})`);
   throw new TieredError('TIERED_RESTORE', `the bucket has several histories of this group: ${list.join(', ')}`, {

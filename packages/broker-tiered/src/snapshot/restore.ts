@@ -61,15 +61,17 @@ export const restoreMarker = (config: BrokerSettings): string => `${storePaths(c
  */
 export async function restoreGroup(host: Host, options: RestoreOptions): Promise<RestoreReport> {
   const { config } = options;
-  if (config.tieredStorageLevel === 'DISABLE')
+  if (config.tieredStorageLevel === 'DISABLE') {
     throw new TieredError('TIERED_RESTORE', 'tiered storage is not enabled in this configuration');
+  }
   const { core } = new Broker(host, config, options.capabilities);
   const paths = storePaths(config);
   const used = [...paths.commitLogs, paths.config].find(
     (path) => host.files.stat(path) && host.files.list(path).length > 0,
   );
-  if (used !== undefined)
+  if (used !== undefined) {
     throw new TieredError('TIERED_RESTORE', `${used} is not empty`, { hint: 'restore into an empty store directory' });
+  }
   const bucket = new Bucket(host, config, config);
   await bucket.open(options.openObjectStore);
   try {
@@ -87,11 +89,12 @@ async function restore(core: BrokerCore, bucket: Bucket, options: RestoreOptions
   const point = await findRestorePoint(bucket, load, options.history);
   const { history, snapshot, segments, last } = point;
   const { fileSize, takenMs, logEnd } = snapshot.header;
-  if (fileSize !== store.log.fileSize)
+  if (fileSize !== store.log.fileSize) {
     throw new TieredError(
       'TIERED_RESTORE',
       `expected mappedFileSizeCommitLog=${fileSize}, found ${store.log.fileSize}`,
     );
+  }
   const coveredName = point.snapshots.findLast((one) => one.logEnd <= last.end)?.name;
   const covered = coveredName === undefined ? undefined : await load(snapshotsFolder(history) + coveredName);
   const local = localSegments(segments, options.wholeLog ? 0 : (covered?.header.heldFrom ?? 0), fileSize);
@@ -117,15 +120,17 @@ async function restore(core: BrokerCore, bucket: Bucket, options: RestoreOptions
       options,
     );
     await store.restoreQueueEnds(snapshot.queueEnds);
-    for (const [topic, group, queues] of restoredOffsets(snapshot.offsets, covered?.offsets ?? []))
+    for (const [topic, group, queues] of restoredOffsets(snapshot.offsets, covered?.offsets ?? [])) {
       for (const [queueId, offset] of queues) core.offsets.commit(topic, group, queueId, offset);
+    }
     await core.offsets.saveAll();
     await core.metadata.flush();
     const compacted = [...core.topics.all()].filter(({ attributes }) => attributes['cleanup.policy'] === 'COMPACTION');
-    if (compacted.length > 0 && localStart > 0)
+    if (compacted.length > 0 && localStart > 0) {
       missing.push(
         `values before offset ${localStart} of the compacted topics ${compacted.map(({ topicName }) => topicName).join(', ')}`,
       );
+    }
   } finally {
     await core.stop();
   }
@@ -160,7 +165,8 @@ async function copyLog(
   segments: readonly RemoteSegment[],
   { onProgress }: RestoreOptions,
 ): Promise<void> {
-  const [start, end] = [segments[0]?.start ?? 0, segments.at(-1)?.end ?? 0];
+  const start = segments[0]?.start ?? 0;
+  const end = segments.at(-1)?.end ?? 0;
   for (const segment of segments) {
     const { chunkStarts } = await reader.header(segment);
     for (const [chunk, from] of chunkStarts.entries()) {

@@ -57,7 +57,8 @@ export class SnapshotWriter {
     const { checksums } = this.deps.core.host;
     let crc = 0;
     function* add<T>(items: Iterable<T | undefined>, partOf: (batch: T[]) => SnapshotPart): Steps<void> {
-      let [batch, seen]: [T[], number] = [[], 0];
+      let batch: T[] = [];
+      let seen: number = 0;
       const flush = (): void => {
         if (batch.length === 0) return;
         const line = encodePart(partOf(batch));
@@ -86,8 +87,9 @@ export class SnapshotWriter {
       keys: [...table.confirmed.keys()],
       values: [...table.confirmed.values()],
     }));
-    for (const { table, keys, values } of copies)
+    for (const { table, keys, values } of copies) {
       for (const [at, key] of keys.entries()) yield table.change(key, values[at]);
+    }
   }
 
   private *queueEnds(): Generator<QueueEnd | undefined> {
@@ -101,8 +103,9 @@ export class SnapshotWriter {
       }
     }
     // The catalog lacks lite topics, whose offsets must continue too.
-    for (const { name: topic, maxOffset } of store.lmqs.list(LITE_PREFIX))
+    for (const { name: topic, maxOffset } of store.lmqs.list(LITE_PREFIX)) {
       yield { topic, queueId: 0, maxOffset, isBatch: false };
+    }
     const expired = store.queueEndsBelow(catalog.start);
     for (let next = expired.next(); next.done !== true; next = expired.next()) yield next.value;
   }

@@ -5,7 +5,8 @@ import type { Steps } from '@batonmq/host/internals';
 import { TieredError, corruptObject } from '../errors';
 import { FRAME_HEADER_BYTES, payloadOf, sealFrame } from '../format/frame';
 
-const [PLAIN, ENCRYPTED] = [1, 2];
+const PLAIN = 1;
+const ENCRYPTED = 2;
 const NONCE_BYTES = 12;
 const COUNT_AT = 1 + NONCE_BYTES;
 const TAG_BYTES = 16;
@@ -57,7 +58,8 @@ export function* encodeSnapshot(
   const object = Buffer.allocUnsafeSlow(
     lines.reduce((sum, line) => sum + overhead + line.length, FRAME_HEADER_BYTES + head.length),
   );
-  let [at, pausedAt] = [0, 0];
+  let at = 0;
+  let pausedAt = 0;
   const add = (payload: Buffer): void => {
     object.set(payload, at + FRAME_HEADER_BYTES);
     sealFrame(host.checksums, path, object, at, FRAME_HEADER_BYTES + payload.length);
@@ -80,15 +82,17 @@ function nonceOf({ checksums }: SnapshotHost, head: Buffer, index: number): Buff
 
 /** @param object verified frames @throws TieredError TIERED_RESTORE, TIERED_CORRUPT */
 export function decodeSnapshot(host: SnapshotHost, path: string, object: Buffer, secret: string | undefined): Snapshot {
-  const [head, key] = [payloadOf(object), keyOf(host, secret ?? '')];
+  const head = payloadOf(object);
+  const key = keyOf(host, secret ?? '');
   const parts: SnapshotPart[] = [];
   for (let at = FRAME_HEADER_BYTES + head.length; at < object.length;) {
     const payload = payloadOf(object.subarray(at));
     const line = head[0] === PLAIN ? payload : host.cipher.decrypt(key, nonceOf(host, head, parts.length), payload);
-    if (line === undefined)
+    if (line === undefined) {
       throw new TieredError('TIERED_RESTORE', `snapshot ${path} cannot be decrypted`, {
         hint: 'set tieredSnapshotSecret to the value that the group had',
       });
+    }
     parts.push(JSON.parse(String(line)) as SnapshotPart);
     at += FRAME_HEADER_BYTES + payload.length;
   }

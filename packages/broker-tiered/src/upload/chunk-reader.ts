@@ -33,15 +33,20 @@ export async function readChunk(log: Log, bucket: Bucket, range: ChunkRange, min
 }
 
 function matchesChecksums(log: Log, start: number, { recordCrcs }: Chunk): boolean {
-  for (let at = 0; at < recordCrcs.length; at += 2)
+  for (let at = 0; at < recordCrcs.length; at += 2) {
     if (!log.matchesChecksum(start + (recordCrcs[at] as number), recordCrcs[at + 1] as number)) return false;
+  }
   return true;
 }
 
 /** @returns a copy */
 function readVerified(log: Log, start: number, length: number): Buffer {
   const parts: Buffer[] = [];
-  for (let done = 0, part; done < length && (part = log.read(start + done, length - done)); done += part.length)
+  for (let done = 0; done < length;) {
+    const part = log.read(start + done, length - done);
+    if (part === undefined) break;
     parts.push(part);
+    done += part.length;
+  }
   return Buffer.concat(parts);
 }

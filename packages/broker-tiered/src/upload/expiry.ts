@@ -38,7 +38,8 @@ export async function planExpiry(
 ): Promise<Iterable<MetadataChange>> {
   const { catalog, session } = deps;
   const keptFrom = expired.at(-1)?.end ?? 0;
-  const [topics, continued] = [new Set<string>(), new Set<string>()];
+  const topics = new Set<string>();
+  const continued = new Set<string>();
   let seen = 0;
   for (const [topic, queues] of catalog.queueTable.confirmed) {
     for (const [queueId, { firstRun, lastRun }] of Object.entries(queues)) {
@@ -53,9 +54,11 @@ export async function planExpiry(
     const kept: Record<string, RemoteQueue> = {};
     for (const [queueId, queue] of Object.entries(queues)) {
       const run = runs.get(queueName(topic, Number(queueId)));
-      if (queue.firstRun >= keptFrom) kept[queueId] = queue;
-      else if (run !== undefined)
+      if (queue.firstRun >= keptFrom) {
+        kept[queueId] = queue;
+      } else if (run !== undefined) {
         kept[queueId] = { ...queue, minOffset: run.queueOffset, earliestMs: run.firstMs, firstRun: run.logOffset };
+      }
     }
     return kept;
   };
@@ -82,8 +85,9 @@ async function firstRuns({ catalog, reader, session }: ExpiryDeps, wanted: Set<s
         ? header.runPages
         : [...wanted].map((name) => runPageOf(segment.folder + segment.index, header, name));
     for (const extent of new Set(extents)) {
-      for (const [name, [run]] of await reader.runPage(segment, extent))
+      for (const [name, [run]] of await reader.runPage(segment, extent)) {
         if (wanted.delete(name)) found.set(name, run as Run);
+      }
       await session.pause();
     }
   }

@@ -6,8 +6,14 @@ import { obsoleteSnapshots, orphanedSegments } from './garbage';
 const FILE = 1000;
 const segment = (start: number, end: number, lastMs = 0): RemoteSegment => ({
   number: 1,
-  ...{ start, end, folder: segmentFolder('own', start, 2, 'aa'), chunks: 1 },
-  ...{ index: 'index', header: [0, 0], firstMs: 0, lastMs },
+  start,
+  end,
+  folder: segmentFolder('own', start, 2, 'aa'),
+  chunks: 1,
+  index: 'index',
+  header: [0, 0],
+  firstMs: 0,
+  lastMs,
 });
 const view = {
   state: { history: 'own', epoch: 3, inherited: [{ history: 'former', end: 2000 }], expiredBelow: 1000 },

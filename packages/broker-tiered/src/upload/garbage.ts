@@ -20,8 +20,8 @@ export interface CatalogView {
 /**
  * The segment folders that no later catalog can refer to: expired ones, and abandoned uploads of a range that another
  * upload covers. This stays true if the view is out of date, so a deposed master cannot delete its successor's objects.
- * That a folder is not listed is never enough, since a damaged catalog lacks rows too: either an expiry was recorded, or
- * the upload that replaces it is in the bucket.
+ * That a folder is not listed is never enough, since a damaged catalog lacks rows too: either an expiry was recorded,
+ * or the upload that replaces it is in the bucket.
  * @param names the entries of the segments folder of `history`
  */
 export function orphanedSegments(
@@ -74,9 +74,11 @@ export async function collectGarbage(
     }
     count += names.length;
   };
-  for (const one of [history, ...inherited.map((former) => former.history)])
-    for (const folder of orphanedSegments(view, one, await bucket.list(segmentsFolder(one))))
+  for (const one of [history, ...inherited.map((former) => former.history)]) {
+    for (const folder of orphanedSegments(view, one, await bucket.list(segmentsFolder(one)))) {
       await remove(folder, await bucket.list(folder));
+    }
+  }
   const snapshots = parseSnapshotNames(await bucket.list(snapshotsFolder(history)));
   const obsolete = obsoleteSnapshots(view, snapshots, fileSize).map(({ name }) => name);
   await remove(snapshotsFolder(history), obsolete);

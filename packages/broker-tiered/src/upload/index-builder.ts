@@ -66,17 +66,21 @@ export class IndexBuilder {
     this.runs.set(topic, queues);
     const runs = queues.get(queueId);
     // Offset 0 means that the queue was deleted and created again.
-    if (runs === undefined || run.queueOffset === 0)
+    if (runs === undefined || run.queueOffset === 0) {
       queues.set(queueId, [{ ...run, trail: this.catalog.queue(topic, queueId)?.trail }]);
+    }
     // A Java master can assign an offset twice (`shared-queue-offset`). As in the local queue, the first record counts.
-    else if (endOf(run) > endOf(runs.at(-1) as Run)) runs.push(run);
+    else if (endOf(run) > endOf(runs.at(-1) as Run)) {
+      runs.push(run);
+    }
     this.runCount++;
   }
 
   /** What the segment has of each queue, by topic. */
   *queues(): Generator<[topic: string, queues: [queueId: number, RemoteQueue][]]> {
-    for (const [topic, queues] of this.runs)
+    for (const [topic, queues] of this.runs) {
       yield [topic, [...queues].map(([queueId, runs]) => [queueId, summaryOf(runs[0] as Run, runs.at(-1) as Run)])];
+    }
   }
 
   /** Encodes the index object. */
@@ -86,9 +90,11 @@ export class IndexBuilder {
     const add = (payload: Buffer): Extent => {
       const frame = encodeFrame(checksums, path, position, payload);
       frames.push(frame);
-      return [(position += frame.length) - frame.length, frame.length];
+      position += frame.length;
+      return [position - frame.length, frame.length];
     };
-    const [runPages, keyPages]: [Extent[], Extent[]] = [[], []];
+    const runPages: Extent[] = [];
+    const keyPages: Extent[] = [];
     const { pages, largeQueues } = yield* this.runPages(path);
     for (const page of pages) {
       runPages.push(add(Buffer.from(encodeRunPage(page))));
@@ -113,7 +119,9 @@ export class IndexBuilder {
         if (runs.length > RUNS_PER_PAGE) {
           largeQueues.push(name);
           pages.push(new Map([[name, runs]]));
-        } else pages[paging.ofQueue(name)]?.set(name, runs);
+        } else {
+          pages[paging.ofQueue(name)]?.set(name, runs);
+        }
         if (++done % RUNS_PER_PAGE === 0) yield;
       }
     }

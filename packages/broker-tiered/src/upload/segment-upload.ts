@@ -69,11 +69,14 @@ export class SegmentUpload {
     const { fileEnd, ends } = this;
     const deletions = topics.deletionsAfter(this.start);
     const inFlight: Promise<void>[] = [];
-    let [start, firstMs, lastMs] = [this.start, Number.MAX_SAFE_INTEGER, 0];
+    let start = this.start;
+    let firstMs = Number.MAX_SAFE_INTEGER;
+    let lastMs = 0;
     try {
       while (start < fileEnd && !index.isFull) {
         const number = index.chunks;
-        const [path, limit] = [this.folder + chunkName(number), ends[number] ?? start + this.chunkBytes];
+        const path = this.folder + chunkName(number);
+        const limit = ends[number] ?? start + this.chunkBytes;
         const chunk = await readChunk(store.log, bucket, { start, limit, fileEnd, path, deletions }, ends[number]);
         session.check();
         ends[number] = chunk.end;
@@ -83,7 +86,9 @@ export class SegmentUpload {
           upload.catch(() => {}); // awaited below
           if (inFlight.push(upload) >= CHUNKS_IN_FLIGHT) await inFlight.shift();
         }
-        [start, firstMs, lastMs] = [chunk.end, Math.min(firstMs, chunk.firstMs), Math.max(lastMs, chunk.lastMs)];
+        start = chunk.end;
+        firstMs = Math.min(firstMs, chunk.firstMs);
+        lastMs = Math.max(lastMs, chunk.lastMs);
       }
       await Promise.all(inFlight);
       return { end: start, firstMs, lastMs };
@@ -102,11 +107,12 @@ export class SegmentUpload {
 
 /** The segment comes last: until then every replica keeps its file, and another upload can repeat the other changes. */
 function* changesOf(catalog: Catalog, index: IndexBuilder, segment: RemoteSegment): Generator<MetadataChange> {
-  for (const [topic, added] of index.queues())
+  for (const [topic, added] of index.queues()) {
     yield catalog.changeQueues(topic, (queues) => ({
       ...queues,
       ...Object.fromEntries(added.map(([queueId, queue]) => [queueId, extended(queues[queueId], queue, segment)])),
     }));
+  }
   yield catalog.segmentTable.change(String(segment.start), segment);
 }
 

@@ -7,8 +7,8 @@ import { TieredError } from '../errors';
 import { newHistory } from '../format/paths';
 
 /**
- * The catalog epochs that each master epoch has for itself. A master can raise the epoch many times, and after an unclean
- * election its successor does not know how often. Its snapshots must still sort last.
+ * The catalog epochs that each master epoch has for itself. A master can raise the epoch many times, and after an
+ * unclean election its successor does not know how often. Its snapshots must still sort last.
  */
 const EPOCHS_PER_MASTER = 10_000;
 /** Every replica applies a commit without a pause, and later messages wait for that. */
@@ -45,15 +45,16 @@ export class UploadSession {
   }
 
   /**
-   * Makes the catalog final and raises its epoch. Changes of the previous master, or one that timed out, could otherwise
-   * take effect later: a segment would be uploaded twice, and the copy that counts deleted as an orphan.
+   * Makes the catalog final and raises its epoch. Changes of the previous master, or one that timed out, could
+   * otherwise take effect later: a segment would be uploaded twice, and the copy that counts deleted as an orphan.
    * @throws RequestRejected if the replicas do not confirm
    */
   async settle(): Promise<void> {
     if (this.isSettled) return;
     const { catalog, core } = this;
-    if (!(await core.metadataLog.confirmLeadership()))
+    if (!(await core.metadataLog.confirmLeadership())) {
       throw new TieredError('TIERED_UNAVAILABLE', 'the replicas have not confirmed this master yet');
+    }
     const { history, epoch } = catalog.state;
     const state = {
       ...catalog.state,
@@ -73,14 +74,16 @@ export class UploadSession {
    * @throws RequestRejected; any prefix may still take effect
    */
   async commitInParts(changes: Iterable<MetadataChange>): Promise<void> {
-    let [part, queues]: [MetadataChange[], number] = [[], 0];
+    let part: MetadataChange[] = [];
+    let queues: number = 0;
     for (const change of changes) {
       const [table, , row] = change;
       part.push(change);
       queues += table === TABLES.queues && row !== null ? Object.keys(row as RemoteQueues).length : 1;
       if (queues < QUEUES_PER_COMMIT) continue;
       await this.commit(part);
-      [part, queues] = [[], 0];
+      part = [];
+      queues = 0;
     }
     if (part.length > 0) await this.commit(part);
   }

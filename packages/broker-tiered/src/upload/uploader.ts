@@ -125,8 +125,9 @@ export class Uploader {
     this.unfinished = undefined;
     const from = catalog.end;
     await session.commitInParts(changes);
-    if (from > 0 && from < start)
+    if (from > 0 && from < start) {
       core.host.log.error({ from, to: start }, 'part of the commit log was deleted while tiered storage was disabled');
+    }
     core.host.log.info({ start, end: catalog.end }, 'commit log segment uploaded');
     // A file with many LMQ entries has hundreds of segments, and a snapshot has the whole catalog.
     if (catalog.end === fileEnd) this.snapshotTask.dueMs = 0;
@@ -139,8 +140,9 @@ export class Uploader {
     const storedBeforeMs = expiryClock.nowMs() - settings.tieredStoreFileReservedTime * HOUR_MS;
     const localStart = core.store.log.minOffset();
     const expired = expiredSegments(catalog.segments, { storedBeforeMs, localStart, fileSize });
-    if (expired.length > 0 && core.host.clock.monotonicMs() >= this.expiresFromMs)
+    if (expired.length > 0 && core.host.clock.monotonicMs() >= this.expiresFromMs) {
       await this.session.commitInParts(await planExpiry({ catalog, reader, session: this.session }, expired));
+    }
     const view = { state: catalog.state, segments: catalog.segments };
     // The newest snapshot must not refer to deleted objects.
     await this.snapshots.write();

@@ -161,9 +161,11 @@ export class BrokerCore implements Lifecycle {
     this.requests.declare(catalog.values());
     this.config = { ...config };
     const files = config.enableControllerMode ? maskBadSectors(given.files, given.log) : given.files;
-    const host = (this.host = { ...given, files });
+    const host = { ...given, files };
+    this.host = host;
     const { clock } = host;
-    const tables = (this.tables = new Tables(host, storePaths(config).config));
+    const tables = new Tables(host, storePaths(config).config);
+    this.tables = tables;
     this.offsets = config.enableLmq
       ? new ConsumerOffsets(host, tables.file('lmqConsumerOffset.json'), tables.file('consumerOffset.json'))
       : new ConsumerOffsets(host, tables.file('consumerOffset.json'));
@@ -268,7 +270,7 @@ export class BrokerCore implements Lifecycle {
     this.replication?.checkIdentity();
     await this.store.takeLock();
     const paths = storePaths(this.config);
-    if (this.replication !== undefined && this.host.files.stat(paths.epochFile)?.kind === 'directory')
+    if (this.replication !== undefined && this.host.files.stat(paths.epochFile)?.kind === 'directory') {
       throw new BrokerError(
         'BAD_CONFIG',
         `expected storePathEpochFile to name a file, found the directory ${paths.epochFile}`,
@@ -276,11 +278,13 @@ export class BrokerCore implements Lifecycle {
           hint: `set storePathEpochFile=${paths.epochFile}/epochFileCheckpoint`,
         },
       );
-    if ((this.config.storePathEpochFile ?? paths.epochFile) !== paths.epochFile)
+    }
+    if ((this.config.storePathEpochFile ?? paths.epochFile) !== paths.epochFile) {
       this.host.log.warn(
         { path: paths.epochFile },
         'storePathEpochFile names a directory of the store; using the default',
       );
+    }
     await discardLogIfDue(this.host, paths, {
       isExpired: this.isLogExpired,
       heldFrom: this.expiredLogHeldFrom,
@@ -289,10 +293,11 @@ export class BrokerCore implements Lifecycle {
     });
     // A classic slave can receive records before it has any table.
     const mayLead = this.config.enableControllerMode || this.config.brokerRole !== 'SLAVE';
-    if (mayLead && this.store.wasOurs && hasLostTables(this.host.files, paths))
+    if (mayLead && this.store.wasOurs && hasLostTables(this.host.files, paths)) {
       throw new BrokerError('METADATA_UNREADABLE', `${paths.config} has no topics.json, but the store has had topics`, {
         hint: LOST_TABLES_HINT,
       });
+    }
     const sealed = [this.tables.directory, paths.compaction];
     if (!this.store.wasOurs) for (const directory of sealed) unseal(this.host, directory, this.store.wasJavas);
     this.lostOffsets.detect();
@@ -305,8 +310,9 @@ export class BrokerCore implements Lifecycle {
     const { log } = this.store;
     this.metadata.limitTo(log.maxOffset());
     // A crash may have left the queue files of deleted topics.
-    for (const [topic, logOffset] of deletions)
+    for (const [topic, logOffset] of deletions) {
       if (logOffset > log.minOffset()) this.store.forgetTopic(topic, logOffset);
+    }
     this.replication?.loadEpochs();
     this.groups.load();
     this.offsets.load();

@@ -24,8 +24,10 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
   router.handle(Requests.Heartbeat, ({ body, peer, request, reply }) => {
     const accepts = (consumer: ConsumerData): boolean => acceptConsumer(deps, consumer, deps.limits.of(request));
     const { language, version } = request;
-    const [principal, payer] = [tenants.principalOf(request, peer), tenants.payerOf(request)];
-    const [clientAddress, isProxy] = [ForwardingHeader.field(request, 'bornAt'), isSignedByNode(request)];
+    const principal = tenants.principalOf(request, peer);
+    const payer = tenants.payerOf(request);
+    const clientAddress = ForwardingHeader.field(request, 'bornAt');
+    const isProxy = isSignedByNode(request);
     clients.heartbeat(body, { peer, language, version, principal, payer, clientAddress, isProxy }, accepts);
     // Always report a change. Otherwise clients omit subscriptions from later heartbeats, which would clear them here.
     return reply({ supportsV2: true, subscriptionsChanged: true });
@@ -49,16 +51,18 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
 
   router.handle(Requests.GetConsumerListByGroup, ({ header: { consumerGroup }, reply }) => {
     const state = clients.consumerGroup(consumerGroup);
-    if (state === undefined)
+    if (state === undefined) {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `no consumer for this group, ${consumerGroup}`);
+    }
     const consumerIdList = [...new Set([...state.connections.values()].map((one) => one.clientId))];
     return reply({}, { consumerIdList });
   });
 
   router.handle(Requests.GetConsumerConnectionList, ({ header: { consumerGroup }, reply }) => {
     const state = clients.consumerGroup(consumerGroup);
-    if (state === undefined)
+    if (state === undefined) {
       throw new RequestRejected(ResponseCode.CONSUMER_NOT_ONLINE, `the consumer group[${consumerGroup}] not online`);
+    }
     const subscriptionTable = Object.fromEntries(state.subscriptions);
     const { consumeType, messageModel, consumeFromWhere } = state;
     const connectionSet = connectionList(state.connections.values());
@@ -67,14 +71,16 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
 
   router.handle(Requests.GetProducerConnectionList, ({ header: { producerGroup }, reply }) => {
     const members = clients.producerGroup(producerGroup);
-    if (members === undefined)
+    if (members === undefined) {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `the producer group[${producerGroup}] not exist`);
+    }
     return reply({}, { connectionSet: connectionList(members.values()) });
   });
 
   router.handle(Requests.LockBatchMq, ({ body, request, reply }) => {
-    if (!deps.role.isMaster)
+    if (!deps.role.isMaster) {
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, '[REJECTREQUEST]system busy: only the master grants locks');
+    }
     const { consumerGroup, clientId, mqSet } = body;
     // No budget may refuse a renewal, so nothing else of the parsed body waits for the replicas.
     const queues = mqSet.map(({ topic, brokerName, queueId }) => ({ topic, brokerName, queueId }));
@@ -99,8 +105,9 @@ function acceptConsumer(deps: ClientRequestDeps, consumer: ConsumerData, charges
   // A limit must not end the registrations of the heartbeat's other groups. A pull reports it.
   const group = ifRoom(() => groups.find(consumer.groupName, charges));
   if (group === undefined) return false;
-  if (group.retryQueueNums > 0)
+  if (group.retryQueueNums > 0) {
     ifRoom(() => ensureTopic(topics, RETRY_PREFIX + consumer.groupName, group.retryQueueNums, charges));
+  }
   return true;
 }
 

@@ -29,7 +29,10 @@ const PART_BYTES = 128 << 10;
 /** RocketMQ's settings have four levels. */
 const MAX_GROUP_DEPTH = 8;
 
-/** Undeclared settings are stored as they are, in one file for all groups. Its reader limits nesting and resolves `$ref`. */
+/**
+ * Undeclared settings are stored as they are, in one file for all groups. Its reader limits nesting and resolves
+ * `$ref`.
+ */
 function isStorable(value: unknown, depth = MAX_GROUP_DEPTH): boolean {
   if (typeof value !== 'object' || value === null) return true;
   return depth > 0 && !('$ref' in value) && Object.values(value).every((member) => isStorable(member, depth - 1));
@@ -59,7 +62,8 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
       const remark = `a group may have at most ${MAX_RETRY_QUEUES} retry queues and ${MAX_GROUP_BYTES} B of settings`;
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
     }
-    if ((list.bytes += bytes) > MAX_LIST_BYTES) {
+    list.bytes += bytes;
+    if (list.bytes > MAX_LIST_BYTES) {
       const remark = `the groups of one request may have at most ${MAX_LIST_BYTES} B of settings; split the list`;
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
     }
@@ -70,7 +74,11 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     const list = { bytes: 0 };
     const charges = limits.of(request);
     const parts: SubscriptionGroup[][] = [];
-    for (const value of values) (parts[Math.floor(list.bytes / PART_BYTES)] ??= []).push(parse(value, list));
+    for (const value of values) {
+      const index = Math.floor(list.bytes / PART_BYTES);
+      parts[index] ??= [];
+      parts[index].push(parse(value, list));
+    }
     await tenants.holding(request, async () => {
       for (const part of parts) {
         charges.groups(part);
@@ -137,8 +145,9 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     // A proxy asks under its own name, for any user. Without room, the consumer's next request creates the group.
     const stored = ifRoom(() => ({ group: groups.find(group, limits.of()) }));
     const found = stored === undefined ? subscriptionGroup(group) : stored.group;
-    if (found === undefined)
+    if (found === undefined) {
       throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `No group in this broker. group: ${group}`);
+    }
     return reply({}, found);
   });
 }

@@ -50,8 +50,9 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
     // A queue whose first message is still in memory is consumed from 0, regardless of consumeFromWhere.
     const isYoung = (): boolean => store.minOffsetInQueue(topic, queueId) <= 0 && !store.isCold(topic, queueId, 0);
     if (setZeroIfNotFound !== false && isYoung()) return offsetResponse(0);
-    if (groups.get(consumerGroup) !== undefined && queueId >= 0 && queueId < (topics.get(topic)?.readQueueNums ?? 0))
+    if (groups.get(consumerGroup) !== undefined && queueId >= 0 && queueId < (topics.get(topic)?.readQueueNums ?? 0)) {
       deps.lostOffsets.notFound(topic, consumerGroup, queueId);
+    }
     throw new RequestRejected(
       ResponseCode.QUERY_NOT_FOUND,
       `the group ${consumerGroup} has no offset for queue ${queueId} of ${topic}`,
@@ -61,14 +62,18 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
   router.handle(Requests.UpdateConsumerOffset, ({ header, request }) => {
     const { consumerGroup, topic, queueId, commitOffset } = header;
     const charges = deps.limits.of(request);
-    if (role.current === 'slave' && !slaveCommits.isWithoutMaster)
+    if (role.current === 'slave' && !slaveCommits.isWithoutMaster) {
       throw new RequestRejected(
         ResponseCode.SYSTEM_BUSY,
         '[REJECTREQUEST]system busy: a slave syncs its offsets from the master',
       );
+    }
     // Only the master would have created the group, at the consumer's first heartbeat.
-    if ((slaveCommits.isWithoutMaster ? groups.find(consumerGroup, charges) : groups.get(consumerGroup)) === undefined)
+    if (
+      (slaveCommits.isWithoutMaster ? groups.find(consumerGroup, charges) : groups.get(consumerGroup)) === undefined
+    ) {
       throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `Group ${consumerGroup} not exist!`);
+    }
     const config = topics.get(topic);
     if (config === undefined) throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `Topic ${topic} not exist!`);
     // A consumer may still commit in a queue that was removed when the topic shrank.
@@ -77,13 +82,15 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
       offsets.query(topic, consumerGroup, queueId) !== undefined ||
       (!isLmqTopic(topic) && store.maxOffsetInQueue(topic, queueId) > 0);
     if (!hasQueue) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `Topic ${topic} has no queue ${queueId}`);
-    if (commitOffset < 0)
+    if (commitOffset < 0) {
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `offset ${commitOffset}: at least 0 is expected`);
-    if (deps.offsetChanges.isOfDeletedTopic(topic, queueId, commitOffset))
+    }
+    if (deps.offsetChanges.isOfDeletedTopic(topic, queueId, commitOffset)) {
       throw new RequestRejected(
         ResponseCode.INVALID_PARAMETER,
         `offset ${commitOffset} is past the end of the recreated topic ${topic}`,
       );
+    }
     charges.offset(topic, consumerGroup, queueId);
     slaveCommits.record(topic, consumerGroup, queueId, commitOffset);
     offsets.commit(topic, consumerGroup, queueId, commitOffset);
@@ -133,8 +140,9 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
     const { since, replica } = PageRequest.of(request);
     if (replica !== undefined) deps.lostOffsets.requireMerged(replica);
     // The pages in progress are kept for a few readers, so only replicas may ask for them.
-    if (since === undefined || !deps.snapshots.access.allows(request))
+    if (since === undefined || !deps.snapshots.access.allows(request)) {
       return fullTableResponse(host.timers, offsets.content());
+    }
     const { generation } = deps.offsetChanges;
     return offsetsSince(offsets, since, {
       generation,

@@ -24,18 +24,21 @@ export function routeQueueEndRequests({
     { readonly page: number; readonly queues: Iterator<QueueEnd | undefined, void> }
   >({ max: MAX_LISTINGS });
   requests.handle(Requests.GetQueueEnds, ({ header: { logStart, page, forRepair }, peer }) => {
-    if (!role.isMaster && forRepair !== true)
+    if (!role.isMaster && forRepair !== true) {
       throw new RequestRejected(ResponseCode.SERVICE_NOT_AVAILABLE, 'this broker is not the master');
+    }
     const listing = page === 0 ? { page, queues: store.queueEndsBelow(logStart) } : listings.get(peer.id);
     listings.delete(peer.id);
-    if (listing?.page !== page)
+    if (listing?.page !== page) {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `page ${page} is out of sequence; start again at page 0`);
+    }
     const ends: QueueEnd[] = [];
     let more = true;
     for (let seen = 0, files = 0; more && seen < PAGE_QUEUES && ends.length < PAGE_ENDS && files < PAGE_FILES; seen++) {
       const next = listing.queues.next();
-      if (next.done === true) more = false;
-      else if (next.value !== undefined) {
+      if (next.done === true) {
+        more = false;
+      } else if (next.value !== undefined) {
         ends.push(next.value);
         if (!isLmqTopic(next.value.topic)) files++;
       }

@@ -97,8 +97,9 @@ export function routeTopicRequests(router: RequestRouter, deps: TopicRequestDeps
 
   router.handle(Requests.GetTopicConfig, ({ header: { topic, lo }, reply }) => {
     const config = topics.get(topic);
-    if (config === undefined)
+    if (config === undefined) {
       throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `No topic in this broker. topic: ${topic}`);
+    }
     const more = lo === true ? topics.extensions.map((one) => one.one(topic)) : [];
     return reply({}, Object.assign({ ...config }, ...more));
   });
@@ -120,8 +121,9 @@ async function deleteTopics(
   for (const topic of names) {
     // Every LMQ name exists implicitly, and becomes part of the paths that a deletion removes.
     const isValid = deps.topics.get(topic) === undefined ? topicNameProblem(topic) === undefined : !/[/\\]/.test(topic);
-    if (!isValid || isOwn(deps, topic))
+    if (!isValid || isOwn(deps, topic)) {
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `the topic "${topic}" cannot be deleted`);
+    }
     rejectSharedRetryTopic(deps, topic);
   }
   const { limits, tenants } = deps;
@@ -216,11 +218,12 @@ export async function commitTopics(
       const remark = `queue numbers must be from 0 to ${maxQueues} and perm from 0 to 7`;
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
     }
-    if (Buffer.byteLength(JSON.stringify(topic)) > MAX_TOPIC_BYTES)
+    if (Buffer.byteLength(JSON.stringify(topic)) > MAX_TOPIC_BYTES) {
       throw new RequestRejected(
         ResponseCode.INVALID_PARAMETER,
         `a topic may have at most ${MAX_TOPIC_BYTES} B of settings`,
       );
+    }
     if (topic.topicName.startsWith(RETRY_PREFIX)) requirePlainRetryTopic(topic);
   }
   deps.topics.requireStorable(wanted.map(({ topicName }) => topicName));

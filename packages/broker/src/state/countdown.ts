@@ -11,7 +11,9 @@ import type { Now } from './state-machine';
  */
 export const MAX_CLOCK_SKEW_MS = 5000;
 
-/** By how much a recorded wall time must be corrected; 0 unless it is in the future by more than the clocks may differ. */
+/**
+ * By how much a recorded wall time must be corrected; 0 unless it is in the future by more than the clocks may differ.
+ */
 export const aheadByMs = (recordedMs: number, nowMs: number): number =>
   recordedMs - nowMs > MAX_CLOCK_SKEW_MS ? recordedMs - nowMs : 0;
 

@@ -160,8 +160,11 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
   }
 
   lead(scope: Scope): void {
-    const role = (this.role = { scope });
-    scope.onEnd(() => this.role === role && (this.role = undefined));
+    const role = { scope };
+    this.role = role;
+    scope.onEnd(() => {
+      if (this.role === role) this.role = undefined;
+    });
     this.beginLeadership();
   }
 
@@ -260,7 +263,8 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
     const { role, deps, machine, applier } = this;
     if (role === undefined || !this.isLoaded || machine.lead === undefined) return;
     const scope = role.scope.child(`the leader of ${machine.name}`);
-    const { inheritedEnd } = (role.leadership = new Leadership(deps, machine, applier, scope));
+    role.leadership = new Leadership(deps, machine, applier, scope);
+    const { inheritedEnd } = role.leadership;
     scope.spawn('wait for the inherited log', () =>
       scope.wait(deps.store.whenDispatched(inheritedEnd)).then(() => this.wake()),
     );

@@ -13,7 +13,16 @@ it('pauses a leader whose outputs wait for a dispatcher that is behind, or for t
   };
   const leadership = new Leadership(
     { host: nodeHost(silentLog), store } as unknown as LeadershipDeps,
-    { name: 'test', lead: () => ({ progress: undefined, step: () => ((log.end += MIB), 0) }) },
+    {
+      name: 'test',
+      lead: () => ({
+        progress: undefined,
+        step: () => {
+          log.end += MIB;
+          return 0;
+        },
+      }),
+    },
     { appliedOffset: 0 } as LogApplier<undefined, undefined>,
     undefined as never,
   );

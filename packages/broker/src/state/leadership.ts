@@ -99,7 +99,8 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
     if (leader === undefined) return Infinity;
     if (this.backlog.isFull()) return 1;
     const { backlog, end } = this;
-    this.outputs = this.bytes = 0;
+    this.outputs = 0;
+    this.bytes = 0;
     let waitMs: number;
     try {
       waitMs = leader.step(this.now());
@@ -110,8 +111,9 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
       if (progress !== this.logged && this.append(progress)) this.logged = progress;
       backlog.add(end, this.end);
     }
-    if (typeof waitMs !== 'number' || Number.isNaN(waitMs))
+    if (typeof waitMs !== 'number' || Number.isNaN(waitMs)) {
       throw new TypeError(`expected step to return the milliseconds until the next one, found ${waitMs}`);
+    }
     return leader.progress === this.logged ? waitMs : Math.min(waitMs, RETRY_MS);
   }
 
@@ -131,7 +133,10 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
     if (isLmqTopic(topic)) return this.lmqOutputs.has(topic, queueId, mark, this.inDoubtFrom);
     const key = `${queueId} ${topic}`;
     let marks = this.marks.get(key);
-    if (marks === undefined) this.marks.set(key, (marks = this.readMarks(topic, queueId)));
+    if (marks === undefined) {
+      marks = this.readMarks(topic, queueId);
+      this.marks.set(key, marks);
+    }
     return marks.has(mark);
   }
 
@@ -156,11 +161,12 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
     const { store, host } = this.deps;
     const put = store.putReserved(systemRecord(this.applier.progressTopic, progress, host.clock.wallMs()));
     const outcome = outcomeOf(put.status);
-    if (put.status !== 'PUT_OK' && outcome === 'illegal')
+    if (put.status !== 'PUT_OK' && outcome === 'illegal') {
       host.log.error(
         { state: this.machine.name, reason: put.reason },
         'progress does not fit in a record; a failover repeats work',
       );
+    }
     return outcome !== 'rejected';
   }
 }

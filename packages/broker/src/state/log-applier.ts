@@ -59,7 +59,8 @@ export class LogApplier<Progress, Snapshot> implements Position<Progress> {
   }
 
   get reader(): LogReader {
-    return (this.openReader ??= new LogReader(this.deps.store, this.topics, this.appliedTo));
+    this.openReader ??= new LogReader(this.deps.store, this.topics, this.appliedTo);
+    return this.openReader;
   }
 
   /** Call before the log is truncated to `offset`. Restore or rebuild afterwards if `dependsOn` was higher. */
@@ -74,8 +75,9 @@ export class LogApplier<Progress, Snapshot> implements Position<Progress> {
     this.startAt(saved.appliedTo, saved.point?.offset);
     this.machine.restore?.(saved.snapshot, saved.progress);
     const digest = this.digest(saved.snapshot);
-    if (digest !== saved.digest)
+    if (digest !== saved.digest) {
       throw new StoreError('STORE_CORRUPT', `expected a state with the digest ${saved.digest}, found ${digest}`);
+    }
   }
 
   /**
@@ -118,8 +120,9 @@ export class LogApplier<Progress, Snapshot> implements Position<Progress> {
       bytes += record.totalSize;
       this.apply(record);
     };
-    for (let count = 0; count < RECORDS_PER_TICK && bytes < BYTES_PER_TICK && !this.hasDiverged; count++)
+    for (let count = 0; count < RECORDS_PER_TICK && bytes < BYTES_PER_TICK && !this.hasDiverged; count++) {
       if (!this.reader.take(apply)) return false;
+    }
     return true;
   }
 
@@ -140,10 +143,13 @@ export class LogApplier<Progress, Snapshot> implements Position<Progress> {
     const { topic, physicalOffset: offset } = record;
     if (offset < this.appliedTo) return;
     this.beforeChange(offset);
-    if (this.systemTopics.has(topic) && !isSystemRecord(record))
+    if (this.systemTopics.has(topic) && !isSystemRecord(record)) {
       this.deps.host.log.warn({ topic, offset }, 'ignoring a record that a client wrote to a system topic');
-    else if (topic === this.progressTopic) this.reporting(record, () => this.advance(record));
-    else this.reporting(record, () => this.machine.apply?.(record, this.progress));
+    } else if (topic === this.progressTopic) {
+      this.reporting(record, () => this.advance(record));
+    } else {
+      this.reporting(record, () => this.machine.apply?.(record, this.progress));
+    }
     this.appliedTo = endOf(record);
     this.lastRecord = Math.max(this.lastRecord ?? 0, offset);
   }
@@ -153,9 +159,11 @@ export class LogApplier<Progress, Snapshot> implements Position<Progress> {
     const progress = JSON.parse(String(record.body)) as Progress;
     // The record comes from the first BatonMQ master after a Java master. This replica may have polled the Java master
     // later than that broker did, and `advance` cannot bring back the state that the later progress has discarded.
-    if (this.isImported && this.machine.advance !== undefined && !isEqual(progress, this.progress))
+    if (this.isImported && this.machine.advance !== undefined && !isEqual(progress, this.progress)) {
       this.hasDiverged = true;
-    else this.machine.advance?.(progress, this.progress);
+    } else {
+      this.machine.advance?.(progress, this.progress);
+    }
     this.setProgress(progress, endOf(record), false);
   }
 
@@ -180,7 +188,9 @@ export class LogApplier<Progress, Snapshot> implements Position<Progress> {
       const [record] = readQueue(store, this.progressTopic, 0, offset, 1).records;
       if (record === undefined || !isSystemRecord(record)) continue;
       let progress: Progress | undefined;
-      this.reporting(record, () => (progress = JSON.parse(String(record.body)) as Progress));
+      this.reporting(record, () => {
+        progress = JSON.parse(String(record.body)) as Progress;
+      });
       if (progress !== undefined) return { record, progress };
     }
     return undefined;

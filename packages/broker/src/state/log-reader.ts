@@ -48,8 +48,9 @@ export class LogReader {
   /** The commit log offset of the next record; Infinity if there is none yet. @throws HostError */
   get nextOffset(): number {
     let lowest = Infinity;
-    for (const { topic, next, records } of this.cursors)
+    for (const { topic, next, records } of this.cursors) {
       lowest = Math.min(lowest, records.at(-1)?.physicalOffset ?? this.store.logOffsetOf(topic, 0, next));
+    }
     return lowest;
   }
 
@@ -82,8 +83,9 @@ export class LogReader {
     const { store } = this;
     while (cursor.records.length === 0 && cursor.next < store.maxOffsetInQueue(cursor.topic, 0)) {
       const { records, next } = readQueue(store, cursor.topic, 0, cursor.next);
-      if (next <= cursor.next)
+      if (next <= cursor.next) {
         throw new StoreError('RECORD_DAMAGED', `offset ${cursor.next} of ${cursor.topic} is damaged`);
+      }
       cursor.records = records.reverse();
       cursor.next = next;
     }

@@ -99,8 +99,9 @@ export class Snapshots<Progress, Snapshot> {
     this.generation++;
     const problem = this.restore();
     if (problem !== undefined) {
-      if (problem !== 'missing')
+      if (problem !== 'missing') {
         this.deps.host.log.warn({ path: file.path, reason: problem }, 'snapshot discarded; rebuilding from the log');
+      }
       this.discard();
       applier.rebuild();
     }
@@ -116,7 +117,8 @@ export class Snapshots<Progress, Snapshot> {
     this.savingFrom = this.unsavedFrom;
     this.unsavedFrom = undefined;
     try {
-      await (this.saving = this.write());
+      this.saving = this.write();
+      await this.saving;
     } catch (error) {
       this.unsavedFrom = this.neededFrom;
       throw error;

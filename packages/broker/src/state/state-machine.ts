@@ -44,7 +44,9 @@ export interface StateMachine<Progress = never, Snapshot = undefined, L extends 
   restore?(snapshot: Snapshot | undefined, progress: Progress | undefined): void;
   /** The commit log offset below which `progress` covers all inputs. Default: 0. */
   replayFrom?(progress: Progress): number;
-  /** The commit log offset of the oldest record with outstanding work; Infinity if there is none. Retention keeps it. */
+  /**
+   * The commit log offset of the oldest record with outstanding work; Infinity if there is none. Retention keeps it.
+   */
   neededFrom?(progress: Progress | undefined): number;
   /** For state that is kept in files instead of the snapshot. */
   readonly files?: StateFiles<Progress>;
@@ -152,6 +154,9 @@ export interface JavaAdapter<Progress> {
    * @returns a function that writes them; it is called once that state is durable
    */
   prepareExport(progress: Progress | undefined, appliedOffset: number): () => void | Promise<void>;
-  /** Durably makes RocketMQ's files independent of the machine's own `files`, which were damaged and are about to be rebuilt. */
+  /**
+   * Durably makes RocketMQ's files independent of the machine's own `files`, which were damaged and are about to be
+   * rebuilt.
+   */
   withdrawExport?(): Promise<void>;
 }

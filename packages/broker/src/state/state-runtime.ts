@@ -204,7 +204,8 @@ export class StateRuntime implements Lifecycle {
   }
 
   private checkName(name: string): void {
-    if (this.states.has(name) || this.longLived.has(name) || !/^[a-z][a-z0-9-]{0,63}$/.test(name))
+    if (this.states.has(name) || this.longLived.has(name) || !/^[a-z][a-z0-9-]{0,63}$/.test(name)) {
       throw new BrokerError('BAD_CONFIG', `expected a unique name of a state in kebab case, found "${name}"`);
+    }
   }
 }

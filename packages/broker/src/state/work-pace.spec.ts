@@ -1,15 +1,26 @@
 import { WorkPace } from './work-pace';
 
-/** Every `period` ticks, requests take `requestMs` and add that many rounds of work. @returns the largest backlog and tick */
+/**
+ * Every `period` ticks, requests take `requestMs` and add that many rounds of work.
+ * @returns the largest backlog and tick
+ */
 function flood(requestMs: number, roundMs: number, period = 1) {
-  let [nowMs, backlog] = [0, 0];
+  let nowMs = 0;
+  let backlog = 0;
   const most = { backlog: 0, tickMs: 0 };
   const pace = new WorkPace({ monotonicMs: () => nowMs });
   for (let tick = 0; tick < 1000; tick++) {
     const takenMs = tick % period === 0 ? requestMs : 0;
-    const beganMs = (nowMs += takenMs);
-    most.backlog = Math.max(most.backlog, (backlog += takenMs));
-    if (backlog > 0) pace.run(() => ((nowMs += roundMs), --backlog > 0 ? 0 : 10));
+    nowMs += takenMs;
+    const beganMs = nowMs;
+    backlog += takenMs;
+    most.backlog = Math.max(most.backlog, backlog);
+    if (backlog > 0) {
+      pace.run(() => {
+        nowMs += roundMs;
+        return --backlog > 0 ? 0 : 10;
+      });
+    }
     most.tickMs = Math.max(most.tickMs, nowMs - beganMs);
   }
   return most;

@@ -28,7 +28,8 @@ export class WorkPace {
   /** Runs one or more rounds. @param round returns the milliseconds until the next one @returns its last result */
   run(round: () => number): number {
     let nowMs = this.clock.monotonicMs();
-    const isBehind = nowMs - (this.behindSinceMs ??= nowMs) > BURST_MS;
+    this.behindSinceMs ??= nowMs;
+    const isBehind = nowMs - this.behindSinceMs > BURST_MS;
     this.creditMs = isBehind ? Math.min(this.creditMs + TIME_FACTOR * (nowMs - this.pausedMs), MAX_CREDIT_MS) : 0;
     const untilMs = nowMs + Math.min(this.creditMs, MAX_TICK_MS);
     this.creditMs -= untilMs - nowMs;

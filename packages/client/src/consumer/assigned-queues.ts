@@ -59,10 +59,11 @@ export class AssignedQueues {
       );
     this.cancels = [
       host.keepAlive?.(),
-      host.timers.every(
-        COMMIT_INTERVAL_MS,
-        () => void (committing ??= commit().finally(() => (committing = undefined))),
-      ),
+      host.timers.every(COMMIT_INTERVAL_MS, () => {
+        committing ??= commit().finally(() => {
+          committing = undefined;
+        });
+      }),
       host.timers.every(this.pollRouteMs, () => this.active.forEach((reader) => reader.checkMaster())),
     ];
     return this.membership.start();

@@ -59,7 +59,10 @@ abstract class PushConsumer<T> extends Client<keyof ClientEvents> {
    */
   async start(): Promise<void> {
     try {
-      await this.track(() => (this.starting ??= this.assigned.start()));
+      await this.track(() => {
+        this.starting ??= this.assigned.start();
+        return this.starting;
+      });
     } catch (error) {
       await this.stop();
       throw error;

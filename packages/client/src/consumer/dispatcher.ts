@@ -48,8 +48,9 @@ export class Dispatcher {
     const first = entries[0] as Entry;
     try {
       if (first.invalid !== undefined) throw first.invalid;
-      if (first.failure !== undefined) await this.reschedule(reader, processQueue, first.message, first.failure);
-      else {
+      if (first.failure !== undefined) {
+        await this.reschedule(reader, processQueue, first.message, first.failure);
+      } else {
         // Copies, so that a handler that assigns to a field does not change the retry, dead letter or commit.
         await this.handler(entries.map(({ message }) => ({ ...message })));
         for (const { message } of entries) processQueue.end(message.queueOffset);

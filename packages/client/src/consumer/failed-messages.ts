@@ -53,11 +53,13 @@ export class FailedMessages {
       if (delayMs !== Infinity) {
         if (this.options.ordered) return false;
         const timer: Record<string, string> = delayMs > 0 ? { TIMER_DELAY_MS: String(delayMs) } : {};
-        if (!hasCustomDelay || !(await this.sendCopy(queue, message, timer, NO_LIMIT)))
+        if (!hasCustomDelay || !(await this.sendCopy(queue, message, timer, NO_LIMIT))) {
           await this.sendBack(queue, message, 0);
+        }
       } else if (!this.options.broadcast) {
-        if (!(await this.sendCopy(queue, message, { [FAILURE_REASON]: reasonOf(error) }, 0)))
+        if (!(await this.sendCopy(queue, message, { [FAILURE_REASON]: reasonOf(error) }, 0))) {
           await this.sendBack(queue, message, -1);
+        }
         events.emit('deadLetter', { message, error });
       }
       events.recovered(operation);
@@ -80,8 +82,8 @@ export class FailedMessages {
   }
 
   /**
-   * A send-back cannot carry a reason or an exact delay, but a copy sent to the retry topic can. Brokers move the copy to
-   * the dead-letter queue if it exceeds `maxReconsumeTimes` (broker.md 5.3).
+   * A send-back cannot carry a reason or an exact delay, but a copy sent to the retry topic can. Brokers move the copy
+   * to the dead-letter queue if it exceeds `maxReconsumeTimes` (broker.md 5.3).
    * @returns false if the broker rejects it, for example because timer messages are disabled
    */
   private async sendCopy(

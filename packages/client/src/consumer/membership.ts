@@ -52,7 +52,9 @@ export class Membership {
     ];
   }
 
-  /** Freezes the assignment now, and leaves the group after `drained`, so that the next owner sees the final offsets. */
+  /**
+   * Freezes the assignment now, and leaves the group after `drained`, so that the next owner sees the final offsets.
+   */
   async stop(drained: Promise<unknown>): Promise<void> {
     this.stopped = true;
     await drained;

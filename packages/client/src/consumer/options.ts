@@ -43,13 +43,16 @@ export interface ConsumerOptions<T = undefined> extends GroupOptions {
   readonly ordered?: boolean;
   /** Deliver every message to every member, without dead letters, and with retries only if `ordered`. */
   readonly broadcast?: boolean;
-  /** With `broadcast`: persists offsets across restarts; its directory is created. By default each start begins at `from`. */
+  /**
+   * With `broadcast`: persists offsets across restarts; its directory is created. By default each start begins at
+   * `from`.
+   */
   readonly offsetFile?: string;
   /** Retries before a message goes to `%DLQ%<group>`. Default 16; with `ordered`, Infinity. */
   readonly maxRetries?: number;
   /**
-   * Delay before a retry; `attempt` is 1 after the first failure. Default: the broker's delay levels (10 s, 30 s, 1 min,
-   * up to 2 h); with `ordered`, 1000. Unordered consumers use timer messages for it (RocketMQ 5.0 or later).
+   * Delay before a retry; `attempt` is 1 after the first failure. Default: the broker's delay levels (10 s, 30 s, 1
+   * min, up to 2 h); with `ordered`, 1000. Unordered consumers use timer messages for it (RocketMQ 5.0 or later).
    */
   readonly retryDelayMs?: number | ((attempt: number, error: unknown) => number);
   /** Parses each body as JSON into `message.value`. Invalid messages are dead-lettered without calling the handler. */
@@ -70,7 +73,9 @@ export interface SimpleConsumerOptions extends Omit<GroupOptions, 'topics' | 'pu
   readonly topic: string;
   /** Invisible time: a received message is redelivered unless acknowledged within it. Default 30,000. */
   readonly invisibleMs?: number;
-  /** Start position without a committed offset: the oldest message (default), or the end when the consumer was created. */
+  /**
+   * Start position without a committed offset: the oldest message (default), or the end when the consumer was created.
+   */
   readonly from?: 'first' | 'last';
 }
 
@@ -134,15 +139,18 @@ export function consumerDataOf(
 ): ConsumerData {
   const { topic, topics, group, broadcast, from } = options;
   const filters = { ...topics, ...(topic === undefined ? {} : { [topic]: options.subscription ?? '*' }) };
-  if (Object.keys(filters).length === 0)
+  if (Object.keys(filters).length === 0) {
     throw new ClientError('BAD_OPTION', `the consumer of group ${group} has no topic`, {
       hint: "topic: 'orders', or topics: { orders: '*' }",
     });
-  if (options.subscription !== undefined && topic === undefined)
+  }
+  if (options.subscription !== undefined && topic === undefined) {
     throw new ClientError('BAD_OPTION', 'subscription applies only to topic', { hint: "topics: { orders: 'a || b' }" });
+  }
   if (options.offsetFile !== undefined && !broadcast) throw new ClientError('BAD_OPTION', 'offsetFile needs broadcast');
-  if (broadcast && !options.ordered && (options.maxRetries || options.retryDelayMs !== undefined))
+  if (broadcast && !options.ordered && (options.maxRetries || options.retryDelayMs !== undefined)) {
     throw new ClientError('BAD_OPTION', 'a broadcast consumer retries only if it is ordered');
+  }
   if (consumeType === 'CONSUME_PASSIVELY' && !broadcast) filters[RETRY_PREFIX + group] = '*';
   return {
     groupName: group,

@@ -76,8 +76,9 @@ export class ProcessQueue {
     const first = this.waiting.shift();
     if (first === undefined) return [];
     const taken = [first];
-    while (taken.length < max && !first.alone && !this.waiting[0]?.alone && this.head?.topic === first.message.topic)
+    while (taken.length < max && !first.alone && !this.waiting[0]?.alone && this.head?.topic === first.message.topic) {
       taken.push(this.waiting.shift() as Entry);
+    }
     return taken;
   }
 
@@ -104,7 +105,11 @@ export class ProcessQueue {
 
   /** Flow control: waits while `maxMessages` or 64 MiB are unprocessed. */
   waitForCapacity(): Promise<void> | undefined {
-    return this.isFull() ? new Promise((resolve) => (this.wake = resolve)) : undefined;
+    return this.isFull()
+      ? new Promise((resolve) => {
+          this.wake = resolve;
+        })
+      : undefined;
   }
 
   /** Wakes a reader that is waiting for capacity. */

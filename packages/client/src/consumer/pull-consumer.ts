@@ -53,14 +53,14 @@ export class PullConsumer
 
   /** Joins the group; see `Consumer.start`. Optional, because `receive` does the same. */
   start(): Promise<void> {
-    return this.track(
-      () =>
-        (this.starting ??= this.assigned.start().catch(async (error: unknown) => {
-          this.startFailure = error;
-          await this.stop();
-          throw error;
-        })),
-    );
+    return this.track(() => {
+      this.starting ??= this.assigned.start().catch(async (error: unknown) => {
+        this.startFailure = error;
+        await this.stop();
+        throw error;
+      });
+      return this.starting;
+    });
   }
 
   /**
@@ -73,10 +73,11 @@ export class PullConsumer
     const { max = 32, timeoutMs = Infinity, signal } = options;
     const { clock } = this.session.host;
     checkAborted(signal);
-    if (this.wake !== undefined)
+    if (this.wake !== undefined) {
       throw new ClientError('BAD_OPTION', 'another receive is still waiting', {
         hint: 'use SimpleConsumer for concurrent workers',
       });
+    }
     this.markProcessed();
     if (this.starting === undefined) this.start().catch(() => {}); // thrown below
     for (const deadlineMs = clock.monotonicMs() + timeoutMs; ;) {
@@ -84,8 +85,12 @@ export class PullConsumer
       this.take(max);
       const leftMs = deadlineMs - clock.monotonicMs();
       if (this.received.length > 0 || leftMs <= 0) return this.received.map(({ message }) => ({ ...message }));
-      const arrival = new Promise<void>((resolve) => (this.wake = resolve));
-      await this.session.within(leftMs, arrival, signal).finally(() => (this.wake = undefined));
+      const arrival = new Promise<void>((resolve) => {
+        this.wake = resolve;
+      });
+      await this.session.within(leftMs, arrival, signal).finally(() => {
+        this.wake = undefined;
+      });
     }
   }
 
@@ -109,8 +114,9 @@ export class PullConsumer
     validate('queue', v.object({}), queue);
     validate('offset', v.pipe(v.number(), v.safeInteger(), v.minValue(0)), offset);
     const reader = this.assigned.readerOf(queue);
-    if (reader === undefined)
+    if (reader === undefined) {
       throw new ClientError('NOT_FOUND', `the queue ${keyOf(queue)} is not assigned to this consumer`);
+    }
     reader.seek(offset);
   }
 
@@ -151,8 +157,9 @@ export class PullConsumer
       this.ready.delete(reader);
       const processQueue = reader.available;
       if (processQueue?.head === undefined) continue;
-      for (const { message } of processQueue.take(max - this.received.length))
+      for (const { message } of processQueue.take(max - this.received.length)) {
         this.received.push({ message, processQueue, reader });
+      }
       this.ready.add(reader);
     }
   }

@@ -9,7 +9,9 @@ import type { ConsumerOptions } from './options';
 import { tagMatcher } from './tag-matcher';
 
 /** Bits of PullSysFlag. */
-const [COMMIT, SUSPEND, SUBSCRIPTION] = [1, 2, 4];
+const COMMIT = 1;
+const SUSPEND = 2;
+const SUBSCRIPTION = 4;
 const SUSPEND_MS = 15_000;
 /** Response codes other than SUCCESS that carry nextBeginOffset. */
 const NO_MESSAGE_CODES = new Set<number>([

@@ -33,7 +33,9 @@ export class QueueLock {
     if (address !== this.address) this.grantedMs = -Infinity;
     this.address = address;
     this.cancel ??= timers.every(RENEW_MS, () => this.renew());
-    const { body } = await (this.request = this.session.call(address, Requests.LockBatchMq, {}, this.body()));
+    const request = this.session.call(address, Requests.LockBatchMq, {}, this.body());
+    this.request = request;
+    const { body } = await request;
     if (address === this.address) this.grantedMs = body.lockOKMQSet.length > 0 ? sinceMs : -Infinity;
     return this.isHeld(address);
   }
@@ -47,8 +49,9 @@ export class QueueLock {
   async release(): Promise<void> {
     this.abandon();
     await this.request?.catch(() => {});
-    if (this.address !== undefined)
+    if (this.address !== undefined) {
       await this.session.call(this.address, Requests.UnlockBatchMq, {}, this.body()).catch(() => {});
+    }
   }
 
   private renew(): void {

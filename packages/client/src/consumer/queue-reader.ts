@@ -92,8 +92,9 @@ export class QueueReader {
     const result = this.committing.then(async () => {
       const { master, committed } = this;
       const offset = this.processQueue?.commitOffset;
-      if (offset === undefined || (offset === committed?.offset && (master ?? committed.master) === committed.master))
+      if (offset === undefined || (offset === committed?.offset && (master ?? committed.master) === committed.master)) {
         return;
+      }
       await this.deps.offsets.save(this.queue, offset).catch(async (error: unknown) => {
         if (responseCodeOf(error) !== ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST) throw error;
         // A new master may lack a group that was auto-created just before the failover. A heartbeat creates it.
@@ -109,7 +110,9 @@ export class QueueReader {
   /** Stops pulling, waits up to `timeoutMs` for running handlers and commits. A second call can shorten the wait. */
   close(timeoutMs: number): Promise<void> {
     this.interrupt();
-    this.closed ??= new Promise<void>((resolve) => (this.finishClosing = resolve)).then(() => this.commitAndUnlock());
+    this.closed ??= new Promise<void>((resolve) => {
+      this.finishClosing = resolve;
+    }).then(() => this.commitAndUnlock());
     if (this.handlers === 0) this.finishClosing();
     else void this.deps.session.within(timeoutMs, this.closed).then(this.finishClosing);
     return this.closed;
@@ -143,13 +146,14 @@ export class QueueReader {
 
   private async commitAndUnlock(): Promise<void> {
     const { events } = this.deps.session;
-    if (this.handlers > 0)
+    if (this.handlers > 0) {
       events.report(
         new ClientError(
           'TIMEOUT',
           `${this.handlers} handlers of ${keyOf(this.queue)} are still running; their messages will be redelivered`,
         ),
       );
+    }
     await this.commit().catch((error: unknown) =>
       events.report(failureOf(`the final commit of ${keyOf(this.queue)}`, error)),
     );
@@ -181,7 +185,9 @@ export class QueueReader {
     const result = await new Promise<PullResult | undefined>((resolve, reject) => {
       this.poll = { address, cancel: () => resolve(undefined) };
       this.requests.pull(address, processQueue.nextOffset, processQueue.commitOffset).then(resolve, reject);
-    }).finally(() => (this.poll = undefined));
+    }).finally(() => {
+      this.poll = undefined;
+    });
     if (result === undefined) return this.closed === undefined ? this.deps.renew(this.queue.topic) : undefined;
     const { schema } = options;
     const entries =

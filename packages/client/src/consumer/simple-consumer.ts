@@ -70,8 +70,9 @@ export class SimpleConsumer extends Client {
     this.heartbeats = new HeartbeatSender(this.session, { consumer: this.data });
     this.subscription = this.data.subscriptionDataSet[0] as SubscriptionData;
     this.matches = tagMatcher(this.subscription);
-    if (options.from === 'last')
+    if (options.from === 'last') {
       this.startOffsets = new PopStartOffsets(this.session, this.heartbeats, options, this.subscription);
+    }
   }
 
   /**
@@ -80,9 +81,10 @@ export class SimpleConsumer extends Client {
    */
   start(): Promise<void> {
     return this.track(async () => {
-      await (this.starting ??= verifySubscriptions(this.session, this.heartbeats, this.data).finally(
-        () => (this.starting = undefined),
-      ));
+      this.starting ??= verifySubscriptions(this.session, this.heartbeats, this.data).finally(() => {
+        this.starting = undefined;
+      });
+      await this.starting;
       this.started = true;
     });
   }
@@ -213,8 +215,9 @@ export class SimpleConsumer extends Client {
     const brokerName = brokerNames[this.roundRobin++ % brokerNames.length];
     if (brokerName === undefined) throw new ClientError('NO_ROUTE', `${topic} has no master now`);
     this.heartbeats.maintain(topic, masterOf(route, brokerName) as string);
-    if (this.startOffsets !== undefined)
+    if (this.startOffsets !== undefined) {
       await session.within(Infinity, this.startOffsets.ensure(route, brokerName), signal);
+    }
     // Brokers are polled round-robin, so keep each poll short.
     const pollTime = Math.floor(
       Math.min(Math.max(0, deadlineMs - clock.monotonicMs()), brokerNames.length > 1 ? 1000 : MAX_POLL_MS),
@@ -268,14 +271,16 @@ export class SimpleConsumer extends Client {
   private receiptOf(message: LeasedDelivery) {
     const extraInfo = String(message?.handle);
     const handle = parsePopHandle(extraInfo);
-    if (handle?.queueOffset === undefined)
+    if (handle?.queueOffset === undefined) {
       throw new ClientError('BAD_OPTION', `"${extraInfo}" is not a valid receipt handle`, {
         hint: 'pass messages from receive as separate arguments: acknowledge(...messages)',
       });
+    }
     const { group: consumerGroup, topic } = this.options;
     // Retries and dead letters report their original topic.
-    if ((message.topic ?? topic) !== topic && !topic.startsWith('%'))
+    if ((message.topic ?? topic) !== topic && !topic.startsWith('%')) {
       throw new ClientError('BAD_OPTION', `the message is from the topic ${message.topic}, not ${topic}`);
+    }
     const { queueId, queueOffset: offset, retry } = handle;
     return {
       consumerGroup,

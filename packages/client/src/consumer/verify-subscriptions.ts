@@ -40,7 +40,8 @@ export async function verifySubscriptions(
       .call(address, Requests.GetConsumerListByGroup, { consumerGroup: group })
       .then(() => undefined, responseCodeOf);
     if (code === undefined) return;
-    // Brokers ignore the heartbeat of an unknown group, and only a pull says why. The invalid queue avoids side effects.
+    // Brokers ignore the heartbeat of an unknown group, and only a pull says why. The invalid queue avoids side
+    // effects.
     const probe = {
       consumerGroup: group,
       topic,

@@ -70,8 +70,9 @@ export class LiteBatch {
       const failure = failures.record(message, error);
       const delayMs = failures.remainingMs(failure);
       if (delayMs !== Infinity) return this.postpone(delayMs, next, one).then(() => false);
-      if (!(await failures.store({ topic, brokerName: message.brokerName, queueId: 0 }, message, failure)))
+      if (!(await failures.store({ topic, brokerName: message.brokerName, queueId: 0 }, message, failure))) {
         return false;
+      }
     }
     await this.invoke(one, Requests.AckMessage.request(this.receiptOf(one)));
     return true;
@@ -92,10 +93,14 @@ export class LiteBatch {
     if (nowMs >= this.expiresMs) return;
     this.renewing ??= this.changeInvisibleTime(this.leased.at(-1) as Leased, invisibleMs, false)
       .then(
-        () => session.host.clock.monotonicMs() < this.expiresMs && (this.expiresMs = nowMs + invisibleMs),
+        () => {
+          if (session.host.clock.monotonicMs() < this.expiresMs) this.expiresMs = nowMs + invisibleMs;
+        },
         () => {},
       )
-      .finally(() => (this.renewing = undefined));
+      .finally(() => {
+        this.renewing = undefined;
+      });
   }
 
   private changeInvisibleTime(one: Leased, invisibleMs: number, suspend: boolean): Promise<void> {

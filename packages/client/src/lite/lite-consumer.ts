@@ -32,10 +32,11 @@ const RETRY_MS = 100;
 const PERMANENT_RETRY_MS = 3000;
 
 /**
- * Consumes lite topics of one parent topic: each in order, and different ones concurrently. Subscriptions can change at any
- * time, and are restored after a failover. Needs RocketMQ 5.5 or BatonMQ.
+ * Consumes lite topics of one parent topic: each in order, and different ones concurrently. Subscriptions can change at
+ * any time, and are restored after a failover. Needs RocketMQ 5.5 or BatonMQ.
  * @example
- * const consumer = new LiteConsumer({ nameServers, group: 'gateway', topic: 'replies' }, ({ liteTopic, body }) => show(liteTopic, body));
+ * const options = { nameServers, group: 'gateway', topic: 'replies' };
+ * const consumer = new LiteConsumer(options, ({ liteTopic, body }) => show(liteTopic, body));
  * await consumer.start();
  * await consumer.subscribe('session-42');
  */
@@ -82,18 +83,20 @@ export class LiteConsumer extends Client<'error' | 'connect' | 'disconnect' | 'd
    * @throws ClientError NO_ROUTE, REQUEST_FAILED, STOPPED; RemotingError
    */
   start(): Promise<void> {
-    return this.track(
-      () =>
-        (this.starting ??= this.begin().catch((error: unknown) => {
-          this.starting = undefined;
-          throw error;
-        })),
-    );
+    return this.track(() => {
+      this.starting ??= this.begin().catch((error: unknown) => {
+        this.starting = undefined;
+        throw error;
+      });
+      return this.starting;
+    });
   }
 
   /**
-   * Subscribes to a lite topic, which need not exist yet. In an exclusive group its previous subscriber gets the event `evicted`.
-   * @throws ClientError BAD_OPTION, STOPPED; REQUEST_FAILED, with the `responseCode` 2018 if a quota is exceeded; RemotingError
+   * Subscribes to a lite topic, which need not exist yet. In an exclusive group its previous subscriber gets the event
+   * `evicted`.
+   * @throws ClientError BAD_OPTION, STOPPED; REQUEST_FAILED, with the `responseCode` 2018 if a quota is exceeded;
+   * RemotingError
    */
   subscribe(liteTopic: string, options: LiteSubscribeOptions = {}): Promise<void> {
     return this.track(async () => {
@@ -124,8 +127,9 @@ export class LiteConsumer extends Client<'error' | 'connect' | 'disconnect' | 'd
     const running = [...this.pending, ...[...this.batches.values()].map(({ done }) => done)];
     await session.within(this.stopTimeoutMs, Promise.allSettled(running));
     const route = session.routes.cached(this.options.topic);
-    if (route !== undefined)
+    if (route !== undefined) {
       await session.within(REQUEST_TIMEOUT_MS, this.subscriptions.unregister(route, this.invoke));
+    }
   }
 
   private readonly invoke: InvokeBroker = async (brokerName, request) =>
@@ -158,11 +162,14 @@ export class LiteConsumer extends Client<'error' | 'connect' | 'disconnect' | 'd
   }
 
   private pollAll({ queues }: TopicRoute): void {
-    for (const { brokerName } of queues.filter(canRead))
+    for (const { brokerName } of queues.filter(canRead)) {
       if (!this.polledBrokers.has(brokerName)) void this.poll(brokerName);
+    }
   }
 
-  /** Runs until the consumer stops. A broker without a master can be missing from the route, so that does not end it. */
+  /**
+   * Runs until the consumer stops. A broker without a master can be missing from the route, so that does not end it.
+   */
   private async poll(brokerName: string): Promise<void> {
     const { session } = this;
     const operation = `receiving from ${brokerName}`;
@@ -188,14 +195,16 @@ export class LiteConsumer extends Client<'error' | 'connect' | 'disconnect' | 'd
   private async pop(brokerName: string, attemptId: string): Promise<void> {
     const { session, group, topic, invisibleMs } = this.context;
     const request = PopLiteMessage.request({
-      ...{ clientId: session.clientId, consumerGroup: group, topic, bname: brokerName, attemptId },
-      ...{
-        maxMsgNum: MAX_PER_REQUEST,
-        invisibleTime: invisibleMs,
-        pollTime: POLL_MS,
-        bornTime: 0,
-        hasSubscriptions: true,
-      },
+      clientId: session.clientId,
+      consumerGroup: group,
+      topic,
+      bname: brokerName,
+      attemptId,
+      maxMsgNum: MAX_PER_REQUEST,
+      invisibleTime: invisibleMs,
+      pollTime: POLL_MS,
+      bornTime: 0,
+      hasSubscriptions: true,
     });
     const interrupted = new Set<string>();
     this.polls.add(interrupted);
@@ -206,10 +215,11 @@ export class LiteConsumer extends Client<'error' | 'connect' | 'disconnect' | 'd
         signal: this.aborted.signal,
         onLateResponse: (sent, late) => this.release(brokerName, sent, late),
       });
-      if (PopLiteMessage.response.header.field(response, 'needsSubscriptions'))
+      if (PopLiteMessage.response.header.field(response, 'needsSubscriptions')) {
         await this.subscriptions.register(await this.route(), this.invoke, [brokerName]);
-      else if (response.code !== ResponseCode.POLLING_TIMEOUT)
+      } else if (response.code !== ResponseCode.POLLING_TIMEOUT) {
         this.dispatch(succeeded(response, `popping ${topic}`), brokerName, interrupted);
+      }
     } finally {
       this.polls.delete(interrupted);
     }

@@ -13,7 +13,10 @@ export interface LiteConsumerOptions extends ClientOptions {
   readonly topic: string;
   /** No more messages are fetched while this many lite topics are being handled. Default 100. */
   readonly concurrency?: number;
-  /** If this consumer dies, its messages are redelivered within this time. Renewed while the handler runs. Default 10,000. */
+  /**
+   * If this consumer dies, its messages are redelivered within this time. Renewed while the handler runs. Default
+   * 10,000.
+   */
   readonly invisibleMs?: number;
   /** Retries before a message goes to `%DLQ%<group>`. Its lite topic waits meanwhile. Default 16. */
   readonly maxRetries?: number;
@@ -24,8 +27,9 @@ export interface LiteConsumerOptions extends ClientOptions {
 /** Options of `LiteConsumer.subscribe`. */
 export interface LiteSubscribeOptions {
   /**
-   * Moves the whole group to the oldest message, the end, a time or an offset, and ends the batch that another consumer has in
-   * flight. By default the group continues after its last acknowledgement, and a new one starts at the oldest message.
+   * Moves the whole group to the oldest message, the end, a time or an offset, and ends the batch that another consumer
+   * has in flight. By default the group continues after its last acknowledgement, and a new one starts at the oldest
+   * message.
    */
   readonly from?: 'first' | 'last' | Date | number;
 }
@@ -67,7 +71,8 @@ export const subscribeOptions = optionsOf({
 
 export function offsetOptionOf({ from }: LiteSubscribeOptions): LiteOffsetOption | undefined {
   if (from === undefined) return undefined;
-  if (typeof from === 'string')
+  if (typeof from === 'string') {
     return { type: 'POLICY', value: from === 'first' ? LITE_POLICY.first : LITE_POLICY.end };
+  }
   return typeof from === 'number' ? { type: 'OFFSET', value: from } : { type: 'TIMESTAMP', value: from.getTime() };
 }

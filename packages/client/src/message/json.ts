@@ -18,8 +18,9 @@ export async function parseValue<T>(
   message: { readonly body: Buffer },
   schema: StandardSchemaV1<unknown, T>,
 ): Promise<T> {
-  if (!Buffer.isBuffer(message?.body) || typeof schema?.['~standard']?.validate !== 'function')
+  if (!Buffer.isBuffer(message?.body) || typeof schema?.['~standard']?.validate !== 'function') {
     throw new ClientError('BAD_OPTION', 'parseValue needs a received message and a schema, such as json()');
+  }
   let value: unknown;
   try {
     value = JSON.parse(message.body.toString('utf8'));

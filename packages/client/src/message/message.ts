@@ -29,8 +29,8 @@ interface MessageFields {
   /** Messages with the same key are sent sequentially to one queue, so an ordered consumer receives them in order. */
   readonly orderKey?: string;
   /**
-   * The lite topic under `topic`, which must have `message.type=LITE`: up to 64 letters, digits, `_` and `-`. Its messages are
-   * sent sequentially. Excludes `orderKey`, `queueId`, `brokerName`, delays, batches and transactions.
+   * The lite topic under `topic`, which must have `message.type=LITE`: up to 64 letters, digits, `_` and `-`. Its
+   * messages are sent sequentially. Excludes `orderKey`, `queueId`, `brokerName`, delays, batches and transactions.
    */
   readonly liteTopic?: string;
   /** Default: selected by `orderKey`, otherwise round-robin. */
@@ -77,8 +77,9 @@ export function propertiesOf(message: Message, extra: Readonly<Record<string, st
   if (tags) properties['TAGS'] = tags;
   if (orderKey !== undefined) properties['__SHARDINGKEY'] = orderKey;
   if (message.liteTopic !== undefined) {
-    if (isDelayed(message) || (orderKey ?? message.queueId ?? message.brokerName ?? extra['TRAN_MSG']) !== undefined)
+    if (isDelayed(message) || (orderKey ?? message.queueId ?? message.brokerName ?? extra['TRAN_MSG']) !== undefined) {
       throw new ClientError('BAD_OPTION', 'liteTopic excludes orderKey, queueId, brokerName, delays and transactions');
+    }
     properties[PROPERTY.liteTopic] = message.liteTopic;
   }
   if (delayMs !== undefined) properties['TIMER_DELAY_MS'] = String(Math.ceil(delayMs));
@@ -87,8 +88,9 @@ export function propertiesOf(message: Message, extra: Readonly<Record<string, st
   const entries = Object.entries(Object.assign(properties, extra));
   for (const [name, value] of entries) {
     // Injected properties were not validated with the message.
-    if (typeof value !== 'string')
+    if (typeof value !== 'string') {
       throw new ClientError('BAD_OPTION', `property ${JSON.stringify(name)} must be a string, found ${typeof value}`);
+    }
     if (!separates(name) && !separates(value)) continue;
     throw new ClientError('BAD_OPTION', `property ${JSON.stringify(name)} contains \\u0001 or \\u0002`, {
       hint: 'these separate properties on the wire; encode the value, or put it into the body',

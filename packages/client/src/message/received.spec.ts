@@ -3,7 +3,8 @@ import { RecordEncoder, encodeBatch } from '@batonmq/message';
 import { readDeliveries } from './received';
 
 const MIB = 1024 * 1024;
-const [COMPRESSED, INNER_BATCH] = [0x1, 0xc0];
+const COMPRESSED = 0x1;
+const INNER_BATCH = 0xc0;
 
 function record(sysFlag: number, body: Buffer): Buffer {
   const host = Buffer.alloc(8);

@@ -39,14 +39,17 @@ const FIELDS = new Map<string, v.GenericSchema>(
 
 /** Runs for every send, so it visits only the fields that are set. @throws ClientError BAD_OPTION */
 export function validateMessage(message: Message): void {
-  if (message?.topic === undefined || (message.body === undefined) === (message.value === undefined))
+  if (message?.topic === undefined || (message.body === undefined) === (message.value === undefined)) {
     throw new ClientError('BAD_OPTION', 'a message needs a topic, and either a body or a value');
+  }
   for (const name in message) {
-    const [schema, value] = [FIELDS.get(name), message[name as keyof Message]];
-    if (schema === undefined)
+    const schema = FIELDS.get(name);
+    const value = message[name as keyof Message];
+    if (schema === undefined) {
       throw new ClientError('BAD_OPTION', `a message has no field "${name}"`, {
         hint: `expected one of ${[...FIELDS.keys()].join(', ')}`,
       });
+    }
     if (value !== undefined) validate(name, schema, value);
   }
 }

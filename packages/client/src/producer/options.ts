@@ -22,7 +22,9 @@ export interface ProducerOptions<T = unknown> extends ClientOptions {
   readonly trace?: boolean;
   /** Resolves a pending transaction when the broker checks back. May be called on any producer of the group. */
   readonly checkTransaction?: (message: Delivery) => Promise<TransactionResolution>;
-  /** Types `Message.value`, and validates each payload as a consumer would parse it. Transformations are not applied. */
+  /**
+   * Types `Message.value`, and validates each payload as a consumer would parse it. Transformations are not applied.
+   */
   readonly schema?: StandardSchemaV1<T, unknown>;
   /**
    * Combines concurrent sends into uncompressed batches. Messages with an order key, a queue, a delay or send options

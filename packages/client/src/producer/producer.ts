@@ -85,13 +85,15 @@ export class Producer<T = unknown> extends Client {
       validate('messages', v.array(v.unknown()), messages);
       const batch = Array.from(messages, (message) => this.publisher.prepare(message));
       const differs = (key: keyof Message): boolean => messages.some((one) => one[key] !== messages[0]?.[key]);
-      if ((['topic', 'orderKey', 'queueId', 'brokerName'] as const).some(differs) || messages.some(isDelayed))
+      if ((['topic', 'orderKey', 'queueId', 'brokerName'] as const).some(differs) || messages.some(isDelayed)) {
         throw new ClientError(
           'BAD_OPTION',
           'messages of a batch must have one topic, order key and queue, and no delay',
         );
-      if (messages.some(({ liteTopic }) => liteTopic !== undefined))
+      }
+      if (messages.some(({ liteTopic }) => liteTopic !== undefined)) {
         throw new ClientError('BAD_OPTION', 'messages with a lite topic must be sent one by one');
+      }
       return batch.length === 0 ? [] : this.inOrder(batch, options, () => this.publisher.sendBatch(batch, options));
     });
   }
@@ -99,7 +101,8 @@ export class Producer<T = unknown> extends Client {
   /**
    * Sends a half message, runs `work`, and commits or rolls back according to its result. If `work` throws, the message
    * is rolled back and the error rethrown. If the producer crashes, the broker calls `checkTransaction` on any producer
-   * of the group; see `register`. It also does so if this call rejects after `work` has returned, so do not repeat `work`.
+   * of the group; see `register`. It also does so if this call rejects after `work` has returned, so do not repeat
+   * `work`.
    * @throws ClientError as `send`; BAD_OPTION without `group` or `checkTransaction`, or if `work` returns no resolution
    */
   sendInTransaction(
@@ -108,10 +111,11 @@ export class Producer<T = unknown> extends Client {
     options?: SendOptions,
   ): Promise<SendReceipt & { readonly resolution: TransactionResolution }> {
     return this.run(options, async () => {
-      if (this.options.checkTransaction === undefined || this.options.group === undefined)
+      if (this.options.checkTransaction === undefined || this.options.group === undefined) {
         throw new ClientError('BAD_OPTION', 'transactions need the options group and checkTransaction', {
           hint: 'the broker checks pending transactions with any producer of the group',
         });
+      }
       validate('work', v.function(), work);
       const half = this.publisher.prepare(message, { TRAN_MSG: 'true', PGROUP: this.group });
       const receipt = await this.inOrder([half], options, () =>
@@ -196,10 +200,11 @@ export class Producer<T = unknown> extends Client {
   recall(topic: string, receipt: SendReceipt, options?: SendOptions): Promise<void> {
     return this.run(options, async () => {
       validate('topic', topicName, topic);
-      if (typeof receipt?.recallHandle !== 'string')
+      if (typeof receipt?.recallHandle !== 'string') {
         throw new ClientError('BAD_OPTION', 'the receipt has no recall handle', {
           hint: 'recall needs delayMs or deliverAtMs on the message, and recallMessageEnable=true on the broker',
         });
+      }
       const { recallHandle, brokerName: bname } = receipt;
       const request = Requests.RecallMessage.request({ producerGroup: this.group, topic, recallHandle, bname });
       await this.publisher.sender.untilAcknowledged(topic, onBroker(bname), () => request, options);
@@ -224,10 +229,11 @@ export class Producer<T = unknown> extends Client {
   private run<R>(options: SendOptions | undefined, call: () => Promise<R>): Promise<R> {
     return this.track(async () => {
       if (options !== undefined) validate('options', sendOptions, options);
-      if (this.pending.size >= (this.options.maxPendingSends ?? 100_000))
+      if (this.pending.size >= (this.options.maxPendingSends ?? 100_000)) {
         throw new ClientError('BUFFER_FULL', `${this.pending.size} sends are pending`, {
           hint: 'await earlier sends, or raise maxPendingSends',
         });
+      }
       return await call();
     });
   }

@@ -56,7 +56,10 @@ export class Publisher {
     validateMessage(given);
     // A copy, because the caller may reuse its object while the send is queued.
     const message = { ...given };
-    this.options.inject?.((message.properties = { ...given.properties }));
+    if (this.options.inject) {
+      message.properties = { ...given.properties };
+      this.options.inject(message.properties);
+    }
     const messageId = this.ids.next();
     const body = message.body === undefined ? encodeValue(message.value) : bytesOf(message.body);
     return {
@@ -108,12 +111,13 @@ export class Publisher {
     encoded: EncodedMessage,
     options?: SendOptions,
   ): Promise<SendReceipt[]> {
-    if (encoded.body.length > MAX_BODY_BYTES)
+    if (encoded.body.length > MAX_BODY_BYTES) {
       throw new ClientError(
         'BAD_OPTION',
         `the body has ${encoded.body.length} bytes, at most ${MAX_BODY_BYTES} fit in a request`,
         { hint: 'brokers accept 4 MiB by default' },
       );
+    }
     const { message } = batch[0] as OutgoingMessage;
     const key = message.queueId === undefined ? message.orderKey : undefined;
     const select = (route: TopicRoute) => {

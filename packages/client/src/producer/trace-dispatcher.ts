@@ -3,7 +3,8 @@ import type { Session } from '../session/session';
 import { isDelayed, type Message } from '../message/message';
 import type { SendReceipt } from './options';
 
-const [FIELD, RECORD] = ['\u0001', '\u0002'];
+const FIELD = '\u0001';
+const RECORD = '\u0002';
 /** Traces are batched to keep their overhead low. */
 const BATCH = 100;
 const DELAY_MS = 500;
@@ -13,7 +14,9 @@ const MAX_WAITING = 2048;
  * Ordinals of RocketMQ's message types.
  * @source MessageType
  */
-const [NORMAL, HALF, DELAYED] = [0, 1, 3];
+const NORMAL = 0;
+const HALF = 1;
+const DELAYED = 3;
 
 interface Waiting {
   readonly text: string;
@@ -44,8 +47,20 @@ export class TraceDispatcher {
     const all = typeof keys === 'string' ? [keys] : keys;
     const kind = isHalf ? HALF : isDelayed(message) ? DELAYED : NORMAL;
     const fields = [
-      ...['Pub', this.session.host.clock.wallMs(), 'DefaultRegion', this.group, topic, receipt.messageId, tags],
-      ...[all.join(' '), storeHost, bodyBytes, Math.round(tookMs), kind, receipt.offsetMessageId, true],
+      'Pub',
+      this.session.host.clock.wallMs(),
+      'DefaultRegion',
+      this.group,
+      topic,
+      receipt.messageId,
+      tags,
+      all.join(' '),
+      storeHost,
+      bodyBytes,
+      Math.round(tookMs),
+      kind,
+      receipt.offsetMessageId,
+      true,
     ];
     this.waiting.push({ text: fields.join(FIELD) + RECORD, keys: [receipt.messageId, ...all] });
     this.cancel ??= this.session.host.timers.after(DELAY_MS, () => void this.flush());

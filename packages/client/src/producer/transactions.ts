@@ -70,12 +70,13 @@ export class Transactions {
 
   private request(half: HalfMessage, resolution: keyof typeof OUTCOMES, fromTransactionCheck: boolean) {
     // Not a rollback: the local transaction may have committed.
-    if (!Object.hasOwn(OUTCOMES, resolution))
+    if (!Object.hasOwn(OUTCOMES, resolution)) {
       throw new ClientError(
         'BAD_OPTION',
         `a transaction must return 'commit', 'rollback' or 'unknown', found ${String(resolution)}`,
         { hint: 'the message stays pending until checkTransaction resolves it' },
       );
+    }
     return Requests.EndTransaction.request({
       ...half,
       producerGroup: this.group,

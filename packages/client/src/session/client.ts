@@ -49,17 +49,18 @@ export abstract class Client<Event extends keyof ClientEvents = 'error' | 'conne
   }
 
   /**
-   * Accepts no new work, waits up to `stopTimeoutMs` for pending work, commits offsets and closes all connections. Calls
-   * that are still pending then reject with STOPPED. Idempotent; a stopped client cannot be restarted.
+   * Accepts no new work, waits up to `stopTimeoutMs` for pending work, commits offsets and closes all connections.
+   * Calls that are still pending then reject with STOPPED. Idempotent; a stopped client cannot be restarted.
    */
   stop(): Promise<void> {
     if (this.stopping !== undefined) return this.stopping;
     const release = this.session.host.keepAlive?.();
-    return (this.stopping = this.drain().finally(() => {
+    this.stopping = this.drain().finally(() => {
       release?.();
       this.releaseProcess?.();
       return this.session.stop();
-    }));
+    });
+    return this.stopping;
   }
 
   /** Calls `stop` at the end of an `await using` block. */
@@ -83,8 +84,9 @@ export abstract class Client<Event extends keyof ClientEvents = 'error' | 'conne
 
   /** Runs a public call, or rejects with STOPPED. */
   protected track<T>(call: () => Promise<T>): Promise<T> {
-    if (this.isStopping)
+    if (this.isStopping) {
       return Promise.reject(new ClientError('STOPPED', 'this client is stopped', { hint: 'create a new one' }));
+    }
     const result = call();
     if (this.pending.size === 0) this.releaseProcess = this.session.host.keepAlive?.();
     const id = this.pending.add(result);

@@ -6,7 +6,9 @@ import type { Delivery } from '../message/received';
 
 /** Event names and their payloads. */
 export interface ClientEvents {
-  /** A failure that no call can reject with: a handler threw, or background work keeps failing. The client continues. */
+  /**
+   * A failure that no call can reject with: a handler threw, or background work keeps failing. The client continues.
+   */
   error: ClientError;
   /** A connection to a broker or name server was opened. */
   connect: { readonly address: string };
@@ -80,8 +82,9 @@ export class Events {
   failed(operation: string, cause: unknown): void {
     const nowMs = this.host.clock.monotonicMs();
     const dueMs = this.failing.get(operation) ?? nowMs + (isPermanent(cause) ? 0 : GRACE_MS);
-    if (!this.failing.has(operation))
+    if (!this.failing.has(operation)) {
       this.host.log.debug({ operation, error: textOf(cause) }, 'operation failed; retrying');
+    }
     this.failing.set(operation, nowMs < dueMs ? dueMs : nowMs + REPEAT_MS);
     if (nowMs >= dueMs) this.report(failureOf(operation, cause));
   }

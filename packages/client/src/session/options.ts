@@ -66,13 +66,15 @@ const HOST = /^[^\s,;/]+$/;
 
 /** @throws ClientError NO_NAME_SERVER, BAD_OPTION */
 export function checkNameServers(addresses: readonly string[], isRequired: boolean): void {
-  if (isRequired && addresses.length === 0)
+  if (isRequired && addresses.length === 0) {
     throw new ClientError('NO_NAME_SERVER', 'no name server address is given', { hint: 'host:port;host:port' });
+  }
   const invalid = addresses.find((address) => !HOST.test(parseAddress(address)?.host ?? ''));
-  if (invalid !== undefined)
+  if (invalid !== undefined) {
     throw new ClientError('BAD_OPTION', `the name server "${invalid}" is not host:port`, {
       hint: 'separate several with semicolons: 10.0.0.1:9876;10.0.0.2:9876',
     });
+  }
 }
 
 export function hostOf({ host, log }: Pick<ClientOptions, 'host' | 'log'>): Host {

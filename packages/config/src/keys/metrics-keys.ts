@@ -1,7 +1,10 @@
 import { asHost } from '../address-keys';
 import { choice, flag, int, long, text } from '../key-spec';
 
-/** Metrics export; broker and controller have the same keys. @source BrokerConfig, ControllerConfig, MetricsExporterType */
+/**
+ * Metrics export; broker and controller have the same keys.
+ * @source BrokerConfig, ControllerConfig, MetricsExporterType
+ */
 export const metricsKeys = {
   metricsExporterType: choice(['DISABLE', 'OTLP_GRPC', 'PROM', 'LOG'], 'DISABLE', {
     aliases: { '0': 'DISABLE', '1': 'OTLP_GRPC', '2': 'PROM', '3': 'LOG' },

@@ -1,8 +1,8 @@
 import { choice, flag, int, long, optionalFlag, optionalText, text } from '../key-spec';
 
 /**
- * TLS, PROXY protocol and connection limits. The `tls.*` keys are system properties in RocketMQ; BatonMQ also reads them
- * from the configuration file.
+ * TLS, PROXY protocol and connection limits. The `tls.*` keys are system properties in RocketMQ; BatonMQ also reads
+ * them from the configuration file.
  * @source TlsSystemConfig; remoting.md 7
  */
 export const networkKeys = {

@@ -89,7 +89,9 @@ export const accessActions = {
   /** Adds the user's rule for a resource, or replaces it. */
   savePolicy: endpoint(
     v.strictObject({
-      ...{ username: text, resource: text, decision: v.picklist(['Allow', 'Deny']) },
+      username: text,
+      resource: text,
+      decision: v.picklist(['Allow', 'Deny']),
       actions: v.pipe(v.array(actionName), v.nonEmpty('expected at least one action')),
       sourceIps: v.array(text),
     }),

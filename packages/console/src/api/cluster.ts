@@ -62,11 +62,12 @@ export const clusterActions = {
     v.strictObject({ cluster: text, brokerName: text, brokerId: count, masterEpoch: count }),
     async ({ admin }, { cluster, brokerName, brokerId, masterEpoch }) => {
       const current = (await admin.replicaGroup(brokerName))?.masterEpoch;
-      if (current !== masterEpoch)
+      if (current !== masterEpoch) {
         throw new ConsoleError(
           'CONFLICT',
           `${brokerName} has had an election since the preview of epoch ${masterEpoch}`,
         );
+      }
       await admin.electMaster(cluster, brokerName, brokerId);
     },
   ),

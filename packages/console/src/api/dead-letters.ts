@@ -10,7 +10,9 @@ const MAX_LISTED = 100;
 /** Keeps a request shorter than the timeouts of browsers and proxies. */
 const MAX_REDRIVEN = 10_000;
 const ofGroup = v.strictObject({ group: name });
-/** The redrives in progress, of all users. A second one would start at the same offset and deliver each message twice. */
+/**
+ * The redrives in progress, of all users. A second one would start at the same offset and deliver each message twice.
+ */
 const redrives = new Set<string>();
 
 /** Includes the groups that have only slaves, because the progress of redrives is read from masters. */
@@ -39,8 +41,9 @@ export const deadLetterQueries = {
   deadLetters: endpoint(ofGroup, async ({ admin }, { group }) => {
     const except = await unavailable(admin);
     const items: MessageRow[] = [];
-    for await (const message of admin.deadLetters.read(group, { except }))
+    for await (const message of admin.deadLetters.read(group, { except })) {
       if (items.push(rowOf(DLQ_PREFIX + group, message)) === MAX_LISTED) break;
+    }
     const total = await admin.deadLetters.count(group, { except });
     return { items, total, unreachable: except, maxRedriven: MAX_REDRIVEN };
   }),
@@ -66,6 +69,7 @@ export const deadLetterActions = {
 export const exportDeadLetters = endpoint(ofGroup, async ({ admin }, { group }) => linesOf(admin, group));
 
 async function* linesOf({ deadLetters }: Admin, group: string): AsyncGenerator<string> {
-  for await (const message of deadLetters.read(group))
+  for await (const message of deadLetters.read(group)) {
     yield `${JSON.stringify(viewOf(DLQ_PREFIX + group, message, Infinity))}\n`;
+  }
 }

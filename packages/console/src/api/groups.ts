@@ -55,8 +55,9 @@ export const groupQueries = {
     const [detail, list] = await Promise.all([workspace.group(name), listing]);
     const config = list?.items.find((one) => one.name === name)?.config;
     const isUnknown = config === undefined && detail.queues.length === 0 && detail.members.length === 0;
-    if (isUnknown && detail.unreachable.length === 0)
+    if (isUnknown && detail.unreachable.length === 0) {
       throw new ConsoleError('NOT_FOUND', `there is no consumer group ${name}`);
+    }
     const committedTps = workspace.commitRates.rateOf(name);
     return { ...detail, config, committedTps, reasons: workspace.admin.views.whyStuck(detail, config) };
   }),
@@ -75,8 +76,9 @@ export const groupActions = {
       const placements = await placementsOf(workspace, name, cluster);
       const missing = placements.filter((one) => one.config === undefined);
       const isSame = placements.every((one) => one.config === undefined || hasSettings(one.config, config));
-      if (missing.length === 0 || !isSame)
+      if (missing.length === 0 || !isSame) {
         throw new ConsoleError('CONFLICT', `the consumer group ${name} exists already`);
+      }
       await applyToEach(missing, ({ address }) => admin.groups.save(address, { groupName: name, ...config }));
     },
   ),
@@ -93,12 +95,14 @@ export const groupActions = {
   /** With its offsets and its retry and dead-letter topics. */
   deleteGroup: endpoint(v.strictObject({ name }), async (workspace, { name }) => {
     const { admin } = workspace;
-    if (name === 'TOOLS_CONSUMER')
+    if (name === 'TOOLS_CONSUMER') {
       throw new ConsoleError('BAD_REQUEST', `the offsets of ${name} record which dead letters were redriven`);
+    }
     const masters = await mastersWith(workspace, name);
     await applyToEach(masters, ({ address }) => admin.groups.delete(address, name, true));
-    for (const cluster of new Set(masters.map((one) => one.cluster)))
+    for (const cluster of new Set(masters.map((one) => one.cluster))) {
       await admin.groups.deleteTopics(name, { cluster });
+    }
   }),
 
   resetOffsets: endpoint(resetInput, async (workspace, { group, topic, to }) => {

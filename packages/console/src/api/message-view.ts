@@ -25,7 +25,16 @@ export function rowOf(topic: string, message: Delivery, maxBytes = 200): Message
   const { body } = message;
   const encoding = isUtf8(body) ? 'utf8' : 'base64';
   return {
-    ...{ topic, brokerName, queueId, queueOffset, messageId, tags, keys, storeTimestamp, attempt, failureReason },
+    topic,
+    brokerName,
+    queueId,
+    queueOffset,
+    messageId,
+    tags,
+    keys,
+    storeTimestamp,
+    attempt,
+    failureReason,
     bytes: body.length,
     encoding,
     body: body.subarray(0, maxBytes).toString(encoding),
@@ -37,6 +46,9 @@ export function viewOf(topic: string, message: Delivery, maxBytes: number): Mess
   const { bornTimestamp, bornHost, storeHost, properties } = message;
   return {
     ...rowOf(topic, message, maxBytes),
-    ...{ bornTimestamp, bornHost, storeHost, properties: Object.fromEntries(properties) },
+    bornTimestamp,
+    bornHost,
+    storeHost,
+    properties: Object.fromEntries(properties),
   };
 }

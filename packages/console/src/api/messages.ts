@@ -46,8 +46,12 @@ export const messageQueries = {
   /** One step of a scan. Pass `next` as `cursor` to continue; the server keeps nothing in between. */
   scan: endpoint(
     v.strictObject({
-      ...{ topic: name, beginMs: count, endMs: count },
-      ...{ tag: v.optional(text), key: v.optional(text), body: v.optional(text) },
+      topic: name,
+      beginMs: count,
+      endMs: count,
+      tag: v.optional(text),
+      key: v.optional(text),
+      body: v.optional(text),
       max: v.pipe(count, v.minValue(1), v.maxValue(MAX_MESSAGES)),
       cursor: v.optional(v.strictObject({ brokerName: text, queueId: count, offset: v.optional(count) })),
     }),
@@ -68,11 +72,12 @@ export const messageQueries = {
 
   message: endpoint(v.strictObject(position), async ({ admin }, { offset, ...queue }) => {
     const [message] = await admin.search.byOffset(queue, offset, 1);
-    if (message?.queueOffset !== offset)
+    if (message?.queueOffset !== offset) {
       throw new ConsoleError(
         'NOT_FOUND',
         `queue ${queue.queueId} of ${queue.topic} has no message at offset ${offset}`,
       );
+    }
     return viewOf(queue.topic, message, MAX_SHOWN_BYTES);
   }),
 

@@ -31,7 +31,9 @@ export const topicQueries = {
 export const topicActions = {
   createTopic: endpoint(
     v.strictObject({
-      ...{ name, cluster: text, ...settings },
+      name,
+      cluster: text,
+      ...settings,
       messageType: v.picklist(['UNSPECIFIED', 'NORMAL', 'FIFO', 'DELAY', 'TRANSACTION']),
     }),
     async (workspace, { name, cluster, messageType, ...config }) => {

@@ -19,12 +19,13 @@ export function apiRoutes(
   { readOnly }: ConsoleOptions,
   log: Logger,
 ): void {
-  for (const [name, query] of Object.entries(queries))
+  for (const [name, query] of Object.entries(queries)) {
     api.get(`/${name}`, async (request, reply) => {
       const closed = new AbortController();
       reply.raw.once('close', () => closed.abort(new ConsoleError('BAD_REQUEST', 'the request was cancelled')));
       return query.run(authenticate(request).value, inputOf(request), closed.signal);
     });
+  }
 
   // For HEAD, Fastify would read the whole queue and discard it, even after the client has left.
   api.get('/exportDeadLetters', { exposeHeadRoute: false }, async (request, reply) => {
@@ -38,7 +39,7 @@ export function apiRoutes(
     authenticate(request);
     if (readOnly) throw new ConsoleError('READ_ONLY', 'this console is read-only');
   };
-  for (const [name, action] of Object.entries(actions))
+  for (const [name, action] of Object.entries(actions)) {
     api.post(`/${name}`, { onRequest, bodyLimit: MAX_ACTION_BYTES }, async (request) => {
       const { user, value: workspace } = authenticate(request);
       const subject = Object.entries(request.body ?? {}).filter(([key]) => LOGGED_FIELDS.includes(key));
@@ -58,6 +59,7 @@ export function apiRoutes(
         workspace.invalidate();
       }
     });
+  }
 }
 
 function inputOf(request: FastifyRequest): unknown {

@@ -26,11 +26,12 @@ export async function createApp(options: ConsoleOptions, log: Logger): Promise<F
   });
   app.setErrorHandler((error, request, reply) => {
     const { status, ...failure } = failureOf(error);
-    if (failure.code === 'INTERNAL')
+    if (failure.code === 'INTERNAL') {
       log.error(
         { error: textOf(error), stack: (error as Error).stack, route: request.routeOptions.url },
         'a request failed',
       );
+    }
     return reply.status(status).type('application/json').removeHeader('content-disposition').send(failure);
   });
 

@@ -17,8 +17,9 @@ export async function assetRoutes(app: FastifyInstance): Promise<void> {
     immutable: true,
     maxAge: '1y',
   });
-  for (const page of ['help/en.html', 'help/zh-CN.html'])
+  for (const page of ['help/en.html', 'help/zh-CN.html']) {
     app.get(`/${page}`, (_, reply) => reply.sendFile(page, UI_DIRECTORY, { immutable: false, maxAge: 0 }));
+  }
   app.get('/*', (request, reply) => {
     if (request.url.startsWith('/api/')) throw new ConsoleError('NOT_FOUND', 'there is no such query');
     return reply.sendFile('index.html', UI_DIRECTORY, { immutable: false, maxAge: 0 });

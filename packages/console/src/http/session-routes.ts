@@ -36,7 +36,10 @@ export async function sessionRoutes(api: FastifyInstance, options: ConsoleOption
 
   const sessions = new Sessions<Workspace>();
   const expiry = setInterval(() => sessions.expire(), 60_000).unref();
-  api.addHook('onClose', () => (clearInterval(expiry), sessions.stop()));
+  api.addHook('onClose', () => {
+    clearInterval(expiry);
+    return sessions.stop();
+  });
   await api.register(cookie);
   await api.register(rateLimit, { global: false });
 

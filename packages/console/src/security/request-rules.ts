@@ -38,15 +38,17 @@ export function checkHost(
 }
 
 /**
- * Prevents cross-site request forgery. A foreign page cannot send JSON without a CORS preflight, which the console never
- * grants; the other two checks also cover reads, and pages on other ports of the same host.
+ * Prevents cross-site request forgery. A foreign page cannot send JSON without a CORS preflight, which the console
+ * never grants; the other two checks also cover reads, and pages on other ports of the same host.
  * @throws ConsoleError FOREIGN_REQUEST
  */
 export function checkOrigin(method: string, headers: IncomingHttpHeaders): void {
   const { origin, host = '', 'sec-fetch-site': site = 'none', 'content-type': type = '' } = headers;
   const own = ['http', 'https'].map((scheme) => `${scheme}://${host.toLowerCase()}`);
-  if ((site !== 'same-origin' && site !== 'none') || (origin !== undefined && !own.includes(origin)))
+  if ((site !== 'same-origin' && site !== 'none') || (origin !== undefined && !own.includes(origin))) {
     throw new ConsoleError('FOREIGN_REQUEST', 'the request comes from another site');
-  if (method !== 'GET' && method !== 'HEAD' && !/^application\/json(;|$)/i.test(type))
+  }
+  if (method !== 'GET' && method !== 'HEAD' && !/^application\/json(;|$)/i.test(type)) {
     throw new ConsoleError('FOREIGN_REQUEST', `expected a body of type application/json, found "${type}"`);
+  }
 }

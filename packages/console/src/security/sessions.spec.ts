@@ -27,7 +27,8 @@ describe('Sessions', () => {
   });
 
   it('ends an idle session, and a busy one at the end of its lifetime', () => {
-    const [idle, busy] = [open(), open()];
+    const idle = open();
+    const busy = open();
     for (; nowMs <= lifetimeMs; nowMs += idleMs) {
       expect(sessions.find(busy)).toBeDefined();
       if (nowMs > idleMs) expect(sessions.find(idle)).toBeUndefined();

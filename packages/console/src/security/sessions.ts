@@ -25,8 +25,9 @@ export class Sessions<T extends { stop(): Promise<void> }> {
     this.expire();
     const own = [...this.entries].filter(([, entry]) => entry.user === user);
     if (own.length >= SESSION_LIMITS.perUser) this.close(own[0]?.[0]);
-    if (this.entries.size >= SESSION_LIMITS.total)
+    if (this.entries.size >= SESSION_LIMITS.total) {
       throw new ConsoleError('TOO_MANY_REQUESTS', `the console has ${this.entries.size} sessions: try again later`);
+    }
     const token = randomBytes(32).toString('base64url');
     this.entries.set(token, { user, value: create(), openedMs: this.nowMs(), usedMs: this.nowMs() });
     return token;
@@ -47,8 +48,9 @@ export class Sessions<T extends { stop(): Promise<void> }> {
 
   expire(): void {
     const nowMs = this.nowMs();
-    for (const [token, { openedMs, usedMs }] of this.entries)
+    for (const [token, { openedMs, usedMs }] of this.entries) {
       if (nowMs - usedMs > SESSION_LIMITS.idleMs || nowMs - openedMs > SESSION_LIMITS.lifetimeMs) this.close(token);
+    }
   }
 
   async stop(): Promise<void> {

@@ -29,8 +29,9 @@ export async function verifyLogin(probe: LoginProbe, credentials: Credentials): 
     throw isDenied(error) ? rejected : error;
   });
   if (!(await probe.isAccepted(address, credentials))) throw rejected;
-  if (await probe.isAccepted(address, { ...credentials, secretKey: randomUUID() }))
+  if (await probe.isAccepted(address, { ...credentials, secretKey: randomUUID() })) {
     throw new ConsoleError('LOGIN_FAILED', 'the cluster accepts any password, so no one can log in', {
       hint: 'set authenticationEnabled=true on the brokers',
     });
+  }
 }

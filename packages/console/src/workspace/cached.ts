@@ -43,7 +43,8 @@ export class Cached<T> {
 
   /** The next call waits for a read that starts after this one. */
   invalidate(): void {
-    this.current = this.loading = undefined;
+    this.current = undefined;
+    this.loading = undefined;
   }
 
   private reload(): Promise<T> {
@@ -64,6 +65,7 @@ export class Cached<T> {
         throw error;
       },
     );
-    return (this.loading = loading);
+    this.loading = loading;
+    return loading;
   }
 }

@@ -28,15 +28,17 @@ export class CommitRates {
     for (const { name, committed, queues, isBuiltIn } of this.last.list.items) {
       const before = earlier.get(name);
       // A new subscription or a reset to an earlier offset is not progress.
-      if (!isBuiltIn && before?.queues === queues && committed > before.committed)
+      if (!isBuiltIn && before?.queues === queues && committed > before.committed) {
         advances.set(name, committed - before.committed);
+      }
     }
     this.intervals.push({ fromMs: last.atMs, toMs: atMs, advances });
   }
 
   /** Messages per second of one application group, or of all; undefined without two complete readings. */
   rateOf(group?: string): number | undefined {
-    let [messages, ms] = [0, 0];
+    let messages = 0;
+    let ms = 0;
     for (const { fromMs, toMs, advances } of this.intervals) {
       ms += toMs - fromMs;
       for (const count of group === undefined ? advances.values() : [advances.get(group) ?? 0]) messages += count;

@@ -40,7 +40,8 @@ export class TopicWatch {
   add(reading: TopicReading | undefined): void {
     const { last } = this;
     if (reading !== undefined && reading === last) return;
-    const now = (this.last = reading?.unreachable.length === 0 ? reading : undefined);
+    const now = reading?.unreachable.length === 0 ? reading : undefined;
+    this.last = now;
     // The end offsets of different sets of queues cannot be compared, and a truncation is not a negative rate.
     const isComparable = now && last && now.queues.length === last.queues.length && now.atMs > last.atMs;
     this.samples.push({

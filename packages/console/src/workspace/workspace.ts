@@ -89,12 +89,14 @@ export class Workspace {
 
   private sampleTopics(): void {
     for (const [name, { watch, viewedMs }] of this.watchedTopics) {
-      if (performance.now() - viewedMs > TOPIC_WATCHED_MS) this.watchedTopics.delete(name);
-      else
+      if (performance.now() - viewedMs > TOPIC_WATCHED_MS) {
+        this.watchedTopics.delete(name);
+      } else {
         void watch.current.get().then(
           (reading) => watch.add(reading),
           () => watch.add(undefined),
         );
+      }
     }
   }
 

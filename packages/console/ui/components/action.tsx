@@ -69,7 +69,12 @@ export function ActionForm({ submit, isDangerous, isDisabled, run, next, childre
     onSettled: () => void setTimeout(refresh),
   });
   return (
-    <form onSubmit={(event) => (event.preventDefault(), mutate(new FormValues(event.currentTarget)))}>
+    <form
+      onSubmit={(event) => {
+        event.preventDefault();
+        return mutate(new FormValues(event.currentTarget));
+      }}
+    >
       {children}
       {error && <ErrorNotice error={error} />}
       <div className="actions">

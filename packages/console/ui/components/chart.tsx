@@ -44,15 +44,21 @@ function optionsOf(element: HTMLElement, { series, format }: ChartProps): uPlot.
     axes: [
       { ...axis, size: 28, space: 80, grid: { show: false }, values: (_, ticks) => ticks.map(clockOf) },
       {
-        ...{ ...axis, size: 44, grid: { stroke: borderTopColor, width: 1 } },
+        ...axis,
+        size: 44,
+        grid: { stroke: borderTopColor, width: 1 },
         values: (_, ticks) => ticks.map((tick) => compact.format(tick)),
       },
     ],
     series: [
       { class: 'time', label: '', value: (_, seconds) => (seconds === null ? '' : clockOf(seconds)) },
       ...series.map(({ label }, at) => ({
-        ...{ label, value: latest(at), width: 2, points: { show: false } },
-        ...{ stroke: COLORS[at], fill: `${COLORS[at]}1f` },
+        label,
+        value: latest(at),
+        width: 2,
+        points: { show: false },
+        stroke: COLORS[at],
+        fill: `${COLORS[at]}1f`,
       })),
     ],
   };
@@ -66,10 +72,14 @@ export function Chart(props: ChartProps) {
   // A canvas does not follow the style sheet, so a new theme needs a new plot.
   useEffect(() => {
     const element = container.current as HTMLDivElement;
-    const created = (plot.current = new uPlot(optionsOf(element, props), data, element));
+    const created = new uPlot(optionsOf(element, props), data, element);
+    plot.current = created;
     const resizes = new ResizeObserver(() => created.setSize({ width: element.clientWidth, height: HEIGHT }));
     resizes.observe(element);
-    return () => (resizes.disconnect(), created.destroy());
+    return () => {
+      resizes.disconnect();
+      return created.destroy();
+    };
   }, [theme.value, language.value]);
   useEffect(() => plot.current?.setData(data));
   return <div className="chart" ref={container} />;

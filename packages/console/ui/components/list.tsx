@@ -15,7 +15,10 @@ export function useList<const Sort extends string>(sorts: readonly [Sort, ...Sor
     state,
     filter: (changes: Record<string, string | undefined>) => setState({ ...changes, page: undefined }),
     pagingOf: ({ page, pageSize, total }: Pick<Paging, 'page' | 'pageSize' | 'total'>): Paging => ({
-      ...{ page, pageSize, total, sorting: { id: sort, desc: descending } },
+      page,
+      pageSize,
+      total,
+      sorting: { id: sort, desc: descending },
       onPage: (next) => setState({ page: next + 1 }),
       onSort: ({ id, desc }) => setState({ sort: id, order: desc ? 'desc' : 'asc', page: undefined }),
     }),
@@ -44,7 +47,10 @@ export function SearchBox({
         placeholder={label}
         maxLength={255}
         value={typed ?? value}
-        onChange={({ target }) => (setTyped(target.value), onChange(target.value))}
+        onChange={({ target }) => {
+          setTyped(target.value);
+          return onChange(target.value);
+        }}
         onBlur={() => setTyped(undefined)}
       />
       <kbd aria-hidden>/</kbd>

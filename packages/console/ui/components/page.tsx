@@ -11,7 +11,9 @@ interface PageProps {
 }
 
 export function Page({ title, parent, subtitle, actions, children }: PageProps) {
-  useEffect(() => void (document.title = `${title} · BatonMQ`), [title]);
+  useEffect(() => {
+    document.title = `${title} · BatonMQ`;
+  }, [title]);
   return (
     <>
       <header className="page-header">

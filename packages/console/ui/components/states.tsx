@@ -66,7 +66,9 @@ export function Empty({ title, hint }: { title: string; hint?: string | undefine
   );
 }
 
-/** Shows the loading, error and partial states of a query. If a refresh fails, the last result stays below the error. */
+/**
+ * Shows the loading, error and partial states of a query. If a refresh fails, the last result stays below the error.
+ */
 export function Loaded<T extends object>({
   query,
   children,

@@ -15,7 +15,12 @@ export function Login() {
   return (
     <main className="login">
       <Brand />
-      <form onSubmit={(event) => (event.preventDefault(), mutate(new FormValues(event.currentTarget)))}>
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          return mutate(new FormValues(event.currentTarget));
+        }}
+      >
         <Page title={t('Log in')} subtitle={t('Use your account of the cluster. Its permissions apply here.')}>
           <Field label={t('User name')} name="username" autoComplete="username" required autoFocus />
           <Field label={t('Password')} name="password" type="password" autoComplete="current-password" required />

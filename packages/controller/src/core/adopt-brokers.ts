@@ -12,9 +12,9 @@ import { liveBroker } from './live-view';
 const ADOPTED_SET_EPOCH_STEP = 1000;
 
 /**
- * Adopts an unknown replica group, from its brokers' reports or a saved state. A serving master continues in a new epoch;
- * otherwise a SyncStateSet member must request an election. For a known set, only adds the missing members, outside the
- * SyncStateSet.
+ * Adopts an unknown replica group, from its brokers' reports or a saved state. A serving master continues in a new
+ * epoch; otherwise a SyncStateSet member must request an election. For a known set, only adds the missing members,
+ * outside the SyncStateSet.
  */
 export function adoptBrokers(set: BrokerSet | undefined, command: AdoptBrokersCommand): Decision {
   const { clusterName, brokerName, members, masterBrokerId, live } = command;

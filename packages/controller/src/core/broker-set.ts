@@ -51,7 +51,9 @@ export interface LastMaster {
   readonly ackReplicas?: number | undefined;
   /** The log end that it synced for its election or its last shrink. No power loss can leave it with less. */
   readonly syncedOffset?: number | undefined;
-  /** How many candidates an operator has removed since its last change of the set. They may have held the other copies. */
+  /**
+   * How many candidates an operator has removed since its last change of the set. They may have held the other copies.
+   */
   readonly removedCandidates?: number | undefined;
 }
 
@@ -70,7 +72,8 @@ export interface EligibleReplicas {
  * The replicated state of all brokers with one brokerName. Immutable.
  *
  * Invariants: there is a master unless the phase is `vacant`, and it is in `syncStateSet`. All lists of ids
- * contain only `members`. Epochs never decrease while the set exists. `highestBrokerId` is at least every id ever assigned.
+ * contain only `members`. Epochs never decrease while the set exists. `highestBrokerId` is at least every id ever
+ * assigned.
  * @source BrokerReplicaInfo, SyncStateInfo (controller.md 4.1)
  */
 export interface BrokerSet {
@@ -89,7 +92,9 @@ export interface BrokerSet {
   readonly phase: Phase;
   readonly lastMaster?: LastMaster | undefined;
   readonly eligible?: EligibleReplicas | undefined;
-  /** The replicas that have ever been in the SyncStateSet, and therefore have the state that the log cannot give them. */
+  /**
+   * The replicas that have ever been in the SyncStateSet, and therefore have the state that the log cannot give them.
+   */
   readonly everInSync: readonly number[];
   /**
    * The last epoch whose master was elected although it may lack confirmed messages, as the table of guarantees allows.
@@ -144,8 +149,9 @@ export function brokenInvariant(previous: BrokerSet | undefined, next: BrokerSet
   }
   if (!syncStateSet.every((id) => members.has(id))) return 'the SyncStateSet contains non-members';
   if (!candidatesOf(next).every((id) => members.has(id))) return 'the candidates include non-members';
-  if ((phase.kind === 'vacant') !== (masterBrokerId === undefined))
+  if ((phase.kind === 'vacant') !== (masterBrokerId === undefined)) {
     return `the phase is ${phase.kind}, but the master is ${masterBrokerId ?? 'none'}`;
+  }
   if (previous === undefined) return undefined;
   if (next.masterEpoch < previous.masterEpoch) return 'the master epoch decreased';
   if (next.syncStateSetEpoch < previous.syncStateSetEpoch) return 'the SyncStateSet epoch decreased';

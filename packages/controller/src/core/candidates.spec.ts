@@ -123,7 +123,8 @@ describe('a damaged replica', () => {
   });
 
   it.each([1, 2])('is elected if only it has the newest messages (inSyncReplicas=%s)', (rule) => {
-    const [group, ends] = [new Group(rule), { 2: { maxOffset: 120, isDamaged: true }, 3: 100 }];
+    const group = new Group(rule);
+    const ends = { 2: { maxOffset: 120, isDamaged: true }, 3: 100 };
     group.failOver(ends);
     group.confirm(ends);
     expect(group.serving).toBe(2);

@@ -10,27 +10,33 @@ import { electable, liveBrokers, type LiveBroker, type LiveView } from './live-v
 /**
  * Why a replica may be elected.
  * - complete: it provably has every confirmed message.
- * - all-reported: power losses have left no such proof, but the whole SyncStateSet has reported and no log is more complete.
- * - best-effort: the last master acknowledged alone and has not reported, and no running member has a more complete log.
+ * - all-reported: power losses have left no such proof, but the whole SyncStateSet has reported and no log is more
+ *   complete.
+ * - best-effort: the last master acknowledged alone and has not reported, and no running member has a more complete
+ *   log.
  */
 export type Basis = 'complete' | 'all-reported' | 'best-effort';
 
 /**
  * The outcome of a search for a master. The reasons to wait:
  * - no-live-candidate: no candidate runs.
- * - too-few-reports: the absent candidates may have acknowledged messages that the running ones lack. No timeout ends this.
+ * - too-few-reports: the absent candidates may have acknowledged messages that the running ones lack. No timeout ends
+ *   this.
  * - restart: the group has restarted, and an absent replica with a more complete log may be about to start.
  */
 export type Choice =
   | { readonly kind: 'elect'; readonly brokerId: number; readonly basis: Basis }
   | { readonly kind: 'wait'; readonly because: 'no-live-candidate' | 'too-few-reports' | 'restart' };
 
-/** How long restarted replicas wait for the others, from their registration. Machines of one site boot at about the same time. */
+/**
+ * How long restarted replicas wait for the others, from their registration. Machines of one site boot at about the same
+ * time.
+ */
 export const RESTART_WAIT_MS = 10_000;
 
 /**
- * The number of candidates that had each message when the last master confirmed it. undefined if all had it. Java brokers
- * send no reports, so a group with one is treated like that too, which elects by heartbeats as RocketMQ does.
+ * The number of candidates that had each message when the last master confirmed it. undefined if all had it. Java
+ * brokers send no reports, so a group with one is treated like that too, which elects by heartbeats as RocketMQ does.
  */
 export function ackReplicasOf(set: BrokerSet): number | undefined {
   return allSendReports(set) ? set.lastMaster?.ackReplicas : undefined;
@@ -42,7 +48,10 @@ const allSendReports = (set: BrokerSet): boolean =>
 /** The number of candidates over which the copies were spread. Removing one does not put its copies on the others. */
 const sizeOf = (set: BrokerSet): number => candidatesOf(set).length + (set.lastMaster?.removedCandidates ?? 0);
 
-/** How many candidates an election needs if the last master is gone: any n - k + 1 of n include one of the k that had a message. */
+/**
+ * How many candidates an election needs if the last master is gone: any n - k + 1 of n include one of the k that had a
+ * message.
+ */
 export function quorumOf(set: BrokerSet): number {
   const copies = ackReplicasOf(set) ?? 1;
   return copies > 1 ? Math.max(1, sizeOf(set) - copies + 1) : 1;
@@ -71,7 +80,8 @@ export function chooseMaster(set: BrokerSet, live: LiveView): Choice {
     const wanted = live.policyChoice === undefined ? undefined : electable(live, set, live.policyChoice);
     return wanted && isAsSafe(set, live, wanted, chosen) ? { ...choice, brokerId: wanted.brokerId } : choice;
   }
-  // Heartbeats are up to a second old, so the damaged log may only seem longer. If it is longer, the confirmation shows that.
+  // Heartbeats are up to a second old, so the damaged log may only seem longer. If it is longer, the confirmation shows
+  // that.
   const others = lastSyncStateSet(set)
     .filter((id) => set.members.get(id)?.confirmsMastership === true && !passedOverIn(set).includes(id))
     .flatMap((id) => electable(live, set, id) ?? []);
@@ -79,22 +89,26 @@ export function chooseMaster(set: BrokerSet, live: LiveView): Choice {
 }
 
 /**
- * Whether an election policy may replace the built-in choice `chosen` by `wanted`. Both must be electable on the same ground,
- * and `wanted` must be no worse in any other respect that affects messages or the length of the failover.
+ * Whether an election policy may replace the built-in choice `chosen` by `wanted`. Both must be electable on the same
+ * ground, and `wanted` must be no worse in any other respect that affects messages or the length of the failover.
  *
- * A shorter log is acceptable, because a ground that admits it proves that the difference was never confirmed. A group with
- * a Java broker is the exception: its acknowledgement rule is unknown, so every byte may have been acknowledged.
+ * A shorter log is acceptable, because a ground that admits it proves that the difference was never confirmed. A group
+ * with a Java broker is the exception: its acknowledgement rule is unknown, so every byte may have been acknowledged.
  */
 function isAsSafe(set: BrokerSet, live: LiveView, wanted: LiveBroker, chosen: LiveBroker): boolean {
   const basis = (one: LiveBroker) => basisOf(set, one, live, liveBrokers(live, set));
   const failure = ({ brokerId }: LiveBroker) => passedOverIn(set).indexOf(brokerId);
-  if (basis(wanted) !== basis(chosen) || failure(wanted) !== failure(chosen) || wanted.epoch !== chosen.epoch)
+  if (basis(wanted) !== basis(chosen) || failure(wanted) !== failure(chosen) || wanted.epoch !== chosen.epoch) {
     return false;
+  }
   if (wanted.isDamaged === true || (wanted.hasLostTail === true && chosen.hasLostTail !== true)) return false;
   return wanted.maxOffset >= chosen.maxOffset || (basis(wanted) === 'complete' && allSendReports(set));
 }
 
-/** Chooses among the replicas that `reports` allow. Brokers that failed to take over come last, in the order of their failures. */
+/**
+ * Chooses among the replicas that `reports` allow. Brokers that failed to take over come last, in the order of their
+ * failures.
+ */
 export function chooseByReports(set: BrokerSet, live: LiveView, reports: readonly LiveBroker[]): Choice {
   const allowed = liveBrokers(live, set).filter(
     (one) => electable(live, set, one.brokerId) !== undefined && basisOf(set, one, live, reports) !== undefined,
@@ -142,9 +156,10 @@ export function basisOf(
 }
 
 /**
- * Whether a replica outside the SyncStateSet has not learned of the last final election, and so may still be serving as the
- * master that this election replaced. If it were named master again, the slaves would return to it, and it could confirm
- * messages in its old epoch, of which the last master knows nothing. Its next poll of the controller ends this state.
+ * Whether a replica outside the SyncStateSet has not learned of the last final election, and so may still be serving as
+ * the master that this election replaced. If it were named master again, the slaves would return to it, and it could
+ * confirm messages in its old epoch, of which the last master knows nothing. Its next poll of the controller ends this
+ * state.
  */
 function mayBeEarlierMaster(set: BrokerSet, { brokerId, assignedEpoch, sinceRestartMs }: LiveBroker): boolean {
   // Java brokers report no assignment, and a process that has not led since its start is not a master.
@@ -171,7 +186,10 @@ function isIntactCandidate(
   return candidatesOf(set).includes(brokerId) && hasLostTail !== true && isStale !== true && !wasEmptied;
 }
 
-/** Whether this is the last master, with less than it had synced. Its store was restored, even if it looks like a power loss. */
+/**
+ * Whether this is the last master, with less than it had synced. Its store was restored, even if it looks like a power
+ * loss.
+ */
 export function lacksSyncedLog(
   { lastMaster }: BrokerSet,
   { brokerId, maxOffset }: Pick<LiveBroker, 'brokerId' | 'maxOffset'>,
@@ -179,7 +197,10 @@ export function lacksSyncedLog(
   return brokerId === lastMaster?.brokerId && maxOffset < (lastMaster.syncedOffset ?? -1);
 }
 
-/** A replica outside the SyncStateSet that kept copying from the last master can have what the members lost with their power. */
+/**
+ * A replica outside the SyncStateSet that kept copying from the last master can have what the members lost with their
+ * power.
+ */
 function followedLastMaster({ everInSync, lastMaster }: BrokerSet, { brokerId, epoch }: LiveBroker): boolean {
   return everInSync.includes(brokerId) && epoch === lastMaster?.epoch;
 }

@@ -41,7 +41,10 @@ export interface ElectMasterCommand {
   readonly passOver?: boolean | undefined;
   /** `brokerId` has synced its log, and confirms its election of this epoch. */
   readonly confirmedEpoch?: number | undefined;
-  /** With `confirmedEpoch`: it promises to confirm nothing beyond its present log while it is alone. See `EligibleReplicas`. */
+  /**
+   * With `confirmedEpoch`: it promises to confirm nothing beyond its present log while it is alone. See
+   * `EligibleReplicas`.
+   */
   readonly holdsConfirmOffset?: boolean | undefined;
   /** With `confirmedEpoch`: see `LastMaster.syncedOffset`. */
   readonly syncedOffset?: number | undefined;
@@ -144,7 +147,8 @@ export function encodeCommand(command: Command): Buffer {
 
 /**
  * @returns undefined if `data` is not a command of any version, which all controllers agree on
- * @throws ControllerError COMMAND_UNSUPPORTED for another version: skipping it would let this controller's state diverge
+ * @throws ControllerError COMMAND_UNSUPPORTED for another version: skipping it would let this controller's state
+ * diverge
  */
 export function decodeCommand(data: Buffer): Command | undefined {
   const { v, ...command } = parseObject(data);

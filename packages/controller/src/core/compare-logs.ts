@@ -7,9 +7,9 @@ export interface LogPosition {
 }
 
 /**
- * The one order of logs: by last epoch, then by length. A longer log of an earlier epoch is less complete, because a later
- * election has discarded its surplus. Does not subtract offsets; RocketMQ narrows their 64-bit difference to 32 bits
- * (known-losses.md `offset-compare-32-bit`).
+ * The one order of logs: by last epoch, then by length. A longer log of an earlier epoch is less complete, because a
+ * later election has discarded its surplus. Does not subtract offsets; RocketMQ narrows their 64-bit difference to 32
+ * bits (known-losses.md `offset-compare-32-bit`).
  * @returns 1 if `a` is more complete than `b`, -1 if it is less complete, 0 if they are equal
  */
 export function compareLogs(a: LogPosition, b: LogPosition): number {
@@ -18,8 +18,8 @@ export function compareLogs(a: LogPosition, b: LogPosition): number {
 }
 
 /**
- * The preferred one of several replicas that may all be elected: an undamaged one of the latest epoch, then the most complete
- * log, then one that has not lost power, then the lowest brokerElectionPriority, then the lowest id.
+ * The preferred one of several replicas that may all be elected: an undamaged one of the latest epoch, then the most
+ * complete log, then one that has not lost power, then the lowest brokerElectionPriority, then the lowest id.
  * @source DefaultElectPolicy (controller.md 5.2)
  */
 export function preferredOf(brokers: readonly LiveBroker[]): LiveBroker | undefined {

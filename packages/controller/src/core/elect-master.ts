@@ -27,17 +27,21 @@ export function decideElection(set: BrokerSet | undefined, command: ElectMasterC
   // Designating -1 leaves the choice to the controller; RocketMQ would depose a live master.
   const isDesignated = command.designateElect && brokerId !== ANY_BROKER;
   const hasMaster = masterBrokerId !== undefined && mayBeAlive(live, set, masterBrokerId);
-  // Naming the master again changes nothing, unless the operator wants to impose an election that awaits its confirmation.
+  // Naming the master again changes nothing, unless the operator wants to impose an election that awaits its
+  // confirmation.
   const isRepeated = brokerId === masterBrokerId && !(command.isForced === true && set.phase.kind === 'provisional');
   if (hasMaster && (!isDesignated || isRepeated)) return keepMaster(set);
   if (isDesignated) return designate(set, command);
   // The first requester becomes the first master. RocketMQ accepts any id here (controller.md 15.1).
-  if (masterEpoch === 0 && set.members.has(brokerId) && electable(live, set, brokerId) !== undefined)
+  if (masterEpoch === 0 && set.members.has(brokerId) && electable(live, set, brokerId) !== undefined) {
     return elect(set, electionEvent(set, brokerId, live, { because: 'designated', confirmation: 'none' }));
+  }
   return replaceMaster(set, command);
 }
 
-/** The election that the controller leader should propose for a group by itself; undefined if it would change nothing. */
+/**
+ * The election that the controller leader should propose for a group by itself; undefined if it would change nothing.
+ */
 export function automaticElection(set: BrokerSet, live: LiveView, unclean: boolean): ElectMasterCommand | undefined {
   if (set.masterEpoch === 0) return undefined;
   const command = electionCommand(set, live, unclean);
@@ -67,8 +71,9 @@ export function electionCommand(
 
 function replaceMaster(set: BrokerSet, { brokerId, unclean, live }: ElectMasterCommand): Decision {
   const choice = chooseMaster(set, live);
-  if (choice.kind === 'elect')
+  if (choice.kind === 'elect') {
     return elect(set, electionEvent(set, choice.brokerId, live, { because: 'best', basis: choice.basis }));
+  }
   const forced = unclean ? uncleanElection(set, live) : undefined;
   if (forced !== undefined) return forced;
   const waiting = waitFor(set, live, choice.because);
@@ -96,8 +101,9 @@ function designate(set: BrokerSet, { brokerId, unclean, isForced = false, live }
   const candidates = candidatesOf(set);
   const forced = elect(set, forcedElection(set, broker, live, because));
   // If an operator has removed every candidate, only an operator can choose the master.
-  if (!candidates.includes(brokerId))
+  if (!candidates.includes(brokerId)) {
     return unclean || candidates.length === 0 ? forced : waitFor(set, live, 'no-live-candidate');
+  }
 
   // With inSyncReplicas=1 nothing is promised that a comparison could protect, so the operator's choice stands.
   if (ackReplicasOf(set) === 1 && broker.isStale !== true) {
@@ -106,12 +112,14 @@ function designate(set: BrokerSet, { brokerId, unclean, isForced = false, live }
   }
   const basis = basisOf(set, broker, live, liveBrokers(live, set));
   if (isForced && basis !== 'complete') return forced;
-  // The heartbeat may be older than the catch-up before a planned switch. If the log is shorter, the confirmation corrects that.
-  if (basis === 'complete' || chooseMaster(set, live).kind === 'elect')
+  // The heartbeat may be older than the catch-up before a planned switch. If the log is shorter, the confirmation
+  // corrects that.
+  if (basis === 'complete' || chooseMaster(set, live).kind === 'elect') {
     return elect(
       set,
       electionEvent(set, brokerId, live, { because, basis, confirmation: isForced ? 'unchecked' : 'checked' }),
     );
+  }
   if (unclean) return forced;
   // RocketMQ's mqadmin has no --unclean, and RocketMQ would elect this member.
   return broker.hasLostTail === true || ackReplicasOf(set) === undefined

@@ -12,8 +12,8 @@ const MAX_CREDIBLE_EPOCH = 2 ** 31 - 1 - 2 ** 20;
 type ElectionTerms = Pick<MasterElected, 'because' | 'basis' | 'confirmation' | 'isLossy'>;
 
 /**
- * The event that makes `brokerId` master, in an epoch above all recorded or reported ones. A Java broker does not confirm
- * its election, so that is final at once, as in RocketMQ.
+ * The event that makes `brokerId` master, in an epoch above all recorded or reported ones. A Java broker does not
+ * confirm its election, so that is final at once, as in RocketMQ.
  */
 export function electionEvent(set: BrokerSet, brokerId: number, live: LiveView, terms: ElectionTerms): MasterElected {
   const confirms = set.members.get(brokerId)?.confirmsMastership === true;

@@ -5,17 +5,31 @@ import { ControllerStateMachine } from './state-machine';
 const clusterName = 'c';
 const viewAt = (atMs: number, ...ids: number[]): LiveView => ({
   alive: ids.map((brokerId) => ({ clusterName, brokerId, epoch: 0, maxOffset: 0, electionPriority: 1 })),
-  ...{ lost: [], isInGracePeriod: false, atMs },
+  lost: [],
+  isInGracePeriod: false,
+  atMs,
 });
 const elect = (brokerName: string, brokerId: number, live: LiveView): Command => ({
-  ...{ kind: 'electMaster', brokerName, brokerId, designateElect: false, unclean: true, live },
+  kind: 'electMaster',
+  brokerName,
+  brokerId,
+  designateElect: false,
+  unclean: true,
+  live,
 });
 const observe = (brokerName: string, observation: Observation, atMs = 50): Command => ({
-  ...{ kind: 'observe', brokerName, observation, live: viewAt(atMs) },
+  kind: 'observe',
+  brokerName,
+  observation,
+  live: viewAt(atMs),
 });
 const outage: Observation = { kind: 'outage', masterEpoch: 1 };
 const truncation = (brokerId: number): Observation => ({
-  ...{ kind: 'truncation', brokerId, epoch: 1, bytes: 9, confirmedBytes: 0 },
+  kind: 'truncation',
+  brokerId,
+  epoch: 1,
+  bytes: 9,
+  confirmedBytes: 0,
 });
 
 function run(machine: ControllerStateMachine, ...commands: Command[]): ControllerStateMachine {

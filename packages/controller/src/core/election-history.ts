@@ -75,8 +75,9 @@ export class ElectionHistory {
     if (event.kind === 'masterElected') this.add(electionRecord(before, event, command, vacancy), false);
     for (const change of syncStateChanges(before, after, event, command.live)) this.changes.add(change);
     // Only a serving master confirms its election or changes the SyncStateSet.
-    if (['masterElected', 'masterConfirmed', 'syncStateSetAltered'].includes(event.kind))
+    if (['masterElected', 'masterConfirmed', 'syncStateSetAltered'].includes(event.kind)) {
       this.close(after, command.live);
+    }
   }
 
   /** Whether `observe` would change anything. */
@@ -119,8 +120,9 @@ export class ElectionHistory {
     if (vacancy === undefined || !hasFinalMaster(set)) return;
     this.vacancies.delete(brokerName);
     this.elections.of(clusterName).forEach((record, at, records) => {
-      if (record.sinceMs === vacancy.sinceMs && record.brokerName === brokerName)
+      if (record.sinceMs === vacancy.sinceMs && record.brokerName === brokerName) {
         records[at] = { ...record, untilMs: record.untilMs ?? atMs };
+      }
     });
   }
 

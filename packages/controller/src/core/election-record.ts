@@ -182,7 +182,8 @@ function missingBytesOf(set: BrokerSet, live: LiveView, elected: number): number
   const own = liveBroker(live, set, elected);
   if (own === undefined || own.maxOffset < 0) return undefined;
   const ends = [...set.members.keys()].flatMap((id) => {
-    const [alive, gone] = [liveBroker(live, set, id), departureOf(live, id)];
+    const alive = liveBroker(live, set, id);
+    const gone = departureOf(live, id);
     const epoch = alive?.epoch ?? gone?.epoch ?? -1;
     return epoch >= own.epoch ? (alive?.maxOffset ?? gone?.acknowledgedOffset ?? []) : [];
   });

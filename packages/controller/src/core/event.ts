@@ -56,7 +56,9 @@ export interface MasterElected {
   readonly masterEpoch: number;
   /** For the history: why this broker, or none, was chosen. */
   readonly because?: string | undefined;
-  /** For the history. `forced`: the settings promised that nothing is lost, and this election cannot keep that promise. */
+  /**
+   * For the history. `forced`: the settings promised that nothing is lost, and this election cannot keep that promise.
+   */
   readonly basis?: Basis | 'forced' | undefined;
   /** What makes the election final: nothing more, the broker's confirmation, or also a comparison of the logs. */
   readonly confirmation?: 'none' | 'unchecked' | 'checked' | undefined;

@@ -11,9 +11,14 @@ export interface LiveBroker {
   readonly maxOffset: number;
   /** The highest master epoch that it knew of; it acknowledges nothing for earlier masters. BatonMQ brokers only. */
   readonly assignedEpoch?: number | undefined;
-  /** It lost power and has not caught up with a master since, so it may lack what it acknowledged. BatonMQ brokers only. */
+  /**
+   * It lost power and has not caught up with a master since, so it may lack what it acknowledged. BatonMQ brokers only.
+   */
   readonly hasLostTail?: boolean | undefined;
-  /** Time since it registered, as long as this process has neither led nor caught up with a master. BatonMQ brokers only. */
+  /**
+   * Time since it registered, as long as this process has neither led nor caught up with a master. BatonMQ brokers
+   * only.
+   */
   readonly sinceRestartMs?: number | undefined;
   /** It lacks messages that another replica knows to be acknowledged (`stale-replicas.ts`). */
   readonly isStale?: boolean | undefined;

@@ -158,9 +158,11 @@ export class LivenessTable {
       const { clusterName, brokerId, epoch, maxOffset, electionPriority } = entry.heartbeat;
       const { assignedEpoch, isDamaged, hasLostTail, sinceRestartMs } = entry.heartbeat;
       const extensions = { assignedEpoch, isDamaged, hasLostTail, sinceRestartMs };
-      if (isAlive(entry, nowMs))
+      if (isAlive(entry, nowMs)) {
         alive.push({ clusterName, brokerId, epoch, maxOffset, electionPriority, ...extensions });
-      else lost.push({ clusterName, brokerId });
+      } else {
+        lost.push({ clusterName, brokerId });
+      }
     }
     return { alive, lost, isInGracePeriod: nowMs < this.graceUntilMs };
   }

@@ -24,7 +24,8 @@ test.each([
 });
 
 test('a recently seen broker that does not respond is missing', () => {
-  const [first, second] = [one(1, 3, 50), one(2, 3, 60)];
+  const first = one(1, 3, 50);
+  const second = one(2, 3, 60);
   expect(planAdoption([first, second], { silent: [3] })).toEqual({
     wait: expect.stringMatching(/broker 3 may have the latest/),
   });

@@ -1,8 +1,9 @@
 // How an operator's election policy takes part in an election (docs/replication.md, "Who is elected").
 //
-// Every controller evaluates every command, but a policy is arbitrary code that may differ between controllers. Therefore only
-// the leader runs the policy, before it proposes the command, and writes the result into the command's live view. When the
-// command is applied, `chooseMaster` accepts that result only if the replica is still as safe as the built-in choice.
+// Every controller evaluates every command, but a policy is arbitrary code that may differ between controllers.
+// Therefore only the leader runs the policy, before it proposes the command, and writes the result into the command's
+// live view. When the command is applied, `chooseMaster` accepts that result only if the replica is still as safe as
+// the built-in choice.
 import type { Command } from './command';
 import type { Decision } from './decision';
 import type { LiveBroker } from './live-view';
@@ -13,8 +14,8 @@ export function withPolicyChoice(command: Command, policyChoice: number): Comman
 }
 
 /**
- * The replicas among which a policy may choose, with the built-in choice first. Empty if the command leaves no choice of a
- * master to the controller. Evaluates the rules for each replica instead of repeating them here.
+ * The replicas among which a policy may choose, with the built-in choice first. Empty if the command leaves no choice
+ * of a master to the controller. Evaluates the rules for each replica instead of repeating them here.
  */
 export function policyCandidates(command: Command, decide: (command: Command) => Decision): LiveBroker[] {
   if (command.kind !== 'electMaster' && command.kind !== 'registerBroker') return [];

@@ -30,10 +30,12 @@ export function registerBroker(set: BrokerSet | undefined, command: RegisterBrok
   const { internalAddress, confirmsMastership = false, ackReplicas } = command;
   const reported = { address: brokerAddress, internalAddress, ackReplicas, learner: command.learner || undefined };
   const differs = Object.entries(reported).some(([name, value]) => member[name as keyof Member] !== value);
-  if (differs || (member.confirmsMastership ?? false) !== confirmsMastership)
+  if (differs || (member.confirmsMastership ?? false) !== confirmsMastership) {
     events.push({ kind: 'memberUpdated', brokerName, member: { ...member, ...reported, confirmsMastership } });
-  if ('passedOver' in set.phase && set.phase.passedOver.includes(brokerId))
+  }
+  if ('passedOver' in set.phase && set.phase.passedOver.includes(brokerId)) {
     events.push({ kind: 'memberRestarted', brokerName, brokerId });
+  }
   if (set.masterBrokerId === brokerId) events.push(successorEvent(set, command));
   const next = events.reduce<BrokerSet | undefined>(applyEvent, set) as BrokerSet;
   const { masterBrokerId } = next;

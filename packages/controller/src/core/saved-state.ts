@@ -28,7 +28,15 @@ export function restoreCommand(set: StoredSet, master: number | undefined, overw
   const syncStateSet = set.phase.kind === 'provisional' ? set.phase.previousSet : set.syncStateSet;
   return {
     kind: 'adoptBrokers',
-    ...{ clusterName, brokerName, members, masterEpoch, syncStateSetEpoch, highestBrokerId, syncStateSet },
-    ...{ masterBrokerId: master, overwrite, live },
+    clusterName,
+    brokerName,
+    members,
+    masterEpoch,
+    syncStateSetEpoch,
+    highestBrokerId,
+    syncStateSet,
+    masterBrokerId: master,
+    overwrite,
+    live,
   } satisfies AdoptBrokersCommand;
 }

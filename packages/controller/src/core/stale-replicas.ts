@@ -16,10 +16,11 @@ export interface StaleReplica {
 
 /**
  * The members that restarted with less than they must have had, without a power loss that explains it. Such a store
- * was restored from a backup or replaced, and the replica cannot know that itself. Replicas that have caught up since their
- * start are never stale: their heartbeats lag behind their logs, and a failover must not wait.
+ * was restored from a backup or replaced, and the replica cannot know that itself. Replicas that have caught up since
+ * their start are never stale: their heartbeats lag behind their logs, and a failover must not wait.
  *
- * For `RESTART_WAIT_MS`, the last heartbeat of a stopped replica counts as evidence too, because it may be about to start.
+ * For `RESTART_WAIT_MS`, the last heartbeat of a stopped replica counts as evidence too, because it may be about to
+ * start.
  * @param reportOf the last heartbeat of a member, alive or not
  */
 export function staleReplicas(

@@ -102,7 +102,8 @@ const run = (commands: readonly Command[], machine = new ControllerStateMachine(
 test('replicas that apply the same commands have identical outcomes and state', () => {
   fc.assert(
     fc.property(history, (commands) => {
-      const [one, other] = [run(commands), run(commands)];
+      const one = run(commands);
+      const other = run(commands);
       expect(other.responses).toEqual(one.responses);
       expect(other.machine.snapshot().equals(one.machine.snapshot())).toBe(true);
     }),

@@ -33,7 +33,8 @@ export function syncStateChanges(before: BrokerSet, after: BrokerSet, event: Eve
   };
   const isProposed = event.kind === 'syncStateSetAltered';
   if (!isProposed && event.kind !== 'brokerDataCleaned') return [];
-  const [from, to] = [isProposed ? before.syncStateSet : lastSyncStateSet(before), lastSyncStateSet(after)];
+  const from = isProposed ? before.syncStateSet : lastSyncStateSet(before);
+  const to = lastSyncStateSet(after);
   const left = from.filter((id) => !to.includes(id));
   const joined = isProposed ? to.filter((id) => !from.includes(id)) : [];
   return [...left, ...joined].slice(0, MAX_LISTED).map((brokerId) => ({

@@ -1,10 +1,8 @@
 import { Group, lostPower } from '../../test/group';
 import { NAME } from '../../test/sets';
 
-const [TWO_THREE, ALL] = [
-  { 2: 100, 3: 100 },
-  { 1: 100, 2: 100, 3: 100 },
-];
+const TWO_THREE = { 2: 100, 3: 100 };
+const ALL = { 1: 100, 2: 100, 3: 100 };
 const provisional = (previousSet: number[]) => ({ phase: { kind: 'provisional', previousSet } });
 
 /** With allAckInSyncStateSet, broker 1 has died and broker 2 is elected. */
@@ -58,7 +56,10 @@ describe('an election is provisional until the winner confirms', () => {
   });
   test('live winners that never confirm are replaced in turn', () => {
     const group = elected();
-    const masters = [1, 2, 3, 4].map(() => (group.elect(ALL, { passOver: true }), group.master));
+    const masters = [1, 2, 3, 4].map(() => {
+      group.elect(ALL, { passOver: true });
+      return group.master;
+    });
     expect(masters).toEqual([1, 3, 2, 1]);
     expect(group.elect({ 1: 100 }, { passOver: true }).outcome.code).toBe(2012);
     group.confirm(ALL);

@@ -13,7 +13,9 @@ import { uncleanElection, waitFor } from './without-candidate';
 
 /** How long a confirmation waits for reports that it needs; the broker then repeats it. */
 const NEEDED_REPORTS_WAIT_MS = 1000;
-/** The same with inSyncReplicas=1, where reports only reduce the loss and a silent member must not delay the failover. */
+/**
+ * The same with inSyncReplicas=1, where reports only reduce the loss and a silent member must not delay the failover.
+ */
 const OPTIONAL_REPORTS_WAIT_MS = 100;
 
 /**
@@ -38,9 +40,11 @@ export function confirm(set: BrokerSet, command: ElectMasterCommand): Decision {
   const choice = chooseByReports(set, live, reports);
   if (choice.kind === 'wait') return (unclean && uncleanElection(set, live)) || waitFor(set, live, choice.because);
   const best = liveBroker(live, set, choice.brokerId) as LiveBroker;
-  // Each new epoch needs new reports. Were a shorter log elected because some are still missing, two could alternate forever.
-  if (compareLogs(best, own) > 0 || (basis === undefined && choice.basis === 'complete'))
+  // Each new epoch needs new reports. Were a shorter log elected because some are still missing, two could alternate
+  // forever.
+  if (compareLogs(best, own) > 0 || (basis === undefined && choice.basis === 'complete')) {
     return elect(set, electionEvent(set, best.brokerId, live, { because: 'longer-log', basis: choice.basis }));
+  }
   if (basis === undefined) return waitFor(set, live, 'too-few-reports');
   // A restored master may lack any amount, so replicas that return later keep what they have until an operator decides.
   const isLossy = !reports.some((one) => lacksSyncedLog(set, one));
@@ -48,9 +52,9 @@ export function confirm(set: BrokerSet, command: ElectMasterCommand): Decision {
 }
 
 /**
- * A new master confirms its whole log, so the other candidates stay eligible if they reach its end. An offset proves that
- * only between logs of one history. All candidates agree up to the offset that the last master held, but beyond it only
- * those that have followed that master do.
+ * A new master confirms its whole log, so the other candidates stay eligible if they reach its end. An offset proves
+ * that only between logs of one history. All candidates agree up to the offset that the last master held, but beyond it
+ * only those that have followed that master do.
  */
 function eligibleAfterElection(set: BrokerSet, own: LiveBroker): EligibleReplicas | undefined {
   const { brokerId, maxOffset } = own;
@@ -62,7 +66,10 @@ function eligibleAfterElection(set: BrokerSet, own: LiveBroker): EligibleReplica
   return ids.length === 0 ? undefined : { ids, confirmOffset: maxOffset };
 }
 
-/** How much longer a confirmation should be held back for reports that could change its outcome, in ms; 0 if there are none. */
+/**
+ * How much longer a confirmation should be held back for reports that could change its outcome, in ms; 0 if there are
+ * none.
+ */
 export function reportWaitMs(set: BrokerSet, live: LiveView): number {
   if (set.phase.kind !== 'provisional' || set.phase.isImposed) return 0;
   const reports = finalReports(set, live);
@@ -77,7 +84,8 @@ export function reportWaitMs(set: BrokerSet, live: LiveView): number {
 
 /**
  * The elected broker gives up. This always begins a new epoch, with the same broker if there is no other, so that no
- * delayed copy of its request can depose it after it has served. Never unclean: the broker is alive, and may only be slow.
+ * delayed copy of its request can depose it after it has served. Never unclean: the broker is alive, and may only be
+ * slow.
  */
 export function decline(set: BrokerSet, { brokerId, live }: ElectMasterCommand): Decision {
   const { event, reopened } = reopen(set);
@@ -111,9 +119,11 @@ function reopen(set: BrokerSet): { event: Event; reopened: BrokerSet } {
  */
 export function returnToLastMaster(set: BrokerSet, live: LiveView): Decision | undefined {
   const last = set.members.get(set.lastMaster?.brokerId as number);
-  if (last?.confirmsMastership !== true || last.learner === true || last.brokerId === set.masterBrokerId)
+  if (last?.confirmsMastership !== true || last.learner === true || last.brokerId === set.masterBrokerId) {
     return undefined;
-  if (!lastSyncStateSet(set).includes(last.brokerId) || liveBroker(live, set, last.brokerId) !== undefined)
+  }
+  if (!lastSyncStateSet(set).includes(last.brokerId) || liveBroker(live, set, last.brokerId) !== undefined) {
     return undefined;
+  }
   return elect(set, electionEvent(set, last.brokerId, live, { because: 'too-few-replicas' }));
 }

@@ -30,18 +30,27 @@ const labelsOf = (status: RequestStatus) => ({ dledger_operation: 'append', dLed
 export function logMetrics({ totals, latency }: LogOperations, files: Files, path: string): readonly Metric[] {
   return [
     {
-      ...{ name: 'dledger_disk_usage', kind: 'gauge', unit: 'bytes', help: 'size of the controller store' },
+      name: 'dledger_disk_usage',
+      kind: 'gauge',
+      unit: 'bytes',
+      help: 'size of the controller store',
       read: () => bytesBelow(files, path),
     },
     {
-      ...{ name: 'dledger_op_total', kind: 'counter', help: 'commands proposed to the Raft log' },
+      name: 'dledger_op_total',
+      kind: 'counter',
+      help: 'commands proposed to the Raft log',
       *read() {
-        for (const status of ['success', 'failed', 'timeout'] as const)
+        for (const status of ['success', 'failed', 'timeout'] as const) {
           yield { labels: labelsOf(status), value: totals[status] };
+        }
       },
     },
     {
-      ...{ name: 'dledger_op_latency', kind: 'histogram', unit: 'microseconds', bounds: LATENCY_BUCKETS_US },
+      name: 'dledger_op_latency',
+      kind: 'histogram',
+      unit: 'microseconds',
+      bounds: LATENCY_BUCKETS_US,
       help: 'time until a proposed command was applied',
       read: () => [latency],
     },
@@ -58,11 +67,14 @@ export interface StoreDamage {
 export function damageMetrics(damage: Readonly<StoreDamage>): readonly Metric[] {
   return [
     {
-      ...{ name: 'batonmq_controller_store_damaged', kind: 'gauge', help: '1 while the Raft store is damaged' },
+      name: 'batonmq_controller_store_damaged',
+      kind: 'gauge',
+      help: '1 while the Raft store is damaged',
       read: () => (damage.finding === undefined ? 0 : 1),
     },
     {
-      ...{ name: 'batonmq_controller_store_replacements_total', kind: 'counter' },
+      name: 'batonmq_controller_store_replacements_total',
+      kind: 'counter',
       help: 'damaged Raft stores that were set aside, to be copied from the leader',
       read: () => damage.replacements,
     },

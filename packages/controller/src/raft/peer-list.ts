@@ -19,7 +19,8 @@ const WATCH_MS = 1000;
 
 /**
  * Compares the configured peers with the store. The store says who votes, and the list says where they are and who may
- * join. So most edits need no check: a new address is used, and a new controller is added when it asks. Two cannot work:
+ * join. So most edits need no check: a new address is used, and a new controller is added when it asks. Two cannot
+ * work:
  *
  * - The listed controllers have founded another group, because they started empty while this one was down. Both groups
  *   would elect masters for the same brokers, and only an operator knows which state to keep.
@@ -48,15 +49,18 @@ export class PeerList {
       const error = this.otherHistory(reports) ?? this.lostMajority(dropped, reports);
       if (error !== undefined) throw error;
     }
-    if (dropped.length > 0)
+    if (dropped.length > 0) {
       this.host.log.warn(
         { ids: dropped },
         'voters are no longer listed; they count until mqadmin removeControllerPeer',
       );
+    }
     if (before.join() !== listed.join()) await this.remember(listed);
   }
 
-  /** Calls `found` if the other group appears after the start. A member of a complete group with a leader asks nobody. */
+  /**
+   * Calls `found` if the other group appears after the start. A member of a complete group with a leader asks nobody.
+   */
   watch(found: (error: ControllerError) => void): void {
     let isAsking = false;
     let isCancelled = false;

@@ -61,7 +61,8 @@ const RSOCKET_VERDICTS = { rsocket: 'yes', other: 'no', 'need-more': 'need-more'
 
 /**
  * Raft as the consensus engine of a `Controller`, on LevelDB and on the controller's own port.
- * @param given the controller's keys, of which this reads RocketMQ's `controllerDLeger*` or `jRaft*` keys and the store path
+ * @param given the controller's keys, of which this reads RocketMQ's `controllerDLeger*` or `jRaft*` keys and the store
+ * path
  */
 export function raftConsensus(
   host: Host,
@@ -107,8 +108,9 @@ export class RaftConsensus implements Consensus {
   ) {
     this.config = readSettings(host, given);
     this.group = controllerPeers(this.config);
-    if (controllerEtcd(this.config) !== undefined)
+    if (controllerEtcd(this.config) !== undefined) {
       throw new ConfigError('CONFIG_INVALID', 'expected controllerConsensus=raft, found etcd');
+    }
     this.operations = new LogOperations(host.clock);
     this.blank = machine.snapshot();
     const { storage, transport, clientTls, isBlank } = options;
@@ -232,7 +234,8 @@ export class RaftConsensus implements Consensus {
 
   private onDamage(cause: unknown): void {
     const path = this.storePath();
-    const finding = (this.damage.finding = findingOf(cause));
+    const finding = findingOf(cause);
+    this.damage.finding = finding;
     this.host.log.error({ path, reason: finding }, 'the Raft store is damaged; it will be copied from the leader');
     this.inBackground(this.replaceStore(path));
   }

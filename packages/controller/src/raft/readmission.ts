@@ -120,13 +120,16 @@ export class Readmission {
       const external = responses.find(({ consensus }) => consensus !== undefined);
       // The log of a damaged or rejoining controller was not empty.
       const empty = responses.filter(({ consensusProblem }) => consensusProblem === undefined);
-      if (external !== undefined) this.warnOnce(`waiting until ${external.selfId} stops using ${external.consensus}`);
-      else if (responses.some(({ lastIndex = 0 }) => lastIndex > 0)) return false;
-      else if (empty.length + 1 >= majority) {
+      if (external !== undefined) {
+        this.warnOnce(`waiting until ${external.selfId} stops using ${external.consensus}`);
+      } else if (responses.some(({ lastIndex = 0 }) => lastIndex > 0)) {
+        return false;
+      } else if (empty.length + 1 >= majority) {
         foundAtMs ??= clock.monotonicMs() + FOUNDING_WAIT_MS;
         if (responses.length === this.others().length || clock.monotonicMs() >= foundAtMs) return true;
-      } else if (tries === TRIES_BEFORE_WARNING)
+      } else if (tries === TRIES_BEFORE_WARNING) {
         this.warnOnce('this controller has no store yet and is waiting for peers to bootstrap the group');
+      }
       await this.pause(BEGIN_RETRY_MS);
     }
     return true;
@@ -176,11 +179,13 @@ export class Readmission {
     if (!isReadyLeader(membership.status())) {
       return { code: ResponseCode.CONTROLLER_NOT_LEADER, remark: 'The controller is not in leader state' };
     }
-    if (theirGroup !== undefined && theirGroup !== group.group)
+    if (theirGroup !== undefined && theirGroup !== group.group) {
       return this.rejected(`${id} belongs to group ${theirGroup}, not ${group.group}`);
+    }
     const peer = this.peers().find((one) => one.id === id);
-    if (peer === undefined || id === group.selfId)
+    if (peer === undefined || id === group.selfId) {
       return this.rejected(`${id} is not a group member and not among the controllerDLegerPeers of ${group.selfId}`);
+    }
     const { voters, learners } = membership.status().configuration;
     const isMember = voters.includes(id) || learners.includes(id);
     if (!blank && !isMember) return this.rejected(`${id} was removed from the group`);
@@ -280,8 +285,9 @@ export class Readmission {
       const { group, selfId } = this.deps.group;
       const request = Requests.ControllerReadmit.request({ group, id: selfId, blank });
       const response = await this.deps.client.invoke(leader, request, CHANGE_TIMEOUT_MS);
-      if (response.code === ResponseCode.CONTROLLER_INVALID_REQUEST)
+      if (response.code === ResponseCode.CONTROLLER_INVALID_REQUEST) {
         this.warnOnce(`the leader at ${leader} rejected the readmission of this controller: ${response.remark}`);
+      }
       if (response.code !== ResponseCode.SUCCESS) return 'later';
       return Requests.ControllerReadmit.response.header.of(response).asFounder ? 'founder' : 'in';
     } catch {

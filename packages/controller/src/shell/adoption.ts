@@ -164,8 +164,9 @@ export class Adoption {
 
   private *fresh(brokerName: string): Generator<PendingRegistration & { readonly sinceMs: number }> {
     const sinceMs = this.host.clock.monotonicMs() - REMEMBERED_MS;
-    for (const one of [...this.registrations.values()].reverse())
+    for (const one of [...this.registrations.values()].reverse()) {
       if (one.brokerName === brokerName && one.heardMs >= sinceMs) yield one;
+    }
   }
 
   private remember(registration: PendingRegistration): void {

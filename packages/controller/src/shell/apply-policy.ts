@@ -4,7 +4,10 @@ import { policyCandidates, withPolicyChoice } from '../core/policy-candidates';
 import type { ControllerStateMachine } from '../core/state-machine';
 import type { ElectionPolicy } from '../election-policy';
 
-/** Adds the policy's choice to a command that is about to be proposed. Never throws: a faulty policy must not stop a failover. */
+/**
+ * Adds the policy's choice to a command that is about to be proposed. Never throws: a faulty policy must not stop a
+ * failover.
+ */
 export function applyPolicy(
   policy: ElectionPolicy,
   command: Command,

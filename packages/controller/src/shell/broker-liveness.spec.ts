@@ -14,7 +14,9 @@ class StallingHost {
     after: (delayMs: number, task: () => void) => {
       const timer = { atMs: this.nowMs + delayMs, task };
       this.due.push(timer);
-      return () => void (this.due = this.due.filter((other) => other !== timer));
+      return () => {
+        this.due = this.due.filter((other) => other !== timer);
+      };
     },
     every: () => () => {},
     endOfTick: () => {},
@@ -74,7 +76,9 @@ test('a silent broker is lost one millisecond after the timeout', () => {
 
 describe('heartbeats for the same broker on another connection', () => {
   let other: Peer;
-  beforeEach(() => void (other = { ...peer, id: 2 } as unknown as Peer));
+  beforeEach(() => {
+    other = { ...peer, id: 2 } as unknown as Peer;
+  });
   const settled = async () => {
     for (let i = 0; i < 5; i++) await Promise.resolve();
   };

@@ -63,8 +63,9 @@ export class BrokerLiveness {
     if (peer.closed || this.stopped) return;
     this.peers.set(peer.id, peer);
     const primary = this.table.connectionOf(heartbeat, this.effectiveNowMs());
-    if (primary === undefined || primary === peer.id || this.closedDuringStall.has(primary))
+    if (primary === undefined || primary === peer.id || this.closedDuringStall.has(primary)) {
       return this.count(heartbeat, peer);
+    }
     if (this.conflicts.add({ heartbeat, peer, heardMs: this.now() })) void this.checkConflict(heartbeat, peer);
   }
 
@@ -117,8 +118,9 @@ export class BrokerLiveness {
   /** Reports brokers as lost; those with heartbeats on another connection are probed first. */
   private lost(brokers: readonly BrokerKey[]): void {
     const nowMs = this.now();
-    for (const last of brokers.flatMap((key) => this.lastHeartbeatOf(key) ?? []))
+    for (const last of brokers.flatMap((key) => this.lastHeartbeatOf(key) ?? [])) {
       this.departures.add(last, 'disconnected');
+    }
     this.retainLastHeartbeats(brokers);
     const contested = this.conflicts.ended(nowMs).filter((key) => this.table.isAlive(key, nowMs));
     if (this.stopped) return;

@@ -96,7 +96,8 @@ export class BrokerProbe {
       this.configOf(address).catch(() => new Map<string, string>()),
       this.masterOf(address).catch(() => undefined),
     ]);
-    const [ip, haPort] = [config.get('brokerIP2'), Number(config.get('haListenPort') ?? 0)];
+    const ip = config.get('brokerIP2');
+    const haPort = Number(config.get('haListenPort') ?? 0);
     // The default HA port, listenPort + 1, does not appear in the configuration.
     const port = haPort > 0 ? haPort : Number(config.get('listenPort')) + 1;
     const nameServers = splitAddresses(config.get('namesrvAddr') ?? '').slice(0, MAX_NAME_SERVERS);

@@ -30,7 +30,10 @@ export interface BrokerRequestDeps {
   /** Whether this advertised address has only been reached through the broker's internal address. */
   readonly isBehindNat: (address: string) => boolean;
   readonly unclean: () => boolean;
-  /** Whether this controller is the only voter of its Raft group, so that its failure is expected to stop only elections. */
+  /**
+   * Whether this controller is the only voter of its Raft group, so that its failure is expected to stop only
+   * elections.
+   */
   readonly isOnlyVoter: () => boolean;
   /** The scope of this controller's term as leader; undefined on a follower. */
   readonly leadership: () => Scope | undefined;
@@ -132,8 +135,9 @@ export class BrokerRequests {
     const isPlanned = designateElect && unclean !== true;
     const plannedEpoch = isPlanned ? this.machine.sets.get(brokerName)?.masterEpoch : undefined;
     const transfer = isPlanned ? await this.transferMaster(brokerName, brokerId) : undefined;
-    if (transfer?.kind === 'rejected')
+    if (transfer?.kind === 'rejected') {
       return { code: ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, remark: transfer.because };
+    }
     const set = this.machine.sets.get(brokerName);
     const isForced = designateElect && unclean === true;
     const stale = set === undefined ? [] : this.liveness.staleReplicas(set);
@@ -164,15 +168,16 @@ export class BrokerRequests {
   }
 
   /**
-   * A broker that was rejected as unknown sends no heartbeats, so it cannot be elected yet. It requests its own election
-   * once it has registered. @returns the set, if it was adopted and that broker has become master
+   * A broker that was rejected as unknown sends no heartbeats, so it cannot be elected yet. It requests its own
+   * election once it has registered. @returns the set, if it was adopted and that broker has become master
    */
   private async adoptWithMaster(brokerName: string, brokerId: number): Promise<BrokerSet | undefined> {
     if (!(await this.deps.adoption.choose(brokerName, brokerId))) return undefined;
     const scope = this.deps.leadership();
     const set = this.machine.sets.get(brokerName);
-    if (scope === undefined || set === undefined || liveBroker(this.liveness.view(brokerName), set, brokerId))
+    if (scope === undefined || set === undefined || liveBroker(this.liveness.view(brokerName), set, brokerId)) {
       return undefined;
+    }
     const isMaster = (): boolean => this.machine.sets.get(brokerName)?.masterBrokerId === brokerId;
     await this.liveness.until(brokerName, isMaster, REGISTRATION_WAIT_MS, scope);
     return isMaster() ? this.machine.sets.get(brokerName) : undefined;
@@ -203,8 +208,9 @@ export class BrokerRequests {
     const set = this.machine.sets.get(brokerName);
     const member = set?.members.get(brokerId);
     const master = set && masterAddressOf(set);
-    if (!this.executor.isLeader || member === undefined || master === undefined || master === member.address)
+    if (!this.executor.isLeader || member === undefined || master === undefined || master === member.address) {
       return false;
+    }
     const { probe } = this.deps;
     const [own, others] = await Promise.all([
       probe.statusOf(member.address, brokerName, brokerId),

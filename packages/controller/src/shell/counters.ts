@@ -41,7 +41,10 @@ export class ControllerCounters {
   /** Counts a request by type and status. Only successful requests are added to the latency histogram. */
   request(type: string, status: RequestStatus, elapsedMs: number): void {
     let totals = this.requests.get(type);
-    if (totals === undefined) this.requests.set(type, (totals = { success: 0, failed: 0, timeout: 0 }));
+    if (totals === undefined) {
+      totals = { success: 0, failed: 0, timeout: 0 };
+      this.requests.set(type, totals);
+    }
     totals[status] += 1;
     if (status === 'success') this.latency(type, elapsedMs * 1000);
   }

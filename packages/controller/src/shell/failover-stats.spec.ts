@@ -4,13 +4,11 @@ import { FailoverStats } from './failover-stats';
 
 const set = { clusterName: 'c', brokerName: 'a', masterBrokerId: 1, masterEpoch: 2 } as BrokerSet;
 const elected = (masterBrokerId: number | undefined, unconfirmed = true): Event => ({
-  ...{
-    kind: 'masterElected',
-    brokerName: 'a',
-    masterBrokerId,
-    masterEpoch: 2,
-    confirmation: masterBrokerId === undefined ? undefined : unconfirmed ? 'checked' : 'none',
-  },
+  kind: 'masterElected',
+  brokerName: 'a',
+  masterBrokerId,
+  masterEpoch: 2,
+  confirmation: masterBrokerId === undefined ? undefined : unconfirmed ? 'checked' : 'none',
 });
 const confirmed: Event = { kind: 'masterConfirmed', brokerName: 'a' };
 const history = { newest: () => ({ cause: 'master-lost' }) as never };
@@ -20,12 +18,15 @@ describe('FailoverStats', () => {
     let nowMs = 0;
     const failoverStats = new FailoverStats({ monotonicMs: () => nowMs });
     for (const step of steps) {
-      if (typeof step === 'number') nowMs += step;
-      else if (step === 'gone')
+      if (typeof step === 'number') {
+        nowMs += step;
+      } else if (step === 'gone') {
         failoverStats.applied({ kind: 'brokerDataCleaned', brokerName: 'a', brokerIds: undefined }, undefined, history);
-      else if (typeof step === 'string') {
+      } else if (typeof step === 'string') {
         failoverStats.lost([{ brokerName: 'a', brokerId: step === 'lost' ? 1 : 2 }], new Map([['a', set]]));
-      } else failoverStats.applied(step, set, history);
+      } else {
+        failoverStats.applied(step, set, history);
+      }
     }
     return failoverStats;
   };

@@ -27,7 +27,10 @@ interface ConfirmationTimer {
 }
 
 const ATTEMPT_TIMEOUT_MS = 3000;
-/** How often a group with live brokers but no master is examined. A returning broker normally requests an election itself. */
+/**
+ * How often a group with live brokers but no master is examined. A returning broker normally requests an election
+ * itself.
+ */
 const REEXAMINE_MS = 1000;
 const MAX_ELECTIONS_AT_ONCE = 256;
 /** Time for an elected broker to confirm; doubled after each replacement. */

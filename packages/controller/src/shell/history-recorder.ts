@@ -64,9 +64,11 @@ export class HistoryRecorder {
   private newsOf(set: BrokerSet): Observation | undefined {
     const { brokerName, masterEpoch } = set;
     const seen: Observation[] = [];
-    if (this.isMasterAlive(set)) seen.push({ kind: 'masterReturned', masterEpoch });
-    else if (this.missing.get(brokerName) === masterEpoch && this.isMasterMissing(set))
+    if (this.isMasterAlive(set)) {
+      seen.push({ kind: 'masterReturned', masterEpoch });
+    } else if (this.missing.get(brokerName) === masterEpoch && this.isMasterMissing(set)) {
       seen.push({ kind: 'outage', masterEpoch });
+    }
     for (const { brokerId, ...report } of this.deps.liveness.heartbeatsOf(brokerName)) {
       const { truncatedEpoch: epoch, truncatedBytes: bytes = 0, truncatedConfirmedBytes: confirmedBytes = 0 } = report;
       if (epoch !== undefined) seen.push({ kind: 'truncation', brokerId, epoch, bytes, confirmedBytes });
@@ -79,7 +81,9 @@ export class HistoryRecorder {
     this.isBusy = true;
     void this.proposeAll()
       .catch((error: unknown) => this.host.log.info({ error: textOf(error) }, 'postponing an entry of the history'))
-      .finally(() => (this.isBusy = false));
+      .finally(() => {
+        this.isBusy = false;
+      });
   }
 
   private async proposeAll(): Promise<void> {

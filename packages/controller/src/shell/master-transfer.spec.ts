@@ -2,7 +2,8 @@ import type { RemotingCommand } from '@batonmq/remoting';
 import { brokerSet } from '../../test/sets';
 import { requestMasterTransfer } from './master-transfer';
 
-const [OURS, UNKNOWN] = [true, false];
+const OURS = true;
+const UNKNOWN = false;
 const SILENCE = undefined;
 
 /** Requests a transfer from master 1 to broker 2; the master responds with `code`. */

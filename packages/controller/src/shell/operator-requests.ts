@@ -112,8 +112,9 @@ export class OperatorRequests {
     const { id, address } = fields;
     return this.change(async () => {
       const { port } = parseAddress(address) ?? { port: 0 };
-      if (id === '' || port === 0)
+      if (id === '' || port === 0) {
         return invalidRequest(`expected an id and host:port, found "${id}" and "${address}"`);
+      }
       const taken = this.deps.consensus.members?.()?.find((member) => member.address === address && member.id !== id);
       if (taken !== undefined) return invalidRequest(`${taken.id} is the controller at ${address}`);
       const rejection = await validateNewPeer(this.deps.client, this.deps.group.group, { id, address });

@@ -58,8 +58,9 @@ export class SetEpochBumper {
     isUnchangedSinceAdoption,
     syncStateSetEpoch,
   }: BrokerSet): boolean {
-    if (isUnchangedSinceAdoption !== true || masterBrokerId === undefined || syncStateSetEpoch >= HIGHEST_EPOCH)
+    if (isUnchangedSinceAdoption !== true || masterBrokerId === undefined || syncStateSetEpoch >= HIGHEST_EPOCH) {
       return false;
+    }
     const living = [...members.keys()].filter((brokerId) =>
       this.deps.liveness.isAlive({ clusterName, brokerName, brokerId }),
     );
@@ -73,15 +74,13 @@ export class SetEpochBumper {
       'the master has not applied its SyncStateSet; raising the epoch',
     );
     await this.deps.executor.decide({
-      ...{
-        kind: 'adoptBrokers',
-        overwrite: true,
-        clusterName,
-        brokerName,
-        masterBrokerId,
-        masterEpoch,
-        highestBrokerId,
-      },
+      kind: 'adoptBrokers',
+      overwrite: true,
+      clusterName,
+      brokerName,
+      masterBrokerId,
+      masterEpoch,
+      highestBrokerId,
       members: [...set.members.values()],
       syncStateSet: set.syncStateSet,
       syncStateSetEpoch,

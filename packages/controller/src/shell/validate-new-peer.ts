@@ -16,13 +16,16 @@ export async function validateNewPeer(
 ): Promise<string | undefined> {
   try {
     const response = await client.invoke(address, Requests.ControllerGetMetadataInfo.request({}), TIMEOUT_MS);
-    if (response.code !== 0)
+    if (response.code !== 0) {
       return `there is no controller at ${address}, but another service: ${response.remark ?? ''}`;
+    }
     const metadata = Requests.ControllerGetMetadataInfo.response.header.of(response);
-    if (metadata.group !== group)
+    if (metadata.group !== group) {
       return `the controller at ${address} belongs to group ${metadata.group}, not ${group}`;
-    if (metadata.selfId === undefined)
+    }
+    if (metadata.selfId === undefined) {
       return `the controller at ${address} is RocketMQ's, which cannot join this group`;
+    }
     if (metadata.selfId !== id) return `the controller at ${address} is ${metadata.selfId}, not ${id}`;
     return undefined;
   } catch (error) {

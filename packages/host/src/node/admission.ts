@@ -66,8 +66,9 @@ export class Admission {
     // Dual-stack listeners report IPv4 clients as IPv4-mapped IPv6 addresses.
     const address = given.replace(/^::ffff:/, '');
     const fromThere = this.byAddress.get(address) ?? 0;
-    if (fromThere >= (this.options.maxConnectionsPerAddress ?? Infinity))
+    if (fromThere >= (this.options.maxConnectionsPerAddress ?? Infinity)) {
       return this.reject(socket, address, 'maxConnectionsPerAddress');
+    }
     this.byAddress.set(address, fromThere + 1);
     if (announced !== undefined) this.open.add(socket, announced);
     socket.once('close', () => {
@@ -103,7 +104,8 @@ export class Admission {
   private lacksDescriptors(socket: Socket): boolean {
     // The kernel allocates the lowest free descriptor, so a high number means that many are in use.
     const descriptor = (socket as { _handle?: { fd?: number } })._handle?.fd ?? -1;
-    const limit = (this.maxDescriptors ??= descriptorLimit());
+    this.maxDescriptors ??= descriptorLimit();
+    const limit = this.maxDescriptors;
     return descriptor >= limit - Math.min(MAX_RESERVED_DESCRIPTORS, limit >> 2);
   }
 }
@@ -112,8 +114,9 @@ export class Admission {
 export function descriptorLimit(): number {
   if (process.platform === 'win32') return Infinity;
   try {
-    if (process.platform !== 'linux')
+    if (process.platform !== 'linux') {
       return Number(process.getBuiltinModule('node:child_process').execSync('ulimit -n').toString()) || Infinity;
+    }
     return Number(/^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1] ?? Infinity);
   } catch {
     return Infinity;

@@ -29,8 +29,12 @@ describe('nodeTimers', () => {
   it('keeps nothing of cancelled timers with distinct delays', () => {
     setFlagsFromString('--expose-gc');
     const collect = runInNewContext('gc') as () => void;
-    const usedBytes = (): number => (collect(), process.memoryUsage().heapUsed);
-    const [timers, before] = [nodeTimers(silentLog), usedBytes()];
+    const usedBytes = (): number => {
+      collect();
+      return process.memoryUsage().heapUsed;
+    };
+    const timers = nodeTimers(silentLog);
+    const before = usedBytes();
     for (let count = 0; count < 100_000; count++) timers.after(1e9 + count, () => {})();
     expect(usedBytes() - before).toBeLessThan(5e6);
   });
@@ -42,7 +46,9 @@ describe('nodeTimers', () => {
       error: (fields, message) => lines.push(`${message}: ${fields['error']}`),
     });
     let early = false;
-    const cancelLong = timers.after(2 ** 40, () => (early = true));
+    const cancelLong = timers.after(2 ** 40, () => {
+      early = true;
+    });
     await new Promise<void>((done) => {
       const cancel = timers.every(1, () => {
         if (lines.length > 0) {

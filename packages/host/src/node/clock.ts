@@ -37,7 +37,8 @@ let holdTimer: NodeJS.Timeout | undefined;
 /** All holds share one timer, because a client takes one per request. */
 export function nodeKeepAlive(): Cancel {
   let isHeld = true;
-  const timer = (holdTimer ??= setInterval(() => {}, MAX_DELAY_MS));
+  holdTimer ??= setInterval(() => {}, MAX_DELAY_MS);
+  const timer = holdTimer;
   if (holds++ === 0) timer.ref();
   return () => {
     if (isHeld && --holds === 0) timer.unref();

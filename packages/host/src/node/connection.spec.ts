@@ -17,7 +17,10 @@ function connectWithTurns() {
   const written: number[] = [];
   const socket = new Duplex({
     read() {},
-    write: (bytes: Buffer, _encoding, done) => (written.push(bytes.length), done()),
+    write: (bytes: Buffer, _encoding, done) => {
+      written.push(bytes.length);
+      return done();
+    },
   });
   const connection = new NodeConnection(Object.assign(socket, { setNoDelay() {} }) as unknown as Socket, silentLog);
   const shares = { ...fakeShares(), run: (_: unknown, task: () => unknown) => void task() };
@@ -49,7 +52,11 @@ it('charges a user for reading its input', async () => {
 it.each(['drain', 'end'])('joins small writes that wait, and sends them in order before the %s', async (event) => {
   const written: Buffer[] = [];
   let unblock = (): void => {};
-  const write = (bytes: Buffer, _: unknown, done: () => void) => (written.push(bytes) > 1 ? done() : (unblock = done));
+  const write = (bytes: Buffer, _: unknown, done: () => void) => {
+    written.push(bytes);
+    if (written.length > 1) done();
+    else unblock = done;
+  };
   const socket = Object.assign(new Duplex({ read() {}, write }), { setNoDelay() {} });
   const connection = new NodeConnection(socket as unknown as Socket, silentLog);
   const drained = new Promise<void>((drain) => connection.receive({ data() {}, close() {}, drain }));
@@ -77,7 +84,12 @@ it('reads few tiny chunks ahead of their turns, and delivers all in order', asyn
   };
   let isReading = false;
   const read = (): void => {
-    if (!isReading) setImmediate(() => ((isReading = false), pushRecords()));
+    if (!isReading) {
+      setImmediate(() => {
+        isReading = false;
+        return pushRecords();
+      });
+    }
     isReading = true;
   };
   const socket = Object.assign(new Duplex({ read }), { setNoDelay() {} });
@@ -87,7 +99,9 @@ it('reads few tiny chunks ahead of their turns, and delivers all in order', asyn
   const turns = { shares: { ...fakeShares(), run }, ownerOf: () => 'shop', lengthOf: () => 1 };
   const received: Buffer[] = [];
   let mostAhead = 0;
-  const data = (bytes: Buffer): void => void (mostAhead = Math.max(mostAhead, readBytes - received.push(bytes)));
+  const data = (bytes: Buffer): void => {
+    mostAhead = Math.max(mostAhead, readBytes - received.push(bytes));
+  };
   await new Promise((close) => connection.receive({ data, close, turns }));
   expect(Buffer.concat(received).equals(sent)).toBe(true);
   expect(mostAhead).toBeLessThan(256);
@@ -97,7 +111,9 @@ describe('input that waits for its turn', () => {
   const HALF = Buffer.alloc(64 << 20);
   let nowMs = 0;
   let budget: WaitingInput;
-  beforeEach(() => (budget = new WaitingInput(silentLimits(4 * 2 ** 30), () => nowMs)));
+  beforeEach(() => {
+    budget = new WaitingInput(silentLimits(4 * 2 ** 30), () => nowMs);
+  });
 
   async function send(owner: string, bytes = HALF) {
     const socket = Object.assign(new Duplex({ read() {} }), { setNoDelay() {} });

@@ -23,7 +23,8 @@ const NO_ROOM = new HostError(
 
 /**
  * Adapts a Node.js socket to Connection. `pending` buffers undelivered data: bytes received before handlers were set,
- * bytes pushed back or waiting for their turn, and anything after them. A graceful close is reported only after it is drained.
+ * bytes pushed back or waiting for their turn, and anything after them. A graceful close is reported only after it is
+ * drained.
  */
 export class NodeConnection implements Connection {
   readonly remote: string;
@@ -168,12 +169,14 @@ export class NodeConnection implements Connection {
 
   private send(bytes: Uint8Array, taken?: () => void): void {
     if (!this.socket.writable) return;
-    if (taken === undefined) this.socket.write(bytes, this.written);
-    else
+    if (taken === undefined) {
+      this.socket.write(bytes, this.written);
+    } else {
       this.socket.write(bytes, (error) => {
         if (!error) taken();
         this.written(error);
       });
+    }
   }
 
   private readonly uncork = (): void => {
@@ -207,9 +210,11 @@ export class NodeConnection implements Connection {
       if (this.pending.push(bytes) > 1 && this.socket.readableLength === 0) this.pauseSocket();
       if (this.deliverable) this.schedulePump();
       this.chargeInput();
-    } else if (this.handlers !== undefined && this.deliverable && this.pending.length === 0)
+    } else if (this.handlers !== undefined && this.deliverable && this.pending.length === 0) {
       this.deliver(this.handlers, bytes);
-    else if (this.handlers !== undefined || !this.ending) this.pending.push(bytes);
+    } else if (this.handlers !== undefined || !this.ending) {
+      this.pending.push(bytes);
+    }
   }
 
   /** Can close the connection. */
@@ -231,12 +236,15 @@ export class NodeConnection implements Connection {
     const turns = this.handlers?.turns;
     const [next] = this.pending;
     if (turns === undefined || next === undefined) return void setImmediate(this.pump);
-    const owner = (this.owner = turns.ownerOf(next));
+    const owner = turns.ownerOf(next);
+    this.owner = owner;
     this.chargeInput();
     turns.shares.run(owner, () => this.takeTurn(turns, owner));
   }
 
-  /** @returns whether to keep the turn. An anonymous connection never does, because it shares it with unknown clients */
+  /**
+   * @returns whether to keep the turn. An anonymous connection never does, because it shares it with unknown clients
+   */
   private takeTurn(turns: InputTurns, owner: TimeOwner): boolean {
     const { handlers, pending } = this;
     const [next] = pending;

@@ -2,8 +2,8 @@ let flushes: (() => void)[] = [];
 let fallback: NodeJS.Immediate | undefined;
 
 /**
- * Implements `Timers.endOfTick`. What the task writes to sockets is sent directly after it: with an immediate of its own,
- * replication would wait for another event-loop iteration at every hop.
+ * Implements `Timers.endOfTick`. What the task writes to sockets is sent directly after it: with an immediate of its
+ * own, replication would wait for another event-loop iteration at every hop.
  */
 export function endOfTick(task: () => void): void {
   setImmediate(task);

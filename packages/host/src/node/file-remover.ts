@@ -15,8 +15,9 @@ interface HeldFile {
 }
 
 /**
- * Removes files without blocking the event loop. Freeing a commit log file can take the kernel a second, which is enough
- * for a failover. It does that when the last descriptor is closed, so a large file is held open and closed on the thread pool.
+ * Removes files without blocking the event loop. Freeing a commit log file can take the kernel a second, which is
+ * enough for a failover. It does that when the last descriptor is closed, so a large file is held open and closed on
+ * the thread pool.
  */
 export class FileRemover {
   private readonly pending: HeldFile[] = [];

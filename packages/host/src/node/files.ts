@@ -34,8 +34,9 @@ function hostError(what: string, path: string, cause: unknown): HostError {
     });
   }
   if (code === 'ENOENT') return new HostError('FILE_NOT_FOUND', `cannot ${what} ${path}: it does not exist`, { cause });
-  if (what === 'read' && (code === 'EIO' || code === 'EBADMSG'))
+  if (what === 'read' && (code === 'EIO' || code === 'EBADMSG')) {
     return new HostError('FILE_UNREADABLE', `cannot read ${path}: ${textOf(cause)}`, { hint: 'check the disk', cause });
+  }
   const hint = code === 'EACCES' || code === 'EPERM' ? 'check owner and permissions' : undefined;
   return new HostError('FILE_IO', `cannot ${what} ${path}: ${textOf(cause)}`, { hint, cause });
 }

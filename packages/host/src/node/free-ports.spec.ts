@@ -19,7 +19,9 @@ describe('freePorts', () => {
 
   it('skips a port that is reserved by a caller with which it shares no memory', async () => {
     let other = freePorts;
-    jest.isolateModules(() => (other = jest.requireActual<{ freePorts: typeof freePorts }>('./free-ports').freePorts));
+    jest.isolateModules(() => {
+      other = jest.requireActual<{ freePorts: typeof freePorts }>('./free-ports').freePorts;
+    });
     const random = jest.spyOn(Math, 'random');
     try {
       const [port] = await freePorts(1);

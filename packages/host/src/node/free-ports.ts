@@ -22,11 +22,12 @@ export async function freePorts(count: number, offsets: readonly number[] = [0])
   const found: number[] = [];
   try {
     for (let tries = 0; found.length < count; tries += 1) {
-      if (tries > count + MAX_FAILURES)
+      if (tries > count + MAX_FAILURES) {
         throw new HostError(
           'NETWORK',
           `cannot find ${count} free ports between ${LOWEST} and ${HIGHEST} on ${LOOPBACK}`,
         );
+      }
       const base = LOWEST + Math.floor(Math.random() * (HIGHEST - LOWEST));
       const sockets = (await Promise.all(offsets.map((offset) => reserve(base + offset)))).filter(
         (s) => s !== undefined,
@@ -34,7 +35,9 @@ export async function freePorts(count: number, offsets: readonly number[] = [0])
       if (sockets.length === offsets.length) {
         reservations.push(...sockets);
         found.push(base);
-      } else for (const socket of sockets) socket.close();
+      } else {
+        for (const socket of sockets) socket.close();
+      }
     }
     return found;
   } finally {

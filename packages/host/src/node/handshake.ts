@@ -43,9 +43,11 @@ export function openSocket(
     if (isTls && certificate === undefined) return reject('no TLS certificate is configured');
     const plaintextAllowed = deps.plainFrom?.(remote ?? `${socket.remoteAddress}:${socket.remotePort}`) === true;
     if (!isTls && mode === 'enforcing' && !plaintextAllowed) return reject('TLS is required');
-    if (isTls && certificate !== undefined)
+    if (isTls && certificate !== undefined) {
       deps.acceptor.take(socket, certificate, (secure) => deliver(secure, remote), deps.turnsOf(socket));
-    else deliver(socket, remote);
+    } else {
+      deliver(socket, remote);
+    }
   });
 }
 

@@ -73,8 +73,8 @@ export class InboundConnections<T> {
   }
 
   /**
-   * Those of medium age, from the address that has most if that has enough. The newest have had no time to authenticate, and
-   * the oldest were there before the flood.
+   * Those of medium age, from the address that has most if that has enough. The newest have had no time to
+   * authenticate, and the oldest were there before the flood.
    */
   private ofAnonymous(anonymous: ReadonlySet<T>, count: number): { holder: string; connections: T[] } {
     const byAddress = new Map<string, Set<T>>();

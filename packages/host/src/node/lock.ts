@@ -38,7 +38,12 @@ export async function lockFile(path: string): Promise<FileLock> {
     throw error;
   }
   let released: Promise<void> | undefined;
-  return { release: () => (released ??= close()) };
+  return {
+    release: () => {
+      released ??= close();
+      return released;
+    },
+  };
 }
 
 interface Database {

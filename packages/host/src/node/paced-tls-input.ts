@@ -27,7 +27,8 @@ export interface TlsTurns {
 
 /**
  * The stream between a socket and its TLS layer. It passes on handshakes and runs of small records in turns. By itself,
- * Node.js decrypts all that has arrived on all connections, which takes seconds for a few megabytes of KeyUpdate records.
+ * Node.js decrypts all that has arrived on all connections, which takes seconds for a few megabytes of KeyUpdate
+ * records.
  */
 export class PacedTlsInput extends Duplex {
   /** The stream whose input is being decrypted. A TLS server's events have no other link to it. */
@@ -63,8 +64,9 @@ export class PacedTlsInput extends Duplex {
   secured(secure: Socket): void {
     this.secure = secure;
     this.handshake = 'finished';
-    for (const name of ['remoteAddress', 'remotePort', 'localAddress', 'localPort'] as const)
+    for (const name of ['remoteAddress', 'remotePort', 'localAddress', 'localPort'] as const) {
       Object.defineProperty(secure, name, { value: this.socket[name], configurable: true });
+    }
   }
 
   override _read(): void {}
@@ -136,8 +138,8 @@ export class PacedTlsInput extends Duplex {
   }
 
   /**
-   * The only encrypted handshake record may be a Finished. Any other is a renegotiation, which costs as much as a handshake, or
-   * has thousands of requests for one. TLS 1.3 encrypts its handshake as application data.
+   * The only encrypted handshake record may be a Finished. Any other is a renegotiation, which costs as much as a
+   * handshake, or has thousands of requests for one. TLS 1.3 encrypts its handshake as application data.
    */
   private admitRecord(type: number | undefined, length: number): boolean {
     const { handshake } = this;

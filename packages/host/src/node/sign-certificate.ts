@@ -9,7 +9,10 @@ const ECDSA_WITH_SHA256 = '1.2.840.10045.4.3.2';
 const COMMON_NAME = '2.5.4.3';
 const DAY_MS = 24 * 3600_000;
 
-/** Returns a self-signed PEM certificate for `localhost` from an ECDSA key pair, valid from yesterday until `days` from now. */
+/**
+ * Returns a self-signed PEM certificate for `localhost` from an ECDSA key pair, valid from yesterday until `days` from
+ * now.
+ */
 export function signCertificate(privateKey: KeyObject, publicKey: KeyObject, days: number): string {
   const { X509Certificate, randomBytes, sign } = cryptoModule();
   const value = new x509.AttributeValue({ utf8String: 'localhost' });

@@ -1,8 +1,8 @@
 const BLOCK_BYTES = 16 << 10;
 
 /**
- * Copies small writes into one. Each write that waits in a socket takes about 300 B, can keep a block of Node.js's buffer pool
- * alive, and gets an error of its own when the socket is destroyed. A count of bytes shows none of that.
+ * Copies small writes into one. Each write that waits in a socket takes about 300 B, can keep a block of Node.js's
+ * buffer pool alive, and gets an error of its own when the socket is destroyed. A count of bytes shows none of that.
  */
 export class SmallWrites {
   length = 0;
@@ -16,7 +16,8 @@ export class SmallWrites {
   add(bytes: Buffer, taken?: () => void): boolean {
     if (bytes.length >= BLOCK_BYTES) return false;
     if (this.length + bytes.length > BLOCK_BYTES) this.flush();
-    this.length += bytes.copy((this.block ??= Buffer.allocUnsafeSlow(BLOCK_BYTES)), this.length);
+    this.block ??= Buffer.allocUnsafeSlow(BLOCK_BYTES);
+    this.length += bytes.copy(this.block, this.length);
     if (taken !== undefined) this.callbacks.push(taken);
     return true;
   }
@@ -31,6 +32,7 @@ export class SmallWrites {
 
   clear(): void {
     this.block = undefined;
-    this.length = this.callbacks.length = 0;
+    this.length = 0;
+    this.callbacks.length = 0;
   }
 }

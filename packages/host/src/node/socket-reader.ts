@@ -4,9 +4,9 @@ import type { Readable } from 'node:stream';
 const PADDING = Buffer.alloc(64 << 10);
 
 /**
- * Reads a socket that can be paused without reading ahead. A paused socket reads up to its high-water mark, with a Buffer for each
- * packet or TLS record: megabytes, if those have one byte. The mark cannot be set for TLS sockets or those from another process, so
- * padding fills their buffer instead.
+ * Reads a socket that can be paused without reading ahead. A paused socket reads up to its high-water mark, with a
+ * Buffer for each packet or TLS record: megabytes, if those have one byte. The mark cannot be set for TLS sockets or
+ * those from another process, so padding fills their buffer instead.
  */
 export class SocketReader {
   /** At the start of the socket's buffer. */

@@ -13,8 +13,9 @@ export function socketTls(host: HostTls | undefined, own?: () => TlsServerOption
     server() {
       const rules = host?.server() ?? DEFAULT_TLS;
       const shown = own?.();
-      if (shown === undefined)
+      if (shown === undefined) {
         return rules.certificate === undefined ? { ...rules, certificate: 'self-signed' } : rules;
+      }
       if (last?.rules !== rules || last.shown !== shown) {
         const checks = typeof rules.certificate === 'object' ? rules.certificate : {};
         last = {

@@ -53,7 +53,12 @@ it('gives a user with long tasks no more time than one with short ones', async (
 
 it('skips the turns that a task was charged for, and charges nobody outside a task', async () => {
   const { shares, work, workByTick } = setUp();
-  for (const name of 'AB') shares.run('heavy', () => (work(name, 0), shares.charge(2)));
+  for (const name of 'AB') {
+    shares.run('heavy', () => {
+      work(name, 0);
+      return shares.charge(2);
+    });
+  }
   shares.charge(5);
   for (const name of 'abcd') shares.run('light', () => work(name, 10));
   expect(await workByTick()).toEqual(['Aa', 'b', 'Bc', 'd']);
@@ -63,7 +68,10 @@ it('alternates between the tasks of a user that have more work', async () => {
   const { shares, work, workByTick } = setUp();
   for (const name of 'ab') {
     let left = 4;
-    shares.run('user', () => (work(name, 5), --left > 0));
+    shares.run('user', () => {
+      work(name, 5);
+      return --left > 0;
+    });
   }
   expect(await workByTick()).toEqual(['aa', 'bb', 'aa', 'bb']);
 });
@@ -78,6 +86,9 @@ it('does not charge a suspension of the process in full', async () => {
 it('leaves work outside the turns as much time as the turns took, if it asks for it', async () => {
   const { shares, work, workByTick } = setUp();
   for (const name of 'abc') shares.run('busy', () => work(name, 10));
-  const byTick = await workByTick(() => (work('-', 4), shares.requestTick()));
+  const byTick = await workByTick(() => {
+    work('-', 4);
+    return shares.requestTick();
+  });
   expect(byTick.join('')).toBe('a--b--c--');
 });

@@ -15,8 +15,8 @@ interface Account {
 const hasTime = ({ usedMs }: Account): boolean => usedMs < SHARE_MS;
 
 /**
- * Deficit round robin over the time of the event loop. One task runs at a time, and is measured until the microtask queue is
- * empty, so that work after an `await` counts too.
+ * Deficit round robin over the time of the event loop. One task runs at a time, and is measured until the microtask
+ * queue is empty, so that work after an `await` counts too.
  */
 export class NodeTimeShares implements TimeShares {
   private readonly accounts = new Map<TimeOwner, Account>();
@@ -38,7 +38,10 @@ export class NodeTimeShares implements TimeShares {
   run(owner: TimeOwner, task: () => boolean | void): void {
     this.scheduleRefill();
     let account = this.accounts.get(owner);
-    if (account === undefined) this.accounts.set(owner, (account = { owner, usedMs: 0, tasks: [] }));
+    if (account === undefined) {
+      account = { owner, usedMs: 0, tasks: [] };
+      this.accounts.set(owner, account);
+    }
     if (account.tasks.push(task) === 1) this.offer(account);
   }
 
@@ -60,8 +63,9 @@ export class NodeTimeShares implements TimeShares {
   }
 
   private offer(account: Account): void {
-    if (hasTime(account) && this.ready.push(account) === 1)
+    if (hasTime(account) && this.ready.push(account) === 1) {
       this.scheduler.afterMicrotasks(() => this.beginTask(this.clock.monotonicMs()));
+    }
   }
 
   private beginTask(nowMs: number): void {
@@ -95,7 +99,8 @@ export class NodeTimeShares implements TimeShares {
   private readonly refill = (): void => {
     const nowMs = this.clock.monotonicMs();
     const isDeferred = this.isTickRequested && nowMs < this.round.beganMs + 2 * this.round.busyMs;
-    this.isRefillScheduled = this.isTickRequested = false;
+    this.isRefillScheduled = false;
+    this.isTickRequested = false;
     if (isDeferred) return this.scheduleRefill();
     this.round.busyMs = 0;
     for (const [owner, account] of this.accounts) {

@@ -77,7 +77,11 @@ export class TlsAcceptor {
   /** @throws HostError NETWORK if the certificate or key is invalid, or they do not match */
   prepare(certificate: Certificate): void {
     if (this.given === certificate) return;
-    const options = certificate === 'self-signed' ? (this.own ??= selfSigned()) : certificate;
+    let options = certificate;
+    if (options === 'self-signed') {
+      this.own ??= selfSigned();
+      options = this.own;
+    }
     this.server = makeTlsServer(options, this.log, (socket) => this.ready(socket), this.policy);
     this.given = certificate;
   }

@@ -1,6 +1,9 @@
 import type { Limits } from '../limits';
 
-/** Input that has waited so long makes room for new input. Otherwise stalled connections could fill a shared owner's budget for good. */
+/**
+ * Input that has waited so long makes room for new input. Otherwise stalled connections could fill a shared owner's
+ * budget for good.
+ */
 const STALE_MS = 1000;
 
 interface Holder {
@@ -23,8 +26,9 @@ interface Charge {
 }
 
 /**
- * Limits the input of unauthenticated connections that waits for a turn. Node.js reads every socket that has data before it
- * can be paused, so backpressure sets no total. The connections of users are only paused: `maxConnections` bounds their total.
+ * Limits the input of unauthenticated connections that waits for a turn. Node.js reads every socket that has data
+ * before it can be paused, so backpressure sets no total. The connections of users are only paused: `maxConnections`
+ * bounds their total.
  */
 export class WaitingInput {
   private readonly accounts = new Map<symbol, Account>();

@@ -9,8 +9,9 @@ const STALL_MS = 200;
 /** How long a successful disk probe remains valid. */
 const PROBE_VALID_MS = 400;
 /**
- * A probe that succeeds late shows a disk that is slow, not dead. The silence may have cost this broker its role, and if
- * it is master again soon, the other replicas were no better. So the following probes get twice the time that it took.
+ * A probe that succeeds late shows a disk that is slow, not dead. The silence may have cost this broker its role, and
+ * if it is master again soon, the other replicas were no better. So the following probes get twice the time that it
+ * took.
  */
 const PATIENCE_MS = { min: PROBE_VALID_MS, max: 12_800, halfLifeMs: 600_000 };
 const CONNECT_MS = 1000;
@@ -56,8 +57,9 @@ export class WatchdogLoop {
   setHeartbeat(bytes: Buffer, addresses: readonly string[]): void {
     this.bytes = bytes;
     for (const [address, peer] of this.peers) if (!addresses.includes(address)) this.disconnect(address, peer);
-    for (const address of addresses)
+    for (const address of addresses) {
       if (!this.peers.has(address)) this.peers.set(address, new HeartbeatConnection(this.host, address));
+    }
     if (this.isHealthy()) this.sendHeartbeats();
   }
 
@@ -97,7 +99,8 @@ export class WatchdogLoop {
     if (!this.hasProbeFailed) this.excusedUntilMs = startMs + patienceMs.valueAt(startMs) - PATIENCE_MS.min;
     try {
       await this.ports.probeDisk();
-      const nowMs = (this.probedMs = this.host.clock.monotonicMs());
+      const nowMs = this.host.clock.monotonicMs();
+      this.probedMs = nowMs;
       this.hasProbeFailed = false;
       const neededMs = nowMs - startMs < PROBE_VALID_MS ? 0 : Math.min(2 * (nowMs - startMs), PATIENCE_MS.max);
       while (patienceMs.valueAt(nowMs) < neededMs) patienceMs.raise(nowMs);

@@ -27,7 +27,8 @@ export class LogFile implements DestinationStream {
 
   write(line: string): void {
     if (performance.now() < this.reopenAtMs) return this.fallback.write(line);
-    const stream = (this.stream ??= this.open());
+    this.stream ??= this.open();
+    const stream = this.stream;
     if (stream.writableLength > MAX_BUFFERED_BYTES) return this.fallback.write(line);
     stream.write(line, (error) => error && this.fallback.write(line));
   }

@@ -10,8 +10,12 @@ describe('the log rate limiter', () => {
   const note = (fields: Fields, text: string): void => void said.push(`${text} ${JSON.stringify(fields)}`);
   const log: Logger = { ...silentLog, info: note, warn: note, child: () => log };
   let end: () => void = () => {};
-  const wrap = new LogRateLimiter((_, task) => void (end = task)).wrap(log);
-  beforeEach(() => void (said.length = 0));
+  const wrap = new LogRateLimiter((_, task) => {
+    end = task;
+  }).wrap(log);
+  beforeEach(() => {
+    said.length = 0;
+  });
 
   it('suppresses repeated messages across loggers', () => {
     for (let peer = 0; peer < 1000; peer++) wrap.child({ peer }).warn({ peer }, 'a request failed');

@@ -33,7 +33,9 @@ describe('monitoring', () => {
     const [delay, port, part, health] = compose(keys, watched) as [Lifecycle, OperatorPort, Lifecycle, Lifecycle];
     const whole = new OperatorPort(host, port['monitored'], { host: '127.0.0.1', port: 0, health: true });
     const early: Lifecycle = {
-      start: async () => void (asked = await invoke(whole.port, '/readyz')),
+      start: async () => {
+        asked = await invoke(whole.port, '/readyz');
+      },
       stop: async () => {},
     };
     const stop = await startAll([delay, port, whole, part, early, health], silentLog);
@@ -72,10 +74,9 @@ describe('monitoring', () => {
     const port = new OperatorPort(host, monitored, { host: '127.0.0.1', port: 0, health: false });
     let listeners = Infinity;
     const count = (_: unknown, response: ServerResponse): void =>
-      void response.on(
-        'finish',
-        () => (listeners = response.listenerCount('close') + response.req.socket.listenerCount('close')),
-      );
+      void response.on('finish', () => {
+        listeners = response.listenerCount('close') + response.req.socket.listenerCount('close');
+      });
     port['server'].on('request', count);
     await port.start();
     try {

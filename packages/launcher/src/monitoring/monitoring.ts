@@ -102,7 +102,10 @@ export function processMetrics(host: Host): Lifecycle & { readonly metrics: read
 }
 
 const memory = ({ machine }: Host): Metric => ({
-  ...{ name: 'batonmq_resident_memory', kind: 'gauge', unit: 'bytes', help: 'resident memory of this process' },
+  name: 'batonmq_resident_memory',
+  kind: 'gauge',
+  unit: 'bytes',
+  help: 'resident memory of this process',
   read: () => machine.residentBytes(),
 });
 

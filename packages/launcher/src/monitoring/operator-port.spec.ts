@@ -90,12 +90,15 @@ it('closes a connection with many unanswered requests, and does not parse the re
 });
 
 it('lets other work run while it parses a body of small chunks', async () => {
-  let [chunks, inFirstTick] = [0, 0];
+  let chunks = 0;
+  let inFirstTick = 0;
   const now = performance.now.bind(performance);
   const clock = jest.spyOn(performance, 'now').mockImplementation(() => now() + chunks);
   port['server'].prependListener('request', (request: IncomingMessage) => {
     request.on('data', () => chunks++);
-    setImmediate(() => (inFirstTick = chunks));
+    setImmediate(() => {
+      inFirstTick = chunks;
+    });
   });
   (await open()).write(
     `GET /healthz HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n${'1\r\nx\r\n'.repeat(2000)}`,

@@ -15,8 +15,9 @@ const command = new Command('mqshutdown')
   )
   .addOption(new Option('--timeout <seconds>', 'total timeout for both waits').default(60).argParser(Number))
   .action(async (program: string, { operatorPort, timeout }: { operatorPort?: number; timeout: number }) => {
-    if (!PROGRAMS.includes(program))
+    if (!PROGRAMS.includes(program)) {
       command.error(`error: unknown program ${program}, expected ${PROGRAMS.join(', ')}`);
+    }
     const options = { operatorPort, timeoutMs: timeout * 1000 };
     process.exitCode = await shutDown(`mq${program.toLowerCase()}`, options, (line) => console.log(line));
   });

@@ -32,7 +32,9 @@ describe('mqshutdown', () => {
     writeFileSync(join(directory, name), PROGRAM);
     child = spawn(process.execPath, [join(directory, name)], { stdio: ['ignore', 'pipe', 'inherit'] });
     let said = '';
-    child.stdout?.on('data', (bytes: Buffer) => (said += bytes.toString()));
+    child.stdout?.on('data', (bytes: Buffer) => {
+      said += bytes.toString();
+    });
     await once(child.stdout!, 'data');
     const lines: string[] = [];
     const options = { operatorPort: Number.parseInt(said), timeoutMs: 60_000 };

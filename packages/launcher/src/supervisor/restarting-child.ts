@@ -125,7 +125,8 @@ export class RestartingChild implements Lifecycle {
     this.exited = exitOf(child).then((exit) => {
       const wasReady = this.isReady;
       this.isReady = false;
-      this.child = this.given = undefined;
+      this.child = undefined;
+      this.given = undefined;
       this.listening.clear();
       this.events.serving?.(false);
       given.onChildExit((port, socket) => this.events.returned(port, socket));

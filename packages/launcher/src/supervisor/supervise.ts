@@ -24,9 +24,11 @@ export function ownCommand(): ChildCommand {
 }
 
 /**
- * Makes this process the supervisor of a program that runs as its child (docs/decisions/0012-forwarding-and-supervisor.md).
+ * Makes this process the supervisor of a program that runs as its child
+ * (docs/decisions/0012-forwarding-and-supervisor.md).
  * @param command by default, that of this process
- * @returns the components to start; `isReady` is false while the child is down or starting; `network` has the child's TLS settings
+ * @returns the components to start; `isReady` is false while the child is down or starting; `network` has the child's
+ * TLS settings
  */
 export function supervise(
   supervised: SupervisedProgram,

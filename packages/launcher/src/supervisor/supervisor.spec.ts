@@ -42,7 +42,9 @@ describe('the supervisor', () => {
     });
     try {
       const { pid, ended } = await caller();
-      const again = new Promise<void>((resolve) => (back = resolve));
+      const again = new Promise<void>((resolve) => {
+        back = resolve;
+      });
       process.kill(pid, 'SIGKILL');
       expect(await ended).toMatchObject({ code: 'ECONNRESET' });
       await again;

@@ -8,7 +8,8 @@ const methods = {
 };
 
 function connected(): IpcCalls<typeof methods, object> {
-  const [here, there] = [new EventEmitter(), new EventEmitter()];
+  const here = new EventEmitter();
+  const there = new EventEmitter();
   new IpcCalls(Object.assign(there, { send: (message: object) => here.emit('message', message) }), methods);
   return new IpcCalls(Object.assign(here, { send: (message: object) => there.emit('message', message) }), {});
 }

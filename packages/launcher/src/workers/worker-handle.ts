@@ -59,7 +59,8 @@ export class WorkerHandle {
     const stopping = (): void => {
       if (this.calls === calls) this.isStopping = true;
     };
-    const calls: Calls = (this.calls = new IpcCalls<WorkerMethods, PoolMethods>(child, { ...this.pool, stopping }));
+    const calls: Calls = new IpcCalls<WorkerMethods, PoolMethods>(child, { ...this.pool, stopping });
+    this.calls = calls;
     let timer: NodeJS.Timeout | undefined;
     const poll = async (): Promise<void> => {
       const metrics = await calls.call('metrics', undefined, POLL_TIMEOUT_MS).catch(() => undefined);

@@ -20,7 +20,8 @@ export const snapshotOf = (metrics: Iterable<Metric>, labels: Labels = {}): Metr
 /** Joins the series of equally named metrics, because Prometheus rejects a scrape that describes a metric twice. */
 export function mergeSnapshots(snapshots: readonly MetricSnapshot[]): Metric[] {
   const byName = new Map<string, MetricSnapshot>();
-  for (const one of snapshots)
+  for (const one of snapshots) {
     byName.set(one.name, { ...one, series: [...(byName.get(one.name)?.series ?? []), ...one.series] });
+  }
   return [...byName.values()].map(({ series, ...descriptor }) => ({ ...descriptor, read: () => series }) as Metric);
 }

@@ -51,15 +51,21 @@ class WorkerPool implements Lifecycle {
 
   readonly metrics: readonly Metric[] = [
     {
-      ...{ name: 'batonmq_worker_up', kind: 'gauge', help: '1 if the worker process is running and responds' },
+      name: 'batonmq_worker_up',
+      kind: 'gauge',
+      help: '1 if the worker process is running and responds',
       read: () => this.perWorker(({ isUp }) => Number(isUp)),
     },
     {
-      ...{ name: 'batonmq_worker_restarts_total', kind: 'counter', help: 'restarts of the worker process' },
+      name: 'batonmq_worker_restarts_total',
+      kind: 'counter',
+      help: 'restarts of the worker process',
       read: () => this.perWorker(({ process }) => process.restarts),
     },
     {
-      ...{ name: 'batonmq_worker_connections', kind: 'gauge', help: 'open client connections of the worker process' },
+      name: 'batonmq_worker_connections',
+      kind: 'gauge',
+      help: 'open client connections of the worker process',
       read: () => this.perWorker(({ process }) => process.connections),
     },
   ];

@@ -51,7 +51,9 @@ class Worker {
   private readonly calls = new IpcCalls<PoolMethods, WorkerMethods>(process, this.methods);
 
   readonly siblings: Siblings<unknown, unknown> = {
-    serve: (handler) => void (this.methods.fromSibling = handler),
+    serve: (handler) => {
+      this.methods.fromSibling = handler;
+    },
     invoke: (request) => this.calls.call('toSiblings', request, SLOW_CALL_MS),
   };
 
@@ -82,7 +84,9 @@ let current: Worker | undefined;
 /** Undefined unless a worker pool has started this process. */
 export function currentWorker(): Worker | undefined {
   const index = process.env[WORKER_INDEX];
-  return index === undefined || !isSupervised() ? undefined : (current ??= new Worker(index));
+  if (index === undefined || !isSupervised()) return undefined;
+  current ??= new Worker(index);
+  return current;
 }
 
 /** The other workers of this program; undefined if it runs as a single process. */

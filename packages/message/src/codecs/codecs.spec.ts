@@ -6,7 +6,8 @@ import { decompressZstd } from './zstd';
 
 const MAX_BYTES = 1024 * 1024;
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(' ', ''), 'hex');
-const [LZ4, ZSTD] = ['04224d18 604000', '28b52ffd 00'];
+const LZ4 = '04224d18 604000';
+const ZSTD = '28b52ffd 00';
 /** A ZSTD block with 32,512 matches of 3 bytes. */
 const SHORT_MATCHES = '4c0000 00 ff0000 54 000000 01';
 

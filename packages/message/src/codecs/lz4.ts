@@ -4,7 +4,10 @@ import { Output } from './output';
 
 const MAGIC = 0x184d2204;
 /** Bits of the frame descriptor's first byte. */
-const [BLOCK_CHECKSUM, CONTENT_SIZE, CONTENT_CHECKSUM, DICTIONARY] = [0x10, 0x08, 0x04, 0x01];
+const BLOCK_CHECKSUM = 0x10;
+const CONTENT_SIZE = 0x08;
+const CONTENT_CHECKSUM = 0x04;
+const DICTIONARY = 0x01;
 const UNCOMPRESSED = 2 ** 31;
 const MIN_MATCH = 4;
 
@@ -15,7 +18,8 @@ const MIN_MATCH = 4;
  * @source LZ4 Frame Format Description 1.6, LZ4 Block Format Description
  */
 export function* decompressLz4(bytes: Buffer, maxBytes: number): Steps<Buffer> {
-  const [input, output] = [new Input(bytes), new Output(maxBytes)];
+  const input = new Input(bytes);
+  const output = new Output(maxBytes);
   yield* input.eachFrame(MAGIC, () => readFrame(input, output));
   return output.bytes;
 }

@@ -95,7 +95,8 @@ export function readFseTable(input: Input, maxAccuracy: number, symbolCount: num
     // The values 0 to left + 1 are possible; the smallest take one bit less.
     const bits = highestBit(left + 1) + 1;
     const shortValues = (1 << bits) - 2 - left;
-    const [short, long] = [bitsAt(rest, at, bits - 1), bitsAt(rest, at, bits)];
+    const short = bitsAt(rest, at, bits - 1);
+    const long = bitsAt(rest, at, bits);
     const count = (short < shortValues || short === long ? short : long - shortValues) - 1;
     at += short < shortValues ? bits - 1 : bits;
     counts.push(count);
@@ -126,8 +127,11 @@ export class HuffmanTable {
     weights.push(highestBit(missing) + 1);
     this.codes = new Uint16Array(1 << this.maxBits);
     for (let weight = 1, at = 0; weight <= this.maxBits; weight += 1) {
-      for (let symbol = weights.indexOf(weight); symbol >= 0; symbol = weights.indexOf(weight, symbol + 1))
-        this.codes.fill(((this.maxBits + 1 - weight) << 8) | symbol, at, (at += 1 << (weight - 1)));
+      for (let symbol = weights.indexOf(weight); symbol >= 0; symbol = weights.indexOf(weight, symbol + 1)) {
+        const end = at + (1 << (weight - 1));
+        this.codes.fill(((this.maxBits + 1 - weight) << 8) | symbol, at, end);
+        at = end;
+      }
     }
   }
 
@@ -154,7 +158,8 @@ function readWeights(input: Input): number[] {
   const bits = new BackwardBits(compressed.rest);
   const weights: number[] = [];
   // Two states take turns until the stream is overrun.
-  let [state, other] = [bits.read(table.accuracy), bits.read(table.accuracy)];
+  let state = bits.read(table.accuracy);
+  let other = bits.read(table.accuracy);
   do {
     ensure(weights.length < MAX_WEIGHTS - 1, 'fewer Huffman weights');
     weights.push(table.symbol(state));

@@ -5,9 +5,14 @@ import { BackwardBits, FseTable, HuffmanTable, readFseTable } from './zstd-entro
 
 const MAGIC = 0xfd2fb528;
 /** Bits of the frame header descriptor. */
-const [SINGLE_SEGMENT, RESERVED, CHECKSUM, DICTIONARY] = [0x20, 0x08, 0x04, 0x03];
+const SINGLE_SEGMENT = 0x20;
+const RESERVED = 0x08;
+const CHECKSUM = 0x04;
+const DICTIONARY = 0x03;
 /** Types of blocks and of literals. */
-const [RAW, RLE, COMPRESSED] = [0, 1, 2];
+const RAW = 0;
+const RLE = 1;
+const COMPRESSED = 2;
 const PREDEFINED = 0;
 const MAX_BLOCK_BYTES = 128 * 1024;
 
@@ -79,10 +84,12 @@ const OFFSET = new Field(8, [...times(6, 1), 2, 2, 2, ...times(15, 1), ...times(
  * Decompresses ZSTD frames, one block per step, in time proportional to the input and output.
  * Checksums are not verified: a record has its own.
  * @throws BatonError CORRUPT, TOO_LARGE
- * @source RFC 8878. The JavaScript and WebAssembly libraries either do the work that the input announces, or report no errors.
+ * @source RFC 8878. The JavaScript and WebAssembly libraries either do the work that the input announces, or report no
+ * errors.
  */
 export function* decompressZstd(bytes: Buffer, maxBytes: number): Steps<Buffer> {
-  const [input, output] = [new Input(bytes), new Output(maxBytes)];
+  const input = new Input(bytes);
+  const output = new Output(maxBytes);
   let compressedBlocks = 0;
   let sequences = 0;
   yield* input.eachFrame(MAGIC, function* () {
@@ -94,12 +101,15 @@ export function* decompressZstd(bytes: Buffer, maxBytes: number): Steps<Buffer> 
     const decoder = new BlockDecoder(output);
     for (let isLast = false; !isLast;) {
       const header = input.uint(3);
-      const [type, size] = [(header >> 1) & 3, header >> 3];
+      const type = (header >> 1) & 3;
+      const size = header >> 3;
       isLast = (header & 1) === 1;
       ensure(type <= COMPRESSED && size <= MAX_BLOCK_BYTES, 'a block');
-      if (type === RAW) output.append(input.take(size));
-      else if (type === RLE) output.fill(input.byte(), size);
-      else {
+      if (type === RAW) {
+        output.append(input.take(size));
+      } else if (type === RLE) {
+        output.fill(input.byte(), size);
+      } else {
         ensure(++compressedBlocks <= FREE_BLOCKS + output.length / MIN_BYTES_PER_BLOCK, 'larger blocks');
         sequences += decoder.decode(new Input(input.take(size)));
         ensure(sequences <= FREE_SEQUENCES + bytes.length * MAX_SEQUENCES_PER_BYTE, 'fewer sequences');
@@ -132,7 +142,8 @@ class BlockDecoder {
   /** Section 3.1.1.3.1. */
   private readLiterals(input: Input): Buffer {
     const first = input.byte();
-    const [type, format] = [first & 3, (first >> 2) & 3];
+    const type = first & 3;
+    const format = (first >> 2) & 3;
     if (type === RAW || type === RLE) {
       const count = format & 1 ? (first >> 4) + input.uint(format === 1 ? 1 : 2) * 16 : first >> 3;
       ensure(count <= MAX_BLOCK_BYTES, 'fewer literals');
@@ -140,7 +151,8 @@ class BlockDecoder {
     }
     // Two sizes of 10, 14 or 18 bits each.
     const moreBytes = Math.max(2, format + 1);
-    const [sizes, range] = [(first >> 4) + input.uint(moreBytes) * 16, 2 ** (4 * moreBytes + 2)];
+    const sizes = (first >> 4) + input.uint(moreBytes) * 16;
+    const range = 2 ** (4 * moreBytes + 2);
     ensure(sizes % range <= MAX_BLOCK_BYTES, 'fewer literals');
     const literals = Buffer.alloc(sizes % range);
     const section = new Input(input.take(Math.floor(sizes / range)));
@@ -149,8 +161,9 @@ class BlockDecoder {
     const lengths = format === 0 ? [] : [section.uint(2), section.uint(2), section.uint(2)];
     const streams = [...lengths.map((length) => section.take(length)), section.rest];
     const share = Math.ceil(literals.length / streams.length);
-    for (const [index, stream] of streams.entries())
+    for (const [index, stream] of streams.entries()) {
       this.huffman.decode(stream, literals.subarray(index * share, (index + 1) * share));
+    }
     return literals;
   }
 

@@ -24,8 +24,12 @@ export class PropertyOffsets {
 
   /** Scans `[start, end)` once, with the same rules as `decodeProperties`. Never throws. */
   scan(bytes: Buffer, start: number, end: number): void {
-    this.tagsStart = this.keysStart = this.uniqueKeyStart = this.delayStart = 0;
-    this.lmqNamesStart = this.lmqOffsetsStart = 0;
+    this.tagsStart = 0;
+    this.keysStart = 0;
+    this.uniqueKeyStart = 0;
+    this.delayStart = 0;
+    this.lmqNamesStart = 0;
+    this.lmqOffsetsStart = 0;
     for (let at = start; at < end;) {
       const name = at;
       while (at < end && bytes[at] !== NAME_END && bytes[at] !== PAIR_END) at++;

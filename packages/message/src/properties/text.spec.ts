@@ -45,7 +45,10 @@ it('appends, closing an unfinished pair first', () => {
 
 it('returns values that do not keep a long text in memory', () => {
   setFlagsFromString('--expose-gc');
-  const heapBytes = (): number => (runInNewContext('gc()'), process.memoryUsage().heapUsed);
+  const heapBytes = (): number => {
+    runInNewContext('gc()');
+    return process.memoryUsage().heapUsed;
+  };
   const before = heapBytes();
   const values = Array.from({ length: 1000 }, (_, n) => {
     const text = pair('ID', `a rather long id ${n}`) + pair('PADDING', 'x'.repeat(30_000));

@@ -67,7 +67,8 @@ export function isPropertyValue(text: string): boolean {
 export function withoutProperty(properties: string, name: string): string {
   if (startOf(properties, name) < 0) return properties;
   const key = name + NAME_END;
-  let [kept, from] = ['', 0];
+  let kept = '';
+  let from = 0;
   for (let start = 0, end: number; start < properties.length; start = end) {
     end = properties.indexOf(PAIR_END, start) + 1 || properties.length;
     if (!properties.startsWith(key, start)) continue;

@@ -39,7 +39,8 @@ export class RecordEncoder {
 
   /**
    * @param storeHost the result of `hostBytes`
-   * @param crc if given, a record whose properties look like a torn write or end like a CRC gets its CRC as the last property
+   * @param crc if given, a record whose properties look like a torn write or end like a CRC gets its CRC as the last
+   * property
    * @param isCrcForAll every record does (`enabledAppendPropCRC`)
    */
   constructor(

@@ -19,8 +19,9 @@ export const PROPERTY_CRC_BYTES = NAME.length + DIGITS + 1;
 /** Writes the CRC property at `at`. @param crc CRC-32 of the record up to `at`; the low 31 bits are stored */
 export function writePropertyCrc(target: Buffer, at: number, crc: number): void {
   let position = at + NAME.copy(target, at);
-  for (let i = 0, left = crc & 0x7fff_ffff; i < DIGITS; i++, left = Math.floor(left / 10))
+  for (let i = 0, left = crc & 0x7fff_ffff; i < DIGITS; i++, left = Math.floor(left / 10)) {
     target[position++] = ZERO + (left % 10);
+  }
   target[position] = PAIR_END;
 }
 
@@ -39,7 +40,9 @@ export function propertyCrcBefore(bytes: Buffer, end: number): number | undefine
 
 const ZERO_RUN = Buffer.alloc(8);
 
-/** Whether encoded properties have the zeros that a partial write or a lost sector leaves. Clients can send them too. */
+/**
+ * Whether encoded properties have the zeros that a partial write or a lost sector leaves. Clients can send them too.
+ */
 export function looksUnwritten(bytes: Buffer, start = 0, end = bytes.length): boolean {
   return (end > start && bytes[end - 1] === 0) || includesBytes(bytes, start, end, ZERO_RUN);
 }

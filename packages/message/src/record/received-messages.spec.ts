@@ -33,17 +33,25 @@ function record(given: Given = {}): Buffer {
   const magic = int((given.magic ?? (isV2 ? 0xdaa320ab : 0xdaa320a7)) | 0);
   const sysFlag = (bornHostBytes === 16 ? 0x10 : 0) | (storeHostBytes === 16 ? 0x20 : 0);
   const rest = Buffer.concat([
-    ...[magic, int(1), int(3), int(9), long(2 ** 40 + 1), long(2 ** 41 + 2), int(sysFlag), long(1700000000000)],
-    ...[
-      Buffer.alloc(bornHostBytes),
-      int(1),
-      long(1700000000001),
-      Buffer.alloc(storeHostBytes),
-      int(2),
-      int(4),
-      long(0),
-    ],
-    ...[int(Buffer.byteLength(body)), Buffer.from(body), sized(topic, isV2 ? 2 : 1), sized(properties, 2)],
+    magic,
+    int(1),
+    int(3),
+    int(9),
+    long(2 ** 40 + 1),
+    long(2 ** 41 + 2),
+    int(sysFlag),
+    long(1700000000000),
+    Buffer.alloc(bornHostBytes),
+    int(1),
+    long(1700000000001),
+    Buffer.alloc(storeHostBytes),
+    int(2),
+    int(4),
+    long(0),
+    int(Buffer.byteLength(body)),
+    Buffer.from(body),
+    sized(topic, isV2 ? 2 : 1),
+    sized(properties, 2),
   ]);
   return Buffer.concat([int(rest.length + 4), rest]);
 }

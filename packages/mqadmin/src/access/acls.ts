@@ -127,8 +127,9 @@ export const copyAcl = subcommand({
     const acls = (await admin.access.acls(from)).filter(({ subject: name }) => wanted?.includes(name) ?? true);
     if (acls.length === 0) throw new ClientError('NOT_FOUND', `${from} has no ACLs for these subjects`);
     const there = new Set((await admin.access.acls(to)).map((acl) => acl.subject));
-    for (const acl of acls)
+    for (const acl of acls) {
       await (there.has(acl.subject) ? admin.access.updateAcl(to, acl) : admin.access.createAcl(to, acl));
+    }
     const lines = acls.map((acl) => `copy acl of ${acl.subject} from ${from} to ${to} success.`);
     return { json: acls.map((acl) => acl.subject), lines };
   },

@@ -20,8 +20,9 @@ export const updateQuota = subcommand({
   },
   async run({ admin }, { username: name, sentMessages, sentBytes, readBytes, changes, ...where }) {
     const rates = { sentMessages, sentBytes, readBytes, changes };
-    if (Object.values(rates).every((value) => value === undefined))
+    if (Object.values(rates).every((value) => value === undefined)) {
       throw new ClientError('BAD_OPTION', 'one of --sentMessages, --sentBytes, --readBytes and --changes is needed');
+    }
     return forEachBroker(
       await admin.brokers.masters(brokerSelectorOf(where)),
       ({ address }) => admin.access.updateQuota(address, { username: name, ...rates }),

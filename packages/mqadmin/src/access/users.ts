@@ -39,8 +39,9 @@ export const updateUser = subcommand({
     userStatus: text('-s, --userStatus <enable|disable>', 'enable or disable the user'),
   },
   async run({ admin }, { username: name, password, userType: type, userStatus, ...where }) {
-    if (password === undefined && type === undefined && userStatus === undefined)
+    if (password === undefined && type === undefined && userStatus === undefined) {
       throw new ClientError('BAD_OPTION', 'one of --password, --userType and --userStatus is needed');
+    }
     return forEachBroker(
       await admin.brokers.find(brokerSelectorOf(where)),
       ({ address }) => admin.access.updateUser(address, { username: name, password, userType: type, userStatus }),
@@ -90,8 +91,9 @@ export const copyUser = subcommand({
     const users = (await admin.access.users(from)).filter(({ username: name }) => wanted?.includes(name) ?? true);
     if (users.length === 0) throw new ClientError('NOT_FOUND', `${from} has none of these users`);
     const there = new Set((await admin.access.users(to)).map((user) => user.username));
-    for (const user of users)
+    for (const user of users) {
       await (there.has(user.username) ? admin.access.updateUser(to, user) : admin.access.createUser(to, user));
+    }
     const lines = users.map((user) => `copy user of ${user.username} from ${from} to ${to} success.`);
     return { json: users.map((user) => user.username), lines };
   },

@@ -58,8 +58,9 @@ export const updateBrokerConfig = subcommand({
       locations,
       async ({ address }) => {
         // RocketMQ brokers report success for unknown keys.
-        if (!(await admin.brokers.config(address)).has(key))
+        if (!(await admin.brokers.config(address)).has(key)) {
           throw new ClientError('NOT_FOUND', `the broker ${address} has no key ${key}`);
+        }
         return admin.brokers.updateConfig(address, key, value);
       },
       (address) => `update broker config success, ${address}`,

@@ -36,8 +36,9 @@ export const giveUpDamage = subcommand({
     const { offset, topic, queueId } = flags;
     const queue = topic === undefined || queueId === undefined ? undefined : { topic, queueId };
     const what = offset ?? queue;
-    if (what === undefined || (offset !== undefined && (topic ?? queueId) !== undefined))
+    if (what === undefined || (offset !== undefined && (topic ?? queueId) !== undefined)) {
       throw new ClientError('BAD_OPTION', 'either -o, --offset, or both -t, --topic and -q, --queue are needed');
+    }
     const [place, kept] =
       queue === undefined
         ? [`at commit log offset ${offset}`, 'cut-tail/damaged/']

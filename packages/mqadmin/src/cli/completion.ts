@@ -43,9 +43,11 @@ export function complete(words: readonly string[], { out }: Streams): number {
   const current = words.at(-1) ?? '';
   const entry = allEntries().find((one) => one.name === name);
   let offers: string[];
-  if (rest.length === 0) offers = [...allEntries().map((one) => one.name), 'help', 'completion'];
-  else if (entry === undefined) offers = [];
-  else {
+  if (rest.length === 0) {
+    offers = [...allEntries().map((one) => one.name), 'help', 'completion'];
+  } else if (entry === undefined) {
+    offers = [];
+  } else {
     const { flags, destructive } = entry.load();
     const own = Object.values(flags).flatMap(({ definition }) => /--[\w-]+/.exec(definition)?.[0] ?? []);
     offers = [...own, ...COMMON, ...(destructive === true ? ['--dry-run', '--yes'] : [])].filter(

@@ -28,8 +28,9 @@ const UNREACHABLE_CODES = new Set([
 
 export function exitCodeOf(error: unknown): number {
   const code = codeOf(error);
-  if (code === 'PARTLY_DONE')
+  if (code === 'PARTLY_DONE') {
     return exitCodeOf((error as Error).cause) === ExitCode.UNREACHABLE ? ExitCode.UNREACHABLE : ExitCode.FAILED;
+  }
   if (code === 'BAD_OPTION' || code === 'BAD_ADDRESS') return ExitCode.USAGE;
   if (code === 'CANCELLED') return ExitCode.CANCELLED;
   if (code !== undefined && UNREACHABLE_CODES.has(code)) return ExitCode.UNREACHABLE;

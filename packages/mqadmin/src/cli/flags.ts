@@ -125,7 +125,8 @@ export function brokerSelectorOf({
   address: string | undefined;
   cluster: string | undefined;
 } {
-  if (brokerAddr === undefined && clusterName === undefined)
+  if (brokerAddr === undefined && clusterName === undefined) {
     throw new ClientError('BAD_OPTION', 'either -b, --brokerAddr or -c, --clusterName is needed');
+  }
   return { address: brokerAddr, cluster: clusterName };
 }

@@ -92,10 +92,11 @@ function print({ json, lines }: View, asJson: boolean, isRepeated: boolean, { ou
 
 /** JSON replacer that writes Maps as objects and Buffers as UTF-8 text. */
 const plain = (_key: string, value: unknown): unknown => {
-  if (value instanceof Map)
+  if (value instanceof Map) {
     return Object.fromEntries(
       [...value].map(([key, item]) => [typeof key === 'object' ? JSON.stringify(key) : key, item]),
     );
+  }
   const buffer = value as { type?: unknown; data?: unknown } | null;
   return buffer !== null && typeof buffer === 'object' && buffer.type === 'Buffer' && Array.isArray(buffer.data)
     ? Buffer.from(buffer.data as number[]).toString('utf8')
@@ -163,12 +164,16 @@ function parserOf(name: string, description: string, command: Subcommand, stream
 const takesArguments = ({ flags }: Subcommand): boolean =>
   Object.values(flags).some(({ definition }) => isPositional(definition));
 
-/** RocketMQ's tool ignores words that belong to no option, and published scripts contain some. @throws CommanderError */
+/**
+ * RocketMQ's tool ignores words that belong to no option, and published scripts contain some.
+ * @throws CommanderError
+ */
 function ignoreStrayWords(program: Command, streams: Streams): void {
   for (const word of program.args) {
     // Ignoring the last word of `--unclean false` would do the opposite of what was asked.
-    if (word.toLowerCase() === 'false')
+    if (word.toLowerCase() === 'false') {
       program.error('error: "false" belongs to no option; to turn a switch off, leave it out');
+    }
     streams.error(`mqadmin: the argument ${word} is ignored\n`);
   }
 }

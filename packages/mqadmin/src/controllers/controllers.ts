@@ -53,8 +53,9 @@ export const updateControllerConfig = subcommand({
     const remarks = new Set<string>();
     const servers = addresses.map((address) => ({ address }));
     await changeEach(servers, async ({ address }) => {
-      if (!(await admin.controllers.config(address)).has(key))
+      if (!(await admin.controllers.config(address)).has(key)) {
         throw new ClientError('NOT_FOUND', `the controller ${address} has no key ${key}`);
+      }
       const remark = await admin.controllers.updateConfig(address, key, value);
       if (remark !== undefined) remarks.add(remark);
     });

@@ -16,8 +16,9 @@ async function namesOf(
   cluster: string | undefined,
 ): Promise<string[]> {
   if (brokerName !== undefined) return [brokerName];
-  if (cluster === undefined)
+  if (cluster === undefined) {
     throw new ClientError('BAD_OPTION', 'either -b, --brokerName or -c, --clusterName is needed');
+  }
   const names = await admin.controllers.groupNames(cluster);
   if (names.length === 0) throw new ClientError('NOT_FOUND', `the cluster ${cluster} has no replica group`);
   return names;
@@ -53,8 +54,9 @@ export const getSyncStateSet = subcommand({
     const names = await namesOf(context, brokerName, cluster);
     const groups = await context.admin.controllers.groups(names);
     const unknown = names.filter((name) => !groups.has(name));
-    if (groups.size === 0)
+    if (groups.size === 0) {
       throw new ClientError('NOT_FOUND', `the controller does not know the broker name ${unknown.join(', ')}`);
+    }
     return {
       json: Object.fromEntries(groups),
       lines: [...groups].flatMap(([name, group]) => groupLines(name, group)),
@@ -78,8 +80,9 @@ export const electMaster = subcommand({
   },
   async run({ admin, confirmAction }, { brokerId, brokerName, cluster, unclean, preview }) {
     if (preview) return previewOf(admin, brokerName);
-    if (brokerId === undefined || cluster === undefined)
+    if (brokerId === undefined || cluster === undefined) {
       throw new ClientError('BAD_OPTION', '-b, --brokerId and -c, --clusterName are required, except with --preview');
+    }
     const before = await admin.replicaGroup(brokerName);
     const what = `make replica ${brokerId} master of ${brokerName} in place of ${before?.masterBrokerId ?? '(none)'}`;
     // New controllers can adopt a group with this election, but have nothing to preview.
@@ -121,8 +124,9 @@ export const cleanBrokerMetadata = subcommand({
   async run({ admin, confirmAction }, { brokerName, ids, cluster, includeAlive }) {
     const list = (ids ?? '').split(';').filter(Boolean).map(Number);
     const odd = list.find((id) => !Number.isSafeInteger(id) || id < 1);
-    if (odd !== undefined)
+    if (odd !== undefined) {
       throw new ClientError('BAD_OPTION', `--brokerControllerIdsToClean: ids joined with ";", not ${ids}`);
+    }
     const who = list.length === 0 ? 'all replicas' : `replicas ${list.join(', ')}`;
     await confirmAction(`remove ${who} of ${brokerName} from the controller metadata`);
     await admin.controllers.clean(cluster, brokerName, list, includeAlive);

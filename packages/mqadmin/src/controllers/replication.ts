@@ -13,8 +13,9 @@ export const haStatus = subcommand({
     interval,
   },
   async run({ admin }, { cluster, broker }): Promise<View> {
-    if (cluster === undefined && broker === undefined)
+    if (cluster === undefined && broker === undefined) {
       throw new ClientError('BAD_OPTION', 'either -b, --brokerAddr or -c, --clusterName is needed');
+    }
     const locations = await admin.brokers.masters({ address: broker, cluster });
     const all = await Promise.all(
       locations.map(async ({ address }) => ({ address, status: await admin.brokers.haStatus(address) })),
@@ -63,8 +64,9 @@ export const getBrokerEpoch = subcommand({
     interval,
   },
   async run({ admin }, { cluster, brokerName }): Promise<View> {
-    if (cluster === undefined && brokerName === undefined)
+    if (cluster === undefined && brokerName === undefined) {
       throw new ClientError('BAD_OPTION', 'either -b, --brokerName or -c, --clusterName is needed');
+    }
     const locations = await admin.brokers.find({ cluster, brokerName });
     const all = await Promise.all(
       locations.map(async ({ address }) => ({ address, ...(await admin.brokers.epochs(address)) })),

@@ -15,11 +15,13 @@ export const switchMasters = subcommand({
   },
   async run({ admin, confirmAction, printNote }, { machine, zone, spread }) {
     const { switches, obstacles } = await admin.planSwitches(goalOf(machine, zone, spread));
-    for (const { brokerName, from, to } of switches)
-      if (from.priority < to.priority)
+    for (const { brokerName, from, to } of switches) {
+      if (from.priority < to.priority) {
         printNote(
           `${brokerName} returns to ${from.address} after 30 s, by brokerElectionPriority: stop it before then`,
         );
+      }
+    }
     for (const obstacle of obstacles) printNote(obstacle);
     try {
       if (switches.length > 0) await confirmAction(...switches.map((one) => `switch ${describe(one)}`));

@@ -27,8 +27,9 @@ export const exportMetadata = subcommand({
     special: flag('-s, --specialTopic', 'with retry and dead letter topics'),
   },
   async run({ admin }, { cluster, broker, folder: path, onlyTopics, onlyGroups, special }) {
-    if (cluster === undefined && broker === undefined)
+    if (cluster === undefined && broker === undefined) {
       throw new ClientError('BAD_OPTION', 'either -b, --brokerAddr or -c, --clusterName is needed');
+    }
     const options = { withTopics: !onlyGroups, withGroups: !onlyTopics, withSpecialTopics: special };
     const json = await admin.exportMetadata({ address: broker, cluster }, options);
     return exported(json, path, 'metadata.json');

@@ -35,11 +35,13 @@ export const exportTruncatedMessages = subcommand({
           if (topic !== undefined && !isOf(topic, message)) continue;
           if (missing && (await isThere(admin, message))) continue;
           count++;
-          if (out !== undefined) writeSync(out, `${JSON.stringify(messageJson(message))}\n`);
-          else if (printed.push(messageJson(message)) > MAX_PRINTED)
+          if (out !== undefined) {
+            writeSync(out, `${JSON.stringify(messageJson(message))}\n`);
+          } else if (printed.push(messageJson(message)) > MAX_PRINTED) {
             throw new ClientError('BAD_OPTION', `more than ${MAX_PRINTED} messages`, {
               hint: 'write them to a file: -f',
             });
+          }
         }
       }
     } finally {

@@ -49,8 +49,9 @@ export const producerConnection = subcommand({
   },
   async run({ admin }, { group }) {
     const producers = await admin.groups.producers(group);
-    if (producers.length === 0)
+    if (producers.length === 0) {
       throw new ClientError('NOT_FOUND', `no member of the producer group ${group} is online`);
+    }
     return table(producers, clientColumns);
   },
 });

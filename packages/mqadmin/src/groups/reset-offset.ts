@@ -48,8 +48,9 @@ export const resetOffsetByTime = subcommand({
     cluster: text('-c, --cluster <name>', 'only the brokers of this cluster'),
   },
   async run(context, { group, topic, timestamp, broker, queueId, offset, cluster: name }) {
-    if (queueId === undefined)
+    if (queueId === undefined) {
       return resetAll(context, { cluster: name, address: broker }, group, topic, timestamp < 0 ? 'end' : timestamp);
+    }
     if (broker === undefined) throw new ClientError('BAD_OPTION', '-q, --queue needs -b, --broker');
     const [location] = await context.admin.topics.masters(topic, { address: broker });
     const queue = { topic, brokerName: location?.brokerName ?? '', queueId };

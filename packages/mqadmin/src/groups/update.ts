@@ -131,8 +131,9 @@ export const deleteSubGroup = subcommand({
     const which = brokerSelectorOf(where);
     const masters = await admin.brokers.masters(which);
     const there: string[] = [];
-    for (const { address } of masters)
+    for (const { address } of masters) {
       if ((await admin.groups.configs(address)).some(({ groupName }) => groupName === group)) there.push(address);
+    }
     if (there.length === 0) throw new ClientError('NOT_FOUND', `none of these brokers has the group ${group}`);
     const offsets = removeOffset ? ', with its offsets' : '';
     await confirmAction(

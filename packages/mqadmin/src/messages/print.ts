@@ -25,10 +25,11 @@ async function collect(
   const from = begin === undefined ? minOffset : await admin.messages.offsetAt(queue, begin);
   const to = end === undefined ? maxOffset : Math.min(maxOffset, await admin.messages.offsetAt(queue, end + 1));
   for await (const message of admin.messages.read(queue, from, to, tags)) {
-    if (into.length >= MAX_MESSAGES)
+    if (into.length >= MAX_MESSAGES) {
       throw new ClientError('BAD_OPTION', `more than ${MAX_MESSAGES} messages`, {
         hint: 'narrow it with -b, -e or -s',
       });
+    }
     into.push(message);
   }
 }
@@ -53,8 +54,9 @@ export const printMsg = subcommand({
     const messages: Delivery[] = [];
     const queues = await context.admin.messages.queues(parent ?? topic);
     // An LMQ has one queue on each broker.
-    for (const queue of queues.filter(({ queueId }) => parent === undefined || queueId === 0))
+    for (const queue of queues.filter(({ queueId }) => parent === undefined || queueId === 0)) {
       await collect(context, { ...queue, topic, routeTopic: parent }, range, messages);
+    }
     return print(messages, charset, withBody);
   },
 });
@@ -98,8 +100,9 @@ export const consumeMessage = subcommand({
         (brokerName === undefined || queue.brokerName === brokerName) &&
         (queueId === undefined || queue.queueId === queueId),
     );
-    if (queues.length === 0)
+    if (queues.length === 0) {
       throw new ClientError('NOT_FOUND', `${topic} has no queue ${brokerName ?? ''}/${queueId ?? '*'}`);
+    }
     const messages: Delivery[] = [];
     for (const queue of queues) {
       const from = offset ?? (begin === undefined ? queue.minOffset : await admin.messages.offsetAt(queue, begin));

@@ -30,13 +30,15 @@ async function redeliver(
 async function resend({ admin }: Context, messages: readonly Delivery[], name: string): Promise<View> {
   // An offset id can name any message, and a retry or dead letter names its original topic.
   const foreign = messages.find((message) => message.topic !== name);
-  if (foreign !== undefined)
+  if (foreign !== undefined) {
     throw new ClientError('BAD_OPTION', `${foreign.messageId} was sent to ${foreign.topic}, not to ${name}`, {
       hint: 'name that topic; for dead letters, use redriveDeadLetters',
     });
+  }
   const copies = [];
-  for (const message of messages)
+  for (const message of messages) {
     copies.push({ ...(await admin.messages.resend(message, name)), messageId: message.messageId });
+  }
   return table(copies, {
     '#Broker Name': ({ brokerName }) => brokerName,
     '#QID': ({ queueId }) => queueId,
@@ -142,10 +144,11 @@ export const queryMsgTraceById = subcommand({
   },
   async run({ admin }, { id, traceTopic, begin, end, max }) {
     const traces = await admin.messages.traces(id, { traceTopic, max, ...between(begin, end) });
-    if (traces.length === 0)
+    if (traces.length === 0) {
       throw new ClientError('NOT_FOUND', `there is no trace of ${id}`, {
         hint: 'tracing must be enabled in the clients',
       });
+    }
     return table(traces, {
       '#Type': ({ type }) => type,
       '#Group': ({ group }) => group,

@@ -7,8 +7,9 @@ const isText = (body: Buffer): boolean => Buffer.from(body.toString('utf8'), 'ut
 export function bodyText(body: Buffer, format?: string): string {
   const wanted = format?.toLowerCase() ?? (isText(body) ? 'utf-8' : 'hex');
   if (wanted === 'utf-8' || wanted === 'utf8') return body.toString('utf8');
-  if (wanted === 'hex' || wanted === 'base64' || wanted === 'latin1' || wanted === 'ascii')
+  if (wanted === 'hex' || wanted === 'base64' || wanted === 'latin1' || wanted === 'ascii') {
     return body.toString(wanted);
+  }
   return new TextDecoder(wanted).decode(body);
 }
 

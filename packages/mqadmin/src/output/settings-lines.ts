@@ -1,9 +1,21 @@
 import type { GroupConfig, TopicConfig } from '@batonmq/admin';
 
 const GROUP_FIELDS = [
-  ...['groupName', 'consumeEnable', 'consumeFromMinEnable', 'consumeBroadcastEnable', 'consumeMessageOrderly'],
-  ...['retryQueueNums', 'retryMaxTimes', 'groupRetryPolicy', 'brokerId', 'whichBrokerWhenConsumeSlowly'],
-  ...['notifyConsumerIdsChangedEnable', 'groupSysFlag', 'consumeTimeoutMinute', 'subscriptionDataSet', 'attributes'],
+  'groupName',
+  'consumeEnable',
+  'consumeFromMinEnable',
+  'consumeBroadcastEnable',
+  'consumeMessageOrderly',
+  'retryQueueNums',
+  'retryMaxTimes',
+  'groupRetryPolicy',
+  'brokerId',
+  'whichBrokerWhenConsumeSlowly',
+  'notifyConsumerIdsChangedEnable',
+  'groupSysFlag',
+  'consumeTimeoutMinute',
+  'subscriptionDataSet',
+  'attributes',
 ];
 const TOPIC_FIELDS = [
   'topicName',

@@ -15,8 +15,14 @@ describe('a table', () => {
 
   it('has a line for each cell where a row would take more than two', () => {
     expect(alignedLines(header, rows, 13)).toEqual([
-      ...['#Broker Name  broker-a', '#QID          0', '#Offset       1234', ''],
-      ...['#Broker Name  broker-b', '#QID          10', '#Offset       -', ''],
+      '#Broker Name  broker-a',
+      '#QID          0',
+      '#Offset       1234',
+      '',
+      '#Broker Name  broker-b',
+      '#QID          10',
+      '#Offset       -',
+      '',
     ]);
   });
 

@@ -43,8 +43,9 @@ async function namesOf(admin: Admin, which: { brokers: string | undefined; clust
     which.brokers === undefined
       ? split(which.clusters ?? '').flatMap((name) => clusters.get(name) ?? [])
       : split(which.brokers);
-  if (which.brokers === undefined && which.clusters === undefined)
+  if (which.brokers === undefined && which.clusters === undefined) {
     throw new ClientError('BAD_OPTION', 'either -b, --brokers or -c, --clusters is needed');
+  }
   const unknown = names.find((name) => !brokers.has(name));
   if (names.length > 0 && unknown === undefined) return names;
   const there = `there are ${[...clusters].map(([name, all]) => `${name} with ${all.join(', ')}`).join('; ')}`;

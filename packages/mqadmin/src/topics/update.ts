@@ -88,11 +88,12 @@ export function readList<T>(file: string, name: string): T[] {
   }
   const items: unknown[] = Array.isArray(value) ? value : [];
   const odd = items.findIndex((item) => typeof (item as Record<string, unknown> | null)?.[name] !== 'string');
-  if (items.length === 0 || odd >= 0)
+  if (items.length === 0 || odd >= 0) {
     throw new ClientError(
       'BAD_OPTION',
       `${file}: expected a list of objects with ${name}${odd >= 0 ? `; item ${odd} has none` : ''}`,
     );
+  }
   return items as T[];
 }
 
@@ -104,8 +105,9 @@ export const deleteTopic = subcommand({
   },
   async run({ admin, confirmAction }, { topic, clusterName }) {
     const there = await admin.topics.configsOf(topic, { cluster: clusterName });
-    if (there.length === 0 && !(await admin.topics.isRouted(topic, clusterName)))
+    if (there.length === 0 && !(await admin.topics.isRouted(topic, clusterName))) {
       throw new ClientError('NOT_FOUND', `no broker of ${clusterName} has the topic ${topic}`);
+    }
     const status = await admin.topics.status(topic).catch(() => undefined);
     const count = status?.queues.reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0) ?? 0;
     await confirmAction(

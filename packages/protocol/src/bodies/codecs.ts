@@ -20,7 +20,9 @@ export const textBody: BodyCodec<string> = {
 /** JSON that is too large to validate in one event-loop tick; its handler validates it in steps. */
 export const largeJsonBody = (maxMembers?: number): BodyCodec<Buffer> => ({ ...bytesBody, opaque: false, maxMembers });
 
-/** Lets authorization, routing and the handler share one parse. Only of the latest body: it can take 50 times its size. */
+/**
+ * Lets authorization, routing and the handler share one parse. Only of the latest body: it can take 50 times its size.
+ */
 let parsed = new WeakMap<Buffer, unknown>();
 
 export function jsonOf(body: Buffer | undefined): unknown {
@@ -36,8 +38,8 @@ export type DeepReadonly<T> =
 export type Decoded<S extends v.GenericSchema> = DeepReadonly<v.InferOutput<S>>;
 
 /**
- * A JSON body in fastjson's dialect, validated by a valibot schema when decoded. An absent body is read as `{}` unless the schema
- * accepts undefined.
+ * A JSON body in fastjson's dialect, validated by a valibot schema when decoded. An absent body is read as `{}` unless
+ * the schema accepts undefined.
  * @param maxMembers see {@link BodyCodec.maxMembers}
  */
 export function jsonBody<S extends v.GenericSchema>(

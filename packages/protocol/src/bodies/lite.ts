@@ -13,7 +13,9 @@ const offsetOption = object({ type: v.picklist(['POLICY', 'OFFSET', 'TAIL_N', 'T
 export type LiteOffsetOption = DeepReadonly<v.InferOutput<typeof offsetOption>>;
 
 export const liteSubscriptionChange = object({
-  /** PARTIAL actions change the listed names; COMPLETE_ADD lists all that the client has; COMPLETE_REMOVE forgets it. */
+  /**
+   * PARTIAL actions change the listed names; COMPLETE_ADD lists all that the client has; COMPLETE_REMOVE forgets it.
+   */
   action: v.picklist(['PARTIAL_ADD', 'PARTIAL_REMOVE', 'COMPLETE_ADD', 'COMPLETE_REMOVE']),
   clientId: or(name, ''),
   group: or(name, ''),
@@ -21,7 +23,9 @@ export const liteSubscriptionChange = object({
   topic: or(name, ''),
   liteTopicSet: list(name),
   offsetOption: maybe(offsetOption),
-  /** BatonMQ extension: the names that are sent to another broker. This one ignores them unless it has their messages. */
+  /**
+   * BatonMQ extension: the names that are sent to another broker. This one ignores them unless it has their messages.
+   */
   batonForeignSet: list(name),
 });
 

@@ -19,7 +19,8 @@ it.each([
 
 it('keeps any key of a table, and numeric ones in little memory', () => {
   const text = '{"1023":0,"2575":0,"__proto__":1}';
-  const [schema, json] = [table(integer), JSON.parse(text)];
+  const schema = table(integer);
+  const json = JSON.parse(text);
   const before = process.memoryUsage().heapUsed;
   const tables = Array.from({ length: 10_000 }, () => v.parse(schema, json));
   expect(process.memoryUsage().heapUsed - before).toBeLessThan(100e6);

@@ -6,8 +6,8 @@ type Schema<In, Out = In> = v.GenericSchema<In, Out>;
 
 export const string: Schema<string> = v.string();
 /**
- * An identifier that a server may use in a key. V8 hashes strings of 16,384 characters or more only by their length, and
- * takes 30 times as long to write unpaired surrogates as JSON.
+ * An identifier that a server may use in a key. V8 hashes strings of 16,384 characters or more only by their length,
+ * and takes 30 times as long to write unpaired surrogates as JSON.
  */
 export const name: Schema<string> = v.pipe(
   v.string(),

@@ -38,12 +38,21 @@ export function batchAcksOf(topic: string, group: string, handles: readonly stri
     const { retry, queueId, startOffset, popTime, invisibleTime, reviveQueueId, queueOffset } = handle;
     const key = `${retry} ${queueId} ${startOffset} ${popTime}`;
     const known = acks.get(key);
-    if (known !== undefined) known.offsets.push(queueOffset);
-    else
+    if (known !== undefined) {
+      known.offsets.push(queueOffset);
+    } else {
       acks.set(key, {
-        ...{ group, topic, retry, startOffset, queueId, reviveQueueId, popTime, invisibleTime },
+        group,
+        topic,
+        retry,
+        startOffset,
+        queueId,
+        reviveQueueId,
+        popTime,
+        invisibleTime,
         offsets: [queueOffset],
       });
+    }
   }
   for (const ack of acks.values()) ack.offsets.sort((a, b) => a - b);
   return [...acks.values()];

@@ -15,7 +15,10 @@ export interface LiteGroup {
 const DEFAULT_QUOTA = 2000;
 const UNLIMITED = 2 ** 31 - 1;
 
-/** Reads a group's attributes; undefined for an ordinary group. Unlike in RocketMQ, `lite.sub.wildcard=false` means false. */
+/**
+ * Reads a group's attributes; undefined for an ordinary group. Unlike in RocketMQ, `lite.sub.wildcard=false` means
+ * false.
+ */
 export function liteGroupOf(attributes: Readonly<Record<string, string>> | undefined): LiteGroup | undefined {
   const parent = attributes?.['lite.bind.topic'];
   if (attributes === undefined || !parent) return undefined;

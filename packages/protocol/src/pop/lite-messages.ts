@@ -23,8 +23,14 @@ export function poppedLiteMessages(response: RemotingCommand, brokerName: string
     const liteTopic = queues[at]?.liteTopic;
     if (liteTopic === undefined || !Number.isSafeInteger(queueOffset)) return [];
     const handle = formatPopHandle({
-      ...{ startOffset: queueOffset, popTime, invisibleTime, reviveQueueId: ORDERED },
-      ...{ retry: '0', brokerName, queueId: 0, queueOffset },
+      startOffset: queueOffset,
+      popTime,
+      invisibleTime,
+      reviveQueueId: ORDERED,
+      retry: '0',
+      brokerName,
+      queueId: 0,
+      queueOffset,
     });
     return [{ message: { ...message, queueOffset }, handle, reconsumeTimes: counts[index] ?? 0, liteTopic }];
   });

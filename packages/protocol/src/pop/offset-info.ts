@@ -33,8 +33,9 @@ export class OffsetInfo {
    * @param least minimum over all messages, which old clients read
    */
   addCounts(mark: RetryMark, queueId: number, counts: ReadonlyMap<number, number>, least: number): void {
-    for (const [offset, times] of counts)
+    for (const [offset, times] of counts) {
       this.orderCounts = joined(this.orderCounts, `${mark} qo${queueId}%${offset} ${times}`);
+    }
     this.orderCounts = joined(this.orderCounts, `${mark} ${queueId} ${least}`);
   }
 }
@@ -74,8 +75,9 @@ export function withHandles(
   return messages.flatMap((message) => {
     const { topic, queueId, queueOffset, properties } = message;
     const own = properties.get('POP_CK');
-    if (own !== undefined && parsePopHandle(own) !== undefined)
+    if (own !== undefined && parsePopHandle(own) !== undefined) {
       return [{ message, handle: own, reconsumeTimes: message.reconsumeTimes }];
+    }
     const retry = retryMark(topic);
     const startOffset = starts.get(`${retry} ${queueId}`);
     if (startOffset === undefined) return [];

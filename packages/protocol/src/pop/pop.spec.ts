@@ -53,8 +53,16 @@ describe('handles', () => {
 
 describe('OffsetInfo', () => {
   const rest = {
-    ...{ physicalOffset: 0, flag: 0, sysFlag: 0, bornTimestamp: 0, storeTimestamp: 0, bornHost: '1.2.3.4:5' },
-    ...{ storeHost: '1.2.3.4:5', preparedTransactionOffset: 0, reconsumeTimes: 0, body: Buffer.alloc(0) },
+    physicalOffset: 0,
+    flag: 0,
+    sysFlag: 0,
+    bornTimestamp: 0,
+    storeTimestamp: 0,
+    bornHost: '1.2.3.4:5',
+    storeHost: '1.2.3.4:5',
+    preparedTransactionOffset: 0,
+    reconsumeTimes: 0,
+    body: Buffer.alloc(0),
   };
   const message = (
     topic: string,

@@ -8,8 +8,8 @@ import { withHandles } from './offset-info';
 import { markedTopic } from './retry-topic';
 
 /**
- * Makes the messages of a pop whose caller has gone visible again, without counting a delivery attempt. The protocol cannot cancel one
- * request on a shared connection. Does nothing for other requests and for responses without messages.
+ * Makes the messages of a pop whose caller has gone visible again, without counting a delivery attempt. The protocol
+ * cannot cancel one request on a shared connection. Does nothing for other requests and for responses without messages.
  * @param invoke sends a request to the master of `brokerName`
  * @throws what `invoke` throws; the messages then reappear after their invisible time
  */

@@ -34,7 +34,9 @@ export const Heartbeat = defineRequest({
   ],
 });
 
-/** BatonMQ extension: the topics that a proxy's gRPC consumers subscribe to. For a minute, a broker counts lag by them. */
+/**
+ * BatonMQ extension: the topics that a proxy's gRPC consumers subscribe to. For a minute, a broker counts lag by them.
+ */
 export const ReportSubscriptions = defineRequest({
   code: RequestCode.REPORT_SUBSCRIPTIONS,
   kind: 'control',

@@ -13,7 +13,10 @@ export const AddBroker = defineRequest({
   permissions: [updateCluster],
 });
 
-/** Stops a broker. Fails with BROKER_NOT_EXIST if the container has no such broker. @source RemoveBrokerRequestHeader */
+/**
+ * Stops a broker. Fails with BROKER_NOT_EXIST if the container has no such broker.
+ * @source RemoveBrokerRequestHeader
+ */
 export const RemoveBroker = defineRequest({
   code: RequestCode.REMOVE_BROKER,
   header: { brokerClusterName: text(), brokerName: text(), brokerId: int64() },

@@ -35,11 +35,15 @@ export const BrokerHeartbeat = defineRequest({
     truncatedConfirmedBytes: optional(int64()),
     /** BatonMQ extension: end of the last message that the broker knows to be acknowledged. */
     acknowledgedOffset: optional(int64()),
-    /** BatonMQ extension: time since the broker registered, as long as it has neither led nor caught up with a master. */
+    /**
+     * BatonMQ extension: time since the broker registered, as long as it has neither led nor caught up with a master.
+     */
     sinceRestartMs: optional(int64()),
     /** BatonMQ extension: the machine lost power, and the broker has neither led nor caught up with a master since. */
     hasLostTail: optional(flag(false)),
-    /** BatonMQ extension: the highest master epoch that the broker knows of. It no longer acknowledges earlier masters. */
+    /**
+     * BatonMQ extension: the highest master epoch that the broker knows of. It no longer acknowledges earlier masters.
+     */
     assignedEpoch: optional(int32()),
     /** BatonMQ extension: the broker's log has damage that is not repaired yet. */
     isDamaged: optional(flag(false)),
@@ -69,7 +73,10 @@ export const ControllerAlterSyncStateSet = defineRequest({
     masterBrokerId: int64(),
     masterEpoch: int32(),
     invokeTime: optional(int64()),
-    /** BatonMQ extension: the master's confirm offset, which it will not raise while the response lists `eligibleReplicas`. */
+    /**
+     * BatonMQ extension: the master's confirm offset, which it will not raise while the response lists
+     * `eligibleReplicas`.
+     */
     heldConfirmOffset: optional(int64()),
     /** BatonMQ extension: the log end that the master has synced before it removes a member. */
     syncedOffset: optional(int64()),
@@ -94,7 +101,10 @@ export const ControllerElectMaster = defineRequest({
     unclean: optional(flag(false)),
     /** BatonMQ extension: `brokerId` was elected in this master epoch, has synced its log, and is about to serve. */
     confirmedEpoch: optional(int32()),
-    /** BatonMQ extension, with confirmedEpoch: it will confirm nothing beyond its log while the response lists `eligibleReplicas`. */
+    /**
+     * BatonMQ extension, with confirmedEpoch: it will confirm nothing beyond its log while the response lists
+     * `eligibleReplicas`.
+     */
     holdsConfirmOffset: optional(flag(false)),
     /** BatonMQ extension, with confirmedEpoch: the log end that it has synced. */
     syncedOffset: optional(int64()),
@@ -160,7 +170,9 @@ export const ControllerGetReplicaInfo = defineRequest({
       masterBrokerId: optional(int64()),
       masterAddress: optional(text()),
       masterEpoch: optional(int32()),
-      /** BatonMQ extension: the last epoch whose master may lack confirmed messages, as the table of guarantees allows. */
+      /**
+       * BatonMQ extension: the last epoch whose master may lack confirmed messages, as the table of guarantees allows.
+       */
       lossyEpoch: optional(int32()),
       /** BatonMQ extension: the group has no Java broker, so its elections compare final reports of the logs. */
       comparesLogs: optional(flag(false)),

@@ -124,8 +124,8 @@ export const CloneGroupOffset = defineRequest({
 });
 
 /**
- * For each queue, the lowest valid offset of all groups except `filterGroups` (separated by commas); 2^63 - 1 if that is past the
- * offset of `compareGroup`.
+ * For each queue, the lowest valid offset of all groups except `filterGroups` (separated by commas); 2^63 - 1 if that
+ * is past the offset of `compareGroup`.
  */
 export const QueryCorrectionOffset = defineRequest({
   code: RequestCode.QUERY_CORRECTION_OFFSET,

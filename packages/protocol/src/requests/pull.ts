@@ -136,7 +136,9 @@ export const ViewMessageById = defineRequest({
   header: {
     offset: logOffset(),
     topic: optional(text()),
-    /** BatonMQ extension: a replica that repairs its log knows where its records start, and needs those of no queue too. */
+    /**
+     * BatonMQ extension: a replica that repairs its log knows where its records start, and needs those of no queue too.
+     */
     forRepair: sentAs('batonForRepair', optional(flag(false))),
   },
   response: { body: bytesBody },

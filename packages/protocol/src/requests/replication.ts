@@ -26,7 +26,9 @@ const exchangeHaInfoFields = {
   sharedSettings: optional(text()),
   /** BatonMQ extension, slave to master: the offset up to which their epochs say that their logs are equal. */
   commonOffset: optional(int64()),
-  /** BatonMQ extension, in the response: CRC-32 of the last record before `commonOffset`, if the master has it intact. */
+  /**
+   * BatonMQ extension, in the response: CRC-32 of the last record before `commonOffset`, if the master has it intact.
+   */
   commonChecksum: optional(int64()),
   /** BatonMQ extension, in the response: the start of the master's log; -1 if it is empty. */
   logStart: optional(int64()),
@@ -75,8 +77,8 @@ export const GetBrokerEpochCache = defineRequest({
 });
 
 /**
- * BatonMQ extension, slave to master: the end offsets of the queues without a record at or after `logStart`. Pages count
- * from 0 and must be requested in sequence on one connection.
+ * BatonMQ extension, slave to master: the end offsets of the queues without a record at or after `logStart`. Pages
+ * count from 0 and must be requested in sequence on one connection.
  */
 export const GetQueueEnds = defineRequest({
   code: RequestCode.GET_QUEUE_ENDS,
@@ -88,7 +90,10 @@ export const GetQueueEnds = defineRequest({
   permissions: [readCluster],
 });
 
-/** BatonMQ extension: the corrupt ranges that a broker knows in its commit log, at most 16, and its damaged compacted queues. */
+/**
+ * BatonMQ extension: the corrupt ranges that a broker knows in its commit log, at most 16, and its damaged compacted
+ * queues.
+ */
 export const GetDamage = defineRequest({
   code: RequestCode.GET_DAMAGE,
   response: { body: jsonBody(damage) },
@@ -97,7 +102,10 @@ export const GetDamage = defineRequest({
   permissions: [readCluster],
 });
 
-/** BatonMQ extension: gives up the messages of the corrupt range that begins at `offset`, or else of a compacted queue, on this broker. */
+/**
+ * BatonMQ extension: gives up the messages of the corrupt range that begins at `offset`, or else of a compacted queue,
+ * on this broker.
+ */
 export const GiveUpDamage = defineRequest({
   code: RequestCode.GIVE_UP_DAMAGE,
   header: { offset: optional(int64()), topic: optional(text()), queueId: optional(int32()) },

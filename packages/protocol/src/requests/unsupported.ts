@@ -3,7 +3,8 @@ import { bytesBody } from '../bodies/codecs';
 import { defineRequest } from '../define-request';
 import { readAllTopics, readCluster, updateCluster, type RequiredPermission } from '../permissions';
 
-// RocketMQ requests that BatonMQ does not serve. They are declared so that a proxy in front of Java brokers can authorize them.
+// RocketMQ requests that BatonMQ does not serve. They are declared so that a proxy in front of Java brokers can
+// authorize them.
 
 const unsupported = (code: number, ...permissions: RequiredPermission<never>[]) =>
   defineRequest({ code, body: bytesBody, servedBy: 'broker', retry: 'never', permissions });

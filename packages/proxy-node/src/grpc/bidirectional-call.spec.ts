@@ -7,7 +7,12 @@ import { BidirectionalCall } from './bidirectional-call';
 it('charges the command of a cancelled stream to its user until the method returns', async () => {
   const budget = new Pool(silentLimits(), 'memory.state', 30_000);
   let finish = (): void => {};
-  const receiver = jest.fn(() => new Promise<void>((resolve) => (finish = resolve)));
+  const receiver = jest.fn(
+    () =>
+      new Promise<void>((resolve) => {
+        finish = resolve;
+      }),
+  );
   const sendAndCancel = async (): Promise<void> => {
     const stream = Object.assign(new EventEmitter(), { closed: false, respond() {} });
     const owner = { user: 'user', payer: () => budget.payer('user'), charge() {}, callClosed() {} };

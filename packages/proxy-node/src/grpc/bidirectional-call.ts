@@ -5,8 +5,8 @@ import { OutputBuffer } from './output-buffer';
 import { ServerCall, type CallOwner, type IncomingCall } from './server-call';
 
 /**
- * A message that finds more than this waiting ends the call. Pausing the stream instead would not bound memory: each unread
- * frame, however small, retains the socket buffer that it arrived in.
+ * A message that finds more than this waiting ends the call. Pausing the stream instead would not bound memory: each
+ * unread frame, however small, retains the socket buffer that it arrived in.
  */
 const MAX_QUEUED_BYTES = 8 * 1024 * 1024;
 /** Approximate memory of a Buffer and its ArrayBuffer, so that empty messages count too. */
@@ -74,12 +74,13 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
   }
 
   receive(message: Buffer): void {
-    if (this.requestBytes > MAX_QUEUED_BYTES)
+    if (this.requestBytes > MAX_QUEUED_BYTES) {
       throw new GrpcError(
         'RESOURCE_EXHAUSTED',
         `${this.requestBytes} B of this stream wait, at most ${MAX_QUEUED_BYTES}`,
         { hint: 'wait for the responses to earlier commands' },
       );
+    }
     this.queue.push(message);
     this.requestBytes += MESSAGE_BYTES + message.length;
     this.wake?.();
@@ -100,9 +101,15 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
   private async deliver(): Promise<void> {
     const receiver = await this.method.open(this);
     while (!this.cancelled) {
-      if (this.queue.length > 0) await this.deliverNext(receiver);
-      else if (this.isHalfClosed) this.end();
-      else await new Promise<void>((resolve) => (this.wake = resolve));
+      if (this.queue.length > 0) {
+        await this.deliverNext(receiver);
+      } else if (this.isHalfClosed) {
+        this.end();
+      } else {
+        await new Promise<void>((resolve) => {
+          this.wake = resolve;
+        });
+      }
     }
   }
 

@@ -9,8 +9,9 @@ it.each([1, 2, 7, 25, 100_000])('stops at the end of each frame, in reads of %i 
   const input = Buffer.concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), ...frames]);
   const boundaries = new FrameBoundaries();
   const stops: number[] = [];
-  for (let at = 0; at < input.length; stops.push(at))
+  for (let at = 0; at < input.length; stops.push(at)) {
     at += boundaries.advance(input.subarray(at, at - (at % readBytes) + readBytes));
+  }
   const ends = [24, 33, 43, 352, 70_361, 70_370];
   expect(stops.filter((at) => ends.includes(at) || at % readBytes > 0)).toEqual(ends);
 });

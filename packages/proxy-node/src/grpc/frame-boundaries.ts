@@ -20,7 +20,8 @@ export class FrameBoundaries {
       this.length = (this.length << 8) | bytes.readUInt8(at++);
       if (++this.lengthBytes < LENGTH_BYTES) continue;
       this.remaining = HEADER_BYTES - LENGTH_BYTES + this.length;
-      this.length = this.lengthBytes = 0;
+      this.length = 0;
+      this.lengthBytes = 0;
     }
     const taken = Math.min(this.remaining, bytes.length - at);
     this.remaining -= taken;

@@ -30,7 +30,11 @@ it.each([105, 50])('retains no more than a message and its prefix, with a first 
   frame([Buffer.alloc(100)]).copy(socketBuffer);
   const reader = new MessageReader(300);
   let retained = Infinity;
-  const receiver = { receive: ({ buffer }: Buffer) => void (retained = buffer.byteLength) };
+  const receiver = {
+    receive: ({ buffer }: Buffer) => {
+      retained = buffer.byteLength;
+    },
+  };
   for (const chunk of [socketBuffer.subarray(0, cut), socketBuffer.subarray(cut, 105)]) reader.read(chunk, receiver);
   expect(retained).toBeLessThanOrEqual(105);
 });

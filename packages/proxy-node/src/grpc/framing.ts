@@ -26,8 +26,8 @@ export function frame(messages: readonly Buffer[]): Buffer {
 }
 
 /**
- * Splits the content of a gRPC stream into messages. Each is copied to memory of its own, because a slice, however small,
- * would retain a whole socket buffer or buffer pool.
+ * Splits the content of a gRPC stream into messages. Each is copied to memory of its own, because a slice, however
+ * small, would retain a whole socket buffer or buffer pool.
  * @source gRPC over HTTP2, Length-Prefixed-Message
  */
 export class MessageReader {

@@ -20,7 +20,9 @@ afterEach(() => Promise.all(cleanups.splice(0).map((cleanup) => cleanup())));
 
 function deferred<T = void>() {
   let resolve!: (value: T) => void;
-  const promise = new Promise<T>((given) => (resolve = given));
+  const promise = new Promise<T>((given) => {
+    resolve = given;
+  });
   return { promise, resolve };
 }
 
@@ -31,10 +33,15 @@ async function start(hasUsers: boolean, settings: Partial<GrpcServerSettings> = 
   if (hasUsers) real.network.shareConnections?.();
   /** The keepalive task of each connection. */
   const keepalives: (() => void)[] = [];
-  const every = (_periodMs: number, task: () => void) => (keepalives.push(task), () => {});
+  const every = (_periodMs: number, task: () => void) => {
+    keepalives.push(task);
+    return () => {};
+  };
   const clock = { nowMs: 0, wallMs: () => 0, monotonicMs: (): number => clock.nowMs };
   const host = { ...real, limits: silentLimits(256 << 20), clock, timers: { ...real.timers, every } };
-  const [entered, opened, released] = [deferred<GrpcCall>(), deferred<GrpcStream>(), deferred()];
+  const entered = deferred<GrpcCall>();
+  const opened = deferred<GrpcStream>();
+  const released = deferred();
   const echoed: Buffer[] = [];
   const single = (respond: (call: GrpcCall, request: Buffer) => Promise<Buffer[]>): GrpcMethod => ({
     requestStream: false,
@@ -46,8 +53,21 @@ async function start(hasUsers: boolean, settings: Partial<GrpcServerSettings> = 
     return async (message: Buffer) => stream.write(message);
   };
   const methods = new Map<string, GrpcMethod>([
-    ['/echo', single(async (_call, request) => (echoed.push(request), [request]))],
-    ['/wait', single(async (call, request) => (entered.resolve(call), await released.promise, [request]))],
+    [
+      '/echo',
+      single(async (_call, request) => {
+        echoed.push(request);
+        return [request];
+      }),
+    ],
+    [
+      '/wait',
+      single(async (call, request) => {
+        entered.resolve(call);
+        await released.promise;
+        return [request];
+      }),
+    ],
     ['/defect', single(() => Promise.reject(new TypeError('secret')))],
     ['/chat', { requestStream: true, open }],
   ]);
@@ -180,10 +200,8 @@ describe.each(MODES)('deadlines and cancellation, %s', (_mode, setUp) => {
 
   it('ends a call at its deadline, whether or not its request is complete', async () => {
     const { begin, release, errors } = await setUp();
-    const [complete, incomplete] = [
-      begin('/wait', { 'grpc-timeout': '20m' }),
-      begin('/wait', { 'grpc-timeout': '1n' }),
-    ];
+    const complete = begin('/wait', { 'grpc-timeout': '20m' });
+    const incomplete = begin('/wait', { 'grpc-timeout': '1n' });
     const statuses = await Promise.all([statusOf(complete.end(HELLO)), statusOf(incomplete)]);
     expect(statuses).toEqual([status.DEADLINE_EXCEEDED, status.DEADLINE_EXCEEDED]);
     release();
@@ -266,8 +284,14 @@ describe.each(MODES)('malformed input, %s', (mode, setUp) => {
     expect(headers[':status']).toBe(415);
   });
 
-  const [DATA, HEADERS, RST_STREAM, SETTINGS, GOAWAY, CONTINUATION] = [0, 1, 3, 4, 7, 9];
-  const [END_STREAM, END_HEADERS] = [1, 4];
+  const DATA = 0;
+  const HEADERS = 1;
+  const RST_STREAM = 3;
+  const SETTINGS = 4;
+  const GOAWAY = 7;
+  const CONTINUATION = 9;
+  const END_STREAM = 1;
+  const END_HEADERS = 4;
   /** HPACK: POST, http, and literal :path, :authority and content-type. */
   const headersFor = (path: string) =>
     Buffer.from(`\x83\x86\x04\x05${path}\x01\x01x\x0f\x10\x10application/grpc`, 'latin1');
@@ -324,12 +348,13 @@ describe.each(MODES)('malformed input, %s', (mode, setUp) => {
 
   // Node.js would reset this call from within its parser, which corrupts the heap only occasionally.
   // In turns, no two frames arrive together.
-  if (mode === 'on a socket')
+  if (mode === 'on a socket') {
     it('a call that arrives together with GOAWAY from the client is run', async () => {
       const { server, echoed } = await setUp();
       await sendFrames(server.port, [http2Frame(GOAWAY, 0, 0, Buffer.alloc(8)), ...request(1)]);
       expect(echoed).toHaveLength(1);
     });
+  }
 
   it('a request that was reset instead of completed is not run', async () => {
     const { server, echoed } = await setUp();
@@ -350,8 +375,9 @@ describe.each(MODES)('a connection, %s', (_mode, setUp) => {
   it('responds to frequent pings without calls', async () => {
     const { raw } = await setUp();
     await once(raw.session, 'connect');
-    for (let left = 20; left > 0; left -= 1)
+    for (let left = 20; left > 0; left -= 1) {
       expect(await new Promise((resolve) => raw.session.ping(resolve))).toBeNull();
+    }
   });
 
   it('stays open while it responds to pings, and is closed when it does not', async () => {

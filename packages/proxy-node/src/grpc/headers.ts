@@ -16,8 +16,9 @@ const MAX_DETAILS_CHARS = 800;
 export function timeoutOf(headers: IncomingHttpHeaders): number {
   const text = headers['grpc-timeout'];
   if (text === undefined) return Infinity;
-  if (typeof text !== 'string' || !TIMEOUT.test(text))
+  if (typeof text !== 'string' || !TIMEOUT.test(text)) {
     throw new GrpcError('INTERNAL', `grpc-timeout is "${String(text)}", expected digits and one of H M S m u n`);
+  }
   return parseInt(text, 10) * (MS_PER_UNIT[text.charAt(text.length - 1)] as number);
 }
 

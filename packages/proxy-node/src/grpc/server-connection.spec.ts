@@ -30,7 +30,9 @@ it.each([
   ['a missed ping', [[2 + 1 / 16]]],
   ['the server', []],
 ] as const)('charges the running turn for the open calls only if the client ends it: %s', async (cause, charges) => {
-  const [up, down, charge] = [new PassThrough(), new PassThrough(), jest.fn()];
+  const up = new PassThrough();
+  const down = new PassThrough();
+  const charge = jest.fn();
   const socket = Duplex.from({ readable: up, writable: down });
   const every = jest.fn().mockReturnValue(jest.fn());
   const timeShares = { charge, run: (_owner: unknown, task: () => void) => task() };

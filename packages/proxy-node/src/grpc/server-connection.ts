@@ -31,7 +31,9 @@ export interface ConnectionDeps {
 const FREE_BYTES = 64 * 1024;
 /** The flow control window of a call, as in grpc-java. */
 const WINDOW_BYTES = 1024 * 1024;
-/** Of one call, decompressed: twice grpc-java's limit. It also excludes the names that V8 hashes only by their length. */
+/**
+ * Of one call, decompressed: twice grpc-java's limit. It also excludes the names that V8 hashes only by their length.
+ */
 const MAX_HEADER_BYTES = 16_383;
 
 /** RFC 9218. In Node.js 20, a chain of thousands of dependent streams otherwise blocks the process for seconds. */
@@ -165,8 +167,9 @@ export class ServerConnection implements CallOwner {
 
   /** Node.js ends all calls of a connection at once, after the turn of the input that has ended it. */
   private chargeEnd(): void {
-    if (!this.isEnding)
+    if (!this.isEnding) {
       this.deps.host.network.timeShares?.charge(1 / CLOSES_PER_TURN + this.openCalls / CALLS_PER_TURN);
+    }
     this.isEnding = true;
   }
 
@@ -187,8 +190,9 @@ export class ServerConnection implements CallOwner {
     if (stream.closed) return;
     // GOAWAY tells the client that this call has not run.
     if (this.isDraining) return void setImmediate(() => stream.close(constants.NGHTTP2_REFUSED_STREAM));
-    if (headers['content-type']?.startsWith(CONTENT_TYPE) !== true)
+    if (headers['content-type']?.startsWith(CONTENT_TYPE) !== true) {
       return stream.respond({ ':status': UNSUPPORTED_MEDIA_TYPE }, { endStream: true });
+    }
     let call: ServerCall;
     try {
       call = this.callOf(stream, headers, headerBytes);
@@ -224,7 +228,9 @@ export class ServerConnection implements CallOwner {
   private keepAlive(): void {
     if (this.awaitsPingResponse || this.session.destroyed) return this.inTurn(() => this.closeSoon());
     this.awaitsPingResponse = true;
-    this.session.ping((error) => (this.awaitsPingResponse = error !== null));
+    this.session.ping((error) => {
+      this.awaitsPingResponse = error !== null;
+    });
   }
 
   /** An idle connection gets GOAWAY, and is closed after another period if the client does not close it. */
@@ -241,13 +247,17 @@ export class ServerConnection implements CallOwner {
 /**
  * Replaces two methods that Node.js calls while nghttp2 is still parsing the input, for example on GOAWAY.
  *
- * - After `destroy`, several releases of 20, 22 and 24 abort the process at a later frame of that input (CVE-2026-27135,
+ * - After `destroy`, several releases of 20, 22 and 24 abort the process at a later frame of that input
+ *   (CVE-2026-27135,
  *   nodejs/node#64850). Deferring it lets the parser return first.
- * - After `close`, Node.js resets new streams from within the parser. In Node.js 20 that can free the stream being parsed,
- *   which corrupts the heap. So the session is never closed while it can receive, and `drain` takes the place of `close`.
+ * - After `close`, Node.js resets new streams from within the parser. In Node.js 20 that can free the stream being
+ *   parsed,
+ *   which corrupts the heap. So the session is never closed while it can receive, and `drain` takes the place of
+ *   `close`.
  */
 function guard(session: ServerHttp2Session, drain: () => void, onDestroy: () => void): ServerHttp2Session {
-  const [close, destroy] = [session.close.bind(session), session.destroy.bind(session)];
+  const close = session.close.bind(session);
+  const destroy = session.destroy.bind(session);
   session.close = () => void setImmediate(drain);
   session.destroy = (error?: Error, code?: number) => {
     onDestroy();

@@ -16,8 +16,14 @@ it("ends an expired call in its user's turn", () => {
 
 it('lets go of a call that closes before that turn', () => {
   const timeShares = { run: jest.fn(), charge: jest.fn() };
-  const timers = { after: (_ms: number, task: () => void) => (task(), jest.fn()) };
-  const [owner, stream] = [{ charge: jest.fn(), callClosed: jest.fn() }, new EventEmitter()];
+  const timers = {
+    after: (_ms: number, task: () => void) => {
+      task();
+      return jest.fn();
+    },
+  };
+  const owner = { charge: jest.fn(), callClosed: jest.fn() };
+  const stream = new EventEmitter();
   const call = new SingleRequestCall(owner as never, { stream } as never, {} as never);
   const end = jest.spyOn(call, 'end').mockImplementation();
   call.expireAfter({ timers, network: { timeShares } } as never, 1);

@@ -24,7 +24,8 @@ function scheduleExpiry(
   return () => {
     cancel();
     // A task that waits for its turn would keep their memory after the budget has released it.
-    call = owner = undefined;
+    call = undefined;
+    owner = undefined;
   };
 }
 

@@ -40,12 +40,14 @@ function destinationsOf({ messages }: SendMessageRequest): string[] {
   const names = new Set<string>();
   for (const { topic, userProperties } of messages) {
     names.add(topicName(topic));
-    for (const name of userProperties[PROPERTY.lmqNames]?.split(',') ?? [])
+    for (const name of userProperties[PROPERTY.lmqNames]?.split(',') ?? []) {
       if (name.startsWith(LMQ_PREFIX)) names.add(name);
-    if (names.size > MAX_DESTINATIONS)
+    }
+    if (names.size > MAX_DESTINATIONS) {
       throw new StatusError('BAD_REQUEST', `the request names more than ${MAX_DESTINATIONS} topics and LMQs`, {
         hint: 'split it',
       });
+    }
   }
   return [...names];
 }

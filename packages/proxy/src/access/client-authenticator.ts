@@ -5,9 +5,9 @@ import { MAX_KEY_LENGTH, constantTimeEquals } from '@batonmq/remoting/internals'
 import { StatusError } from '../errors';
 
 /**
- * The forms of `x-mq-date-time`, which is all that a client signs: `20260131T235959Z`, or RFC 3339 (Rust). Any other text
- * could be that of a remoting request. The age is not checked: Java, Go, Python and C# send local time as if it were
- * UTC, and Java and C# count years in the calendar of their locale.
+ * The forms of `x-mq-date-time`, which is all that a client signs: `20260131T235959Z`, or RFC 3339 (Rust). Any other
+ * text could be that of a remoting request. The age is not checked: Java, Go, Python and C# send local time as if it
+ * were UTC, and Java and C# count years in the calendar of their locale.
  */
 const DATE_TIME = /^(\d{5,8}T\d{6}Z|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d))$/;
 

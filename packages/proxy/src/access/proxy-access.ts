@@ -42,12 +42,13 @@ export class ProxyAccess implements Lifecycle {
   ) {
     const keys = authKeysOf(config);
     // Keyed by broker name instead of master address, so that cached users survive a failover.
-    const users = (this.users = new BrokerUsers(
+    const users = new BrokerUsers(
       host,
       (name, request, timeoutMs) => brokers.invoke(name, request, { deadlineMs: host.clock.monotonicMs() + timeoutMs }),
       () => brokers.names().catch(() => []),
       readAuthSettings(keys).authorizationEnabled,
-    ));
+    );
+    this.users = users;
     const { rocketmqHome, rocketMQClusterName: clusterName } = config;
     // No node sends requests to a proxy.
     this.node = new NodeAccess(host, keys, { rocketmqHome, clusterName, users, catalog, isOwnAddress: () => false });
@@ -141,8 +142,8 @@ export class ProxyAccess implements Lifecycle {
   }
 
   /**
-   * The credentials that an admitted request was signed with; undefined unless the signature is valid. Admission does not prove
-   * that: a whitelist admits requests whatever user they name.
+   * The credentials that an admitted request was signed with; undefined unless the signature is valid. Admission does
+   * not prove that: a whitelist admits requests whatever user they name.
    */
   verifiedSignerOf(request: RemotingCommand): Credentials | undefined {
     const { authorizer, settings } = this.node;
@@ -154,8 +155,8 @@ export class ProxyAccess implements Lifecycle {
   }
 
   /**
-   * Adds the client's address to a signed request, and signs it again as the same user. For permissions that only a broker
-   * can check: it would otherwise see just the proxy's address, which may be whitelisted.
+   * Adds the client's address to a signed request, and signs it again as the same user. For permissions that only a
+   * broker can check: it would otherwise see just the proxy's address, which may be whitelisted.
    * @param credentials the result of `verifiedSignerOf`
    */
   addClientAddress(request: RemotingCommand, remote: string, credentials: Credentials): void {

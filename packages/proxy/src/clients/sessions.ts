@@ -97,8 +97,9 @@ export class Sessions {
     if (before !== undefined) this.removeFromIndexes(before);
     const entered = { ...described, bytes, reservation, seenMs: this.host.clock.monotonicMs() };
     this.known.set(key, entered);
-    if (session.group === undefined) for (const topic of session.topics) this.produces(entered, topic);
-    else {
+    if (session.group === undefined) {
+      for (const topic of session.topics) this.produces(entered, topic);
+    } else {
       this.consumers.set(memberKeyOf(session.group, clientId), entered);
       this.groups.set(session.group, (this.groups.get(session.group) ?? new Set<Session>()).add(entered));
     }
@@ -143,8 +144,9 @@ export class Sessions {
 
   /** Each group, with the topics of all its members. */
   *subscriptions(): Generator<{ group: string; topics: string[] }, void> {
-    for (const [group, members] of this.groups)
+    for (const [group, members] of this.groups) {
       yield { group, topics: [...new Set([...members].flatMap(({ topics }) => topics))] };
+    }
   }
 
   hasConsumers(group: string): boolean {
@@ -222,8 +224,9 @@ export class Sessions {
       const session = this.known.get(key);
       if (session === undefined) continue;
       try {
-        if (session.seenMs < oldestMs) this.unregister(session.key, true);
-        else if (!this.isAllowed(session)) {
+        if (session.seenMs < oldestMs) {
+          this.unregister(session.key, true);
+        } else if (!this.isAllowed(session)) {
           this.unregister(session.key);
           session.channel?.end();
         }

@@ -23,9 +23,9 @@ interface ReporterDeps {
 }
 
 /**
- * Tells the brokers what this proxy's consumer groups subscribe to, so that they count lag by subscription. It tells all of
- * them, because a topic that a group has dropped may be on any broker, and slaves export lag too. A consumer heartbeat
- * would not do: it would make the proxy a member, to which the group's remoting consumers would leave queues.
+ * Tells the brokers what this proxy's consumer groups subscribe to, so that they count lag by subscription. It tells
+ * all of them, because a topic that a group has dropped may be on any broker, and slaves export lag too. A consumer
+ * heartbeat would not do: it would make the proxy a member, to which the group's remoting consumers would leave queues.
  */
 export class SubscriptionReporter {
   private cancel: Cancel = () => {};
@@ -82,8 +82,9 @@ function inBatches(subscriptions: Iterable<Subscription>): Subscription[][] {
   let names = Infinity;
   for (const one of subscriptions) {
     names += 1 + one.topics.length;
-    if (names <= MAX_NAMES) batches.at(-1)?.push(one);
-    else {
+    if (names <= MAX_NAMES) {
+      batches.at(-1)?.push(one);
+    } else {
       batches.push([one]);
       names = 1 + one.topics.length;
     }

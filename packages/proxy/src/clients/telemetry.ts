@@ -37,7 +37,8 @@ export class Telemetry {
     channel.send(response);
     const session = this.sessions.of(clientKeyOf(call));
     if (session === undefined || !isNodeClient(call)) return;
-    session.response = { id: (this.responses += 1), command: response };
+    this.responses += 1;
+    session.response = { id: this.responses, command: response };
     this.resendLater(clientKeyOf(call), this.responses);
   }
 
@@ -64,7 +65,8 @@ export class Telemetry {
       const topics = subscription.subscriptions.map(({ topic }) => topicName(topic));
       const known = await groupOfConsumer(this.metadataCache, group, settings.clientType, topics[0]).catch(
         (error: unknown) => {
-          // An error status fails the client's startup; after a plain stream error it reconnects forever (proxy.md 5.1).
+          // An error status fails the client's startup; after a plain stream error it reconnects forever
+          // (proxy.md 5.1).
           if (isMismatch(error)) channel.send({ status: statusOf(error) });
           throw error;
         },
@@ -76,7 +78,8 @@ export class Telemetry {
   }
 
   /**
-   * A restarted producer must receive checks for transactions that it began earlier. Each user looks up one topic at a time.
+   * A restarted producer must receive checks for transactions that it began earlier. Each user looks up one topic at a
+   * time.
    */
   private async lookForTransactions(clientKey: string, user: string | undefined): Promise<void> {
     const owner = user ?? clientKey;

@@ -47,8 +47,8 @@ export class MetadataCache {
   }
 
   /**
-   * Returns a group's settings; RocketMQ's defaults if it does not exist. Rejects if the lookup fails: with the defaults,
-   * an ordered group would lose its order.
+   * Returns a group's settings; RocketMQ's defaults if it does not exist. Rejects if the lookup fails: with the
+   * defaults, an ordered group would lose its order.
    */
   group(name: string): Promise<GroupSettings> {
     return this.groups.get(name);

@@ -8,7 +8,9 @@ import { AckBatcher } from './ack-batcher';
 import { Deliveries } from './deliveries';
 import { readHandle, type ReceiptHandle } from './receipt-handle';
 
-const [OK, INVALID_RECEIPT_HANDLE, SLAVE_PERSISTENCE_TIMEOUT] = [20000, 40013, 50402];
+const OK = 20000;
+const INVALID_RECEIPT_HANDLE = 40013;
+const SLAVE_PERSISTENCE_TIMEOUT = 50402;
 const HANDLE = readHandle('10 1700000000000 60000 3 0 broker-a 1 10 4711');
 /** The end of the queue. */
 const MAX_OFFSET = 20;
@@ -63,7 +65,12 @@ it('sends the acks of one checkpoint in one request', async () => {
 
 it('reports nothing before the broker has responded, and then its failure for each ack', async () => {
   let respond = (_response: Response): void => {};
-  const { ack } = setUp(() => new Promise((resolve) => (respond = resolve)));
+  const { ack } = setUp(
+    () =>
+      new Promise((resolve) => {
+        respond = resolve;
+      }),
+  );
   const codes = ack(...at(10, 11));
   expect(await Promise.race([codes, new Promise((resolve) => setImmediate(resolve, 'waiting'))])).toBe('waiting');
   respond({ code: ResponseCode.FLUSH_SLAVE_TIMEOUT });

@@ -53,7 +53,8 @@ export class ClientBodies {
     const first = messages.find(needsDecompression);
     if (first === undefined) return messages.map(unchanged);
     const bytes = messages.reduce((sum, message) => sum + waitingBytesOf(message), 0);
-    // A user may have any number of topics, and a body keeps the whole response alive, with the messages that were filtered out.
+    // A user may have any number of topics, and a body keeps the whole response alive, with the messages that were
+    // filtered out.
     const user = userOf(call);
     const owner = user === undefined ? first.topic : `user ${user}`;
     const heldBytes = Math.max(bytes, first.body.buffer.byteLength);
@@ -77,7 +78,8 @@ export class ClientBodies {
       }
       const plain = yield* decompressInSteps(message, this.host.compression, leftBytes);
       if (plain === undefined && leftBytes < MAX_PLAIN_BYTES) break;
-      // A body that no call can decompress is delivered unchanged, so that the client fails it and it reaches the dead-letter queue.
+      // A body that no call can decompress is delivered unchanged, so that the client fails it and it reaches the
+      // dead-letter queue.
       bodies.push(plain === undefined ? unchanged(message) : { body: plain, encoding: Encoding.IDENTITY });
       leftBytes -= plain?.length ?? leftBytes;
       yield;

@@ -11,7 +11,10 @@ it('limits the length of an expression', () => {
 
 it('does not keep the padding of an expression in memory', () => {
   setFlagsFromString('--expose-gc');
-  const heapBytes = (): number => (runInNewContext('gc()'), process.memoryUsage().heapUsed);
+  const heapBytes = (): number => {
+    runInNewContext('gc()');
+    return process.memoryUsage().heapUsed;
+  };
   const before = heapBytes();
   const filters = Array.from({ length: 50 }, (_, n) =>
     readFilter({ expression: `a-sufficiently-long-tag-${n}`.padEnd(1 << 20) } as never),

@@ -10,7 +10,10 @@ it('does not retry a pull long after its poll time, or after its client has gone
     host: { clock: { monotonicMs: () => 0 } },
     config: defaultsOf(proxyConfig),
     brokers: {
-      invoke: async (_name: string, _request: object, given: CallContext) => ((context = given), { code: 2 }),
+      invoke: async (_name: string, _request: object, given: CallContext) => {
+        context = given;
+        return { code: 2 };
+      },
     },
   } as never);
   const messageQueue = { topic: { name: 'orders' }, id: 0, broker: { name: 'broker-a' } };

@@ -4,7 +4,8 @@ import { formatPopHandle, markedTopic } from '@batonmq/protocol/internals';
 import { StatusError } from '../errors';
 
 /**
- * Identifies one delivery: the broker's pop handle followed by the commit log offset and any lite topic. Opaque to clients.
+ * Identifies one delivery: the broker's pop handle followed by the commit log offset and any lite topic. Opaque to
+ * clients.
  * @source ReceiptHandle
  */
 export interface ReceiptHandle extends PopHandle {

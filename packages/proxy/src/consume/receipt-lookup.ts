@@ -38,7 +38,8 @@ export class ReceiptLookup {
 
   /** Whether another proxy acknowledged the delivery or changed its invisible time. */
   async isHandledElsewhere(delivery: Delivery, context: CallContext, wasRenewed = false): Promise<boolean> {
-    // A change also acks the old handle. Only the ack of a first handle can stay in the broker's buffer, without a record.
+    // A change also acks the old handle. Only the ack of a first handle can stay in the broker's buffer, without a
+    // record.
     if (wasRenewed) return this.isAcknowledged(delivery, context);
     const [isAcknowledged, renewedHandle] = await Promise.all([
       this.isAcknowledged(delivery, context),
@@ -50,7 +51,9 @@ export class ReceiptLookup {
   private async newest({ handle }: Delivery, key: string, context: CallContext): Promise<ReceivedMessage | undefined> {
     // Uses the proxy's credentials, because users may not read system topics.
     const request = Requests.QueryMessage.request({
-      ...{ topic: TIMER_TOPIC, key, maxNum: 1 },
+      topic: TIMER_TOPIC,
+      key,
+      maxNum: 1,
       beginTimestamp: handle.popTime - SKEW_MS,
       endTimestamp: Number.MAX_SAFE_INTEGER,
     });

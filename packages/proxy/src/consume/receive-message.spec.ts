@@ -62,7 +62,9 @@ it.each([
   [700_000, 2],
 ])('counts discards and releases after its response; with %i B in use, starts %i', async (held, started) => {
   let finish = (): void => {};
-  const finished = new Promise<void>((resolve) => (finish = resolve));
+  const finished = new Promise<void>((resolve) => {
+    finish = resolve;
+  });
   const wait = jest.fn(() => finished);
   const decode = () => [...'aaabbb'].map((tag) => ({ message: { properties: new Map([['TAGS', tag]]) } }));
   const receiving = new ReceiveMessage({

@@ -70,7 +70,9 @@ export class ReceiveMessage {
 
   constructor(private readonly deps: ReceiveDeps) {}
 
-  /** Ends all long polls, and later ones, with an empty result. Messages that arrive later are released for redelivery. */
+  /**
+   * Ends all long polls, and later ones, with an empty result. Messages that arrive later are released for redelivery.
+   */
   stop(): void {
     this.isStopped = true;
     for (const wake of this.suspended) wake();
@@ -90,7 +92,10 @@ export class ReceiveMessage {
     write({ deliveryTimestamp: timeOf(this.deps.host.clock.wallMs()) });
   };
 
-  /** Never awaits a broker while it holds decoded messages, which are charged to nobody and can take 15 times their size. */
+  /**
+   * Never awaits a broker while it holds decoded messages, which are charged to nobody and can take 15 times their
+   * size.
+   */
   private async receive(
     request: ReceiveMessageRequest,
     call: Call,
@@ -134,8 +139,9 @@ export class ReceiveMessage {
     for (const [index, one] of popped.entries()) {
       const given = writeHandle(one.handle);
       const attempt = one.reconsumeTimes + 1;
-      if (params.isRenewed)
+      if (params.isRenewed) {
         this.deps.renewals.add(clientKeyOf(call), given, deliveryOf(one, params), attempt, userOf(call), isAllowed);
+      }
       const topic = request.messageQueue?.topic;
       write({
         message: receivedMessage(this.deps.host, one.message, topic, given, attempt, bodies[index] as ClientBody),
@@ -202,7 +208,10 @@ export class ReceiveMessage {
     return Math.floor(Math.max(0, Math.min(Math.max(min, Math.min(max, wantedMs)), leftMs - RESERVE_MS)));
   }
 
-  /** Starts to ack messages that matched only by tag hash and to dead-letter those past maxAttempts, and returns the rest. */
+  /**
+   * Starts to ack messages that matched only by tag hash and to dead-letter those past maxAttempts, and returns the
+   * rest.
+   */
   private forThisClient(
     decode: () => readonly Popped[],
     params: ReceiveParams,
@@ -217,7 +226,9 @@ export class ReceiveMessage {
         discards.push({ delivery: deliveryOf(one, params) });
       } else if (one.reconsumeTimes >= params.settings.maxAttempts) {
         discards.push({ delivery: deliveryOf(one, params), deadLetterId: properties.get('UNIQ_KEY') ?? '' });
-      } else popped.push(one);
+      } else {
+        popped.push(one);
+      }
     }
     return { popped, discarded: this.discard(discards, call) };
   }

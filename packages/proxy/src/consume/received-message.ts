@@ -26,8 +26,9 @@ export function receivedMessage(
   const originTopic = properties.get('DLQ_ORIGIN_TOPIC');
   const originId = properties.get('DLQ_ORIGIN_MESSAGE_ID');
   const userProperties: Record<string, string> = {};
-  for (const [name, value] of properties)
+  for (const [name, value] of properties) {
     if (name.length <= MAX_KEY_LENGTH && !RESERVED_NAMES.has(name)) userProperties[name] = value;
+  }
   return {
     topic,
     userProperties,

@@ -76,8 +76,8 @@ export class Renewals {
     private readonly receiptLookup: Pick<ReceiptLookup, 'isHandledElsewhere'>,
     private readonly config: ProxySettings,
     /**
-     * The messages of such a client are not renewed. They are not released either: it may be reconnecting, here or to another
-     * proxy, and still be processing them.
+     * The messages of such a client are not renewed. They are not released either: it may be reconnecting, here or to
+     * another proxy, and still be processing them.
      */
     private readonly isDisconnected: (clientKey: string) => boolean = () => false,
   ) {
@@ -93,7 +93,12 @@ export class Renewals {
     this.cancel();
     this.stopDeadlineMs = this.host.clock.monotonicMs() + CALL_MS;
     for (const clientKey of this.held.keys()) this.release(clientKey);
-    if (this.releasing > 0) await (this.stopping ??= new Promise((resolve) => (this.onReleased = resolve)));
+    if (this.releasing > 0) {
+      this.stopping ??= new Promise((resolve) => {
+        this.onReleased = resolve;
+      });
+      await this.stopping;
+    }
   }
 
   get size(): number {
@@ -116,7 +121,10 @@ export class Renewals {
     this.forget(clientKey, given);
     if (!this.count.admits(user)) return this.drop({ clientKey, given }, `a proxy renews ${MAX_MESSAGES} messages`);
     let ofClient = this.held.get(clientKey);
-    if (ofClient === undefined) this.held.set(clientKey, (ofClient = new Map()));
+    if (ofClient === undefined) {
+      ofClient = new Map();
+      this.held.set(clientKey, ofClient);
+    }
     this.count.add(user, 1);
     const nowMs = this.host.clock.monotonicMs();
     const lastMs = nowMs + this.config.renewMaxTimeMillis;
@@ -184,14 +192,18 @@ export class Renewals {
     const nowMs = this.host.clock.monotonicMs();
     const aheadMs = Math.min(minRenewAheadMs(config) + this.size * AHEAD_MS_PER_MESSAGE, maxRenewAheadMs(config));
     for (const backlog of backlogs.values()) backlog.due = [];
-    for (const ofClient of this.held.values())
+    for (const ofClient of this.held.values()) {
       for (const held of ofClient.values()) {
         if (held.renewing !== undefined) continue;
-        if (nowMs > held.lastMs) this.drop(held, 'renewMaxTimeMillis is exceeded');
-        else if (nowMs > held.expiresMs) this.drop(held, 'the invisible time ended before a renewal');
-        else if (held.expiresMs - nowMs <= aheadMs && !this.isDisconnected(held.clientKey))
+        if (nowMs > held.lastMs) {
+          this.drop(held, 'renewMaxTimeMillis is exceeded');
+        } else if (nowMs > held.expiresMs) {
+          this.drop(held, 'the invisible time ended before a renewal');
+        } else if (held.expiresMs - nowMs <= aheadMs && !this.isDisconnected(held.clientKey)) {
           this.backlogOf(held).due.push(held);
+        }
       }
+    }
     for (const [key, backlog] of backlogs) {
       backlog.due.sort((a, b) => b.expiresMs - a.expiresMs);
       this.addWorkers(backlog, backlog.due.length);
@@ -208,7 +220,10 @@ export class Renewals {
   private backlogOf({ delivery, user }: Renewal): Backlog {
     const key = `${delivery.handle.brokerName} ${user ?? ''}`;
     let backlog = this.backlogs.get(key);
-    if (backlog === undefined) this.backlogs.set(key, (backlog = { due: [], released: [], workers: 0 }));
+    if (backlog === undefined) {
+      backlog = { due: [], released: [], workers: 0 };
+      this.backlogs.set(key, backlog);
+    }
     return backlog;
   }
 
@@ -228,7 +243,8 @@ export class Renewals {
       const isHeld = this.held.get(held.clientKey)?.get(held.given) === held;
       const nowMs = this.host.clock.monotonicMs();
       if (!isHeld || nowMs < held.claimedUntilMs || nowMs > held.expiresMs) continue;
-      await (held.renewing = this.renew(held, nowMs));
+      held.renewing = this.renew(held, nowMs);
+      await held.renewing;
       held.renewing = undefined;
     }
     backlog.workers -= 1;
@@ -241,8 +257,9 @@ export class Renewals {
     await held.renewing;
     const nowMs = this.host.clock.monotonicMs();
     const deadlineMs = Math.min(nowMs + CALL_MS, held.expiresMs, this.stopDeadlineMs);
-    if (nowMs < deadlineMs)
+    if (nowMs < deadlineMs) {
       await this.changeInvisibleTime(held, this.config.invisibleTimeMillisWhenClear, deadlineMs).catch(() => {});
+    }
     this.count.add(held.user, -1);
     if (--this.releasing === 0) this.onReleased();
   }
@@ -259,8 +276,9 @@ export class Renewals {
       held.wasRenewed = true;
     } catch (error) {
       held.failures += 1;
-      if (codeOf(error) === 'INVALID_RECEIPT_HANDLE' || held.failures > maxRenewRetryTimes)
+      if (codeOf(error) === 'INVALID_RECEIPT_HANDLE' || held.failures > maxRenewRetryTimes) {
         this.drop(held, textOf(error));
+      }
     }
   }
 
@@ -271,8 +289,9 @@ export class Renewals {
     deadlineMs: number,
   ): Promise<ReceiptHandle | undefined> {
     const hasReceipts = delivery.handle.reviveQueueId !== ORDERED;
-    if (hasReceipts && (await this.receiptLookup.isHandledElsewhere(delivery, { deadlineMs, user }, wasRenewed)))
+    if (hasReceipts && (await this.receiptLookup.isHandledElsewhere(delivery, { deadlineMs, user }, wasRenewed))) {
       return undefined;
+    }
     return this.deliveries.changeInvisibleTime(delivery, invisibleMs, { deadlineMs, user });
   }
 

@@ -6,7 +6,9 @@ import { Caller } from './caller';
 import type { RequestReader } from './service';
 import type { GrpcCall } from './transport';
 
-/** A `control` call may use the reserved memory. A `poll` counts as state, so that idle consumers cannot displace sends. */
+/**
+ * A `control` call may use the reserved memory. A `poll` counts as state, so that idle consumers cannot displace sends.
+ */
 type CallKind = 'ordinary' | 'control' | 'poll';
 
 /** Authenticates the calls of one kind, and reserves their memory. */
@@ -31,8 +33,8 @@ export class AdmissionControl {
   }
 
   /**
-   * Decodes a request and charges its memory until `serve` has finished, even if the call is cancelled. The transport counts only
-   * the encoded size, which can be a thousand times less.
+   * Decodes a request and charges its memory until `serve` has finished, even if the call is cancelled. The transport
+   * counts only the encoded size, which can be a thousand times less.
    * @throws StatusError BAD_REQUEST; RequestRejected SYSTEM_BUSY; what `serve` throws
    */
   async decode<Q, T>(
@@ -43,7 +45,9 @@ export class AdmissionControl {
   ): Promise<T> {
     const { kind, memory } = this;
     let bytes = kind === 'poll' ? POLL_BYTES : REQUEST_BYTES;
-    const request = read(encoded, (decodedBytes) => (bytes += decodedBytes));
+    const request = read(encoded, (decodedBytes) => {
+      bytes += decodedBytes;
+    });
     const pool = kind === 'poll' ? memory.state : memory.requests;
     const reservation = pool.payer(caller.credentials?.accessKey, kind === 'control').reserve(bytes);
     try {

@@ -24,7 +24,10 @@ export class CallLatencies {
   /** Uses RocketMQ's metric name for remoting requests; its own proxy records no latency (metrics.md 7). */
   metric(): Metric {
     return {
-      ...{ name: 'rocketmq_rpc_latency', kind: 'histogram', unit: 'milliseconds', bounds: LATENCY_BOUNDS_MS },
+      name: 'rocketmq_rpc_latency',
+      kind: 'histogram',
+      unit: 'milliseconds',
+      bounds: LATENCY_BOUNDS_MS,
       help: 'latency of unary gRPC calls',
       read: () => [...this.histograms.values()].flatMap((byCode) => [...byCode.values()]),
     };
@@ -32,11 +35,15 @@ export class CallLatencies {
 
   private histogram(method: string, code: number): HistogramRecorder {
     let byCode = this.histograms.get(method);
-    if (byCode === undefined) this.histograms.set(method, (byCode = new Map()));
+    if (byCode === undefined) {
+      byCode = new Map();
+      this.histograms.set(method, byCode);
+    }
     let histogram = byCode.get(code);
     if (histogram === undefined) {
       const labels = { protocol_type: 'grpc', request_code: snake(method), response_code: nameOf(code) };
-      byCode.set(code, (histogram = new HistogramRecorder(LATENCY_BOUNDS_MS, labels)));
+      histogram = new HistogramRecorder(LATENCY_BOUNDS_MS, labels);
+      byCode.set(code, histogram);
     }
     return histogram;
   }

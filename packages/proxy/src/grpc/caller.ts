@@ -33,8 +33,9 @@ export class Caller implements Call {
     }
     // With its padding, which the trimmed id keeps in memory.
     const { length } = call.header('x-mq-client-id') ?? '';
-    if (length > MAX_CLIENT_ID)
+    if (length > MAX_CLIENT_ID) {
       throw new StatusError('BAD_REQUEST', `the client id has ${length} characters, at most ${MAX_CLIENT_ID}`);
+    }
     this.deadlineMs = Number.isFinite(call.deadlineMs) ? call.deadlineMs : clock.monotonicMs() + DEFAULT_TIMEOUT_MS;
     this.remote = call.remote;
   }

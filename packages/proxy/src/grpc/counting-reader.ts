@@ -46,7 +46,8 @@ export class CountingReader extends BufferReader {
     while (this.pos >= (enclosing.at(-1)?.end ?? Infinity)) enclosing.pop();
     const tag = super.tag();
     const type = enclosing.at(-1)?.type;
-    // On the wire, a map key looks like any other first field, such as a message's tag. Only the schema tells them apart.
+    // On the wire, a map key looks like any other first field, such as a message's tag. Only the schema tells them
+    // apart.
     this.isMapKey = type === undefined && tag === MAP_KEY_TAG;
     const field = (tag & 7) === LENGTH_DELIMITED ? type?.fieldsById[tag >>> 3] : undefined;
     if (field?.map) enclosing.push({ type: undefined, end: this.nextEnd() });
@@ -69,10 +70,12 @@ export class CountingReader extends BufferReader {
     const text = super.stringVerify();
     this.checkText(text.length);
     this.characters += text.length;
-    if (this.isMapKey && text.length > MAX_KEY_LENGTH)
+    if (this.isMapKey && text.length > MAX_KEY_LENGTH) {
       throw new RangeError(`it has a name of more than ${MAX_KEY_LENGTH} characters`);
-    if (this.isMapKey && /^\d{1,7}$/.test(text) && ++this.indexKeys > MAX_INDEX_KEYS)
+    }
+    if (this.isMapKey && /^\d{1,7}$/.test(text) && ++this.indexKeys > MAX_INDEX_KEYS) {
       throw new RangeError(`it has more than ${MAX_INDEX_KEYS} numeric property names`);
+    }
     return text;
   }
 
@@ -98,8 +101,9 @@ export class CountingReader extends BufferReader {
   }
 
   private checkText(characters: number): void {
-    if (this.characters + characters > MAX_CHARACTERS)
+    if (this.characters + characters > MAX_CHARACTERS) {
       throw new RangeError(`it has more than ${MAX_CHARACTERS} characters of text`);
+    }
   }
 
   private countFields(count: number): void {

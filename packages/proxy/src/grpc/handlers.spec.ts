@@ -14,11 +14,15 @@ it('works on a unary call for at most a minute', async () => {
   const method = unary(
     'AckMessage',
     new AdmissionControl(host, identity, 'ordinary'),
-    async (_, call) => (deadlines.push(call.deadlineMs), {}),
+    async (_, call) => {
+      deadlines.push(call.deadlineMs);
+      return {};
+    },
     new CallLatencies(host.clock),
   ) as GrpcMethod & { requestStream: false };
-  for (const ms of [3000, 1e12])
+  for (const ms of [3000, 1e12]) {
     await method.respond({ header: () => 'user', deadlineMs: nowMs + ms } as never, Buffer.alloc(0));
+  }
   expect(deadlines).toEqual([nowMs + 3000, nowMs + 60_000]);
 });
 

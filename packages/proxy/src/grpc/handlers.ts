@@ -9,8 +9,9 @@ import { readerOf, writerOf } from './service';
 import { GrpcStatus, type GrpcMethod, type GrpcStream } from './transport';
 
 /**
- * A telemetry stream with this much unread output is reset if it has stalled. The client reconnects when it recovers. One round of
- * transaction checks can queue megabytes for a healthy client, so the memory is left to the transport's budget.
+ * A telemetry stream with this much unread output is reset if it has stalled. The client reconnects when it recovers.
+ * One round of transaction checks can queue megabytes for a healthy client, so the memory is left to the transport's
+ * budget.
  */
 const MAX_UNREAD_BYTES = 16 * 1024;
 const STALLED_MS = 10_000;
@@ -26,7 +27,8 @@ export function unary<Q>(
   handle: (request: Q, call: Call) => Promise<object>,
   latencies: CallLatencies,
 ): GrpcMethod {
-  const [read, encode] = [readerOf<Q>(name), writerOf(name)];
+  const read = readerOf<Q>(name);
+  const encode = writerOf(name);
   return {
     requestStream: false,
     isControl: admission.kind === 'control',
@@ -55,7 +57,8 @@ export function streaming<Q>(
   admission: AdmissionControl,
   handle: (request: Q, call: Call, write: (element: object) => void) => Promise<void>,
 ): GrpcMethod {
-  const [read, encode] = [readerOf<Q>(name), writerOf(name)];
+  const read = readerOf<Q>(name);
+  const encode = writerOf(name);
   return {
     requestStream: false,
     identify: admission.identify,
@@ -80,7 +83,8 @@ interface TelemetryHandler {
 
 /** Adapts the bidirectional telemetry handler. */
 export function telemetry(admission: AdmissionControl, handler: TelemetryHandler): GrpcMethod {
-  const [read, encode] = [readerOf<TelemetryCommand>('Telemetry'), writerOf('Telemetry')];
+  const read = readerOf<TelemetryCommand>('Telemetry');
+  const encode = writerOf('Telemetry');
   return {
     requestStream: true,
     async open(stream) {

@@ -16,7 +16,9 @@ export interface GrpcCall {
   readonly remote: string;
   /** On the monotonic clock; Infinity if the client set none. */
   readonly deadlineMs: number;
-  /** No response can reach the client any more: it cancelled or disconnected, the deadline passed, or the call ended. */
+  /**
+   * No response can reach the client any more: it cancelled or disconnected, the deadline passed, or the call ended.
+   */
   readonly cancelled: boolean;
   /** @param name in lower case */
   header(name: string): string | undefined;

@@ -47,8 +47,8 @@ interface Deps {
 const keyOf = (clientId: string, group: string): string => `${group} ${clientId}`;
 
 /**
- * A copy of each lite consumer's subscriptions. Clients send them only every 30 s, so the proxy registers them with a new
- * master. Losing the copy loses nothing else.
+ * A copy of each lite consumer's subscriptions. Clients send them only every 30 s, so the proxy registers them with a
+ * new master. Losing the copy loses nothing else.
  */
 export class LiteConsumers {
   private readonly known = new ChurnMap<string, LiteConsumer>();
@@ -94,7 +94,10 @@ export class LiteConsumers {
     return consumer;
   }
 
-  /** Call after each change. @throws StatusError TOO_MANY_REQUESTS if the copy exceeds the memory budget; it is then dropped */
+  /**
+   * Call after each change.
+   * @throws StatusError TOO_MANY_REQUESTS if the copy exceeds the memory budget; it is then dropped
+   */
   charge(call: Call, group: string): void {
     const key = keyOf(call.clientId, group);
     const consumer = this.known.get(key);
@@ -146,7 +149,8 @@ export class LiteConsumers {
     const context = { ...withDeadline(call, deadlineMs), mayRetry: () => !subscriptions?.isClosed };
     return async (brokerName, request) => {
       const response = await this.deps.brokers.invoke(brokerName, request, context).catch(async (error: unknown) => {
-        // Thousands of expired requests can be queued behind this one. Each serializes its list, and then fails without any I/O.
+        // Thousands of expired requests can be queued behind this one. Each serializes its list, and then fails without
+        // any I/O.
         await yieldToEventLoop(this.deps.host.timers);
         throw error;
       });

@@ -24,14 +24,18 @@ export async function requireLiteGroup(
   const settings = cached.lite?.parent === topic ? cached : await groups.currentGroup(name);
   const { lite } = settings;
   if (lite?.parent === topic) return { ...settings, lite };
-  if (lite !== undefined)
+  if (lite !== undefined) {
     throw new StatusError('ILLEGAL_TOPIC', `the group ${name} is bound to ${lite.parent}, not to ${topic}`);
+  }
   throw new StatusError('ILLEGAL_CONSUMER_GROUP', `${name} is not a lite group`, {
     hint: `mqadmin updateSubGroup ... -g ${name} --attributes +lite.bind.topic=${topic}`,
   });
 }
 
-/** Returns the settings of a consumer's group, which must be a lite group exactly for a lite consumer. @throws as above */
+/**
+ * Returns the settings of a consumer's group, which must be a lite group exactly for a lite consumer.
+ * @throws as above
+ */
 export async function groupOfConsumer(
   groups: Groups,
   name: string,

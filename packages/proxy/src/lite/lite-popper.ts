@@ -11,7 +11,9 @@ import type { LiteConsumers } from './lite-consumers';
 
 const { PopLiteMessage } = Requests;
 
-/** Until the client has sent its full list, polls are short, so that a failover soon after does not find one without it. */
+/**
+ * Until the client has sent its full list, polls are short, so that a failover soon after does not find one without it.
+ */
 const UNREGISTERED_POLL_MS = 1000;
 
 interface Deps {
@@ -27,8 +29,9 @@ export const litePopper = ({ host, brokers, routes, liteConsumers }: Deps): Popp
     { clientId, group, topic, brokerName, filter, count, invisibleMs, pollMs, attemptId = newAttemptId(host) },
     context,
   ) {
-    if (filter.type !== 'TAG')
+    if (filter.type !== 'TAG') {
       throw new StatusError('ILLEGAL_FILTER_EXPRESSION', 'lite topics cannot be filtered by SQL');
+    }
     const endMs = host.clock.monotonicMs() + pollMs;
     const header = { clientId, consumerGroup: group, topic, maxMsgNum: count, invisibleTime: invisibleMs, attemptId };
     for (;;) {
@@ -38,13 +41,15 @@ export const litePopper = ({ host, brokers, routes, liteConsumers }: Deps): Popp
       const pollTime = hasSubscriptions ? leftMs : Math.min(leftMs, UNREGISTERED_POLL_MS);
       const request = PopLiteMessage.request({ ...header, pollTime, bornTime: 0, hasSubscriptions });
       const response = await brokers.invoke(brokerName, request, context);
-      if (hasSubscriptions && PopLiteMessage.response.header.field(response, 'needsSubscriptions'))
+      if (hasSubscriptions && PopLiteMessage.response.header.field(response, 'needsSubscriptions')) {
         await consumer.subscriptions.register(
           await routes.of(topic),
           liteConsumers.invoker(context, consumer.subscriptions),
           [brokerName],
         );
-      else if (response.code !== ResponseCode.POLLING_TIMEOUT || pollTime === leftMs) return response;
+      } else if (response.code !== ResponseCode.POLLING_TIMEOUT || pollTime === leftMs) {
+        return response;
+      }
     }
   },
   decode: (response, brokerName) =>

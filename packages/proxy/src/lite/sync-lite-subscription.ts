@@ -39,7 +39,8 @@ export class SyncLiteSubscription {
 
   private async sync(request: SyncLiteSubscriptionRequest, call: Call): Promise<object> {
     const { config, routes, metadataCache, liteConsumers, host } = this.deps;
-    const [topic, group] = [topicName(request.topic), groupName(request.group)];
+    const topic = topicName(request.topic);
+    const group = groupName(request.group);
     // Deleting and setting one key of a large Map many times takes quadratic time.
     const names = [...new Set(request.liteTopicSet.map((name) => liteTopicName(name, config)))];
     // Not in parallel: if one lookup failed, the other would outlive the admission of this call.
@@ -111,7 +112,7 @@ export class SyncLiteSubscription {
     const second = Math.floor(nowMs / 1000);
     if (this.window.second !== second) this.window = { second, adds: 0 };
     const max = this.deps.config.maxSyncLiteSubscriptionRate;
-    if (this.window.adds >= max)
+    if (this.window.adds >= max) {
       throw new StatusError(
         'TOO_MANY_REQUESTS',
         this.deps.host.limits.reached(
@@ -120,6 +121,7 @@ export class SyncLiteSubscription {
           `a proxy allows ${max} subscriptions per second`,
         ),
       );
+    }
     this.window.adds += 1;
   }
 }
@@ -139,8 +141,9 @@ function offsetOptionOf(option: OffsetOption | null | undefined): LiteOffsetOpti
   for (const [field, type] of Object.entries(types)) {
     const value: Int64 | null | undefined =
       option && Object.hasOwn(option, field) ? option[field as keyof OffsetOption] : undefined;
-    if (value !== undefined && value !== null)
+    if (value !== undefined && value !== null) {
       return { type, value: typeof value === 'number' ? value : value.toNumber() };
+    }
   }
   return undefined;
 }

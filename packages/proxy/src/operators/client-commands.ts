@@ -38,7 +38,8 @@ export class ClientCommands {
     request: (nonce: string) => object,
   ): Promise<TelemetryCommand> {
     return new Promise((resolve, reject) => {
-      const nonce = String((this.lastNonce += 1));
+      this.lastNonce += 1;
+      const nonce = String(this.lastNonce);
       const cancel = this.host.timers.after(TIMEOUT_MS, () => {
         this.open.delete(nonce);
         reject(

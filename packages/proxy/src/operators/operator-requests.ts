@@ -51,8 +51,9 @@ export class OperatorRequests {
     if (request.code === RequestCode.GET_CONSUMER_CONNECTION_LIST) return this.connections(consumerGroup);
     const session = this.deps.sessions.consumer(consumerGroup, clientId);
     if (session === undefined) return undefined;
-    if (request.code === RequestCode.GET_CONSUMER_RUNNING_INFO)
+    if (request.code === RequestCode.GET_CONSUMER_RUNNING_INFO) {
       return this.runningInfo(session, fields.of(request).jstackEnable);
+    }
     return this.consume(session, request);
   }
 
@@ -61,16 +62,20 @@ export class OperatorRequests {
     const members = this.deps.sessions.consumersOf(group);
     if (members.length === 0) return undefined;
     const connectionSet = members.map(({ clientId, remote, settings }) => ({
-      ...{ clientId, clientAddr: remote, language: 'OTHER', version: 0 },
+      clientId,
+      clientAddr: remote,
+      language: 'OTHER',
+      version: 0,
       versionDesc: settings.userAgent?.version.slice(0, MAX_VERSION),
     }));
     const byTopic = new Map<string, { subString: string }>();
     for (const member of members) {
       for (const one of subscriptionsOf(member)) byTopic.set(one.topic, one);
-      if (byTopic.size > MAX_GROUP_TOPICS)
+      if (byTopic.size > MAX_GROUP_TOPICS) {
         throw new StatusError('BAD_REQUEST', `the members of ${group} have more than ${MAX_GROUP_TOPICS} topics`, {
           hint: 'give them the same subscriptions',
         });
+      }
     }
     checkListSize(group, [
       ...connectionSet.map(({ clientId, versionDesc = '' }) => clientId + versionDesc),
@@ -95,7 +100,9 @@ export class OperatorRequests {
         PROP_CONSUMER_START_TIMESTAMP: '0',
       },
       subscriptionSet: subscriptionsOf(session),
-      ...{ mqTable: {}, mqPopTable: {}, statusTable: {} },
+      mqTable: {},
+      mqPopTable: {},
+      statusTable: {},
       jstack: response?.threadStackTrace?.threadStackTrace ?? undefined,
     });
   }
@@ -111,7 +118,10 @@ export class OperatorRequests {
       verifyMessageCommand: { nonce, message: shown },
     }));
     return report({
-      ...{ order: false, autoCommit: true, consumeResult: outcomeOf(response), remark: response.status?.message },
+      order: false,
+      autoCommit: true,
+      consumeResult: outcomeOf(response),
+      remark: response.status?.message,
       spentTimeMills: Math.round(host.clock.monotonicMs() - startMs),
     });
   }
@@ -124,7 +134,9 @@ export class OperatorRequests {
     let failure: unknown;
     for (const name of brokerName === undefined ? await brokers.names() : [brokerName]) {
       const context = { deadlineMs: host.clock.monotonicMs() + CALL_MS, credentials: access?.signerFor(request) };
-      const response = await brokers.invoke(name, outgoing, context).catch((error: unknown) => void (failure = error));
+      const response = await brokers.invoke(name, outgoing, context).catch((error: unknown) => {
+        failure = error;
+      });
       if (response === undefined) continue;
       if (response.code === ResponseCode.NO_PERMISSION) throw brokerError(response, `message ${msgId}`);
       const [message] = response.code === ResponseCode.SUCCESS ? decodeMessages(response.body ?? Buffer.alloc(0)) : [];
@@ -140,7 +152,14 @@ export class OperatorRequests {
 /** Stops early: the members of a group can have hundreds of megabytes, which take seconds to serialize. */
 function checkListSize(group: string, texts: readonly string[]): void {
   let bytes = 0;
-  if (texts.every((text) => (bytes += Buffer.byteLength(JSON.stringify(text))) <= MAX_LIST_BYTES)) return;
+  if (
+    texts.every((text) => {
+      bytes += Buffer.byteLength(JSON.stringify(text));
+      return bytes <= MAX_LIST_BYTES;
+    })
+  ) {
+    return;
+  }
   throw new StatusError('BAD_REQUEST', `the ids and filters of ${group} take more than ${MAX_LIST_BYTES} B`, {
     hint: 'use shorter ones, or several groups',
   });
@@ -163,8 +182,12 @@ const typeOf = ({ settings }: Session): string =>
 
 const subscriptionsOf = ({ settings }: Session) =>
   (settings.subscription?.subscriptions ?? []).map(({ topic, expression }) => ({
-    ...{ topic: topic?.name ?? '', subString: expression?.expression || '*', subVersion: 0 },
-    ...{ classFilterMode: false, codeSet: [], tagsSet: [] },
+    topic: topic?.name ?? '',
+    subString: expression?.expression || '*',
+    subVersion: 0,
+    classFilterMode: false,
+    codeSet: [],
+    tagsSet: [],
     expressionType: expression?.type === FilterType.SQL ? 'SQL92' : 'TAG',
   }));
 

@@ -21,7 +21,9 @@ export interface SiblingProxies {
   invoke(query: SiblingQuery): Promise<(Response | undefined)[]>;
 }
 
-/** Serves admin requests about the 5.x clients of all workers, because a tool cannot choose the worker that it reaches. */
+/**
+ * Serves admin requests about the 5.x clients of all workers, because a tool cannot choose the worker that it reaches.
+ */
 export class SiblingRequests {
   /** A list of connections can have megabytes, so only one at a time is on the channel to the workers. */
   private lastListing: Promise<unknown> = Promise.resolve();
@@ -41,8 +43,9 @@ export class SiblingRequests {
   handle(received: RemotingCommand): Promise<Response | undefined> | undefined {
     if (!ABOUT_CLIENTS.has(received.code)) return undefined;
     const request = commandOf({ code: received.code, header: relayedRequest(received).header ?? {} });
-    if (retainedBytes(request) > MAX_HEADER_BYTES)
+    if (retainedBytes(request) > MAX_HEADER_BYTES) {
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `the header takes more than ${MAX_HEADER_BYTES} B`);
+    }
     if (request.code === RequestCode.GET_CONSUMER_CONNECTION_LIST) return this.connections(request);
     return this.own.handle(request) ?? this.siblings.invoke({ about: request }).then((all) => all.find(Boolean));
   }

@@ -43,7 +43,10 @@ function mergeMessages(responses: readonly RemotingCommand[]): Response {
   const indexedMs = (one: RemotingCommand): number => header.of(one).indexLastUpdateTimestamp;
   const newest = responses.reduce((a, b) => (indexedMs(b) > indexedMs(a) ? b : a));
   let bytes = 0;
-  const fitting = responses.flatMap(({ body }) => (body && (bytes += body.length) <= MAX_BODY_BYTES ? [body] : []));
+  const fitting = responses.flatMap(({ body }) => {
+    bytes += body?.length ?? 0;
+    return body && bytes <= MAX_BODY_BYTES ? [body] : [];
+  });
   return {
     code: ResponseCode.SUCCESS,
     header: header.encode(header.of(newest)),

@@ -70,8 +70,9 @@ export class Registration {
     const { producerDataSet, consumerDataSet, withoutSub } = Requests.Heartbeat.body.of(request);
     const heartbeatMs = this.clock.monotonicMs();
     // A short heartbeat only confirms the last full one.
-    if (withoutSub) this.saved &&= { ...this.saved, heartbeatMs };
-    else {
+    if (withoutSub) {
+      this.saved &&= { ...this.saved, heartbeatMs };
+    } else {
       this.forget();
       this.saved = {
         heartbeatMs,
@@ -90,9 +91,11 @@ export class Registration {
     const { producerGroups, consumerGroups } = this.saved;
     const removed = [producerGroups.delete(producerGroup), consumerGroups.delete(consumerGroup)];
     if (!removed.includes(true)) return;
-    if (producerGroups.size + consumerGroups.size === 0 || contentBytesOf(request) > MAX_UNREGISTER_BYTES)
+    if (producerGroups.size + consumerGroups.size === 0 || contentBytesOf(request) > MAX_UNREGISTER_BYTES) {
       this.forget();
-    else this.keep(this.saved, request, UNREGISTER_CHARGE_BYTES);
+    } else {
+      this.keep(this.saved, request, UNREGISTER_CHARGE_BYTES);
+    }
   }
 
   /** Over the memory budget nothing is kept, so a new master learns of the client from its next heartbeat. */
@@ -115,10 +118,11 @@ export class Registration {
     if (this.saved === undefined || this.clock.monotonicMs() - this.saved.heartbeatMs > VALID_MS) return;
     this.registeredAt.add(address);
     const tryLater = (): void => void this.registeredAt.delete(address);
-    for (const request of this.saved.requests)
+    for (const request of this.saved.requests) {
       this.client
         .invoke(address, request, CALL_MS)
         .then(({ code }) => TEMPORARY_CODES.includes(code) && tryLater(), tryLater);
+    }
   }
 }
 

@@ -15,7 +15,10 @@ import { POLL_BYTES } from '../call';
 /** Sends wait unless their user could grow by this much more, so that its reads still find room. */
 const HEADROOM = 1 / 8;
 
-/** Reserves the memory of the requests that the remoting port keeps until their response, to repeat them after a failover. */
+/**
+ * Reserves the memory of the requests that the remoting port keeps until their response, to repeat them after a
+ * failover.
+ */
 export class RelayMemory {
   private readonly pools: ReturnType<typeof clientMemoryOf>;
 
@@ -52,7 +55,8 @@ export class RelayMemory {
 function bytesOf(request: RemotingCommand, isBrief: boolean): number {
   const { header, body = [] } = relayedRequest(request);
   let bytes = retainedBytes(header) + retainedBytes(request.remark);
-  for (const chunk of Buffer.isBuffer(body) ? [body] : body)
+  for (const chunk of Buffer.isBuffer(body) ? [body] : body) {
     bytes += isBrief ? chunk.length + preparsedBytes(chunk) : retainedBytes(chunk);
+  }
   return bytes;
 }

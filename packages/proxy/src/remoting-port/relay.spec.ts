@@ -9,7 +9,8 @@ it('passes only declared fields between a broker and a client', async () => {
   const undeclared = { AccessKey: 'admin', Signature: 'secret', SecurityToken: 'token', other: 'x' };
   const declared = { consumerGroup: 'readers', clientId: 'c', jstackEnable: 'false' };
   const broker = new RemotingServer(host, { port: 0, host: '127.0.0.1' });
-  let [received, returned]: unknown[] = [];
+  let received: unknown;
+  let returned: unknown;
   broker.handle(RequestCode.GET_BROKER_RUNTIME_INFO, async (_, proxy) => {
     const request = { code: RequestCode.GET_CONSUMER_RUNNING_INFO, header: { ...declared, ...undeclared } };
     const { code, extFields } = await proxy.invoke(request, 30_000);
@@ -18,7 +19,10 @@ it('passes only declared fields between a broker and a client', async () => {
   });
   await broker.start();
   const client = {
-    invoke: async ({ header }: OutgoingRequest) => ((received = header), commandOf({ code: 0, header: undeclared })),
+    invoke: async ({ header }: OutgoingRequest) => {
+      received = header;
+      return commandOf({ code: 0, header: undeclared });
+    },
   };
   const brokers: RelayDeps['brokers'] = {
     invoke: async (_, request, { via }) =>
@@ -50,15 +54,21 @@ it('passes only declared fields between a broker and a client', async () => {
 it('charges the responses that wait for a slow group', async () => {
   const host = nodeHost(silentLog);
   let respondSlowly = (_: unknown): void => {};
-  const slow = new Promise((resolve) => (respondSlowly = resolve));
+  const slow = new Promise((resolve) => {
+    respondSlowly = resolve;
+  });
   const invoke = async (name: string) => (name === 'a' ? commandOf({ code: 1, body: Buffer.alloc(1000) }) : slow);
   const deps = {
-    ...{ host, catalog: standardRequests, brokers: { invoke }, routes: { groupsOf: jest.fn() } },
+    host,
+    catalog: standardRequests,
+    brokers: { invoke },
+    routes: { groupsOf: jest.fn() },
     groups: { names: async () => ['a', 'b'], substitute: () => undefined, served() {} },
   };
   const relay = new Relay(deps as never, { user: 'hostile' } as Peer);
-  for (let count = 0; count < 10; count++)
+  for (let count = 0; count < 10; count++) {
     void relay.forward(commandOf({ code: RequestCode.GET_TOPIC_STATS_INFO, header: { topic: 'T' } }));
+  }
   await new Promise(setImmediate);
   expect(clientMemoryOf(host).requests.usedBy('hostile')).toBe(10_000);
   respondSlowly(commandOf({ code: 1 }));
@@ -78,7 +88,9 @@ it.each([
     return commandOf({ code: 0 });
   });
   const deps = {
-    ...{ host: nodeHost(silentLog), catalog: standardRequests, sendTimeoutMs: 3000 },
+    host: nodeHost(silentLog),
+    catalog: standardRequests,
+    sendTimeoutMs: 3000,
     brokers: { invoke, cachedMaster: () => 'master:1' },
     groups: { names: async () => ['a'], substitute: () => undefined, served() {} },
     handshakes: {

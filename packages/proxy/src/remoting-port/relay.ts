@@ -108,9 +108,11 @@ export class Relay {
       isRelay: true,
     });
     this.registration = new Registration(deps.host.clock, this.client, deps.payerOf);
-    for (const type of deps.catalog.values())
-      if (type.servedBy === 'client')
+    for (const type of deps.catalog.values()) {
+      if (type.servedBy === 'client') {
         this.client.handle(type.code, (request, broker) => this.toClient(type, request, broker));
+      }
+    }
   }
 
   /**
@@ -200,8 +202,9 @@ export class Relay {
     try {
       return await this.via(call).invoke(substitute, relayedRequest(request), deadlineMs - host.clock.monotonicMs());
     } catch (error) {
-      if (this.isStopped || !groups.failed(name, type.code, this.peer.user) || codeOf(error) !== 'CONNECT_FAILED')
+      if (this.isStopped || !groups.failed(name, type.code, this.peer.user) || codeOf(error) !== 'CONNECT_FAILED') {
         throw error;
+      }
       return this.toMaster(name, call);
     }
   }
@@ -236,7 +239,7 @@ export class Relay {
     again: () => Promise<RemotingCommand>,
   ): Promise<RemotingCommand> {
     const { brokers, handshakes } = this.deps;
-    for (let [round, attempt] = [1, first]; ; [round, attempt] = [round + 1, again()]) {
+    for (let round = 1, attempt = first; ; round += 1, attempt = again()) {
       try {
         return await attempt;
       } catch (error) {
@@ -248,7 +251,10 @@ export class Relay {
     }
   }
 
-  /** Repeats the one-way requests that a quota has rejected, one at a time. Their client cannot be told, so it is not read meanwhile. */
+  /**
+   * Repeats the one-way requests that a quota has rejected, one at a time. Their client cannot be told, so it is not
+   * read meanwhile.
+   */
   private untilAdmitted(send: () => Promise<RemotingCommand>): Promise<RemotingCommand> {
     const resumeReading = this.peer.pause?.();
     const admitted = this.lastThrottled.then(async () => {
@@ -278,8 +284,9 @@ export class Relay {
     // The client responds to the proxy's address, so the broker name is needed to route that response.
     const bname = type.brokerNameOf(request) ?? this.deps.brokers.nameOf(this.client.addressOf(broker));
     const outgoing = relayedRequest(onlyDeclared(request, type.header), { bname });
-    if (!isOneway(request))
+    if (!isOneway(request)) {
       return relayedResponse(onlyDeclared(await this.peer.invoke(outgoing, TO_CLIENT_MS), type.response.header));
+    }
     this.peer.oneway(outgoing);
     return undefined;
   }
@@ -292,6 +299,9 @@ const unreachable = (brokerName: string | undefined, error: unknown): Response =
 
 const isOverQuota = (response: RemotingCommand): boolean => limitOf(response)?.startsWith('quota.') === true;
 
-/** A retry needs a send id or a shorter poll time, which the signature covers. So each attempt is signed, as the same user. */
+/**
+ * A retry needs a send id or a shorter poll time, which the signature covers. So each attempt is signed, as the same
+ * user.
+ */
 const changesOnRetry = (type: RequestDeclaration): boolean =>
   type.retry === 'deduplicate' || type.longPollField !== undefined;

@@ -108,14 +108,16 @@ export class RemotingPort implements Lifecycle {
 
   /** Closes the port, and each connection when its requests have been answered; after 6 s at the latest. */
   stop(): Promise<void> {
-    return (this.stopping ??= this.drain());
+    this.stopping ??= this.drain();
+    return this.stopping;
   }
 
   private async drain(): Promise<void> {
     const { clients } = this;
     this.server.stopAccepting();
-    for (const peer of this.backpressures.flatMap(({ delayedPeers }) => delayedPeers))
+    for (const peer of this.backpressures.flatMap(({ delayedPeers }) => delayedPeers)) {
       if (!clients.has(peer.id)) this.addClient(peer);
+    }
     for (const { connection } of clients.values()) connection.drain();
     await this.untilDrained();
     for (const { connection } of clients.values()) connection.rejectNewRequests();

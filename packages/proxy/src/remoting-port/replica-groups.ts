@@ -99,11 +99,14 @@ export class ReplicaGroups {
     const nowMs = this.host.clock.monotonicMs();
     const key = keyOf(code, user);
     let outage = group.outages.get(key);
-    if (outage === undefined || nowMs - outage.lastMs > OUTAGE_GAP_MS)
-      group.outages.set(key, (outage = { sinceMs: nowMs, lastMs: nowMs }));
+    if (outage === undefined || nowMs - outage.lastMs > OUTAGE_GAP_MS) {
+      outage = { sinceMs: nowMs, lastMs: nowMs };
+      group.outages.set(key, outage);
+    }
     const endMs = outage.sinceMs + OUTAGE_WAIT_MS;
-    if (outage.lastMs < endMs && nowMs >= endMs)
+    if (outage.lastMs < endMs && nowMs >= endMs) {
       this.host.log.warn({ brokerName: name, request: code, user }, 'requests keep failing: no longer retrying them');
+    }
     outage.lastMs = nowMs;
     return nowMs < endMs;
   }
@@ -117,7 +120,9 @@ export class ReplicaGroups {
   private expectsElection(name: string): boolean {
     const nowMs = this.host.clock.monotonicMs();
     const group = this.groups.get(name);
-    return nowMs - (group === undefined ? this.watchedSinceMs : (group.masterlessSinceMs ??= nowMs)) < OUTAGE_WAIT_MS;
+    if (group === undefined) return nowMs - this.watchedSinceMs < OUTAGE_WAIT_MS;
+    group.masterlessSinceMs ??= nowMs;
+    return nowMs - group.masterlessSinceMs < OUTAGE_WAIT_MS;
   }
 
   private poll(): void {
@@ -129,8 +134,8 @@ export class ReplicaGroups {
   private update(): void {
     const { table, groups } = this;
     const nowMs = this.host.clock.monotonicMs();
-    for (const name of table.cachedReplicas.keys())
-      if (!groups.has(name))
+    for (const name of table.cachedReplicas.keys()) {
+      if (!groups.has(name)) {
         groups.set(name, {
           listedMs: nowMs,
           masterlessSinceMs: undefined,
@@ -138,6 +143,8 @@ export class ReplicaGroups {
           failedUsers: new Set(),
           outages: new Map(),
         });
+      }
+    }
     for (const [name, group] of groups) {
       const master = table.cachedMaster(name);
       group.masterlessSinceMs = master === undefined ? (group.masterlessSinceMs ?? nowMs) : undefined;
@@ -146,7 +153,9 @@ export class ReplicaGroups {
         group.failedUsers.clear();
         group.lastMaster = master;
         group.listedMs = nowMs;
-      } else if (nowMs - group.listedMs > FORGET_MS) groups.delete(name);
+      } else if (nowMs - group.listedMs > FORGET_MS) {
+        groups.delete(name);
+      }
     }
     this.onUpdate();
   }

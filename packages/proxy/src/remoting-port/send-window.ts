@@ -11,10 +11,12 @@ const STALLED_MS = 1000;
 /**
  * Limits the bytes of sends that one user has in flight to one replica group.
  *
- * Each client has its own broker connection, and a broker reads all of them at the same time. Without the window, the sends of
- * a large burst would all finish late and miss their deadline, and the proxy would report a healthy group as unreachable.
+ * Each client has its own broker connection, and a broker reads all of them at the same time. Without the window, the
+ * sends of a large burst would all finish late and miss their deadline, and the proxy would report a healthy group as
+ * unreachable.
  *
- * The window does not apply to a failing group, because a waiting send also delays its client's sends to the other groups.
+ * The window does not apply to a failing group, because a waiting send also delays its client's sends to the other
+ * groups.
  */
 export class SendWindow implements BackpressureRule {
   readonly limit = 'sendWindow';
@@ -38,7 +40,8 @@ export class SendWindow implements BackpressureRule {
 
   /** Counts a send until `forwarding` has settled, and returns its outcome. */
   async track(request: RemotingCommand, peer: Pick<Peer, 'user'>, forwarding: Promise<Response>): Promise<Response> {
-    const [key, bytes] = [this.keyOf(request, peer), bodyBytesOf(request)];
+    const key = this.keyOf(request, peer);
+    const bytes = bodyBytesOf(request);
     const window = this.windows.get(key) ?? { bytes: 0, progressMs: this.clock.monotonicMs() };
     this.windows.set(key, window);
     window.bytes += bytes;

@@ -7,20 +7,25 @@ import { MAX_ROUTED_LENGTH } from './advertised-routes';
 
 const CACHE = { staleMs: 5000, expiredMs: 300_000, maxEntries: 1000 };
 
-/** The part of a route that only static topics have. `currIdMap` has the logical ids of the queues that a group leads. */
+/**
+ * The part of a route that only static topics have. `currIdMap` has the logical ids of the queues that a group leads.
+ */
 interface MappedRoute {
   readonly topicQueueMappingByBroker?: Readonly<
     Record<string, { readonly epoch?: number; readonly currIdMap?: object }>
   >;
 }
 
-/** Whether a broker name is the one that clients give to the queues of a static topic. @source MixAll.LOGICAL_QUEUE_MOCK_BROKER_PREFIX */
+/**
+ * Whether a broker name is the one that clients give to the queues of a static topic.
+ * @source MixAll.LOGICAL_QUEUE_MOCK_BROKER_PREFIX
+ */
 export const isLogicalBroker = (brokerName: string): boolean => brokerName.startsWith('__syslo__');
 
 /**
- * Finds the replica group that leads a queue of a static topic. A direct client chooses it by its address, but behind a proxy
- * all groups have the same one. Hiding the mapping from clients, as RocketMQ's proxy does, would make them use physical queue
- * ids, which brokers take for logical ones.
+ * Finds the replica group that leads a queue of a static topic. A direct client chooses it by its address, but behind a
+ * proxy all groups have the same one. Hiding the mapping from clients, as RocketMQ's proxy does, would make them use
+ * physical queue ids, which brokers take for logical ones.
  */
 export class StaticQueues {
   /** Broker names by topic and logical queue id. */
@@ -43,8 +48,9 @@ export class StaticQueues {
     send: (brokerName: string) => Promise<RemotingCommand>,
   ): Promise<RemotingCommand> {
     const { topic, queueId } = queueOf(type, request) ?? { topic: '', queueId: 0 };
-    if (topic === '' || topic.length > MAX_ROUTED_LENGTH)
+    if (topic === '' || topic.length > MAX_ROUTED_LENGTH) {
       throw new ClientError('NO_ROUTE', `request ${request.code} names no queue of a static topic`);
+    }
     const lookUp = async (): Promise<string | undefined> => (await this.leaders.refresh(topic)).get(queueId);
     const leader = this.leaders.cached(topic)?.get(queueId) ?? (await lookUp());
     if (leader === undefined) throw new ClientError('NO_ROUTE', `no replica group leads queue ${queueId} of ${topic}`);

@@ -41,7 +41,8 @@ export function endpointsFor(
   }));
   const bytes = bytesOf(addresses);
   if (bytes > MAX_BYTES) throw new StatusError('BAD_REQUEST', `the endpoints take ${bytes} B, at most ${MAX_BYTES}`);
-  if (addresses.length === 0)
+  if (addresses.length === 0) {
     return { scheme: own.host.includes(':') ? AddressScheme.IPv6 : AddressScheme.IPv4, addresses: [own] };
+  }
   return { scheme: requested?.scheme || AddressScheme.DOMAIN_NAME, addresses };
 }

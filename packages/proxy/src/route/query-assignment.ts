@@ -21,11 +21,13 @@ export class QueryAssignment {
   ) {}
 
   readonly respond = async ({ topic, group, endpoints }: QueryAssignmentRequest): Promise<object> => {
-    const [name, consumerGroup] = [topicName(topic), groupName(group)];
+    const name = topicName(topic);
+    const consumerGroup = groupName(group);
     // Not in parallel: if one lookup failed, the other would outlive the admission of this call.
     const { queues } = await this.routes.of(name);
     const { isOrdered } = await this.metadataCache.group(consumerGroup);
-    // Thousands of calls can wait for one lookup. Each large response must be sent and counted before the next is built.
+    // Thousands of calls can wait for one lookup. Each large response must be sent and counted before the next is
+    // built.
     await yieldToEventLoop(this.timers);
     const readable = queues.filter(canRead);
     if (readable.length === 0) throw new StatusError('FORBIDDEN', `the topic ${name} has no queue that can be read`);

@@ -21,7 +21,8 @@ export class QueryRoute {
     const name = topicName(topic);
     const { queues } = await this.routes.of(name);
     const acceptMessageTypes = await this.metadataCache.typesOf(name);
-    // Thousands of calls can wait for one lookup. Each large response must be sent and counted before the next is built.
+    // Thousands of calls can wait for one lookup. Each large response must be sent and counted before the next is
+    // built.
     await yieldToEventLoop(this.timers);
     const count = queues.reduce((sum, one) => sum + Math.max(1, one.readQueueNums, one.writeQueueNums), 0);
     checkRouteSize(count, topic, endpoints);

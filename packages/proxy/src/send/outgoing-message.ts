@@ -63,8 +63,9 @@ export function outgoingMessage(
     );
   }
   const tag = textIn(system.tag, 'tag', 'ILLEGAL_MESSAGE_TAG');
-  if (tag?.includes('|'))
+  if (tag?.includes('|')) {
     throw new StatusError('ILLEGAL_MESSAGE_TAG', "tag cannot contain '|'", { hint: 'it separates tags in a filter' });
+  }
   for (const key of system.keys) textIn(key, 'key', 'ILLEGAL_MESSAGE_KEY', true);
   const bornMs = millisOf(system.bornTimestamp) ?? nowMs;
   set('UNIQ_KEY', system.messageId);
@@ -209,7 +210,8 @@ function checkUserProperties(
 function textIn(text: string | null | undefined, what: string, code: StatusName, needed = false): string | undefined {
   if (text === null || text === undefined || (text === '' && !needed)) return undefined;
   if (text.trim() === '') throw new StatusError(code, `${what} cannot be the char sequence of whitespace`);
-  if (CONTROL.test(text))
+  if (CONTROL.test(text)) {
     throw new StatusError(code, `${what} cannot contain control character: ${JSON.stringify(text.slice(0, QUOTED))}`);
+  }
   return text;
 }

@@ -69,7 +69,9 @@ describe('runs of messages to one queue', () => {
     const route = routeOf(['a', QUEUES]);
     return (count, gapMs) => {
       const perQueue = Array<number>(QUEUES).fill(0);
-      let [previous, run, longestRun] = [-1, 0, 0];
+      let previous = -1;
+      let run = 0;
+      let longestRun = 0;
       for (let sent = 0; sent < count; sent++) {
         nowMs += gapMs;
         const queueId = selector.next(route, () => true)?.queueId as number;

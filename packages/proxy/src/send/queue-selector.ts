@@ -22,9 +22,10 @@ interface Rotation {
 /**
  * Selects the queues of a topic round-robin, preferring brokers that have a master.
  *
- * Unlike in RocketMQ, a busy topic gives each queue a run of consecutive messages. A pop writes a checkpoint for every queue
- * that it reads, and acks are combined per checkpoint, so 16 messages from one queue cost far less than two from each of eight.
- * Runs are short compared with the recent traffic, so a small burst or a slow topic is still spread message by message.
+ * Unlike in RocketMQ, a busy topic gives each queue a run of consecutive messages. A pop writes a checkpoint for every
+ * queue that it reads, and acks are combined per checkpoint, so 16 messages from one queue cost far less than two from
+ * each of eight. Runs are short compared with the recent traffic, so a small burst or a slow topic is still spread
+ * message by message.
  */
 export class RoundRobinSelector {
   private readonly rotations = new WeakMap<TopicRoute, Rotation>();

@@ -14,8 +14,9 @@ export class RecallMessage {
     const name = topicName(topic);
     const request = Requests.RecallMessage.request({ producerGroup: name, topic: name, recallHandle });
     const response = await this.brokers.invoke(brokerIn(recallHandle), request, call);
-    if (response.code === ResponseCode.SUCCESS)
+    if (response.code === ResponseCode.SUCCESS) {
       return { status: OK, messageId: Requests.RecallMessage.response.header.of(response).msgId };
+    }
     if (response.code !== ResponseCode.ILLEGAL_OPERATION) throw brokerError(response, `a recall from ${name}`);
     throw new StatusError('PRECONDITION_FAILED', `the message cannot be recalled: ${response.remark ?? ''}`);
   };

@@ -79,8 +79,9 @@ export class SendMessage {
       this.deps.sessions.addProducerTopic(clientKeyOf(call), topic);
       this.deps.transactions.add(topic);
     }
-    if (!route.queues.some(canWrite))
+    if (!route.queues.some(canWrite)) {
       throw new StatusError('FORBIDDEN', `the topic ${topic} has no queue that can be written`);
+    }
     const deadlineMs = Math.min(call.deadlineMs - RESERVE_MS, host.clock.monotonicMs() + LONGEST_MS);
     const entries = await this.sendAll(outgoing, route, call, deadlineMs);
     const status = commonStatus(entries.map((entry) => entry.status));

@@ -28,7 +28,8 @@ export class EndTransaction {
   readonly respond = async (request: EndTransactionRequest, call: Call): Promise<object> => {
     const topic = topicName(request.topic);
     const half = readTransactionId(request.transactionId);
-    if (request.resolution === TransactionResolution.TRANSACTION_RESOLUTION_UNSPECIFIED) return { status: OK }; // the broker checks again
+    // the broker checks again
+    if (request.resolution === TransactionResolution.TRANSACTION_RESOLUTION_UNSPECIFIED) return { status: OK };
     const outgoing = Requests.EndTransaction.request({
       topic,
       producerGroup: topic,
@@ -41,8 +42,9 @@ export class EndTransaction {
     });
     const response = await this.brokers.invoke(half.brokerName, outgoing, call);
     if (APPLIED_CODES.has(response.code)) return { status: OK };
-    if (response.code !== ResponseCode.ILLEGAL_OPERATION)
+    if (response.code !== ResponseCode.ILLEGAL_OPERATION) {
       throw brokerError(response, `the end of transaction ${half.id}`);
+    }
     throw new StatusError('PRECONDITION_FAILED', `transaction ${half.id} ends too late: ${response.remark ?? ''}`, {
       hint: 'the broker will resolve it with a transaction check',
     });

@@ -27,5 +27,8 @@ export function readTransactionId(text: string): HalfMessage {
   });
 }
 
-/** The commit log offset in a broker's message id: its last 16 hexadecimal digits. @source MessageDecoder.decodeMessageId */
+/**
+ * The commit log offset in a broker's message id: its last 16 hexadecimal digits.
+ * @source MessageDecoder.decodeMessageId
+ */
 export const offsetInMessageId = (messageId: string): number => Number.parseInt(messageId.slice(-16), 16);

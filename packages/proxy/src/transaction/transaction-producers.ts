@@ -69,8 +69,9 @@ export class TransactionProducers {
     const locate = async (topic: string): Promise<void> => {
       if (sessions.producersOf(topic).length === 0) return void this.topics.delete(topic);
       const route = await routes.of(topic);
-      for (const { brokerName } of route.queues)
+      for (const { brokerName } of route.queues) {
         byBroker.set(brokerName, (byBroker.get(brokerName) ?? new Set<string>()).add(topic));
+      }
     };
     const due = [...this.scheduled];
     this.scheduled.clear();

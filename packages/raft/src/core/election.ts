@@ -61,8 +61,9 @@ function requestVotes(state: RaftState, { pre, transfer }: { pre: boolean; trans
   const term = pre ? state.term + 1 : state.term;
   const message: VoteRequest = { kind: 'vote', term, pre, lastIndex, lastTerm, transfer };
   for (const to of memberIds(state.configuration)) {
-    if (to !== state.id && isVoter(state.configuration, to) && !state.votes.has(to))
+    if (to !== state.id && isVoter(state.configuration, to) && !state.votes.has(to)) {
       emit(state, { kind: 'send', to, message, after: pre ? 'now' : 'persist' });
+    }
   }
 }
 

@@ -2,9 +2,9 @@
  * Raft takes entries with equal index and term for equal entries. That holds within one group only: two groups of the
  * same name both have an entry 1 of term 1. So each history has a random id, and a node follows only one.
  *
- * The first leader chooses the id, and stores the voters in its first entry. If it fails before that entry is committed,
- * the next leader may found the group again, so an id is provisional until then. Invariant: a node's id is the one that
- * was chosen together with the founding entry in its log, if it has one.
+ * The first leader chooses the id, and stores the voters in its first entry. If it fails before that entry is
+ * committed, the next leader may found the group again, so an id is provisional until then. Invariant: a node's id is
+ * the one that was chosen together with the founding entry in its log, if it has one.
  */
 import { encodeConfiguration } from '../proto/configuration';
 import { noteTruncated } from './membership';

@@ -99,8 +99,9 @@ const MAX_TERM_JUMP = 2 ** 31;
 function handleMessage(state: RaftState, from: NodeId, message: Message): void {
   if (rejectsHistory(state, from, message)) return;
   // Terms are permanent and must stay incrementable, so a huge one could disable the group.
-  if (message.term > state.term + MAX_TERM_JUMP)
+  if (message.term > state.term + MAX_TERM_JUMP) {
     return emit(state, { kind: 'term-rejected', from, term: message.term });
+  }
   // Messages from non-members are processed: this node's configuration may be outdated (Raft thesis 4.1).
   if (from === state.id) return;
   if (message.kind === 'vote') return handleVoteRequest(state, from, message);

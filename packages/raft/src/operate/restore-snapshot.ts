@@ -10,8 +10,9 @@ import type { GroupImage } from './snapshot-file';
  */
 export async function restoreSnapshot(storage: RaftStorage, image: GroupImage, group: string): Promise<void> {
   checkImage(image);
-  if (image.group !== group)
+  if (image.group !== group) {
     throw new RaftError('CONFIG', `the snapshot belongs to group ${image.group}, not ${group}`);
+  }
   const { index, term, data } = image;
   const found = await storage.open();
   try {

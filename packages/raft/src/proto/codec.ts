@@ -209,8 +209,9 @@ const ENTRY_KINDS: readonly EntryKind[] = ['data', 'noop', 'config'];
 
 function entryFromWire(wire: WireFields, index: number): Entry {
   const kind = ENTRY_KINDS[wire['kind'] as number];
-  if (kind === undefined)
+  if (kind === undefined) {
     throw new RaftError('PROTOCOL', `entry ${index} is of an unknown kind ${String(wire['kind'])}`);
+  }
   const data = Buffer.from(wire['data'] as Uint8Array);
   if (kind === 'config') decodeConfiguration(data, index); // a malformed one must not get into the log
   return { index, term: num(wire['term']), kind, data };

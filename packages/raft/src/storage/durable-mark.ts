@@ -4,7 +4,8 @@ import { isDamage } from './level-files';
 
 /**
  * The number of the last batch that is known to be synced, kept outside LevelDB, which takes a damaged batch for a torn
- * write and drops it. It is written after that sync, and not synced itself: an older or unreadable mark only proves less.
+ * write and drops it. It is written after that sync, and not synced itself: an older or unreadable mark only proves
+ * less.
  */
 export class DurableMark {
   private file: OpenFile | undefined;
@@ -33,7 +34,8 @@ export class DurableMark {
   /** @throws HostError */
   write(batch: number): void {
     const bytes = this.checked.encodeSector(batch);
-    (this.file ??= this.files.open(this.path, 'create')).writeSync(bytes, 0, bytes.length, 0);
+    this.file ??= this.files.open(this.path, 'create');
+    this.file.writeSync(bytes, 0, bytes.length, 0);
   }
 
   close(): void {

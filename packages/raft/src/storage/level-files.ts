@@ -22,8 +22,9 @@ export function storeFilesIn(files: Files, directory: string): string[] {
 export function checkFiles(files: Files, directory: string): Map<string, Buffer> {
   const names = storeFilesIn(files, directory);
   if (names.includes(SETTING_ASIDE)) throw corrupt(`${directory} was being set aside`);
-  if (!names.includes('CURRENT') && names.some((name) => HOLDS_DATA.test(name)))
+  if (!names.includes('CURRENT') && names.some((name) => HOLDS_DATA.test(name))) {
     throw corrupt(`${directory}/CURRENT is missing`);
+  }
   const read = (name: string): Buffer => {
     try {
       return files.readAll(`${directory}/${name}`) ?? Buffer.alloc(0);
@@ -32,9 +33,11 @@ export function checkFiles(files: Files, directory: string): Map<string, Buffer>
     }
   };
   // A power loss can leave a torn table that is not in use. If it is in use, LevelDB reports that it is missing.
-  for (const name of names)
-    if (name.endsWith('.ldb') && hasDamagedBlock(read(name)))
+  for (const name of names) {
+    if (name.endsWith('.ldb') && hasDamagedBlock(read(name))) {
       files.rename(`${directory}/${name}`, `${directory}/${name}.damaged`);
+    }
+  }
   return new Map(names.filter((name) => /^\d+\.log$/.test(name)).map((name) => [name, read(name)]));
 }
 
@@ -62,8 +65,9 @@ export async function setAsideStore(files: Files, directory: string, wallMs: num
   const copy = (isResumed ? files.list(copies).map((name) => `${copies}/${name}`) : []).at(-1) ?? target;
   files.makeDirs(copy);
   await replaceFile(files, `${directory}/${SETTING_ASIDE}`, '');
-  for (const name of storeFilesIn(files, directory))
+  for (const name of storeFilesIn(files, directory)) {
     if (name !== SETTING_ASIDE) await move(files, `${directory}/${name}`, `${copy}/${name}`);
+  }
   for (const changed of [copy, copies, directory]) await files.syncDirs([changed]);
   files.remove(`${directory}/${SETTING_ASIDE}`);
   await files.syncDirs([directory]);

@@ -8,9 +8,9 @@ const CRC32C = Int32Array.from({ length: 256 }, (_, crc) => {
 });
 
 /**
- * Whether a block of an uncompressed LevelDB table differs from its checksum. LevelDB verifies these only with an option
- * that `level` lacks, and aborts the process on some damaged blocks. A file without a footer passes: it is still being
- * written, or LevelDB rejects it.
+ * Whether a block of an uncompressed LevelDB table differs from its checksum. LevelDB verifies these only with an
+ * option that `level` lacks, and aborts the process on some damaged blocks. A file without a footer passes: it is still
+ * being written, or LevelDB rejects it.
  *
  *     file     | block ... | metaindex block | index block | their two handles, padded to 40 | magic 8 |
  *     block    | entry ... | restart u32 ... | restarts u32 |  followed by  | type u8 | masked CRC-32C u32 |
@@ -28,7 +28,9 @@ export function hasDamagedBlock(table: Buffer): boolean {
     if (table[index.byteOffset - table.byteOffset + index.length] !== 0) return false;
     const end = index.length - 4 * (index.readUInt32LE(index.length - 4) + 1);
     for (const entry = new Cursor(index); entry.at < end;) {
-      const [, unshared] = [entry.varint(), entry.varint(), entry.varint()];
+      entry.varint(); // The length of the key's shared prefix.
+      const unshared = entry.varint();
+      entry.varint(); // The length of the value.
       entry.at += unshared;
       if (blockAt(table, entry) === undefined) return true;
     }

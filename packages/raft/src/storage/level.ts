@@ -19,7 +19,8 @@ const READ_AT_ONCE_BYTES = 1 << 20;
 
 /**
  * Raft storage in a dedicated LevelDB directory. Each write is one atomic, synced batch. LevelDB discards a torn last
- * batch. Any other damage, and the loss of a batch up to the {@link DurableMark}, makes `open` fail with CORRUPT, because acknowledged entries may be missing.
+ * batch. Any other damage, and the loss of a batch up to the {@link DurableMark}, makes `open` fail with CORRUPT,
+ * because acknowledged entries may be missing.
  */
 export class LevelStorage implements RaftStorage {
   private readonly format: LevelFormat;
@@ -84,8 +85,9 @@ export class LevelStorage implements RaftStorage {
   /** Keeps the write-ahead logs as they were before LevelDB dropped their damaged parts. */
   private keepLogs(logs: Map<string, Buffer>): void {
     try {
-      for (const [name, bytes] of logs)
+      for (const [name, bytes] of logs) {
         if (bytes.length > 0) this.files.replace(`${this.directory}/${name}.damaged`, bytes);
+      }
     } catch {
       // The damage is what the caller must hear of.
     }
@@ -103,8 +105,9 @@ export class LevelStorage implements RaftStorage {
 
   private async recover(db: Level<Buffer, Buffer>): Promise<Recovered> {
     const version = await db.get(Key.version);
-    if (version === undefined) await db.put(Key.version, Buffer.from([FORMAT_VERSION]), { sync: true });
-    else if (version[0] !== FORMAT_VERSION) {
+    if (version === undefined) {
+      await db.put(Key.version, Buffer.from([FORMAT_VERSION]), { sync: true });
+    } else if (version[0] !== FORMAT_VERSION) {
       const last = await db.get(Key.lastBatch);
       if (last !== undefined && this.format.versionOf(last) === FORMAT_VERSION) throw corrupt('its version changed');
       throw new RaftError('STORAGE', `${this.directory} has format ${version[0]}, this is for ${FORMAT_VERSION}`, {

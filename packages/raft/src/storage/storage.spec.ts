@@ -114,8 +114,9 @@ describe('LevelStorage', () => {
 
     it.each([0, 0.5, 0.99])('does not open, nor at the second attempt (at %d of the file)', async (fraction) => {
       const directory = await flipped(fraction);
-      for (let attempt = 0; attempt < 2; attempt++)
+      for (let attempt = 0; attempt < 2; attempt++) {
         await expect(new LevelStorage(directory).open()).rejects.toMatchObject({ code: 'CORRUPT' });
+      }
     });
 
     it('takes a last batch that was never marked as synced for a torn write', async () => {

@@ -48,8 +48,9 @@ it.each(['a', 'c', 'unknown'])('admits a member while c hangs and forged hellos 
   );
   const b = new Admission(host, query);
   const hello = a.hello(identityOf('a'), 'b');
-  for (let count = 0; count < 500; count++)
+  for (let count = 0; count < 500; count++) {
     void b.authenticate(identityOf('b'), { ...hello, from, ticket: 'forged', peersIndex: 9 });
+  }
   expect(await b.authenticate(identityOf('b'), hello)).toMatchObject({ accepted: true });
   expect(query.mock.calls.length).toBeLessThanOrEqual(2);
 });

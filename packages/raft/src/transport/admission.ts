@@ -27,7 +27,8 @@ const RETRY_MS = 60;
 /**
  * Authenticates incoming connections. Each presents a secret ticket, which is verified by connecting back to the
  * claimed member. That address comes from the configuration, the operator or another member, never from the caller.
- * A query does not depend on the claim, so all connections that name a member share one, and forged ones displace no others.
+ * A query does not depend on the claim, so all connections that name a member share one, and forged ones displace no
+ * others.
  */
 export class Admission {
   /** The ticket that this node presents to each peer. */
@@ -45,7 +46,10 @@ export class Admission {
   /** The handshake for a connection to `to`. */
   hello(identity: TransportIdentity, to: NodeId): Hello {
     let ticket = this.own.get(to);
-    if (ticket === undefined) this.own.set(to, (ticket = this.host.random.bytes(TICKET_BYTES).toString('hex')));
+    if (ticket === undefined) {
+      ticket = this.host.random.bytes(TICKET_BYTES).toString('hex');
+      this.own.set(to, ticket);
+    }
     return { ...helloTo(identity, to), ticket };
   }
 
@@ -107,10 +111,12 @@ export class Admission {
     if (query === undefined) {
       const request = { ...helloTo(identity, peer.id), isQuery: true };
       const response = this.queryWithRetry(peer, request).finally(() => this.queries.delete(peer.address));
-      this.queries.set(peer.address, (query = { response, waiting: 0 }));
+      query = { response, waiting: 0 };
+      this.queries.set(peer.address, query);
     }
-    if (++query.waiting > MAX_WAITING_PER_QUERY)
+    if (++query.waiting > MAX_WAITING_PER_QUERY) {
       throw new Error(`${MAX_WAITING_PER_QUERY} other connections are waiting for it`);
+    }
     return query.response;
   }
 

@@ -89,7 +89,10 @@ export class FramedTransport implements RaftTransport {
       close: (reason) => channel && link.lost(channel, reason),
     });
     const verdict = validateHello(this.peers.self, response);
-    if (verdict.accepted) return (channel = new FramedChannel(connection));
+    if (verdict.accepted) {
+      channel = new FramedChannel(connection);
+      return channel;
+    }
     connection.destroy();
     throw new RaftError('PROTOCOL', verdict.because);
   }

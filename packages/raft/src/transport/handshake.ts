@@ -28,8 +28,9 @@ export function validateHello(identity: TransportIdentity, hello: Hello): Verdic
       `node ${hello.from} speaks versions ${theirs}, node ${identity.id} ${OLDEST_VERSION} to ${PROTOCOL_VERSION}`,
     );
   }
-  if (hello.group !== identity.group)
+  if (hello.group !== identity.group) {
     return reject(`node ${hello.from} belongs to group ${hello.group}, not ${identity.group}`);
+  }
   if (hello.to !== identity.id) return reject(`node ${hello.from} looks for ${hello.to}, this is ${identity.id}`);
   if (hello.from !== identity.id && identity.peers.some((peer) => peer.id === hello.from)) {
     return { accepted: true, peer: hello.from };

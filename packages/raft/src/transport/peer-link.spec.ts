@@ -23,7 +23,9 @@ function fixture() {
     after: (delayMs, task) => {
       delays.push(delayMs);
       timer = task;
-      return () => (timer = undefined);
+      return () => {
+        timer = undefined;
+      };
     },
     every: () => () => {},
     endOfTick: (task) => void turn.push(task),

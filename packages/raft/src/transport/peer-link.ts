@@ -149,7 +149,10 @@ export class PeerLink {
     });
   }
 
-  /** Call when the peer may have become reachable. Even followers stay connected, so that an election needs no new connection. */
+  /**
+   * Call when the peer may have become reachable. Even followers stay connected, so that an election needs no new
+   * connection.
+   */
   connectNow(): void {
     this.cancelBackoff?.();
     this.cancelBackoff = undefined;

@@ -179,8 +179,9 @@ export class RSocketTransport implements RaftTransport {
     try {
       const verdict = validateHello(this.peers.self, await this.handshake(socket));
       if (!verdict.accepted) throw new RaftError('PROTOCOL', verdict.because);
-      if (verdict.peer !== peer.id)
+      if (verdict.peer !== peer.id) {
         throw new RaftError('PROTOCOL', `found ${verdict.peer} at the address of ${peer.id}`);
+      }
       return channel;
     } catch (error) {
       duplex.close();
@@ -192,7 +193,9 @@ export class RSocketTransport implements RaftTransport {
   private async query(peer: Peer, request: Hello): Promise<Hello> {
     const { socket, duplex } = await this.open(peer, request, () => {}, {});
     let lastError: Error | undefined;
-    duplex.onClose((reason) => (lastError = reason));
+    duplex.onClose((reason) => {
+      lastError = reason;
+    });
     try {
       return await this.handshake(socket);
     } catch (error) {

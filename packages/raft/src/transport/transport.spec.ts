@@ -68,7 +68,8 @@ describe.each([
 
   it('carries every kind of message, whole and in order', async () => {
     const peers = await peersOf('a', 'b');
-    const [a, b] = [await end('a', 'g', peers), await end('b', 'g', peers)];
+    const a = await end('a', 'g', peers);
+    const b = await end('b', 'g', peers);
     const entry = (index: number, bytes: number) => ({
       index,
       term: 3,
@@ -174,7 +175,8 @@ describe.each([
 
   it('closes a connection with invalid data and keeps serving', async () => {
     const peers = await peersOf('a', 'b');
-    const [a, b] = [await end('a', 'g', peers), await end('b', 'g', peers)];
+    const a = await end('a', 'g', peers);
+    const b = await end('b', 'g', peers);
     const port = Number((peers[1] as Peer).address.split(':')[1]);
     const closed = await new Promise((resolve) => {
       const socket = connect(port, local, () => socket.write(Buffer.alloc(64, 0x7f)));

@@ -30,7 +30,8 @@ export class UntrustedInput {
     const shares = this.host.network.timeShares;
     this.connection.receive({
       data: (bytes) => {
-        if ((this.bytesLeft -= bytes.length) < 0) throw exceeded(`${MAX_BYTES} B`);
+        this.bytesLeft -= bytes.length;
+        if (this.bytesLeft < 0) throw exceeded(`${MAX_BYTES} B`);
         handlers.data(bytes);
       },
       close: (reason) => {

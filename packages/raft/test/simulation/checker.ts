@@ -104,7 +104,8 @@ export class Checker {
       `${incarnation} ends at ${log.lastIndex}, committed were ${end}`,
     );
     for (let index = Math.max(1, log.base.index); index <= end; index++) {
-      const [own, term] = [log.termAt(index), this.committed[index - 1]?.term];
+      const own = log.termAt(index);
+      const term = this.committed[index - 1]?.term;
       ensure(own === term, 'leader completeness', `${incarnation} has term ${own} at ${index}, committed was ${term}`);
     }
   }
@@ -239,7 +240,10 @@ export class Checker {
     if (message.kind === 'vote-response' && message.granted) {
       const ballots = message.pre ? this.preVotes : this.votes;
       let ofTerm = ballots.get(message.term);
-      if (ofTerm === undefined) ballots.set(message.term, (ofTerm = new Map()));
+      if (ofTerm === undefined) {
+        ofTerm = new Map();
+        ballots.set(message.term, ofTerm);
+      }
       const given = ofTerm.get(to);
       if (given === undefined) ofTerm.set(to, new Set([node]));
       else given.add(node);

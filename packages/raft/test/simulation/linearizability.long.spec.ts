@@ -42,7 +42,8 @@ it('agrees with brute force', () => {
     lasts: fc.integer({ min: 1, max: 6 }),
     unanswered: fc.boolean(),
   });
-  let [yes, no] = [0, 0];
+  let yes = 0;
+  let no = 0;
   fc.assert(
     fc.property(fc.array(operation, { minLength: 1, maxLength: 6 }), (drawn) => {
       const operations = drawn.map(({ kind, result, call, lasts, unanswered }, i): Operation => {

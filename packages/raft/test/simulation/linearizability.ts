@@ -161,7 +161,8 @@ class Search {
   }
 
   private unlink(event: number): void {
-    const [before, after] = [this.previous[event] as number, this.next[event] as number];
+    const before = this.previous[event] as number;
+    const after = this.next[event] as number;
     this.next[before] = after;
     this.previous[after] = before;
   }

@@ -4,7 +4,8 @@ const seeds = Number(process.env['RAFT_NODE_SEEDS'] ?? 10 * Number(process.env['
 const from = Number(process.env['RAFT_FROM'] ?? 1);
 
 it(`complete nodes pass ${seeds} seeds from ${from}`, async () => {
-  let [committed, changes] = [0, 0];
+  let committed = 0;
+  let changes = 0;
   for (let seed = from; seed < from + seeds; seed++) {
     try {
       const outcome = await simulateNodes(seed);

@@ -132,7 +132,9 @@ class World {
       eventQueue.after(delayMs / speed, () => {
         if (wanted && incarnation.alive) task();
       });
-      return () => void (wanted = false);
+      return () => {
+        wanted = false;
+      };
     };
     const host: Pick<Host, 'clock' | 'timers' | 'random' | 'log'> = {
       clock: { monotonicMs: () => eventQueue.nowMs * speed, wallMs: () => 0 },
@@ -275,8 +277,9 @@ class World {
 
 /** Errors that clients must expect; any other is a bug. */
 function isKnown(error: unknown): void {
-  if (!(error instanceof RaftError) || !['NOT_LEADER', 'DROPPED', 'TIMEOUT', 'STOPPED'].includes(error.code))
+  if (!(error instanceof RaftError) || !['NOT_LEADER', 'DROPPED', 'TIMEOUT', 'STOPPED'].includes(error.code)) {
     throw error;
+  }
 }
 
 function peerOf(id: string): Peer {

@@ -237,8 +237,9 @@ export class SimNode {
     for (const effect of effects) this.perform(state, effect);
     checker.configured(this.id, state);
     if (state.role !== 'leader') return;
-    if (what.kind === 'message') this.heardMs.set(what.from, now);
-    else if (what.kind === 'tick') {
+    if (what.kind === 'message') {
+      this.heardMs.set(what.from, now);
+    } else if (what.kind === 'tick') {
       const since = now - ELECTION_TIMEOUT_MS * 2.2;
       if (this.leadsSinceMs < since) checker.leadsOn(this.id, state, (id) => (this.heardMs.get(id) ?? 0) >= since);
     }
@@ -251,8 +252,9 @@ export class SimNode {
         checker.appended(this.id, state, effect.batch.entries);
         return (this.batcher as WriteBatcher).add(effect.batch);
       case 'send':
-        if (effect.after === 'now' || !(this.batcher as WriteBatcher).hold(effect))
+        if (effect.after === 'now' || !(this.batcher as WriteBatcher).hold(effect)) {
           this.send(effect.to, effect.message);
+        }
         return;
       case 'apply':
         checker.applied(this.id, state, effect.entries);

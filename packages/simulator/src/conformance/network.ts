@@ -109,7 +109,8 @@ function connectingConformance(it: It, makeHost: MakeHost): void {
       connection.receive(recorder);
     });
     const target = { host: address, port: listener.port, timeoutMs: 5000 };
-    const [first, firstRecorder] = [await peer.network.connect(target), new RecordingHandlers()];
+    const first = await peer.network.connect(target);
+    const firstRecorder = new RecordingHandlers();
     first.receive(firstRecorder);
     await eventually(peer, () => firstRecorder.closes.length === 1, 'the end of the first connection');
     const second = await peer.network.connect(target);
@@ -126,10 +127,8 @@ function bytesConformance(it: It, makeHost: MakeHost): void {
 
   test('bytes arrive in order, both ways at once, in whatever pieces', async (under) => {
     const { client, server, listener } = await connectPair(under);
-    const [recorder, echo] = [
-      new RecordingHandlers((bytes) => server.write(Buffer.from(bytes))),
-      new RecordingHandlers(),
-    ];
+    const recorder = new RecordingHandlers((bytes) => server.write(Buffer.from(bytes)));
+    const echo = new RecordingHandlers();
     server.receive(recorder);
     client.receive(echo);
     const bytes = pattern(MIB);
@@ -205,7 +204,8 @@ function bytesConformance(it: It, makeHost: MakeHost): void {
 
   test('bufferedBytes includes the writes of this tick; drain fires when it reaches 0', async (under) => {
     const { client, server, listener } = await connectPair(under);
-    const [recorder, own] = [new RecordingHandlers(), new RecordingHandlers()];
+    const recorder = new RecordingHandlers();
+    const own = new RecordingHandlers();
     client.receive(own);
     server.receive(recorder);
     server.write(Buffer.from('hi'));
@@ -226,7 +226,8 @@ function bytesConformance(it: It, makeHost: MakeHost): void {
 
   test('a paused receiver applies backpressure and gets all data after resume', async (under) => {
     const { client, server, listener } = await connectPair(under);
-    const [recorder, own] = [new RecordingHandlers(() => server.pause()), new RecordingHandlers()];
+    const recorder = new RecordingHandlers(() => server.pause());
+    const own = new RecordingHandlers();
     server.receive(recorder);
     client.receive(own);
     const bytes = pattern(MIB);
@@ -238,7 +239,12 @@ function bytesConformance(it: It, makeHost: MakeHost): void {
     isTrue(client.bufferedBytes > MIB, 'the sender sees that its bytes are not taken');
     same(own.drains, 0, 'drains');
     let total = 0;
-    server.receive({ data: (part) => (total += part.length), close: () => {} });
+    server.receive({
+      data: (part) => {
+        total += part.length;
+      },
+      close: () => {},
+    });
     await pause(under.host, 20);
     same(total, 0, 'bytes delivered to a new receiver while paused');
     server.resume();
@@ -314,7 +320,8 @@ function closingConformance(it: It, makeHost: MakeHost): void {
 
   test('end sends all that was written, and both ends close without a reason, once', async (under) => {
     const { client, server, listener } = await connectPair(under);
-    const [recorder, own] = [new RecordingHandlers(), new RecordingHandlers()];
+    const recorder = new RecordingHandlers();
+    const own = new RecordingHandlers();
     server.receive(recorder);
     client.receive(own);
     const bytes = pattern(3 * MIB);
@@ -347,7 +354,8 @@ function closingConformance(it: It, makeHost: MakeHost): void {
 
   test('destroy closes at once; the reason stays on this side', async (under) => {
     const { client, server, listener } = await connectPair(under);
-    const [recorder, own] = [new RecordingHandlers(), new RecordingHandlers()];
+    const recorder = new RecordingHandlers();
+    const own = new RecordingHandlers();
     server.receive(recorder);
     client.receive(own);
     server.write(Buffer.from('on its way'));
@@ -365,12 +373,11 @@ function closingConformance(it: It, makeHost: MakeHost): void {
   });
 
   test('a handler that throws closes its connection, with the error as reason, and no other', async (under) => {
-    const [one, other] = [await connectPair(under), await connectPair(under)];
-    const [oneRecorder, otherRecorder, clientRecorder] = [
-      new RecordingHandlers(() => throwInjected()),
-      new RecordingHandlers(),
-      new RecordingHandlers(),
-    ];
+    const one = await connectPair(under);
+    const other = await connectPair(under);
+    const oneRecorder = new RecordingHandlers(() => throwInjected());
+    const otherRecorder = new RecordingHandlers();
+    const clientRecorder = new RecordingHandlers();
     one.server.receive(oneRecorder);
     other.server.receive(otherRecorder);
     one.client.receive(clientRecorder);

@@ -33,7 +33,8 @@ export function hostTest(it: It, makeHost: MakeHost, name: string, run: (under: 
 
 /** Fails the test when two plain values differ. */
 export function same(actual: unknown, expected: unknown, what: string): void {
-  const [got, wanted] = [textOfPlain(actual), textOfPlain(expected)];
+  const got = textOfPlain(actual);
+  const wanted = textOfPlain(expected);
   if (got !== wanted) throw new Error(`${what}: expected ${wanted}, got ${got}`);
 }
 
@@ -61,7 +62,9 @@ export async function rejects(code: string, what: string, promise: Promise<unkno
 /** A promise and its resolver. */
 export function signal<T = void>(): { promise: Promise<T>; give: (value: T) => void } {
   let give: (value: T) => void = () => {};
-  const promise = new Promise<T>((resolve) => (give = resolve));
+  const promise = new Promise<T>((resolve) => {
+    give = resolve;
+  });
   return { promise, give };
 }
 

@@ -89,7 +89,8 @@ export function timersConformance(it: It, makeHost: MakeHost): void {
   });
 
   test('clocks go forward; the wall clock shows whole milliseconds', async ({ host }) => {
-    const [monotonic, wall] = [host.clock.monotonicMs(), host.clock.wallMs()];
+    const monotonic = host.clock.monotonicMs();
+    const wall = host.clock.wallMs();
     await pause(host, 20);
     isTrue(host.clock.monotonicMs() > monotonic, 'the monotonic clock advanced');
     isTrue(Number.isInteger(wall) && wall > 1.6e12, 'the wall clock is a plausible integer timestamp');

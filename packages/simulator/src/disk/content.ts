@@ -100,8 +100,9 @@ export class Content {
   completeSync(sync: SyncInFlight, fails: boolean): boolean {
     if (fails) this.failures++;
     if (sync.failuresBefore !== this.failures) return false;
-    for (const [index, page] of sync.pages)
+    for (const [index, page] of sync.pages) {
       if ((this.writtenBack.get(index) ?? 0) <= sync.writeBacksBefore) this.store(index, page);
+    }
     this.durableSize = sync.size;
     return true;
   }
@@ -115,8 +116,9 @@ export class Content {
     for (const index of [...this.unsynced].sort((a, b) => a - b)) this.tear(index, prng, keepRate);
     this.pages.clear();
     for (const [index, page] of this.durable) {
-      if (index * PAGE_BYTES >= this.size) this.durable.delete(index);
-      else {
+      if (index * PAGE_BYTES >= this.size) {
+        this.durable.delete(index);
+      } else {
         page.shared = true;
         this.pages.set(index, page);
       }

@@ -41,7 +41,9 @@ export class SimDisk {
     this.syncFault = matchesPath;
   }
 
-  /** Makes the 4 KiB page at a position of a file unreadable until all of it is overwritten. `heal` does not undo it. */
+  /**
+   * Makes the 4 KiB page at a position of a file unreadable until all of it is overwritten. `heal` does not undo it.
+   */
   breakSector(path: string, position: number): void {
     const node = this.tree.find(path);
     if (node instanceof FileNode) node.badPage = position - (position % BAD_PAGE_BYTES);

@@ -82,8 +82,9 @@ export class MemoryDisk {
   /** @param random in [0, 1) */
   powerLoss(random: () => number): void {
     this.kill();
-    for (const [path, content] of this.removed)
+    for (const [path, content] of this.removed) {
       if (!this.files.has(path) && random() < 0.5) this.files.set(path, content);
+    }
     this.removed.clear();
     for (const [path, content] of this.files) {
       if (!content.entry && random() < 0.5) {
@@ -109,8 +110,9 @@ export class MemoryDisk {
     };
     const writing = (): void => {
       alive();
-      if (this.failingWrite !== undefined && this.failingWrite.after-- <= 0)
+      if (this.failingWrite !== undefined && this.failingWrite.after-- <= 0) {
         throw new HostError(this.failingWrite.code, 'injected');
+      }
     };
     const syncing = (): void => {
       alive();
@@ -152,8 +154,9 @@ export class MemoryDisk {
         },
         writeSync: (source, start, length, position) => {
           writing();
-          if (position + length > file.now.length)
+          if (position + length > file.now.length) {
             file.now = Buffer.concat([file.now, Buffer.alloc(position + length - file.now.length)]);
+          }
           source.copy(file.now, position, start, start + length);
           file.modifiedMs = this.clock.wallMs();
         },
@@ -229,7 +232,8 @@ export class MemoryDisk {
       },
       replace: (path, bytes) => this.set(path, Buffer.from(bytes as string)),
       stage: (path, content) => {
-        const [file, bytes] = [open(`${path}.new`, 'create'), Buffer.from(content as string)];
+        const file = open(`${path}.new`, 'create');
+        const bytes = Buffer.from(content as string);
         file.truncateSync(0);
         file.writeSync(bytes, 0, bytes.length, 0);
       },

@@ -62,8 +62,9 @@ export class SimOpenFile implements OpenFile {
     const { disk } = this.user;
     const { content, badPage } = this.node;
     if (position <= badPage && position + length >= badPage + BAD_PAGE_BYTES) this.node.badPage = -1;
-    if (this.touchesBadPage(position, length))
+    if (this.touchesBadPage(position, length)) {
       throw new HostError('FILE_IO', `cannot write ${this.path}: i/o error`, { hint: 'simulated' });
+    }
     if (disk.prng.chance(disk.writeBackRate)) content.writeBack(disk.prng);
     const failure = disk.failingWrite(this.path, length);
     const count = failure === undefined ? length : failure.written;
@@ -90,7 +91,9 @@ export class SimOpenFile implements OpenFile {
     node.syncedAtMs = max(node.syncedAtMs, loop.now() + disk.delay());
     let done = false;
     // The event has no owner, because the kernel completes the sync even if the process exits.
-    loop.at(node.syncedAtMs, undefined, () => (done = node.content.completeSync(sync, disk.syncFails(path))));
+    loop.at(node.syncedAtMs, undefined, () => {
+      done = node.content.completeSync(sync, disk.syncFails(path));
+    });
     await this.wait(node.syncedAtMs);
     if (!done) throw syncError(path);
   }
@@ -124,8 +127,9 @@ export class SimOpenFile implements OpenFile {
   }
 
   private checkReadable(position: number, length: number): void {
-    if (this.touchesBadPage(position, length))
+    if (this.touchesBadPage(position, length)) {
       throw new HostError('FILE_UNREADABLE', `cannot read ${this.path}: i/o error`, { hint: 'simulated' });
+    }
   }
 
   private checkWritable(what: string): void {

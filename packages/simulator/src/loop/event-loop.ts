@@ -18,8 +18,8 @@ interface TickTask {
 
 /**
  * An event loop in virtual time. For each event it runs the task, its microtasks, the end-of-tick tasks, and their
- * microtasks. `afterMicrotasks` drains promise chains of any length. It costs about 0.2 us, compared with 1.3 us for a real
- * loop iteration and 0.07 us per await.
+ * microtasks. `afterMicrotasks` drains promise chains of any length. It costs about 0.2 us, compared with 1.3 us for a
+ * real loop iteration and 0.07 us per await.
  */
 export class EventLoop {
   /** Events run so far. */

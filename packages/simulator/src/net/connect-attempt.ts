@@ -43,8 +43,9 @@ export class ConnectAttempt {
       this.then(this.wire.delay(target, own), () => {
         if (this.wire.isBlocked(target, own)) return this.retrySyn();
         if (!isOpen) return this.fail('CONNECT_FAILED', 'connection refused');
-        if (typeof this.address.tls === 'object' && !listener.tls)
+        if (typeof this.address.tls === 'object' && !listener.tls) {
           return this.fail('CONNECT_FAILED', 'the other end has no TLS');
+        }
         this.establish(target, listener);
       });
     });

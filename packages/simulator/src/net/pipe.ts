@@ -114,10 +114,13 @@ export class Pipe implements Stalled {
   };
 
   private deliver(what: Segment['what']): void {
-    if (typeof what === 'function') what();
-    else if (what === 'finish') this.target?.finished();
-    else if (what === 'reset') this.target?.reset();
-    else {
+    if (typeof what === 'function') {
+      what();
+    } else if (what === 'finish') {
+      this.target?.finished();
+    } else if (what === 'reset') {
+      this.target?.reset();
+    } else {
       this.wire.loop.note(what.length);
       this.target?.arrived(what);
     }

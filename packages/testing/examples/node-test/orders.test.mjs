@@ -4,7 +4,9 @@ import { Consumer, Producer } from '@batonmq/client';
 import { startCluster } from '@batonmq/testing';
 
 let mq;
-before(async () => (mq = await startCluster()));
+before(async () => {
+  mq = await startCluster();
+});
 after(() => mq.stop());
 
 test('an order is invoiced, though the master dies', async () => {

@@ -294,7 +294,9 @@ export class SimulatedCluster {
   ): SimulatedNode<Controller> {
     const members = peers.map(({ address }, index) => ({ id: `n${index}`, address }));
     let disk = new MemoryDisk();
-    this.storeLosses.set(machine.name, () => (disk = new MemoryDisk()));
+    this.storeLosses.set(machine.name, () => {
+      disk = new MemoryDisk();
+    });
     return new SimulatedNode(this.world, 'controller', machine, `${machine.address}:${CONTROLLER_PORT}`, (host) => {
       const map = mapOf(controllerProperties(this.options, id, members));
       const { values } = readConfig([controllerConfig, remotingServerConfig], map, 'simulated', host.machine);

@@ -43,8 +43,9 @@ export class TestBroker {
   get log(): Buffer {
     const { log } = this.broker.store;
     const parts: Buffer[] = [];
-    for (let at = 0; at < log.writtenOffset(); at += (parts.at(-1) as Buffer).length)
+    for (let at = 0; at < log.writtenOffset(); at += (parts.at(-1) as Buffer).length) {
       parts.push(log.read(at, log.writtenOffset() - at) as Buffer);
+    }
     return Buffer.concat(parts);
   }
 
@@ -52,8 +53,9 @@ export class TestBroker {
   get records(): StoredMessage[] {
     const { log } = this;
     const records: StoredMessage[] = [];
-    for (let at = 0; at < log.length; at += (records.at(-1) as StoredMessage).totalSize)
+    for (let at = 0; at < log.length; at += (records.at(-1) as StoredMessage).totalSize) {
       records.push(decodeMessage(log, at));
+    }
     return records;
   }
 
@@ -66,7 +68,9 @@ export class TestBroker {
   /** Runs the world until `work` settles. @throws TestingError TIMEOUT; Error if the process ends first */
   async wait<T>(work: Promise<T>): Promise<T> {
     let isSettled = false;
-    const settle = (): void => void (isSettled = true);
+    const settle = (): void => {
+      isSettled = true;
+    };
     work.then(settle, settle);
     await this.pass(LIMIT_MS, () => isSettled);
     if (!isSettled) throw new TestingError('TIMEOUT', `an operation did not end within ${LIMIT_MS} virtual ms`);
@@ -88,8 +92,9 @@ export class TestBroker {
     const source = other.broker.core.host.files;
     for (const directory of ['/store/commitlog', CONFIG]) files.makeDirs(directory);
     files.replace(LOG_FILE, Buffer.concat([other.log.subarray(0, logEnd)], LOG_FILE_BYTES));
-    for (const path of source.list(CONFIG).map((name) => `${CONFIG}/${name}`))
+    for (const path of source.list(CONFIG).map((name) => `${CONFIG}/${name}`)) {
       if (source.stat(path)?.kind === 'file') files.replace(path, source.readAll(path) as Buffer);
+    }
   }
 
   /** Ends the process before its next but `count` file operations, by kill -9 or by a power loss. */

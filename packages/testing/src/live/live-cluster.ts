@@ -170,8 +170,9 @@ export class LiveCluster {
     this.heal();
     await this.admin.stop();
     // Stop brokers first, so they can unregister.
-    for (const kind of ['broker', 'controller', 'namesrv'])
+    for (const kind of ['broker', 'controller', 'namesrv']) {
       await Promise.all(this.nodes.filter(({ name }) => name.startsWith(kind)).map((node) => node.stop()));
+    }
   }
 
   private async group(): Promise<ReplicaGroup | undefined> {
@@ -188,8 +189,9 @@ export class LiveCluster {
       } catch (error) {
         problem = `: ${textOf(error)}`;
       }
-      if (clock.monotonicMs() > deadlineMs)
+      if (clock.monotonicMs() > deadlineMs) {
         throw new TestingError('TIMEOUT', `not within ${LIMIT_MS} ms: ${what}${problem}`);
+      }
       await new Promise<void>((resolve) => void timers.after(POLL_MS, resolve));
     }
     throw new TestingError('TIMEOUT', `the cluster was stopped before ${what}`);

@@ -20,8 +20,9 @@ export class Partitions {
   heal(): void {
     const broken = [...this.links].filter((link) => this.isPartitioned(link.from, link.port));
     this.splits = [];
-    for (const link of broken)
+    for (const link of broken) {
       link.destroy(new HostError('CONNECTION_CLOSED', 'connection closed after a network partition'));
+    }
   }
 
   isPartitioned(from: string, port: number): boolean {

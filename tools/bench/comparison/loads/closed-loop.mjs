@@ -1,7 +1,7 @@
-// A load is { run(ms), close() }. `run` works for about that long, and resolves to the number of `messages`, the `seconds`
-// that they took, and `latencies` in ms. It rejects if any request fails. If the counted part of a round differs from the
-// warm-up, the load also has `round(scale)`, which resolves to the same, and may have `beforeRound(scale)`. After the
-// warm-up, `tune(scale)` may choose the client's settings.
+// A load is { run(ms), close() }. `run` works for about that long, and resolves to the number of `messages`, the
+// `seconds` that they took, and `latencies` in ms. It rejects if any request fails. If the counted part of a round
+// differs from the warm-up, the load also has `round(scale)`, which resolves to the same, and may have
+// `beforeRound(scale)`. After the warm-up, `tune(scale)` may choose the client's settings.
 
 export const QUEUES = 8;
 /** What is written for a load that reads. */
@@ -19,7 +19,9 @@ export const allowanceOf = ({ replicas }, bytes, ms) =>
 export function closedLoop(lanes, ms, maxOperations = Infinity) {
   const began = performance.now();
   const latencies = [];
-  let [messages, begun, running] = [0, 0, lanes.length];
+  let messages = 0;
+  let begun = 0;
+  let running = lanes.length;
   return new Promise((resolve, reject) => {
     const next = (lane, since) => {
       if (since - began >= ms || begun++ >= maxOperations) {

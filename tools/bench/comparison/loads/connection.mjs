@@ -11,8 +11,8 @@ const int32 = (value) => String.fromCharCode(value >>> 24, (value >>> 16) & 255,
 export const frameHead = (json, bodyBytes) => int32(4 + json.length + bodyBytes) + int32(json.length) + json;
 
 /**
- * A remoting connection that costs little CPU time, because it shares the cores with the servers. It sends JSON headers, as
- * RocketMQ's clients do by default. It does not copy request bodies, and skips response bodies.
+ * A remoting connection that costs little CPU time, because it shares the cores with the servers. It sends JSON
+ * headers, as RocketMQ's clients do by default. It does not copy request bodies, and skips response bodies.
  */
 export class Connection {
   #socket;
@@ -45,7 +45,10 @@ export class Connection {
     this.#socket.on('close', () => this.#pending.forEach((onResponse) => onResponse(NaN, 'the connection closed')));
   }
 
-  /** @param fields `extFields` as JSON @param onResponse gets the code, and the header, which is valid during the call */
+  /**
+   * @param fields `extFields` as JSON
+   * @param onResponse gets the code, and the header, which is valid during the call
+   */
   request(code, fields, onResponse, body = NO_BODY) {
     const socket = this.#socket;
     if (socket.destroyed) return onResponse(NaN, 'the connection closed');

@@ -9,13 +9,15 @@ import { BROKER_NAME, connect, jsonOf, sendLoad } from './remoting.mjs';
 const DELAY_MS = 1000;
 const POLL_MS = 20;
 /** Values of the system flag. */
-const [PREPARED, COMMIT] = [4, 8];
+const PREPARED = 4;
+const COMMIT = 8;
 /** Long enough for a broker to show a message that it does not hold back. */
 const DISPATCH_MS = 300;
 
 /** Sends, and lets each run end only when consumers can see all its messages. `drainMs` is how long that took. */
 async function deliveredLoad(cluster, topic, shape) {
-  const [load, [socket]] = [await sendLoad(cluster, topic, shape), await connect(cluster, 1)];
+  const load = await sendLoad(cluster, topic, shape);
+  const [socket] = await connect(cluster, 1);
   const maxOffset = promisify((queueId, done) =>
     socket.request(RequestCode.GET_MAX_OFFSET, jsonOf({ topic, queueId }), (code, head) =>
       code === 0 ? done(null, Number(JSON.parse(head).extFields.offset)) : done(new Error(`no offset: ${head}`), 0),
@@ -39,7 +41,10 @@ async function deliveredLoad(cluster, topic, shape) {
   };
 }
 
-/** Each message is due a second after its send. `lateMs` is from the time at which the last one was due until all were delivered. */
+/**
+ * Each message is due a second after its send. `lateMs` is from the time at which the last one was due until all were
+ * delivered.
+ */
 export async function timerLoad(cluster, topic, shape) {
   const load = await deliveredLoad(cluster, topic, { ...shape, properties: { TIMER_DELAY_MS: DELAY_MS } });
   async function run(ms) {
@@ -59,10 +64,16 @@ export async function transactionLoad(cluster, topic, shape) {
   function commit(socket, head, done) {
     const { msgId, queueOffset, transactionId } = JSON.parse(head).extFields;
     const header = {
-      ...{ producerGroup: 'bench', topic, bname: BROKER_NAME, msgId: transactionId, transactionId },
+      producerGroup: 'bench',
+      topic,
+      bname: BROKER_NAME,
+      msgId: transactionId,
+      transactionId,
       // The id of a stored message ends with its offset in the commit log.
-      ...{ tranStateTableOffset: queueOffset, commitLogOffset: parseInt(msgId.slice(-16), 16) },
-      ...{ commitOrRollback: COMMIT, fromTransactionCheck: false },
+      tranStateTableOffset: queueOffset,
+      commitLogOffset: parseInt(msgId.slice(-16), 16),
+      commitOrRollback: COMMIT,
+      fromTransactionCheck: false,
     };
     const onResponse = (code, response) => done(code === 0 ? undefined : new Error(`a commit failed: ${response}`), 1);
     const send = () => socket.request(RequestCode.END_TRANSACTION, jsonOf(header), onResponse);

@@ -20,9 +20,9 @@ const REAL_TIME = {
 };
 
 /**
- * Schedules `perSecond` operations per second for `ms`. Latency counts from the scheduled time, so a stall counts for every
- * operation that it delays. An operation waits while all lanes are busy. If it has not started `GRACE_MS` after the end, it
- * is dropped, and counts with its latency so far.
+ * Schedules `perSecond` operations per second for `ms`. Latency counts from the scheduled time, so a stall counts for
+ * every operation that it delays. An operation waits while all lanes are busy. If it has not started `GRACE_MS` after
+ * the end, it is dropped, and counts with its latency so far.
  * @param lanes as for `closedLoop`; they bound the operations in flight
  */
 export function openLoop(lanes, perSecond, ms, time = REAL_TIME) {
@@ -31,7 +31,8 @@ export function openLoop(lanes, perSecond, ms, time = REAL_TIME) {
   const dueAt = (index) => began + (1000 * index) / perSecond;
   const latencies = new Float64Array(total);
   const idle = [...lanes];
-  let [started, messages] = [0, 0];
+  let started = 0;
+  let messages = 0;
   return new Promise((resolve, reject) => {
     const stop = time.everyMs(advance);
     function start(lane, index) {

@@ -31,8 +31,8 @@ function signed(fields, body, { accessKey, secretKey }) {
 }
 
 /**
- * Lanes that send to all queues in turn. `inFlight` counts the messages on all connections; a request has `batch` of them.
- * `complete(socket, head, done)` gets the header of each successful response, and ends the operation.
+ * Lanes that send to all queues in turn. `inFlight` counts the messages on all connections; a request has `batch` of
+ * them. `complete(socket, head, done)` gets the header of each successful response, and ends the operation.
  */
 export async function sendLanes(cluster, topic, shape) {
   const { bytes, connections, inFlight, batch = 1, queues = QUEUES, tls, credentials } = shape;
@@ -51,7 +51,8 @@ export async function sendLanes(cluster, topic, shape) {
     `"m":"${batch > 1}","n":"${BROKER_NAME}"}`;
   let sent = 0;
   const lane = (socket) => (done) => {
-    const [fields, body] = [fieldsOf(sent++), bodyOf()];
+    const fields = fieldsOf(sent++);
+    const body = bodyOf();
     const onResponse = (code, head) =>
       code === 0 ? complete(socket, head, done) : done(new Error(`a send failed: ${head}`));
     socket.request(requestCode, credentials ? signed(fields, body, credentials) : fields, onResponse, body);
@@ -88,20 +89,25 @@ export async function pullLoad(cluster, topic) {
   return backlogReader(cluster, topic, BACKLOG.messages);
 }
 
-/** One connection per queue reads the first `messages` of the topic again and again, or with `readOnce` from the start. */
+/**
+ * One connection per queue reads the first `messages` of the topic again and again, or with `readOnce` from the start.
+ */
 export async function backlogReader(cluster, topic, messages) {
   const sockets = await connect(cluster, QUEUES);
   const offsets = Array(QUEUES).fill(0);
   const lanes = sockets.map((socket, queueId) => {
     const header = Requests.PullMessage.header.encode({
-      ...{ consumerGroup: topic, topic, queueId, queueOffset: -1, maxMsgNums: PULL_BATCH, commitOffset: 0 },
-      ...{
-        sysFlag: WITH_SUBSCRIPTION,
-        suspendTimeoutMillis: 0,
-        subVersion: 0,
-        subscription: '*',
-        expressionType: 'TAG',
-      },
+      consumerGroup: topic,
+      topic,
+      queueId,
+      queueOffset: -1,
+      maxMsgNums: PULL_BATCH,
+      commitOffset: 0,
+      sysFlag: WITH_SUBSCRIPTION,
+      suspendTimeoutMillis: 0,
+      subVersion: 0,
+      subscription: '*',
+      expressionType: 'TAG',
     });
     const [before, after] = jsonOf(header).split('"queueOffset":"-1"');
     return (done) =>
@@ -126,7 +132,9 @@ export async function backlogReader(cluster, topic, messages) {
   };
 }
 
-/** One connection per queue pops a batch of a backlog and acknowledges it. At the end of the queue it joins a new group. */
+/**
+ * One connection per queue pops a batch of a backlog and acknowledges it. At the end of the queue it joins a new group.
+ */
 export async function popLoad(cluster, topic) {
   await fill(cluster, topic, BACKLOG);
   const sockets = await connect(cluster, QUEUES);
@@ -149,8 +157,15 @@ export async function popLoad(cluster, topic) {
     return laneOf(async () => {
       const group = `${topic}-${Math.floor((popped * QUEUES) / BACKLOG.messages)}`;
       const header = Requests.PopMessage.header.encode({
-        ...{ consumerGroup: group, topic, queueId, maxMsgNums: PULL_BATCH, invisibleTime: INVISIBLE_MS, pollTime: 0 },
-        ...{ bornTime: Date.now(), initMode: 0, order: false },
+        consumerGroup: group,
+        topic,
+        queueId,
+        maxMsgNums: PULL_BATCH,
+        invisibleTime: INVISIBLE_MS,
+        pollTime: 0,
+        bornTime: Date.now(),
+        initMode: 0,
+        order: false,
       });
       const ack = ackOf(await pop(header));
       const body = encodeBatchAcks({ brokerName: BROKER_NAME, acks: [{ group, topic, queueId, ...ack }] });
@@ -162,7 +177,9 @@ export async function popLoad(cluster, topic) {
   return { run: (ms) => closedLoop(lanes, ms), close: () => sockets.forEach((socket) => socket.close()) };
 }
 
-/** Uses only the header of the response: decoding the messages would take more CPU time than the broker needs for them. */
+/**
+ * Uses only the header of the response: decoding the messages would take more CPU time than the broker needs for them.
+ */
 function ackOf(fields) {
   const { popTime, invisibleTime, reviveQid, startOffsetInfo, msgOffsetInfo } =
     Requests.PopMessage.response.header.decode(fields);

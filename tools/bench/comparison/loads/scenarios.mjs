@@ -78,7 +78,12 @@ async function beside(load, transfer, mb) {
   const repeat = async () => {
     while (!isOver) slices.push(await load.run(SLICE_MS));
   };
-  await Promise.all([repeat(), transfer.finally(() => (isOver = true))]);
+  await Promise.all([
+    repeat(),
+    transfer.finally(() => {
+      isOver = true;
+    }),
+  ]);
   const [messages, seconds] = ['messages', 'seconds'].map((key) => sum(slices.map((slice) => slice[key])));
   return { messages, seconds, latencies: slices.flatMap(({ latencies }) => latencies), backlogMb: mb };
 }
@@ -92,7 +97,8 @@ export async function coldReadLoad(cluster, topic) {
   await fill(cluster, topic, { ...BACKLOG, messages: PADDING_MESSAGES });
   // Brokers judge by its distance from the end of the log whether a message is on the disk.
   await updateConfig(address, { accessMessageInMemoryMaxRatio: 0, maxTransferCountOnMessageInDisk: PULL_BATCH });
-  const [reader, live] = [await backlogReader(cluster, topic, COLD_MESSAGES), await sendLoad(cluster, topic, SINGLE)];
+  const reader = await backlogReader(cluster, topic, COLD_MESSAGES);
+  const live = await sendLoad(cluster, topic, SINGLE);
   const readBytes = () => sum(processTreeOf(pid).map(diskReadBytesOf));
   return {
     run: async (ms) => (await Promise.all([live.run(ms), reader.run(ms)]))[0],

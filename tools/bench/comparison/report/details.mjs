@@ -72,7 +72,9 @@ export function beforeSection(results, rateText) {
   const reference = results.sides.find(({ role }) => role === 'reference');
   const cell = (summary) => (summary?.error ? 'failed' : summary ? rateText(summary) : '');
   const lines = rows.map(({ group, title, sides }) => {
-    const [before, after, theirs] = [sides.before, sides[OURS], sides[reference?.id]];
+    const before = sides.before;
+    const after = sides[OURS];
+    const theirs = sides[reference?.id];
     const ratios = [before, theirs].map((other) => ratioOf(rate.of(after), rate.of(other)));
     return [`_${group}:_ ${title}`, ...[before, after, theirs].map(cell), ...ratios];
   });

@@ -3,10 +3,13 @@ import { number } from '../../documents.mjs';
 import { COLORS, legend, svg, text } from '../../svg.mjs';
 import { OURS, isSustained, sweepsOf } from './results.mjs';
 
-const [WIDTH, HEIGHT] = [760, 420];
+const WIDTH = 760;
+const HEIGHT = 420;
 const AREA = { left: 65, right: 735, top: 75, bottom: 370 };
 const RATE_TICK = 10_000;
-const [MUTED, MIDDLE, END] = ['fill="#555"', 'text-anchor="middle"', 'text-anchor="end"'];
+const MUTED = 'fill="#555"';
+const MIDDLE = 'text-anchor="middle"';
+const END = 'text-anchor="end"';
 
 const colorOf = ({ id }) => (id === OURS ? COLORS[0] : COLORS[2]);
 const range = (from, to) => Array.from({ length: to - from + 1 }, (_, index) => from + index);
@@ -17,7 +20,8 @@ function axesOf(steps) {
   const { left, right, top, bottom } = AREA;
   const ticks = Math.ceil(Math.max(...steps.map(({ offered }) => offered)) / RATE_TICK);
   const powers = steps.map(({ latencyMs }) => Math.log10(latencyMs.p99));
-  const [low, high] = [Math.floor(Math.min(...powers)), Math.floor(Math.max(...powers)) + 1];
+  const low = Math.floor(Math.min(...powers));
+  const high = Math.floor(Math.max(...powers)) + 1;
   const x = (rate) => Math.round(left + ((right - left) * rate) / (ticks * RATE_TICK));
   const y = (ms) => Math.round(bottom - ((bottom - top) * (Math.log10(ms) - low)) / (high - low));
   const elements = [

@@ -3,8 +3,11 @@ import { COLORS, svg, text } from '../../svg.mjs';
 import { METRICS, OURS, commonRowsOf, figure, rowsOf, systemsOf } from './results.mjs';
 
 const BOLD = 'font-weight="bold"';
-const [MUTED, OTHERS] = ['fill="#555"', '#a9b1b8'];
-const [MARGIN, TOP, COLUMNS] = [15, 65, 3];
+const MUTED = 'fill="#555"';
+const OTHERS = '#a9b1b8';
+const MARGIN = 15;
+const TOP = 65;
+const COLUMNS = 3;
 const PANEL = { width: 310, height: 135, labels: 105, bars: 115, line: 20 };
 
 function panelsOf(results) {
@@ -23,7 +26,8 @@ function panel({ title, sides, metric, unit }, systems, left, top) {
   const bars = systems.flatMap(({ id, name }, line) => {
     const value = metric.of(sides[id]);
     const width = value ? Math.ceil((PANEL.bars * value) / largest) : 0;
-    const [x, y] = [left + PANEL.labels, top + 38 + line * PANEL.line];
+    const x = left + PANEL.labels;
+    const y = top + 38 + line * PANEL.line;
     const [color, weight] = id === OURS ? [COLORS[0], BOLD] : [OTHERS, ''];
     return [
       text(left, y, name, weight),
@@ -44,7 +48,8 @@ export function plot(results) {
   return svg(COLUMNS * PANEL.width, TOP + Math.ceil(panels.length / COLUMNS) * PANEL.height - MARGIN, [
     text(MARGIN, 28, heading, 'font-size="16"'),
     ...panels.flatMap((one, index) => {
-      const [column, line] = [index % COLUMNS, Math.floor(index / COLUMNS)];
+      const column = index % COLUMNS;
+      const line = Math.floor(index / COLUMNS);
       return panel(one, systemsOf(results), MARGIN + column * PANEL.width, TOP + line * PANEL.height);
     }),
   ]);

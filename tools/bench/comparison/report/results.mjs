@@ -1,5 +1,5 @@
-// Reads results: { environment, rounds, sides: [{ id, name, role, version }], rows: { [id]: { commit, before, sides } } }.
-// A row's `sides` has a summary (see summary.mjs) or { error } for the id of each side that took part.
+// Reads results: { environment, rounds, sides: [{ id, name, role, version }], rows: { [id]: { commit, before, sides } }
+// }. A row's `sides` has a summary (see summary.mjs) or { error } for the id of each side that took part.
 import { number } from '../../documents.mjs';
 import { median } from '../../statistics.mjs';
 import { CONFIGURATIONS } from '../rows.mjs';

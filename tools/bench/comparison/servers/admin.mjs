@@ -27,7 +27,8 @@ export const updateConfig = (address, properties) =>
 
 /** Uses TLS. @returns the credentials of a new user, who may only send to the topic */
 export async function createSender(address, topic) {
-  const [username, password] = ['shop', 'shop-secret'];
+  const username = 'shop';
+  const password = 'shop-secret';
   const user = { username, password, userType: 'Normal' };
   await invoke(address, RequestCode.AUTH_CREATE_USER, { username }, JSON.stringify(user), true);
   const subject = `User:${username}`;

@@ -39,17 +39,24 @@ function settings(frame) {
   return encode('TelemetryCommand', { status, settings: { ...own, publishing: { maxBodySize: 4 << 20 } } });
 }
 
-/** The least that a 5.x producer needs, over TLS. A send is not decoded: `append` gets its bytes, and its response is constant. */
+/**
+ * The least that a 5.x producer needs, over TLS. A send is not decoded: `append` gets its bytes, and its response is
+ * constant.
+ */
 export function bareGrpcServer(append) {
   const { cert, key } = selfSigned();
   return createSecureServer({ cert, key }).on('stream', (stream, { ':path': path }) => {
     stream.on('error', () => stream.destroy());
     stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': 0 }));
-    if (path.endsWith('/SendMessage')) stream.on('data', append).on('end', () => stream.end(SENT));
-    else if (path.endsWith('/QueryRoute')) stream.on('data', (frame) => stream.end(route(frame)));
-    else if (path.endsWith('/Telemetry'))
+    if (path.endsWith('/SendMessage')) {
+      stream.on('data', append).on('end', () => stream.end(SENT));
+    } else if (path.endsWith('/QueryRoute')) {
+      stream.on('data', (frame) => stream.end(route(frame)));
+    } else if (path.endsWith('/Telemetry')) {
       stream.on('data', (frame) => stream.write(settings(frame))).on('end', () => stream.end());
-    else stream.resume().end(OK);
+    } else {
+      stream.resume().end(OK);
+    }
   });
 }

@@ -1,5 +1,5 @@
-// The ceiling for a broker on Node.js: appends what a socket delivers to a file, and responds to each frame. It does not parse
-// headers, compute checksums, index or replicate. Arguments: the remoting port, the gRPC port and the file.
+// The ceiling for a broker on Node.js: appends what a socket delivers to a file, and responds to each frame. It does
+// not parse headers, compute checksums, index or replicate. Arguments: the remoting port, the gRPC port and the file.
 import { openSync, writeSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { Heads, numberAt } from '../../pull-load.mjs';

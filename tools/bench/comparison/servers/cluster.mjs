@@ -9,7 +9,10 @@ import { goProgram } from './go-programs.mjs';
 import { HOST, Processes, propertiesText } from './processes.mjs';
 import { ACCESS_CONTROL, RETENTION, SUSPENDABLE } from './properties.mjs';
 
-/** A name server and one replica group of BatonMQ or RocketMQ. Three replicas run in controller mode, and one as a plain master. */
+/**
+ * A name server and one replica group of BatonMQ or RocketMQ. Three replicas run in controller mode, and one as a plain
+ * master.
+ */
 export class Cluster {
   /** A broker: { pid, address, haPort, store }. */
   master;
@@ -79,14 +82,16 @@ export class Cluster {
     this.processes.check();
     if (this.replicas === 1) return;
     const { masterEpoch, syncStateSet } = await this.processes.until('the group state', () => this.#groupState());
-    if (masterEpoch !== this.#epoch || syncStateSet.length !== this.replicas)
+    if (masterEpoch !== this.#epoch || syncStateSet.length !== this.replicas) {
       throw new Error(`expected epoch ${this.#epoch} and all replicas, found ${masterEpoch} and ${syncStateSet}`);
+    }
   }
 
   /** The brokers finish deleting during the next warm-up. */
   async reclaimDisk() {
-    for (const { address, store } of this.#brokers)
+    for (const { address, store } of this.#brokers) {
       if (expireFiles(store)) await this.queries.deleteExpiredCommitLog(address);
+    }
   }
 
   pause() {
@@ -104,13 +109,23 @@ export class Cluster {
     const haPort = listenPort + 1;
     const store = join(this.processes.homeOf(name), 'store');
     const replicated = {
-      ...{ enableControllerMode: true, controllerAddr: this.#controller, brokerId: -1, brokerRole: 'SLAVE' },
-      ...{ allAckInSyncStateSet: true, minInSyncReplicas: minInSync },
+      enableControllerMode: true,
+      controllerAddr: this.#controller,
+      brokerId: -1,
+      brokerRole: 'SLAVE',
+      allAckInSyncStateSet: true,
+      minInSyncReplicas: minInSync,
     };
     const proxyFile = proxy === 'embedded' ? (await this.#configureProxy(name)).file : undefined;
     const all = {
-      ...{ brokerClusterName: 'DefaultCluster', brokerName: BROKER_NAME, namesrvAddr: this.nameServer },
-      ...{ brokerIP1: HOST, brokerIP2: HOST, listenPort, haListenPort: haPort, storePathRootDir: store },
+      brokerClusterName: 'DefaultCluster',
+      brokerName: BROKER_NAME,
+      namesrvAddr: this.nameServer,
+      brokerIP1: HOST,
+      brokerIP2: HOST,
+      listenPort,
+      haListenPort: haPort,
+      storePathRootDir: store,
       ...RETENTION,
       ...(this.replicas > 1 && replicated),
       ...(proxyFile && this.side.proxyProperties(proxyFile)),
@@ -195,7 +210,8 @@ export class Cluster {
   }
 
   async #configureProxy(name, properties = {}) {
-    const [grpcServerPort, remotingListenPort] = [await freePorts(), await freePorts()];
+    const grpcServerPort = await freePorts();
+    const remotingListenPort = await freePorts();
     this.grpcEndpoint = `${HOST}:${grpcServerPort}`;
     const cluster = { namesrvAddr: this.nameServer, rocketMQClusterName: 'DefaultCluster' };
     const json = JSON.stringify({ ...cluster, grpcServerPort, remotingListenPort, ...properties });

@@ -13,8 +13,13 @@ import { HOST, Processes, propertiesText } from './processes.mjs';
 const IDLE = { sampleMs: 100, maxCpuMs: 10, maxSamples: 30 };
 /** The settings of kafka-server-start.sh. */
 const KAFKA_JVM = [
-  ...['-Xms1g', '-Xmx1g', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20', '-XX:InitiatingHeapOccupancyPercent=35'],
-  ...['-XX:+ExplicitGCInvokesConcurrent', '-XX:MaxInlineLevel=15'],
+  '-Xms1g',
+  '-Xmx1g',
+  '-XX:+UseG1GC',
+  '-XX:MaxGCPauseMillis=20',
+  '-XX:InitiatingHeapOccupancyPercent=35',
+  '-XX:+ExplicitGCInvokesConcurrent',
+  '-XX:MaxInlineLevel=15',
 ];
 
 async function freeAddresses(count) {
@@ -52,9 +57,22 @@ export async function startNats(program, { processes, data }, addresses) {
   const routes = (await freeAddresses(addresses.length)).map((address) => `nats://${address}`);
   return addresses.map((address, id) =>
     processes.start(`server-${id}`, [
-      ...[program, '--name', id, '--addr', HOST, '--port', address.split(':')[1]],
-      ...['--jetstream', '--store_dir', join(data, String(id))],
-      ...['--cluster_name', 'bench', '--cluster', routes[id], '--routes', routes.join()],
+      program,
+      '--name',
+      id,
+      '--addr',
+      HOST,
+      '--port',
+      address.split(':')[1],
+      '--jetstream',
+      '--store_dir',
+      join(data, String(id)),
+      '--cluster_name',
+      'bench',
+      '--cluster',
+      routes[id],
+      '--routes',
+      routes.join(),
     ]),
   );
 }

@@ -79,7 +79,9 @@ export class Processes {
   async until(what, holds, pollMs = POLL_MS) {
     for (this.waitingFor = what; ; await sleep(pollMs)) {
       this.check();
-      const value = await holds().catch((error) => void (this.waitingFor = `${what} (${error.message})`));
+      const value = await holds().catch((error) => {
+        this.waitingFor = `${what} (${error.message})`;
+      });
       if (!value) continue;
       this.waitingFor = undefined;
       return value;

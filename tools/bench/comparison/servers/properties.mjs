@@ -37,7 +37,9 @@ const ENABLED = {
   authorizationProvider: `${AUTH}.authorization.provider.DefaultAuthorizationProvider`,
 };
 
-/** The name server and the controller stay open. No message passes through them, and RocketMQ's have no access control. */
+/**
+ * The name server and the controller stay open. No message passes through them, and RocketMQ's have no access control.
+ */
 export const ACCESS_CONTROL = {
   proxy: ENABLED,
   broker: {

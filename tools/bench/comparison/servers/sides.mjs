@@ -1,8 +1,8 @@
-// The systems that are compared. A side has an `id`, a `name`, a `role` (ours, before, reference, peer or ceiling), and the
-// class of its `Servers`. For a Cluster, `command(kind, directory, file, proxyFile)` returns the command line of a name
-// server, broker or proxy; with `proxyFile`, the broker has a proxy in its process. `relay` makes a master advertise another
-// HA address. `secured` has, by kind, the `properties` for TLS and access control that the sides do not have in common, and
-// the `flags` of the runtime.
+// The systems that are compared. A side has an `id`, a `name`, a `role` (ours, before, reference, peer or ceiling), and
+// the class of its `Servers`. For a Cluster, `command(kind, directory, file, proxyFile)` returns the command line of a
+// name server, broker or proxy; with `proxyFile`, the broker has a proxy in its process. `relay` makes a master
+// advertise another HA address. `secured` has, by kind, the `properties` for TLS and access control that the sides do
+// not have in common, and the `flags` of the runtime.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { freePorts } from '../../../../e2e/dist/free-ports.js';
@@ -20,15 +20,24 @@ import { JAVA_PROXY_ACCESS, TLS_ONLY } from './properties.mjs';
 const RELAY_HOST = '127.0.0.2';
 /** The collector settings of RocketMQ's runbroker.sh. Its heap is 8 GB, and touched at the start. */
 const BROKER_JVM = [
-  ...['-Xms1g', '-Xmx2g', '-XX:+UseG1GC', '-XX:G1HeapRegionSize=16m', '-XX:G1ReservePercent=25'],
-  ...['-XX:InitiatingHeapOccupancyPercent=30', '-XX:SoftRefLRUPolicyMSPerMB=0', '-XX:MaxDirectMemorySize=15g'],
+  '-Xms1g',
+  '-Xmx2g',
+  '-XX:+UseG1GC',
+  '-XX:G1HeapRegionSize=16m',
+  '-XX:G1ReservePercent=25',
+  '-XX:InitiatingHeapOccupancyPercent=30',
+  '-XX:SoftRefLRUPolicyMSPerMB=0',
+  '-XX:MaxDirectMemorySize=15g',
 ];
 const OPENS = ['java.nio', 'jdk.internal.ref', 'sun.nio.ch'].map((name) => `--add-opens=java.base/${name}=ALL-UNNAMED`);
 
 const javaVersion = () => `Java ${/"(.*)"/.exec(spawnSync('java', ['-version'], { encoding: 'utf8' }).stderr)[1]}`;
 
 const batonmq = (root) => ({
-  ...{ id: 'batonmq', name: 'BatonMQ', role: 'ours', Servers: Cluster },
+  id: 'batonmq',
+  name: 'BatonMQ',
+  role: 'ours',
+  Servers: Cluster,
   version: `on Node.js ${process.versions.node}`,
   properties: { namesrv: { hungMasterTimeoutMills: 0 }, broker: {} },
   secured: { properties: { namesrv: { 'tls.enable': true }, broker: TLS_ONLY, proxy: TLS_ONLY }, flags: [] },
@@ -66,7 +75,11 @@ async function rocketmq() {
     haTransferBatchSize: 1 << 20,
   };
   return {
-    ...{ id: 'rocketmq', name: 'RocketMQ', role: 'reference', Servers: Cluster, isJvm: true },
+    id: 'rocketmq',
+    name: 'RocketMQ',
+    role: 'reference',
+    Servers: Cluster,
+    isJvm: true,
     version: `5.5.0 on ${javaVersion()}`,
     relay: { properties: {}, advertise: advertiseOtherPort },
     properties: { namesrv: {}, broker },
@@ -78,8 +91,13 @@ async function rocketmq() {
     },
     proxyProperties: () => ({}),
     command: (kind, directory, file, proxyFile) => [
-      ...['java', ...(kind === 'namesrv' ? ['-Xmx512m'] : BROKER_JVM), ...OPENS, `-Duser.home=${directory}`],
-      ...['-cp', classPath, ...main(kind, file, proxyFile)],
+      'java',
+      ...(kind === 'namesrv' ? ['-Xmx512m'] : BROKER_JVM),
+      ...OPENS,
+      `-Duser.home=${directory}`,
+      '-cp',
+      classPath,
+      ...main(kind, file, proxyFile),
     ],
   };
 }
@@ -87,7 +105,11 @@ async function rocketmq() {
 async function kafka() {
   const classPath = await javaClassPath('kafka-4.4.0');
   return {
-    ...{ id: 'kafka', name: 'Kafka', role: 'peer', Servers: PeerCluster, isJvm: true },
+    id: 'kafka',
+    name: 'Kafka',
+    role: 'peer',
+    Servers: PeerCluster,
+    isJvm: true,
     version: `4.4.0 on ${javaVersion()}`,
     client: goProgram('load'),
     lingersMs: [0, 1, 5],
@@ -98,7 +120,10 @@ async function kafka() {
 function nats() {
   const server = goProgram('nats-server');
   return {
-    ...{ id: 'nats', name: 'NATS JetStream', role: 'peer', Servers: PeerCluster },
+    id: 'nats',
+    name: 'NATS JetStream',
+    role: 'peer',
+    Servers: PeerCluster,
     version: /\d\S+/.exec(execFileSync(server, ['--version'], { encoding: 'utf8' }))[0],
     client: goProgram('load'),
     start: (cluster, addresses) => startNats(server, cluster, addresses),
@@ -110,7 +135,10 @@ const commitSide = (commit, id, role, say) => ({ ...batonmq(builtOf(commit, say)
 /** Takes part only in the rows that have a load for the role `before`. */
 export const earlierSide = (commit, say) => commitSide(commit, 'before', 'before', say);
 
-/** @param against `all`, `java`, `kafka`, `nats`, a commit or undefined @returns the sides in the order of their turns */
+/**
+ * @param against `all`, `java`, `kafka`, `nats`, a commit or undefined
+ * @returns the sides in the order of their turns
+ */
 export async function sidesOf(against, say) {
   const ours = [batonmq(ROOT), { id: 'bare', name: 'bare Node.js', role: 'ceiling', Servers: Ceiling }];
   if (against === undefined) return ours;

@@ -86,8 +86,9 @@ const listOf = (value: string): string => value.split(';').sort().join(';');
 
 export const configurations: Check = ({ brokers }) => {
   const groups = new Map<string, BrokerSnapshot[]>();
-  for (const broker of brokers)
+  for (const broker of brokers) {
     if (broker.config !== undefined) groups.set(broker.brokerName, [...(groups.get(broker.brokerName) ?? []), broker]);
+  }
   return [...groups].flatMap(([name, members]) =>
     Object.entries(SHARED).flatMap(([key, impact]): Finding[] => {
       const values = members.map(({ address, config }) => ({ address, value: config?.get(key) ?? '' }));

@@ -42,13 +42,15 @@ export const quorum: Check = ({ controllers, replicaGroups }) => {
   );
   for (const { address: controller, metadata } of usesEtcd ? [] : controllers) {
     const problem = metadata?.consensusProblem;
-    if (problem !== undefined)
+    if (problem !== undefined) {
       findings.push(
         finding('controller-damaged', `store of ${controller}`, { controller, problem }, [`leader of ${controller}`]),
       );
+    }
   }
-  if (replicaGroups === undefined && !controllers.some(({ metadata }) => metadata?.isLeader))
+  if (replicaGroups === undefined && !controllers.some(({ metadata }) => metadata?.isLeader)) {
     findings.unshift(finding(living < needed ? 'no-quorum' : 'no-leader', 'active controller', counts));
+  }
   return findings;
 };
 

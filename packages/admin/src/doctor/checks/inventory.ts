@@ -30,8 +30,9 @@ function checkGroup(snapshot: Snapshot, name: string): Finding | undefined {
       [`master of ${name}`, `route of ${name}`, ...replicas.map(({ brokerId }) => `replica ${name}/${brokerId}`)],
     );
   }
-  if (replicaGroups !== undefined && registered.some(({ config }) => config?.get('enableControllerMode') === 'true'))
+  if (replicaGroups !== undefined && registered.some(({ config }) => config?.get('enableControllerMode') === 'true')) {
     return finding('group-unknown', key, { controllerList, name });
+  }
   if (registered.some(({ brokerId }) => brokerId === 0)) return undefined;
   return finding('master-unregistered', key, { name });
 }

@@ -16,7 +16,7 @@ export const masters: Check = ({ replicaGroups, brokers, nameServerList, control
     if (
       group.masterAddress === undefined ||
       (!isRunning && down.some(({ brokerAddress }) => brokerAddress === group.masterAddress))
-    )
+    ) {
       return [
         finding('no-master', `master of ${name}`, {
           name,
@@ -25,6 +25,7 @@ export const masters: Check = ({ replicaGroups, brokers, nameServerList, control
           controllerList,
         }),
       ];
+    }
     const routed = members.find(({ brokerId }) => brokerId === 0)?.address;
     if (routed === group.masterAddress) return [];
     return [
@@ -76,8 +77,9 @@ export const inSync: Check = ({ replicaGroups, brokers, controllerList }) =>
       const count = group.inSync.filter((one) => one.alive && one.brokerId !== brokerId).length;
       const values = { id: brokerId, name, address: brokerAddress, count, controllerList, cluster };
       const key = `replica ${name}/${brokerId}`;
-      if (alive && hasExpiredLog(brokers, brokerAddress, group.masterAddress))
+      if (alive && hasExpiredLog(brokers, brokerAddress, group.masterAddress)) {
         return [finding('replica-expired', key, values)];
+      }
       // `learnersOf` shows its lag, and `replicationLag` reports a large one.
       if (alive && learner === true) return [];
       if (alive) return [finding('replica-behind', key, values)];

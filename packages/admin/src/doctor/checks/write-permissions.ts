@@ -44,8 +44,9 @@ export async function findRevokedWrites(
     const revokedAt: string[] = [];
     for (const nameServer of nameServers) {
       if (topic === undefined || nameServer.info?.brokers.get(brokerName)?.get(0) !== address) continue;
-      if (!(await admin.nameServers.isWritable(nameServer.address, topic, brokerName)))
+      if (!(await admin.nameServers.isWritable(nameServer.address, topic, brokerName))) {
         revokedAt.push(nameServer.address);
+      }
     }
     return [brokerName, revokedAt] as [string, string[]];
   });

@@ -115,8 +115,9 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
       );
     },
     lead: () => {
-      if (!metadataLog.append(table.stage(createInitialUsers).changes))
+      if (!metadataLog.append(table.stage(createInitialUsers).changes)) {
         host.log.error({}, 'failed to create the initial users');
+      }
     },
     stop: () => access.stop(),
   };

@@ -16,14 +16,15 @@ export class UserTable {
   constructor({ host, config, metadata }: Pick<BrokerCore, 'host' | 'config' | 'metadata'>) {
     const file = new SealedFile(host, usersPath(config), { secret: true });
     metadata.saveAfter(file);
-    const table = (this.table = metadata.table({
+    const table = metadata.table({
       name: 'users',
       parse: readAccount,
       toJson: accountJson,
       load: () => rowsOf(file.read() ?? {}),
       save: () => file.update(this.directory.toJson()),
       poll: { code: RequestCode.AUTH_GET_TABLE, rows: rowsOf },
-    }));
+    });
+    this.table = table;
     this.directory = new Directory({
       get size() {
         return table.confirmed.size;
@@ -42,7 +43,8 @@ export class UserTable {
 
   /** Runs `edit` against the users as of the end of the log, and returns its changes instead of applying them. */
   stage<T>(edit: () => T): { readonly result: T; readonly changes: MetadataChange[] } {
-    const staged = (this.staged = new Map<string, Account | undefined>());
+    const staged = new Map<string, Account | undefined>();
+    this.staged = staged;
     try {
       const result = edit();
       return { result, changes: [...staged].map(([name, account]) => this.table.change(name, account)) };

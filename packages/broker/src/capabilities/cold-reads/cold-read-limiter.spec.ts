@@ -22,7 +22,10 @@ it('throttles all cold readers above the global threshold', () => {
 
 it('throttles only the users beyond their share of the global threshold', () => {
   const meter = meterWith({ cgColdReadThreshold: 10_000 });
-  const read = (user: string, bytes: number): boolean => (meter.add(user, bytes, 0), meter.isThrottled(user, user));
+  const read = (user: string, bytes: number): boolean => {
+    meter.add(user, bytes, 0);
+    return meter.isThrottled(user, user);
+  };
   expect([read('greedy', 1), read('modest', 1), read('greedy', 900)]).toEqual([false, false, false]);
   expect([read('greedy', 100), read('modest', 100), read('modest', 400)]).toEqual([true, false, true]);
 });

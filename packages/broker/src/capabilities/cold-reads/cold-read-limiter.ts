@@ -94,8 +94,9 @@ export class ColdReadLimiter {
 
   private lower(): void {
     const highest = [...this.adapted].sort(([, a], [, b]) => b - a).slice(0, MAX_LOWERED);
-    for (const [group, bound] of highest)
+    for (const [group, bound] of highest) {
       this.adapted.set(group, Math.max(this.bounds().cgColdReadThreshold, Math.floor(bound * 0.8)));
+    }
   }
 
   /**

@@ -19,7 +19,8 @@ const keys = part(brokerConfig, 'cold reads', [
 const ROUND_MS = 5000;
 const MAX_QUEUES = 100_000;
 /** READ_AHEAD_MODE uses the madvise constants. */
-const [NORMAL, RANDOM] = ['0', '1'];
+const NORMAL = '0';
+const RANDOM = '1';
 
 const declaration = {
   keys,
@@ -75,10 +76,12 @@ export const coldReads = standardCapability(declaration, (core: Core, settings) 
   requests.handle(Requests.UpdateColdDataFlowCtrConfig, ({ body }) => {
     for (const line of body.split('\n')) {
       const at = line.indexOf('=');
-      const [group, bound] = [line.slice(0, at).trim(), Number(line.slice(at + 1))];
+      const group = line.slice(0, at).trim();
+      const bound = Number(line.slice(at + 1));
       if (at < 1) continue;
-      if (!Number.isSafeInteger(bound) || bound < 0)
+      if (!Number.isSafeInteger(bound) || bound < 0) {
         throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `${line}: group=bytes is expected`);
+      }
       meter.setBound(group, bound);
     }
     return { code: ResponseCode.SUCCESS };
@@ -89,8 +92,9 @@ export const coldReads = standardCapability(declaration, (core: Core, settings) 
   });
   requests.handle(Requests.GetColdDataFlowCtrInfo, ({ reply }) => reply({}, meter.toJson()));
   requests.handle(Requests.SetCommitLogReadMode, ({ header: { mode } }) => {
-    if (mode !== NORMAL && mode !== RANDOM)
+    if (mode !== NORMAL && mode !== RANDOM) {
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, 'set commitlog readahead mode param value error');
+    }
     store.readAhead(mode === NORMAL);
     return { code: ResponseCode.SUCCESS, remark: `set commitlog readahead mode success, mode: ${mode}` };
   });

@@ -76,11 +76,12 @@ export function serveCompacted(
   // The caller takes an empty page for the end of the queue.
   const end = Math.max(store.maxOffsetInQueue(topic, queueId), role.isMaster ? 0 : queueOffset + 1);
   const isBehind = copier.isRemoving(topic) || (found.count === 0 && copier.open(topic, queueId).position < end);
-  if (found.status === 'DAMAGED' || isBehind || (!role.isMaster && admission.needsTransfer))
+  if (found.status === 'DAMAGED' || isBehind || (!role.isMaster && admission.needsTransfer)) {
     return {
       code: ResponseCode.SYSTEM_ERROR,
       remark: `this replica's copy of ${topic}:${queueId} is damaged or incomplete`,
     };
+  }
   return {
     code: found.count > 0 ? ResponseCode.SUCCESS : ResponseCode.PULL_NOT_FOUND,
     header: response.header.encode({ suggestWhichBrokerId: 0, nextBeginOffset, minOffset, maxOffset }),
@@ -88,21 +89,26 @@ export function serveCompacted(
   };
 }
 
-/** Pulls the next compacted messages. If there are none, `next` is not above `position`. @throws BrokerError; RemotingError */
+/**
+ * Pulls the next compacted messages. If there are none, `next` is not above `position`.
+ * @throws BrokerError; RemotingError
+ */
 export async function pullPage(
   master: TransferSource,
   { topic, queueId, position }: Pick<QueueCopy, 'topic' | 'queueId' | 'position'>,
 ): Promise<{ records: Buffer; next: number }> {
   const request = Requests.PullMessage.request({
-    ...{
-      consumerGroup: GROUP,
-      topic,
-      queueId,
-      queueOffset: position,
-      maxMsgNums: PAGE_MESSAGES,
-      sysFlag: SUBSCRIPTION_FLAG,
-    },
-    ...{ commitOffset: 0, suspendTimeoutMillis: 0, subscription: '*', subVersion: 0, expressionType: 'TAG' },
+    consumerGroup: GROUP,
+    topic,
+    queueId,
+    queueOffset: position,
+    maxMsgNums: PAGE_MESSAGES,
+    sysFlag: SUBSCRIPTION_FLAG,
+    commitOffset: 0,
+    suspendTimeoutMillis: 0,
+    subscription: '*',
+    subVersion: 0,
+    expressionType: 'TAG',
     maxMsgBytes: undefined,
   });
   const response = await master.invoke(request, NO_MESSAGES);

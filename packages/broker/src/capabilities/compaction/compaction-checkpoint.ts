@@ -69,8 +69,9 @@ export class CompactionCheckpoint {
   /** Call and await before messages are removed from a queue, because of those up to a commit log offset. */
   reduceCount(name: string, by: number, supersedingAt: number): Promise<void> {
     if (by > 0) this.superseding[name] = Math.max(supersedingAt, this.superseding[name] ?? -1);
-    for (const counts of [this.counts, this.next?.counts ?? {}])
+    for (const counts of [this.counts, this.next?.counts ?? {}]) {
       if (name in counts) counts[name] = Math.max(0, (counts[name] ?? 0) - by);
+    }
     return this.write();
   }
 
@@ -78,7 +79,9 @@ export class CompactionCheckpoint {
     return this.damaged.has(name);
   }
 
-  /** Written with its batch, or in the background: the files stay as they are, so a restart would find the damage again. */
+  /**
+   * Written with its batch, or in the background: the files stay as they are, so a restart would find the damage again.
+   */
   setDamaged(name: string): void {
     this.damaged.add(name);
     this.writeUnlessBatched();
@@ -109,7 +112,10 @@ export class CompactionCheckpoint {
     return Math.min(this.synced[name] ?? 0, this.saved.offsets[name] ?? 0);
   }
 
-  /** False while the file claims more of the queue than `syncedOf`: a restart would trust new messages that are not synced. */
+  /**
+   * False while the file claims more of the queue than `syncedOf`: a restart would trust new messages that are not
+   * synced.
+   */
   mayAppend(name: string): boolean {
     return (this.saved.offsets[name] ?? 0) <= (this.synced[name] ?? 0);
   }
@@ -134,7 +140,10 @@ export class CompactionCheckpoint {
     return new Set(names.map(topicOf));
   }
 
-  /** Stops trusting a queue's files from `offset` on. If the file claims more, written with its batch or in the background. */
+  /**
+   * Stops trusting a queue's files from `offset` on. If the file claims more, written with its batch or in the
+   * background.
+   */
   lower(name: string, offset: number): void {
     const before = this.synced[name] ?? offset;
     this.forgetPending(name);
@@ -146,7 +155,8 @@ export class CompactionCheckpoint {
 
   /** Writes the file at most once for changes to many queues. Those queues must not be written until it returns. */
   batch(change: () => void): void {
-    const batched = (this.batched = { needsWrite: false });
+    const batched = { needsWrite: false };
+    this.batched = batched;
     try {
       change();
     } finally {

@@ -126,7 +126,10 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
     do {
       const id = left.pop();
       if (id === undefined) return endPass(hasMore);
-      if (isCompacted(id[0]) && copier.catchUp(...id)) hasBacklog = hasMore = true;
+      if (isCompacted(id[0]) && copier.catchUp(...id)) {
+        hasBacklog = true;
+        hasMore = true;
+      }
     } while (host.clock.monotonicMs() < untilMs);
     cancelCopy = host.timers.after(0, () => continuePass(left, hasMore));
   };

@@ -24,7 +24,10 @@ export class Compactor {
 
   /** Runs one compaction round, or joins the round in progress. */
   run(): Promise<void> {
-    return (this.running ??= this.round().finally(() => (this.running = undefined)));
+    this.running ??= this.round().finally(() => {
+      this.running = undefined;
+    });
+    return this.running;
   }
 
   async stop(): Promise<void> {

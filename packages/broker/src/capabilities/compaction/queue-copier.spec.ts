@@ -7,7 +7,10 @@ it.each([0, 50])(
     const store = {
       minOffsetInQueue: () => first,
       maxOffsetInQueue: () => 100,
-      scan: () => ((nowMs += 10), { chunks: [], nextBeginOffset: 100 }),
+      scan: () => {
+        nowMs += 10;
+        return { chunks: [], nextBeginOffset: 100 };
+      },
       getMessages: (_topic: string, _queueId: number, offset: number) => ({
         status: 'FOUND',
         nextBeginOffset: offset + 1,

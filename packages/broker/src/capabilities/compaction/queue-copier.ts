@@ -84,8 +84,9 @@ export class QueueCopier {
     const name = `${topic}_${queueId}`;
     const known = this.copies.get(name);
     if (known !== undefined) return known;
-    if (this.isRemoving(topic))
+    if (this.isRemoving(topic)) {
       throw new BrokerError('TRANSFER_FAILED', `the files of the deleted topic ${topic} are still being removed`);
+    }
     const { files, marks, onDamage } = this.deps;
     const synced = marks.syncedOf(name);
     const trusted = this.trustedEnd(topic, queueId, synced);
@@ -154,8 +155,9 @@ export class QueueCopier {
     return {
       minOffset: queue.isDamaged ? 0 : queue.minOffset,
       get: (offset, ...limits) => {
-        if (hasBacklog && offset >= copiedEnd)
+        if (hasBacklog && offset >= copiedEnd) {
           return store.getMessages(topic, queueId, Math.max(offset, position), ...limits);
+        }
         const copied = queue.get(offset, ...limits);
         if (copied.status !== 'DAMAGED') return copied;
         const logged = store.getMessages(topic, queueId, offset, ...limits);
@@ -165,11 +167,15 @@ export class QueueCopier {
     };
   }
 
-  /** Like `catchUp`, for callers that visit many queues in one tick. Once its time is used up, it only opens the queue. */
+  /**
+   * Like `catchUp`, for callers that visit many queues in one tick. Once its time is used up, it only opens the queue.
+   */
   catchUpBriefly(topic: string, queueId: number): boolean {
     if (this.slices.isSpent) return this.catchUp(topic, queueId, 0);
     let hasMore = false;
-    this.slices.charge(() => (hasMore = this.catchUp(topic, queueId)));
+    this.slices.charge(() => {
+      hasMore = this.catchUp(topic, queueId);
+    });
     return hasMore;
   }
 

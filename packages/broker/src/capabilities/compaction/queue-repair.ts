@@ -119,7 +119,8 @@ export class QueueRepair {
       this.scope.throwIfEnded();
       if (!copier.isOpen(copy)) return;
     }
-    await (this.exchange = this.exchangeFiles(copy, staged, position));
+    this.exchange = this.exchangeFiles(copy, staged, position);
+    await this.exchange;
   }
 
   /** @param position `staged` has the messages below this queue offset, and the log has the others */

@@ -63,8 +63,9 @@ export class DelayLeader implements Leader<DelayOffsets> {
       level.pollAtMs = now.monotonicMs + POLL_MS;
       const waitMs = this.deliverDue(level, now);
       level.pollAtMs = now.monotonicMs + Math.min(waitMs, POLL_MS);
-      if (level.offset !== (this.progress?.[level.queueId + 1] ?? 0))
+      if (level.offset !== (this.progress?.[level.queueId + 1] ?? 0)) {
         this.progress = { ...this.progress, [level.queueId + 1]: level.offset };
+      }
     }
     const waitMs = Math.min(POLL_MS, ...this.levels.map(({ pollAtMs }) => pollAtMs - now.monotonicMs));
     return waitMs <= 0 ? 0 : Math.max(waitMs, BATCH_MS);
@@ -102,8 +103,9 @@ export class DelayLeader implements Leader<DelayOffsets> {
       properties: withoutProperty(withoutDeletedLmqs(topics, message).properties, CLOCK_AT_PUT),
     };
     const outcome = this.log.put(copy);
-    if (outcome === 'illegal')
+    if (outcome === 'illegal') {
       host.log.error({ topic, queueOffset: message.queueOffset }, 'dropping illegal delayed message');
+    }
     return outcome !== 'rejected';
   }
 }

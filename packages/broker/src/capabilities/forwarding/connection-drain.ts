@@ -38,7 +38,8 @@ export class ConnectionDrain {
 
   stop(): void {
     this.cancelCheck?.();
-    this.cancelCheck = this.startedMs = undefined;
+    this.cancelCheck = undefined;
+    this.startedMs = undefined;
   }
 
   /** Counts a request as in flight until `response` settles. */

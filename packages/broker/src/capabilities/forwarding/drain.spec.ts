@@ -13,9 +13,13 @@ it.each([
   drain.trackProducer(connection);
   drain.demoted();
   await world.run(demotedAgoMs);
-  world.after(closesMs, () => (connection.closed = true));
+  world.after(closesMs, () => {
+    connection.closed = true;
+  });
   let done = false;
-  void drain.untilIdle(limitMs).then(() => (done = true));
+  void drain.untilIdle(limitMs).then(() => {
+    done = true;
+  });
   await world.run(0);
   await world.run(60_000, () => done);
   expect(Math.round((world.now() - demotedAgoMs) / 1000)).toBe(seconds);

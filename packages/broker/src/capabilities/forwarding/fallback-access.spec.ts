@@ -16,8 +16,10 @@ import { FallbackForwarder } from './fallback-forwarder';
 /** A fallback forwarder, a name server, and a master that trusts all brokers, as with an address whitelist. */
 function setup(keys: Record<string, string>, { nameServerChecks = false } = {}) {
   const world = new World({ seed: 5, network: { lossRate: 0 } });
-  const [others, broker] = [world.machine('others'), world.machine('broker')];
-  const [friend, untrustedPeer] = [world.machine('friend'), world.machine('untrustedPeer')];
+  const others = world.machine('others');
+  const broker = world.machine('broker');
+  const friend = world.machine('friend');
+  const untrustedPeer = world.machine('untrustedPeer');
   const hosts = { friend: friend.boot(), untrustedPeer: untrustedPeer.boot() };
   const signers: (string | undefined)[] = [];
   const router = new RequestRouter();
@@ -41,8 +43,11 @@ function setup(keys: Record<string, string>, { nameServerChecks = false } = {}) 
   };
   keepUsers('shop');
   const all = {
-    ...{ listenPort: '10911', brokerIP1: broker.address, namesrvAddr: `${others.address}:9876` },
-    ...{ rocketmqHome: '/mq', storePathRootDir: '/store' },
+    listenPort: '10911',
+    brokerIP1: broker.address,
+    namesrvAddr: `${others.address}:9876`,
+    rocketmqHome: '/mq',
+    storePathRootDir: '/store',
     innerClientAuthenticationCredentials: '{"accessKey":"inner","secretKey":"of the cluster"}',
     ...keys,
   };

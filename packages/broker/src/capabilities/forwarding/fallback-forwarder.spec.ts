@@ -29,7 +29,9 @@ it('does not forward a request twice', async () => {
   const invoke = async (): Promise<unknown> => {
     const asked = client.invoke(address, { code: RequestCode.SEND_MESSAGE_V2, header: { [HOP]: '3' } }, 10_000);
     let reply: Awaited<typeof asked> | undefined;
-    void asked.then((response) => (reply = response));
+    void asked.then((response) => {
+      reply = response;
+    });
     await world.run(100);
     return reply?.extFields;
   };
@@ -50,7 +52,9 @@ it('moves clients to the restarted broker without losing in-flight requests', as
   const outcomes = new Set<string>();
   let closed = 0;
   let sending = true;
-  client.onConnectionLost(() => (closed += 1));
+  client.onConnectionLost(() => {
+    closed += 1;
+  });
   const thread = async (): Promise<void> => {
     while (sending) {
       const asked = client.invoke(address, { code: RequestCode.HEART_BEAT }, 3000);
@@ -119,7 +123,9 @@ it('closes a connection that is never idle, after responding to all its requests
   const { fallback, address } = await beginWithMaster(world);
   const client = new RemotingClient(world.machine('client').boot());
   let isClosed = false;
-  client.onConnectionLost(() => (isClosed = true));
+  client.onConnectionLost(() => {
+    isClosed = true;
+  });
   const poll = client.invoke(address, { code: RequestCode.POP_MESSAGE, header: { pollTime: '30000' } }, 40_000);
   fallback.brokerServes(true);
   for (let i = 0; i < 30 && !isClosed; i++) {

@@ -47,7 +47,9 @@ export class FallbackForwarder implements Lifecycle {
     this.client = new RemotingClient(host, { fallback, requestBudget: clientMemoryOf(host).output });
     const watched = { ...config, ownAddress: address, sign };
     const currentNameServers = updatedNameServers(host, config);
-    this.reloadNameServers = () => void (watched.namesrvAddr = currentNameServers());
+    this.reloadNameServers = () => {
+      watched.namesrvAddr = currentNameServers();
+    };
     const nameServers: NameServers = new NameServers(this.client, () => watched.namesrvAddr, { sign });
     this.watch = new NameServerWatch(host, this.client, watched);
     this.forwarder = new Forwarder(host, this.client, this.watch, {

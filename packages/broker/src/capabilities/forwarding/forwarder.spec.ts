@@ -76,7 +76,9 @@ const b = { address: 'b:1', epoch: 2 };
 
 describe('Forwarder', () => {
   let group: Group;
-  beforeEach(() => (group = new Group()));
+  beforeEach(() => {
+    group = new Group();
+  });
 
   it('forwards to the master with its epoch', async () => {
     group.now = b;
@@ -206,7 +208,11 @@ describe('Forwarder', () => {
   ])('%s is outstanding when %s is elected', async (_what, _who, code, next, waitedMs, responded) => {
     let respond: (response: RemotingCommand) => void = () => {};
     group.now = b;
-    group.responses = [new Promise((resolve) => (respond = resolve))];
+    group.responses = [
+      new Promise((resolve) => {
+        respond = resolve;
+      }),
+    ];
     const passed = group.forwarder.forward(request(code));
     group.becomes(next);
     await new Promise(setImmediate);
@@ -247,7 +253,8 @@ describe('Forwarder', () => {
 it("forwards on the connection of the client's user", async () => {
   const group = new Group();
   group.now = b;
-  for (const user of ['one', 'other'])
+  for (const user of ['one', 'other']) {
     await group.forwarder.forward(request(QUERY), { remote: '', closed: false, user });
+  }
   expect(group.users).toEqual(['one', 'other']);
 });

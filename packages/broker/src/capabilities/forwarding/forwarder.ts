@@ -270,8 +270,9 @@ export class Forwarder {
    * address was assigned to this machine meanwhile, it is a local connection that would never fail.
    */
   private targetAt(master: Master): Master & MasterTarget {
-    if (master.address !== this.lastTarget.address || master.epoch !== this.lastTarget.epoch)
+    if (master.address !== this.lastTarget.address || master.epoch !== this.lastTarget.epoch) {
       this.client.closeIfIdle(master.address, IDLE_MS);
+    }
     this.lastTarget = master;
     return { brokerName: this.options.brokerName, address: master.address, epoch: master.epoch };
   }

@@ -5,8 +5,9 @@ import type { RemotingCommand } from '@batonmq/remoting';
 import { isOneway, limitOf } from '@batonmq/remoting/internals';
 
 /**
- * The retry rules for one forwarded request. They are stricter than a client's, because the client retries too: whatever
- * a master responds is passed on, and a request with an unknown outcome is repeated only if that cannot duplicate it.
+ * The retry rules for one forwarded request. They are stricter than a client's, because the client retries too:
+ * whatever a master responds is passed on, and a request with an unknown outcome is repeated only if that cannot
+ * duplicate it.
  */
 export class ForwardingRules implements RetryRules {
   /**

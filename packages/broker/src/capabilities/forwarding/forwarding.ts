@@ -28,9 +28,10 @@ const LATE_MS = 5000;
 const HOLD_MS = 200;
 
 /**
- * Every election removes the slaves from the SyncStateSet. Until the controller has confirmed `minInSyncReplicas` members
- * again, but for at most this long, the new master holds the writes that it would otherwise reject. A proposal is not
- * enough to end this period: the controller rejects a proposed member that is the previous master and is stopping.
+ * Every election removes the slaves from the SyncStateSet. Until the controller has confirmed `minInSyncReplicas`
+ * members again, but for at most this long, the new master holds the writes that it would otherwise reject. A proposal
+ * is not enough to end this period: the controller rejects a proposed member that is the previous master and is
+ * stopping.
  */
 const REJOIN_MS = 2000;
 const REJOIN_POLL_MS = 10;
@@ -108,18 +109,22 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
         if (!isMaster) drain.recordActivity();
         return forwarder.forward(request, client);
       case 'serve':
-        if (acceptance === 'not-enough-in-sync' && host.clock.monotonicMs() < rejoinEndMs)
+        if (acceptance === 'not-enough-in-sync' && host.clock.monotonicMs() < rejoinEndMs) {
           rejoining ??= waitForSlaves();
-        if (rejoining !== undefined && isWrite(code))
+        }
+        if (rejoining !== undefined && isWrite(code)) {
           return forwarder
             .hold(request, () => rejoining)
             .then((wasHeld) => (wasHeld ? decide(request, client) : undefined));
+        }
         if (!isMaster && variantOf(pullRequests, code)) forwardCommit(request, client);
         return undefined;
     }
   }
 
-  /** Consumers need offsets and their group's members to read, also from a classic slave or a master that is cut off. */
+  /**
+   * Consumers need offsets and their group's members to read, also from a classic slave or a master that is cut off.
+   */
   function hasNoMasterToAsk(): boolean {
     return core.slaveCommits.isWithoutMaster || group.cutOffReason?.() !== undefined;
   }
@@ -143,7 +148,9 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
     rejoining = undefined;
   }
 
-  /** After the slaves have rejoined, a set that shrinks again is an ordinary failure, which senders learn of at once. */
+  /**
+   * After the slaves have rejoined, a set that shrinks again is an ordinary failure, which senders learn of at once.
+   */
   function endRejoinWhenConfirmed(): void {
     if (host.clock.monotonicMs() >= rejoinEndMs) return;
     // Without a controller the set is empty, and there is nothing to confirm.

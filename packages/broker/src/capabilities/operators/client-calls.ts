@@ -39,8 +39,9 @@ export function clientCalls(router: RequestRouter, { host, clients, queues, conf
   ): Promise<Response> => {
     const { consumerGroup, clientId } = incoming.header;
     const member = membersOf(consumerGroup).find((one) => one.clientId === clientId);
-    if (member === undefined)
+    if (member === undefined) {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `The Consumer <${consumerGroup}> <${clientId}> not online`);
+    }
     return tenants.holding(incoming.request, async () => {
       try {
         // These responses declare no fields.

@@ -50,20 +50,25 @@ export class OffsetResets {
   }: Incoming<typeof Requests.InvokeBrokerToResetOffset>): Promise<Response> => {
     const { topics, groups, offsetChanges, role } = this.core;
     const { topic, group, queueId: only } = header;
-    if (role.current !== 'master')
+    if (role.current !== 'master') {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'only the master can reset offsets: this broker is a slave');
+    }
     const config = topics.get(topic);
     if (config === undefined) throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `Topic ${topic} does not exist`);
-    if (groups.get(group) === undefined)
+    if (groups.get(group) === undefined) {
       throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `Group ${group} does not exist`);
-    // Only the first member to pull would hear of the reset, and a 4.x client then reloads the old offset from its file.
-    if (this.core.clients.consumerGroup(group)?.messageModel === 'BROADCASTING')
+    }
+    // Only the first member to pull would hear of the reset, and a 4.x client then reloads the old offset from its
+    // file.
+    if (this.core.clients.consumerGroup(group)?.messageModel === 'BROADCASTING') {
       throw new RequestRejected(
         ResponseCode.SYSTEM_ERROR,
         `the members of ${group} broadcast and keep their own offsets: stop each, delete its offsets (Java: ~/.rocketmq_offsets), and start it with CONSUME_FROM_TIMESTAMP`,
       );
-    if (only >= Math.max(config.readQueueNums, config.writeQueueNums))
+    }
+    if (only >= Math.max(config.readQueueNums, config.writeQueueNums)) {
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `Topic ${topic} has no queue ${only}`);
+    }
 
     const queues = only >= 0 ? [only] : Array.from({ length: config.readQueueNums }, (_, queueId) => queueId);
     const targets: [queueId: number, offset: number][] = [];
@@ -74,8 +79,9 @@ export class OffsetResets {
       targets.push([queueId, await this.targetOf(topic, queueId, header, peer.user)]);
     }
     // The offsets would apply to a new topic or group of the same name, and skip its messages.
-    if (deletions() !== before)
+    if (deletions() !== before) {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `${topic} or ${group} was deleted during the reset`);
+    }
     const resets = targets.map(([queueId, offset]) => ({ topic, group, queueId, offset }));
     this.core.limits.of(request).resets(resets);
     await offsetChanges.reset(resets, true);
@@ -95,8 +101,9 @@ export class OffsetResets {
     );
     if (!offsetChanges.isPending(topic, consumerGroup, queueId)) return undefined;
     // A reset moves physical queues. A request for a logical one comes here again once it is translated.
-    if (topics.extensions.some((one) => one.movesQueues(topic)) && StaticTopicHeader.field(request, 'logical'))
+    if (topics.extensions.some((one) => one.movesQueues(topic)) && StaticTopicHeader.field(request, 'logical')) {
       return undefined;
+    }
     if (isPull) return () => this.deliver(topic, consumerGroup, queueId);
     return () => ({ code: ResponseCode.SUCCESS, remark: 'offset reset in progress; commit ignored' });
   };
@@ -122,7 +129,8 @@ export class OffsetResets {
     user: string | undefined,
   ): Promise<number> {
     const { queues } = this.core;
-    const [min, max] = [Math.max(0, queues.minOffsetInQueue(topic, queueId)), queues.maxOffsetInQueue(topic, queueId)];
+    const min = Math.max(0, queues.minOffsetInQueue(topic, queueId));
+    const max = queues.maxOffsetInQueue(topic, queueId);
     if (offset === undefined || offset < 0) {
       return timestamp < 0 ? max : queues.offsetByTime(topic, queueId, timestamp, 'LOWER', user);
     }

@@ -77,8 +77,9 @@ export function overviews(router: RequestRouter, core: Deps): void {
   });
 
   router.handle(Requests.QueryConsumeQueue, ({ header: { topic, queueId, index, count, consumerGroup }, reply }) => {
-    if (topics.get(topic) === undefined)
+    if (topics.get(topic) === undefined) {
       throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${topic}] not exist`);
+    }
 
     const found = store.getMessages(
       topic,
@@ -93,10 +94,8 @@ export function overviews(router: RequestRouter, core: Deps): void {
       const tagsCode = tags === undefined ? 0 : javaHash(tags);
       return { physicOffset: physicalOffset, physicSize: record.length, tagsCode, eval: false };
     });
-    const [minQueueIndex, maxQueueIndex] = [
-      store.minOffsetInQueue(topic, queueId),
-      store.maxOffsetInQueue(topic, queueId),
-    ];
+    const minQueueIndex = store.minOffsetInQueue(topic, queueId);
+    const maxQueueIndex = store.maxOffsetInQueue(topic, queueId);
     const subscriptionData = clients.consumerGroup(consumerGroup ?? '')?.subscriptions.get(topic);
     // There are no precomputed filter bitmaps; RocketMQ reports that as the text `null`.
     const filterData = subscriptionData ? 'null' : consumerGroup && `${consumerGroup}@${topic} is not online!`;
@@ -109,19 +108,21 @@ export function overviews(router: RequestRouter, core: Deps): void {
   });
 
   router.handle(Requests.CloneGroupOffset, async ({ header: { srcGroup, destGroup, topic }, request }) => {
-    if (core.role.current !== 'master')
+    if (core.role.current !== 'master') {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'only the master can clone offsets: this broker is a slave');
+    }
     const problem = core.groups.get(destGroup) === undefined ? groupNameProblem(destGroup) : undefined;
     if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
     const targets: StartOffset[] = [];
     for (const one of offsets.all()) {
       if (one.group !== srcGroup || (topic && one.topic !== topic)) continue;
       for (const [queueId, offset] of one.queues) targets.push({ topic: one.topic, group: destGroup, queueId, offset });
-      if (targets.length > MAX_CLONED_QUEUES)
+      if (targets.length > MAX_CLONED_QUEUES) {
         throw new RequestRejected(
           ResponseCode.INVALID_PARAMETER,
           `more than ${MAX_CLONED_QUEUES} queues: name a topic`,
         );
+      }
     }
     core.limits.of(request).resets(targets);
     await core.offsetChanges.reset(targets, false);

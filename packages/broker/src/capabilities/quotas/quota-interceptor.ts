@@ -31,9 +31,9 @@ const COMMIT_FLAG = 1;
 const SEND_RATES = ['sentMessages', 'sentBytes'] as const;
 
 /**
- * Applies the quotas to authorized requests. Sends and changes over a quota are rejected. Reads wait and then return nothing,
- * because an error would stall a consumer for seconds. Unlike Kafka, it does not stop reading a connection, which also carries acks
- * and heartbeats. Only one-way sends do that, because their sender cannot be told.
+ * Applies the quotas to authorized requests. Sends and changes over a quota are rejected. Reads wait and then return
+ * nothing, because an error would stall a consumer for seconds. Unlike Kafka, it does not stop reading a connection,
+ * which also carries acks and heartbeats. Only one-way sends do that, because their sender cannot be told.
  */
 export class QuotaInterceptor {
   private readonly reads: WaitingRequests;
@@ -112,9 +112,13 @@ export class QuotaInterceptor {
           remainingPollTime(type, relayedRequest(request).header ?? {}, host.clock.monotonicMs() - sinceMs),
         );
         requests.resume(request, peer, this.intercept);
-      } else if (pull !== undefined) peer.respond(request, againFrom(pull.queueOffset, remark));
-      else if (type.leasesMessages) peer.respond(request, { code: ResponseCode.POLLING_TIMEOUT, remark });
-      else peer.fail(request, this.rejection(user, 'readBytes'));
+      } else if (pull !== undefined) {
+        peer.respond(request, againFrom(pull.queueOffset, remark));
+      } else if (type.leasesMessages) {
+        peer.respond(request, { code: ResponseCode.POLLING_TIMEOUT, remark });
+      } else {
+        peer.fail(request, this.rejection(user, 'readBytes'));
+      }
     };
     const waitMs = Math.min(Math.max(type.pollTimeOf(request), MIN_READ_WAIT_MS), MAX_READ_WAIT_MS);
     this.reads.add(user, { deadlineMs: sinceMs + waitMs, end });

@@ -22,8 +22,9 @@ const UNSET = -1;
 const invalid = (remark: string): RequestRejected => new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
 
 /**
- * Adds rate quotas per user (docs/quotas.md). The table is replicated, and each broker measures the requests that it serves.
- * List it after `accessControl` and `forwarding`, so that a request is counted once, and only if it is authorized.
+ * Adds rate quotas per user (docs/quotas.md). The table is replicated, and each broker measures the requests that it
+ * serves. List it after `accessControl` and `forwarding`, so that a request is counted once, and only if it is
+ * authorized.
  */
 export const quotas = standardCapability(declaration, (core: Core) => {
   const { requests, tenants, metadata, metadataLog } = core;
@@ -46,8 +47,9 @@ export const quotas = standardCapability(declaration, (core: Core) => {
     if (username === nodeUser) throw invalid(`${username} is the user of the nodes, to which no quota applies`);
     if (username !== DEFAULT_QUOTA && !tenants.access.hasUser(username)) throw invalid(`there is no user ${username}`);
     const rates = QUOTA_RATES.map((rate) => [rate, header[rate] ?? table.get(username)?.[rate] ?? UNSET] as const);
-    if (rates.some(([, value]) => value < UNSET))
+    if (rates.some(([, value]) => value < UNSET)) {
       throw invalid('a rate must be positive, 0 for unlimited, or -1 for the default');
+    }
     const own = rates.filter(([, value]) => value !== UNSET);
     await metadataLog.commit([table.change(username, own.length === 0 ? undefined : Object.fromEntries(own))]);
     return reply({});

@@ -5,7 +5,10 @@ import { variantOf } from '@batonmq/protocol/internals';
 import { RequestCode, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { contentBytesOf } from '@batonmq/remoting/internals';
 
-/** What a request of the kind `send` adds. `isRetry` marks a consumer's own copy of a message that it could not send back. */
+/**
+ * What a request of the kind `send` adds. `isRetry` marks a consumer's own copy of a message that it could not send
+ * back.
+ */
 export function sendCostOf(request: RemotingCommand): { messages: number; bytes: number; isRetry: boolean } {
   const { code, body } = request;
   const fields = variantOf(sendRequests, code)?.header;

@@ -12,8 +12,8 @@ interface Bucket {
 }
 
 /**
- * Measures what each user does against its quota. A request is admitted whenever its user has any allowance left, and may
- * leave a debt. So no request is too large for a quota, and a read can be counted after its size is known. Pure.
+ * Measures what each user does against its quota. A request is admitted whenever its user has any allowance left, and
+ * may leave a debt. So no request is too large for a quota, and a read can be counted after its size is known. Pure.
  */
 export class TokenBuckets {
   private readonly buckets = new Map<string, Partial<Record<Rate, Bucket>>>();
@@ -40,8 +40,12 @@ export class TokenBuckets {
 
   private bucketAt(user: string, rate: Rate, limit: number, nowMs: number): Bucket {
     let ofUser = this.buckets.get(user);
-    if (ofUser === undefined) this.buckets.set(user, (ofUser = {}));
-    const bucket = (ofUser[rate] ??= { level: 0, atMs: nowMs });
+    if (ofUser === undefined) {
+      ofUser = {};
+      this.buckets.set(user, ofUser);
+    }
+    ofUser[rate] ??= { level: 0, atMs: nowMs };
+    const bucket = ofUser[rate];
     bucket.level = Math.max(0, bucket.level - (limit * (nowMs - bucket.atMs)) / 1000);
     bucket.atMs = nowMs;
     return bucket;

@@ -35,7 +35,8 @@ export class WaitingRequests {
 
   private round(user: string, waiters: Set<Waiter>): void {
     const nowMs = this.host.clock.monotonicMs();
-    let [left, isAdmitted] = [MAX_PER_ROUND, true];
+    let left = MAX_PER_ROUND;
+    let isAdmitted = true;
     for (const waiter of waiters) {
       isAdmitted &&= !this.isOverQuota(user);
       if (!isAdmitted && nowMs < waiter.deadlineMs) continue;

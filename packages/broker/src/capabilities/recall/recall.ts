@@ -56,8 +56,9 @@ export function recallHandleOf(
   const outMs = numberOf(stored.properties, 'TIMER_OUT_MS');
   const topic = propertyOf(stored.properties, 'REAL_TOPIC');
   const uniqueKey = propertyOf(stored.properties, 'UNIQ_KEY');
-  if (outMs === undefined || topic === undefined || uniqueKey === undefined || topic.startsWith(RETRY_PREFIX))
+  if (outMs === undefined || topic === undefined || uniqueKey === undefined || topic.startsWith(RETRY_PREFIX)) {
     return undefined;
+  }
   // As in the stored record.
   const bodyCrc = checksums.crc32(stored.body) & 0x7fffffff;
   // Add 1 ms: a time exactly on a slot boundary would map to the previous slot.
@@ -91,11 +92,12 @@ export class Recall {
   }: Incoming<typeof Requests.RecallMessage>): Promise<Response> => {
     const { producerGroup, topic, recallHandle } = header;
     const handle = this.checked(topic, recallHandle);
-    if (!isPropertyValue(handle.uniqueKey) || !isPropertyValue(producerGroup ?? ''))
+    if (!isPropertyValue(handle.uniqueKey) || !isPropertyValue(producerGroup ?? '')) {
       throw new RequestRejected(
         ResponseCode.ILLEGAL_OPERATION,
         'recall failed, handle or group has the character 0x02 in it',
       );
+    }
     const nowMs = this.deps.host.clock.wallMs();
     const marker = {
       topic,
@@ -119,8 +121,9 @@ export class Recall {
     const payer = this.deps.tenants.payerOf(request);
     const response = await this.deps.internalProducer.send(marker, { by: 'TIMER_DELIVER_MS', payer });
     // Unlike in RocketMQ, a flush or replication timeout is an error: a failover could still lose the marker.
-    if (response.code !== ResponseCode.SUCCESS)
+    if (response.code !== ResponseCode.SUCCESS) {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `recall failed, ${response.remark ?? 'execute error'}`);
+    }
     return reply({ msgId: handle.uniqueKey, regionId: this.options.regionId });
   };
 
@@ -132,17 +135,20 @@ export class Recall {
     };
     if (!o.recallMessageEnable) return reject(ResponseCode.NO_PERMISSION, 'operation is forbidden');
     if (role.current === 'slave') return reject(ResponseCode.SLAVE_NOT_AVAILABLE, 'broker service not available');
-    if (!role.isMaster || ((o.brokerPermission & PERM_WRITE) === 0 && !o.allowRecallWhenBrokerNotWriteable))
+    if (!role.isMaster || ((o.brokerPermission & PERM_WRITE) === 0 && !o.allowRecallWhenBrokerNotWriteable)) {
       return reject(ResponseCode.SERVICE_NOT_AVAILABLE, 'broker service not available');
+    }
     if (topics.get(topic) === undefined) return reject(ResponseCode.TOPIC_NOT_EXIST, `the topic[${topic}] not exist`);
     const handle = decodeRecallHandle(text);
     if (handle === undefined) return reject(ResponseCode.ILLEGAL_OPERATION, 'recall handle is invalid');
     if (handle.topic !== topic) return reject(ResponseCode.ILLEGAL_OPERATION, 'topic not match');
-    if (handle.brokerName !== o.brokerName)
+    if (handle.brokerName !== o.brokerName) {
       return reject(ResponseCode.ILLEGAL_OPERATION, 'broker service not available');
+    }
     const leftMs = handle.dueMs - host.clock.wallMs();
-    if (leftMs <= 0 || leftMs >= o.timerMaxDelaySec * 1000)
+    if (leftMs <= 0 || leftMs >= o.timerMaxDelaySec * 1000) {
       return reject(ResponseCode.ILLEGAL_OPERATION, 'timestamp invalid');
+    }
     return handle;
   }
 }

@@ -27,7 +27,8 @@ export class MissingFiles {
     const others = replication.replicas.others(selfId);
     if (members.some((id) => id !== selfId && !others.some(([other]) => other === id))) return false;
     const nowMs = host.clock.monotonicMs();
-    const mayReturn = nowMs - (this.firstAskedMs ??= nowMs) < RETURN_MS;
+    this.firstAskedMs ??= nowMs;
+    const mayReturn = nowMs - this.firstAskedMs < RETURN_MS;
     // A replica outside the set counts too if the files can be repaired from it.
     const sources = await replication.replicasWith(log.minOffset() + log.fileSize);
     const asked = others.filter(([id, address]) => mayReturn || members.includes(id) || sources.includes(address));
@@ -40,7 +41,8 @@ export class MissingFiles {
   }
 
   /**
-   * A power loss may have taken units that another replica still has. The queues must continue at the same offsets on both.
+   * A power loss may have taken units that another replica still has. The queues must continue at the same offsets on
+   * both.
    * @returns what the replica has reported until it failed; nothing from a Java broker
    */
   private async queueEndsOf(address: string, logStart: number): Promise<QueueEnd[]> {

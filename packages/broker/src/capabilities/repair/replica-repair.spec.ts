@@ -26,7 +26,9 @@ function setup(
 } {
   let listener: DamageListener = () => {};
   let settle: () => void;
-  const settled = new Promise<void>((resolve) => (settle = resolve));
+  const settled = new Promise<void>((resolve) => {
+    settle = resolve;
+  });
   const asked: string[] = [];
   const ends: number[] = [];
   const whole = new Set<number>();
@@ -34,7 +36,9 @@ function setup(
     ranges: [] as DamagedRange[],
     subscribe: (given: DamageListener) => {
       listener = given;
-      return () => (listener = () => {});
+      return () => {
+        listener = () => {};
+      };
     },
     repair: async (range: DamagedRange, source: RecordSource) => {
       let at = range.from;
@@ -62,7 +66,9 @@ function setup(
   const after = (delayMs: number, task: () => void): (() => void) => {
     pauses.push(delayMs);
     pauseEnds = task;
-    return () => (pauseEnds = () => {});
+    return () => {
+      pauseEnds = () => {};
+    };
   };
   const repair = new ReplicaRepair({
     host: { log: silentLog, timers: { after, every: () => () => {}, endOfTick: (task) => task() } },
@@ -72,7 +78,10 @@ function setup(
   });
   repair.start();
   return {
-    report: (range) => listener((damage.ranges[0] = range)),
+    report: (range) => {
+      damage.ranges[0] = range;
+      return listener(range);
+    },
     repair,
     asked,
     ends,

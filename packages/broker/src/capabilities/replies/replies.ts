@@ -75,16 +75,18 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
     return withUser(address, core.tenants.access?.originOf(request));
   };
 
-  if (isBound)
+  if (isBound) {
     core.putHooks.addStamp((properties, request) => {
       const address = addressOf(properties, request);
       return address === '' ? properties : withProperty(properties, 'REPLY_TO_CLIENT', address);
     });
+  }
 
   requests.intercept((request, peer) => {
     const address = addressOf(variantOf(sendRequests, request.code)?.header.field(request, 'properties'), request);
-    if (address !== '' && ForwardingHeader.field(request, 'hop') === undefined)
+    if (address !== '' && ForwardingHeader.field(request, 'hop') === undefined) {
       requesters.sent(address, peer, () => core.tenants.principalOf(request, peer));
+    }
     return undefined;
   });
 
@@ -133,11 +135,12 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
       body.length,
       decompressInSteps({ sysFlag, body }, host.compression, maxMessageSize),
     );
-    if (plain === undefined)
+    if (plain === undefined) {
       throw new RequestRejected(
         ResponseCode.MESSAGE_ILLEGAL,
         `the compressed reply is corrupt or expands beyond maxMessageSize (${maxMessageSize} B)`,
       );
+    }
     const reservation = core.tenants.payerOf(request).reserve(plain.length);
     return push(request, peer, { ...reply, sysFlag: withoutCompression(sysFlag) }, plain).finally(() =>
       reservation.release(),
@@ -183,11 +186,12 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
   };
 
   const handle = (incoming: IncomingReply): Promise<Response> | Response | undefined => {
-    if (role.current !== 'master')
+    if (role.current !== 'master') {
       throw new RequestRejected(
         ResponseCode.SERVICE_NOT_AVAILABLE,
         'service not available now: this broker is not master',
       );
+    }
     const unready = acks.rejection();
     if (unready !== undefined) return unready;
     if (core.sendHooks.isEmpty) return deliver(incoming);

@@ -29,7 +29,7 @@ export class ReplyWindow {
     if (cost?.sender === undefined || cost.sender === recipient) return push();
     const { sender, bytes } = cost;
     const key = JSON.stringify([sender, recipient]);
-    if ((this.pendingBytes.get(key) ?? 0) >= MAX_BYTES)
+    if ((this.pendingBytes.get(key) ?? 0) >= MAX_BYTES) {
       throw new Error(
         this.limits.reached(
           'replyWindow',
@@ -37,6 +37,7 @@ export class ReplyWindow {
           `flow control: ${MAX_BYTES} B of this user's earlier replies are unanswered; try again`,
         ),
       );
+    }
     this.add(key, bytes);
     try {
       return await push();

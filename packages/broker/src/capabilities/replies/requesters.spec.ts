@@ -18,7 +18,8 @@ describe('Requesters', () => {
   });
 
   it("finds a user's first connection without visiting the groups of another who claims the id", () => {
-    let [nowMs, visits] = [0, 0];
+    let nowMs = 0;
+    let visits = 0;
     const clients = new ClientRegistry({ monotonicMs: () => nowMs++, wallMs: () => 0 }, () => {});
     const payer = new Pool(silentLimits(), 'memory.state', Infinity).payer(undefined);
     const beat = (id: number, username: string, groupName: string, clientID = 'c'): void => {

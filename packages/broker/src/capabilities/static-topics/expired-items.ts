@@ -45,7 +45,10 @@ export async function dropExpired(
     }
     scope.throwIfEnded();
     // Each change writes the topic's whole mapping.
-    await table.dropOldest(topic, expired).catch((error: unknown) => (failure ??= error));
+    await table.dropOldest(topic, expired).catch((error: unknown) => {
+      failure ??= error;
+      return failure;
+    });
   }
   if (failure !== undefined) throw failure;
 }

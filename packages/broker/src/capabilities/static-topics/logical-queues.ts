@@ -97,8 +97,9 @@ export class LogicalQueues {
     const queueId = fields.field(request, 'queueId') ?? NaN;
     return (_, peer) => {
       const queue = this.table.leaderQueue(topic, queueId);
-      if (queue === undefined)
+      if (queue === undefined) {
         throw new RequestRejected(ResponseCode.NOT_LEADER_FOR_QUEUE, `${topic}-${queueId} is led by another broker`);
+      }
       if (variantOf(sendRequests, code)) return translate(request, peer, queue);
       // It may wait for one earlier broker of the queue after the other.
       return this.core.tenants.holding(request, () => translate(request, peer, queue), bytesOf(queue));
@@ -181,8 +182,9 @@ export class LogicalQueues {
       if (
         one === all.at(-1) ||
         offset < (await this.physicalFor(request).max(queue.topic, one)) - (boundary === 'UPPER' ? 1 : 0)
-      )
+      ) {
         return offsetResponse(toLogical(one, offset));
+      }
     }
     return offsetResponse(0);
   }

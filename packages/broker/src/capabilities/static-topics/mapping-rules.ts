@@ -12,12 +12,14 @@ const MAX_SCOPE_LENGTH = 255;
 export function mappingProblem(brokerName: string, known: Mapping | undefined, wanted: Mapping): string | undefined {
   if (wanted.bname !== brokerName) return `the mapping is for the broker ${wanted.bname}, this is ${brokerName}`;
   if (wanted.scope.length > MAX_SCOPE_LENGTH) return `a scope may have at most ${MAX_SCOPE_LENGTH} characters`;
-  if (wanted.totalQueues < 0 || wanted.totalQueues > MAX_QUEUES)
+  if (wanted.totalQueues < 0 || wanted.totalQueues > MAX_QUEUES) {
     return `a topic may have from 0 to ${MAX_QUEUES} queues`;
+  }
   for (const [queueId, items] of Object.entries(wanted.hostedQueues)) {
     // A name server rejects the whole registration, and so every topic of this broker, for one id that it cannot read.
-    if (!isQueueId(queueId) || !items.every((one) => isQueueId(String(one.queueId))))
+    if (!isQueueId(queueId) || !items.every((one) => isQueueId(String(one.queueId)))) {
       return `queue ids must be whole numbers from 0 to ${MAX_QUEUES - 1}`;
+    }
     const problem = orderProblem(items);
     if (problem !== undefined) return `queue ${queueId}: ${problem}`;
   }
@@ -62,8 +64,9 @@ function changeProblem(
     const same = after.find(({ gen }) => gen === old.gen);
     if (same === undefined) continue;
     const isMoved = same.bname !== old.bname || same.queueId !== old.queueId || same.startOffset !== old.startOffset;
-    if (isMoved || (old.logicOffset !== -1 && same.logicOffset !== old.logicOffset))
+    if (isMoved || (old.logicOffset !== -1 && same.logicOffset !== old.logicOffset)) {
       return `the mapping item of gen ${old.gen} cannot be changed`;
+    }
   }
   return isSameEpoch && before.at(-1)?.gen !== after.at(-1)?.gen
     ? 'the leader cannot change within an epoch'

@@ -6,7 +6,10 @@ import type { SharedTable } from '../../core/limits/shared-table';
 import { toMapping, type LeaderQueue, type Mapping, type LogicQueueMappingItem } from './mapping';
 import { mappingProblem } from './mapping-rules';
 
-/** All mappings are in a registration with a Java name server and in each page of topics, so together they must fit in a frame. */
+/**
+ * All mappings are in a registration with a Java name server and in each page of topics, so together they must fit in a
+ * frame.
+ */
 const MAX_MAPPING_BYTES = 8 * 1024 * 1024;
 /** What a smaller mapping counts for, because a name server accepts at most 20,000 per registration. */
 const MIN_MAPPING_BYTES = 512;
@@ -81,8 +84,9 @@ export class MappingTable {
     for (const id of ids) {
       const items = hosted[id];
       const leader = items?.at(-1);
-      if (items !== undefined && leader?.bname === this.brokerName)
+      if (items !== undefined && leader?.bname === this.brokerName) {
         return { topic, queueId: Number(id), items, leader };
+      }
     }
     return undefined;
   }

@@ -67,8 +67,9 @@ export class PhysicalQueues {
 
   private async number(topic: string, where: Where, code: number, header: ExtFields = {}): Promise<number> {
     const response = await this.invoke(topic, where, code, header);
-    if (response.code !== ResponseCode.SUCCESS)
+    if (response.code !== ResponseCode.SUCCESS) {
       throw new Error(`${where.bname} returned code ${response.code}: ${response.remark ?? ''}`);
+    }
     return code === RequestCode.GET_EARLIEST_MSG_STORETIME
       ? Requests.GetEarliestMsgStoreTime.response.header.of(response).timestamp
       : Requests.GetMinOffset.response.header.of(response).offset;
@@ -109,11 +110,12 @@ export class PhysicalQueues {
     if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
     if (this.isHere(where)) {
       const { groups, offsets, offsetChanges, slaveCommits } = this.deps;
-      if (groups.find(consumerGroup, charges) === undefined)
+      if (groups.find(consumerGroup, charges) === undefined) {
         throw new RequestRejected(
           ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
           `the group ${consumerGroup} does not exist`,
         );
+      }
       if (offsetChanges.isPending(topic, consumerGroup, where.queueId)) return;
       charges.offset(topic, consumerGroup, where.queueId);
       slaveCommits.record(topic, consumerGroup, where.queueId, offset);
@@ -130,8 +132,9 @@ export class PhysicalQueues {
     const header = Requests.QueryConsumerOffset.header.encodeSome({ consumerGroup, setZeroIfNotFound: false });
     const response = await this.invoke(topic, where, RequestCode.QUERY_CONSUMER_OFFSET, header);
     if (response.code === ResponseCode.QUERY_NOT_FOUND) return undefined;
-    if (response.code !== ResponseCode.SUCCESS)
+    if (response.code !== ResponseCode.SUCCESS) {
       throw new Error(`${where.bname} returned code ${response.code}: ${response.remark ?? ''}`);
+    }
     return Requests.QueryConsumerOffset.response.header.of(response).offset;
   }
 }

@@ -62,11 +62,12 @@ export const staticTopics = standardCapability(declaration, (core: Core, setting
         masterOnly(role);
 
         const wanted = toMapping(body);
-        if (wanted.topic !== topic)
+        if (wanted.topic !== topic) {
           throw new RequestRejected(
             ResponseCode.INVALID_PARAMETER,
             `a mapping of "${wanted.topic}" for the topic ${topic}`,
           );
+        }
         const mapping = table.update(wanted, force === true, core.limits.of(request).user);
         const attributes = { ...topics.get(topic)?.attributes };
         const topicFilterType = header.topicFilterType ?? 'SINGLE_TAG';

@@ -8,15 +8,17 @@ import { originMarkOf, originOf } from '../../core/records/record-marks';
 /** The key index rounds times to seconds. */
 const ROUNDING_MS = 2000;
 
-/** Later messages of `topic` with the unique key of `original`. Producers may reuse a key, so these are only candidates. */
+/**
+ * Later messages of `topic` with the unique key of `original`. Producers may reuse a key, so these are only candidates.
+ */
 function copiesInTheLog(store: MessageStore, original: StoredMessage, topic: string): StoredMessage[] {
   const key = propertyOf(original.properties, 'UNIQ_KEY');
   return key === undefined ? [] : messagesWithKey(store, topic, key, original.storeTimestamp - ROUNDING_MS);
 }
 
 /**
- * Whether the log has a copy of a timed message that progress does not cover: a Java master's, or one ahead of its slot.
- * False when in doubt, for example without the key index: the message is then delivered again.
+ * Whether the log has a copy of a timed message that progress does not cover: a Java master's, or one ahead of its
+ * slot. False when in doubt, for example without the key index: the message is then delivered again.
  */
 export const isDelivered = (store: MessageStore, original: StoredMessage, topic: string, roll: boolean): boolean =>
   isAnyDelivered(store, [original], topic, roll);

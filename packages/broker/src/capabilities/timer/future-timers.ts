@@ -25,8 +25,8 @@ interface Waiting {
 }
 
 /**
- * Delivers messages with a relative delay that were stored while the master's clock was ahead. Their slot is as wrong as that
- * clock was, so their delay counts from when they are found (decision 17).
+ * Delivers messages with a relative delay that were stored while the master's clock was ahead. Their slot is as wrong
+ * as that clock was, so their delay counts from when they are found (decision 17).
  */
 export class FutureTimers {
   /** By commit log offset. */
@@ -68,13 +68,15 @@ export class FutureTimers {
       this.position = undefined;
       return false;
     }
-    const from = (this.position ??= store.offsetByTime(TIMER_TOPIC, 0, now.wallMs + MIN_JUMP_MS, 'LOWER'));
+    this.position ??= store.offsetByTime(TIMER_TOPIC, 0, now.wallMs + MIN_JUMP_MS, 'LOWER');
+    const from = this.position;
     if (from < end && this.waiting.size < MAX_WAITING) this.position = this.read(from, now);
     // The rest may have a delete marker.
     if (this.position > from && this.position < end) return true;
     for (const [offset, one] of this.waiting) {
       if (one.dueAtLogEnd === undefined && one.countdown.remainingMs(one.putMs, one.delayMs, now) > 0) continue;
-      if (store.dispatchedOffset() < (one.dueAtLogEnd ??= this.log.end)) continue;
+      one.dueAtLogEnd ??= this.log.end;
+      if (store.dispatchedOffset() < one.dueAtLogEnd) continue;
       if (!this.output.hasBudget) return true;
       if (!this.deliver(offset, now)) return false;
       this.remove(offset);
@@ -88,8 +90,9 @@ export class FutureTimers {
     for (const message of records) {
       const record = timedRecordOf(message);
       const delayMs = relativeDelayOf(message);
-      if (record?.remove === true) this.recall(message);
-      else if (delayMs !== undefined && record !== undefined && isFuture(record.storeTimestamp, now)) {
+      if (record?.remove === true) {
+        this.recall(message);
+      } else if (delayMs !== undefined && record !== undefined && isFuture(record.storeTimestamp, now)) {
         this.add(message, record.storeTimestamp, delayMs);
         this.slots = { first: Math.min(this.slots.first, record.dueMs), last: Math.max(this.slots.last, record.dueMs) };
       }
@@ -129,8 +132,9 @@ export class FutureTimers {
     // If the clock has moved ahead again, the wheel delivers the message.
     if (message === undefined || record === undefined || !isFuture(record.dueMs, now)) return true;
     if (!this.isPending(record)) return true;
-    if (isForDeletedTopic(topics, record.topic, offset) || isDelivered(store, message, record.topic, false))
+    if (isForDeletedTopic(topics, record.topic, offset) || isDelivered(store, message, record.topic, false)) {
       return true;
+    }
     return this.output.deliverAtOnce(message);
   }
 }

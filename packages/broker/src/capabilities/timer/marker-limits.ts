@@ -22,8 +22,8 @@ export function markerProblem({ properties, sysFlag }: MessageInput): string | u
 }
 
 /**
- * Limits the delete markers of each slot. Its delivery keeps a digest of each in memory, and a slot that does not fit would
- * stop one master after the other.
+ * Limits the delete markers of each slot. Its delivery keeps a digest of each in memory, and a slot that does not fit
+ * would stop one master after the other.
  */
 export class MarkerLimits {
   private readonly bySlot = new Map<number, Pool>();

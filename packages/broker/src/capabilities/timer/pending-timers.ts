@@ -46,8 +46,9 @@ export class PendingTimers implements StateMachine<TimerProgress, TimerSnapshot,
     const { timers, metrics, counts, log } = this.deps;
     const record = timedRecordOf(message);
     if (record === undefined) {
-      if (counts.dropped++ === 0)
+      if (counts.dropped++ === 0) {
         log.error({ queueOffset: message.queueOffset }, 'dropping malformed message in the timer topic');
+      }
     } else if (timers.link(record, progress)) {
       counts.enqueued++;
       metrics.linked(record.topic, record.remove);

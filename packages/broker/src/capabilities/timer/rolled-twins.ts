@@ -34,5 +34,7 @@ const contentKey = ({ properties, bornTimestamp, bodyCrc }: StoredMessage, moreR
     ...['REAL_TOPIC', 'REAL_QID', 'UNIQ_KEY', 'TIMER_OUT_MS'].map((name) =>
       propertyOf(properties, name)?.slice(0, MAX_VALUE_LENGTH),
     ),
-    ...[bornTimestamp, bodyCrc, (numberOf(properties, 'TIMER_ROLL_TIMES') ?? 0) + moreRolls],
+    bornTimestamp,
+    bodyCrc,
+    (numberOf(properties, 'TIMER_ROLL_TIMES') ?? 0) + moreRolls,
   ].join(' ');

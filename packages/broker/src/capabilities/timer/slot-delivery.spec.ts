@@ -18,8 +18,9 @@ function slotOf(count: number, from = 0, below = count, size = 1) {
   const options = { storePathRootDir: '/s', shape, mappedFileSizeTimerLog: 100_000 };
   const timers = new TimerStore({ files: new MemoryDisk().boot(), log: silentLog }, options);
   const all = Array.from({ length: count }, (_, phy) => phy);
-  for (const phy of all)
+  for (const phy of all) {
     timers.link({ phy, size, storeTimestamp: slotMs, dueMs: slotMs, topic: 'T', remove: isMarker(phy) }, undefined);
+  }
   const delivered: number[] = [];
   const ports: SlotPorts = {
     hasBudget: true,
@@ -63,7 +64,8 @@ it('keeps neither the whole list nor the keys of its markers in memory', () => {
 it('skips nothing when a read fails within a part', () => {
   const { log, delivery, delivered, expected } = slotOf(4500);
   const node = log.node.bind(log);
-  let [reads, failures] = [0, 0];
+  let reads = 0;
+  let failures = 0;
   log.node = (position) => {
     if (++reads % 3500 === 0 && failures < 5) throw new Error('EIO');
     return node(position);

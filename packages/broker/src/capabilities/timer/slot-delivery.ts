@@ -78,8 +78,11 @@ export class SlotDelivery {
       // A damaged delete marker could refer to any message, and a postponed message would leave its marker behind.
       if (message === 'damaged') {
         if (list === markers || this.deleteKeys.size > 0 || !ports.postpone(entry)) return 'blocked';
-      } else if (list === markers) this.addMarker(message);
-      else if (message !== undefined && !this.deliver(message, entry)) return 'blocked';
+      } else if (list === markers) {
+        this.addMarker(message);
+      } else if (message !== undefined && !this.deliver(message, entry)) {
+        return 'blocked';
+      }
       if (list === messages) this.doneBelow = entry.phy + 1;
       list.removeOldest();
     }
@@ -101,8 +104,9 @@ export class SlotDelivery {
 
   private addMarker(marker: StoredMessage | undefined): void {
     const own = (name: string): string => propertyOf(marker?.properties ?? '', name) ?? '';
-    if (marker !== undefined)
+    if (marker !== undefined) {
       this.deleteKeys.add(this.ports.digest(pair(own('REAL_TOPIC'), own('TIMER_DEL_UNIQKEY')) + own(DELETE_BODY_CRC)));
+    }
   }
 
   private deliver(message: StoredMessage, entry: TimerEntry): boolean {

@@ -9,8 +9,8 @@ export interface TimerEntry {
 }
 
 /**
- * A queue of selected nodes of a slot, oldest first. Producers choose the size of a slot, and its list is linked backwards, so
- * a first pass records where its parts are, and only one part at a time is in memory.
+ * A queue of selected nodes of a slot, oldest first. Producers choose the size of a slot, and its list is linked
+ * backwards, so a first pass records where its parts are, and only one part at a time is in memory.
  */
 export class SlotEntries {
   /** Both newest first. Each part has a selected node. */
@@ -48,8 +48,9 @@ export class SlotEntries {
     if (this.mustRead) {
       const entries: TimerEntry[] = [];
       this.reader.reread(this.parts.at(-1) as SlotPart, (node) => {
-        if (this.selects(node))
+        if (this.selects(node)) {
           entries.push({ phy: node.phy, size: node.size, roll: (node.bits & NODE_BIT.roll) !== 0 });
+        }
       });
       this.loaded = entries;
       this.parts.pop();

@@ -21,8 +21,9 @@ export class TimerAdmission {
   /** @param placed a redirected message of any kind @throws RequestRejected */
   admit(placed: Pick<MessageInput, 'topic' | 'properties'>, user: string | undefined): void {
     const dueMs = this.dueMsOf(placed);
-    if (dueMs !== undefined && this.isCongested(dueMs))
+    if (dueMs !== undefined && this.isCongested(dueMs)) {
       throw new LimitExceeded(this.host.limits, 'timerCongestNumEachSlot', user, CONGESTED, ResponseCode.SYSTEM_ERROR);
+    }
   }
 
   /** A half message is checked in advance, because its producer would not learn that the commit was rejected. */

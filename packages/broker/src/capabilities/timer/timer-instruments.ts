@@ -17,8 +17,10 @@ export class TimerDelays {
 
   record(topic: string, delayMs: number): void {
     let histogram = this.histograms.get(topic);
-    if (histogram === undefined)
-      this.histograms.set(topic, (histogram = new HistogramRecorder(DELAY_BOUNDS_S, { ...LOCAL, topic })));
+    if (histogram === undefined) {
+      histogram = new HistogramRecorder(DELAY_BOUNDS_S, { ...LOCAL, topic });
+      this.histograms.set(topic, histogram);
+    }
     histogram.record(delayMs / 1000);
   }
 }
@@ -37,7 +39,10 @@ export function timerInstruments(
   delays: TimerDelays,
 ): readonly Metric[] {
   const one = (name: string, help: string, read: () => number): Metric => ({
-    ...{ name, kind: 'gauge', help, ...(name.endsWith('latency') ? { unit: 'milliseconds' as const } : {}) },
+    name,
+    kind: 'gauge',
+    help,
+    ...(name.endsWith('latency') ? { unit: 'milliseconds' as const } : {}),
     read: () => [{ labels: LOCAL, value: read() }],
   });
   const byTopic = (
@@ -46,7 +51,9 @@ export function timerInstruments(
     help: string,
     table: Iterable<[string, number]>,
   ): Metric => ({
-    ...{ name, kind, help },
+    name,
+    kind,
+    help,
     *read() {
       for (const [topic, value] of table) yield { labels: { ...LOCAL, topic }, value };
     },
@@ -75,7 +82,9 @@ export function timerInstruments(
     byTopic('rocketmq_timer_enqueue_total', 'counter', 'messages added to the wheel', metrics.enqueued),
     byTopic('rocketmq_timer_dequeue_total', 'counter', 'messages removed from the wheel', metrics.dequeued),
     {
-      ...{ name: 'rocketmq_timer_message_snapshot', kind: 'gauge', help: 'pending messages by seconds until due' },
+      name: 'rocketmq_timer_message_snapshot',
+      kind: 'gauge',
+      help: 'pending messages by seconds until due',
       read: () => {
         const borders = DUE_BOUNDS_S.map((seconds) => seconds * 1000);
         const [, ...counts] = wheel.countByDistance(clock.wallMs(), [0, ...borders]);
@@ -83,7 +92,10 @@ export function timerInstruments(
       },
     },
     {
-      ...{ name: 'rocketmq_delay_message_latency', kind: 'histogram', unit: 'seconds', bounds: DELAY_BOUNDS_S },
+      name: 'rocketmq_delay_message_latency',
+      kind: 'histogram',
+      unit: 'seconds',
+      bounds: DELAY_BOUNDS_S,
       help: 'requested delay of timer messages',
       read: () => delays.histograms.values(),
     },

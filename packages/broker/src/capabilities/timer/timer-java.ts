@@ -47,7 +47,9 @@ export class TimerJava implements JavaAdapter<TimerProgress> {
     return this.import(this.checkFile.read(), undefined);
   }
 
-  /** Every message below the commit log offset `appliedOffset` is linked, and no pending one is before the read time. */
+  /**
+   * Every message below the commit log offset `appliedOffset` is linked, and no pending one is before the read time.
+   */
   checkpoint(appliedOffset: number): TimerCheckpoint {
     const { host, store, role, timers } = this.deps;
     const timestamp = host.clock.wallMs();

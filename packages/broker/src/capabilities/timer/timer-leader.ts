@@ -34,8 +34,8 @@ export interface TimerSwitches {
 }
 
 /**
- * The delivery of what was in the log, and due, at one moment. It starts once that log is applied, so that no message or
- * delete marker for these slots is still waiting for replication.
+ * The delivery of what was in the log, and due, at one moment. It starts once that log is applied, so that no message
+ * or delete marker for these slots is still waiting for replication.
  */
 interface Round extends Now {
   readonly logEnd: number;
@@ -142,8 +142,9 @@ export class TimerLeader implements Leader<TimerProgress> {
     const mayRoll = this.enqueuedBelow === Infinity;
     const outcome = delivery.step(isInTime ? MESSAGES_IN_TIME : MESSAGES_WHEN_LATE, mayRoll);
     if (outcome !== 'done') {
-      if (delivery.doneBelow > delivery.range.from)
+      if (delivery.doneBelow > delivery.range.from) {
         this.progress = withRange(this.progress, partOfSlot(slotMs, delivery.doneBelow));
+      }
       return outcome === 'more' ? 0 : RETRY_MS;
     }
     const oldest = Math.min(this.deps.timers.wheel.oldest?.firstPhy ?? Infinity, this.log.appliedOffset);

@@ -64,7 +64,8 @@ export class TimerOutput implements SlotPorts {
     const { wallMs, monotonicMs } = this.log.now();
     const reminder = this.read(entry.phy);
     const target = (reminder && postponedBy(reminder)) ?? entry;
-    const hasWaited = monotonicMs - (this.damagedSinceMs ??= monotonicMs) >= REPAIR_MS;
+    this.damagedSinceMs ??= monotonicMs;
+    const hasWaited = monotonicMs - this.damagedSinceMs >= REPAIR_MS;
     if ((target === entry && !hasWaited) || this.log.put(reminderOf(target, wallMs)) !== 'stored') return false;
     this.deps.host.log.warn({ phy: target.phy }, 'a timer message is damaged; postponed until it is repaired');
     return true;

@@ -2,8 +2,8 @@
 export type DoneRange = readonly [beforeMs: number, below: number];
 
 /**
- * Which timer messages are delivered, rolled or recalled. Time alone cannot say: after a failover or a clock step, a new
- * message can be due in a slot that was already delivered. There are usually two ranges.
+ * Which timer messages are delivered, rolled or recalled. Time alone cannot say: after a failover or a clock step, a
+ * new message can be due in a slot that was already delivered. There are usually two ranges.
  */
 export type TimerProgress = readonly DoneRange[];
 

@@ -35,8 +35,9 @@ export function redirectTimed(message: MessageInput, rules: TimerRules, nowMs: n
   }
   if (dueMs - nowMs > rules.timerMaxDelaySec * 1000) return illegal(`the delay exceeds ${rules.timerMaxDelaySec} s`);
   // Proxies look up the newest record with such a key in the timer topic, so this one would hide a receipt.
-  if (!message.topic.startsWith(`${SYSTEM_PREFIX}REVIVE_LOG_`) && hasReceiptKey(properties))
+  if (!message.topic.startsWith(`${SYSTEM_PREFIX}REVIVE_LOG_`) && hasReceiptKey(properties)) {
     return illegal('keys of the form longer@... and ...@ack are reserved');
+  }
   const problem = markerProblem(message);
   if (problem !== undefined) return illegal(problem);
   const { timerPrecisionMs: precision } = rules;

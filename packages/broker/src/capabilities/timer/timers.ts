@@ -91,8 +91,9 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
   });
   topics.reserve({ topicName: TIMER_TOPIC, queues: 1, closed: true });
   const delays = new TimerDelays();
-  if (settings.enableMessageStoreMetrics)
+  if (settings.enableMessageStoreMetrics) {
     core.metrics.add(...timerInstruments(host.clock, store, { status, metrics }, files, delays));
+  }
   topics.onDeleted((topic) => {
     metrics.removeTopic(topic);
     delays.histograms.delete(topic);
@@ -112,13 +113,15 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
       if (placed === message || 'code' in placed) return placed;
       const slotMs = numberOf(placed.properties, 'TIMER_OUT_MS') ?? now;
       const isMarker = propertyOf(placed.properties, 'TIMER_DEL_UNIQKEY') !== undefined;
-      if (isMarker && state.leader === undefined)
+      if (isMarker && state.leader === undefined) {
         return { code: ResponseCode.SYSTEM_BUSY, remark: 'the timer messages are being restored; try again' };
-      if (isMarker && state.leader?.allowsRecall(placed) === false)
+      }
+      if (isMarker && state.leader?.allowsRecall(placed) === false) {
         return {
           code: ResponseCode.MESSAGE_ILLEGAL,
           remark: 'timer message illegal: the message to delete is already due',
         };
+      }
       delays.record(topicLabel(topics, message.topic), slotMs - now);
       return placed;
     },

@@ -12,7 +12,8 @@ function take(queue: CheckQueue, turns: number): number[] {
 }
 
 it('begins the next round of one sender while another continues its own', () => {
-  const [queue, open] = [new CheckQueue(), [...halvesOf(1, 9), ...halvesOf(2, 2)]];
+  const queue = new CheckQueue();
+  const open = [...halvesOf(1, 9), ...halvesOf(2, 2)];
   queue.beginRound(open);
   expect(take(queue, 5)).toEqual([20, 10, 21, 11, 12]);
   queue.beginRound(open);
@@ -20,7 +21,8 @@ it('begins the next round of one sender while another continues its own', () => 
 });
 
 it('resends after the round of the sender, and not instead of its next one', () => {
-  const [queue, open] = [new CheckQueue(), halvesOf(1, 3)];
+  const queue = new CheckQueue();
+  const open = halvesOf(1, 3);
   queue.beginRound(open);
   expect(queue.resend(open.slice(1))).toEqual(open.slice(1));
   take(queue, 3);

@@ -5,12 +5,17 @@ type Owner = number | string;
 
 const ownerOf = ({ sender, realTopic }: Half): Owner => sender ?? realTopic;
 
-/** The transactions that are still to be examined. Their owners take turns, so that a long backlog delays only itself. */
+/**
+ * The transactions that are still to be examined. Their owners take turns, so that a long backlog delays only itself.
+ */
 export class CheckQueue {
   /** The first one is being served. Its transactions are in reverse order. */
   private readonly backlogs = new Map<Owner, { readonly halves: Half[]; readonly isResend: boolean }>();
 
-  /** An owner that has not finished the previous round continues it: starting over would never reach its last transactions. */
+  /**
+   * An owner that has not finished the previous round continues it: starting over would never reach its last
+   * transactions.
+   */
   beginRound(open: Iterable<Half>): void {
     for (const [owner, { isResend }] of this.backlogs) if (isResend) this.backlogs.delete(owner);
     this.add(open, false);
@@ -45,7 +50,8 @@ export class CheckQueue {
       const halves = byOwner.get(ownerOf(half)) ?? [];
       if (halves.push(half) === 1) byOwner.set(ownerOf(half), halves);
     }
-    for (const [owner, halves] of [...byOwner].sort((a, b) => a[1].length - b[1].length))
+    for (const [owner, halves] of [...byOwner].sort((a, b) => a[1].length - b[1].length)) {
       if (!this.backlogs.has(owner)) this.backlogs.set(owner, { halves: halves.reverse(), isResend });
+    }
   }
 }

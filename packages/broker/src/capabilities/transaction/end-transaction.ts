@@ -49,33 +49,38 @@ export class EndTransaction {
   }: Incoming<typeof Requests.EndTransaction>): Promise<Response | undefined> => {
     if (end.commitOrRollback !== COMMIT && end.commitOrRollback !== ROLLBACK) return undefined;
     const { transactions } = this;
-    if (this.deps.role.current === 'slave')
+    if (this.deps.role.current === 'slave') {
       throw new RequestRejected(ResponseCode.SLAVE_NOT_AVAILABLE, 'end of a transaction: this broker is a slave');
+    }
     const arrivedMs = this.deps.host.clock.wallMs();
     // Only the half queue can confirm that the offset is that of a half message.
     await this.deps.queues.untilDispatched(end.commitLogOffset, request);
     if (transactions.leader === undefined) await this.deps.tenants.holding(request, () => transactions.whenReady());
     const { leader } = transactions;
-    if (!this.deps.role.isMaster)
+    if (!this.deps.role.isMaster) {
       throw new RequestRejected(
         ResponseCode.SERVICE_NOT_AVAILABLE,
         'service not available now: this broker is not master',
       );
-    if (leader === undefined)
+    }
+    if (leader === undefined) {
       throw new RequestRejected(
         ResponseCode.SYSTEM_BUSY,
         '[TRANSACTIONS]broker busy: the transactions are being recovered',
       );
+    }
     const message = this.messageOf(end);
     const half = this.checked(message, end, request, peer);
     const isLate = half.immunityMs !== undefined && arrivedMs - half.storeTimestamp > half.immunityMs;
-    if (isLate && !end.fromTransactionCheck)
+    if (isLate && !end.fromTransactionCheck) {
       throw new RequestRejected(ResponseCode.ILLEGAL_OPERATION, 'the check immunity time has expired');
-    if (end.commitOrRollback === COMMIT && isForDeletedTopic(this.deps.topics, half.realTopic, half.physicalOffset))
+    }
+    if (end.commitOrRollback === COMMIT && isForDeletedTopic(this.deps.topics, half.realTopic, half.physicalOffset)) {
       throw new RequestRejected(
         ResponseCode.TOPIC_NOT_EXIST,
         `the topic ${half.realTopic} was deleted during the transaction`,
       );
+    }
     // The first attempt may not be replicated yet.
     if (leader.hasEnded(half)) return this.whenSafe(this.deps.store.log.maxOffset(), message);
     return this.end(leader, half, message, end.commitOrRollback === COMMIT);
@@ -83,8 +88,9 @@ export class EndTransaction {
 
   private messageOf({ commitLogOffset }: End): StoredMessage {
     const record = this.deps.store.indexedRecordAt(commitLogOffset);
-    if (record === undefined)
+    if (record === undefined) {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `there is no half message at offset ${commitLogOffset}`);
+    }
     return withoutDeletedLmqs(this.deps.topics, decodeMessage(record));
   }
 
@@ -92,18 +98,19 @@ export class EndTransaction {
     const half = halfOf(message);
     const fits =
       half !== undefined && half.producerGroup === end.producerGroup && half.offset === end.tranStateTableOffset;
-    if (!fits)
+    if (!fits) {
       throw new RequestRejected(
         ResponseCode.SYSTEM_ERROR,
         `the message at offset ${end.commitLogOffset} is not half message ${end.tranStateTableOffset} of ${end.producerGroup}`,
       );
+    }
     this.checkPermission(message, end, request, peer);
     return half;
   }
 
   /**
-   * The offset can refer to any message, so the request must also know the message's id and be allowed its topic. A named
-   * topic was authorized. RocketMQ 4 clients send none; their permission on the real topic is checked here.
+   * The offset can refer to any message, so the request must also know the message's id and be allowed its topic. A
+   * named topic was authorized. RocketMQ 4 clients send none; their permission on the real topic is checked here.
    */
   private checkPermission({ properties }: StoredMessage, end: End, request: RemotingCommand, peer: Peer): void {
     const { publishers } = this.deps;
@@ -114,11 +121,12 @@ export class EndTransaction {
     const knowsId = id === undefined ? Boolean(topic) : id === transactionId || id === msgId;
     const isOwn =
       knowsId && (topic ? topic === realTopic : sendersMayPublish(publishers, request, peer.remote, realTopic));
-    if (!isOwn)
+    if (!isOwn) {
       throw new RequestRejected(
         ResponseCode.NO_PERMISSION,
         `the half message at this offset does not have this id, or is not in ${topic || 'a topic that the sender may write to'}`,
       );
+    }
   }
 
   private end(

@@ -9,7 +9,10 @@ import { isTransactional } from '../../core/records/transactional';
 import { toHalf } from './half-message';
 import type { TransactionService } from './transaction-service';
 
-/** The limit of RocketMQ's clients. Measured as JSON, because every snapshot has the groups and topics of all open transactions. */
+/**
+ * The limit of RocketMQ's clients. Measured as JSON, because every snapshot has the groups and topics of all open
+ * transactions.
+ */
 const MAX_NAME_BYTES = 255;
 const isTooLong = (name: string): boolean => Buffer.byteLength(JSON.stringify(name)) - 2 > MAX_NAME_BYTES;
 
@@ -63,8 +66,9 @@ export class HalfMessages implements PutMessageHook {
   private rejection({ topic, properties }: MessageInput): Response | undefined {
     const { rejectTransactionMessage, brokerName } = this.rules;
     // Its checks could be directed at the producers of any user.
-    if (this.topics.isShared(topic))
+    if (this.topics.isShared(topic)) {
       return { code: ResponseCode.NO_PERMISSION, remark: `the topic ${topic} does not accept transactional messages` };
+    }
     if (rejectTransactionMessage) {
       const remark = `the broker ${brokerName} does not accept transactional messages`;
       return { code: ResponseCode.NO_PERMISSION, remark };

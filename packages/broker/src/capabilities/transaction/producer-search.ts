@@ -10,8 +10,9 @@ const TRUSTED = Symbol('trusted address');
 type ByUser = Map<string | undefined | typeof TRUSTED, ClientConnection[]>;
 
 /**
- * Chooses the producers that are asked about transactions. A check reveals the message and any client can join a producer group,
- * so only authorized publishers are chosen. Any other user costs one permission check, however many connections it has in the group.
+ * Chooses the producers that are asked about transactions. A check reveals the message and any client can join a
+ * producer group, so only authorized publishers are chosen. Any other user costs one permission check, however many
+ * connections it has in the group.
  */
 export class ProducerSearch {
   private readonly groups = new Map<string, ByUser>();
@@ -28,8 +29,8 @@ export class ProducerSearch {
   }
 
   /**
-   * Each transaction visits the producers in turn: with a shared position, another user could steer all its checks to one
-   * that cannot decide.
+   * Each transaction visits the producers in turn: with a shared position, another user could steer all its checks to
+   * one that cannot decide.
    */
   next({ producerGroup, realTopic, offset }: Half, lastPeerId: number | undefined): ClientConnection | undefined {
     const members = this.candidates(producerGroup, realTopic);

@@ -20,8 +20,8 @@ import { isTransactional } from '../../core/records/transactional';
 const CHECK_STATE = ['TRANSACTION_CHECK_TIMES', 'TRAN_PREPARED_QUEUE_OFFSET'];
 
 /**
- * Handles RESUME_CHECK_HALF_MESSAGE (323): sends a discarded transactional message again, which opens a new transaction.
- * RocketMQ accepts any message, and so could revive a transaction that was rolled back.
+ * Handles RESUME_CHECK_HALF_MESSAGE (323): sends a discarded transactional message again, which opens a new
+ * transaction. RocketMQ accepts any message, and so could revive a transaction that was rolled back.
  * @source AdminBrokerProcessor.resumeCheckHalfMessage
  */
 export async function resumeCheck(
@@ -39,8 +39,9 @@ export async function resumeCheck(
   const message = record && reopened(decodeMessage(record));
   // Only the named topic was authorized.
   if (message === undefined || ![undefined, TRANS_CHECK_MAX_TIME_TOPIC, message.topic].includes(named)) throw notFound;
-  if (isForDeletedTopic(core.topics, message.topic, physicalOffset))
+  if (isForDeletedTopic(core.topics, message.topic, physicalOffset)) {
     throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `the topic ${message.topic} was deleted`);
+  }
   const payer = core.tenants.payerOf(request);
   const { code, remark } = await core.internalProducer.put(message, { by: 'TRAN_MSG', payer });
   return remark === undefined ? { code } : { code, remark };

@@ -24,7 +24,14 @@ it.each<[string, number, number[][], string]>([
   ['starts with the user that has the fewest transactions', 0, [[2, 0, 1]], 'aab'],
 ])('%s', (_what, firstAllowed, expected, senders) => {
   const due = new Set<() => void>();
-  const scope = { timers: { after: (_: number, task: () => void) => (due.add(task), () => due.delete(task)) } };
+  const scope = {
+    timers: {
+      after: (_: number, task: () => void) => {
+        due.add(task);
+        return () => due.delete(task);
+      },
+    },
+  };
   const halves = [0, 1, 2].map((physicalOffset) => ({
     offset: physicalOffset,
     physicalOffset,
@@ -58,7 +65,10 @@ it.each<[string, number, number[][], string]>([
     .fn(firstAllowed === Infinity ? scope.timers.after : undefined)
     .mockImplementationOnce(scope.timers.after);
   new TransactionCheck(deps as never, service as never, options as never).lead({ timers: { after } } as never);
-  const tick = (): number[] => ([...due].forEach((task) => due.delete(task) && task()), examined.splice(0));
+  const tick = (): number[] => {
+    [...due].forEach((task) => due.delete(task) && task());
+    return examined.splice(0);
+  };
   expect(Array.from({ length: expected.length }, tick)).toEqual(expected);
 });
 
@@ -77,7 +87,14 @@ it.each([
   }));
   const leader = {
     log: {
-      scope: { timers: { after: (_: number, task: () => void) => (due.push(task), () => {}) } },
+      scope: {
+        timers: {
+          after: (_: number, task: () => void) => {
+            due.push(task);
+            return () => {};
+          },
+        },
+      },
       now: () => ({ monotonicMs: 0 }),
     },
     open: () => halves,
@@ -108,7 +125,12 @@ it.each([
 it('discards transactions no faster than the copies are confirmed', () => {
   const record = recordOf(4 << 20, 'id');
   const due = new Set<() => void>();
-  const timers = { after: (_: number, task: () => void) => (due.add(task), () => due.delete(task)) };
+  const timers = {
+    after: (_: number, task: () => void) => {
+      due.add(task);
+      return () => due.delete(task);
+    },
+  };
   const leader = {
     log: { scope: { timers }, now: () => ({ monotonicMs: 0 }) },
     open: () => Array.from({ length: 10 }, (_, offset) => ({ offset, realTopic: 'T' })),
@@ -122,7 +144,11 @@ it('discards transactions no faster than the copies are confirmed', () => {
     acks: { rejection() {} },
     store: {
       recordAtTrustedOffset: () => record,
-      put: () => ({ status: 'PUT_OK', physicalOffset: log.end, endOffset: (log.end += record.length) }),
+      put: () => {
+        const physicalOffset = log.end;
+        log.end += record.length;
+        return { status: 'PUT_OK', physicalOffset, endOffset: log.end };
+      },
       dispatchedOffset: () => log.dispatched,
       isDispatchBehind: () => false,
     },

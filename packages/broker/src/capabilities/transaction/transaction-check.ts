@@ -59,7 +59,10 @@ export class TransactionCheck {
   private discards: WriteBacklog;
   /** Due in this round, but not sent or discarded. */
   private unsent: Half[] = [];
-  /** Beyond the bytes of this round. They come first in the next, or undecided older ones would use those bytes up again. */
+  /**
+   * Beyond the bytes of this round. They come first in the next, or undecided older ones would use those bytes up
+   * again.
+   */
   private postponed: Half[] = [];
 
   constructor(
@@ -70,7 +73,9 @@ export class TransactionCheck {
     private readonly options: TransactionCheckOptions,
   ) {
     this.discards = new WriteBacklog(deps.store);
-    this.producers = new ProducerSearch(deps, (checks) => (this.tickBytes += checks * PRODUCER_COST));
+    this.producers = new ProducerSearch(deps, (checks) => {
+      this.tickBytes += checks * PRODUCER_COST;
+    });
   }
 
   lead(scope: Scope): void {
@@ -84,8 +89,11 @@ export class TransactionCheck {
   private round(): void {
     const { leader } = this.transactions;
     if (leader === undefined || this.deps.acks.rejection() !== undefined) return;
-    if (this.scanning !== leader)
-      [this.queue, this.discards, this.postponed] = [new CheckQueue(), new WriteBacklog(this.deps.store), []];
+    if (this.scanning !== leader) {
+      this.queue = new CheckQueue();
+      this.discards = new WriteBacklog(this.deps.store);
+      this.postponed = [];
+    }
     this.scanning = leader;
     this.cancelResend?.();
     this.cancelResend = undefined;
@@ -99,7 +107,8 @@ export class TransactionCheck {
 
   private scan(leader: TransactionLeader): void {
     const { timers } = leader.log.scope;
-    let [looked, checked] = [0, 0];
+    let looked = 0;
+    let checked = 0;
     this.cancelTick();
     this.tickBytes = 0;
     const hasMore = this.queue.serve((half) => {
@@ -148,8 +157,9 @@ export class TransactionCheck {
     if (!tooOld && !this.hasWaited(half, checks, half.immunityMs ?? this.options.transactionTimeOut, now)) return 0;
     const shouldDiscard = tooOld || checks.count >= this.options.transactionCheckMax;
     const producer = shouldDiscard ? undefined : this.producers.next(half, checks.lastPeerId);
-    if (!shouldDiscard && producer === undefined)
+    if (!shouldDiscard && producer === undefined) {
       return clients.producerGroup(half.producerGroup) === undefined ? 0 : 1;
+    }
     const account = producer === undefined ? '' : this.accountOf(producer, half);
     const sentBytes = this.sentBytes.get(account) ?? 0;
     if (producer !== undefined && sentBytes >= BYTES_PER_ROUND) {
@@ -196,10 +206,13 @@ export class TransactionCheck {
     ensureTopic(topics, TRANS_CHECK_MAX_TIME_TOPIC, 1);
     const put = store.put(toDiscarded(message));
     const { status } = put;
-    if (status === 'MESSAGE_ILLEGAL' || status === 'PROPERTIES_SIZE_EXCEEDED')
+    if (status === 'MESSAGE_ILLEGAL' || status === 'PROPERTIES_SIZE_EXCEEDED') {
       host.log.error({ offset: half.offset, status }, 'dropping illegal half message');
-    else if (status === 'PUT_OK') this.discards.add(put.physicalOffset, put.endOffset);
-    else return;
+    } else if (status === 'PUT_OK') {
+      this.discards.add(put.physicalOffset, put.endOffset);
+    } else {
+      return;
+    }
     this.transactions.ended(half.offset);
     const transactionId = propertyOf(message.properties, '__transactionId__');
     host.log.warn({ transactionId, producerGroup: half.producerGroup }, 'discarding unresolved transaction');

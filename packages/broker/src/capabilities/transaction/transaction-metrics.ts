@@ -14,7 +14,10 @@ export class TransactionCounts {
   commit(topic: string, tookMs: number): void {
     this.committed.set(topic, (this.committed.get(topic) ?? 0) + 1);
     let histogram = this.latencies.get(topic);
-    if (histogram === undefined) this.latencies.set(topic, (histogram = new HistogramRecorder(BOUNDS_S, { topic })));
+    if (histogram === undefined) {
+      histogram = new HistogramRecorder(BOUNDS_S, { topic });
+      this.latencies.set(topic, histogram);
+    }
     histogram.record(Math.max(0, tookMs) / 1000);
   }
 
@@ -30,14 +33,18 @@ export class TransactionCounts {
 /** RocketMQ's transaction metrics. */
 export function transactionMetrics(service: TransactionService, counts: TransactionCounts): readonly Metric[] {
   const byTopic = (name: string, help: string, table: ReadonlyMap<string, number>): Metric => ({
-    ...{ name, kind: 'counter', help },
+    name,
+    kind: 'counter',
+    help,
     *read() {
       for (const [topic, value] of table) yield { labels: { topic }, value };
     },
   });
   return [
     {
-      ...{ name: 'rocketmq_half_messages', kind: 'gauge', help: 'unresolved half messages' },
+      name: 'rocketmq_half_messages',
+      kind: 'gauge',
+      help: 'unresolved half messages',
       *read() {
         const open = new Map<string, number>();
         for (const { realTopic } of service.leader?.open() ?? []) open.set(realTopic, (open.get(realTopic) ?? 0) + 1);
@@ -47,7 +54,10 @@ export function transactionMetrics(service: TransactionService, counts: Transact
     byTopic('rocketmq_commit_messages_total', 'half messages that were committed', counts.committed),
     byTopic('rocketmq_rollback_messages_total', 'half messages that were rolled back', counts.rolledBack),
     {
-      ...{ name: 'rocketmq_finish_message_latency', kind: 'histogram', unit: 'milliseconds', bounds: BOUNDS_S },
+      name: 'rocketmq_finish_message_latency',
+      kind: 'histogram',
+      unit: 'milliseconds',
+      bounds: BOUNDS_S,
       help: 'time from send to commit (in seconds despite the unit, as in RocketMQ)',
       read: () => counts.latencies.values(),
     },

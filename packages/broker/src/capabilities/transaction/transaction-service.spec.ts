@@ -6,9 +6,18 @@ import { TransactionService } from './transaction-service';
 
 it('leaves other users room beside the transactions of an earlier master', () => {
   let halves = new Map<number, Half>();
-  const state = { add: (open: OpenTransactions) => ((halves = open.halves), {}) };
+  const state = {
+    add: (open: OpenTransactions) => {
+      halves = open.halves;
+      return {};
+    },
+  };
   const service = new TransactionService({ state, host: { limits: silentLimits() } } as never);
-  const hasRoomFor = (user: string) => ifRoom(() => (service.requireRoomFor(user), true));
+  const hasRoomFor = (user: string) =>
+    ifRoom(() => {
+      service.requireRoomFor(user);
+      return true;
+    });
   const half = {} as Half;
   while (halves.size < 99_990) halves.set(halves.size, half);
   while (hasRoomFor('greedy')) {

@@ -46,7 +46,10 @@ export class TransactionService {
     this.charged.requireRoom(user);
   }
 
-  /** Resolves after recovery or on losing the master role; check `leader` next. The caller charges its user for the wait. */
+  /**
+   * Resolves after recovery or on losing the master role; check `leader` next. The caller charges its user for the
+   * wait.
+   */
   whenReady(): Promise<void> {
     if (!this.deps.role.isMaster || this.leader !== undefined) return Promise.resolve();
     return new Promise((resolve) => this.waiting.push(resolve));

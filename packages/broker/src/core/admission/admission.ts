@@ -70,7 +70,8 @@ export class Admission {
   /** Whether state from before the start of the log is still to be copied. */
   get needsTransfer(): boolean {
     if (this.transfers.length === 0) return false;
-    return (this.lacksLogStart ||= this.deps.store.log.minOffset() > 0);
+    this.lacksLogStart ||= this.deps.store.log.minOffset() > 0;
+    return this.lacksLogStart;
   }
 
   /** Names of the requirements, transfers and readers that are outstanding. */
@@ -92,8 +93,11 @@ export class Admission {
         this.follow(masterAddress, scope);
       };
       waiting.onEnd(log.onAppended(onAppended));
-    } else if (!this.needsTransfer) this.transfers = [];
-    else void this.transfer(new TransferSource(this.deps, masterAddress, scope), new Backoff(RETRY_MS));
+    } else if (!this.needsTransfer) {
+      this.transfers = [];
+    } else {
+      void this.transfer(new TransferSource(this.deps, masterAddress, scope), new Backoff(RETRY_MS));
+    }
   }
 
   /** This broker is master: its state is the group's from now on. */

@@ -19,12 +19,16 @@ export class CatchUp {
     this.isCatchingUp = true;
   }
 
-  /** @param uncopiedBytes how much of the master's confirmed log this replica lacks @returns whether it has caught up */
+  /**
+   * @param uncopiedBytes how much of the master's confirmed log this replica lacks
+   * @returns whether it has caught up
+   */
   update(uncopiedBytes: number): boolean {
     const isCopying = uncopiedBytes > BACKLOG_BYTES;
     // The state changes only when both signs agree, because each change costs a new connection.
-    if (isCopying !== this.isCatchingUp && isCopying === this.readers.some(({ isBehind }) => isBehind()))
+    if (isCopying !== this.isCatchingUp && isCopying === this.readers.some(({ isBehind }) => isBehind())) {
       this.isCatchingUp = isCopying;
+    }
     return !this.isCatchingUp;
   }
 

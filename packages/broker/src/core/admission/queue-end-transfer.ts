@@ -14,7 +14,10 @@ export interface QueueEndTransferDeps {
   readonly topics: Pick<TopicTable, 'all'>;
 }
 
-/** Copies the end offsets of the queues whose last message is older than this replica's log, so that they never restart at 0. */
+/**
+ * Copies the end offsets of the queues whose last message is older than this replica's log, so that they never restart
+ * at 0.
+ */
 export async function transferQueueEnds(deps: QueueEndTransferDeps, master: TransferSource): Promise<void> {
   const { store } = deps;
   const logStart = store.log.minOffset();

@@ -12,7 +12,9 @@ export interface TransferSourceDeps {
   readonly remoting: Pick<RemotingClient, 'invoke'>;
 }
 
-/** The master that a slave copies state from. Every method rejects with SCOPE_ENDED once the slave's role has changed. */
+/**
+ * The master that a slave copies state from. Every method rejects with SCOPE_ENDED once the slave's role has changed.
+ */
 export class TransferSource {
   constructor(
     private readonly deps: TransferSourceDeps,

@@ -54,8 +54,20 @@ describe('ClientRegistry', () => {
   it('checks changed accounts in slices, and removes the members that it does not reach in time', () => {
     const registry = make();
     const ticks: (() => void)[] = [];
-    const slices = new TimeSlices({ clock, timers: { after: (_ms, task) => (ticks.push(task), () => {}) } });
-    const isStillAllowed = (request?: () => unknown): boolean => request?.() !== undefined && (now += 100) > 0;
+    const slices = new TimeSlices({
+      clock,
+      timers: {
+        after: (_ms, task) => {
+          ticks.push(task);
+          return () => {};
+        },
+      },
+    });
+    const isStillAllowed = (request?: () => unknown): boolean => {
+      if (request?.() === undefined) return false;
+      now += 100;
+      return true;
+    };
     const data = readHeartbeat(Buffer.from('{"consumerDataSet":[{"groupName":"readers"}]}'));
     ['busy', 'busy', 'busy', 'other'].forEach((username, id) =>
       registry.heartbeat(data, { ...sentBy(peer(id)), principal: { username, isStillAllowed } }, () => true),
@@ -87,7 +99,8 @@ describe('ClientRegistry', () => {
 
   it('notifies only when members or topics change', () => {
     const registry = make();
-    const [one, two] = [peer(1), peer(2)];
+    const one = peer(1);
+    const two = peer(2);
     beat(registry, one, { A: 1 });
     beat(registry, one, { A: 1 });
     beat(registry, one, { A: 2 });
@@ -121,7 +134,8 @@ describe('ClientRegistry', () => {
 
   it('removes a closed connection only from its own groups', () => {
     const registry = make();
-    const [one, many] = [peer(1), peer(2)];
+    const one = peer(1);
+    const many = peer(2);
     const looked = jest.spyOn(Map.prototype, 'keys');
     beat(registry, one, { A: 1 });
     beat(registry, many, { A: 1 });
@@ -137,7 +151,8 @@ describe('ClientRegistry', () => {
 
   it('closes connections without a heartbeat for 120 s', () => {
     const registry = make();
-    const [silent, lively] = [peer(1), peer(2)];
+    const silent = peer(1);
+    const lively = peer(2);
     beat(registry, silent, { A: 1 });
     beat(registry, lively, { A: 1 });
     now = 120_000;

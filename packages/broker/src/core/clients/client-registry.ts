@@ -55,7 +55,9 @@ interface ConsumerGroup extends ConsumerGroupState {
   readonly byTopic: Map<string, Reservation>;
   /** The connection ids of the members that do not broadcast. */
   readonly clustering: Set<number>;
-  /** False if the broker lacks the group and could not create it. Its members are then kept only to report their lag. */
+  /**
+   * False if the broker lacks the group and could not create it. Its members are then kept only to report their lag.
+   */
   isAccepted: boolean;
 }
 
@@ -93,8 +95,9 @@ export class ClientRegistry {
     }
     for (const consumer of data.consumerDataSet) {
       const isAccepted = accepts(consumer);
-      if (isAccepted || groupNameProblem(consumer.groupName) === undefined)
+      if (isAccepted || groupNameProblem(consumer.groupName) === undefined) {
         this.register(consumer, from, data.clientID, isAccepted);
+      }
     }
   }
 
@@ -151,9 +154,11 @@ export class ClientRegistry {
   expire(): void {
     const limit = this.clock.monotonicMs() - this.settings.channelExpiredTimeout;
     // A proxy stops reporting a topic when its last producer leaves, but other users still need the connection.
-    for (const [group, members] of this.producers)
-      for (const { peer, isProxy, lastSeenMs } of members.values())
+    for (const [group, members] of this.producers) {
+      for (const { peer, isProxy, lastSeenMs } of members.values()) {
         if (isProxy === true && lastSeenMs < limit) this.removeProducer(group, peer.id);
+      }
+    }
     const groups = [...this.producers.values(), ...[...this.consumers.values()].map((state) => state.connections)];
     for (const members of groups) {
       for (const member of [...members.values()]) if (member.lastSeenMs < limit) member.peer.close();
@@ -162,27 +167,33 @@ export class ClientRegistry {
 
   /**
    * Removes the members whose heartbeat would now be denied. Their connections stay open: they may be shared.
-   * @param slices only for these checks. If a user's account has changed, its members that still wait at the next call are
-   * removed until their next heartbeat, so that costly subscriptions cannot put off a revocation
+   * @param slices only for these checks. If a user's account has changed, its members that still wait at the next call
+   * are removed until their next heartbeat, so that costly subscriptions cannot put off a revocation
    */
   removeRevoked(slices: Pick<TimeSlices, 'run' | 'flush'>): void {
     this.areChecksOverdue = true;
     slices.flush();
     this.areChecksOverdue = false;
-    for (const [group, members] of this.producers)
-      for (const { peer, principal } of members.values())
+    for (const [group, members] of this.producers) {
+      for (const { peer, principal } of members.values()) {
         if (!principal.isStillAllowed()) this.removeProducer(group, peer.id);
-    for (const state of this.consumers.values())
-      for (const member of state.connections.values())
-        if (!member.principal.isStillAllowed(() => undefined))
+      }
+    }
+    for (const state of this.consumers.values()) {
+      for (const member of state.connections.values()) {
+        if (!member.principal.isStillAllowed(() => undefined)) {
           slices.run(member.principal.username, () => this.recheck(state, member));
+        }
+      }
+    }
   }
 
   private recheck({ group, connections }: ConsumerGroup, member: ClientConnection): void {
     const { peer, principal, topics } = member;
     if (connections.get(peer.id) !== member) return;
-    if (this.areChecksOverdue || !principal.isStillAllowed(() => heartbeatOf(group, topics)))
+    if (this.areChecksOverdue || !principal.isStillAllowed(() => heartbeatOf(group, topics))) {
       this.removeConsumer(group, peer.id);
+    }
   }
 
   private member(
@@ -211,7 +222,8 @@ export class ClientRegistry {
     try {
       const topics = data.subscriptionDataSet.map(({ topic }) => topic);
       updateSubscriptions(state, data.subscriptionDataSet, payer);
-      // The latest heartbeat decides. While a release changes the model, though, the clustering members need their notifications.
+      // The latest heartbeat decides. While a release changes the model, though, the clustering members need their
+      // notifications.
       const clusteringOthers = state.clustering.size - Number(state.clustering.has(peer.id));
       if (!isBroadcasting || clusteringOthers === 0) updateSettings(state, data, payer);
       state.connections.set(peer.id, this.member(from, clientId, state.group, topics, before));
@@ -234,8 +246,10 @@ export class ClientRegistry {
 
   private joinedBy(peerId: number): { readonly producers: Set<string>; readonly consumers: Set<string> } {
     let joined = this.joined.get(peerId);
-    if (joined === undefined)
-      this.joined.set(peerId, (joined = { producers: new ChurnSet(), consumers: new ChurnSet() }));
+    if (joined === undefined) {
+      joined = { producers: new ChurnSet(), consumers: new ChurnSet() };
+      this.joined.set(peerId, joined);
+    }
     return joined;
   }
 

@@ -26,8 +26,9 @@ interface Report {
 }
 
 /**
- * What the consumers subscribe to that send no heartbeats to brokers, as gRPC consumers do not. It serves only to report
- * their lag. A BatonMQ proxy reports the subscriptions of its clients. Behind another proxy, only their pops show them.
+ * What the consumers subscribe to that send no heartbeats to brokers, as gRPC consumers do not. It serves only to
+ * report their lag. A BatonMQ proxy reports the subscriptions of its clients. Behind another proxy, only their pops
+ * show them.
  */
 export class PopSubscriptions {
   /** By group and connection. */
@@ -55,7 +56,8 @@ export class PopSubscriptions {
   }
 
   /**
-   * Records a pop or pull if the lag of its topic might otherwise not count. Heartbeats omit queues that were assigned by hand.
+   * Records a pop or pull if the lag of its topic might otherwise not count. Heartbeats omit queues that were assigned
+   * by hand.
    * @param lacksGroup the pop is rejected, because this broker lacks the group
    */
   requested(topic: string, group: string, lacksGroup: boolean): void {
@@ -64,10 +66,13 @@ export class PopSubscriptions {
     if (subscribed?.has(topic) === true || (reports === undefined && subscribed === undefined && !lacksGroup)) return;
     for (const { topics } of reports?.values() ?? []) if (topics.has(topic)) return;
     const key = `${topic}@${group}`;
-    const [known, atMs] = [this.pops.get(key), this.host.clock.monotonicMs()];
-    if (known !== undefined) known.atMs = atMs;
-    else if (groupNameProblem(group) === undefined)
+    const known = this.pops.get(key);
+    const atMs = this.host.clock.monotonicMs();
+    if (known !== undefined) {
+      known.atMs = atMs;
+    } else if (groupNameProblem(group) === undefined) {
       this.pops.set(copyString(key), { topic: copyString(topic), group: copyString(group), atMs });
+    }
   }
 
   /** The groups that a proxy has reported. */
@@ -84,8 +89,9 @@ export class PopSubscriptions {
   poppedTopics(): ReadonlyMap<string, ReadonlySet<string>> {
     const sinceMs = this.host.clock.monotonicMs() - KEEP_POP_MS;
     const topics = new Map<string, Set<string>>();
-    for (const { topic, group, atMs } of this.pops.values())
+    for (const { topic, group, atMs } of this.pops.values()) {
       if (atMs > sinceMs) topics.set(group, (topics.get(group) ?? new Set<string>()).add(topic));
+    }
     return topics;
   }
 
@@ -93,8 +99,9 @@ export class PopSubscriptions {
   expire(): void {
     const sinceMs = this.host.clock.monotonicMs() - KEEP_REPORT_MS;
     for (const [group, byPeer] of this.reports) {
-      for (const [peerId, { atMs, reservation }] of byPeer)
+      for (const [peerId, { atMs, reservation }] of byPeer) {
         if (atMs <= sinceMs && byPeer.delete(peerId)) reservation.release();
+      }
       if (byPeer.size === 0) this.reports.delete(group);
     }
   }

@@ -19,7 +19,12 @@ it('searches by comparison, whose cost the choice of tags cannot raise as it can
   const filter = tagFilter(tags.join('||'));
   const costs = tags.map((tag) => {
     let comparisons = 0;
-    filter?.matchesTags?.({ valueOf: () => (comparisons++, javaHash(tag)) } as number);
+    filter?.matchesTags?.({
+      valueOf: () => {
+        comparisons++;
+        return javaHash(tag);
+      },
+    } as number);
     return comparisons;
   });
   expect(new Set(costs)).toEqual(new Set([13]));

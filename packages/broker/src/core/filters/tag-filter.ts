@@ -15,8 +15,9 @@ export function tagFilter(expression: string | undefined): MessageFilter | undef
   const text = expression?.trim() ?? '';
   if (text === '' || text === '*') return undefined;
   const parts = text.split('||', MAX_TAGS + 1);
-  if (parts.length > MAX_TAGS)
+  if (parts.length > MAX_TAGS) {
     throw new RequestRejected(ResponseCode.SUBSCRIPTION_PARSE_FAILED, `an expression has at most ${MAX_TAGS} tags`);
+  }
   const tags = parts.map((tag) => tag.trim()).filter((tag) => tag !== '');
   if (tags.length === 0) return undefined;
   // Not a Set: V8 hashes integers without a seed, so a client could choose tags that all fall into one bucket.
@@ -25,7 +26,8 @@ export function tagFilter(expression: string | undefined): MessageFilter | undef
 }
 
 function includes(sorted: Int32Array, code: number): boolean {
-  let [low, high] = [0, sorted.length - 1];
+  let low = 0;
+  let high = sorted.length - 1;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if ((sorted[middle] as number) < code) low = middle + 1;

@@ -21,7 +21,9 @@ export const readForbidden = (type: keyof typeof FORBIDDEN_TYPES, remark: string
     Requests.PullMessage.response.header.encodeSome({ forbiddenType: FORBIDDEN_TYPES[type] }),
   );
 
-/** The topics whose messages `name` can hold: itself, a lite topic's parent, and the origin of the group's pop retries. */
+/**
+ * The topics whose messages `name` can hold: itself, a lite topic's parent, and the origin of the group's pop retries.
+ */
 function sourcesOf(group: string, name: string): string[] {
   const prefix = [popRetryTopic('', group, 1), popRetryTopic('', group, 2)].find((one) => name.startsWith(one));
   const source = prefix === undefined ? parseLiteQueueName(name)?.parent : name.slice(prefix.length);
@@ -51,8 +53,9 @@ export class ForbiddenTopics {
   requireReadable(group: string, name: string): void {
     if (this.table.get(group) === undefined) return;
     const topic = sourcesOf(group, name).find((one) => !this.isReadable(group, one));
-    if (topic !== undefined)
+    if (topic !== undefined) {
       throw readForbidden('subscription', `the consumer group[${group}] is forbidden for topic[${topic}]`);
+    }
   }
 
   /** The change that allows or forbids one topic. The group's other topics keep their state. */

@@ -5,11 +5,12 @@ import type { MessageHooks } from './message-hooks';
 export function checkHooks({ sendHooks = [], consumeHooks = [], ...others }: MessageHooks): void {
   // A misspelt option would start the broker without the policy that a hook enforces.
   const unknown = Object.keys(others).find((name) => name !== 'capabilityConfig');
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw new BrokerError(
       'BAD_CONFIG',
       `expected the options sendHooks, consumeHooks or capabilityConfig, found ${unknown}`,
     );
+  }
   for (const hook of sendHooks) check(hook, ['sendMessageBefore', 'sendMessageAfter']);
   for (const hook of consumeHooks) check(hook, ['consumeMessageBefore']);
 }

@@ -49,8 +49,10 @@ export class ConsumeHooks {
 
   private *unpacked(body: readonly Buffer[], from: number | undefined): Generator<Buffer> {
     const header = new RecordHeader();
-    for (const bytes of body)
-      for (let at = 0; header.read(bytes, at, bytes.length - at) > 0; at += header.size)
+    for (const bytes of body) {
+      for (let at = 0; header.read(bytes, at, bytes.length - at) > 0; at += header.size) {
         yield* splitRecord(bytes.subarray(at, at + header.size), this.host.checksums, from);
+      }
+    }
   }
 }

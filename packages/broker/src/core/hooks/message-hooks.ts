@@ -12,7 +12,9 @@ export interface SentMessage {
 
 /** Who made a request. */
 export interface ClientContext {
-  /** `ip:port` of the client, or of a proxy that does not pass it on. A client can forge it, so do not authorize by it. */
+  /**
+   * `ip:port` of the client, or of a proxy that does not pass it on. A client can forge it, so do not authorize by it.
+   */
   readonly clientAddress: string;
   /** The authenticated user; undefined without access control. */
   readonly user: string | undefined;
@@ -31,7 +33,10 @@ export interface SendMessageContext extends ClientContext {
 
 /** The response to a send. */
 export interface SendMessageResult {
-  /** RocketMQ's response code. 0 is success; after a timeout (10 or 12) the messages are stored, but may not survive a failure. */
+  /**
+   * RocketMQ's response code. 0 is success; after a timeout (10 or 12) the messages are stored, but may not survive a
+   * failure.
+   */
   readonly code: number;
   readonly remark: string | undefined;
 }
@@ -52,8 +57,9 @@ export interface SendMessageHook {
   /**
    * Called once for each send that the broker has validated, before it is stored, even if another hook rejects it.
    *
-   * A hook may enforce a policy, so a failure must not let a message through. If it throws or returns anything else, such
-   * as a promise, the error is logged and the send fails with SYSTEM_ERROR (1). RocketMQ would ignore the exception.
+   * A hook may enforce a policy, so a failure must not let a message through. If it throws or returns anything else,
+   * such as a promise, the error is logged and the send fails with SYSTEM_ERROR (1). RocketMQ would ignore the
+   * exception.
    * @returns nothing to accept the send, or the reason to reject all of its messages with MESSAGE_ILLEGAL (13)
    */
   sendMessageBefore?(context: SendMessageContext): { readonly reject: string } | undefined | void;
@@ -79,7 +85,10 @@ export interface ConsumeMessageContext extends ClientContext {
 export interface ConsumeMessageHook {
   /** Appears in the log. */
   readonly name: string;
-  /** Called once for each delivery attempt, before the response is sent. An error is logged, and the messages are delivered. */
+  /**
+   * Called once for each delivery attempt, before the response is sent. An error is logged, and the messages are
+   * delivered.
+   */
   consumeMessageBefore(context: ConsumeMessageContext): void;
 }
 

@@ -57,8 +57,9 @@ export class SendHooks {
     const { topic, producerGroup, properties, flag, sysFlag } = header;
     const contents = messagesIn({ properties, flag, sysFlag, body: request.body ?? Buffer.alloc(0) }, kind === 'batch');
     // Consumers could still unpack a compressed batch, and would get messages that no hook has seen.
-    if (contents === undefined)
+    if (contents === undefined) {
       return { code: ResponseCode.MESSAGE_ILLEGAL, remark: 'the body of the batch is malformed or compressed' };
+    }
     const common = { ...clientOf(this.tenants, request, peer), topic, producerGroup, isReply: kind === 'reply' };
     const calls = this.hooks.map((hook) => {
       const messages = contents.map((one) => ({
@@ -71,8 +72,9 @@ export class SendHooks {
     const rejection = calls.map(({ hook, context }) => this.before(hook, context)).find((one) => one !== undefined);
     const waiting = calls.filter(({ hook }) => hook.sendMessageAfter !== undefined);
     const after = ({ code, remark }: Response): void => {
-      for (const { hook, context } of waiting)
+      for (const { hook, context } of waiting) {
         this.failures.guard(hook, () => hook.sendMessageAfter?.(context, { code, remark }));
+      }
     };
     const responder: Responder = {
       respond(_, response) {
@@ -99,8 +101,9 @@ export class SendHooks {
       const verdict: unknown = hook.sendMessageBefore?.(context);
       if (verdict === undefined) return undefined;
       const reason = (verdict as { reject?: unknown } | null)?.reject;
-      if (typeof reason === 'string')
+      if (typeof reason === 'string') {
         return { code: ResponseCode.MESSAGE_ILLEGAL, remark: `rejected by the hook "${hook.name}": ${reason}` };
+      }
       this.failures.report(hook, 'sendMessageBefore must return undefined or { reject: string }, and cannot be async');
       this.failures.watch(hook, verdict);
     } catch (error) {

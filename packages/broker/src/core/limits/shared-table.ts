@@ -36,7 +36,10 @@ export class SharedTable {
   private readonly charges = new ChurnMap<string, Charge>();
   private unchecked = this.charges.entries();
   private checkedMs = -Infinity;
-  /** Entries that nobody is charged for, as after a restart. Remembered, because charges for absent rows would hide them. */
+  /**
+   * Entries that nobody is charged for, as after a restart. Remembered, because charges for absent rows would hide
+   * them.
+   */
   private uncharged = 0;
   private recountAtMs = -Infinity;
 
@@ -125,7 +128,11 @@ export class SharedTable {
   /** Lowers the next charges to what their rows have now. */
   private check(count: number, nowMs: number): void {
     for (let left = Math.min(count, this.charges.size); left > 0; left -= 1) {
-      const next = this.unchecked.next().value ?? (this.unchecked = this.charges.entries()).next().value;
+      let next = this.unchecked.next().value;
+      if (next === undefined) {
+        this.unchecked = this.charges.entries();
+        next = this.unchecked.next().value;
+      }
       if (next === undefined) return;
       const [key, charge] = next;
       if (nowMs < charge.keepUntilMs) continue;

@@ -1,6 +1,6 @@
 /**
- * As how many entries a row counts in `TableLimits`. With the default limits, each table's JSON file stays below the 512 MiB
- * that Node.js can parse.
+ * As how many entries a row counts in `TableLimits`. With the default limits, each table's JSON file stays below the
+ * 512 MiB that Node.js can parse.
  */
 import { retainedBytes } from '@batonmq/remoting/internals';
 import type { SubscriptionGroup } from '../groups/subscription-groups';

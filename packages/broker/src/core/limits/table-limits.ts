@@ -79,8 +79,9 @@ export class TableLimits {
     this.topicCharges.push((_user, wanted) => {
       for (const topic of wanted) {
         const before = topics.get(topic.topicName);
-        if (before && queueCount(before) > Math.max(queueCount(topic), widest.get(topic.topicName) ?? 0))
+        if (before && queueCount(before) > Math.max(queueCount(topic), widest.get(topic.topicName) ?? 0)) {
           widest.set(before.topicName, queueCount(before));
+        }
       }
     });
     topics.onDeleted((name) => widest.delete(name));
@@ -122,8 +123,8 @@ export class TableLimits {
   }
 
   /**
-   * Keeps tombstones while the log or the archive has records that they invalidate. Otherwise one user's deletions would evict those of another,
-   * whose old offsets would then apply to a new topic of the same name.
+   * Keeps tombstones while the log or the archive has records that they invalidate. Otherwise one user's deletions
+   * would evict those of another, whose old offsets would then apply to a new topic of the same name.
    */
   private keep(limit: LimitName, tombstones: Tombstones): SharedTable {
     const { config, queues, tenants } = this.deps;
@@ -137,7 +138,9 @@ export class TableLimits {
     });
   }
 
-  /** Splits the names that a request deletes. Every replica applies one part between two messages, so it must be quick. */
+  /**
+   * Splits the names that a request deletes. Every replica applies one part between two messages, so it must be quick.
+   */
   *deletionSlices(names: readonly string[]): Generator<readonly string[]> {
     const { topics, groups, offsets, locks } = this.deps;
     const rows = topics.size + groups.size + offsets.size + offsets.resets.size + locks.weight;
@@ -145,7 +148,9 @@ export class TableLimits {
     for (let at = 0; at < names.length; at += size) yield names.slice(at, at + size);
   }
 
-  /** @param request an admitted one. Without it, the charges go to one share for all that the broker creates by itself */
+  /**
+   * @param request an admitted one. Without it, the charges go to one share for all that the broker creates by itself
+   */
   of(request?: RemotingCommand): Charges {
     return new Charges(this, this.deps, request);
   }
@@ -191,13 +196,15 @@ export class Charges {
 
   /**
    * Holds a place for a topic that the broker may have to create within `dueInMs`, if there is room. Does not throw.
-   * @param isLikely if false, only while the broker's own share is used up. Any user can cause that, and the place that an
+   * @param isLikely if false, only while the broker's own share is used up. Any user can cause that, and the place that
+   *   an
    *   earlier request held is lost in a failover
    */
   expectTopic(name: string, dueInMs: number, isLikely: boolean): void {
     const { retryTopics: topics } = this.limits;
-    if (this.deps.tenants.access !== undefined && (isLikely || topics.lacksRoomForOwn(RETRY_TOPIC_ENTRIES)))
+    if (this.deps.tenants.access !== undefined && (isLikely || topics.lacksRoomForOwn(RETRY_TOPIC_ENTRIES))) {
       topics.tryCharge(this.user, [[name, 1]], dueInMs);
+    }
   }
 
   deletions(table: keyof TableLimits['deletions'], names: readonly string[]): void {
@@ -229,8 +236,9 @@ export class Charges {
     const widths = new Map<string, number>();
     for (const { topic, group, queueId } of targets) {
       const key = `${topic}@${group}`;
-      if (offsets.query(topic, group, queueId) === undefined)
+      if (offsets.query(topic, group, queueId) === undefined) {
         widths.set(key, (widths.get(key) ?? offsets.width(key)) + 1);
+      }
     }
     this.limits.offsets.charge(this.user, [
       ...targets.map(({ topic, group, queueId }) => [resetKey(topic, group, queueId), RESET_ENTRIES] as const),

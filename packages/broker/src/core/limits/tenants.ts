@@ -57,14 +57,18 @@ export class Tenants {
   }
 
   /**
-   * Who is charged for what a request holds while it waits for replicas or clients, such as messages. Such a request is small and has
-   * no response yet, so its connection applies no backpressure. The budget is separate, so that a full `memory.state` stops no consumer.
+   * Who is charged for what a request holds while it waits for replicas or clients, such as messages. Such a request is
+   * small and has no response yet, so its connection applies no backpressure. The budget is separate, so that a full
+   * `memory.state` stops no consumer.
    */
   holderOf(request: RemotingCommand): Payer {
     return this.memory.requests.payer(this.userOf(request), this.isControl(request));
   }
 
-  /** Charges `holderOf` for the request and `extraBytes` until `work` ends. @throws RequestRejected SYSTEM_BUSY; what `work` throws */
+  /**
+   * Charges `holderOf` for the request and `extraBytes` until `work` ends.
+   * @throws RequestRejected SYSTEM_BUSY; what `work` throws
+   */
   async holding<T>(request: RemotingCommand, work: () => T | Promise<T>, extraBytes = 0): Promise<T> {
     const held = this.holderOf(request).reserve(entryBytes(request) + extraBytes);
     try {

@@ -6,9 +6,9 @@ const SLICE_MS = 20;
 const WINDOW_MS = 40;
 
 /**
- * Limits the time per event loop tick of work that one event can multiply, such as waking every consumer for every message of
- * a batch. A task runs at once while the slice lasts. The rest wait for later ticks, in which their owners take turns.
- * Callers bound the number of waiting tasks.
+ * Limits the time per event loop tick of work that one event can multiply, such as waking every consumer for every
+ * message of a batch. A task runs at once while the slice lasts. The rest wait for later ticks, in which their owners
+ * take turns. Callers bound the number of waiting tasks.
  */
 export class TimeSlices {
   /** By owner, then by key. */
@@ -49,8 +49,12 @@ export class TimeSlices {
   /** Runs work that cannot wait, and counts its time. */
   charge(work: () => void): void {
     if (this.runningSinceMs !== undefined) return work();
-    const startMs = (this.runningSinceMs = this.host.clock.monotonicMs());
-    if (startMs - this.windowStartMs > WINDOW_MS) [this.windowStartMs, this.spentMs] = [startMs, 0];
+    const startMs = this.host.clock.monotonicMs();
+    this.runningSinceMs = startMs;
+    if (startMs - this.windowStartMs > WINDOW_MS) {
+      this.windowStartMs = startMs;
+      this.spentMs = 0;
+    }
     try {
       work();
     } finally {

@@ -46,10 +46,14 @@ export class LockJournal<Row> {
         if (row === null) this.table.delete(key);
         else this.table.set(key, row);
       },
-      advance: (imported) => void (this.table = new ChurnMap(imported)),
+      advance: (imported) => {
+        this.table = new ChurnMap(imported);
+      },
       replayFrom: () => Infinity,
       snapshot: () => [...this.table],
-      restore: (snapshot, imported) => void (this.table = new ChurnMap(snapshot ?? imported)),
+      restore: (snapshot, imported) => {
+        this.table = new ChurnMap(snapshot ?? imported);
+      },
       lead: (_log, progress) => {
         let dueMs = 0;
         const step = (now: Now): number => {
@@ -64,11 +68,12 @@ export class LockJournal<Row> {
         java: {
           importFiles: () => {
             const rows = file.read();
-            if (rows.length > MAX_IMPORTED_ROWS)
+            if (rows.length > MAX_IMPORTED_ROWS) {
               core.host.log.warn(
                 { name, locks: rows.length, kept: MAX_IMPORTED_ROWS },
                 'too many locks to import; the others are released',
               );
+            }
             return rows.length > 0 ? rows.slice(0, MAX_IMPORTED_ROWS) : undefined;
           },
           prepareExport: () => {

@@ -9,7 +9,9 @@ describe('QueueLocks', () => {
   const held = (locks: QueueLocks, client: string, ...ids: number[]): number[] =>
     locks.lock('readers', client, ids.map(queue)).map((one) => one.queueId);
 
-  beforeEach(() => (now = 0));
+  beforeEach(() => {
+    now = 0;
+  });
 
   it('gives a queue to one client of a group', () => {
     const locks = new QueueLocks({ clock, limits: silentLimits() });
@@ -20,10 +22,8 @@ describe('QueueLocks', () => {
   });
 
   it("counts inherited locks in their user's share, and those with long names several times", () => {
-    const [locks, budget] = [
-      new QueueLocks({ clock, limits: silentLimits() }),
-      new Pool(silentLimits(), 'memory.state', 1 << 30),
-    ];
+    const locks = new QueueLocks({ clock, limits: silentLimits() });
+    const budget = new Pool(silentLimits(), 'memory.state', 1 << 30);
     const clientId = 'c'.repeat(128 * 24);
     for (let id = 0; id < 17_500; id++) locks.inherit('g', queue(id), { clientId, user: 'a' }, 1000);
     const granted = (user: string, id: number) => locks.lock('g', clientId, [queue(id)], budget.payer(user)).length;

@@ -134,20 +134,22 @@ export class QueueLocks {
   /** Ends the locks of a topic. If there are many, `expire` removes the rest. */
   removeTopic(topic: string): void {
     let left = REMOVALS_PER_REQUEST;
-    for (const locks of this.groups.values())
+    for (const locks of this.groups.values()) {
       for (const [key, lock] of locks) {
         if (lock.queue.topic !== topic) continue;
         lock.expiresMs = -Infinity;
         if (left > 0) left -= this.drop(locks, key);
       }
+    }
   }
 
   clear(): void {
-    for (const locks of this.groups.values())
+    for (const locks of this.groups.values()) {
       for (const { reservation, user, weight } of locks.values()) {
         reservation?.release();
         this.count.add(user, -weight);
       }
+    }
     this.groups.clear();
   }
 

@@ -54,13 +54,15 @@ export class ReplicatedLocks {
    */
   async lock(group: string, clientId: string, queues: readonly MessageQueue[], payer: Payer): Promise<MessageQueue[]> {
     const { locks, acks, config, store } = this.core;
-    if (!this.restore())
+    if (!this.restore()) {
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, 'the queue locks are being restored; retry');
+    }
     const endBefore = this.logEnd;
     const held = locks.lock(group, clientId, queues, payer);
     // A renewal needs one replicated record too, or an isolated master would renew locks that its successor gives away.
-    if (config.enableControllerMode)
+    if (config.enableControllerMode) {
       for (const queue of held) if (this.logEnd === endBefore) this.log(group, queue, { clientId, user: payer.user });
+    }
     if (this.logEnd <= store.dispatchedOffset()) return held;
     // Consumers keep running while there are too few replicas for writes.
     const awaitsReplicas = config.enableControllerMode && acks.rejection() === undefined;
@@ -84,7 +86,8 @@ export class ReplicatedLocks {
       this.core.locks.inherit(row.group, row, row, INHERITED_LIVES_MS);
       this.logged.add(key);
     }
-    return (this.isRestored = true);
+    this.isRestored = true;
+    return true;
   }
 
   private log(group: string, { topic, brokerName, queueId }: MessageQueue, holder: LockHolder | undefined): void {

@@ -1,4 +1,6 @@
-/** The valid values of a topic or group attribute: a list, an inclusive range of integers, or the matches of a pattern. */
+/**
+ * The valid values of a topic or group attribute: a list, an inclusive range of integers, or the matches of a pattern.
+ */
 export type AttributeRule = string[] | { readonly min: number; readonly max: number } | RegExp;
 
 export function isAllowed(rule: AttributeRule, value: unknown): boolean {

@@ -27,8 +27,9 @@ describe('ChangeLog', () => {
         };
         steps.forEach(({ keys, removes, follower, limit }, at) => {
           for (const key of keys.map(String)) {
-            if (removes && table.delete(key)) order.remove(key);
-            else if (!removes) {
+            if (removes && table.delete(key)) {
+              order.remove(key);
+            } else if (!removes) {
               table.set(key, at);
               order.touch(key);
             }

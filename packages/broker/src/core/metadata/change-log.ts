@@ -97,8 +97,8 @@ export class ChangeLog {
   }
 
   /**
-   * Lists all keys that changed after `position`, in pages of about `limit`. A reader that calls {@link after} page by page
-   * never reaches a key that changes more often than the reader gets through the keys before it.
+   * Lists all keys that changed after `position`, in pages of about `limit`. A reader that calls {@link after} page by
+   * page never reaches a key that changes more often than the reader gets through the keys before it.
    */
   pagesAfter(position: number, limit: number): Pages {
     const pages: (readonly string[])[] = [];
@@ -112,7 +112,8 @@ export class ChangeLog {
     const former = this.batchOf.get(key);
     const capacity = weight > 1 ? 1 : BATCH_KEYS;
     if (this.open?.weight !== weight || (this.open.keys.size >= capacity && former !== this.open)) {
-      this.open = { number: (this.number += 1), keys: new Set(), weight };
+      this.number += 1;
+      this.open = { number: this.number, keys: new Set(), weight };
       this.batches.push(this.open);
       if (this.batches.length > this.compactAt) this.compact();
     }

@@ -42,8 +42,10 @@ export class LineChain {
 
   /** Yields the entries before the first invalid line. */
   *decode(bytes: Buffer): IterableIterator<JournalEntry> {
-    for (let start = 0, end; (end = bytes.indexOf(0x0a, start)) >= 0; start = end + 1) {
+    let start = 0;
+    for (let end = bytes.indexOf(0x0a); end >= 0; end = bytes.indexOf(0x0a, start)) {
       const line = bytes.subarray(start, end);
+      start = end + 1;
       const json = line.subarray(CHECKSUM_DIGITS + 1);
       const stored = line.toString('latin1', 0, CHECKSUM_DIGITS + 1);
       if (stored !== `${hex(this.checksums.crc32(json, this.last))} `) return;

@@ -19,8 +19,9 @@ export function generateKey({ random }: Pick<Host, 'random'>, isRestricted: bool
 /** @throws BrokerError METADATA_UNREADABLE */
 export function parseKey(json: unknown): MetadataKey {
   const { secret, isRestricted } = (json ?? {}) as Partial<MetadataKey>;
-  if (typeof secret !== 'string' || Buffer.from(secret, 'hex').length !== SECRET_BYTES)
+  if (typeof secret !== 'string' || Buffer.from(secret, 'hex').length !== SECRET_BYTES) {
     throw new BrokerError('METADATA_UNREADABLE', `expected a metadata key of ${SECRET_BYTES} bytes in hex`);
+  }
   return { secret, isRestricted: isRestricted === true };
 }
 

@@ -77,13 +77,15 @@ export class MetadataLog {
    * successor would not acknowledge. Concurrent callers share the next record.
    */
   confirmLeadership(): Promise<boolean> {
-    return (this.nextConfirmation ??= this.confirmation.then(() => {
+    this.nextConfirmation ??= this.confirmation.then(() => {
       this.nextConfirmation = undefined;
-      return (this.confirmation = this.commit([NO_CHANGE]).then(
+      this.confirmation = this.commit([NO_CHANGE]).then(
         () => true,
         () => false,
-      ));
-    }));
+      );
+      return this.confirmation;
+    });
+    return this.nextConfirmation;
   }
 
   /** Changes up to this size share a record, and so take effect together. */
@@ -139,8 +141,9 @@ export class MetadataLog {
     const { host, store, role, metadata } = this.deps;
     const { key } = metadata;
     if (!role.isMaster || key === undefined) return NOT_MASTER;
-    if (this.last.queueOffset - store.maxOffsetInQueue(METADATA_TOPIC, 0) >= MAX_UNCONFIRMED_RECORDS)
+    if (this.last.queueOffset - store.maxOffsetInQueue(METADATA_TOPIC, 0) >= MAX_UNCONFIRMED_RECORDS) {
       return `${MAX_UNCONFIRMED_RECORDS} earlier changes are waiting for replication`;
+    }
     const maxBytes = this.maxRecordBytes;
     for (const changes of batchesOf(all, maxBytes)) {
       const body = encodeRecord(host, key, { at: store.log.maxOffset(), changes });

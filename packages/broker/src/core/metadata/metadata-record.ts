@@ -33,7 +33,8 @@ export function decodeRecord(
   segmentBytes: number,
 ): MetadataRecord | undefined {
   if (body[0] !== FORMAT) return undefined;
-  const [nonce, sealed] = [body.subarray(1, 1 + NONCE_BYTES), body.subarray(1 + NONCE_BYTES)];
+  const nonce = body.subarray(1, 1 + NONCE_BYTES);
+  const sealed = body.subarray(1 + NONCE_BYTES);
   const json = cipher.decrypt(Buffer.from(key.secret, 'hex'), nonce, sealed);
   if (json === undefined) return undefined;
   const record = JSON.parse(json.toString('utf8')) as MetadataRecord;
@@ -49,7 +50,8 @@ export function* batchesOf(changes: Iterable<MetadataChange>, maxBytes: number):
     const size = Buffer.byteLength(JSON.stringify(change)) + 1;
     if (batch.length > 0 && bytes + size > maxBytes) {
       yield batch;
-      [batch, bytes] = [[], 0];
+      batch = [];
+      bytes = 0;
     }
     batch.push(change);
     bytes += size;

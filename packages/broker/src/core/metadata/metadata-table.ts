@@ -73,7 +73,10 @@ export class MetadataTable<V> {
       if (value !== undefined) total += weightOf(value, key);
       if (previous !== undefined) total -= weightOf(previous, key);
     });
-    return () => (total ??= [...this.confirmed].reduce((sum, [key, value]) => sum + weightOf(value, key), 0));
+    return () => {
+      total ??= [...this.confirmed].reduce((sum, [key, value]) => sum + weightOf(value, key), 0);
+      return total;
+    };
   }
 
   /** A hash of the confirmed rows, independent of their order. Updated in constant time. */
@@ -175,7 +178,8 @@ export class MetadataTable<V> {
 
   /** @returns whether the row changed */
   private set(key: string, value: V | undefined): boolean {
-    const [before, after] = [this.textOf(key, this.rows.get(key)), this.textOf(key, value)];
+    const before = this.textOf(key, this.rows.get(key));
+    const after = this.textOf(key, value);
     if (before === after) return false;
     this.sum = (this.sum - this.hash(before) + this.hash(after) + DIGEST_RANGE) % DIGEST_RANGE;
     if (value === undefined) this.rows.delete(key);

@@ -70,8 +70,9 @@ export class Metadata {
    * @throws BrokerError BAD_CONFIG if the name is taken
    */
   table<V>(definition: TableDefinition<V>): MetadataTable<V> {
-    if (this.tables.has(definition.name))
+    if (this.tables.has(definition.name)) {
       throw new BrokerError('BAD_CONFIG', `two capabilities define the metadata table ${definition.name}`);
+    }
     const table = new MetadataTable(this.host, definition);
     this.tables.set(definition.name, table as MetadataTable<unknown>);
     return table;
@@ -151,7 +152,8 @@ export class Metadata {
   *replace(contents: TableContents, logOffset: number): Steps<void> {
     let count = 0;
     const endsStep = (): boolean => {
-      if ((count += 1) % ROWS_PER_STEP !== 0) return false;
+      count += 1;
+      if (count % ROWS_PER_STEP !== 0) return false;
       this.notify();
       this.save();
       return true;

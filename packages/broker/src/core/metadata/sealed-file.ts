@@ -15,9 +15,9 @@ const IMPORT_HINT = 'to use an edited file, stop the broker, put the file in pla
 type SealHost = Pick<Host, 'files' | 'checksums' | 'log'>;
 
 /**
- * A JSON file of replicated tables, whose damage would spread to the other replicas. It has three witnesses: the file, an
- * equal copy in `.bak`, and their fingerprint in `.sum`. Any two restore the third. During a write the seal lists the
- * previous fingerprint too. Without a seal the file is taken as it is (docs/decisions/0034-damage.md).
+ * A JSON file of replicated tables, whose damage would spread to the other replicas. It has three witnesses: the file,
+ * an equal copy in `.bak`, and their fingerprint in `.sum`. Any two restore the third. During a write the seal lists
+ * the previous fingerprint too. Without a seal the file is taken as it is (docs/decisions/0034-damage.md).
  */
 export class SealedFile {
   /** Undefined until `verify` has run. */
@@ -46,7 +46,8 @@ export class SealedFile {
   verify(): Fingerprint {
     if (this.current !== undefined) return this.current;
     const { host, path } = this;
-    const [file, copy] = [this.readAll(path), this.readAll(`${path}.bak`)];
+    const file = this.readAll(path);
+    const copy = this.readAll(`${path}.bak`);
     const sealed = parseSeal(this.readAll(path + SEAL));
     const content = sealed.length === 0 ? this.unsealed(file, copy) : this.agreed(file, copy, sealed);
     const fingerprint = fingerprintOf(content, host.checksums);
@@ -59,7 +60,8 @@ export class SealedFile {
         this.sealBlocking([fingerprint]);
       }
     }
-    return (this.current = fingerprint);
+    this.current = fingerprint;
+    return fingerprint;
   }
 
   /** @returns undefined if there is no such file @throws BrokerError METADATA_UNREADABLE; HostError */
@@ -153,8 +155,9 @@ export class SealedFile {
     const { host, path, options } = this;
     if (wrong !== undefined) host.files.replace(`${path}.rejected`, wrong, options);
     host.files.replace(path, content, options);
-    if (wasSealed)
+    if (wasSealed) {
       host.log.warn({ path, hint: IMPORT_HINT }, 'metadata file is damaged or was edited; restored it from its copy');
+    }
   }
 
   private readAll(path: string): Buffer | undefined {
@@ -235,10 +238,11 @@ export function acceptEdits(host: SealHost, directory: string): string[] {
   const read = (name: string): Buffer | undefined => files.readAll(`${directory}/${name}`);
   const edited = changedFiles(host, directory);
   const invalid = edited.find((name) => !isJson(read(name) ?? Buffer.from('{}')));
-  if (invalid !== undefined)
+  if (invalid !== undefined) {
     throw new BrokerError('METADATA_UNREADABLE', `${directory}/${invalid} is not a JSON object`, {
       hint: 'correct it, or start the broker, which restores it from its copy',
     });
+  }
   for (const name of edited) for (const end of [SEAL, '.bak']) files.remove(`${directory}/${name}${end}`);
   if (edited.length > 0) files.syncDir(directory);
   return edited;

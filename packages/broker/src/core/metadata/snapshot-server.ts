@@ -89,11 +89,13 @@ export class SnapshotServer {
       values: [...table.confirmed.values()],
     }));
     function* changes(): IterableIterator<MetadataChange> {
-      for (const { table, keys, values } of copies)
+      for (const { table, keys, values } of copies) {
         for (const [at, row] of keys.entries()) yield table.change(row, values[at]);
+      }
     }
     let left = copies.reduce((sum, { keys }) => sum + keys.length, 0);
-    for (const rows of batchesOf(changes(), PAGE_BYTES))
+    for (const rows of batchesOf(changes(), PAGE_BYTES)) {
+      left -= rows.length;
       yield {
         key,
         revision,
@@ -101,7 +103,8 @@ export class SnapshotServer {
         position,
         tables: [...tables.keys()],
         rows,
-        isLast: (left -= rows.length) === 0,
+        isLast: left === 0,
       };
+    }
   }
 }

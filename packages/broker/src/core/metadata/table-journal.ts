@@ -136,7 +136,9 @@ export class TableJournal {
   async synced(): Promise<void> {
     const wanted = this.appended;
     while (this.safe < wanted) {
-      this.syncing ??= this.sync().finally(() => (this.syncing = undefined));
+      this.syncing ??= this.sync().finally(() => {
+        this.syncing = undefined;
+      });
       await this.syncing;
     }
   }
@@ -180,15 +182,17 @@ export class TableJournal {
       await Promise.all(syncs);
     } finally {
       this.safe = Math.max(this.safe, wanted);
-      for (const file of files)
+      for (const file of files) {
         if (this.segment?.files.includes(file) !== true && !this.unsynced.has(file)) file.close();
+      }
     }
   }
 
   /** A segment with a pending flush is closed after that flush. */
   private closeSegment(): void {
-    for (const file of this.segment?.files ?? [])
+    for (const file of this.segment?.files ?? []) {
       if (!this.unsynced.has(file) && this.syncing === undefined) file.close();
+    }
   }
 
   private remove(number: number): void {

@@ -16,7 +16,9 @@ export class TableVersion {
     file.holds(() => ({ dataVersion: this.current }));
     metadata.onSave(() => {
       if (!this.isSaved) file.change({ dataVersion: this.current });
-      return () => (this.isSaved = true);
+      return () => {
+        this.isSaved = true;
+      };
     });
   }
 

@@ -35,8 +35,8 @@ export interface TableFile {
    */
   read(): Record<string, unknown> | undefined;
   /**
-   * Journals a change. It survives a power loss once {@link Tables.synced} resolves, and a process crash on return, unless
-   * it waits for a {@link Prerequisite}.
+   * Journals a change. It survives a power loss once {@link Tables.synced} resolves, and a process crash on return,
+   * unless it waits for a {@link Prerequisite}.
    * @throws HostError
    */
   change(patch: Patch): void;
@@ -105,7 +105,8 @@ export class Tables {
    * @throws HostError; nothing is journaled then
    */
   atomically(work: () => void): void {
-    const batch = (this.batch = {});
+    const batch = {};
+    this.batch = batch;
     try {
       work();
     } finally {
@@ -168,7 +169,9 @@ export class Tables {
    * @throws HostError
    */
   checkpoint(): Promise<void> {
-    this.checkpointing ??= this.writeAll().finally(() => (this.checkpointing = undefined));
+    this.checkpointing ??= this.writeAll().finally(() => {
+      this.checkpointing = undefined;
+    });
     return this.checkpointing;
   }
 
@@ -201,7 +204,8 @@ export class Tables {
   /** After a failure the changes stay held, and the next `synced` tries again. */
   private async journalHeld(): Promise<void> {
     if (!this.isHolding) return;
-    const changes = (this.releasing = merged(this.releasing, this.held));
+    const changes = merged(this.releasing, this.held);
+    this.releasing = changes;
     this.held = undefined;
     await Promise.all(this.prerequisites.map((one) => one.flush()));
     this.write(changes);
@@ -213,8 +217,9 @@ export class Tables {
     if (!journal.isOpen) journal.begin({ files: this.fingerprints });
     journal.append({ changes });
     if (Object.values(changes).some((patch) => COPIED_TABLES.some((table) => table in patch))) this.refreshSoon();
-    if (this.checkpointing === undefined && journal.bytes > Math.max(MIN_CHECKPOINT_BYTES, this.filesBytes))
+    if (this.checkpointing === undefined && journal.bytes > Math.max(MIN_CHECKPOINT_BYTES, this.filesBytes)) {
       this.checkpointInBackground();
+    }
   }
 
   private refreshSoon(): void {

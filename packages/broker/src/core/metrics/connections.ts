@@ -6,11 +6,15 @@ import { isSystemGroup } from './names';
 export function connectionMetrics({ clients }: BrokerCore): Metric[] {
   return [
     {
-      ...{ name: 'rocketmq_producer_connections', kind: 'gauge', help: 'connections of producers' },
+      name: 'rocketmq_producer_connections',
+      kind: 'gauge',
+      help: 'connections of producers',
       read: () => counted([...clients.producerGroups()].flatMap(([, members]) => [...members.values()].map(clientOf))),
     },
     {
-      ...{ name: 'rocketmq_consumer_connections', kind: 'gauge', help: 'connections of consumers' },
+      name: 'rocketmq_consumer_connections',
+      kind: 'gauge',
+      help: 'connections of consumers',
       read: () =>
         counted(
           [...clients.consumerGroups()].flatMap(({ group, consumeType, connections }) =>
@@ -27,7 +31,9 @@ export function connectionMetrics({ clients }: BrokerCore): Metric[] {
 }
 
 const clientOf = ({ language, version }: { language: string; version: number }) => ({
-  ...{ language: language.toLowerCase(), version, protocol_type: 'remoting' },
+  language: language.toLowerCase(),
+  version,
+  protocol_type: 'remoting',
 });
 
 /** Counts the occurrences of each label set. */

@@ -29,7 +29,10 @@ export function lagMetrics(core: BrokerCore): Metric[] {
     is_retry: topic.startsWith(RETRY_PREFIX),
   });
   const lag = (name: string, help: string, isTime: boolean, of: (position: QueuePosition) => number): Metric => ({
-    ...{ name, kind: 'gauge', help, ...(isTime ? { unit: 'milliseconds' as const } : {}) },
+    name,
+    kind: 'gauge',
+    help,
+    ...(isTime ? { unit: 'milliseconds' as const } : {}),
     *read() {
       const backlogs = new Backlogs(core);
       for (const { topic, group, queues } of backlogs.all()) {
@@ -67,10 +70,13 @@ export function lagMetrics(core: BrokerCore): Metric[] {
       age(position, position.given),
     ),
     {
-      ...{ name: 'rocketmq_send_to_dlq_messages_total', kind: 'counter', help: 'messages sent to the DLQ' },
+      name: 'rocketmq_send_to_dlq_messages_total',
+      kind: 'counter',
+      help: 'messages sent to the DLQ',
       *read() {
-        for (const { topic, group, count } of traffic.deadLettered)
+        for (const { topic, group, count } of traffic.deadLettered) {
           yield { labels: pairLabels(topics, topic, group), value: count.messages };
+        }
       },
     },
   ];

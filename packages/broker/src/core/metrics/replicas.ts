@@ -12,7 +12,10 @@ export function replicaMetrics({ role, replication, store }: BrokerCore): Metric
       ? []
       : Requests.GetBrokerHaStatus.response.body.of({ body: replication.runtimeInfo() }).haConnectionInfo;
   const ofSlaves = (name: string, help: string, value: (slave: Slave) => number | undefined, unit?: Unit): Metric => ({
-    ...{ name, kind: 'gauge', help, ...(unit === undefined ? {} : { unit }) },
+    name,
+    kind: 'gauge',
+    help,
+    ...(unit === undefined ? {} : { unit }),
     *read() {
       for (const slave of slaves()) {
         const known = value(slave);
@@ -22,16 +25,22 @@ export function replicaMetrics({ role, replication, store }: BrokerCore): Metric
   });
   return [
     {
-      ...{ name: 'batonmq_broker_is_master', kind: 'gauge', help: '1 while this broker is master' },
+      name: 'batonmq_broker_is_master',
+      kind: 'gauge',
+      help: '1 while this broker is master',
       read: () => (role.isMaster ? 1 : 0),
     },
     { name: 'batonmq_master_epoch', kind: 'gauge', help: 'epoch of the last known master', read: () => role.epoch },
     {
-      ...{ name: 'batonmq_in_sync_replicas', kind: 'gauge', help: 'on a master: members of the SyncStateSet' },
+      name: 'batonmq_in_sync_replicas',
+      kind: 'gauge',
+      help: 'on a master: members of the SyncStateSet',
       read: () => role.inSync.length,
     },
     {
-      ...{ name: 'batonmq_slave_delay', kind: 'gauge', unit: 'milliseconds' },
+      name: 'batonmq_slave_delay',
+      kind: 'gauge',
+      unit: 'milliseconds',
       help: 'on a slave or learner: time since it was last caught up; also grows while it is disconnected',
       *read() {
         const value = replication?.behindMs(store.status().lastTimestamp);

@@ -10,7 +10,11 @@ const CREATION_BOUNDS_MS = [10, 100, 1000, 3000];
 export function requestMetrics({ requests }: BrokerCore): Metric[] {
   /** The latency of one request code in coarser buckets, split into success and failure. */
   const created = (name: string, code: number, help: string): Metric => ({
-    ...{ name, kind: 'histogram', unit: 'milliseconds', bounds: CREATION_BOUNDS_MS, help },
+    name,
+    kind: 'histogram',
+    unit: 'milliseconds',
+    bounds: CREATION_BOUNDS_MS,
+    help,
     *read() {
       for (const status of ['success', 'failure']) {
         const buckets = new Array<number>(CREATION_BOUNDS_MS.length + 1).fill(0);
@@ -40,7 +44,10 @@ export function requestMetrics({ requests }: BrokerCore): Metric[] {
       'time to create or update a consumer group',
     ),
     {
-      ...{ name: 'rocketmq_rpc_latency', kind: 'histogram', unit: 'milliseconds', bounds: LATENCY_BOUNDS_MS },
+      name: 'rocketmq_rpc_latency',
+      kind: 'histogram',
+      unit: 'milliseconds',
+      bounds: LATENCY_BOUNDS_MS,
       help: 'time from reading a request to writing its response',
       *read() {
         for (const { requestCode, responseCode, responses } of requests.counts.entries()) {

@@ -8,7 +8,10 @@ const LOCAL = { storage_type: 'local', storage_medium: 'disk' };
 export function storeMetrics(core: BrokerCore): Metric[] {
   const { store, host, config } = core;
   const one = (name: string, help: string, read: () => number): Metric => ({
-    ...{ name, kind: 'gauge', unit: 'bytes', help },
+    name,
+    kind: 'gauge',
+    unit: 'bytes',
+    help,
     read: () => [{ labels: LOCAL, value: read() }],
   });
   return [
@@ -24,7 +27,9 @@ export function storeMetrics(core: BrokerCore): Metric[] {
       return Math.max(0, writtenOffset - flushedOffset);
     }),
     {
-      ...{ name: 'rocketmq_storage_message_reserve_time', kind: 'gauge', unit: 'milliseconds' },
+      name: 'rocketmq_storage_message_reserve_time',
+      kind: 'gauge',
+      unit: 'milliseconds',
       help: 'age of the oldest message',
       read: () => {
         const firstMs = store.timeOfRecord(store.log.minOffset());
@@ -33,22 +38,23 @@ export function storeMetrics(core: BrokerCore): Metric[] {
       },
     },
     {
-      ...{
-        name: 'batonmq_storage_damaged_ranges',
-        kind: 'gauge',
-        help: 'corrupt commit log ranges and compacted queues that are not repaired',
-      },
+      name: 'batonmq_storage_damaged_ranges',
+      kind: 'gauge',
+      help: 'corrupt commit log ranges and compacted queues that are not repaired',
       read: () => [{ labels: LOCAL, value: store.status().damagedRanges + core.damagedQueues.list().length }],
     },
     {
-      ...{ name: 'batonmq_storage_repairs_total', kind: 'counter', help: 'repaired commit log ranges and queue units' },
+      name: 'batonmq_storage_repairs_total',
+      kind: 'counter',
+      help: 'repaired commit log ranges and queue units',
       read: () => {
         const { repairedRanges, rebuiltUnits } = store.status();
         return [{ labels: LOCAL, value: repairedRanges + rebuiltUnits }];
       },
     },
     {
-      ...{ name: 'batonmq_storage_held_files_deleted_total', kind: 'counter' },
+      name: 'batonmq_storage_held_files_deleted_total',
+      kind: 'counter',
       help: 'commit log files that a full disk deleted although pending messages or a copying replica needed them',
       read: () => [{ labels: LOCAL, value: store.status().heldFilesDeleted }],
     },

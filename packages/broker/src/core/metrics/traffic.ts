@@ -10,14 +10,19 @@ export function trafficMetrics({ traffic, topics }: BrokerCore): Metric[] {
     return { topic, message_type: type.toLowerCase(), is_system: topics.isSystem(topic) };
   };
   const incoming = (name: string, what: 'messages' | 'bytes', help: string): Metric => ({
-    ...{ name, kind: 'counter', help },
+    name,
+    kind: 'counter',
+    help,
     *read() {
-      for (const [topic, count] of traffic.produced)
+      for (const [topic, count] of traffic.produced) {
         if (!UNCOUNTED.test(topic)) yield { labels: labelsOf(topic), value: count[what] };
+      }
     },
   });
   const outgoing = (name: string, what: 'messages' | 'bytes', help: string): Metric => ({
-    ...{ name, kind: 'counter', help },
+    name,
+    kind: 'counter',
+    help,
     *read() {
       for (const { topic, group, count } of traffic.given) {
         if (!UNCOUNTED.test(topic)) yield { labels: pairLabels(topics, topic, group), value: count[what] };
@@ -28,11 +33,14 @@ export function trafficMetrics({ traffic, topics }: BrokerCore): Metric[] {
     incoming('rocketmq_messages_in_total', 'messages', 'messages received from producers'),
     incoming('rocketmq_throughput_in_total', 'bytes', 'stored bytes of received messages'),
     {
-      ...{ name: 'rocketmq_message_size', kind: 'histogram', bounds: SIZE_BOUNDS },
+      name: 'rocketmq_message_size',
+      kind: 'histogram',
+      bounds: SIZE_BOUNDS,
       help: 'stored message size in bytes',
       *read() {
-        for (const [topic, { sizes, bytes }] of traffic.produced)
+        for (const [topic, { sizes, bytes }] of traffic.produced) {
           if (!UNCOUNTED.test(topic)) yield { labels: labelsOf(topic), buckets: sizes, sum: bytes };
+        }
       },
     },
     outgoing('rocketmq_messages_out_total', 'messages', 'messages delivered to consumers'),

@@ -24,8 +24,9 @@ export class InternalAddresses {
   async lookup(address: string): Promise<string | undefined> {
     const member = await this.deps.replication?.replicas.memberAt(address);
     if (member?.internalAddress !== undefined) return member.internalAddress;
-    if (address === this.deps.role.masterAddress && address === this.master?.address)
+    if (address === this.deps.role.masterAddress && address === this.master?.address) {
       return internalAddressOf(address, this.master.haAddress);
+    }
     // Anyone can register an address with a name server, so it must not decide where link proofs are sent.
     return member === undefined ? this.nameServers.internalAddressOf(address) : undefined;
   }

@@ -7,9 +7,9 @@ import { MAX_REPORTED_LMQ_PAIRS, type ConsumerOffsets } from './consumer-offsets
 const MAX_UNSERVED_QUEUES = 50_000;
 
 /**
- * Decides which topics count towards a group's lag, for statistics and metrics alike. Committed offsets alone do not tell:
- * they outlast a subscription, and a broker that lacks the group has none. Use one instance per report, because it caches
- * the subscriptions.
+ * Decides which topics count towards a group's lag, for statistics and metrics alike. Committed offsets alone do not
+ * tell: they outlast a subscription, and a broker that lacks the group has none. Use one instance per report, because
+ * it caches the subscriptions.
  * @source AdminBrokerProcessor.getConsumeStats, ConsumerLagCalculator
  */
 export class Backlogs {
@@ -59,15 +59,17 @@ export class Backlogs {
     for (const pair of offsets.all(MAX_REPORTED_LMQ_PAIRS)) if (this.counts(pair.topic, pair.group)) yield pair;
     let room = MAX_UNSERVED_QUEUES;
     const online = Array.from(clients.reportedGroups(), ({ group }) => group);
-    for (const group of new Set([...online, ...popSubscriptions.reportedGroups(), ...this.popped.keys()]))
+    for (const group of new Set([...online, ...popSubscriptions.reportedGroups(), ...this.popped.keys()])) {
       for (const topic of this.unservedTopics(group)) {
         const { queues, messages } = this.unreadIn(topic);
-        if (queues.length > room) this.unlistedMessages += messages;
-        else if (queues.length > 0) {
+        if (queues.length > room) {
+          this.unlistedMessages += messages;
+        } else if (queues.length > 0) {
           room -= queues.length;
           yield { topic, group, queues };
         }
       }
+    }
   }
 
   /** The queues of a topic that have messages, which are the backlog of every group that this broker lacks. */
@@ -75,7 +77,8 @@ export class Backlogs {
     const { store, topics } = this.core;
     let unread = this.unread.get(topic);
     if (unread !== undefined) return unread;
-    this.unread.set(topic, (unread = { queues: [], messages: 0 }));
+    unread = { queues: [], messages: 0 };
+    this.unread.set(topic, unread);
     for (let id = 0; id < (topics.get(topic)?.readQueueNums ?? 0); id++) {
       const first = this.firstOffset(topic, id);
       const messages = store.maxOffsetInQueue(topic, id) - first;
@@ -94,7 +97,10 @@ export class Backlogs {
     return [...wanted].filter((topic) => offsets.width(`${topic}@${group}`) === 0);
   }
 
-  /** The topics of all members, including those behind proxies. A group's own `subscriptions` are those of one heartbeat. */
+  /**
+   * The topics of all members, including those behind proxies. A group's own `subscriptions` are those of one
+   * heartbeat.
+   */
   private subscribedBy(group: string): ReadonlySet<string> {
     const { clients, popSubscriptions } = this.core;
     let topics = this.subscribed.get(group);

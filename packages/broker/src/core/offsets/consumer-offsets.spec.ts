@@ -100,7 +100,8 @@ describe('ConsumerOffsets', () => {
   });
 
   it('keeps track of the groups of a lite topic', () => {
-    const [offsets, topic] = [make(), '%LMQ%$P$a'];
+    const offsets = make();
+    const topic = '%LMQ%$P$a';
     for (const group of ['g', 'h', 'i', 'g']) offsets.commit(topic, group, 0, 1);
     offsets.removeGroup('h');
     expect(offsets.groupsOf(topic)).toEqual(['g', 'i']);
@@ -120,7 +121,8 @@ describe('ConsumerOffsets', () => {
   it('removes a topic without scanning the others', () => {
     const offsets = make();
     for (let at = 0; at < 1000; at += 1) offsets.commit(`t-${at}`, 'g', 0, 1);
-    const [keys, has] = [jest.spyOn(OffsetTable.prototype, 'keys'), jest.spyOn(OffsetTable.prototype, 'has')];
+    const keys = jest.spyOn(OffsetTable.prototype, 'keys');
+    const has = jest.spyOn(OffsetTable.prototype, 'has');
     offsets.removeTopic('t-7');
     expect([keys.mock.calls.length, has.mock.calls.length]).toEqual([0, 1]);
     jest.restoreAllMocks();

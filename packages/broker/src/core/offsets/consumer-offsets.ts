@@ -113,7 +113,9 @@ export class ConsumerOffsets {
     this.resetListeners.push(listener);
   }
 
-  /** Adds a listener that gets the {@link resetKey} and old value of each offset that a copy from the master changes. */
+  /**
+   * Adds a listener that gets the {@link resetKey} and old value of each offset that a copy from the master changes.
+   */
   onOverwritten(listener: (key: string, offset: number) => void): void {
     this.overwriteListeners.push(listener);
   }
@@ -146,8 +148,9 @@ export class ConsumerOffsets {
     if (width === 0) this.count(key, 1);
     if (width >= MAX_ROW_QUEUES && this.table.get(key, queueId) === undefined) return;
     const old = isCopied ? this.table.get(key, queueId) : undefined;
-    if (old !== undefined && old !== offset)
+    if (old !== undefined && old !== offset) {
       for (const listener of this.overwriteListeners) listener(`${key}@${queueId}`, old);
+    }
     if (!this.table.set(key, queueId, offset)) return;
     this.bytes += width === 0 ? offsetRowBytes(key, 1) : QUEUE_BYTES * (this.table.width(key) - width);
     this.share.changed(key, true, isCopied, Math.ceil((width + 1) / QUEUES_PER_KEY));
@@ -167,7 +170,10 @@ export class ConsumerOffsets {
     else this.liteGroups.delete(topic);
   }
 
-  /** Yields the queue offsets of every topic and group pair. @param maxLmqPairs further pairs with an LMQ are left out */
+  /**
+   * Yields the queue offsets of every topic and group pair.
+   * @param maxLmqPairs further pairs with an LMQ are left out
+   */
   *all(
     maxLmqPairs = Infinity,
   ): IterableIterator<{ topic: string; group: string; queues: Iterable<[queueId: number, offset: number]> }> {
@@ -197,8 +203,9 @@ export class ConsumerOffsets {
 
   /** Moves all groups to the start of a queue that has just got its first message. */
   restartQueue(topic: string, queueId: number): void {
-    for (const group of this.groupsOf(topic))
+    for (const group of this.groupsOf(topic)) {
       if (this.query(topic, group, queueId) !== undefined) this.commit(topic, group, queueId, 0);
+    }
   }
 
   removeGroup(group: string): void {
@@ -237,8 +244,9 @@ export class ConsumerOffsets {
   }
 
   private takeRow(key: string, row: Row): void {
-    for (const [queueId, offset] of Object.entries(row))
+    for (const [queueId, offset] of Object.entries(row)) {
       if (typeof offset === 'number') this.set(key, Number(queueId), offset, true);
+    }
   }
 
   private rowOf(key: string): Row | null {
@@ -285,8 +293,9 @@ export class ConsumerOffsets {
   /** Resolves when all changes so far are journaled, one batch per event-loop tick. @throws HostError */
   async saveAll(): Promise<void> {
     const { position } = this.share.order;
-    while (this.saveBatch() && (this.unsaved.position < position || this.unsaved.pages.length > 0))
+    while (this.saveBatch() && (this.unsaved.position < position || this.unsaved.pages.length > 0)) {
       await new Promise<void>((resolve) => this.host.timers.after(0, resolve));
+    }
   }
 
   /** @returns whether more changes remain */
@@ -327,8 +336,9 @@ export class ConsumerOffsets {
       return second === undefined && first?.[0] === 0 ? first[1] : undefined;
     };
     function* rows(): IterableIterator<[string, unknown]> {
-      for (const key of table.keys())
+      for (const key of table.keys()) {
         if (lmqOffset(key) === undefined) yield [key, Object.fromEntries(table.queues(key))];
+      }
     }
     function* lmqRows(): IterableIterator<[string, unknown]> {
       for (const key of table.keys()) {

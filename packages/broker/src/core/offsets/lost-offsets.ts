@@ -37,10 +37,11 @@ interface Deps {
 }
 
 /**
- * Recovers the consumer offsets after their file was deleted. A slave copies them from its master, as it always does. A master
- * merges those of all other replicas, and lets none of them copy its offsets before that, so a replica that returns late still
- * has its own. A marker file with an id of the loss keeps it known across restarts. A slave that copies the offsets before the
- * recovery has ended takes over that marker, so that it continues the recovery if it is elected.
+ * Recovers the consumer offsets after their file was deleted. A slave copies them from its master, as it always does. A
+ * master merges those of all other replicas, and lets none of them copy its offsets before that, so a replica that
+ * returns late still has its own. A marker file with an id of the loss keeps it known across restarts. A slave that
+ * copies the offsets before the recovery has ended takes over that marker, so that it continues the recovery if it is
+ * elected.
  */
 export class LostOffsets {
   /** The id of the loss, until the offsets are recovered. */
@@ -77,14 +78,16 @@ export class LostOffsets {
     const name = config.enableLmq ? 'lmqConsumerOffset.json' : 'consumerOffset.json';
     if (this.wasDeleted(name)) host.files.replace(this.marker, host.random.bytes(8).toString('hex'));
     // The seal of a deleted file would reject the start. With LMQs, both files may be read.
-    for (const one of [name, 'consumerOffset.json'])
+    for (const one of [name, 'consumerOffset.json']) {
       if (this.isGone(one)) host.files.remove(`${tables.directory}/${one}.sum`);
+    }
     this.loss = host.files.readAll(this.marker)?.toString();
-    if (this.areLost)
+    if (this.areLost) {
       host.log.warn(
         { file: name },
         'the consumer offsets were deleted; groups may skip messages unless a replica has them',
       );
+    }
   }
 
   /**
@@ -97,13 +100,16 @@ export class LostOffsets {
     this.mastersLoss = loss;
     // A replica keeps its own loss until it has saved a whole copy, because the other replicas know more until then.
     if (loss === undefined || loss === this.loss || (this.areLost && !metadataSync.hasProgress)) return;
-    await (this.inheriting = replaceFile(host.files, this.marker, loss).finally(() => (this.inheriting = undefined)));
+    this.inheriting = replaceFile(host.files, this.marker, loss).finally(() => {
+      this.inheriting = undefined;
+    });
+    await this.inheriting;
     this.restart(loss);
   }
 
   /**
-   * Resolves when the offsets are recovered, or after {@link WAIT_MS}; at once if this process has the offsets that the group
-   * was already being served with. The recovery goes on until `mastership` ends.
+   * Resolves when the offsets are recovered, or after {@link WAIT_MS}; at once if this process has the offsets that the
+   * group was already being served with. The recovery goes on until `mastership` ends.
    */
   recover(mastership: Scope): Promise<void> {
     return new Promise((resolve) => {
@@ -156,8 +162,9 @@ export class LostOffsets {
       await scope.sleep(backoff.next());
     }
     await this.save(scope);
-    if ([...merged.values()].every((count) => count === 0))
+    if ([...merged.values()].every((count) => count === 0)) {
       host.log.warn({}, 'no replica has the deleted consumer offsets; groups may skip messages');
+    }
     this.finish();
   }
 
@@ -204,8 +211,9 @@ export class LostOffsets {
       const body = bodyOf(response);
       const isAfterLoss = loss === this.loss;
       for (const [key, row] of rowsOf(body, 'offsetTable')) count += this.take(key, row ?? {}, position, isAfterLoss);
-      for (const [key, offset] of Object.entries(body['lmqOffsetTable'] ?? {}))
+      for (const [key, offset] of Object.entries(body['lmqOffsetTable'] ?? {})) {
         count += this.take(key, { 0: offset }, position, isAfterLoss);
+      }
       if (more !== true || upTo === undefined) return count;
       since = upTo;
     }
@@ -214,7 +222,8 @@ export class LostOffsets {
   /** @param position the replica knows the resets and deletions below this commit log offset */
   private take(key: string, row: object, position: number, isAfterLoss: boolean): number {
     const at = key.lastIndexOf('@');
-    const [topic, group] = [key.slice(0, at), key.slice(at + 1)];
+    const topic = key.slice(0, at);
+    const group = key.slice(at + 1);
     let count = 0;
     for (const [id, offset] of Object.entries(row)) {
       if (typeof offset !== 'number') continue;

@@ -28,7 +28,9 @@ interface OffsetChangesDeps {
   readonly offsets: ConsumerOffsets;
 }
 
-/** The changes of consumer offsets that go through the commit log: starts, resets and removals. Routine commits do not. */
+/**
+ * The changes of consumer offsets that go through the commit log: starts, resets and removals. Routine commits do not.
+ */
 export class OffsetChanges {
   private readonly removals: Tombstones;
   /** Always empty: each record adds a row and deletes it, and the offset table keeps the result. */
@@ -107,8 +109,8 @@ export class OffsetChanges {
   }
 
   /**
-   * Records where a group that consumes from the end of a queue has started. Unlike a routine commit this must not be lost:
-   * the next master would start the group at the new end, skipping the messages in between.
+   * Records where a group that consumes from the end of a queue has started. Unlike a routine commit this must not be
+   * lost: the next master would start the group at the new end, skipping the messages in between.
    */
   start(starts: readonly StartOffset[]): void {
     const perRecord = Math.ceil(this.deps.metadataLog.maxRecordBytes / START_BYTES);
@@ -123,7 +125,9 @@ export class OffsetChanges {
     return this.removals.changes(groups, this.deps.metadataLog.nextOffset);
   }
 
-  /** Whether a committed offset can only refer to a deleted topic of this name. It would skip messages of the new one. */
+  /**
+   * Whether a committed offset can only refer to a deleted topic of this name. It would skip messages of the new one.
+   */
   isOfDeletedTopic(topic: string, queueId: number, offset: number): boolean {
     const { topics, store } = this.deps;
     return topics.deletedAt(topic) !== undefined && offset > store.maxOffsetInQueue(topic, queueId);
@@ -143,8 +147,9 @@ export class OffsetChanges {
     // The record must not overwrite a later reset or deletion that is still unconfirmed.
     const { topics, groups, metadataLog } = this.deps;
     const isDeleted = Math.max(topics.deletedAt(topic) ?? 0, groups.deletedAt(group) ?? 0) > row.logOffset;
-    if (!isDeleted && this.resets.get(key) === row)
+    if (!isDeleted && this.resets.get(key) === row) {
       metadataLog.append([this.resets.change(key, { ...row, isPending: false })]);
+    }
   }
 
   private dropResets(matches: (row: ResetRow) => boolean, logOffset: number): void {

@@ -48,7 +48,9 @@ export class OffsetCheck {
     const keys: string[] = [];
     let queues = 0;
     for (const key of this.doubtful) {
-      if (keys.push(key) >= AT_ONCE || (queues += this.table.width(key)) >= 16 * AT_ONCE) break;
+      keys.push(key);
+      queues += this.table.width(key);
+      if (keys.length >= AT_ONCE || queues >= 16 * AT_ONCE) break;
     }
     return keys;
   }

@@ -4,8 +4,8 @@ type OffsetClampDeps = Pick<BrokerCore, 'store' | 'state' | 'tables' | 'offsets'
 
 /**
  * Lowers the consumer offsets that are past the end of their queue, on disk, before the log continues in a new epoch.
- * Afterwards such an offset would look valid, and its group would skip the new messages (`offset-above-log`). It is left
- * by a truncation, by a power loss, or by a master whose offsets reached this replica while its messages did not.
+ * Afterwards such an offset would look valid, and its group would skip the new messages (`offset-above-log`). It is
+ * left by a truncation, by a power loss, or by a master whose offsets reached this replica while its messages did not.
  */
 export class OffsetClamp {
   private isUnsaved = false;
@@ -46,8 +46,10 @@ export class OffsetClamp {
       // Messages that are not dispatched yet count too.
       store.log.rebuildQueueOffsets();
       this.source = source;
-      if (offsets.clampTo((topic, queueId) => store.recoveredEndOfQueue(topic, queueId)))
-        this.isUnsaved = this.isInDoubt = true;
+      if (offsets.clampTo((topic, queueId) => store.recoveredEndOfQueue(topic, queueId))) {
+        this.isUnsaved = true;
+        this.isInDoubt = true;
+      }
     }
     if (this.isInDoubt) copyAll();
     this.isInDoubt = false;
@@ -63,7 +65,9 @@ export class OffsetClamp {
       await offsets.saveAll();
       await tables.synced();
     });
-    this.saving = saved.catch(() => void (this.isUnsaved = true));
+    this.saving = saved.catch(() => {
+      this.isUnsaved = true;
+    });
     return saved;
   }
 }

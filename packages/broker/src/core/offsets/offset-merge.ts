@@ -18,16 +18,18 @@ export interface OffsetMergeDeps {
 }
 
 /**
- * Merges the replicas' consumer offsets into those of a master that has lost its own. A group has consumed everything below
- * any replica's offset, so the highest one wins. An offset that a consumer committed after the loss proves nothing, because
- * the consumer may have started at the end of the queue. If that offset is higher, the group goes back.
+ * Merges the replicas' consumer offsets into those of a master that has lost its own. A group has consumed everything
+ * below any replica's offset, so the highest one wins. An offset that a consumer committed after the loss proves
+ * nothing, because the consumer may have started at the end of the queue. If that offset is higher, the group goes
+ * back.
  */
 export class OffsetMerge {
   /** The queues in which nothing was skipped, with the offset from a replica or a reset that shows it. */
   private readonly settled = new Map<string, number>();
   /**
-   * The highest offset of a replica, for each queue in which a consumer may be further still. With `isUncommitted`, the master
-   * told a consumer that there was no offset, so that consumer may have started at its end without having committed that yet.
+   * The highest offset of a replica, for each queue in which a consumer may be further still. With `isUncommitted`, the
+   * master told a consumer that there was no offset, so that consumer may have started at its end without having
+   * committed that yet.
    */
   private readonly passed = new Map<string, ReplicaOffset & { readonly isUncommitted?: boolean }>();
   /** The queues for which a consumer has asked in vain. */
@@ -53,7 +55,8 @@ export class OffsetMerge {
 
   /**
    * Takes an offset at once, unless that needs {@link rewind}.
-   * @param isAfterLoss the replica has copied its offsets since the loss, so they do not show whether a group has skipped
+   * @param isAfterLoss the replica has copied its offsets since the loss, so they do not show whether a group has
+   * skipped
    */
   add(theirs: ReplicaOffset, isAfterLoss: boolean): void {
     const { offsets, offsetChanges, store } = this.deps;
@@ -95,8 +98,9 @@ export class OffsetMerge {
     for (const { topic, group, queueId, offset, position, isUncommitted } of this.passed.values()) {
       if (offsetChanges.isChanging(topic, group, queueId)) return false;
       if (offsetChanges.isChangedSince(position, topic, group, queueId)) continue;
-      if (isUncommitted === true || offset < (offsets.query(topic, group, queueId) ?? 0))
+      if (isUncommitted === true || offset < (offsets.query(topic, group, queueId) ?? 0)) {
         targets.push({ topic, group, queueId, offset });
+      }
     }
     if (targets.length > 0) {
       host.log.warn(

@@ -25,8 +25,8 @@ const MAX_TERMS = 100;
 const MAX_ROUNDS = 8;
 
 /**
- * Incremental sync state of the consumer offsets. A slave maps its master's positions to its own. After a failover it can
- * therefore serve deltas for the old master's tokens, and no replica needs a full sync.
+ * Incremental sync state of the consumer offsets. A slave maps its master's positions to its own. After a failover it
+ * can therefore serve deltas for the old master's tokens, and no replica needs a full sync.
  */
 export class OffsetSyncState {
   readonly order = new ChangeLog();
@@ -102,7 +102,8 @@ export class OffsetSyncState {
     this.rounds.delete(token);
     const keys = round.pages.shift() ?? [];
     if (round.pages.length === 0) return { keys, token: this.tokenOf(round.position), more: false };
-    const next = `${known === undefined ? 'none' : since}/${this.term}.${(this.pageNumber += 1)}`;
+    this.pageNumber += 1;
+    const next = `${known === undefined ? 'none' : since}/${this.term}.${this.pageNumber}`;
     this.rounds.set(next, round);
     return { keys, token: next, more: true };
   }

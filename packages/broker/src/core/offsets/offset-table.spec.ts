@@ -23,8 +23,9 @@ describe('OffsetTable', () => {
     }
     expect(wrong).toEqual([]);
     expect([...table.keys()].sort()).toEqual([...expected.keys()].sort());
-    for (const [key, queues] of expected)
+    for (const [key, queues] of expected) {
       expect([...table.queues(key)]).toEqual([...queues].sort(([one], [other]) => one - other));
+    }
   });
 
   it('supports a row larger than a block', () => {

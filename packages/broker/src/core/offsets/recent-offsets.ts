@@ -1,6 +1,6 @@
 /**
- * The values that a slave's copies of consumer offsets had during the last one or two periods. A master saves its offsets
- * periodically, so after a crash it may return with one of these, although nobody has reset it.
+ * The values that a slave's copies of consumer offsets had during the last one or two periods. A master saves its
+ * offsets periodically, so after a crash it may return with one of these, although nobody has reset it.
  */
 export class RecentOffsets {
   private older = new Map<string, number>();

@@ -60,8 +60,8 @@ interface SlaveCommitsDeps {
 }
 
 /**
- * The offsets that consumers commit at a classic slave while its master is unreachable. The slave commits them at the master when
- * it returns, with standard requests, so that a Java master adopts them too.
+ * The offsets that consumers commit at a classic slave while its master is unreachable. The slave commits them at the
+ * master when it returns, with standard requests, so that a Java master adopts them too.
  */
 export class SlaveCommits {
   private readonly commits = new Map<string, SlaveCommit>();
@@ -149,7 +149,10 @@ export class SlaveCommits {
     if (rejections < MAX_REJECTIONS) this.commits.set(key, commit);
   }
 
-  /** Moves the master's offset only forward, since consumers may be back there, and only over messages that both logs have. */
+  /**
+   * Moves the master's offset only forward, since consumers may be back there, and only over messages that both logs
+   * have.
+   */
   private async send(key: string, commit: SlaveCommit): Promise<void> {
     const { topic, group, queueId, offset, savedAtMaster } = commit;
     const queue = { topic, queueId, consumerGroup: group };
@@ -168,8 +171,9 @@ export class SlaveCommits {
     }
     const present = await offsetAt(Requests.QueryConsumerOffset.request({ ...queue, setZeroIfNotFound: false }));
     const wasReset = present >= 0 && present < savedAtMaster;
-    if (present < offset && !wasReset && this.commits.get(key) === commit)
+    if (present < offset && !wasReset && this.commits.get(key) === commit) {
       await this.ask(Requests.UpdateConsumerOffset.request({ ...queue, commitOffset: offset }));
+    }
   }
 
   /** A master that lost the end of its log gives the same offsets to new messages. */

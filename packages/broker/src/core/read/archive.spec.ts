@@ -17,8 +17,9 @@ async function afterLoad(state: (responses: number) => Pick<Peer, 'busy' | 'clos
     reads++;
     return { code: ResponseCode.SUCCESS };
   };
-  for (let count = 0; count < 3; count++)
+  for (let count = 0; count < 3; count++) {
     void readThrough({ peer, request: { extFields: {}, remark } as RemotingCommand }, handle);
+  }
   await new Promise(setImmediate);
   return { codes, reads };
 }

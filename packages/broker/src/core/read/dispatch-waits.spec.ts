@@ -7,17 +7,28 @@ const request = commandOf({ code: 0 });
 
 /** A log of 200 bytes, dispatched up to 100. */
 function stalled() {
-  const [timeouts, truncations] = [new Set<() => void>(), new Set<(end: number) => void>()];
+  const timeouts = new Set<() => void>();
+  const truncations = new Set<(end: number) => void>();
   let dispatch = (): void => {};
-  const dispatched = new Promise<void>((resolve) => (dispatch = resolve));
+  const dispatched = new Promise<void>((resolve) => {
+    dispatch = resolve;
+  });
   const pool = new Pool(silentLimits(), 'memory.requests', 64 << 20);
   const waits = new DispatchWaits(
-    { after: (_, task) => (timeouts.add(task), () => timeouts.delete(task)) },
+    {
+      after: (_, task) => {
+        timeouts.add(task);
+        return () => timeouts.delete(task);
+      },
+    },
     {
       log: { maxOffset: () => 200 },
       dispatchedOffset: () => 100,
       whenDispatched: () => dispatched,
-      onTruncate: (listener) => (truncations.add(listener), () => truncations.delete(listener)),
+      onTruncate: (listener) => {
+        truncations.add(listener);
+        return () => truncations.delete(listener);
+      },
     },
     () => pool.payer(undefined),
   );
@@ -31,7 +42,8 @@ describe('DispatchWaits', () => {
 
   it('fails only the waits that a truncation affects', async () => {
     const { waits, truncations, dispatch } = stalled();
-    const [kept, removed] = [waits.until(100, request), waits.until(150, request)];
+    const kept = waits.until(100, request);
+    const removed = waits.until(150, request);
     for (const listener of truncations) listener(150);
     dispatch();
     await expect(removed).rejects.toThrow('was truncated');

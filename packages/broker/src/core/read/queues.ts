@@ -100,9 +100,11 @@ export class Queues {
     const source = this.find(topic, queueId);
     if (source !== undefined) return source.get(offset, maxCount, maxBytes, filter);
     const local = this.store.getMessages(topic, queueId, offset, maxCount, maxBytes, filter);
-    // An acknowledged message can wait behind a record that all replicas must have first. Its offset is not a wrong one.
-    if (offset > local.maxOffset && offset <= this.store.recoveredEndOfQueue(topic, queueId))
+    // An acknowledged message can wait behind a record that all replicas must have first. Its offset is not a wrong
+    // one.
+    if (offset > local.maxOffset && offset <= this.store.recoveredEndOfQueue(topic, queueId)) {
       return { ...local, status: 'OFFSET_OVERFLOW_ONE', nextBeginOffset: offset };
+    }
     const archived = this.archived(topic, queueId);
     if (archived === undefined) return local;
     const { minOffset } = archived;
@@ -152,8 +154,9 @@ export class Queues {
     const archived = this.archived(topic, queueId);
     const localMin = store.minOffsetInQueue(topic, queueId);
     const fromMs = boundary === 'LOWER' ? timestampMs : timestampMs + 1;
-    if (archived === undefined || store.offsetByTime(topic, queueId, fromMs, 'LOWER') > localMin)
+    if (archived === undefined || store.offsetByTime(topic, queueId, fromMs, 'LOWER') > localMin) {
       return store.offsetByTime(topic, queueId, timestampMs, boundary);
+    }
     const first = Math.min(localMin, await archived.offsetByTime(fromMs, user));
     return boundary === 'LOWER' ? first : Math.max(archived.minOffset, first - 1);
   }
@@ -254,7 +257,8 @@ export class Queues {
 
 /** The offset after the last message stored before `timestampMs`. Reading at a gap returns the message after it. */
 function endOfOlder(source: QueueSource, end: number, timestampMs: number): number {
-  let [low, high] = [source.minOffset, end];
+  let low = source.minOffset;
+  let high = end;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     const [record] = source.get(middle, 1, 1).chunks;

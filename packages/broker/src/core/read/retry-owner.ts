@@ -14,8 +14,8 @@ export const FIRST_POP_TIME = '1ST_POP_TIME';
 
 /**
  * Whether `message` is a retry of another group that shares the retry topic with `group`. RocketMQ's default names are
- * ambiguous: `%RETRY%a_b_c` serves group `a` popping `b_c`, group `a_b` popping `c`, and group `a_b_c` pulling. A revived
- * message therefore records where its group's name ends.
+ * ambiguous: `%RETRY%a_b_c` serves group `a` popping `b_c`, group `a_b` popping `c`, and group `a_b_c` pulling. A
+ * revived message therefore records where its group's name ends.
  */
 export function isForeignRetry(message: StoredMessage, group: string): boolean {
   const { topic, properties } = message;
@@ -25,7 +25,8 @@ export function isForeignRetry(message: StoredMessage, group: string): boolean {
   if (owner !== undefined) return owner !== retryOwnerMark(group);
   const isSentBack = propertyOf(properties, 'RETRY_TOPIC') !== undefined;
   if (propertyOf(properties, FIRST_POP_TIME) === undefined) return isPopRetryTopic && isSentBack;
-  // RocketMQ 5.5 names the group of a revived message. A send-back keeps that name, so a pulling group cannot rely on it.
+  // RocketMQ 5.5 names the group of a revived message. A send-back keeps that name, so a pulling group cannot rely on
+  // it.
   const origin = propertyOf(properties, 'ORIGIN_GROUP');
   const isNamed = origin !== undefined && topic.startsWith(`${RETRY_PREFIX}${origin}_`);
   // Without a name, the message goes to every group rather than to none.

@@ -15,15 +15,17 @@ type Content = Pick<MessageInput, 'body' | 'properties' | 'flag' | 'sysFlag'>;
 export function messagesIn(sent: Content, isBatch: boolean): Content[] | undefined {
   const { body, sysFlag } = sent;
   if (!isBatch && (sysFlag & SYS_FLAG.innerBatch) === 0) return [sent];
-  if (countBatch(body) === undefined)
+  if (countBatch(body) === undefined) {
     return isBatch || (sysFlag & INNER_BATCH_FLAGS) === INNER_BATCH_FLAGS ? undefined : [sent];
+  }
   const messages: Content[] = [];
-  for (const reader = new ClientBatchReader(body); reader.next() === 'message';)
+  for (const reader = new ClientBatchReader(body); reader.next() === 'message';) {
     messages.push({
       body: body.subarray(reader.bodyStart, reader.bodyEnd),
       properties: body.toString('utf8', reader.propertiesStart, reader.propertiesEnd),
       flag: reader.flag,
       sysFlag: sysFlag & ~INNER_BATCH_FLAGS,
     });
+  }
   return messages;
 }

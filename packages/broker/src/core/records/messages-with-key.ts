@@ -6,8 +6,8 @@ type KeyQueries = Pick<MessageStore, 'queryByKey' | 'queryUnindexed'>;
 export const MAX_COPIES = 64;
 
 /**
- * Finds the latest messages of `topic` with a unique key, including those that are still waiting for replication and are
- * therefore not indexed. A decision based on the index alone would miss what this master has just written.
+ * Finds the latest messages of `topic` with a unique key, including those that are still waiting for replication and
+ * are therefore not indexed. A decision based on the index alone would miss what this master has just written.
  * @param sinceMs indexed messages stored before this time may be omitted
  */
 export function searchByKey(
@@ -21,6 +21,8 @@ export function searchByKey(
   return { messages, isTruncated };
 }
 
-/** For callers that must accept a miss: colliding keys stay, so waiting for a complete search would block them for good. */
+/**
+ * For callers that must accept a miss: colliding keys stay, so waiting for a complete search would block them for good.
+ */
 export const messagesWithKey = (store: KeyQueries, topic: string, key: string, sinceMs = 0): StoredMessage[] =>
   searchByKey(store, topic, key, sinceMs).messages;

@@ -1,6 +1,6 @@
 /**
- * Owns the meanings of a record's `preparedTransactionOffset`. No request to a BatonMQ or Java broker can choose its value,
- * and RocketMQ reads it only in commits, so it can say who made a record and from what.
+ * Owns the meanings of a record's `preparedTransactionOffset`. No request to a BatonMQ or Java broker can choose its
+ * value, and RocketMQ reads it only in commits, so it can say who made a record and from what.
  *
  * | value              | record                                                       |
  * | ------------------ | ------------------------------------------------------------ |

@@ -15,7 +15,10 @@ export class NameServerLookup {
 
   /** Never throws. Concurrent calls share one lookup. */
   addresses(): Promise<string[]> {
-    return (this.pending ??= this.resolveAll().finally(() => (this.pending = undefined)));
+    this.pending ??= this.resolveAll().finally(() => {
+      this.pending = undefined;
+    });
+    return this.pending;
   }
 
   private async resolveAll(): Promise<string[]> {

@@ -34,7 +34,11 @@ it('does not register again when the broker stops during a registration that fai
     onConnectionLost: () => {},
     invoke: (_address: string, { code }: { code: number }) => {
       codes.push(code);
-      return codes.length === 1 ? new Promise((_resolve, reject) => (fail = reject)) : Promise.resolve({ code: 0 });
+      return codes.length === 1
+        ? new Promise((_resolve, reject) => {
+            fail = reject;
+          })
+        : Promise.resolve({ code: 0 });
     },
   } as unknown as RemotingClient;
   const registration = new NameServerRegistration(

@@ -33,7 +33,8 @@ export interface RegistrationOptions {
 
 const TIMEOUT_MS = 3000;
 /**
- * A large body waits for those of other brokers, and a timeout does not withdraw it: a retry would only lengthen the queue.
+ * A large body waits for those of other brokers, and a timeout does not withdraw it: a retry would only lengthen the
+ * queue.
  * @source BrokerConfig.registerBrokerTimeoutMills
  */
 const LARGE_BODY_TIMEOUT_MS = 24_000;
@@ -77,8 +78,9 @@ export class NameServerRegistration {
   ) {
     this.registeredTopics = new RegisteredTopics(host.timers, topics, role, options);
     this.lookup = new NameServerLookup(host, options.namesrvAddr);
-    if (options.fetchNameSrvAddrByDnsLookup !== true)
+    if (options.fetchNameSrvAddrByDnsLookup !== true) {
       this.servers = splitAddresses(options.namesrvAddr).map((address) => this.newServer(address));
+    }
     client.onConnectionLost((address) => {
       const server = this.servers.find((one) => one.address === address);
       server?.registrar.forget();
@@ -97,8 +99,9 @@ export class NameServerRegistration {
   }
 
   /**
-   * A master that is cut off registers under its slave id. Producers then leave it, and consumers can still read from it.
-   * The name servers that it reaches may never hear of its successor, so they would otherwise route sends to it forever.
+   * A master that is cut off registers under its slave id. Producers then leave it, and consumers can still read from
+   * it. The name servers that it reaches may never hear of its successor, so they would otherwise route sends to it
+   * forever.
    */
   setWithdrawn(isWithdrawn: boolean): void {
     this.isWithdrawn = isWithdrawn;
@@ -116,8 +119,8 @@ export class NameServerRegistration {
   }
 
   /**
-   * Applies a new `namesrvAddr`. A name server that is no longer listed drops the broker when its connection closes. An explicit
-   * unregistration could undo the registration with the same server under its new name.
+   * Applies a new `namesrvAddr`. A name server that is no longer listed drops the broker when its connection closes. An
+   * explicit unregistration could undo the registration with the same server under its new name.
    */
   setNameServers(namesrvAddr: string): void {
     this.lookup = new NameServerLookup(this.host, namesrvAddr);
@@ -244,8 +247,9 @@ export class NameServerRegistration {
       server.lastProblem = '';
     } catch (error) {
       const problem = textOf(error);
-      if (problem !== server.lastProblem)
+      if (problem !== server.lastProblem) {
         this.host.log.warn({ nameServer: server.address, error: problem }, 'registration failed; retrying');
+      }
       server.lastProblem = problem;
       server.registrar.forget();
       this.retryLater(server);

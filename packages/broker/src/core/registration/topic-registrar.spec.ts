@@ -101,7 +101,10 @@ function broker(
  */
 async function register(registrar: TopicRegistrar, server: NameServer, onlyTopics = true): Promise<number> {
   const before = server.rows;
-  for (let left = 1000; (await registrar.register(onlyTopics)).more;) if ((left -= 1) === 0) throw new Error('no end');
+  for (let left = 1000; (await registrar.register(onlyTopics)).more;) {
+    left -= 1;
+    if (left === 0) throw new Error('no end');
+  }
   return server.rows - before;
 }
 
@@ -157,7 +160,8 @@ describe('registration with a BatonMQ name server', () => {
   });
 
   it("resumes from the previous master's state after a failover", async () => {
-    const [former, next] = [broker(2500), broker(0)];
+    const former = broker(2500);
+    const next = broker(0);
     const server = new BatonNameServer();
     await register(former.to(server), server);
     // The new master was fully synced as a slave.
@@ -169,7 +173,8 @@ describe('registration with a BatonMQ name server', () => {
   });
 
   it('sends topics from a slave only if no master has registered', async () => {
-    const [master, slave] = [broker(2500), broker(2400, false)];
+    const master = broker(2500);
+    const slave = broker(2400, false);
     const server = new BatonNameServer();
     await register(master.to(server), server);
     expect(await register(slave.to(server), server)).toBe(0);

@@ -80,13 +80,15 @@ export class TopicRegistrar {
 
   private async registerAll(onlyTopics: boolean): Promise<RegistrationResult> {
     const { topics, channel, whole } = this;
-    if (onlyTopics && whole !== undefined && (await this.registerIndividually(whole)))
+    if (onlyTopics && whole !== undefined && (await this.registerIndividually(whole))) {
       return { response: undefined, more: false };
+    }
     const { dataVersion, upTo } = topics;
     this.whole = undefined;
     let response: RemotingCommand | undefined;
-    for await (const body of topics.all(whole === undefined || !sameVersion(whole.version, dataVersion)))
+    for await (const body of topics.all(whole === undefined || !sameVersion(whole.version, dataVersion))) {
       response = await channel.register({}, body);
+    }
     this.whole = { version: dataVersion, upTo };
     return { response, more: false };
   }

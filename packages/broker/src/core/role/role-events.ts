@@ -29,6 +29,7 @@ export class RoleEvents {
   announce({ current: role, brokerId, epoch }: BrokerRole): void {
     const { last } = this;
     if (last?.role === role && last.brokerId === brokerId && last.epoch === epoch) return;
-    this.listeners.emit((this.last = Object.freeze({ role, brokerId, epoch })));
+    this.last = Object.freeze({ role, brokerId, epoch });
+    this.listeners.emit(this.last);
   }
 }

@@ -144,8 +144,9 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     if (metadata.key?.isRestricted === isRestricted) return;
     metadata.dropKey();
     // An empty log begins a new history, even if the tables were copied from another group.
-    if (metadata.historyId === undefined || store.log.maxOffset() === 0)
+    if (metadata.historyId === undefined || store.log.maxOffset() === 0) {
       metadata.historyId = host.random.bytes(8).toString('hex');
+    }
     metadata.apply(topics.updates(recoverTopics(store, topics, metadata.position)), store.log.maxOffset());
     await change.wait(metadata.flush());
     change.throwIfEnded();
@@ -165,8 +166,8 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   }
 
   /**
-   * A master's log shrinks only when a failed write discards appends. Capabilities count those as done (a delayed message
-   * as delivered, a transaction as ended), so they rebuild their state from the log, as after an election.
+   * A master's log shrinks only when a failed write discards appends. Capabilities count those as done (a delayed
+   * message as delivered, a transaction as ended), so they rebuild their state from the log, as after an election.
    */
   private restartAsMaster(logEnd: number): void {
     const { role, store, host } = this.core;
@@ -194,7 +195,8 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     if (mastership !== this.mastership) mastership.onEnd(() => this.core.role.isMaster && this.stopLeading());
     this.mastership = mastership;
     this.change?.end();
-    return (this.change = mastership.child('becoming master'));
+    this.change = mastership.child('becoming master');
+    return this.change;
   }
 
   private lead(mastership: Scope): void {

@@ -23,15 +23,27 @@ const LOG_FILE = /\/\d{20}$/;
 
 /** What is derived from the log, below the store's root. The root may also contain files that are not the broker's. */
 const DERIVED = [
-  ...['consumequeue', 'consumequeue_ext', 'batchconsumequeue', 'lmqindex', 'lmqstart', 'index', 'checksums'],
-  ...['checkpoint', 'manifest.json', 'queue-ends.json', 'unsynced', 'timerlog', 'timerwheel'],
-  ...['config/timercheck', 'config/state'],
+  'consumequeue',
+  'consumequeue_ext',
+  'batchconsumequeue',
+  'lmqindex',
+  'lmqstart',
+  'index',
+  'checksums',
+  'checkpoint',
+  'manifest.json',
+  'queue-ends.json',
+  'unsynced',
+  'timerlog',
+  'timerwheel',
+  'config/timercheck',
+  'config/state',
 ];
 
 /**
  * Deletes the commit log, its epochs and all that is derived from it. The identity, the last assignment, the backups in
- * `cut-tail` and the tables stay; the master's snapshot will replace the tables. A marker file makes the next start finish
- * an interrupted deletion. Call it at every start, with the store locked but not loaded.
+ * `cut-tail` and the tables stay; the master's snapshot will replace the tables. A marker file makes the next start
+ * finish an interrupted deletion. Call it at every start, with the store locked but not loaded.
  * What may be the only copy is moved to a backup first.
  * @throws HostError
  */

@@ -3,8 +3,8 @@ export interface TimerSource {
   /** The commit log offset below which all timer messages are durably delivered. */
   oldestOffset(): number;
   /**
-   * The earliest slot time (epoch ms) of the timer messages whose delivery is not confirmed; Infinity if there are none.
-   * Undefined until those below the commit log offset `logEnd` are known.
+   * The earliest slot time (epoch ms) of the timer messages whose delivery is not confirmed; Infinity if there are
+   * none. Undefined until those below the commit log offset `logEnd` are known.
    */
   earliestSlotMs(logEnd: number): number | undefined;
 }

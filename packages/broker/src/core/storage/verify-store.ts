@@ -22,11 +22,12 @@ export async function verifyStore(
   const lock = host.files.stat(paths.lock) === undefined ? undefined : await host.files.lock(paths.lock);
   try {
     const { problems } = inspectStore(host, paths.root, { logDirectories: paths.commitLogs, wasOurs, onProgress });
-    if (wasOurs && hasLostTables(host.files, paths))
+    if (wasOurs && hasLostTables(host.files, paths)) {
       return [
         ...problems,
         { file: 'config/topics.json', what: 'it and its copy are missing', advice: LOST_TABLES_HINT },
       ];
+    }
     const changed = (wasOurs ? changedFiles(host, paths.config) : []).map((name) => ({
       file: `config/${name}`,
       what: 'it is not as the broker wrote it',

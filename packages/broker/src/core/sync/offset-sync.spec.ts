@@ -24,7 +24,8 @@ async function copy(master: ConsumerOffsets, slave: ConsumerOffsets, slaveGenera
     rows += rowsOf(bodyOf(response), 'offsetTable').length;
     return response;
   };
-  const [session, whenLogReaches] = [{ fetch, checkOpen() {} }, () => Promise.resolve()];
+  const session = { fetch, checkOpen() {} };
+  const whenLogReaches = () => Promise.resolve();
   const changes = {
     generation: () => slaveGeneration,
     isPast: () => Promise.resolve(slaveGeneration === 'reset'),
@@ -35,7 +36,9 @@ async function copy(master: ConsumerOffsets, slave: ConsumerOffsets, slaveGenera
 }
 
 it('copies all offsets once, then only changes, also after a failover', async () => {
-  const [a, b, c] = [replica(), replica(), replica()];
+  const a = replica();
+  const b = replica();
+  const c = replica();
   for (let at = 0; at < 2500; at += 1) a.commit(`topic-${at}`, 'billing', 0, at);
   expect([await copy(a, b), await copy(a, c)]).toEqual([2500, 2500]);
   a.commit('topic-1', 'billing', 0, 99);
@@ -45,22 +48,26 @@ it('copies all offsets once, then only changes, also after a failover', async ()
 });
 
 it('discards offsets from the other side of a reset or deletion, and fetches them again', async () => {
-  const [master, slave] = [replica(), replica()];
+  const master = replica();
+  const slave = replica();
   master.commit('Orders', 'billing', 0, 20);
   expect([await copy(master, slave, '2'), slave.query('Orders', 'billing', 0)]).toEqual([undefined, undefined]);
   expect([await copy(master, slave), slave.query('Orders', 'billing', 0)]).toEqual([1, 20]);
 });
 
 it('limits rows and pages, however many queues there are', () => {
-  const [master, slave] = [replica(), replica()];
-  for (const topic of ['a', 'b'])
+  const master = replica();
+  const slave = replica();
+  for (const topic of ['a', 'b']) {
     for (let queueId = 0; queueId <= 131_072; queueId += 1) master.commit(topic, 'billing', queueId, 1);
+  }
   expect([master.query('a', 'billing', 131_071), master.query('a', 'billing', 131_072)]).toEqual([1, undefined]);
   expect(master.share.deltaSince(slave.share.token, 500)).toMatchObject({ keys: ['a@billing'], more: true });
 });
 
 it('drops only the offsets that a later reset has changed', async () => {
-  const [master, slave] = [replica(), replica()];
+  const master = replica();
+  const slave = replica();
   const queues = [
     ['Reset', 0],
     ['Reset', 1],
@@ -72,12 +79,14 @@ it('drops only the offsets that a later reset has changed', async () => {
 });
 
 it('completes a copy, with all busy offsets, while wide rows change faster than they are copied', async () => {
-  const [master, slave] = [replica(), replica()];
+  const master = replica();
+  const slave = replica();
   const wide = Array.from({ length: 300 }, (_, at) => `wide-${at}`);
   for (const topic of wide) for (let queueId = 0; queueId < 257; queueId += 1) master.commit(topic, 'g', queueId, 0);
   let pages = 0;
   const change = (): void => {
-    if ((pages += 1) > 10) throw new Error('the copy does not end');
+    pages += 1;
+    if (pages > 10) throw new Error('the copy does not end');
     for (const topic of [...wide, 'Orders']) master.commit(topic, 'g', 0, pages);
   };
   change();

@@ -36,9 +36,10 @@ export interface AppliedChanges {
 
 /**
  * Copies the master's changed offsets. They travel outside the log, so a page can overtake a reset or deletion, or be
- * overtaken by one. Such a page waits for those before it, and loses the offsets that later ones have changed: discarding it
- * would let one user's resets stop the copy for all. An offset also relies on the pop checkpoints and retries of the messages
- * that it has passed, so a page waits for the log: otherwise a failover could leave the offset without them.
+ * overtaken by one. Such a page waits for those before it, and loses the offsets that later ones have changed:
+ * discarding it would let one user's resets stop the copy for all. An offset also relies on the pop checkpoints and
+ * retries of the messages that it has passed, so a page waits for the log: otherwise a failover could leave the offset
+ * without them.
  * @param whenLogReaches resolves when the local commit log has the master's up to an offset
  * @param replica this slave's address
  * @returns whether the copy is complete
@@ -76,9 +77,12 @@ export async function copyOffsets(
 function dropChanged(page: Record<string, unknown>, position: number, changes: AppliedChanges): void {
   for (const [key, row] of rowsOf(page, 'offsetTable')) {
     const at = key.lastIndexOf('@');
-    const [topic, group] = [key.slice(0, at), key.slice(at + 1)];
-    for (const queueId of Object.keys(row ?? {}))
-      if (changes.isChangedSince(position, topic, group, Number(queueId)))
+    const topic = key.slice(0, at);
+    const group = key.slice(at + 1);
+    for (const queueId of Object.keys(row ?? {})) {
+      if (changes.isChangedSince(position, topic, group, Number(queueId))) {
         Reflect.deleteProperty(row as object, queueId);
+      }
+    }
   }
 }

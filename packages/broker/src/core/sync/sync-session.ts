@@ -91,7 +91,8 @@ export class SyncSession {
         failures = 0;
       } catch (error) {
         delayMs = Backoff.after(failures, RETRY_MS);
-        const level = (failures += 1) % WARN_EVERY_FAILURES === 0 ? 'warn' : 'debug';
+        failures += 1;
+        const level = failures % WARN_EVERY_FAILURES === 0 ? 'warn' : 'debug';
         host.log[level]({ master, error: textOf(error) }, `failed to sync ${name} from master; retrying`);
       }
       this.scope.timers.after(delayMs, () => void run());

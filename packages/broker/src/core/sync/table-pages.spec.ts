@@ -47,7 +47,9 @@ function copyOf(table: Table, afterPage: (page: number) => void = () => {}): { r
       version = told.dataVersion;
       seq = 0;
       rows.clear();
-    } else if (seq >= table.size - 1) return { rows, largest };
+    } else if (seq >= table.size - 1) {
+      return { rows, largest };
+    }
     afterPage(page);
   }
 }

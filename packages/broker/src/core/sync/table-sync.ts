@@ -95,8 +95,9 @@ async function download(session: SyncSession) {
   const contents = new Map(page.tables.map((name) => [name, new Map<string, unknown>()]));
   for (; ; page = await fetch(page.next)) {
     for (const [table, row, value] of page.rows) contents.get(table)?.set(row, value);
-    if (page.next === undefined)
+    if (page.next === undefined) {
       return { key, revision: page.revision, historyId: page.historyId, position: page.position, contents };
+    }
   }
 }
 

@@ -53,17 +53,20 @@ export class TopicAttributes {
     for (const [change, value] of Object.entries(changes)) {
       const name = change.replace(/^[+-]/, '');
       const attribute = this.known.get(name);
-      if (attribute === undefined)
+      if (attribute === undefined) {
         throw rejected(`unsupported attribute "${name}", expected one of ${[...this.known.keys()].join(', ')}`);
+      }
       if (change.startsWith('-')) delete wanted[name];
       else if (isAllowed(attribute.values, value)) wanted[name] = value;
       else throw rejected(`${name}=${value}: expected ${describeRule(attribute.values)}`);
       const before = present?.[name] ?? attribute.fallback;
-      if (attribute.isFixed && present !== undefined && before !== (wanted[name] ?? attribute.fallback))
+      if (attribute.isFixed && present !== undefined && before !== (wanted[name] ?? attribute.fallback)) {
         throw rejected(`${name} of the topic ${topic} cannot be changed`);
+      }
     }
-    if (wanted['queue.type'] === 'BatchCQ' && wanted['cleanup.policy'] === 'COMPACTION')
+    if (wanted['queue.type'] === 'BatchCQ' && wanted['cleanup.policy'] === 'COMPACTION') {
       throw rejected('queue.type=BatchCQ and cleanup.policy=COMPACTION exclude each other');
+    }
     return wanted;
   }
 }

@@ -9,7 +9,10 @@ export interface TopicChangePage {
   readonly keys: readonly string[];
   /** The token for the next page. */
   readonly token: string;
-  /** Like `token`, but only for this process. It is exact, whereas a user can craft a topic that restores an earlier digest. */
+  /**
+   * Like `token`, but only for this process. It is exact, whereas a user can craft a topic that restores an earlier
+   * digest.
+   */
   readonly cursor: string;
   readonly more: boolean;
   /** The given token is unknown, so this page starts the whole table. */

@@ -131,8 +131,8 @@ export class TopicTable {
   }
 
   /**
-   * Adds a listener for confirmed deletions, on every replica. The topic's records below `logOffset` are obsolete; later
-   * ones belong to a re-created topic. The listener must be idempotent and must not write to the log.
+   * Adds a listener for confirmed deletions, on every replica. The topic's records below `logOffset` are obsolete;
+   * later ones belong to a re-created topic. The listener must be idempotent and must not write to the log.
    */
   onDeleted(listener: DeletionListener): void {
     this.tombstones.onDeleted(listener);
@@ -199,8 +199,9 @@ export class TopicTable {
   requireStorable(names: readonly string[]): void {
     const added = names.filter((name) => this.get(name) === undefined);
     const problem = this.directories?.problemOf(added, () => [...this.reserved.keys(), ...this.table.keys()]);
-    if (problem !== undefined)
+    if (problem !== undefined) {
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `${problem}; choose another name`);
+    }
   }
 
   /** The changes that create or update topics. */

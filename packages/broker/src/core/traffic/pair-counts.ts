@@ -38,10 +38,14 @@ export class PairCounts {
     const fits = this.size < this.maxPairs && Math.max(asked.length, from.length) <= MAX_NAME;
     const [topic, group] = fits ? [asked, from] : ['', ''];
     let groups = this.byTopic.get(topic);
-    if (groups === undefined) this.byTopic.set(topic, (groups = new Map()));
+    if (groups === undefined) {
+      groups = new Map();
+      this.byTopic.set(topic, groups);
+    }
     let count = groups.get(group);
     if (count === undefined) {
-      groups.set(group, (count = new Count()));
+      count = new Count();
+      groups.set(group, count);
       this.size += 1;
     }
     return count;

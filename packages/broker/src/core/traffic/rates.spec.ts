@@ -9,8 +9,14 @@ class ManualClock {
   readonly host = {
     clock: { monotonicMs: () => this.now, wallMs: () => this.now },
     timers: {
-      every: (_: number, task: () => void) => ((this.tick = task), () => {}),
-      after: (_: number, task: () => void) => (setImmediate(task), () => {}),
+      every: (_: number, task: () => void) => {
+        this.tick = task;
+        return () => {};
+      },
+      after: (_: number, task: () => void) => {
+        setImmediate(task);
+        return () => {};
+      },
     } as unknown as Timers,
     log: silentLog,
   };

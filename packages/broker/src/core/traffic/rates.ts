@@ -95,7 +95,9 @@ export class Rates {
     for (const place of places) this.times[place] = this.host.clock.monotonicMs();
     this.sample(places)
       .catch((error: unknown) => this.host.log.warn({ error: textOf(error) }, 'failed to sample traffic'))
-      .finally(() => (this.isSampling = false));
+      .finally(() => {
+        this.isSampling = false;
+      });
   }
 
   private async sample(places: readonly number[]): Promise<void> {

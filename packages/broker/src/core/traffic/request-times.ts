@@ -40,8 +40,11 @@ function latenciesOf(counts: RequestStats, types: readonly RequestType[]) {
   const sum = { steps: [] as number[], distribution: [] as number[], maxMs: 0 };
   for (const { requestCode, responseCode, responses } of counts.entries()) {
     if (responseCode !== ResponseCode.SUCCESS || responses.isLongPolling || !variantOf(types, requestCode)) continue;
-    for (const histogram of ['steps', 'distribution'] as const)
-      responses[histogram].forEach((count, at) => (sum[histogram][at] = (sum[histogram][at] ?? 0) + count));
+    for (const histogram of ['steps', 'distribution'] as const) {
+      responses[histogram].forEach((count, at) => {
+        sum[histogram][at] = (sum[histogram][at] ?? 0) + count;
+      });
+    }
     sum.maxMs = Math.max(sum.maxMs, responses.maxMs);
   }
   return sum;

@@ -37,7 +37,8 @@ export class Traffic {
   /** Like `out`, and records the queue's next pull offset. */
   pulled(topic: string, group: string, messages: number, bytes: number, queueId: number, next: number): void {
     const count = this.given.add(topic, group, messages, bytes);
-    (count.next ??= new Map()).set(queueId, next);
+    count.next ??= new Map();
+    count.next.set(queueId, next);
     this.allConsumed.add(messages, bytes);
   }
 

@@ -10,8 +10,12 @@ const { SUCCESS, FLUSH_DISK_TIMEOUT, FLUSH_SLAVE_TIMEOUT, SERVICE_NOT_AVAILABLE,
 class Ports implements AckWaiterPorts {
   disk: (result: Disk) => void = () => {};
   replicas: ((result: Replicas) => void) | undefined;
-  readonly whenDurable: AckWaiterPorts['whenDurable'] = (_end, done) => void (this.disk = done);
-  readonly whenReplicated: AckWaiterPorts['whenReplicated'] = (_end, done) => void (this.replicas = done);
+  readonly whenDurable: AckWaiterPorts['whenDurable'] = (_end, done) => {
+    this.disk = done;
+  };
+  readonly whenReplicated: AckWaiterPorts['whenReplicated'] = (_end, done) => {
+    this.replicas = done;
+  };
   readonly canAccept = () => 'ok' as const;
 }
 

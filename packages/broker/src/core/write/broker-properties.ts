@@ -3,7 +3,9 @@ import { pair, propertyOf, withoutProperty, withProperty } from '@batonmq/messag
 import { appendProperties } from '@batonmq/message/internals';
 import { UniqueKeys } from './unique-keys';
 
-/** A producer that forwards a consumed message sends these along. Its POP_CK would replace the next consumer's handle. */
+/**
+ * A producer that forwards a consumed message sends these along. Its POP_CK would replace the next consumer's handle.
+ */
 const BROKER_OWNED = ['POP_CK', 'MSG_REGION', 'TRACE_ON', 'CLUSTER'];
 const ANY_BROKER_OWNED = new RegExp(BROKER_OWNED.join('|'));
 

@@ -25,7 +25,8 @@ describe('PutHooks', () => {
 
   it('stops at the first hook that redirects or rejects', () => {
     const putHooks = new PutHooks();
-    const [second, third] = [to('second', 'B'), to('third', 'A')];
+    const second = to('second', 'B');
+    const third = to('third', 'A');
     putHooks.add({ triggerProperties: ['A'], place: (one) => one });
     putHooks.add(second);
     putHooks.add(third);

@@ -5,8 +5,8 @@ import { SYS_FLAG } from '@batonmq/message';
 import { isPropertyValue } from '@batonmq/message/internals';
 
 /**
- * Routes one kind of message, such as delayed, timer, transactional or priority messages. It sees neither the messages of
- * a batch nor those that an earlier hook has redirected; a `SendMessageHook` sees all.
+ * Routes one kind of message, such as delayed, timer, transactional or priority messages. It sees neither the messages
+ * of a batch nor those that an earlier hook has redirected; a `SendMessageHook` sees all.
  * @source PutMessageHook
  */
 export interface PutMessageHook {
@@ -84,8 +84,9 @@ export class PutHooks {
   place(message: MessageInput, only?: string): MessageInput | Response {
     if (!this.triggerPattern.test(message.properties)) return message;
     // Hooks copy the topic into a property, and LMQ names have not been validated.
-    if (!isPropertyValue(message.topic))
+    if (!isPropertyValue(message.topic)) {
       return { code: ResponseCode.MESSAGE_ILLEGAL, remark: 'the name of the topic has the character 0x02 in it' };
+    }
     for (const hook of this.hooks) {
       if (only !== undefined && !hook.triggerProperties.includes(only)) continue;
       const placed = hook.place(message);
@@ -100,7 +101,8 @@ export class PutHooks {
     let result: PutResult | undefined;
     try {
       for (const hook of this.hooks) settlers.push(hook.charge?.(placed, payer));
-      return (result = put(placed));
+      result = put(placed);
+      return result;
     } finally {
       for (const settle of settlers) settle?.(result);
     }

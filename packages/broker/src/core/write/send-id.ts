@@ -32,7 +32,8 @@ export function canDeduplicate(request: RemotingCommand): boolean {
  * send id proves that one of them came from this request.
  * @param placed the message after the put hooks, which may have redirected it to a system topic
  * @returns undefined when the message is to be stored
- * @throws RequestRejected SYSTEM_ERROR if other messages may hide the record; the producer decides whether to send again
+ * @throws RequestRejected SYSTEM_ERROR if other messages may hide the record; the producer decides whether to send
+ * again
  */
 export function findEarlierAttempt(
   { store, host }: { store: Pick<MessageStore, 'queryByKey' | 'queryUnindexed'>; host: Pick<Host, 'clock'> },

@@ -17,14 +17,16 @@ export function routeDamageRequests(router: RequestRouter, core: Pick<BrokerCore
   router.handle(Requests.GiveUpDamage, async ({ header: { offset, topic, queueId } }) => {
     if (offset === undefined) {
       const queue = core.damagedQueues.list().find((one) => one.topic === topic && one.queueId === queueId);
-      if (queue === undefined)
+      if (queue === undefined) {
         throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `${topic}:${queueId} is not a damaged compacted queue`);
+      }
       await queue.giveUp();
       return { code: ResponseCode.SUCCESS };
     }
     const range = damage.ranges.find(({ from }) => from === offset);
-    if (range === undefined)
+    if (range === undefined) {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `no damaged range begins at ${offset}; it may be repaired`);
+    }
     await damage.giveUp(range);
     return { code: ResponseCode.SUCCESS };
   });

@@ -16,8 +16,9 @@ export function routeQueryRequests(
       // only returned, to a caller that may read every topic.
       const unindexed = forRepair ? (store.recordAtTrustedOffset(Number(offset)) ?? store.blankAt(offset)) : undefined;
       const record = unindexed ?? queues.messageAt(offset, incoming.request);
-      if (record === undefined)
+      if (record === undefined) {
         throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `can not find message by offset: ${offset}`);
+      }
       return { code: ResponseCode.SUCCESS, body: record };
     }),
   );
@@ -32,11 +33,12 @@ export function routeQueryRequests(
       const { indexLastUpdateTimestamp, indexLastUpdatePhyoffset } = found;
       const response = reply({ indexLastUpdateTimestamp, indexLastUpdatePhyoffset });
       if (found.records.length > 0) return { ...response, body: found.records };
-      if (found.isTruncated)
+      if (found.isTruncated) {
         throw new RequestRejected(
           ResponseCode.SYSTEM_ERROR,
           'the search is incomplete because too many keys collide with this one; narrow the time range, or query by offset id',
         );
+      }
       return {
         ...response,
         code: ResponseCode.QUERY_NOT_FOUND,

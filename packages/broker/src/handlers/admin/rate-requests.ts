@@ -43,8 +43,9 @@ export function routeRateRequests({ requests, traffic, rates }: BrokerCore): voi
     const count = statistic?.of(traffic, statsKey);
     const over = (span: SpanName) => {
       const change = count === undefined ? undefined : rates.change(count, span);
-      if (statistic === undefined || change === undefined)
+      if (statistic === undefined || change === undefined) {
         throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `The stats <${statsName}> <${statsKey}> not exist`);
+      }
       const sum = change[statistic.what];
       return { sum, tps: sum / change.seconds, avgpt: change.requests === 0 ? 0 : sum / change.requests };
     };

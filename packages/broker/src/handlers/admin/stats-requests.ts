@@ -60,11 +60,12 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
     );
     const lacksGroup = deps.groups.get(header.consumerGroup) === undefined;
     const queues = [...wanted].reduce((sum, topic) => sum + (topics.get(topic)?.readQueueNums ?? 0), 0);
-    if (queues > MAX_REPORTED_QUEUES)
+    if (queues > MAX_REPORTED_QUEUES) {
       throw new RequestRejected(
         ResponseCode.INVALID_PARAMETER,
         `${queues} queues do not fit in a response: name fewer topics`,
       );
+    }
     const offsetTable = new Map();
     let consumeTps = 0;
     for (const topic of wanted) {

@@ -8,7 +8,11 @@ it('counts the send latencies of the last minute only', () => {
   let nowMs = 0;
   let sample = (): void => {};
   const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs };
-  const timers = { every: (_ms: number, tick: () => void) => void (sample = tick) };
+  const timers = {
+    every: (_ms: number, tick: () => void) => {
+      sample = tick;
+    },
+  };
   const store = { status: () => ({}) } as MessageStore;
   const counts = new RequestStats();
   const rates = new StoreRates({ clock, timers } as never, store, { allConsumed: {} } as never, counts);

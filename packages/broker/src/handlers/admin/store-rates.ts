@@ -61,8 +61,13 @@ export class StoreRates {
     const { requests, messages } = this.traffic.allConsumed;
     const getMissCount = getCount - getFoundCount;
     return {
-      ...{ atMs: this.host.clock.monotonicMs(), putCount, putBytes },
-      ...{ getCount: requests + getMissCount, getFoundCount: requests, getMissCount, getMessageCount: messages },
+      atMs: this.host.clock.monotonicMs(),
+      putCount,
+      putBytes,
+      getCount: requests + getMissCount,
+      getFoundCount: requests,
+      getMissCount,
+      getMessageCount: messages,
       sendLatencies: sendLatencies(this.requests),
     };
   }

@@ -16,7 +16,10 @@ class Loop {
       clock: { monotonicMs: () => this.nowMs },
       timers: {
         endOfTick: (task) => void this.tasks.push(task),
-        after: (_delayMs, task) => (this.timers.push(task), () => {}),
+        after: (_delayMs, task) => {
+          this.timers.push(task);
+          return () => {};
+        },
       },
     },
     ({ offset }) => {
@@ -49,7 +52,9 @@ class Loop {
 
 describe('ColdPulls', () => {
   let loop: Loop;
-  beforeEach(() => void (loop = new Loop()));
+  beforeEach(() => {
+    loop = new Loop();
+  });
 
   it('serves one pull per tick, in order, while there is little other work', () => {
     loop.add(3);

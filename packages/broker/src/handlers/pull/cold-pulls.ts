@@ -10,13 +10,13 @@ const BUSY_PEER_MS = 5;
 /**
  * Spreads pulls of messages that are no longer in memory over the ticks of the event loop.
  *
- * Such a pull reads the disk on the event loop. A replicated send takes about three ticks, so if each tick served the cold
- * pulls of all queues, a consumer with a backlog would multiply the latency of every producer. After one cold pull, further
- * ones therefore wait here. They are served in order, for as long per tick as all other work took, and at least one per tick.
- * With a fixed number per tick, a backlog would never shrink while producers fill the ticks.
+ * Such a pull reads the disk on the event loop. A replicated send takes about three ticks, so if each tick served the
+ * cold pulls of all queues, a consumer with a backlog would multiply the latency of every producer. After one cold
+ * pull, further ones therefore wait here. They are served in order, for as long per tick as all other work took, and at
+ * least one per tick. With a fixed number per tick, a backlog would never shrink while producers fill the ticks.
  *
- * A pull whose connection has too much unsent output keeps its place until its deadline. If it had to be sent again, the
- * same queues of a consumer on a slow link could lose their turn every time.
+ * A pull whose connection has too much unsent output keeps its place until its deadline. If it had to be sent again,
+ * the same queues of a consumer on a slow link could lose their turn every time.
  */
 export class ColdPulls {
   /** The bytes of each pull, oldest first. */

@@ -28,7 +28,9 @@ const COMMIT_FLAG = 1;
 const SUSPEND_FLAG = 2;
 const SUBSCRIPTION_FLAG = 4;
 
-/** How long a slave suspends a pull outside its log: a client with a stale route would otherwise retry in a busy loop. */
+/**
+ * How long a slave suspends a pull outside its log: a client with a stale route would otherwise retry in a busy loop.
+ */
 const SLAVE_BACKOFF_MS = 500;
 
 export type PullDeps = Pick<
@@ -109,8 +111,9 @@ export class PullProcessor {
   private rerun(pull: WaitingPull, stage: Stage): void {
     const { request, peer, offset } = pull;
     // Backpressure: a client that suspends thousands of pulls and reads nothing would buffer one copy for each.
-    if (peer.busy || this.deps.host.clock.monotonicMs() > pull.deadlineMs + MAX_OVERDUE_MS)
+    if (peer.busy || this.deps.host.clock.monotonicMs() > pull.deadlineMs + MAX_OVERDUE_MS) {
       return peer.respond(request, responsesUnread(offset));
+    }
     resume(
       pull,
       () => this.pull(Requests.PullMessage.header.of(request), request, peer, stage),
@@ -174,9 +177,11 @@ export class PullProcessor {
       const { topic, consumerGroup, queueId } = pull;
       const { traffic, offsets } = this.deps;
       // A position is kept for each queue. Only those with an offset have been charged to a user.
-      if (queueId < UNCHARGED_POSITIONS || offsets.query(topic, consumerGroup, queueId) !== undefined)
+      if (queueId < UNCHARGED_POSITIONS || offsets.query(topic, consumerGroup, queueId) !== undefined) {
         traffic.pulled(topic, consumerGroup, result.count, result.bytes, queueId, result.nextBeginOffset);
-      else traffic.out(topic, consumerGroup, result.count, result.bytes);
+      } else {
+        traffic.out(topic, consumerGroup, result.count, result.bytes);
+      }
       this.deps.consumeHooks.delivering('pull', pull, request, peer, result.chunks);
     }
     const response = {
@@ -211,24 +216,28 @@ export class PullProcessor {
   /** @throws RequestRejected with the code a client expects (broker.md 6.2) */
   private check(request: RemotingCommand, pull: Pull): SubscriptionGroup {
     const { topics, groups } = this.deps;
-    if ((this.deps.config.brokerPermission & PERM_READ) === 0)
+    if ((this.deps.config.brokerPermission & PERM_READ) === 0) {
       throw readForbidden('broker', 'the broker pulling message is forbidden');
+    }
     if (request.code === RequestCode.LITE_PULL_MESSAGE && !this.deps.config.litePullMessageEnable) {
       throw readForbidden('broker', 'the broker for lite pull message is forbidden');
     }
     const group = groups.find(pull.consumerGroup, this.deps.limits.of(request));
-    if (group === undefined)
+    if (group === undefined) {
       throw new RequestRejected(
         ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
         `subscription group [${pull.consumerGroup}] does not exist`,
       );
+    }
     if (!group.consumeEnable) throw readForbidden('group', `subscription group no permission, ${pull.consumerGroup}`);
     groups.forbidden.requireReadable(pull.consumerGroup, pull.topic);
     const topic = topics.get(pull.topic);
-    if (topic === undefined)
+    if (topic === undefined) {
       throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${pull.topic}] not exist, apply first please!`);
-    if ((topic.perm & PERM_READ) === 0)
+    }
+    if ((topic.perm & PERM_READ) === 0) {
       throw readForbidden('topic', `the topic[${pull.topic}] pulling message is forbidden`);
+    }
     if (pull.queueId < 0 || pull.queueId >= topic.readQueueNums) {
       throw new RequestRejected(
         ResponseCode.INVALID_PARAMETER,
@@ -243,8 +252,9 @@ export class PullProcessor {
     const { clients, filters } = this.deps;
     if ((pull.sysFlag & SUBSCRIPTION_FLAG) !== 0) return filters.compile(pull.expressionType, pull.subscription);
     const state = clients.consumerGroup(pull.consumerGroup);
-    if (state?.messageModel === 'BROADCASTING' && !group.consumeBroadcastEnable)
+    if (state?.messageModel === 'BROADCASTING' && !group.consumeBroadcastEnable) {
       throw readForbidden('broadcasting', `the consumer group[${pull.consumerGroup}] can not consume by broadcast way`);
+    }
     const subscription = state?.subscriptions.get(pull.topic);
     if (subscription === undefined) {
       throw new RequestRejected(
@@ -271,8 +281,8 @@ function codeOf({ status }: GetResult, pull: Pull): number {
 }
 
 /**
- * Whether the store proposes another offset because it lacks requested messages. Only a master may tell a consumer so: a slave's log can be
- * shorter or start later, and clients continue at `nextBeginOffset` whatever the response code.
+ * Whether the store proposes another offset because it lacks requested messages. Only a master may tell a consumer so:
+ * a slave's log can be shorter or start later, and clients continue at `nextBeginOffset` whatever the response code.
  */
 function isOutsideLog(result: GetResult, pull: Pull): boolean {
   const { status, nextBeginOffset, hasGap } = result;

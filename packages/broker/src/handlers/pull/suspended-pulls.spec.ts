@@ -18,7 +18,9 @@ describe('SuspendedPulls', () => {
       endOfTick: () => {},
       every: (_periodMs: number, task: () => void) => {
         sweep = task;
-        return () => (sweep = () => {});
+        return () => {
+          sweep = () => {};
+        };
       },
     },
   };
@@ -110,7 +112,10 @@ describe('SuspendedPulls', () => {
 
   it('resumes pulls for 20 ms per event-loop tick, users taking turns', () => {
     const users: unknown[] = [];
-    const pulls = new SuspendedPulls(host, ({ reservation }) => ((now += 10), users.push(reservation.user)));
+    const pulls = new SuspendedPulls(host, ({ reservation }) => {
+      now += 10;
+      return users.push(reservation.user);
+    });
     for (const user of 'aaaaab') pulls.suspend('Orders', 0, pull(0, { reservation: { user, release: () => {} } }));
     pulls.arrived('Orders', 0, 6, 0);
     expect([users.join(''), pulls.size]).toEqual(['aa', 4]);

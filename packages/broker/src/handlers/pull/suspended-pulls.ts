@@ -24,7 +24,9 @@ const SWEEP_MS = 500;
 /** Pulls that a stopping broker has not answered by then end with their connection. */
 const STOP_MS = 500;
 
-/** Every message is compared with every pull of its queue. Beyond this many comparisons between sweeps, all are woken. */
+/**
+ * Every message is compared with every pull of its queue. Beyond this many comparisons between sweeps, all are woken.
+ */
 const MAX_COMPARISONS = 2_000_000;
 /** Queues with no more pulls than this are exempt, so that one user does not end the long polls of all others. */
 const FEW_PULLS = 32;
@@ -77,7 +79,8 @@ export class SuspendedPulls {
     if (waiting === undefined) return;
     // One message can reach thousands of LMQs.
     const isCounted = waiting.length > FEW_PULLS || topic.startsWith(LMQ_PREFIX);
-    if (isCounted && (this.comparisons += waiting.length) > MAX_COMPARISONS) this.release(key, () => true);
+    if (isCounted) this.comparisons += waiting.length;
+    if (isCounted && this.comparisons > MAX_COMPARISONS) this.release(key, () => true);
     else this.release(key, (pull) => maxOffset > pull.offset && pull.filter?.matchesTags?.(tagsCode) !== false);
   }
 

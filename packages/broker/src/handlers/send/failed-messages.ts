@@ -24,13 +24,16 @@ interface Reference {
 export function findFailedMessages(deps: Deps, reference: Reference, request: RemotingCommand): Buffer[] {
   const { offset, originMsgId, originQueueOffset, originTopic = '' } = reference;
   const record = deps.queues.messageAt(offset, request) ?? compactedRecord(deps, reference);
-  if (record === undefined || isOfDeletedOrigin(deps, record, reference))
+  if (record === undefined || isOfDeletedOrigin(deps, record, reference)) {
     throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `there is no message at offset ${offset}`);
-  if ((deps.config.authorizationEnabled || deps.config.aclEnable) && !isAuthorized(decodeMessage(record), reference))
+  }
+  if ((deps.config.authorizationEnabled || deps.config.aclEnable) && !isAuthorized(decodeMessage(record), reference)) {
     throw new RequestRejected(ResponseCode.NO_PERMISSION, `the message at this offset is not one of ${originTopic}`);
+  }
   const all = [...splitRecord(record, deps.host.checksums)];
-  if (isAnother(all, reference))
+  if (isAnother(all, reference)) {
     throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `the message at offset ${offset} is not ${originMsgId}`);
+  }
   const named = all.filter((one) => {
     const { queueOffset, properties } = decodeMessage(one);
     return originQueueOffset === undefined
@@ -41,8 +44,8 @@ export function findFailedMessages(deps: Deps, reference: Reference, request: Re
 }
 
 /**
- * Whether the message was lost in a failover, and a record of another topic has its offset now. Topic and id must both differ:
- * clients omit the namespace from the topic, and not every message has a UNIQ_KEY.
+ * Whether the message was lost in a failover, and a record of another topic has its offset now. Topic and id must both
+ * differ: clients omit the namespace from the topic, and not every message has a UNIQ_KEY.
  */
 function isAnother(records: readonly Buffer[], reference: Reference): boolean {
   const { originTopic, originMsgId } = reference;

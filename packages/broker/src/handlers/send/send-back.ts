@@ -72,8 +72,9 @@ export class SendBack {
   }
 
   private requireMaster(): void {
-    if (!this.deps.role.isMaster)
+    if (!this.deps.role.isMaster) {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'no master available along with this broker');
+    }
   }
 
   /** Ends with the first part that fails. */
@@ -113,16 +114,18 @@ export class SendBack {
   private find(header: Header, request: RemotingCommand, charges: Charges): { failed: Buffer[]; max: number } {
     const { topics, groups } = this.deps;
     const group = groups.find(header.group, charges);
-    if (group === undefined)
+    if (group === undefined) {
       throw new RequestRejected(
         ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
         `subscription group not exist, ${header.group}`,
       );
+    }
     if (header.delayLevel >= 0) {
       if (group.retryQueueNums <= 0) return { failed: [], max: 0 };
       const retryTopic = ensureTopic(topics, RETRY_PREFIX + header.group, group.retryQueueNums, charges);
-      if ((retryTopic.perm & PERM_WRITE) === 0)
+      if ((retryTopic.perm & PERM_WRITE) === 0) {
         throw new RequestRejected(ResponseCode.NO_PERMISSION, `the topic ${retryTopic.topicName} is not writable`);
+      }
     }
     const max = header.maxReconsumeTimes ?? group.retryMaxTimes;
     return { failed: findFailedMessages(this.deps, header, request), max };
@@ -133,20 +136,23 @@ export class SendBack {
     const topic = ensureTopic(this.deps.topics, (dead ? DLQ_PREFIX : RETRY_PREFIX) + header.group, 1, charges);
     const properties = new Map(original.properties);
     if (!properties.has('RETRY_TOPIC')) properties.set('RETRY_TOPIC', original.topic);
-    if (!properties.has('ORIGIN_MESSAGE_ID'))
+    if (!properties.has('ORIGIN_MESSAGE_ID')) {
       properties.set('ORIGIN_MESSAGE_ID', offsetIdOf(bornHost(original.storeHost), original.physicalOffset));
+    }
     properties.delete('DELAY');
     if (!dead) properties.delete(FIRST_POP_TIME);
-    if (!dead)
+    if (!dead) {
       properties.set(
         'DELAY',
         String(header.delayLevel === 0 ? FIRST_DELAY_LEVEL + original.reconsumeTimes : header.delayLevel),
       );
+    }
     let text = encodeProperties(properties);
     if (dead && Buffer.byteLength(text) > MAX_PROPERTIES_BYTES) {
       // Otherwise the message would be redelivered forever.
-      for (const name of ['ORIGIN_MESSAGE_ID', 'RETRY_TOPIC'])
+      for (const name of ['ORIGIN_MESSAGE_ID', 'RETRY_TOPIC']) {
         if (!original.properties.has(name)) properties.delete(name);
+      }
       text = encodeProperties(properties);
     }
     return {

@@ -109,8 +109,9 @@ export class SendProcessor {
     if (known === undefined || !role.isMaster) {
       const problem = topicNameProblem(send.topic);
       if (problem !== undefined) return reject(ResponseCode.INVALID_PARAMETER, problem);
-      if (!role.isMaster)
+      if (!role.isMaster) {
         return reject(ResponseCode.SERVICE_NOT_AVAILABLE, 'service not available now: this broker has no role yet');
+      }
     }
     if (topics.isClosed(send.topic)) {
       return reject(ResponseCode.NO_PERMISSION, `sending to the topic ${send.topic} is forbidden`);
@@ -131,8 +132,9 @@ export class SendProcessor {
     }
     const queueId = send.queueId < 0 ? Math.floor(this.deps.host.random.next() * topic.writeQueueNums) : send.queueId;
     const multiTag = topic.topicFilterType === 'MULTI_TAG';
-    if (send.topic.startsWith(RETRY_PREFIX))
+    if (send.topic.startsWith(RETRY_PREFIX)) {
       return this.retryTarget(send, this.deps.limits.of(request), queueId, multiTag);
+    }
     return { topic: send.topic, queueId, multiTag, properties: send.properties };
   }
 
@@ -141,8 +143,9 @@ export class SendProcessor {
     if (send.batch) return reject(ResponseCode.MESSAGE_ILLEGAL, 'a batch to a retry topic is not supported');
     const name = send.topic.slice(RETRY_PREFIX.length);
     const group = this.deps.groups.find(name, charges);
-    if (group === undefined)
+    if (group === undefined) {
       return reject(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `subscription group not exist, ${name}`);
+    }
     const max = send.maxReconsumeTimes ?? group.retryMaxTimes;
     if (send.reconsumeTimes <= max && !this.deps.locks.anyHeld(name)) {
       return { topic: send.topic, queueId, multiTag, properties: asPullRetry(send.topic, send.properties) };
@@ -171,20 +174,22 @@ export class SendProcessor {
       body: request.body ?? Buffer.alloc(0),
       properties: this.deps.brokerProperties.add(withSendId(putHooks.stamped(target.properties, request), request)),
     };
-    if (isMalformedBatch(message))
+    if (isMalformedBatch(message)) {
       return this.rejected(
         reject(ResponseCode.MESSAGE_ILLEGAL, 'the body is not an inner batch of INNER_NUM messages'),
       );
+    }
     const placed = putHooks.rejectionOf(message) ?? putHooks.place(message);
     if ('code' in placed) return this.rejected(placed);
     // The store gives such a record no queue offset, so it would be acknowledged and never delivered.
-    if (isUndecided(placed))
+    if (isUndecided(placed)) {
       return this.rejected(
         reject(
           ResponseCode.MESSAGE_ILLEGAL,
           'sysFlag is prepared or rolled back, but the message starts no transaction',
         ),
       );
+    }
     const earlier = findEarlierAttempt(this.deps, request, placed);
     // The hooks have seen the attempt that stored the message.
     if (earlier !== undefined) return this.respondAgain(request, peer, earlier, target);
@@ -227,8 +232,9 @@ export class SendProcessor {
   }
 
   private putBatch(request: RemotingCommand, peer: Peer, send: Send, target: Target): Response | undefined {
-    if (target.topic.length > 127)
+    if (target.topic.length > 127) {
       return this.rejected(reject(ResponseCode.MESSAGE_ILLEGAL, 'the topic of a batch has more than 127 characters'));
+    }
     const { brokerProperties, topics, putHooks, sendHooks } = this.deps;
     const batch: BatchInput = {
       topic: target.topic,
@@ -245,10 +251,11 @@ export class SendProcessor {
     const requested: MessageInput = { ...batch, properties: send.properties };
     const placed = putHooks.place(requested);
     if ('code' in placed) return this.rejected(placed);
-    if (placed !== requested)
+    if (placed !== requested) {
       return this.rejected(
         reject(ResponseCode.MESSAGE_ILLEGAL, 'a batch cannot be delayed or half of a transaction, nor have a priority'),
       );
+    }
     const isInner = propertyOf(send.properties, 'UNIQ_KEY') !== undefined && hasBatchQueues(topics.get(target.topic));
     const sysFlag = isInner ? batch.sysFlag | INNER_BATCH_FLAGS : batch.sysFlag;
     const rejection = putHooks.rejectionOf({ ...requested, sysFlag }, !isInner);
@@ -273,8 +280,9 @@ export class SendProcessor {
     this.chargeLmqs(request, target.topic, false);
     if (!isInner) return this.respond(request, peer, store.putBatch(batch), target, properties);
     const count = countBatch(batch.body);
-    if (count === undefined)
+    if (count === undefined) {
       return this.rejected(reject(ResponseCode.MESSAGE_ILLEGAL, 'the body of the batch is malformed'));
+    }
     const result = store.put({
       ...batch,
       sysFlag: batch.sysFlag | INNER_BATCH_FLAGS,
@@ -297,8 +305,9 @@ export class SendProcessor {
     const count = innerCount ?? result.count;
     const size = result.endOffset - result.physicalOffset;
     this.deps.traffic.in(topic, count, size);
-    if (deadLetterGroup !== undefined)
+    if (deadLetterGroup !== undefined) {
       this.deps.traffic.deadLettered.add(propertyOf(properties, 'RETRY_TOPIC') ?? '', deadLetterGroup, count, size);
+    }
     const header: ExtFields = {
       msgId: result.messageIds,
       queueId,

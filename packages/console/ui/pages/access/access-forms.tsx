@@ -11,13 +11,15 @@ const ACTIONS = ['Pub', 'Sub', 'Get', 'List', 'Create', 'Update', 'Delete', 'All
 export function UserForm({ user }: { user?: Accounts['users'][number] }) {
   const run = async (values: FormValues): Promise<string> => {
     const fields = { username: values.text('username'), userType: values.text<'Normal' | 'Super'>('userType') };
-    if (user === undefined) await act('createUser', { ...fields, password: values.text('password') });
-    else
+    if (user === undefined) {
+      await act('createUser', { ...fields, password: values.text('password') });
+    } else {
       await act('updateUser', {
         ...fields,
         password: values.optional('password'),
         userStatus: values.flag('enabled') ? 'enable' : 'disable',
       });
+    }
     return t(user ? 'Saved {name}' : 'Created {name}', { name: fields.username });
   };
   return (
@@ -60,7 +62,9 @@ export function PolicyForm({
   const run = async (values: FormValues): Promise<string> => {
     const resource = values.text('resource');
     await act('savePolicy', {
-      ...{ username: values.text('username'), resource, decision: values.text<'Allow' | 'Deny'>('decision') },
+      username: values.text('username'),
+      resource,
+      decision: values.text<'Allow' | 'Deny'>('decision'),
       actions: values.all<(typeof ACTIONS)[number]>('actions'),
       sourceIps: values.split('sourceIps', /[\s,]+/),
     });

@@ -13,7 +13,10 @@ export function indentJson(text: string): string | undefined {
     return undefined;
   }
   let depth = 0;
-  const newLine = (change: number): string => `\n${'  '.repeat(Math.min(MAX_INDENT, (depth += change)))}`;
+  const newLine = (change: number): string => {
+    depth += change;
+    return `\n${'  '.repeat(Math.min(MAX_INDENT, depth))}`;
+  };
   return text.replace(TOKENS, (token) => {
     if (token === '{' || token === '[') return token + newLine(1);
     if (token === '}' || token === ']') return newLine(-1) + token;

@@ -17,7 +17,7 @@ export function MessagesPage() {
   const by = oneOf(Object.keys(MODES) as [Mode, ...Mode[]], state['by']);
   const [repeats, setRepeats] = useState(0);
   const results = () => {
-    if (!topic)
+    if (!topic) {
       return (
         <div className="card">
           <Empty
@@ -28,6 +28,7 @@ export function MessagesPage() {
           />
         </div>
       );
+    }
     if (by === 'tail') return <LiveTail key={topic} topic={topic} />;
     if (by === 'scan') {
       const { tag, key, body } = state;
@@ -36,8 +37,9 @@ export function MessagesPage() {
     }
     if (by === 'newest') return <Results input={{ by, topic }} />;
     if (by === 'time') return <Results input={{ by, topic, beginMs: Number(from), endMs: Number(to) }} />;
-    if (by === 'offset')
+    if (by === 'offset') {
       return <Results input={{ by, topic, brokerName: broker, queueId: Number(queue), offset: Number(offset) }} />;
+    }
     return <Results input={{ by, topic, value }} />;
   };
   return (

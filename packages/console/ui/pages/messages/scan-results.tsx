@@ -41,8 +41,15 @@ export function ScanResults({ filter }: { filter: Omit<InputOf<'scan'>, 'max' | 
     return () => request.abort();
   }, [page, isRunning]);
 
-  const resume = (): void => (setCancelled(false), setError(undefined));
-  const turnTo = (next: ScanPage[]): void => (setStarts(next), setPage(next.at(-1) ?? START), resume());
+  const resume = (): void => {
+    setCancelled(false);
+    return setError(undefined);
+  };
+  const turnTo = (next: ScanPage[]): void => {
+    setStarts(next);
+    setPage(next.at(-1) ?? START);
+    return resume();
+  };
   const note = (
     <>
       <progress aria-label={t('Search progress')} value={page.progress} />

@@ -27,7 +27,9 @@ function submit(form: HTMLFormElement, onRepeat: () => void): void {
   if (url === location.pathname + location.search) {
     refresh();
     onRepeat();
-  } else navigate(url);
+  } else {
+    navigate(url);
+  }
 }
 
 export function SearchForm({ state, by: shown, onRepeat }: { state: State; by: Mode; onRepeat: () => void }) {
@@ -39,7 +41,10 @@ export function SearchForm({ state, by: shown, onRepeat }: { state: State; by: M
   return (
     <form
       className="card search-form"
-      onSubmit={(event) => (event.preventDefault(), submit(event.currentTarget, onRepeat))}
+      onSubmit={(event) => {
+        event.preventDefault();
+        return submit(event.currentTarget, onRepeat);
+      }}
     >
       <Field
         label={t('Topic')}
@@ -90,7 +95,7 @@ function Criteria({ by, state, brokerNames = [] }: { by: Mode; state: State; bro
   };
   const whole = (key: string) => ({ name: key, type: 'number', min: 0, required: true, defaultValue: state[key] ?? 0 });
   if (by === 'newest' || by === 'tail') return null;
-  if (by === 'time' || by === 'scan')
+  if (by === 'time' || by === 'scan') {
     return (
       <>
         <Field label={t('From')} {...time('from', 3_600_000)} />
@@ -104,7 +109,8 @@ function Criteria({ by, state, brokerNames = [] }: { by: Mode; state: State; bro
         )}
       </>
     );
-  if (by === 'offset')
+  }
+  if (by === 'offset') {
     return (
       <>
         <Select
@@ -117,5 +123,6 @@ function Criteria({ by, state, brokerNames = [] }: { by: Mode; state: State; bro
         <Field label={t('Offset')} {...whole('offset')} />
       </>
     );
+  }
   return <Field label={t(MODES[by])} name="value" required defaultValue={state['value']} />;
 }

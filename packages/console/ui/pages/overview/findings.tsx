@@ -49,7 +49,7 @@ export function Findings() {
 
 function Result({ report: { findings, total, checked } }: { report: Report }) {
   const [isExpanded, setExpanded] = useState(false);
-  if (total === 0)
+  if (total === 0) {
     return (
       <Notice tone="good" title={t('No problems found')}>
         <p>
@@ -60,6 +60,7 @@ function Result({ report: { findings, total, checked } }: { report: Report }) {
         </p>
       </Notice>
     );
+  }
   const shown = isExpanded ? findings : findings.slice(0, FIRST_SHOWN);
   return (
     <>

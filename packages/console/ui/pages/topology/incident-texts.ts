@@ -72,8 +72,9 @@ export function titleOf({ steps }: Incident): string {
   if (last.isOngoing) return t('{name} has no master', { name });
   const to = last.masterBrokerId;
   if (to === undefined && last.durationMs === undefined) return t('{name}: no replica could be elected', { name });
-  if (to === undefined || to === from)
+  if (to === undefined || to === from) {
     return t('{name}: no master until replica {to} was back', { name, to: to ?? last.formerMasterBrokerId ?? '?' });
+  }
   if (from === undefined) return t('{name}: replica {to} became master', { name, to });
   return t('{name}: replica {to} took over from replica {from}', { name, from, to });
 }
@@ -94,7 +95,8 @@ export function lossOf({ steps, loss: { verdict, bytes } }: Incident): Verdict {
   }
   if (verdict === 'possible') return of('warning', t('Loss possible'), t('The newest messages may be lost.'), ...risks);
   if (verdict === 'unknown') return of('neutral', t('Loss unknown'), ...risks, ...truncations);
-  if (steps.at(-1)?.isOngoing)
+  if (steps.at(-1)?.isOngoing) {
     return of('neutral', t('No loss so far'), t('Nothing is lost if a replica of the SyncStateSet returns intact.'));
+  }
   return of('good', t('No loss'), t('No acknowledged message was lost.'), ...truncations);
 }

@@ -50,7 +50,8 @@ export function Timeline({ history: { incidents, atMs }, limit }: { history: His
 function Entry({ incident, atMs, isBrief }: { incident: Incident; atMs: number; isBrief: boolean }) {
   const { steps } = incident;
   const last = steps.at(-1) as Election;
-  const [cause, loss] = [causeOf(steps[0]), lossOf(incident)];
+  const cause = causeOf(steps[0]);
+  const loss = lossOf(incident);
   const isForced = steps.some(({ lossRisk }) => lossRisk === 'forced') && cause.label !== t('Forced election');
   const durationMs = last.isOngoing ? Math.max(0, atMs - last.sinceMs) : last.durationMs;
   return (

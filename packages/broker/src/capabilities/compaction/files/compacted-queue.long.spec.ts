@@ -13,7 +13,8 @@ const HOST = hostBytes(Buffer.from([127, 0, 0, 1]), 10911);
 const ENVELOPE = { queueId: 3, sysFlag: 0, bornTimestamp: 1, reconsumeTimes: 0, preparedTransactionOffset: 0 };
 
 function record(offset: number, key: string, text: string): Buffer {
-  const [body, properties] = [Buffer.from(text), `KEYS\u0001${key}\u0002`];
+  const body = Buffer.from(text);
+  const properties = `KEYS\u0001${key}\u0002`;
   const encoder = new RecordEncoder(HOST);
   const bytes = Buffer.alloc(encoder.measure(Buffer.from('TopicTest'), false, HOST, body, 0, body.length, properties));
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -85,7 +86,8 @@ class SimulatedNode {
   send(count: number): void {
     const chance = (limit: number): number => Math.floor(this.world.random.next() * limit);
     for (let i = 0; i < count; i++) {
-      const [offset, key] = [this.sent.length, `k${chance(KEYS)}`];
+      const offset = this.sent.length;
+      const key = `k${chance(KEYS)}`;
       const body = chance(10) === 0 ? '' : `v${offset}`;
       this.sent.push({ offset, key, body });
       this.queue.append(record(offset, key, body));
@@ -97,7 +99,9 @@ class SimulatedNode {
     let done = false;
     let failure: unknown;
     work.then(
-      () => (done = true),
+      () => {
+        done = true;
+      },
       (error: unknown) => {
         done = true;
         failure = error;
@@ -126,7 +130,10 @@ it('keeps the last message of each key, and all of the newest file', async () =>
   for (let round = 0; round < 6; round++) {
     life.send(50);
     const before = readAll(life.queue).length;
-    const work = life.compact(compacted).then((last) => (compacted = last));
+    const work = life.compact(compacted).then((last) => {
+      compacted = last;
+      return last;
+    });
     expect(await life.until(work)).toBe(true);
     check(readAll(life.queue), life.sent);
     expect(readAll(life.queue).length).toBeLessThan(before);

@@ -98,8 +98,9 @@ export class CompactedQueue {
       segment.hideUpTo(last);
       last = Math.max(last, segment.last);
     }
-    if (this.count < atLeast)
+    if (this.count < atLeast) {
       throw new BrokerError('QUEUE_DAMAGED', `expected ${atLeast} messages in ${this.layout.log}, found ${this.count}`);
+    }
     for (const segment of [...this.segments]) {
       if (segment.isEmpty) this.remove(segment);
       else segment.cutTail();
@@ -215,11 +216,18 @@ export class CompactedQueue {
     const { minOffset, maxOffset } = this;
     const chunks: Buffer[] = [];
     let status: GetStatus = 'NO_MATCHED_MESSAGE';
-    let [bytes, skippedBytes, units, next] = [0, 0, 0, offset];
-    if (maxOffset === 0) status = 'NO_MESSAGE_IN_QUEUE';
-    else if (offset === maxOffset) status = 'OFFSET_OVERFLOW_ONE';
-    else if (offset > maxOffset) [status, next] = ['OFFSET_OVERFLOW_BADLY', maxOffset];
-    else {
+    let bytes = 0;
+    let skippedBytes = 0;
+    let units = 0;
+    let next = offset;
+    if (maxOffset === 0) {
+      status = 'NO_MESSAGE_IN_QUEUE';
+    } else if (offset === maxOffset) {
+      status = 'OFFSET_OVERFLOW_ONE';
+    } else if (offset > maxOffset) {
+      status = 'OFFSET_OVERFLOW_BADLY';
+      next = maxOffset;
+    } else {
       const isSpent = filterBudget(filter);
       const wants = (size: number): boolean =>
         !isSpent(skippedBytes) && (chunks.length === 0 || bytes + size <= maxBytes);
@@ -251,8 +259,9 @@ export class CompactedQueue {
       let { log, units } = this.layout, up = 0;
       up < (this.layout.log.endsWith(`/${REFILL}`) ? 6 : 5);
       up++, log = parentDirectory(log), units = parentDirectory(units)
-    )
+    ) {
       directories.add(log).add(units);
+    }
     await this.files.syncDirs(directories);
     this.syncedDirectoryChanges = directoryChanges;
   }
@@ -344,7 +353,8 @@ export class CompactedQueue {
       bytes += next.value.size;
       yield next.value;
       if (count < STEP_RECORDS && bytes < STEP_BYTES) continue;
-      count = bytes = 0;
+      count = 0;
+      bytes = 0;
       yield undefined;
     }
   }
@@ -380,7 +390,7 @@ export class CompactedQueue {
     const kept = this.layoutIn(DAMAGED);
     this.open.closeAll();
     this.removeDirectories(DAMAGED);
-    for (const kind of ['log', 'units'] as const)
+    for (const kind of ['log', 'units'] as const) {
       for (const [from, to] of [
         [layout, kept],
         [staged.layout, layout],
@@ -390,6 +400,7 @@ export class CompactedQueue {
         // The queue was abandoned, and a new topic may use these paths.
         if (truncations !== this.truncations) return;
       }
+    }
   }
 
   /** Forgets all files, which the caller closes and removes. */
@@ -412,6 +423,7 @@ function* recordsFrom(
 
 function moveFiles(files: Files, from: string, to: string): void {
   files.makeDirs(to);
-  for (const name of files.list(from))
+  for (const name of files.list(from)) {
     if (startOffsetOf(name) !== undefined) files.rename(`${from}/${name}`, `${to}/${name}`);
+  }
 }

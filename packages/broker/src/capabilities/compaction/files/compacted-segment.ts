@@ -101,8 +101,9 @@ export class CompactedSegment {
     for (const [path, bytes] of [
       [this.logPath, layout.logBytes],
       [this.unitsPath, layout.unitsBytes],
-    ] as const)
+    ] as const) {
       if (this.open.get(path).bytes() !== bytes) this.open.get(path).truncateSync(bytes);
+    }
     // Past `synced` a power loss leaves any mix of units and zeros.
     this.setCount(
       this.search((unit) => unit === undefined || unit.base >= synced, layout.unitsBytes / BATCH_UNIT_BYTES),
@@ -248,7 +249,8 @@ export class CompactedSegment {
     this.files.remove(`${layout.units}/${name}`);
     yield { directory: layout.units };
     for (const kind of ['log', 'units'] as const) {
-      const [from, to] = [`${this.layout[kind]}/${name}`, `${layout[kind]}/${name}`];
+      const from = `${this.layout[kind]}/${name}`;
+      const to = `${layout[kind]}/${name}`;
       this.open.forget(from);
       this.open.forget(to);
       this.files.rename(from, to);
@@ -265,7 +267,10 @@ export class CompactedSegment {
     return index;
   }
 
-  /** Whether the record confirms its unit's size and queue offset. Its body can be far larger than the one that is wanted. */
+  /**
+   * Whether the record confirms its unit's size and queue offset. Its body can be far larger than the one that is
+   * wanted.
+   */
   private matchesHeader(at: number): boolean {
     const unit = this.read(at);
     if (unit === undefined) return false;
@@ -277,7 +282,8 @@ export class CompactedSegment {
   }
 
   private search(test: (unit: BatchUnit | undefined) => boolean, count: number): number {
-    let [low, high] = [0, Math.floor(count)];
+    let low = 0;
+    let high = Math.floor(count);
     while (low < high) {
       const middle = (low + high) >> 1;
       if (test(this.read(middle))) high = middle;
@@ -297,14 +303,17 @@ export class CompactedSegment {
     const { layout, open } = this;
     const units = Buffer.alloc(layout.unitsBytes);
     const record = new KeyedRecord();
-    let [count, last, size] = [0, -1, SCAN_BYTES];
+    let count = 0;
+    let last = -1;
+    let size = SCAN_BYTES;
     for (let at = 0; at < layout.logBytes;) {
       const window = Buffer.alloc(Math.min(size, layout.logBytes - at));
       open.get(this.logPath).readSync(window, 0, window.length, at);
       const done = eachKeyedRecord(window, record, (unit) => {
         last = unit.base > last && unit.base < synced ? unit.base : Infinity;
-        if (last !== Infinity)
+        if (last !== Infinity) {
           writeBatchUnit(units.subarray(count++ * BATCH_UNIT_BYTES), { ...unit, phy: this.start + at, count: 1 });
+        }
         at += unit.size;
       });
       if (done > 0) continue;

@@ -52,8 +52,8 @@ export function assignSlot(dueMs: number, writeMs: number, shape: WheelShape): S
 const JAVA_ENQUEUE_LAG_MS = 60_000;
 
 /**
- * Whether a message is rolled here but perhaps not by a Java broker, which starts the window when it enqueues the message.
- * A delay of two days is such a case by default.
+ * Whether a message is rolled here but perhaps not by a Java broker, which starts the window when it enqueues the
+ * message. A delay of two days is such a case by default.
  */
 export function isAtWindowEnd(dueMs: number, writeMs: number, { precisionMs, windowSlots }: WheelShape): boolean {
   const windowMs = windowSlots * precisionMs;

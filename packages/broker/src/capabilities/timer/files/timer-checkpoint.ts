@@ -13,8 +13,8 @@ export interface CheckpointVersion {
 }
 
 /**
- * RocketMQ's timer progress: `config/timercheck` (4096 bytes), whose first 56 bytes are the body of GET_TIMER_CHECK_POINT.
- * A message of the timer topic below `handled` is delivered if its slot is before `readTimeMs`.
+ * RocketMQ's timer progress: `config/timercheck` (4096 bytes), whose first 56 bytes are the body of
+ * GET_TIMER_CHECK_POINT. A message of the timer topic below `handled` is delivered if its slot is before `readTimeMs`.
  *
  *     0               8                  16              24                32..56
  *     | read time i64 | timer log's i64  | position i64  | handled    i64  | version 3 i64  |
@@ -81,7 +81,9 @@ export class TimerCheckpointFile {
     if (isNew) await this.files.syncDirs([parentDirectory(this.path)]);
   }
 
-  /** Call before the timer log is deleted: a Java broker must then link the whole queue again. Durable when it resolves. */
+  /**
+   * Call before the timer log is deleted: a Java broker must then link the whole queue again. Durable when it resolves.
+   */
   async forgetLinks(): Promise<void> {
     const content = this.withoutLinks();
     if (content !== undefined) await replaceFile(this.files, this.path, content);

@@ -37,8 +37,9 @@ export class TimerLog {
     this.reopen();
     const { series } = this;
     series.load(false, log);
-    if (end > 0 && !series.has(series.startOf(end - 1)) && !series.has(end))
+    if (end > 0 && !series.has(series.startOf(end - 1)) && !series.has(end)) {
       throw new StoreError('STORE_CORRUPT', `expected a timer log of ${end} bytes, but its last file is missing`);
+    }
     series.truncate(end, false);
     this.end = end;
   }
@@ -52,7 +53,9 @@ export class TimerLog {
   private reopen(): void {
     this.open.closeAll();
     this.series = new FileSeries(this.files, this.open, this.directory, this.fileSize);
-    this.end = this.groupBytes = this.windowEnd = 0;
+    this.end = 0;
+    this.groupBytes = 0;
+    this.windowEnd = 0;
   }
 
   /**

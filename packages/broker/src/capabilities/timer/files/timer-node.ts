@@ -4,8 +4,8 @@ import { readInt64, writeInt64 } from '@batonmq/message/internals';
  * A timer log node: one message, linked to the previous node of its slot (-1 for the first). The slot time is
  * `write time + delta`. Big-endian.
  *
- *     0          4               12         16               24            28         36         40              44
- *     | 52  i32  | previous i64  | bits i32 | write time i64 | delta i32   | phy i64  | size i32 | topic hash i32 | 0 i64
+ *     0        4              12         16               24          28        36         40               44
+ *     | 52 i32 | previous i64 | bits i32 | write time i64 | delta i32 | phy i64 | size i32 | topic hash i32 | 0 i64
  *
  * @source TimerLog
  */

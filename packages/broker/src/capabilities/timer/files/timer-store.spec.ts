@@ -11,8 +11,12 @@ const SHAPE = { precisionMs: 1000, slots: 300, windowSlots: 200 };
 const FILE_BYTES = NODE_BYTES * 8 + 16 + 20;
 
 const record = (i: number, slot = (i * 7) % 5, remove = false): TimedRecord => ({
-  ...{ phy: 1000 + i * 200, size: 170, storeTimestamp: START, dueMs: START + 1000 * slot },
-  ...{ topic: `T${i % 3}`, remove },
+  phy: 1000 + i * 200,
+  size: 170,
+  storeTimestamp: START,
+  dueMs: START + 1000 * slot,
+  topic: `T${i % 3}`,
+  remove,
 });
 
 function open(disk = new MemoryDisk()): TimerStore {
@@ -51,7 +55,8 @@ it('lists each slot in log order, across timer log files', async () => {
 it.each([0, 7, 8, 9, 16])('returns to the snapshot that it had after %i messages', async (count) => {
   const disk = new MemoryDisk();
   const timers = await filled(disk, count);
-  const [snapshot, lists] = [timers.snapshot(), listsOf(timers)];
+  const snapshot = timers.snapshot();
+  const lists = listsOf(timers);
   for (let i = count; i < 30; i++) timers.link(record(i), undefined);
   await timers.sync(0);
   const again = open(disk);
@@ -115,8 +120,10 @@ it('has the same pending messages whether it followed the log, was restored, or 
         followed.dropDone(progress, previous);
       }
       followed.log.write();
-      const [digest, snapshot] = [followed.digest(progress), followed.snapshot()];
-      const [restored, rebuilt] = [open(disk), open()];
+      const digest = followed.digest(progress);
+      const snapshot = followed.snapshot();
+      const restored = open(disk);
+      const rebuilt = open();
       restored.restore(snapshot);
       for (const one of records) rebuilt.link(one, progress);
       expect([restored.digest(progress), rebuilt.digest(progress)]).toEqual([digest, digest]);

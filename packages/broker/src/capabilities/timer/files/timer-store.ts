@@ -40,15 +40,17 @@ export interface TimerSnapshot {
 
 /** Producers choose the size of a slot, so no list is read at once. */
 const NODES_PER_TICK = 2000;
-/** The timers of deleted topics stay, so the topic table does not limit these. Beyond it, the statistics are too low. */
+/**
+ * The timers of deleted topics stay, so the topic table does not limit these. Beyond it, the statistics are too low.
+ */
 const MAX_COUNTED_TOPICS = 200_000;
 
 const isDone = (progress: TimerProgress | undefined, node: TimerNode): boolean =>
   node.phy < doneBelow(progress, node.slotMs, isMarker(node));
 
 /**
- * An index of the pending timer messages by slot: lists in RocketMQ's append-only `timerlog/`, and their ends in memory.
- * Methods throw HostError, and then leave it unchanged.
+ * An index of the pending timer messages by slot: lists in RocketMQ's append-only `timerlog/`, and their ends in
+ * memory. Methods throw HostError, and then leave it unchanged.
  * @source TimerMessageStore
  */
 export class TimerStore {
@@ -163,7 +165,8 @@ export class TimerStore {
   subtractDropped(): Map<TopicKey, number> {
     const lost = new Map<TopicKey, number>();
     const unfinished: SlotPart[] = [];
-    let [parts, nodes] = [0, 0];
+    let parts = 0;
+    let nodes = 0;
     const visit = (node: TimerNode): void => {
       nodes++;
       const key = topicKey(node.topicHash);
@@ -183,17 +186,25 @@ export class TimerStore {
   }
 
   /**
-   * A hash of the pending nodes, independent of their positions. Of a slot that is being delivered, only the newest count.
+   * A hash of the pending nodes, independent of their positions. Of a slot that is being delivered, only the newest
+   * count.
    * @throws StoreError STORE_CORRUPT
    */
   digest(progress: TimerProgress | undefined): number {
     let sum = 0;
     for (const slot of this.wheel.slots) {
       const from = doneBelow(progress, slot.timeMs);
-      if (isBegun(progress, slot.timeMs))
-        this.readSlot(slot).read((node) => node.phy < from || (sum = sumOf(sum, hashOf(node))), NODES_PER_TICK);
-      else if (slot.firstPhy >= from) sum = sumOf(sum, slot.hash);
-      else this.readSlot(slot).read((node) => isDone(progress, node) || (sum = sumOf(sum, hashOf(node))));
+      if (isBegun(progress, slot.timeMs)) {
+        this.readSlot(slot).read((node) => {
+          if (node.phy >= from) sum = sumOf(sum, hashOf(node));
+        }, NODES_PER_TICK);
+      } else if (slot.firstPhy >= from) {
+        sum = sumOf(sum, slot.hash);
+      } else {
+        this.readSlot(slot).read((node) => {
+          if (!isDone(progress, node)) sum = sumOf(sum, hashOf(node));
+        });
+      }
     }
     return sum;
   }

@@ -154,7 +154,8 @@ export class TimerWheel {
 
   /** The index in `byTime` of the first slot at or after the time. */
   private indexOf(timeMs: number): number {
-    let [low, high] = [0, this.byTime.length];
+    let low = 0;
+    let high = this.byTime.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((this.byTime[middle] as Slot).timeMs < timeMs) low = middle + 1;

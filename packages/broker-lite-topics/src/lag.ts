@@ -96,7 +96,6 @@ export class LagMeter {
       .run(this.measure(group), () => !this.state.isClosed && this.latest.get(group.name) === entry)
       .then((lag) => {
         entry.lag = lag ?? entry.lag;
-        return entry.lag;
       })
       .catch((error: unknown) =>
         log.warn({ group: group.name, error: textOf(error) }, 'failed to measure the lag of a lite group'),

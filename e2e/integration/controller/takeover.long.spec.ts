@@ -154,7 +154,7 @@ describe.each([
     cluster.world.partition([master.name, kept.name], rest);
     // One of three is too few for an election with inSyncReplicas=2. The master cannot know that.
     const isReplaced = !('inSyncReplicas' in keys);
-    if (!isReplaced) allowErrorLogs(/could not be confirmed/);
+    if (!isReplaced) allowErrorLogs(/could not be accepted/);
     expect(await cluster.world.run(20_000, () => other.service!.core.role.isMaster)).toBe(isReplaced);
     const header = { a: 'shop', b: 'Orders', c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0' };
     const send = async (): Promise<number> =>

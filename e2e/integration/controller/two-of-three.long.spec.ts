@@ -56,7 +56,7 @@ it('a broker that is elected at its own request reports its log end, so that it 
 describe('with inSyncReplicas=2 of three', () => {
   it('a partition that leaves the master with one slave elects nobody and loses nothing', async () => {
     const { group, cluster, world, master, first, second, controllers } = await started(TWO);
-    allowErrorLogs(/could not be confirmed/);
+    allowErrorLogs(/could not be accepted/);
     world.partition([master.name, second.name], [first.name, ...controllers]);
     await group.send('Orders', 5);
     for (let seconds = 0; seconds < 30; seconds++) {
@@ -71,7 +71,7 @@ describe('with inSyncReplicas=2 of three', () => {
 
   it('an election that cannot get its reports lets the slaves acknowledge the old master again', async () => {
     const { group, cluster, world, master, first, second, controllers } = await started(TWO);
-    allowErrorLogs(/could not be confirmed/);
+    allowErrorLogs(/could not be accepted/);
     const { masterEpoch } = cluster.groupState()!;
     world.partition([master.name], controllers);
     await cluster.until('an election', 5000, () => cluster.groupState()!.masterEpoch > masterEpoch);

@@ -72,7 +72,7 @@ it('restores a group with high epochs and raises both, even if that takes minute
   const groups = (): Promise<Map<string, ReplicaGroup>> => reference.groups();
   const controllers = new RocketMqControllers({ rpc, leader: ADDRESS, groups });
   const saved = { clusterName: 'c', brokerName: 'broker-a', highestBrokerId: 1, syncStateSetEpoch: 1500 };
-  const state = JSON.stringify({ sets: [{ ...saved, members: [{ brokerId: 1, address: ADDRESS }] }] });
+  const state = JSON.stringify({ groups: [{ ...saved, replicas: [{ brokerId: 1, address: ADDRESS }] }] });
   let restored: unknown;
   controllers.restore(state, true).then(
     (count) => {

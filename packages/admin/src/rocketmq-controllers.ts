@@ -9,7 +9,7 @@ interface SavedGroup {
   readonly clusterName: string;
   readonly brokerName: string;
   readonly highestBrokerId: number;
-  readonly members: readonly { readonly brokerId: number; readonly address: string }[];
+  readonly replicas: readonly { readonly brokerId: number; readonly address: string }[];
   readonly syncStateSetEpoch: number;
 }
 
@@ -66,14 +66,14 @@ export class RocketMqControllers {
   }
 
   private async found(group: SavedGroup, master: CurrentMaster): Promise<void> {
-    const { clusterName, brokerName, members, highestBrokerId } = group;
+    const { clusterName, brokerName, replicas, highestBrokerId } = group;
     await this.apply(group, 1);
     // Elect immediately: the first broker named becomes master, and a broker could nominate itself.
     await this.elect(group, master.brokerId, false);
     // An unused id. Adding it to the SyncStateSet and removing it again raises the epoch.
     const dummyBrokerId = highestBrokerId + 1;
     for (let id = 2; id <= dummyBrokerId; id++) await this.apply(group, id);
-    for (const { brokerId, address: brokerAddress } of members) {
+    for (const { brokerId, address: brokerAddress } of replicas) {
       const header = Requests.ControllerRegisterBroker.header.encode({
         clusterName,
         brokerName,
@@ -93,14 +93,14 @@ export class RocketMqControllers {
     }
     await this.elect(group, master.brokerId, true);
     const ids = Array.from({ length: dummyBrokerId }, (_, at) => at + 1);
-    const empty = ids.filter((id) => !members.some(({ brokerId }) => brokerId === id));
+    const empty = ids.filter((id) => !replicas.some(({ brokerId }) => brokerId === id));
     await this.until('the dummy broker is removed', () => this.clean(group, empty).then(() => true, isRejected));
   }
 
   /** Finds the current master and its epoch, which is the stateVersion of its topic table. */
-  private async findMaster({ brokerName, members }: SavedGroup): Promise<CurrentMaster> {
+  private async findMaster({ brokerName, replicas }: SavedGroup): Promise<CurrentMaster> {
     const { rpc } = this.deps;
-    const found = members.map(async ({ brokerId, address }): Promise<CurrentMaster | undefined> => {
+    const found = replicas.map(async ({ brokerId, address }): Promise<CurrentMaster | undefined> => {
       try {
         const epochCache = await rpc.json(
           address,
@@ -187,8 +187,8 @@ export class RocketMqControllers {
     }
   }
 
-  private async apply({ clusterName, brokerName, members }: SavedGroup, appliedBrokerId: number): Promise<void> {
-    const address = members.find(({ brokerId }) => brokerId === appliedBrokerId)?.address ?? DUMMY_ADDRESS;
+  private async apply({ clusterName, brokerName, replicas }: SavedGroup, appliedBrokerId: number): Promise<void> {
+    const address = replicas.find(({ brokerId }) => brokerId === appliedBrokerId)?.address ?? DUMMY_ADDRESS;
     const registerCheckCode = `${address};${this.deps.rpc.session.host.clock.wallMs()}`;
     const header = Requests.ControllerApplyBrokerId.header.encode({
       clusterName,
@@ -233,14 +233,14 @@ export class RocketMqControllers {
 
 /** @throws ClientError BAD_OPTION */
 function readGroups(state: string): SavedGroup[] {
-  let sets: unknown;
+  let groups: unknown;
   try {
-    ({ sets } = JSON.parse(state) as { sets?: unknown });
+    ({ groups } = JSON.parse(state) as { groups?: unknown });
   } catch (cause) {
     throw new ClientError('BAD_OPTION', 'the saved state is not JSON', { cause });
   }
-  if (Array.isArray(sets)) return sets as SavedGroup[];
-  throw new ClientError('BAD_OPTION', 'the saved state has no "sets"', {
+  if (Array.isArray(groups)) return groups as SavedGroup[];
+  throw new ClientError('BAD_OPTION', 'the saved state has no "groups"', {
     hint: 'mqadmin saveControllerState writes one',
   });
 }

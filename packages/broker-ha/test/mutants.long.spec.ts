@@ -1,5 +1,5 @@
 import { EpochFile } from '../src/epochs/epoch-file';
-import { Replica } from '../src/core/replica';
+import { ReplicaProgress } from '../src/core/replica-progress';
 import { SyncStateSet } from '../src/core/sync-state-set';
 import { LinkAuthenticator } from '../src/replication/link-authenticator';
 import type { SlaveLink } from '../src/replication/slave-link';
@@ -53,10 +53,10 @@ const MUTANTS: Record<string, Patch> = {
       },
   ),
   'an ack is counted before it arrives': replace(
-    Replica.prototype,
+    ReplicaProgress.prototype,
     'sentUpTo',
     (old) =>
-      function (this: Replica, sent, logEnd, nowMs) {
+      function (this: ReplicaProgress, sent, logEnd, nowMs) {
         old.call(this, sent, logEnd, nowMs);
         this.ack = Math.max(this.ack, sent);
       },

@@ -16,7 +16,7 @@ import { RemotingClient, RemotingServer, type RemotingClientOptions, type Reques
 import type { AddressFallback } from '@batonmq/remoting/internals';
 import { controllerMetrics } from './metrics';
 import { isReadyLeader, type Consensus, type ConsensusFactory, type ConsensusStatus } from './consensus';
-import { internalAddressIn, type BrokerSet, type BrokerSets } from './core/broker-set';
+import { internalAddressIn, type ReplicaGroupState, type ReplicaGroups } from './core/replica-group-state';
 import type { Event } from './core/event';
 import { ControllerStateMachine } from './core/state-machine';
 import { finalElection, type Election } from './election';
@@ -64,7 +64,7 @@ interface Leadership {
 }
 
 /**
- * A RocketMQ controller: replicates the members, master, epochs and SyncStateSet of each replica group, and elects
+ * A RocketMQ controller: replicates the replicas, master, epochs and SyncStateSet of each replica group, and elects
  * masters. Consensus traffic and requests share one port.
  * @source ControllerManager
  * @example
@@ -75,7 +75,7 @@ interface Leadership {
 export class Controller implements Lifecycle {
   /** @internal */
   readonly counters = new ControllerCounters();
-  private readonly group: ControllerPeers;
+  private readonly controllers: ControllerPeers;
   private readonly machine = new ControllerStateMachine();
   private readonly configuration: ControllerConfiguration;
   private readonly consensus: Consensus;
@@ -110,10 +110,10 @@ export class Controller implements Lifecycle {
     const config = readSettings(host, given);
     this.electionListeners = new Listeners(host.log, 'election');
     this.roleListeners = new Listeners(host.log, 'controller role change');
-    this.group = controllerPeers(config);
+    this.controllers = controllerPeers(config);
     this.configuration = new ControllerConfiguration(host, config, options.properties);
     this.consensus = consensus(this.machine, options.sign);
-    this.fallback = internalAddressFallback(host.timers, (address) => internalAddressIn(this.machine.sets, address));
+    this.fallback = internalAddressFallback(host.timers, (address) => internalAddressIn(this.machine.groups, address));
     this.client = new RemotingClient(host, { tls: options.clientTls, sign: options.sign, fallback: this.fallback });
     this.notifier = new RoleNotifier(host, this.client);
     this.probe = new BrokerProbe(this.client);
@@ -121,7 +121,7 @@ export class Controller implements Lifecycle {
     this.failoverStats = new FailoverStats(host.clock);
     this.liveness = new BrokerLiveness(host, config.scanNotActiveBrokerInterval, {
       lost: (brokers) => {
-        this.failoverStats.lost(brokers, this.machine.sets);
+        this.failoverStats.lost(brokers, this.machine.groups);
         this.leadership?.failover.lost(brokers);
       },
       appeared: (broker) => {
@@ -129,7 +129,7 @@ export class Controller implements Lifecycle {
         this.leadership?.history.appeared(broker.brokerName);
       },
       isReachable: async ({ brokerName, brokerId }, reportedAddress) => {
-        const address = this.machine.sets.get(brokerName)?.members.get(brokerId)?.address ?? reportedAddress;
+        const address = this.machine.groups.get(brokerName)?.replicas.get(brokerId)?.address ?? reportedAddress;
         return (await this.probe.statusOf(address, brokerName, brokerId)) !== 'absent';
       },
     });
@@ -147,9 +147,9 @@ export class Controller implements Lifecycle {
       timeoutMs: () => this.configuration.current.hungMasterTimeoutMills,
     });
     this.server = this.composeServer(config);
-    this.machine.onEvent((event, set) => {
+    this.machine.onEvent((event, group) => {
       try {
-        this.applied(event, set);
+        this.applied(event, group);
       } catch (error) {
         host.log.error({ event: event.kind, error: textOf(error) }, 'failed to handle a committed event');
       }
@@ -163,17 +163,17 @@ export class Controller implements Lifecycle {
 
   /** The `host:port` of this controller in the list of peers. */
   get address(): string {
-    return this.group.self.address;
+    return this.controllers.self.address;
   }
 
   /** The name of the controller group. */
   get groupName(): string {
-    return this.group.group;
+    return this.controllers.group;
   }
 
   /** The complete state of the replica groups, of which `status` types the stable part. @internal */
-  get sets(): BrokerSets {
-    return this.machine.sets;
+  get groups(): ReplicaGroups {
+    return this.machine.groups;
   }
 
   /**
@@ -208,7 +208,7 @@ export class Controller implements Lifecycle {
       throw error;
     }
     this.hung.start();
-    this.host.log.info({ id: this.group.selfId, port: this.port }, 'controller started');
+    this.host.log.info({ id: this.controllers.selfId, port: this.port }, 'controller started');
   }
 
   /** Stops the background tasks, closes all connections, then stops consensus. */
@@ -235,8 +235,8 @@ export class Controller implements Lifecycle {
       leaderId,
       ready,
       problem,
-      selfId: this.group.selfId,
-      sets: this.machine.sets,
+      selfId: this.controllers.selfId,
+      groups: this.machine.groups,
       liveBrokerCount,
     };
   }
@@ -248,7 +248,7 @@ export class Controller implements Lifecycle {
 
   /** Metrics of the controller and its consensus engine. */
   metrics(): readonly Metric[] {
-    const hasMaster = ({ clusterName, brokerName, masterBrokerId: brokerId }: BrokerSet): boolean =>
+    const hasMaster = ({ clusterName, brokerName, masterBrokerId: brokerId }: ReplicaGroupState): boolean =>
       brokerId !== undefined && this.liveness.isAlive({ clusterName, brokerName, brokerId });
     const { counters, failoverStats, liveness } = this;
     return [
@@ -256,7 +256,7 @@ export class Controller implements Lifecycle {
         counters,
         failoverStats,
         liveness,
-        status: () => ({ ...this.status(), sets: this.sets }),
+        status: () => ({ ...this.status(), groups: this.groups }),
         hasMaster,
       }),
       ...(this.consensus.metrics?.() ?? []),
@@ -272,7 +272,7 @@ export class Controller implements Lifecycle {
     const { interceptor: protocolDetector, requests = [] } = this.consensus;
     const server = new RemotingServer(this.host, {
       host: config.bindAddress,
-      port: this.group.self.port,
+      port: this.controllers.self.port,
       idleMs: config.serverChannelMaxIdleTimeSeconds * 1000,
       ...(this.options.serverTls === undefined ? {} : { tls: this.options.serverTls }),
       ...(protocolDetector === undefined ? {} : { protocolDetector }),
@@ -298,23 +298,23 @@ export class Controller implements Lifecycle {
       counters: this.counters,
       log,
     }).register(table);
-    new AdminRequests(machine, liveness, executor, consensus, this.group, this.configuration).register(table);
-    const { group } = this;
+    new AdminRequests(machine, liveness, executor, consensus, this.controllers, this.configuration).register(table);
+    const { controllers } = this;
     const { clock } = this.host;
-    new OperatorRequests({ group, clock, machine, liveness, probe, executor, consensus, client }).register(table);
+    new OperatorRequests({ controllers, clock, machine, liveness, probe, executor, consensus, client }).register(table);
     for (const one of requests) table.add(one.type, ({ header }) => one.handle(header));
     server.onPeerClosed((peer) => liveness.peerClosed(peer));
     return server;
   }
 
   private roleChanged({ role, term, leaderId, ready }: ConsensusStatus): void {
-    this.host.log.info({ role, term, leaderId, ready }, `Controller ${this.group.selfId} change role to ${role}`);
+    this.host.log.info({ role, term, leaderId, ready }, `Controller ${this.controllers.selfId} change role to ${role}`);
     this.roleListeners.emit({ role, term, leaderId, ready });
     const status = this.consensus.status();
     if (!isReadyLeader(status) || status.term !== this.leadership?.term) this.leadership?.scope.end();
     if (!isReadyLeader(status)) return this.failoverStats.forget();
     if (this.leadership === undefined) this.lead(status.term);
-    for (const brokerName of this.recent.take()) this.notify(this.machine.sets.get(brokerName));
+    for (const brokerName of this.recent.take()) this.notify(this.machine.groups.get(brokerName));
   }
 
   private lead(term: number): void {
@@ -338,28 +338,28 @@ export class Controller implements Lifecycle {
   }
 
   /** Called for each committed event, in order, on every controller. */
-  private applied(event: Event, set: BrokerSet | undefined): void {
-    this.failoverStats.applied(event, set, this.machine.elections);
+  private applied(event: Event, group: ReplicaGroupState | undefined): void {
+    this.failoverStats.applied(event, group, this.machine.elections);
     if (event.kind === 'brokerDataCleaned') this.leadership?.failover.examine(event.brokerName);
-    if (set !== undefined) this.leadership?.failover.changed(set);
+    if (group !== undefined) this.leadership?.failover.changed(group);
     // Other controllers cannot tell a new entry from one that they replay after a restart.
-    const election = set && this.leadership && finalElection(event, set, this.machine.elections);
+    const election = group && this.leadership && finalElection(event, group, this.machine.elections);
     if (election !== undefined) this.electionListeners.emit(election);
-    if (event.kind !== 'masterElected' || event.masterBrokerId === undefined || set === undefined) return;
-    if (isReadyLeader(this.consensus.status())) this.notify(set);
-    else this.recent.add(set.brokerName);
+    if (event.kind !== 'masterElected' || event.masterBrokerId === undefined || group === undefined) return;
+    if (isReadyLeader(this.consensus.status())) this.notify(group);
+    else this.recent.add(group.brokerName);
   }
 
-  /** Notifies the live members at their registered addresses. */
-  private notify(set: BrokerSet | undefined): void {
-    if (set?.masterBrokerId === undefined || !this.configuration.current.notifyBrokerRoleChanged) return;
-    const { clusterName, brokerName } = set;
-    const members = [...set.members.values()].filter(({ brokerId }) =>
+  /** Notifies the live replicas at their registered addresses. */
+  private notify(group: ReplicaGroupState | undefined): void {
+    if (group?.masterBrokerId === undefined || !this.configuration.current.notifyBrokerRoleChanged) return;
+    const { clusterName, brokerName } = group;
+    const replicas = [...group.replicas.values()].filter(({ brokerId }) =>
       this.liveness.isAlive({ clusterName, brokerName, brokerId }),
     );
     this.notifier.notify(
-      set,
-      members.map(({ address }) => address),
+      group,
+      replicas.map(({ address }) => address),
     );
   }
 }

@@ -1,9 +1,9 @@
-import { hasFinalMaster, masterAddressOf, type BrokerSet } from './core/broker-set';
+import { hasFinalMaster, masterAddressOf, type ReplicaGroupState } from './core/replica-group-state';
 import type { ElectionHistory } from './core/election-history';
 import type { ElectionCause, LossRisk } from './core/election-record';
 import type { Event } from './core/event';
 
-/** An election that has become final: the new master has confirmed it, or did not need to. */
+/** An election that has become final: the new master has accepted it, or did not need to. */
 export interface Election {
   readonly clusterName: string;
   readonly brokerName: string;
@@ -19,19 +19,19 @@ export interface Election {
   readonly lossRisk: LossRisk | undefined;
 }
 
-/** The election that an applied event has made final, if any. @param set the group after the event */
-export function finalElection(event: Event, set: BrokerSet, history: ElectionHistory): Election | undefined {
-  const { clusterName, brokerName, masterEpoch, masterBrokerId } = set;
-  if (event.kind !== 'masterElected' && event.kind !== 'masterConfirmed') return undefined;
-  if (masterBrokerId === undefined || !hasFinalMaster(set)) return undefined;
+/** The election that an applied event has made final, if any. @param group the group after the event */
+export function finalElection(event: Event, group: ReplicaGroupState, history: ElectionHistory): Election | undefined {
+  const { clusterName, brokerName, masterEpoch, masterBrokerId } = group;
+  if (event.kind !== 'masterElected' && event.kind !== 'electionAccepted') return undefined;
+  if (masterBrokerId === undefined || !hasFinalMaster(group)) return undefined;
   // One change of master can take several provisional elections. The first has the cause, and any can have the risk.
-  const records = history.incidentOf(set);
+  const records = history.incidentOf(group);
   return {
     clusterName,
     brokerName,
     masterEpoch,
     masterBrokerId,
-    masterAddress: masterAddressOf(set) as string,
+    masterAddress: masterAddressOf(group) as string,
     previousMasterBrokerId: records[0]?.lastMasterBrokerId,
     cause: records[0]?.cause,
     lossRisk: records.length === 0 ? 'unknown' : records.findLast(({ lossRisk }) => lossRisk)?.lossRisk,

@@ -1,6 +1,6 @@
 import type { Metric, Labels } from '@batonmq/metrics';
 import type { BrokerLiveness } from './shell/broker-liveness';
-import type { BrokerSet, BrokerSets } from './core/broker-set';
+import type { ReplicaGroupState, ReplicaGroups } from './core/replica-group-state';
 import type { ControllerStatus } from './status';
 import { FAILOVER_BUCKETS_S, type FailoverStats } from './shell/failover-stats';
 import { LATENCY_BUCKETS_US, type ControllerCounters } from './shell/counters';
@@ -11,8 +11,8 @@ interface Sources {
   readonly counters: ControllerCounters;
   readonly failoverStats: FailoverStats;
   readonly liveness: Pick<BrokerLiveness, 'living'>;
-  readonly status: () => Omit<ControllerStatus, 'sets'> & { readonly sets: BrokerSets };
-  readonly hasMaster: (set: BrokerSet) => boolean;
+  readonly status: () => Omit<ControllerStatus, 'sets'> & { readonly groups: ReplicaGroups };
+  readonly hasMaster: (group: ReplicaGroupState) => boolean;
 }
 
 /** RocketMQ's controller metrics (metrics.md 6), plus BatonMQ's failover metrics. */
@@ -73,10 +73,10 @@ export function controllerMetrics({
       kind: 'counter',
       help: 'elections of masters, by their result',
       *read() {
-        const { sets } = status();
+        const { groups } = status();
         for (const [broker_set, results] of counters.elections) {
           for (const [election_result, value] of Object.entries(results)) {
-            yield { labels: { cluster: sets.get(broker_set)?.clusterName, broker_set, election_result }, value };
+            yield { labels: { cluster: groups.get(broker_set)?.clusterName, broker_set, election_result }, value };
           }
         }
       },
@@ -102,10 +102,10 @@ export function controllerMetrics({
       kind: 'gauge',
       help: '0 while a replica group has no live master; reported only by the controller leader',
       *read() {
-        const { role, ready, sets } = status();
+        const { role, ready, groups } = status();
         if (role !== 'leader' || !ready) return;
-        for (const [broker_set, set] of sets) {
-          yield { labels: { cluster: set.clusterName, broker_set }, value: hasMaster(set) ? 1 : 0 };
+        for (const [broker_set, group] of groups) {
+          yield { labels: { cluster: group.clusterName, broker_set }, value: hasMaster(group) ? 1 : 0 };
         }
       },
     },
@@ -114,7 +114,7 @@ export function controllerMetrics({
       kind: 'gauge',
       help: 'grows with each election of a replica group',
       *read() {
-        for (const [broker_set, { clusterName: cluster, masterEpoch }] of status().sets) {
+        for (const [broker_set, { clusterName: cluster, masterEpoch }] of status().groups) {
           yield { labels: { cluster, broker_set }, value: masterEpoch };
         }
       },

@@ -7,7 +7,7 @@ export interface ReplicaGroupStatus {
   /**
    * The registered brokers by id, running or not. Each `address` is the `host:port` at which clients reach the broker.
    */
-  readonly members: ReadonlyMap<number, { readonly brokerId: number; readonly address: string }>;
+  readonly replicas: ReadonlyMap<number, { readonly brokerId: number; readonly address: string }>;
   /** The last elected broker, which may have failed since. Undefined if there is no master. */
   readonly masterBrokerId: number | undefined;
   readonly masterEpoch: number;
@@ -20,6 +20,6 @@ export interface ReplicaGroupStatus {
 export interface ControllerStatus extends ConsensusStatus {
   readonly selfId: string;
   /** The replica groups by broker name. */
-  readonly sets: ReadonlyMap<string, ReplicaGroupStatus>;
+  readonly groups: ReadonlyMap<string, ReplicaGroupStatus>;
   readonly liveBrokerCount: number;
 }

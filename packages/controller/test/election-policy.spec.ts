@@ -9,8 +9,8 @@ type Ends = Parameters<Group['view']>[0];
 const ALL_ACK = undefined;
 
 function offered(group: Group, ends: Ends, unclean = false): number[] {
-  const decide = (command: Command) => decideElection(group.set, command as ElectMasterCommand);
-  return policyCandidates(electionCommand(group.set, group.view(ends), unclean), decide).map((one) => one.brokerId);
+  const decide = (command: Command) => decideElection(group.state, command as ElectMasterCommand);
+  return policyCandidates(electionCommand(group.state, group.view(ends), unclean), decide).map((one) => one.brokerId);
 }
 
 describe('the candidates of a policy, after the loss of master 1', () => {
@@ -30,12 +30,12 @@ describe('the candidates of a policy, after the loss of master 1', () => {
 
   it('exclude learners and replicas outside the SyncStateSet', () => {
     const group = new Group(ALL_ACK, 4, { 3: { learner: true } });
-    group.set = { ...group.set, syncStateSet: [1, 2, 3] };
+    group.state = { ...group.state, syncStateSet: [1, 2, 3] };
     expect(offered(group, { 2: 100, 3: 100, 4: 100 })).toEqual([2]);
   });
 
   it('exclude a shorter log in a group with a Java broker', () => {
-    expect(offered(new Group(ALL_ACK, 3, { 1: { confirmsMastership: false } }), { 2: 100, 3: 120 })).toEqual([3]);
+    expect(offered(new Group(ALL_ACK, 3, { 1: { acceptsElections: false } }), { 2: 100, 3: 120 })).toEqual([3]);
   });
 
   it('exclude a broker that has failed to take over', () => {
@@ -52,7 +52,7 @@ describe('the candidates of a policy, after the loss of master 1', () => {
   it('are checked again when the command is applied', () => {
     const group = new Group(2);
     const live = { ...group.view({ 2: 100, 3: 120 }), policyChoice: 2 };
-    expect(decideElection(group.set, electionCommand(group.set, live, false)).events).toMatchObject([
+    expect(decideElection(group.state, electionCommand(group.state, live, false)).events).toMatchObject([
       { masterBrokerId: 3 },
     ]);
   });
@@ -70,7 +70,7 @@ describe('three controllers', () => {
   async function failOver(cluster: TestCluster): Promise<number | undefined> {
     cluster.world.machine('b1').kill();
     await cluster.until(() =>
-      [...cluster.controllers.values()].every((one) => one.sets.get('broker-a')?.masterEpoch === 2),
+      [...cluster.controllers.values()].every((one) => one.groups.get('broker-a')?.masterEpoch === 2),
     );
     return cluster.set.masterBrokerId;
   }

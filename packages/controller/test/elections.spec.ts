@@ -67,7 +67,7 @@ test('known-losses: disk-dead-master: an elected broker that does not confirm is
   expect(await cluster.until(() => cluster.set.masterBrokerId === 2)).toBeGreaterThan(4000);
   expect((await cluster.settle((cluster.brokers.get(2) as FakeBroker).askForElection(4))).code).toBe(2011);
   await cluster.pass(60_000);
-  expect(cluster.set).toMatchObject({ masterBrokerId: 2, masterEpoch: 4, phase: { kind: 'confirmed' } });
+  expect(cluster.set).toMatchObject({ masterBrokerId: 2, masterEpoch: 4, phase: { kind: 'accepted' } });
 });
 
 test('an operator who designates the elected broker again does not confirm for it', async () => {
@@ -88,7 +88,7 @@ test('brokers that register meanwhile do not delay the replacement of one that d
   expect((await cluster.settle(one.alterSyncStateSet([1, 2, 3], 1, 2))).code).toBe(0);
   cluster.world.machine('b1').kill();
   await cluster.until(() => cluster.set.masterBrokerId === 2);
-  for (const confirmsMastership of [false, true]) await cluster.settle(three.register(confirmsMastership));
+  for (const acceptsElections of [false, true]) await cluster.settle(three.register(acceptsElections));
   expect(await cluster.until(() => cluster.set.masterBrokerId === 3)).toBeLessThan(5100);
 });
 
@@ -98,7 +98,7 @@ test('a preferred broker regains the master role after catching up, with backoff
   // BatonMQ brokers confirm elections and support transfers. The master registers again, so 2 is elected.
   for (const fakeBroker of [two, three, one]) await cluster.settle(fakeBroker.register(true));
   await cluster.settle(two.askForElection(cluster.set.masterEpoch));
-  expect(cluster.set).toMatchObject({ masterBrokerId: 2, syncStateSet: [2], phase: { kind: 'confirmed' } });
+  expect(cluster.set).toMatchObject({ masterBrokerId: 2, syncStateSet: [2], phase: { kind: 'accepted' } });
   await cluster.pass(60_000);
   expect([two.successors, cluster.set.masterBrokerId]).toEqual([[], 2]); // 1 is behind
   const { masterEpoch, syncStateSetEpoch } = cluster.set;
@@ -134,7 +134,7 @@ describe('a master that hangs', () => {
     for (const fakeBroker of puppets) await cluster.settle(fakeBroker.register(true));
     const [two] = puppets as [FakeBroker];
     await cluster.settle(two.askForElection(cluster.set.masterEpoch));
-    await cluster.until(() => cluster.set.phase.kind === 'confirmed');
+    await cluster.until(() => cluster.set.phase.kind === 'accepted');
     const { masterEpoch, syncStateSetEpoch } = cluster.set;
     expect((await cluster.settle(two.alterSyncStateSet([1, 2, 3], masterEpoch, syncStateSetEpoch))).code).toBe(0);
     for (const fakeBroker of puppets) fakeBroker.beat();

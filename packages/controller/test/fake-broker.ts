@@ -109,26 +109,26 @@ export class FakeBroker {
 
   /**
    * Registers again.
-   * @param confirmsMastership whether it confirms elections
+   * @param acceptsElections whether it confirms elections
    */
-  register(confirmsMastership = false): Promise<RemotingCommand> {
+  register(acceptsElections = false): Promise<RemotingCommand> {
     const { brokerName, brokerId } = this;
     const place = {
       clusterName: 'DefaultCluster',
       brokerName,
       brokerId,
       brokerAddress: this.address,
-      confirmsMastership,
+      acceptsElections,
     };
     return this.invoke(RequestCode.CONTROLLER_REGISTER_BROKER, Requests.ControllerRegisterBroker.header.encode(place));
   }
 
-  /** @param confirmedEpoch reports its log end for the election of that epoch, and confirms it */
-  askForElection(confirmedEpoch?: number): Promise<RemotingCommand> {
-    this.assignedEpoch = confirmedEpoch ?? this.assignedEpoch;
-    if (confirmedEpoch !== undefined) this.heartbeat();
+  /** @param acceptedEpoch reports its log end for the election of that epoch, and confirms it */
+  askForElection(acceptedEpoch?: number): Promise<RemotingCommand> {
+    this.assignedEpoch = acceptedEpoch ?? this.assignedEpoch;
+    if (acceptedEpoch !== undefined) this.heartbeat();
     const { brokerName, brokerId } = this;
-    const header = { clusterName: 'DefaultCluster', brokerName, brokerId, designateElect: false, confirmedEpoch };
+    const header = { clusterName: 'DefaultCluster', brokerName, brokerId, designateElect: false, acceptedEpoch };
     return this.invoke(RequestCode.CONTROLLER_ELECT_MASTER, Requests.ControllerElectMaster.header.encode(header));
   }
 

@@ -1,16 +1,21 @@
 import { alterSyncStateSet } from '../src/core/alter-sync-state-set';
-import { brokenInvariant, hasFinalMaster, type BrokerSet, type Member } from '../src/core/broker-set';
+import {
+  brokenInvariant,
+  hasFinalMaster,
+  type ReplicaGroupState,
+  type RegisteredReplica,
+} from '../src/core/replica-group-state';
 import { cleanBrokerData } from '../src/core/clean-broker-data';
-import type { ElectMasterCommand } from '../src/core/command';
 import type { Decision } from '../src/core/decision';
-import { decideElection } from '../src/core/elect-master';
+import { decideElection, passOverCommand } from '../src/core/elect-master';
+import { requestedElection, type ElectionRequest } from '../src/core/requested-election';
 import { ElectionHistory } from '../src/core/election-history';
 import { applyEvent } from '../src/core/event';
 import type { LiveBroker, LiveView } from '../src/core/live-view';
 import { registerBroker } from '../src/core/register-broker';
 import { decodeSnapshot, encodeSnapshot } from '../src/core/snapshot';
 import { markStale, staleReplicas } from '../src/core/stale-replicas';
-import { addressOf, brokerSet, CLUSTER, NAME } from './sets';
+import { addressOf, groupState, CLUSTER, NAME } from './group-states';
 
 /**
  * The reports of the live brokers, by id. A number is a final log end; in brackets, one that predates the present
@@ -18,37 +23,40 @@ import { addressOf, brokerSet, CLUSTER, NAME } from './sets';
  */
 export type Ends = Record<number, number | [number] | Partial<LiveBroker>>;
 
+/** The fields of a request. `unclean` is the controller's key, and `isForced` the operator's option. */
+type Asked = Partial<ElectionRequest> & { readonly isForced?: boolean };
+
 /** The report of a broker that has just registered. */
 export const restarted = (maxOffset: number, sinceRestartMs = 0) => ({ maxOffset, sinceRestartMs });
 export const lostPower = (maxOffset: number, sinceRestartMs = 0) => ({ maxOffset, sinceRestartMs, hasLostTail: true });
 
 /** BatonMQ brokers that are all in sync, with broker 1 as master of epoch 2. Each request checks the invariants. */
 export class Group {
-  set: BrokerSet;
+  state: ReplicaGroupState;
 
   constructor(
     private readonly ackReplicas: number | undefined,
     size = 3,
-    changes: Record<number, Partial<Member>> = {},
+    changes: Record<number, Partial<RegisteredReplica>> = {},
   ) {
     const ids = Array.from({ length: size }, (_, at) => at + 1);
-    const set = brokerSet({ members: ids, syncStateSet: ids, lastMaster: { brokerId: 1, ackReplicas, epoch: 2 } });
-    const members = [...set.members.values()].map((member) => ({
-      ...member,
-      confirmsMastership: true,
+    const state = groupState({ replicas: ids, syncStateSet: ids, lastMaster: { brokerId: 1, ackReplicas, epoch: 2 } });
+    const replicas = [...state.replicas.values()].map((replica) => ({
+      ...replica,
+      acceptsElections: true,
       ackReplicas,
-      ...changes[member.brokerId],
+      ...changes[replica.brokerId],
     }));
-    this.set = { ...set, members: new Map(members.map((member) => [member.brokerId, member])) };
+    this.state = { ...state, replicas: new Map(replicas.map((replica) => [replica.brokerId, replica])) };
   }
 
   get master(): number | undefined {
-    return this.set.masterBrokerId;
+    return this.state.masterBrokerId;
   }
 
   /** The master, once its election is final. */
   get serving(): number | undefined {
-    return hasFinalMaster(this.set) ? this.master : undefined;
+    return hasFinalMaster(this.state) ? this.master : undefined;
   }
 
   view(ends: Ends): LiveView {
@@ -58,46 +66,50 @@ export class Group {
       epoch: 2,
       maxOffset: 100,
       electionPriority: Number(id),
-      assignedEpoch: Array.isArray(end) ? 2 : this.set.masterEpoch,
+      assignedEpoch: Array.isArray(end) ? 2 : this.state.masterEpoch,
       ...(typeof end === 'number' ? { maxOffset: end } : Array.isArray(end) ? { maxOffset: end[0] } : end),
     }));
     const view = { alive, lost: [], isInGracePeriod: false };
     return markStale(
       view,
-      staleReplicas(this.set, view, (id) => alive.find(({ brokerId }) => brokerId === id)),
+      staleReplicas(this.state, view, (id) => alive.find(({ brokerId }) => brokerId === id)),
     );
   }
 
-  elect(ends: Ends, more: Partial<ElectMasterCommand> = {}): Decision {
-    const command = { brokerName: NAME, brokerId: -1, designateElect: false, unclean: false, ...more };
-    return this.apply(decideElection(this.set, { kind: 'electMaster', ...command, live: this.view(ends) }));
+  elect(ends: Ends, { unclean = false, isForced, ...more }: Asked = {}): Decision {
+    const request = { brokerName: NAME, brokerId: -1, designateElect: false, unclean: isForced, ...more };
+    return this.apply(decideElection(this.state, requestedElection(request, { unclean, live: this.view(ends) })));
   }
 
-  confirm(ends: Ends, more: Partial<ElectMasterCommand> = {}): Decision {
-    return this.elect(ends, { brokerId: this.master ?? -1, confirmedEpoch: this.set.masterEpoch, ...more });
+  passOver(ends: Ends): Decision {
+    return this.apply(decideElection(this.state, passOverCommand(this.state, this.view(ends))));
   }
 
-  decline(ends: Ends, more: Partial<ElectMasterCommand> = {}): Decision {
-    return this.elect(ends, { brokerId: this.master ?? -1, declinedEpoch: this.set.masterEpoch, ...more });
+  accept(ends: Ends, more: Asked = {}): Decision {
+    return this.elect(ends, { brokerId: this.master ?? -1, acceptedEpoch: this.state.masterEpoch, ...more });
   }
 
-  /** An election and its confirmation. @returns the master, if its election is final */
+  decline(ends: Ends, more: Asked = {}): Decision {
+    return this.elect(ends, { brokerId: this.master ?? -1, declinedEpoch: this.state.masterEpoch, ...more });
+  }
+
+  /** An election and its acceptance. @returns the master, if its election is final */
   failOver(ends: Ends): number | undefined {
     this.elect(ends);
-    this.confirm(ends);
-    return this.set.masterEpoch > 2 ? this.serving : undefined;
+    this.accept(ends);
+    return this.state.masterEpoch > 2 ? this.serving : undefined;
   }
 
   register(brokerId: number, ends: Ends = {}, isInGracePeriod = false): Decision {
-    const identity = { brokerName: NAME, brokerId, brokerAddress: addressOf(brokerId), confirmsMastership: true };
+    const identity = { brokerName: NAME, brokerId, brokerAddress: addressOf(brokerId), acceptsElections: true };
     const live = { ...this.view(ends), isInGracePeriod };
     return this.apply(
-      registerBroker(this.set, { kind: 'registerBroker', ...identity, ackReplicas: this.ackReplicas, live }),
+      registerBroker(this.state, { kind: 'registerBroker', ...identity, ackReplicas: this.ackReplicas, live }),
     );
   }
 
   alter(ids: number[], heldConfirmOffset?: number): Decision {
-    const { masterBrokerId = -1, masterEpoch, syncStateSetEpoch } = this.set;
+    const { masterBrokerId = -1, masterEpoch, syncStateSetEpoch } = this.state;
     const proposal = {
       brokerName: NAME,
       masterBrokerId,
@@ -105,29 +117,33 @@ export class Group {
       syncStateSet: ids,
       syncStateSetEpoch,
       heldConfirmOffset,
-      syncedOffset: ids.length < this.set.syncStateSet.length ? 100 : undefined,
+      syncedOffset: ids.length < this.state.syncStateSet.length ? 100 : undefined,
     };
     const live = this.view(Object.fromEntries(ids.map((id) => [id, 100])));
-    return this.apply(alterSyncStateSet(this.set, { kind: 'alterSyncStateSet', ...proposal, live }));
+    return this.apply(alterSyncStateSet(this.state, { kind: 'alterSyncStateSet', ...proposal, live }));
   }
 
   clean(ids: number[]): Decision {
     const command = { brokerName: NAME, brokerIds: ids.join(';'), cleanLivingBroker: false, live: this.view({}) };
-    return this.apply(cleanBrokerData(this.set, { kind: 'cleanBrokerData', ...command }));
+    return this.apply(cleanBrokerData(this.state, { kind: 'cleanBrokerData', ...command }));
   }
 
-  /** Replaces the set by what a snapshot restores. */
-  restoreFromSnapshot(): BrokerSet {
-    const content = { sets: new Map([[NAME, this.set]]), elections: new ElectionHistory(), cleaned: new Set<string>() };
-    this.set = decodeSnapshot(encodeSnapshot(content)).sets.get(NAME) as BrokerSet;
-    return this.set;
+  /** Replaces the group by what a snapshot restores. */
+  restoreFromSnapshot(): ReplicaGroupState {
+    const content = {
+      groups: new Map([[NAME, this.state]]),
+      elections: new ElectionHistory(),
+      cleaned: new Set<string>(),
+    };
+    this.state = decodeSnapshot(encodeSnapshot(content)).groups.get(NAME) as ReplicaGroupState;
+    return this.state;
   }
 
   private apply(decision: Decision): Decision {
     for (const event of decision.events) {
-      const next = applyEvent(this.set, event) as BrokerSet;
-      expect(brokenInvariant(this.set, next)).toBeUndefined();
-      this.set = next;
+      const next = applyEvent(this.state, event) as ReplicaGroupState;
+      expect(brokenInvariant(this.state, next)).toBeUndefined();
+      this.state = next;
     }
     return decision;
   }

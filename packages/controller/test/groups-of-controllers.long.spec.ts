@@ -65,9 +65,9 @@ test.each([
   await cluster.pass(2000);
   full(undefined);
   await cluster.until(() => cluster.leader() !== undefined && cluster.set.masterBrokerId === 2, 15_000);
-  expect([...cluster.set.members.keys()]).toEqual([1, 2, 3]);
+  expect([...cluster.set.replicas.keys()]).toEqual([1, 2, 3]);
   await cluster.until(() =>
-    IDS.every((id) => cluster.controllers.get(id)?.status().sets.get('broker-a')?.masterBrokerId === 2),
+    IDS.every((id) => cluster.controllers.get(id)?.status().groups.get('broker-a')?.masterBrokerId === 2),
   );
 });
 
@@ -140,8 +140,8 @@ describe('adoption of brokers with ids from other controllers', () => {
     await replaceControllers();
     cluster.world.machine('b3').freeze(4000);
     expect((await register(2)).code).toBe(0);
-    expect([...cluster.set.members.keys()]).toEqual([1, 2]);
-    await cluster.until(() => cluster.set.members.has(3), 15_000);
+    expect([...cluster.set.replicas.keys()]).toEqual([1, 2]);
+    await cluster.until(() => cluster.set.replicas.has(3), 15_000);
     expect(cluster.set).toMatchObject({ masterBrokerId: 1, syncStateSet: [1] });
   });
 

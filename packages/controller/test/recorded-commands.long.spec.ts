@@ -2,8 +2,9 @@ import { createHash } from 'node:crypto';
 import { Prng } from '@batonmq/simulator';
 import { encodeCommand, RULES_VERSION, type Command } from '../src/core/command';
 import type { LiveView } from '../src/core/live-view';
+import { requestedElection, type ElectionRequest } from '../src/core/requested-election';
 import { ControllerStateMachine, decodeOutcome } from '../src/core/state-machine';
-import { addressOf, checkCodeOf, CLUSTER, NAME as brokerName } from './sets';
+import { addressOf, checkCodeOf, CLUSTER, NAME as brokerName } from './group-states';
 
 /**
  * Never change a released entry. A change of the rules needs a new version, while the commands of earlier ones keep
@@ -19,7 +20,7 @@ function nextCommand(machine: ControllerStateMachine, random: Prng): Command {
     masterEpoch = 0,
     syncStateSetEpoch = 0,
     lastMaster,
-  } = machine.sets.get(brokerName) ?? {};
+  } = machine.groups.get(brokerName) ?? {};
   const sometimes = <T>(value: T): T | undefined => (random.chance(0.25) ? value : undefined);
   const alive = IDS.filter(() => random.chance(0.7)).map((brokerId) => ({
     clusterName: CLUSTER,
@@ -35,26 +36,21 @@ function nextCommand(machine: ControllerStateMachine, random: Prng): Command {
   }));
   const live: LiveView = { alive, lost: [], isInGracePeriod: random.chance(0.1) };
   const brokerId = random.pick(IDS);
-  const elect = {
-    kind: 'electMaster',
-    brokerName,
-    brokerId: -1,
-    designateElect: false,
-    unclean: random.chance(0.1),
-    live,
-  } as const;
+  const context = { unclean: random.chance(0.1), live };
+  const elect = (more: Partial<ElectionRequest>): Command =>
+    requestedElection({ brokerName, brokerId: -1, designateElect: false, ...more }, context);
   const syncStateSet = IDS.filter((id) => id === masterBrokerId || random.chance(0.6));
   const settings = {
-    confirmsMastership: random.chance(0.9),
+    acceptsElections: random.chance(0.9),
     ackReplicas: random.pick([undefined, 1, 2]),
     learner: sometimes(sometimes(true)),
   };
   return random.pick<Command>([
-    elect,
-    { ...elect, brokerId, designateElect: random.chance(0.5), isForced: elect.unclean },
-    { ...elect, passOver: true },
-    { ...elect, brokerId: masterBrokerId, confirmedEpoch: masterEpoch, holdsConfirmOffset: sometimes(true) },
-    { ...elect, brokerId: masterBrokerId, declinedEpoch: masterEpoch },
+    elect({}),
+    elect({ brokerId, designateElect: random.chance(0.5), unclean: context.unclean }),
+    { kind: 'passOverMaster', brokerName, ifMasterEpoch: masterEpoch, ...context },
+    elect({ brokerId: masterBrokerId, acceptedEpoch: masterEpoch, holdsConfirmOffset: sometimes(true) }),
+    elect({ brokerId: masterBrokerId, declinedEpoch: masterEpoch }),
     {
       kind: 'alterSyncStateSet',
       brokerName,
@@ -84,7 +80,7 @@ it('the commands of a version keep their outcomes', () => {
   for (let count = 0; count < 3000; count++) {
     const { code } = decodeOutcome(machine.apply(encodeCommand(nextCommand(machine, random))));
     const { masterBrokerId, masterEpoch, syncStateSet, syncStateSetEpoch, lossyEpoch } =
-      machine.sets.get(brokerName) ?? {};
+      machine.groups.get(brokerName) ?? {};
     digest.update(JSON.stringify([code, masterBrokerId, masterEpoch, syncStateSet, syncStateSetEpoch, lossyEpoch]));
   }
   expect(digest.digest('hex').slice(0, 16)).toBe(DIGESTS[RULES_VERSION]);

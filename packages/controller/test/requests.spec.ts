@@ -237,7 +237,7 @@ describe('elections that the controller starts', () => {
       await cluster.heartbeat(1, {}, master);
     }
   });
-  const set = () => cluster.controller.status().sets.get('a');
+  const set = () => cluster.controller.status().groups.get('a');
   const die = (): Promise<void> => cluster.settle(master.stop());
 
   test('a timed-out or dropped election is attempted up to three times', async () => {

@@ -4,7 +4,7 @@ import { World } from '@batonmq/simulator';
 import { Controller, raftConsensus } from '../src';
 import type { RaftConsensus } from '../src/raft/raft-consensus';
 import type { ControllerOptions, ControllerSettings } from '../src';
-import type { BrokerSet } from '../src/core/broker-set';
+import type { ReplicaGroupState } from '../src/core/replica-group-state';
 import { FakeBroker } from './fake-broker';
 
 export const IDS = ['n0', 'n1', 'n2'];
@@ -67,8 +67,8 @@ export class TestCluster {
     return [...this.controllers.values()].find((item) => item.status().role === 'leader' && item.status().ready);
   }
 
-  get set(): BrokerSet {
-    return this.leader()?.sets.get('broker-a') as BrokerSet;
+  get set(): ReplicaGroupState {
+    return this.leader()?.groups.get('broker-a') as ReplicaGroupState;
   }
 
   killController(id: string): void {

@@ -187,7 +187,7 @@ describe('three controllers in one process', () => {
     await eventually(host, 'three leads', () => three.notices.at(-1)?.header.masterBrokerId === 3);
     expect(three.notices.at(-1)?.header).toMatchObject({ masterEpoch: 3, syncStateSetEpoch: 5 });
     const started = await start(former.status().selfId);
-    await eventually(host, 'caught up', () => started.status().sets.get('broker-a')?.masterBrokerId === 3);
+    await eventually(host, 'caught up', () => started.status().groups.get('broker-a')?.masterBrokerId === 3);
   });
 
   test('an operator elects, inspects and cleans', async () => {

@@ -1,4 +1,4 @@
-import type { BrokerSet } from '@batonmq/controller/internals';
+import type { ReplicaGroupState } from '@batonmq/controller/internals';
 import { BROKER_NAME, type SimulatedCluster } from '@batonmq/testing';
 import type { History } from '../history';
 import type { Check } from './check';
@@ -23,9 +23,9 @@ export function controllersConverged(cluster: SimulatedCluster): boolean {
 
 function statesOf(cluster: SimulatedCluster): string[] {
   return cluster.controllers.map(({ name, service, problem }) => {
-    const set = service?.sets.get(BROKER_NAME);
+    const set = service?.groups.get(BROKER_NAME);
     if (set === undefined) return `${name}: ${service === undefined ? (problem ?? 'not running') : 'knows no group'}`;
-    return JSON.stringify({ ...set, members: [...set.members.entries()] });
+    return JSON.stringify({ ...set, members: [...set.replicas.entries()] });
   });
 }
 
@@ -39,7 +39,7 @@ export function watchControllers(
 ): void {
   const masters = new Map<number, number>();
   const sets = new Map<string, string>();
-  const lastOf = new Map<string, BrokerSet>();
+  const lastOf = new Map<string, ReplicaGroupState>();
   let difference: string | undefined;
   const poll = (): void => {
     if (difference === undefined) {
@@ -47,7 +47,7 @@ export function watchControllers(
       if (difference !== undefined) history.violations.push(difference);
     }
     for (const { name, service } of cluster.controllers) {
-      const set = service?.sets.get(BROKER_NAME);
+      const set = service?.groups.get(BROKER_NAME);
       const last = lastOf.get(name);
       if (set === undefined || set === last) continue;
       lastOf.set(name, set);

@@ -1,4 +1,4 @@
-import type { BrokerSet } from '@batonmq/controller/internals';
+import type { ReplicaGroupState } from '@batonmq/controller/internals';
 import { BROKER_NAME, type SimulatedCluster } from '@batonmq/testing';
 
 /**
@@ -11,7 +11,7 @@ export function findStateDivergence(cluster: SimulatedCluster): string | undefin
   for (const { name, service } of cluster.controllers) {
     const entry = cluster.appliedBy(name);
     if (service === undefined || entry === undefined) continue;
-    const text = textOf(service.sets.get(BROKER_NAME));
+    const text = textOf(service.groups.get(BROKER_NAME));
     const other = known.get(entry);
     if (other !== undefined && other.text !== text) {
       return `controllers differ at entry ${entry} of their log: ${other.name} knows ${other.text}, ${name} ${text}`;
@@ -22,11 +22,11 @@ export function findStateDivergence(cluster: SimulatedCluster): string | undefin
 }
 
 /** Safe to cache because states are immutable. */
-const texts = new WeakMap<BrokerSet, string>();
+const texts = new WeakMap<ReplicaGroupState, string>();
 
-function textOf(set: BrokerSet | undefined): string {
+function textOf(set: ReplicaGroupState | undefined): string {
   if (set === undefined) return 'no group';
-  const text = texts.get(set) ?? JSON.stringify({ ...set, members: [...set.members.entries()] });
+  const text = texts.get(set) ?? JSON.stringify({ ...set, members: [...set.replicas.entries()] });
   texts.set(set, text);
   return text;
 }

@@ -52,7 +52,7 @@ export function watchElections(environment: Environment): void {
     }
     // These continue an election that was judged before.
     const lackedReports = cause === 'broker-request' && former === elected && mayLoseMessages;
-    if (former === undefined || lackedReports || cause === 'longer-log' || cause === 'master-unconfirmed') return;
+    if (former === undefined || lackedReports || cause === 'longer-log' || cause === 'election-not-accepted') return;
     if (!disruptions.mayDepose(former)) environment.fail(`needless election: ${what}`);
   };
   for (const node of cluster.controllers) {
@@ -64,7 +64,7 @@ export function watchElections(environment: Environment): void {
           const key = `${record.brokerName} ${record.masterEpoch}`;
           if (seen.has(key) || record.because === 'no-election') continue;
           seen.add(key);
-          const members = controller.status().sets.get(record.brokerName)?.members;
+          const members = controller.status().groups.get(record.brokerName)?.replicas;
           judge(record, (id = -1) => cluster.nodes.find(({ address }) => address === members?.get(id)?.address)?.name);
         }
       });

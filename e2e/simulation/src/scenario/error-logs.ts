@@ -27,9 +27,9 @@ const EXPECTED: readonly Expected[] = [
   { line: /role change failed; retrying .* error=request 1002/, any: [...DELAYS, 'kill', 'crash', 'lose-store'] },
   // A broker that has suspended its heartbeats declines: its disk failed after the election, or heartbeats were forged.
   // Or the assignment was delayed until the controller had replaced it, and the group has no master to name instead.
-  // Or the controller that elected it has failed, and the next leader rejects the confirmation.
+  // Or the controller that elected it has failed, and the next leader rejects the acceptance.
   {
-    line: /role change failed; retrying .* could not be confirmed/,
+    line: /role change failed; retrying .* could not be accepted/,
     own: [...DISK, 'impersonate'],
     any: DELAYS,
     controller: ['kill', 'crash'],
@@ -54,7 +54,7 @@ export const FAULT_ERROR_LOGS = [CLOCK_WENT_BACK, ...EXPECTED.map(({ line }) => 
 /** With `inSyncReplicas` above 1, an election waits for the reports of members, which a failed one cannot send. */
 export function awaitsFailedMember(line: string, disruptions: Disruptions): boolean {
   const failures: readonly Fault['kind'][] = [...POWER, ...DISK, 'kill', 'kill-all', 'stop'];
-  return line.includes('could not be confirmed') && failures.some((kind) => disruptions.isInEffect(kind));
+  return line.includes('could not be accepted') && failures.some((kind) => disruptions.isInEffect(kind));
 }
 
 /** Decides which error-level lines a fault explains, on which node and until when. */

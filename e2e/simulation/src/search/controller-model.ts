@@ -4,12 +4,14 @@ import {
   automaticElection,
   brokenInvariant,
   decideElection,
-  electionCommand,
+  passOverCommand,
+  requestedElection,
+  type ElectionRequest,
   markStale,
   registerBroker,
   staleReplicas,
   withoutIneligible,
-  type BrokerSet,
+  type ReplicaGroupState,
   type Decision,
   type LiveView,
 } from '@batonmq/controller/internals';
@@ -24,23 +26,21 @@ const MAX_CACHED_RESULTS = 1_000_000;
 export interface ControllerRules {
   readonly decideElection: typeof decideElection;
   readonly staleReplicas: typeof staleReplicas;
-  registerBroker(group: BrokerSet, command: Parameters<typeof registerBroker>[1], report: Report): Decision;
+  registerBroker(group: ReplicaGroupState, command: Parameters<typeof registerBroker>[1], report: Report): Decision;
 }
 
 export const PRODUCTION_RULES: ControllerRules = { decideElection, staleReplicas, registerBroker };
 
 /** The group after a request, and the response code. */
 export interface Result {
-  readonly group: BrokerSet;
+  readonly group: ReplicaGroupState;
   readonly code: number | undefined;
 }
 
-type ElectionRequest = Partial<Parameters<typeof decideElection>[1]>;
-
 /** Runs the production controller core on the heartbeats of a `State`. Equal groups are one object. */
 export class ControllerModel {
-  private readonly groups = new Map<string, BrokerSet>();
-  private readonly ids = new Map<BrokerSet, number>();
+  private readonly groups = new Map<string, ReplicaGroupState>();
+  private readonly ids = new Map<ReplicaGroupState, number>();
   private readonly results = new Map<string, Result>();
   private readonly ackReplicas: number | undefined;
 
@@ -52,20 +52,20 @@ export class ControllerModel {
   }
 
   /** All replicas are in sync, and the first is master. */
-  initialGroup(ids: readonly number[]): BrokerSet {
+  initialGroup(ids: readonly number[]): ReplicaGroupState {
     const { ackReplicas } = this;
-    const memberOf = (brokerId: number) => ({
+    const registrationOf = (brokerId: number) => ({
       brokerId,
       address: '',
       registerCheckCode: '',
-      confirmsMastership: true,
+      acceptsElections: true,
       ackReplicas,
     });
     return this.share({
       clusterName: CLUSTER,
       brokerName: GROUP,
       highestBrokerId: ids.length,
-      members: new Map(ids.map((id) => [id, memberOf(id)])),
+      replicas: new Map(ids.map((id) => [id, registrationOf(id)])),
       masterBrokerId: 1,
       masterEpoch: 1,
       syncStateSet: ids,
@@ -76,7 +76,7 @@ export class ControllerModel {
     });
   }
 
-  idOf(group: BrokerSet): number {
+  idOf(group: ReplicaGroupState): number {
     return this.ids.get(group) as number;
   }
 
@@ -88,13 +88,17 @@ export class ControllerModel {
     });
   }
 
-  request(state: State, request: ElectionRequest): Result {
+  passOver(state: State): Result {
+    const { group } = state;
+    return this.once(state, 'pass over', () =>
+      this.rules.decideElection(group, passOverCommand(group, this.view(state))),
+    );
+  }
+
+  request(state: State, request: Partial<ElectionRequest> & { brokerId: number }): Result {
     return this.once(state, JSON.stringify(request), () => {
-      const command = {
-        ...electionCommand(state.group, this.view(state), false),
-        ifMasterEpoch: undefined,
-        ...request,
-      };
+      const context = { unclean: false, live: this.view(state) };
+      const command = requestedElection({ brokerName: GROUP, designateElect: false, ...request }, context);
       return this.rules.decideElection(state.group, command);
     });
   }
@@ -102,7 +106,7 @@ export class ControllerModel {
   register(state: State, brokerId: number): Result {
     const report = reportOf(replicaOf(state, brokerId));
     return this.once(state, `register ${brokerId} ${report.hasLostTail}`, () => {
-      const identity = { brokerName: GROUP, brokerId, brokerAddress: '', confirmsMastership: true };
+      const identity = { brokerName: GROUP, brokerId, brokerAddress: '', acceptsElections: true };
       const command = {
         kind: 'registerBroker',
         ...identity,
@@ -182,10 +186,10 @@ export class ControllerModel {
     );
   }
 
-  private apply(before: BrokerSet, decision: Decision | undefined): Result {
+  private apply(before: ReplicaGroupState, decision: Decision | undefined): Result {
     let group = before;
     for (const event of decision?.events ?? []) {
-      const next = applyEvent(group, event) as BrokerSet;
+      const next = applyEvent(group, event) as ReplicaGroupState;
       const broken = brokenInvariant(group, next);
       if (broken !== undefined) throw new Error(`the controller rejects its own event ${event.kind}: ${broken}`);
       group = next;
@@ -193,7 +197,7 @@ export class ControllerModel {
     return { group: group === before ? group : this.share(group), code: decision?.outcome.code };
   }
 
-  private share(group: BrokerSet): BrokerSet {
+  private share(group: ReplicaGroupState): ReplicaGroupState {
     const { masterBrokerId, masterEpoch, syncStateSet, syncStateSetEpoch, phase, lastMaster, eligible, lossyEpoch } =
       group;
     const key = JSON.stringify([

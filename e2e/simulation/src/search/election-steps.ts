@@ -64,13 +64,13 @@ function* roleSteps(model: Model, state: State, replica: Replica): Generator<Ste
     const synced = withReplica(state, id, { synced: replica.log.length });
     const { group } = model.controller.request(synced, {
       brokerId: id,
-      confirmedEpoch: takeover.epoch,
+      acceptedEpoch: takeover.epoch,
       syncedOffset: replica.log.length,
       holdsConfirmOffset,
     });
-    const name = `${id} syncs its log and confirms epoch ${takeover.epoch}`;
+    const name = `${id} syncs its log and accepts epoch ${takeover.epoch}`;
     if (group === state.group) return;
-    if (group.phase.kind !== 'confirmed') return yield { kind: 'progress', name, next: { ...synced, group } };
+    if (group.phase.kind !== 'accepted') return yield { kind: 'progress', name, next: { ...synced, group } };
     const next = withReplica({ ...synced, group }, id, {
       takeover: { ...takeover, setEpoch: group.syncStateSetEpoch, hasEligibleReplicas: group.eligible !== undefined },
     });

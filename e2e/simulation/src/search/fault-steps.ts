@@ -47,8 +47,8 @@ function* electionFaults({ controller, bounds }: Model, state: State): Generator
   const { takeover, seenAs } = replicaOf(state, brokerId);
   if (phase.kind === 'provisional') {
     yield {
-      name: `${brokerId} does not confirm in time`,
-      next: { ...state, group: controller.request(state, { passOver: true }).group },
+      name: `${brokerId} does not accept in time`,
+      next: { ...state, group: controller.passOver(state).group },
     };
   }
   if (takeover?.epoch === masterEpoch && seenAs === 'alive') {

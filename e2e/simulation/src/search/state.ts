@@ -1,5 +1,5 @@
 import type { OwnRole, Proposal, ProposalOutcome } from '@batonmq/broker-ha/internals';
-import type { BrokerSet } from '@batonmq/controller/internals';
+import type { ReplicaGroupState } from '@batonmq/controller/internals';
 import type { SharedSyncStateSet } from './shared-sync-state-set';
 
 /** The keys that decide when a send is acknowledged. */
@@ -50,7 +50,7 @@ export interface Replica {
   /** Its assignment file. */
   readonly assignment: { readonly epoch: number; readonly masterId: number | undefined };
   readonly role: OwnRole;
-  /** It has learned of its election. `setEpoch` is set once the controller has accepted its confirmation. */
+  /** It has learned of its election. `setEpoch` is set once the controller has accepted its acceptance. */
   readonly takeover?:
     | { readonly epoch: number; readonly setEpoch?: number | undefined; readonly hasEligibleReplicas?: boolean }
     | undefined;
@@ -81,7 +81,7 @@ export interface Facts {
 
 /** One state of a replica group and its controller. Immutable. */
 export interface State {
-  readonly group: BrokerSet;
+  readonly group: ReplicaGroupState;
   readonly replicas: readonly Replica[];
   readonly facts: Facts;
   readonly faults: number;

@@ -57,7 +57,7 @@ const takenOver: Operation = {
       for (const { name } of cluster.controllers) cluster.restart(name);
     };
     whenInSync(cluster, () => void cluster.world.after(TAKEN_OVER_MS, takeOver));
-    return () => cluster.controllers.filter(({ service }) => service?.sets.get('broker-a')?.adopted).length;
+    return () => cluster.controllers.filter(({ service }) => service?.groups.get('broker-a')?.adopted).length;
   },
 };
 

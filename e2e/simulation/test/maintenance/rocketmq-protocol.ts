@@ -9,9 +9,9 @@ const EXTENSIONS = [
   'linkProof',
   'linkProven',
   'provenBrokerId',
-  'confirmsMastership',
+  'acceptsElections',
   'hasLostTail',
-  'confirmedEpoch',
+  'acceptedEpoch',
   'heldConfirmOffset',
 ];
 

@@ -67,7 +67,7 @@ export function registerRequest(
   const ackReplicas = names.allAckInSyncStateSet ? undefined : names.inSyncReplicas;
   const extra = {
     internalAddress,
-    confirmsMastership: true,
+    acceptsElections: true,
     ackReplicas,
     learner: names.asyncLearner,
   };

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { ackedOffset, enoughInSync, safeOffset, type AckRule } from './ack-rule';
-import { JOIN_LAG_MS, mayJoin, type JoinCandidate } from './expand';
-import { Replica } from './replica';
+import { JOIN_LAG_MS, mayJoin, type JoinFacts } from './expand';
+import { ReplicaProgress } from './replica-progress';
 import { ReplicationWaiters } from './replication-waiters';
 import { memberVerdict } from './shrink';
 
@@ -38,7 +38,7 @@ describe('ack rule', () => {
 });
 
 describe('joining the SyncStateSet', () => {
-  const good: JoinCandidate = {
+  const good: JoinFacts = {
     connected: true,
     learner: false,
     late: false,
@@ -78,7 +78,7 @@ describe('leaving the SyncStateSet', () => {
     caughtUpAgoMs: number;
     movedAgoMs: number;
   }) => {
-    const replica = new Replica(2, rule.nowMs - facts.caughtUpAgoMs);
+    const replica = new ReplicaProgress(2, rule.nowMs - facts.caughtUpAgoMs);
     replica.attach(facts.connection, false, facts.sent);
     replica.ack = facts.ack;
     replica.lastProgressMs = rule.nowMs - facts.movedAgoMs;

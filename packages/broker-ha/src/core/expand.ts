@@ -1,4 +1,4 @@
-export interface JoinCandidate {
+export interface JoinFacts {
   readonly connected: boolean;
   readonly learner: boolean;
   /** It left the set for lateness, and has not recovered. */
@@ -16,7 +16,7 @@ export interface JoinCandidate {
 export type JoinVerdict =
   'join' | 'not-connected' | 'learner' | 'late' | 'no-report' | 'old-epoch' | 'behind' | 'tried-just-now';
 
-/** Maximum lag of a candidate; sends wait for its acks as soon as it starts joining. */
+/** Maximum lag of a joining replica; sends wait for its acks as soon as it starts joining. */
 export const JOIN_LAG_MS = 500;
 
 /**
@@ -25,7 +25,7 @@ export const JOIN_LAG_MS = 500;
  * once it has everything that was confirmed before.
  * @source AutoSwitchHAService.maybeExpandInSyncStateSet
  */
-export function mayJoin(facts: JoinCandidate): JoinVerdict {
+export function mayJoin(facts: JoinFacts): JoinVerdict {
   if (!facts.connected) return 'not-connected';
   if (facts.learner) return 'learner';
   if (facts.late) return 'late';

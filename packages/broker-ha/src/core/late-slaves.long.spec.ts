@@ -53,7 +53,7 @@ class Group {
       if (atMs <= nowMs && offset > set.ackOf(id)) set.report(id, id, offset, nowMs);
     }
     this.acks = this.acks.filter(({ atMs }) => atMs > nowMs);
-    const proposal = nowMs % CHECK_MS === 0 || set.hasCandidates ? set.takeProposal(nowMs) : undefined;
+    const proposal = nowMs % CHECK_MS === 0 || set.hasJoiningReplicas ? set.takeProposal(nowMs) : undefined;
     if (proposal === undefined) return;
     set.proposalCompleted(proposal, { kind: 'accepted', ids: proposal.ids, setEpoch: set.epoch + 1 }, nowMs);
     this.changes.push(proposal.ids.join(''));

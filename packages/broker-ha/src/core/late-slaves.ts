@@ -1,4 +1,4 @@
-import type { Replica } from './replica';
+import type { ReplicaProgress } from './replica-progress';
 import { membersToKeep, memberVerdict, type ShrinkRule } from './shrink';
 
 export interface LateRule extends ShrinkRule {
@@ -12,12 +12,13 @@ export interface LateRule extends ShrinkRule {
  * A slave is compared with the members that sends would have to wait for without it. A slow master, or a delay that all
  * slaves have, therefore makes none late. Without enough such members the slave is needed, however late it is.
  */
-export function reviewLateness(slaves: readonly Replica[], memberIds: readonly number[], rule: LateRule): void {
+export function reviewLateness(slaves: readonly ReplicaProgress[], memberIds: readonly number[], rule: LateRule): void {
   // With any other ack rule, sends do not wait for the latest slave.
   if (!rule.allAckInSyncStateSet || rule.lateMs === 0) return;
   const { nowMs } = rule;
-  const isMember = ({ id }: Replica): boolean => memberIds.includes(id);
-  const isHealthy = (one: Replica): boolean => isMember(one) && one.ack >= 0 && memberVerdict(one, rule) === 'stay';
+  const isMember = ({ id }: ReplicaProgress): boolean => memberIds.includes(id);
+  const isHealthy = (one: ReplicaProgress): boolean =>
+    isMember(one) && one.ack >= 0 && memberVerdict(one, rule) === 'stay';
   const neededSlaves = membersToKeep(rule) - 1;
   for (const slave of slaves) {
     const { lateness, lastDelay } = slave;

@@ -16,7 +16,7 @@ export interface RoleAssignment {
  */
 export type ElectionResponse =
   | {
-      readonly confirmedEpoch: number;
+      readonly acceptedEpoch: number;
       readonly syncedOffset: number;
       readonly holdsConfirmOffset?: boolean | undefined;
     }

@@ -1,4 +1,4 @@
-import { Replica } from './replica';
+import { ReplicaProgress } from './replica-progress';
 import { memberVerdict } from './shrink';
 
 it.each([
@@ -7,7 +7,7 @@ it.each([
   [300, 901, 'stalled'],
   [5000, 601, 'stalled'],
 ])('a member whose last ack took %d ms, and that is silent for %d ms: %s', (delayMs, silentMs, verdict) => {
-  const member = new Replica(2, 0);
+  const member = new ReplicaProgress(2, 0);
   member.attach(1, false, 0);
   member.sentUpTo(10, 10, 0);
   member.acked(10, 10, delayMs);

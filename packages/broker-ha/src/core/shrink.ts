@@ -1,5 +1,5 @@
 import { requiredMembers, type AckRule } from './ack-rule';
-import type { Replica } from './replica';
+import type { ReplicaProgress } from './replica-progress';
 
 export interface ShrinkRule extends AckRule {
   readonly maxNotCaughtUpMs: number;
@@ -20,7 +20,7 @@ const FIRST_CONNECT_MS = 3000;
  * only if `membersToKeep` remain (`hung-slave-stalls`). For `late`, see `reviewLateness`.
  * @source AutoSwitchHAService.maybeShrinkSyncStateSet
  */
-export function memberVerdict(member: Replica, rule: ShrinkRule): MemberVerdict {
+export function memberVerdict(member: ReplicaProgress, rule: ShrinkRule): MemberVerdict {
   const quietMs = rule.nowMs - member.caughtUpMs;
   if (member.connection < 0) return member.sent >= 0 || quietMs > FIRST_CONNECT_MS ? 'disconnected' : 'stay';
   if (member.learner) return 'learner';
@@ -39,7 +39,7 @@ export function memberVerdict(member: Replica, rule: ShrinkRule): MemberVerdict 
 export const membersToKeep = (rule: AckRule): number => Math.max(2, requiredMembers(rule));
 
 /** Ids of the members that should leave the set. `members` are all but the master. */
-export function membersToDrop(members: readonly Replica[], rule: ShrinkRule): number[] {
+export function membersToDrop(members: readonly ReplicaProgress[], rule: ShrinkRule): number[] {
   const verdicts = members.map((member) => ({ id: member.id, verdict: memberVerdict(member, rule) }));
   const gone = verdicts.filter(({ verdict }) => verdict !== 'stay' && verdict !== 'stalled');
   const stalled = verdicts.filter(({ verdict }) => verdict === 'stalled');

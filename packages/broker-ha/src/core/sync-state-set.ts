@@ -1,7 +1,7 @@
 import { Backoff } from '@batonmq/host/internals';
 import { ackedOffset, enoughInSync, mayHoldConfirmOffset, safeOffset, type AckRule } from './ack-rule';
 import { reviewLateness } from './late-slaves';
-import { Replica } from './replica';
+import { ReplicaProgress } from './replica-progress';
 import { membersToDrop } from './shrink';
 import { mayJoin, type JoinVerdict } from './expand';
 
@@ -58,7 +58,10 @@ export interface RecordedSet {
 export type ProposalOutcome =
   ({ readonly kind: 'accepted' } & RecordedSet) | { readonly kind: 'rejected' } | { readonly kind: 'unknown' };
 
-/** A candidate's acks are required immediately. It is proposed on reaching `point`, the confirm offset at that time. */
+/**
+ * A joining replica's acks are required immediately. It is proposed on reaching `point`, the confirm offset at that
+ * time.
+ */
 interface Joining {
   readonly point: number;
   readonly sinceMs: number;
@@ -66,8 +69,8 @@ interface Joining {
 
 const JOIN_TIMEOUT_MS = 1000;
 export const RETRY_PROPOSAL_MS = 300;
-/** Backoff for a candidate that the controller keeps rejecting. */
-const RETRY_CANDIDATE_MS = { min: RETRY_PROPOSAL_MS, max: 5000 };
+/** Backoff for a joining replica that the controller keeps rejecting. */
+const RETRY_JOIN_MS = { min: RETRY_PROPOSAL_MS, max: 5000 };
 /** Longer than a controller works on a request (5 s) and a caller waits for it (3 s). */
 export const LOST_PROPOSAL_MS = 10_000;
 
@@ -76,7 +79,7 @@ export const LOST_PROPOSAL_MS = 10_000;
  * are commit log bytes; times are monotonic ms.
  *
  * The effective set is the union of the set last adopted from the controller, all proposals that may have been applied,
- * and the joining candidates. With allAck, acks and the confirm offset wait for all of them, so any possible successor
+ * and the joining replicas. With allAck, acks and the confirm offset wait for all of them, so any possible successor
  * has every acknowledged message (`expand-window`).
  *
  * With `inSyncReplicas` = k, elections rely on k members of the controller's set having every acknowledged message.
@@ -90,25 +93,39 @@ export const LOST_PROPOSAL_MS = 10_000;
  * beyond the written log or what a clean election can lose under the ack rule.
  */
 export class SyncStateSet {
-  private readonly replicas = new Map<number, Replica>();
+  /** The progress of each slave that has connected or been a member during this mastership, by broker id. */
+  private readonly replicas = new Map<number, ReplicaProgress>();
+  /** Slaves outside the set whose acks are already required. Each leaves this map when it is proposed or times out. */
   private readonly joining = new Map<number, Joining>();
+  /** The earliest time at which a slave may start joining again, after a failed attempt. */
   private readonly notBeforeMs = new Map<number, number>();
-  /** How often in a row the controller rejected a candidate. */
+  /** How often in a row the controller has rejected a joining replica. It determines the backoff. */
   private readonly rejections = new Map<number, number>();
+  /** The members of every proposal that the controller may have applied since `setEpoch`. */
   private readonly proposed = new Set<number>();
-  /** Members that a proposal may have removed. */
+  /** The members that one of those proposals may have removed. A subset of `localIds`. */
   private readonly proposedOut = new Set<number>();
-  /** Members that the next proposal will remove. */
+  /** The members that the next proposal will remove, once the others have enough copies. A subset of `localIds`. */
   private leaving: readonly number[] = [];
+  /** The arguments of the last `begin`. */
   private start: MastershipStart = NOT_STARTED;
+  /** The newest set that the controller is known to have recorded, ascending. It includes the master. */
   private localIds: readonly number[] = [];
+  /** The SyncStateSet epoch of `localIds`. The controller applies a proposal only while it has this epoch. */
   private setEpoch = 0;
+  /** The effective set, ascending: the union of `localIds`, `proposed` and `joining`. */
   private inForce: readonly number[] = [];
+  /** The proposal that awaits its response. There is at most one. */
   private pendingProposal: Proposal | undefined;
+  /** When the last proposal ended with an unknown outcome. Undefined once no such proposal can still be applied. */
   private lostSinceMs: number | undefined;
+  /** The earliest time of the next proposal, after one that was not accepted. */
   private nextProposalMs = 0;
+  /** The end of the master's written log. Invariant: `acked <= confirm <= writtenEnd`. */
   private writtenEnd = 0;
+  /** The offset up to which the ack rule is met, or all members have the log. Consumers may read up to here. */
   private confirm = 0;
+  /** The offset up to which sends succeed. It stays behind `confirm` while the set is too small for sends. */
   private acked = 0;
   /** `held`: see `RecordedSet.hasEligibleReplicas`. `releasing`: the next proposal asks the controller to end that. */
   private hold: 'none' | 'held' | 'releasing' = 'none';
@@ -188,7 +205,7 @@ export class SyncStateSet {
     return this.pendingProposal;
   }
   /** Whether an ack can make a proposal ready; otherwise periodic checks suffice. */
-  get hasCandidates(): boolean {
+  get hasJoiningReplicas(): boolean {
     return this.joining.size > 0;
   }
   /** The slaves that are kept out of the set for lateness. */
@@ -314,7 +331,7 @@ export class SyncStateSet {
       if (this.localIds.includes(id)) continue;
       const before = outcome.kind === 'rejected' ? (this.rejections.get(id) ?? 0) : 0;
       this.rejections.set(id, before + 1);
-      this.notBeforeMs.set(id, nowMs + Backoff.after(before, RETRY_CANDIDATE_MS));
+      this.notBeforeMs.set(id, nowMs + Backoff.after(before, RETRY_JOIN_MS));
     }
     this.updateEffectiveSet();
   }
@@ -364,10 +381,10 @@ export class SyncStateSet {
     this.leaving = [];
   }
 
-  private replicaOf(id: number, nowMs: number): Replica {
+  private replicaOf(id: number, nowMs: number): ReplicaProgress {
     let replica = this.replicas.get(id);
     if (replica === undefined) {
-      replica = new Replica(id, nowMs);
+      replica = new ReplicaProgress(id, nowMs);
       this.replicas.set(id, replica);
     }
     return replica;
@@ -386,7 +403,7 @@ export class SyncStateSet {
     }
   }
 
-  private considerJoin(replica: Replica, nowMs: number): void {
+  private considerJoin(replica: ReplicaProgress, nowMs: number): void {
     if (this.localIds.includes(replica.id) || this.joining.has(replica.id)) return;
     if (this.pendingProposal?.ids.includes(replica.id) === true) return;
     if (this.joinVerdict(replica, nowMs) !== 'join') return;
@@ -394,7 +411,7 @@ export class SyncStateSet {
     this.updateEffectiveSet();
   }
 
-  private joinVerdict(replica: Replica, nowMs: number): JoinVerdict {
+  private joinVerdict(replica: ReplicaProgress, nowMs: number): JoinVerdict {
     return mayJoin({
       connected: replica.connection >= 0,
       learner: replica.learner,
@@ -410,12 +427,12 @@ export class SyncStateSet {
     const others = this.localIds.filter((id) => id !== this.start.selfId).map((id) => this.replicaOf(id, nowMs));
     const dropped = membersToDrop(others, { ...this.options, written: this.writtenEnd, nowMs });
     const stay = this.localIds.filter((id) => !dropped.includes(id));
-    const candidate = this.nextCandidate();
-    return candidate === undefined ? stay : [...stay, candidate].sort((a, b) => a - b);
+    const joiningId = this.nextToJoin();
+    return joiningId === undefined ? stay : [...stay, joiningId].sort((a, b) => a - b);
   }
 
   /** One at a time: the controller rejects a whole proposal for one invalid member. */
-  private nextCandidate(): number | undefined {
+  private nextToJoin(): number | undefined {
     let best: number | undefined;
     const rejectionsOf = (id: number): number => this.rejections.get(id) ?? 0;
     for (const [id, { point }] of this.joining) {

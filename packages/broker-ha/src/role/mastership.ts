@@ -57,7 +57,7 @@ export class Mastership implements SlaveListener {
   private readonly waiters = new ReplicationWaiters();
   private readonly barriers = new ConfirmBarriers();
   private accepting = false;
-  /** A new epoch of this mastership is being confirmed. */
+  /** A new epoch of this mastership is being accepted. */
   private renewing = false;
   /** Offset covered by the last sync that this class requested. */
   private durable = -1;
@@ -114,7 +114,7 @@ export class Mastership implements SlaveListener {
     this.settle();
   }
 
-  /** Call before confirming a new epoch, which shrinks the set to this broker. */
+  /** Call before accepting a new epoch, which shrinks the set to this broker. */
   beginRenewal(): void {
     this.renewing = true;
   }
@@ -129,7 +129,7 @@ export class Mastership implements SlaveListener {
   }
 
   /** From now on sends are accepted. */
-  accept(): void {
+  acceptSends(): void {
     this.accepting = true;
   }
 
@@ -241,7 +241,7 @@ export class Mastership implements SlaveListener {
     this.set.connected(slaveId, link, learner, advertisedEnd);
   }
 
-  /** A member, a slave that is joining, or any candidate while the set is too small for sends. */
+  /** A member, a slave that is joining, or any slave but a learner while the set is too small for sends. */
   isNeeded(slaveId: number, learner: boolean): boolean {
     return this.set.union.includes(slaveId) || (!learner && this.set.ids.length < requiredMembers(this.options));
   }
@@ -254,7 +254,7 @@ export class Mastership implements SlaveListener {
     if (!this.set.report(slaveId, link, offset, this.now())) return false;
     this.settle();
     this.checkSuccessorCaughtUp();
-    if (this.set.hasCandidates) this.check();
+    if (this.set.hasJoiningReplicas) this.check();
     return true;
   }
 

@@ -30,7 +30,7 @@ export interface RoleChangerDeps {
    * @returns the assignment, if there is a master now
    */
   elect(): Promise<RoleAssignment | undefined>;
-  /** Confirms this broker's election of that epoch, or gives it up. */
+  /** Accepts this broker's election of that epoch, or gives it up. */
   respond(response: ElectionResponse): Promise<RoleAssignment | undefined>;
   /** The controllers should receive a new report of this replica's log. */
   report(): void;
@@ -76,7 +76,7 @@ export class RoleChanger {
     return this.role;
   }
 
-  /** Set from the confirmation of an election until the master role has ended. */
+  /** Set from the acceptance of an election until the master role has ended. */
   get mastership(): Mastership | undefined {
     return this.current;
   }
@@ -91,18 +91,18 @@ export class RoleChanger {
   resume(selfId: number, assignment: RoleAssignment): void {
     if (this.isRegistered || assignment.masterId === selfId) return;
     this.selfId = selfId;
-    this.accept(assignment);
+    this.receive(assignment);
   }
 
   /** @param readSentMs send time of the poll (1004), if the assignment came from one */
   offer(assignment: RoleAssignment, readSentMs?: number): void {
     if (!this.isRegistered) return;
-    this.accept(assignment, readSentMs);
+    this.receive(assignment, readSentMs);
     // Repeats a save that has failed.
     if ((this.latest?.epoch ?? 0) > this.deps.assignments.durableEpoch && readSentMs !== undefined) this.saveLatest();
   }
 
-  private accept(assignment: RoleAssignment, readSentMs?: number): void {
+  private receive(assignment: RoleAssignment, readSentMs?: number): void {
     if (this.stopped) return;
     const pending = this.next ?? this.target;
     if (pending !== undefined && !isNewer(assignment, pending)) return;
@@ -219,24 +219,24 @@ export class RoleChanger {
   }
 
   /**
-   * Until the confirmation, the controller may elect another member of the previous set. Afterwards this broker is the
+   * Until the acceptance, the controller may elect another member of the previous set. Afterwards this broker is the
    * only member, so its log is synced first (`lazy-flush`).
    */
-  private async confirm(
+  private async acceptElection(
     assignment: RoleAssignment,
     attempt: Scope,
     holdsConfirmOffset?: boolean,
   ): Promise<RoleAssignment> {
     const syncedOffset = this.current?.set.written ?? this.deps.log.maxOffset();
     await attempt.wait(Promise.all([this.deps.log.sync(), this.deps.assignments.save(assignment)]));
-    const response = this.deps.respond({ confirmedEpoch: assignment.epoch, syncedOffset, holdsConfirmOffset });
+    const response = this.deps.respond({ acceptedEpoch: assignment.epoch, syncedOffset, holdsConfirmOffset });
     return this.requireOwn(assignment, await attempt.wait(this.watch.excusing(response)), attempt);
   }
 
   /** Ends the attempt unless the controller's response `now` still names this broker in the assigned epoch. */
   private requireOwn({ epoch }: RoleAssignment, now: RoleAssignment | undefined, attempt: Scope): RoleAssignment {
     if (now === undefined || now.epoch < epoch) {
-      throw new HaError('HA_CONTROLLER', `epoch ${epoch} could not be confirmed`);
+      throw new HaError('HA_CONTROLLER', `epoch ${epoch} could not be accepted`);
     }
     if (now.epoch > epoch || now.masterId !== this.selfId) {
       this.continueWith(now);
@@ -257,7 +257,7 @@ export class RoleChanger {
   /**
    * The order makes a failure between any two steps safe:
    * 1. Truncate a partial message before the confirm offset can pass it (`half-message-takeover`).
-   * 2. Confirm the election before acting as master.
+   * 2. Accept the election before acting as master.
    * 3. Persist the epoch before its first byte.
    * 4. Dispatch all confirmed messages before serving consumers.
    * 5. Record the new role and epoch last.
@@ -280,7 +280,7 @@ export class RoleChanger {
     epochs.truncateSuffix(await log.truncateIncompleteTail());
     attempt.throwIfEnded();
     const holds = mayHoldConfirmOffset(this.deps.rule, 1) || undefined;
-    const { set, setEpoch, hasEligibleReplicas } = await this.confirm(assignment, attempt, holds);
+    const { set, setEpoch, hasEligibleReplicas } = await this.acceptElection(assignment, attempt, holds);
     attempt.throwIfEnded();
     const end = log.maxOffset();
     const resumed = epochs.lastEpoch() === epoch;
@@ -300,7 +300,7 @@ export class RoleChanger {
     server.serve(mastership.scope, mastership, end, resumed ? end : undefined);
     await attempt.wait(log.whenDispatched?.(log.confirmOffset()));
     attempt.throwIfEnded();
-    mastership.accept();
+    mastership.acceptSends();
     await this.notifyMaster(mastership, attempt);
     this.watch.succeeded();
     this.setRole({ role: 'master', epoch, masterId: this.selfId, masterAddress });
@@ -318,13 +318,13 @@ export class RoleChanger {
     return this.current;
   }
 
-  /** Synchronous after the confirmation, so that nothing is appended between reading the log end and the new epoch. */
+  /** Synchronous after the acceptance, so that nothing is appended between reading the log end and the new epoch. */
   private async renewMastership(assignment: RoleAssignment, attempt: Scope): Promise<void> {
     const { log, epochs, server } = this.deps;
     const mastership = this.current as Mastership;
     this.checkEpoch(assignment);
     mastership.beginRenewal();
-    const { set, setEpoch } = await this.confirm(assignment, attempt);
+    const { set, setEpoch } = await this.acceptElection(assignment, attempt);
     attempt.throwIfEnded();
     const end = log.maxOffset();
     epochs.append(assignment.epoch, end);
@@ -338,7 +338,7 @@ export class RoleChanger {
       confirm: log.confirmOffset(),
       epochStart: end,
     });
-    mastership.accept();
+    mastership.acceptSends();
     if (keepsSlaves) server.notifySlaves();
     else server.disconnectSlaves();
     await this.notifyMaster(mastership, attempt);

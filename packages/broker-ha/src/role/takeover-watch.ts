@@ -3,7 +3,7 @@ import { Backoff } from '@batonmq/host/internals';
 
 const CHECK_INTERVAL_MS = 250;
 /**
- * At first as long as the controller waits for a confirmation. The limit doubles after each election given up, so that
+ * At first as long as the controller waits for an acceptance. The limit doubles after each election given up, so that
  * a takeover that is only slow succeeds in the end.
  */
 const LIMIT_MS = { min: 5000, max: 80_000 };

@@ -154,7 +154,7 @@ export const chinese = {
   'Master lost': '主节点失联',
   'Master restarted': '主节点重启',
   'Another replica had more messages': '另一副本的消息更多',
-  'Elected broker did not confirm': '当选的 Broker 未确认',
+  'Elected broker did not accept': '当选的 Broker 未接任',
   'Planned switch': '计划内切换',
   'Preferred master returned': '优先主节点恢复',
   'Restored state': '状态恢复',

@@ -1,6 +1,6 @@
-import type { BrokerSet } from './broker-set';
+import type { ReplicaGroupState } from './replica-group-state';
 import type { AdoptBrokersCommand } from './command';
-import { accept, type Decision } from './decision';
+import { succeed, type Decision } from './decision';
 import { electionEvent } from './election-events';
 import { ascending, type Event } from './event';
 import { liveBroker } from './live-view';
@@ -13,43 +13,44 @@ const ADOPTED_SET_EPOCH_STEP = 1000;
 
 /**
  * Adopts an unknown replica group, from its brokers' reports or a saved state. A serving master continues in a new
- * epoch; otherwise a SyncStateSet member must request an election. For a known set, only adds the missing members,
+ * epoch; otherwise a SyncStateSet member must request an election. For a known group, only adds the missing replicas,
  * outside the SyncStateSet.
  */
-export function adoptBrokers(set: BrokerSet | undefined, command: AdoptBrokersCommand): Decision {
-  const { clusterName, brokerName, members, masterBrokerId, live } = command;
-  if (set !== undefined && !(command.overwrite === true && set.clusterName === clusterName)) {
-    const missing = set.clusterName === clusterName ? members.filter(({ brokerId }) => !set.members.has(brokerId)) : [];
-    const added = missing.map((member): Event => ({ kind: 'memberAdded', clusterName, brokerName, member }));
-    return accept({ header: { adopted: 'false' } }, ...added);
+export function adoptBrokers(group: ReplicaGroupState | undefined, command: AdoptBrokersCommand): Decision {
+  const { clusterName, brokerName, replicas, masterBrokerId, live } = command;
+  if (group !== undefined && !(command.overwrite === true && group.clusterName === clusterName)) {
+    const missing =
+      group.clusterName === clusterName ? replicas.filter(({ brokerId }) => !group.replicas.has(brokerId)) : [];
+    const added = missing.map((replica): Event => ({ kind: 'replicaAdded', clusterName, brokerName, replica }));
+    return succeed({ header: { adopted: 'false' } }, ...added);
   }
-  // Keep members that joined after the state was saved.
-  const all = new Map([...(set?.members ?? []), ...members.map((member) => [member.brokerId, member] as const)]);
+  // Keep replicas that joined after the state was saved.
+  const all = new Map([...(group?.replicas ?? []), ...replicas.map((replica) => [replica.brokerId, replica] as const)]);
   const known = (id: number): boolean => all.has(id);
   const serving = masterBrokerId !== undefined && known(masterBrokerId) ? masterBrokerId : undefined;
   const step = command.syncStateSetEpochStep ?? ADOPTED_SET_EPOCH_STEP;
   const syncStateSet = serving === undefined ? ascending(command.syncStateSet.filter(known)) : [serving];
-  const adopted: BrokerSet = {
+  const adopted: ReplicaGroupState = {
     clusterName,
     brokerName,
-    highestBrokerId: Math.max(command.highestBrokerId, set?.highestBrokerId ?? 0, ...all.keys()),
-    members: all,
+    highestBrokerId: Math.max(command.highestBrokerId, group?.highestBrokerId ?? 0, ...all.keys()),
+    replicas: all,
     masterBrokerId: undefined,
     // Never 0, which would elect the first requester regardless of its log.
-    masterEpoch: Math.max(1, command.masterEpoch, set?.masterEpoch ?? 0) + 1,
+    masterEpoch: Math.max(1, command.masterEpoch, group?.masterEpoch ?? 0) + 1,
     syncStateSet,
-    syncStateSetEpoch: Math.max(command.syncStateSetEpoch, set?.syncStateSetEpoch ?? 0) + step,
+    syncStateSetEpoch: Math.max(command.syncStateSetEpoch, group?.syncStateSetEpoch ?? 0) + step,
     phase: { kind: 'vacant' },
     everInSync: syncStateSet,
     adopted: true,
     isUnchangedSinceAdoption: true,
   };
   const events: Event[] = [
-    { kind: 'setAdopted', brokerName, set: { ...adopted, members: [...adopted.members.values()] } },
+    { kind: 'groupAdopted', brokerName, group: { ...adopted, replicas: [...adopted.replicas.values()] } },
   ];
   // Until its first heartbeat arrives, the serving broker is only the sole candidate.
   if (serving !== undefined && liveBroker(live, adopted, serving) !== undefined) {
-    events.push(electionEvent(adopted, serving, live, { because: 'serving', confirmation: 'none' }));
+    events.push(electionEvent(adopted, serving, live, { because: 'serving', acceptance: 'none' }));
   }
-  return accept({ header: { adopted: 'true' } }, ...events);
+  return succeed({ header: { adopted: 'true' } }, ...events);
 }

@@ -1,8 +1,8 @@
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
-import { candidatesOf, type BrokerSet, type EligibleReplicas } from './broker-set';
+import { candidatesOf, type ReplicaGroupState, type EligibleReplicas } from './replica-group-state';
 import type { AlterSyncStateSetCommand } from './command';
-import { accept, reject, syncStateSetBody, type Decision } from './decision';
+import { succeed, reject, syncStateSetBody, type Decision } from './decision';
 import { ascending } from './event';
 import { liveBroker, type LiveView } from './live-view';
 
@@ -11,61 +11,62 @@ import { liveBroker, type LiveView } from './live-view';
  * forged id on the HA port blocks all changes. Runs on the leader before proposing.
  */
 export function withoutIneligible(
-  set: BrokerSet | undefined,
+  group: ReplicaGroupState | undefined,
   command: AlterSyncStateSetCommand,
 ): AlterSyncStateSetCommand {
-  if (set === undefined) return command;
-  const objects = (id: number): boolean => validateReplica(set, id, command.live) !== undefined;
-  const syncStateSet = command.syncStateSet.filter((id) => set.syncStateSet.includes(id) || !objects(id));
-  const remains = syncStateSet.includes(command.masterBrokerId) && !sameIds(ascending(syncStateSet), set.syncStateSet);
+  if (group === undefined) return command;
+  const objects = (id: number): boolean => validateReplica(group, id, command.live) !== undefined;
+  const syncStateSet = command.syncStateSet.filter((id) => group.syncStateSet.includes(id) || !objects(id));
+  const remains =
+    syncStateSet.includes(command.masterBrokerId) && !sameIds(ascending(syncStateSet), group.syncStateSet);
   return remains ? { ...command, syncStateSet } : command;
 }
 
 /** Validates in RocketMQ's order, which is observable (controller.md 4.3, ReplicasInfoManager.alterSyncStateSet). */
-export function alterSyncStateSet(set: BrokerSet | undefined, command: AlterSyncStateSetCommand): Decision {
+export function alterSyncStateSet(group: ReplicaGroupState | undefined, command: AlterSyncStateSetCommand): Decision {
   const { brokerName, masterBrokerId, masterEpoch, syncStateSetEpoch, live } = command;
-  if (set === undefined) {
+  if (group === undefined) {
     return rejected(ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED, 'Broker metadata is not existed');
   }
   const wanted = ascending(command.syncStateSet);
-  const eligible = eligibleAfter(set, command);
-  const releasesEligible = set.eligible !== undefined && eligible === undefined;
-  if (sameIds(wanted, set.syncStateSet) && !releasesEligible) {
+  const eligible = eligibleAfter(group, command);
+  const releasesEligible = group.eligible !== undefined && eligible === undefined;
+  if (sameIds(wanted, group.syncStateSet) && !releasesEligible) {
     return rejected(
       ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED,
       `the SyncStateSet of ${brokerName} is [${wanted}] already`,
     );
   }
-  if (set.masterBrokerId === undefined || masterBrokerId !== set.masterBrokerId) {
+  if (group.masterBrokerId === undefined || masterBrokerId !== group.masterBrokerId) {
     return rejected(
       ResponseCode.CONTROLLER_INVALID_MASTER,
-      `the master of ${brokerName} is ${set.masterBrokerId ?? 'none'}, not ${masterBrokerId}`,
+      `the master of ${brokerName} is ${group.masterBrokerId ?? 'none'}, not ${masterBrokerId}`,
     );
   }
-  if (masterEpoch !== set.masterEpoch) {
+  if (masterEpoch !== group.masterEpoch) {
     return rejected(
       ResponseCode.CONTROLLER_FENCED_MASTER_EPOCH,
-      `the master epoch of ${brokerName} is ${set.masterEpoch}, not ${masterEpoch}`,
+      `the master epoch of ${brokerName} is ${group.masterEpoch}, not ${masterEpoch}`,
     );
   }
-  if (syncStateSetEpoch !== set.syncStateSetEpoch) {
+  if (syncStateSetEpoch !== group.syncStateSetEpoch) {
     return rejected(
       ResponseCode.CONTROLLER_FENCED_SYNC_STATE_SET_EPOCH,
-      `the SyncStateSet epoch of ${brokerName} is ${set.syncStateSetEpoch}, not ${syncStateSetEpoch}`,
+      `the SyncStateSet epoch of ${brokerName} is ${group.syncStateSetEpoch}, not ${syncStateSetEpoch}`,
     );
   }
   for (const id of wanted) {
-    const rejection = validateReplica(set, id, live);
+    const rejection = validateReplica(group, id, live);
     if (rejection !== undefined) return rejection;
   }
-  if (!wanted.includes(set.masterBrokerId)) {
+  if (!wanted.includes(group.masterBrokerId)) {
     return rejected(
       ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED,
       `the master ${masterBrokerId} is missing from the new SyncStateSet [${wanted}]`,
     );
   }
-  const newSyncStateSetEpoch = set.syncStateSetEpoch + 1;
-  return accept(
+  const newSyncStateSetEpoch = group.syncStateSetEpoch + 1;
+  return succeed(
     {
       header: Requests.ControllerAlterSyncStateSet.response.header.encode({ newSyncStateSetEpoch }),
       body: syncStateSetBody({
@@ -80,18 +81,18 @@ export function alterSyncStateSet(set: BrokerSet | undefined, command: AlterSync
 }
 
 /** Replicas that leave remain candidates for as long as the master promises to confirm nothing without them. */
-function eligibleAfter(set: BrokerSet, command: AlterSyncStateSetCommand): EligibleReplicas | undefined {
+function eligibleAfter(group: ReplicaGroupState, command: AlterSyncStateSetCommand): EligibleReplicas | undefined {
   const { syncStateSet, heldConfirmOffset: confirmOffset } = command;
-  const ids = ascending(candidatesOf(set).filter((id) => !syncStateSet.includes(id)));
+  const ids = ascending(candidatesOf(group).filter((id) => !syncStateSet.includes(id)));
   return confirmOffset === undefined || ids.length === 0 ? undefined : { ids, confirmOffset };
 }
 
-function validateReplica(set: BrokerSet, id: number, live: LiveView): Decision | undefined {
-  const { brokerName } = set;
-  if (!set.members.has(id)) {
+function validateReplica(group: ReplicaGroupState, id: number, live: LiveView): Decision | undefined {
+  const { brokerName } = group;
+  if (!group.replicas.has(id)) {
     return rejected(ResponseCode.CONTROLLER_INVALID_REPLICAS, `broker ${id} is not registered in ${brokerName}`);
   }
-  if (liveBroker(live, set, id) !== undefined) return undefined;
+  if (liveBroker(live, group, id) !== undefined) return undefined;
   return rejected(ResponseCode.CONTROLLER_BROKER_NOT_ALIVE, `broker ${id} of ${brokerName} has no live heartbeat`);
 }
 

@@ -1,6 +1,6 @@
-import { brokerSet, checkCodeOf, CLUSTER, NAME } from '../../test/sets';
+import { groupState, checkCodeOf, CLUSTER, NAME } from '../../test/group-states';
 import { applyBrokerId } from './apply-broker-id';
-import type { BrokerSet } from './broker-set';
+import type { ReplicaGroupState } from './replica-group-state';
 import type { ApplyBrokerIdCommand } from './command';
 import { applyEvent } from './event';
 import { nextBrokerId } from './queries';
@@ -13,10 +13,10 @@ const command = (appliedBrokerId: number, change: Partial<ApplyBrokerIdCommand> 
   registerCheckCode: checkCodeOf(appliedBrokerId),
   ...change,
 });
-const known = brokerSet({ members: [1, 2] });
+const known = groupState({ replicas: [1, 2] });
 
 // controller.md 4.5, row by row, plus BatonMQ's additional checks.
-const rows: [string, BrokerSet | undefined, ApplyBrokerIdCommand, number, number][] = [
+const rows: [string, ReplicaGroupState | undefined, ApplyBrokerIdCommand, number, number][] = [
   ['unknown set, id 1', undefined, command(1), 0, 1],
   ['unknown set, other id', undefined, command(2), 2014, 0],
   ['known, free and next', known, command(3), 0, 1],
@@ -28,15 +28,15 @@ const rows: [string, BrokerSet | undefined, ApplyBrokerIdCommand, number, number
   ['negative', known, command(-1), 2014, 0],
 ];
 
-test.each(rows)('%s', (_name, set, request, code, eventCount) => {
-  const { outcome, events } = applyBrokerId(set, request);
+test.each(rows)('%s', (_name, group, request, code, eventCount) => {
+  const { outcome, events } = applyBrokerId(group, request);
   expect([outcome.code, events.length]).toEqual([code, eventCount]);
   expect(outcome.header).toEqual({ clusterName: request.clusterName, brokerName: NAME });
 });
 
 test('remarks match RocketMQ', () => {
-  const remark = (set: BrokerSet | undefined, request: ApplyBrokerIdCommand) =>
-    applyBrokerId(set, request).outcome.remark;
+  const remark = (group: ReplicaGroupState | undefined, request: ApplyBrokerIdCommand) =>
+    applyBrokerId(group, request).outcome.remark;
   expect(remark(undefined, command(2))).toBe(
     "Broker-set: broker-a hasn't been registered in controller, but broker try to apply brokerId: 2",
   );
@@ -47,20 +47,20 @@ test('remarks match RocketMQ', () => {
 
 test('the address is the check code up to the first semicolon', () => {
   const [event] = applyBrokerId(undefined, command(1, { registerCheckCode: '10.1.1.1:10911;17;x' })).events;
-  const set = event && applyEvent(undefined, event);
-  expect(set?.members.get(1)).toEqual({
+  const group = event && applyEvent(undefined, event);
+  expect(group?.replicas.get(1)).toEqual({
     brokerId: 1,
     address: '10.1.1.1:10911',
     registerCheckCode: '10.1.1.1:10911;17;x',
   });
-  expect(set).toMatchObject({ clusterName: CLUSTER, masterEpoch: 0, syncStateSet: [], syncStateSetEpoch: 0 });
+  expect(group).toMatchObject({ clusterName: CLUSTER, masterEpoch: 0, syncStateSet: [], syncStateSetEpoch: 0 });
 });
 
 describe('next id is the highest ever + 1 (controller.md 15.22)', () => {
-  const nextOf = (set: BrokerSet | undefined): string | undefined =>
-    nextBrokerId(set, CLUSTER, NAME).header?.['nextBrokerId']?.toString();
-  const apply = (set: BrokerSet | undefined, id: number): BrokerSet | undefined =>
-    applyBrokerId(set, command(id)).events.reduce(applyEvent, set);
+  const nextOf = (group: ReplicaGroupState | undefined): string | undefined =>
+    nextBrokerId(group, CLUSTER, NAME).header?.['nextBrokerId']?.toString();
+  const apply = (group: ReplicaGroupState | undefined, id: number): ReplicaGroupState | undefined =>
+    applyBrokerId(group, command(id)).events.reduce(applyEvent, group);
 
   test('unknown set', () => expect(nextOf(undefined)).toBe('1'));
   test('after out-of-order ids', () => expect(nextOf(apply(apply(apply(undefined, 1), 3), 2))).toBe('4'));
@@ -69,10 +69,10 @@ describe('next id is the highest ever + 1 (controller.md 15.22)', () => {
     expect(nextOf(cleaned)).toBe('3');
   });
   test('of two concurrent applicants, one wins and the other gets the next id', () => {
-    const set = apply(undefined, 1);
+    const group = apply(undefined, 1);
     const first = command(2, { registerCheckCode: 'a:1;1' });
     const second = command(2, { registerCheckCode: 'b:1;1' });
-    const won = applyBrokerId(set, first).events.reduce(applyEvent, set);
+    const won = applyBrokerId(group, first).events.reduce(applyEvent, group);
     expect(applyBrokerId(won, second).outcome.code).toBe(2014);
     expect(nextOf(won)).toBe('3');
     expect(applyBrokerId(won, first)).toMatchObject({ outcome: { code: 0 }, events: [] });
@@ -80,6 +80,6 @@ describe('next id is the highest ever + 1 (controller.md 15.22)', () => {
 });
 
 it('limits the number of sets and members', () => {
-  const codeOf = (setCount: number): number => applyBrokerId(undefined, command(1), setCount).outcome.code;
+  const codeOf = (groupCount: number): number => applyBrokerId(undefined, command(1), groupCount).outcome.code;
   expect([codeOf(9_999), codeOf(10_000)]).toEqual([0, 2014]);
 });

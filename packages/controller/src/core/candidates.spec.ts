@@ -1,5 +1,5 @@
 import { Group, lostPower } from '../../test/group';
-import type { BrokerSet } from './broker-set';
+import type { ReplicaGroupState } from './replica-group-state';
 import { quorumOf } from './candidates';
 import { preferredOver } from './preference';
 
@@ -13,16 +13,16 @@ it.each([
   [3, 5, 3],
   [3, 2, 1],
 ])('with inSyncReplicas=%s, a set of %i needs %i reports', (ackReplicas, size, quorum) => {
-  expect(quorumOf(new Group(ackReplicas, size).set)).toBe(quorum);
+  expect(quorumOf(new Group(ackReplicas, size).state)).toBe(quorum);
 });
 
 describe('with inSyncReplicas=2 of three', () => {
   it('the election is final only after both slaves have reported, and the longer log wins', () => {
     const group = new Group(2);
     group.elect({ 2: [100], 3: [100] });
-    expect(group.confirm({ 2: 110, 3: [100] })).toMatchObject({ outcome: { code: 2012 }, events: [] });
-    expect(group.confirm({ 2: 110, 3: 150 }).events).toMatchObject([{ masterBrokerId: 3, because: 'longer-log' }]);
-    group.confirm({ 2: 110, 3: 150 });
+    expect(group.accept({ 2: 110, 3: [100] })).toMatchObject({ outcome: { code: 2012 }, events: [] });
+    expect(group.accept({ 2: 110, 3: 150 }).events).toMatchObject([{ masterBrokerId: 3, because: 'longer-log' }]);
+    group.accept({ 2: 110, 3: 150 });
     expect(group.serving).toBe(3);
   });
 
@@ -39,35 +39,35 @@ describe('with inSyncReplicas=2 of three', () => {
     ['an operator', { brokerId: 2, designateElect: true }],
   ])('%s elects one slave alone, and the possible loss is recorded', (_name, command) => {
     const group = new Group(2);
-    expect(group.elect({ 2: [100] }, command).events).toMatchObject([{ masterBrokerId: 2, basis: 'forced' }]);
-    group.confirm({ 2: 100 });
+    expect(group.elect({ 2: [100] }, command).events).toMatchObject([{ masterBrokerId: 2, ground: 'forced' }]);
+    group.accept({ 2: 100 });
     expect(group.serving).toBe(2);
   });
 
   it('an unclean election goes ahead if a report does not arrive', () => {
     const group = new Group(2);
     group.elect({ 2: [100], 3: [100] }, { unclean: true });
-    expect(group.confirm({ 2: 100, 3: [100] }, { unclean: true }).events).toMatchObject([{ basis: 'forced' }]);
-    group.confirm({ 2: 100, 3: [100] }, { unclean: true });
+    expect(group.accept({ 2: 100, 3: [100] }, { unclean: true }).events).toMatchObject([{ ground: 'forced' }]);
+    group.accept({ 2: 100, 3: [100] }, { unclean: true });
     expect(group.serving).toBe(2);
   });
 
   it('an abandoned election names the last master again, which needs no reports', () => {
     const group = new Group(2);
     group.elect({ 2: [100], 3: [100] });
-    group.elect({ 2: 100 }, { passOver: true });
-    expect(group.set).toMatchObject({ masterBrokerId: 1, phase: { previousSet: [1, 2, 3] } });
-    expect(group.elect({ 2: 100 }, { passOver: true }).events).toEqual([]);
-    group.confirm({ 1: 200 });
+    group.passOver({ 2: 100 });
+    expect(group.state).toMatchObject({ masterBrokerId: 1, phase: { previousSet: [1, 2, 3] } });
+    expect(group.passOver({ 2: 100 }).events).toEqual([]);
+    group.accept({ 1: 200 });
     expect(group.serving).toBe(1);
   });
 
   it('a master that lost its tail may have been one of the two, so both slaves must report', () => {
     const group = new Group(2);
     group.register(1, { 2: [100], 3: [100] });
-    group.confirm({ 1: lostPower(50), 2: 100, 3: [100] });
+    group.accept({ 1: lostPower(50), 2: 100, 3: [100] });
     expect(group.serving).toBeUndefined();
-    group.confirm({ 1: lostPower(50), 2: 100, 3: 100 });
+    group.accept({ 1: lostPower(50), 2: 100, 3: 100 });
     expect(group.serving).toBe(2);
   });
 
@@ -79,21 +79,21 @@ describe('with inSyncReplicas=2 of three', () => {
     const group = new Group(2);
     group.register(1);
     const { events } = group.elect({ 1: lostPower(50), 2: lostPower(50), 3: 100 });
-    expect(events).toMatchObject([{ masterBrokerId: 3, basis: 'all-reported' }]);
+    expect(events).toMatchObject([{ masterBrokerId: 3, ground: 'all-reported' }]);
   });
 
   it('a former master that is a learner now neither blocks an election nor is named by an abandoned one', () => {
     const group = new Group(2, 3, { 1: { learner: true } });
     group.elect({ 2: [100], 3: [100] });
-    expect(group.elect({ 2: 100 }, { passOver: true }).events).toEqual([]);
-    group.confirm({ 1: 150, 2: 100, 3: 100 });
+    expect(group.passOver({ 2: 100 }).events).toEqual([]);
+    group.accept({ 1: 150, 2: 100, 3: 100 });
     expect(group.serving).toBe(2);
   });
 
   it('a set with a Java broker is elected by heartbeats', () => {
-    const group = new Group(2, 3, { 3: { confirmsMastership: false } });
+    const group = new Group(2, 3, { 3: { acceptsElections: false } });
     group.elect({ 2: [100] });
-    group.confirm({ 2: 100 });
+    group.accept({ 2: 100 });
     expect(group.serving).toBe(2);
   });
 });
@@ -101,16 +101,16 @@ describe('with inSyncReplicas=2 of three', () => {
 it('with inSyncReplicas=1, a shorter log can replace a broker that gives up', () => {
   const group = new Group(1);
   group.elect({ 2: [100], 3: [100] });
-  group.confirm({ 2: 110, 3: 150 });
+  group.accept({ 2: 110, 3: 150 });
   group.decline({ 2: 110, 3: 150 });
-  group.confirm({ 2: 110, 3: 150 });
+  group.accept({ 2: 110, 3: 150 });
   expect(group.serving).toBe(2);
 });
 
 it('with allAckInSyncStateSet, nothing is compared', () => {
   const group = new Group(undefined);
   group.elect({ 2: [100], 3: [100] });
-  group.confirm({ 2: 100, 3: 150 });
+  group.accept({ 2: 100, 3: 150 });
   expect(group.serving).toBe(2);
 });
 
@@ -118,7 +118,7 @@ describe('a damaged replica', () => {
   it.each([undefined, 1, 2])('is not elected while an undamaged one has as much (inSyncReplicas=%s)', (rule) => {
     const group = new Group(rule);
     group.elect({ 2: { maxOffset: 120, isDamaged: true }, 3: [100] });
-    group.confirm({ 2: { maxOffset: 120, isDamaged: true }, 3: 120 });
+    group.accept({ 2: { maxOffset: 120, isDamaged: true }, 3: 120 });
     expect(group.serving).toBe(3);
   });
 
@@ -126,15 +126,15 @@ describe('a damaged replica', () => {
     const group = new Group(rule);
     const ends = { 2: { maxOffset: 120, isDamaged: true }, 3: 100 };
     group.failOver(ends);
-    group.confirm(ends);
+    group.accept(ends);
     expect(group.serving).toBe(2);
   });
 });
 
 describe('a learner', () => {
-  const withLearner = (change: Partial<BrokerSet>): Group => {
+  const withLearner = (change: Partial<ReplicaGroupState>): Group => {
     const group = new Group(1, 3, { 3: { learner: true } });
-    group.set = { ...group.set, syncStateSet: [1, 2], ...change };
+    group.state = { ...group.state, syncStateSet: [1, 2], ...change };
     return group;
   };
   const first = {
@@ -149,17 +149,17 @@ describe('a learner', () => {
     expect(withLearner(first).elect({ 3: 0 }, { brokerId: 3, unclean: true }).events).toEqual([]);
     const group = withLearner({});
     group.elect({ 3: 100 }, { unclean: true });
-    expect(group.set.masterBrokerId).toBeUndefined();
+    expect(group.state.masterBrokerId).toBeUndefined();
   });
 
   it('is elected by an operator', () => {
     const group = withLearner({});
     const { events } = group.elect({ 3: 100 }, { brokerId: 3, designateElect: true, unclean: true });
-    expect([group.serving, events]).toMatchObject([3, [{ basis: 'forced' }]]);
+    expect([group.serving, events]).toMatchObject([3, [{ ground: 'forced' }]]);
   });
 
   it('does not keep the preferred master from returning', () => {
     const group = withLearner({ masterBrokerId: 2 });
-    expect(preferredOver(group.set, group.view({ 1: 100, 2: 100 }))).toBe(1);
+    expect(preferredOver(group.state, group.view({ 1: 100, 2: 100 }))).toBe(1);
   });
 });

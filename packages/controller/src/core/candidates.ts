@@ -3,7 +3,7 @@
 // Every rule here uses only what replicas report about their own logs. Whether a replica seems alive decides when an
 // election starts and which reports exist, but never who is assumed to have a message: a controller that has just
 // restarted, or is cut off, has no reliable knowledge of that.
-import { candidatesOf, lastSyncStateSet, type BrokerSet } from './broker-set';
+import { candidatesOf, lastSyncStateSet, type ReplicaGroupState } from './replica-group-state';
 import { compareLogs, preferredOf } from './compare-logs';
 import { electable, liveBrokers, type LiveBroker, type LiveView } from './live-view';
 
@@ -15,7 +15,7 @@ import { electable, liveBrokers, type LiveBroker, type LiveView } from './live-v
  * - best-effort: the last master acknowledged alone and has not reported, and no running member has a more complete
  *   log.
  */
-export type Basis = 'complete' | 'all-reported' | 'best-effort';
+export type Ground = 'complete' | 'all-reported' | 'best-effort';
 
 /**
  * The outcome of a search for a master. The reasons to wait:
@@ -25,7 +25,7 @@ export type Basis = 'complete' | 'all-reported' | 'best-effort';
  * - restart: the group has restarted, and an absent replica with a more complete log may be about to start.
  */
 export type Choice =
-  | { readonly kind: 'elect'; readonly brokerId: number; readonly basis: Basis }
+  | { readonly kind: 'elect'; readonly brokerId: number; readonly ground: Ground }
   | { readonly kind: 'wait'; readonly because: 'no-live-candidate' | 'too-few-reports' | 'restart' };
 
 /**
@@ -38,53 +38,54 @@ export const RESTART_WAIT_MS = 10_000;
  * The number of candidates that had each message when the last master confirmed it. undefined if all had it. Java
  * brokers send no reports, so a group with one is treated like that too, which elects by heartbeats as RocketMQ does.
  */
-export function ackReplicasOf(set: BrokerSet): number | undefined {
-  return allSendReports(set) ? set.lastMaster?.ackReplicas : undefined;
+export function ackReplicasOf(group: ReplicaGroupState): number | undefined {
+  return allSendReports(group) ? group.lastMaster?.ackReplicas : undefined;
 }
 
-const allSendReports = (set: BrokerSet): boolean =>
-  candidatesOf(set).every((id) => set.members.get(id)?.confirmsMastership === true);
+const allSendReports = (group: ReplicaGroupState): boolean =>
+  candidatesOf(group).every((id) => group.replicas.get(id)?.acceptsElections === true);
 
 /** The number of candidates over which the copies were spread. Removing one does not put its copies on the others. */
-const sizeOf = (set: BrokerSet): number => candidatesOf(set).length + (set.lastMaster?.removedCandidates ?? 0);
+const sizeOf = (group: ReplicaGroupState): number =>
+  candidatesOf(group).length + (group.lastMaster?.removedCandidates ?? 0);
 
 /**
  * How many candidates an election needs if the last master is gone: any n - k + 1 of n include one of the k that had a
  * message.
  */
-export function quorumOf(set: BrokerSet): number {
-  const copies = ackReplicasOf(set) ?? 1;
-  return copies > 1 ? Math.max(1, sizeOf(set) - copies + 1) : 1;
+export function quorumOf(group: ReplicaGroupState): number {
+  const copies = ackReplicasOf(group) ?? 1;
+  return copies > 1 ? Math.max(1, sizeOf(group) - copies + 1) : 1;
 }
 
 /**
  * The live replicas whose log ends are final, because they know of the present election and have stopped acknowledging
  * the last master. An earlier heartbeat proves nothing: the replica may have acknowledged more since.
  */
-export function finalReports(set: BrokerSet, live: LiveView): LiveBroker[] {
-  return liveBrokers(live, set).filter(
+export function finalReports(group: ReplicaGroupState, live: LiveView): LiveBroker[] {
+  return liveBrokers(live, group).filter(
     ({ brokerId, assignedEpoch = -1 }) =>
-      assignedEpoch >= set.masterEpoch || set.members.get(brokerId)?.confirmsMastership !== true,
+      assignedEpoch >= group.masterEpoch || group.replicas.get(brokerId)?.acceptsElections !== true,
   );
 }
 
 /**
  * Chooses the broker for a provisional election, by the latest heartbeats. The choice is checked against final reports
- * when that broker confirms.
+ * when that broker accepts.
  */
-export function chooseMaster(set: BrokerSet, live: LiveView): Choice {
-  const choice = chooseByReports(set, live, liveBrokers(live, set));
+export function chooseMaster(group: ReplicaGroupState, live: LiveView): Choice {
+  const choice = chooseByReports(group, live, liveBrokers(live, group));
   if (choice.kind === 'wait') return choice;
-  const chosen = electable(live, set, choice.brokerId) as LiveBroker;
+  const chosen = electable(live, group, choice.brokerId) as LiveBroker;
   if (chosen.isDamaged !== true) {
-    const wanted = live.policyChoice === undefined ? undefined : electable(live, set, live.policyChoice);
-    return wanted && isAsSafe(set, live, wanted, chosen) ? { ...choice, brokerId: wanted.brokerId } : choice;
+    const wanted = live.policyChoice === undefined ? undefined : electable(live, group, live.policyChoice);
+    return wanted && isAsSafe(group, live, wanted, chosen) ? { ...choice, brokerId: wanted.brokerId } : choice;
   }
-  // Heartbeats are up to a second old, so the damaged log may only seem longer. If it is longer, the confirmation shows
+  // Heartbeats are up to a second old, so the damaged log may only seem longer. If it is longer, the acceptance shows
   // that.
-  const others = lastSyncStateSet(set)
-    .filter((id) => set.members.get(id)?.confirmsMastership === true && !passedOverIn(set).includes(id))
-    .flatMap((id) => electable(live, set, id) ?? []);
+  const others = lastSyncStateSet(group)
+    .filter((id) => group.replicas.get(id)?.acceptsElections === true && !passedOverIn(group).includes(id))
+    .flatMap((id) => electable(live, group, id) ?? []);
   return { ...choice, brokerId: (preferredOf([chosen, ...others]) as LiveBroker).brokerId };
 }
 
@@ -95,63 +96,63 @@ export function chooseMaster(set: BrokerSet, live: LiveView): Choice {
  * A shorter log is acceptable, because a ground that admits it proves that the difference was never confirmed. A group
  * with a Java broker is the exception: its acknowledgement rule is unknown, so every byte may have been acknowledged.
  */
-function isAsSafe(set: BrokerSet, live: LiveView, wanted: LiveBroker, chosen: LiveBroker): boolean {
-  const basis = (one: LiveBroker) => basisOf(set, one, live, liveBrokers(live, set));
-  const failure = ({ brokerId }: LiveBroker) => passedOverIn(set).indexOf(brokerId);
-  if (basis(wanted) !== basis(chosen) || failure(wanted) !== failure(chosen) || wanted.epoch !== chosen.epoch) {
+function isAsSafe(group: ReplicaGroupState, live: LiveView, wanted: LiveBroker, chosen: LiveBroker): boolean {
+  const ground = (one: LiveBroker) => groundOf(group, one, live, liveBrokers(live, group));
+  const failure = ({ brokerId }: LiveBroker) => passedOverIn(group).indexOf(brokerId);
+  if (ground(wanted) !== ground(chosen) || failure(wanted) !== failure(chosen) || wanted.epoch !== chosen.epoch) {
     return false;
   }
   if (wanted.isDamaged === true || (wanted.hasLostTail === true && chosen.hasLostTail !== true)) return false;
-  return wanted.maxOffset >= chosen.maxOffset || (basis(wanted) === 'complete' && allSendReports(set));
+  return wanted.maxOffset >= chosen.maxOffset || (ground(wanted) === 'complete' && allSendReports(group));
 }
 
 /**
  * Chooses among the replicas that `reports` allow. Brokers that failed to take over come last, in the order of their
  * failures.
  */
-export function chooseByReports(set: BrokerSet, live: LiveView, reports: readonly LiveBroker[]): Choice {
-  const allowed = liveBrokers(live, set).filter(
-    (one) => electable(live, set, one.brokerId) !== undefined && basisOf(set, one, live, reports) !== undefined,
+export function chooseByReports(group: ReplicaGroupState, live: LiveView, reports: readonly LiveBroker[]): Choice {
+  const allowed = liveBrokers(live, group).filter(
+    (one) => electable(live, group, one.brokerId) !== undefined && groundOf(group, one, live, reports) !== undefined,
   );
-  const failureOf = ({ brokerId }: LiveBroker): number => passedOverIn(set).indexOf(brokerId);
+  const failureOf = ({ brokerId }: LiveBroker): number => passedOverIn(group).indexOf(brokerId);
   const earliest = Math.min(...allowed.map(failureOf));
   const best = preferredOf(allowed.filter((one) => failureOf(one) === earliest));
   if (best === undefined) {
-    const isAnyAlive = candidatesOf(set).some((id) => electable(live, set, id) !== undefined);
+    const isAnyAlive = candidatesOf(group).some((id) => electable(live, group, id) !== undefined);
     return { kind: 'wait', because: isAnyAlive ? 'too-few-reports' : 'no-live-candidate' };
   }
-  const basis = basisOf(set, best, live, reports) as Basis;
-  if (basis !== 'complete' && awaitsRestart(set, live)) return { kind: 'wait', because: 'restart' };
-  return { kind: 'elect', brokerId: best.brokerId, basis };
+  const ground = groundOf(group, best, live, reports) as Ground;
+  if (ground !== 'complete' && awaitsRestart(group, live)) return { kind: 'wait', because: 'restart' };
+  return { kind: 'elect', brokerId: best.brokerId, ground };
 }
 
 /** Why `broker` may be elected, given these reports; undefined if it may not. */
-export function basisOf(
-  set: BrokerSet,
+export function groundOf(
+  group: ReplicaGroupState,
   broker: LiveBroker,
   live: LiveView,
   reports: readonly LiveBroker[],
-): Basis | undefined {
-  if (mayBeEarlierMaster(set, broker)) return undefined;
-  const candidates = candidatesOf(set);
+): Ground | undefined {
+  if (mayBeEarlierMaster(group, broker)) return undefined;
+  const candidates = candidatesOf(group);
   const isCandidate = candidates.includes(broker.brokerId);
   const isCovered = (other: LiveBroker): boolean => compareLogs(broker, other) >= 0;
-  const reachesHold = broker.maxOffset >= (set.eligible?.confirmOffset ?? -Infinity);
-  if (isCandidate && reachesHold && includeCompleteLog(set, reports.filter(isCovered))) return 'complete';
+  const reachesHold = broker.maxOffset >= (group.eligible?.confirmOffset ?? -Infinity);
+  if (isCandidate && reachesHold && includeCompleteLog(group, reports.filter(isCovered))) return 'complete';
 
-  const rivals = liveBrokers(live, set).filter(({ brokerId }) => candidates.includes(brokerId));
-  const members = lastSyncStateSet(set);
+  const rivals = liveBrokers(live, group).filter(({ brokerId }) => candidates.includes(brokerId));
+  const members = lastSyncStateSet(group);
   const haveAllReported = members.length > 0 && members.every((id) => reports.some(({ brokerId }) => brokerId === id));
-  if (haveAllReported && !includeCompleteLog(set, reports) && rivals.every(isCovered)) {
+  if (haveAllReported && !includeCompleteLog(group, reports) && rivals.every(isCovered)) {
     // A restored member's real store may still exist, so only an operator may replace it from outside the SyncStateSet.
     const isAhead = rivals.every((rival) => rival.isStale !== true && compareLogs(broker, rival) > 0);
-    if (isCandidate || (isAhead && followedLastMaster(set, broker))) return 'all-reported';
+    if (isCandidate || (isAhead && followedLastMaster(group, broker))) return 'all-reported';
   }
 
-  if (ackReplicasOf(set) !== 1 || !isCandidate) return undefined;
+  if (ackReplicasOf(group) !== 1 || !isCandidate) return undefined;
   // Nothing is promised here, so a broker with the longest log that fails to take over must not block the others.
   const mayServe = ({ brokerId }: LiveBroker): boolean =>
-    electable(live, set, brokerId) !== undefined && !passedOverIn(set).includes(brokerId);
+    electable(live, group, brokerId) !== undefined && !passedOverIn(group).includes(brokerId);
   return rivals.filter(mayServe).every(isCovered) ? 'best-effort' : undefined;
 }
 
@@ -161,29 +162,32 @@ export function basisOf(
  * confirm messages in its old epoch, of which the last master knows nothing. Its next poll of the controller ends this
  * state.
  */
-function mayBeEarlierMaster(set: BrokerSet, { brokerId, assignedEpoch, sinceRestartMs }: LiveBroker): boolean {
+function mayBeEarlierMaster(
+  group: ReplicaGroupState,
+  { brokerId, assignedEpoch, sinceRestartMs }: LiveBroker,
+): boolean {
   // Java brokers report no assignment, and a process that has not led since its start is not a master.
   if (assignedEpoch === undefined || sinceRestartMs !== undefined) return false;
-  return !lastSyncStateSet(set).includes(brokerId) && assignedEpoch < (set.lastMaster?.epoch ?? 0);
+  return !lastSyncStateSet(group).includes(brokerId) && assignedEpoch < (group.lastMaster?.epoch ?? 0);
 }
 
 /**
  * Whether one of these logs must have every confirmed message. The last master's has. Otherwise each message was on k
  * candidates, so one of those is among the reports if fewer than k are missing.
  */
-function includeCompleteLog(set: BrokerSet, reports: readonly LiveBroker[]): boolean {
-  const intact = reports.filter((one) => isIntactCandidate(set, one));
-  if (intact.some(({ brokerId }) => brokerId === set.lastMaster?.brokerId)) return true;
-  return intact.length > 0 && sizeOf(set) - intact.length < (ackReplicasOf(set) ?? Infinity);
+function includeCompleteLog(group: ReplicaGroupState, reports: readonly LiveBroker[]): boolean {
+  const intact = reports.filter((one) => isIntactCandidate(group, one));
+  if (intact.some(({ brokerId }) => brokerId === group.lastMaster?.brokerId)) return true;
+  return intact.length > 0 && sizeOf(group) - intact.length < (ackReplicasOf(group) ?? Infinity);
 }
 
 /** Whether a candidate still has everything that it acknowledged. If not, it counts as missing. */
 function isIntactCandidate(
-  set: BrokerSet,
+  group: ReplicaGroupState,
   { brokerId, epoch, hasLostTail, isStale, sinceRestartMs }: LiveBroker,
 ): boolean {
   const wasEmptied = sinceRestartMs !== undefined && epoch < 0;
-  return candidatesOf(set).includes(brokerId) && hasLostTail !== true && isStale !== true && !wasEmptied;
+  return candidatesOf(group).includes(brokerId) && hasLostTail !== true && isStale !== true && !wasEmptied;
 }
 
 /**
@@ -191,7 +195,7 @@ function isIntactCandidate(
  * loss.
  */
 export function lacksSyncedLog(
-  { lastMaster }: BrokerSet,
+  { lastMaster }: ReplicaGroupState,
   { brokerId, maxOffset }: Pick<LiveBroker, 'brokerId' | 'maxOffset'>,
 ): boolean {
   return brokerId === lastMaster?.brokerId && maxOffset < (lastMaster.syncedOffset ?? -1);
@@ -201,18 +205,18 @@ export function lacksSyncedLog(
  * A replica outside the SyncStateSet that kept copying from the last master can have what the members lost with their
  * power.
  */
-function followedLastMaster({ everInSync, lastMaster }: BrokerSet, { brokerId, epoch }: LiveBroker): boolean {
+function followedLastMaster({ everInSync, lastMaster }: ReplicaGroupState, { brokerId, epoch }: LiveBroker): boolean {
   return everInSync.includes(brokerId) && epoch === lastMaster?.epoch;
 }
 
 /** A candidate that has kept running ends the wait at once: that is an ordinary failover, which must not be delayed. */
-export function awaitsRestart(set: BrokerSet, live: LiveView): boolean {
-  const alive = liveBrokers(live, set);
-  const running = alive.filter(({ brokerId }) => candidatesOf(set).includes(brokerId));
+export function awaitsRestart(group: ReplicaGroupState, live: LiveView): boolean {
+  const alive = liveBrokers(live, group);
+  const running = alive.filter(({ brokerId }) => candidatesOf(group).includes(brokerId));
   const isAbsent = (id: number): boolean => !alive.some(({ brokerId }) => brokerId === id);
-  if (running.length === 0 || ![...candidatesOf(set), ...set.everInSync].some(isAbsent)) return false;
+  if (running.length === 0 || ![...candidatesOf(group), ...group.everInSync].some(isAbsent)) return false;
   return running.every(({ sinceRestartMs = Infinity }) => sinceRestartMs < RESTART_WAIT_MS);
 }
 
-const passedOverIn = ({ phase }: BrokerSet): readonly number[] =>
+const passedOverIn = ({ phase }: ReplicaGroupState): readonly number[] =>
   phase.kind === 'provisional' ? phase.passedOver : [];

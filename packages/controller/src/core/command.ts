@@ -1,6 +1,6 @@
 import { ControllerError } from '../controller-error';
-import type { Member } from './broker-set';
-import type { ElectionCause, Truncation } from './election-record';
+import type { RegisteredReplica } from './replica-group-state';
+import type { Truncation } from './election-record';
 import type { LiveView } from './live-view';
 
 /** A master asks for another SyncStateSet (1001). */
@@ -19,39 +19,65 @@ export interface AlterSyncStateSetCommand {
   readonly live: LiveView;
 }
 
-/** Requests a master election (1002). */
-export interface ElectMasterCommand {
-  readonly kind: 'electMaster';
+interface ElectionBase {
   readonly brokerName: string;
-  /** -1: the best candidate. */
-  readonly brokerId: number;
-  /** Elect `brokerId` or fail. */
-  readonly designateElect: boolean;
-  /** The proposer's enableElectUncleanMaster; part of the command because configuration is not replicated. */
+  /** The proposer's enableElectUncleanMaster. It is part of the command, because configuration is not replicated. */
   readonly unclean: boolean;
-  /** The operator has asked for `brokerId` with --unclean, which overrides every check of its log. */
-  readonly isForced?: boolean | undefined;
-  /** Precondition on the master epoch, so that a late or duplicate election has no effect. */
-  readonly ifMasterEpoch?: number | undefined;
-  /** Overrides the cause derived from the other fields. */
-  readonly cause?: ElectionCause | undefined;
-  /** The master has paused sends and `brokerId` has caught up. Only the history uses it. */
-  readonly isTransferred?: boolean | undefined;
-  /** Replace a live master that has not confirmed its election, if there is another candidate. */
-  readonly passOver?: boolean | undefined;
-  /** `brokerId` has synced its log, and confirms its election of this epoch. */
-  readonly confirmedEpoch?: number | undefined;
-  /**
-   * With `confirmedEpoch`: it promises to confirm nothing beyond its present log while it is alone. See
-   * `EligibleReplicas`.
-   */
-  readonly holdsConfirmOffset?: boolean | undefined;
-  /** With `confirmedEpoch`: see `LastMaster.syncedOffset`. */
-  readonly syncedOffset?: number | undefined;
-  /** `brokerId` gives up its election of this epoch, in which it has not served. */
-  readonly declinedEpoch?: number | undefined;
   readonly live: LiveView;
 }
+
+/** Lets the controller choose a master, unless the group has a live one. */
+export interface ElectMasterCommand extends ElectionBase {
+  readonly kind: 'electMaster';
+  /** The broker that has found no master; undefined if the controller acts by itself. */
+  readonly requesterId?: number | undefined;
+  /** Precondition on the master epoch, so that a late or duplicate election has no effect. */
+  readonly ifMasterEpoch?: number | undefined;
+}
+
+/** An operator, or enableElectPreferredMaster, names the master. */
+export interface DesignateMasterCommand extends ElectionBase {
+  readonly kind: 'designateMaster';
+  /** RocketMQ's mqadmin can send -1, which leaves the choice to the controller. */
+  readonly brokerId: number;
+  readonly cause: 'operator' | 'preferred';
+  /**
+   * - transferred: the master has paused sends and `brokerId` has caught up.
+   * - forced: the operator has passed --unclean, which overrides every check of the broker's log.
+   * - plain: neither.
+   */
+  readonly mode: 'transferred' | 'forced' | 'plain';
+  /** See `ElectMasterCommand`. */
+  readonly ifMasterEpoch?: number | undefined;
+}
+
+/** The broker that was elected in `masterEpoch` has synced its log, and asks to make the election final. */
+export interface AcceptElectionCommand extends ElectionBase {
+  readonly kind: 'acceptElection';
+  readonly brokerId: number;
+  readonly masterEpoch: number;
+  /** The broker promises to confirm nothing beyond its present log while it is alone. See `EligibleReplicas`. */
+  readonly holdsConfirmOffset?: boolean | undefined;
+  /** See `LastMaster.syncedOffset`. */
+  readonly syncedOffset?: number | undefined;
+}
+
+/** The broker that was elected in `masterEpoch` gives up. It has not served in that epoch, and never will. */
+export interface DeclineElectionCommand extends ElectionBase {
+  readonly kind: 'declineElection';
+  readonly brokerId: number;
+  readonly masterEpoch: number;
+}
+
+/** The broker that was elected in `ifMasterEpoch` has not accepted in time. Another one replaces it, if possible. */
+export interface PassOverMasterCommand extends ElectionBase {
+  readonly kind: 'passOverMaster';
+  readonly ifMasterEpoch: number;
+}
+
+/** The steps of an election. On the wire, the first four are all request 1002. */
+export type ElectionCommand =
+  ElectMasterCommand | DesignateMasterCommand | AcceptElectionCommand | DeclineElectionCommand | PassOverMasterCommand;
 
 /** Registers a broker's address at startup (1003). */
 export interface RegisterBrokerCommand {
@@ -60,7 +86,7 @@ export interface RegisterBrokerCommand {
   readonly brokerName: string;
   readonly brokerId: number;
   readonly brokerAddress: string;
-  readonly confirmsMastership?: boolean | undefined;
+  readonly acceptsElections?: boolean | undefined;
   readonly internalAddress?: string | undefined;
   readonly ackReplicas?: number | undefined;
   readonly learner?: boolean | undefined;
@@ -91,7 +117,7 @@ export interface AdoptBrokersCommand {
   readonly kind: 'adoptBrokers';
   readonly clusterName: string;
   readonly brokerName: string;
-  readonly members: readonly Member[];
+  readonly replicas: readonly RegisteredReplica[];
   /** The broker currently serving as master. */
   readonly masterBrokerId?: number | undefined;
   /** The election candidates, if there is no master. */
@@ -102,12 +128,12 @@ export interface AdoptBrokersCommand {
   /** Added to the set epoch; by default `ADOPTED_SET_EPOCH_STEP`. */
   readonly syncStateSetEpochStep?: number | undefined;
   readonly highestBrokerId: number;
-  /** Replace an existing set. */
+  /** Replace an existing group. */
   readonly overwrite?: boolean | undefined;
   readonly live: LiveView;
 }
 
-/** What a leader has seen that changes no set. */
+/** What a leader has seen that changes no group. */
 export type Observation =
   /** The master of that epoch is gone and cannot be replaced, or it is back without an election. */
   | { readonly kind: 'outage' | 'masterReturned'; readonly masterEpoch: number }
@@ -125,7 +151,7 @@ export interface ObserveCommand {
 /** A replicated request. Every controller evaluates it against the state left by all earlier commands. */
 export type Command =
   | AlterSyncStateSetCommand
-  | ElectMasterCommand
+  | ElectionCommand
   | RegisterBrokerCommand
   | ApplyBrokerIdCommand
   | CleanBrokerDataCommand

@@ -1,4 +1,4 @@
-import { liveView } from '../../test/sets';
+import { liveView } from '../../test/group-states';
 import { preferredOf } from './compare-logs';
 
 const TIB = 2 ** 40;

@@ -1,5 +1,5 @@
 import { ResponseCode, type ExtFields } from '@batonmq/remoting';
-import { hasFinalMaster, type BrokerSet } from './broker-set';
+import { hasFinalMaster, type ReplicaGroupState } from './replica-group-state';
 import type { Event } from './event';
 
 /** The response to a request. `code` is a `ResponseCode`; `body` is a JSON value. */
@@ -16,7 +16,7 @@ export interface Decision {
   readonly events: readonly Event[];
 }
 
-export function accept(outcome: Omit<Outcome, 'code'>, ...events: Event[]): Decision {
+export function succeed(outcome: Omit<Outcome, 'code'>, ...events: Event[]): Decision {
   return { outcome: { code: ResponseCode.SUCCESS, ...outcome }, events };
 }
 
@@ -25,8 +25,10 @@ export function reject(code: number, remark: string, header?: ExtFields): Decisi
 }
 
 /** RocketMQ's SyncStateSet body (controller.md 3). `eligibleReplicas` tells a BatonMQ master to confirm nothing. */
-export function syncStateSetBody(set: Pick<BrokerSet, 'syncStateSet' | 'syncStateSetEpoch' | 'phase' | 'eligible'>) {
-  const { syncStateSet, syncStateSetEpoch, phase, eligible } = set;
+export function syncStateSetBody(
+  group: Pick<ReplicaGroupState, 'syncStateSet' | 'syncStateSetEpoch' | 'phase' | 'eligible'>,
+) {
+  const { syncStateSet, syncStateSetEpoch, phase, eligible } = group;
   return {
     syncStateSet,
     syncStateSetEpoch,

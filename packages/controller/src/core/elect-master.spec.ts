@@ -1,23 +1,17 @@
-import { addressOf, brokerSet, liveView, NAME } from '../../test/sets';
-import type { BrokerSet } from './broker-set';
-import type { ElectMasterCommand } from './command';
+import { addressOf, groupState, liveView, NAME } from '../../test/group-states';
+import type { ReplicaGroupState } from './replica-group-state';
 import { decideElection } from './elect-master';
 import { applyEvent } from './event';
+import { requestedElection, type ElectionContext, type ElectionRequest } from './requested-election';
 
-type Asked = Partial<Pick<ElectMasterCommand, 'brokerId' | 'designateElect' | 'unclean' | 'ifMasterEpoch' | 'live'>>;
-const elect = (set: BrokerSet | undefined, asked: Asked) => {
-  const command = {
-    kind: 'electMaster',
-    brokerName: NAME,
-    brokerId: -1,
-    designateElect: false,
-    unclean: false,
-    live: liveView([]),
-  } as const;
-  const { outcome, events } = decideElection(set, { ...command, ...asked });
-  return { ...outcome, after: events.reduce(applyEvent, set), eventCount: events.length };
+type Asked = Partial<Pick<ElectionRequest, 'brokerId' | 'designateElect'> & ElectionContext>;
+const elect = (group: ReplicaGroupState | undefined, asked: Asked) => {
+  const { brokerId = -1, designateElect = false, unclean = false, live = liveView([]), ifMasterEpoch } = asked;
+  const command = requestedElection({ brokerName: NAME, brokerId, designateElect }, { unclean, live });
+  const { outcome, events } = decideElection(group, Object.assign(command, { ifMasterEpoch }));
+  return { ...outcome, after: events.reduce(applyEvent, group), eventCount: events.length };
 };
-const fresh = brokerSet({ masterBrokerId: undefined, masterEpoch: 0, syncStateSet: [], syncStateSetEpoch: 0 });
+const fresh = groupState({ masterBrokerId: undefined, masterEpoch: 0, syncStateSet: [], syncStateSetEpoch: 0 });
 
 describe('5.1: step by step', () => {
   test('1 set unknown', () => {
@@ -50,7 +44,7 @@ describe('5.1: step by step', () => {
   test('5 the body serves brokers and mqadmin', () => {
     const brokerAddrs = { 1: addressOf(1), 2: addressOf(2), 3: addressOf(3) };
     const group = { brokerAddrs, brokerName: NAME, cluster: 'DefaultCluster' };
-    const { body, header } = elect(brokerSet(), { live: liveView([2]) });
+    const { body, header } = elect(groupState(), { live: liveView([2]) });
     expect(body).toEqual({ brokerMemberGroup: group, syncStateSet: [2], ...group });
     expect(header).toEqual({
       masterBrokerId: 2,
@@ -60,7 +54,7 @@ describe('5.1: step by step', () => {
     });
   });
   test('4 2011 has the present values and no member group', () => {
-    const { code, header, body } = elect(brokerSet(), { brokerId: 3, live: liveView([1, 3]) });
+    const { code, header, body } = elect(groupState(), { brokerId: 3, live: liveView([1, 3]) });
     expect(code).toBe(2011);
     expect(header).toEqual({
       masterBrokerId: 1,
@@ -71,7 +65,7 @@ describe('5.1: step by step', () => {
     expect(body).toEqual({ syncStateSet: [1, 2] });
   });
   test('6 "no master" keeps the SyncStateSet and is recorded once', () => {
-    const first = elect(brokerSet(), { live: liveView([3]) });
+    const first = elect(groupState(), { live: liveView([3]) });
     expect(first).toMatchObject({ code: 2004, eventCount: 1 });
     expect(first.after).toMatchObject({
       masterBrokerId: undefined,
@@ -111,7 +105,7 @@ describe('5.4: SyncStateSet {1,2}, master 1, members 1,2,3', () => {
     [[2, 3], asOperator(1), false, 2012, 1],
   ];
   test.each(rows)('alive %j, asked %j, unclean %s: %d', (alive, asked, unclean, code, master) => {
-    const { after, ...outcome } = elect(brokerSet(), { ...asked, unclean, live: liveView(alive) });
+    const { after, ...outcome } = elect(groupState(), { ...asked, unclean, live: liveView(alive) });
     expect([outcome.code, after?.masterBrokerId]).toEqual([code, master]);
     if (code === 0) {
       expect(after).toMatchObject({ masterEpoch: 3, syncStateSet: [master], syncStateSetEpoch: 5 });
@@ -122,12 +116,12 @@ describe('5.4: SyncStateSet {1,2}, master 1, members 1,2,3', () => {
 
 test('an unclean election prefers any member of the SyncStateSet to a more complete log outside it', () => {
   const live = liveView([2, { id: 3, epoch: 9 }]);
-  expect(elect(brokerSet(), { unclean: true, live }).after?.masterBrokerId).toBe(2);
+  expect(elect(groupState(), { unclean: true, live }).after?.masterBrokerId).toBe(2);
 });
 
 describe('16 brokers leaving and returning', () => {
   test('6 after "no master" the old one returns as the only candidate, in a higher epoch', () => {
-    const vacant = elect(brokerSet(), { live: liveView([3]) }).after;
+    const vacant = elect(groupState(), { live: liveView([3]) }).after;
     const { code, after } = elect(vacant, { brokerId: 1, live: liveView([1, 3]) });
     expect([code, after]).toMatchObject([
       0,
@@ -135,7 +129,7 @@ describe('16 brokers leaving and returning', () => {
     ]);
   });
   test('7 no election until the last SyncStateSet member returns', () => {
-    const vacant = brokerSet({ masterBrokerId: undefined, syncStateSet: [2] });
+    const vacant = groupState({ masterBrokerId: undefined, syncStateSet: [2] });
     expect(elect(vacant, { brokerId: 1, live: liveView([1]) }).code).toBe(2012);
     expect(elect(vacant, { brokerId: 3, live: liveView([1, 3]) }).code).toBe(2012);
     expect(elect(vacant, { brokerId: 2, live: liveView([1, 2, 3]) }).after?.masterBrokerId).toBe(2);
@@ -152,16 +146,16 @@ describe('16 brokers leaving and returning', () => {
     expect(elect(fresh, { brokerId: 1, live }).after?.masterEpoch).toBe(1);
   });
   test('a second election for the same death does nothing', () => {
-    expect(elect(brokerSet(), { ifMasterEpoch: 1, live: liveView([2]) })).toMatchObject({ code: 2012, eventCount: 0 });
-    expect(elect(brokerSet(), { ifMasterEpoch: 2, live: liveView([2]) }).code).toBe(0);
+    expect(elect(groupState(), { ifMasterEpoch: 1, live: liveView([2]) })).toMatchObject({ code: 2012, eventCount: 0 });
+    expect(elect(groupState(), { ifMasterEpoch: 2, live: liveView([2]) }).code).toBe(0);
   });
   test('only an operator can elect after all in-sync members were cleaned', () => {
-    const emptied = brokerSet({ members: [3], masterBrokerId: undefined, syncStateSet: [], syncStateSetEpoch: 5 });
+    const emptied = groupState({ replicas: [3], masterBrokerId: undefined, syncStateSet: [], syncStateSetEpoch: 5 });
     expect(elect(emptied, { brokerId: 3, live: liveView([3]) }).code).toBe(2012);
     expect(elect(emptied, { brokerId: 3, designateElect: true, live: liveView([3]) }).after?.masterBrokerId).toBe(3);
   });
   test('a broker that was configured into another cluster is no candidate', () => {
-    expect(elect(brokerSet(), { live: liveView([{ id: 2, cluster: 'other' }, 3]) }).code).toBe(2004);
+    expect(elect(groupState(), { live: liveView([{ id: 2, cluster: 'other' }, 3]) }).code).toBe(2004);
   });
 });
 
@@ -172,12 +166,12 @@ describe('known-losses: restart-of-all-controllers', () => {
       lost: lost.map((brokerId) => ({ clusterName: 'DefaultCluster', brokerId })),
     });
   test('a slave that connects before its master is not elected', () => {
-    expect(elect(brokerSet(), { brokerId: 2, live: listening([2]) })).toMatchObject({ code: 2011, eventCount: 0 });
+    expect(elect(groupState(), { brokerId: 2, live: listening([2]) })).toMatchObject({ code: 2011, eventCount: 0 });
   });
   test('a master that was seen and lost is dead immediately', () => {
-    expect(elect(brokerSet(), { live: listening([2], [1]) }).after?.masterBrokerId).toBe(2);
+    expect(elect(groupState(), { live: listening([2], [1]) }).after?.masterBrokerId).toBe(2);
   });
   test('an operator need not wait', () => {
-    expect(elect(brokerSet(), { brokerId: 2, designateElect: true, live: listening([2]) }).code).toBe(0);
+    expect(elect(groupState(), { brokerId: 2, designateElect: true, live: listening([2]) }).code).toBe(0);
   });
 });

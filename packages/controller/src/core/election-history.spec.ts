@@ -12,8 +12,7 @@ const viewAt = (atMs: number, ...ids: number[]): LiveView => ({
 const elect = (brokerName: string, brokerId: number, live: LiveView): Command => ({
   kind: 'electMaster',
   brokerName,
-  brokerId,
-  designateElect: false,
+  requesterId: brokerId < 0 ? undefined : brokerId,
   unclean: true,
   live,
 });
@@ -37,8 +36,8 @@ function run(machine: ControllerStateMachine, ...commands: Command[]): Controlle
   return machine;
 }
 
-/** Sets of the brokers 1 and 2, with the master 1. */
-const withSets = (...names: string[]): ControllerStateMachine =>
+/** Groups of the brokers 1 and 2, with the master 1. */
+const withGroups = (...names: string[]): ControllerStateMachine =>
   run(
     new ControllerStateMachine(),
     ...names.flatMap((brokerName): Command[] => [
@@ -49,10 +48,10 @@ const withSets = (...names: string[]): ControllerStateMachine =>
   );
 
 it('changes no set for an observation, and ignores repeated, late and unknown ones', () => {
-  const machine = run(withSets('a'), observe('a', outage), observe('a', outage), elect('a', -1, viewAt(80, 2)));
-  const set = machine.sets.get('a');
+  const machine = run(withGroups('a'), observe('a', outage), observe('a', outage), elect('a', -1, viewAt(80, 2)));
+  const group = machine.groups.get('a');
   run(machine, observe('a', outage), observe('b', outage), ...[1, 1, 7].map((id) => observe('a', truncation(id))));
-  expect(machine.sets.get('a')).toBe(set);
+  expect(machine.groups.get('a')).toBe(group);
   expect(machine.elections.latest(9, {}).elections).toMatchObject([
     { masterEpoch: 2, durationMs: 30, truncations: [{ brokerId: 1 }] },
     { masterEpoch: 1, because: 'no-election', durationMs: 30 },
@@ -61,14 +60,14 @@ it('changes no set for an observation, and ignores repeated, late and unknown on
 });
 
 it('does not record an outage again after its record was evicted', () => {
-  const names = Array.from({ length: 1001 }, (_, at) => `set-${at}`);
-  const machine = run(withSets(...names), ...names.map((name) => observe(name, outage)));
+  const names = Array.from({ length: 1001 }, (_, at) => `group-${at}`);
+  const machine = run(withGroups(...names), ...names.map((name) => observe(name, outage)));
   expect(machine.elections.all).toHaveLength(1000);
-  expect(machine.elections.isNews(machine.sets.get('set-0')!, outage)).toBe(false);
+  expect(machine.elections.isNews(machine.groups.get('group-0')!, outage)).toBe(false);
 });
 
 it('has the same snapshot whether or not it was restored during an incident', () => {
-  const machine = run(withSets('a'), observe('a', outage));
+  const machine = run(withGroups('a'), observe('a', outage));
   const restored = new ControllerStateMachine();
   restored.restore(machine.snapshot());
   for (const one of [machine, restored]) run(one, elect('a', -1, viewAt(80, 2)), observe('a', truncation(1)));

@@ -1,4 +1,4 @@
-import { hasFinalMaster, type BrokerSet } from './broker-set';
+import { hasFinalMaster, type ReplicaGroupState } from './replica-group-state';
 import type { Command, Observation } from './command';
 import { electionRecord, MAX_LISTED, outageRecord, type ElectionRecord, type Vacancy } from './election-record';
 import type { Event } from './event';
@@ -14,8 +14,8 @@ export interface StoredHistory {
 }
 
 /**
- * What happened to each set: elections, outages and changes of the SyncStateSet. Part of the replicated state, but no
- * decision about a set reads it.
+ * What happened to each group: elections, outages and changes of the SyncStateSet. Part of the replicated state, but no
+ * decision about a group reads it.
  */
 export class ElectionHistory {
   private readonly elections: RecentRecords<ElectionRecord>;
@@ -48,7 +48,7 @@ export class ElectionHistory {
   }
 
   /** The records of the group's latest change of master, oldest first. Empty if they have been evicted. */
-  incidentOf({ clusterName, brokerName, masterEpoch }: BrokerSet): ElectionRecord[] {
+  incidentOf({ clusterName, brokerName, masterEpoch }: ReplicaGroupState): ElectionRecord[] {
     const records = this.elections.of(clusterName).filter((record) => record.brokerName === brokerName);
     const last = records.at(-1);
     return last?.masterEpoch === masterEpoch ? records.filter(({ sinceMs }) => sinceMs === last.sinceMs) : [];
@@ -58,7 +58,7 @@ export class ElectionHistory {
   latest(count: number, filter: RecordFilter) {
     const elections = this.elections.latest(count, filter).map(({ untilMs, ...record }) => ({
       ...record,
-      // An election that needs no confirmation takes no measurable time.
+      // An election that needs no acceptance takes no measurable time.
       durationMs: untilMs !== undefined && untilMs > record.sinceMs ? untilMs - record.sinceMs : undefined,
       isOngoing:
         (untilMs === undefined && this.vacancies.get(record.brokerName)?.sinceMs === record.sinceMs) || undefined,
@@ -66,40 +66,45 @@ export class ElectionHistory {
     return { elections, syncStateChanges: this.changes.latest(count, filter) };
   }
 
-  /** Call for each event of a command, with the set before and after it. */
-  record(before: BrokerSet | undefined, after: BrokerSet | undefined, event: Event, command: Command): void {
+  /** Call for each event of a command, with the group before and after it. */
+  record(
+    before: ReplicaGroupState | undefined,
+    after: ReplicaGroupState | undefined,
+    event: Event,
+    command: Command,
+  ): void {
     const { brokerName } = event;
     if (after === undefined) this.vacancies.delete(brokerName);
     if (before === undefined || after === undefined || !('live' in command)) return;
     const vacancy = this.vacancies.get(brokerName);
     if (event.kind === 'masterElected') this.add(electionRecord(before, event, command, vacancy), false);
     for (const change of syncStateChanges(before, after, event, command.live)) this.changes.add(change);
-    // Only a serving master confirms its election or changes the SyncStateSet.
-    if (['masterElected', 'masterConfirmed', 'syncStateSetAltered'].includes(event.kind)) {
+    // Only a serving master accepts its election or changes the SyncStateSet.
+    if (['masterElected', 'electionAccepted', 'syncStateSetAltered'].includes(event.kind)) {
       this.close(after, command.live);
     }
   }
 
   /** Whether `observe` would change anything. */
-  isNews(set: BrokerSet, observation: Observation): boolean {
-    if (observation.kind === 'truncation') return this.electionBehind(set, observation) >= 0;
-    if (observation.masterEpoch !== set.masterEpoch || set.masterBrokerId === undefined) return false;
-    const isRecorded = this.vacancies.get(set.brokerName)?.isOutage === true;
+  isNews(group: ReplicaGroupState, observation: Observation): boolean {
+    if (observation.kind === 'truncation') return this.electionBehind(group, observation) >= 0;
+    if (observation.masterEpoch !== group.masterEpoch || group.masterBrokerId === undefined) return false;
+    const isRecorded = this.vacancies.get(group.brokerName)?.isOutage === true;
     return observation.kind === 'outage' ? !isRecorded : isRecorded;
   }
 
-  observe(set: BrokerSet, observation: Observation, live: LiveView): void {
-    if (!this.isNews(set, observation)) return;
-    const vacancy = this.vacancies.get(set.brokerName);
+  observe(group: ReplicaGroupState, observation: Observation, live: LiveView): void {
+    if (!this.isNews(group, observation)) return;
+    const vacancy = this.vacancies.get(group.brokerName);
     switch (observation.kind) {
       case 'outage':
-        return this.add(outageRecord(set, live, vacancy), true);
+        return this.add(outageRecord(group, live, vacancy), true);
       case 'masterReturned':
-        this.vacancies.set(set.brokerName, { ...(vacancy as Vacancy), isOutage: false });
-        return this.close(set, live);
+        this.vacancies.set(group.brokerName, { ...(vacancy as Vacancy), isOutage: false });
+        return this.close(group, live);
       case 'truncation': {
-        const records = this.elections.of(set.clusterName);
-        const at = this.electionBehind(set, observation);
+        const records = this.elections.of(group.clusterName);
+        const at = this.electionBehind(group, observation);
         const record = records[at] as ElectionRecord;
         const { brokerId, bytes, confirmedBytes } = observation;
         records[at] = { ...record, truncations: [...(record.truncations ?? []), { brokerId, bytes, confirmedBytes }] };
@@ -113,11 +118,11 @@ export class ElectionHistory {
     this.vacancies.set(brokerName, { sinceMs, isOutage });
   }
 
-  /** Ends the vacancy, if the set has a master whose election is final. */
-  private close(set: BrokerSet, { atMs = 0 }: LiveView): void {
-    const { clusterName, brokerName } = set;
+  /** Ends the vacancy, if the group has a master whose election is final. */
+  private close(group: ReplicaGroupState, { atMs = 0 }: LiveView): void {
+    const { clusterName, brokerName } = group;
     const vacancy = this.vacancies.get(brokerName);
-    if (vacancy === undefined || !hasFinalMaster(set)) return;
+    if (vacancy === undefined || !hasFinalMaster(group)) return;
     this.vacancies.delete(brokerName);
     this.elections.of(clusterName).forEach((record, at, records) => {
       if (record.sinceMs === vacancy.sinceMs && record.brokerName === brokerName) {
@@ -127,15 +132,16 @@ export class ElectionHistory {
   }
 
   /** The index of the election that caused a truncation; -1 if there is none, or nothing to add to it. */
-  private electionBehind(set: BrokerSet, report: Extract<Observation, { kind: 'truncation' }>): number {
-    const records = this.elections.of(set.clusterName);
+  private electionBehind(group: ReplicaGroupState, report: Extract<Observation, { kind: 'truncation' }>): number {
+    const records = this.elections.of(group.clusterName);
     const at = records.findIndex(
-      (one) => one.masterEpoch > report.epoch && one.brokerName === set.brokerName && one.masterBrokerId !== undefined,
+      (one) =>
+        one.masterEpoch > report.epoch && one.brokerName === group.brokerName && one.masterBrokerId !== undefined,
     );
     const { truncations = [], lossRisk, lastMasterBrokerId } = records[at] ?? {};
     // That the last master had nothing to truncate proves that all it acknowledged was replicated.
     const matters = report.bytes > 0 || (lossRisk === 'unreplicated' && lastMasterBrokerId === report.brokerId);
     const isNew = truncations.length < MAX_LISTED && !truncations.some(({ brokerId }) => brokerId === report.brokerId);
-    return matters && isNew && set.members.has(report.brokerId) ? at : -1;
+    return matters && isNew && group.replicas.has(report.brokerId) ? at : -1;
   }
 }

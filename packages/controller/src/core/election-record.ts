@@ -1,4 +1,4 @@
-import { candidatesOf, type BrokerSet } from './broker-set';
+import { candidatesOf, type ReplicaGroupState } from './replica-group-state';
 import type { Command } from './command';
 import type { Departure, DepartureReason } from './departure';
 import type { Event } from './event';
@@ -9,15 +9,16 @@ import { liveBroker, liveBrokers, type LiveView } from './live-view';
  * - master-stopped, master-disk-failed, master-disconnected, master-unresponsive: see `DepartureReason`.
  * - master-lost: the master is gone, and the controller cannot tell why.
  * - master-restarted: the recorded master registered again before it was missed.
- * - master-unconfirmed: the elected broker was alive, but did not confirm or gave up.
+ * - election-not-accepted: the elected broker was alive, but did not accept or gave up.
  * - longer-log: a candidate reported a longer log than the elected broker's.
  * - broker-request: a broker found no master and requested an election.
  * - operator: mqadmin electMaster.
  * - preferred: a broker with a lower brokerElectionPriority caught up.
- * - adopted: the set came from another controller or a saved state.
+ * - adopted: the group came from another controller or a saved state.
  */
 export type ElectionCause =
-  | `master-${DepartureReason | 'lost' | 'restarted' | 'unconfirmed'}`
+  | `master-${DepartureReason | 'lost' | 'restarted'}`
+  | 'election-not-accepted'
   | 'longer-log'
   | 'broker-request'
   | 'operator'
@@ -33,7 +34,7 @@ export type ElectionCause =
  */
 export type LossRisk = 'forced' | 'power-loss' | 'unreplicated' | 'unknown';
 
-/** A member's state at election time. The log position is known only for live members. */
+/** A replica's state at election time. The log position is known only for live replicas. */
 export interface ElectionCandidate {
   readonly brokerId: number;
   readonly address: string;
@@ -72,14 +73,14 @@ export interface ElectionRecord {
   /** For a forced election: how far its log ended before the longest one, by the last heartbeats. */
   readonly missingBytes?: number | undefined;
   readonly candidates: readonly ElectionCandidate[];
-  /** When the set lost its master. The records of one incident share it. */
+  /** When the group lost its master. The records of one incident share it. */
   readonly sinceMs: number;
   /** When a master served again. */
   readonly untilMs?: number | undefined;
   readonly truncations?: readonly Truncation[] | undefined;
 }
 
-/** What is known about a set that has no serving master. */
+/** What is known about a group that has no serving master. */
 export interface Vacancy {
   readonly sinceMs: number;
   /** The newest record is an outage. */
@@ -89,100 +90,112 @@ export interface Vacancy {
 type Election = Extract<Event, { kind: 'masterElected' }>;
 type ViewedCommand = Extract<Command, { live: LiveView }>;
 
-/** Bounds the size of a record; members and their addresses are untrusted input. */
+/** Bounds the size of a record; replicas and their addresses are untrusted input. */
 export const MAX_LISTED = 16;
 const MAX_ADDRESS_LENGTH = 100;
 
-export const addressIn = (set: BrokerSet, brokerId: number): string =>
-  set.members.get(brokerId)?.address.slice(0, MAX_ADDRESS_LENGTH) ?? '';
+export const addressIn = (group: ReplicaGroupState, brokerId: number): string =>
+  group.replicas.get(brokerId)?.address.slice(0, MAX_ADDRESS_LENGTH) ?? '';
 
 const departureOf = (live: LiveView, brokerId: number | undefined): Departure | undefined =>
   live.departures?.find((one) => one.brokerId === brokerId);
 
 /** A Java broker does not announce its stop, so its closed connection tells nothing. */
-export function reasonOf(set: BrokerSet, live: LiveView, brokerId: number): DepartureReason | undefined {
+export function reasonOf(group: ReplicaGroupState, live: LiveView, brokerId: number): DepartureReason | undefined {
   const reason = departureOf(live, brokerId)?.reason;
-  return reason === 'disconnected' && set.members.get(brokerId)?.confirmsMastership !== true ? undefined : reason;
+  return reason === 'disconnected' && group.replicas.get(brokerId)?.acceptsElections !== true ? undefined : reason;
 }
 
-/** @param set before the election */
+/** @param group before the election */
 export function electionRecord(
-  set: BrokerSet,
+  group: ReplicaGroupState,
   event: Election,
   command: ViewedCommand,
   vacancy: Vacancy | undefined,
 ): ElectionRecord {
-  const lossRisk = riskOf(set, event, command);
+  const lossRisk = riskOf(group, event, command);
   return {
-    ...outageRecord(set, command.live, vacancy),
+    ...outageRecord(group, command.live, vacancy),
     masterEpoch: event.masterEpoch,
     masterBrokerId: event.masterBrokerId,
-    cause: event.because === 'longer-log' ? 'longer-log' : causeOf(set, command),
+    cause: event.because === 'longer-log' ? 'longer-log' : causeOf(group, command),
     because: event.because,
     lossRisk,
-    missingBytes: lossRisk === 'forced' ? missingBytesOf(set, command.live, event.masterBrokerId as number) : undefined,
+    missingBytes:
+      lossRisk === 'forced' ? missingBytesOf(group, command.live, event.masterBrokerId as number) : undefined,
   };
 }
 
-/** The record for a set whose master is gone and cannot be replaced. */
-export function outageRecord(set: BrokerSet, live: LiveView, vacancy: Vacancy | undefined): ElectionRecord {
+/** The record for a group whose master is gone and cannot be replaced. */
+export function outageRecord(group: ReplicaGroupState, live: LiveView, vacancy: Vacancy | undefined): ElectionRecord {
   const timeMs = live.atMs ?? 0;
   return {
     timeMs,
-    clusterName: set.clusterName,
-    brokerName: set.brokerName,
-    masterEpoch: set.masterEpoch,
-    formerMasterBrokerId: set.masterBrokerId,
-    lastMasterBrokerId: set.lastMaster?.brokerId,
-    cause: lossOfMaster(set, live) ?? 'master-lost',
+    clusterName: group.clusterName,
+    brokerName: group.brokerName,
+    masterEpoch: group.masterEpoch,
+    formerMasterBrokerId: group.masterBrokerId,
+    lastMasterBrokerId: group.lastMaster?.brokerId,
+    cause: lossOfMaster(group, live) ?? 'master-lost',
     because: 'no-election',
-    candidates: candidatesIn(set, live),
-    sinceMs: vacancy?.sinceMs ?? departureOf(live, set.masterBrokerId)?.atMs ?? timeMs,
+    candidates: candidatesIn(group, live),
+    sinceMs: vacancy?.sinceMs ?? departureOf(live, group.masterBrokerId)?.atMs ?? timeMs,
   };
 }
 
-function lossOfMaster(set: BrokerSet, live: LiveView): ElectionCause | undefined {
-  const reason = set.masterBrokerId === undefined ? undefined : reasonOf(set, live, set.masterBrokerId);
+function lossOfMaster(group: ReplicaGroupState, live: LiveView): ElectionCause | undefined {
+  const reason = group.masterBrokerId === undefined ? undefined : reasonOf(group, live, group.masterBrokerId);
   return reason && `master-${reason}`;
 }
 
-function causeOf(set: BrokerSet, command: ViewedCommand): ElectionCause {
-  const departed = lossOfMaster(set, command.live);
-  if (command.kind === 'registerBroker') return departed ?? 'master-restarted';
-  if (command.kind !== 'electMaster') return 'adopted';
-  if (command.cause !== undefined) return command.cause;
-  if (command.passOver === true || command.declinedEpoch !== undefined) return 'master-unconfirmed';
-  if (command.designateElect) return 'operator';
-  // A slave may notice the loss of its master first.
-  return departed ?? (command.brokerId < 0 && set.masterBrokerId !== undefined ? 'master-lost' : 'broker-request');
+function causeOf(group: ReplicaGroupState, command: ViewedCommand): ElectionCause {
+  const departed = lossOfMaster(group, command.live);
+  switch (command.kind) {
+    case 'registerBroker':
+      return departed ?? 'master-restarted';
+    case 'designateMaster':
+      return command.cause;
+    case 'declineElection':
+    case 'passOverMaster':
+      return 'election-not-accepted';
+    case 'acceptElection':
+      return departed ?? 'broker-request';
+    case 'electMaster': {
+      const isAutomatic = command.requesterId === undefined && group.masterBrokerId !== undefined;
+      // A slave may notice the loss of its master first.
+      return departed ?? (isAutomatic ? 'master-lost' : 'broker-request');
+    }
+    default:
+      return 'adopted';
+  }
 }
 
-function riskOf(set: BrokerSet, event: Election, command: ViewedCommand): LossRisk | undefined {
-  const { masterBrokerId: elected, because, basis } = event;
-  if (elected === undefined || set.masterEpoch === 0 || because === 'serving') return undefined;
-  if (basis === 'forced') return 'forced';
-  const isPowerLoss = liveBrokers(command.live, set).some(
-    ({ brokerId, hasLostTail }) => hasLostTail && (basis === 'all-reported' || brokerId === elected),
+function riskOf(group: ReplicaGroupState, event: Election, command: ViewedCommand): LossRisk | undefined {
+  const { masterBrokerId: elected, because, ground } = event;
+  if (elected === undefined || group.masterEpoch === 0 || because === 'serving') return undefined;
+  if (ground === 'forced') return 'forced';
+  const isPowerLoss = liveBrokers(command.live, group).some(
+    ({ brokerId, hasLostTail }) => hasLostTail && (ground === 'all-reported' || brokerId === elected),
   );
-  if (isPowerLoss && (basis === 'all-reported' || basis === 'best-effort')) return 'power-loss';
+  if (isPowerLoss && (ground === 'all-reported' || ground === 'best-effort')) return 'power-loss';
   // Otherwise a store was emptied, or an operator has removed the replicas that may have had more.
-  if (basis === 'all-reported') return set.lastMaster?.ackReplicas === 1 ? 'unreplicated' : 'forced';
-  const last = set.lastMaster;
+  if (ground === 'all-reported') return group.lastMaster?.ackReplicas === 1 ? 'unreplicated' : 'forced';
+  const last = group.lastMaster;
   if (last === undefined) return 'unknown';
   if (last.brokerId === elected) return undefined;
-  const isTransferred = command.kind === 'electMaster' && command.isTransferred === true;
+  const isTransferred = command.kind === 'designateMaster' && command.mode === 'transferred';
   if (isTransferred || departureOf(command.live, last.brokerId)?.isReplicated === true) return undefined;
-  if ([last.brokerId, elected].some((id) => set.members.get(id)?.confirmsMastership !== true)) return 'unknown';
+  if ([last.brokerId, elected].some((id) => group.replicas.get(id)?.acceptsElections !== true)) return 'unknown';
   // After a provisional election, the risk has been recorded with that one.
-  return basis === 'best-effort' && set.phase.kind !== 'provisional' ? 'unreplicated' : undefined;
+  return ground === 'best-effort' && group.phase.kind !== 'provisional' ? 'unreplicated' : undefined;
 }
 
 /** A longer log of an earlier epoch does not count: an earlier election has given up its tail. */
-function missingBytesOf(set: BrokerSet, live: LiveView, elected: number): number | undefined {
-  const own = liveBroker(live, set, elected);
+function missingBytesOf(group: ReplicaGroupState, live: LiveView, elected: number): number | undefined {
+  const own = liveBroker(live, group, elected);
   if (own === undefined || own.maxOffset < 0) return undefined;
-  const ends = [...set.members.keys()].flatMap((id) => {
-    const alive = liveBroker(live, set, id);
+  const ends = [...group.replicas.keys()].flatMap((id) => {
+    const alive = liveBroker(live, group, id);
     const gone = departureOf(live, id);
     const epoch = alive?.epoch ?? gone?.epoch ?? -1;
     return epoch >= own.epoch ? (alive?.maxOffset ?? gone?.acknowledgedOffset ?? []) : [];
@@ -190,16 +203,16 @@ function missingBytesOf(set: BrokerSet, live: LiveView, elected: number): number
   return Math.max(own.maxOffset, ...ends) - own.maxOffset || undefined;
 }
 
-function candidatesIn(set: BrokerSet, live: LiveView): ElectionCandidate[] {
-  const inSyncIds = candidatesOf(set);
-  const ids = [...set.members.keys()].sort(
+function candidatesIn(group: ReplicaGroupState, live: LiveView): ElectionCandidate[] {
+  const inSyncIds = candidatesOf(group);
+  const ids = [...group.replicas.keys()].sort(
     (a, b) => Number(inSyncIds.includes(b)) - Number(inSyncIds.includes(a)) || a - b,
   );
   return ids.slice(0, MAX_LISTED).map((brokerId) => {
-    const found = liveBroker(live, set, brokerId);
-    const member = { brokerId, address: addressIn(set, brokerId), inSync: inSyncIds.includes(brokerId) };
-    if (found === undefined) return { ...member, alive: false };
+    const found = liveBroker(live, group, brokerId);
+    const replica = { brokerId, address: addressIn(group, brokerId), inSync: inSyncIds.includes(brokerId) };
+    if (found === undefined) return { ...replica, alive: false };
     const { epoch, maxOffset, electionPriority } = found;
-    return { ...member, alive: true, epoch, maxOffset, electionPriority };
+    return { ...replica, alive: true, epoch, maxOffset, electionPriority };
   });
 }

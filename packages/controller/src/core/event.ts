@@ -2,23 +2,23 @@ import {
   candidatesOf,
   hasFinalMaster,
   lastSyncStateSet,
-  type BrokerSet,
+  type ReplicaGroupState,
   type EligibleReplicas,
-  type Member,
+  type RegisteredReplica,
   type Phase,
-  type StoredSet,
-} from './broker-set';
-import type { Basis } from './candidates';
+  type StoredGroup,
+} from './replica-group-state';
+import type { Ground } from './candidates';
 
 /** What an accepted request changes in one replica group (controller.md 4.2). */
 export type Event =
   | {
-      readonly kind: 'memberAdded';
+      readonly kind: 'replicaAdded';
       readonly clusterName: string;
       readonly brokerName: string;
-      readonly member: Member;
+      readonly replica: RegisteredReplica;
     }
-  | { readonly kind: 'memberUpdated'; readonly brokerName: string; readonly member: Member }
+  | { readonly kind: 'replicaUpdated'; readonly brokerName: string; readonly replica: RegisteredReplica }
   | {
       readonly kind: 'syncStateSetAltered';
       readonly brokerName: string;
@@ -27,21 +27,21 @@ export type Event =
       readonly syncedOffset?: number | undefined;
     }
   | MasterElected
-  /** The elected broker has synced its log and starts serving. `isLossy`: see `BrokerSet.lossyEpoch`. */
+  /** The elected broker has synced its log and starts serving. `isLossy`: see `ReplicaGroupState.lossyEpoch`. */
   | {
-      readonly kind: 'masterConfirmed';
+      readonly kind: 'electionAccepted';
       readonly brokerName: string;
       readonly isLossy?: boolean | undefined;
       readonly eligible?: EligibleReplicas | undefined;
       readonly syncedOffset?: number | undefined;
     }
-  /** The elected broker runs, but has not served and never will in this epoch. Any confirmation of it is void. */
+  /** The elected broker runs, but has not served and never will in this epoch. Any acceptance of it is void. */
   | { readonly kind: 'masterPassedOver'; readonly brokerName: string }
   /** A broker that was passed over has restarted, so whatever held it up may be gone. */
-  | { readonly kind: 'memberRestarted'; readonly brokerName: string; readonly brokerId: number }
-  /** From another controller or a saved state; replaces any existing set. */
-  | { readonly kind: 'setAdopted'; readonly brokerName: string; readonly set: StoredSet }
-  /** Without ids, removes the whole set. */
+  | { readonly kind: 'replicaRestarted'; readonly brokerName: string; readonly brokerId: number }
+  /** From another controller or a saved state; replaces any existing group. */
+  | { readonly kind: 'groupAdopted'; readonly brokerName: string; readonly group: StoredGroup }
+  /** Without ids, removes the whole group. */
   | {
       readonly kind: 'brokerDataCleaned';
       readonly brokerName: string;
@@ -59,48 +59,48 @@ export interface MasterElected {
   /**
    * For the history. `forced`: the settings promised that nothing is lost, and this election cannot keep that promise.
    */
-  readonly basis?: Basis | 'forced' | undefined;
-  /** What makes the election final: nothing more, the broker's confirmation, or also a comparison of the logs. */
-  readonly confirmation?: 'none' | 'unchecked' | 'checked' | undefined;
-  /** See `BrokerSet.lossyEpoch`. */
+  readonly ground?: Ground | 'forced' | undefined;
+  /** What makes the election final: nothing more, the broker's acceptance, or also a comparison of the logs. */
+  readonly acceptance?: 'none' | 'unchecked' | 'checked' | undefined;
+  /** See `ReplicaGroupState.lossyEpoch`. */
   readonly isLossy?: boolean | undefined;
 }
 
 /**
- * The set after the event; undefined: there is no such set any more. Never fails: an event for a set that has vanished
- * meanwhile leaves nothing (controller.md 15.25).
+ * The group after the event; undefined: there is no such group any more. Never fails: an event for a group that has
+ * vanished meanwhile leaves nothing (controller.md 15.25).
  */
-export function applyEvent(set: BrokerSet | undefined, event: Event): BrokerSet | undefined {
+export function applyEvent(group: ReplicaGroupState | undefined, event: Event): ReplicaGroupState | undefined {
   switch (event.kind) {
-    case 'memberAdded':
-      return withMember(set ?? emptySet(event.clusterName, event.brokerName), event.member);
-    case 'memberUpdated':
-      return set?.members.has(event.member.brokerId) === true ? withMember(set, event.member) : set;
+    case 'replicaAdded':
+      return withReplica(group ?? emptyGroup(event.clusterName, event.brokerName), event.replica);
+    case 'replicaUpdated':
+      return group?.replicas.has(event.replica.brokerId) === true ? withReplica(group, event.replica) : group;
     case 'syncStateSetAltered':
-      return set && altered(set, event);
+      return group && altered(group, event);
     case 'masterElected':
-      return set && elected(set, event);
-    case 'masterConfirmed':
-      return set && withLoss({ ...confirmed(set, event.syncedOffset), eligible: event.eligible }, event.isLossy);
+      return group && elected(group, event);
+    case 'electionAccepted':
+      return group && withLoss({ ...accepted(group, event.syncedOffset), eligible: event.eligible }, event.isLossy);
     case 'masterPassedOver':
-      return set && passedOver(set);
-    case 'memberRestarted':
-      return set && { ...set, phase: withIds(set.phase, 'passedOver', (id) => id !== event.brokerId) };
-    case 'setAdopted':
-      return { ...event.set, members: new Map(event.set.members.map((member) => [member.brokerId, member])) };
+      return group && passedOver(group);
+    case 'replicaRestarted':
+      return group && { ...group, phase: withIds(group.phase, 'passedOver', (id) => id !== event.brokerId) };
+    case 'groupAdopted':
+      return { ...event.group, replicas: new Map(event.group.replicas.map((replica) => [replica.brokerId, replica])) };
     case 'brokerDataCleaned':
-      return event.brokerIds === undefined || set === undefined ? undefined : without(set, event.brokerIds);
+      return event.brokerIds === undefined || group === undefined ? undefined : without(group, event.brokerIds);
     default:
       return event satisfies never;
   }
 }
 
-function emptySet(clusterName: string, brokerName: string): BrokerSet {
+function emptyGroup(clusterName: string, brokerName: string): ReplicaGroupState {
   return {
     clusterName,
     brokerName,
     highestBrokerId: 0,
-    members: new Map(),
+    replicas: new Map(),
     masterBrokerId: undefined,
     masterEpoch: 0,
     syncStateSet: [],
@@ -110,93 +110,93 @@ function emptySet(clusterName: string, brokerName: string): BrokerSet {
   };
 }
 
-function withMember(set: BrokerSet, member: Member): BrokerSet {
+function withReplica(group: ReplicaGroupState, replica: RegisteredReplica): ReplicaGroupState {
   return {
-    ...set,
-    highestBrokerId: Math.max(set.highestBrokerId, member.brokerId),
-    members: new Map(set.members).set(member.brokerId, member),
+    ...group,
+    highestBrokerId: Math.max(group.highestBrokerId, replica.brokerId),
+    replicas: new Map(group.replicas).set(replica.brokerId, replica),
   };
 }
 
-function withSyncStateSet(set: BrokerSet, ids: readonly number[]): BrokerSet {
-  return { ...set, syncStateSet: ascending(ids), syncStateSetEpoch: set.syncStateSetEpoch + 1 };
+function withSyncStateSet(group: ReplicaGroupState, ids: readonly number[]): ReplicaGroupState {
+  return { ...group, syncStateSet: ascending(ids), syncStateSetEpoch: group.syncStateSetEpoch + 1 };
 }
 
-const withLoss = (set: BrokerSet, isLossy = false): BrokerSet =>
-  isLossy ? { ...set, lossyEpoch: set.masterEpoch } : set;
+const withLoss = (group: ReplicaGroupState, isLossy = false): ReplicaGroupState =>
+  isLossy ? { ...group, lossyEpoch: group.masterEpoch } : group;
 
 /** Makes the master's election final. From now on it may acknowledge messages that only its own SyncStateSet has. */
-function withFinalMaster(set: BrokerSet, phase: Phase, syncedOffset?: number): BrokerSet {
-  const { brokerId, ackReplicas } = set.members.get(set.masterBrokerId as number) as Member;
-  const lastMaster = { brokerId, ackReplicas, epoch: set.masterEpoch, syncedOffset };
-  const everInSync = ascending([...set.everInSync, ...set.syncStateSet]);
-  return { ...set, phase, lastMaster, eligible: undefined, everInSync };
+function withFinalMaster(group: ReplicaGroupState, phase: Phase, syncedOffset?: number): ReplicaGroupState {
+  const { brokerId, ackReplicas } = group.replicas.get(group.masterBrokerId as number) as RegisteredReplica;
+  const lastMaster = { brokerId, ackReplicas, epoch: group.masterEpoch, syncedOffset };
+  const everInSync = ascending([...group.everInSync, ...group.syncStateSet]);
+  return { ...group, phase, lastMaster, eligible: undefined, everInSync };
 }
 
-function altered(set: BrokerSet, event: Extract<Event, { kind: 'syncStateSetAltered' }>): BrokerSet {
+function altered(group: ReplicaGroupState, event: Extract<Event, { kind: 'syncStateSetAltered' }>): ReplicaGroupState {
   const {
     syncStateSet,
     eligible,
-    syncedOffset = hasFinalMaster(set) ? set.lastMaster?.syncedOffset : undefined,
+    syncedOffset = hasFinalMaster(group) ? group.lastMaster?.syncedOffset : undefined,
   } = event;
-  const next = withFinalMaster(withSyncStateSet(set, syncStateSet), { kind: 'serving' }, syncedOffset);
+  const next = withFinalMaster(withSyncStateSet(group, syncStateSet), { kind: 'serving' }, syncedOffset);
   return { ...next, eligible, isUnchangedSinceAdoption: undefined };
 }
 
 function elected(
-  set: BrokerSet,
-  { masterBrokerId, masterEpoch, confirmation = 'none', isLossy }: MasterElected,
-): BrokerSet {
-  if (masterBrokerId === undefined) return { ...vacant(set), masterEpoch };
-  const next = withLoss(withSyncStateSet({ ...set, masterBrokerId, masterEpoch }, [masterBrokerId]), isLossy);
-  if (confirmation === 'none') return withFinalMaster(next, { kind: 'serving' });
+  group: ReplicaGroupState,
+  { masterBrokerId, masterEpoch, acceptance = 'none', isLossy }: MasterElected,
+): ReplicaGroupState {
+  if (masterBrokerId === undefined) return { ...vacant(group), masterEpoch };
+  const next = withLoss(withSyncStateSet({ ...group, masterBrokerId, masterEpoch }, [masterBrokerId]), isLossy);
+  if (acceptance === 'none') return withFinalMaster(next, { kind: 'serving' });
   const phase: Phase = {
     kind: 'provisional',
-    isImposed: confirmation === 'unchecked',
-    previousSet: lastSyncStateSet(set),
-    passedOver: set.phase.kind === 'provisional' ? set.phase.passedOver : [],
+    isImposed: acceptance === 'unchecked',
+    previousSet: lastSyncStateSet(group),
+    passedOver: group.phase.kind === 'provisional' ? group.phase.passedOver : [],
   };
   return { ...next, phase };
 }
 
-function confirmed(set: BrokerSet, syncedOffset: number | undefined): BrokerSet {
-  if (set.phase.kind !== 'provisional') return set;
-  const { previousSet, passedOver } = set.phase;
+function accepted(group: ReplicaGroupState, syncedOffset: number | undefined): ReplicaGroupState {
+  if (group.phase.kind !== 'provisional') return group;
+  const { previousSet, passedOver } = group.phase;
   const phase: Phase = {
-    kind: 'confirmed',
+    kind: 'accepted',
     // An elected replica from outside the SyncStateSet now has at least what the members had.
-    previousSet: ascending([...previousSet, ...set.syncStateSet]),
+    previousSet: ascending([...previousSet, ...group.syncStateSet]),
     passedOver,
-    previousAckReplicas: set.lastMaster?.ackReplicas,
+    previousAckReplicas: group.lastMaster?.ackReplicas,
   };
-  return withFinalMaster(set, phase, syncedOffset);
+  return withFinalMaster(group, phase, syncedOffset);
 }
 
 /** Makes the election provisional again, and moves the broker to the end of the list of those that failed. */
-function passedOver(set: BrokerSet): BrokerSet {
-  const { phase, lastMaster, syncStateSet } = set;
+function passedOver(group: ReplicaGroupState): ReplicaGroupState {
+  const { phase, lastMaster, syncStateSet } = group;
   const { previousSet, passedOver: before } =
     'previousSet' in phase ? phase : { previousSet: syncStateSet, passedOver: [] };
-  const masterId = set.masterBrokerId as number;
+  const masterId = group.masterBrokerId as number;
   return {
-    ...set,
+    ...group,
     phase: {
       kind: 'provisional',
       isImposed: false,
       previousSet,
       passedOver: [...before.filter((id) => id !== masterId), masterId],
     },
-    eligible: phase.kind === 'confirmed' ? undefined : set.eligible,
+    eligible: phase.kind === 'accepted' ? undefined : group.eligible,
     // The confirmed messages were placed by the earlier master's rule, since this one has acknowledged none.
     lastMaster:
-      phase.kind === 'confirmed' && lastMaster ? { ...lastMaster, ackReplicas: phase.previousAckReplicas } : lastMaster,
+      phase.kind === 'accepted' && lastMaster ? { ...lastMaster, ackReplicas: phase.previousAckReplicas } : lastMaster,
   };
 }
 
 /** Clears the master and restores the SyncStateSet from before a provisional election. */
-function vacant(set: BrokerSet): BrokerSet {
-  const next: BrokerSet = { ...set, masterBrokerId: undefined, phase: { kind: 'vacant' } };
-  return set.phase.kind === 'provisional' ? withSyncStateSet(next, set.phase.previousSet) : next;
+function vacant(group: ReplicaGroupState): ReplicaGroupState {
+  const next: ReplicaGroupState = { ...group, masterBrokerId: undefined, phase: { kind: 'vacant' } };
+  return group.phase.kind === 'provisional' ? withSyncStateSet(next, group.phase.previousSet) : next;
 }
 
 function withIds(phase: Phase, list: 'previousSet' | 'passedOver', keeps: (id: number) => boolean): Phase {
@@ -204,18 +204,18 @@ function withIds(phase: Phase, list: 'previousSet' | 'passedOver', keeps: (id: n
 }
 
 /** Unlike RocketMQ, raises the affected epochs; otherwise brokers would not notice the change (controller.md 15.21). */
-function without(set: BrokerSet, brokerIds: readonly number[]): BrokerSet | undefined {
+function without(group: ReplicaGroupState, brokerIds: readonly number[]): ReplicaGroupState | undefined {
   const remains = (id: number): boolean => !brokerIds.includes(id);
-  const members = new Map([...set.members].filter(([id]) => remains(id)));
-  if (members.size === 0) return undefined;
-  const isMasterGone = set.masterBrokerId !== undefined && !remains(set.masterBrokerId);
-  const base = isMasterGone ? { ...vacant(set), masterEpoch: set.masterEpoch + 1 } : set;
+  const replicas = new Map([...group.replicas].filter(([id]) => remains(id)));
+  if (replicas.size === 0) return undefined;
+  const isMasterGone = group.masterBrokerId !== undefined && !remains(group.masterBrokerId);
+  const base = isMasterGone ? { ...vacant(group), masterEpoch: group.masterEpoch + 1 } : group;
   const removedCandidates =
-    (set.lastMaster?.removedCandidates ?? 0) + candidatesOf(set).filter((id) => !remains(id)).length;
-  const next: BrokerSet = {
+    (group.lastMaster?.removedCandidates ?? 0) + candidatesOf(group).filter((id) => !remains(id)).length;
+  const next: ReplicaGroupState = {
     ...base,
-    members,
-    lastMaster: set.lastMaster && { ...set.lastMaster, removedCandidates: removedCandidates || undefined },
+    replicas,
+    lastMaster: group.lastMaster && { ...group.lastMaster, removedCandidates: removedCandidates || undefined },
     phase: withIds(withIds(base.phase, 'previousSet', remains), 'passedOver', remains),
     eligible: base.eligible && { ...base.eligible, ids: base.eligible.ids.filter(remains) },
     everInSync: base.everInSync.filter(remains),

@@ -1,4 +1,4 @@
-import { hasFinalMaster, type BrokerSet } from './broker-set';
+import { hasFinalMaster, type ReplicaGroupState } from './replica-group-state';
 import { quorumOf } from './candidates';
 
 /** A member with a heartbeat within this time is healthy enough to become master. */
@@ -12,13 +12,13 @@ export interface HeartbeatAges {
 
 /**
  * Whether the master's watchdog has timed out while enough members for an election are healthy. If all are silent, the
- * network is the likely cause. Applies only to sets of BatonMQ brokers, which switch roles quickly and without loss.
+ * network is the likely cause. Applies only to groups of BatonMQ brokers, which switch roles quickly and without loss.
  */
-export function isHung(set: BrokerSet, { silenceOf, limitMs }: HeartbeatAges): boolean {
-  const { masterBrokerId, members, syncStateSet } = set;
-  if (masterBrokerId === undefined || !hasFinalMaster(set)) return false;
+export function isHung(group: ReplicaGroupState, { silenceOf, limitMs }: HeartbeatAges): boolean {
+  const { masterBrokerId, replicas, syncStateSet } = group;
+  if (masterBrokerId === undefined || !hasFinalMaster(group)) return false;
   if ((silenceOf(masterBrokerId) ?? 0) < limitMs) return false;
-  if (!syncStateSet.every((id) => members.get(id)?.confirmsMastership === true)) return false;
+  if (!syncStateSet.every((id) => replicas.get(id)?.acceptsElections === true)) return false;
   const healthy = syncStateSet.filter((id) => id !== masterBrokerId && (silenceOf(id) ?? Infinity) < FRESH_MS);
-  return healthy.length >= quorumOf(set);
+  return healthy.length >= quorumOf(group);
 }

@@ -1,4 +1,4 @@
-import type { BrokerSet } from './broker-set';
+import type { ReplicaGroupState } from './replica-group-state';
 import type { Departure } from './departure';
 
 /** The fields of a live broker's latest heartbeat that elections use. */
@@ -29,7 +29,7 @@ export interface LiveBroker {
 }
 
 /**
- * The leader's view of one set's liveness when it proposes a command. It is part of the command, so that applying is
+ * The leader's view of one group's liveness when it proposes a command. It is part of the command, so that applying is
  * deterministic (docs/decisions/0003-requests-evaluated-when-applied.md, controller.md 6.3).
  */
 export interface LiveView {
@@ -46,25 +46,25 @@ export interface LiveView {
   readonly policyChoice?: number | undefined;
 }
 
-/** The live record of a member; undefined unless it has a live heartbeat under the set's own cluster name. */
-export function liveBroker(view: LiveView, set: BrokerSet, brokerId: number): LiveBroker | undefined {
-  return view.alive.find((broker) => broker.brokerId === brokerId && broker.clusterName === set.clusterName);
+/** The live record of a replica; undefined unless it has a live heartbeat under the group's own cluster name. */
+export function liveBroker(view: LiveView, group: ReplicaGroupState, brokerId: number): LiveBroker | undefined {
+  return view.alive.find((broker) => broker.brokerId === brokerId && broker.clusterName === group.clusterName);
 }
 
-/** The live records of all members. */
-export function liveBrokers(view: LiveView, set: BrokerSet): LiveBroker[] {
-  return [...set.members.keys()].flatMap((id) => liveBroker(view, set, id) ?? []);
+/** The live records of all replicas. */
+export function liveBrokers(view: LiveView, group: ReplicaGroupState): LiveBroker[] {
+  return [...group.replicas.keys()].flatMap((id) => liveBroker(view, group, id) ?? []);
 }
 
 /** As {@link liveBroker}, but undefined for a learner or a stale replica. */
-export function electable(view: LiveView, set: BrokerSet, brokerId: number): LiveBroker | undefined {
-  const broker = liveBroker(view, set, brokerId);
-  return set.members.get(brokerId)?.learner === true || broker?.isStale === true ? undefined : broker;
+export function electable(view: LiveView, group: ReplicaGroupState, brokerId: number): LiveBroker | undefined {
+  const broker = liveBroker(view, group, brokerId);
+  return group.replicas.get(brokerId)?.learner === true || broker?.isStale === true ? undefined : broker;
 }
 
 /** True if the broker is alive, or not yet seen during a new leader's grace period. */
-export function mayBeAlive(view: LiveView, set: BrokerSet, brokerId: number): boolean {
-  if (liveBroker(view, set, brokerId) !== undefined) return true;
-  const lost = view.lost.some((broker) => broker.brokerId === brokerId && broker.clusterName === set.clusterName);
+export function mayBeAlive(view: LiveView, group: ReplicaGroupState, brokerId: number): boolean {
+  if (liveBroker(view, group, brokerId) !== undefined) return true;
+  const lost = view.lost.some((broker) => broker.brokerId === brokerId && broker.clusterName === group.clusterName);
   return view.isInGracePeriod && !lost;
 }

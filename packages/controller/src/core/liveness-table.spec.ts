@@ -1,4 +1,4 @@
-import { CLUSTER, NAME } from '../../test/sets';
+import { CLUSTER, NAME } from '../../test/group-states';
 import { LivenessTable, LOWEST_PRIORITY, type BrokerKey, type Heartbeat } from './liveness-table';
 
 const key = (brokerId: number, brokerName = NAME, clusterName = CLUSTER): BrokerKey => ({

@@ -167,7 +167,7 @@ export class LivenessTable {
     return { alive, lost, isInGracePeriod: nowMs < this.graceUntilMs };
   }
 
-  /** The last heartbeats in one set, including those of recently lost brokers. */
+  /** The last heartbeats in one group, including those of recently lost brokers. */
   lastHeartbeatsOf(brokerName: string): { readonly heartbeat: Heartbeat; readonly isLost: boolean }[] {
     return (this.byName.get(brokerName) ?? []).map(({ heartbeat, lostMs }) => ({
       heartbeat,

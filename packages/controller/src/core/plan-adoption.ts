@@ -31,7 +31,7 @@ export type AdoptionPlan =
 
 /**
  * Plans the adoption of a replica group with unknown history. Two choices are safe: a serving master, unless another
- * broker has a later epoch; or the best log, once all members are present. Ids are sequential, so all are present if
+ * broker has a later epoch; or the best log, once all replicas are present. Ids are sequential, so all are present if
  * there is no gap and no evidence of an unknown last master.
  * @param chosen the master designated by an operator
  */

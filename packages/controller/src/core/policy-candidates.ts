@@ -18,7 +18,7 @@ export function withPolicyChoice(command: Command, policyChoice: number): Comman
  * of a master to the controller. Evaluates the rules for each replica instead of repeating them here.
  */
 export function policyCandidates(command: Command, decide: (command: Command) => Decision): LiveBroker[] {
-  if (command.kind !== 'electMaster' && command.kind !== 'registerBroker') return [];
+  if (!('live' in command)) return [];
   const builtIn = chosenIn(decide(command));
   if (builtIn === undefined) return [];
   const { alive } = command.live;
@@ -29,5 +29,5 @@ export function policyCandidates(command: Command, decide: (command: Command) =>
 
 function chosenIn({ events }: Decision): number | undefined {
   const election = events.find((event) => event.kind === 'masterElected');
-  return election?.because === 'best' && election.basis !== 'forced' ? election.masterBrokerId : undefined;
+  return election?.because === 'best' && election.ground !== 'forced' ? election.masterBrokerId : undefined;
 }

@@ -1,4 +1,4 @@
-import { brokerSet, liveView, PROVISIONAL } from '../../test/sets';
+import { groupState, liveView, PROVISIONAL } from '../../test/group-states';
 import { preferredOver } from './preference';
 
 const all = { syncStateSet: [1, 2, 3] };
@@ -6,21 +6,21 @@ const withPriorities = (...priorities: (number | undefined)[]) =>
   liveView(priorities.map((priority, at) => (priority === undefined ? at + 1 : { id: at + 1, priority })));
 
 test.each([
-  ['a lower priority leads', brokerSet(all), withPriorities(5, 1, 3), 2],
-  ['the master has the lowest', brokerSet(all), withPriorities(1, 2, 3), undefined],
-  ['equal ones do not change places', brokerSet(all), withPriorities(1, 1, 1), undefined],
-  ['no priorities are set', brokerSet(all), withPriorities(undefined, undefined, undefined), undefined],
-  ['a member is behind', brokerSet(), withPriorities(5, 1, 3), undefined],
+  ['a lower priority leads', groupState(all), withPriorities(5, 1, 3), 2],
+  ['the master has the lowest', groupState(all), withPriorities(1, 2, 3), undefined],
+  ['equal ones do not change places', groupState(all), withPriorities(1, 1, 1), undefined],
+  ['no priorities are set', groupState(all), withPriorities(undefined, undefined, undefined), undefined],
+  ['a member is behind', groupState(), withPriorities(5, 1, 3), undefined],
   [
     'a member is dead',
-    brokerSet(all),
+    groupState(all),
     liveView([
       { id: 1, priority: 5 },
       { id: 2, priority: 1 },
     ]),
     undefined,
   ],
-  ['the last election is not over', brokerSet({ ...all, phase: PROVISIONAL }), withPriorities(5, 1, 3), undefined],
-  ['no master', brokerSet({ ...all, masterBrokerId: undefined }), withPriorities(5, 1, 3), undefined],
-  ['a new controller still listens', brokerSet(all), { ...withPriorities(5, 1, 3), isInGracePeriod: true }, undefined],
-])('%s', (_name, set, live, expected) => expect(preferredOver(set, live)).toBe(expected));
+  ['the last election is not over', groupState({ ...all, phase: PROVISIONAL }), withPriorities(5, 1, 3), undefined],
+  ['no master', groupState({ ...all, masterBrokerId: undefined }), withPriorities(5, 1, 3), undefined],
+  ['a new controller still listens', groupState(all), { ...withPriorities(5, 1, 3), isInGracePeriod: true }, undefined],
+])('%s', (_name, group, live, expected) => expect(preferredOver(group, live)).toBe(expected));

@@ -1,6 +1,6 @@
-import { candidatesOf, type BrokerSet } from './broker-set';
+import { candidatesOf, type ReplicaGroupState } from './replica-group-state';
 import type { LogPosition } from './compare-logs';
-import { decideElection, electionCommand } from './elect-master';
+import { decideElection } from './elect-master';
 import { liveBroker, type LiveView } from './live-view';
 
 export interface PreviewedCandidate {
@@ -21,29 +21,29 @@ export interface ElectionPreview {
   readonly brokerName: string;
   readonly masterBrokerId: number | undefined;
   readonly masterEpoch: number;
-  /** The highest log end that any member, alive or not, reported in the latest epoch. */
+  /** The highest log end that any replica, alive or not, reported in the latest epoch. */
   readonly highestOffset: number;
   readonly candidates: readonly PreviewedCandidate[];
 }
 
 /** Lists the candidates and their data loss, for an operator who considers an unclean election. */
 export function previewElection(
-  set: BrokerSet,
+  group: ReplicaGroupState,
   positionOf: (brokerId: number) => LogPosition | undefined,
   live: LiveView,
 ): ElectionPreview {
-  const positions = [...set.members.values()].map((member) => ({
-    member,
-    ...(positionOf(member.brokerId) ?? NOTHING),
+  const positions = [...group.replicas.values()].map((replica) => ({
+    replica,
+    ...(positionOf(replica.brokerId) ?? NOTHING),
   }));
   const latest = Math.max(-1, ...positions.map(({ epoch }) => epoch));
   const highestOffset = Math.max(
     -1,
     ...positions.filter(({ epoch }) => epoch === latest).map(({ maxOffset }) => maxOffset),
   );
-  const candidates = positions.map(({ member: { brokerId, address }, epoch, maxOffset }): PreviewedCandidate => {
-    const alive = liveBroker(live, set, brokerId) !== undefined;
-    const inSync = candidatesOf(set).includes(brokerId);
+  const candidates = positions.map(({ replica: { brokerId, address }, epoch, maxOffset }): PreviewedCandidate => {
+    const alive = liveBroker(live, group, brokerId) !== undefined;
+    const inSync = candidatesOf(group).includes(brokerId);
     const lostBytes = Math.max(0, highestOffset - Math.max(0, maxOffset));
     return {
       brokerId,
@@ -53,18 +53,26 @@ export function previewElection(
       epoch,
       maxOffset,
       lostBytes,
-      elected: alive ? howElected(set, live, brokerId) : 'no',
+      elected: alive ? howElected(group, live, brokerId) : 'no',
     };
   });
-  const { brokerName, masterBrokerId, masterEpoch } = set;
+  const { brokerName, masterBrokerId, masterEpoch } = group;
   return { brokerName, masterBrokerId, masterEpoch, highestOffset, candidates };
 }
 
 const NOTHING: LogPosition = { epoch: -1, maxOffset: -1 };
 
 /** Asks the rules themselves, without applying the result. */
-function howElected(set: BrokerSet, live: LiveView, brokerId: number): PreviewedCandidate['elected'] {
-  if (brokerId === set.masterBrokerId) return 'clean';
-  const [event] = decideElection(set, { ...electionCommand(set, live, false), brokerId, designateElect: true }).events;
-  return event?.kind === 'masterElected' && event.basis !== 'forced' ? 'clean' : 'unclean';
+function howElected(group: ReplicaGroupState, live: LiveView, brokerId: number): PreviewedCandidate['elected'] {
+  if (brokerId === group.masterBrokerId) return 'clean';
+  const [event] = decideElection(group, {
+    kind: 'designateMaster',
+    brokerName: group.brokerName,
+    brokerId,
+    cause: 'operator',
+    mode: 'plain',
+    unclean: false,
+    live,
+  }).events;
+  return event?.kind === 'masterElected' && event.ground !== 'forced' ? 'clean' : 'unclean';
 }

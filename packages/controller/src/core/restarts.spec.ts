@@ -16,7 +16,7 @@ describe('known-losses: lazy-flush, members lost their unsynced tails with the p
     const group = new Group(rule);
     for (const id of [2, 3, 1]) group.register(id, {}, true);
     expect(group.failOver({ 1: lostPower(80), 2: lostPower(70), 3: lostPower(90) })).toBe(3);
-    expect(group.set.lossyEpoch).toBe(group.set.masterEpoch);
+    expect(group.state.lossyEpoch).toBe(group.state.masterEpoch);
   });
 
   it.each([undefined, 2])(
@@ -38,7 +38,7 @@ describe('known-losses: lazy-flush, members lost their unsynced tails with the p
   it('one intact member of an all-ack set suffices, and nothing counts as lost', () => {
     const group = new Group(undefined);
     expect(group.failOver({ 2: lostPower(50), 3: restarted(100) })).toBe(3);
-    expect(group.set.lossyEpoch).toBeUndefined();
+    expect(group.state.lossyEpoch).toBeUndefined();
   });
 
   it('an emptied store is not intact', () => {
@@ -68,14 +68,14 @@ it('a restored sole member is elected after the wait, but the other replicas may
   const group = new Group(undefined, 2);
   group.alter([1]);
   group.register(1);
-  expect([group.failOver({ 1: lostPower(40, LATER) }), group.set.lossyEpoch]).toEqual([1, undefined]);
+  expect([group.failOver({ 1: lostPower(40, LATER) }), group.state.lossyEpoch]).toEqual([1, undefined]);
 });
 
 it('with inSyncReplicas=2, removing the lost master does not make one slave sufficient', () => {
   const group = new Group(2);
   group.clean([1]);
   expect(group.failOver({ 3: 5 })).toBeUndefined();
-  expect([group.failOver({ 2: restarted(25), 3: 5 }), group.set.lossyEpoch]).toEqual([2, undefined]);
+  expect([group.failOver({ 2: restarted(25), 3: 5 }), group.state.lossyEpoch]).toEqual([2, undefined]);
 });
 
 describe('with inSyncReplicas=1', () => {
@@ -103,9 +103,9 @@ describe('with inSyncReplicas=1', () => {
   it('a broker that was passed over counts again after its restart', () => {
     const group = new Group(1);
     group.elect({ 2: 100, 3: 90 });
-    group.elect({ 2: 100, 3: 90 }, { passOver: true });
+    group.passOver({ 2: 100, 3: 90 });
     group.register(2, { 3: 90 });
-    group.confirm({ 2: restarted(100), 3: 90 });
+    group.accept({ 2: restarted(100), 3: 90 });
     expect(group.master).toBe(2);
   });
 });
@@ -138,7 +138,7 @@ describe('the last to leave a set that fell below minInSyncReplicas', () => {
     const group = shrunk();
     group.register(1);
     group.elect({ 1: restarted(100) });
-    group.confirm({ 1: restarted(100) }, { holdsConfirmOffset: true, syncedOffset: 100 });
+    group.accept({ 1: restarted(100) }, { holdsConfirmOffset: true, syncedOffset: 100 });
     group.register(1);
     expect(group.failOver({ 1: lostPower(40, LATER) })).toBeUndefined();
   });
@@ -150,7 +150,7 @@ describe('the last to leave a set that fell below minInSyncReplicas', () => {
     const group = shrunk();
     group.register(1);
     group.elect({ 1: restarted(end) });
-    group.confirm({ 1: restarted(end) }, { holdsConfirmOffset: true });
+    group.accept({ 1: restarted(end) }, { holdsConfirmOffset: true });
     expect(group.failOver({ 3: 150 })).toBe(successor);
   });
 
@@ -161,14 +161,14 @@ describe('the last to leave a set that fell below minInSyncReplicas', () => {
     const group = shrunk();
     const reports = { 3: { epoch, maxOffset: 120 } };
     group.elect(reports);
-    group.confirm(reports, { holdsConfirmOffset: true });
-    expect([group.serving, group.set.eligible?.ids]).toEqual([3, ids]);
+    group.accept(reports, { holdsConfirmOffset: true });
+    expect([group.serving, group.state.eligible?.ids]).toEqual([3, ids]);
   });
 
   it('is succeeded by the master that it replaced only after that master has learned of its replacement', () => {
     const group = shrunk();
     group.elect({ 3: 100 });
-    group.confirm({ 3: 100 }, { holdsConfirmOffset: true });
+    group.accept({ 3: 100 }, { holdsConfirmOffset: true });
     expect(group.elect({ 1: [120] }).events).toEqual([]);
     expect(group.failOver({ 1: 120 })).toBe(1);
   });

@@ -1,5 +1,5 @@
 import { ControllerError } from '../controller-error';
-import type { StoredSet } from './broker-set';
+import type { StoredGroup } from './replica-group-state';
 import type { AdoptBrokersCommand } from './command';
 import type { LiveView } from './live-view';
 import { decodeSnapshot } from './snapshot';
@@ -12,25 +12,25 @@ export function saveState(snapshot: Buffer, group: string, savedMs: number): Buf
 }
 
 /** @throws ControllerError SNAPSHOT_UNREADABLE */
-export function readState(bytes: Buffer): StoredSet[] {
-  const { sets } = decodeSnapshot(bytes);
-  const stored = [...sets.values()].map((set) => ({ ...set, members: [...set.members.values()] }));
+export function readState(bytes: Buffer): StoredGroup[] {
+  const { groups } = decodeSnapshot(bytes);
+  const stored = [...groups.values()].map((group) => ({ ...group, replicas: [...group.replicas.values()] }));
   if (stored.every(({ brokerName, clusterName }) => typeof (brokerName ?? clusterName) === 'string')) return stored;
   throw new ControllerError('SNAPSHOT_UNREADABLE', 'a replica group without a name', { hint: 'was the file changed?' });
 }
 
 /**
- * The command that restores a saved set. The saved master may be outdated and is ignored: the serving master continues,
- * or else the saved candidates are used.
+ * The command that restores a saved group. The saved master may be outdated and is ignored: the serving master
+ * continues, or else the saved candidates are used.
  */
-export function restoreCommand(set: StoredSet, master: number | undefined, overwrite: boolean, live: LiveView) {
-  const { clusterName, brokerName, members, masterEpoch, syncStateSetEpoch, highestBrokerId } = set;
-  const syncStateSet = set.phase.kind === 'provisional' ? set.phase.previousSet : set.syncStateSet;
+export function restoreCommand(group: StoredGroup, master: number | undefined, overwrite: boolean, live: LiveView) {
+  const { clusterName, brokerName, replicas, masterEpoch, syncStateSetEpoch, highestBrokerId } = group;
+  const syncStateSet = group.phase.kind === 'provisional' ? group.phase.previousSet : group.syncStateSet;
   return {
     kind: 'adoptBrokers',
     clusterName,
     brokerName,
-    members,
+    replicas,
     masterEpoch,
     syncStateSetEpoch,
     highestBrokerId,

@@ -1,45 +1,45 @@
 import { ControllerError } from '../controller-error';
-import type { BrokerSet, BrokerSets, StoredSet } from './broker-set';
+import type { ReplicaGroupState, ReplicaGroups, StoredGroup } from './replica-group-state';
 import { ElectionHistory, type StoredHistory } from './election-history';
 
 const VERSION = 2;
 
 export interface SnapshotContent {
-  readonly sets: BrokerSets;
+  readonly groups: ReplicaGroups;
   readonly elections: ElectionHistory;
-  /** Sets that were removed while they had live brokers. */
+  /** Groups that were removed while they had live brokers. */
   readonly cleaned: ReadonlySet<string>;
 }
 
 interface StoredContent extends StoredHistory {
   readonly v: number;
-  readonly sets: readonly StoredSet[];
+  readonly groups: readonly StoredGroup[];
   readonly cleaned: readonly string[];
 }
 
 /** Encodes canonical JSON: equal states have equal bytes. Readable by this and later versions. */
-export function encodeSnapshot({ sets, elections, cleaned }: SnapshotContent): Buffer {
-  const stored = [...sets.values()].map((set): StoredSet => ({
-    clusterName: set.clusterName,
-    brokerName: set.brokerName,
-    highestBrokerId: set.highestBrokerId,
-    members: [...set.members.values()],
-    masterBrokerId: set.masterBrokerId,
-    masterEpoch: set.masterEpoch,
-    syncStateSet: set.syncStateSet,
-    syncStateSetEpoch: set.syncStateSetEpoch,
-    phase: set.phase,
-    lastMaster: set.lastMaster,
-    eligible: set.eligible,
-    everInSync: set.everInSync,
-    lossyEpoch: set.lossyEpoch,
-    adopted: set.adopted,
-    isUnchangedSinceAdoption: set.isUnchangedSinceAdoption,
+export function encodeSnapshot({ groups, elections, cleaned }: SnapshotContent): Buffer {
+  const stored = [...groups.values()].map((group): StoredGroup => ({
+    clusterName: group.clusterName,
+    brokerName: group.brokerName,
+    highestBrokerId: group.highestBrokerId,
+    replicas: [...group.replicas.values()],
+    masterBrokerId: group.masterBrokerId,
+    masterEpoch: group.masterEpoch,
+    syncStateSet: group.syncStateSet,
+    syncStateSetEpoch: group.syncStateSetEpoch,
+    phase: group.phase,
+    lastMaster: group.lastMaster,
+    eligible: group.eligible,
+    everInSync: group.everInSync,
+    lossyEpoch: group.lossyEpoch,
+    adopted: group.adopted,
+    isUnchangedSinceAdoption: group.isUnchangedSinceAdoption,
   }));
   return Buffer.from(
     JSON.stringify({
       v: VERSION,
-      sets: stored,
+      groups: stored,
       ...elections.stored,
       cleaned: [...cleaned],
     } satisfies StoredContent),
@@ -49,7 +49,7 @@ export function encodeSnapshot({ sets, elections, cleaned }: SnapshotContent): B
 
 /** @throws ControllerError SNAPSHOT_UNREADABLE */
 export function decodeSnapshot(bytes: Buffer): {
-  sets: Map<string, BrokerSet>;
+  groups: Map<string, ReplicaGroupState>;
   elections: ElectionHistory;
   cleaned: Set<string>;
 } {
@@ -64,13 +64,13 @@ export function decodeSnapshot(bytes: Buffer): {
       hint: 'was it written by a newer controller?',
     });
   }
-  const sets = new Map<string, BrokerSet>();
-  for (const { members, ...set } of content.sets) {
-    sets.set(set.brokerName, {
-      ...set,
-      masterBrokerId: set.masterBrokerId ?? undefined,
-      members: new Map(members.map((member) => [member.brokerId, member])),
+  const groups = new Map<string, ReplicaGroupState>();
+  for (const { replicas, ...group } of content.groups) {
+    groups.set(group.brokerName, {
+      ...group,
+      masterBrokerId: group.masterBrokerId ?? undefined,
+      replicas: new Map(replicas.map((replica) => [replica.brokerId, replica])),
     });
   }
-  return { sets, elections: new ElectionHistory(content), cleaned: new Set(content.cleaned) };
+  return { groups, elections: new ElectionHistory(content), cleaned: new Set(content.cleaned) };
 }

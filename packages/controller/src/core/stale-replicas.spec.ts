@@ -1,8 +1,8 @@
-import type { BrokerSet } from './broker-set';
+import type { ReplicaGroupState } from './replica-group-state';
 import { RESTART_WAIT_MS } from './candidates';
 import { staleReplicas, type LogReport } from './stale-replicas';
 
-const set: BrokerSet = {
+const group: ReplicaGroupState = {
   clusterName: 'c',
   brokerName: 'b',
   highestBrokerId: 2,
@@ -12,8 +12,8 @@ const set: BrokerSet = {
   syncStateSetEpoch: 4,
   phase: { kind: 'vacant' },
   everInSync: [1, 2],
-  members: new Map(
-    [1, 2].map((brokerId) => [brokerId, { brokerId, address: '', registerCheckCode: '', confirmsMastership: true }]),
+  replicas: new Map(
+    [1, 2].map((brokerId) => [brokerId, { brokerId, address: '', registerCheckCode: '', acceptsElections: true }]),
   ),
 };
 
@@ -28,7 +28,7 @@ it.each<[string, Partial<LogReport>, Partial<LogReport>, number[], boolean]>([
   ['the other may be about to start', { sinceRestartMs: 0 }, {}, [1], true],
   ['the other stays down', {}, {}, [1], false],
 ])('decides whether a restarted replica is stale when %s', (_, own, other, aliveIds, isStale) => {
-  expect(findStale(set, own, other, aliveIds)).toEqual(isStale ? [{ brokerId: 1, aheadId: 2 }] : []);
+  expect(findStale(group, own, other, aliveIds)).toEqual(isStale ? [{ brokerId: 1, aheadId: 2 }] : []);
 });
 
 it.each<[string, number, number, number, boolean]>([
@@ -37,11 +37,11 @@ it.each<[string, number, number, number, boolean]>([
   ['it was the master of that epoch', 1, 3, 3, true],
   ['it lacks a whole epoch', 2, 3, 2, true],
 ])('decides the same for a master that acknowledges alone when %s', (_, brokerId, epoch, ownEpoch, isStale) => {
-  const group = { ...set, lastMaster: { brokerId, epoch, ackReplicas: 1 }, lossyEpoch: epoch };
-  expect(findStale(group, { epoch: ownEpoch }, {}, [1, 2])).toHaveLength(Number(isStale));
+  const alone = { ...group, lastMaster: { brokerId, epoch, ackReplicas: 1 }, lossyEpoch: epoch };
+  expect(findStale(alone, { epoch: ownEpoch }, {}, [1, 2])).toHaveLength(Number(isStale));
 });
 
-function findStale(group: BrokerSet, own: Partial<LogReport>, other: Partial<LogReport>, aliveIds: number[]) {
+function findStale(group: ReplicaGroupState, own: Partial<LogReport>, other: Partial<LogReport>, aliveIds: number[]) {
   const reports = [
     { epoch: 3, maxOffset: 100, sinceRestartMs: RESTART_WAIT_MS, ...own },
     { epoch: 3, maxOffset: 200, acknowledgedOffset: 200, ...other },

@@ -1,4 +1,4 @@
-import { lastSyncStateSet, type BrokerSet } from './broker-set';
+import { lastSyncStateSet, type ReplicaGroupState } from './replica-group-state';
 import { ackReplicasOf, lacksSyncedLog, RESTART_WAIT_MS } from './candidates';
 import { liveBroker, type LiveView } from './live-view';
 import type { Heartbeat } from './liveness-table';
@@ -24,32 +24,32 @@ export interface StaleReplica {
  * @param reportOf the last heartbeat of a member, alive or not
  */
 export function staleReplicas(
-  set: BrokerSet,
+  group: ReplicaGroupState,
   live: LiveView,
   reportOf: (brokerId: number) => LogReport | undefined,
 ): StaleReplica[] {
-  const isAlive = (id: number): boolean => liveBroker(live, set, id) !== undefined;
-  return lastSyncStateSet(set).flatMap((brokerId) => {
+  const isAlive = (id: number): boolean => liveBroker(live, group, id) !== undefined;
+  return lastSyncStateSet(group).flatMap((brokerId) => {
     const own = reportOf(brokerId);
     if (own?.sinceRestartMs === undefined || !isAlive(brokerId)) return [];
-    const isRestored = lacksSyncedLog(set, { brokerId, maxOffset: own.maxOffset });
-    const [eligibleId] = set.eligible?.ids ?? [];
+    const isRestored = lacksSyncedLog(group, { brokerId, maxOffset: own.maxOffset });
+    const [eligibleId] = group.eligible?.ids ?? [];
     if (isRestored && eligibleId !== undefined) return [{ brokerId, aheadId: eligibleId }];
     if (own.hasLostTail === true && !isRestored) return [];
     const waitsForStopped = own.sinceRestartMs < RESTART_WAIT_MS;
-    const aheadId = [...set.members.keys()].find(
-      (id) => (waitsForStopped || isAlive(id)) && showsLoss(set, brokerId, own, reportOf(id)),
+    const aheadId = [...group.replicas.keys()].find(
+      (id) => (waitsForStopped || isAlive(id)) && showsLoss(group, brokerId, own, reportOf(id)),
     );
     return aheadId === undefined ? [] : [{ brokerId, aheadId }];
   });
 }
 
-function showsLoss(set: BrokerSet, brokerId: number, own: LogReport, other: LogReport | undefined): boolean {
+function showsLoss(group: ReplicaGroupState, brokerId: number, own: LogReport, other: LogReport | undefined): boolean {
   if (other === undefined || (other.acknowledgedOffset ?? -1) <= own.maxOffset) return false;
   // The surplus of an earlier epoch may have been discarded by a later election.
-  if (other.epoch < Math.max(own.epoch, set.lossyEpoch ?? -1)) return false;
+  if (other.epoch < Math.max(own.epoch, group.lossyEpoch ?? -1)) return false;
   // Unless every member acknowledges, a slave may lack the end of the epoch that it joined in.
-  return ackReplicasOf(set) === undefined || brokerId === set.lastMaster?.brokerId || own.epoch < other.epoch;
+  return ackReplicasOf(group) === undefined || brokerId === group.lastMaster?.brokerId || own.epoch < other.epoch;
 }
 
 /** The view for an election, in which a stale replica can be neither elected nor trusted. */

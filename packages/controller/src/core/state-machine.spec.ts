@@ -1,8 +1,9 @@
 import * as fc from 'fast-check';
-import { addressOf, checkCodeOf, CLUSTER, liveView, NAME } from '../../test/sets';
-import { brokenInvariant, type BrokerSet } from './broker-set';
+import { addressOf, checkCodeOf, CLUSTER, liveView, NAME } from '../../test/group-states';
+import { brokenInvariant, type ReplicaGroupState } from './replica-group-state';
 import { encodeCommand, type Command } from './command';
 import type { Event } from './event';
+import { requestedElection } from './requested-election';
 import { ControllerStateMachine, decodeOutcome } from './state-machine';
 
 const NAMES = ['a', 'b'];
@@ -47,14 +48,15 @@ const command: fc.Arbitrary<Command> = fc.oneof(
     syncStateSetEpoch: fc.integer({ min: 1, max: 5 }),
     live,
   }),
-  fc.record({
-    kind: fc.constant('electMaster' as const),
-    brokerName,
-    brokerId: fc.constantFrom(-1, 1, 2, 3, 4),
-    designateElect: fc.boolean(),
-    unclean: fc.boolean(),
-    live,
-  }),
+  fc
+    .record({
+      brokerName,
+      brokerId: fc.constantFrom(-1, 1, 2, 3, 4),
+      designateElect: fc.boolean(),
+      unclean: fc.boolean(),
+      live,
+    })
+    .map(({ unclean, live, ...request }) => requestedElection(request, { unclean, live })),
   fc.record({
     kind: fc.constant('cleanBrokerData' as const),
     brokerName,
@@ -66,7 +68,7 @@ const command: fc.Arbitrary<Command> = fc.oneof(
     kind: fc.constant('adoptBrokers' as const),
     clusterName: fc.constantFrom(CLUSTER, CLUSTER, 'other'),
     brokerName,
-    members: fc
+    replicas: fc
       .uniqueArray(id, { minLength: 1 })
       .map((ids) => ids.map((brokerId) => ({ brokerId, address: addressOf(brokerId), registerCheckCode: '' }))),
     masterBrokerId: fc.constantFrom(undefined, 1, 2, 3),
@@ -78,10 +80,15 @@ const command: fc.Arbitrary<Command> = fc.oneof(
     live,
   }),
 );
-/** Mostly requests that live brokers send, on sets that are there already. */
+/** Mostly requests that live brokers send, on groups that are there already. */
 const weighted = fc.oneof(
   { weight: 1, arbitrary: command },
-  { weight: 3, arbitrary: command.filter(({ kind }) => kind === 'alterSyncStateSet' || kind === 'electMaster') },
+  {
+    weight: 3,
+    arbitrary: command.filter(
+      ({ kind }) => kind === 'alterSyncStateSet' || kind === 'electMaster' || kind === 'designateMaster',
+    ),
+  },
 );
 const founding = NAMES.flatMap((name) =>
   [1, 2, 3].map((appliedBrokerId): Command => ({
@@ -124,16 +131,25 @@ test('a replica restored from any snapshot stays identical', () => {
 });
 
 /** Random epochs rarely match, so half of the commands get the correct ones. */
-function truthful(item: Command, set: BrokerSet | undefined): Command {
-  if (item.kind !== 'alterSyncStateSet' || set?.masterBrokerId === undefined || item.masterEpoch % 2 === 0) return item;
-  const { masterBrokerId, masterEpoch, syncStateSetEpoch } = set;
-  const alive = item.live.alive.filter(({ clusterName }) => clusterName === set.clusterName);
-  const syncStateSet = [masterBrokerId, ...alive.map(({ brokerId }) => brokerId).filter((one) => set.members.has(one))];
+function truthful(item: Command, group: ReplicaGroupState | undefined): Command {
+  if (item.kind !== 'alterSyncStateSet' || group?.masterBrokerId === undefined || item.masterEpoch % 2 === 0) {
+    return item;
+  }
+  const { masterBrokerId, masterEpoch, syncStateSetEpoch } = group;
+  const alive = item.live.alive.filter(({ clusterName }) => clusterName === group.clusterName);
+  const syncStateSet = [
+    masterBrokerId,
+    ...alive.map(({ brokerId }) => brokerId).filter((one) => group.replicas.has(one)),
+  ];
   return { ...item, masterBrokerId, masterEpoch, syncStateSet, syncStateSetEpoch };
 }
 
 /** Checks one step against an independent implementation of RocketMQ's rules (controller.md 4.6). */
-function violations(before: BrokerSet | undefined, done: Command, after: BrokerSet | undefined): string[] {
+function violations(
+  before: ReplicaGroupState | undefined,
+  done: Command,
+  after: ReplicaGroupState | undefined,
+): string[] {
   const found: string[] = [];
   const says = (holds: boolean, what: string): void => void (holds || found.push(what));
   const broken = after && brokenInvariant(before, after);
@@ -147,9 +163,10 @@ function violations(before: BrokerSet | undefined, done: Command, after: BrokerS
   const masterMoved = before.masterBrokerId !== after.masterBrokerId || before.masterEpoch !== after.masterEpoch;
   says(!masterMoved || kind !== 'alterSyncStateSet', 'alter moves the master');
   says(!masterMoved || kind !== 'applyBrokerId', 'apply moves the master');
-  says(kind === 'cleanBrokerData' || after.members.size >= before.members.size, 'a member is lost');
-  const left = before.syncStateSet.filter((member) => after.members.has(member));
-  const dirty = 'unclean' in done && (done.unclean || (done.designateElect && before.syncStateSet.length === 0));
+  says(kind === 'cleanBrokerData' || after.replicas.size >= before.replicas.size, 'a member is lost');
+  const left = before.syncStateSet.filter((replica) => after.replicas.has(replica));
+  const dirty =
+    'unclean' in done && (done.unclean || (done.kind === 'designateMaster' && before.syncStateSet.length === 0));
   const elected = masterMoved && after.masterBrokerId !== undefined;
   says(
     !elected || before.masterEpoch === 0 || dirty || left.includes(after.masterBrokerId as number),
@@ -174,13 +191,13 @@ test('epochs never decrease, the master is in its set, and only authorized chang
     fc.property(history, (commands) => {
       const machine = new ControllerStateMachine();
       for (const drawn of commands) {
-        const before = machine.sets.get(drawn.brokerName);
+        const before = machine.groups.get(drawn.brokerName);
         const item = truthful(drawn, before);
-        const others = [...machine.sets].filter(([name]) => name !== item.brokerName);
+        const others = [...machine.groups].filter(([name]) => name !== item.brokerName);
         const { code, remark } = decodeOutcome(machine.apply(encodeCommand(item)));
-        const after = machine.sets.get(item.brokerName);
+        const after = machine.groups.get(item.brokerName);
         expect([code === 1 ? remark : undefined, violations(before, item, after)]).toEqual([undefined, []]);
-        expect([...machine.sets].filter(([name]) => name !== item.brokerName)).toEqual(others);
+        expect([...machine.groups].filter(([name]) => name !== item.brokerName)).toEqual(others);
         if (after?.masterEpoch !== before?.masterEpoch) elections += 1;
         else if (after?.syncStateSetEpoch !== before?.syncStateSetEpoch) alterations += 1;
       }
@@ -209,20 +226,19 @@ test('the checker detects violations', () => {
   const elect: Command = {
     kind: 'electMaster',
     brokerName: NAME,
-    brokerId: 1,
-    designateElect: false,
+    requesterId: 1,
     unclean: false,
     live: liveView([1, 2]),
   };
   machine.apply(encodeCommand(elect));
-  const set = machine.sets.get(NAME) as BrokerSet;
-  expect(violations(set, elect, { ...set, masterBrokerId: 2 })).toContain('master 2 is not in the SyncStateSet');
-  expect(violations(set, elect, { ...set, masterEpoch: 0 })).toContain('the master epoch decreased');
-  expect(violations(set, elect, { ...set, masterBrokerId: 2, syncStateSet: [2] })).toContain(
+  const group = machine.groups.get(NAME) as ReplicaGroupState;
+  expect(violations(group, elect, { ...group, masterBrokerId: 2 })).toContain('master 2 is not in the SyncStateSet');
+  expect(violations(group, elect, { ...group, masterEpoch: 0 })).toContain('the master epoch decreased');
+  expect(violations(group, elect, { ...group, masterBrokerId: 2, syncStateSet: [2] })).toContain(
     'two masters in one epoch',
   );
-  const outside = { ...set, masterBrokerId: 2, masterEpoch: 9, syncStateSet: [2], syncStateSetEpoch: 9 };
-  expect(violations(set, elect, outside)).toEqual(['elected from outside the set']);
+  const outside = { ...group, masterBrokerId: 2, masterEpoch: 9, syncStateSet: [2], syncStateSetEpoch: 9 };
+  expect(violations(group, elect, outside)).toEqual(['elected from outside the set']);
 });
 
 test('an invalid command is rejected and changes nothing', () => {
@@ -237,19 +253,19 @@ test('an invalid command is rejected and changes nothing', () => {
   ]) {
     expect(decodeOutcome(machine.apply(Buffer.from(text))).code).not.toBe(0);
   }
-  expect(machine.sets.size).toBe(0);
+  expect(machine.groups.size).toBe(0);
 });
 
 test('rejects truncated snapshots and other versions', () => {
   const machine = new ControllerStateMachine();
-  expect(() => machine.restore(Buffer.from('{"v":3,"sets":[]}'))).toThrow('snapshot of version 3, expected 2');
+  expect(() => machine.restore(Buffer.from('{"v":3,"groups":[]}'))).toThrow('snapshot of version 3, expected 2');
   expect(() => machine.restore(Buffer.from('{"v":1,"se'))).toThrow('is not JSON');
 });
 
 test('listeners see every event with the set as it was after it', () => {
   const machine = new ControllerStateMachine();
   const seen: [Event['kind'], number | undefined][] = [];
-  machine.onEvent((event, set) => seen.push([event.kind, set?.masterEpoch]));
+  machine.onEvent((event, group) => seen.push([event.kind, group?.masterEpoch]));
   const apply = (item: Command): unknown => machine.apply(encodeCommand(item));
   apply({
     kind: 'applyBrokerId',
@@ -261,8 +277,7 @@ test('listeners see every event with the set as it was after it', () => {
   apply({
     kind: 'electMaster',
     brokerName: NAME,
-    brokerId: 1,
-    designateElect: false,
+    requesterId: 1,
     unclean: false,
     live: liveView([1]),
   });
@@ -276,9 +291,9 @@ test('listeners see every event with the set as it was after it', () => {
   });
   apply({ kind: 'cleanBrokerData', brokerName: NAME, brokerIds: '1', cleanLivingBroker: true, live: liveView([]) });
   expect(seen).toEqual([
-    ['memberAdded', 0],
+    ['replicaAdded', 0],
     ['masterElected', 3],
-    ['memberUpdated', 3],
+    ['replicaUpdated', 3],
     ['masterElected', 4],
     ['brokerDataCleaned', undefined],
   ]);

@@ -3,18 +3,18 @@ import { ResponseCode } from '@batonmq/remoting';
 import { adoptBrokers } from './adopt-brokers';
 import { alterSyncStateSet } from './alter-sync-state-set';
 import { applyBrokerId } from './apply-broker-id';
-import { brokenInvariant, type BrokerSet, type BrokerSets } from './broker-set';
+import { brokenInvariant, type ReplicaGroupState, type ReplicaGroups } from './replica-group-state';
 import { cleanBrokerData } from './clean-broker-data';
 import { decodeCommand, type Command } from './command';
-import { accept, type Decision, type Outcome } from './decision';
+import { succeed, type Decision, type Outcome } from './decision';
 import { decideElection } from './elect-master';
 import { applyEvent, type Event } from './event';
 import { registerBroker } from './register-broker';
 import { ElectionHistory } from './election-history';
 import { decodeSnapshot, encodeSnapshot } from './snapshot';
 
-/** Receives an event and the resulting set; undefined if the set was removed. */
-export type EventListener = (event: Event, set: BrokerSet | undefined) => void;
+/** Receives an event and the resulting group; undefined if the group was removed. */
+export type EventListener = (event: Event, group: ReplicaGroupState | undefined) => void;
 
 /**
  * The deterministic, replicated state of the controllers. A command holds the request and the leader's liveness view.
@@ -22,19 +22,19 @@ export type EventListener = (event: Event, set: BrokerSet | undefined) => void;
  * @source ReplicasInfoManager
  */
 export class ControllerStateMachine {
-  private table = new Map<string, BrokerSet>();
+  private table = new Map<string, ReplicaGroupState>();
   private history = new ElectionHistory();
   private cleanedAlive = new Set<string>();
   private readonly listeners: EventListener[] = [];
 
   /** The replica groups by broker name, as of the last applied command. */
-  get sets(): BrokerSets {
+  get groups(): ReplicaGroups {
     return this.table;
   }
 
   /**
-   * Whether adoption is allowed without enableAdoptBrokers: all existing sets are adopted ones, or this set was removed
-   * while it had live brokers.
+   * Whether adoption is allowed without enableAdoptBrokers: all existing groups are adopted ones, or this group was
+   * removed while it had live brokers.
    */
   mayAdopt(brokerName: string): boolean {
     return this.cleanedAlive.has(brokerName) || [...this.table.values()].every(({ adopted }) => adopted === true);
@@ -52,22 +52,26 @@ export class ControllerStateMachine {
 
   /** Dry run: the outcome and events of a command in the current state. */
   decide(command: Command): Decision {
-    const set = this.table.get(command.brokerName);
+    const group = this.table.get(command.brokerName);
     switch (command.kind) {
       case 'alterSyncStateSet':
-        return alterSyncStateSet(set, command);
+        return alterSyncStateSet(group, command);
       case 'electMaster':
-        return decideElection(set, command);
+      case 'designateMaster':
+      case 'acceptElection':
+      case 'declineElection':
+      case 'passOverMaster':
+        return decideElection(group, command);
       case 'registerBroker':
-        return registerBroker(set, command);
+        return registerBroker(group, command);
       case 'applyBrokerId':
-        return applyBrokerId(set, command, this.sets.size);
+        return applyBrokerId(group, command, this.groups.size);
       case 'cleanBrokerData':
-        return cleanBrokerData(set, command);
+        return cleanBrokerData(group, command);
       case 'adoptBrokers':
-        return adoptBrokers(set, command);
+        return adoptBrokers(group, command);
       case 'observe':
-        return accept({});
+        return succeed({});
       default:
         return failed(`unknown command ${(command satisfies never as Command).kind}`);
     }
@@ -85,12 +89,12 @@ export class ControllerStateMachine {
 
   /** Serializes the replicated state, including the election history, as JSON. */
   snapshot(): Buffer {
-    return encodeSnapshot({ sets: this.table, elections: this.history, cleaned: this.cleanedAlive });
+    return encodeSnapshot({ groups: this.table, elections: this.history, cleaned: this.cleanedAlive });
   }
 
   /** @throws ControllerError SNAPSHOT_UNREADABLE */
   restore(snapshot: Buffer): void {
-    ({ sets: this.table, elections: this.history, cleaned: this.cleanedAlive } = decodeSnapshot(snapshot));
+    ({ groups: this.table, elections: this.history, cleaned: this.cleanedAlive } = decodeSnapshot(snapshot));
   }
 
   private attempt(command: Command): Decision {
@@ -106,24 +110,30 @@ export class ControllerStateMachine {
   private commit(command: Command, events: readonly Event[]): void {
     const { brokerName } = command;
     const before = this.table.get(brokerName);
-    const steps: (BrokerSet | undefined)[] = [];
-    let set = before;
+    const steps: (ReplicaGroupState | undefined)[] = [];
+    let group = before;
     for (const event of events) {
-      const next = applyEvent(set, event);
-      const broken = next && brokenInvariant(set, next);
+      const next = applyEvent(group, event);
+      const broken = next && brokenInvariant(group, next);
       if (broken !== undefined) throw new Error(`${brokerName}: ${broken}`);
       steps.push(next);
-      set = next;
+      group = next;
     }
-    if (set === undefined) this.table.delete(brokerName);
-    else this.table.set(brokerName, set);
+    if (group === undefined) this.table.delete(brokerName);
+    else this.table.set(brokerName, group);
     events.forEach((event, at) => this.history.record(at === 0 ? before : steps[at - 1], steps[at], event, command));
-    if (command.kind === 'observe' && set !== undefined) this.history.observe(set, command.observation, command.live);
-    this.noteCleaning(command, before, set);
+    if (command.kind === 'observe' && group !== undefined) {
+      this.history.observe(group, command.observation, command.live);
+    }
+    this.noteCleaning(command, before, group);
     events.forEach((event, at) => this.listeners.forEach((listener) => listener(event, steps[at])));
   }
 
-  private noteCleaning(command: Command, before: BrokerSet | undefined, after: BrokerSet | undefined): void {
+  private noteCleaning(
+    command: Command,
+    before: ReplicaGroupState | undefined,
+    after: ReplicaGroupState | undefined,
+  ): void {
     if (after !== undefined) this.cleanedAlive.delete(after.brokerName);
     if (before === undefined || after !== undefined || command.kind !== 'cleanBrokerData') return;
     if (!command.live.alive.some(({ clusterName }) => clusterName === before.clusterName)) return;

@@ -1,4 +1,4 @@
-import { lastSyncStateSet, type BrokerSet } from './broker-set';
+import { lastSyncStateSet, type ReplicaGroupState } from './replica-group-state';
 import type { DepartureReason } from './departure';
 import { addressIn, MAX_LISTED, reasonOf } from './election-record';
 import type { Event } from './event';
@@ -24,8 +24,13 @@ export interface SyncStateChange {
   readonly syncStateSet: readonly number[];
 }
 
-/** The changes that `event` made to a set. */
-export function syncStateChanges(before: BrokerSet, after: BrokerSet, event: Event, live: LiveView): SyncStateChange[] {
+/** The changes that `event` made to a group. */
+export function syncStateChanges(
+  before: ReplicaGroupState,
+  after: ReplicaGroupState,
+  event: Event,
+  live: LiveView,
+): SyncStateChange[] {
   const causeOfLeaving = (id: number): SyncStateChange['cause'] => {
     if (event.kind === 'brokerDataCleaned') return 'removed';
     if (liveBroker(live, before, id)?.hasLostTail === true) return 'power-loss';

@@ -1,9 +1,9 @@
-// The second half of an election: the elected broker confirms it, gives it up, or is passed over
+// The second half of an election: the elected broker accepts it, gives it up, or is passed over
 // (docs/replication.md, "An election").
 import { ResponseCode } from '@batonmq/remoting';
-import { candidatesOf, lastSyncStateSet, type BrokerSet, type EligibleReplicas } from './broker-set';
-import { ackReplicasOf, basisOf, chooseByReports, chooseMaster, finalReports, lacksSyncedLog } from './candidates';
-import type { ElectMasterCommand } from './command';
+import { candidatesOf, lastSyncStateSet, type ReplicaGroupState, type EligibleReplicas } from './replica-group-state';
+import { ackReplicasOf, groundOf, chooseByReports, chooseMaster, finalReports, lacksSyncedLog } from './candidates';
+import type { AcceptElectionCommand, DeclineElectionCommand, PassOverMasterCommand } from './command';
 import { compareLogs } from './compare-logs';
 import { reject, type Decision } from './decision';
 import { elect, electionEvent, keepMaster } from './election-events';
@@ -11,7 +11,7 @@ import { applyEvent, ascending, type Event } from './event';
 import { liveBroker, liveBrokers, type LiveBroker, type LiveView } from './live-view';
 import { uncleanElection, waitFor } from './without-candidate';
 
-/** How long a confirmation waits for reports that it needs; the broker then repeats it. */
+/** How long an acceptance waits for reports that it needs; the broker then repeats it. */
 const NEEDED_REPORTS_WAIT_MS = 1000;
 /**
  * The same with inSyncReplicas=1, where reports only reduce the loss and a silent member must not delay the failover.
@@ -22,33 +22,33 @@ const OPTIONAL_REPORTS_WAIT_MS = 100;
  * Makes a provisional election final if the final reports allow it, or elects the replica that they show to have more.
  * The elected broker's own report is always needed, because it may have lost power since its last heartbeat.
  */
-export function confirm(set: BrokerSet, command: ElectMasterCommand): Decision {
+export function accept(group: ReplicaGroupState, command: AcceptElectionCommand): Decision {
   const { brokerId, unclean, holdsConfirmOffset, syncedOffset, live } = command;
-  const { phase, brokerName } = set;
-  if (phase.kind !== 'provisional') return keepMaster(set);
-  const confirmed = { kind: 'masterConfirmed', brokerName, syncedOffset } as const;
-  if (phase.isImposed) return keepMaster(set, confirmed);
-  const reports = finalReports(set, live);
+  const { phase, brokerName } = group;
+  if (phase.kind !== 'provisional') return keepMaster(group);
+  const accepted = { kind: 'electionAccepted', brokerName, syncedOffset } as const;
+  if (phase.isImposed) return keepMaster(group, accepted);
+  const reports = finalReports(group, live);
   const own = reports.find((one) => one.brokerId === brokerId);
-  if (own === undefined) return waitFor(set, live, 'too-few-reports');
-  const basis = basisOf(set, own, live, reports);
-  if (basis === 'complete') {
-    const eligible = holdsConfirmOffset === true ? eligibleAfterElection(set, own) : undefined;
-    return keepMaster(set, { ...confirmed, eligible });
+  if (own === undefined) return waitFor(group, live, 'too-few-reports');
+  const ground = groundOf(group, own, live, reports);
+  if (ground === 'complete') {
+    const eligible = holdsConfirmOffset === true ? eligibleAfterElection(group, own) : undefined;
+    return keepMaster(group, { ...accepted, eligible });
   }
 
-  const choice = chooseByReports(set, live, reports);
-  if (choice.kind === 'wait') return (unclean && uncleanElection(set, live)) || waitFor(set, live, choice.because);
-  const best = liveBroker(live, set, choice.brokerId) as LiveBroker;
+  const choice = chooseByReports(group, live, reports);
+  if (choice.kind === 'wait') return (unclean && uncleanElection(group, live)) || waitFor(group, live, choice.because);
+  const best = liveBroker(live, group, choice.brokerId) as LiveBroker;
   // Each new epoch needs new reports. Were a shorter log elected because some are still missing, two could alternate
   // forever.
-  if (compareLogs(best, own) > 0 || (basis === undefined && choice.basis === 'complete')) {
-    return elect(set, electionEvent(set, best.brokerId, live, { because: 'longer-log', basis: choice.basis }));
+  if (compareLogs(best, own) > 0 || (ground === undefined && choice.ground === 'complete')) {
+    return elect(group, electionEvent(group, best.brokerId, live, { because: 'longer-log', ground: choice.ground }));
   }
-  if (basis === undefined) return waitFor(set, live, 'too-few-reports');
+  if (ground === undefined) return waitFor(group, live, 'too-few-reports');
   // A restored master may lack any amount, so replicas that return later keep what they have until an operator decides.
-  const isLossy = !reports.some((one) => lacksSyncedLog(set, one));
-  return keepMaster(set, { ...confirmed, isLossy });
+  const isLossy = !reports.some((one) => lacksSyncedLog(group, one));
+  return keepMaster(group, { ...accepted, isLossy });
 }
 
 /**
@@ -56,30 +56,30 @@ export function confirm(set: BrokerSet, command: ElectMasterCommand): Decision {
  * that only between logs of one history. All candidates agree up to the offset that the last master held, but beyond it
  * only those that have followed that master do.
  */
-function eligibleAfterElection(set: BrokerSet, own: LiveBroker): EligibleReplicas | undefined {
+function eligibleAfterElection(group: ReplicaGroupState, own: LiveBroker): EligibleReplicas | undefined {
   const { brokerId, maxOffset } = own;
-  const isWithinHold = maxOffset <= (set.eligible?.confirmOffset ?? -1);
-  const hasFollowed = lastSyncStateSet(set).includes(brokerId) || own.epoch === set.lastMaster?.epoch;
+  const isWithinHold = maxOffset <= (group.eligible?.confirmOffset ?? -1);
+  const hasFollowed = lastSyncStateSet(group).includes(brokerId) || own.epoch === group.lastMaster?.epoch;
   if (!isWithinHold && !hasFollowed) return undefined;
-  const previous = isWithinHold ? candidatesOf(set) : lastSyncStateSet(set);
+  const previous = isWithinHold ? candidatesOf(group) : lastSyncStateSet(group);
   const ids = ascending(previous.filter((id) => id !== brokerId));
   return ids.length === 0 ? undefined : { ids, confirmOffset: maxOffset };
 }
 
 /**
- * How much longer a confirmation should be held back for reports that could change its outcome, in ms; 0 if there are
+ * How much longer an acceptance should be held back for reports that could change its outcome, in ms; 0 if there are
  * none.
  */
-export function reportWaitMs(set: BrokerSet, live: LiveView): number {
-  if (set.phase.kind !== 'provisional' || set.phase.isImposed) return 0;
-  const reports = finalReports(set, live);
-  const own = reports.find(({ brokerId }) => brokerId === set.masterBrokerId);
+export function reportWaitMs(group: ReplicaGroupState, live: LiveView): number {
+  if (group.phase.kind !== 'provisional' || group.phase.isImposed) return 0;
+  const reports = finalReports(group, live);
+  const own = reports.find(({ brokerId }) => brokerId === group.masterBrokerId);
   if (own === undefined) return NEEDED_REPORTS_WAIT_MS;
-  const awaited = liveBrokers(live, set).filter(
-    (one) => candidatesOf(set).includes(one.brokerId) && !reports.includes(one),
+  const awaited = liveBrokers(live, group).filter(
+    (one) => candidatesOf(group).includes(one.brokerId) && !reports.includes(one),
   );
-  if (awaited.length === 0 || basisOf(set, own, live, reports) === 'complete') return 0;
-  return ackReplicasOf(set) === 1 ? OPTIONAL_REPORTS_WAIT_MS : NEEDED_REPORTS_WAIT_MS;
+  if (awaited.length === 0 || groundOf(group, own, live, reports) === 'complete') return 0;
+  return ackReplicasOf(group) === 1 ? OPTIONAL_REPORTS_WAIT_MS : NEEDED_REPORTS_WAIT_MS;
 }
 
 /**
@@ -87,43 +87,50 @@ export function reportWaitMs(set: BrokerSet, live: LiveView): number {
  * delayed copy of its request can depose it after it has served. Never unclean: the broker is alive, and may only be
  * slow.
  */
-export function decline(set: BrokerSet, { brokerId, live }: ElectMasterCommand): Decision {
-  const { event, reopened } = reopen(set);
+export function decline(group: ReplicaGroupState, { brokerId, live }: DeclineElectionCommand): Decision {
+  const { event, reopened } = reopen(group);
   const choice = chooseMaster(reopened, live);
-  const [elected, basis] = choice.kind === 'elect' ? [choice.brokerId, choice.basis] : [brokerId];
-  return elect(set, event, electionEvent(reopened, elected, live, { because: 'best', basis }));
+  const elected = choice.kind === 'elect' ? choice.brokerId : brokerId;
+  const ground = choice.kind === 'elect' ? choice.ground : undefined;
+  return elect(group, event, electionEvent(reopened, elected, live, { because: 'best', ground }));
 }
 
-/** The elected broker has not confirmed in time. It stays a candidate, because the next one may fail too. */
-export function passOver(set: BrokerSet, { live }: ElectMasterCommand): Decision {
+/** The elected broker has not accepted in time. It stays a candidate, because the next one may fail too. */
+export function passOver(group: ReplicaGroupState, { live }: PassOverMasterCommand): Decision {
   const failed = reject(
     ResponseCode.CONTROLLER_ELECT_MASTER_FAILED,
-    `no candidate can replace the elected master of ${set.brokerName}`,
+    `no candidate can replace the elected master of ${group.brokerName}`,
   );
-  if (set.phase.kind !== 'provisional') return failed;
-  const { event, reopened } = reopen(set);
+  if (group.phase.kind !== 'provisional') return failed;
+  const { event, reopened } = reopen(group);
   const choice = chooseMaster(reopened, live);
-  if (choice.kind === 'wait') return (choice.because === 'too-few-reports' && returnToLastMaster(set, live)) || failed;
-  if (choice.brokerId === set.masterBrokerId) return failed;
-  return elect(set, event, electionEvent(reopened, choice.brokerId, live, { because: 'best', basis: choice.basis }));
+  if (choice.kind === 'wait') {
+    return (choice.because === 'too-few-reports' && returnToLastMaster(group, live)) || failed;
+  }
+  if (choice.brokerId === group.masterBrokerId) return failed;
+  return elect(
+    group,
+    event,
+    electionEvent(reopened, choice.brokerId, live, { because: 'best', ground: choice.ground }),
+  );
 }
 
-function reopen(set: BrokerSet): { event: Event; reopened: BrokerSet } {
-  const event: Event = { kind: 'masterPassedOver', brokerName: set.brokerName };
-  return { event, reopened: applyEvent(set, event) as BrokerSet };
+function reopen(group: ReplicaGroupState): { event: Event; reopened: ReplicaGroupState } {
+  const event: Event = { kind: 'masterPassedOver', brokerName: group.brokerName };
+  return { event, reopened: applyEvent(group, event) as ReplicaGroupState };
 }
 
 /**
  * Ends an election that cannot get enough reports by naming the last master again. That master may be cut off from the
  * controllers only, and the members that the election has fenced then acknowledge it again.
  */
-export function returnToLastMaster(set: BrokerSet, live: LiveView): Decision | undefined {
-  const last = set.members.get(set.lastMaster?.brokerId as number);
-  if (last?.confirmsMastership !== true || last.learner === true || last.brokerId === set.masterBrokerId) {
+export function returnToLastMaster(group: ReplicaGroupState, live: LiveView): Decision | undefined {
+  const last = group.replicas.get(group.lastMaster?.brokerId as number);
+  if (last?.acceptsElections !== true || last.learner === true || last.brokerId === group.masterBrokerId) {
     return undefined;
   }
-  if (!lastSyncStateSet(set).includes(last.brokerId) || liveBroker(live, set, last.brokerId) !== undefined) {
+  if (!lastSyncStateSet(group).includes(last.brokerId) || liveBroker(live, group, last.brokerId) !== undefined) {
     return undefined;
   }
-  return elect(set, electionEvent(set, last.brokerId, live, { because: 'too-few-replicas' }));
+  return elect(group, electionEvent(group, last.brokerId, live, { because: 'too-few-replicas' }));
 }

@@ -17,7 +17,7 @@ export class AdminRequests {
     private readonly liveness: BrokerLiveness,
     private readonly executor: CommandExecutor,
     private readonly consensus: Consensus,
-    private readonly group: ControllerPeers,
+    private readonly controllers: ControllerPeers,
     private readonly configuration: ControllerConfiguration,
   ) {}
 
@@ -36,9 +36,9 @@ export class AdminRequests {
   /** Served from local state on every node; brokers use it to find the leader. */
   private metadata(): Outcome {
     const { leaderId, role, term, lastIndex, historyId, problem } = this.consensus.status();
-    const { group, selfId } = this.group;
+    const { group, selfId } = this.controllers;
     const peers: readonly (Pick<Peer, 'id' | 'address'> & { learner?: boolean })[] =
-      this.consensus.members?.() ?? this.group.peers;
+      this.consensus.members?.() ?? this.controllers.peers;
     const learners = peers.filter(({ learner }) => learner === true).map(({ id }) => id);
     const header = Requests.ControllerGetMetadataInfo.response.header.encode({
       group,
@@ -63,7 +63,7 @@ export class AdminRequests {
     }
     return this.executor.read(() =>
       syncStateData(
-        this.machine.sets,
+        this.machine.groups,
         names,
         ({ clusterName, brokerName }, brokerId) => this.liveness.isAlive({ clusterName, brokerName, brokerId }),
         withInternalAddresses,

@@ -39,7 +39,7 @@ const ID_MARGIN = 20;
 
 /**
  * Adopts brokers whose ids were assigned by other controllers, after a migration from Java or a loss of controller
- * state. RocketMQ rejects them permanently; here the set is rebuilt by probing them.
+ * state. RocketMQ rejects them permanently; here the group is rebuilt by probing them.
  */
 export class Adoption {
   private readonly registrations = new LRUCache<
@@ -59,11 +59,11 @@ export class Adoption {
 
   /** A broker that hung during adoption does not register again, so it is found by its heartbeats. */
   private async adoptMissedBrokers(scope: Scope): Promise<void> {
-    for (const { brokerName, clusterName, members, adopted } of this.deps.machine.sets.values()) {
+    for (const { brokerName, clusterName, replicas, adopted } of this.deps.machine.groups.values()) {
       if (adopted !== true) continue;
       for (const { brokerId, brokerAddr: address, ...heartbeat } of this.deps.liveness.heartbeatsOf(brokerName)) {
         scope.throwIfEnded();
-        if (members.has(brokerId) || heartbeat.clusterName !== clusterName) continue;
+        if (replicas.has(brokerId) || heartbeat.clusterName !== clusterName) continue;
         await this.consider({ clusterName, brokerName, brokerId, address }).catch((error: unknown) => {
           this.host.log.warn({ brokerName, brokerId, error: textOf(error) }, 'failed to adopt a broker');
         });
@@ -85,26 +85,26 @@ export class Adoption {
   }
 
   /**
-   * Adopts a pending set with the master that an operator designated.
-   * @returns whether that broker is now the only candidate of a set that was unknown
+   * Adopts a pending group with the master that an operator designated.
+   * @returns whether that broker is now the only candidate of a group that was unknown
    */
   async choose(brokerName: string, brokerId: number): Promise<boolean> {
     const registration = [...this.fresh(brokerName)].find((one) => one.brokerId === brokerId);
     if (registration === undefined || this.knows(registration)) return false;
-    const isNew = !this.deps.machine.sets.has(brokerName);
+    const isNew = !this.deps.machine.groups.has(brokerName);
     await this.adopt(registration, brokerId);
     return isNew && this.knows(registration);
   }
 
   private knows({ brokerName, brokerId }: PendingRegistration): boolean {
-    return this.deps.machine.sets.get(brokerName)?.members.has(brokerId) === true;
+    return this.deps.machine.groups.get(brokerName)?.replicas.has(brokerId) === true;
   }
 
   private async adopt(registration: PendingRegistration, chosen?: number): Promise<void> {
     const { clusterName, brokerName } = registration;
     const { machine, executor, liveness, probe } = this.deps;
     const { brokers, reported } = await this.probeAll(registration);
-    const isKnown = machine.sets.has(brokerName);
+    const isKnown = machine.groups.has(brokerName);
     const plan: AdoptionPlan = isKnown ? { syncStateSet: [] } : planAdoption(brokers, reported, chosen);
     if ('wait' in plan) return this.warnOnce(registration, `${brokerName} is not adopted yet: ${plan.wait}`);
     const masterBrokerId = 'master' in plan ? plan.master : undefined;
@@ -114,7 +114,7 @@ export class Adoption {
       kind: 'adoptBrokers',
       clusterName,
       brokerName,
-      members: brokers.map(({ brokerId, address }) => ({ brokerId, address, registerCheckCode: '' })),
+      replicas: brokers.map(({ brokerId, address }) => ({ brokerId, address, registerCheckCode: '' })),
       masterBrokerId,
       syncStateSet: 'master' in plan ? [plan.master] : plan.syncStateSet,
       masterEpoch: Math.max(servingEpoch, ...brokers.map(({ epoch }) => epoch)) + ('master' in plan ? 0 : EPOCH_MARGIN),
@@ -126,7 +126,7 @@ export class Adoption {
     this.host.log.warn({ clusterName, brokerName, brokers, plan, code: outcome.code }, 'brokers adopted');
   }
 
-  /** Probes every known broker of the set, and their name servers. */
+  /** Probes every known broker of the group, and their name servers. */
   private async probeAll({ clusterName, brokerName, brokerId, address }: PendingRegistration): Promise<{
     readonly brokers: readonly UnregisteredBroker[];
     readonly reported: ReportedState;

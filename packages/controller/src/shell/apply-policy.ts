@@ -14,13 +14,13 @@ export function applyPolicy(
   machine: ControllerStateMachine,
   log: Pick<Logger, 'info' | 'error'>,
 ): Command {
-  const set = machine.sets.get(command.brokerName);
-  if (set === undefined) return command;
-  const { clusterName, brokerName, members } = set;
+  const group = machine.groups.get(command.brokerName);
+  if (group === undefined) return command;
+  const { clusterName, brokerName, replicas } = group;
   const candidates = policyCandidates(command, (one) => machine.decide(one))
     .filter((one) => one.clusterName === clusterName)
     .map(({ brokerId, epoch, maxOffset, electionPriority }) => {
-      return { brokerId, address: members.get(brokerId)?.address ?? '', epoch, maxOffset, electionPriority };
+      return { brokerId, address: replicas.get(brokerId)?.address ?? '', epoch, maxOffset, electionPriority };
     });
   const ids = candidates.map(({ brokerId }) => brokerId);
   if (ids.length === 0) return command;

@@ -1,6 +1,6 @@
 import { silentLog } from '@batonmq/host';
 import type { Peer } from '@batonmq/remoting';
-import { CLUSTER, NAME } from '../../test/sets';
+import { CLUSTER, NAME } from '../../test/group-states';
 import { LOWEST_PRIORITY } from '../core/liveness-table';
 import { BrokerLiveness } from './broker-liveness';
 

@@ -5,7 +5,7 @@ import { DEFAULT_HEARTBEAT_TIMEOUT_MS, LivenessTable, type BrokerKey, type Heart
 import type { LiveView } from '../core/live-view';
 import { ConflictingHeartbeats, nameOf } from './conflicting-heartbeats';
 import { Departures } from './departures';
-import type { BrokerSet } from '../core/broker-set';
+import type { ReplicaGroupState } from '../core/replica-group-state';
 import { staleReplicas, markStale, type StaleReplica } from '../core/stale-replicas';
 
 /** A timer delayed by more than this indicates a process stall; heartbeats may be unread. */
@@ -84,7 +84,7 @@ export class BrokerLiveness {
     for (const check of this.waiters.get(heartbeat.brokerName) ?? []) check();
   }
 
-  /** Resolves when `condition` holds after a heartbeat of that set, or after `limitMs`. */
+  /** Resolves when `condition` holds after a heartbeat of that group, or after `limitMs`. */
   async until(brokerName: string, condition: () => boolean, limitMs: number, scope: Scope): Promise<void> {
     if (condition()) return;
     const waiting = scope.child(`waiting for heartbeats of ${brokerName}`);
@@ -177,16 +177,16 @@ export class BrokerLiveness {
   }
 
   /** The members that must not be elected because another one has more acknowledged messages. */
-  staleReplicas(set: BrokerSet): StaleReplica[] {
-    const { clusterName, brokerName } = set;
-    return staleReplicas(set, this.view(brokerName), (brokerId) =>
+  staleReplicas(group: ReplicaGroupState): StaleReplica[] {
+    const { clusterName, brokerName } = group;
+    return staleReplicas(group, this.view(brokerName), (brokerId) =>
       this.lastHeartbeatOf({ clusterName, brokerName, brokerId }),
     );
   }
 
   /** As `view`, for a command that may elect a master. */
-  electionView(set: BrokerSet): LiveView {
-    return markStale(this.view(set.brokerName), this.staleReplicas(set));
+  electionView(group: ReplicaGroupState): LiveView {
+    return markStale(this.view(group.brokerName), this.staleReplicas(group));
   }
 
   /** The last heartbeat, even if the broker died long ago. */
@@ -206,7 +206,7 @@ export class BrokerLiveness {
     }
   }
 
-  /** Last heartbeats of the set's live brokers. */
+  /** Last heartbeats of the group's live brokers. */
   heartbeatsOf(brokerName: string): Heartbeat[] {
     return this.table.lastHeartbeatsOf(brokerName).flatMap(({ heartbeat, isLost }) => (isLost ? [] : [heartbeat]));
   }

@@ -19,7 +19,7 @@ export type ProbeStatus = 'master' | 'running' | 'absent';
 export interface ProbeResult {
   readonly clusterName: string | undefined;
   readonly brokerName: string | undefined;
-  /** Its id in the set; undefined if not reported, as by a Java master. */
+  /** Its id in the group; undefined if not reported, as by a Java master. */
   readonly brokerId: number | undefined;
   readonly isMaster: boolean;
   /** Its last epoch and log end; -1 if not reported. */

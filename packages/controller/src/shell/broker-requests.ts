@@ -3,7 +3,7 @@ import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type Peer, type RemotingClient, type RequestHeader } from '@batonmq/remoting';
 import { withExplicitIds } from '../core/clean-broker-data';
 import { withoutIneligible } from '../core/alter-sync-state-set';
-import { masterAddressOf, type BrokerSet } from '../core/broker-set';
+import { masterAddressOf, type ReplicaGroupState } from '../core/replica-group-state';
 import type { Outcome } from '../core/decision';
 import { DEFAULT_HEARTBEAT_TIMEOUT_MS, LOWEST_PRIORITY, type BrokerKey } from '../core/liveness-table';
 import { electionResponse } from '../core/election-events';
@@ -17,6 +17,7 @@ import type { ControllerCounters } from './counters';
 import type { CommandExecutor } from './command-executor';
 import { requestMasterTransfer, type TransferResult } from './master-transfer';
 import type { RequestTable } from './request-table';
+import { requestedElection } from '../core/requested-election';
 import { markStale } from '../core/stale-replicas';
 import { reportWaitMs } from '../core/takeover';
 
@@ -62,10 +63,10 @@ export class BrokerRequests {
     table.add(Requests.ControllerRegisterBroker, ({ header, peer }) => this.registerBroker(header, peer));
     table.add(Requests.ControllerGetReplicaInfo, ({ header: { brokerName, withExtensions } }) => {
       const extensions = withExtensions === true ? { isOnlyVoter: this.deps.isOnlyVoter() } : undefined;
-      return executor.read(() => replicaInfo(machine.sets.get(brokerName), extensions));
+      return executor.read(() => replicaInfo(machine.groups.get(brokerName), extensions));
     });
     table.add(Requests.ControllerGetNextBrokerId, ({ header: { clusterName, brokerName } }) => {
-      return executor.read(() => nextBrokerId(machine.sets.get(brokerName), clusterName, brokerName));
+      return executor.read(() => nextBrokerId(machine.groups.get(brokerName), clusterName, brokerName));
     });
     table.add(Requests.ControllerApplyBrokerId, ({ header: { clusterName = '', ...rest } }) => {
       return executor.decide({ kind: 'applyBrokerId', clusterName, ...rest });
@@ -73,7 +74,7 @@ export class BrokerRequests {
     table.add(Requests.CleanBrokerData, ({ header }) => {
       const { brokerName, brokerControllerIdsToClean, isCleanLivingBroker } = header;
       return executor.decide(
-        withExplicitIds(machine.sets.get(brokerName), {
+        withExplicitIds(machine.groups.get(brokerName), {
           kind: 'cleanBrokerData',
           brokerName,
           brokerIds: brokerControllerIdsToClean,
@@ -116,14 +117,14 @@ export class BrokerRequests {
       syncedOffset,
       live: this.liveness.view(brokerName),
     } as const;
-    return this.executor.decide(withoutIneligible(this.machine.sets.get(brokerName), proposal));
+    return this.executor.decide(withoutIneligible(this.machine.groups.get(brokerName), proposal));
   }
 
   private async electMaster(
     fields: RequestHeader<typeof Requests.ControllerElectMaster>,
     peer: Peer,
   ): Promise<Outcome> {
-    const { clusterName, brokerName, brokerId, designateElect, unclean, confirmedEpoch, declinedEpoch } = fields;
+    const { clusterName, brokerName, brokerId, designateElect, unclean } = fields;
     if (this.executor.isLeader && !designateElect) this.markRequesterAlive(clusterName, brokerName, brokerId, peer);
     await this.waitForReports(fields);
     const adopted = designateElect ? await this.adoptWithMaster(brokerName, brokerId) : undefined;
@@ -133,96 +134,86 @@ export class BrokerRequests {
       return { code: ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, remark };
     }
     const isPlanned = designateElect && unclean !== true;
-    const plannedEpoch = isPlanned ? this.machine.sets.get(brokerName)?.masterEpoch : undefined;
+    const plannedEpoch = isPlanned ? this.machine.groups.get(brokerName)?.masterEpoch : undefined;
     const transfer = isPlanned ? await this.transferMaster(brokerName, brokerId) : undefined;
     if (transfer?.kind === 'rejected') {
       return { code: ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, remark: transfer.because };
     }
-    const set = this.machine.sets.get(brokerName);
-    const isForced = designateElect && unclean === true;
-    const stale = set === undefined ? [] : this.liveness.staleReplicas(set);
+    const group = this.machine.groups.get(brokerName);
+    const stale = group === undefined ? [] : this.liveness.staleReplicas(group);
     const live = markStale(this.liveness.view(brokerName), stale);
-    const outcome = await this.executor.decide({
-      kind: 'electMaster',
-      brokerName,
-      brokerId,
-      designateElect,
-      // Allowed by configuration, or by the operator for this election.
-      unclean: this.deps.unclean() || isForced,
-      isForced: isForced || undefined,
+    const command = requestedElection(fields, {
+      unclean: this.deps.unclean(),
       // Replace only the master that prepared the transfer, or that was checked above.
-      ifMasterEpoch: isForced ? set?.masterEpoch : plannedEpoch,
-      confirmedEpoch,
-      holdsConfirmOffset: fields.holdsConfirmOffset,
-      syncedOffset: fields.syncedOffset,
-      declinedEpoch,
-      isTransferred: transfer?.kind === 'ready' || undefined,
+      ifMasterEpoch: isPlanned ? plannedEpoch : group?.masterEpoch,
+      isTransferred: transfer?.kind === 'ready',
       live,
     });
+    const outcome = await this.executor.decide(command);
     this.deps.counters.elected(brokerName, outcome);
     const [first] = stale;
     if (first === undefined || outcome.code !== ResponseCode.CONTROLLER_ELECT_MASTER_FAILED) return outcome;
     const reason = `replica ${first.brokerId} lacks acknowledged messages that replica ${first.aheadId} has`;
-    const command = `mqadmin electMaster -a <controllers> -c ${set?.clusterName} -bn ${brokerName} -b ${first.aheadId} --unclean`;
-    return { ...outcome, remark: `${outcome.remark}; ${reason}: to keep them, run ${command}` };
+    const remedy = `mqadmin electMaster -a <controllers> -c ${group?.clusterName} -bn ${brokerName} -b ${first.aheadId} --unclean`;
+    return { ...outcome, remark: `${outcome.remark}; ${reason}: to keep them, run ${remedy}` };
   }
 
   /**
    * A broker that was rejected as unknown sends no heartbeats, so it cannot be elected yet. It requests its own
-   * election once it has registered. @returns the set, if it was adopted and that broker has become master
+   * election once it has registered. @returns the group, if it was adopted and that broker has become master
    */
-  private async adoptWithMaster(brokerName: string, brokerId: number): Promise<BrokerSet | undefined> {
+  private async adoptWithMaster(brokerName: string, brokerId: number): Promise<ReplicaGroupState | undefined> {
     if (!(await this.deps.adoption.choose(brokerName, brokerId))) return undefined;
     const scope = this.deps.leadership();
-    const set = this.machine.sets.get(brokerName);
-    if (scope === undefined || set === undefined || liveBroker(this.liveness.view(brokerName), set, brokerId)) {
+    const group = this.machine.groups.get(brokerName);
+    if (scope === undefined || group === undefined || liveBroker(this.liveness.view(brokerName), group, brokerId)) {
       return undefined;
     }
-    const isMaster = (): boolean => this.machine.sets.get(brokerName)?.masterBrokerId === brokerId;
+    const isMaster = (): boolean => this.machine.groups.get(brokerName)?.masterBrokerId === brokerId;
     await this.liveness.until(brokerName, isMaster, REGISTRATION_WAIT_MS, scope);
-    return isMaster() ? this.machine.sets.get(brokerName) : undefined;
+    return isMaster() ? this.machine.groups.get(brokerName) : undefined;
   }
 
   private async waitForReports(request: RequestHeader<typeof Requests.ControllerElectMaster>): Promise<void> {
-    const { brokerName, brokerId, confirmedEpoch } = request;
-    const set = this.machine.sets.get(brokerName);
+    const { brokerName, brokerId, acceptedEpoch } = request;
+    const group = this.machine.groups.get(brokerName);
     const scope = this.deps.leadership();
-    if (scope === undefined || set?.masterBrokerId !== brokerId || set.masterEpoch !== confirmedEpoch) return;
-    const waitMs = (): number => reportWaitMs(set, this.liveness.electionView(set));
+    if (scope === undefined || group?.masterBrokerId !== brokerId || group.masterEpoch !== acceptedEpoch) return;
+    const waitMs = (): number => reportWaitMs(group, this.liveness.electionView(group));
     await this.liveness.until(brokerName, () => waitMs() === 0, waitMs(), scope);
   }
 
   /** Asks a live master to prepare the transfer. */
   private async transferMaster(brokerName: string, successorId: number): Promise<TransferResult | undefined> {
-    const set = this.machine.sets.get(brokerName);
-    if (!this.executor.isLeader || set?.masterBrokerId === undefined) return undefined;
-    if (!mayBeAlive(this.liveness.view(brokerName), set, set.masterBrokerId)) return undefined;
-    return requestMasterTransfer(this.deps.client, set, successorId);
+    const group = this.machine.groups.get(brokerName);
+    if (!this.executor.isLeader || group?.masterBrokerId === undefined) return undefined;
+    if (!mayBeAlive(this.liveness.view(brokerName), group, group.masterBrokerId)) return undefined;
+    return requestMasterTransfer(this.deps.client, group, successorId);
   }
 
   /**
-   * Whether a member is unreachable while its master is reachable. If neither is, the controller may have no route to
+   * Whether a replica is unreachable while its master is reachable. If neither is, the controller may have no route to
    * the brokers, and the probe proves nothing.
    */
   private async isUnreachable(brokerName: string, brokerId: number): Promise<boolean> {
-    const set = this.machine.sets.get(brokerName);
-    const member = set?.members.get(brokerId);
-    const master = set && masterAddressOf(set);
-    if (!this.executor.isLeader || member === undefined || master === undefined || master === member.address) {
+    const group = this.machine.groups.get(brokerName);
+    const replica = group?.replicas.get(brokerId);
+    const master = group && masterAddressOf(group);
+    if (!this.executor.isLeader || replica === undefined || master === undefined || master === replica.address) {
       return false;
     }
     const { probe } = this.deps;
     const [own, others] = await Promise.all([
-      probe.statusOf(member.address, brokerName, brokerId),
-      probe.statusOf(master, brokerName, set?.masterBrokerId as number),
+      probe.statusOf(replica.address, brokerName, brokerId),
+      probe.statusOf(master, brokerName, group?.masterBrokerId as number),
     ]);
-    // Behind NAT, a member without an internal address cannot be probed even though its master can.
+    // Behind NAT, a replica without an internal address cannot be probed even though its master can.
     return own === 'absent' && others !== 'absent' && !this.deps.isBehindNat(master);
   }
 
   /** SyncStateSet members can be elected, so a nonexistent one could make the group unavailable. */
   private async withoutUnreachable(brokerName: string, wanted: readonly number[]): Promise<number[]> {
-    const present = this.machine.sets.get(brokerName)?.syncStateSet ?? [];
+    const present = this.machine.groups.get(brokerName)?.syncStateSet ?? [];
     const judged = wanted.map(async (id) => ({
       id,
       isUnreachable: !present.includes(id) && (await this.isUnreachable(brokerName, id)),
@@ -236,14 +227,14 @@ export class BrokerRequests {
 
   /** Rejects a second process with the same identity, for example from a copied store directory. */
   private async rejectDuplicate(
-    set: BrokerSet,
+    group: ReplicaGroupState,
     { brokerName, brokerId, brokerAddress }: { brokerName: string; brokerId: number; brokerAddress: string },
     peer: Peer,
   ): Promise<Outcome | undefined> {
-    const address = set.members.get(brokerId)?.address;
+    const address = group.replicas.get(brokerId)?.address;
     if (address === undefined) return undefined;
     const status = await this.deps.probe.statusOf(address, brokerName, brokerId);
-    const serves = status === 'master' && set.masterBrokerId === brokerId;
+    const serves = status === 'master' && group.masterBrokerId === brokerId;
     if (!serves && (status === 'absent' || brokerAddress === address)) return undefined;
     const remark = `broker ${brokerId} of ${brokerName} is running at ${address}; was its store directory copied?`;
     this.deps.log.warn({ brokerName, brokerId, address, brokerAddress, peer: peer.remote }, remark);
@@ -258,33 +249,33 @@ export class BrokerRequests {
     const { invokeTime: _, ...registration } = command;
     const { clusterName = '', brokerName, brokerId, brokerAddress: address } = command;
     await this.deps.adoption.consider({ clusterName, brokerName, brokerId, address });
-    const set = this.machine.sets.get(brokerName);
-    if (this.executor.isLeader && set !== undefined) {
-      const key = { clusterName: set.clusterName, brokerName, brokerId };
+    const group = this.machine.groups.get(brokerName);
+    if (this.executor.isLeader && group !== undefined) {
+      const key = { clusterName: group.clusterName, brokerName, brokerId };
       const hasOtherConnection = this.liveness.hasOtherConnection(key, peer);
-      const duplicate = hasOtherConnection ? await this.rejectDuplicate(set, command, peer) : undefined;
+      const duplicate = hasOtherConnection ? await this.rejectDuplicate(group, command, peer) : undefined;
       if (duplicate !== undefined) return duplicate;
       // Rebind the broker to this connection. A master that registers has restarted; see core/register-broker.ts.
-      if (hasOtherConnection || set.masterBrokerId === brokerId) this.liveness.forget(key);
+      if (hasOtherConnection || group.masterBrokerId === brokerId) this.liveness.forget(key);
     }
-    const live = set === undefined ? this.liveness.view(brokerName) : this.liveness.electionView(set);
+    const live = group === undefined ? this.liveness.view(brokerName) : this.liveness.electionView(group);
     return this.executor.decide({ kind: 'registerBroker', ...registration, live });
   }
 
   /**
    * A broker that requests its own election is alive. The request may overtake its first heartbeat; RocketMQ then
-   * rejects it, and the set waits 5 s for the retry (controller.md 8.2).
+   * rejects it, and the group waits 5 s for the retry (controller.md 8.2).
    */
   private markRequesterAlive(clusterName: string, brokerName: string, brokerId: number, peer: Peer): void {
-    const set = this.machine.sets.get(brokerName);
-    const member = set?.members.get(brokerId);
-    if (set === undefined || member === undefined) return;
-    const key: BrokerKey = { clusterName: clusterName === '' ? set.clusterName : clusterName, brokerName, brokerId };
+    const group = this.machine.groups.get(brokerName);
+    const replica = group?.replicas.get(brokerId);
+    if (group === undefined || replica === undefined) return;
+    const key: BrokerKey = { clusterName: clusterName === '' ? group.clusterName : clusterName, brokerName, brokerId };
     if (this.liveness.isAlive(key)) return;
     this.liveness.heartbeat(
       {
         ...key,
-        brokerAddr: member.address,
+        brokerAddr: replica.address,
         epoch: -1,
         maxOffset: -1,
         confirmOffset: -1,

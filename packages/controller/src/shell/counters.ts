@@ -20,7 +20,7 @@ export type RequestStatus = 'success' | 'failed' | 'timeout';
 export type ElectionResult = 'new_master_elected' | 'keep_current_master' | 'no_master_elected';
 
 /** Bounds label cardinality; further names are counted under the empty name. */
-const MAX_SETS = 10_000;
+const MAX_GROUPS = 10_000;
 
 const ELECTION_RESULTS: ReadonlyMap<number, ElectionResult> = new Map([
   [ResponseCode.SUCCESS, 'new_master_elected'],
@@ -52,7 +52,7 @@ export class ControllerCounters {
   /** Counts an election that this controller handled. */
   elected(requested: string, { code }: Outcome): void {
     const isKnown = this.elections.has(requested);
-    const brokerName = isKnown || this.elections.size < MAX_SETS ? requested : '';
+    const brokerName = isKnown || this.elections.size < MAX_GROUPS ? requested : '';
     const result = ELECTION_RESULTS.get(code);
     if (result === undefined) return;
     let results = this.elections.get(brokerName);

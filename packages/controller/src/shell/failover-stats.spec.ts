@@ -1,16 +1,16 @@
-import type { BrokerSet } from '../core/broker-set';
+import type { ReplicaGroupState } from '../core/replica-group-state';
 import type { Event } from '../core/event';
 import { FailoverStats } from './failover-stats';
 
-const set = { clusterName: 'c', brokerName: 'a', masterBrokerId: 1, masterEpoch: 2 } as BrokerSet;
-const elected = (masterBrokerId: number | undefined, unconfirmed = true): Event => ({
+const group = { clusterName: 'c', brokerName: 'a', masterBrokerId: 1, masterEpoch: 2 } as ReplicaGroupState;
+const elected = (masterBrokerId: number | undefined, provisional = true): Event => ({
   kind: 'masterElected',
   brokerName: 'a',
   masterBrokerId,
   masterEpoch: 2,
-  confirmation: masterBrokerId === undefined ? undefined : unconfirmed ? 'checked' : 'none',
+  acceptance: masterBrokerId === undefined ? undefined : provisional ? 'checked' : 'none',
 });
-const confirmed: Event = { kind: 'masterConfirmed', brokerName: 'a' };
+const accepted: Event = { kind: 'electionAccepted', brokerName: 'a' };
 const history = { newest: () => ({ cause: 'master-lost' }) as never };
 
 describe('FailoverStats', () => {
@@ -23,24 +23,24 @@ describe('FailoverStats', () => {
       } else if (step === 'gone') {
         failoverStats.applied({ kind: 'brokerDataCleaned', brokerName: 'a', brokerIds: undefined }, undefined, history);
       } else if (typeof step === 'string') {
-        failoverStats.lost([{ brokerName: 'a', brokerId: step === 'lost' ? 1 : 2 }], new Map([['a', set]]));
+        failoverStats.lost([{ brokerName: 'a', brokerId: step === 'lost' ? 1 : 2 }], new Map([['a', group]]));
       } else {
-        failoverStats.applied(step, set, history);
+        failoverStats.applied(step, group, history);
       }
     }
     return failoverStats;
   };
 
   it.each([
-    ['until the new master serves', ['lost', 100, elected(2), 200, confirmed], [0.3]],
-    ['while there is no candidate', ['lost', 100, elected(undefined), 900, elected(2), 1000, confirmed], [2]],
-    ['for one that does not confirm', ['lost', 100, elected(2, false)], [0.1]],
+    ['until the new master serves', ['lost', 100, elected(2), 200, accepted], [0.3]],
+    ['while there is no candidate', ['lost', 100, elected(undefined), 900, elected(2), 1000, accepted], [2]],
+    ['for one that does not accept', ['lost', 100, elected(2, false)], [0.1]],
     [
       'once, regardless of other lost brokers',
-      ['slave lost', 100, confirmed, 'lost', 50, 'lost', 50, confirmed, confirmed],
+      ['slave lost', 100, accepted, 'lost', 50, 'lost', 50, accepted, accepted],
       [0.1],
     ],
-    ['not for a group that is gone', ['lost', 100, 'gone', 100, confirmed], []],
+    ['not for a group that is gone', ['lost', 100, 'gone', 100, accepted], []],
   ] as const)('reports the duration: %s', (_, steps, expected) => {
     const { durations } = run(...steps);
     expect(durations.sum).toBeCloseTo(expected[0] ?? 0);

@@ -1,6 +1,6 @@
 import type { Clock } from '@batonmq/host';
 import { HistogramRecorder } from '@batonmq/metrics';
-import type { BrokerSet, BrokerSets } from '../core/broker-set';
+import type { ReplicaGroupState, ReplicaGroups } from '../core/replica-group-state';
 import type { ElectionHistory } from '../core/election-history';
 import type { ElectionCause } from '../core/election-record';
 import type { Event } from '../core/event';
@@ -14,30 +14,30 @@ export const FAILOVER_BUCKETS_S: readonly number[] = [0.05, 0.1, 0.25, 0.5, 1, 2
 export class FailoverStats {
   readonly durations = new HistogramRecorder(FAILOVER_BUCKETS_S);
   readonly elections = new Map<ElectionCause, number>();
-  /** When each set lost its master. */
+  /** When each group lost its master. */
   private readonly since = new Map<string, number>();
 
   constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
 
-  lost(brokers: readonly { readonly brokerName: string; readonly brokerId: number }[], sets: BrokerSets): void {
+  lost(brokers: readonly { readonly brokerName: string; readonly brokerId: number }[], groups: ReplicaGroups): void {
     for (const { brokerName, brokerId } of brokers) {
-      const isMaster = sets.get(brokerName)?.masterBrokerId === brokerId;
+      const isMaster = groups.get(brokerName)?.masterBrokerId === brokerId;
       if (isMaster && !this.since.has(brokerName)) this.since.set(brokerName, this.clock.monotonicMs());
     }
   }
 
-  applied(event: Event, set: BrokerSet | undefined, history: Pick<ElectionHistory, 'newest'>): void {
-    if (set === undefined) {
+  applied(event: Event, group: ReplicaGroupState | undefined, history: Pick<ElectionHistory, 'newest'>): void {
+    if (group === undefined) {
       this.since.delete(event.brokerName);
       return;
     }
     if (event.kind === 'masterElected') {
-      const cause = history.newest(set.clusterName)?.cause;
+      const cause = history.newest(group.clusterName)?.cause;
       if (cause !== undefined) this.elections.set(cause, (this.elections.get(cause) ?? 0) + 1);
     }
     // Java's masters do not confirm that they serve.
-    const hasTaken = event.kind === 'masterElected' && event.confirmation === 'none';
-    if (event.kind === 'masterConfirmed' || hasTaken) this.ended(set);
+    const hasTaken = event.kind === 'masterElected' && event.acceptance === 'none';
+    if (event.kind === 'electionAccepted' || hasTaken) this.ended(group);
   }
 
   /** Discards running measurements; only the leader records them. */
@@ -45,7 +45,7 @@ export class FailoverStats {
     this.since.clear();
   }
 
-  private ended({ brokerName }: BrokerSet): void {
+  private ended({ brokerName }: ReplicaGroupState): void {
     const lostMs = this.since.get(brokerName);
     this.since.delete(brokerName);
     if (lostMs !== undefined) this.durations.record((this.clock.monotonicMs() - lostMs) / 1000);

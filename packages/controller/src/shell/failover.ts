@@ -1,9 +1,9 @@
 import { codeOf, textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { Backoff } from '@batonmq/host/internals';
 import { ResponseCode } from '@batonmq/remoting';
-import type { ElectMasterCommand } from '../core/command';
-import type { BrokerSet } from '../core/broker-set';
-import { automaticElection, electionCommand } from '../core/elect-master';
+import type { ElectionCommand } from '../core/command';
+import type { ReplicaGroupState } from '../core/replica-group-state';
+import { automaticElection, electionCommand, passOverCommand } from '../core/elect-master';
 import type { BrokerKey } from '../core/liveness-table';
 import { mayBeAlive } from '../core/live-view';
 import type { ControllerStateMachine } from '../core/state-machine';
@@ -19,9 +19,9 @@ export interface FailoverSettings {
   readonly scanInactiveMasterInterval: number;
 }
 
-interface ConfirmationTimer {
+interface AcceptanceTimer {
   readonly masterEpoch: number;
-  /** The number of brokers before this one that were elected and did not confirm. */
+  /** The number of brokers before this one that were elected and did not accept. */
   readonly replacements: number;
   readonly cancel: Cancel;
 }
@@ -33,21 +33,21 @@ const ATTEMPT_TIMEOUT_MS = 3000;
  */
 const REEXAMINE_MS = 1000;
 const MAX_ELECTIONS_AT_ONCE = 256;
-/** Time for an elected broker to confirm; doubled after each replacement. */
-const CONFIRM_TIMEOUT_MS = { min: 5000, max: 80_000 };
+/** Time for an elected broker to accept; doubled after each replacement. */
+const ACCEPT_TIMEOUT_MS = { min: 5000, max: 80_000 };
 
 /**
  * Automatic elections by the controller leader (controller.md 5.3). An election is proposed in the tick in which the
  * master's connection closes; periodic scans are a fallback. One instance serves one term as leader.
  */
 export class Failover {
-  /** Sets queued for examination. */
+  /** Groups queued for examination. */
   private readonly waiting = new Set<string>();
   private readonly running = new Set<string>();
-  /** Sets that will be examined after `REEXAMINE_MS`. */
+  /** Groups that will be examined after `REEXAMINE_MS`. */
   private readonly scheduled = new Set<string>();
-  /** Sets whose elected master has not confirmed. */
-  private readonly unconfirmed = new Map<string, ConfirmationTimer>();
+  /** Groups whose elected master has not accepted. */
+  private readonly provisional = new Map<string, AcceptanceTimer>();
 
   constructor(
     private readonly host: Pick<Host, 'log'>,
@@ -62,7 +62,7 @@ export class Failover {
 
   start(): void {
     const listenMs = this.liveness.startGracePeriod();
-    for (const set of this.machine.sets.values()) this.changed(set);
+    for (const group of this.machine.groups.values()) this.changed(group);
     const { timers } = this.scope;
     timers.every(this.settings().scanInactiveMasterInterval, () => this.scan());
     timers.after(listenMs + 1, () => this.scan());
@@ -76,15 +76,15 @@ export class Failover {
 
   lost(brokers: readonly BrokerKey[]): void {
     for (const { clusterName, brokerName, brokerId } of brokers) {
-      const set = this.machine.sets.get(brokerName);
-      const wasMaster = set?.masterBrokerId === brokerId && set.clusterName === clusterName;
+      const group = this.machine.groups.get(brokerName);
+      const wasMaster = group?.masterBrokerId === brokerId && group.clusterName === clusterName;
       this.host.log.info(
         { clusterName, brokerName, brokerId, wasMaster },
         'Controller Manager received broker inactive event',
       );
       if (!wasMaster) continue;
       this.examine(brokerName);
-      const { events, outcome } = this.machine.decide(this.election(set));
+      const { events, outcome } = this.machine.decide(this.election(group));
       if (events.length === 0) this.host.log.warn({ brokerName, reason: outcome.remark }, 'cannot replace the master');
     }
   }
@@ -95,8 +95,8 @@ export class Failover {
 
   /** A heartbeat or the end of a short wait can make an election possible, without any event that would start it. */
   private examineLater(brokerName: string): void {
-    const set = this.machine.sets.get(brokerName);
-    if (this.scheduled.has(brokerName) || set === undefined || !this.lacksMaster(set)) return;
+    const group = this.machine.groups.get(brokerName);
+    if (this.scheduled.has(brokerName) || group === undefined || !this.lacksMaster(group)) return;
     if (this.liveness.view(brokerName).alive.length === 0) return;
     this.scheduled.add(brokerName);
     this.scope.timers.after(REEXAMINE_MS, () => {
@@ -105,35 +105,35 @@ export class Failover {
     });
   }
 
-  /** Call after each committed change. Each election restarts the confirmation timer; a confirmation cancels it. */
-  changed({ brokerName, masterEpoch, phase }: BrokerSet): void {
+  /** Call after each committed change. Each election restarts the acceptance timer; an acceptance cancels it. */
+  changed({ brokerName, masterEpoch, phase }: ReplicaGroupState): void {
     if (phase.kind === 'vacant') this.examineLater(brokerName);
-    const pending = this.unconfirmed.get(brokerName);
+    const pending = this.provisional.get(brokerName);
     if (phase.kind === 'provisional' && pending?.masterEpoch === masterEpoch) return;
     pending?.cancel();
     if (phase.kind !== 'provisional') {
-      this.unconfirmed.delete(brokerName);
+      this.provisional.delete(brokerName);
       return;
     }
     this.await(brokerName, masterEpoch, pending === undefined ? 0 : pending.replacements + 1);
   }
 
   private await(brokerName: string, masterEpoch: number, replacements: number): void {
-    const timeoutMs = Backoff.after(replacements, CONFIRM_TIMEOUT_MS);
+    const timeoutMs = Backoff.after(replacements, ACCEPT_TIMEOUT_MS);
     const cancel = this.scope.timers.after(timeoutMs, () => {
-      const set = this.machine.sets.get(brokerName);
-      if (set?.masterEpoch !== masterEpoch || set.phase.kind !== 'provisional') return;
+      const group = this.machine.groups.get(brokerName);
+      if (group?.masterEpoch !== masterEpoch || group.phase.kind !== 'provisional') return;
       this.await(brokerName, masterEpoch, replacements);
-      const command = { ...this.election(set), passOver: true };
+      const command = passOverCommand(group, this.liveness.electionView(group));
       if (this.running.has(brokerName) || this.machine.decide(command).events.length === 0) return;
-      const fields = { brokerName, masterBrokerId: set.masterBrokerId, masterEpoch, waitedMs: timeoutMs };
-      this.host.log.warn(fields, 'elected broker did not confirm the master role; electing another');
+      const fields = { brokerName, masterBrokerId: group.masterBrokerId, masterEpoch, waitedMs: timeoutMs };
+      this.host.log.warn(fields, 'elected broker did not accept the master role; electing another');
       this.run(brokerName, command);
     });
-    this.unconfirmed.set(brokerName, { masterEpoch, replacements, cancel });
+    this.provisional.set(brokerName, { masterEpoch, replacements, cancel });
   }
 
-  /** Elects a master for a set that has none, or a dead one, if that would change anything. */
+  /** Elects a master for a group that has none, or a dead one, if that would change anything. */
   examine(brokerName: string): void {
     if (this.scope.hasEnded) return;
     if (this.running.has(brokerName) || this.running.size >= MAX_ELECTIONS_AT_ONCE) {
@@ -145,7 +145,7 @@ export class Failover {
     else this.run(brokerName, command);
   }
 
-  private run(brokerName: string, command: ElectMasterCommand): void {
+  private run(brokerName: string, command: ElectionCommand): void {
     this.running.add(brokerName);
     void this.elect(brokerName, command).finally(() => {
       this.running.delete(brokerName);
@@ -156,28 +156,28 @@ export class Failover {
   }
 
   private scan(): void {
-    for (const brokerName of this.machine.sets.keys()) this.examine(brokerName);
+    for (const brokerName of this.machine.groups.keys()) this.examine(brokerName);
   }
 
-  private lacksMaster(set: BrokerSet): boolean {
-    const { brokerName, masterBrokerId, masterEpoch } = set;
+  private lacksMaster(group: ReplicaGroupState): boolean {
+    const { brokerName, masterBrokerId, masterEpoch } = group;
     if (masterBrokerId === undefined) return masterEpoch > 0;
-    return !mayBeAlive(this.liveness.view(brokerName), set, masterBrokerId);
+    return !mayBeAlive(this.liveness.view(brokerName), group, masterBrokerId);
   }
 
   /** The election that would change something now. */
-  private wanted(brokerName: string): ElectMasterCommand | undefined {
-    const set = this.machine.sets.get(brokerName);
-    if (set === undefined || !this.lacksMaster(set)) return undefined;
-    return automaticElection(set, this.liveness.electionView(set), this.settings().enableElectUncleanMaster);
+  private wanted(brokerName: string): ElectionCommand | undefined {
+    const group = this.machine.groups.get(brokerName);
+    if (group === undefined || !this.lacksMaster(group)) return undefined;
+    return automaticElection(group, this.liveness.electionView(group), this.settings().enableElectUncleanMaster);
   }
 
-  private election(set: BrokerSet): ElectMasterCommand {
-    return electionCommand(set, this.liveness.electionView(set), this.settings().enableElectUncleanMaster);
+  private election(group: ReplicaGroupState): ElectionCommand {
+    return electionCommand(group, this.liveness.electionView(group), this.settings().enableElectUncleanMaster);
   }
 
-  private async elect(brokerName: string, first: ElectMasterCommand): Promise<void> {
-    let command: ElectMasterCommand | undefined = first;
+  private async elect(brokerName: string, first: ElectionCommand): Promise<void> {
+    let command: ElectionCommand | undefined = first;
     for (let attempt = 1; command !== undefined && !this.scope.hasEnded; attempt++) {
       try {
         const outcome = await this.executor.propose(command, ATTEMPT_TIMEOUT_MS);

@@ -1,6 +1,6 @@
 import { textOf, type Host, type Scope } from '@batonmq/host';
 import type { Consensus } from '../consensus';
-import type { BrokerSet } from '../core/broker-set';
+import type { ReplicaGroupState } from '../core/replica-group-state';
 import { encodeCommand, type Observation } from '../core/command';
 import { mayBeAlive } from '../core/live-view';
 import type { ControllerStateMachine } from '../core/state-machine';
@@ -16,11 +16,11 @@ const SCAN_INTERVAL_MS = 1000;
 const PROPOSAL_TIMEOUT_MS = 3000;
 
 /**
- * Adds to the history what changes no set: outages without an election, and truncations. One instance serves one term
+ * Adds to the history what changes no group: outages without an election, and truncations. One instance serves one term
  * as leader. It proposes one entry at a time, and an outage only after a second, so that no election waits for it.
  */
 export class HistoryRecorder {
-  /** Master epoch by broker name, of the sets whose master was missing in the last scan. */
+  /** Master epoch by broker name, of the groups whose master was missing in the last scan. */
   private missing = new Map<string, number>();
   private readonly waiting = new Set<string>();
   private isBusy = false;
@@ -37,43 +37,43 @@ export class HistoryRecorder {
 
   /** Ends an outage without waiting for the next scan, so that its duration is exact. */
   appeared(brokerName: string): void {
-    const set = this.deps.machine.sets.get(brokerName);
-    if (set !== undefined && this.newsOf(set)?.kind === 'masterReturned') this.waiting.add(brokerName);
+    const group = this.deps.machine.groups.get(brokerName);
+    if (group !== undefined && this.newsOf(group)?.kind === 'masterReturned') this.waiting.add(brokerName);
     this.drain();
   }
 
   private scan(): void {
     const missing = new Map<string, number>();
-    for (const set of this.deps.machine.sets.values()) {
-      if (this.isMasterMissing(set)) missing.set(set.brokerName, set.masterEpoch);
-      if (this.newsOf(set) !== undefined) this.waiting.add(set.brokerName);
+    for (const group of this.deps.machine.groups.values()) {
+      if (this.isMasterMissing(group)) missing.set(group.brokerName, group.masterEpoch);
+      if (this.newsOf(group) !== undefined) this.waiting.add(group.brokerName);
     }
     this.missing = missing;
     this.drain();
   }
 
-  private isMasterAlive({ clusterName, brokerName, masterBrokerId: brokerId }: BrokerSet): boolean {
+  private isMasterAlive({ clusterName, brokerName, masterBrokerId: brokerId }: ReplicaGroupState): boolean {
     return brokerId !== undefined && this.deps.liveness.isAlive({ clusterName, brokerName, brokerId });
   }
 
-  private isMasterMissing(set: BrokerSet): boolean {
-    if (set.masterBrokerId === undefined || this.isMasterAlive(set)) return false;
-    return !mayBeAlive(this.deps.liveness.view(set.brokerName), set, set.masterBrokerId);
+  private isMasterMissing(group: ReplicaGroupState): boolean {
+    if (group.masterBrokerId === undefined || this.isMasterAlive(group)) return false;
+    return !mayBeAlive(this.deps.liveness.view(group.brokerName), group, group.masterBrokerId);
   }
 
-  private newsOf(set: BrokerSet): Observation | undefined {
-    const { brokerName, masterEpoch } = set;
+  private newsOf(group: ReplicaGroupState): Observation | undefined {
+    const { brokerName, masterEpoch } = group;
     const seen: Observation[] = [];
-    if (this.isMasterAlive(set)) {
+    if (this.isMasterAlive(group)) {
       seen.push({ kind: 'masterReturned', masterEpoch });
-    } else if (this.missing.get(brokerName) === masterEpoch && this.isMasterMissing(set)) {
+    } else if (this.missing.get(brokerName) === masterEpoch && this.isMasterMissing(group)) {
       seen.push({ kind: 'outage', masterEpoch });
     }
     for (const { brokerId, ...report } of this.deps.liveness.heartbeatsOf(brokerName)) {
       const { truncatedEpoch: epoch, truncatedBytes: bytes = 0, truncatedConfirmedBytes: confirmedBytes = 0 } = report;
       if (epoch !== undefined) seen.push({ kind: 'truncation', brokerId, epoch, bytes, confirmedBytes });
     }
-    return seen.find((one) => this.deps.machine.elections.isNews(set, one));
+    return seen.find((one) => this.deps.machine.elections.isNews(group, one));
   }
 
   private drain(): void {
@@ -90,8 +90,8 @@ export class HistoryRecorder {
     const { machine, liveness, consensus } = this.deps;
     for (const brokerName of this.waiting) {
       this.waiting.delete(brokerName);
-      const set = machine.sets.get(brokerName);
-      const observation = set && this.newsOf(set);
+      const group = machine.groups.get(brokerName);
+      const observation = group && this.newsOf(group);
       if (observation === undefined || this.scope.hasEnded) continue;
       const command = encodeCommand({ kind: 'observe', brokerName, observation, live: liveness.view(brokerName) });
       await consensus.propose(command, PROPOSAL_TIMEOUT_MS);

@@ -1,7 +1,7 @@
 import type { Cancel, Host, Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient, type RequestHeader } from '@batonmq/remoting';
-import { masterAddressOf, type BrokerSet } from '../core/broker-set';
+import { masterAddressOf, type ReplicaGroupState } from '../core/replica-group-state';
 import type { Outcome } from '../core/decision';
 import type { BrokerKey } from '../core/liveness-table';
 import { isHung } from '../core/hang-detection';
@@ -63,10 +63,10 @@ export class HungMasterDetector {
   /** Runs on followers too, so that a new leader has current data. */
   private onHeartbeat(fields: RequestHeader<typeof Requests.BrokerWatchdogHeartbeat>): Outcome {
     const { brokerName, brokerId } = fields;
-    // Members only, so that untrusted peers cannot fill the table.
-    if (this.deps.machine.sets.get(brokerName)?.members.has(brokerId) === true) {
-      const ofSet = this.lastBeats.get(brokerName) ?? new Map<number, number>();
-      this.lastBeats.set(brokerName, ofSet.set(brokerId, this.activeMs));
+    // Replicas only, so that untrusted peers cannot fill the table.
+    if (this.deps.machine.groups.get(brokerName)?.replicas.has(brokerId) === true) {
+      const ofGroup = this.lastBeats.get(brokerName) ?? new Map<number, number>();
+      this.lastBeats.set(brokerName, ofGroup.set(brokerId, this.activeMs));
     }
     return { code: ResponseCode.SUCCESS };
   }
@@ -79,17 +79,21 @@ export class HungMasterDetector {
     const scope = this.deps.leadership();
     const limitMs = timeoutMs() - PROBE_TIMEOUT_MS;
     for (const [brokerName, lastBeats] of this.lastBeats) {
-      const set = machine.sets.get(brokerName);
-      if (set === undefined) this.lastBeats.delete(brokerName);
-      if (set === undefined || limitMs <= 0 || scope === undefined || this.probing.has(brokerName)) continue;
-      const silenceOf = (brokerId: number): number | undefined => this.silenceOf(set, lastBeats, brokerId);
-      if (isHung(set, { silenceOf, limitMs })) scope.spawn('probe a master', () => this.probe(set, scope));
+      const group = machine.groups.get(brokerName);
+      if (group === undefined) this.lastBeats.delete(brokerName);
+      if (group === undefined || limitMs <= 0 || scope === undefined || this.probing.has(brokerName)) continue;
+      const silenceOf = (brokerId: number): number | undefined => this.silenceOf(group, lastBeats, brokerId);
+      if (isHung(group, { silenceOf, limitMs })) scope.spawn('probe a master', () => this.probe(group, scope));
     }
   }
 
-  private silenceOf(set: BrokerSet, lastBeats: ReadonlyMap<number, number>, brokerId: number): number | undefined {
+  private silenceOf(
+    group: ReplicaGroupState,
+    lastBeats: ReadonlyMap<number, number>,
+    brokerId: number,
+  ): number | undefined {
     const lastBeatMs = lastBeats.get(brokerId);
-    const { clusterName, brokerName } = set;
+    const { clusterName, brokerName } = group;
     const heartbeatMs = this.deps.liveness.silenceOf({ clusterName, brokerName, brokerId });
     // No watchdog, or already dead.
     if (lastBeatMs === undefined || heartbeatMs === undefined) return undefined;
@@ -97,23 +101,23 @@ export class HungMasterDetector {
   }
 
   /** Probes the master before deposing it, so that forged requests cannot trigger a failover. */
-  private async probe(set: BrokerSet, scope: Scope): Promise<void> {
+  private async probe(group: ReplicaGroupState, scope: Scope): Promise<void> {
     const { client, liveness } = this.deps;
-    const { clusterName, brokerName, masterBrokerId, masterEpoch } = set;
+    const { clusterName, brokerName, masterBrokerId, masterEpoch } = group;
     const key: BrokerKey = { clusterName, brokerName, brokerId: masterBrokerId as number };
     this.probing.add(brokerName);
     try {
       const request = Requests.GetBrokerEpochCache.request({});
-      const response = await client.invoke(masterAddressOf(set) as string, request, PROBE_TIMEOUT_MS);
+      const response = await client.invoke(masterAddressOf(group) as string, request, PROBE_TIMEOUT_MS);
       // The address has moved to another replica's machine.
       if (isAnother(parseProbeResult(response), key.brokerId)) throw new Error('another replica responded');
     } catch {
       const isSilent = (liveness.silenceOf(key) ?? 0) > PROBE_TIMEOUT_MS;
-      const isSame = this.deps.machine.sets.get(brokerName)?.masterEpoch === masterEpoch;
+      const isSame = this.deps.machine.groups.get(brokerName)?.masterEpoch === masterEpoch;
       if (!isSilent || !isSame || scope.hasEnded) return;
       this.host.log.warn({ ...key, masterEpoch }, 'watchdog heartbeats stopped; treating the master as hung');
       const lastBeats = this.lastBeats.get(brokerName);
-      const silentMs = (lastBeats && this.silenceOf(set, lastBeats, key.brokerId)) ?? 0;
+      const silentMs = (lastBeats && this.silenceOf(group, lastBeats, key.brokerId)) ?? 0;
       lastBeats?.delete(key.brokerId);
       liveness.markDead(key, silentMs);
     } finally {

@@ -1,5 +1,5 @@
 import type { RemotingCommand } from '@batonmq/remoting';
-import { brokerSet } from '../../test/sets';
+import { groupState } from '../../test/group-states';
 import { requestMasterTransfer } from './master-transfer';
 
 const OURS = true;
@@ -7,14 +7,14 @@ const UNKNOWN = false;
 const SILENCE = undefined;
 
 /** Requests a transfer from master 1 to broker 2; the master responds with `code`. */
-async function requestTransfer(confirmsMastership: boolean, code: number | undefined) {
-  const { members, ...set } = brokerSet();
-  const own = new Map([...members].map(([id, member]) => [id, { ...member, confirmsMastership }]));
+async function requestTransfer(acceptsElections: boolean, code: number | undefined) {
+  const { replicas, ...group } = groupState();
+  const own = new Map([...replicas].map(([id, replica]) => [id, { ...replica, acceptsElections }]));
   const invoke = async () => {
     if (code === undefined) throw new Error('no response');
     return { code, extFields: {} } as RemotingCommand;
   };
-  return requestMasterTransfer({ invoke }, { ...set, members: own }, 2);
+  return requestMasterTransfer({ invoke }, { ...group, replicas: own }, 2);
 }
 
 test.each([
@@ -24,6 +24,6 @@ test.each([
   ['one that was taken over and proves to be ours', UNKNOWN, 0, 'ready'],
   ["RocketMQ's", UNKNOWN, 3, 'rejected'],
   ["one that may be RocketMQ's does not respond", UNKNOWN, SILENCE, 'rejected'],
-])('%s', async (_what, confirms, code, kind) => {
-  expect((await requestTransfer(confirms, code)).kind).toBe(kind);
+])('%s', async (_what, accepts, code, kind) => {
+  expect((await requestTransfer(accepts, code)).kind).toBe(kind);
 });

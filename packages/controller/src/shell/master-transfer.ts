@@ -1,7 +1,7 @@
 import { textOf } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient } from '@batonmq/remoting';
-import { masterAddressOf, type BrokerSet } from '../core/broker-set';
+import { masterAddressOf, type ReplicaGroupState } from '../core/replica-group-state';
 
 export type TransferResult =
   /** The master has paused sends and the successor has caught up. */
@@ -17,31 +17,31 @@ const TIMEOUT_MS = 1000;
 /** Asks a live master to prepare a transfer, so that a planned election is fast and loses no messages. */
 export async function requestMasterTransfer(
   client: Pick<RemotingClient, 'invoke'>,
-  set: BrokerSet,
+  group: ReplicaGroupState,
   successorId: number,
 ): Promise<TransferResult> {
-  const address = masterAddressOf(set);
-  const isClean = set.syncStateSet.includes(successorId);
-  if (address === undefined || !isClean || set.masterBrokerId === successorId) return { kind: 'unasked' };
-  const request = Requests.TransferMastership.request({ masterEpoch: set.masterEpoch, successorId });
+  const address = masterAddressOf(group);
+  const isClean = group.syncStateSet.includes(successorId);
+  if (address === undefined || !isClean || group.masterBrokerId === successorId) return { kind: 'unasked' };
+  const request = Requests.TransferMastership.request({ masterEpoch: group.masterEpoch, successorId });
   try {
     const response = await client.invoke(address, request, TIMEOUT_MS);
     if (response.code === ResponseCode.SUCCESS) return { kind: 'ready' };
     const why = response.remark ?? `code ${response.code}`;
-    if (response.code === ResponseCode.REQUEST_CODE_NOT_SUPPORTED) return withoutTransfer(set, why);
+    if (response.code === ResponseCode.REQUEST_CODE_NOT_SUPPORTED) return withoutTransfer(group, why);
     return { kind: 'rejected', because: `the master rejected the transfer: ${why}` };
   } catch (error) {
-    return withoutTransfer(set, textOf(error));
+    return withoutTransfer(group, textOf(error));
   }
 }
 
 /**
  * Java brokers acknowledge unreplicated sends while switching from master to slave (`CommitLog.needHandleHA`). BatonMQ
- * brokers, recognized by `confirmsMastership`, do not.
+ * brokers, recognized by `acceptsElections`, do not.
  */
-function withoutTransfer({ masterBrokerId, members }: BrokerSet, why: string): TransferResult {
-  const master = members.get(masterBrokerId as number);
-  if (master?.confirmsMastership === true) return { kind: 'unasked' };
+function withoutTransfer({ masterBrokerId, replicas }: ReplicaGroupState, why: string): TransferResult {
+  const master = replicas.get(masterBrokerId as number);
+  if (master?.acceptsElections === true) return { kind: 'unasked' };
   const found = `broker ${masterBrokerId} at ${master?.address} is master and cannot transfer the role (${why.trim()})`;
   const danger = 'a Java master that is replaced while running may lose its last acknowledged messages';
   const advice = 'stop it first, and another is elected; or accept the loss with mqadmin electMaster --unclean';

@@ -3,7 +3,7 @@ import { codeOf, parseAddress, textOf, type Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient, type RequestHeader } from '@batonmq/remoting';
 import type { Consensus } from '../consensus';
-import type { StoredSet } from '../core/broker-set';
+import type { StoredGroup } from '../core/replica-group-state';
 import type { Outcome } from '../core/decision';
 import { previewElection } from '../core/preview-election';
 import { readState, restoreCommand, saveState } from '../core/saved-state';
@@ -15,7 +15,7 @@ import { validateNewPeer } from './validate-new-peer';
 import type { RequestTable } from './request-table';
 
 export interface OperatorRequestDeps {
-  readonly group: ControllerPeers;
+  readonly controllers: ControllerPeers;
   readonly clock: Clock;
   readonly machine: ControllerStateMachine;
   readonly liveness: BrokerLiveness;
@@ -49,41 +49,41 @@ export class OperatorRequests {
 
   private preview(brokerName: string): Outcome {
     const { machine, liveness } = this.deps;
-    const set = machine.sets.get(brokerName);
-    if (set === undefined) return invalidRequest(`there is no replica group ${brokerName}`);
-    const keyOf = (brokerId: number) => ({ clusterName: set.clusterName, brokerName, brokerId });
+    const group = machine.groups.get(brokerName);
+    if (group === undefined) return invalidRequest(`there is no replica group ${brokerName}`);
+    const keyOf = (brokerId: number) => ({ clusterName: group.clusterName, brokerName, brokerId });
     const lastHeartbeatOf = (id: number) => liveness.lastHeartbeatOf(keyOf(id));
     return {
       code: ResponseCode.SUCCESS,
-      body: previewElection(set, lastHeartbeatOf, liveness.electionView(set)),
+      body: previewElection(group, lastHeartbeatOf, liveness.electionView(group)),
     };
   }
 
   private save(): Promise<Outcome> {
-    const { executor, machine, group, clock } = this.deps;
+    const { executor, machine, controllers, clock } = this.deps;
     return executor.read(() => {
-      const body = saveState(machine.snapshot(), group.group, clock.wallMs());
+      const body = saveState(machine.snapshot(), controllers.group, clock.wallMs());
       if (body.length <= MAX_STATE_BYTES) return { code: ResponseCode.SUCCESS, body };
       const remark = `state of ${body.length} B, limit ${MAX_STATE_BYTES} B: copy the store of a stopped controller`;
       return { code: ResponseCode.SYSTEM_ERROR, remark };
     });
   }
 
-  /** Restores sets in batches and stops at the first failure. Safe to retry. */
+  /** Restores groups in batches and stops at the first failure. Safe to retry. */
   private restore(fields: RequestHeader<typeof Requests.ControllerRestoreState>, body: Buffer): Promise<Outcome> {
     const { overwrite } = fields;
     const { executor, machine } = this.deps;
     return executor.asLeader(async () => {
-      let sets: StoredSet[];
+      let groups: StoredGroup[];
       try {
-        sets = readState(body);
+        groups = readState(body);
       } catch (error) {
         return invalidRequest(textOf(error));
       }
-      const wanted = sets.filter(({ brokerName }) => overwrite || !machine.sets.has(brokerName));
+      const wanted = groups.filter(({ brokerName }) => overwrite || !machine.groups.has(brokerName));
       for (let at = 0; at < wanted.length; at += RESTORED_AT_ONCE) {
         const outcomes = await Promise.all(
-          wanted.slice(at, at + RESTORED_AT_ONCE).map((set) => this.restoreSet(set, overwrite)),
+          wanted.slice(at, at + RESTORED_AT_ONCE).map((group) => this.restoreGroup(group, overwrite)),
         );
         const failure = outcomes.find(({ code }) => code !== ResponseCode.SUCCESS);
         if (failure !== undefined) return failure;
@@ -93,19 +93,19 @@ export class OperatorRequests {
     });
   }
 
-  private async restoreSet(set: StoredSet, overwrite: boolean): Promise<Outcome> {
+  private async restoreGroup(group: StoredGroup, overwrite: boolean): Promise<Outcome> {
     const { executor, probe, liveness } = this.deps;
-    const probed = set.members.map(async (member) => ({
-      ...member,
-      result: await probe.inspect(member.address, member.brokerId),
+    const probed = group.replicas.map(async (replica) => ({
+      ...replica,
+      result: await probe.inspect(replica.address, replica.brokerId),
     }));
     const serving = (await Promise.all(probed)).filter(
-      ({ result }) => result?.isMaster === true && (result.brokerName ?? set.brokerName) === set.brokerName,
+      ({ result }) => result?.isMaster === true && (result.brokerName ?? group.brokerName) === group.brokerName,
     );
     const [master] = serving.sort((a, b) => (b.result?.epoch ?? -1) - (a.result?.epoch ?? -1));
     const masterEpoch = master === undefined ? -1 : await probe.masterEpochOf(master.address);
-    const newest = { ...set, masterEpoch: Math.max(set.masterEpoch, masterEpoch, master?.result?.epoch ?? -1) };
-    return executor.decide(restoreCommand(newest, master?.brokerId, overwrite, liveness.view(set.brokerName)));
+    const newest = { ...group, masterEpoch: Math.max(group.masterEpoch, masterEpoch, master?.result?.epoch ?? -1) };
+    return executor.decide(restoreCommand(newest, master?.brokerId, overwrite, liveness.view(group.brokerName)));
   }
 
   private addPeer(fields: RequestHeader<typeof Requests.ControllerAddPeer>): Promise<Outcome> {
@@ -117,7 +117,7 @@ export class OperatorRequests {
       }
       const taken = this.deps.consensus.members?.()?.find((member) => member.address === address && member.id !== id);
       if (taken !== undefined) return invalidRequest(`${taken.id} is the controller at ${address}`);
-      const rejection = await validateNewPeer(this.deps.client, this.deps.group.group, { id, address });
+      const rejection = await validateNewPeer(this.deps.client, this.deps.controllers.group, { id, address });
       if (rejection !== undefined) return invalidRequest(rejection);
       await this.deps.consensus.addMember?.({ id, address });
       return undefined;
@@ -129,7 +129,7 @@ export class OperatorRequests {
     return this.change(async () => {
       const ids = this.deps.consensus.members?.()?.map((member) => member.id) ?? [];
       // A leader that removes itself may never respond, so a retry at another controller must succeed.
-      const isKnown = ids.includes(id) || this.deps.group.peers.some((peer) => peer.id === id);
+      const isKnown = ids.includes(id) || this.deps.controllers.peers.some((peer) => peer.id === id);
       if (!isKnown) return invalidRequest(`"${id}" is not among the controllers (${ids.join(', ')})`);
       await this.deps.consensus.removeMember?.(id);
       return undefined;

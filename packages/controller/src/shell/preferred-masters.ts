@@ -1,7 +1,7 @@
 import type { Host, Scope } from '@batonmq/host';
 import { Backoff } from '@batonmq/host/internals';
 import { ResponseCode, type RemotingClient } from '@batonmq/remoting';
-import type { BrokerSet } from '../core/broker-set';
+import type { ReplicaGroupState } from '../core/replica-group-state';
 import { preferredOver } from '../core/preference';
 import type { ControllerStateMachine } from '../core/state-machine';
 import type { BrokerLiveness } from './broker-liveness';
@@ -17,7 +17,7 @@ export interface PreferredMastersDeps {
 }
 
 const CHECK_INTERVAL_MS = 5000;
-/** How long a set must be unchanged; doubled after each transfer attempt. */
+/** How long a group must be unchanged; doubled after each transfer attempt. */
 const STABLE_MS = { min: 30_000, max: 3_600_000, halfLifeMs: 3_600_000 };
 
 interface StablePeriod {
@@ -27,7 +27,7 @@ interface StablePeriod {
   readonly neededMs: Backoff;
 }
 
-/** Transfers the master role back to preferred brokers that have caught up, one healthy set at a time. */
+/** Transfers the master role back to preferred brokers that have caught up, one healthy group at a time. */
 export class PreferredMasters {
   private readonly stablePeriods = new Map<string, StablePeriod>();
   private busy = false;
@@ -49,16 +49,18 @@ export class PreferredMasters {
     if (this.busy) return;
     this.busy = true;
     try {
-      for (const set of machine.sets.values()) {
-        const successor = this.isStable(set) ? preferredOver(set, this.deps.liveness.view(set.brokerName)) : undefined;
-        if (successor !== undefined) return await this.change(set, successor);
+      for (const group of machine.groups.values()) {
+        const successor = this.isStable(group)
+          ? preferredOver(group, this.deps.liveness.view(group.brokerName))
+          : undefined;
+        if (successor !== undefined) return await this.change(group, successor);
       }
     } finally {
       this.busy = false;
     }
   }
 
-  private isStable({ brokerName, masterEpoch, syncStateSetEpoch }: BrokerSet): boolean {
+  private isStable({ brokerName, masterEpoch, syncStateSetEpoch }: ReplicaGroupState): boolean {
     const nowMs = this.host.clock.monotonicMs();
     const before = this.stablePeriods.get(brokerName);
     if (before?.masterEpoch === masterEpoch && before.syncStateSetEpoch === syncStateSetEpoch) {
@@ -69,23 +71,22 @@ export class PreferredMasters {
     return false;
   }
 
-  private async change(set: BrokerSet, brokerId: number): Promise<void> {
-    const { brokerName, masterEpoch, masterBrokerId } = set;
+  private async change(group: ReplicaGroupState, brokerId: number): Promise<void> {
+    const { brokerName, masterEpoch, masterBrokerId } = group;
     const { client, executor, liveness } = this.deps;
     const period = this.stablePeriods.get(brokerName) as StablePeriod;
     period.sinceMs = this.host.clock.monotonicMs();
     period.neededMs.raise(period.sinceMs);
-    const readiness = await this.scope.wait(requestMasterTransfer(client, set, brokerId));
+    const readiness = await this.scope.wait(requestMasterTransfer(client, group, brokerId));
     if (readiness.kind !== 'ready') return; // an unprepared election could fail sends or lose messages
     const { code } = await executor.decide({
-      kind: 'electMaster',
+      kind: 'designateMaster',
       brokerName,
       brokerId,
-      designateElect: true,
       unclean: false,
       ifMasterEpoch: masterEpoch,
       cause: 'preferred',
-      isTransferred: true,
+      mode: 'transferred',
       live: liveness.view(brokerName),
     });
     if (code === ResponseCode.SUCCESS) {

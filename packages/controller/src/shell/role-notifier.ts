@@ -1,7 +1,7 @@
 import { textOf, type Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { OutgoingRequest, RemotingClient } from '@batonmq/remoting';
-import { masterAddressOf, type BrokerSet } from '../core/broker-set';
+import { masterAddressOf, type ReplicaGroupState } from '../core/replica-group-state';
 import { syncStateSetBody } from '../core/decision';
 
 interface Notification {
@@ -17,7 +17,7 @@ interface Notification {
 const SILENT_MS = 3000;
 
 /**
- * Sends NOTIFY_BROKER_ROLE_CHANGED (1008) concurrently. Per address, one is in flight and only the latest of each set
+ * Sends NOTIFY_BROKER_ROLE_CHANGED (1008) concurrently. Per address, one is in flight and only the latest of each group
  * is queued. A lost notification only adds delay, because brokers also poll (controller.md 7).
  */
 export class RoleNotifier {
@@ -31,17 +31,17 @@ export class RoleNotifier {
     private readonly client: Pick<RemotingClient, 'oneway' | 'closeIfIdle'>,
   ) {}
 
-  /** @param addresses of the live members, the master included */
-  notify(set: BrokerSet, addresses: readonly string[]): void {
-    const { brokerName, masterBrokerId, masterEpoch, syncStateSetEpoch } = set;
+  /** @param addresses of the live replicas, the master included */
+  notify(group: ReplicaGroupState, addresses: readonly string[]): void {
+    const { brokerName, masterBrokerId, masterEpoch, syncStateSetEpoch } = group;
     const request = Requests.NotifyBrokerRoleChanged.request(
       {
-        masterAddress: masterAddressOf(set),
+        masterAddress: masterAddressOf(group),
         masterBrokerId,
         masterEpoch,
         syncStateSetEpoch,
       },
-      syncStateSetBody(set),
+      syncStateSetBody(group),
     );
     for (const address of addresses) this.enqueue(address, { brokerName, masterEpoch, request });
   }

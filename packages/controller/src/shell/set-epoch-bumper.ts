@@ -1,5 +1,5 @@
 import { textOf, type Host, type Scope } from '@batonmq/host';
-import type { BrokerSet } from '../core/broker-set';
+import type { ReplicaGroupState } from '../core/replica-group-state';
 import type { ControllerStateMachine } from '../core/state-machine';
 import type { BrokerLiveness } from './broker-liveness';
 import type { CommandExecutor } from './command-executor';
@@ -16,7 +16,7 @@ const CHECK_INTERVAL_MS = 20_000;
 const HIGHEST_EPOCH = 1_000_000;
 
 /**
- * Doubles the SyncStateSet epoch of an adopted set until its master changes the set. A Java master ignores sets at or
+ * Doubles the SyncStateSet epoch of an adopted group until its master changes the set. A Java master ignores sets at or
  * below its own epoch, which it does not report. Slaves could then never join, leaving no successor.
  */
 export class SetEpochBumper {
@@ -38,15 +38,15 @@ export class SetEpochBumper {
     const { machine } = this.deps;
     const before = this.seen;
     this.seen = new Map();
-    for (const set of [...machine.sets.values()].filter((one) => this.mayBeIgnored(one))) {
+    for (const group of [...machine.groups.values()].filter((one) => this.mayBeIgnored(one))) {
       this.scope.throwIfEnded();
-      const { brokerName, syncStateSetEpoch } = set;
+      const { brokerName, syncStateSetEpoch } = group;
       if (before.get(brokerName) === syncStateSetEpoch) {
-        await this.raise(set).catch((error: unknown) => {
+        await this.raise(group).catch((error: unknown) => {
           this.host.log.warn({ brokerName, error: textOf(error) }, 'the epoch of a SyncStateSet could not be raised');
         });
       }
-      this.seen.set(brokerName, machine.sets.get(brokerName)?.syncStateSetEpoch ?? 0);
+      this.seen.set(brokerName, machine.groups.get(brokerName)?.syncStateSetEpoch ?? 0);
     }
   }
 
@@ -54,21 +54,21 @@ export class SetEpochBumper {
     clusterName,
     brokerName,
     masterBrokerId,
-    members,
+    replicas,
     isUnchangedSinceAdoption,
     syncStateSetEpoch,
-  }: BrokerSet): boolean {
+  }: ReplicaGroupState): boolean {
     if (isUnchangedSinceAdoption !== true || masterBrokerId === undefined || syncStateSetEpoch >= HIGHEST_EPOCH) {
       return false;
     }
-    const living = [...members.keys()].filter((brokerId) =>
+    const living = [...replicas.keys()].filter((brokerId) =>
       this.deps.liveness.isAlive({ clusterName, brokerName, brokerId }),
     );
     return living.includes(masterBrokerId) && living.length > 1;
   }
 
-  private async raise(set: BrokerSet): Promise<void> {
-    const { clusterName, brokerName, masterBrokerId, masterEpoch, highestBrokerId, syncStateSetEpoch } = set;
+  private async raise(group: ReplicaGroupState): Promise<void> {
+    const { clusterName, brokerName, masterBrokerId, masterEpoch, highestBrokerId, syncStateSetEpoch } = group;
     this.host.log.warn(
       { brokerName, masterBrokerId, syncStateSetEpoch },
       'the master has not applied its SyncStateSet; raising the epoch',
@@ -81,8 +81,8 @@ export class SetEpochBumper {
       masterBrokerId,
       masterEpoch,
       highestBrokerId,
-      members: [...set.members.values()],
-      syncStateSet: set.syncStateSet,
+      replicas: [...group.replicas.values()],
+      syncStateSet: group.syncStateSet,
       syncStateSetEpoch,
       syncStateSetEpochStep: syncStateSetEpoch,
       live: this.deps.liveness.view(brokerName),

@@ -100,13 +100,13 @@ export const ControllerElectMaster = defineRequest({
     /** BatonMQ extension, with designateElect: allow a broker that lacks acknowledged messages. */
     unclean: optional(flag(false)),
     /** BatonMQ extension: `brokerId` was elected in this master epoch, has synced its log, and is about to serve. */
-    confirmedEpoch: optional(int32()),
+    acceptedEpoch: optional(int32()),
     /**
-     * BatonMQ extension, with confirmedEpoch: it will confirm nothing beyond its log while the response lists
+     * BatonMQ extension, with acceptedEpoch: it will confirm nothing beyond its log while the response lists
      * `eligibleReplicas`.
      */
     holdsConfirmOffset: optional(flag(false)),
-    /** BatonMQ extension, with confirmedEpoch: the log end that it has synced. */
+    /** BatonMQ extension, with acceptedEpoch: the log end that it has synced. */
     syncedOffset: optional(int64()),
     /** BatonMQ extension: `brokerId` was elected in this master epoch, has not served in it, and never will. */
     declinedEpoch: optional(int32()),
@@ -135,8 +135,8 @@ export const ControllerRegisterBroker = defineRequest({
     /** BatonMQ extension: `brokerIP2:listenPort`, for peers that cannot reach `brokerAddress`. */
     internalAddress: optional(text()),
     invokeTime: optional(int64()),
-    /** BatonMQ extension: once elected, this broker confirms its master role with the controller before serving. */
-    confirmsMastership: optional(flag(false)),
+    /** BatonMQ extension: once elected, this broker accepts its master role with the controller before serving. */
+    acceptsElections: optional(flag(false)),
     /** BatonMQ extension: the broker's inSyncReplicas; absent with allAckInSyncStateSet. */
     ackReplicas: optional(int32()),
     /** BatonMQ extension: the broker's asyncLearner. */

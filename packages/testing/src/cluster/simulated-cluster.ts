@@ -3,7 +3,7 @@ import { capabilities } from '@batonmq/capabilities';
 import { Admin } from '@batonmq/admin';
 import { brokerConfig, controllerConfig, namesrvConfig, readConfig, remotingServerConfig } from '@batonmq/config';
 import { Controller, raftConsensus } from '@batonmq/controller';
-import type { BrokerSet, RaftConsensus } from '@batonmq/controller/internals';
+import type { ReplicaGroupState, RaftConsensus } from '@batonmq/controller/internals';
 import { Limits, type Host } from '@batonmq/host';
 import { NameServer } from '@batonmq/namesrv';
 import { MemoryDisk, MemoryStorage } from '@batonmq/raft';
@@ -191,7 +191,7 @@ export class SimulatedCluster {
     for (const { service } of this.controllers) {
       const status = service?.status();
       if (status?.role !== 'leader' || !status.ready) continue;
-      const set = status.sets.get(BROKER_NAME);
+      const set = status.groups.get(BROKER_NAME);
       return set === undefined ? undefined : { ...set, syncStateSet: [...set.syncStateSet].sort((a, b) => a - b) };
     }
     return undefined;
@@ -199,9 +199,9 @@ export class SimulatedCluster {
 
   /** Ids of the brokers eligible for election, according to the most up-to-date controller. */
   candidates(): readonly number[] {
-    let newest: BrokerSet | undefined;
+    let newest: ReplicaGroupState | undefined;
     for (const { service } of this.controllers) {
-      const set = service?.sets.get(BROKER_NAME);
+      const set = service?.groups.get(BROKER_NAME);
       if (set === undefined) continue;
       const newer =
         newest === undefined || set.masterEpoch + set.syncStateSetEpoch > newest.masterEpoch + newest.syncStateSetEpoch;
@@ -214,7 +214,7 @@ export class SimulatedCluster {
   brokerIdOf(name: string): number | undefined {
     const { address } = this.node(name);
     const ids = this.controllers
-      .flatMap(({ service }) => [...(service?.sets.get(BROKER_NAME)?.members.values() ?? [])])
+      .flatMap(({ service }) => [...(service?.groups.get(BROKER_NAME)?.replicas.values() ?? [])])
       .flatMap((member) => (member.address === address ? [member.brokerId] : []));
     // A broker that lost its disk registers again with a higher id.
     return ids.length === 0 ? undefined : Math.max(...ids);

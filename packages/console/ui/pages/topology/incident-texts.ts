@@ -26,7 +26,7 @@ const CAUSES: Partial<Record<string, readonly [Tone, label: Text, text: Text]>> 
   'master-disk-failed': ['bad', 'Disk failure', '{who} stepped down because its disk failed or did not respond.'],
   'master-lost': ['bad', 'Master lost', '{who} was gone, and the controller cannot tell why.'],
   'master-restarted': ['warning', 'Master restarted', '{who} restarted before the controller missed it.'],
-  'master-unconfirmed': ['warning', 'Elected broker did not confirm', '{who} was elected, but did not take over.'],
+  'election-not-accepted': ['warning', 'Elected broker did not accept', '{who} was elected, but did not take over.'],
   'longer-log': ['neutral', 'Another replica had more messages', '{who} was elected, but had a shorter log.'],
   'broker-request': ['neutral', 'Replica available', 'The group had no master, and a replica could be elected.'],
   operator: ['accent', 'Planned switch', 'An operator chose the new master.'],

@@ -1,4 +1,4 @@
-import type { BrokerSet, Phase } from '../src/core/broker-set';
+import type { ReplicaGroupState, Phase } from '../src/core/replica-group-state';
 import type { LiveView } from '../src/core/live-view';
 import { LOWEST_PRIORITY } from '../src/core/liveness-table';
 
@@ -8,24 +8,24 @@ export const NAME = 'broker-a';
 export const addressOf = (id: number): string => `10.0.0.${id}:10911`;
 export const checkCodeOf = (id: number): string => `${addressOf(id)};1700000000000`;
 
-/** Members 1, 2, 3; SyncStateSet {1,2} of epoch 4; master 1 of epoch 2: the set of controller.md 5.4. */
-export function brokerSet(
-  change: Partial<Omit<BrokerSet, 'members'>> & { readonly members?: number[] } = {},
-): BrokerSet {
-  const { members = [1, 2, 3], ...rest } = change;
+/** Replicas 1, 2, 3; SyncStateSet {1,2} of epoch 4; master 1 of epoch 2: the group of controller.md 5.4. */
+export function groupState(
+  change: Partial<Omit<ReplicaGroupState, 'replicas'>> & { readonly replicas?: number[] } = {},
+): ReplicaGroupState {
+  const { replicas = [1, 2, 3], ...rest } = change;
   return {
     clusterName: CLUSTER,
     brokerName: NAME,
-    highestBrokerId: Math.max(0, ...members),
-    members: new Map(
-      members.map((id) => [id, { brokerId: id, address: addressOf(id), registerCheckCode: checkCodeOf(id) }]),
+    highestBrokerId: Math.max(0, ...replicas),
+    replicas: new Map(
+      replicas.map((id) => [id, { brokerId: id, address: addressOf(id), registerCheckCode: checkCodeOf(id) }]),
     ),
     masterBrokerId: 1,
     masterEpoch: 2,
     syncStateSet: [1, 2],
     syncStateSetEpoch: 4,
     phase: { kind: 'masterBrokerId' in rest && rest.masterBrokerId === undefined ? 'vacant' : 'serving' },
-    everInSync: members,
+    everInSync: replicas,
     ...rest,
   };
 }

@@ -28,7 +28,7 @@ function holdSyncs(group: Group, id: number): { held: number; release(): void } 
   return state;
 }
 
-it('the elected broker serves only after confirming its election', async () => {
+it('the elected broker serves only after accepting its election', async () => {
   const group = await formed(11);
   group.controller.outcome = ({ code }) => (code === RequestCode.CONTROLLER_ELECT_MASTER ? 'ignore' : 'respond');
   group.byId(1).machine.kill();
@@ -40,7 +40,7 @@ it('the elected broker serves only after confirming its election', async () => {
   await group.until('2 is master', () => group.master()?.name === 'b2', 8000);
 });
 
-it('the elected broker syncs its log before confirming', async () => {
+it('the elected broker syncs its log before accepting', async () => {
   const group = await formed(12);
   const syncs = holdSyncs(group, 2);
   const asked = (): number => group.controller.seen.get(RequestCode.CONTROLLER_ELECT_MASTER) ?? 0;

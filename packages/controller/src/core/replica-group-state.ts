@@ -1,5 +1,5 @@
-/** One broker of a set. Its id is permanent; its address may change. */
-export interface Member {
+/** One broker of a group. Its id is permanent; its address may change. */
+export interface RegisteredReplica {
   readonly brokerId: number;
   /** `ip:port` from its last registration. */
   readonly address: string;
@@ -7,8 +7,8 @@ export interface Member {
   readonly internalAddress?: string | undefined;
   /** `ip:port;ms` from the id application; distinguishes a retry from another broker's application. */
   readonly registerCheckCode: string;
-  /** Confirms its election before acknowledging any send. True only for BatonMQ brokers. */
-  readonly confirmsMastership?: boolean;
+  /** Accepts its election before acknowledging any send. True only for BatonMQ brokers. */
+  readonly acceptsElections?: boolean;
   /** Its inSyncReplicas; undefined with allAckInSyncStateSet, and for Java brokers. */
   readonly ackReplicas?: number | undefined;
   /** An asyncLearner, which only an operator can make master. Java brokers do not report it. */
@@ -24,15 +24,15 @@ export interface Member {
 export type Phase =
   /** There is no master. The SyncStateSet is that of the last master. */
   | { readonly kind: 'vacant' }
-  /** The elected broker has not confirmed its election, so it has acknowledged nothing and can be replaced. */
+  /** The elected broker has not accepted its election, so it has acknowledged nothing and can be replaced. */
   | ({
       readonly kind: 'provisional';
       /** An operator or an unclean election chose the broker, so its log is not compared with the others. */
       readonly isImposed: boolean;
     } & Takeover)
-  /** The elected broker has confirmed and may be serving. Only the broker itself can still declare that it has not. */
-  | ({ readonly kind: 'confirmed'; readonly previousAckReplicas: number | undefined } & Takeover)
-  /** The master has changed its SyncStateSet, or its election needed no confirmation. */
+  /** The elected broker has accepted and may be serving. Only the broker itself can still declare that it has not. */
+  | ({ readonly kind: 'accepted'; readonly previousAckReplicas: number | undefined } & Takeover)
+  /** The master has changed its SyncStateSet, or its election needed no acceptance. */
   | { readonly kind: 'serving' };
 
 /** What the group falls back on if the elected broker fails to take over. */
@@ -47,7 +47,7 @@ export interface Takeover {
 export interface LastMaster {
   readonly brokerId: number;
   readonly epoch: number;
-  /** Its `Member.ackReplicas` at that time. */
+  /** Its `RegisteredReplica.ackReplicas` at that time. */
   readonly ackReplicas?: number | undefined;
   /** The log end that it synced for its election or its last shrink. No power loss can leave it with less. */
   readonly syncedOffset?: number | undefined;
@@ -72,17 +72,17 @@ export interface EligibleReplicas {
  * The replicated state of all brokers with one brokerName. Immutable.
  *
  * Invariants: there is a master unless the phase is `vacant`, and it is in `syncStateSet`. All lists of ids
- * contain only `members`. Epochs never decrease while the set exists. `highestBrokerId` is at least every id ever
+ * contain only `replicas`. Epochs never decrease while the group exists. `highestBrokerId` is at least every id ever
  * assigned.
  * @source BrokerReplicaInfo, SyncStateInfo (controller.md 4.1)
  */
-export interface BrokerSet {
+export interface ReplicaGroupState {
   /** Set by the first broker that applied; never changes. */
   readonly clusterName: string;
   readonly brokerName: string;
   /** The next id is one higher, even after out-of-order applications or removals (controller.md 15.22). */
   readonly highestBrokerId: number;
-  readonly members: ReadonlyMap<number, Member>;
+  readonly replicas: ReadonlyMap<number, RegisteredReplica>;
   readonly masterBrokerId: number | undefined;
   /** 0: there never was a master. */
   readonly masterEpoch: number;
@@ -108,47 +108,49 @@ export interface BrokerSet {
 }
 
 /** The JSON form of a replica group. */
-export interface StoredSet extends Omit<BrokerSet, 'members'> {
-  readonly members: readonly Member[];
+export interface StoredGroup extends Omit<ReplicaGroupState, 'replicas'> {
+  readonly replicas: readonly RegisteredReplica[];
 }
 
 /** Replica groups by brokerName. */
-export type BrokerSets = ReadonlyMap<string, BrokerSet>;
+export type ReplicaGroups = ReadonlyMap<string, ReplicaGroupState>;
 
 /** The address of the recorded master; undefined without one. */
-export function masterAddressOf(set: BrokerSet): string | undefined {
-  return set.masterBrokerId === undefined ? undefined : set.members.get(set.masterBrokerId)?.address;
+export function masterAddressOf(group: ReplicaGroupState): string | undefined {
+  return group.masterBrokerId === undefined ? undefined : group.replicas.get(group.masterBrokerId)?.address;
 }
 
 /** The internal address of the broker that advertises `address`. A replaced disk leaves older ids with that address. */
-export function internalAddressIn(sets: BrokerSets, address: string): string | undefined {
-  const members = [...sets.values()].flatMap((set) => [...set.members.values()]);
-  return members.findLast((member) => member.address === address)?.internalAddress;
+export function internalAddressIn(groups: ReplicaGroups, address: string): string | undefined {
+  const replicas = [...groups.values()].flatMap((group) => [...group.replicas.values()]);
+  return replicas.findLast((replica) => replica.address === address)?.internalAddress;
 }
 
 /** The SyncStateSet of the last master that may have acknowledged messages. */
-export function lastSyncStateSet({ phase, syncStateSet }: BrokerSet): readonly number[] {
+export function lastSyncStateSet({ phase, syncStateSet }: ReplicaGroupState): readonly number[] {
   return phase.kind === 'provisional' ? phase.previousSet : syncStateSet;
 }
 
 /** The replicas among which the last master's acknowledgement rule has placed every confirmed message. */
-export function candidatesOf(set: BrokerSet): readonly number[] {
-  return [...new Set([...lastSyncStateSet(set), ...(set.eligible?.ids ?? [])])];
+export function candidatesOf(group: ReplicaGroupState): readonly number[] {
+  return [...new Set([...lastSyncStateSet(group), ...(group.eligible?.ids ?? [])])];
 }
 
 /** Whether the group has a master whose election is final. The master may have died since. */
-export const hasFinalMaster = ({ phase }: Pick<BrokerSet, 'phase'>): boolean =>
-  phase.kind === 'confirmed' || phase.kind === 'serving';
+export const hasFinalMaster = ({ phase }: Pick<ReplicaGroupState, 'phase'>): boolean =>
+  phase.kind === 'accepted' || phase.kind === 'serving';
 
 /** Describes the invariant that the transition violates; undefined if it is valid. */
-export function brokenInvariant(previous: BrokerSet | undefined, next: BrokerSet): string | undefined {
-  const { masterBrokerId, members, syncStateSet, phase } = next;
-  if (masterBrokerId !== undefined && !members.has(masterBrokerId)) return `master ${masterBrokerId} is not a member`;
+export function brokenInvariant(previous: ReplicaGroupState | undefined, next: ReplicaGroupState): string | undefined {
+  const { masterBrokerId, replicas, syncStateSet, phase } = next;
+  if (masterBrokerId !== undefined && !replicas.has(masterBrokerId)) {
+    return `master ${masterBrokerId} is not registered`;
+  }
   if (masterBrokerId !== undefined && !syncStateSet.includes(masterBrokerId)) {
     return `master ${masterBrokerId} is not in the SyncStateSet`;
   }
-  if (!syncStateSet.every((id) => members.has(id))) return 'the SyncStateSet contains non-members';
-  if (!candidatesOf(next).every((id) => members.has(id))) return 'the candidates include non-members';
+  if (!syncStateSet.every((id) => replicas.has(id))) return 'the SyncStateSet contains unregistered replicas';
+  if (!candidatesOf(next).every((id) => replicas.has(id))) return 'the candidates include unregistered replicas';
   if ((phase.kind === 'vacant') !== (masterBrokerId === undefined)) {
     return `the phase is ${phase.kind}, but the master is ${masterBrokerId ?? 'none'}`;
   }

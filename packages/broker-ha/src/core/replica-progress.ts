@@ -11,7 +11,7 @@ const STALL_FACTOR = { min: 1, max: 4, halfLifeMs: 600_000 };
  * Lag is measured with a mark: the log end and the time are recorded when data is sent. An ack at or above the mark
  * shows that the slave is caught up as of that time.
  */
-export class Replica {
+export class ReplicaProgress {
   /** Newest connection; acks of others do not count. -1: none. */
   connection = -1;
   learner = false;

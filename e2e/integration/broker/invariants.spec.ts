@@ -11,7 +11,7 @@ const BUGS: Record<string, (broker: Broker) => void> = {
     mastership.appended(0);
   },
   'the master epoch fell': ({ replication }) =>
-    replication!['roles']['setRole']({ ...replication!['roles'].own, epoch: 0 }),
+    replication!['parts'].roles['setRole']({ ...replication!['parts'].roles.own, epoch: 0 }),
 };
 
 it.each(Object.entries(BUGS))(

@@ -67,7 +67,7 @@ describe.each([
     const pending = group.trySend('Orders', {});
     cluster.world.after(100, () => master.kill());
     broken.service!.core.host.timers.after(99, () => {
-      broken.service!.replication!['session'].heartbeat();
+      broken.service!.replication!['parts'].session.heartbeat();
       breakage(broken);
     });
     await pending.catch(() => {});

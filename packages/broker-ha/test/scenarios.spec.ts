@@ -230,7 +230,7 @@ describe('scenarios', () => {
     const group = await formed(18, 2);
     await sendAndAck(group);
     const word = { epoch: 1, masterId: 1, masterAddress: '10.1.0.1:10911' };
-    const roles = (group.byId(2).service as never as { roles: { offer(word: object): void } }).roles;
+    const roles = group.byId(2).service!['parts'].roles;
     roles.offer({ ...word, masterAddress: '10.1.0.99:10911' });
     await group.until('the old address is left', () => !group.byId(2).service.state().transferring, 1000);
     roles.offer(word);

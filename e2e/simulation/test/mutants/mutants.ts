@@ -71,10 +71,10 @@ export const mutants: readonly Mutant[] = [
     adjust: powerLosses,
     from: 101,
     mutate: inBrokers(({ replication }) => {
-      const { roles } = replication as unknown as {
+      const { roles } = replication?.['parts'] as unknown as {
         roles: { registered(id: number): void; offer(word: unknown): void };
       };
-      const { session } = replication as unknown as { session: { brokerId: number } };
+      const { session } = replication?.['parts'] as unknown as { session: { brokerId: number } };
       const offer = roles.offer.bind(roles);
       roles.offer = (word) => {
         if (session.brokerId > 0) roles.registered(session.brokerId);
@@ -103,7 +103,9 @@ export const mutants: readonly Mutant[] = [
       ).rounds,
     }),
     mutate: inBrokers(({ replication }) => {
-      const { authenticator } = (replication as unknown as { server: { authenticator: ReplicaAuthenticator } }).server;
+      const { authenticator } = (
+        replication?.['parts'] as unknown as { server: { authenticator: ReplicaAuthenticator } }
+      ).server;
       authenticator.check = async (link) => authenticator.accept(link);
     }),
     detectedBy: /is lost$/,
@@ -112,7 +114,7 @@ export const mutants: readonly Mutant[] = [
     name: 'one replica of the set is enough for an acknowledgement',
     rare: true,
     mutate: inBrokers(({ replication }) => {
-      const { deps } = (replication as unknown as { roles: { deps: RoleChangerInternals } }).roles;
+      const { deps } = (replication?.['parts'] as unknown as { roles: { deps: RoleChangerInternals } }).roles;
       const { createMastership } = deps;
       deps.createMastership = (scope) => {
         const mastership = createMastership(scope);

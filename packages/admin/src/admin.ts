@@ -28,6 +28,8 @@ import { ClusterViews } from './views/cluster-views';
 import { MessageSearch } from './views/message-search';
 import { Reachability } from './views/reachability';
 
+const PREVIEW_BYTES = 256;
+
 /** Options of {@link Admin}. */
 export interface AdminOptions extends ClientOptions {
   /** Controller addresses, `host:port;host:port`. Default: discovered from the brokers' configuration. */
@@ -59,6 +61,8 @@ export class Admin {
   readonly access: AccessAdmin;
   readonly views: ClusterViews;
   readonly search: MessageSearch;
+  /** For lists that show only the start of each body: no more than 256 bytes of it are decompressed. */
+  readonly previews: { readonly search: MessageSearch; readonly deadLetters: Pick<DeadLetterAdmin, 'read'> };
   private readonly stopping: StopAdmin;
   private readonly session: Session;
   private readonly rpc: AdminRpc;
@@ -81,6 +85,11 @@ export class Admin {
     const reach = new Reachability(this, this.session.host);
     this.views = new ClusterViews(this, reach);
     this.search = new MessageSearch(this.messages, reach);
+    const previews = new MessageAdmin(this.rpc, PREVIEW_BYTES);
+    this.previews = {
+      search: new MessageSearch(previews, reach),
+      deadLetters: new DeadLetterAdmin(this.session, previews),
+    };
     this.stopping = new StopAdmin(this.rpc, this.controllers);
   }
 

@@ -53,7 +53,11 @@ const OFFSET_ID = /^(?:[0-9a-f]{32}|[0-9a-f]{56})$/i;
 export class MessageAdmin {
   private readonly decompression: DecompressionQueue;
 
-  constructor(private readonly rpc: AdminRpc) {
+  /** @param previewBytes if set, only so much of each body is decompressed */
+  constructor(
+    private readonly rpc: AdminRpc,
+    private readonly previewBytes?: number,
+  ) {
     this.decompression = new DecompressionQueue(rpc.session.host);
   }
 
@@ -174,7 +178,7 @@ export class MessageAdmin {
         topic: queue.topic,
         queueId: queue.queueId,
         queueOffset: next,
-        maxMsgNums: MAX_PER_PULL,
+        maxMsgNums: Math.min(MAX_PER_PULL, end - next),
         sysFlag: SUBSCRIPTION,
         commitOffset: 0,
         suspendTimeoutMillis: 0,
@@ -243,7 +247,13 @@ export class MessageAdmin {
   }
 
   private decode(body: Buffer | undefined, topic: string, brokerName: string): Promise<Delivery[]> {
-    const steps = readDeliveriesInSteps(body, brokerName, this.rpc.session.host.compression, LIST_BUDGET_BYTES);
+    const steps = readDeliveriesInSteps(
+      body,
+      brokerName,
+      this.rpc.session.host.compression,
+      LIST_BUDGET_BYTES,
+      this.previewBytes,
+    );
     return this.decompression.run(topic, body?.length ?? 0, steps);
   }
 

@@ -105,9 +105,10 @@ export interface Checksums {
 export interface Compression {
   /**
    * Inflates a zlib or gzip stream (RFC 1950, 1952).
+   * @param isPartial `bytes` may be only the start of the stream
    * @throws HostError COMPRESSION if the input is corrupt or the output exceeds `maxBytes`
    */
-  inflate(bytes: Buffer, maxBytes: number): Buffer;
+  inflate(bytes: Buffer, maxBytes: number, isPartial?: boolean): Buffer;
   /** Deflates into a zlib stream. */
   deflate(bytes: Buffer, level?: number): Buffer;
 }

@@ -1,6 +1,7 @@
 import type { Compression } from '@batonmq/host';
 import { runToCompletion, type Steps } from '@batonmq/host/internals';
 import { decompressLz4 } from './codecs/lz4';
+import { TruncatedOutput } from './codecs/output';
 import { decompressZstd } from './codecs/zstd';
 
 /** The compression bits of sysFlag. @source MessageSysFlag */
@@ -8,6 +9,9 @@ const COMPRESSED = 0x1;
 const KIND = 0x700;
 const LZ4 = 0x100;
 const ZSTD = 0x200;
+
+/** How much more than the wanted start of a zlib stream may be inflated. */
+const MAX_SURPLUS_BYTES = 1024 * 1024;
 
 /** Default limit for a decompressed body, as protection against decompression bombs. */
 export const MAX_DECOMPRESSED_BYTES = 64 * 1024 * 1024;
@@ -35,6 +39,37 @@ export function* decompressInSteps(
     return compression.inflate(body, maxBytes);
   } catch {
     return undefined;
+  }
+}
+
+/**
+ * Like {@link decompressInSteps}, but stops after `maxBytes` instead of failing.
+ * @returns `body` itself if it is not compressed; undefined if its start is corrupt
+ */
+export function* decompressStart(
+  { sysFlag, body }: { readonly sysFlag: number; readonly body: Buffer },
+  compression: Pick<Compression, 'inflate'>,
+  maxBytes: number,
+): Steps<Buffer | undefined> {
+  if ((sysFlag & COMPRESSED) === 0) return body;
+  const kind = sysFlag & KIND;
+  const output = new TruncatedOutput(maxBytes);
+  try {
+    if (kind === LZ4) yield* decompressLz4(body, maxBytes, output);
+    else if (kind === ZSTD) yield* decompressZstd(body, maxBytes, output);
+    else output.append(inflateAtLeast(body, compression, maxBytes));
+  } catch {
+    if (output.length < maxBytes) return undefined;
+  }
+  return output.bytes;
+}
+
+/** zlib cannot stop at a length of its output, so it gets ever longer starts of the input. */
+function inflateAtLeast(body: Buffer, compression: Pick<Compression, 'inflate'>, minBytes: number): Buffer {
+  for (let inputBytes = 64; ; inputBytes *= 2) {
+    const isPartial = inputBytes < body.length;
+    const start = compression.inflate(body.subarray(0, inputBytes), minBytes + MAX_SURPLUS_BYTES, isPartial);
+    if (!isPartial || start.length >= minBytes) return start;
   }
 }
 

@@ -9,7 +9,13 @@ import {
   decompressBody,
   type ReceivedMessage,
 } from '@batonmq/message';
-import { MAX_DECOMPRESSED_BYTES, countBatch, decompressInSteps, withoutCompression } from '@batonmq/message/internals';
+import {
+  MAX_DECOMPRESSED_BYTES,
+  countBatch,
+  decompressInSteps,
+  decompressStart,
+  withoutCompression,
+} from '@batonmq/message/internals';
 
 /** A received message, with its body decompressed. */
 export interface Delivery extends ReceivedMessage {
@@ -45,19 +51,26 @@ export const readDeliveries = (
   budgetBytes?: number,
 ): Delivery[] => runToCompletion(readDeliveriesInSteps(body, brokerName, compression, budgetBytes));
 
-/** {@link readDeliveries} for a `DecompressionQueue`. */
+/**
+ * {@link readDeliveries} for a `DecompressionQueue`.
+ * @param previewBytes if set, only so much of each body is decompressed
+ */
 export function* readDeliveriesInSteps(
   body: Buffer | undefined,
   brokerName: string,
   compression: Compression,
   budgetBytes = Infinity,
+  previewBytes?: number,
 ): Steps<Delivery[]> {
   if (body === undefined) return [];
   const deliveries: Delivery[] = [];
   for (const record of decodeMessages(body)) {
     let leftBytes = Math.min(MAX_DECOMPRESSED_BYTES, Math.max(USUAL_MAX_BYTES, budgetBytes));
     for (const message of (record.sysFlag & INNER_BATCH) === INNER_BATCH ? unwrap(record) : [record]) {
-      const plain = yield* decompressInSteps(message, compression, leftBytes);
+      const plain =
+        previewBytes === undefined
+          ? yield* decompressInSteps(message, compression, leftBytes)
+          : yield* decompressStart(message, compression, previewBytes);
       // A failure may have done all the work that it was allowed.
       const spentBytes = plain === message.body ? 0 : (plain?.length ?? leftBytes);
       leftBytes -= spentBytes;

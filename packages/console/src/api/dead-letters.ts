@@ -41,7 +41,7 @@ export const deadLetterQueries = {
   deadLetters: endpoint(ofGroup, async ({ admin }, { group }) => {
     const except = await unavailable(admin);
     const items: MessageRow[] = [];
-    for await (const message of admin.deadLetters.read(group, { except })) {
+    for await (const message of admin.previews.deadLetters.read(group, { except })) {
       if (items.push(rowOf(DLQ_PREFIX + group, message)) === MAX_LISTED) break;
     }
     const total = await admin.deadLetters.count(group, { except });

@@ -7,8 +7,6 @@ type Copied = 'brokerName' | 'queueId' | 'queueOffset' | 'messageId' | 'tags' | 
 export interface MessageRow extends Pick<Delivery, Copied | 'failureReason'> {
   /** The topic that stores it. For a retry, `Delivery.topic` is the original one. */
   readonly topic: string;
-  /** Of the whole body. */
-  readonly bytes: number;
   /** `base64` if the body is not UTF-8. */
   readonly encoding: 'utf8' | 'base64';
   readonly body: string;
@@ -17,13 +15,18 @@ export interface MessageRow extends Pick<Delivery, Copied | 'failureReason'> {
 
 /** A message with all its fields. */
 export interface MessageView extends MessageRow, Pick<Delivery, 'bornTimestamp' | 'bornHost' | 'storeHost'> {
+  /** Of the whole body. */
+  readonly bytes: number;
   readonly properties: Readonly<Record<string, string>>;
 }
 
 export function rowOf(topic: string, message: Delivery, maxBytes = 200): MessageRow {
   const { brokerName, queueId, queueOffset, messageId, tags, keys, storeTimestamp, attempt, failureReason } = message;
   const { body } = message;
-  const encoding = isUtf8(body) ? 'utf8' : 'base64';
+  const isTruncated = body.length > maxBytes;
+  // A preview can end within a character, which has up to four bytes.
+  const cuts = isTruncated ? [0, 1, 2, 3] : [0];
+  const encoding = cuts.some((cut) => isUtf8(body.subarray(0, body.length - cut))) ? 'utf8' : 'base64';
   return {
     topic,
     brokerName,
@@ -35,10 +38,9 @@ export function rowOf(topic: string, message: Delivery, maxBytes = 200): Message
     storeTimestamp,
     attempt,
     failureReason,
-    bytes: body.length,
     encoding,
     body: body.subarray(0, maxBytes).toString(encoding),
-    isTruncated: body.length > maxBytes,
+    isTruncated,
   };
 }
 
@@ -46,6 +48,7 @@ export function viewOf(topic: string, message: Delivery, maxBytes: number): Mess
   const { bornTimestamp, bornHost, storeHost, properties } = message;
   return {
     ...rowOf(topic, message, maxBytes),
+    bytes: message.body.length,
     bornTimestamp,
     bornHost,
     storeHost,

@@ -17,7 +17,10 @@ const searchInput = v.variant('by', [
   v.strictObject({ by: v.literal('offset'), ...position }),
 ]);
 
-async function find({ search }: Admin, input: v.InferOutput<typeof searchInput>): Promise<PartialList<Delivery>> {
+async function find(
+  { search }: Admin['previews'],
+  input: v.InferOutput<typeof searchInput>,
+): Promise<PartialList<Delivery>> {
   const { topic } = input;
   switch (input.by) {
     case 'newest':
@@ -39,7 +42,7 @@ async function find({ search }: Admin, input: v.InferOutput<typeof searchInput>)
 
 export const messageQueries = {
   messages: endpoint(searchInput, async ({ admin }, input) => {
-    const { items, unreachable } = await find(admin, input);
+    const { items, unreachable } = await find(admin.previews, input);
     return { items: items.map((one) => rowOf(input.topic, one)), unreachable, limit: MAX_MESSAGES };
   }),
 
@@ -56,7 +59,8 @@ export const messageQueries = {
       cursor: v.optional(v.strictObject({ brokerName: text, queueId: count, offset: v.optional(count) })),
     }),
     async ({ admin }, { topic, max, cursor, ...filter }, signal) => {
-      const step = await admin.search.scan(topic, filter, { max, cursor, signal });
+      const { search } = filter.body === undefined ? admin.previews : admin;
+      const step = await search.scan(topic, filter, { max, cursor, signal });
       return { ...step, items: step.items.map((one) => rowOf(topic, one)) };
     },
   ),
@@ -65,7 +69,7 @@ export const messageQueries = {
   tail: endpoint(
     v.strictObject({ topic: name, since: v.optional(v.record(text, count)) }),
     async ({ admin }, { topic, since }) => {
-      const found = await admin.search.newest(topic, MAX_MESSAGES, since);
+      const found = await admin.previews.search.newest(topic, MAX_MESSAGES, since);
       return { ...found, items: found.items.map((one) => rowOf(topic, one)) };
     },
   ),

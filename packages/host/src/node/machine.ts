@@ -16,9 +16,13 @@ export const nodeChecksums: Checksums = {
 
 /** Compression backed by `node:zlib`. */
 export const nodeCompression: Compression = {
-  inflate(bytes, maxBytes) {
+  inflate(bytes, maxBytes, isPartial) {
+    const { Z_SYNC_FLUSH, Z_FINISH } = zlibModule().constants;
     try {
-      return zlibModule().unzipSync(bytes, { maxOutputLength: maxBytes });
+      return zlibModule().unzipSync(bytes, {
+        maxOutputLength: maxBytes,
+        finishFlush: isPartial ? Z_SYNC_FLUSH : Z_FINISH,
+      });
     } catch (cause) {
       throw new HostError('COMPRESSION', `cannot inflate ${bytes.length} B into at most ${maxBytes} B`, { cause });
     }

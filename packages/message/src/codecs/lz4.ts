@@ -17,9 +17,8 @@ const MIN_MATCH = 4;
  * @throws BatonError CORRUPT, TOO_LARGE
  * @source LZ4 Frame Format Description 1.6, LZ4 Block Format Description
  */
-export function* decompressLz4(bytes: Buffer, maxBytes: number): Steps<Buffer> {
+export function* decompressLz4(bytes: Buffer, maxBytes: number, output = new Output(maxBytes)): Steps<Buffer> {
   const input = new Input(bytes);
-  const output = new Output(maxBytes);
   yield* input.eachFrame(MAGIC, () => readFrame(input, output));
   return output.bytes;
 }

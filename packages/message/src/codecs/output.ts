@@ -10,7 +10,7 @@ export class Output {
   length = 0;
 
   /** @param maxBytes a write beyond it throws BatonError TOO_LARGE */
-  constructor(private readonly maxBytes: number) {}
+  constructor(protected readonly maxBytes: number) {}
 
   get bytes(): Buffer {
     return this.buffer.subarray(0, this.length);
@@ -53,5 +53,24 @@ export class Output {
     }
     this.length = end;
     return at;
+  }
+}
+
+/** Keeps the start of a body: the write that crosses `maxBytes` is shortened, and only the next one throws. */
+export class TruncatedOutput extends Output {
+  override append(source: Buffer, start = 0, count = source.length - start): void {
+    super.append(source, start, this.shortened(count));
+  }
+
+  override fill(byte: number, count: number): void {
+    super.fill(byte, this.shortened(count));
+  }
+
+  override match(distance: number, count: number): void {
+    super.match(distance, this.shortened(count));
+  }
+
+  private shortened(count: number): number {
+    return this.length < this.maxBytes ? Math.min(count, this.maxBytes - this.length) : count;
   }
 }

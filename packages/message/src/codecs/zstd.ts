@@ -87,9 +87,8 @@ const OFFSET = new Field(8, [...times(6, 1), 2, 2, 2, ...times(15, 1), ...times(
  * @source RFC 8878. The JavaScript and WebAssembly libraries either do the work that the input announces, or report no
  * errors.
  */
-export function* decompressZstd(bytes: Buffer, maxBytes: number): Steps<Buffer> {
+export function* decompressZstd(bytes: Buffer, maxBytes: number, output = new Output(maxBytes)): Steps<Buffer> {
   const input = new Input(bytes);
-  const output = new Output(maxBytes);
   let compressedBlocks = 0;
   let sequences = 0;
   yield* input.eachFrame(MAGIC, function* () {

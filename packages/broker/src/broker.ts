@@ -14,6 +14,7 @@ import { RequestRouter, ResponseCode, type LocalServer, type Peer } from '@baton
 import { rejectWhatIsAbsent } from './absent-capabilities';
 import { basics } from './basics';
 import { catalogOf, checkDependencies, keysOf, type Capability, type LifecycleHooks } from './capability';
+import { inBuildOrder } from './capability-order';
 import { BrokerCore } from './core/core';
 import type { BrokerSettings } from './core/settings';
 import { checkHooks } from './core/hooks/check-hooks';
@@ -184,7 +185,7 @@ export class Broker implements Lifecycle {
   private build(config: BrokerSettings): Parts {
     const { host, capabilities } = this;
     const core = new BrokerCore(host, config, catalogOf(capabilities), keysOf(capabilities), this.options);
-    const hooks = [...basics, ...capabilities].map((one) => one.build(core));
+    const hooks = [...basics, ...inBuildOrder(capabilities)].map((one) => one.build(core));
     rejectWhatIsAbsent(core, capabilities);
     const listeners = new ClientListeners(core);
     const roleSwitch = new RoleSwitch(core, hooks, () => this.startOver(), this.roleEvents);

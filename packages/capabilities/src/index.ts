@@ -21,8 +21,8 @@ import { pop } from '@batonmq/broker-pop';
 import { sqlFilters } from '@batonmq/broker-sql';
 
 /**
- * The standard capabilities of a broker, in addition to send and pull. Order matters: interceptors run in this order,
- * and the first put hook that redirects a message wins.
+ * The standard capabilities of a broker, in addition to send and pull. A broker runs them in this order, however they
+ * are listed.
  * @example
  * const broker = new Broker(host, config, capabilities);
  */

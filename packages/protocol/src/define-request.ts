@@ -54,6 +54,8 @@ interface RoutingRules {
   readonly kind?: RequestKind;
   readonly servedBy: ServedBy;
   readonly retry: RetryRule;
+  /** Nodes send it to each other and applications never do, so it needs a Super user or a permission on the cluster. */
+  readonly nodesOnly?: true;
   /** If it names no broker, a proxy tries the replica groups in turn. */
   readonly anyGroup?: true;
   /**
@@ -111,7 +113,8 @@ const NAMES = new Map<number, string>(Object.entries(RequestCode).map(([name, co
 
 /**
  * Declares a request. Handlers, callers, authorization, forwarding and retries all derive from the result.
- * @throws RemotingError BAD_DECLARATION if an `ifNamed` permission refers to a header field with a default name
+ * @throws RemotingError BAD_DECLARATION if an `ifNamed` permission refers to a header field with a default name,
+ * or if a `nodesOnly` request needs no permission on the cluster
  * @example
  * const PauseTopic = defineRequest({
  *   code: 9001,
@@ -138,6 +141,7 @@ export function defineRequest<
   const shape: HeaderShape = { ...definition.header };
   if (viaBroker) shape['bname'] ??= commonFields.bname;
   if (typeof permissions !== 'string') rejectUncheckedDefaults(name, shape, permissions);
+  if (definition.nodesOnly) requireClusterPermission(name, permissions);
   const wireName = (key: string | undefined): string | undefined => key && (shape[key]?.wireName ?? key);
   const requestHeader = header(name, shape) as HeaderCodec<HeaderValues<S> & HeaderValues<typeof commonFields>>;
   const requestBody = definition.body ?? (noBody as BodyCodec<B, BIn>);
@@ -188,6 +192,15 @@ function rejectUncheckedDefaults(name: string, shape: HeaderShape, permissions: 
       });
     }
   }
+}
+
+/** Handlers trust what a node reports, also about topics and groups that the permissions do not name. */
+function requireClusterPermission(name: string, permissions: RequiredPermissions): void {
+  if (permissions === 'super') return;
+  if (permissions !== 'authenticated' && permissions.some(({ on }) => on === 'Cluster')) return;
+  throw new RemotingError('BAD_DECLARATION', `${name}: only nodes send it, but an application's permissions allow it`, {
+    hint: "require 'super', or a permission on the cluster",
+  });
 }
 
 function frame<In>(

@@ -38,6 +38,20 @@ describe('the catalog', () => {
 });
 
 describe('a declaration', () => {
+  it("does not let an application's permissions grant a request that only nodes send", () => {
+    const report = {
+      code: 9001,
+      header: { topic: text() },
+      servedBy: 'broker',
+      retry: 'never',
+      nodesOnly: true,
+    } as const;
+    expect(() => defineRequest({ ...report, permissions: [onTopic('topic', 'Sub')] })).toThrow('only nodes send it');
+    expect(() => defineRequest({ ...report, permissions: 'authenticated' })).toThrow('only nodes send it');
+    expect(Requests.ReportSubscriptions.permissions).toBe('super');
+    expect(Requests.GetAllConsumerOffset.permissions).toMatchObject([{ on: 'Cluster' }]);
+  });
+
   it('rejects a default resource name that would bypass authorization', () => {
     expect(() =>
       defineRequest({

@@ -102,4 +102,5 @@ export const AuthGetTable = defineRequest({
   retry: 'idempotent',
   // The response contains all passwords.
   permissions: 'super',
+  nodesOnly: true,
 });

@@ -43,7 +43,8 @@ export const ReportSubscriptions = defineRequest({
   body: jsonBody(object({ groups: list(object({ group: string, topics: list(string) })) })),
   servedBy: 'broker',
   retry: 'idempotent',
-  permissions: [ifNamed(onGroup('body.groups[].group', 'Sub'))],
+  permissions: 'super',
+  nodesOnly: true,
 });
 
 export const UnregisterClient = defineRequest({

@@ -45,6 +45,7 @@ export const ControllerReadmit = defineRequest({
   servedBy: 'controller',
   retry: 'idempotent',
   permissions: [updateCluster],
+  nodesOnly: true,
 });
 
 /** BatonMQ extension: adds a controller as a learner. It becomes a voter once it has caught up. */

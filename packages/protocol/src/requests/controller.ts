@@ -51,6 +51,7 @@ export const BrokerHeartbeat = defineRequest({
   servedBy: 'controller',
   retry: 'idempotent',
   permissions: [updateCluster],
+  nodesOnly: true,
 });
 
 /** BatonMQ extension: watchdog heartbeat. Its bytes are constant, so it can be sent while the broker is busy. */
@@ -64,6 +65,7 @@ export const BrokerWatchdogHeartbeat = defineRequest({
   servedBy: 'controller',
   retry: 'idempotent',
   permissions: [updateCluster],
+  nodesOnly: true,
 });
 
 export const ControllerAlterSyncStateSet = defineRequest({
@@ -86,6 +88,7 @@ export const ControllerAlterSyncStateSet = defineRequest({
   servedBy: 'controller',
   retry: 'never',
   permissions: [updateCluster],
+  nodesOnly: true,
 });
 
 export const ControllerElectMaster = defineRequest({
@@ -156,6 +159,7 @@ export const ControllerRegisterBroker = defineRequest({
   servedBy: 'controller',
   retry: 'idempotent',
   permissions: [updateCluster],
+  nodesOnly: true,
 });
 
 export const ControllerGetReplicaInfo = defineRequest({
@@ -247,6 +251,7 @@ export const ControllerGetNextBrokerId = defineRequest({
   servedBy: 'controller',
   retry: 'idempotent',
   permissions: [readCluster],
+  nodesOnly: true,
 });
 
 export const ControllerApplyBrokerId = defineRequest({
@@ -267,4 +272,5 @@ export const ControllerApplyBrokerId = defineRequest({
   servedBy: 'controller',
   retry: 'idempotent',
   permissions: [updateCluster],
+  nodesOnly: true,
 });

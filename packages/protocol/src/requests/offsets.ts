@@ -5,7 +5,7 @@ import { bytesBody, jsonBody } from '../bodies/codecs';
 import { dataVersion } from '../bodies/metadata';
 import { maybe, number, object, table, unknown } from '../bodies/schemas';
 import { defineRequest } from '../define-request';
-import { ifNamed, onGroup, onTopic, readAllGroups, readCluster } from '../permissions';
+import { ifNamed, onGroup, onTopic, readCluster } from '../permissions';
 
 // Queue offsets and consumer offsets.
 
@@ -145,7 +145,8 @@ export const GetAllConsumerOffset = defineRequest({
   response: { body: jsonBody(object({ offsetTable: table(table(number)), dataVersion: maybe(dataVersion) })) },
   servedBy: 'broker',
   retry: 'idempotent',
-  permissions: [readAllGroups],
+  permissions: [readCluster],
+  nodesOnly: true,
 });
 
 export const GetAllDelayOffset = defineRequest({
@@ -154,6 +155,7 @@ export const GetAllDelayOffset = defineRequest({
   servedBy: 'broker',
   retry: 'idempotent',
   permissions: [readCluster],
+  nodesOnly: true,
 });
 
 export const GetTimerCheckPoint = defineRequest({
@@ -162,6 +164,7 @@ export const GetTimerCheckPoint = defineRequest({
   servedBy: 'broker',
   retry: 'idempotent',
   permissions: [readCluster],
+  nodesOnly: true,
 });
 
 export const GetTimerMetrics = defineRequest({

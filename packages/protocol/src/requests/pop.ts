@@ -191,4 +191,5 @@ export const GetAllMessageRequestMode = defineRequest({
   servedBy: 'broker',
   retry: 'idempotent',
   permissions: [readCluster],
+  nodesOnly: true,
 });

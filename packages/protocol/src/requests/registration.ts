@@ -40,6 +40,7 @@ export const RegisterBroker = defineRequest({
   servedBy: 'namesrv',
   retry: 'idempotent',
   permissions: [updateCluster],
+  nodesOnly: true,
 });
 
 export const UnregisterBroker = defineRequest({
@@ -53,6 +54,7 @@ export const UnregisterBroker = defineRequest({
   servedBy: 'namesrv',
   retry: 'never',
   permissions: [updateCluster],
+  nodesOnly: true,
 });
 
 export const QueryDataVersion = defineRequest({
@@ -72,6 +74,7 @@ export const QueryDataVersion = defineRequest({
   servedBy: 'namesrv',
   retry: 'idempotent',
   permissions: [readCluster],
+  nodesOnly: true,
 });
 
 export const WipeWritePermOfBroker = defineRequest({
@@ -107,4 +110,5 @@ export const RegisterTopicInNamesrv = defineRequest({
   servedBy: 'namesrv',
   retry: 'idempotent',
   permissions: [updateCluster],
+  nodesOnly: true,
 });

@@ -48,6 +48,7 @@ export const NotifyBrokerRoleChanged = defineRequest({
   servedBy: 'broker',
   retry: 'idempotent',
   permissions: [updateCluster],
+  nodesOnly: true,
 });
 
 /** BatonMQ extension: the master stops accepting messages and responds once `successorId` has caught up. */
@@ -57,6 +58,7 @@ export const TransferMastership = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [updateCluster],
+  nodesOnly: true,
 });
 
 export const ExchangeBrokerHaInfo = defineRequest({
@@ -66,6 +68,7 @@ export const ExchangeBrokerHaInfo = defineRequest({
   servedBy: 'broker',
   retry: 'idempotent',
   permissions: [updateCluster],
+  nodesOnly: true,
 });
 
 export const GetBrokerEpochCache = defineRequest({
@@ -88,6 +91,7 @@ export const GetQueueEnds = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [readCluster],
+  nodesOnly: true,
 });
 
 /**
@@ -142,4 +146,5 @@ export const NotifyMinBrokerIdChange = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [updateCluster],
+  nodesOnly: true,
 });

@@ -23,7 +23,7 @@ const invalid = (remark: string): RequestRejected => new RequestRejected(Respons
 
 /**
  * Adds rate quotas per user (docs/quotas.md). The table is replicated, and each broker measures the requests that it
- * serves. List it after `accessControl` and `forwarding`, so that a request is counted once, and only if it is
+ * serves. It runs after `accessControl` and `forwarding`, so that a request is counted once, and only if it is
  * authorized.
  */
 export const quotas = standardCapability(declaration, (core: Core) => {

@@ -106,14 +106,19 @@ export class AccessInterceptor implements Publishers {
     this.audit = new Audit(host, options.auditGrants);
   }
 
-  readonly check = (request: RemotingCommand, peer: Sender): Response | undefined | Promise<Response | undefined> => {
-    const { options } = this;
-    const { code } = request;
-    const requiresAuthorization = this.requiresAuthorization(code);
-    if (!requiresAuthorization && options.authenticationWhitelist.has(code)) return undefined;
-    if (this.admitsByAddress(request, peer)) return undefined;
+  /** A `RequestInterceptor`. Its `screen` rejects an unknown sender before a large body is parsed. */
+  readonly check = Object.assign((request: RemotingCommand, peer: Sender) => this.admit(request, peer, 'all'), {
+    screen: (request: RemotingCommand, peer: Sender) => this.admit(request, peer, 'header'),
+  });
+
+  private admit(
+    request: RemotingCommand,
+    peer: Sender,
+    part: Part,
+  ): Response | undefined | Promise<Response | undefined> {
+    if (this.isOpen(request.code) || this.admitsByAddress(request, peer)) return undefined;
     const account = this.signerOf(request);
-    if (typeof account !== 'string') return this.authorize(request, peer, account, requiresAuthorization);
+    if (typeof account !== 'string') return this.authorize(request, peer, account, part);
     const refreshed =
       accessKeyOf(request) && this.waitingBytes < this.maxWaitingBytes ? this.accounts.refresh?.() : undefined;
     if (refreshed === undefined) return this.rejectUnauthenticated(request, peer, account);
@@ -127,9 +132,9 @@ export class AccessInterceptor implements Publishers {
         const again = this.signerOf(request);
         return typeof again === 'string'
           ? this.rejectUnauthenticated(request, peer, again)
-          : this.authorize(request, peer, again, requiresAuthorization);
+          : this.authorize(request, peer, again, part);
       });
-  };
+  }
 
   /** Sets `peer.user` if the request is authentic, whether or not it is permitted. */
   readonly identify = (request: RemotingCommand, peer: Sender): void => {
@@ -142,13 +147,13 @@ export class AccessInterceptor implements Publishers {
   checkAs(account: Account, request: RemotingCommand, peer: Sender): Response | undefined {
     const { username } = account.user;
     if (this.trusted?.trusts(username, peer.remote)) return void this.setUser(peer, username);
-    return this.authorize(request, peer, account, this.requiresAuthorization(request.code));
+    return this.authorize(request, peer, account, 'all');
   }
 
   /** Whether `checkAs` would admit the request. Writes no audit log entry. */
   allows(account: Account, request: RemotingCommand, peer: Sender): boolean {
     if (this.isExempt(account, request.code) || this.trusted?.trusts(account.user.username, peer.remote)) return true;
-    return this.missing(request, account, peer, this.requiresAuthorization(request.code)) === undefined;
+    return this.missing(request, account, peer, 'all') === undefined;
   }
 
   /** Whether there is an account of this name. */
@@ -287,19 +292,12 @@ export class AccessInterceptor implements Publishers {
     this.options.onUser?.(peer.remote, request?.code === RequestCode.GET_BROKER_CONFIG ? peer.user : user);
   }
 
-  private authorize(
-    request: RemotingCommand,
-    peer: Sender,
-    account: Account,
-    requiresAuthorization: boolean,
-  ): Response | undefined {
+  private authorize(request: RemotingCommand, peer: Sender, account: Account, part: Part): Response | undefined {
     const { username, userType } = account.user;
     this.setUser(peer, username, request);
-    const denied = this.isExempt(account, request.code)
-      ? undefined
-      : this.missing(request, account, peer, requiresAuthorization);
+    const denied = this.isExempt(account, request.code) ? undefined : this.missing(request, account, peer, part);
     if (denied !== undefined) return this.rejectUnauthorized(request, account, peer, denied);
-    if (this.audit.writesGrants) {
+    if (part === 'all' && this.audit.writesGrants) {
       this.audit.granted({ user: username, request: request.code, from: peer.remote, reason: userType });
     }
     return undefined;
@@ -320,11 +318,13 @@ export class AccessInterceptor implements Publishers {
     request: RemotingCommand,
     account: Account,
     peer: Sender,
-    requiresAuthorization: boolean,
+    part: Part,
   ): DeniedPermission | string | undefined {
     try {
-      if (this.touchesSuper(request)) return 'only a Super user may create, update or delete a Super user';
-      if (!requiresAuthorization) return undefined;
+      if (part === 'all' && this.touchesSuper(request)) {
+        return 'only a Super user may create, update or delete a Super user';
+      }
+      if (!this.requiresAuthorization(request.code)) return undefined;
       const permissions = (this.options.catalog ?? standardRequests).get(request.code)?.permissions;
       if (permissions === undefined || permissions === 'super') return 'this request requires a Super user';
       let address: AddressSegments | undefined;
@@ -334,7 +334,14 @@ export class AccessInterceptor implements Publishers {
       };
       const { clusterName, enableLmq, mayHavePopped } = this.options;
       const context = { request, acl: account.acl, source, clusterName, mayHavePopped };
-      const denied = permissions === 'authenticated' ? undefined : findDeniedPermission(context, permissions);
+      const required = permissions === 'authenticated' ? [] : permissions;
+      if (part === 'header') {
+        return findDeniedPermission(
+          context,
+          required.filter((one) => !one.source?.startsWith('body.')),
+        );
+      }
+      const denied = findDeniedPermission(context, required);
       if (denied !== undefined || !enableLmq) return denied;
       const lmqNames = lmqNamesOf(request);
       return lmqNames && findDeniedPublish(context, lmqNames);
@@ -372,6 +379,9 @@ export class AccessInterceptor implements Publishers {
     );
   }
 }
+
+/** How much of a request may be read to authorize it. */
+type Part = 'header' | 'all';
 
 type Sender = Pick<Peer, 'remote' | 'user'>;
 

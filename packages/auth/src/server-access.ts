@@ -49,7 +49,7 @@ export function nameServerAccess(host: Host, keys: ServerAccessKeys, masters: ()
     if (request.code === RequestCode.REGISTER_BROKER) void users.refresh();
     return access.interceptor(request, peer);
   };
-  const interceptor = Object.assign(check, { identify: access.interceptor.identify });
+  const interceptor = Object.assign(check, access.interceptor);
   const connections: Lifecycle = { start: async () => {}, stop: () => client.stop() };
   return { interceptor, sign: access.sign, ...lifecycleOf(host, [access, connections, users]) };
 }

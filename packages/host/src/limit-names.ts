@@ -9,8 +9,8 @@ export const MEMORY_PARTS = {
   'memory.anonymous': 1,
 } as const;
 
-/** A part of `maxClientMemoryBytes`. */
-export type MemoryName = keyof typeof MEMORY_PARTS;
+/** A part of `maxClientMemoryBytes`, or the short-lived memory of parsed request bodies, which is sized by it. */
+export type MemoryName = keyof typeof MEMORY_PARTS | 'memory.parsed';
 
 /**
  * The limits that can reject, delay or disconnect a well-formed request. A limit with a configuration key has the name

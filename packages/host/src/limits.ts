@@ -24,10 +24,14 @@ export class Limits {
   private readonly occurrences = new Map<LimitName, Occurrences>();
   private readonly budgets = new Map<MemoryName, { readonly used: number }>();
 
-  /** @param memoryBytes the value of `maxClientMemoryBytes` */
+  /**
+   * @param memoryBytes the value of `maxClientMemoryBytes`
+   * @param heapBytes the limit of the JavaScript heap, which can be far below the memory of the machine
+   */
   constructor(
     private readonly host: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly log: Pick<Logger, 'warn'> },
     private readonly memoryBytes: number,
+    private readonly heapBytes = Infinity,
   ) {}
 
   /**
@@ -74,6 +78,9 @@ export class Limits {
 
   /** The size of a part of the memory. */
   bytesOf(name: MemoryName): number {
+    if (name === 'memory.parsed') {
+      return Math.max(Math.floor(Math.min(this.memoryBytes, this.heapBytes) / 3), MIN_BUFFER_BYTES);
+    }
     const bytes = Math.floor((this.memoryBytes * MEMORY_PARTS[name]) / 32);
     return name === 'memory.state' ? bytes : Math.max(bytes, MIN_BUFFER_BYTES);
   }

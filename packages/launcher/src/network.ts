@@ -1,3 +1,4 @@
+import { getHeapStatistics } from 'node:v8';
 import { ConfiguredTls, readNetworkConfig } from '@batonmq/config/internals';
 import { Limits, nodeNetwork, type Host, type Network } from '@batonmq/host';
 import { defaultClientMemory, splitAddresses, type PassedSockets } from '@batonmq/host/internals';
@@ -28,5 +29,5 @@ export const networkFor = (
 export function withLimits(host: Host, { map, source, machine }: Properties, workers = 1): Host {
   const { maxClientMemoryBytes } = readNetworkConfig(host, map, source, machine);
   const bytes = maxClientMemoryBytes / workers || defaultClientMemory(host.machine.totalMemoryBytes / workers);
-  return { ...host, limits: new Limits(host, bytes) };
+  return { ...host, limits: new Limits(host, bytes, getHeapStatistics().heap_size_limit) };
 }

@@ -1,7 +1,7 @@
 import type { Compression } from '@batonmq/host';
 import type { Steps } from '@batonmq/host/internals';
 import { readJson } from '@batonmq/remoting';
-import { MAX_SYNC_JSON_BYTES, memberNames } from '@batonmq/remoting/internals';
+import { MAX_SYNC_JSON_BYTES, makeSparse, memberNames } from '@batonmq/remoting/internals';
 import { toVersion } from '@batonmq/message/internals';
 import { NamesrvError } from './errors';
 import type { TopicMapping, TopicRegistration, TopicTableRegistration } from './registration';
@@ -12,6 +12,8 @@ const MAX_INFLATED_BYTES = 32 * 1024 * 1024;
 /** Maximum topics and static topic mappings per registration. */
 const MAX_TOPICS = 200_000;
 const MAX_MAPPINGS = 20_000;
+/** Of all mappings in a compressed body, which is not charged to `memory.parsed`. A broker's own limit is lower. */
+const MAX_MAPPED_QUEUES = 500_000;
 
 /** Per topic; the same limit as on brokers. */
 const MAX_QUEUES = 65_536;
@@ -49,6 +51,8 @@ export function* readRegistrationBody(
     return { version, topics: [], gone: [], mappings: [], filterServers: undefined };
   }
   if (form.compressed || body[0] === ZLIB_FIRST_BYTE) {
+    // Only the first step runs on arrival. Later steps run for one registration at a time, so only one is inflated.
+    yield;
     const inflated = compression.inflate(body, MAX_INFLATED_BYTES);
     if (inflated.length > READ_PER_STEP * 32) yield;
     return yield* readCompressed(inflated, form);
@@ -113,9 +117,12 @@ function readMapping(topic: string, value: unknown) {
   if (ids.length > MAX_QUEUES) throw malformed(`mapping of ${topic} has ${ids.length} queues, at most ${MAX_QUEUES}`);
   const optionalNumber = (name: string): number | undefined =>
     fields[name] === undefined || fields[name] === null ? undefined : numberOf(fields[name], 0);
+  const currIdMap: Record<string, number> = {};
+  makeSparse(currIdMap);
+  for (const [id, queue] of ids) currIdMap[numberOf(id, 0)] = numberOf(queue, 0);
   const info = {
     bname,
-    currIdMap: Object.fromEntries(ids.map(([id, queue]) => [numberOf(id, 0), numberOf(queue, 0)])),
+    currIdMap,
     dirty: typeof dirty === 'boolean' ? dirty : undefined,
     epoch: optionalNumber('epoch'),
     scope: typeof scope === 'string' ? scope : undefined,
@@ -145,11 +152,16 @@ function* readCompressed(bytes: Buffer, form: BodyForm): Steps<TopicTableRegistr
   const filterServers = readTexts(reader.json());
   const mappings: TopicMapping[] = [];
   if (form.version >= FIRST_VERSION_WITH_MAPPINGS && !reader.atEnd) {
+    let queues = 0;
     for (let left = checkCount(reader.count(), MAX_MAPPINGS); left > 0; left -= 1) {
       if (left % READ_PER_STEP === 0) yield;
       const info = reader.json();
       const { topic } = recordOf(info, 'a mapping');
-      if (typeof topic === 'string') mappings.push(readMapping(topic, info));
+      if (typeof topic !== 'string') continue;
+      const mapping = readMapping(topic, info);
+      mappings.push(mapping);
+      queues += Object.keys(mapping.info.currIdMap).length;
+      if (queues > MAX_MAPPED_QUEUES) throw malformed(`its mappings have more than ${MAX_MAPPED_QUEUES} queues`);
     }
   }
   return { version, topics, gone: [], mappings, filterServers };
@@ -159,7 +171,7 @@ function* readCompressed(bytes: Buffer, form: BodyForm): Steps<TopicTableRegistr
  * `name readQueueNums writeQueueNums perm topicFilterType attributes`; carries neither the order nor the unit flags.
  */
 function readTopicLine(line: string): TopicRegistration {
-  const [topic, read, write, perm, filterType] = line.split(' ');
+  const [topic, read, write, perm, filterType] = line.split(' ', 5);
   if (topic === undefined || filterType === undefined) throw malformed(`topic line "${line.slice(0, 200)}"`);
   return {
     topic,

@@ -34,7 +34,7 @@ export interface RemotingCommand {
   /** True if the request was suspended for long polling. */
   wasSuspended?: boolean | undefined;
   /**
-   * Called with the response to this request. An interceptor can set it.
+   * Called with the response to this request; see `whenAnswered`.
    * @internal
    */
   onResponse?: ((response: Response) => void) | undefined;
@@ -80,6 +80,15 @@ export const PROTOCOL_LANGUAGE = 'OTHER';
 export const isResponse = (command: RemotingCommand): boolean => (command.flag & FLAG_RESPONSE) !== 0;
 /** Whether {@link FLAG_ONEWAY} is set. */
 export const isOneway = (command: RemotingCommand): boolean => (command.flag & FLAG_ONEWAY) !== 0;
+
+/** Calls `listener` with the response to a request, after the listeners that were added earlier. */
+export function whenAnswered(request: RemotingCommand, listener: (response: Response) => void): void {
+  const earlier = request.onResponse;
+  request.onResponse = (response) => {
+    earlier?.(response);
+    listener(response);
+  };
+}
 
 /** The first Java client version that reconnects and retries on GO_AWAY. */
 const MIN_GO_AWAY_VERSION = 476;

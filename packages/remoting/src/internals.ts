@@ -1,6 +1,6 @@
 /** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
 export { AddressFallback, type FallbackSource } from './address-fallback';
-export { FLAG_ONEWAY, PROTOCOL_LANGUAGE, PROTOCOL_VERSION, isOneway, understandsGoAway } from './command';
+export { FLAG_ONEWAY, PROTOCOL_LANGUAGE, PROTOCOL_VERSION, isOneway, understandsGoAway, whenAnswered } from './command';
 export { MAX_FRAME_BYTES } from './frame';
 export { sentAs, timeBound } from './header';
 export { MAX_SYNC_JSON_BYTES, markDecoded, preparsedBytes } from './json';

@@ -1,4 +1,5 @@
 import { copyString } from '@batonmq/host/internals';
+import { HeapEstimate } from './heap-estimate';
 import { pathOf, resolveReferences, type Reference } from './json-references';
 import { MAX_DEPTH, MAX_KEY_LENGTH } from './long-keys';
 
@@ -81,6 +82,8 @@ export class JsonReader {
   private next: Next = 'value';
   /** How many values have been read. */
   values = 0;
+  /** The memory of those values. */
+  readonly heap = new HeapEstimate();
   private keyText = 0;
   private hasNonstandardString = false;
   /** Cached position of the next backslash. */
@@ -239,6 +242,7 @@ export class JsonReader {
   private put(value: unknown): void {
     this.next = 'separator';
     this.values += 1;
+    this.heap.addValue(value);
     if (this.values > this.maxValues) throw this.error(`more than ${this.maxValues} values`);
     const inner = this.open.at(-1);
     if (inner === undefined) {
@@ -253,6 +257,7 @@ export class JsonReader {
       return;
     }
     if (name.length > MAX_KEY_LENGTH) throw this.error(`a key of more than ${MAX_KEY_LENGTH} characters`);
+    this.heap.addKey(name, inner.members - 1, this.open.length);
     if (inner.members === LARGE_OBJECT) inner.names = Object.keys(into);
     inner.names?.push(name);
     if (Number(name) > inner.members) makeSparse(into);

@@ -85,18 +85,18 @@ function malformed(bytes: Buffer, cause: Error): RemotingError {
 /**
  * Parses a body incrementally and caches the result for `readJson`.
  * @param maxMembers limit per object or array
- * @yields every few milliseconds
+ * @yields every few milliseconds, with an estimate of the memory that the text and its values take so far, in bytes
  */
-export function* preparseJson(bytes: Buffer, maxMembers: number): Generator<undefined, void, undefined> {
+export function* preparseJson(bytes: Buffer, maxMembers: number): Generator<number, void, undefined> {
   const decoder = new TextDecoder();
   let text = '';
   for (let at = 0; at < bytes.length; at += DECODED_PER_STEP) {
     text += decoder.decode(bytes.subarray(at, at + DECODED_PER_STEP), { stream: true });
-    yield;
+    yield text.length;
   }
   const reader = new JsonReader(text, maxMembers);
   try {
-    while (!reader.step(TOKENS_PER_STEP)) yield;
+    while (!reader.step(TOKENS_PER_STEP)) yield text.length + reader.heap.bytes;
     preparsed.set(bytes, { value: reader.value(), heapBytes: 2 * text.length + HEAP_BYTES_PER_VALUE * reader.values });
   } catch (cause) {
     // The error's stack trace would keep the reader alive, and all that it has parsed.

@@ -167,6 +167,44 @@ describe('large JSON bodies', () => {
     for (const { body } of requests) expect(preparsedBytes(body as Buffer)).toBeGreaterThan(0);
   });
 
+  describe('with 32 MiB for parsed bodies', () => {
+    const nested = (count: number) =>
+      ({ flag: 0, body: Buffer.from(`[${Array(count).fill('['.repeat(20) + ']'.repeat(20))}]`) }) as RemotingCommand;
+    const create = () => {
+      const limits = silentLimits(0);
+      const usedBytes = (): number => limits.usage().reduce((sum, part) => sum + part.usedBytes, 0);
+      return { parser: new LargeBodyParser({ ...host, limits }), usedBytes };
+    };
+
+    it('a body that outgrows it is rejected, and its memory is returned', async () => {
+      const { parser, usedBytes } = create();
+      await expect(parser.read(nested(9000), () => true)).rejects.toThrow('[LIMIT memory.parsed]');
+      expect(usedBytes()).toBe(0);
+    });
+
+    it('a body is charged until it is answered, and the next one waits for the room', async () => {
+      const { parser, usedBytes } = create();
+      const reads = [nested(5000), nested(5000)].map(async (request) => {
+        await parser.read(request, () => true);
+        expect(usedBytes()).toBeGreaterThan(16 << 20);
+        request.onResponse?.({ code: 0 });
+      });
+      await Promise.all(reads);
+      expect(usedBytes()).toBe(0);
+    });
+  });
+
+  it('a registration of 100,000 topics fits into a name server of 512 MiB', () => {
+    const settings = { attributes: {}, order: false, perm: 6, readQueueNums: 8, topicFilterType: 'SINGLE_TAG' };
+    const names = Array.from({ length: 5000 }, (_, at) => `topic-${10_000 + at}`);
+    const topics = names.map((topicName) => [
+      topicName,
+      { ...settings, topicName, topicSysFlag: 0, writeQueueNums: 8 },
+    ]);
+    const bytes = Math.max(...preparseJson(Buffer.from(JSON.stringify(Object.fromEntries(topics))), 250_000));
+    expect(20 * bytes).toBeLessThan((7 / 8) * silentLimits(256 << 20).bytesOf('memory.parsed'));
+  });
+
   it('returns SYSTEM_BUSY when a user has queued too many bytes, but not to others', () => {
     const limits = silentLimits(0);
     const bodies = new LargeBodyParser({

@@ -13,7 +13,7 @@ import { RemotingError, type RequestRejected } from './errors';
 import { FrameReader, MAX_FRAME_BYTES, encodeFrame } from './frame';
 import type { BufferBudget } from './buffer-budget';
 import type { FrameReceiver, InputBudget } from './input-budget';
-import { ANONYMOUS, type LargeBodyParser } from './large-body-parser';
+import { ANONYMOUS, hasLargeJson, type LargeBodyParser } from './large-body-parser';
 import type { Pool, Reservation } from './pool';
 import { retainedBytes } from './retained-bytes';
 import { ResponseCode } from './response-code';
@@ -388,24 +388,20 @@ export class RemotingPeer implements Peer, FrameReceiver {
   }
 
   private handle(command: RemotingCommand): void {
-    try {
-      const bodyIsRead = this.options.largeBodyParser?.read(
-        command,
-        () => !this.closed,
-        this.router.typeOf(command.code)?.body,
-        this.user,
-      );
-      if (bodyIsRead === undefined) {
-        this.router.dispatch(command, this);
-      } else {
-        bodyIsRead.then(
-          () => this.closed || this.router.dispatch(command, this),
-          (error: unknown) => this.fail(command, error),
-        );
-      }
-    } catch (error) {
-      this.fail(command, error);
+    const { largeBodyParser } = this.options;
+    if (largeBodyParser !== undefined && hasLargeJson(command, this.router.typeOf(command.code)?.body)) {
+      this.handleLargeJson(command, largeBodyParser).catch((error: unknown) => this.fail(command, error));
+    } else {
+      this.router.dispatch(command, this);
     }
+  }
+
+  /** Authorization may need the parsed body, so access control runs in two parts, before and after the parser. */
+  private async handleLargeJson(command: RemotingCommand, parser: LargeBodyParser): Promise<void> {
+    const rejection = await this.router.screen(command, this);
+    if (rejection !== undefined) return this.respond(command, rejection);
+    await parser.read(command, () => !this.closed, this.router.typeOf(command.code)?.body, this.user);
+    if (!this.closed) this.router.dispatch(command, this);
   }
 
   private settle(opaque: number): Pending | undefined {

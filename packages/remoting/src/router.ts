@@ -24,6 +24,11 @@ export type RequestInterceptor = RequestHandler & {
    * user.
    */
   readonly identify?: ((request: RemotingCommand, peer: Peer) => void) | undefined;
+  /**
+   * Makes the checks that need no parsed body. Called before a large JSON body is parsed, which a response prevents.
+   * The interceptor itself still runs afterwards.
+   */
+  readonly screen?: RequestHandler | undefined;
 };
 
 /** A {@link RequestHandler} that receives the request decoded. */
@@ -44,6 +49,7 @@ export class RequestRouter {
   private readonly fallbackHandlers = new Map<number, RequestHandler>();
   private readonly interceptors: RequestInterceptor[] = [];
   private identifier: RequestInterceptor['identify'];
+  private screener: RequestInterceptor['screen'];
   private readonly matchers: ((request: RemotingCommand) => RequestHandler | undefined)[] = [];
   private defaultHandler: RequestHandler = (request) => ({
     code: ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
@@ -106,15 +112,24 @@ export class RequestRouter {
   /** Adds an interceptor. Interceptors run in registration order. */
   intercept(intercept: RequestInterceptor): void {
     this.interceptors.push(intercept);
-    this.identifyWith(intercept.identify);
+    this.identifyWith(intercept.identify, intercept.screen);
   }
 
   /**
-   * For servers that check access in their handlers instead of an interceptor. The first function counts.
+   * For servers that check access in their handlers instead of an interceptor. The first functions count.
    * @internal
    */
-  identifyWith(identify: RequestInterceptor['identify']): void {
+  identifyWith(identify: RequestInterceptor['identify'], screen?: RequestInterceptor['screen']): void {
     this.identifier ??= identify;
+    this.screener ??= screen;
+  }
+
+  /**
+   * See `RequestInterceptor.screen`.
+   * @internal
+   */
+  screen(request: RemotingCommand, peer: Peer): ReturnType<RequestHandler> {
+    return this.screener?.(request, peer);
   }
 
   /**
@@ -143,7 +158,10 @@ export class RequestRouter {
     const port = new RequestRouter();
     port.counts = this.counts;
     port.types = this.types;
-    port.identifyWith((request, peer) => this.identify(request, peer));
+    port.identifyWith(
+      (request, peer) => this.identify(request, peer),
+      (request, peer) => this.screen(request, peer),
+    );
     port.intercept(intercept);
     port.handleDefault((request, peer) => {
       this.dispatch(request, peer);

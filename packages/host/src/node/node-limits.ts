@@ -1,3 +1,4 @@
+import { getHeapStatistics } from 'node:v8';
 import type { Logger } from '../host';
 import { Limits, defaultClientMemory } from '../limits';
 import { nodeClock } from './clock';
@@ -5,4 +6,4 @@ import { totalMemoryBytes } from './machine';
 
 /** The limits of a process that has the machine or container to itself. */
 export const nodeLimits = (log: Logger): Limits =>
-  new Limits({ clock: nodeClock, log }, defaultClientMemory(totalMemoryBytes()));
+  new Limits({ clock: nodeClock, log }, defaultClientMemory(totalMemoryBytes()), getHeapStatistics().heap_size_limit);

@@ -1,7 +1,7 @@
 import { readAuthSettings, type Account } from '@batonmq/auth';
 import { BrokerUsers, NodeAccess } from '@batonmq/auth/internals';
 import type { Host, Lifecycle } from '@batonmq/host';
-import type { RequestCatalog } from '@batonmq/protocol';
+import { standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import { ForwardingHeader } from '@batonmq/protocol/internals';
 import type { Credentials, RemotingCommand, RequestInterceptor } from '@batonmq/remoting';
 import {
@@ -38,7 +38,7 @@ export class ProxyAccess implements Lifecycle {
     private readonly host: Host,
     config: ProxySettings,
     brokers: Pick<Brokers, 'invoke' | 'names'>,
-    catalog?: RequestCatalog,
+    private readonly catalog: RequestCatalog = standardRequests,
   ) {
     const keys = authKeysOf(config);
     // Keyed by broker name instead of master address, so that cached users survive a failover.
@@ -54,7 +54,7 @@ export class ProxyAccess implements Lifecycle {
     this.node = new NodeAccess(host, keys, { rocketmqHome, clusterName, users, catalog, isOwnAddress: () => false });
     this.signer = new RequestSigner(host.checksums);
     this.identity = new ClientAuthenticator(host, this.node.accounts);
-    this.interceptor = Object.assign(this.check, { identify: this.node.interceptor.identify });
+    this.interceptor = Object.assign(this.check, this.node.interceptor);
   }
 
   async start(): Promise<void> {
@@ -71,7 +71,11 @@ export class ProxyAccess implements Lifecycle {
   private readonly check: RequestInterceptor = (request, peer) => {
     const { interceptor, authorizer } = this.node;
     const account = this.accountOf(accessKeyOf(request));
-    if (account === undefined || authorizer.allows(account, request, peer)) return interceptor(request, peer);
+    if (account === undefined) return interceptor(request, peer);
+    // Authorization parses a JSON body, which must not happen for a forged signature.
+    const hasJson = this.catalog.get(request.code)?.body.opaque !== true;
+    if (hasJson && typeof authorizer.signerOf(request) === 'string') return interceptor(request, peer);
+    if (authorizer.allows(account, request, peer)) return interceptor(request, peer);
     // Without room to wait, the request is denied at once. Only a user may occupy that room.
     if (typeof authorizer.signerOf(request) === 'string') return interceptor(request, peer);
     const reservation = clientMemoryOf(this.host).requests.payer(account.user.username).tryReserve(entryBytes(request));

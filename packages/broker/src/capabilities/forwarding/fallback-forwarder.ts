@@ -61,7 +61,7 @@ export class FallbackForwarder implements Lifecycle {
     this.drain = new ConnectionDrain(host, RESTARTING);
     const router = new RequestRouter();
     router.declare(catalog.values());
-    router.identifyWith(access.interceptor.identify);
+    router.identifyWith(access.interceptor.identify, access.settings.isOn ? access.interceptor.screen : undefined);
     router.handleDefault((request, peer) => this.handle(request, peer));
     this.servers = [listenPort, fastPort].map(
       (port) => new RemotingServer(host, { host: config.bindAddress, port }, router),

@@ -16,6 +16,7 @@ import {
   isOneway,
   relayedRequest,
   setFields,
+  whenAnswered,
 } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
 import { againFrom } from '../../handlers/pull/pull-processor';
@@ -97,7 +98,7 @@ export class QuotaInterceptor {
 
   private read(user: string, type: RequestDeclaration, request: RemotingCommand, peer: Peer): Response | undefined {
     const { host, tenants, requests } = this.core;
-    request.onResponse = (response) => this.record(user, 'readBytes', bodyBytesOf(response));
+    whenAnswered(request, (response) => this.record(user, 'readBytes', bodyBytesOf(response)));
     if (!this.reads.mustWait(user)) return undefined;
     const pull = variantOf(pullRequests, request.code)?.header.of(request);
     if (pull !== undefined && (pull.sysFlag & COMMIT_FLAG) !== 0) this.commitNow(request, peer, pull);

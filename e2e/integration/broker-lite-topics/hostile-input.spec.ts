@@ -40,7 +40,7 @@ it('appends a deletion of lite topics only when the previous one is applied', as
   const put = store.put.bind(store);
   const remaining: number[] = [];
   store.put = (message) => {
-    message.topic === DELETIONS && remaining.push(store.lmqs.count());
+    if (message.topic === DELETIONS) remaining.push(store.lmqs.count());
     return put(message);
   };
   await group.invoke(RequestCode.DELETE_TOPIC_IN_BROKER, { topic: 'Own' });

@@ -34,7 +34,8 @@ describe.each(['ASYNC_FLUSH', 'SYNC_FLUSH'] as const)('the log of a store with %
       write: (text) =>
         store.put({ ...message, reconsumeTimes: 0, preparedTransactionOffset: 0, body: Buffer.from(text) }),
       restart: ({ powerLoss }) => {
-        powerLoss ? machine.crash() : machine.kill();
+        if (powerLoss) machine.crash();
+        else machine.kill();
         return open(machine);
       },
     };

@@ -21,7 +21,8 @@ async function failuresWith(bug: Bug): Promise<string[]> {
       log: Object.assign(log, bug(log)),
       write: (text) => log.put(text),
       restart: ({ powerLoss }) => {
-        powerLoss ? machine.crash() : machine.kill();
+        if (powerLoss) machine.crash();
+        else machine.kill();
         return open(machine);
       },
     };

@@ -3,6 +3,7 @@ import { defaultClientMemory, nodeChecksums, nodeCipher, nodeCompression } from 
 import { SimDisk } from './disk/disk';
 import { SimFiles } from './disk/files';
 import type { EventLoop } from './loop/event-loop';
+import { SimConnection } from './net/connection';
 import { SimNetwork, type NetworkNode, type SimListener } from './net/network';
 import type { Wire } from './net/wire';
 import type { Prng } from './prng';
@@ -162,6 +163,20 @@ export class SimMachine implements NetworkNode {
     if (this.process === undefined) return;
     this.world.trace.add(this.name, `freeze ms=${ms}`);
     this.process.frozenUntil = Math.max(this.process.blockedUntil, this.world.loop.now() + ms);
+  }
+
+  /**
+   * Resets this machine's end of its connections to the named machines, as a firewall or a relay can. The other end
+   * learns of that only when it next sends something that arrives.
+   */
+  resetConnections(peers: readonly string[]): void {
+    if (this.process === undefined) return;
+    this.world.trace.add(this.name, `reset connections to ${peers.join(',')}`);
+    for (const { resources } of [this.process, ...this.process.threads]) {
+      for (const one of [...resources]) {
+        if (one instanceof SimConnection && peers.includes(one.peerName)) one.reset();
+      }
+    }
   }
 
   /** Steps the wall clock forward, or back if `ms` is negative. */

@@ -26,8 +26,10 @@ export class SimDisk {
   writeBackRate = 1 / 64;
   private writeFault: { code: 'DISK_FULL' | 'FILE_IO'; matchesPath: PathFilter } | undefined;
   private syncFault: PathFilter | undefined;
-  /** The latency that `slow` has added. @internal */
-  slowMs = 0;
+  /** The latency that `slow` has added. */
+  private slowMs = 0;
+  /** See `hangSyncs`. @internal */
+  hungUntilMs = 0;
 
   constructor(readonly prng: Prng) {}
 
@@ -52,6 +54,19 @@ export class SimDisk {
   /** Adds latency to syncs and asynchronous reads. A blocking sync stalls its process for that long. */
   slow(ms: number): void {
     this.slowMs = ms;
+  }
+
+  /**
+   * Lets no sync finish before the virtual time `untilMs`, as on a stalled network volume. Reads and writes still reach
+   * the page cache. `heal` does not end it.
+   */
+  hangSyncs(untilMs: number): void {
+    this.hungUntilMs = untilMs;
+  }
+
+  /** How long a blocking sync that begins at `nowMs` stalls its process. @internal */
+  blockingMs(nowMs: number): number {
+    return Math.max(this.slowMs, this.hungUntilMs - nowMs);
   }
 
   /** Removes the injected write faults, sync faults and latency. */

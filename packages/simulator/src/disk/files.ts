@@ -82,7 +82,7 @@ export class SimFiles implements Files {
   }
 
   syncDir(path: string): void {
-    this.user.process.block(this.user.loop.now(), this.user.disk.slowMs);
+    this.user.process.block(this.user.loop.now(), this.user.disk.blockingMs(this.user.loop.now()));
     this.syncEntries(path);
   }
 
@@ -95,7 +95,9 @@ export class SimFiles implements Files {
 
   async syncDirs(paths: Iterable<string>): Promise<void> {
     const { loop, process, disk } = this.user;
-    await new Promise<void>((resolve) => loop.after(disk.delay(), process, resolve));
+    await new Promise<void>((resolve) =>
+      loop.after(Math.max(disk.delay(), disk.hungUntilMs - loop.now()), process, resolve),
+    );
     for (const path of paths) if (this.tree.find(path) !== undefined) this.syncEntries(path);
   }
 

@@ -88,7 +88,7 @@ export class SimOpenFile implements OpenFile {
     const { loop, disk } = this.user;
     const { node, path } = this;
     const sync = node.content.beginSync();
-    node.syncedAtMs = max(node.syncedAtMs, loop.now() + disk.delay());
+    node.syncedAtMs = max(node.syncedAtMs, disk.hungUntilMs, loop.now() + disk.delay());
     let done = false;
     // The event has no owner, because the kernel completes the sync even if the process exits.
     loop.at(node.syncedAtMs, undefined, () => {
@@ -100,7 +100,7 @@ export class SimOpenFile implements OpenFile {
 
   datasyncSync(): void {
     this.check('sync');
-    this.user.process.block(this.user.loop.now(), this.user.disk.slowMs);
+    this.user.process.block(this.user.loop.now(), this.user.disk.blockingMs(this.user.loop.now()));
     const { content } = this.node;
     const sync = content.beginSync();
     if (!content.completeSync(sync, this.user.disk.syncFails(this.path))) throw syncError(this.path);

@@ -52,6 +52,11 @@ export class SimConnection implements Connection, PipeEnd, PipeSource, ProcessRe
     process.resources.add(this);
   }
 
+  /** The name of the machine at the other end. */
+  get peerName(): string {
+    return this.outgoing.to.name;
+  }
+
   get closed(): boolean {
     return this.isClosed;
   }

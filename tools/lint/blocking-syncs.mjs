@@ -29,7 +29,7 @@ const ALLOWED = {
     'broker-store/src/file-series.ts': ['truncate', 'moveLastTo'],
     'broker-store/src/lmq/lmq-marker.ts': ['lowerTo'],
     'broker-store/src/move-file.ts': ['moveFile', 'copySparse'],
-    'broker-store/src/recovery/tail-backup.ts': ['backUpTail'],
+    'broker-store/src/recovery/tail-backup.ts': ['backUpTail', 'moveSegments'],
     'broker/src/capabilities/compaction/compaction-checkpoint.ts': ['batch'],
     'broker/src/capabilities/compaction/files/compacted-queue.ts': ['truncateTo'],
     'broker/src/capabilities/timer/timer-java.ts': ['forgetLinks'],

@@ -38,24 +38,33 @@ export function backUpTail(
   const zeros = Buffer.alloc(chunk.length);
   let copied = 0;
   let file: ReturnType<Files['open']> | undefined;
-  moveSegments(files, logger, directory, log, offset);
+  moveSegments(files, logger, root, log, offset);
   const end = Math.min(log.writtenEnd, log.series.startOf(offset) + log.fileSize, scanLimit(files, log, offset));
-  for (let at = offset; at < end;) {
-    const got = log.readInto(chunk, 0, chunk.length, at);
-    if (got === 0) break;
-    if (chunk.compare(zeros, 0, got, 0, got) !== 0) {
-      if (file === undefined) {
-        files.makeDirs(directory);
-        file = files.open(path, 'create');
+  try {
+    for (let at = offset; at < end;) {
+      const got = log.readInto(chunk, 0, chunk.length, at);
+      if (got === 0) break;
+      if (chunk.compare(zeros, 0, got, 0, got) !== 0) {
+        if (file === undefined) {
+          makeDirectoryBlocking(files, root, 'cut-tail');
+          file = files.open(path, 'create');
+        }
+        file.writeSync(chunk, 0, got, at - offset);
+        copied = at - offset + got;
       }
-      file.writeSync(chunk, 0, got, at - offset);
-      copied = at - offset + got;
+      at += got;
     }
-    at += got;
+    if (file === undefined) return 0;
+    file.datasyncSync();
+    // The truncation is synced, so a power loss would otherwise keep it and lose the name of the backup.
+    files.syncDir(directory);
+  } catch (error) {
+    // Each retry would leave another partial copy, and those would displace the complete ones.
+    if (file !== undefined) files.remove(path);
+    throw error;
+  } finally {
+    file?.close();
   }
-  if (file === undefined) return 0;
-  file.datasyncSync();
-  file.close();
   deleteOldest(files, directory);
   logger[why === 'damage' ? 'error' : 'warn']({ offset, bytes: copied, path }, WHY[why]);
   return copied;
@@ -83,6 +92,11 @@ export async function backUpRange(
   }
   await files.syncDirs([directory, `${root}/cut-tail`, root]);
   return path;
+}
+
+function makeDirectoryBlocking(files: Files, parent: string, name: string): void {
+  files.makeDirs(`${parent}/${name}`);
+  files.syncDir(parent);
 }
 
 /** Adds a numeric suffix if needed: the log may be truncated to the same offset more than once. */
@@ -113,7 +127,8 @@ function scanLimit(files: Files, log: CommitLog, offset: number): number {
 }
 
 /** Moves later segments newest first, so the log never has a gap. Deletes empty preallocated segments. */
-function moveSegments(files: Files, logger: Logger, directory: string, log: CommitLog, offset: number): void {
+function moveSegments(files: Files, logger: Logger, root: string, log: CommitLog, offset: number): void {
+  const directory = `${root}/cut-tail`;
   const { series } = log;
   const head = Buffer.alloc(8);
   for (let last = series.last; last !== undefined && last > offset; last = series.last) {
@@ -122,7 +137,8 @@ function moveSegments(files: Files, logger: Logger, directory: string, log: Comm
       series.truncate(last, false, true);
       continue;
     }
-    files.makeDirs(`${directory}/${SEGMENTS}`);
+    makeDirectoryBlocking(files, root, 'cut-tail');
+    makeDirectoryBlocking(files, directory, SEGMENTS);
     const path = freshPath(files, `${directory}/${SEGMENTS}/${fileName(last)}`);
     series.moveLastTo(path);
     logger.error({ offset, path }, 'moved a segment past the log end to the backup directory');

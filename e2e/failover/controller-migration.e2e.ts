@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { ReplicaGroup } from '@batonmq/admin';
 import { ResponseCode } from '@batonmq/remoting';
 import { eventually } from '../harness/deadline';
-import { GROUP, groupWhen, inSync, startAll, type ServerProcess } from '../harness/deployment';
+import { GROUP, bodyOf, groupWhen, inSync, startAll, type ServerProcess } from '../harness/deployment';
 import { reportMeasurements } from '../harness/measurements';
 import { javaMember, javaNameServer } from '../harness/java-member';
 import { SteadyTraffic } from '../harness/steady-traffic';
@@ -88,6 +88,60 @@ interopSuite('controller migration', ['jdk', 'maven'], () => {
         await java.server.kill();
         await theirs.server.kill();
       }
+    }),
+  );
+
+  it(
+    "a group of our brokers that has left RocketMQ's controller loses nothing in a failover with a lagging slave",
+    inDeployment(async (deployment, directory) => {
+      const { names, controllers } = await deployment.nameServers(1, 1);
+      const [ours] = names as [ServerProcess];
+      const ports = [ours.port, Number(controllers.split(':')[1])] as const;
+      const theirs = await javaNameServer(join(directory, 'java-names'), { withController: true, ports });
+      // The lagging slave must stay a member while it is frozen.
+      const keys = {
+        allAckInSyncStateSet: false,
+        inSyncReplicas: 2,
+        haStalledSlaveMs: LIMIT_MS,
+        haMaxTimeSlaveNotCatchup: LIMIT_MS,
+        controllerHeartBeatTimeoutMills: LIMIT_MS,
+      };
+      const brokers = await deployment.brokers(3, ours.address, controllers, keys);
+      const [master, lagging, complete] = brokers as [ServerProcess, ServerProcess, ServerProcess];
+      const admin = deployment.admin(ours.address, controllers);
+      try {
+        theirs.server.start();
+        for (const [index, broker] of brokers.entries()) {
+          await broker.start();
+          await groupWhen(admin, "in sync under RocketMQ's controller", inSync(index + 1), LIMIT_MS);
+        }
+      } finally {
+        await theirs.server.kill();
+      }
+
+      // This slave sleeps through the adoption, so it never registers with our controller.
+      lagging.freeze();
+      await ours.start();
+      await groupWhen(admin, 'adopted', inSync(2), LIMIT_MS);
+      lagging.thaw();
+      const adopted = await groupWhen(admin, 'in sync under our controller', inSync(3), LIMIT_MS);
+      expect(adopted.masterAddress).toBe(master.address);
+      await admin.createTopic(master.address, 'Orders', 1);
+
+      // Killing the frozen slave also discards what its socket has buffered.
+      lagging.freeze();
+      const producer = deployment.producer(ours.address);
+      const sent = ['first', 'second', 'third'];
+      for (const text of sent) await producer.send({ topic: 'Orders', body: bodyOf(text) });
+      complete.freeze();
+      await master.kill();
+      await lagging.kill();
+      await lagging.start();
+      complete.thaw();
+
+      const { masterAddress } = await groupWhen(admin, 'the failover', inSync(2), LIMIT_MS);
+      expect(masterAddress).toBe(complete.address);
+      expect(await deployment.read(ours.address, 'Orders', ({ size }) => size === sent.length)).toEqual(sent);
     }),
   );
 });

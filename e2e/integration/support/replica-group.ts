@@ -7,7 +7,7 @@ import { settle } from './raw-client';
 export type BrokerNode = SimulatedCluster['brokers'][number];
 type Options = Partial<ConstructorParameters<typeof SimulatedCluster>[0]>;
 
-type SendOptions = Partial<{ body: string; sysFlag: number; queueId: number }>;
+type SendOptions = Partial<{ body: string; sysFlag: number; queueId: number; address: string }>;
 
 export const COMPACTED = '+cleanup.policy=COMPACTION';
 
@@ -90,7 +90,7 @@ export class Group {
   trySend(
     topic: string,
     properties: ExtFields,
-    { body = 'm', sysFlag = 0, queueId = 0 }: SendOptions = {},
+    { body = 'm', sysFlag = 0, queueId = 0, address }: SendOptions = {},
   ): Promise<RemotingCommand> {
     const key = `k${++this.sent}`;
     const i = Object.entries({ UNIQ_KEY: key, KEYS: key, ...properties })
@@ -107,7 +107,7 @@ export class Group {
       h: '0',
       i,
     };
-    return this.invoke(RequestCode.SEND_MESSAGE_V2, header, body);
+    return this.invoke(RequestCode.SEND_MESSAGE_V2, header, body, address);
   }
 
   /** @returns the response header of the last message */

@@ -18,11 +18,11 @@ export async function electionImpact(admin: AdminApis, brokerName: string): Prom
   const preview = await admin.controllers.previewElection(brokerName);
   const longest = preview.candidates
     .filter(({ alive }) => alive)
-    .reduce<Candidate | undefined>(
-      (best, one) => (one.lostBytes < (best?.lostBytes ?? Infinity) ? one : best),
-      undefined,
-    );
-  const isShort = (one: Candidate): boolean => one.alive && one.lostBytes > (longest?.lostBytes ?? 0);
+    .sort((a, b) => b.epoch - a.epoch || b.maxOffset - a.maxOffset)
+    .at(0);
+  // Queue offsets can be subtracted only if one log is a prefix of the other, as are the logs of one epoch.
+  const isShort = ({ alive, epoch, maxOffset }: Candidate): boolean =>
+    alive && longest !== undefined && maxOffset < longest.maxOffset && (epoch === longest.epoch || maxOffset <= 0);
   const all =
     longest !== undefined && preview.candidates.some(isShort) ? await endsAt(admin, longest.address) : undefined;
   const candidates = await Promise.all(

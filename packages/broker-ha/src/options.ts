@@ -96,8 +96,10 @@ export interface RoleListener {
    * Controller mode: called on a slave for each HA connection, after truncation. The slave neither receives nor
    * acknowledges anything until it resolves.
    * @param epoch the last epoch of the master's log
+   * @param accepted lasts while the process at that address is known to be the one whose log this slave has accepted.
+   *   Copy state from it only during that scope. If the same connection proves that again later, this is called again.
    */
-  beforeTransfer?(masterAddress: string, epoch: number): Promise<void>;
+  beforeTransfer?(masterAddress: string, epoch: number, accepted: Scope): Promise<void>;
   /**
    * A random id that the group chose when its log began, and that every replica has copied. Equal epochs prove a common
    * history only together with it. Undefined if it is unknown, or if this master still needs data from its slaves'

@@ -60,12 +60,14 @@ export interface ReplicaGroup extends Lifecycle {
    */
   replicateToAll(start: number, end: number): Promise<ReplicationOutcome>;
   /**
-   * Steps down as master, after waiting up to `limitMs` for all members of the SyncStateSet to catch up.
-   * @returns whether another replica became master within another `limitMs`
+   * Announces that this broker is stopping. If it is master or has been elected, it hands the role to a replica that
+   * stays, for which it waits up to 4.5 s. If no replica stays, it goes on serving. Call it again after a new election.
+   * @param limitMs applies separately to the wait for all members to catch up, and to the election
+   * @returns whether another replica became master
    */
   stepDown?(limitMs: number): Promise<boolean>;
-  /** Call as early as possible when stopping, so that the history does not take the stop of a slave for a failure. */
-  announceStop?(): void;
+  /** Like `stepDown`, but afterwards this broker accepts no election. Call it last before `stop`. */
+  retire?(limitMs: number): Promise<void>;
   /** Sets the master's HA address and client address, as returned by a name server. */
   setHaAddress(haAddress: string, masterAddress?: string): void;
   /** Handles NOTIFY_BROKER_ROLE_CHANGED (1008). */

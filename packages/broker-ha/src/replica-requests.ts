@@ -1,7 +1,7 @@
 import type { Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingCommand, type Response } from '@batonmq/remoting';
-import { assignmentOf } from './controller/requests';
+import { assignmentOf, electionSettings } from './controller/requests';
 import { acknowledgedEnd } from './replica-log';
 import { epochCacheBody, runtimeInfoBody } from './reports';
 import type { ReplicationParts } from './replication-parts';
@@ -74,6 +74,7 @@ export class ReplicaRequests {
       brokerId,
       brokerControllerId,
       firstPresentOffset: this.firstPresentOffset(),
+      electionSettings: electionSettings(this.parts.options),
     };
     return epochCacheBody(who, this.parts.epochs.entries, this.parts.log.maxOffset(), acknowledgedEnd(this.parts.log));
   }

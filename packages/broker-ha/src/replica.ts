@@ -142,7 +142,7 @@ export class Replica implements Lifecycle {
    * Idempotent.
    */
   stop(): Promise<void> {
-    this.stopping ??= this.service.stepDown(STEP_DOWN_MS).then(() => this.stopComponents?.());
+    this.stopping ??= this.service.retire(STEP_DOWN_MS).then(() => this.stopComponents?.());
     return this.stopping;
   }
 

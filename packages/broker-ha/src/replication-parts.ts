@@ -18,6 +18,7 @@ import { ReplicaProbe } from './replication/replica-probe';
 import { AssignmentFile } from './role/assignment-file';
 import { DeclinedElection } from './role/declined-election';
 import { DiskHealthMonitor } from './role/disk-health-monitor';
+import { Handover } from './role/handover';
 import { Mastership } from './role/mastership';
 import { RoleChanger } from './role/role-changer';
 import { isBehindNat } from './replication/nat';
@@ -41,6 +42,7 @@ export class ReplicationParts {
   readonly session: ControllerSession;
   readonly roles: RoleChanger;
   readonly diskHealth: DiskHealthMonitor;
+  readonly handover: Handover;
   private readonly addressPusher: HaAddressPusher;
   readonly logReporter: LogReporter;
   readonly truncations: TruncationReport;
@@ -80,6 +82,8 @@ export class ReplicationParts {
     this.session = this.makeSession();
     this.roles = this.makeRoleChanger();
     this.diskHealth = this.makeDiskHealthMonitor();
+    this.handover = new Handover(host, this);
+    remoting.onConnected((address) => this.client.connectedTo(address));
   }
 
   get mastership(): Mastership | undefined {
@@ -99,13 +103,15 @@ export class ReplicationParts {
       fetchHaInfo: (address) => fetchHaInfo(remoting, address),
       fetchChecksum: (address, offset) => fetchChecksum(remoting, address, offset),
       securityFor: (haAddress, address) => this.plaintextPolicy.securityFor(haAddress, address),
-      isComplete: (uncopiedBytes) => this.listener?.isComplete?.(uncopiedBytes) ?? true,
+      isComplete: (uncopiedBytes) => !this.handover.hasResigned && (this.listener?.isComplete?.(uncopiedBytes) ?? true),
       guaranteedEnd: () => this.declined.offsetIn(this.epochs.lastEpoch()) ?? log.confirmedEnd(),
       elections: () => this.session.extensions ?? { comparesLogs: true },
+      refreshElections: () => this.session.refreshExtensions(),
+      isDiskHung: () => this.diskHealth.isHung,
       onCaughtUp: () => {
         if (this.logReporter.caughtUp()) this.session.heartbeat();
       },
-      beforeTransfer: (address, epoch) => this.listener?.beforeTransfer?.(address, epoch),
+      beforeTransfer: (address, epoch, accepted) => this.listener?.beforeTransfer?.(address, epoch, accepted),
       historyId: () => this.listener?.startOver && this.listener.historyId?.(),
       mayBeMember: () => this.mayBeMember,
       startOver: () => this.listener?.startOver?.(),
@@ -149,6 +155,7 @@ export class ReplicationParts {
       failure: () => log.failure(),
       diskWaitMs: () => log.diskWaitMs?.() ?? 0,
       isMaster: () => this.mastership !== undefined,
+      hasHealthySuccessor: () => this.mastership?.set.hasHealthySuccessor(host.clock.monotonicMs()) === true,
       isReplaceable: () => this.mastership === undefined || this.mastership.set.ids.length > 1,
       suspendHeartbeats: () => this.session.suspendHeartbeats('disk'),
       resumeHeartbeats: () => this.session.resumeHeartbeats(),
@@ -160,7 +167,9 @@ export class ReplicationParts {
     return new Mastership(host, scope, options, log, {
       propose: (proposal) => this.session.propose(proposal),
       refreshAssignment: () => this.session.readSoon(),
-      lastContactMs: () => this.session.lastContactMs,
+      contact: this.session,
+      memberClosed: () => this.session.connectionClosed(),
+      syncForAcks: () => this.diskHealth.watch(log.sync()),
       isOnlyVoter: () => this.session.extensions?.isOnlyVoter === true,
       highestEpochOfReplicas: () => {
         const addresses = this.replicas.others(this.session.brokerId).map(([, address]) => address);

@@ -10,7 +10,6 @@ import type { ReplicaGroup, ReplicationState } from './replica-group';
 import type { ReplicaLog } from './replica-log';
 import { matchingReplicas } from './replication/matching-replicas';
 import type { Mastership, Acceptance } from './role/mastership';
-import { stepDown } from './role/step-down';
 import { ReplicaRequests } from './replica-requests';
 import { ReplicationParts, type HaHost, type HaRemoting } from './replication-parts';
 
@@ -134,19 +133,12 @@ export class ReplicationService implements ReplicaGroup {
     await this.parts.assignments.whenIdle();
   }
 
-  /** Otherwise the master could report the closed connection first. A master announces its stop when it steps down. */
-  announceStop(): void {
-    if (this.parts.roles.own.role === 'slave') this.parts.session.announceStop();
+  stepDown(limitMs: number): Promise<boolean> {
+    return this.parts.handover.stepDown(limitMs);
   }
 
-  /**
-   * Steps down as master, for example before a planned stop. First stop accepting sends. Waits until all members have
-   * the whole log, whatever the ack rule, because any of them may be elected.
-   * @param limitMs applies to that wait and to the election separately
-   * @returns whether another replica became master
-   */
-  stepDown(limitMs: number): Promise<boolean> {
-    return stepDown(this.host, this.parts, limitMs);
+  retire(limitMs: number): Promise<void> {
+    return this.parts.handover.retire(limitMs);
   }
 
   /** Port of the HA server. */

@@ -18,6 +18,8 @@ export function epochCacheBody(
     readonly brokerControllerId: number;
     /** BatonMQ extension: see `ReplicaLog.firstPresentOffset`. */
     readonly firstPresentOffset?: number | undefined;
+    /** BatonMQ extension: what this broker tells a controller when it registers. */
+    readonly electionSettings?: object;
   },
   epochs: readonly EpochEntry[],
   maxOffset: number,

@@ -11,8 +11,7 @@ describe('replicas under faults', () => {
   it.each(seeds)('all acks, two replicas at least, seed %i', (seed) =>
     new Chaos(seed, { minInSyncReplicas: 2 }).run(15_000),
   );
-  // A lease does not cover elections after a connection reset, so this controller only uses heartbeat timeouts.
   it.each(seeds)('own ack only, seed %i', (seed) =>
-    new Chaos(seed, { allAckInSyncStateSet: false, haTruncateBelowConfirm: true }, { resets: false }).run(15_000),
+    new Chaos(seed, { allAckInSyncStateSet: false, haTruncateBelowConfirm: true }).run(15_000),
   );
 });

@@ -301,7 +301,7 @@ export class Controller implements Lifecycle {
     new AdminRequests(machine, liveness, executor, consensus, this.controllers, this.configuration).register(table);
     const { controllers } = this;
     const { clock } = this.host;
-    new OperatorRequests({ controllers, clock, machine, liveness, probe, executor, consensus, client }).register(table);
+    new OperatorRequests({ controllers, clock, adoption, consensus, ...this.shared() }).register(table);
     for (const one of requests) table.add(one.type, ({ header }) => one.handle(header));
     server.onPeerClosed((peer) => liveness.peerClosed(peer));
     return server;

@@ -88,11 +88,11 @@ describe('adoption of brokers with ids from other controllers', () => {
   test('the serving master continues in a higher epoch, all brokers join, and failover works', async () => {
     await replaceControllers();
     expect((await register(2)).code).toBe(0);
-    expect(cluster.set).toMatchObject({ masterBrokerId: 1, masterEpoch: 9, syncStateSet: [1], highestBrokerId: 3 });
+    expect(cluster.set).toMatchObject({ masterBrokerId: 1, masterEpoch: 1009, syncStateSet: [1], highestBrokerId: 23 });
     await cluster.until(() => cluster.toldOf(1, 1) && cluster.toldOf(3, 1));
     const { syncStateSetEpoch } = cluster.set;
     expect(syncStateSetEpoch).toBeGreaterThan(1000); // otherwise a Java master would ignore the set
-    expect((await cluster.settle(fakeBroker(1).alterSyncStateSet([1, 2], 9, syncStateSetEpoch))).code).toBe(0);
+    expect((await cluster.settle(fakeBroker(1).alterSyncStateSet([1, 2], 1009, syncStateSetEpoch))).code).toBe(0);
     cluster.world.machine('b1').kill();
     await cluster.until(() => cluster.set.masterBrokerId === 2, 2000);
   });

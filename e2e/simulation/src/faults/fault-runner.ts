@@ -62,13 +62,17 @@ export class FaultRunner {
     for (const { atMs, fault, random } of faults) {
       this.cluster.world.after(atMs, () => {
         const node = chooseNode(this.cluster, targetOf(fault), random);
-        if (this.over || !this.admits(fault, node)) return;
-        this.cluster.world.note(`fault: ${JSON.stringify(fault)} ${node.name}`);
-        if (fault.kind !== 'heal') this.onFault(fault, node);
-        this.isDisturbed ||= fault.kind !== 'heal' && fault.kind !== 'clock' && node.kind !== 'namesrv';
-        this.inject(fault, node);
+        if (!this.over && this.admits(fault, node)) this.injectNow(fault, node);
       });
     }
+  }
+
+  /** Injects a fault that the caller knows to be within the fault model. */
+  injectNow(fault: Fault, node: SimulatedNode): void {
+    this.cluster.world.note(`fault: ${JSON.stringify(fault)} ${node.name}`);
+    if (fault.kind !== 'heal') this.onFault(fault, node);
+    this.isDisturbed ||= fault.kind !== 'heal' && fault.kind !== 'clock' && node.kind !== 'namesrv';
+    this.inject(fault, node);
   }
 
   /** Injects a fault that lasts until `end`. */
@@ -234,6 +238,15 @@ export class FaultRunner {
           if (other !== node) cluster.world.slowLink(node.name, other.name, fault.ms);
         }
         return;
+      case 'reset':
+        return this.reset(node, fault);
+      case 'hung-sync':
+        machine.disk.hangSyncs(cluster.world.now() + fault.ms);
+        return this.later(fault.ms, () => {});
+      case 'lose-controllers':
+        for (const { name } of cluster.controllers) cluster.loseStore(name);
+        for (const controller of cluster.controllers) controller.start();
+        return;
       case 'slow-disk':
         return machine.disk.slow(fault.ms);
       case 'bad-disk':
@@ -260,6 +273,13 @@ export class FaultRunner {
       default:
         return fault satisfies never;
     }
+  }
+
+  private reset(node: SimulatedNode, { from, seenBy }: Extract<Fault, { kind: 'reset' }>): void {
+    const peers = this.peers(from, node);
+    if (seenBy !== 'peers') node.machine.resetConnections(peers);
+    if (seenBy === 'node') return;
+    for (const name of peers) this.cluster.world.machine(name).resetConnections([node.name]);
   }
 
   private impersonate(replica: SimulatedNode, ms: number): void {
@@ -331,11 +351,11 @@ export class FaultRunner {
   }
 
   /** As `mqadmin electMaster`. */
-  private elect({ name }: SimulatedNode): void {
+  elect({ name }: SimulatedNode, brokerId = this.cluster.brokerIdOf(name)): void {
     const header = {
       clusterName: CLUSTER_NAME,
       brokerName: BROKER_NAME,
-      brokerId: this.cluster.brokerIdOf(name),
+      brokerId,
       designateElect: true,
     };
     this.pending++;
@@ -371,6 +391,8 @@ export class FaultRunner {
     switch (peers) {
       case 'all':
         return [...names(nodes), ...this.clients];
+      case 'servers':
+        return names(nodes);
       case 'brokers':
         return names(brokers);
       case 'controllers':

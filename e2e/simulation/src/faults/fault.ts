@@ -18,6 +18,8 @@ import { DAMAGES, type Damage } from './damage';
  * - An operator may switch the master at any time, also to a replaced replica as soon as it is in sync (`promote`).
  * - Controllers and name servers may lose power at any time, because controllers sync before responding.
  * - A controller may lose its store while all others are voters.
+ * - All controllers of a healthy group may lose their stores, together with the master's disk.
+ * - Connections may be reset at any time, at one end or at both. A disk's syncs may hang while its writes succeed.
  * - A wall clock may temporarily jump by seconds or by a year.
  * - An untrusted peer may impersonate the master and a paused replica.
  *
@@ -55,6 +57,14 @@ export type Fault =
       readonly ms: number;
       readonly promote: boolean;
     }
+  | {
+      readonly kind: 'reset';
+      readonly target: Target;
+      readonly from: Peers;
+      readonly seenBy: 'node' | 'peers' | 'both';
+    }
+  | { readonly kind: 'hung-sync'; readonly target: Target; readonly ms: number }
+  | { readonly kind: 'lose-controllers' }
   | { readonly kind: 'switch' }
   | { readonly kind: 'lose-store'; readonly downMs: number }
   | { readonly kind: 'clock'; readonly target: Target; readonly aheadMs: number; readonly ms: number }
@@ -99,12 +109,15 @@ export const FAULT_KINDS = Object.keys({
   'crash-all': 0,
   site: 0,
   damage: 0,
+  reset: 0,
+  'hung-sync': 0,
+  'lose-controllers': 0,
 } satisfies Record<Exclude<Fault['kind'], 'heal'>, 0>);
 
 /** The role of the affected node, resolved when the fault is injected. */
 export type Target = 'master' | 'replica' | 'other-group' | 'controller-leader' | 'controller' | 'namesrv';
 /** The machines that a node is isolated from. */
-export type Peers = 'all' | 'brokers' | 'controllers' | 'clients';
+export type Peers = 'all' | 'servers' | 'brokers' | 'controllers' | 'clients';
 /** The direction of the traffic that a partition drops. */
 export type Direction = 'both' | 'out' | 'in';
 /** Failing writes, or failing syncs (whose data is lost on power loss). */
@@ -190,6 +203,15 @@ export function generateDamage(prng: Prng): Extract<Fault, { kind: 'damage' }> {
     ms: prng.between(1, 1500),
     promote: prng.chance(0.7),
   };
+}
+
+export function generateReset(prng: Prng): Extract<Fault, { kind: 'reset' }> {
+  const seenBy = prng.pick(['node', 'peers', 'both'] as const);
+  return { kind: 'reset', target: prng.pick(TARGETS), from: prng.pick(PEERS), seenBy };
+}
+
+export function generateHungSync(prng: Prng): Fault {
+  return { kind: 'hung-sync', target: prng.pick(BROKERS), ms: prng.between(500, 4000) };
 }
 
 export function generateSiteFault(prng: Prng): Extract<Fault, { kind: 'site' }> {

@@ -27,7 +27,16 @@ const DUPLICATES_PER_FAULT = 3;
 const LATEST_DUPLICATE_MS = 70_000;
 
 /** These affect every replica, whichever node they name. */
-const OF_ALL_NODES: readonly Fault['kind'][] = ['kill-all', 'crash-all', 'site', 'split', 'impersonate'];
+const OF_ALL_NODES: readonly Fault['kind'][] = [
+  'kill-all',
+  'crash-all',
+  'site',
+  'split',
+  'impersonate',
+  'lose-controllers',
+];
+/** On a controller, these look like the failure of a broker. */
+const DISCONNECTS: readonly Fault['kind'][] = ['isolate', 'reset'];
 /** A master that is healthy and reachable must keep its role despite these. */
 const KEEPS_MASTER: readonly Fault['kind'][] = ['clock', 'slow-link'];
 const PLANNED: readonly Fault['kind'][] = ['switch', 'stop'];
@@ -108,7 +117,7 @@ export class Disruptions {
       const { kind, node, toMs } = period;
       if (toMs !== Infinity || KEEPS_MASTER.includes(kind)) return false;
       const isByOperator = kind === 'switch' || kind === 'replace-disk' || kind === 'damage';
-      return isByOperator || affects(period, master) || (kind === 'isolate' && node?.kind === 'controller');
+      return isByOperator || affects(period, master) || (DISCONNECTS.includes(kind) && node?.kind === 'controller');
     });
   }
 
@@ -130,7 +139,7 @@ export class Disruptions {
     return this.periods.some((period) => {
       const { kind, node, toMs } = period;
       if (toMs < atMs || PLANNED.includes(kind) || KEEPS_MASTER.includes(kind)) return false;
-      if (node?.kind === 'controller' && (kind === 'isolate' || kind === 'freeze')) return true;
+      if (node?.kind === 'controller' && (DISCONNECTS.includes(kind) || kind === 'freeze')) return true;
       return brokers.some((name) => name !== undefined && affects(period, name));
     });
   }

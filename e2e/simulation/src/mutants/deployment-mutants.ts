@@ -19,7 +19,7 @@ export interface DeploymentMutant {
 
 interface Mastership {
   isCutOff(): boolean;
-  msSinceContact(): number;
+  ports: { contact: { msSinceContact: number } };
   set: { options: { lateMs: number } };
 }
 interface Roles {
@@ -84,7 +84,8 @@ export const deploymentMutants: readonly DeploymentMutant[] = [
     isPromising: (plan) => lastingOf(plan)?.target.startsWith('controller') === true,
     mutate: (broker) =>
       inMasterships(broker, (mastership) => {
-        mastership.isCutOff = () => mastership.msSinceContact() > broker.core.config.controllerHeartBeatTimeoutMills;
+        mastership.isCutOff = () =>
+          mastership.ports.contact.msSinceContact > broker.core.config.controllerHeartBeatTimeoutMills;
       }),
     detectedBy: /^unavailable .* controller/,
   },

@@ -3,7 +3,9 @@ import {
   FAULT_KINDS,
   generateDamage,
   generateFaults,
+  generateHungSync,
   generateLastingFault,
+  generateReset,
   generateSiteFault,
   type Fault,
   type PlannedFault,
@@ -11,6 +13,7 @@ import {
 import { failoverAndBack, failoverWithLag, quietFailoverAndBack } from '../faults/sequences';
 import { siteDownMs } from '../faults/site-restart';
 import { workloads } from '../workloads';
+import { INCIDENTS, type Incident } from './incidents';
 import { planFeatures, withFaults, type Round, type ScenarioPlan } from './scenario-plan';
 import { DEPLOYMENT_SETTINGS, type Setting } from './settings';
 
@@ -28,6 +31,8 @@ const TINY_LIMITS: Properties = {
 const HOUR_MS = 3_600_000;
 const NEED_CONTROLLERS: readonly Setting[] = ['learner', 'unclean-elections', 'power-loss-of-set', 'site-restart'];
 const LOSE_LOGS: readonly Setting[] = ['unclean-elections', 'power-loss-of-set', 'site-restart', 'sync-from-last-file'];
+/** The other kinds are drawn by steps of their own. */
+const MIXED_KINDS = FAULT_KINDS.filter((kind) => !['reset', 'hung-sync', 'lose-controllers'].includes(kind));
 const SLOW_SLAVE = { target: 'replica', how: 'slow' } as const;
 /** The workloads whose state a replica must have although it has not copied the older files of the log. */
 const WITHOUT_OLD_FILES = ['compaction', 'groups', 'users'];
@@ -41,7 +46,18 @@ const AT_HIGH_RATE = ['replication', 'sends', 'timers', 'compaction', 'compactio
  */
 export function planScenario(seed: number): ScenarioPlan {
   const prng = new Prng(seed).split('deployment');
-  const steps = [drawReplication, drawFaultMix, drawSettings, drawSequence, drawLastingFault, drawRestarts, drawDamage];
+  const steps = [
+    drawReplication,
+    drawFaultMix,
+    drawSettings,
+    drawSequence,
+    drawLastingFault,
+    drawRestarts,
+    drawDamage,
+    drawResetsAndHangs,
+    drawIncident,
+    allowOperatorsLoss,
+  ];
   const plan = steps.reduce((drawn, step, index) => step(drawn, prng.split(`step ${index}`)), planFeatures(seed));
   if (plan.settings.includes('site-restart')) return withSiteRestart(plan, prng.split('site'));
   return drawSlowDisks(plan, prng.split('slow disks'));
@@ -87,7 +103,7 @@ function drawReplication(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
 /** A few kinds of faults, each of them often, reach states that an even mix rarely does. */
 function drawFaultMix(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
   if (!hasFaults(plan) || prng.chance(0.6)) return plan;
-  const weights = new Map<string, number>(FAULT_KINDS.map((kind) => [kind, prng.chance(0.3) ? prng.next() : 0]));
+  const weights = new Map<string, number>(MIXED_KINDS.map((kind) => [kind, prng.chance(0.3) ? prng.next() : 0]));
   weights.set(prng.pick(['kill', 'crash', 'freeze', 'isolate']), 1).set('heal', prng.next());
   const rounds = plan.rounds.map((round) => {
     const drawn = [1, 2, 3].flatMap((index) => generateFaults(prng.split(`${index} ${prng.next()}`), round.durationMs));
@@ -105,13 +121,11 @@ const APPLY: Record<keyof typeof DEPLOYMENT_SETTINGS, (plan: ScenarioPlan, prng:
     ...plan,
     cluster: { ...plan.cluster, brokers: (plan.cluster.brokers as number) + 1, learners: 1 },
   }),
-  'unclean-elections': (plan) => {
+  'unclean-elections': (plan, prng) => {
     const cluster = { ...plan.cluster, controllerProperties: { enableElectUncleanMaster: 'true' } };
     // The election of an empty replica would lose the topics and users of the workloads.
-    const kept = withFaults({ ...plan, cluster }, (faults) =>
-      faults.filter(({ fault }) => fault.kind !== 'replace-disk'),
-    );
-    return withProperties(kept, { haTruncateBelowConfirm: 'true' });
+    const excluded = prng.chance(0.7) ? ['replace-disk', 'switch'] : ['replace-disk'];
+    return withFaults({ ...plan, cluster }, (faults) => faults.filter(({ fault }) => !excluded.includes(fault.kind)));
   },
   'power-loss-of-set': (plan, prng) => ({
     ...plan,
@@ -261,6 +275,39 @@ function drawDamage(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
   const planned = { atMs: prng.next() * chosen.durationMs, fault, random: prng.next() };
   const damaged = rounds.map((round) => (round === chosen ? { ...round, faults: [...round.faults, planned] } : round));
   return withProperties({ ...plan, workloads: kept, rounds: damaged }, { scrubInterval: '2000' });
+}
+
+/** Adds a reset or a hung sync to the random faults of some rounds. */
+function drawResetsAndHangs(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
+  const rounds = plan.rounds.map((round) => {
+    if (round.faults.length === 0 || prng.chance(0.75)) return round;
+    const fault = prng.chance(0.65) ? generateReset(prng) : generateHungSync(prng);
+    if (plan.settings.includes('classic') && !isClassic(fault)) return round;
+    return {
+      ...round,
+      faults: [...round.faults, { atMs: prng.next() * round.durationMs, fault, random: prng.next() }],
+    };
+  });
+  return { ...plan, rounds };
+}
+
+/** With unclean elections, an operator can name any replica. Only then do the others need a key to follow it. */
+function allowOperatorsLoss(plan: ScenarioPlan): ScenarioPlan {
+  const hasSwitch = plan.rounds.some(({ faults }) => faults.some(({ fault }) => fault.kind === 'switch'));
+  return hasSwitch && plan.settings.includes('unclean-elections')
+    ? withProperties(plan, { haTruncateBelowConfirm: 'true' })
+    : plan;
+}
+
+function drawIncident(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
+  const isExcluded = plan.settings.includes('classic') || plan.settings.includes('high-rate');
+  if (!hasFaults(plan) || isExcluded || prng.chance(0.7)) return plan;
+  return withIncident(plan, prng.pick(Object.keys(INCIDENTS) as Incident[]));
+}
+
+/** The incident comes first, so that the other rounds test what it has left behind. */
+export function withIncident(plan: ScenarioPlan, incident: Incident): ScenarioPlan {
+  return { ...plan, rounds: [{ durationMs: 300, loadMs: 2000, faults: [], quiet: [], incident }, ...plan.rounds] };
 }
 
 /** Adds a round in which nothing fails but the whole site, under load. */

@@ -15,7 +15,7 @@ interface Expected {
 const DISK: readonly Fault['kind'][] = ['bad-disk', 'full-disk'];
 const POWER: readonly Fault['kind'][] = ['crash', 'crash-all'];
 /** A slow disk stalls a broker during a role change. */
-const DELAYS: readonly Fault['kind'][] = ['isolate', 'split', 'freeze', 'slow-disk'];
+const DELAYS: readonly Fault['kind'][] = ['isolate', 'split', 'freeze', 'slow-disk', 'hung-sync', 'reset'];
 const CLOCK_WENT_BACK = /the clock went back|clock stepped back/;
 
 const EXPECTED: readonly Expected[] = [
@@ -46,7 +46,7 @@ const EXPECTED: readonly Expected[] = [
     any: [...POWER, ...DISK, ...DELAYS, 'kill', 'kill-all', 'stop', 'switch', 'replace-disk', 'impersonate'],
   },
   { line: /commit log not writable; stepping down/, own: DISK },
-  { line: /stepping down .* reason=the disk has not responded/, own: ['slow-disk'] },
+  { line: /stepping down .* reason=the disk has not responded/, own: ['slow-disk', 'hung-sync'] },
 ];
 
 export const FAULT_ERROR_LOGS = [CLOCK_WENT_BACK, ...EXPECTED.map(({ line }) => line)];

@@ -2,6 +2,7 @@ import { Prng } from '@batonmq/simulator';
 import type { SimulatedClusterOptions } from '@batonmq/testing';
 import { generateFaults, generateOperatorActions, type LastingFault, type PlannedFault } from '../faults/fault';
 import { workloads } from '../workloads';
+import type { Incident } from './incidents';
 import { SETTINGS, type Setting } from './settings';
 
 /** A period of load and faults, followed by recovery. Durations are in virtual ms. */
@@ -18,6 +19,8 @@ export interface Round {
   readonly pauseMs?: number;
   /** Follows `durationMs`, and heals only after the group has shown that it serves despite it. */
   readonly lasting?: LastingFault;
+  /** Follows `durationMs`, in a round without other faults. */
+  readonly incident?: Incident;
 }
 
 /** Everything that a seed decides before the run starts. */

@@ -18,9 +18,10 @@ import { replication } from '../workloads/replication';
 import type { Workload } from '../workloads/workload';
 import { Availability } from './availability';
 import { Environment } from './environment';
+import { runIncident } from './incidents';
 import { expireLog } from './retention';
 import type { Round, ScenarioPlan } from './scenario-plan';
-import { leaseMs } from './time-limits';
+import { LEASE_MS } from './time-limits';
 import type { Phase } from './traffic';
 import { WorkloadContext } from './workload-context';
 
@@ -123,8 +124,9 @@ class Scenario {
       // Slaves and name servers learn of the last change shortly after it is confirmed.
       await environment.sleep(500);
       await environment.allowLosses();
-      for (const [index, round] of this.plan.rounds.entries()) {
-        if (index === 1) await this.betweenRounds();
+      const second = this.plan.rounds.filter(({ incident }) => incident === undefined)[1];
+      for (const round of this.plan.rounds) {
+        if (round === second) await this.betweenRounds();
         if (round.pauseMs !== undefined) await this.pause(round.pauseMs);
         await this.runRound(round);
       }
@@ -155,6 +157,7 @@ class Scenario {
       await new Availability(environment, this.operator).during(lasting, inject);
       stopEarly();
     }
+    if (round.incident !== undefined) await runIncident(round.incident, environment, runner, this.operator.random);
     runner.end();
     // The load goes on during the first part of the recovery, which is when most elections happen.
     const stopLoad = cluster.world.after(1500, () => this.enter('drain'));
@@ -261,7 +264,7 @@ class Scenario {
     const { environment } = this;
     const { cluster, history } = environment;
     const { master } = cluster;
-    const unexplained = environment.losses.beyondLag(history, leaseMs(environment.timeouts));
+    const unexplained = environment.losses.beyondLag(history, LEASE_MS);
     for (const line of firstFew(unexplained)) environment.fail(`loss is bounded: ${line}`);
     environment.losses.removeFrom(history, replication.name);
     if (master === undefined) {

@@ -42,12 +42,8 @@ export function recoveryLimitMs(timeouts: Timeouts): number {
   return stepsMs + 3 * REQUEST_TIMEOUT_MS + ROUND_TRIPS_MS;
 }
 
-/**
- * The longest lease of a master (docs/replication.md). Only the default heartbeat timeout comes with the watchdog's
- * short one.
- */
-export const leaseMs = ({ controllerHeartBeatTimeoutMills: timeoutMs }: Timeouts): number =>
-  timeoutMs === 10_000 ? 800 : timeoutMs;
+/** The longest lease of a master that acknowledges alone, under any timeout keys (docs/replication.md). */
+export const LEASE_MS = 800;
 
 const masterSilenceMs = (timeouts: Timeouts): number =>
   timeouts.controllerHeartBeatTimeoutMills + timeouts.scanNotActiveBrokerInterval;

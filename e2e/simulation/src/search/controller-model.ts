@@ -35,6 +35,8 @@ export const PRODUCTION_RULES: ControllerRules = { decideElection, staleReplicas
 export interface Result {
   readonly group: ReplicaGroupState;
   readonly code: number | undefined;
+  /** The request has caused an election that the controller knows may lose confirmed records. */
+  readonly isForced: boolean;
 }
 
 /** Runs the production controller core on the heartbeats of a `State`. Equal groups are one object. */
@@ -43,11 +45,13 @@ export class ControllerModel {
   private readonly ids = new Map<ReplicaGroupState, number>();
   private readonly results = new Map<string, Result>();
   private readonly ackReplicas: number | undefined;
+  private readonly unclean: boolean;
 
   constructor(
-    { rule }: Bounds,
+    { rule, unclean = false }: Bounds,
     private readonly rules: ControllerRules,
   ) {
+    this.unclean = unclean;
     this.ackReplicas = rule.allAckInSyncStateSet ? undefined : rule.inSyncReplicas;
   }
 
@@ -83,7 +87,7 @@ export class ControllerModel {
   /** @param favourite the heartbeats are so old that no running replica seems to have more than this one */
   elect(state: State, favourite?: number): Result {
     return this.once(state, `elect ${favourite}`, () => {
-      const command = automaticElection(state.group, this.view(state, favourite), false);
+      const command = automaticElection(state.group, this.view(state, favourite), this.unclean);
       return command && this.rules.decideElection(state.group, command);
     });
   }
@@ -97,7 +101,7 @@ export class ControllerModel {
 
   request(state: State, request: Partial<ElectionRequest> & { brokerId: number }): Result {
     return this.once(state, JSON.stringify(request), () => {
-      const context = { unclean: false, live: this.view(state) };
+      const context = { unclean: this.unclean, live: this.view(state) };
       const command = requestedElection({ brokerName: GROUP, designateElect: false, ...request }, context);
       return this.rules.decideElection(state.group, command);
     });
@@ -194,7 +198,9 @@ export class ControllerModel {
       if (broken !== undefined) throw new Error(`the controller rejects its own event ${event.kind}: ${broken}`);
       group = next;
     }
-    return { group: group === before ? group : this.share(group), code: decision?.outcome.code };
+    const isForced =
+      decision?.events.some((event) => event.kind === 'masterElected' && event.ground === 'forced') === true;
+    return { isForced, group: group === before ? group : this.share(group), code: decision?.outcome.code };
   }
 
   private share(group: ReplicaGroupState): ReplicaGroupState {
@@ -209,6 +215,7 @@ export class ControllerModel {
       lastMaster,
       eligible,
       lossyEpoch,
+      group.unprovenEpoch,
     ]);
     const known = this.groups.get(key);
     if (known !== undefined) return known;

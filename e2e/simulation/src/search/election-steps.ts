@@ -1,7 +1,7 @@
 // What the controller's shell and a broker's RoleChanger do, in the order of their production code.
 import { decideRole, mayHoldConfirmOffset, mustFence } from '@batonmq/broker-ha/internals';
 import type { Model } from './model';
-import { checkElection } from './properties';
+import { checkElection, checkUncleanElection } from './properties';
 import { settled } from './replication-steps';
 import {
   NO_ROLE,
@@ -62,15 +62,20 @@ function* roleSteps(model: Model, state: State, replica: Replica): Generator<Ste
   } else if (takeover !== undefined && replica.seenAs === 'alive') {
     const holdsConfirmOffset = replica.mastership === undefined && mayHoldConfirmOffset(model.bounds.rule, 1);
     const synced = withReplica(state, id, { synced: replica.log.length });
-    const { group } = model.controller.request(synced, {
+    const { group, isForced } = model.controller.request(synced, {
       brokerId: id,
       acceptedEpoch: takeover.epoch,
       syncedOffset: replica.log.length,
       holdsConfirmOffset,
     });
     const name = `${id} syncs its log and accepts epoch ${takeover.epoch}`;
-    if (group === state.group) return;
-    if (group.phase.kind !== 'accepted') return yield { kind: 'progress', name, next: { ...synced, group } };
+    // The unclean election of a replica that is no candidate was final at once.
+    const wasFinal = group.phase.kind === 'serving' && group.masterEpoch === takeover.epoch;
+    if (group === state.group && !wasFinal) return;
+    if (isForced) return yield { kind: 'progress', name, ...checkUncleanElection(model.bounds, synced, group) };
+    if (group.phase.kind !== 'accepted' && !wasFinal) {
+      return yield { kind: 'progress', name, next: { ...synced, group } };
+    }
     const next = withReplica({ ...synced, group }, id, {
       takeover: { ...takeover, setEpoch: group.syncStateSetEpoch, hasEligibleReplicas: group.eligible !== undefined },
     });
@@ -100,7 +105,8 @@ function afterPoll(model: Model, state: State, replica: Replica): State | undefi
     const set = mastership.set.after(`poll ${model.controller.idOf(state.group)}`, (one) =>
       one.adopt(recorded, Infinity),
     );
-    return set === mastership.set ? undefined : settled(model, state, id, { ...mastership, set });
+    if (set === mastership.set && mastership.hasSeenClose !== true) return undefined;
+    return settled(model, state, id, { ...mastership, set, hasSeenClose: false });
   }
   const fenced = mustFence(decision) ? withReplica(withoutMastership(state, id), id, { catchUpEnd: undefined }) : state;
   const informed = { assignment: { epoch, masterId }, takeover: masterId === id ? { epoch } : undefined };
@@ -144,7 +150,7 @@ function serve(model: Model, state: State, replica: Replica): Pick<Step, 'next'>
   return { next: settled(model, serving, id, { set, links: keepsSlaves ? mastership.links : [] }) };
 }
 
-function* controllerSteps({ controller }: Model, state: State): Generator<Step> {
+function* controllerSteps({ controller, bounds }: Model, state: State): Generator<Step> {
   const { group, replicas } = state;
   const unseen = replicas.filter(({ seenAs }) => seenAs === 'unknown');
   if (unseen.length > 0 && unseen.every(({ process }) => process !== 'registered')) {
@@ -155,11 +161,12 @@ function* controllerSteps({ controller }: Model, state: State): Generator<Step> 
   if (masterSeenAs === 'lost') {
     const groups = [group];
     for (const favourite of [undefined, ...replicas.filter(({ seenAs }) => seenAs !== 'lost').map(({ id }) => id)]) {
-      const elected = controller.elect(state, favourite).group;
+      const { group: elected, isForced } = controller.elect(state, favourite);
       if (groups.includes(elected)) continue;
       groups.push(elected);
       const name = `the controller elects ${elected.masterBrokerId ?? 'no master'}${favourite ? ', by old heartbeats' : ''}`;
-      yield { kind: favourite === undefined ? 'progress' : 'optional', name, next: { ...state, group: elected } };
+      const result = isForced ? checkUncleanElection(bounds, state, elected) : { next: { ...state, group: elected } };
+      yield { kind: favourite === undefined ? 'progress' : 'optional', name, ...result };
     }
   }
   const isWaiting = ({ restart, process }: Replica): boolean => restart === 'waiting' && process === 'registered';

@@ -58,6 +58,15 @@ function* electionFaults({ controller, bounds }: Model, state: State): Generator
     const members = group.phase.kind === 'provisional' ? group.phase.previousSet : state.facts.members;
     yield { name: `${brokerId} gives up its election`, next: withFacts(next, { members }) };
   }
+  const master = replicaOf(state, brokerId);
+  if (
+    phase.kind === 'serving' &&
+    seenAs === 'alive' &&
+    master.mastership?.set.value.replicatedToAll() === master.log.length
+  ) {
+    const { group } = controller.request(state, { brokerId, resignedEpoch: masterEpoch });
+    if (group !== state.group) yield { name: `${brokerId} resigns`, next: { ...state, group } };
+  }
   // An operator switches the master, and the pause of sends has ended too early.
   if (
     phase.kind !== 'serving' ||

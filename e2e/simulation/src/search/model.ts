@@ -56,6 +56,7 @@ export class Model {
       lastToLeave: [],
       haveLostData: [],
       hasConfirmedAlone: false,
+      uncleanEpoch: 0,
     };
     return { group: this.controller.initialGroup(ids), replicas, facts, faults: 0, sends: 0 };
   }
@@ -96,6 +97,7 @@ export class Model {
     const { confirmed, members, lastMasterId, lastToLeave, haveLostData, hasConfirmedAlone } = facts;
     const mayFail = faults < this.bounds.faults;
     let key = `${this.controller.idOf(group)} ${faults}${sends}${+hasConfirmedAlone}${confirmed}${lastMasterId}${members.join('')} ${lastToLeave.join('')} ${haveLostData.join('')}`;
+    if (facts.uncleanEpoch > 0) key += `u${facts.uncleanEpoch}`;
     for (const replica of replicas) {
       const { process, synced, assignment, log, confirm, epochs, role, takeover, mastership } = replica;
       key += `|${process[0]}${log}${confirm}${role.role[0]}${role.epoch}:${role.masterId ?? ''} ${replica.catchUpEnd ?? ''}`;
@@ -104,7 +106,7 @@ export class Model {
       if (mayFail || process === 'down') key += `a${assignment.epoch}:${assignment.masterId ?? ''}`;
       if (takeover) key += `t${takeover.epoch}:${takeover.setEpoch}${takeover.hasEligibleReplicas}`;
       if (mastership) {
-        key += `m${mastership.set.id}:${mastership.links.join('')}${mastership.pending ? JSON.stringify(mastership.pending) : ''}`;
+        key += `m${mastership.set.id}${mastership.hasSeenClose ? '!' : ':'}${mastership.links.join('')}${mastership.pending ? JSON.stringify(mastership.pending) : ''}`;
       }
       key += `${+replica.hasLostTail}${replica.restart ?? ''}${seenKeyOf(replica)}`;
     }

@@ -2,7 +2,7 @@
 // conclusions.
 import { lastEpochOf, replicaOf, withFacts, type Bounds, type Replica, type State, type Step } from './state';
 
-const copiesOf = ({ rule }: Bounds): number => (rule.allAckInSyncStateSet ? Infinity : rule.inSyncReplicas);
+export const copiesOf = ({ rule }: Bounds): number => (rule.allAckInSyncStateSet ? Infinity : rule.inSyncReplicas);
 
 /**
  * Judges an election as it becomes final. A record that the table of guarantees allows it to lose is no longer
@@ -24,6 +24,23 @@ export function checkElection(
     next,
     violation: reason && `${elected.id} becomes master without the confirmed record ${record}, although ${reason}`,
   };
+}
+
+/** Judges an automatic unclean election. It may lose any record, but not before restarting replicas had their time. */
+export function checkUncleanElection(
+  bounds: Bounds,
+  before: State,
+  group: State['group'],
+): Pick<Step, 'next' | 'violation'> {
+  const elected = group.masterBrokerId as number;
+  const asFinal = group.phase.kind === 'serving' && { members: [elected], lastMasterId: elected, lastToLeave: [] };
+  const next = withFacts({ ...before, group }, { confirmed: '_', uncleanEpoch: group.masterEpoch, ...asFinal });
+  if (bounds.unclean !== true) return { next, violation: 'an unclean election without enableElectUncleanMaster' };
+  const present = before.replicas.filter(({ seenAs }) => seenAs !== 'lost' && seenAs !== 'unknown');
+  const isEarly =
+    present.length < bounds.replicas &&
+    present.every(({ restart, seenAs }) => seenAs === 'alive' && restart === 'waiting');
+  return { next, violation: isEarly ? `${elected} is elected uncleanly while the group is restarting` : undefined };
 }
 
 function whyNotLost(bounds: Bounds, { group, replicas, facts }: State, record: string): string | undefined {
@@ -77,6 +94,7 @@ export function checkRecovery(bounds: Bounds, state: State): string | undefined 
 }
 
 function mustElect(bounds: Bounds, state: State, running: readonly Replica[]): boolean {
+  if (bounds.unclean === true) return running.length > 0;
   const { members, lastMasterId, lastToLeave } = state.facts;
   const isRunning = (id: number): boolean => running.includes(replicaOf(state, id));
   const isIntact = (id: number): boolean => isRunning(id) && !replicaOf(state, id).hasLostTail;

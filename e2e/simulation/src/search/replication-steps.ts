@@ -1,8 +1,15 @@
 // What Mastership, SlaveLink and MasterLink do, in the order of their production code.
-import { alignWith, type Proposal, type ProposalOutcome } from '@batonmq/broker-ha/internals';
+import {
+  alignWith,
+  confirmLimit,
+  waitsForDisk,
+  type Proposal,
+  type ProposalOutcome,
+} from '@batonmq/broker-ha/internals';
 import { candidatesOf } from '@batonmq/controller/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import type { Model } from './model';
+import { copiesOf } from './properties';
 import { hasTwin, lastEpochOf, replicaOf, withFacts, withReplica } from './state';
 import type { Mastership, Replica, State, Step } from './state';
 
@@ -21,25 +28,27 @@ export function* replicationSteps(model: Model, state: State): Generator<Step> {
 }
 
 /**
- * Stores a master's changed state and raises its confirm offset, which its slaves learn at once. With one copy, the
- * lease is taken to be exact: it has expired if and only if the controller has begun a later epoch. With more copies it
- * never expires, because fencing must then hold without any clock.
+ * Stores a master's changed state and raises its confirm offset, which its slaves learn at once. The lease never runs
+ * out here, which is the worst case for any timeout. Only a closed connection ends it.
  */
-export function settled({ bounds: { rule }, lease }: Model, state: State, id: number, mastership: Mastership): State {
+export function settled({ bounds, lease }: Model, state: State, id: number, mastership: Mastership): State {
   const master = replicaOf(state, id);
   const set = mastership.set.value;
-  const isReplaced = state.group.masterEpoch > set.masterEpoch;
-  const hasExpired = isReplaced && rule.inSyncReplicas === 1;
-  const needsAll = !rule.allAckInSyncStateSet && lease.needsAllMembers(hasExpired ? Infinity : 0);
-  const confirm = Math.max(master.confirm, Math.min(set.confirmOffset, needsAll ? set.replicatedToAll() : Infinity));
+  const { hasSeenClose = false } = mastership;
+  const confirm = Math.max(master.confirm, confirmLimit(set, lease, { msSinceContact: 0, hasSeenClose }));
   if (confirm === master.confirm) return withReplica(state, id, { mastership });
-  const waitsForDisk = set.mayHaveShrunk || master.takeover !== undefined;
-  let next = withReplica(state, id, { mastership, confirm, synced: waitsForDisk ? master.log.length : master.synced });
+  const isSynced = waitsForDisk(set, master.takeover !== undefined);
+  let next = withReplica(state, id, { mastership, confirm, synced: isSynced ? master.log.length : master.synced });
   for (const slave of state.replicas) {
     if (slave.role.masterId === id && slave.catchUpEnd !== undefined) {
       next = withReplica(next, slave.id, { confirm: Math.max(slave.confirm, Math.min(confirm, slave.log.length)) });
     }
   }
+  if (set.masterEpoch < state.facts.uncleanEpoch) return next;
+  const isReplaced = state.group.masterEpoch > set.masterEpoch;
+  // The window of invariant 3: a replaced master that has seen no sign of it may lose what not every member has.
+  const isInWindow = isReplaced && copiesOf(bounds) === 1 && !hasSeenClose;
+  if (isInWindow && confirm > set.replicatedToAll()) return next;
   const confirmed = master.log.slice(0, confirm);
   // A master that takes over after it has been replaced again confirms records that it never acknowledges.
   const isNews =
@@ -90,7 +99,14 @@ function* masterSteps(model: Model, state: State, master: Replica, mastership: M
 export function disconnected(model: Model, state: State, { id, mastership }: Replica, slaveId: number): State {
   const { set, links } = mastership as Mastership;
   const closed = set.after(`close ${slaveId}`, (one) => one.closed(slaveId, 0));
-  return settled(model, state, id, { ...mastership, set: closed, links: links.filter((one) => one !== slaveId) });
+  const hasSeenClose =
+    mastership?.hasSeenClose || (copiesOf(model.bounds) === 1 && closed.value.union.includes(slaveId));
+  return settled(model, state, id, {
+    ...mastership,
+    set: closed,
+    hasSeenClose,
+    links: links.filter((one) => one !== slaveId),
+  });
 }
 
 export function completed(model: Model, state: State, { id, mastership }: Replica, outcome: ProposalOutcome): State {
@@ -98,7 +114,7 @@ export function completed(model: Model, state: State, { id, mastership }: Replic
   const next = set.after(JSON.stringify(outcome), (one) =>
     one.proposalCompleted(one.inFlight as Proposal, outcome, LONG_AGO_MS),
   );
-  return settled(model, state, id, { set: next, links });
+  return settled(model, state, id, { set: next, links, hasSeenClose: mastership?.hasSeenClose });
 }
 
 /** @param isLost the request does not reach the controller */
@@ -165,6 +181,7 @@ function connect(model: Model, state: State, slave: Replica, master: Replica): S
         mayTruncateConfirmed: false,
         confirmIsGuaranteed: allAckInSyncStateSet || inSyncReplicas > 1,
         lossyEpoch: slave.process === 'registered' ? state.group.lossyEpoch : undefined,
+        unprovenEpoch: state.group.unprovenEpoch,
       },
     );
   } catch {

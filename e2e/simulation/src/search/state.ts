@@ -15,6 +15,8 @@ export interface Bounds {
   readonly rule: AckRule;
   readonly faults: number;
   readonly sends: number;
+  /** enableElectUncleanMaster */
+  readonly unclean?: boolean | undefined;
 }
 
 /** A replica's heartbeat, as far as elections read it. */
@@ -32,6 +34,8 @@ export interface Mastership {
   readonly set: SharedSyncStateSet;
   /** The slaves whose connections the master believes to be open. */
   readonly links: readonly number[];
+  /** With one copy: the connection to a member has closed since the last response of the controller. */
+  readonly hasSeenClose?: boolean | undefined;
   /** A proposal that the controller has decided, while the response is on its way. */
   readonly pending?: { readonly proposal: Proposal; readonly outcome: ProposalOutcome } | undefined;
 }
@@ -77,6 +81,10 @@ export interface Facts {
    * promised.
    */
   readonly hasConfirmedAlone: boolean;
+  /**
+   * The epoch of the last unclean election, or 0. What earlier masters have confirmed, or still confirm, may be lost.
+   */
+  readonly uncleanEpoch: number;
 }
 
 /** One state of a replica group and its controller. Immutable. */

@@ -12,6 +12,7 @@ const EXTENSIONS = [
   'acceptsElections',
   'hasLostTail',
   'acceptedEpoch',
+  'resignedEpoch',
   'heldConfirmOffset',
 ];
 
@@ -22,7 +23,9 @@ export function useRocketMqProtocol({ core }: Broker): void {
     if (code < FIRST_OF_OURS) return undefined;
     return { code: ResponseCode.REQUEST_CODE_NOT_SUPPORTED, remark: ` request type ${code} not supported` };
   });
-  const { remoting } = core;
+  const { remoting, group } = core;
+  const epochCache = group.epochCache.bind(group);
+  group.epochCache = () => Buffer.from(String(epochCache()).replace(/"electionSettings":\{.*?\},/, ''));
   const invoke = remoting.invoke.bind(remoting);
   remoting.invoke = (address: string, request: OutgoingRequest, ...rest): Promise<RemotingCommand> => {
     const header = Object.fromEntries(

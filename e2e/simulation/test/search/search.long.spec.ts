@@ -1,3 +1,4 @@
+import { Lease } from '@batonmq/broker-ha/internals';
 import { decideElection, registerBroker, staleReplicas } from '@batonmq/controller/internals';
 import type { ControllerRules } from '../../src/search/controller-model';
 import { ACK_RULES, search } from '../../src/search/search';
@@ -6,7 +7,8 @@ describe.each(Object.entries(ACK_RULES))('%s', (_name, rule) => {
   it.each([
     { replicas: 2, faults: 2, sends: 1 },
     { replicas: 3, faults: 1, sends: 1 },
-  ])('every property holds for $replicas replicas and $faults faults', (bounds) => {
+    { replicas: 2, faults: 1, sends: 1, unclean: true },
+  ])('every property holds within %j', (bounds) => {
     expect(search({ ...bounds, rule })).toEqual({ states: expect.any(Number) as number });
   });
 });
@@ -22,6 +24,25 @@ const forgetMember: ControllerRules['registerBroker'] = (group, command, { hasLo
 };
 
 describe('the search finds', () => {
+  afterEach(() => jest.restoreAllMocks());
+
+  it('a lease that outlasts a closed connection', () => {
+    jest.spyOn(Lease.prototype, 'needsAllMembers').mockReturnValue(false);
+    expect(search({ replicas: 2, faults: 1, sends: 1, rule: ACK_RULES['one copy'] }).violation).toMatch(/confirmed/);
+  });
+
+  it('an unclean election after which the other replica never rejoins', () => {
+    const forbidTruncation: ControllerRules['decideElection'] = (group, command) => {
+      const { outcome, events } = decideElection(group, command);
+      return {
+        outcome,
+        events: events.map((one) => (one.kind === 'masterElected' ? { ...one, isLossy: false } : one)),
+      };
+    };
+    const bounds = { replicas: 2, faults: 2, sends: 1, unclean: true, rule: ACK_RULES['all members'] };
+    expect(search(bounds, { decideElection: forbidTruncation }).violation).toMatch(/never gets in sync/);
+  });
+
   it('a group without a master after a power cut', () => {
     // The only member left is refused because the forgotten one has more.
     const ignorePowerLoss: ControllerRules['staleReplicas'] = (group, live, reportOf) =>

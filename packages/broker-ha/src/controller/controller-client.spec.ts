@@ -7,6 +7,7 @@ describe('heartbeat-blocked: a blocked controller does not delay the others', ()
     const ends: (() => void)[] = [];
     const sent: string[] = [];
     const remoting = {
+      onConnected: () => {},
       onConnectionLost: () => {},
       oneway: (address: string) => {
         sent.push(address);
@@ -27,4 +28,25 @@ describe('heartbeat-blocked: a blocked controller does not delay the others', ()
     await beat();
     expect(sent.slice(4)).toEqual(['lives:1', 'hangs:1', 'lives:1']);
   });
+});
+
+it.each([
+  ['closes a connection on which the controller has been silent', false, 1],
+  ['keeps a connection that is newer than that silence', true, 0],
+])('%s', async (_name, hasReconnected, closes) => {
+  let nowMs = 0;
+  const remoting = {
+    onConnected: jest.fn<void, [(address: string) => void]>(),
+    onConnectionLost: () => {},
+    invoke: () => Promise.reject(new Error('timeout')),
+    closeAddress: jest.fn(),
+  };
+  const host = { clock: { monotonicMs: () => nowMs }, timers: { after: () => () => {} } } as unknown as Host;
+  const options = { controllerAddr: 'only:1', silenceMs: 1000 };
+  const client = new ControllerClient(host, remoting as unknown as ControllerRemoting, options, () => {});
+  await client.findLeader();
+  nowMs = 1001;
+  if (hasReconnected) remoting.onConnected.mock.calls[0]?.[0]('only:1');
+  await client.findLeader();
+  expect(remoting.closeAddress).toHaveBeenCalledTimes(closes);
 });

@@ -7,7 +7,7 @@ import { ControllerAddresses } from './controller-addresses';
 
 export type ControllerRemoting = Pick<
   RemotingClient,
-  'invoke' | 'oneway' | 'closeAddress' | 'onConnectionLost' | 'frameOf'
+  'invoke' | 'oneway' | 'closeAddress' | 'onConnected' | 'onConnectionLost' | 'frameOf'
 >;
 
 export interface ControllerClientOptions {
@@ -49,8 +49,11 @@ export class ControllerClient {
     onLeaderLost: () => void,
   ) {
     this.known = new ControllerAddresses(options.controllerAddr);
+    // The silence of an earlier connection says nothing about a new one. Closing that for it would make a controller
+    // that has just returned replace a healthy master.
+    remoting.onConnected((address) => this.pendingSinceMs.delete(address));
     remoting.onConnectionLost((address) => {
-      if (address !== this.leaderAddress) return;
+      if (address !== this.lastLeader) return;
       this.invalidateLeader(address);
       onLeaderLost();
     });

@@ -4,6 +4,8 @@ import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import type { ElectionResponse, RoleAssignment } from '../core/role-machine';
 import type { Proposal, ProposalOutcome } from '../core/sync-state-set';
+import { hasShortLease, type Contact } from '../core/lease';
+import { HaError } from '../errors';
 import type { HaOptions } from '../options';
 import { OncePerMinute } from '../replication/once-per-minute';
 import { InterruptibleSleep } from '../replication/interruptible-sleep';
@@ -24,6 +26,7 @@ import {
 /** See `Requests.ControllerGetReplicaInfo`. */
 export interface PollExtensions {
   readonly lossyEpoch?: number | undefined;
+  readonly unprovenEpoch?: number | undefined;
   readonly comparesLogs?: boolean | undefined;
   readonly isOnlyVoter?: boolean | undefined;
 }
@@ -52,7 +55,7 @@ const REQUEST_TIMEOUT_MS = 1000;
 const UNREACHABLE_AFTER_MS = 1000;
 
 /** The broker's session with the controllers: id, registration, heartbeats, role polling and SyncStateSet proposals. */
-export class ControllerSession {
+export class ControllerSession implements Contact {
   private readonly controller: ControllerClient;
   readonly registration: Registration;
   private readonly watchdogHeartbeat: WatchdogHeartbeat;
@@ -65,6 +68,10 @@ export class ControllerSession {
   private leaving: Leaving | undefined;
   private fastPollUntilMs = -Infinity;
   private contactMs = -Infinity;
+  /** When the connection to the leader, or as master to a member, last closed. */
+  private closedMs = -Infinity;
+  /** See `Contact`. */
+  hasSeenClose = false;
   private readonly cancels: Cancel[] = [];
   /** BatonMQ's fields of the last poll; undefined before the first. A Java controller sends none. */
   extensions: PollExtensions | undefined;
@@ -79,7 +86,7 @@ export class ControllerSession {
     private readonly ports: SessionPorts,
   ) {
     const silenceMs = options.controllerHeartBeatTimeoutMills;
-    this.controller = new ControllerClient(host, remoting, { ...options, silenceMs }, () => this.readSoon());
+    this.controller = new ControllerClient(host, remoting, { ...options, silenceMs }, () => this.connectionClosed());
     this.registration = new Registration(host, options, this.controller);
     this.watchdogHeartbeat = new WatchdogHeartbeat(host, options, remoting, () => this.controller.addresses);
     this.pause = new InterruptibleSleep(host.timers);
@@ -92,9 +99,16 @@ export class ControllerSession {
   get leader(): string | undefined {
     return this.controller.leader;
   }
-  /** Send time of the last request that the controller leader responded to. */
-  get lastContactMs(): number {
-    return this.contactMs;
+  /** See `Contact`. */
+  get msSinceContact(): number {
+    return this.host.clock.monotonicMs() - this.contactMs;
+  }
+
+  /** Call when a connection closes whose end may be the cause or the effect of an election. */
+  connectionClosed(): void {
+    this.closedMs = this.now();
+    this.hasSeenClose = true;
+    this.readSoon();
   }
 
   /** Runs in the background until stopped; every failure is retried (`slave-exits`). */
@@ -117,9 +131,8 @@ export class ControllerSession {
 
   /** Stops heartbeats and disconnects, so that the controllers elect another master. Polling continues. */
   suspendHeartbeats(reason: Leaving): void {
-    this.leaving = reason;
     // A second announcement would make the controllers count this broker as alive again.
-    const announcement = this.suspended || !this.isRegistered ? undefined : this.buildHeartbeat();
+    const announcement = this.suspended || !this.isRegistered ? undefined : this.buildHeartbeat(reason);
     this.suspended = true;
     this.controller.closeConnections(announcement);
     this.readSoon();
@@ -127,13 +140,12 @@ export class ControllerSession {
 
   resumeHeartbeats(): void {
     this.suspended = false;
-    this.leaving = undefined;
     this.heartbeat();
   }
 
   /** Tells the controllers how much this broker has, and that the end of its connection is not a crash. */
-  announceStop(): void {
-    this.leaving = 'stop';
+  announceStop(how: Leaving = this.leaving ?? 'stop'): void {
+    this.leaving = how;
     this.heartbeat();
   }
 
@@ -165,6 +177,33 @@ export class ControllerSession {
     if (assignment?.masterId !== undefined) return assignment;
     this.logFailure('elect', `${reply.code} ${reply.remark ?? ''}`.trim());
     return undefined;
+  }
+
+  /**
+   * Asks the controller to replace this master by a member. Never throws.
+   * @returns `unsupported` if the controller is RocketMQ's, which ignores the request and names the same master
+   */
+  async resign(resignedEpoch: number): Promise<'replaced' | 'unsupported' | 'failed'> {
+    const request = electRequest(this.options, this.id, this.host.clock.wallMs(), { resignedEpoch });
+    const reply = await this.invoke(request).catch(() => undefined);
+    // Even a request that failed may have been applied.
+    this.readSoon();
+    if (reply === undefined) return 'failed';
+    const assignment = assignmentOf(reply);
+    if (assignment.masterId === undefined) return 'failed';
+    return assignment.epoch > resignedEpoch ? 'replaced' : 'unsupported';
+  }
+
+  /**
+   * Polls the controller for `extensions`.
+   * @throws HaError HA_CONTROLLER if it does not respond, or does not know the group
+   */
+  async refreshExtensions(): Promise<void> {
+    const response = await this.invoke(replicaInfoRequest(this.options));
+    if (response.code !== ResponseCode.SUCCESS) {
+      throw new HaError('HA_CONTROLLER', `cannot read the group's state: ${response.code} ${response.remark ?? ''}`);
+    }
+    this.extensions = Requests.ControllerGetReplicaInfo.response.header.of(response);
   }
 
   /**
@@ -248,25 +287,27 @@ export class ControllerSession {
     await this.controller.call(this.buildHeartbeat()).catch(() => {});
   }
 
-  private buildHeartbeat(): OutgoingRequest {
+  private buildHeartbeat(leaving = this.leaving): OutgoingRequest {
     const { controllerHeartBeatTimeoutMills: timeoutMs, brokerElectionPriority: priority } = this.options;
-    const { id, leaving } = this;
+    const { id } = this;
     return heartbeatRequest(this.options, { ...this.ports.heartbeat(), id, timeoutMs, priority, leaving });
   }
 
   private periodMs(): number {
     if (this.now() < this.fastPollUntilMs) return FAST_POLL_PERIOD_MS;
-    const { syncBrokerMetadataPeriod, controllerHeartBeatTimeoutMills, allAckInSyncStateSet, watchdogProbeFile } =
-      this.options;
+    const { syncBrokerMetadataPeriod, controllerHeartBeatTimeoutMills } = this.options;
     // Renews the short lease that the master needs to acknowledge without all replicas.
-    if (!allAckInSyncStateSet && watchdogProbeFile !== undefined && this.ports.isMaster()) return SHORT_LEASE_PERIOD_MS;
+    if (hasShortLease(this.options) && this.ports.isMaster()) {
+      return Math.min(SHORT_LEASE_PERIOD_MS, controllerHeartBeatTimeoutMills / 4);
+    }
     if (!this.ports.hasRole()) return Math.min(ROLELESS_PERIOD_MS, syncBrokerMetadataPeriod);
     // Each read also renews the lease, which must not run out between two of them.
     return Math.min(syncBrokerMetadataPeriod, controllerHeartBeatTimeoutMills / 4);
   }
 
   private async retryUntilDone(what: string, work: () => Promise<void>): Promise<void> {
-    const backoff = new Backoff({ min: 100, max: 3000 }, this.host.random);
+    // A controller that has lost its state must hear of this broker before an empty one may found the group.
+    const backoff = new Backoff({ min: 100, max: 1000 }, this.host.random);
     while (!this.stopped) {
       try {
         return await work();
@@ -279,6 +320,7 @@ export class ControllerSession {
 
   private contact(sentMs: number): void {
     this.contactMs = Math.max(this.contactMs, sentMs);
+    if (sentMs >= this.closedMs) this.hasSeenClose = false;
   }
 
   private logFailure(kind: string, error: string): void {

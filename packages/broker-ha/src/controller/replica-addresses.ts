@@ -46,6 +46,18 @@ export class ReplicaAddresses {
     return this.inSync === before ? undefined : this.inSync;
   }
 
+  /**
+   * Asks a controller for the ids of the replicas that run, can be elected, and are not being stopped; undefined if
+   * none responds. RocketMQ's controller knows only which replicas run.
+   */
+  async staying(): Promise<number[] | undefined> {
+    const group = await this.fetch().catch(() => undefined);
+    if (group === undefined) return undefined;
+    return [...group.inSyncReplicas, ...group.notInSyncReplicas]
+      .filter(({ alive, learner, stopping }) => alive && !learner && !stopping)
+      .map(({ brokerId }) => brokerId);
+  }
+
   /** Reloads the addresses unless rate limited. Never throws; a failure keeps the cached entries. */
   refresh(): Promise<void> {
     if (this.reading !== undefined) return this.reading;
@@ -63,13 +75,17 @@ export class ReplicaAddresses {
     return this.reading;
   }
 
-  private async read(): Promise<void> {
+  private async fetch() {
     const type = Requests.ControllerGetSyncStateData;
     const { body } = decodeReply(
       type,
       await this.invoke(type.request({ withInternalAddresses: true }, [this.brokerName])),
     );
-    const group = body.replicasInfoTable[this.brokerName];
+    return body.replicasInfoTable[this.brokerName];
+  }
+
+  private async read(): Promise<void> {
+    const group = await this.fetch();
     if (group === undefined) return;
     this.inSync = group.inSyncReplicas.map(({ brokerId }) => brokerId);
     const members = [...group.inSyncReplicas, ...group.notInSyncReplicas].filter((one) => one.brokerAddress !== '');

@@ -57,21 +57,23 @@ export function applyIdRequest(names: Names, appliedBrokerId: number, registerCh
   return Requests.ControllerApplyBrokerId.request(values);
 }
 
-export function registerRequest(
-  names: Names & Pick<HaOptions, 'haServerAddr' | 'allAckInSyncStateSet' | 'inSyncReplicas' | 'asyncLearner'>,
-  brokerId: number,
-  invokeTime: number,
-): OutgoingRequest {
-  const { brokerClusterName: clusterName, brokerName, brokerAddr: brokerAddress } = names;
-  const internalAddress = internalAddressOf(brokerAddress, names.haServerAddr);
-  const ackReplicas = names.allAckInSyncStateSet ? undefined : names.inSyncReplicas;
-  const extra = {
-    internalAddress,
+type Settings = Pick<HaOptions, 'haServerAddr' | 'allAckInSyncStateSet' | 'inSyncReplicas' | 'asyncLearner'>;
+
+/**
+ * What elections must know about this broker. A controller learns it from the registration or, to adopt it, by a probe.
+ */
+export function electionSettings(options: Names & Settings) {
+  return {
+    internalAddress: internalAddressOf(options.brokerAddr, options.haServerAddr),
     acceptsElections: true,
-    ackReplicas,
-    learner: names.asyncLearner,
+    ackReplicas: options.allAckInSyncStateSet ? undefined : options.inSyncReplicas,
+    learner: options.asyncLearner || undefined,
   };
-  const values = { clusterName, brokerName, brokerId, brokerAddress, invokeTime, ...extra };
+}
+
+export function registerRequest(names: Names & Settings, brokerId: number, invokeTime: number): OutgoingRequest {
+  const { brokerClusterName: clusterName, brokerName, brokerAddr: brokerAddress } = names;
+  const values = { clusterName, brokerName, brokerId, brokerAddress, invokeTime, ...electionSettings(names) };
   return Requests.ControllerRegisterBroker.request(values);
 }
 
@@ -79,7 +81,7 @@ export function electRequest(
   names: Names,
   brokerId: number,
   invokeTime: number,
-  response?: ElectionResponse,
+  response?: ElectionResponse | { readonly resignedEpoch: number },
 ): OutgoingRequest {
   const { brokerClusterName: clusterName, brokerName } = names;
   const values = { clusterName, brokerName, brokerId, designateElect: false, invokeTime, ...response };

@@ -19,6 +19,11 @@ export function mayHoldConfirmOffset(rule: AckRule, size: number): boolean {
   return promisesCopies(rule) && size < rule.minInSyncReplicas;
 }
 
+/** How many of the other members an election needs if the master of a set of this size sends no report. */
+export function electionQuorum({ allAckInSyncStateSet, inSyncReplicas }: AckRule, size: number): number {
+  return allAckInSyncStateSet || inSyncReplicas <= 1 ? 1 : Math.max(1, size - inSyncReplicas + 1);
+}
+
 /** The smallest SyncStateSet with which sends succeed. */
 export function requiredMembers({ allAckInSyncStateSet, inSyncReplicas, minInSyncReplicas }: AckRule): number {
   return Math.max(minInSyncReplicas, allAckInSyncStateSet ? 1 : inSyncReplicas);

@@ -1,7 +1,7 @@
 import { Lease, LEASE_CHECK_INTERVAL_MS, type LeaseOptions, type Reachability } from './lease';
 
 const DEFAULTS = { allAckInSyncStateSet: false, inSyncReplicas: 1, minInSyncReplicas: 1 };
-const CUT_OFF = { msSinceContact: 60_000, isOnlyVoter: true, hasSilentMember: true };
+const CUT_OFF = { msSinceContact: 60_000, hasSeenClose: false, isOnlyVoter: true, hasSilentMember: true };
 
 function leaseAfter(
   checks: number,
@@ -27,14 +27,20 @@ function leaseAfter(
 }
 
 it.each([
-  ['probe', 800, false],
-  ['probe', 801, true],
-  [undefined, 10_000, false],
-  [undefined, 10_001, true],
+  [1, 'probe', 800, false, false],
+  [1, 'probe', 801, false, true],
+  [1, undefined, 800, false, false],
+  [1, undefined, 801, false, true],
+  [1, 'probe', 0, true, true],
+  [2, 'probe', 800, true, false],
+  [2, 'probe', 801, false, true],
+  [2, undefined, 10_000, false, false],
+  [2, undefined, 10_001, false, true],
 ])(
-  'with the watchdog file %s, %d ms after the last contact, all members are needed: %s',
-  (watchdogProbeFile, ms, expected) => {
-    expect(leaseAfter(0, { watchdogProbeFile }).needsAllMembers(ms)).toBe(expected);
+  'with %d copies and the watchdog file %s, %d ms after the last contact (close seen: %s), all members are needed: %s',
+  (inSyncReplicas, watchdogProbeFile, msSinceContact, hasSeenClose, expected) => {
+    const lease = leaseAfter(0, { inSyncReplicas, watchdogProbeFile });
+    expect(lease.needsAllMembers({ msSinceContact, hasSeenClose })).toBe(expected);
   },
 );
 
@@ -57,7 +63,7 @@ it('a master that finds its successor does not continue', () => {
 });
 
 it('a master that was only paused first tries to reach the others for a second', () => {
-  expect(leaseAfter(1000 / LEASE_CHECK_INTERVAL_MS).needsAllMembers(CUT_OFF.msSinceContact)).toBe(true);
+  expect(leaseAfter(1000 / LEASE_CHECK_INTERVAL_MS).needsAllMembers(CUT_OFF)).toBe(true);
 });
 
 it.each([

@@ -9,10 +9,16 @@ export interface LeaseOptions extends AckRule {
   readonly haContinueWhenCutOff?: boolean | undefined;
 }
 
-/** What a master knows about its connections. */
-export interface Reachability {
+/** A master's last contact with the controllers. */
+export interface Contact {
   /** Time since it sent the last request that the controller leader responded to. */
   readonly msSinceContact: number;
+  /** Whether its connection to that leader or to a member has closed since it sent that request. */
+  readonly hasSeenClose: boolean;
+}
+
+/** What a master knows about its connections. */
+export interface Reachability extends Contact {
   /** What the controller said about itself in that response. */
   readonly isOnlyVoter: boolean;
   /** Whether a member of the SyncStateSet is disconnected or has stopped acknowledging. */
@@ -31,12 +37,24 @@ const CHECKS_BEFORE_PROBING = 2;
 const WITHDRAW_AFTER_MS = 5000;
 
 /**
+ * Whether the lease lasts at most `SHORT_LEASE_MS`. With one copy, nothing but the lease fences a replaced master, and
+ * a closed connection causes an election at once, however long the heartbeat timeout is.
+ */
+export function hasShortLease(options: LeaseOptions): boolean {
+  return !options.allAckInSyncStateSet && (options.inSyncReplicas <= 1 || options.watchdogProbeFile !== undefined);
+}
+
+/**
  * Decides whether a master may acknowledge messages that some members of its SyncStateSet lack (docs/replication.md,
  * "Fencing"). Performs no I/O.
  *
  * The controllers may have elected any member without this master's knowledge. The master therefore acknowledges
  * without a member only while its last contact with the controllers is too recent for that. Afterwards it waits for all
  * members: a successor would be among them, and would have stopped acknowledging.
+ *
+ * A closed connection starts an election before any lease has run out, so with one copy it also ends the lease. The
+ * master sees either its connection to the controller close, or that of its successor. If the network hides both, two
+ * masters acknowledge until the lease runs out.
  *
  * The one exception gives up this protection for RocketMQ's availability, under settings that promise no second copy.
  */
@@ -82,8 +100,8 @@ export class Lease {
   }
 
   /** @param isRejecting the present result of `isCutOff` */
-  check({ msSinceContact, isOnlyVoter, hasSilentMember }: Reachability, isRejecting: boolean): void {
-    this.checksWithoutLease = this.isValid(msSinceContact) ? 0 : this.checksWithoutLease + 1;
+  check({ isOnlyVoter, hasSilentMember, ...contact }: Reachability, isRejecting: boolean): void {
+    this.checksWithoutLease = this.isValid(contact) ? 0 : this.checksWithoutLease + 1;
     const isAllowed = this.isContinuingPossible && (this.options.haContinueWhenCutOff ?? isOnlyVoter);
     if (this.checksWithoutLease === 0) this.probe = 'none';
     this.wantsToContinue = isAllowed && hasSilentMember;
@@ -102,8 +120,8 @@ export class Lease {
    * Whether acknowledgements, and what consumers see, must wait for every member whatever the acknowledgement rule
    * allows.
    */
-  needsAllMembers(msSinceContact: number): boolean {
-    return !this.continues && !this.isValid(msSinceContact);
+  needsAllMembers(contact: Contact): boolean {
+    return !this.options.allAckInSyncStateSet && !this.continues && !this.isValid(contact);
   }
 
   /**
@@ -114,8 +132,10 @@ export class Lease {
     return !this.continues && msSinceContact > this.options.controllerHeartBeatTimeoutMills && hasSilentMember();
   }
 
-  private isValid(msSinceContact: number): boolean {
-    const { controllerHeartBeatTimeoutMills: timeoutMs, watchdogProbeFile } = this.options;
-    return msSinceContact <= (watchdogProbeFile === undefined ? timeoutMs : Math.min(SHORT_LEASE_MS, timeoutMs));
+  private isValid({ msSinceContact, hasSeenClose }: Contact): boolean {
+    const { options } = this;
+    if (hasSeenClose && !promisesCopies(options)) return false;
+    if (msSinceContact > options.controllerHeartBeatTimeoutMills) return false;
+    return msSinceContact <= SHORT_LEASE_MS || !hasShortLease(options);
   }
 }

@@ -1,5 +1,5 @@
 import { Backoff } from '@batonmq/host/internals';
-import { ackedOffset, enoughInSync, mayHoldConfirmOffset, safeOffset, type AckRule } from './ack-rule';
+import { ackedOffset, electionQuorum, enoughInSync, mayHoldConfirmOffset, safeOffset, type AckRule } from './ack-rule';
 import { reviewLateness } from './late-slaves';
 import { ReplicaProgress } from './replica-progress';
 import { membersToDrop } from './shrink';
@@ -227,11 +227,19 @@ export class SyncStateSet {
 
   /** Whether an effective member is disconnected, or has left data unacknowledged for more than `limitMs`. */
   hasSilentMember(nowMs: number, limitMs: number): boolean {
-    return this.inForce.some((id) => {
-      if (id === this.start.selfId) return false;
-      const { connection, ack, lastProgressMs } = this.replicaOf(id, nowMs);
-      return connection < 0 || (ack < this.writtenEnd && nowMs - lastProgressMs > limitMs);
-    });
+    return this.inForce.some((id) => id !== this.start.selfId && this.isSilent(id, nowMs, limitMs));
+  }
+
+  /** Whether enough members are connected and acknowledging for one of them to be elected without this master. */
+  hasHealthySuccessor(nowMs: number): boolean {
+    const { localIds, options } = this;
+    const healthy = localIds.filter((id) => id !== this.start.selfId && !this.isSilent(id, nowMs, options.stalledMs));
+    return healthy.length >= electionQuorum(options, localIds.length);
+  }
+
+  /** Whether any slave is connected, be it a member or not. */
+  get hasConnectedSlave(): boolean {
+    return [...this.replicas.values()].some(({ connection }) => connection >= 0);
   }
 
   /** Whether the adopted or the proposed set has at least `minInSyncReplicas` members. */
@@ -360,6 +368,11 @@ export class SyncStateSet {
     for (const id of ids) if (id !== this.start.selfId) this.replicaOf(id, this.start.nowMs);
     this.updateEffectiveSet();
     return true;
+  }
+
+  private isSilent(id: number, nowMs: number, limitMs: number): boolean {
+    const { connection, ack, lastProgressMs } = this.replicaOf(id, nowMs);
+    return connection < 0 || (ack < this.writtenEnd && nowMs - lastProgressMs > limitMs);
   }
 
   private hasEnoughCopies(ids: readonly number[]): boolean {

@@ -18,6 +18,10 @@ export interface OwnHistory {
   readonly confirmIsGuaranteed: boolean;
   /** The last epoch whose election, according to the controller, was allowed to lose confirmed messages. */
   readonly lossyEpoch?: number | undefined;
+  /** The last epoch whose master, according to the controller, may lack any amount of the group's history. */
+  readonly unprovenEpoch?: number | undefined;
+  /** Both this replica and the master have a history id, and the two differ. */
+  readonly hasOtherHistory?: boolean;
   /** haTruncateBelowConfirm */
   readonly mayTruncateConfirmed: boolean;
 }
@@ -42,7 +46,12 @@ export function alignWith(master: HandshakeResponse, own: OwnHistory): Consisten
   // This replica may hold the last copy of what it confirmed, so it gives that up only for a loss that the controller
   // has recorded. Discarding the whole log always needs the operator's permission.
   const isGuaranteed = own.confirmIsGuaranteed && ownLast >= (own.lossyEpoch ?? -1);
-  const broken = found.point < own.confirmOffset && (isGuaranteed || found.point === 0);
+  const divergingEpoch = master.epochs.find(({ epoch }) => epoch > found.epoch)?.epoch ?? master.lastEpoch;
+  const { unprovenEpoch = -1 } = own;
+  const isUnproven = ownLast < unprovenEpoch && unprovenEpoch <= divergingEpoch;
+  // A restart can lower the confirm offset, so an unrelated master must not be trusted above it either.
+  const keptEnd = found.point === 0 && own.hasOtherHistory === true ? own.maxOffset : own.confirmOffset;
+  const broken = found.point < keptEnd && (isGuaranteed || isUnproven || found.point === 0);
   if (broken && !own.mayTruncateConfirmed) {
     const text = `the master has only ${found.point} of this log, of which ${own.confirmOffset} was confirmed`;
     const hint =

@@ -1,5 +1,5 @@
 import { Scope, codeOf, parseAddress, textOf, type Host } from '@batonmq/host';
-import { Backoff } from '@batonmq/host/internals';
+import { Backoff, isScopeEnded } from '@batonmq/host/internals';
 import type { PollExtensions } from '../controller/controller-session';
 import type { Truncation } from '../controller/truncation-report';
 import type { EpochFile } from '../epochs/epoch-file';
@@ -7,6 +7,7 @@ import { HaError } from '../errors';
 import type { HaOptions } from '../options';
 import type { ReplicaLog } from '../replica-log';
 import type { HandshakeResponse } from '../wire/ha-codec';
+import { AcceptedMaster } from './accepted-master';
 import { alignWith } from './alignment';
 import { connectToMaster } from './connect-to-master';
 import { requireDiscardable } from './expired-log';
@@ -60,10 +61,14 @@ export interface HaClientPorts {
   guaranteedEnd(): number;
   /** What the controller has said about the group's elections. */
   elections(): PollExtensions;
+  /** Asks the controller again. @throws HaError HA_CONTROLLER */
+  refreshElections(): Promise<void>;
+  /** See `DiskHealthMonitor.isHung`. */
+  isDiskHung(): boolean;
   /** The log now has all that the master had when this connection began. */
   onCaughtUp(): void;
   /** See `RoleListener.beforeTransfer`. */
-  beforeTransfer(masterAddress: string, epoch: number): Promise<void> | undefined;
+  beforeTransfer(masterAddress: string, epoch: number, accepted: Scope): Promise<void> | undefined;
   /** See `RoleListener.isComplete`. */
   isComplete(uncopiedBytes: number): boolean;
   /** See `RoleListener.historyId`. */
@@ -91,6 +96,7 @@ export class HaClient {
   /** Settles when all started truncations have finished. */
   private pendingTruncation: Promise<void> = Promise.resolve();
   private link: MasterLink | undefined;
+  private accepted: AcceptedMaster | undefined;
   private haAddress = '';
   private givenHaAddress: string | undefined;
   private followedSinceMs = 0;
@@ -157,6 +163,14 @@ export class HaClient {
     }
   }
 
+  /** Call when a connection for requests has been opened. See `AcceptedMaster`. */
+  connectedTo(address: string): void {
+    if (address !== this.master?.address) return;
+    this.accepted?.suspend();
+    // The master sends no packets until the slave has its tables, so only a new handshake can end the suspension.
+    if (!this.transferring) this.link?.close();
+  }
+
   /** Resolves when no truncation is in progress. */
   async whenIdle(): Promise<void> {
     await this.pendingTruncation;
@@ -191,7 +205,15 @@ export class HaClient {
   private async run(scope: Scope): Promise<void> {
     await this.whenIdle();
     while (!scope.hasEnded) {
-      await this.session(scope).catch((error: unknown) => scope.hasEnded || this.logFailure(error));
+      // Following a new master syncs the epoch file on the event loop. With a hung disk, that would also stop this
+      // broker from forwarding its clients' requests.
+      if (!this.ports.isDiskHung()) {
+        const attempt = scope.child('one HA connection');
+        await this.session(attempt).catch(
+          (error: unknown) => isScopeEnded(error) || scope.hasEnded || this.logFailure(error),
+        );
+        attempt.end();
+      }
       await scope.sleep(this.backoff.next());
     }
   }
@@ -217,6 +239,8 @@ export class HaClient {
     const connection = await connectToMaster(this.host.network, target, security);
     if (scope.hasEnded) return connection.destroy();
     const promisedEnd = this.isConfirmGuaranteed() ? this.ports.guaranteedEnd() : 0;
+    const accepted = new AcceptedMaster(scope);
+    this.accepted = accepted;
     const link: MasterLink = new MasterLink(this.host, connection, this.log, this.epochs, {
       handshake: {
         brokerId: this.ownId(),
@@ -226,17 +250,24 @@ export class HaClient {
       heartbeatMs: this.options.haSendHeartbeatInterval,
       silenceMs: this.options.haHousekeepingInterval,
       align: (response) => {
-        const common = this.align(response, haInfo !== undefined);
+        const common = this.align(response, haInfo);
         // Rejects a store that must be kept before anything is truncated.
         if (this.hasExpired(haInfo, common.point)) this.requireDiscardable(haInfo, common.point);
         return common;
       },
-      compareContent: (point) => (haInfo?.commitLogFileSize === undefined ? undefined : this.compare(master, point)),
+      verify: async (point, response) => {
+        if (point < this.ports.guaranteedEnd() && this.options.haTruncateBelowConfirm !== true) {
+          // The last poll may be older than the election that decides whether confirmed records may be given up.
+          await this.ports.refreshElections();
+          this.align(response, haInfo);
+        }
+        return haInfo?.commitLogFileSize === undefined ? point : (this.compare(master, point) ?? point);
+      },
       isLearner: () => this.isLearner(),
       beforeTransfer: ({ lastEpoch }) =>
         this.hasExpired(haInfo, this.log.maxOffset())
           ? this.startOver(link, haInfo)
-          : this.ports.beforeTransfer(master.address, lastEpoch),
+          : accepted.accept((period) => this.ports.beforeTransfer(master.address, lastEpoch, period)),
       onTransfer: () => this.onTransfer(master),
       onCaughtUp: () => this.ports.onCaughtUp(),
       onTruncated: (point, { epoch, end }) => {
@@ -245,6 +276,7 @@ export class HaClient {
         if (epoch > 0 && epoch < master.epoch) this.ports.onTruncated({ epoch, bytes, confirmedBytes });
       },
       onPacket: ({ confirmOffset, offset, bodyBytes }) => {
+        accepted.heard()?.catch((error: Error) => isScopeEnded(error) || link.close(error));
         this.masterConfirm = confirmOffset;
         const end = bodyBytes > 0 ? offset + bodyBytes : this.log.maxOffset();
         if (bodyBytes > 0) this.bodyAtMs = link.lastReadMs;
@@ -330,7 +362,8 @@ export class HaClient {
     if (reason !== undefined) throw reason;
   }
 
-  private align(response: HandshakeResponse, queriedMaster: boolean): { point: number; epoch: number } {
+  private align(response: HandshakeResponse, haInfo: HaInfo | undefined): { point: number; epoch: number } {
+    const histories = [this.ports.historyId(), haInfo?.historyId];
     const { log, options } = this;
     const graceElapsed = this.host.clock.monotonicMs() - this.followedSinceMs > UNRECORDED_EPOCH_MS;
     return alignWith(response, {
@@ -339,9 +372,11 @@ export class HaClient {
       maxOffset: log.maxOffset(),
       confirmOffset: this.ports.guaranteedEnd(),
       assignedEpoch: this.master?.epoch ?? -1,
-      acceptUnrecorded: queriedMaster && graceElapsed,
+      acceptUnrecorded: haInfo !== undefined && graceElapsed,
       confirmIsGuaranteed: this.isConfirmGuaranteed(),
       lossyEpoch: this.ports.elections().lossyEpoch,
+      unprovenEpoch: this.ports.elections().unprovenEpoch,
+      hasOtherHistory: !histories.includes(undefined) && histories[0] !== histories[1],
       mayTruncateConfirmed: options.haTruncateBelowConfirm === true,
     });
   }

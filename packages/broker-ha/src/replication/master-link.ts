@@ -23,9 +23,10 @@ export interface MasterLinkOptions {
    */
   align(response: HandshakeResponse): { point: number; epoch: number };
   /**
-   * Resolves to the truncation point that the records allow, at most `point`. Rejects with HaError if there is none.
+   * Resolves to the truncation point that the controller and the records allow, at most `point`. Rejects with HaError
+   * if there is none.
    */
-  compareContent(point: number): Promise<number> | undefined;
+  verify(point: number, response: HandshakeResponse): Promise<number>;
   /** Called when the transfer starts. */
   onTransfer(): void;
   /** Called once the log has reached the end that the master had at the handshake. */
@@ -141,9 +142,7 @@ export class MasterLink {
         (error: Error) => this.close(error),
       );
     };
-    const compared = this.options.compareContent(point);
-    if (compared === undefined) truncate(point);
-    else compared.then(truncate, (error: Error) => this.close(error));
+    this.options.verify(point, response).then(truncate, (error: Error) => this.close(error));
   }
 
   /** The log must be durably truncated before its epochs are dropped and before any report. */

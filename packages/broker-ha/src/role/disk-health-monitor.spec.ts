@@ -14,6 +14,7 @@ it('waits longer for the disk after each step-down, and less again after a perio
       failure: () => undefined,
       diskWaitMs,
       isMaster: () => true,
+      hasHealthySuccessor: () => true,
       isReplaceable: () => true,
       suspendHeartbeats: () => {
         isSuspended = true;

@@ -1,7 +1,8 @@
 import { textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { requiredMembers } from '../core/ack-rule';
 import { ConfirmBarriers } from '../core/confirm-barriers';
-import { Lease, LEASE_CHECK_INTERVAL_MS } from '../core/lease';
+import { confirmLimit, waitsForDisk } from '../core/confirm-limit';
+import { Lease, LEASE_CHECK_INTERVAL_MS, type Contact } from '../core/lease';
 import { ReplicationWaiters, type ReplicatedCallback, type ReplicationOutcome } from '../core/replication-waiters';
 import {
   SyncStateSet,
@@ -19,8 +20,12 @@ export interface MastershipPorts {
   propose(proposal: Proposal): Promise<ProposalOutcome>;
   /** Polls the controller immediately. */
   refreshAssignment(): void;
-  /** Monotonic send time of the last request that the controller leader responded to. */
-  lastContactMs(): number;
+  /** A live view, whose getters read the clock only when they are needed. */
+  readonly contact: Contact;
+  /** The connection to a member has closed, perhaps because that member was elected. */
+  memberClosed(): void;
+  /** Syncs the log on behalf of acknowledgements, which wait for it. */
+  syncForAcks(): Promise<void>;
   /** Whether that leader is the only voter among the controllers. */
   isOnlyVoter(): boolean;
   /** The highest epoch in the logs of the other replicas that respond; -1 if none does. Never throws. */
@@ -54,6 +59,8 @@ const MAX_TRANSFER_LAG_BYTES = 16 << 20;
  */
 export class Mastership implements SlaveListener {
   readonly set: SyncStateSet;
+  /** Set while this master hands over before a stop. It then accepts no sends, but completes those in progress. */
+  isPaused = false;
   private readonly waiters = new ReplicationWaiters();
   private readonly barriers = new ConfirmBarriers();
   private accepting = false;
@@ -123,6 +130,7 @@ export class Mastership implements SlaveListener {
   renew(start: Omit<MastershipStart, 'nowMs'>): void {
     this.renewing = false;
     this.endTransfer();
+    this.isPaused = false;
     this.set.begin({ ...start, nowMs: this.now() }, true);
     this.settle();
     this.check();
@@ -186,7 +194,7 @@ export class Mastership implements SlaveListener {
   }
 
   canAccept(): Acceptance {
-    if (!this.accepting || this.successor !== undefined || this.isCutOff()) return 'not-master';
+    if (!this.accepting || this.isPaused || this.successor !== undefined || this.isCutOff()) return 'not-master';
     return this.set.enough() ? 'ok' : 'not-enough-in-sync';
   }
 
@@ -221,7 +229,7 @@ export class Mastership implements SlaveListener {
     if (this.waiters.size >= MAX_WAITING) return callback('timeout');
     this.waiters.add(endOffset, this.now() + this.options.slaveTimeout, callback);
     this.armDeadline();
-    if (this.waitsForDisk()) this.settle();
+    if (waitsForDisk(this.set, this.renewing)) this.settle();
   }
 
   /** Records the new end of the written log. */
@@ -260,37 +268,23 @@ export class Mastership implements SlaveListener {
 
   closed(slaveId: number, link: number): void {
     this.set.closed(slaveId, link);
+    if (this.set.union.includes(slaveId)) this.ports.memberClosed();
     this.settle();
     this.check();
   }
 
-  private msSinceContact(): number {
-    return this.now() - this.ports.lastContactMs();
-  }
-
   private isCutOff(): boolean {
-    return this.lease.isCutOff(this.msSinceContact(), this.hasTimedOutMember);
+    return this.lease.isCutOff(this.ports.contact.msSinceContact, this.hasTimedOutMember);
   }
 
   private readonly hasTimedOutMember = (): boolean => this.set.hasSilentMember(this.now(), this.options.slaveTimeout);
-
-  /**
-   * The offset beyond which nothing may be acknowledged or shown to consumers, whatever the ack rule allows. See
-   * `Lease`.
-   */
-  private fenceOffset(): number {
-    if (this.options.allAckInSyncStateSet) return Infinity;
-    return this.lease.needsAllMembers(this.msSinceContact()) ? this.set.replicatedToAll() : Infinity;
-  }
 
   private checkLease(): void {
     const { lease, ports } = this;
     const wasWithdrawn = lease.shouldWithdraw;
     const hasSilentMember = this.set.hasSilentMember(this.now(), this.options.haStalledSlaveMs ?? DEFAULT_STALLED_MS);
-    lease.check(
-      { msSinceContact: this.msSinceContact(), isOnlyVoter: ports.isOnlyVoter(), hasSilentMember },
-      this.isCutOff(),
-    );
+    const { msSinceContact, hasSeenClose } = ports.contact;
+    lease.check({ msSinceContact, hasSeenClose, isOnlyVoter: ports.isOnlyVoter(), hasSilentMember }, this.isCutOff());
     if (lease.needsProbe && !this.isProbing) this.scope.spawn('look for a successor', () => this.probeReplicas());
     const reason = this.cutOffReason();
     if (reason !== undefined && reason !== this.lastCutOffReason) {
@@ -323,9 +317,8 @@ export class Mastership implements SlaveListener {
       this.barriers.release(this.set.replicatedToAll());
     }
     const confirmOffset = Math.min(
-      safe,
+      confirmLimit(this.set, this.lease, this.ports.contact),
       this.barriers.limit,
-      this.fenceOffset(),
       this.log.durableOffset?.() ?? Infinity,
     );
     if (confirmOffset > this.log.confirmOffset()) {
@@ -334,17 +327,16 @@ export class Mastership implements SlaveListener {
     }
     if (this.waiters.size === 0) return;
     this.waiters.resolveUpTo(this.acked());
-    if (this.waiters.size > 0 && this.waitsForDisk() && this.set.ackedOffset > this.durable) this.syncForAcks();
+    if (this.waiters.size > 0 && waitsForDisk(this.set, this.renewing) && this.set.ackedOffset > this.durable) {
+      this.syncForAcks();
+    }
   }
 
   /** Offset up to which sends may be acknowledged now. */
   private acked(): number {
-    return Math.min(this.set.ackedOffset, this.fenceOffset(), this.waitsForDisk() ? this.durable : Infinity);
-  }
-
-  /** While the set may be shrinking, acks also need a local sync: this may be its only member (`lazy-flush`). */
-  private waitsForDisk(): boolean {
-    return this.renewing || this.set.mayHaveShrunk;
+    const { set } = this;
+    const synced = waitsForDisk(set, this.renewing) ? this.durable : Infinity;
+    return Math.min(set.ackedOffset, confirmLimit(set, this.lease, this.ports.contact), synced);
   }
 
   /** A failed sync is retried at the next periodic check. */
@@ -361,7 +353,7 @@ export class Mastership implements SlaveListener {
 
   private async makeDurable(): Promise<void> {
     const { written } = this.set;
-    await this.scope.wait(this.log.sync());
+    await this.scope.wait(this.ports.syncForAcks());
     this.durable = Math.max(this.durable, written);
   }
 

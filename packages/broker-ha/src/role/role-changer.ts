@@ -53,6 +53,7 @@ export class RoleChanger {
   private target: RoleAssignment | undefined;
   private working = false;
   private stopped = false;
+  private isRetired = false;
   /** The attempt in progress. A newer assignment ends it. */
   private attempt: Scope | undefined;
   private current: Mastership | undefined;
@@ -79,6 +80,19 @@ export class RoleChanger {
   /** Set from the acceptance of an election until the master role has ended. */
   get mastership(): Mastership | undefined {
     return this.current;
+  }
+
+  /** The epoch of the latest assignment, if that names this broker as master. The takeover may be incomplete. */
+  get electedEpoch(): number | undefined {
+    return this.latest?.masterId === this.selfId && !this.stopped ? this.latest.epoch : undefined;
+  }
+
+  /**
+   * Begins no further takeover: accepting an election just before exiting would leave the group without a candidate.
+   */
+  retire(): void {
+    this.isRetired = true;
+    if (this.target?.masterId === this.selfId) this.attempt?.end();
   }
 
   /** Assignments are ignored until this is called: earlier ones were meant for the previous process. */
@@ -188,6 +202,7 @@ export class RoleChanger {
   private async execute(assignment: RoleAssignment, attempt: Scope): Promise<void> {
     const decision = decideRole(assignment, this.role, this.selfId);
     if (decision.kind !== 'become-master') this.watch.stop();
+    if (this.isRetired && assignment.masterId === this.selfId) return;
     switch (decision.kind) {
       case 'ignore':
       case 'adopt-set':

@@ -21,7 +21,6 @@ export class Chaos {
   constructor(
     readonly seed: number,
     private readonly ha: Partial<HaOptions> = {},
-    private readonly faults: { resets: boolean } = { resets: true },
   ) {
     this.group = new Group({ seed, network: { minDelayMs: 0.1, maxDelayMs: 2 } }, 3, ha);
     const { random } = this.group.world;
@@ -75,16 +74,15 @@ export class Chaos {
       () => {
         this.loseRate = this.random() < 0.5 ? 0 : this.random();
       },
-      () =>
-        group.state.masterId !== undefined && this.faults.resets && void group.controller.crown(group.state.masterId),
+      () => group.state.masterId !== undefined && void group.controller.crown(group.state.masterId),
       () => {
         group.controller.notify = this.random() < 0.7;
       },
-      () => this.faults.resets && this.restartController(),
-      () => this.faults.resets && this.forceElection(),
-      () => this.faults.resets && this.forceElection(),
+      () => this.restartController(),
+      () => this.forceElection(),
+      () => this.forceElection(),
       () => {
-        this.faultOnSetChange = this.faults.resets;
+        this.faultOnSetChange = true;
       },
       () => this.receiveUntrustedPeer(),
     ];
@@ -196,12 +194,12 @@ export class Chaos {
       if (lost.length > 0) fail(`${lost.length} acknowledged messages are lost: ${JSON.stringify(lost.slice(0, 3))}`);
     }
     if (present.size !== first?.length) fail('a message is in the log twice');
-    for (let i = 1; i < acks.length; i++) {
-      const before = acks[i - 1];
-      const ack = acks[i];
-      if (before !== undefined && ack !== undefined && ack.epoch < before.epoch) {
-        fail(`${ack.by} acknowledged in epoch ${ack.epoch} after ${before.by} in ${before.epoch}`);
-      }
+    // With one copy, a master that sees no sign of its replacement goes on until its lease ends (invariant 3).
+    const windowMs = this.ha.allAckInSyncStateSet === false ? 1000 : 0;
+    const firstOfEpochs = acks.filter((ack, at) => ack.epoch !== acks[at - 1]?.epoch);
+    for (const ack of acks) {
+      const later = firstOfEpochs.find(({ epoch, atMs }) => epoch > ack.epoch && atMs + windowMs < ack.atMs);
+      if (later) fail(`${ack.by} acknowledged in epoch ${ack.epoch} after ${later.by} in ${later.epoch}`);
     }
     const epochs = replicas.map((replica) => replica.host.files.readAll('/store/epochFileCheckpoint')?.toString());
     if (new Set(epochs).size !== 1) fail(`epoch files differ: ${JSON.stringify(epochs)}`);

@@ -53,6 +53,7 @@ import { replicaGroupOf } from './role/replica-group';
 import { TableLimits } from './limits/table-limits';
 import { Tenants } from './limits/tenants';
 import { TimeSlices } from './limits/time-slices';
+import { RejoinHold } from './role/rejoin-hold';
 import { BrokerRole } from './role/role';
 import { RuntimeInfo } from './metrics/runtime-info';
 import { BrokerProperties } from './write/broker-properties';
@@ -74,6 +75,7 @@ export class BrokerCore implements Lifecycle {
   readonly config: BrokerSettings;
   readonly store: MessageStore;
   readonly role = new BrokerRole();
+  readonly rejoinHold: RejoinHold;
   /** Persists the topic, group and offset tables. */
   readonly tables: Tables;
   /** The tables that are replicated through the commit log. Capabilities can add their own. */
@@ -160,6 +162,7 @@ export class BrokerCore implements Lifecycle {
   ) {
     this.requests.declare(catalog.values());
     this.config = { ...config };
+    this.rejoinHold = new RejoinHold(this.config);
     const files = config.enableControllerMode ? maskBadSectors(given.files, given.log) : given.files;
     const host = { ...given, files };
     this.host = host;

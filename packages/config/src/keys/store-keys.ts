@@ -235,7 +235,7 @@ const ownKeys = {
     doc: 'a master that reaches neither a controller nor some member goes on acknowledging sends, which are lost if it has been replaced; only without allAckInSyncStateSet, and with inSyncReplicas and minInSyncReplicas at 1',
   }),
   haTruncateBelowConfirm: flag(false, {
-    doc: 'allows truncating confirmed messages that the master lacks after an unclean election',
+    doc: 'allows truncating confirmed messages that the master lacks after a forced election or a restore',
   }),
 };
 

@@ -30,14 +30,16 @@ export function adoptBrokers(group: ReplicaGroupState | undefined, command: Adop
   const serving = masterBrokerId !== undefined && known(masterBrokerId) ? masterBrokerId : undefined;
   const step = command.syncStateSetEpochStep ?? ADOPTED_SET_EPOCH_STEP;
   const syncStateSet = serving === undefined ? ascending(command.syncStateSet.filter(known)) : [serving];
+  // Never 0, which would elect the first requester regardless of its log.
+  const masterEpoch = Math.max(1, command.masterEpoch, group?.masterEpoch ?? 0) + 1;
   const adopted: ReplicaGroupState = {
     clusterName,
     brokerName,
     highestBrokerId: Math.max(command.highestBrokerId, group?.highestBrokerId ?? 0, ...all.keys()),
     replicas: all,
     masterBrokerId: undefined,
-    // Never 0, which would elect the first requester regardless of its log.
-    masterEpoch: Math.max(1, command.masterEpoch, group?.masterEpoch ?? 0) + 1,
+    masterEpoch,
+    unprovenEpoch: masterEpoch,
     syncStateSet,
     syncStateSetEpoch: Math.max(command.syncStateSetEpoch, group?.syncStateSetEpoch ?? 0) + step,
     phase: { kind: 'vacant' },

@@ -39,7 +39,11 @@ export const RESTART_WAIT_MS = 10_000;
  * brokers send no reports, so a group with one is treated like that too, which elects by heartbeats as RocketMQ does.
  */
 export function ackReplicasOf(group: ReplicaGroupState): number | undefined {
-  return allSendReports(group) ? group.lastMaster?.ackReplicas : undefined;
+  if (!allSendReports(group)) return undefined;
+  if (group.lastMaster !== undefined) return group.lastMaster.ackReplicas;
+  // The last master of an adopted group is unknown, so the weakest rule among the candidates counts.
+  const rules = candidatesOf(group).flatMap((id) => group.replicas.get(id)?.ackReplicas ?? []);
+  return rules.length === 0 ? undefined : Math.min(...rules);
 }
 
 const allSendReports = (group: ReplicaGroupState): boolean =>
@@ -76,17 +80,25 @@ export function finalReports(group: ReplicaGroupState, live: LiveView): LiveBrok
 export function chooseMaster(group: ReplicaGroupState, live: LiveView): Choice {
   const choice = chooseByReports(group, live, liveBrokers(live, group));
   if (choice.kind === 'wait') return choice;
-  const chosen = electable(live, group, choice.brokerId) as LiveBroker;
-  if (chosen.isDamaged !== true) {
-    const wanted = live.policyChoice === undefined ? undefined : electable(live, group, live.policyChoice);
-    return wanted && isAsSafe(group, live, wanted, chosen) ? { ...choice, brokerId: wanted.brokerId } : choice;
-  }
-  // Heartbeats are up to a second old, so the damaged log may only seem longer. If it is longer, the acceptance shows
-  // that.
-  const others = lastSyncStateSet(group)
-    .filter((id) => group.replicas.get(id)?.acceptsElections === true && !passedOverIn(group).includes(id))
-    .flatMap((id) => electable(live, group, id) ?? []);
-  return { ...choice, brokerId: (preferredOf([chosen, ...others]) as LiveBroker).brokerId };
+  const best = electable(live, group, choice.brokerId) as LiveBroker;
+  const chosen = best.isDamaged === true || best.isStopping === true ? substituteFor(group, live, best) : best;
+  const wanted = live.policyChoice === undefined ? undefined : electable(live, group, live.policyChoice);
+  return { ...choice, brokerId: (wanted && isAsSafe(group, live, wanted, chosen) ? wanted : chosen).brokerId };
+}
+
+/**
+ * The replica to try first if the one with the best log is damaged or stopping. Heartbeats are up to a second old, so
+ * that log may only seem longer. If it is longer, the acceptance shows that.
+ */
+function substituteFor(group: ReplicaGroupState, live: LiveView, best: LiveBroker): LiveBroker {
+  const isCheckedLater = ({ brokerId }: LiveBroker): boolean =>
+    lastSyncStateSet(group).includes(brokerId) && group.replicas.get(brokerId)?.acceptsElections === true;
+  const others = candidatesOf(group)
+    .filter((id) => !passedOverIn(group).includes(id))
+    .flatMap((id) => electable(live, group, id) ?? [])
+    .filter((one) => isCheckedLater(one) || groundOf(group, one, live, liveBrokers(live, group)) === 'complete');
+  const all = [best, ...others];
+  return preferredOf(all.filter(({ isStopping }) => isStopping !== true)) ?? (preferredOf(all) as LiveBroker);
 }
 
 /**
@@ -102,7 +114,8 @@ function isAsSafe(group: ReplicaGroupState, live: LiveView, wanted: LiveBroker, 
   if (ground(wanted) !== ground(chosen) || failure(wanted) !== failure(chosen) || wanted.epoch !== chosen.epoch) {
     return false;
   }
-  if (wanted.isDamaged === true || (wanted.hasLostTail === true && chosen.hasLostTail !== true)) return false;
+  if (wanted.isDamaged === true || wanted.isStopping === true) return false;
+  if (wanted.hasLostTail === true && chosen.hasLostTail !== true) return false;
   return wanted.maxOffset >= chosen.maxOffset || (ground(wanted) === 'complete' && allSendReports(group));
 }
 
@@ -210,9 +223,9 @@ function followedLastMaster({ everInSync, lastMaster }: ReplicaGroupState, { bro
 }
 
 /** A candidate that has kept running ends the wait at once: that is an ordinary failover, which must not be delayed. */
-export function awaitsRestart(group: ReplicaGroupState, live: LiveView): boolean {
+export function awaitsRestart(group: ReplicaGroupState, live: LiveView, candidates = candidatesOf(group)): boolean {
   const alive = liveBrokers(live, group);
-  const running = alive.filter(({ brokerId }) => candidatesOf(group).includes(brokerId));
+  const running = alive.filter(({ brokerId }) => candidates.includes(brokerId));
   const isAbsent = (id: number): boolean => !alive.some(({ brokerId }) => brokerId === id);
   if (running.length === 0 || ![...candidatesOf(group), ...group.everInSync].some(isAbsent)) return false;
   return running.every(({ sinceRestartMs = Infinity }) => sinceRestartMs < RESTART_WAIT_MS);

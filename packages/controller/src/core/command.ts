@@ -69,15 +69,27 @@ export interface DeclineElectionCommand extends ElectionBase {
   readonly masterEpoch: number;
 }
 
+/** The master of `masterEpoch` is stopping. It has paused sends, and every member has its whole log. */
+export interface ResignMasterCommand extends ElectionBase {
+  readonly kind: 'resignMaster';
+  readonly brokerId: number;
+  readonly masterEpoch: number;
+}
+
 /** The broker that was elected in `ifMasterEpoch` has not accepted in time. Another one replaces it, if possible. */
 export interface PassOverMasterCommand extends ElectionBase {
   readonly kind: 'passOverMaster';
   readonly ifMasterEpoch: number;
 }
 
-/** The steps of an election. On the wire, the first four are all request 1002. */
+/** The steps of an election. On the wire, all but the last are request 1002. */
 export type ElectionCommand =
-  ElectMasterCommand | DesignateMasterCommand | AcceptElectionCommand | DeclineElectionCommand | PassOverMasterCommand;
+  | ElectMasterCommand
+  | DesignateMasterCommand
+  | AcceptElectionCommand
+  | DeclineElectionCommand
+  | ResignMasterCommand
+  | PassOverMasterCommand;
 
 /** Registers a broker's address at startup (1003). */
 export interface RegisterBrokerCommand {

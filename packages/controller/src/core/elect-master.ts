@@ -5,6 +5,7 @@ import type { DesignateMasterCommand, ElectionCommand, ElectMasterCommand, PassO
 import { reject, type Decision } from './decision';
 import { elect, electionEvent, forcedElection, keepMaster, noMasterEvent } from './election-events';
 import { electable, liveBroker, liveBrokers, mayBeAlive, type LiveView } from './live-view';
+import { resign } from './resign';
 import { accept, decline, passOver, returnToLastMaster } from './takeover';
 import { uncleanElection, waitFor } from './without-candidate';
 
@@ -28,10 +29,12 @@ export function decideElection(group: ReplicaGroupState | undefined, command: El
       return command.brokerId === ANY_BROKER ? ensureMaster(group, command) : designate(group, command);
     case 'acceptElection':
     case 'declineElection':
+    case 'resignMaster':
       // A broker that responds to an outdated election needs to learn the present master.
       if (command.brokerId !== masterBrokerId || command.masterEpoch !== masterEpoch) {
         return ensureMaster(group, command, command.brokerId);
       }
+      if (command.kind === 'resignMaster') return resign(group, command);
       return command.kind === 'acceptElection' ? accept(group, command) : decline(group, command);
     case 'passOverMaster':
       return passOver(group, command);

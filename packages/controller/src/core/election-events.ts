@@ -35,8 +35,8 @@ export function electionEvent(
 /**
  * An election that an operator or enableElectUncleanMaster imposes although acknowledged messages may be lost.
  *
- * With allAckInSyncStateSet, a master from outside the candidates may lack any amount, so the other replicas keep what
- * they have until the operator also sets haTruncateBelowConfirm.
+ * With allAckInSyncStateSet, a master that an operator has chosen from outside the candidates may lack any amount, so
+ * the other replicas keep what they have until the operator also sets haTruncateBelowConfirm.
  */
 export function forcedElection(
   group: ReplicaGroupState,

@@ -155,6 +155,8 @@ function causeOf(group: ReplicaGroupState, command: ViewedCommand): ElectionCaus
       return departed ?? 'master-restarted';
     case 'designateMaster':
       return command.cause;
+    case 'resignMaster':
+      return 'master-stopped';
     case 'declineElection':
     case 'passOverMaster':
       return 'election-not-accepted';
@@ -182,7 +184,7 @@ function riskOf(group: ReplicaGroupState, event: Election, command: ViewedComman
   if (ground === 'all-reported') return group.lastMaster?.ackReplicas === 1 ? 'unreplicated' : 'forced';
   const last = group.lastMaster;
   if (last === undefined) return 'unknown';
-  if (last.brokerId === elected) return undefined;
+  if (last.brokerId === elected || command.kind === 'resignMaster') return undefined;
   const isTransferred = command.kind === 'designateMaster' && command.mode === 'transferred';
   if (isTransferred || departureOf(command.live, last.brokerId)?.isReplicated === true) return undefined;
   if ([last.brokerId, elected].some((id) => group.replicas.get(id)?.acceptsElections !== true)) return 'unknown';
@@ -190,7 +192,10 @@ function riskOf(group: ReplicaGroupState, event: Election, command: ViewedComman
   return ground === 'best-effort' && group.phase.kind !== 'provisional' ? 'unreplicated' : undefined;
 }
 
-/** A longer log of an earlier epoch does not count: an earlier election has given up its tail. */
+/**
+ * Only logs of the same epoch are compared. An earlier election has given up the tail of an earlier epoch. A log of a
+ * later epoch may have diverged, and its replica reports the loss exactly when it truncates.
+ */
 function missingBytesOf(group: ReplicaGroupState, live: LiveView, elected: number): number | undefined {
   const own = liveBroker(live, group, elected);
   if (own === undefined || own.maxOffset < 0) return undefined;
@@ -198,7 +203,7 @@ function missingBytesOf(group: ReplicaGroupState, live: LiveView, elected: numbe
     const alive = liveBroker(live, group, id);
     const gone = departureOf(live, id);
     const epoch = alive?.epoch ?? gone?.epoch ?? -1;
-    return epoch >= own.epoch ? (alive?.maxOffset ?? gone?.acknowledgedOffset ?? []) : [];
+    return epoch === own.epoch ? (alive?.maxOffset ?? gone?.acknowledgedOffset ?? []) : [];
   });
   return Math.max(own.maxOffset, ...ends) - own.maxOffset || undefined;
 }

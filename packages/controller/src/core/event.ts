@@ -27,11 +27,12 @@ export type Event =
       readonly syncedOffset?: number | undefined;
     }
   | MasterElected
-  /** The elected broker has synced its log and starts serving. `isLossy`: see `ReplicaGroupState.lossyEpoch`. */
+  /** The elected broker has synced its log and starts serving. See `MasterElected` for the two flags. */
   | {
       readonly kind: 'electionAccepted';
       readonly brokerName: string;
       readonly isLossy?: boolean | undefined;
+      readonly isUnproven?: boolean | undefined;
       readonly eligible?: EligibleReplicas | undefined;
       readonly syncedOffset?: number | undefined;
     }
@@ -64,6 +65,8 @@ export interface MasterElected {
   readonly acceptance?: 'none' | 'unchecked' | 'checked' | undefined;
   /** See `ReplicaGroupState.lossyEpoch`. */
   readonly isLossy?: boolean | undefined;
+  /** See `ReplicaGroupState.unprovenEpoch`. */
+  readonly isUnproven?: boolean | undefined;
 }
 
 /**
@@ -81,7 +84,7 @@ export function applyEvent(group: ReplicaGroupState | undefined, event: Event): 
     case 'masterElected':
       return group && elected(group, event);
     case 'electionAccepted':
-      return group && withLoss({ ...accepted(group, event.syncedOffset), eligible: event.eligible }, event.isLossy);
+      return group && withLoss({ ...accepted(group, event.syncedOffset), eligible: event.eligible }, event);
     case 'masterPassedOver':
       return group && passedOver(group);
     case 'replicaRestarted':
@@ -122,8 +125,10 @@ function withSyncStateSet(group: ReplicaGroupState, ids: readonly number[]): Rep
   return { ...group, syncStateSet: ascending(ids), syncStateSetEpoch: group.syncStateSetEpoch + 1 };
 }
 
-const withLoss = (group: ReplicaGroupState, isLossy = false): ReplicaGroupState =>
-  isLossy ? { ...group, lossyEpoch: group.masterEpoch } : group;
+function withLoss(group: ReplicaGroupState, terms: Pick<MasterElected, 'isLossy' | 'isUnproven'>): ReplicaGroupState {
+  if (terms.isUnproven === true) return { ...group, unprovenEpoch: group.masterEpoch };
+  return terms.isLossy === true ? { ...group, lossyEpoch: group.masterEpoch } : group;
+}
 
 /** Makes the master's election final. From now on it may acknowledge messages that only its own SyncStateSet has. */
 function withFinalMaster(group: ReplicaGroupState, phase: Phase, syncedOffset?: number): ReplicaGroupState {
@@ -143,12 +148,10 @@ function altered(group: ReplicaGroupState, event: Extract<Event, { kind: 'syncSt
   return { ...next, eligible, isUnchangedSinceAdoption: undefined };
 }
 
-function elected(
-  group: ReplicaGroupState,
-  { masterBrokerId, masterEpoch, acceptance = 'none', isLossy }: MasterElected,
-): ReplicaGroupState {
+function elected(group: ReplicaGroupState, event: MasterElected): ReplicaGroupState {
+  const { masterBrokerId, masterEpoch, acceptance = 'none' } = event;
   if (masterBrokerId === undefined) return { ...vacant(group), masterEpoch };
-  const next = withLoss(withSyncStateSet({ ...group, masterBrokerId, masterEpoch }, [masterBrokerId]), isLossy);
+  const next = withLoss(withSyncStateSet({ ...group, masterBrokerId, masterEpoch }, [masterBrokerId]), event);
   if (acceptance === 'none') return withFinalMaster(next, { kind: 'serving' });
   const phase: Phase = {
     kind: 'provisional',

@@ -24,6 +24,8 @@ export interface LiveBroker {
   readonly isStale?: boolean | undefined;
   /** Its log has damage that it has not repaired yet. BatonMQ brokers only. */
   readonly isDamaged?: boolean | undefined;
+  /** It has announced a graceful stop. BatonMQ brokers only. */
+  readonly isStopping?: boolean | undefined;
   /** Smaller is preferred. */
   readonly electionPriority: number;
 }
@@ -34,8 +36,8 @@ export interface LiveBroker {
  */
 export interface LiveView {
   readonly alive: readonly LiveBroker[];
-  /** Brokers whose heartbeat expired or whose connection closed. */
-  readonly lost: readonly { readonly clusterName: string; readonly brokerId: number }[];
+  /** Brokers whose heartbeat expired or whose connection closed, with the time since their last heartbeat. */
+  readonly lost: readonly { readonly clusterName: string; readonly brokerId: number; readonly silentMs?: number }[];
   /** Unix time by the proposer's clock; informational. */
   readonly atMs?: number | undefined;
   /** Informational, and kept for longer than `lost`. */

@@ -138,7 +138,7 @@ describe('grace period of a new leader', () => {
     table.startGracePeriod(10_000);
     expect(expired(table, 101)).toEqual([1]);
     table.expire(9000);
-    expect(table.view(NAME, 9000).lost).toEqual([{ clusterName: CLUSTER, brokerId: 1 }]);
+    expect(table.view(NAME, 9000).lost).toEqual([{ clusterName: CLUSTER, brokerId: 1, silentMs: 9000 }]);
     table.expire(10_001);
     expect(table.view(NAME, 10_001).lost).toEqual([]);
   });

@@ -1,3 +1,4 @@
+import { RESTART_WAIT_MS } from './candidates';
 import type { LiveBroker, LiveView } from './live-view';
 
 /** Identifies one replica across clusters. */
@@ -23,7 +24,7 @@ export interface Heartbeat extends BrokerKey {
   /** Time until it expires. */
   readonly timeoutMs: number;
   readonly electionPriority: number;
-  /** For the history; see `Requests.BrokerHeartbeat`. */
+  /** See `Requests.BrokerHeartbeat`. */
   readonly leaving?: string | undefined;
   readonly truncatedEpoch?: number | undefined;
   readonly truncatedBytes?: number | undefined;
@@ -153,15 +154,16 @@ export class LivenessTable {
   /** All that is known about the brokers of one name, for a command. */
   view(brokerName: string, nowMs: number): LiveView {
     const alive: LiveBroker[] = [];
-    const lost: { clusterName: string; brokerId: number }[] = [];
+    const lost: { clusterName: string; brokerId: number; silentMs: number }[] = [];
     for (const entry of this.byName.get(brokerName) ?? []) {
       const { clusterName, brokerId, epoch, maxOffset, electionPriority } = entry.heartbeat;
       const { assignedEpoch, isDamaged, hasLostTail, sinceRestartMs } = entry.heartbeat;
-      const extensions = { assignedEpoch, isDamaged, hasLostTail, sinceRestartMs };
+      const isStopping = entry.heartbeat.leaving !== undefined || undefined;
+      const extensions = { assignedEpoch, isStopping, isDamaged, hasLostTail, sinceRestartMs };
       if (isAlive(entry, nowMs)) {
         alive.push({ clusterName, brokerId, epoch, maxOffset, electionPriority, ...extensions });
       } else {
-        lost.push({ clusterName, brokerId });
+        lost.push({ clusterName, brokerId, silentMs: Math.round(nowMs - entry.lastMs) });
       }
     }
     return { alive, lost, isInGracePeriod: nowMs < this.graceUntilMs };
@@ -209,10 +211,10 @@ export class LivenessTable {
 
   /**
    * When the entry expires or is deleted. Lost entries outlast the grace period, or they would count as not yet seen.
-   */
-  private endMs({ heartbeat, lastMs, lostMs }: Entry): number {
+   * They also outlast the time for which an unclean election waits for them.
+   */ private endMs({ heartbeat, lastMs, lostMs }: Entry): number {
     if (lostMs === undefined) return lastMs + heartbeat.timeoutMs;
-    return Math.max(lostMs + heartbeat.timeoutMs, this.graceUntilMs);
+    return Math.max(lostMs + heartbeat.timeoutMs, lastMs + RESTART_WAIT_MS, this.graceUntilMs);
   }
 
   private detach(entry: Entry): void {

@@ -1,4 +1,5 @@
 import { compareLogs } from './compare-logs';
+import type { ElectionSettings } from './replica-group-state';
 
 /** The reported state of a broker whose id another controller group assigned. */
 export interface UnregisteredBroker {
@@ -10,6 +11,7 @@ export interface UnregisteredBroker {
   /** Its own HA address and its master's; undefined if not reported. */
   readonly haAddress?: string | undefined;
   readonly follows?: string | undefined;
+  readonly settings?: ElectionSettings | undefined;
 }
 
 /** Indirect evidence of brokers that could not be probed. */

@@ -3,8 +3,8 @@ import { electable, liveBroker, type LiveView } from './live-view';
 
 /**
  * The replica with the lowest brokerElectionPriority, if it should replace the live master. undefined while any replica
- * except a learner is dead or out of sync, an election is provisional, or that replica is damaged. RocketMQ uses
- * priorities only to break ties.
+ * except a learner is dead, stopping or out of sync, an election is provisional, or that replica is damaged. RocketMQ
+ * uses priorities only to break ties.
  */
 export function preferredOver(group: ReplicaGroupState, live: LiveView): number | undefined {
   const { masterBrokerId, replicas, syncStateSet } = group;
@@ -13,7 +13,7 @@ export function preferredOver(group: ReplicaGroupState, live: LiveView): number 
     return undefined;
   }
   const alive = syncStateSet.map((id) => liveBroker(live, group, id));
-  if (alive.some((broker) => broker === undefined)) return undefined;
+  if (alive.some((broker) => broker === undefined || broker.isStopping === true)) return undefined;
   const priorityOf = (id: number): number => electable(live, group, id)?.electionPriority ?? Infinity;
   const best = syncStateSet.reduce((a, b) => (priorityOf(b) < priorityOf(a) ? b : a), masterBrokerId);
   return best === masterBrokerId || liveBroker(live, group, best)?.isDamaged === true ? undefined : best;

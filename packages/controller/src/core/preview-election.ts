@@ -11,8 +11,11 @@ export interface PreviewedCandidate {
   /** -1 if never reported. */
   readonly epoch: number;
   readonly maxOffset: number;
-  /** Estimated loss if elected: `highestOffset` minus its log end. */
-  readonly lostBytes: number;
+  /**
+   * Estimated loss if elected: `highestOffset` minus its log end. Undefined for a log of an earlier epoch, which may
+   * have diverged at an offset that the controller does not know.
+   */
+  readonly lostBytes: number | undefined;
   /** How it could be elected now. */
   readonly elected: 'clean' | 'unclean' | 'no';
 }
@@ -44,7 +47,8 @@ export function previewElection(
   const candidates = positions.map(({ replica: { brokerId, address }, epoch, maxOffset }): PreviewedCandidate => {
     const alive = liveBroker(live, group, brokerId) !== undefined;
     const inSync = candidatesOf(group).includes(brokerId);
-    const lostBytes = Math.max(0, highestOffset - Math.max(0, maxOffset));
+    const isPrefix = epoch === latest || maxOffset <= 0;
+    const lostBytes = isPrefix ? Math.max(0, highestOffset - Math.max(0, maxOffset)) : undefined;
     return {
       brokerId,
       address,

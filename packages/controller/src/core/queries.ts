@@ -2,6 +2,7 @@ import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { masterAddressOf, type ReplicaGroupState, type ReplicaGroups } from './replica-group-state';
 import { syncStateSetBody, type Outcome } from './decision';
+import { liveBroker, type LiveView } from './live-view';
 
 /**
  * Response to the brokers' poll: the recorded master, dead or alive (controller.md 3.5).
@@ -22,7 +23,12 @@ export function replicaInfo(
       masterBrokerId,
       masterAddress: masterAddressOf(group),
       masterEpoch,
-      ...(extensions && { ...extensions, lossyEpoch: group.lossyEpoch, comparesLogs }),
+      ...(extensions && {
+        ...extensions,
+        lossyEpoch: group.lossyEpoch,
+        unprovenEpoch: group.unprovenEpoch,
+        comparesLogs,
+      }),
     }),
     body: syncStateSetBody(group),
   };
@@ -46,30 +52,29 @@ export function nextBrokerId(
 export function syncStateData(
   groups: ReplicaGroups,
   brokerNames: readonly string[] | 'all',
-  isAlive: (group: ReplicaGroupState, brokerId: number) => boolean,
+  viewOf: (brokerName: string) => LiveView,
   withInternalAddresses = false,
 ): Outcome {
   const replicasInfoTable = new Map<string, unknown>();
   for (const brokerName of brokerNames === 'all' ? groups.keys() : brokerNames) {
     const group = groups.get(brokerName);
-    if (group !== undefined) replicasInfoTable.set(brokerName, replicasOf(group, isAlive, withInternalAddresses));
+    if (group !== undefined) {
+      replicasInfoTable.set(brokerName, replicasOf(group, viewOf(brokerName), withInternalAddresses));
+    }
   }
   if (brokerNames !== 'all') return { code: ResponseCode.SUCCESS, body: { replicasInfoTable } };
   const clusterNames = new Map([...groups].map(([name, group]) => [name, group.clusterName]));
   return { code: ResponseCode.SUCCESS, body: { replicasInfoTable, clusterNames } };
 }
 
-function replicasOf(
-  group: ReplicaGroupState,
-  isAlive: (group: ReplicaGroupState, brokerId: number) => boolean,
-  withInternalAddresses: boolean,
-) {
+function replicasOf(group: ReplicaGroupState, live: LiveView, withInternalAddresses: boolean) {
   const replicas = [...group.replicas.values()].map(({ brokerId, address, internalAddress, learner }) => ({
-    alive: isAlive(group, brokerId),
+    alive: liveBroker(live, group, brokerId) !== undefined,
     brokerAddress: address,
     brokerId,
     brokerName: group.brokerName,
     ...(learner === true && { learner }),
+    ...(liveBroker(live, group, brokerId)?.isStopping === true && { stopping: true }),
     ...(withInternalAddresses && { internalAddress }),
   }));
   const inSync = ({ brokerId }: { brokerId: number }) => group.syncStateSet.includes(brokerId);

@@ -15,6 +15,12 @@ export interface RegisteredReplica {
   readonly learner?: boolean | undefined;
 }
 
+/** What a BatonMQ broker adds to RocketMQ's registration. */
+export type ElectionSettings = Pick<
+  RegisteredReplica,
+  'internalAddress' | 'acceptsElections' | 'ackReplicas' | 'learner'
+>;
+
 /**
  * Where a replica group is between two masters (docs/replication.md, "States").
  *
@@ -101,6 +107,12 @@ export interface ReplicaGroupState {
    * Replicas of earlier epochs may truncate such messages.
    */
   readonly lossyEpoch?: number | undefined;
+  /**
+   * The last epoch from which the masters may lack any amount of the group's history: the group was adopted, or a store
+   * that is new, emptied or restored was elected. Under no acknowledgement rule does a replica of an earlier epoch
+   * truncate confirmed messages for that, even after a later lossy election.
+   */
+  readonly unprovenEpoch?: number | undefined;
   /** Adopted from another controller or a saved state. */
   readonly adopted?: boolean | undefined;
   /** The SyncStateSet is unchanged since adoption; a Java master with a higher set epoch may be ignoring it. */

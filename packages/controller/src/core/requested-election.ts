@@ -20,7 +20,8 @@ export interface ElectionContext {
 
 /** Translates RocketMQ's one election request into the command that its fields stand for. */
 export function requestedElection(request: ElectionRequest, context: ElectionContext): ElectionCommand {
-  const { brokerName, brokerId, acceptedEpoch, declinedEpoch, holdsConfirmOffset, syncedOffset } = request;
+  const { brokerName, brokerId, acceptedEpoch, declinedEpoch, resignedEpoch, holdsConfirmOffset, syncedOffset } =
+    request;
   const { unclean, live, ifMasterEpoch } = context;
   const base = { brokerName, unclean, live };
   if (request.designateElect) {
@@ -33,5 +34,6 @@ export function requestedElection(request: ElectionRequest, context: ElectionCon
     return { kind: 'acceptElection', ...base, brokerId, masterEpoch: acceptedEpoch, holdsConfirmOffset, syncedOffset };
   }
   if (declinedEpoch !== undefined) return { kind: 'declineElection', ...base, brokerId, masterEpoch: declinedEpoch };
+  if (resignedEpoch !== undefined) return { kind: 'resignMaster', ...base, brokerId, masterEpoch: resignedEpoch };
   return { kind: 'electMaster', ...base, requesterId: brokerId };
 }

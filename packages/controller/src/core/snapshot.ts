@@ -33,6 +33,7 @@ export function encodeSnapshot({ groups, elections, cleaned }: SnapshotContent):
     eligible: group.eligible,
     everInSync: group.everInSync,
     lossyEpoch: group.lossyEpoch,
+    unprovenEpoch: group.unprovenEpoch,
     adopted: group.adopted,
     isUnchangedSinceAdoption: group.isUnchangedSinceAdoption,
   }));

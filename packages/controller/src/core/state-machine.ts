@@ -33,10 +33,11 @@ export class ControllerStateMachine {
   }
 
   /**
-   * Whether adoption is allowed without enableAdoptBrokers: all existing groups are adopted ones, or this group was
-   * removed while it had live brokers.
+   * Whether adoption is allowed without enableAdoptBrokers: this group or all existing ones were adopted, or this group
+   * was removed while it had live brokers.
    */
   mayAdopt(brokerName: string): boolean {
+    if (this.table.get(brokerName)?.adopted === true) return true;
     return this.cleanedAlive.has(brokerName) || [...this.table.values()].every(({ adopted }) => adopted === true);
   }
 
@@ -60,6 +61,7 @@ export class ControllerStateMachine {
       case 'designateMaster':
       case 'acceptElection':
       case 'declineElection':
+      case 'resignMaster':
       case 'passOverMaster':
         return decideElection(group, command);
       case 'registerBroker':

@@ -47,8 +47,8 @@ export function accept(group: ReplicaGroupState, command: AcceptElectionCommand)
   }
   if (ground === undefined) return waitFor(group, live, 'too-few-reports');
   // A restored master may lack any amount, so replicas that return later keep what they have until an operator decides.
-  const isLossy = !reports.some((one) => lacksSyncedLog(group, one));
-  return keepMaster(group, { ...accepted, isLossy });
+  const isRestored = reports.some((one) => lacksSyncedLog(group, one));
+  return keepMaster(group, { ...accepted, isLossy: !isRestored, isUnproven: lacksSyncedLog(group, own) });
 }
 
 /**

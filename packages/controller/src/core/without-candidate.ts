@@ -1,22 +1,36 @@
 import { ResponseCode } from '@batonmq/remoting';
 import { candidatesOf, type ReplicaGroupState } from './replica-group-state';
-import { awaitsRestart, RESTART_WAIT_MS, type Choice } from './candidates';
+import { awaitsRestart, lacksSyncedLog, RESTART_WAIT_MS, type Choice } from './candidates';
 import { preferredOf } from './compare-logs';
 import { reject, type Decision } from './decision';
 import { elect, forcedElection } from './election-events';
-import { electable, liveBrokers, type LiveView } from './live-view';
+import { electable, liveBroker, liveBrokers, mayBeAlive, type LiveView } from './live-view';
 
 /**
  * With enableElectUncleanMaster, elects the best running candidate although it may lack acknowledged messages, or else
- * the best other replica. Restarted candidates still wait briefly for each other.
+ * the best other replica. The others then truncate what it lacks, so the election first waits for replicas that may
+ * only be restarting.
  * @returns undefined if no replica can be elected now
  */
 export function uncleanElection(group: ReplicaGroupState, live: LiveView): Decision | undefined {
   const alive = liveBrokers(live, group).filter(({ brokerId }) => electable(live, group, brokerId) !== undefined);
   const candidates = alive.filter(({ brokerId }) => candidatesOf(group).includes(brokerId));
-  if (candidates.length > 0 && awaitsRestart(group, live)) return undefined;
-  const best = preferredOf(candidates) ?? preferredOf(alive);
-  return best && elect(group, forcedElection(group, best, live, 'best'));
+  const choices = candidates.length > 0 ? candidates : alive;
+  const best = preferredOf(choices);
+  const ids = choices.map(({ brokerId }) => brokerId);
+  if (best === undefined || awaitsRestart(group, live, ids) || hasJustLostCandidate(group, live)) return undefined;
+  // The operator has accepted the loss of a tail. A store that is new, emptied or restored may lack the whole history.
+  const hasHistory = group.everInSync.includes(best.brokerId) && best.epoch >= 0 && !lacksSyncedLog(group, best);
+  return elect(group, { ...forcedElection(group, best, live, 'best'), isLossy: hasHistory, isUnproven: !hasHistory });
+}
+
+/**
+ * Whether an absent candidate was running less than `RESTART_WAIT_MS` ago, or may have been, for all this leader knows.
+ */
+function hasJustLostCandidate(group: ReplicaGroupState, live: LiveView): boolean {
+  const absent = candidatesOf(group).filter((id) => liveBroker(live, group, id) === undefined);
+  if (absent.some((id) => mayBeAlive(live, group, id))) return true;
+  return live.lost.some(({ brokerId, silentMs = Infinity }) => absent.includes(brokerId) && silentMs < RESTART_WAIT_MS);
 }
 
 /** Rejects an election, and tells the operator what it waits for and how to end the wait. */

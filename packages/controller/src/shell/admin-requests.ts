@@ -62,12 +62,7 @@ export class AdminRequests {
       return { code: ResponseCode.SYSTEM_ERROR, remark: 'not set any response code' };
     }
     return this.executor.read(() =>
-      syncStateData(
-        this.machine.groups,
-        names,
-        ({ clusterName, brokerName }, brokerId) => this.liveness.isAlive({ clusterName, brokerName, brokerId }),
-        withInternalAddresses,
-      ),
+      syncStateData(this.machine.groups, names, (brokerName) => this.liveness.view(brokerName), withInternalAddresses),
     );
   }
 }

@@ -1,5 +1,7 @@
 import { textOf, type Host, type Scope } from '@batonmq/host';
 import { LRUCache } from 'lru-cache';
+import { compareLogs } from '../core/compare-logs';
+import { MAX_LISTED } from '../core/election-record';
 import { planAdoption, type AdoptionPlan, type ReportedState, type UnregisteredBroker } from '../core/plan-adoption';
 import type { ControllerStateMachine } from '../core/state-machine';
 import type { BrokerLiveness } from './broker-liveness';
@@ -26,6 +28,8 @@ export interface PendingRegistration {
 const REMEMBERED_MS = 30_000;
 /** Wait for more brokers after a full outage: the first to start may not have the best log. */
 const ARRIVAL_MS = 10_000;
+/** A new leader has heard from the running brokers after this time: they send a heartbeat or register every second. */
+const LISTEN_MS = 1400;
 /** Registrations are untrusted input. */
 const MAX_REGISTRATIONS = 10_000;
 const MAX_ID = 1000;
@@ -47,6 +51,8 @@ export class Adoption {
     PendingRegistration & { readonly sinceMs: number; readonly heardMs: number }
   >({ maxSize: MAX_REGISTRATIONS, sizeCalculation: () => 1 });
   private readonly logged = new Set<string>();
+  /** Resolves when this leader has listened for `LISTEN_MS`, or is no longer leader. */
+  private listened: Promise<void> = Promise.resolve();
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'log'>,
@@ -54,6 +60,7 @@ export class Adoption {
   ) {}
 
   lead(scope: Scope): void {
+    this.listened = scope.sleep(LISTEN_MS).catch(() => {});
     scope.timers.every(CHECK_INTERVAL_MS, () => scope.spawn('adopt brokers', () => this.adoptMissedBrokers(scope)));
   }
 
@@ -69,6 +76,40 @@ export class Adoption {
         });
       }
     }
+  }
+
+  /**
+   * Says why a broker without an id must not found a group of this name, if there is a reason. Controllers that have
+   * lost their state cannot tell a replaced disk from a new cluster, except by the other brokers of that name.
+   */
+  async objectionToFounding(brokerName: string): Promise<string | undefined> {
+    if (!this.deps.executor.isLeader || this.deps.machine.groups.has(brokerName)) return undefined;
+    await this.listened;
+    return this.describePending(brokerName);
+  }
+
+  /**
+   * Describes the running brokers with a log whose group is unknown here, and the remedy; undefined if there are none.
+   */
+  async describePending(brokerName: string): Promise<string | undefined> {
+    const { machine, liveness, probe } = this.deps;
+    if (machine.groups.has(brokerName)) return undefined;
+    // A broker that is rejected when it starts sends no heartbeats.
+    const probed = await Promise.all(
+      [...this.fresh(brokerName)].map(async (one) => {
+        const { epoch = -1, maxOffset = -1 } = (await probe.inspect(one.address, one.brokerId)) ?? {};
+        return { ...one, epoch, maxOffset };
+      }),
+    );
+    const reports = [...liveness.heartbeatsOf(brokerName), ...probed].filter(({ maxOffset }) => maxOffset > 0);
+    const logs = [...new Map(reports.map((one) => [one.brokerId, one])).values()].sort((a, b) => compareLogs(b, a));
+    const [best] = logs;
+    if (best === undefined || machine.groups.has(brokerName)) return undefined;
+    const found = logs
+      .slice(0, MAX_LISTED)
+      .map((one) => `broker ${one.brokerId} (epoch ${one.epoch}, offset ${one.maxOffset})`);
+    const remedy = `mqadmin electMaster -a <controllers> -c ${best.clusterName} -bn ${brokerName} -b ${best.brokerId} --unclean`;
+    return `${brokerName} is not adopted yet, but has logs on ${found.join(', ')}; start its other replicas or, if their stores are lost, run ${remedy}`;
   }
 
   /** Tries to adopt an unknown broker that registers. Resolves whether or not it was adopted. */
@@ -106,7 +147,9 @@ export class Adoption {
     const { brokers, reported } = await this.probeAll(registration);
     const isKnown = machine.groups.has(brokerName);
     const plan: AdoptionPlan = isKnown ? { syncStateSet: [] } : planAdoption(brokers, reported, chosen);
-    if ('wait' in plan) return this.warnOnce(registration, `${brokerName} is not adopted yet: ${plan.wait}`);
+    if ('wait' in plan) {
+      return this.warnOnce(registration, `${brokerName} is not adopted yet: ${plan.wait}; see mqadmin previewElection`);
+    }
     const masterBrokerId = 'master' in plan ? plan.master : undefined;
     const master = brokers.find(({ brokerId }) => brokerId === masterBrokerId);
     const servingEpoch = master === undefined ? -1 : await probe.masterEpochOf(master.address);
@@ -114,13 +157,17 @@ export class Adoption {
       kind: 'adoptBrokers',
       clusterName,
       brokerName,
-      replicas: brokers.map(({ brokerId, address }) => ({ brokerId, address, registerCheckCode: '' })),
+      replicas: brokers.map(({ brokerId, address, settings }) => ({
+        brokerId,
+        address,
+        registerCheckCode: '',
+        ...settings,
+      })),
       masterBrokerId,
       syncStateSet: 'master' in plan ? [plan.master] : plan.syncStateSet,
-      masterEpoch: Math.max(servingEpoch, ...brokers.map(({ epoch }) => epoch)) + ('master' in plan ? 0 : EPOCH_MARGIN),
+      masterEpoch: Math.max(servingEpoch, ...brokers.map(({ epoch }) => epoch)) + EPOCH_MARGIN,
       syncStateSetEpoch: 0,
-      highestBrokerId:
-        chosen === undefined ? 0 : Math.max(chosen, ...brokers.map(({ brokerId }) => brokerId)) + ID_MARGIN,
+      highestBrokerId: Math.max(chosen ?? 0, ...brokers.map(({ brokerId }) => brokerId)) + ID_MARGIN,
       live: liveness.view(brokerName),
     });
     this.host.log.warn({ clusterName, brokerName, brokers, plan, code: outcome.code }, 'brokers adopted');
@@ -192,6 +239,6 @@ function unregisteredBrokerOf(
   { haAddress, follows }: BrokerTopology,
 ) {
   if (result === undefined || (result.brokerName !== undefined && result.brokerName !== brokerName)) return undefined;
-  const { isMaster, epoch, maxOffset } = result;
-  return { brokerId, address, isMaster, epoch, maxOffset, haAddress, follows } satisfies UnregisteredBroker;
+  const { isMaster, epoch, maxOffset, settings } = result;
+  return { brokerId, address, isMaster, epoch, maxOffset, settings, haAddress, follows } satisfies UnregisteredBroker;
 }

@@ -150,11 +150,11 @@ describe('known-losses: busy-is-not-dead: the controller stalls for longer than 
     host.pass(9000);
     expect([lost, liveness.isAlive(key)]).toEqual([[], true]);
   });
-  test('a broker whose connection has closed meanwhile is lost a second later, before its heartbeat expires', () => {
+  test('a broker whose connection has closed meanwhile is lost after the grace period, before its heartbeat expires', () => {
     const { host, lost, liveness } = setUp();
     host.stall(7000);
     liveness.peerClosed(peer);
-    host.pass(1001);
+    host.pass(2001);
     expect([lost, liveness.isAlive(key)]).toEqual([[1], false]);
   });
   test('a second stall gets a grace period too, but an endless series does not', () => {
@@ -166,10 +166,10 @@ describe('known-losses: busy-is-not-dead: the controller stalls for longer than 
     };
     expect(Array.from({ length: 4 }, lostAfterStall)).toEqual([0, 0, 0, 1]);
   });
-  test('a broker that really was silent is lost a second later', () => {
+  test('a broker that really was silent is lost three seconds later', () => {
     const { host, lost } = setUp();
     host.stall(30_000);
-    host.pass(1001);
+    host.pass(3001);
     expect(lost).toEqual([1]);
   });
 });

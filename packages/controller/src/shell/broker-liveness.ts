@@ -10,7 +10,8 @@ import { staleReplicas, markStale, type StaleReplica } from '../core/stale-repli
 
 /** A timer delayed by more than this indicates a process stall; heartbeats may be unread. */
 const STALL_MS = 200;
-const LONGEST_GRACE_MS = 1000;
+/** Brokers give up on a controller that is silent for long. Each must reconnect, and then send its next heartbeat. */
+const LONGEST_GRACE_MS = 3000;
 /** A process can stall again before it has read them. One that is always late must still expire brokers. */
 const MAX_GRACES = 3;
 const MAX_LAST_HEARTBEATS = 20_000;
@@ -64,6 +65,8 @@ export class BrokerLiveness {
     this.peers.set(peer.id, peer);
     const primary = this.table.connectionOf(heartbeat, this.effectiveNowMs());
     if (primary === undefined || primary === peer.id || this.closedDuringStall.has(primary)) {
+      // The broker has moved to this connection, so the heartbeats that arrived on it earlier were no conflict.
+      if (primary !== undefined && primary !== peer.id) this.conflicts.forget(heartbeat);
       return this.count(heartbeat, peer);
     }
     if (this.conflicts.add({ heartbeat, peer, heardMs: this.now() })) void this.checkConflict(heartbeat, peer);
@@ -242,12 +245,16 @@ export class BrokerLiveness {
     return this.frozenMs ?? (this.now() - this.checkDueMs > STALL_MS ? this.checkDueMs : undefined);
   }
 
-  /** Schedules the check for the earliest possible expiry. */
+  /**
+   * Schedules the next check. It approaches the earliest possible expiry by halves: only a late check reveals a stall,
+   * and a stall that ended just after the expiry would not delay a check at that moment.
+   */
   private armCheck(delayMs?: number): void {
     this.cancelCheck();
     if (this.stopped) return;
     const untilDeadlineMs = Math.max(0, this.table.nextDeadlineMs - this.now()) + 1;
-    const waitMs = delayMs ?? Math.min(untilDeadlineMs, this.maxCheckIntervalMs);
+    const stepMs = untilDeadlineMs > 2 * STALL_MS ? Math.ceil(untilDeadlineMs / 2) : untilDeadlineMs;
+    const waitMs = delayMs ?? Math.min(stepMs, this.maxCheckIntervalMs);
     this.checkDueMs = this.now() + waitMs;
     this.cancelCheck = this.host.timers.after(waitMs, () => this.check());
   }

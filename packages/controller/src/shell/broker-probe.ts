@@ -11,6 +11,7 @@ import {
   type RequestType,
   type RequestHeader,
 } from '@batonmq/remoting';
+import type { ElectionSettings } from '../core/replica-group-state';
 
 /** `master`: serving as master. `running`: in another role. `absent`: not found at the address. */
 export type ProbeStatus = 'master' | 'running' | 'absent';
@@ -25,6 +26,8 @@ export interface ProbeResult {
   /** Its last epoch and log end; -1 if not reported. */
   readonly epoch: number;
   readonly maxOffset: number;
+  /** What its registration would say; undefined for a Java broker. */
+  readonly settings?: ElectionSettings | undefined;
 }
 
 /** The addresses that a broker uses; undefined if not reported. */
@@ -154,6 +157,7 @@ export function parseProbeResult(response: Pick<RemotingCommand, 'body'>): Probe
     isMaster: cache.brokerId === 0,
     epoch: cache.epochList.at(-1)?.epoch ?? -1,
     maxOffset: cache.maxOffset,
+    settings: cache.electionSettings,
   };
 }
 

@@ -68,7 +68,9 @@ export class BrokerRequests {
     table.add(Requests.ControllerGetNextBrokerId, ({ header: { clusterName, brokerName } }) => {
       return executor.read(() => nextBrokerId(machine.groups.get(brokerName), clusterName, brokerName));
     });
-    table.add(Requests.ControllerApplyBrokerId, ({ header: { clusterName = '', ...rest } }) => {
+    table.add(Requests.ControllerApplyBrokerId, async ({ header: { clusterName = '', ...rest } }) => {
+      const objection = await this.deps.adoption.objectionToFounding(rest.brokerName);
+      if (objection !== undefined) return { code: ResponseCode.CONTROLLER_BROKER_ID_INVALID, remark: objection };
       return executor.decide({ kind: 'applyBrokerId', clusterName, ...rest });
     });
     table.add(Requests.CleanBrokerData, ({ header }) => {

@@ -23,8 +23,12 @@ export class Departures {
   /** A heartbeat announces a departure, or ends one. */
   heard(heartbeat: Heartbeat): void {
     const { leaving } = heartbeat;
-    if (leaving === undefined) this.forget(heartbeat);
-    else this.add(heartbeat, leaving === 'disk' ? 'disk-failed' : 'stopped');
+    // A master announces its stop first, and later that its members have caught up.
+    const isNews =
+      leaving === 'transfer' &&
+      this.of(heartbeat.brokerName)?.find((one) => one.brokerId === heartbeat.brokerId)?.isReplicated !== true;
+    if (leaving === undefined || isNews) this.forget(heartbeat);
+    if (leaving !== undefined) this.add(heartbeat, leaving === 'disk' ? 'disk-failed' : 'stopped');
   }
 
   /**

@@ -8,6 +8,7 @@ import type { Outcome } from '../core/decision';
 import { previewElection } from '../core/preview-election';
 import { readState, restoreCommand, saveState } from '../core/saved-state';
 import type { ControllerStateMachine } from '../core/state-machine';
+import type { Adoption } from './adoption';
 import type { BrokerLiveness } from './broker-liveness';
 import type { BrokerProbe } from './broker-probe';
 import type { CommandExecutor } from './command-executor';
@@ -20,6 +21,7 @@ export interface OperatorRequestDeps {
   readonly machine: ControllerStateMachine;
   readonly liveness: BrokerLiveness;
   readonly probe: BrokerProbe;
+  readonly adoption: Adoption;
   readonly executor: CommandExecutor;
   readonly consensus: Consensus;
   readonly client: RemotingClient;
@@ -43,7 +45,12 @@ export class OperatorRequests {
       return executor.read(() => ({ code: ResponseCode.SUCCESS, body: machine.elections.latest(count, wanted) }));
     });
     table.add(Requests.ControllerPreviewElection, ({ header: { brokerName } }) => {
-      return this.deps.executor.read(() => this.preview(brokerName));
+      return this.deps.executor.asLeader(async () => {
+        const pending = await this.deps.adoption.describePending(brokerName);
+        return pending === undefined
+          ? this.deps.executor.read(() => this.preview(brokerName))
+          : invalidRequest(pending);
+      });
     });
   }
 
@@ -95,16 +102,27 @@ export class OperatorRequests {
 
   private async restoreGroup(group: StoredGroup, overwrite: boolean): Promise<Outcome> {
     const { executor, probe, liveness } = this.deps;
-    const probed = group.replicas.map(async (replica) => ({
-      ...replica,
-      result: await probe.inspect(replica.address, replica.brokerId),
-    }));
-    const serving = (await Promise.all(probed)).filter(
+    const probed = await Promise.all(
+      group.replicas.map(async (replica) => ({
+        ...replica,
+        result: await probe.inspect(replica.address, replica.brokerId),
+      })),
+    );
+    // A running broker does not register again, and its settings may have changed since the state was saved.
+    const replicas = probed.map(({ result, ...saved }) => {
+      const { brokerId, address, registerCheckCode } = saved;
+      return result === undefined ? saved : { brokerId, address, registerCheckCode, ...result.settings };
+    });
+    const serving = probed.filter(
       ({ result }) => result?.isMaster === true && (result.brokerName ?? group.brokerName) === group.brokerName,
     );
     const [master] = serving.sort((a, b) => (b.result?.epoch ?? -1) - (a.result?.epoch ?? -1));
     const masterEpoch = master === undefined ? -1 : await probe.masterEpochOf(master.address);
-    const newest = { ...group, masterEpoch: Math.max(group.masterEpoch, masterEpoch, master?.result?.epoch ?? -1) };
+    const newest = {
+      ...group,
+      replicas,
+      masterEpoch: Math.max(group.masterEpoch, masterEpoch, master?.result?.epoch ?? -1),
+    };
     return executor.decide(restoreCommand(newest, master?.brokerId, overwrite, liveness.view(group.brokerName)));
   }
 

@@ -61,6 +61,8 @@ export class SetEpochBumper {
     if (isUnchangedSinceAdoption !== true || masterBrokerId === undefined || syncStateSetEpoch >= HIGHEST_EPOCH) {
       return false;
     }
+    // A BatonMQ master takes any set of a new master epoch.
+    if (replicas.get(masterBrokerId)?.acceptsElections === true) return false;
     const living = [...replicas.keys()].filter((brokerId) =>
       this.deps.liveness.isAlive({ clusterName, brokerName, brokerId }),
     );

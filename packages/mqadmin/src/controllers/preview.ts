@@ -3,6 +3,8 @@ import { alignedLines, type View } from '../output/view';
 
 type ElectionPreview = Awaited<ReturnType<Admin['controllers']['previewElection']>>;
 
+const LACKS_EPOCH = 'it lacks everything that was written in later epochs, even if its log is longer';
+
 /**
  * Explains why the estimated loss is only a lower bound, if it is. Log ends come from heartbeats, so a controller that
  * became active after a replica failed does not know what that replica has.
@@ -16,8 +18,8 @@ function whyLossIsUnknown({ candidates }: ElectionPreview): string | undefined {
 
 /** Says what an unclean election of the replica would lose. */
 export function lossOf(preview: ElectionPreview, brokerId: number): string {
-  const lost = preview.candidates.find((one) => one.brokerId === brokerId)?.lostBytes ?? 0;
-  const reason = whyLossIsUnknown(preview);
+  const lost = preview.candidates.find((one) => one.brokerId === brokerId)?.lostBytes;
+  const reason = whyLossIsUnknown(preview) ?? (lost === undefined ? LACKS_EPOCH : undefined);
   return reason === undefined
     ? `${lost} bytes of messages that another replica has are lost`
     : `an unknown number of messages are lost: ${reason}`;
@@ -28,6 +30,10 @@ export async function previewOf(admin: Admin, brokerName: string): Promise<View>
   const preview = await admin.electionImpact(brokerName);
   const { candidates, highestOffset, bytesOnlyOnDeadReplicas: unknown } = preview;
   const reason = whyLossIsUnknown(preview);
+  const lostText = (bytes: number | undefined): string | number => {
+    if (bytes === undefined) return 'unknown';
+    return reason === undefined ? bytes : `>=${bytes}`;
+  };
   return {
     json: preview,
     lines: [
@@ -42,7 +48,7 @@ export async function previewOf(admin: Admin, brokerName: string): Promise<View>
           String(one.inSync),
           one.epoch,
           one.maxOffset,
-          one.maxOffset < 0 ? '-' : reason === undefined ? one.lostBytes : `>=${one.lostBytes}`,
+          one.maxOffset < 0 ? '-' : lostText(one.lostBytes),
           one.elected,
         ]),
       ),
@@ -52,6 +58,9 @@ export async function previewOf(admin: Admin, brokerName: string): Promise<View>
             `with ${brokerId}, ${count} messages of ${topic} are lost (log from ${maxOffset} to ${highestOffset})`,
         ),
       ),
+      ...candidates
+        .filter(({ alive, lostBytes }) => alive && lostBytes === undefined)
+        .map(({ brokerId }) => `with ${brokerId}, the loss is unknown: ${LACKS_EPOCH}`),
       ...(unknown === 0
         ? []
         : [

@@ -18,6 +18,8 @@ const replica = object({
   internalAddress: maybe(string),
   /** BatonMQ only: an asyncLearner, which never joins the SyncStateSet. */
   learner: maybe(boolean),
+  /** BatonMQ only: it runs, but has announced its stop. */
+  stopping: maybe(boolean),
 });
 
 /** @source BrokerReplicasInfo.ReplicasInfo */
@@ -57,6 +59,15 @@ export const epochCache = object({
   acknowledgedOffset: maybe(number),
   /** BatonMQ only: start of the oldest commit log file that is not missing; -1 if the log is empty. */
   firstPresentOffset: maybe(number),
+  /** BatonMQ only: the extensions of the broker's registration (request 1003), for a controller that adopts it. */
+  electionSettings: maybe(
+    object({
+      internalAddress: maybe(string),
+      acceptsElections: boolean,
+      ackReplicas: maybe(integer),
+      learner: maybe(boolean),
+    }),
+  ),
   epochList: list(object({ epoch: number, startOffset: count, endOffset: count })),
 });
 /** The master epochs in a broker's commit log, oldest first. @source EpochEntryCache */
@@ -148,7 +159,13 @@ export const electionPreview = object({
   masterEpoch: integer,
   highestOffset: number,
   candidates: list(
-    object({ ...candidate, address: string, lostBytes: number, elected: v.picklist(['clean', 'unclean', 'no']) }),
+    object({
+      ...candidate,
+      address: string,
+      /** Absent if the logs may have diverged, so that their ends cannot be compared. */
+      lostBytes: maybe(number),
+      elected: v.picklist(['clean', 'unclean', 'no']),
+    }),
   ),
 });
 /** What electing each replica of a group would lose. */

@@ -113,6 +113,8 @@ export const ControllerElectMaster = defineRequest({
     syncedOffset: optional(int64()),
     /** BatonMQ extension: `brokerId` was elected in this master epoch, has not served in it, and never will. */
     declinedEpoch: optional(int32()),
+    /** BatonMQ extension: `brokerId` is the master of this epoch and is stopping. All members have its whole log. */
+    resignedEpoch: optional(int32()),
   },
   response: {
     header: {
@@ -178,6 +180,8 @@ export const ControllerGetReplicaInfo = defineRequest({
        * BatonMQ extension: the last epoch whose master may lack confirmed messages, as the table of guarantees allows.
        */
       lossyEpoch: optional(int32()),
+      /** BatonMQ extension: the last epoch whose master may lack any amount, so that no replica truncates for it. */
+      unprovenEpoch: optional(int32()),
       /** BatonMQ extension: the group has no Java broker, so its elections compare final reports of the logs. */
       comparesLogs: optional(flag(false)),
       /** BatonMQ extension: the responding controller is the only voter of its Raft group. */

@@ -27,15 +27,6 @@ const LATE_MS = 5000;
 /** How long to hold a request for an epoch that this broker has not yet entered. A role change takes a few ms. */
 const HOLD_MS = 200;
 
-/**
- * Every election removes the slaves from the SyncStateSet. Until the controller has confirmed `minInSyncReplicas`
- * members again, but for at most this long, the new master holds the writes that it would otherwise reject. A proposal
- * is not enough to end this period: the controller rejects a proposed member that is the previous master and is
- * stopping.
- */
-const REJOIN_MS = 2000;
-const REJOIN_POLL_MS = 10;
-
 const ACKS: readonly number[] = [RequestCode.ACK_MESSAGE, RequestCode.BATCH_ACK_MESSAGE];
 
 const COMMIT_FLAG = 1;
@@ -51,6 +42,7 @@ type Core = Pick<
   | 'host'
   | 'config'
   | 'role'
+  | 'rejoinHold'
   | 'slaveCommits'
   | 'clients'
   | 'remoting'
@@ -67,7 +59,7 @@ type Core = Pick<
  * election.
  */
 export const forwarding = standardCapability(keys, (core: Core, settings) => {
-  const { host, remoting, role, requests, clients, group } = core;
+  const { host, remoting, role, requests, clients, group, rejoinHold } = core;
   const serves = (): boolean => group.canAccept() !== 'not-master';
   const watch = new RoleWatch(role, serves, () => group.cutOffReason?.());
   const forwarder = new Forwarder(host, remoting, watch, {
@@ -78,10 +70,6 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
       return settings.forwardTimeout;
     },
   });
-  /** Set while a new master waits for its slaves. */
-  let rejoining: Promise<void> | undefined;
-  /** The monotonic time at which a new master stops waiting for its slaves. */
-  let rejoinEndMs = 0;
   const drain = new Drain(host, () => forwarder.openCount);
 
   requests.intercept((request, peer) => {
@@ -109,12 +97,10 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
         if (!isMaster) drain.recordActivity();
         return forwarder.forward(request, client);
       case 'serve':
-        if (acceptance === 'not-enough-in-sync' && host.clock.monotonicMs() < rejoinEndMs) {
-          rejoining ??= waitForSlaves();
-        }
-        if (rejoining !== undefined && isWrite(code)) {
+        if (acceptance === 'not-enough-in-sync') rejoinHold.engage();
+        if (rejoinHold.released !== undefined && isWrite(code)) {
           return forwarder
-            .hold(request, () => rejoining)
+            .hold(request, () => rejoinHold.released)
             .then((wasHeld) => (wasHeld ? decide(request, client) : undefined));
         }
         if (!isMaster && variantOf(pullRequests, code)) forwardCommit(request, client);
@@ -142,23 +128,6 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
     return servedBy === 'master' && (retry === 'deduplicate' || retry === 'at-least-once' || ACKS.includes(code));
   }
 
-  async function waitForSlaves(): Promise<void> {
-    do await new Promise<void>((resolve) => void host.timers.after(REJOIN_POLL_MS, resolve));
-    while (group.canAccept() === 'not-enough-in-sync' && host.clock.monotonicMs() < rejoinEndMs);
-    rejoining = undefined;
-  }
-
-  /**
-   * After the slaves have rejoined, a set that shrinks again is an ordinary failure, which senders learn of at once.
-   */
-  function endRejoinWhenConfirmed(): void {
-    if (host.clock.monotonicMs() >= rejoinEndMs) return;
-    // Without a controller the set is empty, and there is nothing to confirm.
-    const { length } = group.state().syncStateSet;
-    if (group.canAccept() === 'ok' && (length === 0 || length >= core.config.minInSyncReplicas)) rejoinEndMs = 0;
-    else host.timers.after(REJOIN_POLL_MS, endRejoinWhenConfirmed);
-  }
-
   /** A slave serves the pull itself and forwards the offset commit in it to the master. */
   function forwardCommit(request: RemotingCommand, client: Origin): void {
     const pull = Requests.PullMessage.header.of(request);
@@ -176,8 +145,6 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
   return {
     lead: () => {
       wasMaster = true;
-      rejoinEndMs = host.clock.monotonicMs() + REJOIN_MS;
-      endRejoinWhenConfirmed();
       watch.changed();
     },
     follow: () => {

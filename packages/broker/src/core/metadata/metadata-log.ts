@@ -67,7 +67,10 @@ export class MetadataLog {
     const start = store.log.maxOffset();
     const failure = this.write(changes);
     const end = store.log.maxOffset();
-    const problem = end === start ? undefined : await this.bounded(this.confirm(start, end));
+    let problem = end === start ? undefined : await this.bounded(this.confirm(start, end));
+    if (problem === TIMED_OUT && store.status().flushedOffset < end) {
+      problem = "the master's disk has not synced it yet";
+    }
     if (failure !== undefined) throw rejected(`the change could not be written: ${failure}`);
     if (problem !== undefined) throw rejected(`the change is not confirmed, but may take effect: ${problem}; retry it`);
   }

@@ -22,6 +22,7 @@ const WAIT_MS = 2000;
 const RETRY_MS = { min: 100, max: 1000 };
 /** A master that knows of no other replica for this long stops looking for one. */
 const ALONE_MS = 600_000;
+const WARN_EVERY_MS = 60_000;
 
 interface Deps {
   readonly host: Host;
@@ -152,6 +153,7 @@ export class LostOffsets {
     const { merged } = this;
     const aloneAtMs = host.clock.monotonicMs() + ALONE_MS;
     const backoff = new Backoff(RETRY_MS);
+    let warnAtMs = host.clock.monotonicMs() + WARN_EVERY_MS;
     for (;;) {
       const replicas = await scope.wait(this.replicas());
       const missing = replicas.filter((one) => !merged.has(one));
@@ -159,6 +161,11 @@ export class LostOffsets {
       const areAllMerged =
         replicas.length > 0 ? replicas.every((one) => merged.has(one)) : host.clock.monotonicMs() > aloneAtMs;
       if (areAllMerged && !this.merge.needsRewind) break;
+      if (missing.length > 0 && host.clock.monotonicMs() >= warnAtMs) {
+        warnAtMs = host.clock.monotonicMs() + WARN_EVERY_MS;
+        const hint = 'start them, or remove retired ones with mqadmin cleanBrokerMetadata';
+        host.log.warn({ missing, hint }, 'the recovery of deleted consumer offsets is waiting for replicas');
+      }
       await scope.sleep(backoff.next());
     }
     await this.save(scope);

@@ -20,6 +20,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   /** The replica group's scope of the master role. */
   private mastership: Scope | undefined;
   private readonly offsetClamp: OffsetClamp;
+  private isStopping = false;
 
   constructor(
     private readonly core: BrokerCore,
@@ -43,9 +44,10 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   /** Transfers leadership, drains clients and unregisters before rejecting requests. */
   async stop(): Promise<void> {
     const { registration, store, metadataSync, group } = this.core;
-    group.announceStop?.();
-    await this.transferLeadership();
+    this.isStopping = true;
+    await group.stepDown?.(TRANSFER_TIMEOUT_MS);
     await Promise.all(this.lifecycleHooks.map((one) => one.leave?.()));
+    await group.retire?.(TRANSFER_TIMEOUT_MS);
     await registration.stop();
     store.fence(true);
     this.follow();
@@ -91,6 +93,8 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     // Hooks may have created rows, such as the first user, that the first request needs.
     if (replication === undefined) await metadataLog.whenApplied();
     host.log.info({ epoch }, 'this broker is master');
+    // No other replica could be elected while this one was draining its clients.
+    if (this.isStopping) void this.core.group.stepDown?.(TRANSFER_TIMEOUT_MS);
   }
 
   async becomeSlave(masterId: number, masterAddress: string, epoch: number): Promise<void> {
@@ -116,19 +120,19 @@ export class RoleSwitch implements RoleListener, Lifecycle {
 
   syncStateSetChanged(ids: readonly number[]): void {
     this.core.role.inSync = ids;
+    this.core.rejoinHold.syncStateSetChanged(ids);
   }
 
   withdrawnChanged(isWithdrawn: boolean): void {
     this.core.registration.setWithdrawn(isWithdrawn);
   }
 
-  async beforeTransfer(masterAddress: string, epoch: number): Promise<void> {
+  async beforeTransfer(masterAddress: string, epoch: number, scope: Scope): Promise<void> {
     const { metadataSync } = this.core;
-    const scope = this.scope as Scope;
     scope.throwIfEnded();
     await scope.wait(this.offsetClamp.beforeFollowing(masterAddress, epoch, () => metadataSync.forgetProgress()));
     scope.throwIfEnded();
-    await metadataSync.follow(masterAddress);
+    await metadataSync.follow(masterAddress, scope);
   }
 
   /**
@@ -152,17 +156,6 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     change.throwIfEnded();
     metadata.setKey(generateKey(host, isRestricted));
     host.log.info({ position: metadata.position }, 'started the metadata log from the current tables');
-  }
-
-  /** Stops accepting writes, waits for the accepted ones to replicate, then requests an election. */
-  private async transferLeadership(): Promise<void> {
-    const { role, store, acks, group, host } = this.core;
-    if (!role.isMaster || role.inSync.length < 2 || group.stepDown === undefined) return;
-    this.stopLeading();
-    // Sends that wait for the disk must be acknowledged before the role is lost.
-    await new Promise<void>((resolve) => acks.whenSafe(store.log.maxOffset(), false, () => resolve()));
-    const done = await group.stepDown(TRANSFER_TIMEOUT_MS);
-    host.log.info({ epoch: role.epoch }, done ? 'leadership transferred' : 'leadership transfer timed out');
   }
 
   /**
@@ -203,6 +196,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     const { epoch } = this.core.role;
     this.scope?.end();
     this.scope = mastership.child(`master of epoch ${epoch}`);
+    this.core.rejoinHold.begin(this.scope, this.core.role.inSync);
     this.core.state.lead(this.scope);
     for (const one of this.lifecycleHooks) one.lead?.(epoch, this.scope);
     this.events.announce(this.core.role);

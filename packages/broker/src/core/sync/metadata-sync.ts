@@ -1,3 +1,4 @@
+import type { Scope } from '@batonmq/host';
 import { brokerAddresses } from '@batonmq/config';
 import { RequestCode, type RemotingClient } from '@batonmq/remoting';
 import type { BrokerSettings } from '../settings';
@@ -60,14 +61,17 @@ export class MetadataSync {
 
   /**
    * Starts syncing from `master`, cancelling any previous sync.
+   * @param accepted the sync ends with this scope; see `RoleListener.beforeTransfer`
    * @returns resolves when the tables are ready for that master's log; never, if the sync is cancelled first
    */
-  follow(master: string): Promise<void> {
+  follow(master: string, accepted?: Scope): Promise<void> {
     const { deps, following } = this;
     const tables = following?.session.master === master ? following.tables : new TableSync(deps);
     this.stop();
     const session = new SyncSession(deps.host, deps.remoting, master);
     this.following = { session, tables };
+    // What is known about the master is kept for the next connection to it.
+    accepted?.onEnd(() => this.close(session));
     return new Promise((resolve) => {
       session.repeat('metadata', async () => {
         const delayMs = await tables.check(session);
@@ -90,8 +94,13 @@ export class MetadataSync {
 
   stop(): void {
     if (this.following === undefined) return;
-    this.following.session.close();
+    this.close(this.following.session);
     this.following = undefined;
+  }
+
+  private close(session: SyncSession): void {
+    if (session.isClosed) return;
+    session.close();
     this.deps.metadataApplier.resume();
   }
 

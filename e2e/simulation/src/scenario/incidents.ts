@@ -1,0 +1,88 @@
+// Faults after which the specification promises more than an eventual recovery (docs/replication.md). Each begins on a
+// healthy group under load, and is judged before anything is healed.
+import type { Broker } from '@batonmq/broker';
+import type { Prng } from '@batonmq/simulator';
+import type { SimulatedNode } from '@batonmq/testing';
+import { generateReset, type Fault } from '../faults/fault';
+import type { FaultRunner } from '../faults/fault-runner';
+import { survivesLossOfOne } from '../model/guarantees';
+import type { Environment } from './environment';
+
+interface Scene {
+  readonly environment: Environment;
+  readonly runner: FaultRunner;
+  readonly random: Prng;
+  readonly master: SimulatedNode<Broker>;
+  /** The other members of the SyncStateSet. */
+  readonly slaves: readonly SimulatedNode<Broker>[];
+}
+
+/** The 5 s for which sends may wait for a sync, and the time for a slave's restart and an election. */
+const HANDOVER_MS = 9000;
+
+/** The checks of losses bound the time for which the master goes on acknowledging. */
+async function connectionReset({ environment, runner, random, master }: Scene): Promise<void> {
+  const from = random.pick(['controllers', 'controllers', 'servers'] as const);
+  runner.injectNow({ ...generateReset(random), target: 'master', from }, master);
+  runner.injectNow({ kind: 'isolate', target: 'master', from, direction: 'both' }, master);
+  await environment.sleep(2000);
+}
+
+/** A slave restarts, so the master must sync before it shrinks its set. */
+async function hungSync({ environment, runner, random, master, slaves }: Scene): Promise<void> {
+  const { config } = (master.service as Broker).core;
+  runner.injectNow({ kind: 'hung-sync', target: 'master', ms: HANDOVER_MS + 1000 }, master);
+  runner.injectNow({ kind: 'kill', target: 'replica', downMs: 100 }, random.pick(slaves));
+  await environment.sleep(HANDOVER_MS);
+  const successor = environment.cluster.master;
+  const serves = successor !== master && successor?.service?.core.group.canAccept() === 'ok';
+  if (!serves && survivesLossOfOne(config, slaves.length + 1)) environment.fail('a hung sync has stopped the group');
+}
+
+async function simultaneousStops({ environment, runner, random, master, slaves }: Scene): Promise<void> {
+  const staying = random.pick(slaves);
+  const stopping = [master, ...slaves.filter((node) => node !== staying)];
+  const spreadMs = random.pick([0, 10, 100]);
+  const stop: Fault = { kind: 'stop', target: 'replica', downMs: Infinity };
+  for (const node of stopping) {
+    environment.cluster.world.after(random.next() * spreadMs, () => runner.injectNow(stop, node));
+  }
+  await environment.until('the replica that stays is master', () => environment.cluster.master === staying);
+}
+
+/** The checks at the end of the run show that the adopted group has kept its guarantees. */
+async function lostControllers({ environment, runner, master }: Scene): Promise<void> {
+  runner.injectNow({ kind: 'lose-controllers' }, master);
+  await environment.untilHealthy('the group is adopted');
+}
+
+/** The master shared its disk with the controllers. The operator elects the replica with the longest log. */
+async function lostControllersAndDisk({ environment, runner, master, slaves }: Scene): Promise<void> {
+  const { cluster } = environment;
+  const ids = new Map(slaves.map((node) => [node, cluster.brokerIdOf(node.name)]));
+  runner.injectNow({ kind: 'lose-controllers' }, master);
+  runner.injectNow({ kind: 'replace-disk', target: 'master', downMs: 0, promote: false }, master);
+  // Long enough for an election among the controllers, and for every slave to poll them.
+  await environment.sleep(8000);
+  if (master.service?.role.isMaster === true) throw new Error('an empty broker has founded the group again');
+  const endOf = ({ service }: SimulatedNode<Broker>): number => service?.store.log.maxOffset() ?? -1;
+  const survivor = slaves.reduce((best, node) => (endOf(node) > endOf(best) ? node : best));
+  runner.operatorActs++;
+  runner.elect(survivor, ids.get(survivor));
+}
+
+export const INCIDENTS = { connectionReset, hungSync, simultaneousStops, lostControllers, lostControllersAndDisk };
+
+export type Incident = keyof typeof INCIDENTS;
+
+export function runIncident(
+  name: Incident,
+  environment: Environment,
+  runner: FaultRunner,
+  random: Prng,
+): Promise<void> {
+  const { brokers, learners } = environment.cluster;
+  const master = environment.cluster.master as SimulatedNode<Broker>;
+  const slaves = brokers.filter((node) => node !== master && !learners.includes(node));
+  return INCIDENTS[name]({ environment, runner, random, master, slaves });
+}

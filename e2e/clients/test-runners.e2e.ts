@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { cacheDirectory } from '../harness/paths';
@@ -37,25 +37,31 @@ describe('the example projects of @batonmq/testing', () => {
     'node:test',
     async () => {
       const { stdout } = await node(project('node-test'), '--test', '--test-reporter=tap');
-      expect(stdout).toMatch(/# pass 1\n# fail 0/);
+      expect(stdout).toMatch(/# pass 2\n# fail 0/);
     },
     LIMIT_MS,
   );
 
-  it(
-    'Jest',
-    async () => {
-      const { stderr } = await node(project('jest'), require.resolve('jest/bin/jest'));
-      expect(stderr).toMatch(/Tests: +1 passed, 1 total/);
+  it.each([false, true])(
+    'Jest, with fake timers before the imports: %s',
+    async (enableGlobally) => {
+      const config = JSON.stringify({ transform: {}, testMatch: ['**/*.test.cjs'], fakeTimers: { enableGlobally } });
+      const flags = enableGlobally ? ['--config', config] : [];
+      const { stderr } = await node(project('jest'), require.resolve('jest/bin/jest'), ...flags);
+      expect(stderr).toMatch(/Tests: +2 passed, 2 total/);
     },
     LIMIT_MS,
   );
 
-  it(
-    'Vitest',
-    async () => {
-      const { stdout } = await node(project('vitest'), await vitest(), 'run', '--no-color');
-      expect(stdout).toMatch(/Tests +1 passed/);
+  it.each([false, true])(
+    'Vitest, with fake timers before the imports: %s',
+    async (isEarly) => {
+      const directory = project('vitest');
+      const config = { test: { setupFiles: isEarly ? ['./setup.mjs'] : [] } };
+      writeFileSync(join(directory, 'setup.mjs'), "import { vi } from 'vitest'; vi.useFakeTimers();");
+      writeFileSync(join(directory, 'vitest.config.mjs'), `export default ${JSON.stringify(config)};`);
+      const { stdout } = await node(directory, await vitest(), 'run', '--no-color');
+      expect(stdout).toMatch(/Tests +2 passed/);
     },
     LIMIT_MS,
   );

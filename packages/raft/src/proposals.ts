@@ -59,7 +59,7 @@ export class Proposals {
     if (this.scheduled) return;
     this.scheduled = true;
     // When idle, flush immediately for latency; under load, batch until the end of the tick.
-    if (this.placedAt.size === 0 && this.offered.length === 0) queueMicrotask(() => this.flush());
+    if (this.placedAt.size === 0 && this.offered.length === 0) void Promise.resolve().then(() => this.flush());
     else this.host.timers.endOfTick(() => this.flush());
   }
 

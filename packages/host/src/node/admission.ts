@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { LimitName } from '../limit-names';
 import type { Limits } from '../limits';
 import { InboundConnections } from './inbound-connections';
+import { monotonicMs } from './real-timers';
 import { WaitingInput } from './waiting-input';
 
 const { readFileSync } = process.getBuiltinModule('node:fs');
@@ -29,7 +30,7 @@ export class Admission {
     private readonly limits: Limits,
     private maxDescriptors?: number,
   ) {
-    this.waitingInput = new WaitingInput(limits, () => performance.now());
+    this.waitingInput = new WaitingInput(limits, monotonicMs);
   }
 
   /**

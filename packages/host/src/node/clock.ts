@@ -2,10 +2,11 @@ import type { Cancel, Clock, Logger, Random, Timers, Scheduler } from '../host';
 import { repeating } from '../repeating';
 import { endOfTick } from './end-of-tick';
 import { cryptoModule } from './lazy-modules';
+import { clearTimeout, monotonicMs, nextTick, setImmediate, setInterval, setTimeout, wallMs } from './real-timers';
 
 export const nodeClock: Clock = {
-  monotonicMs: () => performance.now(),
-  wallMs: () => Date.now(),
+  monotonicMs,
+  wallMs,
 };
 
 export const nodeRandom: Random = {
@@ -47,7 +48,6 @@ export function nodeKeepAlive(): Cancel {
 }
 
 const ready = Promise.resolve();
-const { nextTick } = process;
 
 /** Scheduling on the Node.js event loop. */
 export const nodeScheduler: Scheduler = {

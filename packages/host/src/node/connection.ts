@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { HostError, textOf } from '../errors';
 import type { Connection, ConnectionHandlers, InputTurns, Logger, TimeOwner } from '../host';
 import { scheduleFlush } from './end-of-tick';
+import { setImmediate } from './real-timers';
 import { SmallWrites } from './small-writes';
 import { SocketReader } from './socket-reader';
 import type { WaitingInput } from './waiting-input';

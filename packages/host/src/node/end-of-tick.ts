@@ -1,3 +1,5 @@
+import { clearImmediate, setImmediate } from './real-timers';
+
 let flushes: (() => void)[] = [];
 let fallback: NodeJS.Immediate | undefined;
 

@@ -4,6 +4,7 @@ import type { DiskUsage, FileLock, FileStat, Files, OpenFile, OpenMode } from '.
 import { SyncQueue, replacing } from '../sync-queue';
 import { FileRemover, STAT_BLOCK_BYTES } from './file-remover';
 import { lockFile } from './lock';
+import { setImmediate } from './real-timers';
 import { retryWhileBusy } from './retry-while-busy';
 
 const fs = process.getBuiltinModule('node:fs');

@@ -20,6 +20,7 @@ import { NodeConnection } from './connection';
 import { nodeLimits } from './node-limits';
 import type { PassedSockets } from './passed-sockets';
 import { openSocket, overrideRemoteAddress, type HandshakeDeps } from './handshake';
+import { clearTimeout, setImmediate, setTimeout } from './real-timers';
 import { socketTls } from './socket-tls';
 import { NodeTimeShares } from './time-shares';
 import { TlsAcceptor, makeTlsServer, tlsModule } from './tls-acceptor';

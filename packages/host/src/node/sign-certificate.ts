@@ -4,6 +4,7 @@ import type { KeyObject } from 'node:crypto';
 import { AsnConvert } from '@peculiar/asn1-schema';
 import * as x509 from '@peculiar/asn1-x509';
 import { cryptoModule } from './lazy-modules';
+import { wallMs } from './real-timers';
 
 const ECDSA_WITH_SHA256 = '1.2.840.10045.4.3.2';
 const COMMON_NAME = '2.5.4.3';
@@ -20,7 +21,7 @@ export function signCertificate(privateKey: KeyObject, publicKey: KeyObject, day
     new x509.RelativeDistinguishedName([new x509.AttributeTypeAndValue({ type: COMMON_NAME, value })]),
   ]);
   const algorithm = new x509.AlgorithmIdentifier({ algorithm: ECDSA_WITH_SHA256 });
-  const now = Date.now();
+  const now = wallMs();
   const tbsCertificate = new x509.TBSCertificate({
     version: x509.Version.v3,
     // The leading 1 keeps the integer positive and minimally encoded.

@@ -2,6 +2,7 @@ import type { Worker } from 'node:worker_threads';
 import { textOf } from '../errors';
 import type { Logger, Watchdog, WatchdogOptions, TlsClientOptions } from '../host';
 import { TICK_MS } from '../watchdog/watchdog-loop';
+import { clearInterval, setInterval, setTimeout } from './real-timers';
 
 const { join } = process.getBuiltinModule('node:path');
 

@@ -90,7 +90,7 @@ export class MemoryStorage implements RaftStorage {
         }
       };
       const { timers, syncMs } = this.options;
-      if (timers === undefined) queueMicrotask(sync);
+      if (timers === undefined) void Promise.resolve().then(sync);
       else timers.after(syncMs ?? 1, sync);
     });
   }

@@ -1,4 +1,4 @@
-const { Consumer, Producer } = require('@batonmq/client');
+const { Consumer, Producer, PullConsumer } = require('@batonmq/client');
 const { startCluster } = require('@batonmq/testing');
 
 let mq;
@@ -22,4 +22,18 @@ test('an order is invoiced, though the master dies', async () => {
   expect(String(invoice.body)).toBe('invoice for a book');
   await invoices.stop();
   await producer.stop();
+}, 60_000);
+
+test('fake timers affect neither the clients nor the cluster', async () => {
+  jest.useFakeTimers();
+  const own = await startCluster();
+  const { nameServers } = own;
+  const producer = new Producer({ nameServers, autoBatch: true });
+  await own.killMaster();
+  await producer.send({ topic: 'reminders', body: 'please pay', delayMs: 1000 });
+  const consumer = new PullConsumer({ nameServers, group: 'mailer', topic: 'reminders' });
+  const [reminder] = await consumer.receive();
+  expect(String(reminder.body)).toBe('please pay');
+  await Promise.all([consumer.stop(), producer.stop()]);
+  await own.stop();
 }, 60_000);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { Consumer, Producer } from '@batonmq/client';
+import { Consumer, Producer, PullConsumer } from '@batonmq/client';
 import { startCluster } from '@batonmq/testing';
 
 let mq;
@@ -24,4 +24,18 @@ test('an order is invoiced, though the master dies', async () => {
   assert.equal(String(invoice.body), 'invoice for a book');
   await invoices.stop();
   await producer.stop();
+});
+
+test('fake timers affect neither the clients nor the cluster', async ({ mock }) => {
+  mock.timers.enable();
+  const own = await startCluster();
+  const { nameServers } = own;
+  const producer = new Producer({ nameServers, autoBatch: true });
+  await own.killMaster();
+  await producer.send({ topic: 'reminders', body: 'please pay', delayMs: 1000 });
+  const consumer = new PullConsumer({ nameServers, group: 'mailer', topic: 'reminders' });
+  const [reminder] = await consumer.receive();
+  assert.equal(String(reminder.body), 'please pay');
+  await Promise.all([consumer.stop(), producer.stop()]);
+  await own.stop();
 });

@@ -146,22 +146,43 @@ export class RaftNode implements Lifecycle {
 
   /**
    * Removes a member. A leader that removes itself steps down after the commit.
-   * @throws see changeMembership
+   * @throws see changeMembership; CONFIG if `id` is not a member, also because an earlier call has removed it
    */
-  removeMember(id: string): Promise<void> {
+  async removeMember(id: string): Promise<void> {
+    this.driver.checkLeading();
+    const members = this.memberIds();
+    check(members.includes(id), 'the id to remove', `one of ${members.join(', ')}`, id);
     return this.changeMembership({ removed: [id] });
   }
 
   /**
-   * Adds a learner, waits until it has caught up, and promotes it.
-   * @throws see changeMembership; DROPPED if it does not catch up in time, in which case it stays a learner
+   * Adds a learner, waits until it has caught up, and promotes it. If the promotion is rejected, a learner that this
+   * call has added is removed again. After another error, such as a lost leadership, the learner may remain: repeat the
+   * call at the leader, or call `removeMember`.
+   * @throws see changeMembership; DROPPED if it does not catch up in time
    */
   async addVoter(member: Member, timeoutMs = this.timeoutMs): Promise<void> {
     checkChange({ voters: [member] });
     checkTimeout(timeoutMs);
-    const { clock, timers } = this.options.host;
-    const deadlineMs = clock.monotonicMs() + timeoutMs;
+    const deadlineMs = this.options.host.clock.monotonicMs() + timeoutMs;
+    const isNew = !this.memberIds().includes(member.id);
     if (!this.status().configuration.voters.includes(member.id)) await this.addLearner(member);
+    try {
+      await this.promoteWhenCaughtUp(member, deadlineMs);
+    } catch (error) {
+      const isLearner = this.status().configuration.learners.includes(member.id);
+      if (isNew && isLearner && (error as Partial<RaftError>).code === 'DROPPED') await this.removeMember(member.id);
+      throw error;
+    }
+  }
+
+  private memberIds(): string[] {
+    const { voters, learners } = this.status().configuration;
+    return [...voters, ...learners];
+  }
+
+  private async promoteWhenCaughtUp(member: Member, deadlineMs: number): Promise<void> {
+    const { clock, timers } = this.options.host;
     for (;;) {
       try {
         return await this.changeMembership({ voters: [member] }, Math.max(1, deadlineMs - clock.monotonicMs()));

@@ -116,6 +116,18 @@ describe.each(['memory and frames', 'level and RSocket'])('on %s', (kind) => {
     expect(former.status().role).not.toBe('leader');
   });
 
+  it('rejects the removal of an unknown id, and removes only the learner that a failed addVoter has added', async () => {
+    group = await make();
+    await group.start('n1', ['n1']);
+    const leader = await group.leader();
+    await expect(leader.removeMember('n9')).rejects.toMatchObject({ code: 'CONFIG' });
+    await leader.addLearner(group.peer('n2'));
+    for (const id of ['n2', 'n3']) {
+      await expect(leader.addVoter(group.peer(id), 50)).rejects.toMatchObject({ because: 'not-caught-up' });
+    }
+    expect(leader.status().configuration).toMatchObject({ voters: ['n1'], learners: ['n2'] });
+  });
+
   it('a new node catches up through old configurations that do not name the leader', async () => {
     group = await make();
     await group.start('n1', ['n1']);

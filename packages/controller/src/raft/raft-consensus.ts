@@ -352,7 +352,8 @@ export class RaftConsensus implements Consensus {
   }
 
   removeMember(id: string): Promise<void> {
-    return this.retryWhileBusy(() => this.node.removeMember(id));
+    // Unlike the node's `removeMember`, this succeeds when an admin tool repeats a removal.
+    return this.retryWhileBusy(() => this.node.changeMembership({ removed: [id] }));
   }
 
   /** Retries while another membership change is in progress, within an admin tool's timeout. */

@@ -115,6 +115,16 @@ describe('send hooks', () => {
     expect(sent).toEqual(['Orders by slave', 'Orders by proxy', 'Orders repeated']);
   });
 
+  it('get decompressed bodies, as consume hooks do, and reject a body that they cannot read', async () => {
+    const { run, producer, raw, sent, delivered } = await start();
+    const body = 'x'.repeat(5000);
+    await run(producer.send(order(body)));
+    const response = await run(raw.beginSend('not zlib', '', { f: String(0x301) }));
+    expect(response).toMatchObject({ code: ResponseCode.MESSAGE_ILLEGAL });
+    await raw.pull(0);
+    expect([sent, delivered]).toEqual([[`Orders ${body}`], [expect.stringContaining(body)]]);
+  });
+
   it('do not let a compressed inner batch pass unseen', async () => {
     const { run, raw } = await start();
     const response = await run(raw.beginSend('compressed', '', { f: String(0xc1) }));

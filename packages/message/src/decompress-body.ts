@@ -75,3 +75,6 @@ function inflateAtLeast(body: Buffer, compression: Pick<Compression, 'inflate'>,
 
 /** Clears the compression bits of a sysFlag. */
 export const withoutCompression = (sysFlag: number): number => sysFlag & ~(COMPRESSED | KIND);
+
+/** Whether the sysFlag of a message says that its body is compressed. */
+export const isCompressed = ({ sysFlag }: { readonly sysFlag: number }): boolean => (sysFlag & COMPRESSED) !== 0;

@@ -6,6 +6,8 @@ export type MessageErrorCode =
   | 'NOT_A_RECORD'
   /** The string is not a valid offset message id. */
   | 'BAD_MESSAGE_ID'
+  /** A compressed body is corrupt, or expands beyond the limit. */
+  | 'UNREADABLE_BODY'
   /** Too many messages of the topic are waiting to be decompressed. */
   | 'TOO_MANY_REQUESTS';
 

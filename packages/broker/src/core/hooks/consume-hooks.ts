@@ -6,6 +6,7 @@ import type { Tenants } from '../limits/tenants';
 import { clientOf } from './client-context';
 import { HookFailures } from './hook-failures';
 import type { ConsumeMessageContext, ConsumeMessageHook } from './message-hooks';
+import { withPlainBodies } from './plain-bodies';
 
 /** The fields of a consumer's request. */
 interface Consumption extends Pick<ConsumeMessageContext, 'topic' | 'consumerGroup'> {
@@ -18,7 +19,7 @@ export class ConsumeHooks {
   private readonly failures: HookFailures;
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'log' | 'checksums'>,
+    private readonly host: Pick<Host, 'clock' | 'log' | 'checksums' | 'compression'>,
     private readonly tenants: Pick<Tenants, 'userOf'>,
     private readonly hooks: readonly ConsumeMessageHook[],
   ) {
@@ -42,7 +43,7 @@ export class ConsumeHooks {
     const records = [...this.unpacked(body, topic.startsWith(LMQ_PREFIX) ? undefined : queueOffset)];
     for (const hook of this.hooks) {
       // `concat` copies the records, whose memory the store reuses after the response.
-      const messages = decodeMessages(Buffer.concat(records));
+      const messages = withPlainBodies(decodeMessages(Buffer.concat(records)), this.host.compression);
       this.failures.guard(hook, () => hook.consumeMessageBefore({ ...common, messages }));
     }
   }

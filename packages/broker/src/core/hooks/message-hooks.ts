@@ -2,7 +2,10 @@ import type { ReceivedMessage } from '@batonmq/message';
 
 /** A message as its producer sent it. */
 export interface SentMessage {
-  /** Still compressed if the producer compressed it; pass the message to `decompressBody` of `@batonmq/message`. */
+  /**
+   * A compressed body is decompressed on first access, up to 64 MiB, and 128 MiB for all messages of the context.
+   * @throws MessageError UNREADABLE_BODY if it is corrupt or larger. Unless the hook catches it, the send is rejected.
+   */
   readonly body: Buffer;
   /** The user's properties and RocketMQ's, such as `TAGS`, `KEYS`, `DELAY`, `TIMER_DELAY_MS` and `TRAN_MSG`. */
   readonly properties: ReadonlyMap<string, string>;
@@ -74,7 +77,10 @@ export interface ConsumeMessageContext extends ClientContext {
   readonly consumerGroup: string;
   /** Push consumers use `pull` or `pop`. `lite` is the consumption of lite topics. */
   readonly mode: 'pull' | 'pop' | 'lite';
-  /** At least one, with inner batches unpacked. `reconsumeTimes` counts the copies that were made for retries. */
+  /**
+   * At least one, with inner batches unpacked. `reconsumeTimes` counts the copies that were made for retries. A `body`
+   * is decompressed on first access, which can throw; see {@link SentMessage}.
+   */
   readonly messages: readonly ReceivedMessage[];
 }
 

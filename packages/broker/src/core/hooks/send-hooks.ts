@@ -1,4 +1,4 @@
-import { textOf, type Host } from '@batonmq/host';
+import { codeOf, textOf, type Host } from '@batonmq/host';
 import { decodeProperties } from '@batonmq/message';
 import type { Requests } from '@batonmq/protocol';
 import {
@@ -14,6 +14,7 @@ import { messagesIn } from '../records/client-batch';
 import { clientOf } from './client-context';
 import { HookFailures } from './hook-failures';
 import type { SendMessageContext, SendMessageHook } from './message-hooks';
+import { withPlainBodies } from './plain-bodies';
 
 /** A send or reply request of a client. */
 interface Send {
@@ -39,7 +40,7 @@ export class SendHooks {
   private readonly failures: HookFailures;
 
   constructor(
-    host: Pick<Host, 'clock' | 'log'>,
+    private readonly host: Pick<Host, 'clock' | 'log' | 'compression'>,
     private readonly tenants: Pick<Tenants, 'userOf'>,
     private readonly hooks: readonly SendMessageHook[],
   ) {
@@ -67,7 +68,7 @@ export class SendHooks {
         body: Buffer.from(one.body),
         properties: decodeProperties(one.properties),
       }));
-      return { hook, context: { ...common, messages } };
+      return { hook, context: { ...common, messages: withPlainBodies(messages, this.host.compression) } };
     });
     const rejection = calls.map(({ hook, context }) => this.before(hook, context)).find((one) => one !== undefined);
     const waiting = calls.filter(({ hook }) => hook.sendMessageAfter !== undefined);
@@ -107,6 +108,8 @@ export class SendHooks {
       this.failures.report(hook, 'sendMessageBefore must return undefined or { reject: string }, and cannot be async');
       this.failures.watch(hook, verdict);
     } catch (error) {
+      // This is a fault of the message and not of the hook, so the producer must not retry.
+      if (codeOf(error) === 'UNREADABLE_BODY') return { code: ResponseCode.MESSAGE_ILLEGAL, remark: textOf(error) };
       this.failures.report(hook, error);
     }
     return { code: ResponseCode.SYSTEM_ERROR, remark: `the hook "${hook.name}" failed; see the log of the broker` };

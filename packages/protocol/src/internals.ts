@@ -27,3 +27,4 @@ export { StaticTopicHeader } from './shared-fields';
 export { NO_TOPICS, TOPICS_MORE, TOPICS_SINCE, TOPICS_UP_TO } from './topic-delta';
 export { MAX_EXPRESSION_LENGTH } from './filter-limits';
 export { DEFAULT_QUOTA, QUOTA_RATES, type Quota } from './bodies/quota';
+export { canonicalFilter } from './canonical-filter';

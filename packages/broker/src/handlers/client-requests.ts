@@ -49,13 +49,15 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
     return { code: ResponseCode.SUCCESS };
   });
 
-  router.handle(Requests.GetConsumerListByGroup, ({ header: { consumerGroup }, reply }) => {
+  router.handle(Requests.GetConsumerListByGroup, ({ header: { consumerGroup, comparedTopic }, reply }) => {
     const state = clients.consumerGroup(consumerGroup);
     if (state === undefined) {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `no consumer for this group, ${consumerGroup}`);
     }
     const consumerIdList = [...new Set([...state.connections.values()].map((one) => one.clientId))];
-    return reply({}, { consumerIdList });
+    const comparison =
+      comparedTopic === undefined ? {} : compareSubscriptions(state.connections.values(), comparedTopic);
+    return reply(comparison, { consumerIdList });
   });
 
   router.handle(Requests.GetConsumerConnectionList, ({ header: { consumerGroup }, reply }) => {
@@ -118,3 +120,14 @@ const connectionList = (connections: Iterable<ClientConnection>) =>
     language,
     version,
   }));
+
+function compareSubscriptions(members: Iterable<ClientConnection>, topic: string) {
+  const filters = new Set<number>();
+  let unsubscribedCount = 0;
+  for (const { topics, filterHashes } of members) {
+    const hash = filterHashes[topics.indexOf(topic)];
+    if (hash === undefined) unsubscribedCount += 1;
+    else filters.add(hash);
+  }
+  return { filterCount: filters.size, unsubscribedCount };
+}

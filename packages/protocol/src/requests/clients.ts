@@ -1,4 +1,4 @@
-import { RequestCode, flag, optional, orElse, text } from '@batonmq/remoting';
+import { RequestCode, flag, int32, optional, orElse, text } from '@batonmq/remoting';
 import { sentAs } from '@batonmq/remoting/internals';
 import {
   connection,
@@ -72,8 +72,20 @@ export const CheckClientConfig = defineRequest({
 export const GetConsumerListByGroup = defineRequest({
   code: RequestCode.GET_CONSUMER_LIST_BY_GROUP,
   kind: 'control',
-  header: { consumerGroup: text() },
-  response: { body: jsonBody(object({ consumerIdList: list(string) })) },
+  header: {
+    consumerGroup: text(),
+    /** BatonMQ only: asks how the members subscribe to this topic. RocketMQ tells that only to administrators. */
+    comparedTopic: optional(text()),
+  },
+  response: {
+    header: {
+      /** The number of different filters that the members have for `comparedTopic`. */
+      filterCount: optional(int32()),
+      /** The number of members that subscribe only to other topics. */
+      unsubscribedCount: optional(int32()),
+    },
+    body: jsonBody(object({ consumerIdList: list(string) })),
+  },
   servedBy: 'master',
   classicSlaveFallback: true,
   retry: 'idempotent',

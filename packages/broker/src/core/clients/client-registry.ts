@@ -2,10 +2,11 @@ import type { Principal } from '@batonmq/auth';
 import type { Clock } from '@batonmq/host';
 import { ChurnMap, ChurnSet } from '@batonmq/host/internals';
 import { Requests, type SubscriptionData } from '@batonmq/protocol';
-import type { ConsumerData, HeartbeatData } from '@batonmq/protocol/internals';
+import { canonicalFilter, type ConsumerData, type HeartbeatData } from '@batonmq/protocol/internals';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import { commandOf, retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
 import { groupNameProblem } from '@batonmq/message';
+import { javaHash } from '@batonmq/message/internals';
 import type { TimeSlices } from '../limits/time-slices';
 import { ProducersById } from './producers-by-id';
 
@@ -20,6 +21,8 @@ export interface ClientConnection {
   readonly isProxy?: boolean | undefined;
   /** What this member subscribes to; empty for a producer. */
   readonly topics: readonly string[];
+  /** For each of `topics`, a hash of this member's filter. */
+  readonly filterHashes: readonly number[];
   readonly language: string;
   readonly version: number;
   readonly reservation: Reservation;
@@ -200,16 +203,18 @@ export class ClientRegistry {
     { payer, ...from }: Registrant,
     clientId: string,
     group: string,
-    topics: readonly string[],
+    subscriptions: readonly SubscriptionData[],
     before: ClientConnection | undefined,
   ): ClientConnection {
+    const topics = subscriptions.map(({ topic }) => topic);
     const reservation = payer.reserve(
       bytesOf([clientId, from.language, from.clientAddress, group, topics]),
       before?.reservation,
     );
     const lastSeenMs = this.clock.monotonicMs();
     const joinedMs = before?.clientId === clientId ? before.joinedMs : lastSeenMs;
-    return { ...from, clientId, topics, reservation, joinedMs, lastSeenMs };
+    const filterHashes = subscriptions.map((subscription) => javaHash(canonicalFilter(subscription)));
+    return { ...from, clientId, topics, filterHashes, reservation, joinedMs, lastSeenMs };
   }
 
   private register(data: ConsumerData, from: Registrant, clientId: string, isAccepted: boolean): void {
@@ -220,13 +225,12 @@ export class ClientRegistry {
     const isBroadcasting = data.messageModel === 'BROADCASTING';
     const topicsBefore = [...state.subscriptions.keys()];
     try {
-      const topics = data.subscriptionDataSet.map(({ topic }) => topic);
       updateSubscriptions(state, data.subscriptionDataSet, payer);
       // The latest heartbeat decides. While a release changes the model, though, the clustering members need their
       // notifications.
       const clusteringOthers = state.clustering.size - Number(state.clustering.has(peer.id));
       if (!isBroadcasting || clusteringOthers === 0) updateSettings(state, data, payer);
-      state.connections.set(peer.id, this.member(from, clientId, state.group, topics, before));
+      state.connections.set(peer.id, this.member(from, clientId, state.group, data.subscriptionDataSet, before));
     } catch (error) {
       if (state.connections.size === 0) releaseGroup(state);
       throw error;

@@ -65,6 +65,8 @@ const hostOnlyRules = {
     'clearTimeout',
     'clearInterval',
     'clearImmediate',
+    // Jest's fake timers replace it. A resolved promise does the same.
+    'queueMicrotask',
     'performance',
     'fetch',
     'process',
@@ -110,6 +112,9 @@ const moduleBoundaries = (...more) => [
       'rocketmq-client-nodejs',
       'playwright-core',
       'axe-core',
+      '@opentelemetry/api',
+      '@opentelemetry/core',
+      '@opentelemetry/sdk-trace',
       'yaml',
     ],
     // mqbroker and batonmq load these on demand, but others always need them.

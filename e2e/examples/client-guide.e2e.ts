@@ -1,6 +1,13 @@
+import { once } from 'node:events';
+import { createServer, type ServerResponse } from 'node:http';
 import { join } from 'node:path';
-import { Consumer, json } from '@batonmq/client';
+import { Consumer, Producer, json } from '@batonmq/client';
+import { freePorts } from '@batonmq/host';
 import { main as mqadmin } from '@batonmq/mqadmin';
+import { startCluster } from '@batonmq/testing';
+import * as telemetry from '@opentelemetry/api';
+import { W3CTraceContextPropagator } from '@opentelemetry/core';
+import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace';
 import { javaProgram } from '../harness/client-programs';
 import { masterOf, type Cluster } from '../harness/cluster';
 import { eventually } from '../harness/deadline';
@@ -8,6 +15,7 @@ import { openCluster } from '../harness/open-cluster';
 import { E2E_ROOT, removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
 import { interopSuite } from '../support/interop-suite';
 import { RecordingBackend } from './recording-backend';
+import { startService } from './service';
 import { startShop, type Order } from './shop';
 
 const LIMIT_MS = 30_000;
@@ -68,6 +76,39 @@ const inJava: Start = async (namesrv, record, directory) => {
 
 describe('the examples of the application guide in TypeScript', () => examples(inTypeScript));
 interopSuite('the examples of the application guide in Java', ['jdk', 'maven'], () => examples(inJava));
+
+it('the production example is ready, finishes its handler after SIGTERM, and continues the trace', async () => {
+  const exporter = new InMemorySpanExporter();
+  telemetry.trace.setGlobalTracerProvider(
+    new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] }),
+  );
+  telemetry.propagation.setGlobalPropagator(new W3CTraceContextPropagator());
+  const mq = await startCluster({ brokers: 1 });
+  const [printerPort, probePort] = (await freePorts(2)) as [number, number];
+  const printer = createServer().listen(printerPort, '127.0.0.1');
+  const requested = once(printer, 'request');
+  const producer = new Producer({ nameServers: mq.nameServers, telemetry });
+  const probeStatus = async () => (await fetch(`http://127.0.0.1:${probePort}`)).status;
+  try {
+    await producer.send({ topic: 'orders', body: 'a book' });
+    const probe = await startService(mq.nameServers, `http://127.0.0.1:${printerPort}`, probePort);
+    const [, response] = (await requested) as [unknown, ServerResponse];
+    await eventually(LIMIT_MS, 'readiness', async () => (await probeStatus()) === 200);
+    process.emit('SIGTERM');
+    expect(await probeStatus()).toBe(503);
+    response.end('an invoice');
+    await once(probe, 'close');
+    expect((await mq.messages('invoices', 1)).map(({ body }) => String(body))).toEqual(['an invoice']);
+    expect(await mq.admin.lag.of('invoices')).toMatchObject({ lag: 0 });
+    const spans = exporter.getFinishedSpans();
+    expect(spans.map(({ name }) => name)).toEqual(['send orders', 'send invoices', 'process orders']);
+    expect(spans[2]?.parentSpanContext?.spanId).toBe(spans[0]?.spanContext().spanId);
+  } finally {
+    printer.close();
+    await producer.stop();
+    await mq.stop();
+  }
+});
 
 function examples(start: Start): void {
   const effects: string[] = [];

@@ -76,9 +76,9 @@ export async function liteFixture(
       const evicted: string[] = [];
       const consumer = new LiteConsumer(
         { ...client, host: cluster.client(machine), group: 'gateway', topic: PARENT, ...options },
-        (message) => {
+        (message, context) => {
           received.push(message);
-          return handler(message);
+          return handler(message, context);
         },
       );
       consumer.on('evicted', ({ liteTopic }) => evicted.push(liteTopic)).on('error', () => {});

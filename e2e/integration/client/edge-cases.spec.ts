@@ -204,3 +204,22 @@ describe('SimpleConsumer', () => {
     );
   });
 });
+
+it('uses all queues evenly, although sends to other destinations come in between', async () => {
+  const { cluster, producer, run } = await clientFixture({}, 4);
+  await cluster.createTopic('reminders', 4);
+  for (const other of [{ topic: 'reminders' }, { queueId: 0 }]) {
+    const queueIds: number[] = [];
+    while (queueIds.length < 4) {
+      queueIds.push((await run(producer.send(order))).queueId);
+      await run(producer.send({ ...order, ...other }));
+    }
+    expect(queueIds.sort()).toEqual([0, 1, 2, 3]);
+  }
+});
+
+it('spreads the first messages of new producers over the queues', async () => {
+  const { client, run } = await clientFixture({}, 4);
+  const receipts = await run(Promise.all(Array.from({ length: 40 }, () => new Producer(client).send(order))));
+  expect(new Set(receipts.map(({ queueId }) => queueId)).size).toBe(4);
+});

@@ -33,7 +33,7 @@ describe.each(['concurrent', 'ordered', 'batch', 'pull'])(
             ? new PullConsumer(member)
             : kind === 'batch'
               ? new BatchConsumer({ ...options, batchSize: 2 }, (messages) => handle(...messages))
-              : new Consumer(options, handle);
+              : new Consumer(options, (message) => handle(message));
         const started = (async () => {
           if (consumer instanceof PullConsumer) for await (const message of consumer) await handle(message);
           else await consumer.start();

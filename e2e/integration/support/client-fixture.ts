@@ -1,9 +1,31 @@
 import { Admin } from '@batonmq/admin';
-import { Consumer, Producer, type ConsumerOptions, type Delivery, type MessageHandler } from '@batonmq/client';
+import {
+  Consumer,
+  Producer,
+  type ClientLogger,
+  type ConsumerOptions,
+  type Delivery,
+  type MessageHandler,
+} from '@batonmq/client';
+import { silentLog } from '@batonmq/host';
 import { SimulatedCluster, type SimulatedClusterOptions } from '@batonmq/testing';
 import { settle } from './traffic';
 
 export const text = ({ body }: Delivery): string => String(body);
+
+/** The result of a handler that hangs. */
+export const never = (): Promise<never> => new Promise(() => {});
+
+/** Resolves with the code of the signal's reason. */
+export const abortCodeOf = (signal: AbortSignal): Promise<string> =>
+  new Promise((resolve) => signal.addEventListener('abort', () => resolve(signal.reason.code)));
+
+/** A client's `log` that collects the codes of its errors and warnings. */
+export function recordingLog() {
+  const codes: unknown[] = [];
+  const log: ClientLogger = { ...silentLog, warn: ({ code }) => void codes.push(code) };
+  return { log, codes };
+}
 
 /** A simulated cluster with the topic `orders`, and shortcuts for the group `billing`. */
 export async function clientFixture(options: Partial<SimulatedClusterOptions> = {}, queues = 1) {

@@ -22,6 +22,9 @@ export { NonRetryableError, RetryLaterError } from './consumer/retry-policy';
 export { json, parseValue } from './message/json';
 
 export type { ClientEvents } from './session/events';
+export type { ClientStatus } from './session/status';
+export type { HandlerContext } from './consumer/handler-call';
+export type { OpenTelemetryApi } from './telemetry/open-telemetry';
 export type { MessageQueue } from './consumer/message-queue';
 export type { ClientLogger, ClientOptions } from './session/options';
 export type { Message } from './message/message';
@@ -38,6 +41,7 @@ export type {
   ConsumerOptions,
   Expression,
   GroupOptions,
+  HandlerOptions,
   ReceiveOptions,
   SimpleConsumerOptions,
 } from './consumer/options';

@@ -30,14 +30,15 @@ describe('Producer', () => {
     cluster.queues = 2;
     const message = { topic: 'Orders', body: Buffer.from('b'), tags: 'red', keys: 'k', properties: { mine: '1' } };
     const receipts = [await producer.send(message), await producer.send(message), await producer.send(message)];
+    const first = receipts[0]!.queueId;
     expect(receipts.map(({ queueId, queueOffset }) => [queueId, queueOffset])).toEqual([
-      [0, 0],
-      [1, 0],
-      [0, 1],
+      [first, 0],
+      [1 - first, 0],
+      [first, 1],
     ]);
     expect(new Set(receipts.map((receipt) => receipt.messageId)).size).toBe(3);
     expect(receipts[0]).toMatchObject({ brokerName: 'b', offsetMessageId: 'ID0', attempts: 1 });
-    const [stored] = decodeMessages(Buffer.concat(cluster.store.from(1, 0)));
+    const [stored] = decodeMessages(Buffer.concat(cluster.store.from(1 - first, 0)));
     const properties = Object.fromEntries(stored?.properties ?? []);
     expect(properties).toMatchObject({ TAGS: 'red', KEYS: 'k', mine: '1', UNIQ_KEY: receipts[1]?.messageId });
   });
@@ -128,7 +129,7 @@ describe('Producer', () => {
   it('uses the template route for a topic that does not exist yet', async () => {
     cluster.createsTopic = true;
     const message = { topic: 'Orders', body: Buffer.from('b') };
-    expect(await producer.send(message)).toMatchObject({ queueId: 0, attempts: 1 });
+    expect(await producer.send(message)).toMatchObject({ attempts: 1 });
     cluster.queues = 2;
     const later = [await producer.send(message), await producer.send(message), await producer.send(message)];
     expect(new Set(later.map(({ queueId }) => queueId))).toEqual(new Set([0, 1]));

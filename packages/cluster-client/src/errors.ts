@@ -25,6 +25,20 @@ export type ClientErrorCode =
   | 'INVALID_PAYLOAD'
   /** A message handler threw `cause`. Reported by the `error` event. */
   | 'HANDLER_FAILED'
+  /** A handler exceeded `handlerTimeoutMs`. */
+  | 'HANDLER_TIMEOUT'
+  /** The reason of a handler's signal: another consumer may now receive the message. */
+  | 'QUEUE_LOST'
+  /** A compressed body is corrupt, or expands beyond 64 MiB. */
+  | 'UNREADABLE_BODY'
+  /** A warning: a handler has been running for longer than `slowHandlerMs`. */
+  | 'HANDLER_SLOW'
+  /** A warning: an ordered consumer waits for a queue that another client has locked. */
+  | 'QUEUE_LOCKED'
+  /** A warning: a consumer continues at another offset, so messages are skipped or repeated. */
+  | 'OFFSET_MOVED'
+  /** A warning: members of a consumer group have different topics or filters. */
+  | 'SUBSCRIPTIONS_DIFFER'
   /** Too many sends are pending. */
   | 'BUFFER_FULL'
   /** There is no such topic, group, broker or message. */

@@ -1,4 +1,5 @@
 import { Consumer, Producer, PullConsumer, SimpleConsumer } from '@batonmq/client';
+import type { Host } from '@batonmq/host';
 import { expectDeadLetters } from '../clients/dead-letters';
 import { TestTopic } from '../clients/test-topic';
 import type { ModelMessage } from '../model/message-model';
@@ -8,27 +9,42 @@ import type { Workload } from './workload';
 const COMMIT_INTERVAL_MS = 5000;
 /** It polls its routes at this interval. */
 const POLL_ROUTE_MS = 1000;
+const HANDLER_TIMEOUT_MS = 400;
+const SLOW_MS = 250;
 
-/** A push consumer whose handler fails once for some messages and always for others, which must become dead letters. */
+/**
+ * A push consumer with few slots and little memory. Its handler is slow for some messages. It fails once for others,
+ * and always for a third kind, which must become dead letters. A failing handler throws, hangs, or returns after its
+ * timeout.
+ */
 export const clientPush: Workload = {
   name: 'client-push',
   async setUp(context) {
     const topic = await TestTopic.create(context, { queues: 2, allGroups: true });
     const { options, model } = await subscribe(topic, 'push');
     const expectDeadLetter = await expectDeadLetters(context, options.group);
-    await new Consumer({ ...options, from: 'first', maxRetries: 1 }, ({ body }) => {
+    const limits = { maxRetries: 1, concurrency: 4, handlerTimeoutMs: HANDLER_TIMEOUT_MS, maxBufferedBytes: 32 * 1024 };
+    await new Consumer({ ...options, ...limits, from: 'first' }, async ({ body }) => {
       const consumption = model.deliver(body);
       const { number } = consumption.message;
-      if (number % 7 === 1) expectDeadLetter(consumption);
-      else if (number % 7 !== 2 || consumption.failures > 0) return model.commit(consumption, COMMIT_INTERVAL_MS);
+      if (number % 7 === 3) await sleep(options, SLOW_MS);
+      if (number % 7 === 1) {
+        expectDeadLetter(consumption);
+      } else if (number % 7 !== 2 || consumption.failures > 0) {
+        return model.commit(consumption, COMMIT_INTERVAL_MS + HANDLER_TIMEOUT_MS);
+      }
       consumption.failures++;
-      throw new Error('handler failure (simulated)');
+      if (number % 3 === 0) throw new Error('handler failure (simulated)');
+      await (number % 3 === 1 ? new Promise(() => {}) : sleep(options, 2 * HANDLER_TIMEOUT_MS));
     }).start();
     produce(topic);
   },
 };
 
-/** An ordered consumer sees the confirmed messages of a key in order; a broadcast consumer sees them all as well. */
+/**
+ * An ordered consumer sees the confirmed messages of a key in order and one at a time, although its handler sometimes
+ * throws or exceeds its timeout. A broadcast consumer sees them all as well.
+ */
 export const clientOrdered: Workload = {
   name: 'client-ordered',
   async setUp(context) {
@@ -38,9 +54,20 @@ export const clientOrdered: Workload = {
     // It locks its queues again at a new master, and another member may have advanced them meanwhile.
     ordered.model.followsMasterWithinMs = POLL_ROUTE_MS;
     const seen = new Set<ModelMessage>();
-    await new Consumer({ ...ordered.options, from: 'first', ordered: true }, ({ body }) => {
+    const busyQueues = new Set<number>();
+    const limits = { handlerTimeoutMs: HANDLER_TIMEOUT_MS, retryDelayMs: 50 };
+    await new Consumer({ ...ordered.options, ...limits, from: 'first', ordered: true }, async ({ body, queueId }) => {
       const consumption = ordered.model.deliver(body);
       const { message } = consumption;
+      if (busyQueues.has(queueId)) context.fail(`${message.body} was handled beside another message of its queue`);
+      if (message.number % 13 === 5 && consumption.failures === 0) {
+        consumption.failures++;
+        if (message.number % 2 === 0) throw new Error('handler failure (simulated)');
+        busyQueues.add(queueId);
+        await sleep(ordered.options, HANDLER_TIMEOUT_MS + SLOW_MS);
+        busyQueues.delete(queueId);
+        return;
+      }
       seen.add(message);
       for (const earlier of [...topic.model.messages.values()].slice(0, message.number)) {
         if (keyOf(earlier) === keyOf(message) && !seen.has(earlier) && ordered.model.mustReceive(earlier)) {
@@ -82,6 +109,9 @@ export const clientPolling: Workload = {
     produce(topic);
   },
 };
+
+const sleep = ({ host }: { readonly host: Host }, delayMs: number): Promise<void> =>
+  new Promise((resolve) => host.timers.after(delayMs, resolve));
 
 async function subscribe(topic: TestTopic, role: string) {
   const group = `${topic.name}-${role}`;

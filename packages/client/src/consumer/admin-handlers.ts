@@ -41,7 +41,9 @@ export function registerAdminHandlers(
   });
 
   remoting.handle(ResetConsumerClientOffset, ({ body }) => {
-    for (const [queue, offset] of body.offsetTable) assigned.readerOf(queue)?.seek(offset);
+    for (const [queue, offset] of body.offsetTable) {
+      assigned.readerOf(queue)?.followMove(offset, 'an operator has reset it');
+    }
     return undefined;
   });
 

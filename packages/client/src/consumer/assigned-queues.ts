@@ -1,10 +1,13 @@
 import type { Cancel } from '@batonmq/host';
 import type { ConsumerData } from '@batonmq/protocol/internals';
+import { isPermanent } from '../session/events';
 import type { Session } from '../session/session';
+import { callSettingsOf } from './handler-call';
 import { Membership } from './membership';
+import { MemoryBudget, type Demand } from './memory-budget';
 import { keyOf, type MessageQueue } from './message-queue';
 import { BrokerOffsetStore, LocalOffsetStore } from './offset-store';
-import type { ConsumerOptions } from './options';
+import { DEFAULT_BUFFERED_BYTES, type ConsumerOptions } from './options';
 import { QueueReader, type ReaderDeps } from './queue-reader';
 
 const COMMIT_INTERVAL_MS = 5000;
@@ -13,6 +16,7 @@ const REVOKE_TIMEOUT_MS = 10_000;
 
 /** The queues assigned to this consumer, each with its reader. Updated on rebalance. */
 export class AssignedQueues {
+  readonly budget: MemoryBudget;
   private readonly membership: Membership;
   private readonly active = new Map<string, QueueReader>();
   /** Revoked readers that have not committed yet. */
@@ -27,16 +31,26 @@ export class AssignedQueues {
     options: ConsumerOptions<unknown>,
     readonly data: ConsumerData,
     onReady: ReaderDeps['onReady'],
+    demand: Demand,
   ) {
     const { group, broadcast, offsetFile } = options;
     this.pollRouteMs = options.pollRouteMs ?? 1000;
-    this.membership = new Membership(session, data, this.pollRouteMs, (topic, queues) => this.assign(topic, queues));
+    this.membership = new Membership(
+      session,
+      data,
+      this.pollRouteMs,
+      (topic, queues) => this.assign(topic, queues),
+      () => this.checkMasters(),
+    );
+    this.budget = new MemoryBudget(options.maxBufferedBytes ?? DEFAULT_BUFFERED_BYTES, demand);
     this.deps = {
       session,
       options,
       onReady,
+      budget: this.budget,
+      calls: callSettingsOf(session, options),
       offsets: broadcast ? new LocalOffsetStore(session.host.files, offsetFile) : new BrokerOffsetStore(session, group),
-      renew: (topic) => this.membership.renew(topic),
+      renew: (queue) => this.membership.renew(queue),
     };
   }
 
@@ -64,7 +78,8 @@ export class AssignedQueues {
           committing = undefined;
         });
       }),
-      host.timers.every(this.pollRouteMs, () => this.active.forEach((reader) => reader.checkMaster())),
+      // A lock also expires while the name servers do not respond.
+      host.timers.every(this.pollRouteMs, () => this.checkMasters()),
     ];
     return this.membership.start();
   }
@@ -82,6 +97,18 @@ export class AssignedQueues {
     await this.membership.stop(Promise.all(this.closing.values()));
   }
 
+  /** See `Client.status`. */
+  async findProblems(): Promise<string[]> {
+    const rejections = this.readers.flatMap(({ failure }) =>
+      failure && isPermanent(failure) ? [failure.message] : [],
+    );
+    return [...(await this.membership.findProblems()), ...new Set(rejections)];
+  }
+
+  private checkMasters(): void {
+    for (const reader of [...this.closing.keys(), ...this.readers]) reader.checkMaster();
+  }
+
   private revoke(reader: QueueReader, timeoutMs: number): void {
     if (this.readerOf(reader.queue) === reader) this.active.delete(keyOf(reader.queue));
     this.closing.set(
@@ -96,8 +123,11 @@ export class AssignedQueues {
     const revoked = this.readers.filter(({ queue }) => queue.topic === topic && !wanted.has(keyOf(queue)));
     const assigned = queues.filter((queue) => !this.active.has(keyOf(queue)));
     if (subscription === undefined || revoked.length + assigned.length === 0) return;
-    // An ordered queue stays locked for as long as its handler runs.
-    for (const reader of revoked) this.revoke(reader, this.deps.options.ordered ? Infinity : REVOKE_TIMEOUT_MS);
+    for (const reader of revoked) {
+      // An ordered queue stays locked for as long as its handler runs.
+      this.revoke(reader, this.deps.options.ordered ? Infinity : REVOKE_TIMEOUT_MS);
+      reader.abortHandlers('QUEUE_LOST', 'the queue is no longer assigned to this consumer');
+    }
     for (const queue of assigned) {
       const previous = [...this.closing].flatMap(([old, closed]) =>
         keyOf(old.queue) === keyOf(queue) ? [closed] : [],
@@ -106,6 +136,8 @@ export class AssignedQueues {
       this.active.set(keyOf(queue), reader);
       void Promise.all(previous).then(() => reader.run());
     }
+    this.budget.queueCount = Math.max(1, this.active.size);
+    this.budget.grant();
     this.session.events.emit('rebalance', { topic, assigned, revoked: revoked.map(({ queue }) => queue) });
   }
 }

@@ -7,15 +7,15 @@ import { validate } from '../validation';
 import { registerAdminHandlers } from './admin-handlers';
 import { AssignedQueues } from './assigned-queues';
 import { Dispatcher } from './dispatcher';
+import type { HandlerContext } from './handler-call';
 import { batchOptions, consumerDataOf, pushOptions, type BatchConsumerOptions, type ConsumerOptions } from './options';
-import { parsedEntry } from './process-queue';
 
 /** A received message. `value` is its JSON payload if the consumer has a `schema`. */
 export type TypedDelivery<T> = Delivery & { readonly value: T };
 /** Processes one message, and may be async. Throwing or rejecting marks the delivery as failed. */
-export type MessageHandler<T = undefined> = (message: TypedDelivery<T>) => unknown;
+export type MessageHandler<T = undefined> = (message: TypedDelivery<T>, context: HandlerContext) => unknown;
 /** Processes messages of one queue, given in offset order. */
-export type BatchHandler<T = undefined> = (messages: TypedDelivery<T>[]) => unknown;
+export type BatchHandler<T = undefined> = (messages: TypedDelivery<T>[], context: HandlerContext) => unknown;
 
 abstract class PushConsumer<T> extends Client<keyof ClientEvents> {
   private readonly assigned: AssignedQueues;
@@ -33,21 +33,26 @@ abstract class PushConsumer<T> extends Client<keyof ClientEvents> {
     super(options, schema);
     const { session, paused } = this;
     const data = consumerDataOf(options, 'CONSUME_PASSIVELY', session.host.clock.wallMs());
-    const handle = handler as (messages: Delivery[]) => unknown;
+    const handle = handler as (messages: Delivery[], context: HandlerContext) => unknown;
     this.topics = data.subscriptionDataSet.map(({ topic }) => topic);
+    this.assigned = new AssignedQueues(
+      session,
+      options,
+      data,
+      (reader) => this.dispatcher.wake(reader),
+      (topic) => (paused.has(topic) ? undefined : this.dispatcher.freeSlots),
+    );
     this.dispatcher = new Dispatcher(
       session,
       options,
+      this.assigned.budget,
       batchSize,
       handle,
       (queueTopic, topic) => paused.size > 0 && paused.has(this.topics.includes(topic) ? topic : queueTopic),
     );
-    this.assigned = new AssignedQueues(session, options, data, (reader) => this.dispatcher.wake(reader));
-    registerAdminHandlers(session, this.assigned, async (received) => {
-      const { message, invalid } = options.schema ? await parsedEntry(received, options.schema) : { message: received };
-      if (invalid !== undefined) throw invalid;
+    registerAdminHandlers(session, this.assigned, async (message) => {
       if (paused.has(message.topic)) throw new ClientError('STOPPED', 'this consumer is paused');
-      await this.track(async () => handle([message]));
+      await this.track(() => this.dispatcher.runDirectly(message));
     });
   }
 
@@ -85,8 +90,13 @@ abstract class PushConsumer<T> extends Client<keyof ClientEvents> {
     for (const reader of this.assigned.readers) this.dispatcher.wake(reader);
   }
 
-  protected drain(): Promise<void> {
-    return this.assigned.stop(this.stopTimeoutMs);
+  protected findProblems(): Promise<string[]> {
+    return this.assigned.findProblems();
+  }
+
+  protected async drain(): Promise<void> {
+    await this.assigned.stop(this.stopTimeoutMs);
+    this.dispatcher.abortDirectCalls();
   }
 }
 
@@ -101,7 +111,7 @@ abstract class PushConsumer<T> extends Client<keyof ClientEvents> {
 export class Consumer<T = undefined> extends PushConsumer<T> {
   /** @throws ClientError BAD_OPTION, NO_NAME_SERVER */
   constructor(options: ConsumerOptions<T>, handler: MessageHandler<T>) {
-    super(options, pushOptions, 1, (messages) => handler(messages[0] as TypedDelivery<T>));
+    super(options, pushOptions, 1, (messages, context) => handler(messages[0] as TypedDelivery<T>, context));
     validate('handler', v.function(), handler);
   }
 }

@@ -1,14 +1,14 @@
 import { ClientError } from '../errors';
 import type { Delivery } from '../message/received';
 import type { Session } from '../session/session';
-import { FailedMessages, reasonOf } from './failed-messages';
+import { parsedEntry, type Entry } from './entry';
+import { FailedMessages, STORE_RETRY_MS, failureCodeOf, reasonOf } from './failed-messages';
+import { HandlerCall, callSettingsOf, type CallSettings, type HandlerContext } from './handler-call';
+import type { MemoryBudget } from './memory-budget';
 import type { ConsumerOptions } from './options';
-import { parsedEntry, type Entry, type ProcessQueue } from './process-queue';
+import type { ProcessQueue } from './process-queue';
 import type { QueueReader } from './queue-reader';
 import type { Failure } from './retry-policy';
-
-/** Interval between attempts to return a failed message to the broker. */
-const STORE_RETRY_MS = 1000;
 
 /**
  * Runs the handler on buffered messages, taking the queues in turn. Within a queue, handlers start in offset order, so
@@ -17,71 +17,101 @@ const STORE_RETRY_MS = 1000;
 export class Dispatcher {
   private readonly ready = new Set<QueueReader>();
   private readonly failed: FailedMessages;
+  private readonly calls: CallSettings;
+  private readonly directCalls = new Set<HandlerCall>();
   private running = 0;
 
   constructor(
     private readonly session: Session,
     private readonly options: ConsumerOptions<unknown>,
+    private readonly budget: MemoryBudget,
     private readonly batchSize: number,
-    private readonly handler: (messages: Delivery[]) => unknown,
+    private readonly handler: (messages: Delivery[], context: HandlerContext) => unknown,
     private readonly isPaused: (queueTopic: string, messageTopic: string) => boolean,
   ) {
     this.failed = new FailedMessages(session, options);
+    this.calls = callSettingsOf(session, options);
+  }
+
+  get freeSlots(): number {
+    return (this.options.concurrency ?? 20) - this.running;
   }
 
   /** Starts as many handlers as the concurrency limit allows. */
   wake(woken: QueueReader): void {
     this.ready.add(woken);
     for (const reader of this.ready) {
-      if (this.running >= (this.options.concurrency ?? 20)) return;
+      if (this.freeSlots <= 0) break;
       this.ready.delete(reader);
       const processQueue = reader.available;
       if (processQueue?.head === undefined || this.isPaused(reader.queue.topic, processQueue.head.topic)) continue;
       this.ready.add(reader);
       void this.run(reader, processQueue, processQueue.take(this.batchSize));
     }
+    this.budget.grant();
+  }
+
+  /** Runs the handler for an admin tool, without a retry or commit. @throws what the handler throws */
+  async runDirectly(received: Delivery): Promise<void> {
+    const { message, invalid } = await parsedEntry(received, this.options.schema, this.calls);
+    if (invalid !== undefined) throw invalid;
+    const call = new HandlerCall(this.calls, [message]);
+    this.directCalls.add(call);
+    await call.run((context) => this.handler([message], context)).finally(() => this.directCalls.delete(call));
+  }
+
+  abortDirectCalls(): void {
+    for (const call of this.directCalls) call.abort(new ClientError('STOPPED', 'this client is stopped'));
   }
 
   private async run(reader: QueueReader, processQueue: ProcessQueue, entries: Entry[]): Promise<void> {
+    const messages = entries.map(({ message }) => message);
+    const call = new HandlerCall(this.calls, messages);
     this.running += 1;
-    reader.handlerStarted();
+    reader.handlerStarted(call);
     const first = entries[0] as Entry;
+    let { failure } = first;
+    let isConsumed = false;
     try {
       if (first.invalid !== undefined) throw first.invalid;
-      if (first.failure !== undefined) {
-        await this.reschedule(reader, processQueue, first.message, first.failure);
-      } else {
+      if (failure === undefined) {
         // Copies, so that a handler that assigns to a field does not change the retry, dead letter or commit.
-        await this.handler(entries.map(({ message }) => ({ ...message })));
-        for (const { message } of entries) processQueue.end(message.queueOffset);
+        const copies = messages.map((message) => ({ ...message }));
+        await call.run((context) => this.handler(copies, context));
+        isConsumed = !call.isAbandoned;
       }
     } catch (error) {
-      await this.onFailure(reader, processQueue, entries, error);
+      if (!call.isAbandoned) failure = this.record(messages, error);
     }
-    this.running -= 1;
-    reader.handlerEnded();
+    const blocksQueue = call.hasTimedOut && this.options.ordered;
+    if (blocksQueue) {
+      // Other queues may use the slot. This queue, and its offset, must not move on while the handler can still act.
+      this.running -= 1;
+      this.wake(reader);
+      await call.waitForReturn();
+      if (this.session.stopped) return;
+    }
+    if (isConsumed) {
+      for (const { queueOffset } of messages) processQueue.end(queueOffset);
+    } else if (failure !== undefined) {
+      await this.reschedule(reader, processQueue, first.message, failure);
+    } else if (reader.isReading(processQueue)) {
+      processQueue.putBack(await Promise.all(messages.map((message) => this.entryToRetry(message))));
+    }
+    if (!blocksQueue) this.running -= 1;
+    reader.handlerEnded(call);
     this.wake(reader);
   }
 
-  private async onFailure(
-    reader: QueueReader,
-    processQueue: ProcessQueue,
-    entries: Entry[],
-    error: unknown,
-  ): Promise<void> {
-    if (entries.length > 1) {
-      // Find the message that caused the failure, so that the others are not dead-lettered with it.
-      this.session.events.report(
-        new ClientError(
-          'HANDLER_FAILED',
-          `a batch of ${entries.length} failed; retrying its messages one by one: ${reasonOf(error)}`,
-          { cause: error },
-        ),
-      );
-      return processQueue.putBack(await Promise.all(entries.map(({ message }) => this.entryToRetry(message))));
-    }
-    const { message } = entries[0] as Entry;
-    await this.reschedule(reader, processQueue, message, this.failed.record(message, error));
+  /**
+   * Reports a failed call.
+   * @returns undefined for a batch. Its messages are tried alone, so that only the cause of the failure is retried.
+   */
+  private record(messages: readonly Delivery[], error: unknown): Failure | undefined {
+    if (messages.length === 1) return this.failed.record(messages[0] as Delivery, error);
+    const text = `a batch of ${messages.length} failed; retrying its messages one by one: ${reasonOf(error)}`;
+    this.session.events.report(new ClientError(failureCodeOf(error), text, { cause: error }));
+    return undefined;
   }
 
   /** Keeps trying to return a message to the broker until its retry is due, and then retries it locally. */
@@ -106,7 +136,6 @@ export class Dispatcher {
 
   /** Parses the payload again, because the handler may have modified the value. */
   private async entryToRetry(message: Delivery): Promise<Entry> {
-    const { schema } = this.options;
-    return { ...(schema === undefined ? { message } : await parsedEntry(message, schema)), alone: true };
+    return { ...(await parsedEntry(message, this.options.schema, this.calls)), alone: true };
   }
 }

@@ -1,8 +1,9 @@
-import { textOf } from '@batonmq/host';
-import { RETRY_PREFIX } from '@batonmq/message';
+import { codeOf, textOf } from '@batonmq/host';
+import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
+import { isCompressed } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import { ClientError, responseCodeOf, succeeded } from '../errors';
-import { FAILURE_REASON, type Delivery } from '../message/received';
+import { FAILURE_REASON, unreadableBodyError, type Delivery } from '../message/received';
 import { copyOf, sendRequest } from '../message/send-request';
 import { failureOf } from '../session/events';
 import type { Session } from '../session/session';
@@ -10,6 +11,8 @@ import type { MessageQueue } from './message-queue';
 import type { ConsumerOptions } from './options';
 import { retryDelayOf, shouldRetry, type Failure } from './retry-policy';
 
+/** Interval between attempts to return a failed message to the broker. */
+export const STORE_RETRY_MS = 1000;
 const ORDERED_RETRY_MS = 1000;
 /** Default delay of a local retry if the broker does not take the message back. @source submitConsumeRequestLater */
 const FALLBACK_RETRY_MS = 5000;
@@ -25,11 +28,14 @@ export class FailedMessages {
   ) {}
 
   /** Reports a failed attempt and applies the retry policy. */
-  record({ messageId, topic, attempt }: Delivery, error: unknown): Failure {
+  record(message: Delivery, error: unknown): Failure {
+    const { messageId, topic, attempt } = message;
     const { session, options } = this;
     const text = `attempt ${attempt} of message ${messageId} in ${topic} failed: ${reasonOf(error)}`;
-    session.events.report(new ClientError('HANDLER_FAILED', text, { cause: error }));
-    if (!shouldRetry(options, attempt, error)) return { error, retryAtMs: Infinity, hasCustomDelay: false };
+    session.events.report(new ClientError(failureCodeOf(error), text, { cause: error }));
+    if (isCompressed(message) || !shouldRetry(options, attempt, error)) {
+      return { error, retryAtMs: Infinity, hasCustomDelay: false };
+    }
     const customMs = this.delayOf(attempt, error);
     const delayMs = customMs ?? (options.ordered ? ORDERED_RETRY_MS : FALLBACK_RETRY_MS);
     return { error, retryAtMs: session.host.clock.monotonicMs() + delayMs, hasCustomDelay: customMs !== undefined };
@@ -48,6 +54,8 @@ export class FailedMessages {
     const { events } = this.session;
     const { error, hasCustomDelay } = failure;
     const delayMs = this.remainingMs(failure);
+    // A group that reads its own dead letters would otherwise copy an unreadable one for ever.
+    if (isCompressed(message) && queue.topic === DLQ_PREFIX + this.options.group) return true;
     const operation = `returning failed messages to ${queue.brokerName}`;
     try {
       if (delayMs !== Infinity) {
@@ -68,6 +76,21 @@ export class FailedMessages {
       events.failed(operation, cause);
       return false;
     }
+  }
+
+  /**
+   * Reports a message whose body cannot be decompressed and stores it as a dead letter, for consumers without a
+   * handler.
+   * @param shouldRepeat whether to try again after the broker has not stored it
+   * @returns whether it was stored
+   */
+  async storeUnreadable(queue: MessageQueue, message: Delivery, shouldRepeat = () => false): Promise<boolean> {
+    const failure = this.record(message, unreadableBodyError());
+    while (!(await this.store(queue, message, failure))) {
+      await this.session.pause(STORE_RETRY_MS);
+      if (!shouldRepeat()) return false;
+    }
+    return true;
   }
 
   private delayOf(attempt: number, error: unknown): number | undefined {
@@ -132,6 +155,12 @@ export class FailedMessages {
     });
     succeeded(await this.session.invokeMaster(queue, request), 'the send-back');
   }
+}
+
+/** The code of the `error` event for a failed attempt. */
+export function failureCodeOf(error: unknown): 'HANDLER_TIMEOUT' | 'UNREADABLE_BODY' | 'HANDLER_FAILED' {
+  const code = codeOf(error);
+  return code === 'HANDLER_TIMEOUT' || code === 'UNREADABLE_BODY' ? code : 'HANDLER_FAILED';
 }
 
 /** The text of any thrown value, short and without control characters, so that it fits in a message property. */

@@ -1,4 +1,4 @@
-import type { TopicRoute } from '@batonmq/cluster-client';
+import { masterOf, type TopicRoute } from '@batonmq/cluster-client';
 import { mastersOf, readableQueues } from '@batonmq/cluster-client/internals';
 import type { Cancel } from '@batonmq/host';
 import { RETRY_PREFIX } from '@batonmq/message';
@@ -7,8 +7,10 @@ import type { ConsumerData } from '@batonmq/protocol/internals';
 import { ClientError } from '../errors';
 import { HeartbeatSender } from '../session/heartbeat-sender';
 import type { Session } from '../session/session';
+import { connectionProblems } from '../session/status';
 import { allocateAveragely } from './allocation';
 import type { MessageQueue } from './message-queue';
+import { SubscriptionCheck } from './subscription-check';
 import { verifySubscriptions } from './verify-subscriptions';
 
 const REBALANCE_INTERVAL_MS = 5000;
@@ -16,6 +18,7 @@ const REBALANCE_INTERVAL_MS = 5000;
 /** Consumer group membership: sends heartbeats and rebalances queues. */
 export class Membership {
   private readonly heartbeats: HeartbeatSender;
+  private readonly subscriptions: SubscriptionCheck;
   private readonly topics: readonly string[];
   private cancels: Cancel[] = [];
   private stopped = false;
@@ -30,8 +33,10 @@ export class Membership {
     private readonly data: ConsumerData,
     private readonly pollRouteMs: number,
     private readonly assign: (topic: string, queues: readonly MessageQueue[]) => void,
+    private readonly onRouteRefreshed: () => void,
   ) {
     this.heartbeats = new HeartbeatSender(session, { consumer: data });
+    this.subscriptions = new SubscriptionCheck(session, data);
     this.topics = data.subscriptionDataSet.map(({ topic }) => topic);
     session.remoting.handle(Requests.NotifyConsumerIdsChanged, () => void (this.verified && this.rebalance()));
   }
@@ -63,9 +68,19 @@ export class Membership {
   }
 
   /** Refreshes the route and sends a heartbeat after a failure, because the master may have changed. */
-  async renew(topic: string): Promise<void> {
-    await this.session.routes.refresh(topic).catch(() => {});
-    await this.sendHeartbeats();
+  async renew({ topic, brokerName }: MessageQueue): Promise<void> {
+    const { routes } = this.session;
+    await routes.refresh(topic).catch(() => {});
+    // Only to the master: the route can still list a frozen replica, whose timeout would delay the next pull.
+    const master = masterOf(routes.cached(topic), brokerName);
+    if (master !== undefined) await this.heartbeats.send([master]);
+  }
+
+  /** See `Client.status`. */
+  async findProblems(): Promise<string[]> {
+    if (!this.verified) return ['the consumer has not started'];
+    const topics = this.topics.filter((topic) => topic !== RETRY_PREFIX + this.data.groupName);
+    return connectionProblems(this.session, this.heartbeats, topics);
   }
 
   /** Refreshes the routes, and rebalances if forced or if the queues have changed. */
@@ -73,6 +88,7 @@ export class Membership {
     const routes = await Promise.all(
       this.topics.map((topic) => this.session.routes.refresh(topic).catch(() => undefined)),
     );
+    this.onRouteRefreshed();
     const queues = JSON.stringify(routes.map((route) => route?.queues));
     if (!force && queues === this.queues) return;
     this.queues = queues;
@@ -94,7 +110,7 @@ export class Membership {
       try {
         const route = await routes.of(topic);
         const queues = readableQueues(topic, route);
-        const members = this.data.messageModel === 'BROADCASTING' ? [clientId] : await this.members(route);
+        const members = this.data.messageModel === 'BROADCASTING' ? [clientId] : await this.members(topic, route);
         if (this.stopped || sequence < (this.applied.get(topic) ?? 0)) continue;
         this.applied.set(topic, sequence);
         this.assign(topic, allocateAveragely(clientId, members, queues));
@@ -108,13 +124,13 @@ export class Membership {
   }
 
   /** @throws until a master lists this client; the assignment is then left unchanged */
-  private async members(route: TopicRoute): Promise<string[]> {
+  private async members(topic: string, route: TopicRoute): Promise<string[]> {
     const { groupName: consumerGroup } = this.data;
     let problem: unknown;
     for (const address of mastersOf(route)) {
       try {
-        const { body } = await this.session.call(address, Requests.GetConsumerListByGroup, { consumerGroup });
-        if (body.consumerIdList.includes(this.session.clientId)) return body.consumerIdList.toSorted();
+        const members = await this.subscriptions.membersAt(address, topic);
+        if (members.includes(this.session.clientId)) return members;
       } catch (error) {
         problem = error;
       }

@@ -4,6 +4,7 @@ import type { StandardSchemaV1 } from '@standard-schema/spec';
 import * as v from 'valibot';
 import { ClientError } from '../errors';
 import { clientOptions, type ClientOptions } from '../session/options';
+import { openTelemetryApi, type OpenTelemetryApi } from '../telemetry/open-telemetry';
 import {
   abortSignal,
   count,
@@ -33,10 +34,29 @@ export interface GroupOptions extends ClientOptions {
   readonly pullBatchSize?: number;
   /** Route refresh interval. Default 1000. */
   readonly pollRouteMs?: number;
+  /**
+   * Limits the decompressed messages that wait for a handler or are being handled. Each queue gets an equal share. The
+   * limit is exceeded only to give an idle handler one message. Default 64 MiB.
+   */
+  readonly maxBufferedBytes?: number;
+}
+
+/** Options of the consumers that call a handler. */
+export interface HandlerOptions {
+  /**
+   * After this time the handler's signal fires, the attempt counts as failed, and its result is ignored. An ordered
+   * queue or a lite topic still waits until the handler returns. Default 900,000 (15 minutes); Infinity disables it.
+   * @source DefaultMQPushConsumer.consumeTimeout
+   */
+  readonly handlerTimeoutMs?: number;
+  /** A handler that runs longer causes a `warning`. Default 30,000, or half of `handlerTimeoutMs` if that is less. */
+  readonly slowHandlerMs?: number;
+  /** The module `@opentelemetry/api`. Each call of the handler then has a span, which continues the sender's trace. */
+  readonly telemetry?: OpenTelemetryApi;
 }
 
 /** Options of `Consumer`. */
-export interface ConsumerOptions<T = undefined> extends GroupOptions {
+export interface ConsumerOptions<T = undefined> extends GroupOptions, HandlerOptions {
   /** Maximum concurrent handler calls, across all queues. Default 20. */
   readonly concurrency?: number;
   /** Consume each queue in order. A failed message blocks its queue until it succeeds or exceeds `maxRetries`. */
@@ -69,7 +89,10 @@ export interface BatchConsumerOptions<T = undefined> extends ConsumerOptions<T> 
 }
 
 /** Options of `SimpleConsumer`. */
-export interface SimpleConsumerOptions extends Omit<GroupOptions, 'topics' | 'pullBatchSize' | 'pollRouteMs' | 'from'> {
+export interface SimpleConsumerOptions extends Omit<
+  GroupOptions,
+  'topics' | 'pullBatchSize' | 'pollRouteMs' | 'maxBufferedBytes' | 'from'
+> {
   readonly topic: string;
   /** Invisible time: a received message is redelivered unless acknowledged within it. Default 30,000. */
   readonly invisibleMs?: number;
@@ -93,6 +116,9 @@ const subscription = v.union([
   v.strictObject({ sql: v.pipe(v.string(), v.nonEmpty()) }),
 ]);
 const position = v.picklist(['first', 'last']);
+export const DEFAULT_BUFFERED_BYTES = 64 * 1024 * 1024;
+export const byteLimit = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
+export const handlerOptions = { handlerTimeoutMs: positiveMs, slowHandlerMs: positiveMs, telemetry: openTelemetryApi };
 const pull = {
   ...clientOptions,
   topic: topicName,
@@ -107,10 +133,12 @@ const pull = {
   from: v.union([position, v.date()]),
   pullBatchSize: count,
   pollRouteMs: positiveMs,
+  maxBufferedBytes: byteLimit,
 };
 export const retryDelay = v.pipe(durationMs, v.finite());
 const push = {
   ...pull,
+  ...handlerOptions,
   concurrency: count,
   ordered: v.boolean(),
   broadcast: v.boolean(),

@@ -1,9 +1,10 @@
 import * as fc from 'fast-check';
+import { MemoryBudget } from './memory-budget';
 import { ProcessQueue } from './process-queue';
 
 describe('ProcessQueue', () => {
   it('commits up to the oldest in-flight message', () => {
-    const processQueue = new ProcessQueue(5);
+    const processQueue = new ProcessQueue(5, new MemoryBudget(100, () => 0));
     for (const offset of [5, 6, 8]) processQueue.begin(offset, 10);
     processQueue.readTo(10);
     processQueue.end(6);
@@ -18,7 +19,7 @@ describe('ProcessQueue', () => {
     const order = fc.uniqueArray(fc.nat(30), { minLength: 1 });
     fc.assert(
       fc.property(order, (ends) => {
-        const processQueue = new ProcessQueue(0);
+        const processQueue = new ProcessQueue(0, new MemoryBudget(100, () => 0));
         const open = new Set(ends);
         for (const offset of [...ends].sort((a, b) => a - b)) processQueue.begin(offset, 1);
         processQueue.readTo(31);

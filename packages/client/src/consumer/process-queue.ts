@@ -1,37 +1,16 @@
-import { codeOf, textOf } from '@batonmq/host';
-import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { parseValue } from '../message/json';
-import type { Delivery } from '../message/received';
-import { NonRetryableError, type Failure } from './retry-policy';
+import { sizeOf, type Delivery } from '../message/received';
+import type { Entry } from './entry';
+import type { MemoryBudget } from './memory-budget';
 
 const MAX_MESSAGES = 1000;
-const MAX_BYTES = 64 * 1024 * 1024;
-
-/** A message that waits for the handler. */
-export interface Entry {
-  readonly message: Delivery & { readonly value?: unknown };
-  /** Why its payload could not be parsed. */
-  readonly invalid?: Error;
-  /** A failure that the broker has not stored. The handler is not called before its retry is due. */
-  readonly failure?: Failure;
-  /** Never part of a batch. */
-  readonly alone?: boolean;
-}
-
-/** Never rejects. An invalid payload is not retried, but a schema that throws is. */
-export async function parsedEntry(message: Delivery, schema: StandardSchemaV1): Promise<Entry> {
-  try {
-    return { message: { ...message, value: await parseValue(message, schema) } };
-  } catch (cause) {
-    const ErrorType = codeOf(cause) === 'INVALID_PAYLOAD' ? NonRetryableError : Error;
-    return { message, invalid: new ErrorType(textOf(cause), { cause }), alone: true };
-  }
-}
 
 /** Buffers a queue's pulled messages and tracks the offset that is safe to commit. */
 export class ProcessQueue {
   /** Set while an ordered consumer waits to retry a message. */
   isSuspended = false;
+  /** The size of the next message, as far as it is known; 0 if the queue has been read to its end. */
+  expectedBytes = 0;
+  private isDiscarded = false;
   private readonly waiting: Entry[] = [];
   /** The sizes of waiting and running messages, by ascending offset. */
   private readonly open = new Map<number, number>();
@@ -40,6 +19,7 @@ export class ProcessQueue {
 
   constructor(
     private next: number,
+    private readonly budget: MemoryBudget,
     private readonly maxMessages = MAX_MESSAGES,
   ) {}
 
@@ -64,11 +44,50 @@ export class ProcessQueue {
     return this.isSuspended ? undefined : this.waiting[0]?.message;
   }
 
-  add(entries: readonly Entry[]): void {
-    for (const entry of entries) {
-      this.begin(entry.message.queueOffset, entry.message.body.length);
-      this.waiting.push(entry);
+  /** How many messages are worth pulling. */
+  get room(): number {
+    if (this.expectedBytes === 0) return Infinity;
+    const bytes = Math.min(this.budget.shareBytes - this.openBytes, this.budget.freeBytes + this.expectedBytes);
+    return Math.max(1, Math.floor(bytes / this.expectedBytes));
+  }
+
+  /**
+   * Accepts the messages of a pull as far as they fit, and advances the pull position. The others are pulled again
+   * later: only decompression shows their size, and the long polls of all queues can return at once.
+   * The caller must have reserved `expectedBytes` for the pull.
+   * @returns the messages to pass to `add`
+   */
+  admit(pulled: { messages: Iterable<Delivery>; nextOffset: number; hasMore: boolean }): Delivery[] {
+    const { budget } = this;
+    const admitted: Delivery[] = [];
+    let bytes = 0;
+    for (const message of pulled.messages) {
+      bytes = sizeOf(message);
+      const isReserved = admitted.length === 0 && bytes <= this.expectedBytes;
+      if (!isReserved && (bytes > budget.freeBytes || this.exceedsShare(bytes))) {
+        this.expectedBytes = bytes;
+        this.readTo(message.queueOffset);
+        // A slice would keep the whole response in memory.
+        return admitted.map((one) => ({ ...one, body: Buffer.from(one.body) }));
+      }
+      this.begin(message.queueOffset, bytes);
+      admitted.push(message);
     }
+    this.expectedBytes = pulled.hasMore ? bytes : 0;
+    this.readTo(pulled.nextOffset);
+    return admitted;
+  }
+
+  /** Makes admitted messages available to `take`. */
+  add(entries: readonly Entry[]): void {
+    for (const entry of entries) this.waiting.push(entry);
+  }
+
+  /** Drops the waiting messages and leaves the budget. Running handlers can still advance `commitOffset`. */
+  discard(): void {
+    if (!this.isDiscarded) this.budget.add(-this.openBytes);
+    this.isDiscarded = true;
+    this.waiting.length = 0;
   }
 
   /** Removes up to `max` waiting messages of one topic; a retry queue holds several topics. */
@@ -88,12 +107,12 @@ export class ProcessQueue {
   }
 
   begin(offset: number, bytes: number): void {
-    this.openBytes += bytes - (this.open.get(offset) ?? 0);
+    this.addBytes(bytes - (this.open.get(offset) ?? 0));
     this.open.set(offset, bytes);
   }
 
   end(offset: number): void {
-    this.openBytes -= this.open.get(offset) ?? 0;
+    this.addBytes(-(this.open.get(offset) ?? 0));
     this.open.delete(offset);
     if (!this.isFull()) this.release();
   }
@@ -103,7 +122,7 @@ export class ProcessQueue {
     this.next = Math.max(this.next, next);
   }
 
-  /** Flow control: waits while `maxMessages` or 64 MiB are unprocessed. */
+  /** Flow control: waits while `maxMessages` or the queue's share of the memory are unprocessed. */
   waitForCapacity(): Promise<void> | undefined {
     return this.isFull()
       ? new Promise((resolve) => {
@@ -118,7 +137,19 @@ export class ProcessQueue {
     this.wake = undefined;
   }
 
+  private addBytes(bytes: number): void {
+    this.openBytes += bytes;
+    if (!this.isDiscarded) this.budget.add(bytes);
+  }
+
+  /** An empty queue may take a message that is larger than its share. */
+  private exceedsShare(moreBytes: number): boolean {
+    return this.open.size > 0 && this.openBytes + moreBytes > this.budget.shareBytes;
+  }
+
   private isFull(): boolean {
-    return this.open.size >= this.maxMessages || this.openBytes >= MAX_BYTES;
+    // While messages wait, half of the share must be free. Otherwise every finished message would cause a pull.
+    const wantedBytes = Math.max(this.expectedBytes, this.waiting.length > 0 ? this.budget.shareBytes / 2 : 0);
+    return this.open.size >= this.maxMessages || this.exceedsShare(wantedBytes);
   }
 }

@@ -5,6 +5,7 @@ import { Client } from '../session/client';
 import { validate } from '../validation';
 import { registerAdminHandlers } from './admin-handlers';
 import { AssignedQueues } from './assigned-queues';
+import { FailedMessages } from './failed-messages';
 import { keyOf, type MessageQueue } from './message-queue';
 import { consumerDataOf, pullOptions, receiveOptions, type GroupOptions, type ReceiveOptions } from './options';
 import type { ProcessQueue } from './process-queue';
@@ -24,14 +25,17 @@ interface Received {
  * @source DefaultLitePullConsumer
  */
 export class PullConsumer
-  extends Client<'error' | 'connect' | 'disconnect' | 'rebalance'>
+  extends Client<'error' | 'warning' | 'connect' | 'disconnect' | 'rebalance' | 'deadLetter'>
   implements AsyncIterable<Delivery>
 {
   private readonly assigned: AssignedQueues;
+  private readonly failed: FailedMessages;
   private readonly ready = new Set<QueueReader>();
   private received: Received[] = [];
   private starting: Promise<void> | undefined;
   private startFailure: unknown;
+  /** Whether the last `receive` has found nothing, even if it has timed out since. */
+  private wantsMessages = false;
   /** Set while a `receive` waits. */
   private wake: (() => void) | undefined;
 
@@ -39,10 +43,17 @@ export class PullConsumer
   constructor(options: GroupOptions) {
     super(options, pullOptions);
     const data = consumerDataOf(options, 'CONSUME_ACTIVELY', this.session.host.clock.wallMs());
-    this.assigned = new AssignedQueues(this.session, options, data, (reader) => {
-      this.ready.add(reader);
-      this.wake?.();
-    });
+    this.assigned = new AssignedQueues(
+      this.session,
+      options,
+      data,
+      (reader) => {
+        this.ready.add(reader);
+        this.wake?.();
+      },
+      () => (this.wantsMessages && this.ready.size === 0 ? 1 : 0),
+    );
+    this.failed = new FailedMessages(this.session, options);
     registerAdminHandlers(this.session, this.assigned);
   }
 
@@ -83,6 +94,8 @@ export class PullConsumer
     for (const deadlineMs = clock.monotonicMs() + timeoutMs; ;) {
       if (this.isStopping) throw this.startFailure ?? new ClientError('STOPPED', 'this client is stopped');
       this.take(max);
+      this.wantsMessages = this.received.length === 0;
+      this.assigned.budget.grant();
       const leftMs = deadlineMs - clock.monotonicMs();
       if (this.received.length > 0 || leftMs <= 0) return this.received.map(({ message }) => ({ ...message }));
       const arrival = new Promise<void>((resolve) => {
@@ -131,12 +144,14 @@ export class PullConsumer
         const [message] = (await this.receive({ max: 1 })) as [Delivery];
         if (this.isStopping) return;
         const { reader } = this.received[0] as Received;
-        reader.handlerStarted();
+        // The body of a loop has no signal.
+        const iteration = { abort: () => {} };
+        reader.handlerStarted(iteration);
         try {
           yield message;
           this.markProcessed();
         } finally {
-          reader.handlerEnded();
+          reader.handlerEnded(iteration);
         }
       }
     } catch (error) {
@@ -144,6 +159,10 @@ export class PullConsumer
     } finally {
       await this.stop();
     }
+  }
+
+  protected findProblems(): Promise<string[]> {
+    return this.assigned.findProblems();
   }
 
   protected drain(): Promise<void> {
@@ -157,11 +176,17 @@ export class PullConsumer
       this.ready.delete(reader);
       const processQueue = reader.available;
       if (processQueue?.head === undefined) continue;
-      for (const { message } of processQueue.take(max - this.received.length)) {
-        this.received.push({ message, processQueue, reader });
+      for (const { message, invalid } of processQueue.take(max - this.received.length)) {
+        if (invalid === undefined) this.received.push({ message, processQueue, reader });
+        else void this.skipUnreadable({ message, processQueue, reader });
       }
       this.ready.add(reader);
     }
+  }
+
+  private async skipUnreadable({ message, processQueue, reader }: Received): Promise<void> {
+    const isStored = await this.failed.storeUnreadable(reader.queue, message, () => reader.isReading(processQueue));
+    if (isStored) processQueue.end(message.queueOffset);
   }
 
   private markProcessed(): void {

@@ -1,11 +1,12 @@
 import { RETRY_PREFIX } from '@batonmq/message';
 import { Requests, type SubscriptionData } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
-import { succeeded } from '../errors';
-import { readDeliveries, type Delivery } from '../message/received';
+import { responseCodeOf, succeeded } from '../errors';
+import { decodeLazily, type Delivery } from '../message/received';
 import type { Session } from '../session/session';
 import type { MessageQueue } from './message-queue';
 import type { ConsumerOptions } from './options';
+import type { ProcessQueue } from './process-queue';
 import { tagMatcher } from './tag-matcher';
 
 /** Bits of PullSysFlag. */
@@ -21,8 +22,11 @@ const NO_MESSAGE_CODES = new Set<number>([
 ]);
 
 export interface PullResult {
-  readonly messages: readonly Delivery[];
+  /** Decompressed one by one during the iteration. */
+  readonly messages: Iterable<Delivery>;
   readonly nextOffset: number;
+  /** The queue has messages from `nextOffset` on. */
+  readonly hasMore: boolean;
   /** The requested offset is outside the queue, or was reset. */
   readonly offsetMoved: boolean;
 }
@@ -40,17 +44,18 @@ export class PullRequests {
     this.matches = tagMatcher(subscription);
   }
 
-  /** Long-polls from `queueOffset`, and commits `commitOffset` unless offsets are local. */
-  async pull(address: string, queueOffset: number, commitOffset: number): Promise<PullResult> {
-    const { session, options, queue, subscription, matches } = this;
+  /** Pulls from `nextOffset`, and commits `commitOffset` unless offsets are local. */
+  async pull(address: string, processQueue: ProcessQueue, isLongPoll: boolean): Promise<PullResult> {
+    const { session, options, queue, subscription } = this;
+    const { nextOffset: queueOffset, commitOffset, room } = processQueue;
     const request = Requests.PullMessage.request({
       consumerGroup: options.group,
       topic: queue.topic,
       queueId: queue.queueId,
       bname: queue.brokerName,
       queueOffset,
-      maxMsgNums: options.pullBatchSize ?? 32,
-      sysFlag: (options.broadcast ? 0 : COMMIT) | SUSPEND | SUBSCRIPTION,
+      maxMsgNums: Math.min(room, options.pullBatchSize ?? 32),
+      sysFlag: (options.broadcast ? 0 : COMMIT) | (isLongPoll ? SUSPEND : 0) | SUBSCRIPTION,
       commitOffset,
       suspendTimeoutMillis: SUSPEND_MS,
       subscription: subscription.subString,
@@ -59,12 +64,27 @@ export class PullRequests {
     });
     const response = await session.invoke(address, request, SUSPEND_MS * 2);
     if (!NO_MESSAGE_CODES.has(response.code)) succeeded(response, Requests.PullMessage.name);
-    const { nextBeginOffset, offsetDelta = 0 } = Requests.PullMessage.response.header.of(response);
-    let messages = readDeliveries(response.body, queue.brokerName, session.host.compression);
-    if (matches !== undefined) messages = messages.filter(matches);
-    // Records of a static topic hold physical offsets, but commits need logical ones.
-    if (offsetDelta !== 0) messages = messages.map((one) => ({ ...one, queueOffset: one.queueOffset + offsetDelta }));
-    return { messages, nextOffset: nextBeginOffset, offsetMoved: response.code === ResponseCode.PULL_OFFSET_MOVED };
+    const { nextBeginOffset, maxOffset, offsetDelta = 0 } = Requests.PullMessage.response.header.of(response);
+    return {
+      messages: this.messagesOf(response.body, queueOffset, offsetDelta),
+      nextOffset: nextBeginOffset,
+      hasMore: nextBeginOffset < maxOffset,
+      offsetMoved: response.code === ResponseCode.PULL_OFFSET_MOVED,
+    };
+  }
+
+  /** Whether the message at offset 0 was stored after `timestamp`. False if the broker does not tell. */
+  async beginsAfter(address: string, timestamp: number): Promise<boolean> {
+    const { topic, queueId, brokerName: bname } = this.queue;
+    try {
+      const earliest = await this.session.call(address, Requests.GetEarliestMsgStoreTime, { topic, queueId, bname });
+      if (earliest.header.timestamp <= timestamp) return false;
+      const { header } = await this.session.call(address, Requests.GetMinOffset, { topic, queueId, bname });
+      return header.offset === 0;
+    } catch (error) {
+      if (responseCodeOf(error) === undefined) throw error;
+      return false;
+    }
   }
 
   /** The position of a group without a committed offset. */
@@ -77,5 +97,15 @@ export class PullRequests {
       ? this.session.call(address, Requests.GetMinOffset, { topic, queueId, bname })
       : this.session.call(address, Requests.SearchOffsetByTimestamp, { topic, queueId, bname, timestamp }));
     return Math.max(0, header.offset);
+  }
+
+  private *messagesOf(body: Buffer | undefined, fromOffset: number, offsetDelta: number): Generator<Delivery, void> {
+    for (const message of decodeLazily(body, this.queue.brokerName, this.session.host.compression)) {
+      if (!message || this.matches?.(message) === false) continue;
+      // Records of a static topic hold physical offsets, but commits need logical ones.
+      const queueOffset = message.queueOffset + offsetDelta;
+      // A pull that starts inside an inner batch returns the whole batch.
+      if (queueOffset >= fromOffset) yield offsetDelta === 0 ? message : { ...message, queueOffset };
+    }
   }
 }

@@ -1,17 +1,21 @@
 import { textOf, type Cancel } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
+import { ClientError } from '../errors';
 import type { Session } from '../session/session';
-import type { MessageQueue } from './message-queue';
+import { keyOf, type MessageQueue } from './message-queue';
 
 /** Locks expire on the broker after 60 s (broker.md 9.1). */
 const RENEW_MS = 10_000;
 const TRUSTED_MS = 40_000;
+/** In an ordinary rebalance, the previous owner releases the lock sooner. */
+const WARN_AFTER_MS = 5000;
 
 /** A broker-side queue lock. It keeps two consumers from processing the same queue during a rebalance. */
 export class QueueLock {
   /** Where the lock was last requested. */
   private address: string | undefined;
   private grantedMs = -Infinity;
+  private deniedSinceMs: number | undefined;
   private cancel: Cancel | undefined;
   private request: Promise<unknown> | undefined;
 
@@ -37,6 +41,8 @@ export class QueueLock {
     this.request = request;
     const { body } = await request;
     if (address === this.address) this.grantedMs = body.lockOKMQSet.length > 0 ? sinceMs : -Infinity;
+    if (body.lockOKMQSet.length > 0) this.deniedSinceMs = undefined;
+    else this.reportDenial(sinceMs);
     return this.isHeld(address);
   }
 
@@ -52,6 +58,16 @@ export class QueueLock {
     if (this.address !== undefined) {
       await this.session.call(this.address, Requests.UnlockBatchMq, {}, this.body()).catch(() => {});
     }
+  }
+
+  private reportDenial(nowMs: number): void {
+    this.deniedSinceMs ??= nowMs;
+    const waitedMs = Math.round(nowMs - this.deniedSinceMs);
+    if (waitedMs < WARN_AFTER_MS) return;
+    const key = keyOf(this.queue);
+    const text = `${key} has waited ${waitedMs} ms for its lock, which another member of ${this.consumerGroup} holds`;
+    const hint = 'that member is still handling a message, or it ended without stop() and its lock expires after 60 s';
+    this.session.events.warn(key, new ClientError('QUEUE_LOCKED', text, { hint }));
   }
 
   private renew(): void {

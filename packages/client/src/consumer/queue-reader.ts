@@ -4,10 +4,13 @@ import { ResponseCode } from '@batonmq/remoting';
 import { ClientError, responseCodeOf } from '../errors';
 import { failureOf, isPermanent } from '../session/events';
 import type { Session } from '../session/session';
+import { parsedEntry, plainEntry } from './entry';
+import type { CallSettings, HandlerCall } from './handler-call';
+import type { MemoryBudget, Reservation } from './memory-budget';
 import { keyOf, type MessageQueue } from './message-queue';
 import type { OffsetStore } from './offset-store';
 import type { ConsumerOptions } from './options';
-import { ProcessQueue, parsedEntry } from './process-queue';
+import { ProcessQueue } from './process-queue';
 import { PullRequests, type PullResult } from './pull-requests';
 import { QueueLock } from './queue-lock';
 
@@ -15,25 +18,34 @@ const RETRY_MS = 100;
 /** Delay if the queue is locked by another member, or after a permanent error. */
 const BLOCKED_MS = 1000;
 
+type RunningHandler = Pick<HandlerCall, 'abort'>;
+
 export interface ReaderDeps {
   readonly session: Session;
   readonly options: ConsumerOptions<unknown>;
   readonly offsets: OffsetStore;
+  readonly budget: MemoryBudget;
+  readonly calls: CallSettings;
   /** Called when messages were added to the reader's process queue. */
   onReady(reader: QueueReader): void;
   /** Refreshes the route and heartbeat after a failed pull. */
-  renew(topic: string): Promise<void>;
+  renew(queue: MessageQueue): Promise<void>;
 }
 
 /** Pulls one assigned queue from its current master into a process queue, and commits its offset. */
 export class QueueReader {
+  /** Why the last attempt to pull has failed, until a pull succeeds. */
+  failure: ClientError | undefined;
   private readonly requests: PullRequests;
   private readonly lock: QueueLock | undefined;
   private processQueue: ProcessQueue | undefined;
   private committed: { readonly offset: number | undefined; readonly master: string | undefined } | undefined;
   private committing: Promise<unknown> = Promise.resolve();
   private poll: { readonly address: string; cancel(): void } | undefined;
-  private handlers = 0;
+  private reservation: Reservation | undefined;
+  /** When the last pulled message was stored. */
+  private lastStoreTimestamp: number | undefined;
+  private readonly handlers = new Set<RunningHandler>();
   private closed: Promise<void> | undefined;
   private finishClosing = (): void => {};
 
@@ -49,17 +61,28 @@ export class QueueReader {
 
   /** The process queue, if a handler may start on it now. */
   get available(): ProcessQueue | undefined {
-    const isBlocked = this.deps.options.ordered && (this.handlers > 0 || this.lock?.isHeld(this.master) === false);
+    const isBlocked = this.deps.options.ordered && (this.handlers.size > 0 || this.lock?.isHeld(this.master) === false);
     return this.closed !== undefined || isBlocked ? undefined : this.processQueue;
   }
 
-  /** `close` waits for the matching `handlerEnded`. */
-  handlerStarted(): void {
-    this.handlers += 1;
+  /** False once the reader has been closed, or has moved to another offset. */
+  isReading(processQueue: ProcessQueue): boolean {
+    return this.closed === undefined && processQueue === this.processQueue;
   }
 
-  handlerEnded(): void {
-    if (--this.handlers === 0) this.finishClosing();
+  /** `close` waits for the matching `handlerEnded`. */
+  handlerStarted(handler: RunningHandler): void {
+    this.handlers.add(handler);
+  }
+
+  handlerEnded(handler: RunningHandler): void {
+    this.handlers.delete(handler);
+    if (this.handlers.size === 0) this.finishClosing();
+  }
+
+  /** Fires the signals of the running handlers. */
+  abortHandlers(code: 'QUEUE_LOST' | 'STOPPED', reason: string): void {
+    for (const handler of this.handlers) handler.abort(new ClientError(code, `${keyOf(this.queue)}: ${reason}`));
   }
 
   /** Status for admin tools, with RocketMQ's field names (including `droped`). */
@@ -75,16 +98,31 @@ export class QueueReader {
   /** Continues at `offset`, or else at the committed offset. In-flight messages no longer affect commits. */
   seek(offset: number | undefined): void {
     this.interrupt();
+    this.processQueue?.discard();
+    this.lastStoreTimestamp = undefined;
     // Each pull commits, so an ordered consumer that pulls only when it is idle repeats little after a failover.
     this.processQueue =
-      offset === undefined ? undefined : new ProcessQueue(offset, this.deps.options.ordered ? 1 : undefined);
+      offset === undefined
+        ? undefined
+        : new ProcessQueue(offset, this.deps.budget, this.deps.options.ordered ? 1 : undefined);
     this.committed = undefined;
+  }
+
+  /** Like `seek`, for a move that the application did not ask for. */
+  followMove(offset: number, hint: string): void {
+    const { session, options } = this.deps;
+    const from = this.processQueue?.commitOffset ?? 'its committed value';
+    const text = `the offset of ${options.group} in ${keyOf(this.queue)} was moved from ${from} to ${offset}`;
+    if (from !== offset) session.events.warn(text, new ClientError('OFFSET_MOVED', text, { hint }));
+    this.seek(offset);
   }
 
   /** Stops waiting if the master has changed or the lock was lost. */
   checkMaster(): void {
     const { master, poll } = this;
-    if (this.lock?.isHeld(master) === false || (poll && master && master !== poll.address)) this.interrupt();
+    const isLockLost = this.lock?.isHeld(master) === false;
+    if (isLockLost) this.abortHandlers('QUEUE_LOST', 'the lock was lost');
+    if (isLockLost || (poll && master && master !== poll.address)) this.interrupt();
   }
 
   /** Commits the offset unless the current master has it. Commits run in turn, so a retry never undoes a later one. */
@@ -98,7 +136,7 @@ export class QueueReader {
       await this.deps.offsets.save(this.queue, offset).catch(async (error: unknown) => {
         if (responseCodeOf(error) !== ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST) throw error;
         // A new master may lack a group that was auto-created just before the failover. A heartbeat creates it.
-        await this.deps.renew(this.queue.topic);
+        await this.deps.renew(this.queue);
         await this.deps.offsets.save(this.queue, offset);
       });
       this.committed = { offset, master };
@@ -110,10 +148,11 @@ export class QueueReader {
   /** Stops pulling, waits up to `timeoutMs` for running handlers and commits. A second call can shorten the wait. */
   close(timeoutMs: number): Promise<void> {
     this.interrupt();
+    this.processQueue?.discard();
     this.closed ??= new Promise<void>((resolve) => {
       this.finishClosing = resolve;
     }).then(() => this.commitAndUnlock());
-    if (this.handlers === 0) this.finishClosing();
+    if (this.handlers.size === 0) this.finishClosing();
     else void this.deps.session.within(timeoutMs, this.closed).then(this.finishClosing);
     return this.closed;
   }
@@ -128,9 +167,10 @@ export class QueueReader {
         session.events.recovered(operation);
       } catch (error) {
         if (this.closed !== undefined) return;
+        this.failure = failureOf(operation, error);
         session.events.failed(operation, error);
         await session.pause(isPermanent(error) ? BLOCKED_MS : RETRY_MS);
-        if (this.closed === undefined) await renew(this.queue.topic);
+        if (this.closed === undefined) await renew(this.queue);
       }
     }
   }
@@ -141,32 +181,36 @@ export class QueueReader {
 
   private interrupt(): void {
     this.processQueue?.release();
+    this.reservation?.release();
+    this.reservation = undefined;
     this.poll?.cancel();
   }
 
   private async commitAndUnlock(): Promise<void> {
     const { events } = this.deps.session;
-    if (this.handlers > 0) {
+    if (this.handlers.size > 0) {
+      this.abortHandlers('STOPPED', 'the consumer no longer waits for this handler');
       events.report(
         new ClientError(
           'TIMEOUT',
-          `${this.handlers} handlers of ${keyOf(this.queue)} are still running; their messages will be redelivered`,
+          `${this.handlers.size} handlers of ${keyOf(this.queue)} are still running; their messages will be redelivered`,
         ),
       );
     }
     await this.commit().catch((error: unknown) =>
       events.report(failureOf(`the final commit of ${keyOf(this.queue)}`, error)),
     );
-    if (this.handlers > 0) this.lock?.abandon();
+    if (this.handlers.size > 0) this.lock?.abandon();
     else await this.lock?.release();
   }
 
   /** Takes one step: locks the queue, finds the start offset, waits for capacity, or pulls. */
   private async pullOnce(): Promise<void> {
-    const { session, options, offsets, onReady } = this.deps;
+    const { session, offsets, budget } = this.deps;
     const { master: address, processQueue, lock } = this;
     if (address === undefined) throw new ClientError('NO_ROUTE', `${this.queue.brokerName} has no master now`);
     if (lock?.isHeld(address) === false) {
+      this.abortHandlers('QUEUE_LOST', 'the lock was lost');
       // Another member may have advanced the offset in the meantime.
       this.seek(undefined);
       if (!(await lock.acquire(address))) await session.pause(BLOCKED_MS);
@@ -182,22 +226,61 @@ export class QueueReader {
     }
     const capacity = processQueue.waitForCapacity();
     if (capacity !== undefined) return capacity;
+    if (this.failure !== undefined && (await this.wasRecreated(address))) {
+      return this.followMove(0, 'the broker has lost the queue and begun it again');
+    }
+    if (!this.isReading(processQueue)) return;
+    try {
+      if (processQueue.expectedBytes > 0) {
+        this.reservation = budget.reserve(this.queue.topic, processQueue.expectedBytes);
+        await this.reservation.granted;
+        // An interruption ends the wait without granting the room.
+        if (this.reservation === undefined) return;
+      }
+      await this.pullInto(processQueue, this.master ?? address);
+    } finally {
+      this.reservation?.release();
+      budget.grant();
+    }
+  }
+
+  /**
+   * A broker that has restarted without its data counts from 0 again. Once its new queue has reached this reader's
+   * offset, the broker sees nothing wrong with a pull, and the messages before that offset would be skipped unnoticed.
+   */
+  private async wasRecreated(address: string): Promise<boolean> {
+    return this.lastStoreTimestamp !== undefined && this.requests.beginsAfter(address, this.lastStoreTimestamp);
+  }
+
+  private async pullInto(processQueue: ProcessQueue, address: string): Promise<void> {
+    const { options, calls, onReady, renew } = this.deps;
+    // A long poll would hide the end of a failure, or keep reserved memory from the other queues.
+    const isLongPoll = this.failure === undefined && processQueue.expectedBytes === 0;
     const result = await new Promise<PullResult | undefined>((resolve, reject) => {
       this.poll = { address, cancel: () => resolve(undefined) };
-      this.requests.pull(address, processQueue.nextOffset, processQueue.commitOffset).then(resolve, reject);
+      this.requests.pull(address, processQueue, isLongPoll).then(resolve, reject);
     }).finally(() => {
       this.poll = undefined;
     });
-    if (result === undefined) return this.closed === undefined ? this.deps.renew(this.queue.topic) : undefined;
+    if (result === undefined) return this.closed === undefined ? renew(this.queue) : undefined;
+    this.failure = undefined;
+    if (!this.isReading(processQueue)) return;
+    if (result.offsetMoved) {
+      const cause =
+        result.nextOffset > processQueue.nextOffset ? 'unread messages have expired' : 'the broker has lost messages';
+      return this.followMove(result.nextOffset, `${cause}, or an operator has reset the offset`);
+    }
+    this.reservation?.use();
+    const messages = processQueue.admit(result);
+    if (messages.length === 0) return;
+    this.lastStoreTimestamp = messages.at(-1)?.storeTimestamp;
     const { schema } = options;
     const entries =
       schema === undefined
-        ? result.messages.map((message) => ({ message }))
-        : await Promise.all(result.messages.map((one) => parsedEntry(one, schema)));
-    if (this.closed !== undefined || processQueue !== this.processQueue) return;
-    if (result.offsetMoved) return this.seek(result.nextOffset);
+        ? messages.map(plainEntry)
+        : await Promise.all(messages.map((message) => parsedEntry(message, schema, calls)));
+    if (!this.isReading(processQueue)) return;
     processQueue.add(entries);
-    processQueue.readTo(result.nextOffset);
-    if (entries.length > 0) onReady(this);
+    onReady(this);
   }
 }

@@ -1,5 +1,6 @@
 import { masterOf } from '@batonmq/cluster-client';
 import { decodeMessages } from '@batonmq/message';
+import { isCompressed } from '@batonmq/message/internals';
 import { Requests, parsePopHandle, withHandles, type PopHandle, type SubscriptionData } from '@batonmq/protocol';
 import {
   batchAcksOf,
@@ -16,7 +17,9 @@ import { Client } from '../session/client';
 import { isPermanent } from '../session/events';
 import { HeartbeatSender } from '../session/heartbeat-sender';
 import { REQUEST_TIMEOUT_MS } from '../session/session';
+import { connectionProblems } from '../session/status';
 import { validate } from '../validation';
+import { FailedMessages } from './failed-messages';
 import {
   consumerDataOf,
   receiveOptions,
@@ -26,6 +29,7 @@ import {
   type SimpleConsumerOptions,
 } from './options';
 import { PopStartOffsets } from './pop-start-offsets';
+import { SubscriptionCheck } from './subscription-check';
 import { tagMatcher } from './tag-matcher';
 import { verifySubscriptions } from './verify-subscriptions';
 
@@ -39,6 +43,7 @@ const MAX_PER_REQUEST = 32;
 /** Maximum duration of one long poll. */
 const MAX_POLL_MS = 15_000;
 const RETRY_MS = 100;
+const SUBSCRIPTION_CHECK_MS = 30_000;
 const NO_MESSAGE_CODES = new Set<number>([
   ResponseCode.POLLING_TIMEOUT,
   ResponseCode.POLLING_FULL,
@@ -52,9 +57,11 @@ const NO_MESSAGE_CODES = new Set<number>([
  * const consumer = new SimpleConsumer({ nameServers, group: 'thumbnails', topic: 'images' });
  * for (const message of await consumer.receive()) await consumer.acknowledge(message);
  */
-export class SimpleConsumer extends Client {
+export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'disconnect' | 'deadLetter'> {
   private readonly data: ConsumerData;
   private readonly heartbeats: HeartbeatSender;
+  private readonly failed: FailedMessages;
+  private readonly subscriptionCheck: SubscriptionCheck;
   private readonly subscription: SubscriptionData;
   private readonly matches: ReturnType<typeof tagMatcher>;
   private readonly startOffsets: PopStartOffsets | undefined;
@@ -62,12 +69,15 @@ export class SimpleConsumer extends Client {
   private starting: Promise<void> | undefined;
   private started = false;
   private roundRobin = 0;
+  private nextCheckMs = -Infinity;
 
   /** @throws ClientError BAD_OPTION, NO_NAME_SERVER */
   constructor(private readonly options: SimpleConsumerOptions) {
     super(options, simpleOptions);
     this.data = consumerDataOf(options, 'CONSUME_POP', this.session.host.clock.wallMs());
     this.heartbeats = new HeartbeatSender(this.session, { consumer: this.data });
+    this.failed = new FailedMessages(this.session, options);
+    this.subscriptionCheck = new SubscriptionCheck(this.session, this.data);
     this.subscription = this.data.subscriptionDataSet[0] as SubscriptionData;
     this.matches = tagMatcher(this.subscription);
     if (options.from === 'last') {
@@ -174,6 +184,10 @@ export class SimpleConsumer extends Client {
     });
   }
 
+  protected findProblems(): Promise<string[]> {
+    return connectionProblems(this.session, this.heartbeats, [this.options.topic]);
+  }
+
   protected async drain(): Promise<void> {
     for (const receive of this.receives) receive.abort();
     await this.session.within(this.stopTimeoutMs, Promise.allSettled(this.pending));
@@ -189,7 +203,7 @@ export class SimpleConsumer extends Client {
     for (;;) {
       const leftMs = Math.max(0, deadlineMs - session.host.clock.monotonicMs());
       try {
-        const messages = this.dropOtherTags(await this.popOnce(max, deadlineMs, signal));
+        const messages = this.dropUnreadable(this.dropOtherTags(await this.popOnce(max, deadlineMs, signal)));
         session.events.recovered('receiving');
         if (messages.length > 0 || leftMs === 0) return messages;
       } catch (error) {
@@ -214,7 +228,13 @@ export class SimpleConsumer extends Client {
     const brokerNames = [...route.brokers.keys()].filter((name) => masterOf(route, name) !== undefined);
     const brokerName = brokerNames[this.roundRobin++ % brokerNames.length];
     if (brokerName === undefined) throw new ClientError('NO_ROUTE', `${topic} has no master now`);
-    this.heartbeats.maintain(topic, masterOf(route, brokerName) as string);
+    const master = masterOf(route, brokerName) as string;
+    this.heartbeats.maintain(topic, master);
+    if (clock.monotonicMs() >= this.nextCheckMs) {
+      this.nextCheckMs = clock.monotonicMs() + SUBSCRIPTION_CHECK_MS;
+      // If the master is unavailable, the pop reports it.
+      this.subscriptionCheck.membersAt(master, topic).catch(() => {});
+    }
     if (this.startOffsets !== undefined) {
       await session.within(Infinity, this.startOffsets.ensure(route, brokerName), signal);
     }
@@ -249,6 +269,17 @@ export class SimpleConsumer extends Client {
       ...toDelivery({ ...message, reconsumeTimes }, brokerName, compression),
       handle,
     }));
+  }
+
+  private dropUnreadable(messages: LeasedDelivery[]): LeasedDelivery[] {
+    for (const message of messages.filter(isCompressed)) {
+      const queue = { topic: this.options.topic, brokerName: message.brokerName, queueId: message.queueId };
+      // If either step fails, the message is redelivered and both are repeated.
+      this.track(async () => {
+        if (await this.failed.storeUnreadable(queue, message)) await this.acknowledge(message);
+      }).catch(() => {});
+    }
+    return messages.filter((message) => !isCompressed(message));
   }
 
   private dropOtherTags(messages: LeasedDelivery[]): LeasedDelivery[] {

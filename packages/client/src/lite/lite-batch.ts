@@ -1,14 +1,19 @@
 import { codeOf } from '@batonmq/host';
+import type { ReceivedMessage } from '@batonmq/message';
+import { isCompressed } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import type { OutgoingRequest } from '@batonmq/remoting';
 import type { FailedMessages } from '../consumer/failed-messages';
+import { HandlerCall, type CallSettings } from '../consumer/handler-call';
 import { NonRetryableError } from '../consumer/retry-policy';
-import { succeeded } from '../errors';
+import { ClientError, succeeded } from '../errors';
+import { sizeOf, toDelivery, unreadableBodyError } from '../message/received';
 import type { Session } from '../session/session';
 import type { LiteDelivery, LiteHandler, SuspendError } from './options';
 
 export interface Leased {
-  readonly message: LiteDelivery;
+  /** As it is stored. Its body is decompressed only for the handler. */
+  readonly message: ReceivedMessage & Pick<LiteDelivery, 'brokerName' | 'liteTopic'>;
   readonly handle: string;
 }
 
@@ -20,12 +25,19 @@ export interface BatchContext {
   readonly topic: string;
   readonly invisibleMs: number;
   readonly maxRetries: number;
+  readonly calls: CallSettings;
+  /** Called when a batch no longer counts against the consumer's limits. */
+  onSlotFreed(): void;
 }
 
 /** Runs the handler on the popped messages of one lite topic, one after another, and keeps them invisible meanwhile. */
 export class LiteBatch {
   /** Set it to return the messages that have not been started. */
   isInterrupted = false;
+  /** The running handler. */
+  private call: HandlerCall | undefined;
+  private readonly storedBytes: number;
+  private decompressedBytes = 0;
   private expiresMs: number;
   private renewing: Promise<unknown> | undefined;
   private cancelRenewal = (): void => {};
@@ -36,6 +48,22 @@ export class LiteBatch {
     private readonly leased: readonly Leased[],
   ) {
     this.expiresMs = context.session.host.clock.monotonicMs() + context.invisibleMs;
+    this.storedBytes = leased.reduce((sum, { message }) => sum + sizeOf(message), 0);
+  }
+
+  get bytes(): number {
+    return this.storedBytes + this.decompressedBytes;
+  }
+
+  /** Whether the lite topic only waits for a handler that has timed out. */
+  get hasTimedOut(): boolean {
+    return this.call?.hasTimedOut ?? false;
+  }
+
+  /** Interrupts the batch, and fires the signal of its running handler. */
+  abort(code: 'QUEUE_LOST' | 'STOPPED', reason: string): void {
+    this.isInterrupted = true;
+    this.call?.abort(new ClientError(code, reason));
   }
 
   /** Never rejects. After a failed request the remaining messages return when their invisible time ends. */
@@ -60,22 +88,43 @@ export class LiteBatch {
 
   /** @returns whether the message is done */
   private async handle(one: Leased, next: Leased | undefined): Promise<boolean> {
-    const { handler, failures, topic, maxRetries } = this.context;
-    const { message } = one;
+    const { session, handler, failures, topic, maxRetries, calls } = this.context;
+    const { brokerName, liteTopic, body: storedBody } = one.message;
+    const message = { ...toDelivery(one.message, brokerName, session.host.compression), liteTopic };
+    this.decompressedBytes = message.body === storedBody ? 0 : message.body.length;
+    const call = new HandlerCall(calls, [message]);
+    this.call = call;
     try {
+      if (isCompressed(message)) throw unreadableBodyError();
       if (message.attempt > maxRetries + 1) throw new NonRetryableError('its deliveries were not acknowledged in time');
-      await handler(message);
+      await call.run((context) => handler({ ...message }, context));
+      if (call.isAbandoned) return this.postpone(0, one).then(() => false);
     } catch (error) {
+      if (call.isAbandoned) {
+        await this.waitIfTimedOut(call);
+        return this.postpone(0, one).then(() => false);
+      }
       if (codeOf(error) === 'SUSPEND') return this.postpone((error as SuspendError).delayMs, one).then(() => false);
       const failure = failures.record(message, error);
+      await this.waitIfTimedOut(call);
+      session.checkRunning();
       const delayMs = failures.remainingMs(failure);
       if (delayMs !== Infinity) return this.postpone(delayMs, next, one).then(() => false);
-      if (!(await failures.store({ topic, brokerName: message.brokerName, queueId: 0 }, message, failure))) {
+      if (!(await failures.store({ topic, brokerName, queueId: 0 }, message, failure))) {
         return false;
       }
+    } finally {
+      this.call = undefined;
     }
     await this.invoke(one, Requests.AckMessage.request(this.receiptOf(one)));
     return true;
+  }
+
+  /** The messages stay invisible meanwhile, so that no consumer runs a second handler for the lite topic. */
+  private async waitIfTimedOut(call: HandlerCall): Promise<void> {
+    if (!call.hasTimedOut) return;
+    this.context.onSlotFreed();
+    await call.waitForReturn();
   }
 
   /** Ends the batch. @param suspended the first message whose delivery is not counted */
@@ -90,7 +139,7 @@ export class LiteBatch {
   private renew(): void {
     const { session, invisibleMs } = this.context;
     const nowMs = session.host.clock.monotonicMs();
-    if (nowMs >= this.expiresMs) return;
+    if (nowMs >= this.expiresMs) return this.abort('QUEUE_LOST', 'the invisible time could not be renewed');
     this.renewing ??= this.changeInvisibleTime(this.leased.at(-1) as Leased, invisibleMs, false)
       .then(
         () => {

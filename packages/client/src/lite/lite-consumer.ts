@@ -6,11 +6,14 @@ import { poppedLiteMessages, releasePopped } from '@batonmq/protocol/internals';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import * as v from 'valibot';
 import { FailedMessages } from '../consumer/failed-messages';
+import { callSettingsOf } from '../consumer/handler-call';
+import { DEFAULT_BUFFERED_BYTES } from '../consumer/options';
 import { succeeded } from '../errors';
-import { toDelivery } from '../message/received';
 import { Client } from '../session/client';
 import { isPermanent } from '../session/events';
+import { HeartbeatSender } from '../session/heartbeat-sender';
 import { REQUEST_TIMEOUT_MS } from '../session/session';
+import { connectionProblems } from '../session/status';
 import { liteTopicName, validate } from '../validation';
 import { LiteBatch, type BatchContext, type Leased } from './lite-batch';
 import {
@@ -40,9 +43,11 @@ const PERMANENT_RETRY_MS = 3000;
  * await consumer.start();
  * await consumer.subscribe('session-42');
  */
-export class LiteConsumer extends Client<'error' | 'connect' | 'disconnect' | 'deadLetter' | 'evicted'> {
+export class LiteConsumer extends Client<'error' | 'warning' | 'connect' | 'disconnect' | 'deadLetter' | 'evicted'> {
   private readonly subscriptions: LiteSubscriptions;
   private readonly context: BatchContext;
+  /** Only for `status`: a lite consumer registers through its subscriptions. */
+  private readonly heartbeats = new HeartbeatSender(this.session, {});
   /** The latest batch of each lite topic that is being handled. */
   private readonly batches = new Map<string, { readonly batch: LiteBatch; readonly done: Promise<void> }>();
   /** For each pop in flight: the lite topics whose subscription has ended or moved since it was sent. */
@@ -64,10 +69,21 @@ export class LiteConsumer extends Client<'error' | 'connect' | 'disconnect' | 'd
     const { session } = this;
     const { group, topic, invisibleMs = 10_000, maxRetries = 16 } = options;
     const failures = new FailedMessages(session, { ...options, maxRetries, ordered: true });
-    this.context = { session, failures, handler, group, topic, invisibleMs, maxRetries };
+    this.context = {
+      session,
+      failures,
+      handler,
+      group,
+      topic,
+      invisibleMs,
+      maxRetries,
+      calls: callSettingsOf(session, options),
+      onSlotFreed: () => this.resumePolls(),
+    };
     this.subscriptions = new LiteSubscriptions({ clientId: session.clientId, group, topic });
     session.remoting.handle(Requests.NotifyUnsubscribeLite, ({ header: { liteTopic } }) => {
       this.interrupt(liteTopic);
+      this.batches.get(liteTopic)?.batch.abort('QUEUE_LOST', `another consumer has subscribed to ${liteTopic}`);
       if (this.subscriptions.names.delete(liteTopic)) session.events.emit('evicted', { liteTopic });
       return undefined;
     });
@@ -119,6 +135,11 @@ export class LiteConsumer extends Client<'error' | 'connect' | 'disconnect' | 'd
     });
   }
 
+  protected async findProblems(): Promise<string[]> {
+    if (this.polledBrokers.size === 0) return ['the consumer has not started'];
+    return connectionProblems(this.session, this.heartbeats, [this.options.topic]);
+  }
+
   protected async drain(): Promise<void> {
     const { session } = this;
     this.aborted.abort();
@@ -126,6 +147,9 @@ export class LiteConsumer extends Client<'error' | 'connect' | 'disconnect' | 'd
     for (const { batch } of this.batches.values()) batch.isInterrupted = true;
     const running = [...this.pending, ...[...this.batches.values()].map(({ done }) => done)];
     await session.within(this.stopTimeoutMs, Promise.allSettled(running));
+    for (const { batch } of this.batches.values()) {
+      batch.abort('STOPPED', 'the consumer no longer waits for this handler');
+    }
     const route = session.routes.cached(this.options.topic);
     if (route !== undefined) {
       await session.within(REQUEST_TIMEOUT_MS, this.subscriptions.unregister(route, this.invoke));
@@ -178,10 +202,12 @@ export class LiteConsumer extends Client<'error' | 'connect' | 'disconnect' | 'd
     let attempt = ++this.attempts;
     while (!this.isStopping) {
       try {
-        const free = (this.options.concurrency ?? 100) - this.batches.size;
-        if (free <= 0) await new Promise<void>((resolve) => this.onBatchDone.push(resolve));
-        else await this.pop(brokerName, `${session.clientId}-${attempt}`);
-        if (free > 0) attempt = ++this.attempts;
+        if (this.isFull()) {
+          await new Promise<void>((resolve) => this.onBatchDone.push(resolve));
+        } else {
+          await this.pop(brokerName, `${session.clientId}-${attempt}`);
+          attempt = ++this.attempts;
+        }
         session.events.recovered(operation);
       } catch (error) {
         if (this.isStopping) return;
@@ -190,6 +216,17 @@ export class LiteConsumer extends Client<'error' | 'connect' | 'disconnect' | 'd
         await session.routes.refresh(this.options.topic).catch(() => {});
       }
     }
+  }
+
+  private isFull(): boolean {
+    const { concurrency = 100, maxBufferedBytes = DEFAULT_BUFFERED_BYTES } = this.options;
+    const active = [...this.batches.values()].filter(({ batch }) => !batch.hasTimedOut);
+    const bytes = active.reduce((sum, { batch }) => sum + Math.min(batch.bytes, maxBufferedBytes / 4), 0);
+    return active.length >= concurrency || bytes >= maxBufferedBytes;
+  }
+
+  private resumePolls(): void {
+    for (const resume of this.onBatchDone.splice(0)) resume();
   }
 
   private async pop(brokerName: string, attemptId: string): Promise<void> {
@@ -228,21 +265,18 @@ export class LiteConsumer extends Client<'error' | 'connect' | 'disconnect' | 'd
   private dispatch(response: RemotingCommand, brokerName: string, interrupted: ReadonlySet<string>): void {
     const byLiteTopic = new Map<string, Leased[]>();
     for (const { message, handle, reconsumeTimes, liteTopic } of poppedLiteMessages(response, brokerName)) {
-      const delivery = {
-        ...toDelivery({ ...message, reconsumeTimes }, brokerName, this.session.host.compression),
-        liteTopic,
-      };
-      byLiteTopic.set(liteTopic, [...(byLiteTopic.get(liteTopic) ?? []), { message: delivery, handle }]);
+      const stored = { ...message, reconsumeTimes, brokerName, liteTopic };
+      byLiteTopic.set(liteTopic, [...(byLiteTopic.get(liteTopic) ?? []), { message: stored, handle }]);
     }
     for (const [liteTopic, leased] of byLiteTopic) {
       const batch = new LiteBatch(this.context, leased);
       batch.isInterrupted = this.isStopping || interrupted.has(liteTopic);
       // A broker delivers the next batch only when the previous one has ended there.
       const previous = this.batches.get(liteTopic);
-      if (previous !== undefined) previous.batch.isInterrupted = true;
+      previous?.batch.abort('QUEUE_LOST', `the broker has delivered ${liteTopic} again`);
       const done = batch.run(previous?.done).then(() => {
         if (this.batches.get(liteTopic)?.batch === batch) this.batches.delete(liteTopic);
-        for (const resume of this.onBatchDone.splice(0)) resume();
+        this.resumePolls();
       });
       this.batches.set(liteTopic, { batch, done });
     }

@@ -1,18 +1,24 @@
 import { LITE_POLICY, type LiteOffsetOption } from '@batonmq/protocol/internals';
 import * as v from 'valibot';
-import { retryDelay } from '../consumer/options';
+import type { HandlerContext } from '../consumer/handler-call';
+import { byteLimit, handlerOptions, retryDelay, type HandlerOptions } from '../consumer/options';
 import type { Delivery } from '../message/received';
 import { clientOptions, type ClientOptions } from '../session/options';
 import { count, groupName, optionsOf, topicName, validate } from '../validation';
 
 /** Options of `LiteConsumer`. */
-export interface LiteConsumerOptions extends ClientOptions {
+export interface LiteConsumerOptions extends ClientOptions, HandlerOptions {
   /** A group with the attribute `lite.bind.topic`. */
   readonly group: string;
   /** The parent topic that the group is bound to. */
   readonly topic: string;
   /** No more messages are fetched while this many lite topics are being handled. Default 100. */
   readonly concurrency?: number;
+  /**
+   * No more messages are fetched while those in memory take this much. One lite topic counts for at most a quarter of
+   * it, so that it cannot stop the others. Default 64 MiB.
+   */
+  readonly maxBufferedBytes?: number;
   /**
    * If this consumer dies, its messages are redelivered within this time. Renewed while the handler runs. Default
    * 10,000.
@@ -40,7 +46,7 @@ export interface LiteDelivery extends Delivery {
 }
 
 /** Processes one message, and may be async. Throwing or rejecting marks the delivery as failed. */
-export type LiteHandler = (message: LiteDelivery) => unknown;
+export type LiteHandler = (message: LiteDelivery, context: HandlerContext) => unknown;
 
 /** Throw it from the handler of a `LiteConsumer` to postpone the lite topic. It does not count as a failed attempt. */
 export class SuspendError extends Error {
@@ -57,6 +63,8 @@ export class SuspendError extends Error {
 export const liteOptions = optionsOf(
   {
     ...clientOptions,
+    ...handlerOptions,
+    maxBufferedBytes: byteLimit,
     concurrency: count,
     invisibleMs: v.pipe(count, v.minValue(1000)),
     maxRetries: v.union([v.literal(Infinity), v.literal(0), count]),

@@ -16,6 +16,7 @@ import {
   decompressStart,
   withoutCompression,
 } from '@batonmq/message/internals';
+import { ClientError } from '../errors';
 
 /** A received message, with its body decompressed. */
 export interface Delivery extends ReceivedMessage {
@@ -35,6 +36,8 @@ export interface Delivery extends ReceivedMessage {
 export const FAILURE_REASON = '__FAILURE_REASON';
 
 const INNER_BATCH = 0xc0;
+/** The objects of a decoded message. */
+const OVERHEAD_BYTES = 1024;
 /** The default `maxMessageSize`, to which any record may expand. */
 const USUAL_MAX_BYTES = 4 * 1024 * 1024;
 
@@ -62,8 +65,23 @@ export function* readDeliveriesInSteps(
   budgetBytes = Infinity,
   previewBytes?: number,
 ): Steps<Delivery[]> {
-  if (body === undefined) return [];
   const deliveries: Delivery[] = [];
+  for (const delivery of decodeLazily(body, brokerName, compression, budgetBytes, previewBytes)) {
+    if (delivery) deliveries.push(delivery);
+    yield;
+  }
+  return deliveries;
+}
+
+/** Decompresses each message only when it is requested. Yields undefined between the steps of one decompression. */
+export function* decodeLazily(
+  body: Buffer | undefined,
+  brokerName: string,
+  compression: Compression,
+  budgetBytes = Infinity,
+  previewBytes?: number,
+): Generator<Delivery | void, void> {
+  if (body === undefined) return;
   for (const record of decodeMessages(body)) {
     let leftBytes = Math.min(MAX_DECOMPRESSED_BYTES, Math.max(USUAL_MAX_BYTES, budgetBytes));
     for (const message of (record.sysFlag & INNER_BATCH) === INNER_BATCH ? unwrap(record) : [record]) {
@@ -75,11 +93,20 @@ export function* readDeliveriesInSteps(
       const spentBytes = plain === message.body ? 0 : (plain?.length ?? leftBytes);
       leftBytes -= spentBytes;
       budgetBytes -= spentBytes;
-      deliveries.push(withBody(message, brokerName, plain));
-      yield;
+      yield withBody(message, brokerName, plain);
     }
   }
-  return deliveries;
+}
+
+/** The error for a body that is still compressed after decoding. Application code must not get such a message. */
+export const unreadableBodyError = (): ClientError =>
+  new ClientError('UNREADABLE_BODY', `the compressed body is corrupt or exceeds ${MAX_DECOMPRESSED_BYTES} bytes`);
+
+/** An estimate of the memory that a message takes. */
+export function sizeOf({ body, properties }: ReceivedMessage): number {
+  let bytes = OVERHEAD_BYTES + body.length;
+  for (const [name, value] of properties) bytes += name.length + value.length;
+  return bytes;
 }
 
 export const toDelivery = (message: ReceivedMessage, brokerName: string, compression: Compression): Delivery =>

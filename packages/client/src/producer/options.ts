@@ -2,6 +2,7 @@ import type { StandardSchemaV1 } from '@standard-schema/spec';
 import * as v from 'valibot';
 import type { Delivery } from '../message/received';
 import { clientOptions, type ClientOptions } from '../session/options';
+import { openTelemetryApi, type OpenTelemetryApi } from '../telemetry/open-telemetry';
 import { abortSignal, count, durationMs, groupName, optionsOf, positiveMs, standardSchema } from '../validation';
 
 /** Options of `Producer`. */
@@ -16,7 +17,9 @@ export interface ProducerOptions<T = unknown> extends ClientOptions {
   readonly retryPauseMs?: number;
   /** Bodies of at least this size are deflated. Default 4096; Infinity disables compression. */
   readonly compressFromBytes?: number;
-  /** Can add properties to each message before it is sent, for example with OpenTelemetry's `propagation.inject`. */
+  /** The module `@opentelemetry/api`. Each send then has a span, whose context travels with the message. */
+  readonly telemetry?: OpenTelemetryApi;
+  /** Can add properties to each message before it is sent, such as the id of the current request. */
   readonly inject?: (properties: Record<string, string>) => void;
   /** Write RocketMQ's message traces to the topic RMQ_SYS_TRACE_TOPIC. Default: no. */
   readonly trace?: boolean;
@@ -52,6 +55,7 @@ export const producerOptions = optionsOf({
   sendTimeoutMs: positiveMs,
   retryPauseMs: durationMs,
   compressFromBytes: v.number(),
+  telemetry: openTelemetryApi,
   inject: v.function(),
   trace: v.boolean(),
   checkTransaction: v.function(),

@@ -6,8 +6,9 @@ import { parseValue } from '../message/json';
 import { isDelayed, type Message } from '../message/message';
 import type { Delivery } from '../message/received';
 import { Client } from '../session/client';
-import { failureOf } from '../session/events';
 import { HeartbeatSender } from '../session/heartbeat-sender';
+import { connectionProblems } from '../session/status';
+import { Spans } from '../telemetry/spans';
 import { topicName, validate } from '../validation';
 import { Accumulator } from './accumulator';
 import { KeyedSerializer } from './keyed-serializer';
@@ -22,6 +23,7 @@ import {
 import { PendingReplies, type Reply } from './pending-replies';
 import { Publisher, TRANSACTION_PREPARED, type OutgoingMessage } from './publisher';
 import { onBroker } from './queue-selector';
+import { Registrations } from './registrations';
 import { Transactions } from './transactions';
 
 /**
@@ -39,6 +41,8 @@ export class Producer<T = unknown> extends Client {
   private readonly accumulator: Accumulator | undefined;
   private readonly transactions: Transactions;
   private readonly replies: PendingReplies;
+  private readonly registrations: Registrations;
+  private readonly spans: Spans | undefined;
   private readonly ordering = new KeyedSerializer();
   /** A send that was still being validated during a flush must not wait in a new batch. */
   private flushes = 0;
@@ -56,6 +60,8 @@ export class Producer<T = unknown> extends Client {
       : undefined;
     this.transactions = new Transactions(session, this.publisher.sender, options, group);
     this.replies = new PendingReplies(session);
+    this.registrations = new Registrations(session, this.heartbeats, group);
+    this.spans = options.telemetry && new Spans(options.telemetry, session.clientId);
   }
 
   /**
@@ -65,15 +71,16 @@ export class Producer<T = unknown> extends Client {
    *   ABORTED, STOPPED
    */
   send(message: Message<T>, options?: SendOptions): Promise<SendReceipt> {
-    return this.run(options, () => {
-      const outgoing = this.publisher.prepare(message);
-      const { flushes } = this;
-      return this.inOrder([outgoing], options, () =>
-        options === undefined && flushes === this.flushes && this.accumulator?.accepts(outgoing)
-          ? this.accumulator.add(outgoing)
-          : this.publisher.send(outgoing, options),
-      );
-    });
+    return this.run(options, () =>
+      this.publish(message, undefined, (outgoing) => {
+        const { flushes } = this;
+        return this.inOrder([outgoing], options, () =>
+          options === undefined && flushes === this.flushes && this.accumulator?.accepts(outgoing)
+            ? this.accumulator.add(outgoing)
+            : this.publisher.send(outgoing, options),
+        );
+      }),
+    );
   }
 
   /**
@@ -83,18 +90,9 @@ export class Producer<T = unknown> extends Client {
   sendBatch(messages: readonly Message<T>[], options?: SendOptions): Promise<SendReceipt[]> {
     return this.run(options, async () => {
       validate('messages', v.array(v.unknown()), messages);
-      const batch = Array.from(messages, (message) => this.publisher.prepare(message));
-      const differs = (key: keyof Message): boolean => messages.some((one) => one[key] !== messages[0]?.[key]);
-      if ((['topic', 'orderKey', 'queueId', 'brokerName'] as const).some(differs) || messages.some(isDelayed)) {
-        throw new ClientError(
-          'BAD_OPTION',
-          'messages of a batch must have one topic, order key and queue, and no delay',
-        );
-      }
-      if (messages.some(({ liteTopic }) => liteTopic !== undefined)) {
-        throw new ClientError('BAD_OPTION', 'messages with a lite topic must be sent one by one');
-      }
-      return batch.length === 0 ? [] : this.inOrder(batch, options, () => this.publisher.sendBatch(batch, options));
+      if (messages.length === 0) return [];
+      const send = (batch: readonly Message[]) => this.publishBatch(batch, options);
+      return this.spans === undefined ? send(messages) : this.spans.send(messages, send);
     });
   }
 
@@ -117,41 +115,33 @@ export class Producer<T = unknown> extends Client {
         });
       }
       validate('work', v.function(), work);
-      const half = this.publisher.prepare(message, { TRAN_MSG: 'true', PGROUP: this.group });
-      const receipt = await this.inOrder([half], options, () =>
-        this.publisher.send(half, options, TRANSACTION_PREPARED),
+      const topic = message?.topic;
+      const receipt = await this.publish(message, { TRAN_MSG: 'true', PGROUP: this.group }, (half) =>
+        this.inOrder([half], options, () => this.publisher.send(half, options, TRANSACTION_PREPARED)),
       );
       let resolution: TransactionResolution;
       try {
         resolution = await work(receipt);
       } catch (error) {
-        await this.transactions.end(half.message.topic, receipt, 'rollback').catch(() => {});
+        await this.transactions.end(topic, receipt, 'rollback').catch(() => {});
         throw error;
       }
-      await this.transactions.end(half.message.topic, receipt, resolution);
+      await this.transactions.end(topic, receipt, resolution);
       return { ...receipt, resolution };
     });
   }
 
   /**
    * Receives the transaction checks of these topics without sending first. Call it at startup, so that transactions
-   * that a crash left pending are resolved before the broker discards them. Repeats every 30 s, also if it rejects.
-   * @throws ClientError BAD_OPTION, NO_NAME_SERVER, NO_ROUTE, REQUEST_FAILED, STOPPED
+   * that a crash left pending are resolved before the broker discards them. If no server is reachable or a topic
+   * does not exist yet, it resolves, keeps trying in the background and emits `error`.
+   * @throws ClientError REQUEST_FAILED if the credentials are rejected; BAD_OPTION, STOPPED
    * @source the `topics` of TransactionMQProducer
    */
   register(topics: readonly string[]): Promise<void> {
     return this.track(async () => {
       validate('topics', v.array(topicName), topics);
-      for (const topic of topics) this.heartbeats.watch(topic);
-      try {
-        for (const topic of topics) {
-          const masters = mastersOf(await this.session.routeToSend(topic));
-          if (masters.length === 0) throw new ClientError('NO_ROUTE', `${topic} has no master now`);
-          await Promise.all(masters.map((address) => this.heartbeats.sendTo(address)));
-        }
-      } catch (error) {
-        throw failureOf(`registering the producer group ${this.group}`, error);
-      }
+      await Promise.all(topics.map((topic) => this.registrations.add(topic)));
     });
   }
 
@@ -160,12 +150,12 @@ export class Producer<T = unknown> extends Client {
    * @throws ClientError as `send`; TIMEOUT; NO_NAME_SERVER or NO_ROUTE if the topic's route is unavailable
    */
   request(message: Message<T>, options?: SendOptions): Promise<Reply> {
-    const send = async (properties: Record<string, string>): Promise<unknown> => {
-      const outgoing = this.publisher.prepare(message, properties);
-      // The reply can arrive through any master.
-      await this.heartbeats.send(mastersOf(await this.session.routeToSend(message.topic)));
-      return this.inOrder([outgoing], options, () => this.publisher.send(outgoing, options));
-    };
+    const send = async (properties: Record<string, string>): Promise<unknown> =>
+      this.publish(message, properties, async (outgoing) => {
+        // The reply can arrive through any master.
+        await this.heartbeats.send(mastersOf(await this.session.routeToSend(message.topic)));
+        return this.inOrder([outgoing], options, () => this.publisher.send(outgoing, options));
+      });
     return this.run(options, () => this.replies.exchange(send, options?.timeoutMs ?? 10_000, options?.signal));
   }
 
@@ -185,11 +175,11 @@ export class Producer<T = unknown> extends Client {
       const copied = Object.fromEntries(
         ['CORRELATION_ID', 'REPLY_TO_CLIENT', 'TTL'].map((name) => [name, property(name)]),
       );
-      const outgoing = this.publisher.prepare(
+      await this.publish(
         { topic: `${property('CLUSTER')}_REPLY_TOPIC`, body },
         { ...copied, MSG_TYPE: 'reply' },
+        (outgoing) => this.publisher.send(outgoing, options, 0, Requests.SendReplyMessageV2),
       );
-      await this.publisher.send(outgoing, options, 0, Requests.SendReplyMessageV2);
     });
   }
 
@@ -218,6 +208,10 @@ export class Producer<T = unknown> extends Client {
     await Promise.allSettled(this.pending);
   }
 
+  protected findProblems(): Promise<string[]> {
+    return connectionProblems(this.session, this.heartbeats, this.heartbeats.watchedTopics);
+  }
+
   protected async drain(): Promise<void> {
     await this.session.within(
       this.stopTimeoutMs,
@@ -236,6 +230,29 @@ export class Producer<T = unknown> extends Client {
       }
       return await call();
     });
+  }
+
+  /** Encodes a message and passes it to `send`, within a span if the producer has `telemetry`. */
+  private publish(
+    message: Message,
+    systemProperties: Record<string, string> | undefined,
+    send: (outgoing: OutgoingMessage) => Promise<SendReceipt>,
+  ): Promise<SendReceipt> {
+    const { spans, publisher } = this;
+    if (spans === undefined) return send(publisher.prepare(message, systemProperties));
+    return spans.send([message], ([traced]) => send(publisher.prepare(traced as Message, systemProperties)));
+  }
+
+  private publishBatch(messages: readonly Message[], options: SendOptions | undefined): Promise<SendReceipt[]> {
+    const batch = Array.from(messages, (message) => this.publisher.prepare(message));
+    const differs = (key: keyof Message): boolean => messages.some((one) => one[key] !== messages[0]?.[key]);
+    if ((['topic', 'orderKey', 'queueId', 'brokerName'] as const).some(differs) || messages.some(isDelayed)) {
+      throw new ClientError('BAD_OPTION', 'messages of a batch must have one topic, order key and queue, and no delay');
+    }
+    if (messages.some(({ liteTopic }) => liteTopic !== undefined)) {
+      throw new ClientError('BAD_OPTION', 'messages with a lite topic must be sent one by one');
+    }
+    return this.inOrder(batch, options, () => this.publisher.sendBatch(batch, options));
   }
 
   /** Waits for earlier messages with the same order key. Schemas can be asynchronous, so they run after that wait. */

@@ -1,8 +1,10 @@
 import type { TopicRoute } from '@batonmq/cluster-client';
 import { LiteTopicSelector } from '@batonmq/cluster-client/internals';
 import { encodeBatch } from '@batonmq/message';
+import { MAX_DECOMPRESSED_BYTES } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import { MAX_FRAME_BYTES } from '@batonmq/remoting/internals';
+import { LRUCache } from 'lru-cache';
 import { ClientError } from '../errors';
 import { encodeValue } from '../message/json';
 import { COMPRESS_FROM_BYTES, bytesOf, encodeBody, propertiesOf, type Message } from '../message/message';
@@ -20,6 +22,7 @@ import { TraceDispatcher } from './trace-dispatcher';
 export const TRANSACTION_PREPARED = 4;
 /** Leaves room for the header. A larger frame would make the broker close the connection that all sends share. */
 const MAX_BODY_BYTES = MAX_FRAME_BYTES - 256 * 1024;
+const MAX_POSITIONS = 10_000;
 
 /** A validated message with its id, uncompressed body and encoded properties. */
 export interface OutgoingMessage {
@@ -35,7 +38,11 @@ export class Publisher {
   readonly traces: TraceDispatcher | undefined;
   private readonly ids: UniqueIds;
   private readonly liteTopics: LiteTopicSelector;
-  private roundRobin = 0;
+  /** The round-robin position of each destination. */
+  private readonly positions = new LRUCache<string, { next: number }>({
+    maxSize: MAX_POSITIONS,
+    sizeCalculation: () => 1,
+  });
 
   constructor(
     private readonly session: Session,
@@ -62,6 +69,11 @@ export class Publisher {
     }
     const messageId = this.ids.next();
     const body = message.body === undefined ? encodeValue(message.value) : bytesOf(message.body);
+    if (body.length > MAX_DECOMPRESSED_BYTES) {
+      // A broker checks only the compressed size.
+      const text = `the body has ${body.length} bytes, but consumers decompress at most ${MAX_DECOMPRESSED_BYTES}`;
+      throw new ClientError('BAD_OPTION', text, { hint: 'store the content elsewhere, and send a reference' });
+    }
     return {
       message,
       messageId,
@@ -106,6 +118,21 @@ export class Publisher {
     );
   }
 
+  /**
+   * With a shared position, sends that alternate between two destinations would each skip every second queue. The
+   * random start spreads the messages of short-lived producers.
+   * @source TopicPublishInfo.sendWhichQueue
+   */
+  private nextPosition({ topic, brokerName, queueId }: Message): number {
+    const destination = (brokerName ?? queueId) === undefined ? topic : `${topic}@${brokerName}@${queueId}`;
+    let position = this.positions.get(destination);
+    if (position === undefined) {
+      position = { next: Math.floor(this.session.host.random.next() * 2 ** 24) };
+      this.positions.set(destination, position);
+    }
+    return position.next++;
+  }
+
   private async deliver(
     batch: readonly OutgoingMessage[],
     encoded: EncodedMessage,
@@ -126,7 +153,7 @@ export class Publisher {
         return queue && onBroker(queue.brokerName, queue.queueId)(route);
       }
       return key === undefined
-        ? nextQueue(route, this.roundRobin++, message)
+        ? nextQueue(route, this.nextPosition(message), message)
         : queueOfKey(route, key, message.brokerName);
     };
     const { response, target, attempts } = await this.sender.untilAcknowledged(

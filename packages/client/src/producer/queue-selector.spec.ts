@@ -26,6 +26,13 @@ describe('queue selection', () => {
     ]);
   });
 
+  it('gives each queue the same share, although brokers have different numbers of queues or no master', () => {
+    const brokers = new Map([broker('a'), broker('b', 1), broker('c')]);
+    const uneven = { brokers, queues: [queue('a', 1), queue('b'), queue('c', 3)] };
+    const selected = [0, 1, 2, 3, 4].map((roundRobin) => names(nextQueue(uneven, roundRobin, {})));
+    expect(selected).toEqual(['a0', 'c0', 'c1', 'c2', 'a0']);
+  });
+
   it('uses the broker that a message specifies', () => {
     expect([0, 1, 2].map((roundRobin) => names(nextQueue(route, roundRobin, { brokerName: 'b' })))).toEqual([
       'b0',

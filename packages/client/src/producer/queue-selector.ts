@@ -15,7 +15,8 @@ export interface QueueConstraint {
 }
 
 /**
- * Selects a queue round-robin among the brokers that have a master.
+ * Selects a queue round-robin among the brokers that have a master. Every queue gets the same share. The order is queue
+ * 0 of each broker, then queue 1 of each, and so on, so that a retry goes to another broker.
  * @param roundRobin the send counter
  */
 export function nextQueue(
@@ -23,13 +24,18 @@ export function nextQueue(
   roundRobin: number,
   { queueId, brokerName }: QueueConstraint,
 ): Target | undefined {
-  const queues = brokerName === undefined ? route.queues : route.queues.filter((one) => one.brokerName === brokerName);
-  for (let tried = 0; tried < queues.length; tried += 1) {
-    const queue = queues[(roundRobin + tried) % queues.length] as QueueRoute;
-    const address = masterOf(route, queue.brokerName);
-    if (address === undefined || !canWrite(queue)) continue;
-    const chosen = queueId ?? Math.floor(roundRobin / queues.length) % queue.writeQueueNums;
-    return { address, brokerName: queue.brokerName, queueId: chosen };
+  let brokers = route.queues.filter(
+    (one) => (brokerName ?? one.brokerName) === one.brokerName && canWrite(one) && masterOf(route, one.brokerName),
+  );
+  let index = roundRobin % brokers.reduce((sum, one) => sum + one.writeQueueNums, 0);
+  // Each pass covers the queue ids that all remaining brokers have. Usually they have the same, and one pass is enough.
+  for (let firstId = 0; brokers.length > 0;) {
+    const endId = brokers.reduce((least, one) => Math.min(least, one.writeQueueNums), Infinity);
+    const id = firstId + Math.floor(index / brokers.length);
+    if (id < endId) return onBroker((brokers[index % brokers.length] as QueueRoute).brokerName, queueId ?? id)(route);
+    index -= (endId - firstId) * brokers.length;
+    firstId = endId;
+    brokers = brokers.filter((one) => one.writeQueueNums > endId);
   }
   return undefined;
 }

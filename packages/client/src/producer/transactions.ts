@@ -1,7 +1,8 @@
+import { isCompressed } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import type { Incoming } from '@batonmq/remoting';
 import { ClientError } from '../errors';
-import { readDeliveries } from '../message/received';
+import { readDeliveries, unreadableBodyError } from '../message/received';
 import { failureOf } from '../session/events';
 import type { Session } from '../session/session';
 import type { ProducerOptions, SendReceipt, TransactionResolution } from './options';
@@ -56,6 +57,7 @@ export class Transactions {
     const { tranStateTableOffset, commitLogOffset, msgId, bname } = header;
     const [message] = readDeliveries(body, bname ?? '', this.session.host.compression);
     if (message === undefined) return;
+    if (isCompressed(message)) throw unreadableBodyError();
     const resolution = await checkTransaction(message);
     if (resolution === 'unknown') return;
     const half = {

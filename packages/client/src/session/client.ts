@@ -6,11 +6,13 @@ import { validate } from '../validation';
 import type { ClientEvents, Listener } from './events';
 import type { ClientOptions } from './options';
 import { Session } from './session';
+import type { ClientStatus } from './status';
 
-const eventName = v.picklist(['error', 'connect', 'disconnect', 'rebalance', 'deadLetter', 'evicted']);
+const STATUS_TIMEOUT_MS = 2000;
+const eventName = v.picklist(['error', 'warning', 'connect', 'disconnect', 'rebalance', 'deadLetter', 'evicted']);
 
 /** The life cycle and events of producers and consumers. */
-export abstract class Client<Event extends keyof ClientEvents = 'error' | 'connect' | 'disconnect'> {
+export abstract class Client<Event extends keyof ClientEvents = 'error' | 'warning' | 'connect' | 'disconnect'> {
   protected readonly session: Session;
   protected readonly stopTimeoutMs: number;
   /**
@@ -49,6 +51,21 @@ export abstract class Client<Event extends keyof ClientEvents = 'error' | 'conne
   }
 
   /**
+   * Checks whether the client can work now, for a readiness probe: it has not been stopped, and each of its topics has
+   * a master that responds. A producer's topics are those that it has registered or sent to. Consumers other than
+   * `SimpleConsumer` must also have been started. Takes at most 2 s, and never rejects.
+   */
+  async status(): Promise<ClientStatus> {
+    const { session } = this;
+    const found = this.isStopping ? [] : await this.track(() => session.within(STATUS_TIMEOUT_MS, this.findProblems()));
+    const problems = this.isStopping
+      ? ['the client is stopped']
+      : (found ?? [`the cluster did not respond within ${STATUS_TIMEOUT_MS} ms`]);
+    const warnings = session.events.recentWarnings().map(({ code, message }) => ({ code, message }));
+    return { ready: problems.length === 0, problems, warnings };
+  }
+
+  /**
    * Accepts no new work, waits up to `stopTimeoutMs` for pending work, commits offsets and closes all connections.
    * Calls that are still pending then reject with STOPPED. Idempotent; a stopped client cannot be restarted.
    */
@@ -74,6 +91,9 @@ export abstract class Client<Event extends keyof ClientEvents = 'error' | 'conne
     this.session.events.listenersOf(event).set(listener, repetition);
     return this;
   }
+
+  /** The `problems` of `status`. Never rejects. */
+  protected abstract findProblems(): Promise<string[]>;
 
   /** Finishes pending work, while the connections are still open. */
   protected abstract drain(): Promise<void>;

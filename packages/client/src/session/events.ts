@@ -1,5 +1,6 @@
 import { textOf, type Host } from '@batonmq/host';
 import { ResponseCode } from '@batonmq/remoting';
+import { LRUCache } from 'lru-cache';
 import type { MessageQueue } from '../consumer/message-queue';
 import { ClientError, responseCodeOf } from '../errors';
 import type { Delivery } from '../message/received';
@@ -10,6 +11,11 @@ export interface ClientEvents {
    * A failure that no call can reject with: a handler threw, or background work keeps failing. The client continues.
    */
   error: ClientError;
+  /**
+   * Nothing has failed, but messages wait or are skipped: HANDLER_SLOW, QUEUE_LOCKED, OFFSET_MOVED or
+   * SUBSCRIPTIONS_DIFFER. Repeated about every 30 s while the condition lasts, and logged if there is no listener.
+   */
+  warning: ClientError;
   /** A connection to a broker or name server was opened. */
   connect: { readonly address: string };
   /** A connection was lost. It is reopened on demand. */
@@ -43,12 +49,18 @@ export const isPermanent = (error: unknown): boolean => PERMANENT_CODES.has(resp
 /** Shorter failures, such as a failover, are only logged at debug level. */
 const GRACE_MS = 3000;
 const REPEAT_MS = 30_000;
+const MAX_WARNINGS = 1000;
 
 /** Emits events and reports errors. Unlike with EventEmitter, a listener that throws cannot disturb the client. */
 export class Events {
   private readonly listeners = new Map<keyof ClientEvents, Map<(event: never) => unknown, Repetition>>();
   /** When to report each failing operation next. */
   private readonly failing = new Map<string, number>();
+  /** The latest warning about each subject. */
+  private readonly warnings = new LRUCache<string, { readonly warning: ClientError; readonly atMs: number }>({
+    maxSize: MAX_WARNINGS,
+    sizeCalculation: () => 1,
+  });
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'log'>,
@@ -76,6 +88,24 @@ export class Events {
       this.host.log.warn({ code: error.code, error: error.message, ...stack }, 'BatonMQ client error');
     }
     this.emit('error', error);
+  }
+
+  /** Reports a warning, unless one with the same code and subject was reported in the last 30 s. */
+  warn(subject: string, warning: ClientError): void {
+    const key = `${warning.code} ${subject}`;
+    const atMs = this.host.clock.monotonicMs();
+    if (atMs - (this.warnings.peek(key)?.atMs ?? -Infinity) < REPEAT_MS) return;
+    this.warnings.set(key, { warning, atMs });
+    if (this.alwaysLog || this.listenersOf('warning').size === 0) {
+      this.host.log.warn({ code: warning.code, error: warning.message }, 'BatonMQ client warning');
+    }
+    this.emit('warning', warning);
+  }
+
+  /** The warnings of the last minute, which include every condition that still lasts. */
+  recentWarnings(): ClientError[] {
+    const sinceMs = this.host.clock.monotonicMs() - 2 * REPEAT_MS;
+    return [...this.warnings.values()].filter(({ atMs }) => atMs > sinceMs).map(({ warning }) => warning);
   }
 
   /** Records a failure of a repeated operation. Reports it if it is permanent or persists, at most every 30 s. */

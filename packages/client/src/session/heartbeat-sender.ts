@@ -31,6 +31,11 @@ export class HeartbeatSender {
     session.remoting.onConnectionLost((address) => this.registered.delete(address));
   }
 
+  /** The topics given to `maintain` or `watch`. */
+  get watchedTopics(): string[] {
+    return [...this.topics.rkeys()];
+  }
+
   /** Registers at `address` if necessary, and from now on periodically at all masters of `topic`. */
   maintain(topic: string, address: string): void {
     if (this.stopped) return;
@@ -88,9 +93,7 @@ export class HeartbeatSender {
 
   /** An idle producer must also register with new masters, to receive transaction checks. */
   private async sendToMasters(): Promise<void> {
-    const routes = await Promise.allSettled(
-      [...this.topics.rkeys()].map((topic) => this.session.routes.refresh(topic)),
-    );
+    const routes = await Promise.allSettled(this.watchedTopics.map((topic) => this.session.routes.refresh(topic)));
     await this.send([
       ...this.registered,
       ...routes.flatMap((one) => (one.status === 'fulfilled' ? mastersOf(one.value) : [])),

@@ -12,7 +12,7 @@ export type ClientLogger = Omit<Logger, 'child'>;
 export interface ClientOptions {
   /** `host:port;host:port`, or a list of addresses. */
   readonly nameServers: string | readonly string[];
-  /** Default: warnings go to standard error, unless the client has an `error` listener. */
+  /** Default: `error` and `warning` events go to standard error, unless they have a listener. */
   readonly log?: ClientLogger;
   /** Enables TLS to name servers and brokers. */
   readonly tls?: TlsClientOptions;

@@ -57,7 +57,11 @@ export class Session {
     this.nameServers = new NameServers(this, options.nameServers ?? [], { timeoutMs: 2000 });
     checkNameServers(this.nameServers.all, needsNameServer);
     this.routes = new Routes(this.host, this.nameServers);
-    this.masters = new MasterCaller(this.host, { backoffMs: [retryPauseMs, retryPauseMs], watchMs: 500 });
+    this.masters = new MasterCaller(this.host, {
+      backoffMs: [retryPauseMs, retryPauseMs],
+      watchMs: 500,
+      overdueWatchMs: 100,
+    });
     this.events = new Events(this.host, options.log !== undefined);
     this.remoting.onConnected((address) => this.events.emit('connect', { address }));
     this.remoting.onConnectionLost((address) => this.events.emit('disconnect', { address }));

@@ -1,0 +1,38 @@
+import { codeOf, textOf } from '@batonmq/host';
+import { isCompressed } from '@batonmq/message/internals';
+import type { StandardSchemaV1 } from '@standard-schema/spec';
+import { parseValue } from '../message/json';
+import { unreadableBodyError, type Delivery } from '../message/received';
+import { HandlerCall, type CallSettings } from './handler-call';
+import { NonRetryableError, type Failure } from './retry-policy';
+
+/** A message that waits for the handler. */
+export interface Entry {
+  readonly message: Delivery & { readonly value?: unknown };
+  /** Why its body could not be decompressed or parsed. */
+  readonly invalid?: Error;
+  /** A failure that the broker has not stored. The handler is not called before its retry is due. */
+  readonly failure?: Failure;
+  /** Never part of a batch. */
+  readonly alone?: boolean;
+}
+
+export const plainEntry = (message: Delivery): Entry =>
+  isCompressed(message) ? { message, invalid: unreadableBodyError(), alone: true } : { message };
+
+/** Never rejects. An invalid payload is not retried, but a schema that throws or times out is. */
+export async function parsedEntry(
+  message: Delivery,
+  schema: StandardSchemaV1 | undefined,
+  calls: CallSettings,
+): Promise<Entry> {
+  if (schema === undefined || isCompressed(message)) return plainEntry(message);
+  try {
+    // An asynchronous schema is application code, and can hang as a handler can.
+    const value = await new HandlerCall(calls, [message]).withTimeout(() => parseValue(message, schema));
+    return { message: { ...message, value } };
+  } catch (cause) {
+    const ErrorType = codeOf(cause) === 'INVALID_PAYLOAD' ? NonRetryableError : Error;
+    return { message, invalid: new ErrorType(textOf(cause), { cause }), alone: true };
+  }
+}

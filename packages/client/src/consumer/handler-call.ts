@@ -1,0 +1,151 @@
+import type { Cancel } from '@batonmq/host';
+import { ClientError } from '../errors';
+import type { Delivery } from '../message/received';
+import type { Session } from '../session/session';
+import { Spans } from '../telemetry/spans';
+import { keyOf } from './message-queue';
+import type { HandlerOptions } from './options';
+
+/** The second argument of a handler. */
+export interface HandlerContext {
+  /**
+   * Fires when the handler should give up. Its `reason` is a ClientError: HANDLER_TIMEOUT, QUEUE_LOST, or STOPPED when
+   * `stopTimeoutMs` has passed. The message then does not count as consumed, even if the handler returns normally.
+   */
+  readonly signal: AbortSignal;
+}
+
+/** What all handler calls of a consumer have in common. */
+export interface CallSettings {
+  readonly session: Session;
+  readonly group: string;
+  readonly timeoutMs: number;
+  readonly slowMs: number;
+  readonly spans: Spans | undefined;
+}
+
+const RECHECK_MS = 10_000;
+
+export function callSettingsOf(session: Session, options: HandlerOptions & { readonly group: string }): CallSettings {
+  const { group, telemetry, handlerTimeoutMs: timeoutMs = 15 * 60_000 } = options;
+  const slowMs = options.slowHandlerMs ?? Math.min(30_000, timeoutMs / 2);
+  return { session, group, timeoutMs, slowMs, spans: telemetry && new Spans(telemetry, session.clientId) };
+}
+
+/**
+ * `signal` is an own property, so that a spread copies it. All instances share its getter, because an object literal
+ * with a getter is slow to create.
+ */
+class LazyContext implements HandlerContext {
+  static readonly #signal = {
+    enumerable: true,
+    get(this: LazyContext): AbortSignal {
+      return this.#call.signal();
+    },
+  };
+
+  declare readonly signal: AbortSignal;
+  readonly #call: HandlerCall;
+
+  constructor(call: HandlerCall) {
+    this.#call = call;
+    Object.defineProperty(this, 'signal', LazyContext.#signal);
+  }
+}
+
+/** One call of application code, with its signal, its timeout and the warnings before that. */
+export class HandlerCall {
+  /** Created on first use, because a signal costs more than the rest of a delivery. */
+  private controller: AbortController | undefined;
+  private abortReason: ClientError | undefined;
+  /** The result of a handler that has timed out. */
+  private lateResult: Promise<unknown> | undefined;
+  private cancelTimer: Cancel | undefined;
+
+  /** @param messages at least one */
+  constructor(
+    private readonly settings: CallSettings,
+    private readonly messages: readonly Delivery[],
+  ) {}
+
+  get hasTimedOut(): boolean {
+    return this.lateResult !== undefined;
+  }
+
+  /**
+   * Whether the call counts neither as a success nor as a failure, because its messages were taken away. A handler that
+   * has seen its signal may have returned early, so a commit could lose the message. The result of a handler that never
+   * read the signal is genuine, and to use it avoids a duplicate.
+   */
+  get isAbandoned(): boolean {
+    const isTakenAway = this.abortReason !== undefined && this.abortReason.code !== 'HANDLER_TIMEOUT';
+    return isTakenAway && (this.controller !== undefined || this.hasTimedOut);
+  }
+
+  /** @throws what the handler throws; ClientError HANDLER_TIMEOUT, while the handler may still be running */
+  run(handler: (context: HandlerContext) => unknown): Promise<unknown> {
+    const { spans, group } = this.settings;
+    if (spans === undefined) return this.withTimeout(handler);
+    return spans.process(group, this.messages, () => this.withTimeout(handler));
+  }
+
+  /** Like `run`, but without a span. */
+  withTimeout<R>(handler: (context: HandlerContext) => R | PromiseLike<R>): Promise<R> {
+    return new Promise((resolve, reject) => {
+      const returned = handler(new LazyContext(this));
+      if (typeof (returned as PromiseLike<R> | undefined)?.then !== 'function') return resolve(returned);
+      const result = Promise.resolve(returned).then(resolve, reject);
+      void result.then(() => this.cancelTimer?.());
+      this.watch(0, this.settings.slowMs, (error) => {
+        this.lateResult = result;
+        reject(error);
+        this.abort(error);
+      });
+    });
+  }
+
+  /** Fires the signal. Only the first reason counts. */
+  abort(reason: ClientError): void {
+    this.abortReason ??= reason;
+    this.controller?.abort(this.abortReason);
+  }
+
+  /** After a timeout, waits until the handler has returned, and reports the wait. */
+  async waitForReturn(): Promise<void> {
+    const { session } = this.settings;
+    const returned = Promise.resolve(this.lateResult).then(() => true);
+    const cancel = session.host.timers.every(RECHECK_MS, () =>
+      this.warn('has timed out but not returned, and later messages wait for it to keep their order'),
+    );
+    await session.within(Infinity, returned);
+    cancel();
+  }
+
+  signal(): AbortSignal {
+    this.controller ??= new AbortController();
+    if (this.abortReason !== undefined) this.controller.abort(this.abortReason);
+    return this.controller.signal;
+  }
+
+  /** Sets one timer, for the next warning or for the timeout. The times count from the start of the call. */
+  private watch(elapsedMs: number, warningMs: number, onTimeout: (error: ClientError) => void): void {
+    const { session, timeoutMs } = this.settings;
+    const dueMs = Math.min(warningMs, timeoutMs);
+    if (dueMs === Infinity) return;
+    this.cancelTimer = session.host.timers.after(dueMs - elapsedMs, () => {
+      if (session.stopped) return;
+      if (dueMs === timeoutMs) {
+        return onTimeout(new ClientError('HANDLER_TIMEOUT', `the handler did not finish within ${timeoutMs} ms`));
+      }
+      this.warn(`has been running for ${dueMs} ms; handlerTimeoutMs is ${timeoutMs}`);
+      this.watch(dueMs, dueMs + RECHECK_MS, onTimeout);
+    });
+  }
+
+  private warn(state: string): void {
+    const message = this.messages[0] as Delivery;
+    const text = `the handler of message ${message.messageId} in ${keyOf(message)} ${state}`;
+    const hint = 'pass its signal to the calls that it awaits';
+    this.settings.session.events.warn(keyOf(message), new ClientError('HANDLER_SLOW', text, { hint }));
+  }
+}

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 const read = (file) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
 const SPRING = 'e2e/programs/java/spring-boot-starter-2.3.6';
 const SOURCES = {
-  ts: read('e2e/examples/shop.ts'),
+  ts: read('e2e/examples/shop.ts') + read('e2e/examples/service.ts'),
   java: read(`${SPRING}/batonmq/e2e/Shop.java`),
   properties: read(`${SPRING}/shop.properties`),
   xml: read(`${SPRING}/pom.xml`),

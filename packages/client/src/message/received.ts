@@ -30,6 +30,8 @@ export interface Delivery extends ReceivedMessage {
   readonly attempt: number;
   /** On a dead letter stored by this library: the message of the handler's last error. */
   readonly failureReason?: string | undefined;
+  /** Set in an administrative preview if only the start of `body` was decompressed. @internal */
+  readonly isPartial?: true;
 }
 
 /** The property that holds `failureReason`. */
@@ -93,7 +95,8 @@ export function* decodeLazily(
       const spentBytes = plain === message.body ? 0 : (plain?.length ?? leftBytes);
       leftBytes -= spentBytes;
       budgetBytes -= spentBytes;
-      yield withBody(message, brokerName, plain);
+      const delivery = withBody(message, brokerName, plain);
+      yield spentBytes === previewBytes ? { ...delivery, isPartial: true } : delivery;
     }
   }
 }

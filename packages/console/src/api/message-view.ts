@@ -7,6 +7,8 @@ type Copied = 'brokerName' | 'queueId' | 'queueOffset' | 'messageId' | 'tags' | 
 export interface MessageRow extends Pick<Delivery, Copied | 'failureReason'> {
   /** The topic that stores it. For a retry, `Delivery.topic` is the original one. */
   readonly topic: string;
+  /** Of the whole body. Undefined if only its start was decompressed. */
+  readonly bytes: number | undefined;
   /** `base64` if the body is not UTF-8. */
   readonly encoding: 'utf8' | 'base64';
   readonly body: string;
@@ -38,6 +40,7 @@ export function rowOf(topic: string, message: Delivery, maxBytes = 200): Message
     storeTimestamp,
     attempt,
     failureReason,
+    bytes: message.isPartial ? undefined : body.length,
     encoding,
     body: body.subarray(0, maxBytes).toString(encoding),
     isTruncated,

@@ -41,7 +41,12 @@ export function MessageTable({
           cell: ({ body, encoding }) => (encoding === 'utf8' ? body : <Badge>{t('Binary')}</Badge>),
           className: 'wide mono',
         },
-        { header: t('Size'), sort: 'bytes', cell: ({ bytes }) => formatBytes(bytes), className: 'number' },
+        {
+          header: t('Size'),
+          sort: 'bytes',
+          cell: ({ bytes }) => (bytes === undefined ? '–' : formatBytes(bytes)),
+          className: 'number',
+        },
       ]}
     />
   );

@@ -101,3 +101,14 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: '1', limit: quota.sentBytes, user: shop }
             exp_annotations: { summary: 'the user "shop" keeps reaching quota.sentBytes on 1' }
+  - name: an authority that expires tomorrow fires an alert, and a fresh certificate does not
+    interval: 30s
+    input_series:
+      - { series: 'batonmq_tls_expiry_seconds{instance="1",kind="authority",file="ca.crt"}', values: '86400x4' }
+      - { series: 'batonmq_tls_expiry_seconds{instance="1",kind="certificate",file="a.crt"}', values: '9000000x4' }
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BatonMQCertificateExpires
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: '1', kind: authority, file: ca.crt }
+            exp_annotations: { summary: 'renew the authority in ca.crt on 1' }

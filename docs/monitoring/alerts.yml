@@ -97,3 +97,7 @@ groups:
         labels: { severity: warning }
         annotations:
           { summary: 'the user "{{ $labels.user }}" keeps reaching {{ $labels.limit }} on {{ $labels.instance }}' }
+      - alert: BatonMQCertificateExpires
+        expr: min by (instance, kind, file) (batonmq_tls_expiry_seconds or batonmq_proxy_tls_expiry_seconds) < 14 * 86400
+        labels: { severity: warning }
+        annotations: { summary: 'renew the {{ $labels.kind }} in {{ $labels.file }} on {{ $labels.instance }}' }

@@ -11,13 +11,13 @@ cd secure
 certificate() {
   name=$1
   shift
-  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365 \
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes \
     -subj "/CN=BatonMQ $name" -keyout "$name.key" -out "$name.crt" "$@"
 }
 issue() {
-  certificate "$@" -CA authority.crt -CAkey authority.key -addext basicConstraints=CA:FALSE
+  certificate "$@" -days 365 -CA authority.crt -CAkey authority.key -addext basicConstraints=CA:FALSE
 }
-certificate authority -addext basicConstraints=critical,CA:TRUE
+certificate authority -days 3650 -addext basicConstraints=critical,CA:TRUE
 issue node -addext extendedKeyUsage=serverAuth,clientAuth -addext "subjectAltName=$names"
 # Not valid for a server, so a client cannot pose as a node.
 issue client -addext extendedKeyUsage=clientAuth

@@ -7,7 +7,7 @@ import { brokerConfig, readConfig, remotingServerConfig } from '@batonmq/config'
 import { Controller, raftConsensus } from '@batonmq/controller';
 import { etcdConsensus } from '@batonmq/controller-etcd';
 import type { Metric } from '@batonmq/metrics';
-import { LoopDelay, limitMetrics, prometheusName } from '@batonmq/metrics/internals';
+import { CertificateExpiry, LoopDelay, limitMetrics, prometheusName } from '@batonmq/metrics/internals';
 import { World } from '@batonmq/simulator';
 
 const host = new World({ seed: 1 }).machine('node').boot();
@@ -34,6 +34,8 @@ function exportedNames(): Set<string> {
     ...new Controller(host, keys, raftConsensus(host, keys)).metrics(),
     ...new Controller(host, onEtcd, etcdConsensus(host, onEtcd)).metrics(),
     new LoopDelay(host).metric,
+    new CertificateExpiry(host, () => []).metric,
+    new CertificateExpiry(host, () => [], 'batonmq_proxy_tls_expiry').metric,
     ...limitMetrics(host.limits),
   ];
   return new Set(metrics.map(prometheusName));

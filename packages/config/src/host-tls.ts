@@ -23,6 +23,13 @@ const DAY_MS = 24 * 3600_000;
 /** A certificate that expires within this time is logged once a day. */
 const EXPIRY_WARNING_MS = 14 * DAY_MS;
 
+/** When the first certificate of a file in use expires, in epoch milliseconds. */
+interface Expiry {
+  readonly file: string;
+  readonly kind: 'certificate' | 'authority';
+  readonly expiresMs: number;
+}
+
 type TlsHost = Pick<Host, 'files' | 'clock' | 'log'>;
 
 /**
@@ -74,6 +81,14 @@ export class ConfiguredTls implements HostTls {
     return this.currentClient;
   }
 
+  /** One entry per file in use. Like a new connection, this reloads changed files and logs those that expire soon. */
+  expiries(): Expiry[] {
+    this.server();
+    this.client();
+    const all = [this.serverFiles, this.clientFiles].flatMap((files) => files?.expiries ?? []);
+    return [...new Map(all.map((one) => [`${one.kind} ${one.file}`, one])).values()];
+  }
+
   private serverFrom(files: CertificateContent | undefined): HostTlsServer {
     const { config, policy } = this;
     const mode = config['tls.server.mode'];
@@ -117,6 +132,7 @@ const legacyKeyError = (path: string): ConfigError =>
 /** The current contents of the certificate, private key and CA files. */
 class CertificateFiles {
   content: CertificateContent;
+  expiries: readonly Expiry[] = [];
   private lastCheckMs: number;
   private warnedMs = -Infinity;
   private problem = '';
@@ -129,7 +145,7 @@ class CertificateFiles {
   ) {
     this.lastCheckMs = host.clock.monotonicMs();
     this.content = this.read();
-    this.warnOfExpiry(this.lastCheckMs);
+    this.readExpiries();
   }
 
   /** @returns whether `content` changed */
@@ -151,6 +167,7 @@ class CertificateFiles {
         { side: this.side, certificate: isPairNew, authorities: next.ca !== ca },
         'reloaded TLS files',
       );
+      this.readExpiries();
       return true;
     } catch (error) {
       const problem = textOf(error);
@@ -162,15 +179,29 @@ class CertificateFiles {
     }
   }
 
+  private readExpiries(): void {
+    const expiryOf = (kind: Expiry['kind'], key: 'certPath' | 'trustCertPath', pem: string | undefined): Expiry[] => {
+      const expiresMs = pem === undefined ? undefined : certificateExpiryMs(pem);
+      return expiresMs === undefined ? [] : [{ file: this.config[`tls.${this.side}.${key}`] ?? '', kind, expiresMs }];
+    };
+    const { cert, ca } = this.content;
+    this.expiries = [...expiryOf('certificate', 'certPath', cert), ...expiryOf('authority', 'trustCertPath', ca)];
+    this.warnedMs = -Infinity;
+    this.warnOfExpiry(this.lastCheckMs);
+  }
+
   private warnOfExpiry(now: number): void {
-    if (now - this.warnedMs < DAY_MS || this.content.cert === undefined) return;
+    if (now - this.warnedMs < DAY_MS) return;
     this.warnedMs = now;
-    const end = certificateExpiryMs(this.content.cert) ?? Infinity;
-    const leftMs = end - this.host.clock.wallMs();
-    if (leftMs > EXPIRY_WARNING_MS) return;
-    const fields = { file: this.config[`tls.${this.side}.certPath`], until: new Date(end).toISOString() };
-    if (leftMs > 0) this.host.log.warn(fields, 'the TLS certificate expires soon: renew it');
-    else this.host.log.error(fields, 'the TLS certificate has expired: peers that verify it cannot connect');
+    const { clock, log } = this.host;
+    for (const { file, kind, expiresMs } of this.expiries) {
+      const leftMs = expiresMs - clock.wallMs();
+      if (leftMs > EXPIRY_WARNING_MS) continue;
+      const fields = { file, until: new Date(expiresMs).toISOString() };
+      const subject = kind === 'authority' ? 'a trusted certificate authority' : 'the TLS certificate';
+      if (leftMs > 0) log.warn(fields, `${subject} expires soon: renew it`);
+      else log.error(fields, `${subject} has expired: new connections that rely on it fail`);
+    }
   }
 
   private read(): CertificateContent {

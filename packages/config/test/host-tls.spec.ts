@@ -163,6 +163,16 @@ describe('TLS from configuration keys', () => {
     }
   });
 
+  it('reports the trusted authority that expires first', () => {
+    const { cert, key } = selfSigned(newKeyPair(), 365);
+    const files = { '/cert': cert, '/key': key, '/ca': `${cert}\n${selfSigned(newKeyPair(), 1).cert}` };
+    const { tls, logged } = setUp(`${PAIR}\ntls.client.trustCertPath=/ca`, files);
+    expect(logged).toEqual([expect.stringContaining('authority expires soon')]);
+    const [own, authority] = tls.expiries();
+    expect(authority).toMatchObject({ kind: 'authority', file: '/ca' });
+    expect((own!.expiresMs - authority!.expiresMs) / 86_400_000).toBeCloseTo(364);
+  });
+
   it('logs certificate expiry once a day', () => {
     const { cert, key } = selfSigned(newKeyPair(), 15.5);
     const { tls, logged, pass } = setUp(PAIR, { '/cert': cert, '/key': key });

@@ -2,6 +2,7 @@ import { formatProperties, readConfig, readEnvironment, type AnySchema } from '@
 import type { Defaults } from '@batonmq/config/internals';
 import { codeOf, nodeHost, silentLog, startAll, textOf, type Host, type Lifecycle } from '@batonmq/host';
 import { checkClientTls, ignoreClosedPipes, nodeWatchdog, type PassedSockets } from '@batonmq/host/internals';
+import { CertificateExpiry } from '@batonmq/metrics/internals';
 import { forgottenFileFlag } from './forgotten-file-flag';
 import { surviveHangup } from './hangup';
 import { keepHeapHeadroom } from './heap-headroom';
@@ -164,10 +165,20 @@ export function composeProgram(
   checkClientTls(tls.client());
   const network = networkFor(host, properties, passedSockets, tls);
   const watchdog = nodeWatchdog(host.log, () => tls.client());
-  const composition = program.compose({ ...host, network, watchdog }, properties);
+  const expiry = new CertificateExpiry(host, () => tls.expiries());
+  const composition = withExpiry(program.compose({ ...host, network, watchdog }, properties), expiry);
   const worker = currentWorker();
   if (worker !== undefined) return worker.report(host, composition);
   return { ...composition, components: monitoringOf(host, properties, composition.components, composition.monitoring) };
+}
+
+function withExpiry(composition: Composition, expiry: CertificateExpiry): Composition {
+  const { components, monitoring } = composition;
+  return {
+    ...composition,
+    components: [expiry, ...components],
+    monitoring: monitoring && { ...monitoring, metrics: [...monitoring.metrics, expiry.metric] },
+  };
 }
 
 function printConfig(program: Program, { map, source, machine }: Properties, all: boolean): void {

@@ -5,3 +5,4 @@ export { labelText, prometheusName } from './prometheus';
 export { histogramSeries, scalarSeries } from './series';
 export { TimeSlicer } from './time-slicer';
 export { limitMetrics } from './limit-metrics';
+export { CertificateExpiry } from './certificate-expiry';

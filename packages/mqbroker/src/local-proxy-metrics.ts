@@ -36,5 +36,6 @@ export function withProxyMetrics(ofBroker: Iterable<Metric>, ofProxy: (name: str
       read: () => [{ labels: { proxy_mode: 'local' }, value: 1 }],
     },
     ofProxyOnly('batonmq_proxy_clients', 'gauge', '5.x clients that are connected'),
+    { ...ofProxyOnly('batonmq_proxy_tls_expiry', 'gauge', 'time until tlsCertPath expires'), unit: 'seconds' },
   ];
 }

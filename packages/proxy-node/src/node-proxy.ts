@@ -4,6 +4,7 @@ import { BatonError, textOf, type Host, type Lifecycle, type TlsServerOptions } 
 import type { Metric } from '@batonmq/metrics';
 import { Proxy, proxyConfig, type ProxyOptions, type ProxySettings } from '@batonmq/proxy';
 import { CallLatencies, proxyMetrics } from '@batonmq/proxy/internals';
+import { CertificateExpiry } from '@batonmq/metrics/internals';
 import { GrpcServer } from './grpc/grpc-server';
 import { nodeAcceptor, nodeNetworkOf } from './node-acceptor';
 
@@ -17,6 +18,9 @@ export class NodeProxy implements Lifecycle {
   private readonly latencies: CallLatencies;
   readonly metrics: readonly Metric[];
   private readonly config: ProxySettings;
+  /** The files of `tlsCertPath` and `tlsKeyPath`, if they are used. */
+  private ownTls: ConfiguredTls | undefined;
+  private readonly expiry: CertificateExpiry;
 
   /** @throws ConfigError for an unknown key or an invalid value */
   constructor(
@@ -26,7 +30,8 @@ export class NodeProxy implements Lifecycle {
   ) {
     this.config = readOptions([proxyConfig], config, 'the options of NodeProxy', host.machine);
     this.latencies = new CallLatencies(host.clock);
-    this.metrics = proxyMetrics(this.latencies, () => this.proxy);
+    this.expiry = new CertificateExpiry(host, () => this.ownTls?.expiries() ?? [], 'batonmq_proxy_tls_expiry');
+    this.metrics = [...proxyMetrics(this.latencies, () => this.proxy), this.expiry.metric];
   }
 
   /** The bound gRPC port; the configured one before `start`. */
@@ -50,25 +55,26 @@ export class NodeProxy implements Lifecycle {
    */
   async start(): Promise<void> {
     const { config, latencies } = this;
+    this.ownTls = config.tlsTestModeEnable ? undefined : certificateFrom(this.host, config);
+    const certificate = (): TlsServerOptions => this.ownTls?.server().certificate as TlsServerOptions;
     const host = config.tlsTestModeEnable
       ? this.host
-      : { ...this.host, network: nodeNetworkOf(this.host).withCertificate(certificateFrom(this.host, config)) };
+      : { ...this.host, network: nodeNetworkOf(this.host).withCertificate(certificate) };
     const transport: ProxyOptions['transport'] = (methods) => new GrpcServer(host, nodeAcceptor(host), config, methods);
     this.proxy = new Proxy(host, config, { ...this.options, transport, latencies });
     await this.proxy.start();
+    await this.expiry.start();
   }
 
   /** Stops the proxy. Does nothing if it was never started. */
   async stop(): Promise<void> {
+    await this.expiry.stop();
     await this.proxy?.stop();
   }
 }
 
 /** Loads the certificate files and reloads them when they change. */
-function certificateFrom(
-  host: Host,
-  { tlsCertPath, tlsKeyPath, tlsKeyPassword = '' }: ProxySettings,
-): () => TlsServerOptions {
+function certificateFrom(host: Host, { tlsCertPath, tlsKeyPath, tlsKeyPassword = '' }: ProxySettings): ConfiguredTls {
   if (tlsCertPath === undefined || tlsKeyPath === undefined) {
     throw new BatonError('NO_CERTIFICATE', 'tlsTestModeEnable=false needs tlsCertPath and tlsKeyPath');
   }
@@ -82,8 +88,7 @@ function certificateFrom(
     'the proxy',
   );
   try {
-    const files = new ConfiguredTls(host, values);
-    return () => files.server().certificate as TlsServerOptions;
+    return new ConfiguredTls(host, values);
   } catch (cause) {
     throw new BatonError('NO_CERTIFICATE', `the certificate cannot be read: ${textOf(cause)}`, { cause });
   }

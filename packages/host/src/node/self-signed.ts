@@ -24,13 +24,16 @@ export function isCertificateOf({
   }
 }
 
-/** Expiry of the first certificate of a PEM chain, in epoch milliseconds; undefined if it cannot be parsed. */
-export function certificateExpiryMs(cert: string): number | undefined {
-  try {
-    return Date.parse(new (cryptoModule().X509Certificate)(cert).validTo);
-  } catch {
-    return undefined;
-  }
+/** The earliest expiry of the certificates in PEM text, in epoch milliseconds; undefined if none can be parsed. */
+export function certificateExpiryMs(pem: string): number | undefined {
+  const times = pem.split(/(?=-----BEGIN )/).flatMap((block) => {
+    try {
+      return Date.parse(new (cryptoModule().X509Certificate)(block).validTo);
+    } catch {
+      return [];
+    }
+  });
+  return times.length === 0 ? undefined : Math.min(...times);
 }
 
 /**

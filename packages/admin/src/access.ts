@@ -2,6 +2,9 @@ import { ClientError } from '@batonmq/cluster-client';
 import { Requests } from '@batonmq/protocol';
 import type { AclInfo, Quota, UserInfo } from '@batonmq/protocol/internals';
 import type { AdminRpc } from './admin-rpc';
+import { BrokerAdmin } from './brokers';
+import type { BrokerLocation } from './cluster';
+import { mapLimited } from './concurrency';
 
 /** A broker account. Responses include `password` only for Super users. @source UserInfo */
 export type User = UserInfo;
@@ -17,6 +20,34 @@ type UserQuota = Quota & { readonly username: string };
  */
 export class AccessAdmin {
   constructor(private readonly rpc: AdminRpc) {}
+
+  /**
+   * Prepares a change of users or ACLs for several brokers. A BatonMQ slave would only forward it, so it shares the
+   * result of its master. Otherwise the master would record the change again, and a slave would deny a user who has
+   * just changed its own password.
+   * @returns a function that applies the change for one of `locations`
+   */
+  async oncePerTable(
+    locations: readonly BrokerLocation[],
+    change: (location: BrokerLocation) => Promise<void>,
+  ): Promise<(location: BrokerLocation) => Promise<void>> {
+    const brokers = new BrokerAdmin(this.rpc);
+    const masters = new Map<string, BrokerLocation>();
+    await mapLimited(locations, async ({ address, brokerName }) => {
+      const master = locations.find((one) => one.brokerName === brokerName && one.brokerId === 0);
+      if (master === undefined || master.address === address) return;
+      // An unreachable slave is reported when the change is sent to it.
+      const status = await brokers.status(address).catch(() => undefined);
+      if (status?.get('forwardsUserChanges') === 'true') masters.set(address, master);
+    });
+    const results = new Map<string, Promise<void>>();
+    return (location) => {
+      const target = masters.get(location.address) ?? location;
+      const result = results.get(target.address) ?? change(target);
+      results.set(target.address, result);
+      return result;
+    };
+  }
 
   async createUser(address: string, user: User): Promise<void> {
     await this.rpc.invoke(

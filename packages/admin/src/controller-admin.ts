@@ -80,7 +80,7 @@ export class ControllerAdmin {
 
   /**
    * Returns the active controller's address, from the first controller that reports one.
-   * @throws ClientError NO_LEADER; REQUEST_FAILED if all controllers deny the request
+   * @throws ClientError NO_LEADER; REQUEST_FAILED if none reports one, and one denies the request
    */
   async leader(): Promise<string> {
     const addresses = await this.all();
@@ -93,7 +93,7 @@ export class ControllerAdmin {
       return await Promise.any(asked);
     } catch (error) {
       const { errors } = error as AggregateError;
-      if (errors.every(isDenied)) throw errors[0];
+      if (errors.some(isDenied)) throw errors.find(isDenied);
       const problem = textOf(errors.at(-1));
       throw new ClientError('NO_LEADER', `no controller of ${addresses.join(';')} names a leader: ${problem}`);
     }

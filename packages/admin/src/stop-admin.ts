@@ -7,9 +7,16 @@ import { BrokerAdmin } from './brokers';
 import type { AdminRpc } from './admin-rpc';
 import { ControllerAdmin, type ReplicaGroup } from './controller-admin';
 import { discoverAddresses } from './address-discovery';
+import { isDenied } from './errors';
 import { classicRisks, quorumRisks, replicaRisks, routeRisks, type StopRisk } from './stop-risks';
 
 type Keys = ReadonlyMap<string, string>;
+
+/** A node that denies the request is running, so it must not be counted as down. */
+function falseUnlessDenied(error: unknown): false {
+  if (isDenied(error)) throw error;
+  return false;
+}
 
 /** Collects the cluster state needed to decide whether a node is safe to stop. */
 export class StopAdmin {
@@ -108,18 +115,14 @@ export class StopAdmin {
   }
 
   private canTakeOver(controller: string): Promise<boolean> {
-    return this.controllers.metadata(controller).then(
-      ({ consensusProblem }) => consensusProblem === undefined,
-      () => false,
-    );
+    return this.controllers
+      .metadata(controller)
+      .then(({ consensusProblem }) => consensusProblem === undefined, falseUnlessDenied);
   }
 
   private isNameServer(address: string): Promise<boolean> {
     return this.rpc
       .invoke(address, 'the brokers', { ...Requests.GetBrokerClusterInfo.request({}), timeoutMs: 1000 })
-      .then(
-        () => true,
-        () => false,
-      );
+      .then(() => true, falseUnlessDenied);
   }
 }

@@ -116,7 +116,10 @@ export class AccessInterceptor implements Publishers {
     peer: Sender,
     part: Part,
   ): Response | undefined | Promise<Response | undefined> {
-    if (this.isOpen(request.code) || this.admitsByAddress(request, peer)) return undefined;
+    if (this.isOpen(request.code) || this.admitsByAddress(request, peer)) {
+      this.noteAuthor(request);
+      return undefined;
+    }
     const account = this.signerOf(request);
     if (typeof account !== 'string') return this.authorize(request, peer, account, part);
     const refreshed =
@@ -209,7 +212,7 @@ export class AccessInterceptor implements Publishers {
         if (this.isOpen(code) || this.trusted?.trusts(claimed, remote)) return true;
         if (typeof signer === 'string') return false;
         const account = this.accounts.account(signer.user.username);
-        if (account === signer && !isTrusted) return true;
+        if (signer.isNode || (account === signer && !isTrusted)) return true;
         if (account?.user.password !== signer.user.password || account.user.userStatus === 'disable') return false;
         if (request === undefined) return true;
         const command = request();
@@ -245,8 +248,11 @@ export class AccessInterceptor implements Publishers {
     const account = this.accounts.account(username);
     if (account === undefined) return 'no such user';
     if (account.user.userStatus === 'disable') return 'the user is disabled';
-    const verdict = this.signer.verify(account.secret, request, this.options.isOwnAddress ?? anyAddress);
-    return verdict === 'valid' ? account : verdict === 'wrong' ? 'wrong signature' : MISDIRECTED;
+    for (let one: Account | undefined = account; one !== undefined; one = one.alternative) {
+      const verdict = this.signer.verify(one.secret, request, this.options.isOwnAddress ?? anyAddress);
+      if (verdict !== 'wrong') return verdict === 'valid' ? one : MISDIRECTED;
+    }
+    return 'wrong signature';
   }
 
   /** Users behind one whitelisted address still get their own turns and shares. */
@@ -295,12 +301,28 @@ export class AccessInterceptor implements Publishers {
   private authorize(request: RemotingCommand, peer: Sender, account: Account, part: Part): Response | undefined {
     const { username, userType } = account.user;
     this.setUser(peer, username, request);
-    const denied = this.isExempt(account, request.code) ? undefined : this.missing(request, account, peer, part);
+    const denied = this.isExempt(account, request.code)
+      ? account.restriction?.(request)
+      : this.missing(request, account, peer, part);
     if (denied !== undefined) return this.rejectUnauthorized(request, account, peer, denied);
+    this.noteAuthor(request, account);
     if (part === 'all' && this.audit.writesGrants) {
       this.audit.granted({ user: username, request: request.code, from: peer.remote, reason: userType });
     }
     return undefined;
+  }
+
+  /** Unlike `originOf`, this believes only a node: an operator must not be able to put a change in another's name. */
+  private noteAuthor(request: RemotingCommand, verified?: Account): void {
+    if ((this.options.catalog ?? standardRequests).get(request.code)?.describeChange === undefined) return;
+    const signer = verified ?? this.signerOf(request);
+    if (typeof signer === 'string') {
+      request.author = { user: undefined, isNode: false };
+      return;
+    }
+    const { isNode = false, user } = signer;
+    const { sentBy, bornAt } = ForwardingHeader.of(request);
+    request.author = { user: isNode && bornAt !== undefined ? sentBy : user.username, isNode };
   }
 
   /** The reason is only logged, so that the response cannot be used to enumerate users. */

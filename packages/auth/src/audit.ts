@@ -3,7 +3,8 @@ import type { Clock, Logger } from '@batonmq/host';
 /** One denied or granted request. */
 export interface Decision {
   readonly user: string | undefined;
-  readonly request: number;
+  /** A gRPC call that is not authenticated has no request code. */
+  readonly request: number | 'gRPC';
   readonly from: string;
   readonly reason: string;
   /** `Topic:orders` */

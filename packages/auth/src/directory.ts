@@ -1,3 +1,4 @@
+import type { RemotingCommand } from '@batonmq/remoting';
 import { merged, NO_POLICIES, without, type Policies, type PolicyType } from './acl';
 import { policiesJson, readPolicies } from './acl-json';
 import { AuthError } from './errors';
@@ -14,6 +15,12 @@ export interface Account {
   readonly acl: AclIndex;
   /** A Super user whose policies still decide what it may send and consume: an ACL 1.0 admin with named rules. */
   readonly isLimitedAdmin?: boolean;
+  /** It has the cluster credentials, so it is believed when it names the user for whom it forwards a change. */
+  readonly isNode?: boolean;
+  /** An account of the same name with another password, which is tried if a signature does not match this one. */
+  readonly alternative?: Account | undefined;
+  /** Limits even a Super user. @returns why it may not send this request, whose body has not been parsed */
+  readonly restriction?: (request: RemotingCommand) => string | undefined;
 }
 
 /** Looks up accounts by user name (access key). */
@@ -47,6 +54,20 @@ const MAX_ENTRIES = 10_000;
 /** Builds an account and indexes its policies. */
 export function accountOf(user: User, policies: Policies): Account {
   return { user, secret: Buffer.from(user.password), policies, acl: new AclIndex(policies) };
+}
+
+/** Builds the account of an enabled Super user. */
+export const superAccount = (username: string, password: string): Account =>
+  accountOf({ username, password, userType: 'Super', userStatus: 'enable' }, NO_POLICIES);
+
+/** Indexes accounts by name. Those of one name become alternatives, in their order. */
+export function byName(accounts: readonly Account[]): ReadonlyMap<string, Account> {
+  const index = new Map<string, Account>();
+  for (const account of [...accounts].reverse()) {
+    const { username } = account.user;
+    index.set(username, { ...account, alternative: index.get(username) });
+  }
+  return index;
 }
 
 /** Serializes an account for {@link readAccount}. Contains the plain-text password. */

@@ -9,3 +9,4 @@ export { examplePolicies, exampleRequest } from './example-request';
 export { NodeAccess } from './node-access';
 export type { AuthKeys } from './settings';
 export { lmqNamesOf } from './lmq-names';
+export { Audit } from './audit';

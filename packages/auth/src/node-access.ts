@@ -2,9 +2,8 @@ import type { Host } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
 import type { RequestInterceptor, Sign } from '@batonmq/remoting';
 import { signAsNode } from '@batonmq/remoting/internals';
-import { NO_POLICIES } from './acl';
 import { AclFiles } from './acl-files';
-import { accountOf, accountsOf, type Accounts } from './directory';
+import { accountsOf, byName, superAccount, type Accounts } from './directory';
 import { AuthError } from './errors';
 import { AccessInterceptor, type AccessInterceptorOptions, type Publishers } from './access-interceptor';
 import { readAuthSettings, type AuthKeys, type AuthSettings } from './settings';
@@ -60,16 +59,17 @@ export class NodeAccess {
   constructor(host: Host, keys: AuthKeys, options: NodeAccessOptions) {
     const settings = readAuthSettings(keys);
     this.settings = settings;
-    const { inner, firstUser } = settings;
-    const cluster = inner && accountOf(superUser(inner.accessKey, inner.secretKey), NO_POLICIES);
-    const first = firstUser && accountOf(superUser(firstUser.username, firstUser.password), NO_POLICIES);
+    const { inner, accepted, firstUser } = settings;
+    const credentials = [inner, accepted].filter((one) => one !== undefined);
+    const nodes = byName(credentials.map((one) => ({ ...superAccount(one.accessKey, one.secretKey), isNode: true })));
+    const first = firstUser && superAccount(firstUser.username, firstUser.password);
     if (settings.readsAclFiles && options.rocketmqHome === undefined) {
       throw new AuthError('BAD_SETTING', 'aclEnable is set, but the location of conf/plain_acl.yml is unknown', {
         hint: 'set rocketmqHome, or ROCKETMQ_HOME in the environment',
       });
     }
     this.files = settings.readsAclFiles ? new AclFiles(host, `${options.rocketmqHome}/conf`) : undefined;
-    const configured: Accounts = { account: (name) => (name === inner?.accessKey ? cluster : undefined) };
+    const configured: Accounts = { account: (name) => nodes.get(name) };
     const last: Accounts = { account: (name) => (name === firstUser?.username ? first : undefined) };
     const sources = [configured, this.files, options.users ?? last].filter((source) => source !== undefined);
     this.accounts = accountsOf(...sources);
@@ -101,6 +101,3 @@ export class NodeAccess {
     this.files?.stop();
   }
 }
-
-const superUser = (username: string, password: string) =>
-  ({ username, password, userType: 'Super', userStatus: 'enable' }) as const;

@@ -2,6 +2,8 @@ import { accessConfig, namesrvConfig, part, readOptions, type AccessConfig, type
 import { startAll, type Host, type Lifecycle } from '@batonmq/host';
 import { RemotingClient, RequestCode, type RequestInterceptor, type Sign } from '@batonmq/remoting';
 import { BrokerUsers } from './broker-users';
+import { ControllerUsers, type GuardedController } from './controller-users';
+import { superAccount, type Accounts } from './directory';
 import { NodeAccess, type NodeAccessOptions } from './node-access';
 
 /**
@@ -15,19 +17,34 @@ export interface ServerAccess extends Lifecycle {
   readonly interceptor: RequestInterceptor | undefined;
   /** Signs the server's own requests. Undefined without `innerClientAuthenticationCredentials`. */
   readonly sign: Sign | undefined;
+  /** Called by a `Controller`, which starts and stops the result. It fetches the Super users from the masters. */
+  readonly trackUsers?: ((controller: GuardedController) => Lifecycle) | undefined;
 }
 
 /**
  * Access control for a controller, or for another server that only the cluster's nodes and operators call. It knows the
- * accounts in its keys and in `plain_acl.yml`, but not the users that are stored on brokers.
+ * accounts in its keys and in `plain_acl.yml`. A `Controller` also gets the Super users of its clusters, which take
+ * the place of `initAuthenticationUser`.
  * @throws ConfigError for an unknown key; AuthError BAD_SETTING
  * @example
  * const access = controllerAccess(host, { authenticationEnabled: true, innerClientAuthenticationCredentials });
  * await startAll([access, new Controller(host, keys, raftConsensus(host, keys), access)]);
  */
 export function controllerAccess(host: Host, keys: ServerAccessKeys): ServerAccess {
-  const access = accessOf(host, keys, {});
-  return { interceptor: access?.interceptor, sign: access?.sign, ...lifecycleOf(host, access ? [access] : []) };
+  let users: Accounts;
+  const access = accessOf(host, keys, {
+    users: { account: (name) => users.account(name), refresh: () => users.refresh?.() },
+  });
+  if (access === undefined) return { interceptor: undefined, sign: undefined, ...lifecycleOf(host, []) };
+  const { firstUser } = access.settings;
+  const first = firstUser && superAccount(firstUser.username, firstUser.password);
+  users = { account: (name) => (name === firstUser?.username ? first : undefined) };
+  const trackUsers = (controller: GuardedController): Lifecycle => {
+    const tracked = new ControllerUsers(host, controller, firstUser);
+    users = tracked;
+    return tracked;
+  };
+  return { interceptor: access.interceptor, sign: access.sign, trackUsers, ...lifecycleOf(host, [access]) };
 }
 
 /**

@@ -14,6 +14,7 @@ export interface AuthKeys {
   readonly authorizationWhitelist?: string | undefined;
   readonly initAuthenticationUser?: string | undefined;
   readonly innerClientAuthenticationCredentials?: string | undefined;
+  readonly innerClientAcceptedCredentials?: string | undefined;
   /** Also log granted requests. */
   readonly auditGrants?: boolean | undefined;
 }
@@ -32,6 +33,8 @@ export interface AuthSettings {
   readonly firstUser: { readonly username: string; readonly password: string } | undefined;
   /** Credentials for requests between nodes: used to sign, and accepted as a Super user. */
   readonly inner: Credentials | undefined;
+  /** Accepted like `inner`, but not used to sign: the next or the previous credentials during a rotation. */
+  readonly accepted: Credentials | undefined;
 }
 
 /**
@@ -47,6 +50,7 @@ export function readAuthSettings(keys: AuthKeys): AuthSettings {
   }
   const first = readPair(keys, 'initAuthenticationUser', 'username', 'password');
   const inner = readPair(keys, 'innerClientAuthenticationCredentials', 'accessKey', 'secretKey');
+  const accepted = readPair(keys, 'innerClientAcceptedCredentials', 'accessKey', 'secretKey');
   return {
     isOn: authenticationEnabled || aclEnable,
     readsAclFiles: aclEnable,
@@ -56,6 +60,7 @@ export function readAuthSettings(keys: AuthKeys): AuthSettings {
     auditGrants: keys.auditGrants ?? false,
     firstUser: first && { username: first[0], password: first[1] },
     inner: inner && { accessKey: inner[0], secretKey: inner[1] },
+    accepted: accepted && { accessKey: accepted[0], secretKey: accepted[1] },
   };
 }
 
@@ -71,7 +76,7 @@ function readCodes(keys: AuthKeys, key: 'authenticationWhitelist' | 'authorizati
 /** Errors never include the value, because it contains a secret. */
 function readPair(
   keys: AuthKeys,
-  key: 'initAuthenticationUser' | 'innerClientAuthenticationCredentials',
+  key: 'initAuthenticationUser' | 'innerClientAuthenticationCredentials' | 'innerClientAcceptedCredentials',
   name: string,
   secret: string,
 ): [string, string] | undefined {

@@ -10,6 +10,7 @@ import {
 } from '@batonmq/config';
 import { startAll, textOf, type Host, type Lifecycle } from '@batonmq/host';
 import type { Metric } from '@batonmq/metrics';
+import { auditChanges } from '@batonmq/protocol/internals';
 import { RequestRouter, ResponseCode, type LocalServer, type Peer } from '@batonmq/remoting';
 import { rejectWhatIsAbsent } from './absent-capabilities';
 import { basics } from './basics';
@@ -187,6 +188,7 @@ export class Broker implements Lifecycle {
     const core = new BrokerCore(host, config, catalogOf(capabilities), keysOf(capabilities), this.options);
     const hooks = [...basics, ...inBuildOrder(capabilities)].map((one) => one.build(core));
     rejectWhatIsAbsent(core, capabilities);
+    core.requests.intercept(auditChanges(host.log, core.catalog));
     const listeners = new ClientListeners(core);
     const roleSwitch = new RoleSwitch(core, hooks, () => this.startOver(), this.roleEvents);
     const components = [core, ...hooks.map(lifecycleOf), core.state, core.metadataApplier, listeners, roleSwitch];

@@ -129,7 +129,7 @@ export class LiveConfig<T extends object> {
       yield* updatingFile(this.host, file, (old) => replaceProperties(old, texts));
     }
     for (const key of changed) (this.options.values as Record<string, unknown>)[key] = values[key];
-    this.host.log.info({ audit: 'changed', changed, afterRestart, unknown }, 'configuration updated by request');
+    this.host.log.info({ changed, afterRestart, unknown }, 'configuration updated by request');
     if (warnings.length > 0) this.host.log.warn({ warnings }, 'updated values are probably not what was intended');
     return { changed, afterRestart, unknown, remark: this.remarkOf(afterRestart, unknown, warnings) };
   }

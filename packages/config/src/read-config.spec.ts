@@ -2,7 +2,7 @@ import { flag, int, text } from './key-spec';
 import { parseProperties } from './properties';
 import { defaultsOf, readConfig, readValue } from './read-config';
 import { schema } from './schema';
-import { brokerConfig } from './schemas';
+import { accessConfig, brokerConfig } from './schemas';
 import { anyMachine } from './machine-defaults';
 
 const engine = schema('engine', {
@@ -116,4 +116,10 @@ test('a secret is not repeated in an error', () => {
 
 test('defaultsOf gives every default', () => {
   expect(defaultsOf(cabin)).toEqual({ seats: 5, wheels: 1 });
+});
+
+it('refuses a misspelling of any key of access control', () => {
+  const keys = [...Object.keys(accessConfig.keys), 'haTrustedAddresses', 'innerClientCredentials', 'initAuthUser'];
+  const ignored = keys.filter((key) => !readConfig(brokerConfig, new Map([[key.slice(0, -1), 'x']]), 'test').misspelt);
+  expect(ignored).toEqual([]);
 });

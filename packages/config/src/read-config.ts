@@ -10,6 +10,8 @@ type Intersection<U> = (U extends unknown ? (value: U) => void : never) extends 
 /** The type of the parsed values of several schemas together. */
 export type ValuesOfAll<S extends readonly AnySchema[]> = Intersection<EachValues<S[number]>>;
 
+/** These names are so long that they get abbreviated, which is more than a typo. */
+const CREDENTIALS_KEY = /^(inner\w*(auth|cred)|initAuth)/i;
 const MAX_UNKNOWN_KEYS_SHOWN = 5;
 /** Lines that start with anything else, such as `//`, are meant as comments. */
 const SETTING_START = /^([a-z]|-$)/i;
@@ -98,17 +100,22 @@ function isSuperseded(key: string, properties: ReadonlyMap<string, string>): boo
 }
 
 function securityKeyIn(key: string, text: string): string | undefined {
-  if (/^tls\./i.test(key)) return key;
+  if (/^tls\./i.test(key) || CREDENTIALS_KEY.test(key)) return key;
   return SETTING_START.test(key) ? findSecuritySwitch(`${key}=${text}`) : undefined;
 }
 
 const unknownSecurityKeyError = (key: string, source: string): ConfigError =>
   new ConfigError('CONFIG_INVALID', `the security setting ${key} would have no effect in ${source}`, {
     key,
-    hint: /^tls/i.test(key)
-      ? 'remove it, or move it to tls.config.file if it is a valid key'
-      : 'write exactly aclEnable=true, authenticationEnabled=true or authorizationEnabled=true',
+    hint: securityHint(key),
   });
+
+function securityHint(key: string): string {
+  if (/^tls/i.test(key)) return 'remove it, or move it to tls.config.file if it is a valid key';
+  return CREDENTIALS_KEY.test(key)
+    ? 'write exactly innerClientAuthenticationCredentials, innerClientAcceptedCredentials or initAuthenticationUser'
+    : 'write exactly aclEnable=true, authenticationEnabled=true or authorizationEnabled=true';
+}
 
 const misspeltSecurityKeyError = (key: string, nearest: string, source: string): ConfigError =>
   new ConfigError(

@@ -1,4 +1,4 @@
-import { internalAddressFallback } from '@batonmq/protocol/internals';
+import { auditChanges, internalAddressFallback } from '@batonmq/protocol/internals';
 import type { Options } from '@batonmq/config';
 import { controllerPeers, type ControllerPeers } from '@batonmq/config/internals';
 import {
@@ -40,6 +40,7 @@ import { RecentElections } from './shell/recent-elections';
 import { RequestTable } from './shell/request-table';
 import { RoleNotifier } from './shell/role-notifier';
 import { SetEpochBumper } from './shell/set-epoch-bumper';
+import { groupsOf, usersPathOf, type UserSource } from './shell/user-source';
 import type { ControllerStatus } from './status';
 
 /** Optional settings of a {@link Controller}, such as TLS and access control. */
@@ -52,6 +53,8 @@ export interface ControllerOptions {
   readonly interceptor?: RequestInterceptor | undefined;
   /** Signs requests to brokers. */
   readonly sign?: RemotingClientOptions['sign'];
+  /** Lets access control follow the users of the clusters. The result runs while the controller does. */
+  readonly trackUsers?: ((source: UserSource) => Lifecycle) | undefined;
   /** Chooses the successor of a failed master among the safe candidates. Give every controller the same policy. */
   readonly electionPolicy?: ElectionPolicy | undefined;
 }
@@ -84,6 +87,7 @@ export class Controller implements Lifecycle {
   private readonly server: RemotingServer;
   private readonly fallback: AddressFallback;
   private readonly client: RemotingClient;
+  private readonly users: Lifecycle | undefined;
   private readonly notifier: RoleNotifier;
   private readonly recent: RecentElections;
   private readonly failoverStats: FailoverStats;
@@ -115,6 +119,11 @@ export class Controller implements Lifecycle {
     this.consensus = consensus(this.machine, options.sign);
     this.fallback = internalAddressFallback(host.timers, (address) => internalAddressIn(this.machine.groups, address));
     this.client = new RemotingClient(host, { tls: options.clientTls, sign: options.sign, fallback: this.fallback });
+    this.users = options.trackUsers?.({
+      usersPath: usersPathOf(config, host.machine.homeDir, this.controllers.selfId),
+      client: this.client,
+      groups: () => groupsOf(this.machine.groups),
+    });
     this.notifier = new RoleNotifier(host, this.client);
     this.probe = new BrokerProbe(this.client);
     this.recent = new RecentElections(host);
@@ -202,6 +211,7 @@ export class Controller implements Lifecycle {
     this.unlisten = this.consensus.onRoleChange((status) => this.roleChanged(status));
     await this.consensus.start();
     try {
+      await this.users?.start();
       await this.server.start();
     } catch (error) {
       await this.stop();
@@ -218,6 +228,7 @@ export class Controller implements Lifecycle {
     this.leadership?.scope.end();
     this.liveness.stop();
     await this.server.stop();
+    await this.users?.stop();
     await this.client.stop();
     await this.consensus.stop();
   }
@@ -278,6 +289,7 @@ export class Controller implements Lifecycle {
       ...(protocolDetector === undefined ? {} : { protocolDetector }),
     });
     if (this.options.interceptor !== undefined) server.router.intercept(this.options.interceptor);
+    server.router.intercept(auditChanges(this.host.log));
     const { machine, liveness, consensus, probe, client, executor, adoption } = this;
     const { log } = this.host;
     const table = new RequestTable(server, this.host.clock, this.counters);

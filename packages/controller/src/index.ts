@@ -17,3 +17,4 @@ export type {
   ReplicatedState,
 } from './consensus';
 export type { ControllerSettings } from './shell/controller-configuration';
+export type { UserSource } from './shell/user-source';

@@ -20,14 +20,12 @@ export function localProxyKeys(file: ReadonlyMap<string, string>, broker: Broker
   if (!map.has('bindAddress')) map.set('bindAddress', broker.bindAddress);
   if (broker.namesrvAddr !== undefined) map.set('namesrvAddr', broker.namesrvAddr);
   if (!broker.authenticationEnabled && !broker.aclEnable) return map;
-  for (const [key, { securitySensitive }] of [
-    ...Object.entries(accessConfig.keys),
-    ['rocketmqHome', { securitySensitive: false }] as const,
-  ]) {
+  const switches = ['authenticationEnabled', 'authorizationEnabled', 'aclEnable'];
+  for (const key of [...Object.keys(accessConfig.keys), 'rocketmqHome']) {
     const value = broker[key as keyof BrokerKeys];
     const own = file.get(key)?.trim().toLowerCase();
     if (own === undefined && value !== undefined) map.set(key, String(value));
-    if (!securitySensitive || value !== true || own === undefined || own === 'true') continue;
+    if (!switches.includes(key) || value !== true || own === undefined || own === 'true') continue;
     throw new BatonError('BAD_CONFIG', `${key} is on for the broker and off in ${broker.proxyConfigPath}`, {
       hint: 'remove the key from that file: the proxy inherits access control from the broker',
     });

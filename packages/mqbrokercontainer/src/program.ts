@@ -8,6 +8,7 @@ import {
 } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import type { Composition, Program, Properties, MonitoringOptions } from '@batonmq/launcher';
+import { auditChanges } from '@batonmq/protocol/internals';
 import { RemotingServer } from '@batonmq/remoting';
 import { BrokerContainer } from './broker-container';
 import { KILL_AFTER_MS, monitoringPorts } from './contained-broker';
@@ -41,6 +42,7 @@ function compose(host: Host, { map, source, file, machine }: Properties): Compos
   // No node sends requests to the container's own ports.
   const access = NodeAccess.of(host, config, { ...config, isOwnAddress: () => false });
   if (access !== undefined) router.intercept(access.interceptor);
+  router.intercept(auditChanges(host.log));
   const idleMs = config.serverChannelMaxIdleTimeSeconds * 1000;
   const servers = addresses.map((address) => new RemotingServer(host, { ...address, idleMs, isWaiting }, router));
   const nameServers = config.namesrvAddr === undefined ? '' : ` and name server is ${config.namesrvAddr}`;

@@ -45,7 +45,7 @@ export function containerRouter(
   const running = new Set<{ readonly peerId: number }>();
 
   /** Logs each change with its sender. @param change returns the remark for the operator */
-  const audited = async (
+  const logged = async (
     what: string,
     about: object,
     { id, remote }: Peer,
@@ -55,7 +55,7 @@ export function containerRouter(
     running.add(request);
     try {
       const remark = await change();
-      host.log.info({ audit: 'changed', ...about, remote }, `${what} completed`);
+      host.log.info({ ...about, remote }, `${what} completed`);
       return { code: ResponseCode.SUCCESS, ...(remark === undefined ? {} : { remark }) } satisfies Response;
     } catch (error) {
       const code = codeOf(error) ?? 'UNEXPECTED';
@@ -69,21 +69,21 @@ export function containerRouter(
   const router = new RequestRouter();
   router.declare(standardRequests.values());
   router.handle(Requests.AddBroker, ({ header: { configPath = '' }, peer }) =>
-    audited('addBroker', { configPath }, peer, async () => {
+    logged('addBroker', { configPath }, peer, async () => {
       const added = await container.add(checkRequestedPath(host.files, configPath, directories));
       if (listed.includes(added.file)) return undefined;
       return `add ${added.file} to brokerConfigPaths, or the container will not start it after a restart`;
     }),
   );
   router.handle(Requests.RemoveBroker, ({ header, peer }) =>
-    audited('removeBroker', header, peer, async () => {
+    logged('removeBroker', header, peer, async () => {
       const removed = await container.remove(header);
       if (!listed.includes(removed.file)) return undefined;
       return `remove ${removed.file} from brokerConfigPaths, or the container will start it again after a restart`;
     }),
   );
   router.handle(Requests.UpdateBrokerConfig, ({ body, peer }) =>
-    audited('updateBrokerConfig', {}, peer, async () => (await live.update(body)).remark),
+    logged('updateBrokerConfig', {}, peer, async () => (await live.update(body)).remark),
   );
   router.handle(Requests.GetBrokerConfig, ({ reply }) =>
     reply({ version: String(writeJson(dataVersion)) }, live.text()),

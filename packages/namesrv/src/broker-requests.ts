@@ -55,17 +55,17 @@ export function handleBrokerRequests(router: RequestRouter, deps: BrokerRequestD
   });
   router.handle(Requests.WipeWritePermOfBroker, ({ header: { brokerName }, reply }) => {
     const wipeTopicCount = table.setWritable(brokerName, false);
-    host.log.info({ audit: 'changed', brokerName, wipeTopicCount }, 'write permission revoked');
+    host.log.info({ brokerName, wipeTopicCount }, 'write permission revoked');
     return reply({ topicCount: wipeTopicCount });
   });
   router.handle(Requests.AddWritePermOfBroker, ({ header: { brokerName }, reply }) => {
     const addTopicCount = table.setWritable(brokerName, true);
-    host.log.info({ audit: 'changed', brokerName, addTopicCount }, 'write permission granted');
+    host.log.info({ brokerName, addTopicCount }, 'write permission granted');
     return reply({ topicCount: addTopicCount });
   });
   router.handle(Requests.DeleteTopicInNamesrv, ({ header: { topic, clusterName } }) => {
     table.deleteTopic(topic, clusterName === '' ? undefined : clusterName);
-    host.log.info({ audit: 'changed', topic, clusterName }, 'topic deleted');
+    host.log.info({ topic, clusterName }, 'topic deleted');
     return OK;
   });
   router.handle(Requests.RegisterTopicInNamesrv, ({ header: { topic }, body }) => {

@@ -3,6 +3,7 @@ import { textOf, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
 import { TaskScheduler } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import { Requests, standardRequests } from '@batonmq/protocol';
+import { auditChanges } from '@batonmq/protocol/internals';
 import {
   RemotingClient,
   RemotingServer,
@@ -83,6 +84,7 @@ export class NameServer implements Lifecycle {
     });
     this.server.router.declare(standardRequests.values());
     if (options.interceptor !== undefined) this.server.router.intercept(options.interceptor);
+    this.server.router.intercept(auditChanges(host.log));
     const { kv, cache, table } = this;
     const awaited = new AwaitedMasters(host);
     const registrations = new RegistrationQueue(scheduler);

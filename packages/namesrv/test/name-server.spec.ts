@@ -286,13 +286,15 @@ describe('a name server on loopback', () => {
     await invoke(RequestCode.ADD_WRITE_PERM_OF_BROKER, { brokerName: 'b' });
     await invoke(RequestCode.DELETE_TOPIC_IN_NAMESRV, { topic: 'T' });
     await invoke(RequestCode.UPDATE_NAMESRV_CONFIG, {}, 'orderMessageEnable=true');
-    const audited = info.mock.calls.filter(([fields]) => fields['audit'] === 'changed').map(([, message]) => message);
+    const audited = info.mock.calls
+      .filter(([fields]) => fields['audit'] === 'changed')
+      .map(([{ action, resource }]) => [action, resource]);
     info.mockRestore();
     expect(audited).toEqual([
-      'write permission revoked',
-      'write permission granted',
-      'topic deleted',
-      'configuration updated by request',
+      ['WIPE_WRITE_PERM_OF_BROKER', 'Broker:b'],
+      ['ADD_WRITE_PERM_OF_BROKER', 'Broker:b'],
+      ['DELETE_TOPIC_IN_NAMESRV', 'Topic:T'],
+      ['UPDATE_NAMESRV_CONFIG', 'Config'],
     ]);
   });
 

@@ -17,7 +17,12 @@ import {
 import { MAX_FRAME_BYTES } from '@batonmq/remoting/internals';
 import { pollTimeOf } from './long-poll';
 import { noBody } from './bodies/codecs';
-import type { PermissionSource, RequiredPermission, RequiredPermissions } from './permissions';
+import {
+  onlyForChanges,
+  type PermissionSource,
+  type RequiredPermission,
+  type RequiredPermissions,
+} from './permissions';
 
 /**
  * Which node serves a request.
@@ -77,11 +82,23 @@ interface RoutingRules {
   readonly notMasterCode?: number;
 }
 
+/** What the audit record of a change says about it. It must not contain a secret. */
+export interface ChangeDescription {
+  /** Such as `User:shop`. Default: the topics and groups that the permissions name, or else `Cluster`. */
+  readonly resource?: string;
+  readonly details?: object;
+}
+
 /** Everything that is known about a request: wire format, routing, retries and permissions. */
 export interface RequestDeclaration<H = unknown, B = unknown, RH = unknown, RB = unknown, BIn = unknown, RBIn = unknown>
   extends RequestType<H, B, RH, RB, BIn, RBIn>, RoutingRules {
   /** Header fields are named as on the wire. */
   readonly permissions: RequiredPermissions;
+  /**
+   * Defined for administrative changes. Returns undefined if this request is routine after all.
+   * @throws RemotingError FIELD_MISSING, BODY_MALFORMED
+   */
+  readonly describeChange: ((request: RemotingCommand) => ChangeDescription | undefined) | undefined;
   /** Wire name of the field that holds the long-poll time in ms. Each retry reduces it to the time left. */
   readonly longPollField: string | undefined;
   /** How long a request may wait for messages, in ms; 0 unless it is a long poll. */
@@ -92,7 +109,7 @@ export interface RequestDeclaration<H = unknown, B = unknown, RH = unknown, RB =
   brokerNameOf(request: RemotingCommand): string | undefined;
 }
 
-interface Definition<S, B, RS, RB, BIn, RBIn> extends RoutingRules {
+interface Definition<S extends HeaderShape, B, RS, RB, BIn, RBIn> extends RoutingRules {
   readonly code: number;
   /** Default: the name of `code` in `RequestCode`. */
   readonly name?: string;
@@ -100,6 +117,15 @@ interface Definition<S, B, RS, RB, BIn, RBIn> extends RoutingRules {
   readonly body?: BodyCodec<B, BIn>;
   readonly response?: { readonly header?: RS; readonly body?: BodyCodec<RB, RBIn> };
   readonly permissions: RequiredPermissions<NoInfer<PermissionSource<S, BIn>>>;
+  /**
+   * A request gets an audit record if its kind is `change`, or it needs a Super user, Create, Update or Delete, unless
+   * it is `nodesOnly`. This function adds to the record, or returns undefined for a request that needs none.
+   */
+  readonly audit?: (
+    header: NoInfer<HeaderValues<S>>,
+    body: NoInfer<B>,
+    request: RemotingCommand,
+  ) => ChangeDescription | undefined;
   readonly longPollField?: NoInfer<keyof S & string>;
   /** For requests that name their replica group in the body instead of the header field `bname`. */
   readonly brokerNameInBody?: (body: B) => string | undefined;
@@ -152,8 +178,13 @@ export function defineRequest<
   const bname = wireName('bname') as string;
   const topic = shape['topic'] && wireName('topic');
   const polling = { longPollField: wireName(longPollField) };
+  const { audit, kind, nodesOnly } = definition;
+  const isChange = audit !== undefined || (!nodesOnly && (kind === 'change' || onlyForChanges(permissions)));
+  const describeChange = (request: RemotingCommand): ChangeDescription | undefined =>
+    audit === undefined ? {} : audit(requestHeader.of(request), requestBody.of(request), request);
   return {
     ...definition,
+    describeChange: isChange ? describeChange : undefined,
     name,
     header: requestHeader,
     body: requestBody,

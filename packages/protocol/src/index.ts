@@ -1,6 +1,6 @@
 /** The declarations of all standard requests, for example `Requests.SendMessageV2`. */
 export * as Requests from './requests';
-export { defineRequest, type RequestDeclaration } from './define-request';
+export { defineRequest, type ChangeDescription, type RequestDeclaration } from './define-request';
 export { requestCatalog, standardRequests, type RequestCatalog } from './catalog';
 export { onGroup, onTopic, readCluster, updateCluster } from './permissions';
 

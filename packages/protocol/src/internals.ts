@@ -28,3 +28,5 @@ export { NO_TOPICS, TOPICS_MORE, TOPICS_SINCE, TOPICS_UP_TO } from './topic-delt
 export { MAX_EXPRESSION_LENGTH } from './filter-limits';
 export { DEFAULT_QUOTA, QUOTA_RATES, type Quota } from './bodies/quota';
 export { canonicalFilter } from './canonical-filter';
+export { auditChanges } from './audit-changes';
+export { onlyForChanges } from './permissions';

@@ -72,6 +72,12 @@ export const readCluster: RequiredPermission<never> = { on: 'Cluster', oneOf: Ac
 /** Like {@link readCluster}, for Update. */
 export const updateCluster: RequiredPermission<never> = { on: 'Cluster', oneOf: Action.Update };
 
+const CHANGES = Action.Create | Action.Update | Action.Delete;
+
+/** Whether no permission to send, consume or read is enough. */
+export const onlyForChanges = (permissions: RequiredPermissions): boolean =>
+  typeof permissions === 'string' ? permissions === 'super' : permissions.some(({ oneOf }) => (oneOf & ~CHANGES) === 0);
+
 /**
  * Returns the resource names that a request has in a permission's `source`. The body is not validated first: a proxy
  * relays it unchanged, and a Java broker may accept what the schema would drop. A schema must therefore not transform a

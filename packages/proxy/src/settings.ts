@@ -82,12 +82,12 @@ export const proxyConfig = schema('proxy', {
     doc: 'use tls.server.certPath, or else a self-signed certificate, instead of tlsCertPath',
   }),
   tlsKeyPath: optionalText(
-    { doc: 'private key, PEM; read unless tlsTestModeEnable' },
+    { securitySensitive: true, doc: 'private key, PEM; read unless tlsTestModeEnable' },
     inProxyHome('conf/tls/rocketmq.key'),
   ),
-  tlsKeyPassword: optionalText({ doc: 'password of tlsKeyPath', secret: true }),
+  tlsKeyPassword: optionalText({ securitySensitive: true, doc: 'password of tlsKeyPath', secret: true }),
   tlsCertPath: optionalText(
-    { doc: 'certificate, PEM; read unless tlsTestModeEnable' },
+    { securitySensitive: true, doc: 'certificate, PEM; read unless tlsTestModeEnable' },
     inProxyHome('conf/tls/rocketmq.crt'),
   ),
 
@@ -141,6 +141,7 @@ export const proxyConfig = schema('proxy', {
   authorizationEnabled,
   rocketmqHome: optionalText({ doc: 'base directory of conf/plain_acl.yml' }, ({ rocketmqHome }) => rocketmqHome),
   innerClientAuthenticationCredentials: optionalText({
+    securitySensitive: true,
     doc: 'the proxy\'s own user, {"accessKey":"","secretKey":""}: it must be a Super user',
     secret: true,
   }),

@@ -34,7 +34,7 @@ describe('client authentication', () => {
 
   const check = async (authorization: string, time = NOW): Promise<string> => {
     let outcome = '';
-    identity.check(authorization, time).then(
+    identity.check(authorization, time, '192.0.2.1:5').then(
       ({ accessKey, secretKey }) => {
         outcome = `${accessKey}/${secretKey}`;
       },
@@ -45,6 +45,16 @@ describe('client authentication', () => {
     await cluster.world.run(10_000, () => outcome !== '');
     return outcome;
   };
+
+  it('logs a failed login as a denial', async () => {
+    const warn = jest.spyOn(cluster.proxyHost.log, 'warn');
+    await check(signed('teller', 'guessed'));
+    expect(warn).toHaveBeenCalledWith(
+      expect.objectContaining({ audit: 'rejected', user: 'teller', from: '192.0.2.1:5' }),
+      'request denied',
+    );
+    warn.mockRestore();
+  });
 
   it.each([
     ['a valid signature', signed('teller', 'secret'), 'teller/secret'],

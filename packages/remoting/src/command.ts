@@ -38,6 +38,11 @@ export interface RemotingCommand {
    * @internal
    */
   onResponse?: ((response: Response) => void) | undefined;
+  /**
+   * Who asked for an administrative change. Set by access control, from a verified signature.
+   * @internal
+   */
+  author?: { readonly user: string | undefined; readonly isNode: boolean } | undefined;
 }
 
 /** A request to send: a `RequestCode`, header fields and an optional body. */

@@ -10,6 +10,8 @@ export type Values = ReadonlyMap<string, string>;
 export interface NodeSnapshot {
   readonly address: string;
   readonly problem?: string;
+  /** Set instead of `problem` if the node denied access. */
+  readonly denial?: string;
 }
 export interface NameServerSnapshot extends NodeSnapshot {
   readonly info?: ClusterInfo;
@@ -20,6 +22,8 @@ export interface ControllerSnapshot extends NodeSnapshot {
 }
 export interface BrokerSnapshot extends BrokerLocation {
   readonly problem?: string;
+  /** Set instead of `problem` if the node denied access. */
+  readonly denial?: string;
   readonly status?: Values;
   readonly config?: Values;
   readonly topics?: readonly TopicConfig[];

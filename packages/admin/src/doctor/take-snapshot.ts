@@ -4,6 +4,7 @@ import { controllerMembers } from '@batonmq/protocol/internals';
 import type { AdminApis } from '../admin-apis';
 import { locationsOf, type BrokerLocation } from '../cluster';
 import { mapLimited } from '../concurrency';
+import { isDenied } from '../errors';
 import { findRevokedWrites } from './checks/write-permissions';
 import { isBuiltInGroup } from '../groups';
 import type {
@@ -33,8 +34,11 @@ export async function takeSnapshot(admin: AdminApis, clock: Clock, expected: rea
     ? admin.controllers.all().catch(() => [])
     : attempt('the controllers', admin.controllers.all()));
   const controllers = await inspectControllers(admin, addresses ?? []);
+  for (const { address, denial } of [...nameServers, ...brokers, ...controllers]) {
+    if (denial !== undefined) unchecked.set(address, `it is running, but access was denied: ${denial}`);
+  }
   const hasLeader = controllers.some(({ metadata }) => metadata?.controllerLeaderAddress);
-  const masters = brokers.filter(({ brokerId, problem }) => brokerId === 0 && problem === undefined);
+  const masters = brokers.filter(({ brokerId, status }) => brokerId === 0 && status !== undefined);
   const [inventory, groups = [], deadLetters, revokedWrites] = await Promise.all([
     hasLeader ? attempt('the replica groups', admin.controllers.inventory(known)) : undefined,
     masters.length > 0 ? attempt('the consumer groups', inspectGroups(admin, masters)) : undefined,
@@ -58,11 +62,14 @@ export async function takeSnapshot(admin: AdminApis, clock: Clock, expected: rea
   };
 }
 
+/** A node that denies a request is running, and starting it again would not help. */
+const failureOf = (error: unknown) => (isDenied(error) ? { denial: textOf(error) } : { problem: textOf(error) });
+
 async function inspectNameServer(admin: AdminApis, address: string): Promise<NameServerSnapshot> {
   try {
     return { address, info: await admin.nameServers.clusterInfo(address) };
   } catch (error) {
-    return { address, problem: textOf(error) };
+    return { address, ...failureOf(error) };
   }
 }
 
@@ -76,7 +83,7 @@ async function inspectControllers(admin: AdminApis, addresses: readonly string[]
       ]);
       return { address, metadata, config };
     } catch (error) {
-      return { address, problem: textOf(error) };
+      return { address, ...failureOf(error) };
     }
   };
   const given = await mapLimited(addresses, inspect);
@@ -109,7 +116,7 @@ async function inspectBroker(admin: AdminApis, clock: Clock, location: BrokerLoc
       ...(clockAheadMs === undefined ? {} : { clockAheadMs }),
     };
   } catch (error) {
-    return { ...location, problem: textOf(error) };
+    return { ...location, ...failureOf(error) };
   }
 }
 

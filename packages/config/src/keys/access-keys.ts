@@ -5,21 +5,37 @@ import { noAuthCache, noJavaClasses } from './no-effect';
 export const accessKeys = {
   authenticationEnabled: flag(false, { securitySensitive: true, doc: 'requests must be signed by a known user' }),
   authorizationEnabled: flag(false, { securitySensitive: true, doc: 'requests must be allowed by an ACL policy' }),
-  authenticationWhitelist: optionalText({ doc: 'comma-separated request codes that skip authentication' }),
-  authorizationWhitelist: optionalText({ doc: 'comma-separated request codes that skip authorization' }),
+  authenticationWhitelist: optionalText({
+    securitySensitive: true,
+    doc: 'comma-separated request codes that skip authentication',
+  }),
+  authorizationWhitelist: optionalText({
+    securitySensitive: true,
+    doc: 'comma-separated request codes that skip authorization',
+  }),
   initAuthenticationUser: optionalText({
+    securitySensitive: true,
     secret: true,
     doc: 'JSON with username and password: a super user that a new master creates if it is missing',
   }),
   innerClientAuthenticationCredentials: optionalText({
+    securitySensitive: true,
     secret: true,
     doc: 'JSON with accessKey and secretKey, used to sign requests between cluster nodes',
+  }),
+  innerClientAcceptedCredentials: optionalText({
+    securitySensitive: true,
+    secret: true,
+    doc: 'JSON with accessKey and secretKey: further cluster credentials that are accepted but not used to sign, during a rotation',
   }),
   aclEnable: flag(false, {
     securitySensitive: true,
     doc: 'enables ACL 1.0, with accounts from conf/plain_acl.yml and conf/acl under rocketmqHome',
   }),
-  auditGrants: flag(false, { doc: 'also logs each allowed request; denied requests are always logged' }),
+  auditGrants: flag(false, {
+    securitySensitive: true,
+    doc: 'also logs each allowed request; denied requests are always logged',
+  }),
   authenticationProvider: builtInClass('class that authenticates'),
   authenticationMetadataProvider: builtInClass('class that stores users'),
   authenticationStrategy: builtInClass('class that selects stateless or stateful authentication'),
@@ -32,13 +48,16 @@ export const accessKeys = {
 export const brokerAccessKeys = {
   ...accessKeys,
   haTrustedAddresses: optionalText({
+    securitySensitive: true,
     doc: 'comma-separated addresses and networks of trusted replicas. With access control, they may replicate without authenticating (Java brokers, groups without controllers); with TLS, in plain text (Java brokers)',
   }),
   authConfigPath: optionalText({
+    securitySensitive: true,
     fileOnly: true,
     doc: 'directory of users and policies; defaults to config under storePathRootDir',
   }),
   migrateAuthFromV1Enabled: flag(false, {
+    securitySensitive: true,
     doc: 'imports the accounts of plain_acl.yml at startup; existing users are kept',
   }),
   userCacheMaxNum: int(1000, { ...noAuthCache, min: 1, unit: 'users', doc: 'cached users' }),
@@ -65,7 +84,7 @@ export const brokerAccessKeys = {
 
 /** A Java class name. Custom classes are rejected, because their checks would be skipped. */
 function builtInClass(doc: string): KeySpec<string | undefined> {
-  const spec = optionalText({ ...noJavaClasses, doc });
+  const spec = optionalText({ ...noJavaClasses, securitySensitive: true, doc });
   const expected =
     'a class in org.apache.rocketmq.auth or org.apache.rocketmq.proxy.auth (Java plug-ins cannot run; remove the key to use the built-in checks)';
   return {

@@ -66,6 +66,7 @@ export const networkKeys = {
     doc: 'CA certificates for verifying servers; defaults to the system CAs',
   }),
   trustedProxies: text('', {
+    securitySensitive: true,
     doc: 'addresses and networks (such as 10.0.0.0/8) whose PROXY headers are trusted, separated by ;',
   }),
   maxClientMemoryBytes: long(0, {

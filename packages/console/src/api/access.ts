@@ -19,7 +19,8 @@ async function onAllBrokers(
 ): Promise<void> {
   const { admin } = workspace;
   await allMasters(workspace);
-  await applyToEach(await admin.brokers.find(), ({ address }) => change(admin.access, address));
+  const brokers = await admin.brokers.find();
+  await applyToEach(brokers, await admin.access.oncePerTable(brokers, ({ address }) => change(admin.access, address)));
 }
 
 /** After the first broker has a new password, status or type, the others would reject the same change. */

@@ -2,7 +2,7 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { silentLog, type Fields, type Logger } from '@batonmq/host';
 import { prettyPrint } from './pretty-print';
-import { pinoLog } from './pino-log';
+import { logTo, pinoLog } from './pino-log';
 import { LogRateLimiter } from './log-rate-limiter';
 
 describe('the log rate limiter', () => {
@@ -68,4 +68,15 @@ it.each([
     closeSync(file);
     rmSync(directory, { recursive: true });
   }
+});
+
+it.each(['error', 'silent'])('writes audit records at the level %s', (level) => {
+  const env = jest.replaceProperty(process, 'env', { BATONMQ_LOG_LEVEL: level });
+  const lines: string[] = [];
+  const log = logTo('mqbroker', { write: (line) => void lines.push(line) }).child({ instance: 1 });
+  env.restore();
+  log.warn({}, 'ordinary');
+  log.info({ audit: 'changed' }, 'administrative change');
+  log.warn({ audit: 'rejected' }, 'request denied');
+  expect(lines).toEqual([expect.stringContaining('"changed"'), expect.stringContaining('"rejected"')]);
 });

@@ -3,10 +3,11 @@ import type { Fields, Logger } from '@batonmq/host';
 import { prettyPrint } from './pretty-print';
 import { LogRateLimiter } from './log-rate-limiter';
 
-const wrap = (own: Pino): Logger => ({
+/** @param audit writes the lines that have the field `audit`, whatever the level of `own` */
+const wrap = (own: Pino, audit = own.child({}, { level: 'info' })): Logger => ({
   debug: (fields: Fields, message: string) => own.debug(fields, message),
-  info: (fields: Fields, message: string) => own.info(fields, message),
-  warn: (fields: Fields, message: string) => own.warn(fields, message),
+  info: (fields: Fields, message: string) => (fields['audit'] === undefined ? own : audit).info(fields, message),
+  warn: (fields: Fields, message: string) => (fields['audit'] === undefined ? own : audit).warn(fields, message),
   error: (fields: Fields, message: string) => own.error(fields, message),
   child: (bindings: Fields) => wrap(own.child(bindings)),
 });

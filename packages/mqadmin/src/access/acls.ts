@@ -1,8 +1,8 @@
 import { ClientError, type Acl } from '@batonmq/admin';
 import { brokerOrCluster, requiredText, text, brokerSelectorOf } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
-import { forEachBroker } from '../brokers/for-each-broker';
 import { alignedLines, type View } from '../output/view';
+import { changeUsers } from './change-users';
 
 const subject = requiredText('-s, --subject <subject>', 'User:name');
 const rule = {
@@ -59,7 +59,8 @@ function view(acls: readonly Acl[]): View {
 export const createAcl = subcommand({
   flags: { ...brokerOrCluster, subject, ...rule },
   async run({ admin }, { subject: name, brokerAddr, clusterName, ...rules }) {
-    return forEachBroker(
+    return changeUsers(
+      admin,
       await admin.brokers.find(brokerSelectorOf({ brokerAddr, clusterName })),
       ({ address }) => admin.access.createAcl(address, aclOf(name, rules)),
       (address) => `create acl to ${address} success.`,
@@ -70,7 +71,8 @@ export const createAcl = subcommand({
 export const updateAcl = subcommand({
   flags: { ...brokerOrCluster, subject, ...rule },
   async run({ admin }, { subject: name, brokerAddr, clusterName, ...rules }) {
-    return forEachBroker(
+    return changeUsers(
+      admin,
       await admin.brokers.find(brokerSelectorOf({ brokerAddr, clusterName })),
       ({ address }) => admin.access.updateAcl(address, aclOf(name, rules)),
       (address) => `update acl to ${address} success.`,
@@ -88,7 +90,8 @@ export const deleteAcl = subcommand({
   async run({ admin, confirmAction }, { subject: name, resources, ...where }) {
     const locations = await admin.brokers.find(brokerSelectorOf(where));
     await confirmAction(`delete ${resources === undefined ? 'all policies' : `the policy on ${resources}`} of ${name}`);
-    return forEachBroker(
+    return changeUsers(
+      admin,
       locations,
       ({ address }) => admin.access.deleteAcl(address, name, resources),
       (address) => `delete acl to ${address} success.`,

@@ -1,8 +1,8 @@
 import { ClientError, type User } from '@batonmq/admin';
 import { brokerOrCluster, requiredText, text, brokerSelectorOf } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
-import { forEachBroker } from '../brokers/for-each-broker';
 import { table, type View } from '../output/view';
+import { changeUsers } from './change-users';
 
 const username = requiredText('-u, --username <name>', 'user');
 const userType = text('-t, --userType <Normal|Super>', 'Super users have all permissions');
@@ -22,7 +22,8 @@ export const createUser = subcommand({
   flags: { ...brokerOrCluster, username, password: requiredText('-p, --password <password>', 'password'), userType },
   async run({ admin }, { username: name, password, userType: type, ...where }) {
     const user = { username: name, password, userType: type };
-    return forEachBroker(
+    return changeUsers(
+      admin,
       await admin.brokers.find(brokerSelectorOf(where)),
       ({ address }) => admin.access.createUser(address, user),
       (address) => `create user to ${address} success.`,
@@ -42,7 +43,8 @@ export const updateUser = subcommand({
     if (password === undefined && type === undefined && userStatus === undefined) {
       throw new ClientError('BAD_OPTION', 'one of --password, --userType and --userStatus is needed');
     }
-    return forEachBroker(
+    return changeUsers(
+      admin,
       await admin.brokers.find(brokerSelectorOf(where)),
       ({ address }) => admin.access.updateUser(address, { username: name, password, userType: type, userStatus }),
       (address) => `update user to ${address} success.`,
@@ -56,7 +58,8 @@ export const deleteUser = subcommand({
   async run({ admin, confirmAction }, { username: name, ...where }) {
     const locations = await admin.brokers.find(brokerSelectorOf(where));
     await confirmAction(`delete the user ${name} from ${locations.map(({ address }) => address).join(', ')}`);
-    return forEachBroker(
+    return changeUsers(
+      admin,
       locations,
       ({ address }) => admin.access.deleteUser(address, name),
       (address) => `delete user to ${address} success.`,

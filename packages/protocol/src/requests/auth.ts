@@ -1,11 +1,21 @@
 import { RequestCode, optional, orElse, text } from '@batonmq/remoting';
 import { jsonBody } from '../bodies/codecs';
-import { aclInfo, userInfo } from '../bodies/metadata';
+import { aclInfo, userInfo, type AclInfo, type UserInfo } from '../bodies/metadata';
 import { list, maybe, object, unknown } from '../bodies/schemas';
 import { defineRequest } from '../define-request';
 import { readCluster, updateCluster } from '../permissions';
 
 // Users and their policies.
+
+const userChange = ({ username }: { username: string }, { userType, userStatus, password }: UserInfo) => ({
+  resource: `User:${username}`,
+  details: { userType, userStatus, setsPassword: Boolean(password) },
+});
+
+const aclChange = ({ subject }: { subject: string }, { policies }: AclInfo) => ({
+  resource: subject,
+  details: { policies },
+});
 
 export const AuthCreateUser = defineRequest({
   code: RequestCode.AUTH_CREATE_USER,
@@ -14,6 +24,7 @@ export const AuthCreateUser = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [updateCluster],
+  audit: userChange,
 });
 
 export const AuthUpdateUser = defineRequest({
@@ -23,6 +34,7 @@ export const AuthUpdateUser = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [updateCluster],
+  audit: userChange,
 });
 
 export const AuthDeleteUser = defineRequest({
@@ -31,6 +43,7 @@ export const AuthDeleteUser = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [updateCluster],
+  audit: ({ username }) => ({ resource: `User:${username}` }),
 });
 
 export const AuthGetUser = defineRequest({
@@ -58,6 +71,7 @@ export const AuthCreateAcl = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [updateCluster],
+  audit: aclChange,
 });
 
 export const AuthUpdateAcl = defineRequest({
@@ -67,6 +81,7 @@ export const AuthUpdateAcl = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [updateCluster],
+  audit: aclChange,
 });
 
 export const AuthDeleteAcl = defineRequest({
@@ -75,6 +90,7 @@ export const AuthDeleteAcl = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [updateCluster],
+  audit: ({ subject, ...details }) => ({ resource: subject, details }),
 });
 
 export const AuthGetAcl = defineRequest({

@@ -2,6 +2,7 @@ import { RequestCode, optional, text } from '@batonmq/remoting';
 import { sentAs } from '@batonmq/remoting/internals';
 import { jsonBody, textBody } from '../bodies/codecs';
 import { object, unknown } from '../bodies/schemas';
+import { configChange } from '../config-change';
 import { defineRequest } from '../define-request';
 import { readCluster, updateCluster } from '../permissions';
 
@@ -15,6 +16,7 @@ export const UpdateBrokerConfig = defineRequest({
   retry: 'never',
   // Could disable access control.
   permissions: 'super',
+  audit: configChange,
 });
 
 export const GetBrokerConfig = defineRequest({
@@ -52,6 +54,7 @@ export const UpdateColdDataFlowCtrConfig = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [updateCluster],
+  audit: configChange,
 });
 
 export const RemoveColdDataFlowCtrConfig = defineRequest({
@@ -60,6 +63,7 @@ export const RemoveColdDataFlowCtrConfig = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [updateCluster],
+  audit: (_header, group) => ({ resource: `Group:${group.trim()}` }),
 });
 
 export const GetColdDataFlowCtrInfo = defineRequest({
@@ -76,4 +80,5 @@ export const SetCommitLogReadMode = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [updateCluster],
+  audit: (details) => ({ details }),
 });

@@ -11,6 +11,7 @@ export const AddBroker = defineRequest({
   servedBy: 'container',
   retry: 'never',
   permissions: [updateCluster],
+  audit: (details) => ({ details }),
 });
 
 /**
@@ -23,4 +24,5 @@ export const RemoveBroker = defineRequest({
   servedBy: 'container',
   retry: 'never',
   permissions: [updateCluster],
+  audit: ({ brokerName, ...details }) => ({ resource: `Broker:${brokerName}`, details }),
 });

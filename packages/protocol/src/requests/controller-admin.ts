@@ -1,6 +1,7 @@
 import { RequestCode, flag, int32, int64, optional, orElse, text } from '@batonmq/remoting';
 import { jsonBody, largeJsonBody, textBody } from '../bodies/codecs';
 import { electionHistory, electionPreview } from '../bodies/replication';
+import { configChange } from '../config-change';
 import { defineRequest } from '../define-request';
 import { readCluster, updateCluster } from '../permissions';
 
@@ -13,6 +14,7 @@ export const UpdateControllerConfig = defineRequest({
   retry: 'never',
   // Could disable access control.
   permissions: 'super',
+  audit: configChange,
 });
 
 export const GetControllerConfig = defineRequest({
@@ -36,6 +38,7 @@ export const CleanBrokerData = defineRequest({
   servedBy: 'controller',
   retry: 'never',
   permissions: [updateCluster],
+  audit: ({ brokerName, ...details }) => ({ resource: `Broker:${brokerName}`, details }),
 });
 
 export const ControllerReadmit = defineRequest({
@@ -55,6 +58,7 @@ export const ControllerAddPeer = defineRequest({
   servedBy: 'controller',
   retry: 'never',
   permissions: [updateCluster],
+  audit: ({ id, ...details }) => ({ resource: `Controller:${id}`, details }),
 });
 
 export const ControllerRemovePeer = defineRequest({
@@ -63,6 +67,7 @@ export const ControllerRemovePeer = defineRequest({
   servedBy: 'controller',
   retry: 'never',
   permissions: [updateCluster],
+  audit: ({ id, ...details }) => ({ resource: `Controller:${id}`, details }),
 });
 
 export const ControllerSaveState = defineRequest({
@@ -71,6 +76,8 @@ export const ControllerSaveState = defineRequest({
   servedBy: 'controller',
   retry: 'idempotent',
   permissions: [updateCluster],
+  // A backup changes nothing.
+  audit: () => undefined,
 });
 
 /** BatonMQ extension. `overwrite` also replaces replica groups that already exist. */
@@ -82,6 +89,7 @@ export const ControllerRestoreState = defineRequest({
   servedBy: 'controller',
   retry: 'never',
   permissions: [updateCluster],
+  audit: (details) => ({ details }),
 });
 
 /** BatonMQ extension: lists elections and SyncStateSet changes, newest first, optionally of one cluster or group. */

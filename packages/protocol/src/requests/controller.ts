@@ -5,6 +5,7 @@ import { jsonBody } from '../bodies/codecs';
 import { replicasInfo, syncStateSet } from '../bodies/replication';
 import { integer, lenient, maybe, object, or, string, table } from '../bodies/schemas';
 import { defineRequest } from '../define-request';
+import { isFromUser, manualChange } from '../manual-change';
 import { readCluster, updateCluster } from '../permissions';
 
 // Requests from brokers to the controller (controller.md 3).
@@ -89,6 +90,7 @@ export const ControllerAlterSyncStateSet = defineRequest({
   retry: 'never',
   permissions: [updateCluster],
   nodesOnly: true,
+  audit: manualChange,
 });
 
 export const ControllerElectMaster = defineRequest({
@@ -128,6 +130,11 @@ export const ControllerElectMaster = defineRequest({
   servedBy: 'controller',
   retry: 'at-least-once',
   permissions: [updateCluster],
+  // Brokers send it too, whenever their group has no master.
+  audit: ({ brokerName, brokerId, designateElect, unclean }, _body, request) =>
+    designateElect || isFromUser(request)
+      ? { resource: `Broker:${brokerName}`, details: { brokerId, unclean } }
+      : undefined,
 });
 
 export const ControllerRegisterBroker = defineRequest({
@@ -162,6 +169,7 @@ export const ControllerRegisterBroker = defineRequest({
   retry: 'idempotent',
   permissions: [updateCluster],
   nodesOnly: true,
+  audit: manualChange,
 });
 
 export const ControllerGetReplicaInfo = defineRequest({
@@ -277,4 +285,5 @@ export const ControllerApplyBrokerId = defineRequest({
   retry: 'idempotent',
   permissions: [updateCluster],
   nodesOnly: true,
+  audit: manualChange,
 });

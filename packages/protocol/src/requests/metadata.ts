@@ -30,6 +30,7 @@ export const UpdateAndCreateTopic = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [onTopic('topic', 'Create')],
+  audit: (details) => ({ details }),
 });
 
 export const UpdateAndCreateTopicList = defineRequest({
@@ -168,6 +169,7 @@ export const UpdateAndGetGroupForbidden = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [onGroup('group', 'Update'), onTopic('topic', 'Update')],
+  audit: ({ readable }) => (readable === undefined ? undefined : { details: { readable } }),
 });
 
 export const GetSubscriptionGroupConfig = defineRequest({

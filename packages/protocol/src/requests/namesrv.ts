@@ -4,6 +4,7 @@ import { jsonBody, textBody } from '../bodies/codecs';
 import { brokerData, clusterInfo, topicList, topicRouteData } from '../bodies/routes';
 import { object, or } from '../bodies/schemas';
 import { keyValues } from '../bodies/stats';
+import { configChange } from '../config-change';
 import { defineRequest } from '../define-request';
 import { onTopic, readAllTopics, readCluster, updateCluster } from '../permissions';
 
@@ -109,6 +110,7 @@ export const PutKvConfig = defineRequest({
   servedBy: 'namesrv',
   retry: 'never',
   permissions: [updateCluster],
+  audit: ({ namespace, key }) => ({ resource: `KvConfig:${namespace}/${key}` }),
 });
 
 export const GetKvConfig = defineRequest({
@@ -126,6 +128,7 @@ export const DeleteKvConfig = defineRequest({
   servedBy: 'namesrv',
   retry: 'never',
   permissions: [updateCluster],
+  audit: ({ namespace, key }) => ({ resource: `KvConfig:${namespace}/${key}` }),
 });
 
 export const GetKvListByNamespace = defineRequest({
@@ -144,6 +147,7 @@ export const UpdateNamesrvConfig = defineRequest({
   retry: 'never',
   // Could disable access control.
   permissions: 'super',
+  audit: configChange,
 });
 
 export const GetNamesrvConfig = defineRequest({

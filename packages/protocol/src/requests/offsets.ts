@@ -103,6 +103,7 @@ export const InvokeBrokerToResetOffset = defineRequest({
   servedBy: 'master',
   retry: 'never',
   permissions: [onTopic('topic', 'Update'), onGroup('group', 'Update')],
+  audit: (details) => ({ details }),
 });
 
 export const ResetConsumerClientOffset = defineRequest({

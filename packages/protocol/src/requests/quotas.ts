@@ -16,6 +16,7 @@ export const UpdateQuota = defineRequest({
   servedBy: 'master',
   retry: 'never',
   permissions: 'super',
+  audit: ({ username, ...details }) => ({ resource: `User:${username}`, details }),
 });
 
 export const DeleteQuota = defineRequest({
@@ -24,6 +25,7 @@ export const DeleteQuota = defineRequest({
   servedBy: 'master',
   retry: 'never',
   permissions: 'super',
+  audit: ({ username }) => ({ resource: `User:${username}` }),
 });
 
 export const ListQuota = defineRequest({

@@ -6,6 +6,7 @@ import { topicRouteData } from '../bodies/routes';
 import { maybe } from '../bodies/schemas';
 import { keyValues } from '../bodies/stats';
 import { defineRequest } from '../define-request';
+import { manualChange } from '../manual-change';
 import { readCluster, updateCluster } from '../permissions';
 
 // Requests that change a name server's routes (namesrv.md 2).
@@ -55,6 +56,7 @@ export const UnregisterBroker = defineRequest({
   retry: 'never',
   permissions: [updateCluster],
   nodesOnly: true,
+  audit: manualChange,
 });
 
 export const QueryDataVersion = defineRequest({
@@ -84,6 +86,7 @@ export const WipeWritePermOfBroker = defineRequest({
   servedBy: 'namesrv',
   retry: 'never',
   permissions: [updateCluster],
+  audit: ({ brokerName }) => ({ resource: `Broker:${brokerName}` }),
 });
 
 export const AddWritePermOfBroker = defineRequest({
@@ -93,6 +96,7 @@ export const AddWritePermOfBroker = defineRequest({
   servedBy: 'namesrv',
   retry: 'never',
   permissions: [updateCluster],
+  audit: ({ brokerName }) => ({ resource: `Broker:${brokerName}` }),
 });
 
 export const DeleteTopicInNamesrv = defineRequest({
@@ -101,6 +105,7 @@ export const DeleteTopicInNamesrv = defineRequest({
   servedBy: 'namesrv',
   retry: 'never',
   permissions: [updateCluster],
+  audit: ({ topic, ...details }) => ({ resource: `Topic:${topic}`, details }),
 });
 
 export const RegisterTopicInNamesrv = defineRequest({

@@ -2,6 +2,7 @@ import { RequestCode, flag, int32, int64, optional, text } from '@batonmq/remoti
 import { jsonBody } from '../bodies/codecs';
 import { damage, epochCache, haStatus, queueEnds, syncStateSet } from '../bodies/replication';
 import { defineRequest } from '../define-request';
+import { manualChange } from '../manual-change';
 import { readCluster, updateCluster } from '../permissions';
 
 // Requests to a broker about its role and its replication.
@@ -59,6 +60,7 @@ export const TransferMastership = defineRequest({
   retry: 'never',
   permissions: [updateCluster],
   nodesOnly: true,
+  audit: manualChange,
 });
 
 export const ExchangeBrokerHaInfo = defineRequest({
@@ -116,6 +118,7 @@ export const GiveUpDamage = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [updateCluster],
+  audit: (details) => ({ details }),
 });
 
 export const GetBrokerHaStatus = defineRequest({

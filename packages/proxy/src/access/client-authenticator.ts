@@ -1,5 +1,5 @@
-import type { Accounts } from '@batonmq/auth/internals';
-import type { Host } from '@batonmq/host';
+import { Audit, type Accounts } from '@batonmq/auth/internals';
+import { textOf, type Host } from '@batonmq/host';
 import type { Credentials } from '@batonmq/remoting';
 import { MAX_KEY_LENGTH, constantTimeEquals } from '@batonmq/remoting/internals';
 import { StatusError } from '../errors';
@@ -24,17 +24,33 @@ const MAX_WAITING = 10_000;
  */
 export class ClientAuthenticator {
   private waiting = 0;
+  private readonly audit: Audit;
 
   constructor(
-    private readonly host: Pick<Host, 'checksums'>,
+    private readonly host: Pick<Host, 'checksums' | 'clock' | 'log'>,
     private readonly accounts: Accounts,
-  ) {}
+  ) {
+    this.audit = new Audit(host);
+  }
 
-  /** @throws StatusError UNAUTHORIZED */
-  async check(authorization: string, dateTime: string): Promise<Credentials> {
+  /**
+   * @param from the client's address. If it is given, a failure is logged as a denial
+   * @throws StatusError UNAUTHORIZED
+   */
+  async check(authorization: string, dateTime: string, from?: string): Promise<Credentials> {
     const { Credential = '', Signature = '' } = fieldsOf(authorization);
     const accessKey = Credential.split('/', 1)[0] ?? '';
-    if (accessKey === '' || Signature === '') {
+    try {
+      return await this.verify(accessKey, Signature, dateTime);
+    } catch (error) {
+      const denial = { user: accessKey || undefined, request: 'gRPC', reason: textOf(error) } as const;
+      if (from !== undefined) this.audit.rejected({ ...denial, from }, 'unauthenticated');
+      throw error;
+    }
+  }
+
+  private async verify(accessKey: string, signature: string, dateTime: string): Promise<Credentials> {
+    if (accessKey === '' || signature === '') {
       throw new StatusError('UNAUTHORIZED', 'the request is not signed', {
         hint: 'give the client an access key and its secret',
       });
@@ -42,11 +58,11 @@ export class ClientAuthenticator {
     if (!DATE_TIME.test(dateTime)) {
       throw new StatusError('UNAUTHORIZED', 'x-mq-date-time is not a date like 20260131T235959Z');
     }
-    const known = this.signer(accessKey, Signature, dateTime);
+    const known = this.signer(accessKey, signature, dateTime);
     if (known !== undefined) return known;
     // The cache may be stale: the user or password may be new.
     if (this.waiting < MAX_WAITING) await this.refresh();
-    const learnt = this.signer(accessKey, Signature, dateTime);
+    const learnt = this.signer(accessKey, signature, dateTime);
     if (learnt === undefined) throw new StatusError('UNAUTHORIZED', `wrong user or signature: ${accessKey}`);
     return learnt;
   }

@@ -59,14 +59,19 @@ export class AdmissionControl {
 
   /** See `GrpcMethod.identify`. A failure is reported when the call is admitted. */
   readonly identify = (call: GrpcCall): void => {
-    if (this.identity !== undefined) this.authenticate(call).catch(() => {});
+    if (this.identity !== undefined) this.authenticate(call, false).catch(() => {});
   };
 
   /** Authenticates a call or a long-lived stream. */
-  async authenticate(call: GrpcCall): Promise<Caller> {
+  async authenticate(call: GrpcCall, logsFailure = true): Promise<Caller> {
     const caller = new Caller(call, this.host.clock);
     if (this.identity !== undefined) {
-      caller.credentials = await this.identity.check(caller.header('authorization'), caller.header('x-mq-date-time'));
+      const from = logsFailure ? caller.remote : undefined;
+      caller.credentials = await this.identity.check(
+        caller.header('authorization'),
+        caller.header('x-mq-date-time'),
+        from,
+      );
       const { accessKey } = caller.credentials;
       call.authenticated?.(accessKey);
     }

@@ -48,7 +48,8 @@ export const quorum: Check = ({ controllers, replicaGroups }) => {
       );
     }
   }
-  if (replicaGroups === undefined && !controllers.some(({ metadata }) => metadata?.isLeader)) {
+  const mayHaveLeader = controllers.some(({ metadata, denial }) => metadata?.isLeader || denial !== undefined);
+  if (replicaGroups === undefined && !mayHaveLeader) {
     findings.unshift(finding(living < needed ? 'no-quorum' : 'no-leader', 'active controller', counts));
   }
   return findings;

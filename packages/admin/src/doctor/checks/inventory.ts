@@ -7,6 +7,7 @@ const clusterOf = ({ clusters, brokers }: Snapshot, name: string): string =>
 /** Compares the replica groups that should exist with the registered brokers. */
 export const registeredGroups: Check = (snapshot) => {
   if (snapshot.brokerNames.length > 0) return snapshot.brokerNames.flatMap((name) => checkGroup(snapshot, name) ?? []);
+  if (snapshot.nameServers.some(({ denial }) => denial !== undefined)) return [];
   return [finding('no-brokers', 'brokers', { nameServerList: snapshot.nameServerList })];
 };
 

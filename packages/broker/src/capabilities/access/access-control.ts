@@ -15,6 +15,7 @@ const keys = part(brokerConfig, 'access control', [
   'authorizationWhitelist',
   'initAuthenticationUser',
   'innerClientAuthenticationCredentials',
+  'innerClientAcceptedCredentials',
   'aclEnable',
   'auditGrants',
   'authConfigPath',
@@ -47,6 +48,7 @@ type Core = Pick<
   | 'requests'
   | 'publishers'
   | 'catalog'
+  | 'runtimeInfo'
 >;
 
 /**
@@ -81,6 +83,8 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
   core.remoting.signWith(access.sign);
 
   const changes = new UserChanges(core, userRequests(users, access.isSuper), table);
+  requests.intercept(changes.intercept);
+  core.runtimeInfo.add(() => ({ forwardsUserChanges: 'true' }));
   for (const [code, handler] of Object.entries(changes.handlers)) requests.handle(Number(code), handler);
   requests.handle(Requests.AuthGetTable, ({ request, reply }) =>
     // The table contains secrets, so it requires a Super user even with access control disabled. Other callers get the

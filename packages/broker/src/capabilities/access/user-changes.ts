@@ -1,5 +1,6 @@
 import { Requests, type RequestDeclaration } from '@batonmq/protocol';
-import type { RequestHandler, Response } from '@batonmq/remoting';
+import { ForwardingHeader } from '@batonmq/protocol/internals';
+import type { Peer, RemotingCommand, RequestHandler, RequestInterceptor, Response } from '@batonmq/remoting';
 import { onlyDeclared, relayedRequest } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
 import { masterOnly } from '../../handlers/topic-requests';
@@ -31,26 +32,33 @@ export class UserChanges {
   ) {
     const handlers = Object.entries(localHandlers).map(([code, handler]): [string, RequestHandler] => {
       const type = userChanges.find((one) => one.code === Number(code));
-      return [code, type === undefined ? handler : this.change(type, handler)];
+      return [code, type === undefined ? handler : this.change(handler)];
     });
     this.handlers = Object.fromEntries(handlers);
   }
 
-  private change(
-    type: RequestDeclaration,
-    handler: (...request: Parameters<RequestHandler>) => Response,
-  ): RequestHandler {
+  /** Forwards in an interceptor, like all forwarding, so that only the master writes an audit record. */
+  readonly intercept: RequestInterceptor = (request, peer) => {
+    const { isMaster, masterAddress } = this.core.role;
+    if (isMaster || masterAddress === '') return undefined;
+    const type = userChanges.find(({ code }) => code === request.code);
+    return type && this.forward(type, request, peer);
+  };
+
+  private async forward(type: RequestDeclaration, request: RemotingCommand, peer: Peer): Promise<Response> {
+    const { role, remoting } = this.core;
+    const origin = ForwardingHeader.encodeSome({ sentBy: request.author?.user, bornAt: peer.remote });
+    const query = relayedRequest(onlyDeclared(request, type.header), origin);
+    const { code, remark } = await remoting.invoke(role.masterAddress, query, TIMEOUT_MS);
+    return { code, ...(remark === undefined ? {} : { remark }) };
+  }
+
+  private change(handler: (...request: Parameters<RequestHandler>) => Response): RequestHandler {
     return async (request, peer) => {
-      const { role, remoting } = this.core;
-      if (role.isMaster) {
-        const { result: response, changes } = this.users.stage(() => handler(request, peer));
-        if (response.code === 0) await this.core.metadataLog.commit(changes);
-        return response;
-      }
-      if (role.masterAddress === '') masterOnly(role);
-      const query = relayedRequest(onlyDeclared(request, type.header));
-      const { code: result, remark } = await remoting.invoke(role.masterAddress, query, TIMEOUT_MS);
-      return { code: result, ...(remark === undefined ? {} : { remark }) };
+      masterOnly(this.core.role);
+      const { result: response, changes } = this.users.stage(() => handler(request, peer));
+      if (response.code === 0) await this.core.metadataLog.commit(changes);
+      return response;
     };
   }
 }

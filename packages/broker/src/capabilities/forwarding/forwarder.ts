@@ -233,6 +233,7 @@ export class Forwarder {
   }
 
   private userOf(request: RemotingCommand): string | undefined {
+    if (request.author !== undefined) return request.author.user;
     return this.options.userOf?.(request) ?? accessKeyOf(request);
   }
 

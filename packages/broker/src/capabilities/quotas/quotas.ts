@@ -8,7 +8,7 @@ import type { BrokerCore } from '../../core/core';
 import { QuotaInterceptor } from './quota-interceptor';
 import { TokenBuckets } from './token-buckets';
 
-const keys = part(brokerConfig, 'quotas', ['innerClientAuthenticationCredentials']);
+const keys = part(brokerConfig, 'quotas', ['innerClientAuthenticationCredentials', 'innerClientAcceptedCredentials']);
 const declaration = { keys, requests: [Requests.UpdateQuota, Requests.DeleteQuota, Requests.ListQuota] };
 
 type Core = Pick<
@@ -33,10 +33,11 @@ export const quotas = standardCapability(declaration, (core: Core) => {
   const buckets = new TokenBuckets((user, rate) => rows.get(user)?.[rate] ?? rows.get(DEFAULT_QUOTA)?.[rate] ?? 0);
   table.onChange(() => buckets.clear());
 
-  const nodeUser = readAuthSettings(core.config).inner?.accessKey;
+  const { inner, accepted } = readAuthSettings(core.config);
+  const nodeUsers = [inner?.accessKey, accepted?.accessKey];
   const { intercept, copied } = new QuotaInterceptor(core, buckets, (request) => {
     const user = rows.size === 0 ? undefined : tenants.userOf(request);
-    return user === nodeUser ? undefined : user;
+    return nodeUsers.includes(user) ? undefined : user;
   });
   requests.intercept(intercept);
   tenants.onCopied(copied);
@@ -44,7 +45,7 @@ export const quotas = standardCapability(declaration, (core: Core) => {
   requests.handle(Requests.UpdateQuota, async ({ header, reply }) => {
     const { username } = header;
     if (tenants.access === undefined) throw invalid('quotas apply to users: set authenticationEnabled=true first');
-    if (username === nodeUser) throw invalid(`${username} is the user of the nodes, to which no quota applies`);
+    if (nodeUsers.includes(username)) throw invalid(`${username} is the user of the nodes, to which no quota applies`);
     if (username !== DEFAULT_QUOTA && !tenants.access.hasUser(username)) throw invalid(`there is no user ${username}`);
     const rates = QUOTA_RATES.map((rate) => [rate, header[rate] ?? table.get(username)?.[rate] ?? UNSET] as const);
     if (rates.some(([, value]) => value < UNSET)) {

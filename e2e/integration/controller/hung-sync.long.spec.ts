@@ -31,6 +31,29 @@ it.each<Record<string, string>>([
   expect(group.count('Orders')).toBe(4);
 });
 
+it('a slave whose sync hangs does not hold up the sends after a failover', async () => {
+  const group = await Group.start({}, { brokers: 3, pace: 'default' });
+  const { cluster } = group;
+  await group.send('Orders');
+  await cluster.world.run(1500);
+  cluster.brokers
+    .find(({ name }) => cluster.brokerIdOf(name) === 3)!
+    .machine.disk.hangSyncs(cluster.world.now() + HUNG_MS);
+  group.master.kill();
+  await cluster.world.run(300);
+  await group.send('Orders', 3);
+});
+
+it('a master that an adoption has made the only member keeps its role', async () => {
+  const group = await withHungMaster({}, 3);
+  const { cluster, master } = group;
+  cluster.loseStore('controller-1');
+  cluster.restart('controller-1');
+  await group.inSync(1);
+  for (let count = 0; count < 4; count++) await group.trySend('Orders', {});
+  expect(cluster.groupState()?.masterBrokerId).toBe(cluster.brokerIdOf(master.name));
+});
+
 it('a master without a healthy member keeps its role, and warns', async () => {
   const group = await withHungMaster({}, 2);
   const { cluster } = group;

@@ -112,6 +112,11 @@ it.each(ACK_RULES)('a replica that an adoption has missed truncates no confirmed
   slave.start();
   await cluster.world.run(5000);
   await elect(laggingId);
+  await group.inSync(1);
+  await group.send('Orders');
+  // A second adoption must not make the first one look like an ordinary failover.
+  loseController();
+  await group.inSync(1);
   master.start();
   await cluster.world.run(15_000);
   expect(master.service!.role.current).toBe('slave');
@@ -137,6 +142,17 @@ it('an adopted group compares logs in a failover, although a slave has never reg
   master.kill();
   await group.inSync(2);
   expect(group.count('Orders')).toBe(8);
+});
+
+it('a group that is founded does not end the adoption of another one', async () => {
+  const cluster = Group.cluster({}, { pace: 'default' });
+  const others = cluster.addReplicaGroup('broker-b', 2);
+  group = await Group.of(cluster);
+  await cluster.world.run(2000);
+  cluster.brokers.forEach(replaceDisk);
+  loseController();
+  for (const node of [...others, ...cluster.brokers]) node.start();
+  await cluster.until('broker-b has a master', 20_000, () => others.some(({ service }) => service?.role.isMaster));
 });
 
 it('a new cluster has a master within 2 s of having a controller leader', async () => {

@@ -38,6 +38,15 @@ describe.each<Record<string, string>>([
     },
   );
 
+  it('the role reaches the healthy slave if the preferred one has just lost power', async () => {
+    const { cluster, master } = group;
+    const [preferred, healthy] = slaves();
+    await cluster.world.run(1000);
+    preferred.crash({ silent: true });
+    await settle(cluster, master.stop());
+    await cluster.until('a master', 1000, () => cluster.master === healthy);
+  });
+
   it.each(['with', 'without'])('a whole group stops within 5 s, %s its controller', async (how) => {
     const { cluster } = group;
     if (how === 'without') cluster.controllers[0]!.kill();

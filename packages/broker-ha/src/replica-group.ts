@@ -62,7 +62,7 @@ export interface ReplicaGroup extends Lifecycle {
   /**
    * Announces that this broker is stopping. If it is master or has been elected, it hands the role to a replica that
    * stays, for which it waits up to 4.5 s. If no replica stays, it goes on serving. Call it again after a new election.
-   * @param limitMs applies separately to the wait for all members to catch up, and to the election
+   * @param limitMs how long sends pause for all members to catch up
    * @returns whether another replica became master
    */
   stepDown?(limitMs: number): Promise<boolean>;

@@ -155,7 +155,7 @@ export class ReplicationParts {
       failure: () => log.failure(),
       diskWaitMs: () => log.diskWaitMs?.() ?? 0,
       isMaster: () => this.mastership !== undefined,
-      hasHealthySuccessor: () => this.mastership?.set.hasHealthySuccessor(host.clock.monotonicMs()) === true,
+      hasHealthySuccessor: () => this.mastership?.hasHealthySuccessor === true,
       isReplaceable: () => this.mastership === undefined || this.mastership.set.ids.length > 1,
       suspendHeartbeats: () => this.session.suspendHeartbeats('disk'),
       resumeHeartbeats: () => this.session.resumeHeartbeats(),

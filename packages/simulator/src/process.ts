@@ -24,9 +24,9 @@ export class SimProcess {
   ) {}
 
   /** Accounts for a blocking call. The caller continues at once, but its output and all other events wait. */
-  block(nowMs: number, forMs: number): void {
-    if (forMs === 0) return;
-    this.blockedUntil = Math.max(this.blockedUntil, nowMs) + forMs;
+  block(nowMs: number, forMs: number, notBeforeMs = 0): void {
+    if (forMs === 0 && notBeforeMs <= nowMs) return;
+    this.blockedUntil = Math.max(this.blockedUntil, nowMs, notBeforeMs) + forMs;
     this.frozenUntil = Math.max(this.frozenUntil, this.blockedUntil);
   }
 

@@ -30,12 +30,15 @@ async function connectionReset({ environment, runner, random, master }: Scene): 
 
 /** A slave restarts, so the master must sync before it shrinks its set. */
 async function hungSync({ environment, runner, random, master, slaves }: Scene): Promise<void> {
-  const { config } = (master.service as Broker).core;
+  const { config, group } = (master.service as Broker).core;
+  const { syncStateSetEpoch } = group.state();
   runner.injectNow({ kind: 'hung-sync', target: 'master', ms: HANDOVER_MS + 1000 }, master);
   runner.injectNow({ kind: 'kill', target: 'replica', downMs: 100 }, random.pick(slaves));
   await environment.sleep(HANDOVER_MS);
   const successor = environment.cluster.master;
-  const serves = successor !== master && successor?.service?.core.group.canAccept() === 'ok';
+  // A master with nothing left to sync changes its set at once, and keeps its role.
+  const hasMovedOn = successor !== master || group.state().syncStateSetEpoch > syncStateSetEpoch;
+  const serves = hasMovedOn && successor?.service?.core.group.canAccept() === 'ok';
   if (!serves && survivesLossOfOne(config, slaves.length + 1)) environment.fail('a hung sync has stopped the group');
 }
 

@@ -85,7 +85,7 @@ export class Registration {
 function rejected(what: string, response: RemotingCommand): HaError {
   const hint =
     response.code === ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED
-      ? 'the controller does not know this id; was its data lost, or the id cleaned?'
+      ? 'the controller does not know this id; was its data lost, or the id cleaned? See "Lost controller quorum" and "An empty broker has taken over" in docs/operations.md'
       : undefined;
   return new HaError('HA_CONTROLLER', `cannot ${what}: ${response.code} ${response.remark ?? ''}`.trim(), { hint });
 }

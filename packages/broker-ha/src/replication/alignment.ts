@@ -46,9 +46,7 @@ export function alignWith(master: HandshakeResponse, own: OwnHistory): Consisten
   // This replica may hold the last copy of what it confirmed, so it gives that up only for a loss that the controller
   // has recorded. Discarding the whole log always needs the operator's permission.
   const isGuaranteed = own.confirmIsGuaranteed && ownLast >= (own.lossyEpoch ?? -1);
-  const divergingEpoch = master.epochs.find(({ epoch }) => epoch > found.epoch)?.epoch ?? master.lastEpoch;
-  const { unprovenEpoch = -1 } = own;
-  const isUnproven = ownLast < unprovenEpoch && unprovenEpoch <= divergingEpoch;
+  const isUnproven = ownLast < (own.unprovenEpoch ?? -1);
   // A restart can lower the confirm offset, so an unrelated master must not be trusted above it either.
   const keptEnd = found.point === 0 && own.hasOtherHistory === true ? own.maxOffset : own.confirmOffset;
   const broken = found.point < keptEnd && (isGuaranteed || isUnproven || found.point === 0);

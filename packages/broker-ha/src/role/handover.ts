@@ -25,6 +25,8 @@ const CHECK_INTERVAL_MS = 5;
 const REQUEST_INTERVAL_MS = 100;
 /** How long a handover waits, in all, for this broker's own takeover and for a successor to join the set. */
 const SUCCESSOR_WAIT_MS = 4500;
+/** How long a master keeps reporting after its resignation. The controller passes over a silent successor after 5 s. */
+const ELECTION_WAIT_MS = 7500;
 
 export class Handover {
   /** A broker that has resigned stays out of the SyncStateSet, which it would soon leave again. */
@@ -70,10 +72,10 @@ export class Handover {
       await this.until(() => roles.electedEpoch === undefined, REQUEST_INTERVAL_MS);
     }
     this.failedEpoch = roles.electedEpoch;
-    const { role, epoch } = roles.own;
-    if (role === 'slave') this.host.log.info({ epoch }, 'leadership transferred');
-    else this.host.log.warn({ epoch }, 'leadership transfer timed out; the group may be left without a master');
-    return role === 'slave';
+    const { epoch } = roles.own;
+    if (this.hasSuccessor) this.host.log.info({ epoch }, 'leadership transferred');
+    else this.host.log.warn({ epoch }, 'no successor has taken over; the group may be left without a master');
+    return this.hasSuccessor;
   }
 
   /** Whether a replica that stays is in the SyncStateSet, may yet join it, or does not exist. */
@@ -91,19 +93,32 @@ export class Handover {
   }
 
   private async resign(mastership: Mastership, limitMs: number): Promise<void> {
-    const { roles, session, client } = this.deps;
+    const { session } = this.deps;
     const { masterEpoch } = mastership.set;
     this.hasResigned = true;
     const isReplicated = await this.drain(mastership, limitMs);
     if (isReplicated) session.announceStop('transfer');
     const outcome = isReplicated ? await session.resign(masterEpoch) : 'unsupported';
-    if (outcome === 'failed') return;
+    // A request that has timed out may still have been applied, which the next poll shows.
+    if (outcome === 'failed') await this.until(() => mastership.scope.hasEnded, REQUEST_INTERVAL_MS);
+    if (outcome === 'failed' && !mastership.scope.hasEnded) return;
     // The controllers then replace this broker as if it had died.
     if (outcome === 'unsupported') session.suspendHeartbeats(isReplicated ? 'transfer' : 'stop');
-    const isElectedAgain = (): boolean => (roles.electedEpoch ?? 0) > masterEpoch;
-    // A broker tells its HA address only once its election is final.
-    const hasSuccessor = (): boolean => roles.own.role === 'slave' && client.currentLink !== undefined;
-    await this.until(() => hasSuccessor() || isElectedAgain(), limitMs);
+    await this.reportUntilReplaced(masterEpoch);
+  }
+
+  private async reportUntilReplaced(masterEpoch: number): Promise<void> {
+    const { roles, replicas } = this.deps;
+    const isOver = (): boolean => this.hasSuccessor || (roles.electedEpoch ?? 0) > masterEpoch;
+    const endMs = this.now() + ELECTION_WAIT_MS;
+    do {
+      await this.until(isOver, REQUEST_INTERVAL_MS);
+    } while (!isOver() && this.now() < endMs && (await replicas.staying())?.length !== 0);
+  }
+
+  /** A broker tells its HA address only once its election is final. */
+  private get hasSuccessor(): boolean {
+    return this.deps.roles.own.role === 'slave' && this.deps.client.currentLink !== undefined;
   }
 
   /**

@@ -104,6 +104,11 @@ export class Mastership implements SlaveListener {
     return this.waiters.size;
   }
 
+  /** During a renewal, the controller may already have made this broker the only member. */
+  get hasHealthySuccessor(): boolean {
+    return !this.renewing && this.set.hasHealthySuccessor(this.now());
+  }
+
   /** Enters the master role without accepting sends yet. A sole member confirms its whole log. */
   begin(start: Omit<MastershipStart, 'nowMs'>): void {
     const { scope } = this;

@@ -17,7 +17,8 @@ const ADOPTED_SET_EPOCH_STEP = 1000;
  * outside the SyncStateSet.
  */
 export function adoptBrokers(group: ReplicaGroupState | undefined, command: AdoptBrokersCommand): Decision {
-  const { clusterName, brokerName, replicas, masterBrokerId, live } = command;
+  const { clusterName, brokerName, masterBrokerId, live } = command;
+  const replicas = command.replicas.map((replica) => ({ ...replica, isAdopted: true }));
   if (group !== undefined && !(command.overwrite === true && group.clusterName === clusterName)) {
     const missing =
       group.clusterName === clusterName ? replicas.filter(({ brokerId }) => !group.replicas.has(brokerId)) : [];

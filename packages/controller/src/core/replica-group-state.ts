@@ -13,6 +13,8 @@ export interface RegisteredReplica {
   readonly ackReplicas?: number | undefined;
   /** An asyncLearner, which only an operator can make master. Java brokers do not report it. */
   readonly learner?: boolean | undefined;
+  /** Other controllers assigned its id, so `everInSync` may lack it although it has been a member. */
+  readonly isAdopted?: boolean | undefined;
 }
 
 /** What a BatonMQ broker adds to RocketMQ's registration. */

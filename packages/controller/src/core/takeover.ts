@@ -32,9 +32,11 @@ export function accept(group: ReplicaGroupState, command: AcceptElectionCommand)
   const own = reports.find((one) => one.brokerId === brokerId);
   if (own === undefined) return waitFor(group, live, 'too-few-reports');
   const ground = groundOf(group, own, live, reports);
+  // A restored master may lack any amount, so replicas that return later keep what they have until an operator decides.
+  const isUnproven = lacksSyncedLog(group, own) || undefined;
   if (ground === 'complete') {
     const eligible = holdsConfirmOffset === true ? eligibleAfterElection(group, own) : undefined;
-    return keepMaster(group, { ...accepted, eligible });
+    return keepMaster(group, { ...accepted, eligible, isUnproven });
   }
 
   const choice = chooseByReports(group, live, reports);
@@ -46,9 +48,8 @@ export function accept(group: ReplicaGroupState, command: AcceptElectionCommand)
     return elect(group, electionEvent(group, best.brokerId, live, { because: 'longer-log', ground: choice.ground }));
   }
   if (ground === undefined) return waitFor(group, live, 'too-few-reports');
-  // A restored master may lack any amount, so replicas that return later keep what they have until an operator decides.
-  const isRestored = reports.some((one) => lacksSyncedLog(group, one));
-  return keepMaster(group, { ...accepted, isLossy: !isRestored, isUnproven: lacksSyncedLog(group, own) });
+  const isLossy = !reports.some((one) => lacksSyncedLog(group, one));
+  return keepMaster(group, { ...accepted, isLossy, isUnproven });
 }
 
 /**

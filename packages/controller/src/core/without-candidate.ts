@@ -20,7 +20,8 @@ export function uncleanElection(group: ReplicaGroupState, live: LiveView): Decis
   const ids = choices.map(({ brokerId }) => brokerId);
   if (best === undefined || awaitsRestart(group, live, ids) || hasJustLostCandidate(group, live)) return undefined;
   // The operator has accepted the loss of a tail. A store that is new, emptied or restored may lack the whole history.
-  const hasHistory = group.everInSync.includes(best.brokerId) && best.epoch >= 0 && !lacksSyncedLog(group, best);
+  const wasMember = group.everInSync.includes(best.brokerId) || group.replicas.get(best.brokerId)?.isAdopted === true;
+  const hasHistory = wasMember && best.epoch >= 0 && !lacksSyncedLog(group, best);
   return elect(group, { ...forcedElection(group, best, live, 'best'), isLossy: hasHistory, isUnproven: !hasHistory });
 }
 

@@ -24,6 +24,16 @@ export interface PendingRegistration {
   readonly address: string;
 }
 
+interface RememberedRegistration extends PendingRegistration {
+  readonly sinceMs: number;
+  readonly heardMs: number;
+  /**
+   * Whether `mayAdopt` has held since `sinceMs`. Another group may be founded while this one waits for its replicas.
+   */
+  readonly isAdoptable: boolean;
+}
+
+const ENABLE_HINT = 'enableAdoptBrokers=true adopts brokers whose ids were assigned by other controllers';
 /** Rejected brokers retry their registration every few seconds. */
 const REMEMBERED_MS = 30_000;
 /** Wait for more brokers after a full outage: the first to start may not have the best log. */
@@ -46,10 +56,10 @@ const ID_MARGIN = 20;
  * state. RocketMQ rejects them permanently; here the group is rebuilt by probing them.
  */
 export class Adoption {
-  private readonly registrations = new LRUCache<
-    string,
-    PendingRegistration & { readonly sinceMs: number; readonly heardMs: number }
-  >({ maxSize: MAX_REGISTRATIONS, sizeCalculation: () => 1 });
+  private readonly registrations = new LRUCache<string, RememberedRegistration>({
+    maxSize: MAX_REGISTRATIONS,
+    sizeCalculation: () => 1,
+  });
   private readonly logged = new Set<string>();
   /** Resolves when this leader has listened for `LISTEN_MS`, or is no longer leader. */
   private listened: Promise<void> = Promise.resolve();
@@ -109,18 +119,18 @@ export class Adoption {
       .slice(0, MAX_LISTED)
       .map((one) => `broker ${one.brokerId} (epoch ${one.epoch}, offset ${one.maxOffset})`);
     const remedy = `mqadmin electMaster -a <controllers> -c ${best.clusterName} -bn ${brokerName} -b ${best.brokerId} --unclean`;
-    return `${brokerName} is not adopted yet, but has logs on ${found.join(', ')}; start its other replicas or, if their stores are lost, run ${remedy}`;
+    const advice = this.isAllowed(brokerName) ? 'start its other replicas' : ENABLE_HINT;
+    return `${brokerName} is not adopted yet, but has logs on ${found.join(', ')}; ${advice}; or, if no other store is left, run ${remedy}`;
   }
 
   /** Tries to adopt an unknown broker that registers. Resolves whether or not it was adopted. */
   async consider(registration: PendingRegistration): Promise<void> {
     const { brokerName, brokerId } = registration;
-    const { machine, executor } = this.deps;
+    const { executor } = this.deps;
     if (!executor.isLeader || brokerId < 1 || brokerId > MAX_ID || this.knows(registration)) return;
     this.remember(registration);
-    if (!this.deps.enabled() && !machine.mayAdopt(brokerName)) {
-      const hint = 'enableAdoptBrokers=true adopts brokers whose ids were assigned by other controllers';
-      return this.warnOnce(registration, `broker ${brokerId} of ${brokerName} is not known here: ${hint}`);
+    if (!this.isAllowed(brokerName)) {
+      return this.warnOnce(registration, `broker ${brokerId} of ${brokerName} is not known here: ${ENABLE_HINT}`);
     }
     await this.adopt(registration);
   }
@@ -135,6 +145,12 @@ export class Adoption {
     const isNew = !this.deps.machine.groups.has(brokerName);
     await this.adopt(registration, brokerId);
     return isNew && this.knows(registration);
+  }
+
+  private isAllowed(brokerName: string): boolean {
+    const { enabled, machine } = this.deps;
+    if (enabled() || machine.mayAdopt(brokerName)) return true;
+    return !machine.groups.has(brokerName) && [...this.fresh(brokerName)].some(({ isAdoptable }) => isAdoptable);
   }
 
   private knows({ brokerName, brokerId }: PendingRegistration): boolean {
@@ -209,7 +225,7 @@ export class Adoption {
     };
   }
 
-  private *fresh(brokerName: string): Generator<PendingRegistration & { readonly sinceMs: number }> {
+  private *fresh(brokerName: string): Generator<RememberedRegistration> {
     const sinceMs = this.host.clock.monotonicMs() - REMEMBERED_MS;
     for (const one of [...this.registrations.values()].reverse()) {
       if (one.brokerName === brokerName && one.heardMs >= sinceMs) yield one;
@@ -220,8 +236,10 @@ export class Adoption {
     const key = JSON.stringify([registration.clusterName, registration.brokerName, registration.brokerId]);
     const heardMs = this.host.clock.monotonicMs();
     const before = this.registrations.get(key);
-    const sinceMs = before !== undefined && heardMs - before.heardMs < REMEMBERED_MS ? before.sinceMs : heardMs;
-    this.registrations.set(key, { ...registration, sinceMs, heardMs });
+    const isRepeated = before !== undefined && heardMs - before.heardMs < REMEMBERED_MS;
+    const sinceMs = isRepeated ? before.sinceMs : heardMs;
+    const isAdoptable = (isRepeated && before.isAdoptable) || this.deps.machine.mayAdopt(registration.brokerName);
+    this.registrations.set(key, { ...registration, sinceMs, heardMs, isAdoptable });
   }
 
   private warnOnce({ clusterName, brokerName, brokerId }: PendingRegistration, text: string): void {

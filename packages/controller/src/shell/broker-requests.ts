@@ -119,7 +119,12 @@ export class BrokerRequests {
       syncedOffset,
       live: this.liveness.view(brokerName),
     } as const;
-    return this.executor.decide(withoutIneligible(this.machine.groups.get(brokerName), proposal));
+    const outcome = await this.executor.decide(withoutIneligible(this.machine.groups.get(brokerName), proposal));
+    const isUnchanged = outcome.code === ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED;
+    if (!isUnchanged || syncStateSet.length === wanted.length) return outcome;
+    // To the master, that code means that the proposal may have been applied, and sends would wait for the new member.
+    const remark = `a new member of [${wanted}] is unreachable at its registered address`;
+    return { ...outcome, code: ResponseCode.CONTROLLER_BROKER_NOT_ALIVE, remark };
   }
 
   private async electMaster(

@@ -26,8 +26,8 @@ export class SimDisk {
   writeBackRate = 1 / 64;
   private writeFault: { code: 'DISK_FULL' | 'FILE_IO'; matchesPath: PathFilter } | undefined;
   private syncFault: PathFilter | undefined;
-  /** The latency that `slow` has added. */
-  private slowMs = 0;
+  /** The latency that `slow` has added. @internal */
+  slowMs = 0;
   /** See `hangSyncs`. @internal */
   hungUntilMs = 0;
 
@@ -62,11 +62,6 @@ export class SimDisk {
    */
   hangSyncs(untilMs: number): void {
     this.hungUntilMs = untilMs;
-  }
-
-  /** How long a blocking sync that begins at `nowMs` stalls its process. @internal */
-  blockingMs(nowMs: number): number {
-    return Math.max(this.slowMs, this.hungUntilMs - nowMs);
   }
 
   /** Removes the injected write faults, sync faults and latency. */

@@ -82,7 +82,7 @@ export class SimFiles implements Files {
   }
 
   syncDir(path: string): void {
-    this.user.process.block(this.user.loop.now(), this.user.disk.blockingMs(this.user.loop.now()));
+    this.user.process.block(this.user.loop.now(), this.user.disk.slowMs, this.user.disk.hungUntilMs);
     this.syncEntries(path);
   }
 

@@ -100,7 +100,7 @@ export class SimOpenFile implements OpenFile {
 
   datasyncSync(): void {
     this.check('sync');
-    this.user.process.block(this.user.loop.now(), this.user.disk.blockingMs(this.user.loop.now()));
+    this.user.process.block(this.user.loop.now(), this.user.disk.slowMs, this.user.disk.hungUntilMs);
     const { content } = this.node;
     const sync = content.beginSync();
     if (!content.completeSync(sync, this.user.disk.syncFails(this.path))) throw syncError(this.path);

@@ -7,7 +7,10 @@ import { recoverTopics } from '../topics/recover-topics';
 import type { BrokerCore } from '../core';
 import type { RoleEvents } from './role-events';
 
-/** An election takes about 60 ms. After this timeout, shutdown continues and normal failover takes over. */
+/**
+ * How long a stopping master waits for its members to catch up. After this timeout, shutdown continues and normal
+ * failover takes over.
+ */
 const TRANSFER_TIMEOUT_MS = 3000;
 const RESTART_RETRY_MS = 1000;
 

@@ -42,6 +42,8 @@ export const repeatedIn = ({ deliveries }: ProxiedRun): string[] =>
 
 /** A simulated 5.x client whose requests go through protobuf encoding. */
 export class SimulatedClient {
+  /** Where its calls come from. */
+  connection: Pick<Call, 'remote' | 'transport'> = { remote: 'x:1' };
   private lastCall = { cancelled: false };
 
   constructor(
@@ -98,7 +100,7 @@ export class SimulatedClient {
       clientId: this.clientId,
       language: 'JAVA',
       version: '5',
-      remote: 'x:1',
+      ...this.connection,
       deadlineMs,
       cancelled: false,
     };

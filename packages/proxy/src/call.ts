@@ -1,5 +1,6 @@
 import { Pool } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from './access/call-context';
+import type { GrpcCall } from './grpc/transport';
 
 /** The caller and deadline of one RPC. */
 export interface Call extends CallContext {
@@ -17,16 +18,19 @@ export interface Call extends CallContext {
   readonly clientCredentials?: CallContext['credentials'];
   /** Where the entries of its batches are charged. @internal */
   readonly memory?: Pool | undefined;
+  /** @internal */
+  readonly transport?: Pick<GrpcCall, 'whenClosed'> | undefined;
 }
 
 /** The memory that a waiting long poll is charged besides its request. */
 export const POLL_BYTES = 2048;
-const POLL_GRACE_MS = 3000;
+/** How long after the end of a long poll its response is still awaited. */
+export const POLL_GRACE_MS = 3000;
 
 /** For a long poll that ends at `endMs` (monotonic). It is not retried much longer, or after its client has gone. */
-export const pollContext = (call: Call, endMs: number): CallContext => ({
+export const pollContext = (call: Call, endMs: number, isAbandoned = () => call.cancelled): CallContext => ({
   ...withDeadline(call, Math.min(call.deadlineMs, endMs + POLL_GRACE_MS)),
-  isAbandoned: () => call.cancelled,
+  isAbandoned,
 });
 
 /** Undefined without access control. */

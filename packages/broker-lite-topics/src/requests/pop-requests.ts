@@ -90,20 +90,27 @@ export class PopRequests {
     });
   };
 
-  readonly notify = ({ header, request, peer, reply }: Incoming<typeof Requests.Notification>): Response | undefined =>
-    this.poll({
+  readonly notify = ({
+    header,
+    request,
+    peer,
+    reply,
+  }: Incoming<typeof Requests.Notification>): Response | undefined => {
+    const position = header.wantsPosition ? 0 : undefined;
+    return this.poll({
       request,
       peer,
       header,
       call: () => ({ ...this.consumer(header, request, peer), maxCount: 1, invisibleMs: 0, attemptId: undefined }),
       attempt: (call) => {
-        const hasMsg = this.popper.hasMessages(call);
-        if (hasMsg) peer.respond(request, reply({ hasMsg, pollingFull: false }));
+        const hasMsg = (header.hasSubscriptions === true && !call.client.isComplete) || this.popper.hasMessages(call);
+        if (hasMsg) peer.respond(request, reply({ hasMsg, pollingFull: false, position }));
         return hasMsg;
       },
-      empty: reply({ hasMsg: false, pollingFull: false }),
-      full: reply({ hasMsg: false, pollingFull: true }),
+      empty: reply({ hasMsg: false, pollingFull: false, position }),
+      full: reply({ hasMsg: false, pollingFull: true, position }),
     });
+  };
 
   private consumer(
     header: { topic: string; consumerGroup: string; clientId?: string | undefined },

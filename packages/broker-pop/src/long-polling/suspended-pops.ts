@@ -52,6 +52,11 @@ const ANY = -1;
  * thousands.
  */
 const FEW_GROUPS = 32;
+/**
+ * A message is compared with the filters of so many requests of a group. They differ while a subscription changes,
+ * because a notification with the old filter outlives its consumer.
+ */
+const MAX_SKIPPED = 8;
 
 /**
  * Long polling for pops that found no messages. A new message wakes one request per group, since only one can receive
@@ -136,6 +141,12 @@ export class SuspendedPops {
     return waitList !== undefined && this.wakeFirst(waitList, Math.max(queueId, ANY), () => true);
   }
 
+  /** Calls `wakeOne` after a delay, if a request is waiting now. */
+  wakeOneAfter(delayMs: number, topic: string, group: string, queueId: number): void {
+    if (this.sizeOf(topic, group, queueId) === 0) return;
+    this.host.timers.after(delayMs, () => this.wakeOne(topic, group, queueId));
+  }
+
   /** Ends all requests, because this broker stops being master. */
   wakeAll(): void {
     this.isEnding = true;
@@ -155,8 +166,12 @@ export class SuspendedPops {
 
   private wakeFirst(waitList: WaitList, queueId: number, matches: (pop: SuspendedPop) => boolean): boolean {
     const waiters = waitList.queues.get(queueId) ?? [];
-    for (let waiter = waiters[0]; waiter !== undefined; waiter = waiters[0]) {
-      if (waiter.pop.isOpen() && !matches(waiter.pop)) return false;
+    let skipped = 0;
+    for (let waiter = waiters[0]; waiter !== undefined && skipped < MAX_SKIPPED; waiter = waiters[skipped]) {
+      if (waiter.pop.isOpen() && !matches(waiter.pop)) {
+        skipped += 1;
+        continue;
+      }
       this.remove(waitList, queueId, waiter);
       if (waiter.pop.isOpen()) {
         this.wake(waiter);

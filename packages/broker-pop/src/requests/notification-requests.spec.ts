@@ -15,6 +15,7 @@ it('answers suspended notifications without visiting their queues when the broke
   new NotificationRequests({
     clock,
     suspendedNotifications,
+    compile() {},
     topicPopper: { sources },
     limits: { of() {} },
     validator: { requireMaster() {}, validateConsumer() {} },

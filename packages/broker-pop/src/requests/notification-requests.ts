@@ -1,4 +1,5 @@
 import type { BrokerCore, Tenants } from '@batonmq/broker/internals';
+import type { MessageFilter } from '@batonmq/broker-store';
 import { MAX_SKIPPED_BYTES } from '@batonmq/broker-store/internals';
 import type { Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
@@ -15,6 +16,7 @@ import type { OrderedQueues } from '../ordered/ordered-queues';
 import type { SuspendedPops } from '../long-polling/suspended-pops';
 import type { TopicPopper } from '../read/topic-popper';
 import type { QueuePopper } from '../read/queue-popper';
+import type { CompileFilter } from './pop-requests';
 import type { RequestValidator } from './request-validator';
 import type { RetryTopics } from '../revive/retry-topics';
 import type { QueueReader } from '../read/message-reader';
@@ -27,6 +29,7 @@ export interface NotificationDeps {
   readonly topicPopper: TopicPopper;
   readonly queuePopper: QueuePopper;
   readonly ordered: OrderedQueues;
+  readonly compile: CompileFilter;
   readonly store: QueueReader;
   readonly retryTopics: RetryTopics;
   /** Suspended NOTIFICATION requests. */
@@ -37,6 +40,21 @@ export interface NotificationDeps {
 
 type Header = HeaderOf<typeof Requests.Notification.header>;
 
+/** What a pop would find. */
+interface Availability {
+  hasMsg: boolean;
+  /** The sum of the group's next offsets. */
+  position: number;
+  /** When the first locked queue becomes free, in epoch ms; Infinity if none is locked. */
+  blockedUntil: number;
+}
+
+const NOTHING: Readonly<Availability> = { hasMsg: false, position: 0, blockedUntil: Infinity };
+/**
+ * A message answers one notification, whose client may never pop: it may be busy, or its machine may be gone. If the
+ * message is still there after this time, it answers the next one.
+ */
+const NOTIFY_NEXT_MS = 50;
 const EARLY_MS = 50;
 /** The byte limit alone would let a peek split inner batches into 100,000 messages. */
 const MAX_PEEK_COUNT = 1024;
@@ -56,18 +74,29 @@ export class NotificationRequests {
     validator.validateConsumer(header, this.deps.limits.of(request));
     const now = clock.wallMs();
     const waitMs = header.pollTime > 0 ? Math.min(header.bornTime || now, now) + header.pollTime - now - EARLY_MS : 0;
-    return this.handle(request, peer, header, clock.monotonicMs() + this.deps.tenants.waitMs(waitMs));
+    const filter = this.deps.compile(header.expType, header.exp);
+    return this.handle(request, peer, header, filter, clock.monotonicMs() + this.deps.tenants.waitMs(waitMs));
   };
 
-  private handle(request: RemotingCommand, peer: Peer, header: Header, deadlineMs: number): Response | undefined {
+  private handle(
+    request: RemotingCommand,
+    peer: Peer,
+    header: Header,
+    filter: MessageFilter | undefined,
+    deadlineMs: number,
+  ): Response | undefined {
+    const { clock, suspendedNotifications } = this.deps;
     const { topic, consumerGroup: group, queueId } = header;
-    const hasMsg = this.hasMessage(header);
-    const waitMs = deadlineMs - this.deps.clock.monotonicMs();
-    if (hasMsg || waitMs <= 0) return notificationResponse(hasMsg, false);
+    const found = this.availability(header);
+    const waitMs = deadlineMs - clock.monotonicMs();
+    if (found.hasMsg) suspendedNotifications.wakeOneAfter(NOTIFY_NEXT_MS, topic, group, queueId);
+    if (found.hasMsg || waitMs <= 0) return notificationResponse(header, found);
     const wake = (isEnding: boolean): void => {
       request.wasSuspended = true;
       try {
-        const response = isEnding ? notificationResponse(false, false) : this.handle(request, peer, header, deadlineMs);
+        const response = isEnding
+          ? notificationResponse(header, NOTHING)
+          : this.handle(request, peer, header, filter, deadlineMs);
         if (response !== undefined) peer.respond(request, response);
       } catch (error) {
         peer.fail(request, error);
@@ -75,19 +104,31 @@ export class NotificationRequests {
     };
     const payer = this.deps.tenants.payerOf(request);
     const bytes = entryBytes(request);
-    const pop = { topic, group, queueId, wake, payer, bytes, isOpen: () => !peer.closed, matchesTags: () => true };
-    return this.deps.suspendedNotifications.suspend(pop, waitMs) === undefined
-      ? undefined
-      : notificationResponse(false, true);
+    const matchesTags = (tagsCode: number): boolean => filter?.matchesTags?.(tagsCode) !== false;
+    const pop = { topic, group, queueId, wake, payer, bytes, isOpen: () => !peer.closed, matchesTags };
+    const untilFree = Math.max(1, found.blockedUntil - clock.wallMs());
+    const limit = suspendedNotifications.suspend(pop, Math.min(waitMs, untilFree));
+    return limit === undefined ? undefined : notificationResponse(header, found, true);
   }
 
-  private hasMessage({ topic: requested, consumerGroup: group, queueId: id, order, attemptId }: Header): boolean {
+  private availability({
+    topic: requested,
+    consumerGroup: group,
+    queueId: id,
+    order,
+    attemptId,
+  }: Header): Availability {
     const { topicPopper, ordered, validator, queuePopper, clock } = this.deps;
+    const found = { ...NOTHING };
     for (const { topic, queueId } of topicPopper.sources(requested, group, id, order)) {
-      if (order && ordered.blockedUntil(topic, group, queueId, clock.wallMs(), attemptId) !== undefined) continue;
-      if (validator.bounds(topic, queueId).max > queuePopper.position(topic, group, queueId)) return true;
+      const blockedUntil = order ? ordered.blockedUntil(topic, group, queueId, clock.wallMs(), attemptId) : undefined;
+      const position = queuePopper.position(topic, group, queueId);
+      // A client can commit any offset, and the sum must remain an exact integer.
+      found.position = (found.position + position) % 2 ** 48;
+      if (blockedUntil === undefined) found.hasMsg ||= validator.bounds(topic, queueId).max > position;
+      else found.blockedUntil = Math.min(found.blockedUntil, blockedUntil);
     }
-    return false;
+    return found;
   }
 
   /** POLLING_INFO: the number of suspended pops. */
@@ -137,7 +178,15 @@ export class NotificationRequests {
   };
 }
 
-const notificationResponse = (hasMsg: boolean, pollingFull: boolean): Response => ({
+const notificationResponse = (
+  { wantsPosition }: Header,
+  { hasMsg, position }: Availability,
+  pollingFull = false,
+): Response => ({
   code: ResponseCode.SUCCESS,
-  header: Requests.Notification.response.header.encode({ hasMsg, pollingFull }),
+  header: Requests.Notification.response.header.encode({
+    hasMsg,
+    pollingFull,
+    position: wantsPosition ? position : undefined,
+  }),
 });

@@ -48,6 +48,8 @@ export interface PopRequestDeps {
   readonly validator: RequestValidator;
   readonly topicPopper: TopicPopper;
   readonly suspended: SuspendedPops;
+  /** Wakes a pop and a notification, because messages are left for them. */
+  readonly wake: (topic: string, group: string, queueId: number) => void;
   readonly ordered: OrderedQueues;
   readonly orderInfo: Pick<OrderInfo, 'bytes' | 'bytesOf'>;
   /** Calls back once the log is as durable as a confirmed send up to `logEnd`, or with the reason why it is not. */
@@ -124,7 +126,7 @@ export class PopRequests {
     deadlineMs: number,
   ): Response | undefined {
     const { topic, consumerGroup: group, queueId } = header;
-    const { suspended, ordered } = this.deps;
+    const { wake, ordered } = this.deps;
     const charges = this.deps.limits.of(request);
     const call = this.callOf(header, filter, charges);
     charges.offset(topic, group, queueId);
@@ -141,7 +143,7 @@ export class PopRequests {
       return code === undefined ? undefined : responseOf(code, call, popped);
     }
     this.deps.traffic.out(topic, group, popped.count, popped.bytes);
-    if (popped.rest > 0) suspended.wakeOne(topic, group, queueId);
+    if (popped.rest > 0) wake(topic, group, queueId);
     const deliver = (): Response => {
       this.deps.consumeHooks.delivering('pop', header, request, peer, popped.messages);
       return responseOf(ResponseCode.SUCCESS, call, popped);
@@ -161,7 +163,7 @@ export class PopRequests {
       if (problem === undefined && !peer.closed) return peer.respond(request, deliver());
       withdraw();
       peer.respond(request, { code: ResponseCode.SYSTEM_BUSY, remark: `the FIFO lock is not confirmed: ${problem}` });
-      suspended.wakeOne(topic, group, queueId);
+      wake(topic, group, queueId);
     });
     return undefined;
   }

@@ -133,8 +133,22 @@ export const Notification = defineRequest({
     /** Since 5.5: asks about the lite topics of `clientId`. */
     isLiteConsumer: optional(flag(false)),
     clientId: optional(text()),
+    /** Since 5.5: a new message with another tag does not end the wait. */
+    expType: optional(text()),
+    exp: optional(text()),
+    /** BatonMQ only: as in POP_LITE_MESSAGE. `hasMsg` is also set if that would respond with `needsSubscriptions`. */
+    hasSubscriptions: sentAs('batonHasSubscriptions', optional(flag(false))),
+    /** BatonMQ only: asks for `position`. */
+    wantsPosition: sentAs('batonWantsPosition', optional(flag(false))),
   },
-  response: { header: { hasMsg: flag(false), pollingFull: flag(false) } },
+  response: {
+    header: {
+      hasMsg: flag(false),
+      pollingFull: flag(false),
+      /** Changes when a pop takes or skips messages; always 0 for a lite consumer. Java brokers do not send it. */
+      position: sentAs('batonPosition', optional(int64())),
+    },
+  },
   servedBy: 'master',
   retry: 'idempotent',
   longPollField: 'pollTime',

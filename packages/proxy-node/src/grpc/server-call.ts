@@ -56,6 +56,7 @@ export abstract class ServerCall implements GrpcCall {
   private reservation: Reservation | undefined = undefined;
   /** Set when the call ends. */
   private trailers: OutgoingHttpHeaders | undefined = undefined;
+  private closeListener: (() => void) | undefined = undefined;
 
   constructor(
     protected readonly owner: CallOwner,
@@ -93,6 +94,11 @@ export abstract class ServerCall implements GrpcCall {
 
   authenticated(user: string): void {
     this.owner.user ??= user;
+  }
+
+  whenClosed(listener: () => void): void {
+    if (this.stream[CALL] === undefined) listener();
+    else this.closeListener = listener;
   }
 
   /** Starts reading the request. */
@@ -158,6 +164,7 @@ export abstract class ServerCall implements GrpcCall {
     this.reader.clear();
     this.meter();
     this.owner.callClosed();
+    this.closeListener?.();
   }
 
   // Node.js retains a closed stream until the next full GC. Closures as listeners would retain the call's headers,

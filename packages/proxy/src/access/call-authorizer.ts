@@ -72,6 +72,10 @@ class CallWithCredentials implements Call {
     this.memory = call.memory;
   }
 
+  get transport(): Call['transport'] {
+    return this.call.transport;
+  }
+
   get cancelled(): boolean {
     return this.call.cancelled;
   }

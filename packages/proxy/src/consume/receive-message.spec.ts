@@ -10,7 +10,7 @@ import { proxyConfig } from '../settings';
 import { ReceiveMessage, type ReceiveDeps } from './receive-message';
 
 const deps = {
-  host: { clock: { monotonicMs: () => 0, wallMs: () => 0 } },
+  host: { clock: { monotonicMs: () => 0, wallMs: () => 0 }, limits: silentLimits() },
   config: defaultsOf(proxyConfig),
   sessions: { of: () => undefined },
   metadataCache: { group: async () => ({}) },
@@ -44,7 +44,7 @@ it.each([
   };
   const receiving = new ReceiveMessage({
     ...deps,
-    popperFor: () => ({ pop: async () => ({ code: 0 }), decode }),
+    popperFor: () => ({ pop: async () => ({ code: 0, extFields: {} }), decode }),
     clientBodies: { of: async () => [] },
     deliveries: { ack: wait, changeInvisibleTime: wait },
   } as unknown as ReceiveDeps);
@@ -69,7 +69,7 @@ it.each([
   const decode = () => [...'aaabbb'].map((tag) => ({ message: { properties: new Map([['TAGS', tag]]) } }));
   const receiving = new ReceiveMessage({
     ...deps,
-    popperFor: () => ({ pop: async () => ({ code: 0 }), decode }),
+    popperFor: () => ({ pop: async () => ({ code: 0, extFields: {} }), decode }),
     clientBodies: { of: async () => [] },
     deliveries: { ack: wait, changeInvisibleTime: wait },
   } as unknown as ReceiveDeps);

@@ -5,7 +5,7 @@ import { withDeadline } from '../access/call-context';
 import { revokedError } from '../access/call-permissions';
 import type { ProxyAccess } from '../access/proxy-access';
 import { mapInBackground } from '../batches';
-import { clientKeyOf, pollContext, userOf, type Call } from '../call';
+import { clientKeyOf, userOf, type Call } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import type { GroupSettings } from '../cluster/group-settings';
@@ -18,22 +18,23 @@ import { millisOf, timeOf } from '../time';
 import type { ClientBodies, ClientBody } from './client-bodies';
 import type { Deliveries, Delivery } from './deliveries';
 import { matcherOf, readFilter, type Filter } from './filter';
+import { PendingReceive, type PopResult, type ReceivePlan } from './pending-receive';
 import type { Popped } from './popped';
 import type { Popper } from './poppers';
 import { receivedMessage } from './received-message';
 import { writeHandle } from './receipt-handle';
 import type { Renewals } from './renewals';
 import { checkInvisibleTime } from './invisible-time';
+import { ResponseMemory } from './response-memory';
+import { Watches } from './watches';
 
 /** Margin before the client's deadline. Messages in a late response would stay invisible until they time out. */
 const RESERVE_MS = 500;
 const CALL_MS = 3000;
 const MAX_BATCH_SIZE = 32;
 
-const NO_MESSAGE_CODES = new Set<number>([ResponseCode.POLLING_TIMEOUT, ResponseCode.PULL_NOT_FOUND]);
-
 export interface ReceiveDeps {
-  readonly host: Pick<Host, 'clock' | 'log' | 'random' | 'checksums'>;
+  readonly host: Pick<Host, 'clock' | 'timers' | 'limits' | 'log' | 'random' | 'checksums'>;
   readonly clientBodies: ClientBodies;
   readonly config: ProxySettings;
   readonly sessions: Pick<Sessions, 'of'>;
@@ -63,19 +64,41 @@ interface Discard {
   readonly deadLetterId?: string;
 }
 
-/** Handles ReceiveMessage by pop with long polling. */
+/** A receive that has been validated. */
+interface Receive {
+  readonly request: ReceiveMessageRequest;
+  readonly call: Call;
+  readonly params: ReceiveParams;
+  readonly popper: Popper;
+  readonly write: (element: object) => void;
+}
+
+/** What became of the messages of a pop. */
+interface Outcome {
+  /** False if they were returned for lack of memory, so that the receive goes on. */
+  readonly isFinal: boolean;
+  /** Requests to the broker that the receive must wait for. */
+  readonly cleanup?: Promise<void>;
+}
+
+/** Handles ReceiveMessage. It takes messages only when it can deliver them (decision 39). */
 export class ReceiveMessage {
-  private readonly suspended = new Set<() => void>();
+  private readonly pending = new Set<PendingReceive>();
+  private readonly watches: Watches;
+  private readonly memory: ResponseMemory;
   private isStopped = false;
 
-  constructor(private readonly deps: ReceiveDeps) {}
+  constructor(private readonly deps: ReceiveDeps) {
+    this.watches = new Watches(deps.host);
+    this.memory = new ResponseMemory(deps.host);
+  }
 
   /**
    * Ends all long polls, and later ones, with an empty result. Messages that arrive later are released for redelivery.
    */
   stop(): void {
     this.isStopped = true;
-    for (const wake of this.suspended) wake();
+    for (const one of this.pending) one.end();
   }
 
   /** Writes a status, the messages, and the time of their delivery. Never throws. */
@@ -92,32 +115,62 @@ export class ReceiveMessage {
     write({ deliveryTimestamp: timeOf(this.deps.host.clock.wallMs()) });
   };
 
+  private async receive(request: ReceiveMessageRequest, call: Call, write: (element: object) => void): Promise<void> {
+    const { clock } = this.deps.host;
+    const params = await this.read(request);
+    const readable = await this.brokersOf(params.topic, request.messageQueue?.broker?.name);
+    const popper = this.deps.popperFor(call, params.group, params.settings);
+    const isOrdered = params.settings.isOrdered || popper.isPerClient;
+    const attemptId = (isOrdered && request.attemptId) || undefined;
+    // A push consumer has a receive at each group, and a repeated attempt must go to the group that has its batch.
+    const brokerNames = request.autoRenew || attemptId !== undefined ? readable.slice(0, 1) : readable;
+    const nowMs = clock.monotonicMs();
+    const endMs = nowMs + this.pollMs(request, call, call.deadlineMs - nowMs);
+    const receive = { request, call, params, popper, write };
+    const popParams = { ...params, clientId: call.clientId, attemptId };
+    const onLate = (response: RemotingCommand, brokerName: string): void =>
+      void this.release(
+        popper.decode(response, brokerName).map((one) => deliveryOf(one, params)),
+        call,
+      );
+    while (!this.isStopped) {
+      const watches = this.watches.retain(brokerNames, params, popper, call);
+      const outcome = await this.popAndDeliver(receive, { call, popper, params: popParams, watches, endMs, onLate });
+      if (outcome.cleanup !== undefined) await outcome.cleanup;
+      if (outcome.isFinal) return;
+      if (clock.monotonicMs() >= endMs) break;
+    }
+    throw noMessageError(params);
+  }
+
+  private async popAndDeliver(receive: Receive, plan: ReceivePlan): Promise<Outcome> {
+    const pending = new PendingReceive(this.deps.host, this.memory, plan);
+    let result: PopResult | undefined;
+    try {
+      this.pending.add(pending);
+      pending.start();
+      result = await pending.result;
+      if (result === undefined) throw noMessageError(receive.params);
+      return await this.deliver(receive, result);
+    } finally {
+      this.pending.delete(pending);
+      result?.unreserve();
+    }
+  }
+
   /**
    * Never awaits a broker while it holds decoded messages, which are charged to nobody and can take 15 times their
    * size.
    */
-  private async receive(
-    request: ReceiveMessageRequest,
-    call: Call,
-    write: (element: object) => void,
-  ): Promise<unknown> {
-    const params = await this.read(request);
-    const brokerName = await this.brokerFor(params.topic, request.messageQueue?.broker?.name);
-    if (this.isStopped) throw noMessageError(params);
-    const popper = this.deps.popperFor(call, params.group, params.settings);
-    const popping = this.pop(popper, params, brokerName, request, call);
-    const response = await this.unlessStopped(popping);
+  private async deliver(receive: Receive, { response, brokerName }: PopResult): Promise<Outcome> {
+    const { request, call, params, popper, write } = receive;
+    if (response.code !== ResponseCode.SUCCESS) throw brokerError(response, `messages of ${params.topic}`);
     const release = (unsent: readonly Popped[], afterMs?: number): Promise<void> =>
       this.release(
         unsent.map((one) => deliveryOf(one, params)),
         call,
         afterMs,
       );
-    if (response === undefined) {
-      popping.then((late) => release(popper.decode(late, brokerName))).catch(() => {});
-      throw noMessageError(params);
-    }
-    if (response.code !== ResponseCode.SUCCESS) throw popError(response, params);
     const isAllowed = this.deps.access?.receiveCheck(call, params);
     if (isAllowed?.() === false) {
       void release(popper.decode(response, brokerName));
@@ -129,10 +182,15 @@ export class ReceiveMessage {
       void release(popped);
       throw error;
     });
-    if (call.cancelled) return release(popped);
+    if (call.cancelled) return { isFinal: true, cleanup: release(popped) };
     if (popped.length === 0) {
       write({ status: statusOf(noMessageError(params)) });
-      return discarded;
+      return { isFinal: true, cleanup: discarded };
+    }
+    const bodyBytes = bodies.reduce((sum, { body }) => sum + body.length, 0);
+    const bytes = Math.max(bodyBytes, response.body?.length ?? 0);
+    if (!this.memory.hold({ brokerName, topic: params.topic, group: params.group }, call, bodies.length, bytes)) {
+      return { isFinal: false, cleanup: release(popped, 0) };
     }
     void release(popped.splice(bodies.length), 0);
     write({ status: OK });
@@ -147,7 +205,7 @@ export class ReceiveMessage {
         message: receivedMessage(this.deps.host, one.message, topic, given, attempt, bodies[index] as ClientBody),
       });
     }
-    return undefined;
+    return { isFinal: true };
   }
 
   private async read(request: ReceiveMessageRequest): Promise<ReceiveParams> {
@@ -168,36 +226,12 @@ export class ReceiveMessage {
     };
   }
 
-  /** Prefers the broker that the client requested, if it has readable queues. */
-  private async brokerFor(topic: string, wanted: string | undefined): Promise<string> {
-    const readable = (await this.deps.routes.of(topic)).queues.filter(canRead);
-    const chosen = readable.find(({ brokerName }) => brokerName === wanted) ?? readable[0];
-    if (chosen === undefined) throw new StatusError('FORBIDDEN', `the topic ${topic} has no queue that can be read`);
-    return chosen.brokerName;
-  }
-
-  private pop(
-    popper: Popper,
-    params: ReceiveParams,
-    brokerName: string,
-    request: ReceiveMessageRequest,
-    call: Call,
-  ): Promise<RemotingCommand> {
-    const { host } = this.deps;
-    const nowMs = host.clock.monotonicMs();
-    const pollMs = this.pollMs(request, call, call.deadlineMs - nowMs);
-    return popper.pop(
-      { ...params, clientId: call.clientId, brokerName, pollMs, attemptId: request.attemptId || undefined },
-      pollContext(call, nowMs + pollMs),
-    );
-  }
-
-  private unlessStopped(popping: Promise<RemotingCommand>): Promise<RemotingCommand | undefined> {
-    return new Promise((resolve, reject) => {
-      const wake = (): void => resolve(undefined);
-      this.suspended.add(wake);
-      popping.then(resolve, reject).finally(() => this.suspended.delete(wake));
-    });
+  /** The replica groups with readable queues, beginning with the one that the client requested. */
+  private async brokersOf(topic: string, wanted = ''): Promise<string[]> {
+    const names = (await this.deps.routes.of(topic)).queues.filter(canRead).map(({ brokerName }) => brokerName);
+    if (names.length === 0) throw new StatusError('FORBIDDEN', `the topic ${topic} has no queue that can be read`);
+    const first = Math.max(0, names.indexOf(wanted));
+    return [...names.slice(first), ...names.slice(0, first)];
   }
 
   private pollMs(request: ReceiveMessageRequest, call: Call, leftMs: number): number {
@@ -263,11 +297,3 @@ const deliveryOf = ({ handle }: Popped, { group, topic }: ReceiveParams): Delive
 
 const noMessageError = ({ topic, group }: ReceiveParams): StatusError =>
   new StatusError('MESSAGE_NOT_FOUND', `no new message of ${topic} for ${group} yet`);
-
-function popError(response: RemotingCommand, params: ReceiveParams): StatusError {
-  if (NO_MESSAGE_CODES.has(response.code)) return noMessageError(params);
-  if (response.code !== ResponseCode.POLLING_FULL) return brokerError(response, `messages of ${params.topic}`);
-  return new StatusError('TOO_MANY_REQUESTS', `too many long polls on ${params.topic}: ${response.remark}`, {
-    hint: 'raise popPollingSize on the broker',
-  });
-}

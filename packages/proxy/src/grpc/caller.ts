@@ -48,6 +48,10 @@ export class Caller implements Call {
     return this.header('x-mq-client-version');
   }
 
+  get transport(): GrpcCall {
+    return this.call;
+  }
+
   get cancelled(): boolean {
     return this.call.cancelled;
   }

@@ -24,6 +24,11 @@ export interface GrpcCall {
   header(name: string): string | undefined;
   /** Reports who signed the call, so that the transport can charge its memory and time to that user. */
   authenticated?(user: string): void;
+  /**
+   * Sets the one listener that is called when the response has been sent or discarded; at once if it has been. Without
+   * this method, unread responses do not delay receives.
+   */
+  whenClosed?(listener: () => void): void;
 }
 
 /** A call that streams in both directions. Its methods do nothing once it is `cancelled`. */

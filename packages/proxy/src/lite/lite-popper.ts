@@ -1,7 +1,6 @@
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { poppedLiteMessages } from '@batonmq/protocol/internals';
-import { ResponseCode } from '@batonmq/remoting';
 import type { Brokers } from '../cluster/brokers';
 import type { Routes } from '../cluster/routes';
 import { newAttemptId, type Popper } from '../consume/poppers';
@@ -9,7 +8,7 @@ import { readHandle } from '../consume/receipt-handle';
 import { StatusError } from '../errors';
 import type { LiteConsumers } from './lite-consumers';
 
-const { PopLiteMessage } = Requests;
+const { Notification, PopLiteMessage } = Requests;
 
 /**
  * Until the client has sent its full list, polls are short, so that a failover soon after does not find one without it.
@@ -25,32 +24,45 @@ interface Deps {
 
 /** Pops a consumer's lite topics. A master that does not know them yet says so, and gets them within the same poll. */
 export const litePopper = ({ host, brokers, routes, liteConsumers }: Deps): Popper => ({
+  isPerClient: true,
   async pop(
-    { clientId, group, topic, brokerName, filter, count, invisibleMs, pollMs, attemptId = newAttemptId(host) },
+    { clientId, group, topic, brokerName, filter, count, invisibleMs, attemptId = newAttemptId(host) },
     context,
   ) {
     if (filter.type !== 'TAG') {
       throw new StatusError('ILLEGAL_FILTER_EXPRESSION', 'lite topics cannot be filtered by SQL');
     }
-    const endMs = host.clock.monotonicMs() + pollMs;
     const header = { clientId, consumerGroup: group, topic, maxMsgNum: count, invisibleTime: invisibleMs, attemptId };
-    for (;;) {
-      const consumer = liteConsumers.of(clientId, group);
-      const leftMs = Math.max(0, Math.floor(endMs - host.clock.monotonicMs()));
-      const hasSubscriptions = consumer?.isComplete === true && leftMs > 0;
-      const pollTime = hasSubscriptions ? leftMs : Math.min(leftMs, UNREGISTERED_POLL_MS);
-      const request = PopLiteMessage.request({ ...header, pollTime, bornTime: 0, hasSubscriptions });
-      const response = await brokers.invoke(brokerName, request, context);
-      if (hasSubscriptions && PopLiteMessage.response.header.field(response, 'needsSubscriptions')) {
-        await consumer.subscriptions.register(
-          await routes.of(topic),
-          liteConsumers.invoker(context, consumer.subscriptions),
-          [brokerName],
-        );
-      } else if (response.code !== ResponseCode.POLLING_TIMEOUT || pollTime === leftMs) {
-        return response;
-      }
+    const pop = (hasSubscriptions: boolean) =>
+      brokers.invoke(
+        brokerName,
+        PopLiteMessage.request({ ...header, pollTime: 0, bornTime: 0, hasSubscriptions }),
+        context,
+      );
+    const consumer = liteConsumers.of(clientId, group);
+    const response = await pop(consumer?.isComplete === true);
+    if (consumer === undefined || !PopLiteMessage.response.header.field(response, 'needsSubscriptions')) {
+      return response;
     }
+    const invoker = liteConsumers.invoker(context, consumer.subscriptions);
+    await consumer.subscriptions.register(await routes.of(topic), invoker, [brokerName]);
+    return pop(false);
+  },
+  notify({ clientId, group, topic, brokerName }, pollMs, context) {
+    const hasSubscriptions = liteConsumers.of(clientId, group)?.isComplete === true;
+    const request = Notification.request({
+      consumerGroup: group,
+      topic,
+      queueId: -1,
+      pollTime: hasSubscriptions ? pollMs : Math.min(pollMs, UNREGISTERED_POLL_MS),
+      bornTime: 0,
+      order: false,
+      isLiteConsumer: true,
+      clientId,
+      hasSubscriptions,
+      wantsPosition: true,
+    });
+    return brokers.invoke(brokerName, request, context);
   },
   decode: (response, brokerName) =>
     poppedLiteMessages(response, brokerName).map(({ message, handle, reconsumeTimes, liteTopic }) => ({

@@ -84,12 +84,20 @@ export interface PeerOptions {
    * @internal
    */
   readonly isRelay?: boolean | undefined;
+  /**
+   * The requests that the other end works off in order. One of them does not time out within `stepMs` after an earlier
+   * one has succeeded: it is waiting behind them for a peer that is slow, but alive.
+   * @internal
+   */
+  readonly pipeline?: { has(code: number): boolean; readonly stepMs: number } | undefined;
 }
 
 interface Pending {
   resolve(reply: RemotingCommand): void;
   reject(error: Error): void;
   cancelTimer: Cancel;
+  /** Its place in the pipeline, from 1; 0 for other requests. */
+  readonly place: number;
 }
 
 /** One connection's limit in `pushBudget`. */
@@ -149,6 +157,8 @@ export class RemotingPeer implements Peer, FrameReceiver {
   /** Requests decoded after reading was paused; dispatched when it resumes. */
   private deferredRequests: RemotingCommand[] = [];
   private isClosed = false;
+  /** The last place that was given out, and the place and time of the latest success. */
+  private readonly pipeline = { lastPlace: 0, servedPlace: 0, servedMs: -Infinity };
   /** The requests in the output buffer, at most. */
   private unread: { readonly bytes: number; readonly reservation: Reservation } | undefined;
 
@@ -264,7 +274,13 @@ export class RemotingPeer implements Peer, FrameReceiver {
     }
     return new Promise((resolve, reject) => {
       const opaque = this.pending.nextId();
-      const cancelTimer = this.host.timers.after(timeoutMs, () => {
+      const place = this.options.pipeline?.has(request.code) ? ++this.pipeline.lastPlace : 0;
+      const expire = (): void => {
+        const leftMs = this.timeLeftAt(place);
+        if (leftMs > 0) {
+          pending.cancelTimer = this.host.timers.after(leftMs, expire);
+          return;
+        }
         this.pending.take(opaque);
         reject(
           new RemotingError(
@@ -272,8 +288,9 @@ export class RemotingPeer implements Peer, FrameReceiver {
             `no response from ${this.remote} to request ${request.code} within ${Math.round(timeoutMs)} ms`,
           ),
         );
-      });
-      this.pending.add({ resolve, reject, cancelTimer }, opaque);
+      };
+      const pending: Pending = { resolve, reject, cancelTimer: this.host.timers.after(timeoutMs, expire), place };
+      this.pending.add(pending, opaque);
       try {
         if (!this.sendRequest(request, opaque, 0)) {
           throw new RemotingError(
@@ -350,7 +367,12 @@ export class RemotingPeer implements Peer, FrameReceiver {
     this.isNew = false;
     if (isResponse(command)) {
       // An unmatched response is not an error: the request may have timed out.
-      this.settle(command.opaque)?.resolve(command);
+      const pending = this.settle(command.opaque);
+      if (pending !== undefined && pending.place > 0 && command.code === ResponseCode.SUCCESS) {
+        this.pipeline.servedPlace = pending.place;
+        this.pipeline.servedMs = this.lastActiveMs;
+      }
+      pending?.resolve(command);
       return;
     }
     command.arrivedMs ||= this.lastActiveMs;
@@ -402,6 +424,13 @@ export class RemotingPeer implements Peer, FrameReceiver {
     if (rejection !== undefined) return this.respond(command, rejection);
     await parser.read(command, () => !this.closed, this.router.typeOf(command.code)?.body, this.user);
     if (!this.closed) this.router.dispatch(command, this);
+  }
+
+  /** How much longer a request may wait after its timeout; see `PeerOptions.pipeline`. */
+  private timeLeftAt(place: number): number {
+    const { servedPlace, servedMs } = this.pipeline;
+    if (place <= servedPlace) return 0;
+    return Math.floor(servedMs + (this.options.pipeline?.stepMs ?? 0) - this.host.clock.monotonicMs());
   }
 
   private settle(opaque: number): Pending | undefined {

@@ -55,6 +55,10 @@ const STAGGER_MS = 200;
 /** For requests from a broker to the client. */
 const TO_CLIENT_MS = 10_000;
 
+const NAME_THE_BROKER =
+  'connect this client or tool to the name servers, or use a client that sends the broker name ' +
+  '(Java since 4.9.5, but not 5.0.0, which Spring starter 2.2.3 uses)';
+
 /** Requests of newer releases go to the broker that they name. */
 const UNDECLARED = defineRequest({ code: -1, servedBy: 'broker', retry: 'never', permissions: 'super' });
 
@@ -92,6 +96,7 @@ export class Relay {
   readonly registration: Registration;
   private readonly client: RemotingClient;
   private isStopped = false;
+  private hasWarned = false;
   private lastThrottled: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -106,6 +111,7 @@ export class Relay {
       inputBudget: inputBudgetOf(deps.host),
       user: peer.user,
       isRelay: true,
+      pipeline: { has: (code) => deps.catalog.get(code)?.kind === 'send', stepMs: TIMEOUT_SHARE * deps.sendTimeoutMs },
     });
     this.registration = new Registration(deps.host.clock, this.client, deps.payerOf);
     for (const type of deps.catalog.values()) {
@@ -118,15 +124,16 @@ export class Relay {
   /**
    * Forwards a request to the groups that serve it, and responds before the client's timeout.
    * @param isAbandoned whether the response can no longer be delivered
+   * @param waitedMs the part of the client's timeout that has passed already
    * @throws if the request is malformed, or one-way and was not delivered, which only a log line can report
    */
-  async forward(request: RemotingCommand, isAbandoned = () => false): Promise<Response> {
+  async forward(request: RemotingCommand, isAbandoned = () => false, waitedMs = 0): Promise<Response> {
     const type = this.deps.catalog.get(request.code) ?? UNDECLARED;
     const pollMs = Math.min(LONGEST_POLL_MS, type.pollTimeOf(request));
     const sendTimeoutMs = isOneway(request) ? ONEWAY_SEND_MS : this.deps.sendTimeoutMs;
     const timeoutMs = variantOf(sendRequests, request.code) ? sendTimeoutMs : type.clientTimeoutMs;
     const waitMs = TIMEOUT_SHARE * (timeoutMs ?? CLIENT_TIMEOUT_MS) + pollMs;
-    const deadlineMs = this.deps.host.clock.monotonicMs() + waitMs;
+    const deadlineMs = this.deps.host.clock.monotonicMs() + waitMs - waitedMs;
     const signer = this.deps.access?.verifiedSignerOf(request);
     const call = { request, type, signer, deadlineMs, isAbandoned: () => this.isStopped || isAbandoned() };
     if (!changesOnRetry(type)) this.addClientAddress(call);
@@ -160,13 +167,14 @@ export class Relay {
     const { timers } = this.deps.host;
     const names = await this.deps.groups.names();
     const invoke = (name: string): Promise<Response> => this.toGroup(name, call).then(relayedResponse);
+    if (names.length === 1) this.warnIfLimitedToOneGroup(call);
     if (type.servedBy === 'all-brokers' || names.length <= 1) return firstSuccess(timers, names, 0, invoke);
     if (type.anyGroup) return firstSuccess(timers, names, type.retry === 'idempotent' ? STAGGER_MS : Infinity, invoke);
     const rule = mergeRuleOf(request);
     if (rule === undefined) {
-      const remark =
-        `request ${request.code} does not name its broker, and there are ${names.length} replica groups: ` +
-        'connect this client or tool to the name servers, or use a client that sends the broker name (Java since 4.9.5)';
+      const remark = `request ${request.code} does not name its broker, and there are ${names.length} replica groups: ${NAME_THE_BROKER}`;
+      // Some clients hide the remark, and report only that the topic has no route.
+      this.warnOnce(request, 'rejecting the requests of a client that does not name its broker');
       return { code: ResponseCode.VERSION_NOT_SUPPORTED, remark };
     }
     const routed = await this.deps.routes.groupsOf(type.topicOf(request));
@@ -178,6 +186,21 @@ export class Relay {
       }),
     );
     return mergeResponses(rule, await this.collect(responses));
+  }
+
+  private warnIfLimitedToOneGroup({ request, type }: RelayedCall): void {
+    const isMessaging = type.kind === 'send' || type.longPollField !== undefined;
+    if (!isMessaging || type.anyGroup || mergeRuleOf(request) !== undefined) return;
+    this.warnOnce(request, 'a client does not name its broker, and will fail once there is a second replica group');
+  }
+
+  private warnOnce({ code, language, version }: RemotingCommand, message: string): void {
+    if (this.hasWarned) return;
+    this.hasWarned = true;
+    this.deps.host.log.warn(
+      { client: this.peer.remote, language, version, request: code, hint: NAME_THE_BROKER },
+      message,
+    );
   }
 
   /** Each response is kept until the slowest has arrived, and can be a million times as large as its request. */

@@ -151,8 +151,8 @@ export class RemotingPort implements Lifecycle {
         const own = this.answerLocally(request);
         const response = own && (await own);
         if (response !== undefined) return response;
-        const forwarding = relay.forward(request, isAbandoned);
-        return await (type?.kind === 'send' ? this.sendWindow.track(request, peer, forwarding) : forwarding);
+        const forward = (waitedMs: number): Promise<Response> => relay.forward(request, isAbandoned, waitedMs);
+        return await (type?.kind === 'send' ? this.sendWindow.track(request, peer, forward) : forward(0));
       } finally {
         reservation.release();
       }

@@ -13,7 +13,7 @@ function windowWith(count: number) {
   const window = new SendWindow(clock, standardRequests);
   const responders: ((response: Response) => void)[] = [];
   const sends = Array.from({ length: count }, () =>
-    window.track(sendTo('a'), SHOP, new Promise((resolve) => responders.push(resolve))),
+    window.track(sendTo('a'), SHOP, () => new Promise((resolve) => responders.push(resolve))),
   );
   const respond = (code: number) => {
     responders.shift()?.({ code });
@@ -22,11 +22,21 @@ function windowWith(count: number) {
   return { clock, window, respond, mustWait: () => window.isOverloaded(sendTo('a'), SHOP) };
 }
 
-it('delays sends beyond 32 MiB until earlier ones have finished', async () => {
-  const { respond, mustWait } = windowWith(8);
+it('delays sends beyond half of what the group has just stored', async () => {
+  const { respond, mustWait } = windowWith(4);
+  await respond(ResponseCode.SUCCESS);
+  await respond(ResponseCode.SUCCESS);
   expect(mustWait()).toBe(true);
   await respond(ResponseCode.SUCCESS);
   expect(mustWait()).toBe(false);
+});
+
+it('delays a small send only briefly for a silent group', () => {
+  const { window, clock } = windowWith(7);
+  const small = { ...sendTo('a'), body: Buffer.alloc(1024) };
+  expect(window.isOverloaded(small, SHOP)).toBe(true);
+  clock.nowMs = 200;
+  expect(window.isOverloaded(small, SHOP)).toBe(false);
 });
 
 it('delays neither other users nor sends to other groups', () => {
@@ -37,7 +47,7 @@ it('delays neither other users nor sends to other groups', () => {
 
 it('delays nothing while the group stores nothing', async () => {
   const { clock, respond, mustWait } = windowWith(10);
-  clock.nowMs = 1000;
+  clock.nowMs = 2000;
   await respond(ResponseCode.SYSTEM_ERROR);
   expect(mustWait()).toBe(false);
   await respond(ResponseCode.SUCCESS);

@@ -6,6 +6,7 @@ it.each([
   ['is gone', 1],
   ['opens another', 0],
   ['still sends heartbeats', 0],
+  ['still makes other calls', 0],
 ])('a consumer whose telemetry stream has closed and that %s has %d messages redelivered', async (then, count) => {
   const cluster = new SimulatedCluster({ seed: 4, brokers: 1, controllers: 1 });
   await cluster.start();
@@ -38,6 +39,12 @@ it.each([
   await cluster.world.run(10_000);
   if (then === 'opens another') await openStream();
   if (then === 'still sends heartbeats') await settle(cluster, worker.invoke('Heartbeat', {}));
+  if (then === 'still makes other calls') {
+    await settle(
+      cluster,
+      worker.invoke('QueryOffset', {}).catch(() => {}),
+    );
+  }
   await cluster.world.run(15_000);
   expect(await receive(proxy.client('other'))).toHaveLength(count);
 });

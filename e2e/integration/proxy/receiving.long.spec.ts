@@ -191,7 +191,7 @@ it('unread responses delay the pops of their connection, and not those of others
   const large = { mappedFileSizeCommitLog: String(64 << 20), maxMessageSize: String(4 << 20) };
   const { cluster, world, store, begin, requests } = await start(false, large);
   const host = cluster.client('small');
-  const limits = new Limits({ clock: host.clock, log: silentLog }, 1);
+  const limits = new Limits({ clock: host.clock, log: silentLog }, 256 << 20);
   const proxy = createProxy(cluster, 'small', {}, { ...host, limits });
   const slow = proxy.client('slow');
   await settle(cluster, slow.receive(1, PUSH));

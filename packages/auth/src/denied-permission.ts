@@ -77,7 +77,7 @@ function checkPermission(context: AuthorizationContext, permission: RequiredPerm
       permission.on === 'Cluster' ? context.clusterName : undefined,
     );
   }
-  const names = resourceNames(context.request, source, split);
+  const names = resourceNames(context.request, source, split, permission.isAnyCase);
   if (names.length > 1) checkRetryOwnerCount(names);
   for (const name of names) {
     const denied = checkNamedResource(context, permission, name);

@@ -6,6 +6,8 @@ import { includesBytes } from './includes-bytes';
  *
  *     | size i32 | magic i32 | crc i32 | flag i32 | body i32+n | properties i16+p |     magic and crc are 0
  *
+ * Like RocketMQ, it ignores the first three fields. The Erlang client's size does not count the size field itself.
+ *
  * @source MessageDecoder.encodeMessage
  */
 export class ClientBatchReader {
@@ -23,18 +25,15 @@ export class ClientBatchReader {
     const { bytes, at } = this;
     if (at === bytes.length) return 'end';
     if (bytes.length - at < 22) return 'malformed';
-    const size = bytes.readInt32BE(at);
-    const end = at + size;
-    if (size < 22 || end > bytes.length) return 'malformed';
     this.flag = bytes.readInt32BE(at + 12);
     const bodyLength = bytes.readInt32BE(at + 16);
     this.bodyStart = at + 20;
     this.bodyEnd = this.bodyStart + bodyLength;
-    if (bodyLength < 0 || this.bodyEnd + 2 > end) return 'malformed';
+    if (bodyLength < 0 || this.bodyEnd + 2 > bytes.length) return 'malformed';
     this.propertiesStart = this.bodyEnd + 2;
     this.propertiesEnd = this.propertiesStart + bytes.readUInt16BE(this.bodyEnd);
-    if (this.propertiesEnd !== end) return 'malformed';
-    this.at = end;
+    if (this.propertiesEnd > bytes.length) return 'malformed';
+    this.at = this.propertiesEnd;
     return 'message';
   }
 

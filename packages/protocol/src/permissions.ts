@@ -1,4 +1,5 @@
 import type { RemotingCommand } from '@batonmq/remoting';
+import { spellingOf } from './bodies/any-case';
 import { jsonOf } from './bodies/codecs';
 
 /** The actions that a policy grants, one bit each. @source Action */
@@ -19,6 +20,8 @@ export interface RequiredPermission<Source extends string = string> {
   readonly split?: string;
   /** A request without the name is allowed. By default it is denied. */
   readonly ifNamed?: true;
+  /** The members on the path may be written in any case, because the body's schema accepts that. */
+  readonly isAnyCase?: true;
   /** The topic may be a pop retry topic, `%RETRY%g_t`, of the group in this header field. */
   readonly retryOf?: Source;
   /** A name that needs no permission. */
@@ -63,6 +66,14 @@ export const ifNamed = <Source extends string>(permission: RequiredPermission<So
   ifNamed: true,
 });
 
+/** For a path through an `anyCaseObject`. */
+export const inAnyCase = <Source extends string>(
+  permission: RequiredPermission<Source>,
+): RequiredPermission<Source> => ({
+  ...permission,
+  isAnyCase: true,
+});
+
 /** Requires Get or List on all topics. */
 export const readAllTopics: RequiredPermission<never> = { on: 'Topic', oneOf: Action.Get | Action.List };
 /** Requires Get or List on all consumer groups. */
@@ -84,19 +95,22 @@ export const onlyForChanges = (permissions: RequiredPermissions): boolean =>
  * resource name, or default it to anything but the empty string.
  * @throws RemotingError BODY_MALFORMED
  */
-export function resourceNames(request: RemotingCommand, source: string, split?: string): string[] {
-  if (source.startsWith('body.')) return namesIn(jsonOf(request.body), source.split('.').slice(1));
+export function resourceNames(request: RemotingCommand, source: string, split?: string, isAnyCase = false): string[] {
+  if (source.startsWith('body.')) return namesIn(jsonOf(request.body), source.split('.').slice(1), isAnyCase);
   const value = request.extFields[source]?.toString();
   if (!value) return [];
   return split === undefined ? [value] : value.split(split).filter((name) => name !== '');
 }
 
-function namesIn(value: unknown, [step, ...rest]: readonly string[]): string[] {
+function namesIn(value: unknown, [step, ...rest]: readonly string[], isAnyCase: boolean): string[] {
   if (value === null || value === undefined) return [];
   // A value that is not a string must not count as an absent name.
   if (step === undefined) return [typeof value === 'string' ? value : JSON.stringify(value)];
   if (typeof value !== 'object') return [];
   const isList = step.endsWith('[]');
-  const next = (value as Record<string, unknown>)[isList ? step.slice(0, -2) : step];
-  return isList && Array.isArray(next) ? next.flatMap((item) => namesIn(item, rest)) : namesIn(next, rest);
+  const declared = isList ? step.slice(0, -2) : step;
+  const next = (value as Record<string, unknown>)[isAnyCase ? (spellingOf(value, declared) ?? declared) : declared];
+  return isList && Array.isArray(next)
+    ? next.flatMap((item) => namesIn(item, rest, isAnyCase))
+    : namesIn(next, rest, isAnyCase);
 }

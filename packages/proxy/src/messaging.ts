@@ -11,7 +11,7 @@ import { CallAuthorizer } from './access/call-authorizer';
 import { ownCredentials } from './access/own-credentials';
 import { ProxyAccess } from './access/proxy-access';
 import { clientKeyOf, type Call } from './call';
-import { heartbeat, notifyClientTermination } from './clients/heartbeat';
+import { heartbeat, keepingAlive, notifyClientTermination } from './clients/heartbeat';
 import { Sessions } from './clients/sessions';
 import { SubscriptionReporter } from './clients/subscription-reporter';
 import { Telemetry } from './clients/telemetry';
@@ -130,10 +130,13 @@ export class Messaging implements Lifecycle {
     sessions.onLeave((session, isSilent) => void (isSilent || liteConsumers.remove(session)));
     const deps = { ...shared, transactions, liteConsumers };
     const orphans = new OrphanedTransactions({ ...deps, access });
-    this.client.handle(Requests.CheckTransactionState, (check) => orphans.take(check).then(() => undefined));
+    this.client.handle(Requests.CheckTransactionState, (check) => orphans.take(check));
     const offsets = new Offsets(brokers);
     const clientCommands = new ClientCommands(host);
     const operators = new OperatorRequests({ host, brokers, sessions, clientCommands, clientBodies, access });
+    for (const { code } of [Requests.GetConsumerRunningInfo, Requests.ConsumeMessageDirectly]) {
+      this.client.handle(code, (request) => operators.handleForwarded(request));
+    }
     this.remoting = {
       fallback,
       requestBudget,
@@ -178,6 +181,8 @@ export class Messaging implements Lifecycle {
       ReceiveMessage: this.receiving.respond,
       PullMessage: new PullMessage({ ...deps, access }).respond,
     };
+    this.unaryHandlers = keepingAlive(sessions, this.unaryHandlers);
+    this.streamingHandlers = keepingAlive(sessions, this.streamingHandlers);
     if (access === undefined) return;
     const authorizer = new CallAuthorizer(access);
     this.telemetry = authorizer.wrapTelemetry(this.telemetry);

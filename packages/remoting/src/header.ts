@@ -52,11 +52,15 @@ export function timeBound(): Field<number> {
   };
 }
 
-/** A boolean field: `true` (case-insensitive) is true, other text is false, and a missing field reads as `absent`. */
+/**
+ * A boolean field: `true` (case-insensitive) and the C++ client's `1` are true, other text is false, and a missing
+ * field reads as `absent`.
+ */
 export function flag(absent: boolean): Field<boolean> {
   return {
     optional: false,
-    read: (value = absent) => (typeof value === 'string' ? value.toLowerCase() === 'true' : value === true),
+    read: (value = absent) =>
+      typeof value === 'string' ? value === '1' || value.toLowerCase() === 'true' : value === true || value === 1,
   };
 }
 

@@ -27,6 +27,7 @@ describe('a heartbeat of a consumer', () => {
       router,
       {
         tenants: new Tenants({ limits: silentLimits(), clock: { monotonicMs: () => 0, wallMs: () => 0 } }),
+        host: {} as never,
         popSubscriptions: {} as never,
         limits: { of: () => ({ topics: () => {} }) } as never,
         clients,

@@ -1,5 +1,5 @@
 import { Requests } from '@batonmq/protocol';
-import { ForwardingHeader, type ConsumerData } from '@batonmq/protocol/internals';
+import { ForwardingHeader, type ConsumerData, type HeartbeatData } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import { isSignedByNode } from '@batonmq/remoting/internals';
 import { RETRY_PREFIX } from '@batonmq/message';
@@ -11,7 +11,7 @@ import type { ReplicatedLocks } from '../core/locks/replicated-locks';
 
 export type ClientRequestDeps = Pick<
   BrokerCore,
-  'clients' | 'groups' | 'topics' | 'role' | 'filters' | 'tenants' | 'limits' | 'popSubscriptions'
+  'host' | 'clients' | 'groups' | 'topics' | 'role' | 'filters' | 'tenants' | 'limits' | 'popSubscriptions'
 >;
 
 /**
@@ -21,21 +21,34 @@ export type ClientRequestDeps = Pick<
 export function routeClientRequests(router: RequestRouter, deps: ClientRequestDeps, locks: ReplicatedLocks): void {
   const { clients, tenants } = deps;
 
-  router.handle(Requests.Heartbeat, ({ body, peer, request, reply }) => {
+  router.handle(Requests.Heartbeat, ({ header: { confirmsChecks }, body, peer, request, reply }) => {
     const accepts = (consumer: ConsumerData): boolean => acceptConsumer(deps, consumer, deps.limits.of(request));
     const { language, version } = request;
+    const reason = heartbeatProblem(body);
+    if (reason !== undefined) {
+      deps.host.log.warn({ client: peer.remote, language, version, reason }, 'cannot understand a heartbeat');
+    }
     const principal = tenants.principalOf(request, peer);
     const payer = tenants.payerOf(request);
     const clientAddress = ForwardingHeader.field(request, 'bornAt');
     const isProxy = isSignedByNode(request);
-    clients.heartbeat(body, { peer, language, version, principal, payer, clientAddress, isProxy }, accepts);
+    clients.heartbeat(
+      body,
+      { peer, language, version, principal, payer, clientAddress, isProxy, confirmsChecks },
+      accepts,
+    );
     // Always report a change. Otherwise clients omit subscriptions from later heartbeats, which would clear them here.
     return reply({ supportsV2: true, subscriptionsChanged: true });
   });
 
   router.handle(Requests.ReportSubscriptions, ({ body, peer, request }) => {
     const payer = tenants.payerOf(request);
-    for (const { group, topics } of body.groups) deps.popSubscriptions.report(peer.id, group, topics, payer);
+    for (const { group, topics, members } of body.groups) {
+      deps.popSubscriptions.report(peer, group, topics, payer, members);
+      // RocketMQ's tools find a group, and the brokers to ask about it, by its retry topic.
+      const isKnown = members !== undefined && deps.groups.get(group) !== undefined;
+      if (isKnown) acceptConsumer(deps, { groupName: group }, deps.limits.of(request));
+    }
     return { code: ResponseCode.SUCCESS };
   });
 
@@ -62,12 +75,17 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
 
   router.handle(Requests.GetConsumerConnectionList, ({ header: { consumerGroup }, reply }) => {
     const state = clients.consumerGroup(consumerGroup);
-    if (state === undefined) {
+    const proxied = deps.popSubscriptions.reportedMembers(consumerGroup).map(({ members }) => members);
+    const settings = state ?? proxied[0];
+    if (settings === undefined) {
       throw new RequestRejected(ResponseCode.CONSUMER_NOT_ONLINE, `the consumer group[${consumerGroup}] not online`);
     }
-    const subscriptionTable = Object.fromEntries(state.subscriptions);
-    const { consumeType, messageModel, consumeFromWhere } = state;
-    const connectionSet = connectionList(state.connections.values());
+    const subscriptions = proxied.flatMap((one) => Object.entries(one.subscriptionTable));
+    const subscriptionTable = Object.fromEntries([...subscriptions, ...(state?.subscriptions ?? [])]);
+    const { consumeType, messageModel, consumeFromWhere } = settings;
+    // A gRPC client can have sessions at several proxies.
+    const byClientId = new Map(proxied.flatMap((one) => one.connectionSet).map((one) => [one.clientId, one]));
+    const connectionSet = [...connectionList(state?.connections.values() ?? []), ...byClientId.values()];
     return reply({}, { connectionSet, subscriptionTable, consumeType, messageModel, consumeFromWhere });
   });
 
@@ -100,7 +118,7 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
 /**
  * Creates a consumer's group and retry topic if needed (broker.md 8.2). Returns false if the group cannot be created.
  */
-function acceptConsumer(deps: ClientRequestDeps, consumer: ConsumerData, charges: Charges): boolean {
+function acceptConsumer(deps: ClientRequestDeps, consumer: Pick<ConsumerData, 'groupName'>, charges: Charges): boolean {
   const { groups, topics, role } = deps;
   // A slave accepts all consumers, because it may become master before the next heartbeat.
   if (!role.isMaster) return true;
@@ -111,6 +129,24 @@ function acceptConsumer(deps: ClientRequestDeps, consumer: ConsumerData, charges
     ifRoom(() => ensureTopic(topics, RETRY_PREFIX + consumer.groupName, group.retryQueueNums, charges));
   }
   return true;
+}
+
+const HEARTBEAT_MEMBERS = ['clientID', 'consumerDataSet', 'producerDataSet', 'heartbeatFingerprint', 'withoutSub'];
+
+/** RocketMQ responds to such a heartbeat with success, so only the log can tell why its client gets no messages. */
+function heartbeatProblem(body: HeartbeatData): string | undefined {
+  const groups = [...body.producerDataSet, ...body.consumerDataSet];
+  const unknown = groups.length === 0 && Object.keys(body).find((name) => !HEARTBEAT_MEMBERS.includes(name));
+  if (unknown) return `it names no group, but has the unknown member ${unknown.slice(0, 100)}`;
+  if (body.clientID === '') return 'it has no clientID';
+  if (groups.some(({ groupName }) => groupName === '')) return 'a group has no groupName';
+  for (const { groupName, messageModel, subscriptionDataSet } of body.consumerDataSet) {
+    if (subscriptionDataSet.some(({ topic }) => topic === '')) return `a subscription of ${groupName} has no topic`;
+    if (!['CLUSTERING', 'BROADCASTING', 'LITE_SELECTIVE'].includes(messageModel)) {
+      return `${groupName} has the unknown messageModel ${messageModel.slice(0, 100)}`;
+    }
+  }
+  return undefined;
 }
 
 const connectionList = (connections: Iterable<ClientConnection>) =>

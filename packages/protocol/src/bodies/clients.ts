@@ -2,8 +2,10 @@ import * as v from 'valibot';
 import type { Decoded } from './codecs';
 import { messageQueue } from './routes';
 import {
+  anyCaseObject,
   boolean,
   integer,
+  javaEnum,
   lenient,
   list,
   maybe,
@@ -17,7 +19,7 @@ import {
   unknown,
 } from './schemas';
 
-export const subscriptionData = object({
+export const subscriptionData = anyCaseObject({
   classFilterMode: unknown,
   codeSet: unknown,
   expressionType: or(string, 'TAG'),
@@ -30,14 +32,22 @@ export const subscriptionData = object({
 /** @source SubscriptionData */
 export type SubscriptionData = Decoded<typeof subscriptionData>;
 
-// Lenient, because some clients send the ordinals of these enums.
+const START_POSITIONS = [
+  'CONSUME_FROM_LAST_OFFSET',
+  'CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST',
+  'CONSUME_FROM_MIN_OFFSET',
+  'CONSUME_FROM_MAX_OFFSET',
+  'CONSUME_FROM_FIRST_OFFSET',
+  'CONSUME_FROM_TIMESTAMP',
+];
+
 const consumerSettings = {
-  consumeType: lenient(string, 'CONSUME_PASSIVELY'),
-  messageModel: lenient(string, 'CLUSTERING'),
-  consumeFromWhere: lenient(string, 'CONSUME_FROM_LAST_OFFSET'),
+  consumeType: lenient(javaEnum(['CONSUME_ACTIVELY', 'CONSUME_PASSIVELY', 'CONSUME_POP']), 'CONSUME_PASSIVELY'),
+  messageModel: lenient(javaEnum(['BROADCASTING', 'CLUSTERING', 'LITE_SELECTIVE']), 'CLUSTERING'),
+  consumeFromWhere: lenient(javaEnum(START_POSITIONS), 'CONSUME_FROM_LAST_OFFSET'),
 };
 
-export const consumerData = object({
+export const consumerData = anyCaseObject({
   groupName: or(name, ''),
   ...consumerSettings,
   subscriptionDataSet: list(subscriptionData),
@@ -50,11 +60,11 @@ export type ConsumerData = Decoded<typeof consumerData>;
 const MAX_GROUPS = 1000;
 
 export const heartbeatData = v.pipe(
-  object({
+  anyCaseObject({
     clientID: or(name, ''),
     consumerDataSet: list(consumerData),
     heartbeatFingerprint: maybe(number),
-    producerDataSet: list(object({ groupName: or(name, '') })),
+    producerDataSet: list(anyCaseObject({ groupName: or(name, '') })),
     withoutSub: maybe(boolean),
   }),
   v.rawCheck(({ dataset, addIssue }) => {

@@ -1,6 +1,7 @@
 /** Building blocks for body schemas. Like fastjson, they treat null as absent and accept numbers written as strings. */
 import { isLargeIndex, isTooDeep, makeSparse } from '@batonmq/remoting/internals';
 import * as v from 'valibot';
+import { withSpellings } from './any-case';
 
 type Schema<In, Out = In> = v.GenericSchema<In, Out>;
 
@@ -14,7 +15,13 @@ export const name: Schema<string> = v.pipe(
   v.maxLength(2048),
   v.check((text) => !/\p{Surrogate}/u.test(text), 'expected Unicode text, found an unpaired surrogate'),
 );
-export const boolean: Schema<boolean> = v.boolean();
+export const boolean: Schema<boolean> = v.union([
+  v.boolean(),
+  v.pipe(
+    v.picklist([0, 1]),
+    v.transform((bit) => bit === 1),
+  ),
+]) as Schema<boolean>;
 export const unknown = v.optional(v.unknown());
 export const number = v.union([v.number(), v.pipe(v.string(), v.decimal(), v.transform(Number))]) as Schema<number>;
 export const integer: Schema<number> = v.pipe(number, v.safeInteger());
@@ -31,6 +38,23 @@ export const object = <E extends v.ObjectEntries>(entries: E) =>
     v.InferInput<v.ObjectSchema<E, undefined>>,
     v.InferOutput<v.ObjectSchema<E, undefined>>
   >;
+
+/** Like {@link object}, whatever the case of the names. A permission on one of its members needs `inAnyCase`. */
+export function anyCaseObject<E extends v.ObjectEntries>(entries: E): ReturnType<typeof object<E>> {
+  const names = Object.keys(entries);
+  const renamed = v.transform((json: unknown) => withSpellings(json, names));
+  return v.pipe(withoutNumericNames, renamed, v.looseObject(entries) as v.GenericSchema) as never;
+}
+
+/** A Java enum, by its name in any case or by its ordinal. An unknown value is kept as text. */
+export const javaEnum = (names: readonly string[]) =>
+  v.pipe(
+    v.union([v.string(), v.number()]),
+    v.transform((value) => {
+      const text = String(value);
+      return names.find((one, ordinal) => text === String(ordinal) || text.toUpperCase() === one) ?? text;
+    }),
+  ) as Schema<string>;
 
 /** Undefined if absent. */
 export const maybe = <In, Out>(schema: Schema<In, Out>) =>

@@ -12,13 +12,15 @@ import { bytesBody, jsonBody } from '../bodies/codecs';
 import { boolean, list, maybe, object, or, string, table, unknown } from '../bodies/schemas';
 import { count } from '../bodies/stats';
 import { defineRequest } from '../define-request';
-import { ifNamed, onGroup, onTopic, readAllTopics, readCluster } from '../permissions';
+import { ifNamed, inAnyCase, onGroup, onTopic, readAllTopics, readCluster } from '../permissions';
 
 // Client registration, and queries about connected clients.
 
 export const Heartbeat = defineRequest({
   code: RequestCode.HEART_BEAT,
   kind: 'control',
+  /** BatonMQ only: a proxy responds to each transaction check, with SUCCESS if it has sent it to a producer. */
+  header: { confirmsChecks: sentAs('batonConfirmsChecks', optional(flag(false))) },
   body: jsonBody(heartbeatData),
   response: {
     header: {
@@ -29,18 +31,21 @@ export const Heartbeat = defineRequest({
   servedBy: 'all-brokers',
   retry: 'idempotent',
   permissions: [
-    ifNamed(onGroup('body.consumerDataSet[].groupName', 'Sub')),
-    ifNamed(onTopic('body.consumerDataSet[].subscriptionDataSet[].topic', 'Sub')),
+    ifNamed(inAnyCase(onGroup('body.consumerDataSet[].groupName', 'Sub'))),
+    ifNamed(inAnyCase(onTopic('body.consumerDataSet[].subscriptionDataSet[].topic', 'Sub'))),
   ],
 });
 
 /**
- * BatonMQ extension: the topics that a proxy's gRPC consumers subscribe to. For a minute, a broker counts lag by them.
+ * BatonMQ extension: a proxy's gRPC consumers and their topics. For a minute, a broker counts lag by the topics, and
+ * shows the members to admin tools.
  */
 export const ReportSubscriptions = defineRequest({
   code: RequestCode.REPORT_SUBSCRIPTIONS,
   kind: 'control',
-  body: jsonBody(object({ groups: list(object({ group: string, topics: list(string) })) })),
+  body: jsonBody(
+    object({ groups: list(object({ group: string, topics: list(string), members: maybe(consumerConnection) })) }),
+  ),
   servedBy: 'broker',
   retry: 'idempotent',
   permissions: 'super',
@@ -66,7 +71,7 @@ export const CheckClientConfig = defineRequest({
   servedBy: 'replica',
   retry: 'idempotent',
   anyGroup: true,
-  permissions: [onGroup('body.group', 'Sub'), ifNamed(onTopic('body.subscriptionData.topic', 'Sub'))],
+  permissions: [onGroup('body.group', 'Sub'), ifNamed(inAnyCase(onTopic('body.subscriptionData.topic', 'Sub')))],
 });
 
 export const GetConsumerListByGroup = defineRequest({

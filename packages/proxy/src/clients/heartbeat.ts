@@ -11,6 +11,20 @@ export async function heartbeat(sessions: Sessions, call: Call): Promise<object>
   return { status: OK };
 }
 
+type Serve = (request: never, call: Call, write: never) => unknown;
+
+/** Lets every call count as a heartbeat. @param all handlers by RPC name */
+export function keepingAlive<T extends Readonly<Record<string, Serve>>>(sessions: Sessions, all: T): T {
+  const wrapped = Object.entries(all).map(([name, serve]): [string, Serve] => [
+    name,
+    (request, call, write) => {
+      sessions.touch(clientKeyOf(call));
+      return serve(request, call, write);
+    },
+  ]);
+  return Object.fromEntries(wrapped) as T;
+}
+
 /** Ends a client's session. */
 export async function notifyClientTermination(sessions: Sessions, call: Call): Promise<object> {
   if (!sessions.unregister(clientKeyOf(call))) throw unknown(call);

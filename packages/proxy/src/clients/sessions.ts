@@ -3,7 +3,7 @@ import { ChurnMap, yieldToEventLoop } from '@batonmq/host/internals';
 import type { Credentials } from '@batonmq/remoting';
 import { Pool, entryBytes, retainedBytes, type Reservation } from '@batonmq/remoting/internals';
 import { clientKeyOf, type Call } from '../call';
-import type { Settings } from '../proto/messaging.gen';
+import { ClientType, type ReceiveMessageRequest, type Settings } from '../proto/messaging.gen';
 
 /** The server's half of a telemetry stream. */
 export interface TelemetryChannel {
@@ -29,9 +29,10 @@ export interface Session {
   readonly group: string | undefined;
   /** Topics that the client publishes or subscribes to. */
   readonly topics: string[];
+  /** Undefined if the client has sent no settings to this proxy. */
   channel: TelemetryChannel | undefined;
   seenMs: number;
-  /** Whether a heartbeat has arrived since `channel` closed. */
+  /** Whether a call has arrived since `channel` closed. */
   hasOutlivedChannel?: boolean;
   reservation: Reservation;
   /** The size of `reservation`. */
@@ -45,6 +46,8 @@ type LeaveListener = (session: Session, isSilent: boolean) => void;
 
 /** A user can have 50,000 sessions without a stream, and as many transactions to check. */
 const MAX_OFFERS = 64;
+/** Each further topic would measure the whole session again. Brokers learn of the others from their pops. */
+const MAX_INFERRED_TOPICS = 64;
 const SWEEP_MS = 10_000;
 /** A session can have thousands of topics to authorize again. */
 const SWEEP_STEP_MS = 10;
@@ -52,7 +55,7 @@ const SWEEP_STEP_MS = 10;
 /** A group's name has no space. */
 const memberKeyOf = (group: string, clientId: string): string => `${group} ${clientId}`;
 
-/** The registered clients. Heartbeats keep a session alive, even while its telemetry stream reconnects. */
+/** The registered clients. Any call keeps a session alive, even while its telemetry stream reconnects. */
 export class Sessions {
   /** By client key. */
   private readonly known = new ChurnMap<string, Session>();
@@ -62,6 +65,7 @@ export class Sessions {
   private readonly consumers = new ChurnMap<string, Session>();
   private readonly groups = new Map<string, Set<Session>>();
   private readonly leaveListeners: LeaveListener[] = [];
+  private readonly groupListeners: ((group: string) => void)[] = [];
   private isSweeping = false;
   private cancel: Cancel = () => {};
 
@@ -86,10 +90,36 @@ export class Sessions {
     this.leaveListeners.push(listener);
   }
 
+  /** Registers a listener that is called when a consumer joins, leaves or sends its settings. */
+  onGroupChanged(listener: (group: string) => void): void {
+    this.groupListeners.push(listener);
+  }
+
+  /**
+   * Gives a consumer that has sent no settings a session, with what its receives show. After a proxy's restart, the
+   * Python and Go clients receive for minutes before they send their settings again.
+   * @throws RequestRejected SYSTEM_BUSY over the memory budget
+   */
+  registerReceiver(call: Call, group: string, topic: string, request: ReceiveMessageRequest): void {
+    const { channel, topics = [], settings: before } = this.known.get(clientKeyOf(call)) ?? {};
+    if (channel !== undefined || topics.length >= MAX_INFERRED_TOPICS || topics.includes(topic)) return;
+    const added = { topic: { name: topic, resourceNamespace: '' }, expression: request.filterExpression };
+    const settings = {
+      clientProperties: {},
+      clientType: request.autoRenew ? ClientType.PUSH_CONSUMER : ClientType.SIMPLE_CONSUMER,
+      subscription: {
+        group: { name: group, resourceNamespace: '' },
+        subscriptions: [...(before?.subscription?.subscriptions ?? []), added],
+      },
+    } as Settings;
+    this.register(call, { settings, group, topics: [...topics, topic], channel });
+  }
+
   /** @throws RequestRejected SYSTEM_BUSY over the memory budget */
   register(call: Call, session: Pick<Session, 'settings' | 'group' | 'topics' | 'channel'>): void {
     const key = clientKeyOf(call);
-    const { clientId, remote, credentials } = call;
+    const { clientId, remote } = call;
+    const credentials = call.clientCredentials ?? call.credentials;
     const before = this.known.get(key);
     const described = { ...session, key, clientId, remote, credentials };
     const bytes = entryBytes([key, clientId, session.settings, session.topics]);
@@ -102,6 +132,7 @@ export class Sessions {
     } else {
       this.consumers.set(memberKeyOf(session.group, clientId), entered);
       this.groups.set(session.group, (this.groups.get(session.group) ?? new Set<Session>()).add(entered));
+      for (const listener of this.groupListeners) listener(session.group);
     }
   }
 
@@ -110,16 +141,21 @@ export class Sessions {
     return [...(this.producers.get(topic)?.values() ?? [])];
   }
 
-  /** Offers something to the producers of a topic, round-robin, until one takes it or `MAX_OFFERS` have not. */
-  offerToProducers(topic: string, takes: (session: Session) => boolean): void {
+  /**
+   * Offers something to the producers of a topic, round-robin, until one takes it or `MAX_OFFERS` have not.
+   * @returns whether one has taken it
+   */
+  offerToProducers(topic: string, takes: (session: Session) => boolean): boolean {
     const ofTopic = this.producers.get(topic);
-    if (ofTopic === undefined) return;
+    if (ofTopic === undefined) return false;
     let left = Math.min(ofTopic.size, MAX_OFFERS);
     for (const [key, session] of ofTopic) {
       ofTopic.delete(key);
       ofTopic.set(key, session);
-      if (takes(session) || --left === 0) return;
+      if (takes(session)) return true;
+      if (--left === 0) break;
     }
+    return false;
   }
 
   /** Records a topic that the producer did not declare in its settings. @throws RequestRejected SYSTEM_BUSY */
@@ -142,11 +178,9 @@ export class Sessions {
     return [...(this.groups.get(group) ?? [])];
   }
 
-  /** Each group, with the topics of all its members. */
-  *subscriptions(): Generator<{ group: string; topics: string[] }, void> {
-    for (const [group, members] of this.groups) {
-      yield { group, topics: [...new Set([...members].flatMap(({ topics }) => topics))] };
-    }
+  /** The groups that have members. */
+  groupNames(): Iterable<string> {
+    return this.groups.keys();
   }
 
   hasConsumers(group: string): boolean {
@@ -170,7 +204,7 @@ export class Sessions {
     return true;
   }
 
-  /** Whether the client's telemetry stream has closed, and it has neither opened another nor sent a heartbeat since. */
+  /** Whether the client's telemetry stream has closed, and it has neither opened another nor made a call since. */
   isDisconnected(key: string): boolean {
     const session = this.known.get(key);
     return session?.channel?.isClosed === true && session.hasOutlivedChannel !== true;
@@ -205,6 +239,7 @@ export class Sessions {
     if (this.consumer(group, clientId) === session) this.consumers.delete(memberKeyOf(group, clientId));
     const members = this.groups.get(group);
     if (members?.delete(session) === true && members.size === 0) this.groups.delete(group);
+    if (members !== undefined) for (const listener of this.groupListeners) listener(group);
     for (const topic of topics) {
       const ofTopic = this.producers.get(topic);
       if (ofTopic?.delete(key) === true && ofTopic.size === 0) this.producers.delete(topic);

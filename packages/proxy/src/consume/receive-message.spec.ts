@@ -12,7 +12,7 @@ import { ReceiveMessage, type ReceiveDeps } from './receive-message';
 const deps = {
   host: { clock: { monotonicMs: () => 0, wallMs: () => 0 }, limits: silentLimits() },
   config: defaultsOf(proxyConfig),
-  sessions: { of: () => undefined },
+  sessions: { of: () => undefined, registerReceiver() {} },
   metadataCache: { group: async () => ({}) },
   routes: { of: async () => ({ queues: [{ brokerName: 'broker-a', perm: 6, readQueueNums: 1 }] }) },
 };

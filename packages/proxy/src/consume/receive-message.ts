@@ -37,7 +37,7 @@ export interface ReceiveDeps {
   readonly host: Pick<Host, 'clock' | 'timers' | 'limits' | 'log' | 'random' | 'checksums'>;
   readonly clientBodies: ClientBodies;
   readonly config: ProxySettings;
-  readonly sessions: Pick<Sessions, 'of'>;
+  readonly sessions: Pick<Sessions, 'of' | 'registerReceiver'>;
   readonly popperFor: (call: Call, group: string, settings: GroupSettings) => Popper;
   readonly routes: Pick<Routes, 'of'>;
   readonly metadataCache: Pick<MetadataCache, 'group'>;
@@ -119,6 +119,7 @@ export class ReceiveMessage {
     const { clock } = this.deps.host;
     const params = await this.read(request);
     const readable = await this.brokersOf(params.topic, request.messageQueue?.broker?.name);
+    this.deps.sessions.registerReceiver(call, params.group, params.topic, request);
     const popper = this.deps.popperFor(call, params.group, params.settings);
     const isOrdered = params.settings.isOrdered || popper.isPerClient;
     const attemptId = (isOrdered && request.attemptId) || undefined;
@@ -193,11 +194,13 @@ export class ReceiveMessage {
       return { isFinal: false, cleanup: release(popped, 0) };
     }
     void release(popped.splice(bodies.length), 0);
+    // Renewals end with the session, so none may start after it has ended during the wait.
+    const isRenewed = params.isRenewed && this.deps.sessions.of(clientKeyOf(call)) !== undefined;
     write({ status: OK });
     for (const [index, one] of popped.entries()) {
       const given = writeHandle(one.handle);
       const attempt = one.reconsumeTimes + 1;
-      if (params.isRenewed) {
+      if (isRenewed) {
         this.deps.renewals.add(clientKeyOf(call), given, deliveryOf(one, params), attempt, userOf(call), isAllowed);
       }
       const topic = request.messageQueue?.topic;

@@ -4,17 +4,15 @@ import { Requests } from '@batonmq/protocol';
 import { RequestCode, ResponseCode, writeJson, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { MAX_FRAME_BYTES } from '@batonmq/remoting/internals';
 import type { ProxyAccess } from '../access/proxy-access';
+import { connectionOf, consumeTypeOf, subscriptionsOf, versionOf } from '../clients/member-info';
 import type { Session, Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import type { ClientBodies } from '../consume/client-bodies';
 import { receivedMessage } from '../consume/received-message';
 import { StatusError, brokerError } from '../errors';
-import { ClientType, Code, FilterType, type TelemetryCommand } from '../proto/messaging.gen';
+import { Code, type TelemetryCommand } from '../proto/messaging.gen';
 import { offsetInMessageId } from '../transaction/transaction-id';
 import type { ClientCommands } from './client-commands';
-
-/** Characters of a client's version that are shown. The client chooses its length. */
-const MAX_VERSION = 64;
 
 const CALL_MS = 3000;
 /** The members of a group should all have the same topics, and one can have a third of this. */
@@ -42,8 +40,14 @@ interface OperatorDeps {
 export class OperatorRequests {
   constructor(private readonly deps: OperatorDeps) {}
 
+  /** Handles a request that a broker has authorized and passed on, with the message that it is about, if any. */
+  handleForwarded(request: RemotingCommand): Promise<Response> | Response {
+    const [message] = decodeMessages(request.body ?? Buffer.alloc(0));
+    return this.handle(request, message) ?? { code: ResponseCode.SYSTEM_ERROR, remark: 'the consumer is not online' };
+  }
+
   /** @returns undefined when it is not about a 5.x client of this proxy */
-  handle(request: RemotingCommand): Promise<Response> | undefined {
+  handle(request: RemotingCommand, message?: ReceivedMessage): Promise<Response> | undefined {
     if (!ABOUT_CLIENTS.has(request.code)) return undefined;
     const { header: fields } = Requests.GetConsumerRunningInfo;
     const consumerGroup = fields.field(request, 'consumerGroup') ?? '';
@@ -54,20 +58,14 @@ export class OperatorRequests {
     if (request.code === RequestCode.GET_CONSUMER_RUNNING_INFO) {
       return this.runningInfo(session, fields.of(request).jstackEnable);
     }
-    return this.consume(session, request);
+    return this.consume(session, request, message);
   }
 
   /** `mqadmin consumerConnection` */
   private connections(group: string): Promise<Response> | undefined {
     const members = this.deps.sessions.consumersOf(group);
     if (members.length === 0) return undefined;
-    const connectionSet = members.map(({ clientId, remote, settings }) => ({
-      clientId,
-      clientAddr: remote,
-      language: 'OTHER',
-      version: 0,
-      versionDesc: settings.userAgent?.version.slice(0, MAX_VERSION),
-    }));
+    const connectionSet = members.map(connectionOf);
     const byTopic = new Map<string, { subString: string }>();
     for (const member of members) {
       for (const one of subscriptionsOf(member)) byTopic.set(one.topic, one);
@@ -82,7 +80,7 @@ export class OperatorRequests {
       ...Array.from(byTopic.values(), ({ subString }) => subString),
     ]);
     const subscriptionTable = Object.fromEntries(byTopic);
-    const how = { consumeType: typeOf(members[0] as Session), messageModel: 'CLUSTERING' };
+    const how = { consumeType: consumeTypeOf(members[0] as Session), messageModel: 'CLUSTERING' };
     const body = { connectionSet, subscriptionTable, ...how, consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET' };
     return Promise.resolve(success(body));
   }
@@ -95,8 +93,8 @@ export class OperatorRequests {
     return report({
       properties: {
         ...session.settings.clientProperties,
-        PROP_CLIENT_VERSION: session.settings.userAgent?.version.slice(0, MAX_VERSION) ?? '',
-        PROP_CONSUME_TYPE: typeOf(session),
+        PROP_CLIENT_VERSION: versionOf(session) ?? '',
+        PROP_CONSUME_TYPE: consumeTypeOf(session),
         PROP_CONSUMER_START_TIMESTAMP: '0',
       },
       subscriptionSet: subscriptionsOf(session),
@@ -108,9 +106,9 @@ export class OperatorRequests {
   }
 
   /** `mqadmin queryMsgById -g -d`: redelivers the message to the client's listener. */
-  private async consume(session: Session, request: RemotingCommand): Promise<Response> {
+  private async consume(session: Session, request: RemotingCommand, given?: ReceivedMessage): Promise<Response> {
     const { host, clientCommands } = this.deps;
-    const message = await this.find(request);
+    const message = given ?? (await this.find(request));
     const body = await this.deps.clientBodies.ofOne(message);
     const startMs = host.clock.monotonicMs();
     const shown = receivedMessage(host, message, { name: message.topic }, undefined, 1, body);
@@ -176,20 +174,6 @@ function report(content: object): Response {
     `the client's report takes ${body.length} B, at most ${MAX_LIST_BYTES} are allowed`,
   );
 }
-
-const typeOf = ({ settings }: Session): string =>
-  settings.clientType === ClientType.SIMPLE_CONSUMER ? 'CONSUME_ACTIVELY' : 'CONSUME_PASSIVELY';
-
-const subscriptionsOf = ({ settings }: Session) =>
-  (settings.subscription?.subscriptions ?? []).map(({ topic, expression }) => ({
-    topic: topic?.name ?? '',
-    subString: expression?.expression || '*',
-    subVersion: 0,
-    classFilterMode: false,
-    codeSet: [],
-    tagsSet: [],
-    expressionType: expression?.type === FilterType.SQL ? 'SQL92' : 'TAG',
-  }));
 
 const outcomeOf = ({ status }: TelemetryCommand): string => {
   if (status?.code === Code.OK) return 'CR_SUCCESS';

@@ -7,7 +7,7 @@ jest.mock('@batonmq/message', () => ({
 jest.mock('../consume/received-message');
 
 it('offers a check to the producers of its topic, whatever group it names', async () => {
-  const sessions = { offerToProducers: jest.fn() };
+  const sessions = { offerToProducers: jest.fn(() => true) };
   const deps = { sessions, client: { addressOf() {} }, clientBodies: { ofOne: async () => ({}) } };
   const header = { bname: 'broker-a', tranStateTableOffset: 0, commitLogOffset: 0 };
   await new OrphanedTransactions(deps as never).take({ header } as never);

@@ -96,7 +96,10 @@ export class TransactionProducers {
       const deadlineMs = this.deps.host.clock.monotonicMs() + CALL_MS;
       await this.deps.brokers.invoke(
         brokerName,
-        Requests.Heartbeat.request({}, { clientID: this.clientID, producerDataSet, consumerDataSet: [] }),
+        Requests.Heartbeat.request(
+          { confirmsChecks: true },
+          { clientID: this.clientID, producerDataSet, consumerDataSet: [] },
+        ),
         { deadlineMs },
       );
     }

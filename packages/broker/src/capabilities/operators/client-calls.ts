@@ -20,14 +20,17 @@ const STATUS_TIMEOUT_MS = 5000;
 const PARSED_BYTES = 32;
 const CALL_BYTES = 1024;
 
-type Deps = Pick<BrokerCore, 'host' | 'clients' | 'queues' | 'config' | 'tenants'>;
+type Deps = Pick<BrokerCore, 'host' | 'clients' | 'queues' | 'config' | 'tenants' | 'popSubscriptions'>;
 
 /**
  * Forwards admin requests to consumers over their existing connections (broker.md 10). Each is encoded anew from
  * its declaration, so that the caller's credentials stay here.
  * @source Broker2Client
  */
-export function clientCalls(router: RequestRouter, { host, clients, queues, config, tenants }: Deps): void {
+export function clientCalls(
+  router: RequestRouter,
+  { host, clients, queues, config, tenants, popSubscriptions }: Deps,
+): void {
   const parser = new LargeBodyParser(host);
   const membersOf = (group: string): ClientConnection[] => [
     ...(clients.consumerGroup(group)?.connections.values() ?? []),
@@ -38,7 +41,10 @@ export function clientCalls(router: RequestRouter, { host, clients, queues, conf
     request: OutgoingRequest,
   ): Promise<Response> => {
     const { consumerGroup, clientId } = incoming.header;
-    const member = membersOf(consumerGroup).find((one) => one.clientId === clientId);
+    const isWanted = (one: { readonly clientId: string }): boolean => one.clientId === clientId;
+    const member =
+      membersOf(consumerGroup).find(isWanted) ??
+      popSubscriptions.reportedMembers(consumerGroup).find(({ members }) => members.connectionSet.some(isWanted));
     if (member === undefined) {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `The Consumer <${consumerGroup}> <${clientId}> not online`);
     }

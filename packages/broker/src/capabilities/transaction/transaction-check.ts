@@ -1,7 +1,7 @@
 import { dispatchTicks } from '@batonmq/broker-store/internals';
-import { textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
+import { codeOf, textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import type { OutgoingRequest } from '@batonmq/remoting';
+import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
 import { decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
 import { HALF_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC, readdressed } from '@batonmq/message/internals';
 import type { ClientConnection } from '../../core/clients/client-registry';
@@ -38,10 +38,13 @@ const PRODUCER_COST = 1024;
 const BYTES_PER_ROUND = 16 << 20;
 /** When a check is tried again if its connection had no room, as after the checks of other topics to the same proxy. */
 const RESEND_MS = 500;
+/** How long a proxy may take to say whether it has passed a check on. */
+const CONFIRM_MS = 10_000;
 
 /**
  * Asks producers for the state of unresolved transactions, and discards a transaction after `transactionCheckMax`
- * checks without a decision. Rounds do not count if the check was not sent or the decision could not be stored.
+ * checks without a decision. Rounds do not count if the check was not sent to a producer or the decision could not be
+ * stored.
  * @source TransactionalMessageServiceImpl.check, AbstractTransactionalMessageCheckListener
  */
 export class TransactionCheck {
@@ -191,14 +194,45 @@ export class TransactionCheck {
     const headerBytes = Buffer.byteLength(JSON.stringify(request.header));
     this.tickBytes += headerBytes;
     checks.lastPeerId = producer.peer.id;
-    if (producer.peer.oneway(request)) {
-      this.sentBytes.set(account, sentBytes + headerBytes + record.length);
+    const bytes = headerBytes + record.length;
+    if (producer.confirmsChecks) {
+      addBytes(this.sentBytes, account, bytes);
+      this.countIfConfirmed(producer.peer.invoke(request, CONFIRM_MS), half, checks, account, bytes);
+    } else if (producer.peer.oneway(request)) {
+      addBytes(this.sentBytes, account, bytes);
       checks.count++;
     } else {
-      this.refusedBytes.set(account, refusedBytes + headerBytes + record.length);
-      this.unsent.push(half);
+      this.sendLater(half, account, bytes);
     }
     return 1;
+  }
+
+  /** A proxy can be registered for producers that it cannot reach, because their telemetry streams are closed. */
+  private countIfConfirmed(
+    response: Promise<{ code: number }>,
+    half: Half,
+    checks: Checks,
+    account: string,
+    bytes: number,
+  ): void {
+    response.then(
+      ({ code }) => {
+        if (code === ResponseCode.SUCCESS) checks.count++;
+      },
+      (error: unknown) => {
+        // A connection without room refuses at once, so this is still the same round. Other failures wait for the next.
+        if (codeOf(error) !== 'TOO_MANY_REQUESTS') return;
+        addBytes(this.sentBytes, account, -bytes);
+        this.sendLater(half, account, bytes);
+      },
+    );
+  }
+
+  private sendLater(half: Half, account: string, bytes: number): void {
+    const leader = this.scanning;
+    addBytes(this.refusedBytes, account, bytes);
+    this.unsent.push(half);
+    this.cancelResend ??= leader?.log.scope.timers.after(RESEND_MS, () => this.resend(leader));
   }
 
   private discard(half: Half, message: StoredMessage): void {
@@ -244,4 +278,8 @@ export class TransactionCheck {
       readdressed(record, topic, numberOf(message.properties, 'REAL_QID') ?? 0),
     );
   }
+}
+
+function addBytes(byAccount: Map<string, number>, account: string, bytes: number): void {
+  byAccount.set(account, (byAccount.get(account) ?? 0) + bytes);
 }

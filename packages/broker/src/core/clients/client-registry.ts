@@ -19,6 +19,8 @@ export interface ClientConnection {
   readonly clientAddress?: string | undefined;
   /** Whether a proxy registered itself, for its gRPC clients. */
   readonly isProxy?: boolean | undefined;
+  /** Whether it responds to a transaction check, to say if a producer has got it. */
+  readonly confirmsChecks?: boolean | undefined;
   /** What this member subscribes to; empty for a producer. */
   readonly topics: readonly string[];
   /** For each of `topics`, a hash of this member's filter. */
@@ -34,7 +36,7 @@ export interface ClientConnection {
 /** The sender of a heartbeat. */
 export interface Registrant extends Pick<
   ClientConnection,
-  'peer' | 'language' | 'version' | 'principal' | 'clientAddress' | 'isProxy'
+  'peer' | 'language' | 'version' | 'principal' | 'clientAddress' | 'isProxy' | 'confirmsChecks'
 > {
   readonly payer: Payer;
 }

@@ -1,6 +1,8 @@
 import type { Host } from '@batonmq/host';
 import { ChurnMap, copyString } from '@batonmq/host/internals';
 import { groupNameProblem } from '@batonmq/message';
+import type { ConsumerConnection } from '@batonmq/protocol/internals';
+import type { Peer } from '@batonmq/remoting';
 import { retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
 import { LRUCache } from 'lru-cache';
 
@@ -20,6 +22,8 @@ interface Pop {
 }
 
 interface Report {
+  readonly peer: Peer;
+  members: ConsumerConnection | undefined;
   readonly topics: ReadonlySet<string>;
   readonly atMs: number;
   readonly reservation: Reservation;
@@ -27,8 +31,8 @@ interface Report {
 
 /**
  * What the consumers subscribe to that send no heartbeats to brokers, as gRPC consumers do not. It serves only to
- * report their lag. A BatonMQ proxy reports the subscriptions of its clients. Behind another proxy, only their pops
- * show them.
+ * report them and their lag. A BatonMQ proxy reports the subscriptions of its clients. Behind another proxy, only their
+ * pops show them.
  */
 export class PopSubscriptions {
   /** By group and connection. */
@@ -47,12 +51,25 @@ export class PopSubscriptions {
   ) {}
 
   /** Replaces what a connection has reported for a group. @throws RequestRejected SYSTEM_BUSY over the memory budget */
-  report(peerId: number, group: string, topics: readonly string[], payer: Payer): void {
+  report(peer: Peer, group: string, topics: readonly string[], payer: Payer, members?: ConsumerConnection): void {
     if (groupNameProblem(group) !== undefined) return;
     const byPeer = this.reports.get(group) ?? new Map<number, Report>();
-    const reservation = payer.reserve(OVERHEAD_BYTES + retainedBytes([group, topics]), byPeer.get(peerId)?.reservation);
-    const report = { topics: new Set(topics.map(copyString)), atMs: this.host.clock.monotonicMs(), reservation };
-    this.reports.set(copyString(group), byPeer.set(peerId, report));
+    const before = byPeer.get(peer.id);
+    if (topics.length === 0 && members === undefined) {
+      // The last member has left. Its topics still count until they expire, as it may only be restarting.
+      if (before !== undefined) before.members = undefined;
+      return;
+    }
+    const reservation = payer.reserve(OVERHEAD_BYTES + retainedBytes([group, topics, members]), before?.reservation);
+    const atMs = this.host.clock.monotonicMs();
+    const report = { peer, members, topics: new Set(topics.map(copyString)), atMs, reservation };
+    this.reports.set(copyString(group), byPeer.set(peer.id, report));
+  }
+
+  /** The online members of a group, with the connection of each proxy that has some. */
+  reportedMembers(group: string): { peer: Peer; members: ConsumerConnection }[] {
+    const reports = [...(this.reports.get(group)?.values() ?? [])];
+    return reports.flatMap(({ peer, members }) => (members === undefined || peer.closed ? [] : { peer, members }));
   }
 
   /**

@@ -30,7 +30,7 @@ it.each([
 ])('accounts for every message of 12,000 missing groups with a backlog in %i queues', (used, expected) => {
   const { popSubscriptions, listed } = brokerWith(used);
   const payer = { reserve: () => ({ release() {} }) } as unknown as Payer;
-  for (let i = 0; i < 12_000; i++) popSubscriptions.report(1, `group${i}`, ['Orders'], payer);
+  for (let i = 0; i < 12_000; i++) popSubscriptions.report({ id: 1 } as never, `group${i}`, ['Orders'], payer);
   expect(listed()).toEqual(expected);
 });
 

@@ -192,7 +192,12 @@ it('unread responses delay the pops of their connection, and not those of others
   const { cluster, world, store, begin, requests } = await start(false, large);
   const host = cluster.client('small');
   const limits = new Limits({ clock: host.clock, log: silentLog }, 256 << 20);
-  const proxy = createProxy(cluster, 'small', {}, { ...host, limits });
+  const proxy = createProxy(
+    cluster,
+    'small',
+    { grpcClientConsumerMinLongPollingTimeoutMillis: 0 },
+    { ...host, limits },
+  );
   const slow = proxy.client('slow');
   await settle(cluster, slow.receive(1, PUSH));
   for (let count = 0; count < 9; count++) await store(A, 'x'.repeat(2 << 20));
@@ -204,6 +209,8 @@ it('unread responses delay the pops of their connection, and not those of others
   expect([unread.length, requests()[0]]).toEqual([5, 5]);
   expect(limits.counts()).toMatchObject([{ limit: 'memory.grpc' }]);
   expect(await begin(proxy.client('other'), PUSH)).toHaveLength(1);
+  const impatient = await settle(cluster, slow.receive(1, { ...PUSH, longPollingTimeout: { seconds: 0 } }));
+  expect(impatient[0]?.status?.message).toContain('[LIMIT memory.grpc]');
   for (const read of unread.splice(0)) read();
   expect((await settle(cluster, Promise.all(received))).flatMap(bodiesOf)).toHaveLength(8);
 });

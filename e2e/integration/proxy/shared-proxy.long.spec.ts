@@ -128,7 +128,8 @@ it('limits the requests that a broker has not read, at the expense of the user w
   const hostile = new RemotingClient(clientHost, { sign });
   const flood = () => hostile.invoke(proxy.nameServer, send('hostile', { bytes: 1 << 19 }), 20_000);
   await settle(cluster, flood());
-  cluster.master?.machine.freeze(1000);
+  // The send window holds the flood back for the first second.
+  cluster.master?.machine.freeze(1200);
   const flooded = Promise.all(Array.from({ length: 12 }, flood));
   expect(await connect(at, 'honest')(send(TOPIC.name))).toBe(ResponseCode.SUCCESS);
   await settle(cluster, flooded);

@@ -11,6 +11,8 @@ import type { Receiver, Watch } from './watch';
 const OVERDUE_MS = 1000;
 /** A notification also serves later receives, so it does not end with a receive that has little time left. */
 const MIN_NOTIFICATION_MS = 5000;
+/** A client can set a deadline of years. */
+const MAX_OVERTIME_MS = 30_000;
 
 /** A response with messages, or a rejection. */
 export interface PopResult {
@@ -50,7 +52,8 @@ export class PendingReceive implements Receiver {
   private current: Watch | undefined = undefined;
   private cancelTimeout: Cancel | undefined = undefined;
   private hasTimedOut = false;
-  private wasDelayed = false;
+  /** Set once the receive has had to wait for memory. */
+  private cancelMemoryTimeout: Cancel | undefined = undefined;
   private isOver = false;
 
   constructor(
@@ -83,6 +86,7 @@ export class PendingReceive implements Receiver {
     if (this.isOver) return;
     this.isOver = true;
     this.cancelTimeout?.();
+    this.cancelMemoryTimeout?.();
     this.stopWaiting();
     for (const watch of this.plan.watches) watch.release();
     this.resolve(result);
@@ -110,16 +114,30 @@ export class PendingReceive implements Receiver {
       const unreserve = this.memory.tryReserve(pop, call);
       if (unreserve !== undefined) return void this.pop(watch, pop, unreserve);
     }
-    if (this.due.size > 0 && !this.wasDelayed) {
-      this.wasDelayed = true;
-      this.memory.reportDelay(call);
-    }
     const leftMs = endMs - this.host.clock.monotonicMs();
-    if (this.hasTimedOut || leftMs <= 0) return this.endWithoutMessages();
-    this.cancelTimeout ??= this.host.timers.after(leftMs, () => this.timeOut());
-    if (this.due.size > 0) this.memory.waiters.add(this.advance);
+    if (this.due.size > 0) this.waitForMemory();
+    else if (this.hasTimedOut || leftMs <= 0) return this.endWithoutMessages();
+    this.cancelTimeout ??= this.host.timers.after(Math.max(0, leftMs), () => this.timeOut());
     for (const watch of this.idle) watch.join(this);
   };
+
+  /**
+   * An empty response would tell the client that there is no backlog. So this wait outlasts the long poll, by half of
+   * the time until the client's deadline, and then ends with an error.
+   */
+  private waitForMemory(): void {
+    const { call, endMs } = this.plan;
+    this.memory.waiters.add(this.advance);
+    if (this.cancelMemoryTimeout !== undefined) return;
+    const reason = this.memory.reportDelay(call);
+    const lastMs = endMs + Math.min((call.deadlineMs - endMs) / 2, MAX_OVERTIME_MS);
+    this.cancelMemoryTimeout = this.host.timers.after(Math.max(0, lastMs - this.host.clock.monotonicMs()), () => {
+      this.cancelMemoryTimeout = undefined;
+      if (this.current !== undefined || this.due.size === 0) return;
+      this.reject(new StatusError('TOO_MANY_REQUESTS', reason, { hint: 'retry, or raise maxClientMemoryBytes' }));
+      this.end();
+    });
+  }
 
   private timeOut(): void {
     this.hasTimedOut = true;
@@ -131,7 +149,7 @@ export class PendingReceive implements Receiver {
 
   private endWithoutMessages(): void {
     const { requested } = this;
-    const awaitsRequested = !this.idle.has(requested) && !this.due.has(requested);
+    const awaitsRequested = !this.idle.has(requested);
     if (awaitsRequested) return this.stopWaiting();
     if (requested.failure !== undefined) this.reject(requested.failure);
     this.end();
@@ -145,7 +163,11 @@ export class PendingReceive implements Receiver {
     this.stopWaiting();
     watch.popStarted();
     const cancel = hasAlternatives ? this.host.timers.after(OVERDUE_MS, () => this.overdue(watch)) : undefined;
-    const context = pollContext(call, endMs, () => this.isOver || call.cancelled);
+    const context = pollContext(
+      call,
+      Math.max(endMs, this.host.clock.monotonicMs()),
+      () => this.isOver || call.cancelled,
+    );
     let response: RemotingCommand | undefined;
     try {
       response = await popper.pop(params, context);

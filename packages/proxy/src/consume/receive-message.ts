@@ -139,7 +139,6 @@ export class ReceiveMessage {
       const outcome = await this.popAndDeliver(receive, { call, popper, params: popParams, watches, endMs, onLate });
       if (outcome.cleanup !== undefined) await outcome.cleanup;
       if (outcome.isFinal) return;
-      if (clock.monotonicMs() >= endMs) break;
     }
     throw noMessageError(params);
   }

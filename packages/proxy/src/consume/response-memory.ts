@@ -71,9 +71,13 @@ export class ResponseMemory {
     };
   }
 
-  /** Counts and logs that a receive waits for memory. */
-  reportDelay(call: Call): void {
-    this.host.limits.reached('memory.grpc', userOf(call), 'delaying receives until earlier responses have been read');
+  /** Counts and logs that a receive waits for memory. @returns the text for its error */
+  reportDelay(call: Call): string {
+    return this.host.limits.reached(
+      'memory.grpc',
+      userOf(call),
+      'delaying receives until earlier responses have been read',
+    );
   }
 
   /**

@@ -135,9 +135,9 @@ const TABLES: readonly KnownDifference[] = [
     tables: { default: ['useEndpointPortFromRequest'] },
   },
   {
-    what: 'A notification ignores the filter',
+    what: 'A notification applies its filter only to new messages',
     reason: 'It can announce a message that the following pop skips.',
-    tables: { key: ['*MessageFilter*ForNotification'], field: ['NOTIFICATION.exp', 'NOTIFICATION.expType'] },
+    tables: { key: ['*MessageFilter*ForNotification'] },
   },
   {
     what: 'Header fields that are ignored',

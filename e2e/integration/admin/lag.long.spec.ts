@@ -117,7 +117,7 @@ describe('for gRPC consumers', () => {
     for (const replica of relayed.cluster.brokers) {
       expect((await run(admin.lag.atBroker(replica.address))).totalDiff).toBe(0);
     }
-    expect(await run(admin.groups.connectionAt(address, consumerGroup))).toBeUndefined();
+    expect((await run(admin.groups.connectionAt(address, consumerGroup)))?.connectionSet).toHaveLength(1);
     await relayed.cluster.world.run(200_000);
     expect((await seen()).slice(0, 3)).toEqual([2, 2, 2]);
     await joinByProxy('Other');

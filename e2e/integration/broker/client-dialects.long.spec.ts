@@ -1,5 +1,4 @@
-import { decodeMessages, pair } from '@batonmq/message';
-import { encodeBatch } from '@batonmq/message/internals';
+import { decodeMessages, encodeBatch, pair } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { A, RelayedCluster, consumerGroup, pull, send, topic } from '../support/relayed-cluster';

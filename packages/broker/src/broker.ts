@@ -113,8 +113,11 @@ export class Broker implements Lifecycle {
   /** The endpoint for in-process clients. */
   get local(): LocalServer {
     const router = (): RequestRouter => (this.restart === undefined ? this.core.requests : unavailable());
+    const address = (): string => brokerAddresses(this.core.config).address;
     return {
-      address: brokerAddresses(this.core.config).address,
+      get address() {
+        return address();
+      },
       get router() {
         return router();
       },

@@ -80,6 +80,7 @@ export class MasterTable implements MasterLookup {
       changed ||= master !== before;
       if (before !== undefined && master !== before) this.log.info({ brokerName, master, before }, 'master changed');
     }
+    for (const addresses of replicas.values()) this.nameServers.resolveAhead(addresses);
     this.masters = masters;
     this.replicas = replicas;
     this.byCluster = new Map(Object.entries(clusterAddrTable));

@@ -25,7 +25,7 @@ export class NameServers {
 
   /** @param addresses `host:port;host:port`, a list, or a function that returns the current text */
   constructor(
-    private readonly client: Pick<RemotingClient, 'invoke'>,
+    private readonly client: Pick<RemotingClient, 'invoke'> & Partial<Pick<RemotingClient, 'resolveAhead'>>,
     private readonly addresses: string | readonly string[] | (() => string | undefined),
     private readonly options: NameServerOptions = {},
   ) {}
@@ -59,6 +59,7 @@ export class NameServers {
         cause = error;
       }
     }
+    this.resolveAhead(all);
     if (response !== undefined) return response;
     throw new ClientError('NO_NAME_SERVER', `none of ${all.join(';')} responds: ${textOf(cause)}`, { cause });
   }
@@ -77,7 +78,14 @@ export class NameServers {
         hint: 'create it with mqadmin updateTopic, or set autoCreateTopicEnable=true at the brokers',
       });
     }
-    return toTopicRoute(type.response.body.of(succeeded(response, `the route of ${topic}`)));
+    const route = type.response.body.of(succeeded(response, `the route of ${topic}`));
+    for (const { brokerAddrs } of route.brokerDatas) this.resolveAhead(Object.values(brokerAddrs));
+    return toTopicRoute(route);
+  }
+
+  /** Prepares for a failover among these servers while DNS is down. @internal */
+  resolveAhead(addresses: readonly string[]): void {
+    if (addresses.length > 1) this.client.resolveAhead?.(addresses);
   }
 
   /**

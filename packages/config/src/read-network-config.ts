@@ -39,7 +39,7 @@ export function readNetworkConfig(
   }
   const path = main['tls.config.file'];
   if (host.files.stat(path) === undefined) {
-    if (path === '' || path === networkConfig.keys['tls.config.file'].fallback) return main;
+    if (path === '' || path === networkConfig.keys['tls.config.file'].fallback) return withClientDefault(main, own);
     throw new ConfigError('CONFIG_INVALID', `tls.config.file: there is no file ${path}`, {
       key: 'tls.config.file',
       found: path,
@@ -56,5 +56,9 @@ export function readNetworkConfig(
       hint: `set it in only one of the files${key === 'tls.enable' ? '; useTLS is the same key' : ''}`,
     });
   }
-  return { ...values, ...Object.fromEntries(named.map(([key]) => [key, main[key]])) };
+  return withClientDefault({ ...values, ...Object.fromEntries(named.map(([key]) => [key, main[key]])) }, both);
 }
+
+/** A process that accepts only TLS also connects with it, unless `tls.enable` is set. @source NettyClientConfig */
+const withClientDefault = (values: NetworkConfig, given: ReadonlyMap<string, string>): NetworkConfig =>
+  given.has('tls.enable') ? values : { ...values, 'tls.enable': values['tls.server.mode'] === 'enforcing' };

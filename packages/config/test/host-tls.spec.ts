@@ -240,3 +240,10 @@ const hasLegacyProvider = spawnSync('openssl', ['list', '-providers', '-provider
   expect(() => load(legacy)).toThrow(`${openssl} -v2 aes256 -in "/key"`);
   expect(() => load(convert(legacy, '-v2 aes256'))).not.toThrow();
 });
+
+it('enforcing TLS also turns it on for outbound connections, unless that is switched off', () => {
+  const enforcing = 'tls.server.mode=enforcing\n';
+  expect(setUp(enforcing).tls.client()).toBeDefined();
+  expect(setUp('tls.config.file=/tls', { '/tls': enforcing }).tls.client()).toBeDefined();
+  for (const key of ['tls.enable', 'useTLS']) expect(setUp(`${enforcing}${key}=false`).tls.client()).toBeUndefined();
+});

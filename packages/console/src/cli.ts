@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { textOf } from '@batonmq/host';
 import { ignoreClosedPipes } from '@batonmq/host/internals';
 import { pinoLog } from '@batonmq/launcher';
-import { version } from '@batonmq/launcher/internals';
+import { reportOnQuit, version } from '@batonmq/launcher/internals';
 import { accessOf, environmentOf, type AccessFlags } from '@batonmq/admin-node';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { ConsoleError } from './errors';
@@ -42,6 +42,7 @@ async function run(flags: Flags): Promise<void> {
   const { credentials, tls } = await accessOf(flags, await environmentOf());
   const https = httpsOf(flags);
   const log = pinoLog('mqconsole');
+  reportOnQuit(log);
   const running = await startConsole({
     nameServers,
     controllers,

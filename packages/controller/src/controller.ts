@@ -1,4 +1,4 @@
-import { auditChanges, internalAddressFallback } from '@batonmq/protocol/internals';
+import { auditChanges, internalAddressFallback, isFromApplication } from '@batonmq/protocol/internals';
 import type { Options } from '@batonmq/config';
 import { controllerPeers, type ControllerPeers } from '@batonmq/config/internals';
 import {
@@ -10,7 +10,7 @@ import {
   type TlsClientOptions,
   type TlsServerOptions,
 } from '@batonmq/host';
-import { Listeners } from '@batonmq/host/internals';
+import { resolveAhead, Listeners } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import { RemotingClient, RemotingServer, type RemotingClientOptions, type RequestInterceptor } from '@batonmq/remoting';
 import type { AddressFallback } from '@batonmq/remoting/internals';
@@ -283,6 +283,7 @@ export class Controller implements Lifecycle {
     const { interceptor: protocolDetector, requests = [] } = this.consensus;
     const server = new RemotingServer(this.host, {
       host: config.bindAddress,
+      isFromApplication,
       port: this.controllers.self.port,
       idleMs: config.serverChannelMaxIdleTimeSeconds * 1000,
       ...(this.options.serverTls === undefined ? {} : { tls: this.options.serverTls }),
@@ -296,6 +297,7 @@ export class Controller implements Lifecycle {
     this.hung.register(table);
     const unclean = (): boolean => this.configuration.current.enableElectUncleanMaster;
     new BrokerRequests({
+      resolveAhead: (address) => resolveAhead(this.host.network, address),
       isBehindNat: (address) => this.fallback.isUsedFor(address),
       machine,
       liveness,

@@ -250,6 +250,16 @@ export interface Network {
    * @throws HostError NETWORK
    */
   resolve(name: string): Promise<string[]>;
+  /**
+   * Looks a host name up in the background, at most every 30 s. While DNS fails or is slow, `connect` uses a name's
+   * last answer, and this provides one for a server that is needed only after a failure.
+   */
+  resolveAhead?(name: string): void;
+  /**
+   * The inbound connection from `remote` (`ip:port`), if it was accepted beyond a connection limit. It is closed within
+   * seconds, unless the caller confirms that it belongs to a node of the cluster.
+   */
+  reservedConnection?(remote: string): { confirm(): void; reject(): void } | undefined;
   /** Whether connecting with `tls: 'host'` uses TLS. If absent, it never does. */
   connectsWithTls?(): boolean;
   /**
@@ -274,6 +284,8 @@ export interface ListenAddress {
   readonly tls?: TlsServerOptions | 'host';
   /** With `'host'`, exempts a peer (`ip:port`) from enforced TLS. Default: no exemptions. */
   readonly plainFrom?: (remote: string) => boolean;
+  /** Accepts some connections beyond the limits; see `Network.reservedConnection`. */
+  readonly hasReserve?: boolean;
 }
 /** Options for `Network.connect`. The timeout includes the TLS handshake. */
 export interface ConnectAddress {

@@ -5,6 +5,7 @@ import type { Network } from './host';
  * the connection limit closes them first.
  */
 export function identifyNode(network: Network, remote: string): void {
+  network.reservedConnection?.(remote)?.confirm();
   // Without access control, the call would turn the sharing on.
   if (network.timeShares !== undefined) network.shareConnections?.()(remote, `node at ${remote}`);
 }

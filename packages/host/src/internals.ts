@@ -33,7 +33,7 @@ export { checkClientTls, hasLegacyEncryption, supportsCipherSuite } from './node
 export { nodeWatchdog } from './node/watchdog';
 export { parentDirectory } from './path';
 export { repeating } from './repeating';
-export { resolveServers } from './resolve';
+export { resolveAhead, resolveServers } from './resolve';
 export { isScopeEnded } from './scope';
 export { SharedTask } from './shared-task';
 export { SyncQueue, replaceFile, replacing, type SyncSteps } from './sync-queue';

@@ -13,3 +13,9 @@ export async function resolveServers(network: Pick<Network, 'resolve'>, address:
   const ipv4 = all.filter((ip) => !ip.includes(':'));
   return (ipv4.length > 0 ? ipv4 : all).map((ip) => `${ip}:${target.port}`);
 }
+
+/** Calls `Network.resolveAhead` if `host:port` has a host name. */
+export function resolveAhead(network: Pick<Network, 'resolveAhead'>, address: string): void {
+  const name = parseAddress(address)?.host;
+  if (name !== undefined && isHostName(name)) network.resolveAhead?.(name);
+}

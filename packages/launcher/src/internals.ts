@@ -7,3 +7,4 @@ export { supervise } from './supervisor/supervise';
 export { version } from './version';
 export { siblingWorkers } from './workers/worker';
 export type { WorkerOptions } from './workers/worker-pool';
+export { reportOnQuit } from './diagnostic-report';

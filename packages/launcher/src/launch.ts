@@ -3,6 +3,7 @@ import type { Defaults } from '@batonmq/config/internals';
 import { codeOf, nodeHost, silentLog, startAll, textOf, type Host, type Lifecycle } from '@batonmq/host';
 import { checkClientTls, ignoreClosedPipes, nodeWatchdog, type PassedSockets } from '@batonmq/host/internals';
 import { CertificateExpiry } from '@batonmq/metrics/internals';
+import { reportOnQuit } from './diagnostic-report';
 import { forgottenFileFlag } from './forgotten-file-flag';
 import { surviveHangup } from './hangup';
 import { keepHeapHeadroom } from './heap-headroom';
@@ -126,6 +127,7 @@ async function run(program: Program, flags: Flags): Promise<number> {
       instance: isSupervised() ? process.env[INSTANCE] : undefined,
     });
     for (const line of warnings) output.fileLog.warn({}, line);
+    reportOnQuit(output.log);
     const base = nodeHost(output.log);
     const host = { ...base, machine: { ...base.machine, homeDir } };
     const { stopLimitMs = STOP_LIMIT_MS } = program;

@@ -3,7 +3,7 @@ import { textOf, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
 import { TaskScheduler } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import { Requests, standardRequests } from '@batonmq/protocol';
-import { auditChanges } from '@batonmq/protocol/internals';
+import { auditChanges, isFromApplication } from '@batonmq/protocol/internals';
 import {
   RemotingClient,
   RemotingServer,
@@ -80,6 +80,7 @@ export class NameServer implements Lifecycle {
     this.server = new RemotingServer(host, {
       host: bindAddress,
       port: listenPort,
+      isFromApplication,
       idleMs: serverChannelMaxIdleTimeSeconds * 1000,
     });
     this.server.router.declare(standardRequests.values());

@@ -30,3 +30,4 @@ export { DEFAULT_QUOTA, QUOTA_RATES, type Quota } from './bodies/quota';
 export { canonicalFilter } from './canonical-filter';
 export { auditChanges } from './audit-changes';
 export { onlyForChanges } from './permissions';
+export { isFromApplication } from './is-from-application';

@@ -1,5 +1,5 @@
 import { codeOf, parseAddress, textOf, type Host, type ConnectAddress } from '@batonmq/host';
-import { isHostName } from '@batonmq/host/internals';
+import { resolveAhead, isHostName } from '@batonmq/host/internals';
 import type { AddressFallback } from './address-fallback';
 import { FLAG_ONEWAY, type OutgoingRequest, type RemotingCommand } from './command';
 import { RemotingError } from './errors';
@@ -116,6 +116,11 @@ export class RemotingClient {
     const open = this.opened.get(address);
     if (open === undefined || open.closed) return this.connectAndInvoke(address, request, timeoutMs);
     return this.invokeOn(address, open, request, timeoutMs);
+  }
+
+  /** Resolves the host names of servers that may be needed after a failure; see `Network.resolveAhead`. */
+  resolveAhead(addresses: Iterable<string>): void {
+    for (const address of addresses) resolveAhead(this.host.network, address);
   }
 
   /** The address that was passed to `invoke` for this connection; `peer.remote` is the IP address behind it. */

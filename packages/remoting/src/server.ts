@@ -8,10 +8,11 @@ import {
   type ListenAddress,
 } from '@batonmq/host';
 import { clientMemoryOf, inputBudgetOf } from './client-memory';
+import type { RemotingCommand } from './command';
 import { RemotingError } from './errors';
 import { LargeBodyParser } from './large-body-parser';
 import { RemotingPeer, type Peer, type PeerOptions } from './peer';
-import { RequestRouter, type RequestHandler } from './router';
+import { HELD, RequestRouter, type RequestHandler } from './router';
 
 /** Detects another protocol by a connection's first bytes and takes over the connection. */
 export interface ProtocolDetector {
@@ -34,6 +35,12 @@ export interface RemotingServerOptions extends PeerOptions {
   /** Default: the host's TLS configuration. */
   readonly tls?: ListenAddress['tls'];
   readonly protocolDetector?: ProtocolDetector;
+  /**
+   * Gives the port reserved connections, so that clients at the connection limit cannot lock the cluster's nodes out. A
+   * reserved connection is closed if this returns true for its first request.
+   * @internal
+   */
+  readonly isFromApplication?: (request: RemotingCommand) => boolean;
 }
 
 /** How long `stop` lets buffered responses drain. */
@@ -113,7 +120,10 @@ export class RemotingServer implements Lifecycle {
    */
   async start(): Promise<void> {
     const { host = '0.0.0.0', port = 0, tls = 'host' } = this.options;
-    this.listener = await this.host.network.listen({ host, port, tls }, (connection) => this.accept(connection));
+    const hasReserve = this.options.isFromApplication !== undefined;
+    this.listener = await this.host.network.listen({ host, port, tls, hasReserve }, (connection) =>
+      this.accept(connection),
+    );
     this.listenerClosed = undefined;
     const period = Math.max(1000, Math.min(this.idleMs / 4, 10_000));
     this.cancelSweep = this.host.timers.every(period, () => this.closeIdle());
@@ -147,10 +157,23 @@ export class RemotingServer implements Lifecycle {
   }
 
   private serve(connection: Connection): void {
-    const { host, router, options } = this;
+    const { host, options } = this;
+    const router = this.routerFor(connection);
     const peer = new RemotingPeer(host, connection, router, this.onClosed, options, host.network.timeShares);
     this.peers.set(peer.id, peer);
     peer.open();
+  }
+
+  private routerFor({ remote }: Connection): RequestRouter {
+    const reserved = this.host.network.reservedConnection?.(remote);
+    if (reserved === undefined) return this.router;
+    let isRejected: boolean | undefined;
+    return this.router.withInterceptor((request, peer) => {
+      isRejected ??= this.options.isFromApplication?.(request);
+      if (isRejected) reserved.reject();
+      else if (!this.router.isUnauthenticated(peer)) reserved.confirm();
+      return isRejected ? HELD : undefined;
+    });
   }
 
   private sniff(connection: Connection, protocolDetector: ProtocolDetector): void {

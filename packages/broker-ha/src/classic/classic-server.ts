@@ -66,7 +66,7 @@ export class ClassicServer implements Lifecycle {
   async start(): Promise<void> {
     this.writtenEnd = this.context.log.maxOffset();
     const { haBindAddress: host, haListenPort: port } = this.options;
-    const address = { host, port, tls: 'host', plainFrom: this.plainFrom } as const;
+    const address = { host, port, tls: 'host', plainFrom: this.plainFrom, hasReserve: true } as const;
     this.listener = await this.host.network.listen(address, (connection) => {
       if (!this.isTrusted(connection.remote)) return this.reject(connection);
       if (this.connections.size >= MAX_SLAVES) return connection.destroy();

@@ -94,7 +94,7 @@ export class HaServer implements Lifecycle {
 
   async start(): Promise<void> {
     const { haBindAddress: host, haListenPort: port } = this.options;
-    const address = { host, port, tls: 'host', plainFrom: this.plainFrom } as const;
+    const address = { host, port, tls: 'host', plainFrom: this.plainFrom, hasReserve: true } as const;
     this.listener = await this.host.network.listen(address, (connection) => {
       if (this.serving === undefined || !this.makeRoom()) {
         connection.destroy();

@@ -59,6 +59,7 @@ import { RuntimeInfo } from './metrics/runtime-info';
 import { BrokerProperties } from './write/broker-properties';
 import { InternalProducer } from './write/internal-producer';
 import { InternalAddresses } from './network/internal-addresses';
+import { resolveReplicaNames } from './network/replica-names';
 import { trackStoreHost } from './network/store-host';
 import { waitForFlush } from './write/wait-for-flush';
 
@@ -147,6 +148,7 @@ export class BrokerCore implements Lifecycle {
   expiredLogHeldFrom = 0;
 
   private isLoaded = false;
+  private cancelReplicaNames: Cancel = () => {};
   private cancelStoreHost: Cancel = () => {};
   private cancelExpiry: Cancel = () => {};
 
@@ -214,7 +216,7 @@ export class BrokerCore implements Lifecycle {
     });
     this.brokerProperties = new BrokerProperties(this.config, host);
     this.internalProducer = new InternalProducer(this);
-    const { address: brokerAddr, haAddress: haServerAddr } = brokerAddresses(config);
+    const { haAddress: haServerAddr } = brokerAddresses(config);
     const present = this.config;
     this.registration = new NameServerRegistration(
       host,
@@ -222,7 +224,9 @@ export class BrokerCore implements Lifecycle {
       {
         ...config,
         namesrvAddr: config.namesrvAddr ?? '',
-        brokerAddr,
+        get brokerAddr() {
+          return brokerAddresses(present).address;
+        },
         haServerAddr,
         get brokerPermission() {
           return present.brokerPermission;
@@ -325,6 +329,7 @@ export class BrokerCore implements Lifecycle {
     await this.store.start();
     if (this.store.wasJavas || this.metadata.isForeign) await this.state.importFiles();
     this.cancelStoreHost = await trackStoreHost(this.host, this.store, this.config.brokerIP1);
+    this.cancelReplicaNames = resolveReplicaNames(this);
     const rechecks = new TimeSlices(this.host);
     this.cancelExpiry = this.host.timers.every(EXPIRE_CLIENTS_MS, () => {
       this.clients.expire();
@@ -340,6 +345,7 @@ export class BrokerCore implements Lifecycle {
   async stop(): Promise<void> {
     this.cancelExpiry();
     this.cancelStoreHost();
+    this.cancelReplicaNames();
     this.rates.stop();
     this.checkpointer.stop();
     await this.remoting.stop();

@@ -10,7 +10,11 @@ export const networkKeys = {
     securitySensitive: true,
     doc: 'what listeners accept: plain text only, both, or TLS only',
   }),
-  'tls.enable': flag(false, { securitySensitive: true, doc: 'TLS on the connections that this process opens' }),
+  'tls.enable': flag(false, {
+    securitySensitive: true,
+    defaultText: 'true if `tls.server.mode` is enforcing',
+    doc: 'TLS on the connections that this process opens',
+  }),
   'tls.config.file': text('/etc/rocketmq/tls.properties', {
     securitySensitive: true,
     doc: 'properties file that overrides the other tls.* keys if it exists; its tls.server.mode and tls.enable apply only if not set elsewhere',

@@ -22,6 +22,8 @@ import { markStale } from '../core/stale-replicas';
 import { reportWaitMs } from '../core/takeover';
 
 export interface BrokerRequestDeps {
+  /** Is told each live broker's address, to which an election may have to connect while DNS is down. */
+  readonly resolveAhead?: (address: string) => void;
   readonly machine: ControllerStateMachine;
   readonly liveness: BrokerLiveness;
   readonly executor: CommandExecutor;
@@ -93,6 +95,7 @@ export class BrokerRequests {
     if (brokerId === undefined) {
       return { code: ResponseCode.CONTROLLER_INVALID_REQUEST, remark: 'Heart beat with empty brokerId' };
     }
+    this.deps.resolveAhead?.(fields.brokerAddr);
     const timeoutMs = Math.max(0, heartbeatTimeoutMills ?? DEFAULT_HEARTBEAT_TIMEOUT_MS);
     this.liveness.heartbeat(
       { ...rest, brokerId, timeoutMs, electionPriority: electionPriority ?? LOWEST_PRIORITY },

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type { LimitName } from '../limit-names';
 import type { Limits } from '../limits';
+import { ConnectionReserve } from './connection-reserve';
 import { InboundConnections } from './inbound-connections';
 import { monotonicMs } from './real-timers';
 import { WaitingInput } from './waiting-input';
@@ -17,11 +18,15 @@ export interface AdmissionLimits {
 /** A quarter of the file descriptors, up to this many, is reserved for files and outbound connections. */
 const MAX_RESERVED_DESCRIPTORS = 1024;
 
+/** Dual-stack listeners report IPv4 clients as IPv4-mapped IPv6 addresses. */
+const withoutMapping = (address: string): string => address.replace(/^::ffff:/, '');
+
 /** Enforces connection limits. Rejected connections are closed immediately. */
 export class Admission {
   /** Whether `share` has been called. */
   isShared = false;
   readonly waitingInput: WaitingInput;
+  readonly reserve = new ConnectionReserve();
   private readonly byAddress = new Map<string, number>();
   private readonly open = new InboundConnections<Socket>();
 
@@ -35,12 +40,21 @@ export class Admission {
 
   /**
    * @param isProxy defers the per-address check until {@link admitFrom} is called with the client address
+   * @param hasReserve see `ListenAddress.hasReserve`
    * @returns false if the connection was rejected and closed
    */
-  admit(socket: Socket, isProxy = false): boolean {
+  admit(socket: Socket, isProxy = false, hasReserve = false): boolean {
     const limit = this.exceededLimit(socket);
+    const address = socket.remoteAddress ?? '?';
+    // With access control, `makeRoom` lets every new connection in, unless its own address has too many.
+    const refusing =
+      !isProxy && this.isAddressFull(address) ? 'maxConnectionsPerAddress' : this.isShared ? undefined : limit;
+    if (refusing !== undefined && hasReserve && !this.lacksDescriptors(socket, 1 / 2)) {
+      this.reserve.add(socket, () => this.reject(socket, address, refusing));
+      return true;
+    }
     if (!isProxy && !this.admitFrom(socket, undefined)) return false;
-    if (limit !== undefined && !this.makeRoom(limit)) return this.reject(socket, socket.remoteAddress ?? '?', limit);
+    if (limit !== undefined && !this.makeRoom(limit)) return this.reject(socket, address, limit);
     this.open.add(socket, `${socket.remoteAddress}:${socket.remotePort}`);
     socket.once('close', () => this.open.delete(socket));
     return true;
@@ -64,13 +78,9 @@ export class Admission {
   /** Applies the per-address limit. @param announced the `ip:port` from a trusted PROXY header */
   admitFrom(socket: Socket, announced: string | undefined): boolean {
     const given = announced?.slice(0, announced.lastIndexOf(':')) ?? socket.remoteAddress ?? '?';
-    // Dual-stack listeners report IPv4 clients as IPv4-mapped IPv6 addresses.
-    const address = given.replace(/^::ffff:/, '');
-    const fromThere = this.byAddress.get(address) ?? 0;
-    if (fromThere >= (this.options.maxConnectionsPerAddress ?? Infinity)) {
-      return this.reject(socket, address, 'maxConnectionsPerAddress');
-    }
-    this.byAddress.set(address, fromThere + 1);
+    const address = withoutMapping(given);
+    if (this.isAddressFull(address)) return this.reject(socket, address, 'maxConnectionsPerAddress');
+    this.byAddress.set(address, (this.byAddress.get(address) ?? 0) + 1);
     if (announced !== undefined) this.open.add(socket, announced);
     socket.once('close', () => {
       const left = (this.byAddress.get(address) ?? 1) - 1;
@@ -102,12 +112,17 @@ export class Admission {
     return this.lacksDescriptors(socket) ? 'openFiles' : undefined;
   }
 
-  private lacksDescriptors(socket: Socket): boolean {
+  private isAddressFull(address: string): boolean {
+    return (this.byAddress.get(withoutMapping(address)) ?? 0) >= (this.options.maxConnectionsPerAddress ?? Infinity);
+  }
+
+  /** @param share how much of the reserved descriptors must remain */
+  private lacksDescriptors(socket: Socket, share = 1): boolean {
     // The kernel allocates the lowest free descriptor, so a high number means that many are in use.
     const descriptor = (socket as { _handle?: { fd?: number } })._handle?.fd ?? -1;
     this.maxDescriptors ??= descriptorLimit();
     const limit = this.maxDescriptors;
-    return descriptor >= limit - Math.min(MAX_RESERVED_DESCRIPTORS, limit >> 2);
+    return descriptor >= limit - share * Math.min(MAX_RESERVED_DESCRIPTORS, limit >> 2);
   }
 }
 

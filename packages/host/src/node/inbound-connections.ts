@@ -87,7 +87,7 @@ export class InboundConnections<T> {
 }
 
 /** Listeners, PROXY headers and HTTP/2 write IPv6 and IPv4-mapped addresses in different ways. */
-const normalize = (remote: string): string =>
+export const normalize = (remote: string): string =>
   remote.startsWith('[') || remote.startsWith(':') ? remote.replace(/[[\]]/g, '').replace(/^::ffff:/, '') : remote;
 
 function largest<K, T>(sets: Iterable<readonly [K, ReadonlySet<T>]>): readonly [K | undefined, ReadonlySet<T>] {

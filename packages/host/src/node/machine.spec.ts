@@ -50,3 +50,12 @@ test('the home directory falls back to /', () => {
   expect(nodeMachine().homeDir).toBe('/');
   homedir.mockRestore();
 });
+
+it("does not choose the address of a container engine's bridge", () => {
+  const at = (address: string) => [{ address, family: 'IPv4', internal: false }];
+  const interfaces = jest
+    .spyOn(jest.requireActual<typeof import('node:os')>('node:os'), 'networkInterfaces')
+    .mockReturnValue({ docker0: at('172.17.0.1'), 'br-0123456789ab': at('172.18.0.1'), br0: at('10.0.0.1') } as never);
+  expect(nodeMachine().address).toBe('10.0.0.1');
+  interfaces.mockRestore();
+});

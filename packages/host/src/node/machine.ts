@@ -63,9 +63,13 @@ function bootId(): string | undefined {
   }
 }
 
+/** The bridges of Docker, Podman and libvirt. Other machines cannot reach them, and often have the same addresses. */
+const LOCAL_BRIDGE = /^(docker\d+|docker_gwbridge|br-[\da-f]{12}|(cni-)?podman\d+|virbr\d+)$/;
+
 /** Prefers IPv4. Link-local IPv6 addresses are skipped: other machines cannot use their scope id. */
 function firstAddress(): string {
-  const external = Object.values(os.networkInterfaces()).flatMap((list = []) => list.filter((one) => !one.internal));
+  const reachable = Object.entries(os.networkInterfaces()).filter(([name]) => !LOCAL_BRIDGE.test(name));
+  const external = reachable.flatMap(([, list = []]) => list.filter((one) => !one.internal));
   const first = external.find((one) => one.family === 'IPv4') ?? external.find((one) => one.scopeid === 0);
   return first?.address ?? '127.0.0.1';
 }

@@ -21,6 +21,7 @@ import { nodeLimits } from './node-limits';
 import type { PassedSockets } from './passed-sockets';
 import { openSocket, overrideRemoteAddress, type HandshakeDeps } from './handshake';
 import { clearTimeout, setImmediate, setTimeout } from './real-timers';
+import { Resolver } from './resolver';
 import { socketTls } from './socket-tls';
 import { NodeTimeShares } from './time-shares';
 import { TlsAcceptor, makeTlsServer, tlsModule } from './tls-acceptor';
@@ -56,6 +57,7 @@ export const nodeNetwork = (log: Logger, options: NetworkOptions = {}): Network 
 /** The implementation behind {@link nodeNetwork}. Also exposes raw sockets through `listenForSockets`. */
 export class NodeNetwork implements Network {
   private readonly trusted: BlockList;
+  private readonly resolver: Resolver;
 
   /** @param log receives errors thrown by close handlers and accept callbacks */
   constructor(
@@ -63,6 +65,7 @@ export class NodeNetwork implements Network {
     private readonly options: NetworkOptions = {},
     private readonly admission = new Admission(options, options.limits ?? nodeLimits(log)),
   ) {
+    this.resolver = new Resolver(log);
     this.trusted = networksOf(options.trustedProxies ?? []);
   }
 
@@ -159,6 +162,14 @@ export class NodeNetwork implements Network {
     }
   }
 
+  resolveAhead(name: string): void {
+    this.resolver.resolveAhead(name);
+  }
+
+  reservedConnection(remote: string): { confirm(): void; reject(): void } | undefined {
+    return this.admission.reserve.find(remote);
+  }
+
   connectsWithTls(): boolean {
     return this.options.tls?.client() !== undefined;
   }
@@ -180,7 +191,7 @@ export class NodeNetwork implements Network {
     const { host, port, timeoutMs, readBufferBytes } = address;
     return new Promise((resolve, reject) => {
       let connection: NodeConnection | undefined;
-      const target = { host, port, noDelay: true, allowHalfOpen: true };
+      const target = { host, port, noDelay: true, allowHalfOpen: true, lookup: this.resolver.lookup };
       const secure = address.tls === 'host' ? this.options.tls?.client() : address.tls;
       // A plain socket starts reading only after `connect`. TLS decrypts 16 KiB at a time, whatever the buffer.
       const socket =
@@ -215,17 +226,23 @@ export class NodeNetwork implements Network {
    * Sockets allow half-open, so that NodeConnection can deliver all data before responding to a FIN.
    * @throws HostError NETWORK if the certificate is invalid
    */
-  private makeServer({ tls: secure, plainFrom }: ListenAddress, accept: (connection: NodeConnection) => void): Server {
+  private makeServer(
+    { tls: secure, plainFrom, hasReserve }: ListenAddress,
+    accept: (connection: NodeConnection) => void,
+  ): Server {
     const deliver = (socket: Socket, announced?: string): void => accept(this.connectionOf(socket, announced));
     if (typeof secure === 'object') {
       const server = makeTlsServer(secure, this.log, deliver);
-      return server.prependListener('connection', (socket: Socket) => void this.admission.admit(socket));
+      return server.prependListener(
+        'connection',
+        (socket: Socket) => void this.admission.admit(socket, false, hasReserve),
+      );
     }
     const { tls, trustedProxies } = this.options;
     const looks = secure === 'host' && (tls !== undefined || trustedProxies !== undefined);
     const deps = looks ? this.handshakeDeps(tls, plainFrom) : undefined;
     return net.createServer({ pauseOnConnect: true, noDelay: true, allowHalfOpen: true }, (socket) => {
-      if (!this.admission.admit(socket, deps?.trusts(socket.remoteAddress ?? ''))) return;
+      if (!this.admission.admit(socket, deps?.trusts(socket.remoteAddress ?? ''), hasReserve)) return;
       if (deps === undefined) deliver(socket);
       else openSocket(socket, deps, deliver);
     });

@@ -1,5 +1,6 @@
 import pino, { type DestinationStream, type Logger as Pino } from 'pino';
 import type { Fields, Logger } from '@batonmq/host';
+import { DescriptorWriter } from './descriptor-writer';
 import { prettyPrint } from './pretty-print';
 import { LogRateLimiter } from './log-rate-limiter';
 
@@ -12,24 +13,22 @@ const wrap = (own: Pino, audit = own.child({}, { level: 'info' })): Logger => ({
   child: (bindings: Fields) => wrap(own.child(bindings)),
 });
 
-/** Drops a line that cannot be written (closed terminal, full disk) instead of throwing at the code that logged it. */
-function droppingOnError(dest: number): DestinationStream {
-  const open = (): DestinationStream => pino.destination({ dest, sync: true });
-  let stream = open();
-  return {
-    write: (line) => {
-      try {
-        stream.write(line);
-      } catch {
-        stream = open(); // a failed stream would buffer unwritten lines without bound
-      }
-    },
-  };
+/** One per descriptor, so that lines keep their order and an exit is delayed only once. */
+const writers = new Map<number, DescriptorWriter>();
+
+function writerOf(dest: number): DescriptorWriter {
+  const writer = writers.get(dest) ?? new DescriptorWriter(dest);
+  if (!writers.has(dest)) process.once('exit', () => writer.finish());
+  writers.set(dest, writer);
+  return writer;
 }
 
+/** The number of log lines that this process has lost. */
+export const droppedLogLines = (): number => [...writers.values()].reduce((sum, one) => sum + one.droppedCount, 0);
+
 /**
- * Creates a synchronous, rate-limited logger. BATONMQ_LOG_LEVEL (debug, info, warn, error, silent) sets the level; the
- * default is info.
+ * Creates a rate-limited logger that never waits for its reader. BATONMQ_LOG_LEVEL (debug, info, warn, error, silent)
+ * sets the level; the default is info.
  * @param isTerminal true for human-readable lines, false for JSON lines
  * @param dest the file descriptor; stderr by default
  */
@@ -38,8 +37,12 @@ export function pinoLog(program: string, isTerminal = process.stderr.isTTY === t
 }
 
 export function descriptorOutput(isTerminal = process.stderr.isTTY === true, dest = 2): DestinationStream {
-  const lines = droppingOnError(dest);
-  return isTerminal ? { write: (json) => lines.write(prettyPrint(json)) } : lines;
+  const writer = writerOf(dest);
+  // Quotes within a value are escaped, so only a field can match.
+  const write = (json: string): void => writer.write(isTerminal ? prettyPrint(json) : json, json.includes(',"audit":'));
+  const own = pino({ timestamp: pino.stdTimeFunctions.isoTime }, { write });
+  writer.onDropped = (count) => own.warn({ count }, 'dropped log lines that could not be written');
+  return { write };
 }
 
 export function logTo(program: string, destination: DestinationStream): Logger {

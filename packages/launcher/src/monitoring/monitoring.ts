@@ -4,6 +4,7 @@ import { missingPeer } from '@batonmq/host/internals';
 import { MetricRegistry, type Metric, type Labels } from '@batonmq/metrics';
 import { LoopDelay, limitMetrics, readPairs } from '@batonmq/metrics/internals';
 import type { Properties } from '../launch';
+import { droppedLogLines } from '../log/pino-log';
 import { version } from '../version';
 import { OperatorPort } from './operator-port';
 
@@ -95,11 +96,18 @@ export function monitoringOf(
 export function processMetrics(host: Host): Lifecycle & { readonly metrics: readonly Metric[] } {
   const delay = new LoopDelay(host);
   return {
-    metrics: [delay.metric, memory(host), ...limitMetrics(host.limits)],
+    metrics: [delay.metric, memory(host), droppedLines, ...limitMetrics(host.limits)],
     start: async () => delay.start(),
     stop: async () => delay.stop(),
   };
 }
+
+const droppedLines: Metric = {
+  name: 'batonmq_log_lines_dropped_total',
+  kind: 'counter',
+  help: 'log lines that were lost because stderr was blocked or failed',
+  read: droppedLogLines,
+};
 
 const memory = ({ machine }: Host): Metric => ({
   name: 'batonmq_resident_memory',

@@ -1,6 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { BatonError, HostError, textOf, type Lifecycle, type Logger } from '@batonmq/host';
+import { quitListeners } from '../diagnostic-report';
 import { childExecArgv } from '../heap-headroom';
 import { requestStop } from '../shutdown/stop-request';
 import { SupervisedConnections } from './passed-sockets';
@@ -122,7 +123,11 @@ export class RestartingChild implements Lifecycle {
       this.listening.add(message.listening);
       if (this.listening.size === ports.length) this.events.serving?.(true);
     });
+    // A child that is still starting may have no listener yet, so the signal would end it.
+    const passQuit = (): void => void (this.isReady && child.kill('SIGQUIT'));
+    quitListeners.add(passQuit);
     this.exited = exitOf(child).then((exit) => {
+      quitListeners.delete(passQuit);
       const wasReady = this.isReady;
       this.isReady = false;
       this.child = undefined;

@@ -69,7 +69,7 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
     clusterName: settings.brokerClusterName,
     catalog: core.catalog,
     users,
-    isOwnAddress: (address) => address === advertised,
+    isOwnAddress: (address) => address === advertised || address === brokerAddresses(core.config).address,
     mayHavePopped: (name, topic) => hasHad(core.groups, name) && hasHad(core.topics, topic),
   });
   const isNamed = trustedAddresses(settings.haTrustedAddresses);

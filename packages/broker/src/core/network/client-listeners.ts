@@ -1,6 +1,7 @@
 import { brokerAddresses } from '@batonmq/config';
 import type { Lifecycle } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
+import { isFromApplication } from '@batonmq/protocol/internals';
 import { RemotingServer, ResponseCode, type RequestInterceptor } from '@batonmq/remoting';
 import type { BrokerCore } from '../core';
 
@@ -19,7 +20,7 @@ export class ClientListeners implements Lifecycle {
     const { listenPort, fastPort } = brokerAddresses(config);
     const options = { host: config.bindAddress, idleMs: config.serverChannelMaxIdleTimeSeconds * 1000 };
     this.servers = [
-      new RemotingServer(host, { ...options, port: listenPort }, requests),
+      new RemotingServer(host, { ...options, port: listenPort, isFromApplication }, requests),
       new RemotingServer(host, { ...options, port: fastPort }, requests.withInterceptor(fastPortFilter(catalog))),
     ];
     for (const server of this.servers) server.onPeerClosed((peer) => clients.connectionClosed(peer));

@@ -110,6 +110,11 @@ export class NameServerRegistration {
       { brokerId: this.brokerId },
       isWithdrawn ? 'no longer registering as master' : 'registering as master again',
     );
+    this.registerAnew();
+  }
+
+  /** Registers all topics again, because the name servers do not know the broker under its present id or address. */
+  registerAnew(): void {
     for (const server of this.servers) server.registrar.forget();
     this.registerNow();
   }
@@ -278,8 +283,13 @@ export class NameServerRegistration {
 
   private channelTo(address: string): NameServerChannel {
     const { options, client } = this;
-    const { brokerName, brokerAddr, brokerClusterName: clusterName, haServerAddr } = options;
-    const who = (): ExtFields => ({ brokerName, brokerAddr, clusterName, brokerId: String(this.brokerId) });
+    const { brokerName, brokerClusterName: clusterName, haServerAddr } = options;
+    const who = (): ExtFields => ({
+      brokerName,
+      brokerAddr: options.brokerAddr,
+      clusterName,
+      brokerId: String(this.brokerId),
+    });
     const invoke = (code: number, more: ExtFields, body: Buffer): Promise<RemotingCommand> =>
       client.invoke(
         address,

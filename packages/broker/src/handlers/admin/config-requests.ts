@@ -8,6 +8,12 @@ import type { BrokerCore } from '../../core/core';
 import type { BrokerSettings } from '../../core/settings';
 import { DYNAMIC_KEYS } from './dynamic-keys';
 
+/**
+ * Are advertised at once, while the ports stay as they are: a container learns its mapped address only after its start.
+ * In controller mode they need a restart, because the controllers and the other replicas use the address too.
+ */
+const ADDRESS_KEYS = ['brokerIP1', 'listenPort'] as const;
+
 export type ConfigRequestDeps = Pick<
   BrokerCore,
   'host' | 'requests' | 'extraKeys' | 'config' | 'topics' | 'registration' | 'role' | 'store'
@@ -23,7 +29,7 @@ export function routeConfigRequests(deps: ConfigRequestDeps): void {
     schemas: [brokerConfig, remotingServerConfig, ...deps.extraKeys],
     values: config,
     file: config.brokerConfigPath,
-    live: DYNAMIC_KEYS,
+    live: config.enableControllerMode ? DYNAMIC_KEYS : [...DYNAMIC_KEYS, ...ADDRESS_KEYS],
     check: (values) => {
       if (values.namesrvAddr !== config.namesrvAddr) checkNameServers(values.namesrvAddr);
     },
@@ -36,6 +42,7 @@ export function routeConfigRequests(deps: ConfigRequestDeps): void {
     const { changed, remark } = await update(live, body);
     deps.store.reconfigure(config);
     if (changed.includes('namesrvAddr')) registration.setNameServers(config.namesrvAddr ?? '');
+    if (ADDRESS_KEYS.some((key) => changed.includes(key))) registration.registerAnew();
     if (changed.includes('brokerPermission') && role.isMaster) {
       // Name servers apply changed topic permissions only if the data version changes.
       topics.enterEpoch(topics.dataVersion.stateVersion);

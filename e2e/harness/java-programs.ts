@@ -35,6 +35,7 @@ export type JavaProgram =
   | 'TopicReader'
   | 'DefaultProducer'
   | 'SteadyClient'
+  | 'TunedClient'
   | 'HalfwayConsumer'
   | 'DelayedProducer'
   | 'Transactions'

@@ -83,6 +83,7 @@ export const english = {
       text: 'Clients',
       items: items({
         'client-guide': 'Application guide',
+        clients: 'Clients',
         'packages/client/index': 'Node.js client',
         '5x-clients': 'gRPC clients',
         'lite-topics': 'Lite topics',
@@ -167,6 +168,7 @@ export const chinese = {
       text: '开发与运维',
       items: items({
         'zh/client-guide': '应用开发指南',
+        'zh/clients': '客户端',
         'zh/durability': '消息可靠性',
         'zh/operations': '运维手册',
         'zh/troubleshooting': '故障排查',

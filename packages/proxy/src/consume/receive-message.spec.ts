@@ -37,7 +37,9 @@ it.each([
   const waiting: unknown[] = [];
   const wait = () => new Promise((resolve) => waiting.push(resolve));
   const decoded: WeakRef<object>[] = [];
+  const caller = { ...call, cancelled: false };
   const decode = () => {
+    caller.cancelled = cancelled;
     const properties = new Map([['TAGS', tag]]);
     decoded.push(new WeakRef(properties));
     return [{ message: { properties } }];
@@ -49,7 +51,7 @@ it.each([
     deliveries: { ack: wait, changeInvisibleTime: wait },
   } as unknown as ReceiveDeps);
   const filtered = { ...request, filterExpression: { expression: 'wanted' } };
-  void receiving.respond(filtered as ReceiveMessageRequest, { ...call, cancelled }, () => {});
+  void receiving.respond(filtered as ReceiveMessageRequest, caller, () => {});
   await setImmediate();
   setFlagsFromString('--expose-gc');
   runInNewContext('gc()');

@@ -2,7 +2,7 @@ import type { LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';
 import { codeOf, textOf } from '../errors';
 import type { Logger } from '../host';
-import { clearTimeout, setTimeout } from './real-timers';
+import { clearTimeout, monotonicMs, setTimeout } from './real-timers';
 
 /** A system resolver waits ten seconds or more for a DNS server that is gone. */
 const SLOW_MS = 200;
@@ -46,7 +46,7 @@ export class Resolver {
   /** See `Network.resolveAhead`. These lookups run one at a time, so that they leave threads for connections. */
   resolveAhead(name: string): void {
     const known = this.entryOf(name);
-    if (known.running !== undefined || performance.now() - known.askedMs < REFRESH_MS) return;
+    if (known.running !== undefined || monotonicMs() - known.askedMs < REFRESH_MS) return;
     // The name must not be queued again while it waits.
     known.askedMs = Infinity;
     this.lookupsAhead = this.lookupsAhead.then(() => known.running ?? this.refresh(name, known)).catch(() => {});
@@ -58,7 +58,7 @@ export class Resolver {
     const running = known.running ?? this.refresh(name, known);
     let timer: NodeJS.Timeout | undefined;
     const slow = new Promise<never>((_, reject) => {
-      const leftMs = Math.max(0, known.askedMs + SLOW_MS - performance.now());
+      const leftMs = Math.max(0, known.askedMs + SLOW_MS - monotonicMs());
       timer = setTimeout(() => reject(new Error(`no answer within ${SLOW_MS} ms`)), leftMs);
     });
     try {
@@ -78,7 +78,7 @@ export class Resolver {
       known.answer = answer;
       if (known.running === running) known.running = undefined;
     };
-    known.askedMs = performance.now();
+    known.askedMs = monotonicMs();
     known.running = running;
     // That a name does not exist is an answer: its former address may belong to another machine by now.
     running.then(end, (error: unknown) => end(codeOf(error) === 'ENOTFOUND' ? undefined : known.answer));

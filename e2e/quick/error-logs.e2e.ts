@@ -4,6 +4,7 @@ import { eventually } from '../harness/deadline';
 import { withTemporaryDirectory } from '../harness/paths';
 import { checkErrorLogs } from '../support/error-logs';
 
+// The test finds the broker's process through /proc, which only Linux has.
 (process.platform === 'linux' ? it : it.skip)('an error logged by a real process fails the test', async () => {
   await withTemporaryDirectory('error-logs', async (directory) => {
     const brokerProperties = { keepAddress: 'true' };

@@ -26,7 +26,9 @@ function unexplainedIncreases(before, after, message) {
   return [...raised, ...removed];
 }
 
-test('recent commits explain the costs that they raise', () => {
+const NEEDS_HISTORY = { skip: git('rev-parse', 'HEAD') === '' && 'needs git and a clone' };
+
+test('recent commits explain the costs that they raise', NEEDS_HISTORY, () => {
   const commits = git('log', `-${RECENT_CHANGES}`, '--no-merges', '--format=%H', '--', BASELINE).split('\n');
   for (const commit of commits.filter(Boolean)) {
     const message = git('log', '-1', '--format=%B', commit);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { execSync } from 'node:child_process';
+import { execSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,8 @@ import { SHARDS, selectSteps, shardsOf } from './rotation.mjs';
 import { Runner, countTests, runSteps } from './runner.mjs';
 import { MANDATORY_SUITES, listSuites } from './suites.mjs';
 
-const NEEDS_BASH = { skip: process.platform === 'win32' && 'needs bash' };
+const hasBash = process.platform !== 'win32' && spawnSync('bash', ['--version']).status === 0;
+const NEEDS_BASH = { skip: !hasBash && 'needs bash' };
 const steps = [...optionalChecks, ...listSuites()];
 const selected = (changed, run) => selectSteps(steps, {}, changed, run).map(({ name }) => name);
 

@@ -1,18 +1,15 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { sourceFiles } from '../support/source-files.mjs';
 import { anchors, citable, citations, citedLosses, links, lossNames } from './citations.mjs';
 
 process.chdir(fileURLToPath(new URL('../..', import.meta.url)));
 const PROTOCOL = 'docs/protocol';
-const files = execFileSync('git', ['ls-files', '-co', '--exclude-standard'], { encoding: 'utf8' })
-  .split('\n')
-  .filter(
-    (file) => /\.(ts|mjs|cjs|md|java|go)$/.test(file) && existsSync(file) && !file.startsWith('tools/docs/citations'),
-  )
+const files = sourceFiles()
+  .filter((file) => /\.(ts|mjs|cjs|md|java|go)$/.test(file) && !file.startsWith('tools/docs/citations'))
   .map((file) => ({ file, text: readFileSync(file, 'utf8') }));
 const textOf = new Map(files.map(({ file, text }) => [file, text]));
 const places = new Map(files.map(({ file, text }) => [file, citable(text)]));

@@ -1,9 +1,9 @@
 // Generates docs/promises.md, which maps guarantees to tests. A test covers a guarantee if its name starts with the
 // number from the deployment guide (`G7: ...`) or with comma-separated names of known losses (`cut-off-master: ...`).
-import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
+import { sourceFiles } from '../support/source-files.mjs';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 export const PAGE = 'docs/promises.md';
@@ -48,12 +48,9 @@ export function heldBy(text, isData = false) {
 
 /** name → tests, as `{ file, title }` */
 export function testsByName() {
-  const list = (...args) => execFileSync('git', ['ls-files', ...args], { cwd: ROOT, encoding: 'utf8' }).split('\n');
-  const files = list('-co', '--exclude-standard', '*.spec.ts', '*.e2e.ts', 'packages/*/test/data/*.txt').filter(
-    Boolean,
-  );
+  const files = sourceFiles().filter((file) => /\.(?:spec|e2e)\.ts$|^packages\/.*\/test\/data\/.*\.txt$/.test(file));
   const found = new Map();
-  for (const file of files.sort()) {
+  for (const file of files) {
     for (const { name, title } of heldBy(read(file), file.endsWith('.txt'))) {
       found.set(name, [...(found.get(name) ?? []), { file, title }]);
     }

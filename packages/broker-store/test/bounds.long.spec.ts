@@ -27,8 +27,9 @@ function openIn(root: string): number {
   return readdirSync('/proc/self/fd').filter((name) => target(name).startsWith(root)).length;
 }
 
-it(`${QUEUES} queues need few open files, also after a restart`, async () => {
-  if (!existsSync('/proc/self/fd')) return;
+const withProc = existsSync('/proc/self/fd') ? it : it.skip;
+
+withProc(`${QUEUES} queues need few open files, also after a restart (needs /proc)`, async () => {
   const root = mkdtempSync(join(PLACE, 'store-queues-'));
   const options = { mappedFileSizeConsumeQueue: 200, mappedFileSizeCommitLog: 4 << 20, messageIndexEnable: false };
   const at = (n: number): [topic: string, queueId: number] => [`topic-${n % TOPICS}`, Math.floor(n / TOPICS)];

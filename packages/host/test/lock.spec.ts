@@ -7,7 +7,9 @@ import { Worker } from 'node:worker_threads';
 import { nodeHost, silentLog } from '../src';
 
 const { files } = nodeHost(silentLog);
-const hasJava = spawnSync('java', ['-version']).status === 0;
+// Running a source file needs the compiler of JDK 11 or later. A JRE has none, and JDK 8 rejects this flag.
+const hasJava = spawnSync('javac', ['--version']).status === 0;
+if (!hasJava) process.stderr.write('there is no JDK 11 or later: the lock is not tested against Java\n');
 let directory = '';
 let path = '';
 const children: ChildProcess[] = [];

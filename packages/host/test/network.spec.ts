@@ -1,9 +1,6 @@
-import { execFileSync } from 'node:child_process';
-import * as fs from 'node:fs';
 import * as net from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { nodeHost, silentLog, type Connection, type Logger } from '../src';
+import { selfSigned } from '../src/node/self-signed';
 
 const { network } = nodeHost(silentLog);
 
@@ -27,14 +24,7 @@ function hear(connection: Connection, response?: string): Heard {
 }
 
 describe('TLS', () => {
-  const directory = fs.mkdtempSync(join(tmpdir(), 'tls-'));
-  const keyFile = join(directory, 'key');
-  const certFile = join(directory, 'cert');
-  const request = 'req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=DNS:localhost';
-  execFileSync('openssl', [...request.split(' '), '-keyout', keyFile, '-out', certFile], { stdio: 'ignore' });
-  const key = fs.readFileSync(keyFile, 'utf8');
-  const cert = fs.readFileSync(certFile, 'utf8');
-  afterAll(() => fs.rmSync(directory, { recursive: true }));
+  const { key, cert } = selfSigned();
 
   it('transfers data, including a response after half-close', async () => {
     const listener = await network.listen(

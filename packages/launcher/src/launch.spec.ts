@@ -1,3 +1,4 @@
+import { relative } from 'node:path';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { monitoringConfig, networkConfig, int, readConfig, schema, text } from '@batonmq/config';
@@ -10,6 +11,9 @@ const keys = schema('greeter', {
   times: int(1, { doc: 'how often', min: 1 }),
   password: text('unsaid', { doc: 'what it never says', secret: true }),
 });
+
+/** Relative, because the path of the clone may need quotes. */
+const EXISTING_FILE = relative('.', __filename);
 
 describe('launch', () => {
   const directory = mkdtempSync(`${tmpdir()}/launcher-spec-`);
@@ -167,7 +171,8 @@ describe('launch', () => {
     [['greeter.conf'], 'greeter -c greeter.conf'],
     [['-n', 'a:1;b:2', 'conf/a.properties'], 'greeter -n "a:1;b:2" -c conf/a.properties'],
     [['start', 'a.json', '--property', 'password=secret'], 'greeter start -c a.json --property password=...'],
-    [[__filename], `greeter -c ${__filename}`],
+    [['my conf/a.conf'], 'greeter -c "my conf/a.conf"'],
+    [[EXISTING_FILE], `greeter -c ${EXISTING_FILE}`],
   ])('does not start on defaults with %j, and prints the right command', async (words, command) => {
     expect(await launch(program, ['node', 'greeter', ...words])).toBe(1);
     expect(err).toContain(`needs -c; run: ${command}\n`);

@@ -10,7 +10,9 @@ const SCRIPT = `
   fs.stat('.', () => fs.openSync(process.argv[1], 'w'));
 `;
 
-(process.platform === 'win32' ? it.skip : it)('a program still does I/O while 24 calls wait for the disk', () => {
+const hasFifos = process.platform !== 'win32' && spawnSync('mkfifo').error === undefined;
+
+(hasFifos ? it : it.skip)('a program still does I/O while 24 calls wait for the disk (needs mkfifo)', () => {
   const directory = mkdtempSync(`${tmpdir()}/thread-pool-`);
   try {
     execFileSync('mkfifo', [`${directory}/fifo`]);

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { usedRatio } from './clean-policy';
 
@@ -12,14 +12,10 @@ it.each([
   expect(usedRatio({ usedBytes, availableBytes })).toBe(ratio);
 });
 
-it('matches the output of df', () => {
-  let said: string;
-  try {
-    said = execFileSync('df', ['--output=pcent', '/'], { encoding: 'utf8' });
-  } catch {
-    return; // no GNU df here
-  }
-  const percent = Number(/(\d+)%/.exec(said)?.[1]);
+const df = () => spawnSync('df', ['--output=pcent', '/'], { encoding: 'utf8' });
+
+(df().status === 0 ? it : it.skip)('matches the output of df (needs GNU df)', () => {
+  const percent = Number(/(\d+)%/.exec(df().stdout)?.[1]);
   // Other processes may write to the disk between the two measurements.
   expect(Math.abs(usedRatio(nodeHost(silentLog).files.diskUsage('/')) * 100 - percent)).toBeLessThanOrEqual(1.001);
 });

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -50,15 +50,9 @@ function certify(name: string, authority?: string): Credentials {
   return { key: readFileSync(path('key'), 'utf8'), cert: readFileSync(path('crt'), 'utf8') };
 }
 
-const hasOpenssl = ((): boolean => {
-  try {
-    execFileSync('openssl', ['version'], { stdio: 'ignore' });
-    return true;
-  } catch {
-    process.stderr.write('openssl is missing: TLS of the RSocket transport is not tested\n');
-    return false;
-  }
-})();
+// `req -CA` is new in OpenSSL 3. The `openssl` of macOS is LibreSSL, which lacks it.
+const hasOpenssl = /^OpenSSL [3-9]/.test(String(spawnSync('openssl', ['version']).stdout));
+if (!hasOpenssl) process.stderr.write('OpenSSL 3 is missing: TLS of the RSocket transport is not tested\n');
 
 (hasOpenssl ? describe : describe.skip)('RSocketTransport with mutual TLS', () => {
   let ca = '';

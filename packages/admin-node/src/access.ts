@@ -57,7 +57,7 @@ async function tlsOf(given: ReadonlyMap<string, string>): Promise<TlsClientOptio
   const { ConfiguredTls, readNetworkConfig } = await import('@batonmq/config/internals');
   const host = nodeHost(silentLog);
   // The file may be shared with a server whose private key the operator cannot read.
-  return new ConfiguredTls(host, {
+  return ConfiguredTls.load(host, {
     ...readNetworkConfig(host, given, 'the command line or JAVA_OPT'),
     ...NO_SERVER,
   }).client();

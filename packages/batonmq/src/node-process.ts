@@ -37,11 +37,9 @@ const STOP_MS = 12_000;
 export class NodeProcess {
   private child: ChildProcess | undefined;
   private exited = Promise.resolve('was not started');
+  private hasConfigFile = false;
 
-  constructor(private readonly setup: NodeSetup) {
-    mkdirSync(setup.directory, { recursive: true });
-    writeFileSync(this.configFile, formatProperties(Object.entries(setup.properties)));
-  }
+  constructor(private readonly setup: NodeSetup) {}
 
   get name(): string {
     return this.setup.name;
@@ -92,6 +90,12 @@ export class NodeProcess {
    */
   async start(): Promise<void> {
     if (this.running) return;
+    // A restart keeps the changes that the node or its operator has made to the file.
+    if (!this.hasConfigFile) {
+      mkdirSync(this.directory, { recursive: true });
+      writeFileSync(this.configFile, formatProperties(Object.entries(this.setup.properties)));
+      this.hasConfigFile = true;
+    }
     const log = openSync(this.logFile, 'a');
     const [command = '', ...args] = [...(this.setup.command ?? []), process.execPath, this.setup.program];
     const child = spawn(command, [...args, '-c', this.configFile], {

@@ -104,6 +104,9 @@ export class FileSeries {
       this.starts.push(start);
       lastStat = stat;
     }
+    // Files are created and opened on first use, which would be too late to fail the start.
+    for (const directory of [this.directory, ...this.others]) this.files.checkWritable?.(directory);
+    if (this.last !== undefined) this.files.checkWritable?.(this.path(this.last));
     // The previous process may have created directory entries without syncing them.
     this.unsyncedDirs = clean || this.starts.length === 0 ? 'none' : 'directory';
     this.lastAllocated = lastStat?.allocatedBytes;

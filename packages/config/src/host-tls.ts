@@ -36,36 +36,43 @@ type TlsHost = Pick<Host, 'files' | 'clock' | 'log'>;
  * Provides a host's TLS options from the `tls.*` keys, and reloads certificates at runtime. A new key pair takes effect
  * once both files have changed; a renewed certificate for the same key and new CAs take effect immediately. Open
  * connections are not affected.
- * @throws ConfigError CONFIG_INVALID if a file is missing, or verification is requested but cannot be performed
  * @source TlsHelper, FileWatchService
  */
 export class ConfiguredTls implements HostTls {
-  private readonly serverFiles: CertificateFiles | undefined;
-  private readonly clientFiles: CertificateFiles | undefined;
-  private readonly policy: TlsPolicy | undefined;
-  private readonly isTest: boolean;
   private currentServer: HostTlsServer;
   private currentClient: TlsClientOptions | undefined;
 
-  constructor(
-    host: TlsHost,
-    private readonly config: NetworkConfig,
-  ) {
-    this.policy = tlsPolicyOf(config);
+  /**
+   * Checks the keys, and reads the files that they name.
+   * @throws ConfigError CONFIG_INVALID if a file is missing, or verification is requested but cannot be performed
+   */
+  static load(host: TlsHost, config: NetworkConfig): ConfiguredTls {
+    const policy = tlsPolicyOf(config);
     rejectIneffectiveNameCheck(config);
     const paths = Object.entries(config).filter(([key, value]) => /^tls\..*Path$/.test(key) && value !== undefined);
-    this.isTest = config['tls.test.mode.enable'] ?? paths.length === 0;
+    const isTest = config['tls.test.mode.enable'] ?? paths.length === 0;
     const hasCertificate = config['tls.server.certPath'] !== undefined && config['tls.server.keyPath'] !== undefined;
-    if (this.isTest || !hasCertificate) rejectIneffectiveVerification(config);
-    if (this.isTest && hasCertificate) {
+    if (isTest || !hasCertificate) rejectIneffectiveVerification(config);
+    if (isTest && hasCertificate) {
       host.log.warn({}, 'tls.server.certPath is ignored in test mode: set tls.test.mode.enable=false');
     }
-    if (!this.isTest) {
-      rejectIncompleteKeyPair(config);
-      for (const gap of clientAuthWarnings(config)) host.log.warn({}, gap);
-      this.serverFiles = new CertificateFiles(host, config, 'server');
-      this.clientFiles = new CertificateFiles(host, config, 'client');
-    }
+    if (isTest) return new ConfiguredTls(config, policy);
+    rejectIncompleteKeyPair(config);
+    for (const gap of clientAuthWarnings(config)) host.log.warn({}, gap);
+    const serverFiles = new CertificateFiles(host, config, 'server');
+    const clientFiles = new CertificateFiles(host, config, 'client');
+    serverFiles.load();
+    clientFiles.load();
+    return new ConfiguredTls(config, policy, serverFiles, clientFiles);
+  }
+
+  /** In test mode there are no files. */
+  private constructor(
+    private readonly config: NetworkConfig,
+    private readonly policy: TlsPolicy | undefined,
+    private readonly serverFiles?: CertificateFiles,
+    private readonly clientFiles?: CertificateFiles,
+  ) {
     this.currentServer = this.serverFrom(this.serverFiles?.content);
     this.currentClient = this.clientFrom(this.clientFiles?.content);
   }
@@ -92,8 +99,8 @@ export class ConfiguredTls implements HostTls {
   private serverFrom(files: CertificateContent | undefined): HostTlsServer {
     const { config, policy } = this;
     const mode = config['tls.server.mode'];
-    if (this.isTest) return { mode, policy, certificate: 'self-signed' };
-    if (files?.cert === undefined || files.key === undefined) return { mode, policy, certificate: undefined };
+    if (files === undefined) return { mode, policy, certificate: 'self-signed' };
+    if (files.cert === undefined || files.key === undefined) return { mode, policy, certificate: undefined };
     const need = config['tls.server.need.client.auth'];
     const certificate: TlsServerOptions = {
       ...files,
@@ -131,9 +138,9 @@ const legacyKeyError = (path: string): ConfigError =>
 
 /** The current contents of the certificate, private key and CA files. */
 class CertificateFiles {
-  content: CertificateContent;
+  content: CertificateContent = {};
   expiries: readonly Expiry[] = [];
-  private lastCheckMs: number;
+  private lastCheckMs = 0;
   private warnedMs = -Infinity;
   private problem = '';
   private checkedKey: string | undefined;
@@ -142,8 +149,10 @@ class CertificateFiles {
     private readonly host: TlsHost,
     private readonly config: NetworkConfig,
     private readonly side: 'server' | 'client',
-  ) {
-    this.lastCheckMs = host.clock.monotonicMs();
+  ) {}
+
+  load(): void {
+    this.lastCheckMs = this.host.clock.monotonicMs();
     this.content = this.read();
     this.readExpiries();
   }

@@ -22,7 +22,7 @@ function setUp(given: string, files: Record<string, string> = {}) {
       stat: (path: string) => (disk.has(path) ? { kind: 'file', bytes: 1, modifiedMs: 0 } : undefined),
     } as unknown as Files,
   };
-  const tls = new ConfiguredTls(host, readNetworkConfig(host, parseProperties(given), 'x.conf'));
+  const tls = ConfiguredTls.load(host, readNetworkConfig(host, parseProperties(given), 'x.conf'));
   return {
     tls,
     disk,

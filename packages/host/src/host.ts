@@ -162,6 +162,12 @@ export interface Files {
   /** Names in a directory, sorted; empty when there is no such directory. */
   list(path: string): string[];
   makeDirs(path: string): void;
+  /**
+   * Checks that this process may write to a file, or create files in a directory. For a path that does not exist, it
+   * checks that the path may be created. It needs no free space. A file system without permissions omits this method.
+   * @throws HostError FILE_IO
+   */
+  checkWritable?(path: string): void;
   /** Removes a file if it exists. */
   remove(path: string): void;
   /** Removes a directory recursively if it exists. */

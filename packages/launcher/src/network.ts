@@ -5,7 +5,7 @@ import { defaultClientMemory, splitAddresses, type PassedSockets } from '@batonm
 import type { Properties } from './launch';
 
 export const tlsFor = (host: Host, { map, source, machine }: Properties): ConfiguredTls =>
-  new ConfiguredTls(host, readNetworkConfig(host, map, source, machine));
+  ConfiguredTls.load(host, readNetworkConfig(host, map, source, machine));
 
 /** The configured trusted proxies and connection limits. */
 export function admissionFor(host: Host, { map, source, machine }: Properties) {

@@ -19,6 +19,15 @@ const compose = (text: string) =>
   program.compose(nodeHost(silentLog), { map: parseProperties(text), source: 'test', machine: anyMachine });
 
 describe('mqbroker', () => {
+  it('touches no file before it starts', () => {
+    const host = nodeHost(silentLog);
+    const calls = (['makeDirs', 'open', 'list', 'readAll', 'stage', 'lock'] as const).map((name) =>
+      jest.spyOn(host.files, name),
+    );
+    program.compose(host, { map: parseProperties(GUIDE), source: 'test', machine: anyMachine });
+    expect(calls.flatMap(({ mock }) => mock.calls.map(([path]) => path))).toEqual([]);
+  });
+
   it('accepts the configuration from the deployment guide', () => {
     const { components, ready } = compose(GUIDE);
     expect(components).toHaveLength(1);

@@ -75,7 +75,7 @@ export class BrokerContainer implements Lifecycle {
         hint: 'start another',
       });
     }
-    const broker = new ContainedBroker(this.host, this.config, file);
+    const broker = ContainedBroker.load(this.host, this.config, file);
     const conflict = findConflict(broker.claims, [this.own, ...this.brokers.map(({ claims }) => claims)]);
     if (conflict !== undefined) {
       const hint = 'each broker needs its own identity, store and ports, including listenPort - 2 and listenPort + 1';

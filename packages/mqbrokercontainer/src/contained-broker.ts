@@ -31,19 +31,20 @@ const LOOPBACK = /^(127(\.\d+){3}|localhost|\[?::1\]?)$/;
 
 /** An `mqbroker` process for which the container is the supervisor. */
 export class ContainedBroker {
-  readonly config: BrokerKeys;
-  readonly claims: Claims;
-  readonly isSafeToStop: HealthCheck;
-  private readonly supervised: ReturnType<typeof supervise>;
   private started: Promise<() => Promise<void>> | undefined;
   private stopped: Promise<void> | undefined;
 
-  /** Reads and checks the broker's file. @throws ConfigError */
-  constructor(
+  private constructor(
     private readonly host: Host,
-    container: ContainerConfig,
     readonly file: string,
-  ) {
+    readonly config: BrokerKeys,
+    readonly claims: Claims,
+    readonly isSafeToStop: HealthCheck,
+    private readonly supervised: ReturnType<typeof supervise>,
+  ) {}
+
+  /** Reads and checks the broker's file. @throws ConfigError */
+  static load(host: Host, container: ContainerConfig, file: string): ContainedBroker {
     // As defaults, which the broker's file overrides.
     const env = {
       ...(container.namesrvAddr && { NAMESRV_ADDR: container.namesrvAddr }),
@@ -52,13 +53,12 @@ export class ContainedBroker {
     const { properties, warnings } = loadProperties(mqbroker, host, file, { ...process.env, ...env });
     const { map, source, machine } = properties;
     const config = readConfig([brokerConfig, remotingServerConfig, monitoringConfig], map, source, machine).values;
-    this.config = config;
     validateBroker(config);
-    this.checkFor(container);
+    checkForContainer(host, container, file, config);
     const { supervisor } = mqbroker;
     const addresses = supervisor?.addresses(properties, false);
     if (supervisor === undefined || addresses === undefined) {
-      throw this.invalid('keepAddress', 'is false, but a container always supervises its brokers', 'remove the key');
+      throw invalid(file, 'keepAddress', 'is false, but a container always supervises its brokers', 'remove the key');
     }
 
     const instance = `${config.brokerName}_${config.listenPort}`;
@@ -69,11 +69,10 @@ export class ContainedBroker {
     for (const line of warnings) log.warn({}, line);
     const program = join(dirname(require.resolve('@batonmq/mqbroker/package.json')), 'dist', 'cli.js');
     const command = { program, args: ['-c', file], env, instance, killAfterMs: KILL_AFTER_MS };
-    this.supervised = supervise(supervisor, { ...host, log }, properties, addresses, command);
-    this.claims = claimsOf(file, config);
+    const supervised = supervise(supervisor, { ...host, log }, properties, addresses, command);
     const currentNameServers = updatedNameServers(host, { ...config, brokerConfigPath: file });
-    this.isSafeToStop = isSafeToStop(
-      { ...host, network: this.supervised.network },
+    const stopCheck = isSafeToStop(
+      { ...host, network: supervised.network },
       {
         addresses: [brokerAddresses(config).address],
         get nameServers() {
@@ -83,6 +82,7 @@ export class ContainedBroker {
         access: config,
       },
     );
+    return new ContainedBroker(host, file, config, claimsOf(file, config), stopCheck, supervised);
   }
 
   /** False while the broker's process is down or starting. */
@@ -93,7 +93,7 @@ export class ContainedBroker {
   /** The configured id and, in controller mode, the one that the controller has assigned. */
   get ids(): number[] {
     const configured = configuredId(this.config);
-    return [...new Set([configured, this.storedIdentity()?.id ?? configured])];
+    return [...new Set([configured, storedIdentity(this.host, this.config)?.id ?? configured])];
   }
 
   /** Resolves when the broker's ports are open. @throws ContainerError BROKER_FAILED */
@@ -117,31 +117,30 @@ export class ContainedBroker {
     );
     await this.stopped;
   }
+}
 
-  private checkFor(container: ContainerConfig): void {
-    const { config } = this;
-    if (config.listenPort === 0) throw this.invalid('listenPort', 'is 0', 'a broker in a container needs a fixed port');
-    if (hasAccessControl(config) && !hasAccessControl(container) && !LOOPBACK.test(container.bindAddress)) {
-      const key = config.aclEnable ? 'aclEnable' : 'authenticationEnabled';
-      const hint = "enable access control in the container's file too, or set bindAddress=127.0.0.1 there";
-      throw this.invalid(key, 'is true, but anyone could remove this broker through the container', hint);
-    }
-    // The broker itself would start, and then retry its registration forever.
-    const stored = this.storedIdentity();
-    if (stored && (stored.clusterName !== config.brokerClusterName || stored.brokerName !== config.brokerName)) {
-      const owner = `${stored.clusterName}:${stored.brokerName}:${stored.id}`;
-      throw this.invalid('storePathRootDir', `is the store of ${owner}`, 'give each broker its own directory');
-    }
+function checkForContainer(host: Host, container: ContainerConfig, file: string, config: BrokerKeys): void {
+  if (config.listenPort === 0) throw invalid(file, 'listenPort', 'is 0', 'a broker in a container needs a fixed port');
+  if (hasAccessControl(config) && !hasAccessControl(container) && !LOOPBACK.test(container.bindAddress)) {
+    const key = config.aclEnable ? 'aclEnable' : 'authenticationEnabled';
+    const hint = "enable access control in the container's file too, or set bindAddress=127.0.0.1 there";
+    throw invalid(file, key, 'is true, but anyone could remove this broker through the container', hint);
   }
+  // The broker itself would start, and then retry its registration forever.
+  const stored = storedIdentity(host, config);
+  if (stored && (stored.clusterName !== config.brokerClusterName || stored.brokerName !== config.brokerName)) {
+    const owner = `${stored.clusterName}:${stored.brokerName}:${stored.id}`;
+    throw invalid(file, 'storePathRootDir', `is the store of ${owner}`, 'give each broker its own directory');
+  }
+}
 
-  private storedIdentity() {
-    if (!this.config.enableControllerMode) return undefined;
-    return new IdentityFile(this.host, storePaths(this.config).brokerIdentity).read();
-  }
+function storedIdentity(host: Host, config: BrokerKeys) {
+  if (!config.enableControllerMode) return undefined;
+  return new IdentityFile(host, storePaths(config).brokerIdentity).read();
+}
 
-  private invalid(key: string, problem: string, hint: string): ConfigError {
-    return new ConfigError('CONFIG_INVALID', `${key} in ${this.file} ${problem}`, { key, hint });
-  }
+function invalid(file: string, key: string, problem: string, hint: string): ConfigError {
+  return new ConfigError('CONFIG_INVALID', `${key} in ${file} ${problem}`, { key, hint });
 }
 
 /** Without a controller, a master has the id 0 whatever its file says. */

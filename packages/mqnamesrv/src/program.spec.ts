@@ -24,6 +24,15 @@ const serversIn = (components: readonly object[]): string[] =>
   components.map((one) => one.constructor.name).filter((name) => name !== 'Object');
 
 describe('mqnamesrv', () => {
+  it('touches no file before it starts', () => {
+    const host = nodeHost(silentLog);
+    const calls = (['makeDirs', 'open', 'list', 'readAll', 'stage', 'lock'] as const).map((name) =>
+      jest.spyOn(host.files, name),
+    );
+    program.compose(host, { map: parseProperties(GUIDE), source: 'test', machine: anyMachine });
+    expect(calls.flatMap(({ mock }) => mock.calls.map(([path]) => path))).toEqual([]);
+  });
+
   it('embeds a controller if configured and reports both as started', () => {
     const { components, ready } = compose(GUIDE);
     expect(serversIn(components)).toEqual(['NameServer', 'Controller']);

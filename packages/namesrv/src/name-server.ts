@@ -1,6 +1,6 @@
 import type { Options } from '@batonmq/config';
 import { textOf, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
-import { TaskScheduler } from '@batonmq/host/internals';
+import { TaskScheduler, parentDirectory } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import { Requests, standardRequests } from '@batonmq/protocol';
 import { auditChanges, isFromApplication } from '@batonmq/protocol/internals';
@@ -122,6 +122,7 @@ export class NameServer implements Lifecycle {
   /** @throws NamesrvError KV_CONFIG_UNREADABLE; HostError ADDRESS_IN_USE, NETWORK */
   async start(): Promise<void> {
     this.kv.load();
+    this.warnIfKvIsReadOnly();
     this.startedMs = this.host.clock.monotonicMs();
     await this.server.start();
     this.running = true;
@@ -137,6 +138,15 @@ export class NameServer implements Lifecycle {
     await this.server.stop();
     await this.client?.stop();
     this.client = undefined;
+  }
+
+  /** Routes are not stored, so a name server is useful on a read-only file system. Only KV changes fail there. */
+  private warnIfKvIsReadOnly(): void {
+    try {
+      this.host.files.checkWritable?.(parentDirectory(this.config.values.kvConfigPath));
+    } catch (error) {
+      this.host.log.warn({ error: textOf(error) }, 'kvConfigPath is read-only: KV settings cannot be changed');
+    }
   }
 
   /** Removes a crashed broker from the routes as soon as its connection closes. */

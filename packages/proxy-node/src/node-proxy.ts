@@ -88,7 +88,7 @@ function certificateFrom(host: Host, { tlsCertPath, tlsKeyPath, tlsKeyPassword =
     'the proxy',
   );
   try {
-    return new ConfiguredTls(host, values);
+    return ConfiguredTls.load(host, values);
   } catch (cause) {
     throw new BatonError('NO_CERTIFICATE', `the certificate cannot be read: ${textOf(cause)}`, { cause });
   }

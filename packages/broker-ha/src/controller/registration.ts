@@ -1,4 +1,5 @@
 import type { Host } from '@batonmq/host';
+import { parentDirectory } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import type { RoleAssignment } from '../core/role-machine';
@@ -20,10 +21,12 @@ export class Registration {
     this.file = new IdentityFile(host, options.storePathBrokerIdentity);
   }
 
-  /** @throws HaError HA_IDENTITY_MISMATCH if the store belongs to another group */
+  /** @throws HaError HA_IDENTITY_MISMATCH if the store belongs to another group; HostError if no id could be stored */
   checkIdentity(): void {
-    const known = this.file.read() ?? this.file.readTemporary();
+    const granted = this.file.read();
+    const known = granted ?? this.file.readTemporary();
     if (known !== undefined) this.check(known);
+    if (granted === undefined) this.host.files.checkWritable?.(parentDirectory(this.options.storePathBrokerIdentity));
   }
 
   /**

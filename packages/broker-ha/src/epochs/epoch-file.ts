@@ -1,4 +1,5 @@
 import { textOf, type Checksums, type Files, type Logger } from '@batonmq/host';
+import { parentDirectory } from '@batonmq/host/internals';
 import { HaError } from '../errors';
 import type { EpochEntry } from './epoch-entry';
 import { decodeEpochs, encodeEpochs } from './epoch-file-format';
@@ -21,8 +22,13 @@ export class EpochFile {
   /**
    * Reads the file, or else `.bak`, and restores the other copy. If both are missing or damaged, the list is empty.
    * @param isCopyOurs no Java broker wrote `.bak`, so it has a later epoch only if the file is an older version
+   * @throws HostError if a new epoch could not be written, without which a replica can take no role
    */
   load(isCopyOurs = false): void {
+    const directory = parentDirectory(this.path);
+    this.host.files.makeDirs(directory);
+    this.host.files.checkWritable?.(directory);
+    this.host.files.checkWritable?.(`${this.path}.bak`);
     const copies = [this.readFrom(this.path), this.readFrom(`${this.path}.bak`)];
     const [inFile = -1, inCopy = -1] = copies.map((list) => list?.at(-1)?.epoch);
     this.list = (isCopyOurs && inCopy > inFile ? copies[1] : copies[0]) ?? copies[1] ?? [];

@@ -38,6 +38,7 @@ export function maskBadSectors(files: Files, log: Logger): Files {
     stat: (path) => files.stat(path),
     list: (path) => files.list(path),
     makeDirs: (path) => files.makeDirs(path),
+    checkWritable: (path) => files.checkWritable?.(path),
     remove: (path) => files.remove(path),
     removeTree: (path) => files.removeTree(path),
     rename: (from, to) => files.rename(from, to),

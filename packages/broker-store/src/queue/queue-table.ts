@@ -167,6 +167,7 @@ export class QueueTable {
       if (this.files.stat(`${this.directory}/${name}`)?.kind !== 'directory') continue;
       for (const id of this.files.list(`${this.directory}/${name}`)) {
         if (/^\d{1,9}$/.test(id) && this.files.stat(`${this.directory}/${name}/${id}`)?.kind === 'directory') {
+          this.files.checkWritable?.(`${this.directory}/${name}`);
           this.queue(this.topic(name), Number(id)).series.load(clean, this.log, true);
         }
       }

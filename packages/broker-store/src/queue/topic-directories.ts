@@ -35,6 +35,7 @@ export class TopicDirectories {
       list: (path) =>
         parents.includes(path) && this.isRestricted ? files.list(path).map(topicIn).sort() : files.list(real(path)),
       makeDirs: (path) => this.change(path, (to) => files.makeDirs(to)),
+      checkWritable: (path) => files.checkWritable?.(real(path)),
       remove: (path) => files.remove(real(path)),
       removeTree: (path) => this.change(path, (from) => files.removeTree(from)),
       rename: (path, to) => this.change(path, (from) => files.rename(from, real(to))),

@@ -2,6 +2,7 @@ import { RecordCheck } from '@batonmq/message/internals';
 import { recoverLmqs } from '../lmq/recover-lmqs';
 import { adoptProvisionalFiles } from '../log/provisional-files';
 import { logDirectories } from '../options';
+import { queueDirectories } from '../queue/topic-directories';
 import type { DirectoryLock } from '../store/directory-lock';
 import type { StoreComponents } from '../store/store-components';
 import type { StoreServices } from '../store/store-services';
@@ -20,6 +21,7 @@ export async function loadStore(services: StoreServices, applyDeletions: () => v
   const { directoryLock, failureRecovery } = services;
   rejectUnsupportedStores(host.files, options.storePathRootDir, host.log);
   rejectMissingLog(host, options);
+  checkDirectoriesWritable(deps);
   const clean = directoryLock.wasCleanShutdown;
   directoryLock.markRunning();
   if (failureRecovery.unsyncedFrom() !== undefined) directoryLock.setWrittenMark(-1);
@@ -32,6 +34,14 @@ export async function loadStore(services: StoreServices, applyDeletions: () => v
   if (!directoryLock.wasOurs) await takeOver(deps, directoryLock);
   index?.load(clean, checkpoint.indexTimestamp);
   await recoverAll(deps, services, clean);
+}
+
+/** A message may be the first to need a file in these directories. The log and each queue check their own. */
+function checkDirectoriesWritable({ host, options }: StoreComponents): void {
+  const root = options.storePathRootDir;
+  const directories = [...queueDirectories(root), `${root}/checksums`, `${root}/lmqindex`];
+  if (options.messageIndexEnable) directories.push(`${root}/index`);
+  for (const directory of directories) host.files.checkWritable?.(directory);
 }
 
 /**

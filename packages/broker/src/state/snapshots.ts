@@ -96,6 +96,7 @@ export class Snapshots<Progress, Snapshot> {
    */
   load(): void {
     const { applier, file } = this;
+    this.deps.host.files.checkWritable?.(this.deps.directory);
     this.generation++;
     const problem = this.restore();
     if (problem !== undefined) {

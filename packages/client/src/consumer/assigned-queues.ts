@@ -63,7 +63,8 @@ export class AssignedQueues {
   }
 
   /** Joins the group, and keeps the process alive until `stop`. */
-  start(): Promise<void> {
+  async start(): Promise<void> {
+    this.deps.offsets.open?.();
     const { host, events } = this.session;
     let committing: Promise<void> | undefined;
     const commit = () =>
@@ -81,7 +82,7 @@ export class AssignedQueues {
       // A lock also expires while the name servers do not respond.
       host.timers.every(this.pollRouteMs, () => this.checkMasters()),
     ];
-    return this.membership.start();
+    await this.membership.start();
   }
 
   /** Commits the offsets of all queues, then throws the first failure, if any. */

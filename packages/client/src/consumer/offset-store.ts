@@ -9,6 +9,8 @@ import { keyOf, type MessageQueue } from './message-queue';
 
 /** Stores a group's consumer offsets. */
 export interface OffsetStore {
+  /** Called once, before the first `load`. @throws ClientError BAD_OPTION */
+  open?(): void;
   /** @returns undefined if no offset has been committed */
   load(address: string, queue: MessageQueue): Promise<number | undefined>;
   save(queue: MessageQueue, offset: number): Promise<void>;
@@ -45,16 +47,25 @@ const savedOffsets = v.record(v.string(), v.pipe(v.number(), v.safeInteger(), v.
 
 /** Stores offsets in memory and optionally in a file (broadcast mode). */
 export class LocalOffsetStore implements OffsetStore {
-  private readonly offsets: Map<string, number>;
+  private offsets = new Map<string, number>();
   private readonly writing = new SharedTask(() => this.write());
 
   constructor(
     private readonly files: Host['files'],
     private readonly file: string | undefined,
-  ) {
+  ) {}
+
+  open(): void {
+    const { files, file } = this;
+    if (file === undefined) return;
     try {
-      if (file !== undefined) files.makeDirs(parentDirectory(file));
-      const content = file === undefined ? undefined : files.readAll(file);
+      files.makeDirs(parentDirectory(file));
+      files.checkWritable?.(parentDirectory(file));
+    } catch (cause) {
+      throw new ClientError('BAD_OPTION', `cannot write the offsetFile ${file}: ${textOf(cause)}`, { cause });
+    }
+    try {
+      const content = files.readAll(file);
       this.offsets = new Map(content === undefined ? [] : Object.entries(v.parse(savedOffsets, readJson(content))));
     } catch (cause) {
       throw new ClientError('BAD_OPTION', `cannot read the offsetFile ${file}: ${textOf(cause)}`, {

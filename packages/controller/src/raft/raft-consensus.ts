@@ -181,6 +181,7 @@ export class RaftConsensus implements Consensus {
   /**
    * Does not wait for a leader. With an empty or damaged store, joins the group in the background.
    * @throws ControllerError STORE_DAMAGED if this is the only controller, OTHER_HISTORY, PEERS_CHANGED; RaftError
+   * @throws HostError if the store's directory cannot be written
    */
   async start(): Promise<void> {
     await this.begin();
@@ -207,6 +208,9 @@ export class RaftConsensus implements Consensus {
   }
 
   private async begin(): Promise<void> {
+    // An empty store is opened in the background, too late to fail the start.
+    this.host.files.makeDirs(this.storePath());
+    this.host.files.checkWritable?.(this.storePath());
     this.startedMs = this.host.clock.monotonicMs();
     if (this.readmission.isDue) this.inBackground(this.enterGroup());
     else await this.startNode();
@@ -387,9 +391,7 @@ export class RaftConsensus implements Consensus {
   }
 
   private storePath(): string {
-    const directory = controllerRaftPath(this.config, this.host.machine.homeDir, this.group.selfId);
-    this.host.files.makeDirs(directory);
-    return directory;
+    return controllerRaftPath(this.config, this.host.machine.homeDir, this.group.selfId);
   }
 }
 

@@ -2,6 +2,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { HostError, codeOf, textOf } from '../errors';
 import type { DiskUsage, FileLock, FileStat, Files, OpenFile, OpenMode } from '../host';
 import { SyncQueue, replacing } from '../sync-queue';
+import { checkWritable } from './check-writable';
 import { FileRemover, STAT_BLOCK_BYTES } from './file-remover';
 import { lockFile } from './lock';
 import { setImmediate } from './real-timers';
@@ -185,6 +186,10 @@ export class NodeFiles implements Files {
 
   makeDirs(path: string): void {
     attempt('make directory', path, () => fs.mkdirSync(path, { recursive: true }));
+  }
+
+  checkWritable(path: string): void {
+    attempt('write to', path, () => checkWritable(path));
   }
 
   remove(path: string): void {

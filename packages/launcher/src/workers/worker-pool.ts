@@ -30,7 +30,7 @@ export function superviseWorkers(
   worker: Pick<Composition, 'monitoring'> & { readonly stopLimitMs: number },
 ): Composition {
   const killAfterMs = worker.stopLimitMs + KILL_MARGIN_MS;
-  const pool = new WorkerPool(host, properties, options, killAfterMs);
+  const pool = new WorkerPool(host, properties, options, admissionFor(host, properties), killAfterMs);
   const components = monitoringOf(host, properties, [pool], {
     labels: {},
     ...worker.monitoring,
@@ -70,8 +70,13 @@ class WorkerPool implements Lifecycle {
     },
   ];
 
-  constructor(host: Host, properties: Properties, options: WorkerOptions, killAfterMs: number) {
-    const limits = admissionFor(host, properties);
+  constructor(
+    host: Host,
+    properties: Properties,
+    options: WorkerOptions,
+    limits: ReturnType<typeof admissionFor>,
+    killAfterMs: number,
+  ) {
     const admission = new Admission(limits, host.limits);
     // Only a worker reads the PROXY header, which has the client's address.
     const defersAddressLimit = limits.trustedProxies.length > 0;

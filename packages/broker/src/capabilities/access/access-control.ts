@@ -107,7 +107,10 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
 
   return {
     start: async () => {
-      if (path !== undefined) host.files.makeDirs(path);
+      if (path !== undefined) {
+        host.files.makeDirs(path);
+        host.files.checkWritable?.(path);
+      }
       await access.start();
       if (!settings.migrateAuthFromV1Enabled) return;
       const { rocketmqHome } = settings;

@@ -143,6 +143,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   const stops: (() => void)[] = [];
   return {
     start: () => {
+      for (const path of [directory, ...parents]) host.files.checkWritable?.(path);
       marks.load();
       trash.empty();
       // At once, because a truncation reaches only the open queues.

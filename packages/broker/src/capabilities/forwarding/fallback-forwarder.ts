@@ -33,11 +33,12 @@ export class FallbackForwarder implements Lifecycle {
   private readonly watch: NameServerWatch;
   private readonly drain: ConnectionDrain;
   private readonly reloadNameServers: () => void;
+  private currentNameServers = (): string | undefined => this.config.namesrvAddr;
 
   /** @param access see `fallbackAccess` */
   constructor(
     private readonly host: Host,
-    config: BrokerConfig & RemotingServerConfig,
+    private readonly config: BrokerConfig & RemotingServerConfig,
     private readonly access: NodeAccess,
     private readonly catalog: RequestCatalog = standardRequests,
   ) {
@@ -46,9 +47,8 @@ export class FallbackForwarder implements Lifecycle {
     const fallback = internalAddressFallback(host.timers, (master) => nameServers.internalAddressOf(master), sign);
     this.client = new RemotingClient(host, { fallback, requestBudget: clientMemoryOf(host).output });
     const watched = { ...config, ownAddress: address, sign };
-    const currentNameServers = updatedNameServers(host, config);
     this.reloadNameServers = () => {
-      watched.namesrvAddr = currentNameServers();
+      watched.namesrvAddr = this.currentNameServers();
     };
     const nameServers: NameServers = new NameServers(this.client, () => watched.namesrvAddr, { sign });
     this.watch = new NameServerWatch(host, this.client, watched);
@@ -70,6 +70,7 @@ export class FallbackForwarder implements Lifecycle {
   }
 
   async start(): Promise<void> {
+    this.currentNameServers = updatedNameServers(this.host, this.config);
     await this.access.start();
     for (const server of this.servers) await server.start();
   }

@@ -60,7 +60,7 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
     });
     requests.handle(Requests.GetTimerCheckPoint, rejecting('The checkpoint is null'));
     requests.handle(Requests.GetTimerMetrics, rejecting('The timer message store is null'));
-    return;
+    return {};
   }
   const { root } = storePaths(core.config);
   const files = new TimerStore(host, {
@@ -144,6 +144,11 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
       timerDequeueTps: delivered.toFixed(1),
     };
   });
+  return {
+    start: () => {
+      for (const name of ['timerlog', 'timerwheel', 'config/timercheck']) host.files.checkWritable?.(`${root}/${name}`);
+    },
+  };
 });
 
 const rejecting = (remark: string) => (): never => {

@@ -122,6 +122,7 @@ export class Tables {
   open(): void {
     const { host, directory } = this;
     host.files.makeDirs(directory);
+    host.files.checkWritable?.(directory);
     this.left = this.journal.read();
     const isOwn = ([name, one]: [string, Journaled]): boolean => {
       const json = this.files.get(name)?.json;

@@ -1,3 +1,30 @@
+/**
+ * Reads from the object store, for messages that the local log no longer has.
+ *
+ * The uploaded log is divided as follows (../format):
+ *
+ * - A segment is a range of one commit log file, with an index of its own. The `Catalog` lists all segments locally.
+ * - A chunk is a part of a segment, and is stored as one object.
+ * - A block holds the records of one queue in one chunk, so that a consumer downloads only its own queue.
+ * - A run is an entry of the index. It says which block has some consecutive messages of a queue.
+ *
+ * The broker's reads are synchronous, and downloads are not. A read therefore uses only the cache. If something is
+ * missing, it throws `NotLoaded` with a function that downloads it; the caller awaits that function and reads again. A
+ * pull (`QueueReader`) can need two such rounds:
+ *
+ * 1. `RunFinder` searches the indexes for the segment with the queue offset. The queue's runs in that segment are
+ *    cached together, and are called a span.
+ * 2. `SegmentReader` downloads and verifies the block of the first run. The next blocks are read ahead, so that a
+ *    consumer that reads in order seldom waits again.
+ *
+ * A read by commit log offset does not know its queue, so it loads the whole chunk. A query by key (`findByKey`) is
+ * asynchronous. It visits the segments from the newest to the oldest, and each index names the blocks that have the
+ * key's hash. Hashes collide, so the query compares the records' keys, and a budget limits that work.
+ *
+ * The main danger is that a slow object store or one busy reader exhausts the broker's memory. `ReadCache` therefore
+ * has a limit in bytes that includes downloads in progress, and the number of waiting reads is limited too. Both limits
+ * are shared among accounts. An account is the user of a read, or else its topic.
+ */
 import { NotLoaded, type Archive, type ArchivedQueue, type BrokerCore, type KeyQuery } from '@batonmq/broker/internals';
 import type { KeyQueryBudget } from '@batonmq/broker-store/internals';
 import { Pool } from '@batonmq/remoting/internals';

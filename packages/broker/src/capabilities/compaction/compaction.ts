@@ -1,3 +1,29 @@
+/**
+ * Compacted topics keep the last message of each key after the commit log has expired.
+ *
+ * The commit log is never rewritten. Instead, each replica keeps a second copy of such a queue in separate files
+ * (`CompactedQueue`), in which the messages keep their queue offsets. Four tasks maintain that copy:
+ *
+ * 1. `QueueCopier` appends the confirmed messages from the replica's own log, every second and before a read. Its
+ *    `position` is the next queue offset to copy. Consumers read the copy below that offset, and the log from there on.
+ * 2. `Compactor` periodically removes superseded messages and tombstones from all segments but the newest. Replicas do
+ *    this at different times, so their files differ.
+ * 3. A new replica pulls the messages that are older than its log from the master (`transferCompacted`). A copy can
+ *    only be appended to, so the copier waits for that transfer.
+ * 4. `QueueRepair` replaces a damaged copy. It takes the older messages from another replica, and the copier adds the
+ *    rest.
+ *
+ * The difficulty is that a copy is derived data only while the log has its messages. Afterwards it is the replica's
+ * only copy. `CompactionCheckpoint` (called `marks` here) therefore records how far each copy is synced, and these
+ * rules follow:
+ *
+ * - The log is needed from the first message that the saved checkpoint does not cover. A restart copies again from
+ *   there.
+ * - A truncation of the log also truncates the copies. If a truncated message had already replaced an older one, its
+ *   key would be left without a value, so the copy counts as damaged and is refilled.
+ * - A copy with fewer messages than the checkpoint counts is taken for damaged. So the checkpoint is lowered before
+ *   messages are removed on purpose, and it forgets a deleted topic before the files are removed (`TopicRemovals`).
+ */
 import { CompactedQueues } from './files/compacted-queues';
 import { TopicDirectories, Trash } from '@batonmq/broker-store/internals';
 import { brokerConfig, part, storePaths } from '@batonmq/config';

@@ -1,3 +1,29 @@
+/**
+ * Consumer offsets: the queue offset at which each group continues in each queue.
+ *
+ * An offset that is too low repeats messages, which is allowed. One that is too high skips messages, which is a loss. A
+ * missing offset can skip messages too, because the consumer may then start at the end of the queue. That is why
+ * offsets reach the other replicas in two ways:
+ *
+ * - Routine commits are frequent, and losing the latest ones only repeats messages. They change the table in memory
+ *   (`ConsumerOffsets`), which is saved periodically. Slaves poll the master for the changes (`OffsetSyncState`).
+ * - Resets, removals and the start of a group at the end of a queue must survive a failover. They are records in the
+ *   commit log, and take effect when they are confirmed (`OffsetChanges`).
+ *
+ * The table is thus saved and copied independently of the log, and the replicas' tables can differ. Three cases need a
+ * correction:
+ *
+ * 1. After a truncation or a power loss, an offset can be past the end of its queue. Once new messages arrive, it would
+ *    look valid and skip them. `OffsetClamp` lowers it durably before the log continues in a new epoch. `OffsetCheck`
+ *    examines the offsets in advance, so that a failover does not wait for a scan of the whole table.
+ * 2. The file of the offsets was deleted. A master then collects the offsets of the other replicas (`LostOffsets`), and
+ *    takes the highest for each queue. If a consumer has meanwhile started beyond that offset, its group is moved back
+ *    (`OffsetMerge`).
+ * 3. Without a controller, consumers commit at a slave while the master is down. `SlaveCommits` passes those offsets to
+ *    the master when it returns.
+ *
+ * `Backlogs` only reads the offsets, to decide which topics count towards a group's lag.
+ */
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
 import { ChurnMap, ChurnSet } from '@batonmq/host/internals';

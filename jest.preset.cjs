@@ -5,9 +5,14 @@ const specs = process.env.BATONMQ_SPECS;
 const long = '\\.long\\.spec\\.ts$';
 const ignored = { short: [long], long: [`^(?!.*${long})`] };
 
+/** CI collects the specs that skip a test for an ordinary user, and runs them again with all tools. */
+const skippedFile = process.env.BATONMQ_SKIPPED_FILE;
+const reporters = ['default', [`${__dirname}/tools/ci/skipped-reporter.cjs`, { file: skippedFile }]];
+
 /** Tests run from source: the `@batonmq/source` condition of each package's exports points at src/index.ts. */
 module.exports = {
   testEnvironment: 'node',
+  ...(skippedFile && { reporters }),
   // Only catches hangs: a loaded machine can be seven times slower. Tests do not need their own timeouts.
   testTimeout: 600_000,
   testMatch: ['**/src/**/*.spec.ts', '**/test/**/*.spec.ts'],

@@ -17,6 +17,7 @@ jobs:
           - { node: 22, command: npm run verify }
           - { node: 24, command: npm run verify }
           - { node: 26, command: npm run verify }
+          - { node: 24, command: npm run search }
           - { node: 24, command: 'npm run test:deep' }
           - { node: 24, command: 'npm run simulate -- --from ${{ github.run_number }}000 --seeds 1000' }
           - { node: 24, command: npm audit --omit=dev }
@@ -28,6 +29,8 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
+      # .ci/install gets SeaweedFS from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
       - run: npm ci
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/install
       - run: sudo --preserve-env env "PATH=$PATH" ${{ matrix.command }}

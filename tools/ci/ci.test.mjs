@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
 import { execSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { optionalChecks } from './checks.mjs';
+import { stepsForSkipped } from './readme-commands.mjs';
 import { SHARDS, selectSteps, shardsOf } from './rotation.mjs';
 import { Runner, countTests, runSteps } from './runner.mjs';
-import { MANDATORY_SUITES, listSuites } from './suites.mjs';
+import SkippedReporter from './skipped-reporter.cjs';
+import { CORE_PACKAGES, MANDATORY_SUITES, listSuites } from './suites.mjs';
 
 const hasBash = process.platform !== 'win32' && spawnSync('bash', ['--version']).status === 0;
 const NEEDS_BASH = { skip: !hasBash && 'needs bash' };
@@ -47,6 +49,32 @@ test('steps whose inputs changed come first in every run', () => {
       'admin/alerts',
     ]);
   }
+});
+
+test('a change to a core package puts its suites first, and each of them gets to be the first', () => {
+  const failover = steps.map(({ name }) => name).filter((name) => name.startsWith('failover/'));
+  const firsts = Array.from({ length: 50 }, (_, run) => selected(['README.md', 'packages/raft/src/index.ts'], run)[0]);
+  assert.deepEqual(new Set(firsts), new Set(failover));
+});
+
+test('each core package has suites', () => {
+  assert.deepEqual(new Set(listSuites().flatMap(({ packages }) => packages)), new Set(CORE_PACKAGES));
+});
+
+test('the pull request workflow runs every shard', () => {
+  const shards = Array.from({ length: SHARDS }, (_, index) => index + 1);
+  assert.ok(readFileSync('.github/workflows/pull-request.yml', 'utf8').includes(`shard: [${shards.join(', ')}]`));
+});
+
+test('only the specs that skipped a test run again', (t) => {
+  const file = temporaryFile(t);
+  const reporter = new SkippedReporter({}, { file });
+  const context = { config: { rootDir: resolve('e2e') } };
+  reporter.onTestFileResult({ path: resolve('e2e/a.ts'), context }, { numPendingTests: 0 });
+  reporter.onTestFileResult({ path: resolve('e2e/b.ts'), context }, { numPendingTests: 1 });
+  assert.deepEqual(stepsForSkipped(file), [
+    { name: 'e2e/b.ts', command: "cd 'e2e' && npx jest --runTestsByPath 'b.ts'" },
+  ]);
 });
 
 test('the mandatory suites exist', () => {
@@ -128,3 +156,21 @@ test('a step that hangs is repeated without a time limit', NEEDS_BASH, async (t)
   await running;
   assert.deepEqual([runner.flakySteps, runner.stoppedSteps, runner.failed], [['hung'], [], 0]);
 });
+
+for (const [when, failure] of Object.entries({
+  'during its repetition': (file) => `test -e '${file}.first' || { touch '${file}.first'; exit 1; }`,
+  'after it has reported a failed test': () => `echo 'Tests: 1 failed'`,
+})) {
+  test(`a step that is stopped ${when} has failed`, NEEDS_BASH, async (t) => {
+    t.mock.method(console, 'log', () => {});
+    const runner = new Runner();
+    const file = temporaryFile(t);
+    const limit = new AbortController();
+    const command = `${failure(file)}; touch '${file}'; sleep 3600`;
+    const running = runner.run({ name: 'broken', command }, { repeat: true, stop: limit.signal });
+    while (!existsSync(file)) await setTimeout(10);
+    limit.abort();
+    await running;
+    assert.deepEqual([runner.failedSteps, runner.stoppedSteps], [['broken'], []]);
+  });
+}

@@ -29,15 +29,24 @@ export function shardsOf(steps, durations) {
 }
 
 /**
- * The optional steps of one run, in order: those whose inputs have changed, then the run's shard.
+ * Each turn starts at another step, so that a machine that lacks the time for all does not always omit the same ones.
+ */
+function rotated(steps, turn) {
+  const first = Math.floor(((turn * GOLDEN_RATIO) % 1) * steps.length);
+  return [...steps.slice(first), ...steps.slice(0, first)];
+}
+
+/**
+ * The optional steps of one run, in order: the suites of changed `packages`, the steps whose own `inputs` have changed,
+ * and then the run's shard.
  * @param changedFiles paths relative to the repository root
- * @param runNumber selects the shard. Each turn of a shard starts at another step, so that a machine that has no time
- * for the whole shard does not always leave out the same steps.
+ * @param runNumber selects the shard
  */
 export function selectSteps(steps, durations, changedFiles, runNumber) {
-  const changed = steps.filter(({ inputs }) => inputs.some((input) => changedFiles.some((file) => input.test(file))));
+  const isPackageChanged = (name) => changedFiles.some((file) => file.startsWith(`packages/${name}/src/`));
+  const ofPackages = steps.filter(({ packages = [] }) => packages.some(isPackageChanged));
+  const ofInputs = steps.filter(({ inputs }) => inputs.some((input) => changedFiles.some((file) => input.test(file))));
   const shard = shardsOf(steps, durations)[runNumber % SHARDS].steps;
   const turn = Math.floor(runNumber / SHARDS);
-  const first = Math.floor(((turn * GOLDEN_RATIO) % 1) * shard.length);
-  return [...new Set([...changed, ...shard.slice(first), ...shard])];
+  return [...new Set([...rotated(ofPackages, runNumber), ...ofInputs, ...rotated(shard, turn)])];
 }

@@ -1,9 +1,10 @@
 // CI: the mandatory steps, then optional ones while there is time (docs/decisions/0018-test-tiers.md).
+// With BATONMQ_CI_SHARD, it runs one whole shard of the optional steps instead.
 // The argument is the number of seconds that the run has taken before this script.
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { mandatoryChecks, optionalChecks } from './checks.mjs';
-import { SHARDS, readDurations, selectSteps } from './rotation.mjs';
+import { runReadmeCommands } from './readme-commands.mjs';
+import { SHARDS, readDurations, selectSteps, shardsOf } from './rotation.mjs';
 import { Runner, printList, runSteps } from './runner.mjs';
 import { isMandatory, listSuites } from './suites.mjs';
 
@@ -35,25 +36,43 @@ function changedFiles() {
   return git('log', base === undefined ? `-${RECENT_COMMITS}` : `${base}..HEAD`, '--name-only', '--format=');
 }
 
-const readme = readFileSync('README.md', 'utf8').match(/^npm ci && .*/gm) ?? [];
-if (readme.length !== 2) throw new Error(`expected two "npm ci && ..." lines in README.md, found ${readme.length}`);
-
 const suites = listSuites();
 // `npm test` runs the other quick suites.
 const rotating = suites.filter((suite) => !isMandatory(suite) && !suite.name.startsWith('quick/'));
-const optional = selectSteps([...optionalChecks, ...rotating], readDurations(), changedFiles(), RUN_NUMBER);
+const optional = [...optionalChecks, ...rotating];
 const namesOf = (steps) => steps.map(({ name }) => name);
-printList(`Optional steps (changed inputs, then shard ${(RUN_NUMBER % SHARDS) + 1} of ${SHARDS})`, namesOf(optional));
-
 const runner = new Runner();
-for (const command of readme) await runner.run({ name: command, command });
-await runSteps(mandatoryChecks, 2, (check) => runner.run(check));
-for (const suite of suites.filter(isMandatory)) {
-  await runner.run(suite, { repeat: true, hung: AbortSignal.timeout(HUNG_MINUTES * 60_000) });
+
+async function runMandatorySteps() {
+  await runReadmeCommands(runner);
+  await runSteps(mandatoryChecks, 2, (check) => runner.run(check));
+  for (const suite of suites.filter(isMandatory)) {
+    await runner.run(suite, { repeat: true, hung: AbortSignal.timeout(HUNG_MINUTES * 60_000) });
+  }
 }
 
-const stop = AbortSignal.timeout(msUntil(STOP_MINUTES));
-const mayStart = () => msUntil(START_MINUTES) > 0;
-const leftOut = await runSteps(optional, 1, (step) => runner.run(step, { repeat: true, stop }), mayStart);
-printList(`Not started within ${START_MINUTES} minutes (npm run verify runs everything)`, namesOf(leftOut));
+async function runRotation() {
+  const steps = selectSteps(optional, readDurations(), changedFiles(), RUN_NUMBER);
+  printList(`Optional steps (for changes, then shard ${(RUN_NUMBER % SHARDS) + 1} of ${SHARDS})`, namesOf(steps));
+  const stop = AbortSignal.timeout(msUntil(STOP_MINUTES));
+  const mayStart = () => msUntil(START_MINUTES) > 0;
+  const leftOut = await runSteps(steps, 1, (step) => runner.run(step, { repeat: true, stop }), mayStart);
+  printList(`Not started within ${START_MINUTES} minutes (npm run verify runs everything)`, namesOf(leftOut));
+}
+
+/** There is no time limit here, so success means that every step has passed. */
+async function runShard(number) {
+  const shard = shardsOf(optional, readDurations())[number - 1];
+  if (shard === undefined) throw new Error(`BATONMQ_CI_SHARD: expected 1 to ${SHARDS}, found ${number}`);
+  printList(`Shard ${number} of ${SHARDS}`, namesOf(shard.steps));
+  await runner.run({ name: 'build', command: 'npm ci && npm run build' });
+  for (const step of shard.steps) await runner.run(step, { repeat: true });
+}
+
+if (process.env.BATONMQ_CI_SHARD === undefined) {
+  await runMandatorySteps();
+  await runRotation();
+} else {
+  await runShard(wholeNumber('BATONMQ_CI_SHARD'));
+}
 runner.finish();

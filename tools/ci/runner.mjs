@@ -35,6 +35,13 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
   });
 }
 
+/** A failed test is a result, even if the command was stopped afterwards. */
+function outcomeOf(code, failedTests, stop) {
+  if (failedTests > 0) return 'failed';
+  if (stop?.aborted) return 'stopped';
+  return code === 0 ? 'ok' : 'failed';
+}
+
 /**
  * Runs a command in bash until it ends or `stop` aborts. Prints the output at the end, so that concurrent steps do not
  * interleave.
@@ -76,7 +83,7 @@ async function attempt({ name, command }, stop) {
   groups.delete(child.pid);
 
   const { passed, failed } = countTests(output);
-  const outcome = stop?.aborted ? 'stopped' : code === 0 && failed === 0 ? 'ok' : 'failed';
+  const outcome = outcomeOf(code, failed, stop);
   const seconds = Math.round((performance.now() - startMs) / 1000);
   console.log(
     `${output}\n=== ${name}: ${outcome === 'failed' ? `failed with code ${code}` : outcome} after ${seconds} s`,
@@ -97,16 +104,18 @@ export class Runner {
   /**
    * @param {{ name: string, command: string }} step
    * @param {{ repeat?: boolean, stop?: AbortSignal, hung?: AbortSignal }} options `repeat` runs a failed step once
-   * more. `stop` ends the step without a result. `hung`, used instead of `stop`, ends only the first attempt and then
-   * repeats the step, so that a machine that is merely slow does not fail it.
+   * more. `stop` ends the step, which has no result unless it has failed before. `hung`, used instead of `stop`, ends
+   * only the first attempt and then repeats the step, so that a machine that is merely slow does not fail it.
    * @returns the duration in seconds if the step passed
    */
   async run(step, { repeat = false, stop, hung } = {}) {
     const first = await attempt(step, hung ?? stop);
     const isRepeated = (repeat && first.outcome === 'failed') || (hung !== undefined && first.outcome === 'stopped');
-    const { outcome, passed, failed, seconds } = isRepeated ? await attempt(step, stop) : first;
+    const last = isRepeated && !stop?.aborted ? await attempt(step, stop) : first;
+    // A failure stands until a repetition has passed.
+    const { outcome, passed, failed, seconds } = last.outcome === 'stopped' ? first : last;
     if (outcome === 'stopped') {
-      this.stoppedSteps.push(isRepeated ? `${step.name} (after it had failed once)` : step.name);
+      this.stoppedSteps.push(step.name);
       return undefined;
     }
     const ok = outcome === 'ok';

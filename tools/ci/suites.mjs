@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
 
 /**
  * The suites of every CI run: the deployment guide's page, a group with Java brokers, the upgrades and the official
@@ -13,6 +13,17 @@ export const MANDATORY_SUITES = [
 
 export const isMandatory = ({ name }) => MANDATORY_SUITES.some((pattern) => pattern.test(name));
 
+/** A change to one of these puts its suites first. With all packages here, most changes would select most suites. */
+export const CORE_PACKAGES = ['remoting', 'raft', 'namesrv', 'controller', 'broker-ha', 'broker-store'];
+
+/** The core packages that an area tests, according to its Nx project. */
+function corePackagesOf(area) {
+  const project = `e2e/${area}/project.json`;
+  if (!existsSync(project)) return [];
+  const { implicitDependencies } = JSON.parse(readFileSync(project, 'utf8'));
+  return CORE_PACKAGES.filter((name) => implicitDependencies.includes(`@batonmq/${name}`));
+}
+
 /** Lists the e2e suites as steps. */
 export function listSuites() {
   const areas = readdirSync('e2e', { withFileTypes: true }).filter((entry) => entry.isDirectory());
@@ -21,6 +32,7 @@ export function listSuites() {
       .filter((file) => file.endsWith('.e2e.ts'))
       .map((file) => ({
         name: `${area}/${file.replace('.e2e.ts', '')}`,
+        packages: corePackagesOf(area),
         inputs: [new RegExp(`^e2e/${area}/${file}$`)],
         // Without --forceExit, Jest waits forever for a server that a failed test has left behind. The runner ends that
         // server.

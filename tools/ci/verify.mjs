@@ -10,7 +10,8 @@ import { listSuites } from './suites.mjs';
 const STATE_FILE = 'e2e/.cache/verify.json';
 const USAGE = `usage: npm run verify -- [--resume] [--record] [--jobs N] [pattern...]
 
-Runs all tests, checks and e2e suites. A missing tool fails its suites; .ci/install installs the tools on Debian.
+Runs all tests, checks and e2e suites, and the search with its published bounds.
+A missing tool fails its suites; .ci/install installs the tools on Debian.
 
   --resume  skip the steps that have passed (recorded in ${STATE_FILE}), even on an earlier commit
   --record  write the duration of each passing step to tools/ci/durations.json, which balances CI's shards
@@ -30,6 +31,7 @@ const concurrent = [
   { name: 'tests', command: 'npm test' },
   { name: 'demo', command: 'npm run demo' },
   ...mandatoryChecks,
+  { name: 'search', command: 'npm run search' },
   ...optionalChecks.filter((check) => check !== lintRules),
   ...listSuites(),
 ];

@@ -227,7 +227,7 @@ export class LiveCluster {
     const { directory, brokerProperties } = this.options;
     const store = directory === undefined ? '/store' : `${directory}/${name}`;
     const keys = { ...brokerKeys(port, this.nameServers, this.controllers, store), ...brokerProperties };
-    return this.add(name, port, (host) => {
+    const create = (host: Host): Broker => {
       const { values } = readConfig(
         [brokerConfig, remotingServerConfig, ...keysOf(capabilities)],
         mapOf(keys),
@@ -235,11 +235,13 @@ export class LiveCluster {
         host.machine,
       );
       return new Broker(host, values, capabilities);
-    });
+    };
+    return this.add(name, port, create, directory);
   }
 
-  private add(name: string, port: number, create: (host: Host) => Lifecycle): LiveNode {
-    const open = storageFor(this.machine, this.options.directory);
+  /** @param directory without it, the node's files are in memory */
+  private add(name: string, port: number, create: (host: Host) => Lifecycle, directory?: string): LiveNode {
+    const open = storageFor(this.machine, directory);
     return new LiveNode(name, `${HOST}:${port}`, this.machine, this.partitions, open, create);
   }
 }

@@ -1,6 +1,6 @@
-import { relative } from 'node:path';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { relative } from 'node:path';
 import { monitoringConfig, networkConfig, int, readConfig, schema, text } from '@batonmq/config';
 import { BatonError } from '@batonmq/host';
 import { launch, type Program } from './launch';
@@ -131,7 +131,7 @@ describe('launch', () => {
 
   it('applies -D options, and logs to a file under user.home', async () => {
     Object.assign(process.env, {
-      JAVA_OPT: `-Xmx1g -Duser.home=${directory}`,
+      JAVA_OPT: `-Xmx1g -Duser.home="${directory}"`,
       JAVA_OPT_EXT: '-Dtls.server.mode=enforcing',
       BATONMQ_LOG_OUTPUT: 'file',
       BATONMQ_LOG_LEVEL: 'info',
@@ -153,7 +153,7 @@ describe('launch', () => {
     ['-Dtls.server.mode=permissive', 'tls.server.mode=enforcing', /different values in JAVA_OPT and/],
     ['-Dtls.server.need.client.auth=required', '', /in JAVA_OPT.*write tls.server.need.client.auth=require\)/],
     ['', 'times=2 # twice', /write times=2\)/],
-    [`-Dtls.client.keyPath=${file}`, 'tls.enable=true', /client certificate and key .* cannot be used/],
+    [`-Dtls.client.keyPath="${file}"`, 'tls.enable=true', /client certificate and key .* cannot be used/],
   ])('fails to start with JAVA_OPT="%s" and "%s"', async (options, config, message) => {
     process.env['JAVA_OPT'] = options;
     expect(await run(config)).toBe(1);

@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Directory, userRequests } from '@batonmq/auth';
 import { anyMachine, parseProperties } from '@batonmq/config';
 import { freePorts, nodeHost, silentLog, startAll } from '@batonmq/host';
@@ -7,6 +10,8 @@ import { program } from './program';
 
 const host = nodeHost(silentLog);
 const inner = { accessKey: 'inner', secretKey: 'cluster-secret' };
+const machine = { ...anyMachine, homeDir: mkdtempSync(join(tmpdir(), 'mqnamesrv-')) };
+afterAll(() => rmSync(machine.homeDir, { recursive: true }));
 
 it('admits only cluster nodes and users known to the brokers', async () => {
   const [port, brokerPort] = (await freePorts(2)) as [number, number];
@@ -16,7 +21,7 @@ it('admits only cluster nodes and users known to the brokers', async () => {
     authenticationEnabled=true
     authorizationEnabled=true
     innerClientAuthenticationCredentials=${JSON.stringify(inner)}`;
-  const { components } = program.compose(host, { map: parseProperties(keys), source: 'test', machine: anyMachine });
+  const { components } = program.compose(host, { map: parseProperties(keys), source: 'test', machine });
   // A minimal master that registers and serves its user table.
   const users = new Directory();
   users.createUser('operator', { password: 'secret', userType: 'Super' });

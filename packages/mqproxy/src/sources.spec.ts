@@ -59,6 +59,6 @@ it('with -p, rejects a broker configuration that would not start', async () => {
 it('runs a broker in local mode', async () => {
   write('rmq-proxy.json', '{"nameSrvAddr":"a:1"}');
   expect(await printed('-pm', 'local', '-bc', write('b.conf', 'brokerName=b'))).toMatch(
-    /brokerName=b\n.*enableProxy=true.*namesrvAddr=a:1.*proxyConfigPath=\S+rmq-proxy.json/s,
+    /brokerName=b\n.*enableProxy=true.*namesrvAddr=a:1.*proxyConfigPath=[^\n]+rmq-proxy.json/s,
   );
 });

@@ -1,5 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { formatProperties } from '@batonmq/config';
 import { nodeHost, silentLog, type Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import {
@@ -396,7 +397,11 @@ describe('a name server on loopback', () => {
     const update = (text: string) => invoke(RequestCode.UPDATE_NAMESRV_CONFIG, {}, text);
     const all = async () => String((await invoke(RequestCode.GET_NAMESRV_CONFIG)).body).split('\n');
     expect(await all()).toEqual(
-      expect.arrayContaining(['listenPort=0', 'supportActingMaster=false', `configStorePath=${path}`]),
+      expect.arrayContaining([
+        'listenPort=0',
+        'supportActingMaster=false',
+        formatProperties([['configStorePath', path]]).trimEnd(),
+      ]),
     );
     expect(await update('supportActingMaster=true\nkvConfigPath=/x')).toMatchObject({
       code: 16,

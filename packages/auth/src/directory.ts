@@ -70,6 +70,11 @@ export function byName(accounts: readonly Account[]): ReadonlyMap<string, Accoun
   return index;
 }
 
+/** Returns the first of an account and its alternatives that passes `test`. */
+export function findAlternative(account: Account | undefined, test: (one: Account) => boolean): Account | undefined {
+  return account === undefined || test(account) ? account : findAlternative(account.alternative, test);
+}
+
 /** Serializes an account for {@link readAccount}. Contains the plain-text password. */
 export const accountJson = ({ user, policies }: Account): object => ({ ...user, policies: policiesJson(policies) });
 

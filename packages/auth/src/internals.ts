@@ -4,7 +4,7 @@ export { readAclFiles } from './acl-files';
 export { actionNames } from './action';
 export { trustedAddresses } from './addresses';
 export { BrokerUsers } from './broker-users';
-export { accountJson, readAccount, type Accounts } from './directory';
+export { accountJson, findAlternative, readAccount, type Accounts } from './directory';
 export { examplePolicies, exampleRequest } from './example-request';
 export { NodeAccess } from './node-access';
 export type { AuthKeys } from './settings';

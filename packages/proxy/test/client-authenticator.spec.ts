@@ -4,6 +4,7 @@ import { defaultsOf } from '@batonmq/config';
 import { RemotingClient, RequestCode, ResponseCode } from '@batonmq/remoting';
 import { ownCredentials } from '../src/access/own-credentials';
 import { ProxyAccess } from '../src/access/proxy-access';
+import type { Call } from '../src/call';
 import { Brokers } from '../src/cluster/brokers';
 import { proxyConfig } from '../src/settings';
 import { FakeCluster } from './fake-cluster';
@@ -45,6 +46,20 @@ describe('client authentication', () => {
     await cluster.world.run(10_000, () => outcome !== '');
     return outcome;
   };
+
+  it.each(['present', 'next'])('accepts the %s cluster credentials during a rotation', async (secretKey) => {
+    const keys = {
+      ...defaultsOf(proxyConfig),
+      authenticationEnabled: true,
+      innerClientAuthenticationCredentials: '{"accessKey":"node","secretKey":"present"}',
+      innerClientAcceptedCredentials: '{"accessKey":"node","secretKey":"next"}',
+    };
+    const access = new ProxyAccess(cluster.proxyHost, keys, brokers);
+    const checked = access.identity.check(signed('node', secretKey), NOW).catch(() => undefined);
+    await cluster.world.run(10_000);
+    const call = { credentials: await checked } as Call;
+    expect(await access.authorize(call, [])).toEqual({ accessKey: 'node', secretKey });
+  });
 
   it('logs a failed login as a denial', async () => {
     const warn = jest.spyOn(cluster.proxyHost.log, 'warn');

@@ -1,4 +1,4 @@
-import { Audit, type Accounts } from '@batonmq/auth/internals';
+import { Audit, findAlternative, type Accounts } from '@batonmq/auth/internals';
 import { textOf, type Host } from '@batonmq/host';
 import type { Credentials } from '@batonmq/remoting';
 import { MAX_KEY_LENGTH, constantTimeEquals } from '@batonmq/remoting/internals';
@@ -77,13 +77,13 @@ export class ClientAuthenticator {
   }
 
   private signer(accessKey: string, signature: string, dateTime: string): Credentials | undefined {
-    const account = this.accounts.account(accessKey);
+    const account = findAlternative(this.accounts.account(accessKey), ({ secret }) => {
+      const expected = Buffer.from(this.host.checksums.signature(secret, dateTime), 'base64').toString('hex');
+      return constantTimeEquals(expected, signature.toLowerCase());
+    });
     if (account?.user.userStatus !== 'enable') return undefined;
-    const expected = Buffer.from(this.host.checksums.signature(account.secret, dateTime), 'base64').toString('hex');
     // Not `accessKey`: sessions and renewals keep the name, and a slice would keep the whole header.
-    return constantTimeEquals(expected, signature.toLowerCase())
-      ? { accessKey: account.user.username, secretKey: account.user.password }
-      : undefined;
+    return { accessKey: account.user.username, secretKey: account.user.password };
   }
 }
 

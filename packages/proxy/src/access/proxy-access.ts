@@ -1,5 +1,5 @@
 import { readAuthSettings, type Account } from '@batonmq/auth';
-import { BrokerUsers, NodeAccess } from '@batonmq/auth/internals';
+import { BrokerUsers, NodeAccess, findAlternative } from '@batonmq/auth/internals';
 import type { Host, Lifecycle } from '@batonmq/host';
 import { standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import { ForwardingHeader } from '@batonmq/protocol/internals';
@@ -181,7 +181,7 @@ export class ProxyAccess implements Lifecycle {
   /** Compares the password too: a stream authenticates only when it opens. */
   private holderOf(credentials: Credentials | undefined): Account | undefined {
     const account = this.accountOf(credentials?.accessKey);
-    return account?.user.password === credentials?.secretKey ? account : undefined;
+    return findAlternative(account, ({ user }) => user.password === credentials?.secretKey);
   }
 
   private accountOf(username: string | undefined): Account | undefined {

@@ -1,4 +1,5 @@
 import { controllerAccess } from '@batonmq/auth';
+import { Requests } from '@batonmq/protocol';
 import { RequestCode, signWith, writeJson, type OutgoingRequest, type Peer } from '@batonmq/remoting';
 import { commandOf } from '@batonmq/remoting/internals';
 import { World } from '@batonmq/simulator';
@@ -100,4 +101,49 @@ it("keeps a user from changing another cluster's groups, or what all clusters sh
   for (const request of [elect('b'), elect('b', 'A'), elect('unknown', 'A'), shared]) {
     expect([await admits('admin', 'of-a', request), await admits('root', 'both', request)]).toEqual([false, true]);
   }
+});
+
+it("keeps a user from registering another cluster's broker in its own group", async () => {
+  const { serve, admits } = await setUp();
+  await serve('a', [superUser('admin', 'of-a')]);
+  const header = { clusterName: 'A', brokerName: 'a', brokerId: 1, brokerAddress: 'b' };
+  const register = Requests.ControllerRegisterBroker.request(header);
+  expect([await admits('admin', 'of-a', register), await admits('node', 'present', register)]).toEqual([false, true]);
+});
+
+describe('while a group has no master, and a group that was added later has other users', () => {
+  async function withoutMaster() {
+    const controller = await setUp();
+    const { serve, groups, brokers } = controller;
+    groups.push({ clusterName: 'A', brokerName: 'later', masterAddress: 'later' });
+    await serve('a', [superUser('admin', 'second'), superUser('alice', 'hers')]);
+    await serve('later', [superUser('admin', 'first')]);
+    brokers.delete('a');
+    await controller.restart();
+    return controller;
+  }
+
+  it('its users can elect one, and the first password does not come back', async () => {
+    const { admits } = await withoutMaster();
+    expect(await admits('admin', 'first')).toBe(false);
+    expect([await admits('admin', 'second'), await admits('alice', 'hers')]).toEqual([true, true]);
+  });
+
+  it.each([
+    ['a new password', [superUser('admin', 'third')], true],
+    ['a deletion', [], false],
+    ['disabling', [{ ...superUser('admin', 'first'), userStatus: 'disable' }], false],
+  ])('%s at the other group revokes a password', async (_name, users, hasNewPassword) => {
+    const { serve, restart, admits } = await withoutMaster();
+    await serve('later', users);
+    await restart();
+    expect([await admits('admin', 'second'), await admits('admin', 'third')]).toEqual([false, hasNewPassword]);
+  });
+
+  it('its users are forgotten when the group is removed', async () => {
+    const { serve, groups, admits } = await withoutMaster();
+    groups.shift();
+    await serve('later', [superUser('admin', 'first')]);
+    expect(await admits('alice', 'hers', elect('later'))).toBe(false);
+  });
 });

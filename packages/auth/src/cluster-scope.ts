@@ -18,7 +18,8 @@ export function affectedClusters(request: RemotingCommand, groups: readonly Cont
   const type = standardRequests.get(request.code);
   if (type !== undefined && !onlyForChanges(type.permissions)) return [];
   const header = (type?.header.of(request) ?? {}) as Partial<ControlledGroup>;
-  const named = groups.find(({ brokerName }) => brokerName === header.brokerName);
+  // The requests of nodes set the addresses to which the controller sends its own, which can be any cluster's brokers.
+  const named = type?.nodesOnly ? undefined : groups.find(({ brokerName }) => brokerName === header.brokerName);
   // A group that is unknown here may be about to be adopted, and belong to any cluster.
   const clusters = (named === undefined ? groups : [named]).map(({ clusterName }) => clusterName);
   return header.clusterName ? [...clusters, header.clusterName] : clusters;

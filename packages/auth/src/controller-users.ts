@@ -4,6 +4,7 @@ import { Requests } from '@batonmq/protocol';
 import { call, type RemotingClient, type RemotingCommand } from '@batonmq/remoting';
 import { affectedClusters, type ControlledGroup } from './cluster-scope';
 import { byName, superAccount, type Account, type Accounts } from './directory';
+import { carriedOver, keptUser, superLogins, type GroupUsers, type Login } from './group-users';
 import { newUser, readUserInfo } from './user';
 
 const PERIOD_MS = 5000;
@@ -24,15 +25,11 @@ export interface GuardedController {
   groups(): readonly ControlledGroup[];
 }
 
-interface Login {
-  readonly username: string;
-  readonly password: string;
-}
-
 /** The last fetch from one cluster. */
 interface Fetched {
   readonly cluster: string;
-  readonly users: readonly Login[];
+  /** Oldest group first. */
+  readonly tables: readonly GroupUsers[];
   readonly groups: readonly ControlledGroup[];
 }
 
@@ -134,25 +131,21 @@ export class ControllerUsers implements Accounts, Lifecycle {
   }
 
   private async fetch(cluster: string, groups: readonly ControlledGroup[]): Promise<void> {
-    const masters = groups.flatMap(({ masterAddress }) => masterAddress ?? []);
+    const masters = groups.flatMap(({ brokerName, masterAddress: address }) =>
+      address ? { brokerName, address } : [],
+    );
     let error: string | undefined;
     const failed = (cause: unknown): undefined => {
       error = textOf(cause);
     };
     while (masters.length > 0) {
-      const asked = masters.splice(0, MAX_MASTERS).map((address) => this.usersAt(address).catch(failed));
+      const asked = masters
+        .splice(0, MAX_MASTERS)
+        .map((one) => this.usersAt(one.brokerName, one.address).catch(failed));
       const tables = (await Promise.all(asked)).filter((table) => table !== undefined);
       if (this.cancel === undefined) return;
       if (tables.length === 0) continue;
-      // Where groups differ, the oldest counts: a new group creates the configured administrator again.
-      const all = new Map(
-        tables
-          .reverse()
-          .flat()
-          .map((user) => [user.username, user]),
-      );
-      const users = [...all.values()].filter((user) => user.userType === 'Super' && user.userStatus === 'enable');
-      this.fetched.set(cluster, { cluster, users, groups });
+      this.update(cluster, groups, tables);
       this.failing.delete(cluster);
       this.index();
       this.saving = this.saving.then(() => this.save());
@@ -163,20 +156,30 @@ export class ControllerUsers implements Accounts, Lifecycle {
     this.host.log.warn({ cluster, error }, 'failed to fetch users from the masters; keeping the last known ones');
   }
 
+  private update(cluster: string, groups: readonly ControlledGroup[], fetched: readonly GroupUsers[]): void {
+    const carried = carriedOver(this.fetched.get(cluster)?.tables ?? [], fetched);
+    const tables = groups.flatMap(({ brokerName }, position) => {
+      // A later group is not asked regularly, so its table would never be brought up to date.
+      const known = position < MAX_MASTERS ? [...fetched, ...carried] : fetched;
+      return known.filter((table) => table.brokerName === brokerName);
+    });
+    this.fetched.set(cluster, { cluster, tables, groups });
+  }
+
   /** @returns undefined unless the broker is master: it may have been restarted with an old or an empty store */
-  private async usersAt(address: string) {
+  private async usersAt(brokerName: string, address: string): Promise<GroupUsers | undefined> {
     const { client } = this.controller;
     const status = await call(client, address, Requests.GetBrokerHaStatus, {}, undefined, TIMEOUT_MS);
     if (!status.body.master) return undefined;
     const { body } = await call(client, address, Requests.AuthListUser, {}, undefined, TIMEOUT_MS);
-    return body.map((user) => newUser(user.username, readUserInfo(user)));
+    return { brokerName, users: body.map((user) => keptUser(newUser(user.username, readUserInfo(user)))) };
   }
 
   /** Users of several clusters are one account only if they have the same name and the same password. */
   private index(): void {
     const logins = new Map<string, Login & { readonly clusters: Set<string> }>();
-    for (const { cluster, users } of this.fetched.values()) {
-      for (const { username, password } of users) {
+    for (const { cluster, tables } of this.fetched.values()) {
+      for (const { username, password } of superLogins(tables)) {
         const key = JSON.stringify([username, password]);
         const login = logins.get(key) ?? { username, password, clusters: new Set<string>() };
         login.clusters.add(cluster);

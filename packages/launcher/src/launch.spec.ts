@@ -4,6 +4,7 @@ import { relative } from 'node:path';
 import { monitoringConfig, networkConfig, int, readConfig, schema, text } from '@batonmq/config';
 import { BatonError } from '@batonmq/host';
 import { launch, type Program } from './launch';
+import { DescriptorWriter } from './log/descriptor-writer';
 import { SUPERVISED_PORTS } from './supervisor/supervised';
 
 const keys = schema('greeter', {
@@ -59,6 +60,9 @@ describe('launch', () => {
       out += String(chunk);
       if (String(chunk).startsWith('ready')) process.emit('SIGTERM', 'SIGTERM');
       return true;
+    });
+    jest.spyOn(DescriptorWriter.prototype, 'write').mockImplementation((line) => {
+      err += line;
     });
     jest.spyOn(process.stderr, 'write').mockImplementation((chunk) => {
       err += String(chunk);
@@ -121,6 +125,11 @@ describe('launch', () => {
     expect(await launch(program, ['node', 'greeter', '-c', `${directory}/none.conf`])).toBe(1);
     expect(err).toMatch(/\[CONFIG_NOT_FOUND\]\n$/);
     expect(steps).toEqual([]);
+  });
+
+  it('leaves the reason for a failed start to the writer that waits for a full pipe at exit', async () => {
+    await run('greeting=fail\n');
+    expect(DescriptorWriter.prototype.write).toHaveBeenLastCalledWith(expect.stringContaining('PORT_TAKEN'), true);
   });
 
   it('fails to start with a misspelled security key', async () => {

@@ -11,6 +11,7 @@ import { supervise, type SupervisedProgram } from './supervisor/supervise';
 import { INSTANCE, connectionsFromSupervisor, isSupervised, reportFailure } from './supervisor/supervised';
 import { monitoringOf, type MonitoringOptions } from './monitoring/monitoring';
 import { openLog, type ProgramLog } from './log/open-log';
+import { printFatal } from './log/pino-log';
 import { networkFor, tlsFor, withLimits } from './network';
 import { readFlags, type Flags, type OwnFlags } from './read-flags';
 import { configWarnings, readProperties, schemasOf } from './read-properties';
@@ -94,7 +95,7 @@ export async function launch(program: Program, argv: readonly string[] = process
   if (outcome.kind === 'exit') return outcome.code;
   const problem = forgottenFileFlag(program.name, argv, outcome.flags);
   if (problem === undefined) return run(program, outcome.flags);
-  process.stderr.write(`${program.name}: ${problem}\n`);
+  printFatal(`${program.name}: ${problem}`);
   return 1;
 }
 
@@ -142,7 +143,7 @@ async function run(program: Program, flags: Flags): Promise<number> {
     const code = codeOf(error);
     // The supervised child has already printed the error.
     if (code === 'CHILD_FAILED') return 1;
-    process.stderr.write(`${program.name}: ${textOf(error)}${code === undefined ? '' : ` [${code}]`}\n`);
+    printFatal(`${program.name}: ${textOf(error)}${code === undefined ? '' : ` [${code}]`}`);
     output?.fileLog.error({ version: version(), code, error: textOf(error) }, 'failed to start');
     if (code === undefined && process.env['BATONMQ_LOG_LEVEL'] === 'debug') console.error(error);
     await reportFailure(code ?? 'UNEXPECTED', textOf(error));

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { launch } from '@batonmq/launcher';
@@ -16,10 +16,17 @@ function write(name: string, text: string): string {
 
 async function printed(...flags: string[]): Promise<string> {
   const spies = [process.stdout, process.stderr].map((stream) => jest.spyOn(stream, 'write').mockReturnValue(true));
+  let failure = '';
+  const { writeSync } = fs;
+  jest.spyOn(fs, 'writeSync').mockImplementation((descriptor, data, ...rest) => {
+    if (descriptor !== 2) return writeSync(descriptor, data, ...rest);
+    failure += String(data);
+    return Buffer.byteLength(data);
+  });
   const code = await launch(program, ['node', 'mqproxy', '-p', ...flags]);
   const text = spies.flatMap((spy) => spy.mock.calls).join('');
   jest.restoreAllMocks();
-  return `${text}exit ${code}`;
+  return `${text}${failure}exit ${code}`;
 }
 
 it.each([

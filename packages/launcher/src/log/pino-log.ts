@@ -23,6 +23,12 @@ function writerOf(dest: number): DescriptorWriter {
   return writer;
 }
 
+/**
+ * Writes why the process is about to exit to stderr, after the log lines that are waiting. Like an audit record, it is
+ * dropped last. `process.stderr` would lose the text if its pipe is full at that moment.
+ */
+export const printFatal = (text: string): void => writerOf(2).write(`${text}\n`, true);
+
 /** The number of log lines that this process has lost. */
 export const droppedLogLines = (): number => [...writers.values()].reduce((sum, one) => sum + one.droppedCount, 0);
 

@@ -28,3 +28,13 @@ it('the pops at a broker that hangs leave room for those at another', () => {
     expect(memory.tryReserve({ ...pop, brokerName: 'b' }, from(client))).toBeDefined();
   }
 });
+
+it('the pops at several brokers that hang leave room for one at another', () => {
+  const { memory } = setUp();
+  const at = (brokerName: string) => ({ ...pop, brokerName });
+  const call = { ...from('client'), transport: undefined };
+  for (const name of 'abc') memory.hold(at(name), call, 8, 8 << 20);
+  for (const name of 'aaaabbbb') memory.tryReserve(at(name), call);
+  expect(memory.tryReserve(at('c'), call)).toBeDefined();
+  expect(memory.tryReserve(at('c'), call)).toBeUndefined();
+});

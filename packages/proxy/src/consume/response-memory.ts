@@ -59,7 +59,10 @@ export class ResponseMemory {
     const sizes = this.sizes.get(key);
     const bytes = sizes === undefined ? SMALL_BYTES : this.expectedBytes(sizes, pop.count);
     const ownBytes = (this.reservedByBroker.get(pop.brokerName) ?? 0) + (this.unreadByConnection.get(call.remote) ?? 0);
-    if (2 * bytes + ownBytes > this.capacity - this.reservedBytes - this.unreadBytes) return undefined;
+    // Several brokers that hang can reserve nearly everything together, so a broker's only pop ignores the
+    // reservations.
+    const reservedBytes = this.reservedByBroker.has(pop.brokerName) ? this.reservedBytes : 0;
+    if (2 * bytes + ownBytes > this.capacity - reservedBytes - this.unreadBytes) return undefined;
     if (sizes === undefined) this.sizes.set(key, UNKNOWN);
     this.reservedBytes += bytes;
     add(this.reservedByBroker, pop.brokerName, bytes);

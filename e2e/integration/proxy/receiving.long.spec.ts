@@ -2,7 +2,8 @@ import { Limits, silentLog } from '@batonmq/host';
 import { pair } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { RequestCode, writeJson } from '@batonmq/remoting';
-import { GROUP, TOPIC, createProxy, type GrpcResponse, type SimulatedClient } from '../support/proxied-run';
+import { HELD } from '@batonmq/remoting/internals';
+import { ENDS, GROUP, TOPIC, createProxy, type GrpcResponse, type SimulatedClient } from '../support/proxied-run';
 import { settle } from '../support/raw-client';
 import { A, B, RelayedCluster, send } from '../support/relayed-cluster';
 
@@ -12,8 +13,8 @@ const at = (name: string) => ({ messageQueue: { topic: TOPIC, broker: { name } }
 const tagged = (expression: string) => ({ ...PUSH, filterExpression: { expression } });
 const bodiesOf = (elements: GrpcResponse[]) => elements.flatMap(({ message }) => (message ? String(message.body) : []));
 
-async function start(isOrdered = false, brokerProperties: Record<string, string> = {}) {
-  const run = await RelayedCluster.start({ brokerProperties });
+async function start(isOrdered = false, brokerProperties: Record<string, string> = {}, replicas = 1) {
+  const run = await RelayedCluster.start({ brokerProperties, replicas });
   const { cluster } = run;
   const codes: number[] = [];
   for (const name of [A, B]) {
@@ -118,6 +119,48 @@ describe('a SimpleConsumer on two groups', () => {
     }
     expect(world.now() - startMs - 8 * 200).toBeLessThan(1500);
   });
+
+  it('returns to a group that has recovered, while the other one still has a backlog', async () => {
+    const { run, cluster, world, client, store } = await start();
+    await store(B, 'stranded');
+    await store(A, 'backlog');
+    const header = { consumerGroup: GROUP.name, topic: TOPIC.name, queueId: -1, maxMsgNums: 1, invisibleTime: 60_000 };
+    const pop = Requests.PopMessage.request({ ...header, pollTime: 0, bornTime: 0, initMode: 0, order: false });
+    const { code, extFields, body } = await run.call(pop, run.master(A).address);
+    // The backlog never ends, and its pops are slow enough for the receives of several threads to overlap.
+    run.master(A).service?.core.requests.intercept((request, peer) => {
+      if (request.code !== POP_MESSAGE) return undefined;
+      world.after(300, () => peer.respond(request, { code, header: extFields, body }));
+      return HELD;
+    });
+    cluster.partition(['proxy'], [run.master(B).name]);
+    const received = new Set<string>();
+    const consume = async (): Promise<void> => {
+      while (!received.has('stranded')) for (const one of bodiesOf(await client.receive(1, at(B)))) received.add(one);
+    };
+    // Threads that wait for the same first lookups would run in step afterwards.
+    await settle(cluster, client.receive(1, at(B)));
+    for (let thread = 0; thread < 3; thread++) {
+      void consume();
+      await world.run(100);
+    }
+    await world.run(20_000);
+    cluster.heal();
+    await world.run(15_000);
+    expect([...received]).toEqual(['backlog', 'stranded']);
+  });
+
+  it.each(['kill', 'hang', 'switch'] as const)('is woken by the next master of the other group (%s)', async (end) => {
+    const { run, cluster, world, client, store, begin } = await start(true, {}, 3);
+    const received = await begin(client, { ...at(B), longPollingTimeout: { seconds: 7 } });
+    const before = run.master(A);
+    ENDS[end](cluster, before.name);
+    await cluster.until('another master', 5000, () => (cluster.master ?? before) !== before);
+    await world.run(500);
+    await store(A, 'order');
+    await world.run(1500);
+    expect(received).toEqual(['order']);
+  });
 });
 
 describe('an ordered receive', () => {
@@ -170,6 +213,20 @@ it('messages that an SQL filter skips do not delay one that matches', async () =
   await store(A, 'order', 'new');
   await world.run(40);
   expect(received).toEqual(['order']);
+});
+
+it.each([
+  ['tag', { expression: 'new' }],
+  ['SQL', { type: 2, expression: "TAGS = 'new'" }],
+])('a receive does not spin on a busy topic whose messages its %s filter skips', async (_, filterExpression) => {
+  const { run, world, client, begin, requests } = await start(false, { enablePropertyFilter: 'true' });
+  await begin(client, { ...PUSH, filterExpression });
+  requests();
+  for (let count = 0; count < 2000; count++) {
+    world.after(count / 2, () => void run.begin(send(A), run.master(A).address));
+  }
+  await world.run(1000);
+  expect(Math.max(...requests())).toBeLessThan(80);
 });
 
 it.each([

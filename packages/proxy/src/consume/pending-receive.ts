@@ -78,6 +78,7 @@ export class PendingReceive implements Receiver {
     // Even a quiet group is popped if it was requested, because only a pop validates the request and finds the batch
     // of a repeated attempt. It comes last, so that a consumer with a backlog elsewhere does not get that far.
     if (watches.length === 1 || this.requested.failure === undefined) this.makeDue(this.requested);
+    for (const watch of this.idle) watch.probeIfFailed(this);
     this.advance();
   }
 

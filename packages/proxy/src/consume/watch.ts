@@ -6,6 +6,8 @@ import { isEmptyPop } from './poppers';
 
 /** The time from one notification to the next, while they achieve nothing. */
 const INTERVAL_MS = { min: 1, max: 200 };
+/** Limits that time to 16 ms while pops skip new messages, because the next one may match. */
+const MAX_SKIPPING_ROUNDS = 3;
 /**
  * A Java broker answers no notification when an ordered queue is unlocked, or when the proxy that it has notified does
  * not pop. It looks again only at the timeout, so its notifications are short, and shortest just after a delivery.
@@ -47,7 +49,7 @@ export class Watch {
   private isNotifying = false;
   /** Only a pop records where a new group starts, so no notification may wait before one has succeeded. */
   private hasPopped = false;
-  /** Notifications since messages were last delivered or skipped. */
+  /** Notifications since messages were last delivered, or a backlog was skipped. */
   private idleRounds = 0;
   private notifiedMs = -Infinity;
   private position: number | undefined = undefined;
@@ -77,6 +79,11 @@ export class Watch {
   join(receiver: Receiver): void {
     this.waiting.add(receiver);
     this.keepWatching();
+  }
+
+  /** Finds out whether a broker that has failed is back. Receives with a backlog elsewhere never `join`. */
+  probeIfFailed(sender: Receiver): void {
+    if (this.failure !== undefined) this.keepWatching(sender);
   }
 
   leave(receiver: Receiver): void {
@@ -151,8 +158,11 @@ export class Watch {
       const { hasMsg, pollingFull, position } = Requests.Notification.response.header.of(response);
       if (position === undefined) ownBrokers.delete(this.brokerName);
       else ownBrokers.add(this.brokerName);
-      // A pop that has skipped the messages of other filters was empty, but not in vain.
-      if (position !== this.position) this.idleRounds = 0;
+      // A pop that has skipped the messages of other filters was empty, but not in vain. A backlog is skipped at full
+      // speed. At the end of the queues, that would cost a notification and a pop for each message of a busy topic.
+      if (position !== this.position) {
+        this.idleRounds = this.restNum > 0 ? 0 : Math.min(this.idleRounds, MAX_SKIPPING_ROUNDS);
+      }
       this.position = position;
       return hasMsg || pollingFull || !this.hasPopped;
     } catch (error) {
@@ -162,7 +172,7 @@ export class Watch {
   }
 
   private maxPollMs(): number {
-    if (!this.hasPopped) return 0;
+    if (!this.hasPopped || this.failure !== undefined) return 0;
     if (this.deps.ownBrokers.has(this.brokerName)) return Infinity;
     return MIN_POLL_MS + Backoff.after(this.idleRounds, JAVA_POLL_MS);
   }

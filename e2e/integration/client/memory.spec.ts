@@ -94,3 +94,12 @@ it('a LiteConsumer fetches nothing more at its limit', async () => {
   }
   expect(started).toEqual([...'abcd']);
 });
+
+it('decompressed bodies keep little more memory than their length', async () => {
+  const { consume, until } = await backlog();
+  const buffers: ArrayBufferLike[] = [];
+  await consume({}, ({ body }) => buffers.push(body.buffer));
+  await until(() => buffers.length === QUEUES * PER_QUEUE);
+  const bytes = [...new Set(buffers)].reduce((sum, { byteLength }) => sum + byteLength, 0);
+  expect(bytes / buffers.length).toBeLessThan(12 * KIB);
+});

@@ -11,6 +11,7 @@ import { DEFAULT_BUFFERED_BYTES, type ConsumerOptions } from './options';
 import { QueueReader, type ReaderDeps } from './queue-reader';
 
 const COMMIT_INTERVAL_MS = 5000;
+const CHECK_INTERVAL_MS = 1000;
 /** How long the final commit of a revoked queue waits for running handlers. */
 const REVOKE_TIMEOUT_MS = 10_000;
 
@@ -81,6 +82,9 @@ export class AssignedQueues {
       }),
       // A lock also expires while the name servers do not respond.
       host.timers.every(this.pollRouteMs, () => this.checkMasters()),
+      host.timers.every(CHECK_INTERVAL_MS, () => {
+        for (const reader of this.active.values()) reader.checkQueue();
+      }),
     ];
     await this.membership.start();
   }

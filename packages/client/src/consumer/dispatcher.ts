@@ -19,6 +19,9 @@ export class Dispatcher {
   private readonly failed: FailedMessages;
   private readonly calls: CallSettings;
   private readonly directCalls = new Set<HandlerCall>();
+  /** By queue, the number of failed messages that are being returned to the broker. */
+  private readonly storing = new WeakMap<QueueReader, number>();
+  private readonly concurrency: number;
   private running = 0;
 
   constructor(
@@ -30,11 +33,12 @@ export class Dispatcher {
     private readonly isPaused: (queueTopic: string, messageTopic: string) => boolean,
   ) {
     this.failed = new FailedMessages(session, options);
+    this.concurrency = options.concurrency ?? 20;
     this.calls = callSettingsOf(session, options);
   }
 
   get freeSlots(): number {
-    return (this.options.concurrency ?? 20) - this.running;
+    return this.concurrency - this.running;
   }
 
   /** Starts as many handlers as the concurrency limit allows. */
@@ -45,6 +49,7 @@ export class Dispatcher {
       this.ready.delete(reader);
       const processQueue = reader.available;
       if (processQueue?.head === undefined || this.isPaused(reader.queue.topic, processQueue.head.topic)) continue;
+      if (this.storingCountOf(reader) >= this.concurrency) continue;
       this.ready.add(reader);
       void this.run(reader, processQueue, processQueue.take(this.batchSize));
     }
@@ -83,10 +88,9 @@ export class Dispatcher {
     } catch (error) {
       if (!call.isAbandoned) failure = this.record(messages, error);
     }
-    const blocksQueue = call.hasTimedOut && this.options.ordered;
-    if (blocksQueue) {
+    this.running -= 1;
+    if (call.hasTimedOut && this.options.ordered) {
       // Other queues may use the slot. This queue, and its offset, must not move on while the handler can still act.
-      this.running -= 1;
       this.wake(reader);
       await call.waitForReturn();
       if (this.session.stopped) return;
@@ -98,7 +102,6 @@ export class Dispatcher {
     } else if (reader.isReading(processQueue)) {
       processQueue.putBack(await Promise.all(messages.map((message) => this.entryToRetry(message))));
     }
-    if (!blocksQueue) this.running -= 1;
     reader.handlerEnded(call);
     this.wake(reader);
   }
@@ -121,7 +124,7 @@ export class Dispatcher {
     message: Delivery,
     failure: Failure,
   ): Promise<void> {
-    if (await this.failed.store(reader.queue, message, failure)) return processQueue.end(message.queueOffset);
+    if (await this.store(reader, message, failure)) return processQueue.end(message.queueOffset);
     const remainingMs = this.failed.remainingMs(failure);
     processQueue.isSuspended = this.options.ordered ?? false;
     void this.session.pause(Math.min(remainingMs, STORE_RETRY_MS)).then(async () => {
@@ -132,6 +135,23 @@ export class Dispatcher {
       processQueue.isSuspended = false;
       this.wake(reader);
     });
+  }
+
+  /**
+   * Returns a message to its broker without a handler's slot. Otherwise the messages of an unreachable broker would
+   * take all slots, and stop the queues of the other brokers. `wake` limits these requests for each queue instead.
+   */
+  private async store(reader: QueueReader, message: Delivery, failure: Failure): Promise<boolean> {
+    this.storing.set(reader, this.storingCountOf(reader) + 1);
+    // `wake` can be the caller of this method, so a direct call would nest once for each unreadable message.
+    void Promise.resolve().then(() => this.wake(reader));
+    const isStored = await this.failed.store(reader.queue, message, failure);
+    this.storing.set(reader, this.storingCountOf(reader) - 1);
+    return isStored;
+  }
+
+  private storingCountOf(reader: QueueReader): number {
+    return this.storing.get(reader) ?? 0;
   }
 
   /** Parses the payload again, because the handler may have modified the value. */

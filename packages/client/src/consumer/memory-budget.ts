@@ -1,3 +1,5 @@
+import type { MessageQueue } from './message-queue';
+
 /** How many more messages of a topic the application could start on now; undefined while the topic is paused. */
 export type Demand = (topic: string) => number | undefined;
 
@@ -7,12 +9,14 @@ export interface Reservation {
   readonly granted: Promise<void> | undefined;
   /** Frees the bytes for the pulled messages. The claim to an idle handler remains while those are parsed. */
   use(): void;
+  /** Says that the broker has not responded in time, so that an idle handler no longer waits for this pull. */
+  markOverdue(): void;
   /** Returns the room, or stops waiting for it. Idempotent. */
   release(): void;
 }
 
 interface Claim {
-  readonly topic: string;
+  readonly queue: MessageQueue;
   bytes: number;
   wake?: () => void;
 }
@@ -24,7 +28,7 @@ interface Claim {
  * than a share, though, and many queues with one such message each would exceed any limit. Queues therefore also take
  * turns to reserve room within the total. If blocked queues hold all of it, or a message is larger than the limit, that
  * room never comes. A reservation is then granted beyond the limit, but only for a handler that would otherwise be
- * idle.
+ * idle. A broker with an overdue pull gets no further reservations, because they would stop the other brokers' queues.
  */
 export class MemoryBudget {
   /** The number of queues that share the limit. */
@@ -33,6 +37,8 @@ export class MemoryBudget {
   private usedBytes = 0;
   private readonly waiting = new Set<Claim>();
   private readonly granted = new Set<Claim>();
+  /** A subset of `granted`. */
+  private readonly overdue = new Set<Claim>();
 
   constructor(
     private readonly maxBytes: number,
@@ -48,13 +54,18 @@ export class MemoryBudget {
     return this.maxBytes - this.usedBytes;
   }
 
+  /** What a queue may take beyond its share. Half of the limit stays free for the queues that are within theirs. */
+  get spareBytes(): number {
+    return this.freeBytes - this.maxBytes / 2;
+  }
+
   /** Counts messages; `bytes` is negative when they are done. */
   add(bytes: number): void {
     this.usedBytes += bytes;
   }
 
-  reserve(topic: string, bytes: number): Reservation {
-    const claim: Claim = { topic, bytes };
+  reserve(queue: MessageQueue, bytes: number): Reservation {
+    const claim: Claim = { queue, bytes };
     this.waiting.add(claim);
     this.grant();
     const wait = (resolve: () => void): void => {
@@ -65,8 +76,14 @@ export class MemoryBudget {
       use: () => {
         if (this.granted.has(claim)) this.usedBytes -= claim.bytes;
         claim.bytes = 0;
+        this.overdue.delete(claim);
+      },
+      markOverdue: () => {
+        if (this.granted.has(claim)) this.overdue.add(claim);
+        this.grant();
       },
       release: () => {
+        this.overdue.delete(claim);
         this.waiting.delete(claim);
         if (this.granted.delete(claim)) this.usedBytes -= claim.bytes;
         claim.wake?.();
@@ -80,13 +97,17 @@ export class MemoryBudget {
    */
   grant(): void {
     for (const claim of this.waiting) {
-      const demand = this.demand(claim.topic);
-      if (demand === undefined) continue;
-      if (claim.bytes > this.freeBytes && this.granted.size >= demand) return;
+      const demand = this.demand(claim.queue.topic);
+      if (demand === undefined || this.hasOverduePull(claim.queue.brokerName)) continue;
+      if (claim.bytes > this.freeBytes && this.granted.size - this.overdue.size >= demand) return;
       this.waiting.delete(claim);
       this.granted.add(claim);
       this.usedBytes += claim.bytes;
       claim.wake?.();
     }
+  }
+
+  private hasOverduePull(brokerName: string): boolean {
+    return [...this.overdue].some(({ queue }) => queue.brokerName === brokerName);
   }
 }

@@ -98,6 +98,7 @@ export class ProcessQueue {
     while (taken.length < max && !first.alone && !this.waiting[0]?.alone && this.head?.topic === first.message.topic) {
       taken.push(this.waiting.shift() as Entry);
     }
+    this.checkCapacity();
     return taken;
   }
 
@@ -114,7 +115,7 @@ export class ProcessQueue {
   end(offset: number): void {
     this.addBytes(-(this.open.get(offset) ?? 0));
     this.open.delete(offset);
-    if (!this.isFull()) this.release();
+    this.checkCapacity();
   }
 
   /** Advances the pull position, including past messages that were filtered out. */
@@ -129,6 +130,11 @@ export class ProcessQueue {
           this.wake = resolve;
         })
       : undefined;
+  }
+
+  /** Ends the wait for capacity if there is some now. */
+  checkCapacity(): void {
+    if (this.wake !== undefined && !this.isFull()) this.release();
   }
 
   /** Wakes a reader that is waiting for capacity. */
@@ -148,8 +154,11 @@ export class ProcessQueue {
   }
 
   private isFull(): boolean {
+    if (this.open.size >= this.maxMessages) return true;
+    // One large message can fill the share. Its handler must not hold up the rest of the queue while memory is unused.
+    if (this.waiting.length === 0 && this.expectedBytes <= this.budget.spareBytes) return false;
     // While messages wait, half of the share must be free. Otherwise every finished message would cause a pull.
     const wantedBytes = Math.max(this.expectedBytes, this.waiting.length > 0 ? this.budget.shareBytes / 2 : 0);
-    return this.open.size >= this.maxMessages || this.exceedsShare(wantedBytes);
+    return this.exceedsShare(wantedBytes);
   }
 }

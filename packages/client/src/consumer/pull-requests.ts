@@ -1,7 +1,7 @@
 import { RETRY_PREFIX } from '@batonmq/message';
 import { Requests, type SubscriptionData } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
-import { responseCodeOf, succeeded } from '../errors';
+import { succeeded } from '../errors';
 import { decodeLazily, type Delivery } from '../message/received';
 import type { Session } from '../session/session';
 import type { MessageQueue } from './message-queue';
@@ -71,20 +71,6 @@ export class PullRequests {
       hasMore: nextBeginOffset < maxOffset,
       offsetMoved: response.code === ResponseCode.PULL_OFFSET_MOVED,
     };
-  }
-
-  /** Whether the message at offset 0 was stored after `timestamp`. False if the broker does not tell. */
-  async beginsAfter(address: string, timestamp: number): Promise<boolean> {
-    const { topic, queueId, brokerName: bname } = this.queue;
-    try {
-      const earliest = await this.session.call(address, Requests.GetEarliestMsgStoreTime, { topic, queueId, bname });
-      if (earliest.header.timestamp <= timestamp) return false;
-      const { header } = await this.session.call(address, Requests.GetMinOffset, { topic, queueId, bname });
-      return header.offset === 0;
-    } catch (error) {
-      if (responseCodeOf(error) === undefined) throw error;
-      return false;
-    }
   }
 
   /** The position of a group without a committed offset. */

@@ -56,7 +56,8 @@ export class QueueLock {
     this.abandon();
     await this.request?.catch(() => {});
     if (this.address !== undefined) {
-      await this.session.call(this.address, Requests.UnlockBatchMq, {}, this.body()).catch(() => {});
+      // A new master inherits the lock, so the request must follow a failover.
+      await this.session.invokeMaster(this.queue, Requests.UnlockBatchMq.request({}, this.body())).catch(() => {});
     }
   }
 

@@ -13,10 +13,15 @@ import type { ConsumerOptions } from './options';
 import { ProcessQueue } from './process-queue';
 import { PullRequests, type PullResult } from './pull-requests';
 import { QueueLock } from './queue-lock';
+import { RecreationCheck } from './recreation-check';
 
 const RETRY_MS = 100;
 /** Delay if the queue is locked by another member, or after a permanent error. */
 const BLOCKED_MS = 1000;
+/** How long other queues wait for a pull that has reserved memory. */
+const OVERDUE_MS = 1000;
+/** How long an aborted handler may take to return before its queue's lock is left to expire. */
+const ABORT_GRACE_MS = 1000;
 
 type RunningHandler = Pick<HandlerCall, 'abort'>;
 
@@ -43,8 +48,7 @@ export class QueueReader {
   private committing: Promise<unknown> = Promise.resolve();
   private poll: { readonly address: string; cancel(): void } | undefined;
   private reservation: Reservation | undefined;
-  /** When the last pulled message was stored. */
-  private lastStoreTimestamp: number | undefined;
+  private recreation: RecreationCheck;
   private readonly handlers = new Set<RunningHandler>();
   private closed: Promise<void> | undefined;
   private finishClosing = (): void => {};
@@ -56,6 +60,7 @@ export class QueueReader {
   ) {
     const { session, options } = deps;
     this.requests = new PullRequests(session, options, queue, subscription);
+    this.recreation = new RecreationCheck(session, queue);
     this.lock = options.ordered && !options.broadcast ? new QueueLock(session, options.group, queue) : undefined;
   }
 
@@ -99,7 +104,7 @@ export class QueueReader {
   seek(offset: number | undefined): void {
     this.interrupt();
     this.processQueue?.discard();
-    this.lastStoreTimestamp = undefined;
+    if (offset === 0) this.recreation = new RecreationCheck(this.deps.session, this.queue);
     // Each pull commits, so an ordered consumer that pulls only when it is idle repeats little after a failover.
     this.processQueue =
       offset === undefined
@@ -123,6 +128,15 @@ export class QueueReader {
     const isLockLost = this.lock?.isHeld(master) === false;
     if (isLockLost) this.abortHandlers('QUEUE_LOST', 'the lock was lost');
     if (isLockLost || (poll && master && master !== poll.address)) this.interrupt();
+  }
+
+  /** Looks for changes that no event announces: memory that other queues have freed, and a recreated queue. */
+  checkQueue(): void {
+    const { master, processQueue } = this;
+    if (master === undefined || processQueue === undefined) return;
+    processQueue.checkCapacity();
+    // A failed check is repeated. If the master is unavailable, the pull reports it.
+    if (this.recreation.isDue(processQueue.nextOffset)) this.rewindIfRecreated(processQueue, master).catch(() => {});
   }
 
   /** Commits the offset unless the current master has it. Commits run in turn, so a retry never undoes a later one. */
@@ -200,6 +214,12 @@ export class QueueReader {
     await this.commit().catch((error: unknown) =>
       events.report(failureOf(`the final commit of ${keyOf(this.queue)}`, error)),
     );
+    if (this.lock !== undefined && this.handlers.size > 0) {
+      const returned = new Promise<void>((resolve) => {
+        this.finishClosing = resolve;
+      });
+      await this.deps.session.within(ABORT_GRACE_MS, returned);
+    }
     if (this.handlers.size > 0) this.lock?.abandon();
     else await this.lock?.release();
   }
@@ -226,13 +246,11 @@ export class QueueReader {
     }
     const capacity = processQueue.waitForCapacity();
     if (capacity !== undefined) return capacity;
-    if (this.failure !== undefined && (await this.wasRecreated(address))) {
-      return this.followMove(0, 'the broker has lost the queue and begun it again');
-    }
+    if (this.failure !== undefined) await this.rewindIfRecreated(processQueue, address);
     if (!this.isReading(processQueue)) return;
     try {
       if (processQueue.expectedBytes > 0) {
-        this.reservation = budget.reserve(this.queue.topic, processQueue.expectedBytes);
+        this.reservation = budget.reserve(this.queue, processQueue.expectedBytes);
         await this.reservation.granted;
         // An interruption ends the wait without granting the room.
         if (this.reservation === undefined) return;
@@ -240,27 +258,29 @@ export class QueueReader {
       await this.pullInto(processQueue, this.master ?? address);
     } finally {
       this.reservation?.release();
+      this.reservation = undefined;
       budget.grant();
     }
   }
 
-  /**
-   * A broker that has restarted without its data counts from 0 again. Once its new queue has reached this reader's
-   * offset, the broker sees nothing wrong with a pull, and the messages before that offset would be skipped unnoticed.
-   */
-  private async wasRecreated(address: string): Promise<boolean> {
-    return this.lastStoreTimestamp !== undefined && this.requests.beginsAfter(address, this.lastStoreTimestamp);
+  private async rewindIfRecreated(processQueue: ProcessQueue, address: string): Promise<void> {
+    if ((await this.recreation.wasRecreated(address, processQueue.nextOffset)) && this.isReading(processQueue)) {
+      this.followMove(0, 'the broker has lost the queue and begun it again');
+    }
   }
 
   private async pullInto(processQueue: ProcessQueue, address: string): Promise<void> {
-    const { options, calls, onReady, renew } = this.deps;
+    const { session, options, calls, onReady, renew } = this.deps;
     // A long poll would hide the end of a failure, or keep reserved memory from the other queues.
     const isLongPoll = this.failure === undefined && processQueue.expectedBytes === 0;
+    const cancelTimer =
+      this.reservation && session.host.timers.after(OVERDUE_MS, () => this.reservation?.markOverdue());
     const result = await new Promise<PullResult | undefined>((resolve, reject) => {
       this.poll = { address, cancel: () => resolve(undefined) };
       this.requests.pull(address, processQueue, isLongPoll).then(resolve, reject);
     }).finally(() => {
       this.poll = undefined;
+      cancelTimer?.();
     });
     if (result === undefined) return this.closed === undefined ? renew(this.queue) : undefined;
     this.failure = undefined;
@@ -272,8 +292,9 @@ export class QueueReader {
     }
     this.reservation?.use();
     const messages = processQueue.admit(result);
-    if (messages.length === 0) return;
-    this.lastStoreTimestamp = messages.at(-1)?.storeTimestamp;
+    const last = messages.at(-1);
+    if (last === undefined) return;
+    this.recreation.notePulled(last.storeTimestamp);
     const { schema } = options;
     const entries =
       schema === undefined

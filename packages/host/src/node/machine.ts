@@ -19,10 +19,12 @@ export const nodeCompression: Compression = {
   inflate(bytes, maxBytes, isPartial) {
     const { Z_SYNC_FLUSH, Z_FINISH } = zlibModule().constants;
     try {
-      return zlibModule().unzipSync(bytes, {
+      const output = zlibModule().unzipSync(bytes, {
         maxOutputLength: maxBytes,
         finishFlush: isPartial ? Z_SYNC_FLUSH : Z_FINISH,
       });
+      // A short output is a slice of zlib's 16 KiB chunk, all of which would stay in memory with it.
+      return output.length < output.buffer.byteLength ? Buffer.from(output) : output;
     } catch (cause) {
       throw new HostError('COMPRESSION', `cannot inflate ${bytes.length} B into at most ${maxBytes} B`, { cause });
     }

@@ -313,7 +313,7 @@ export class RoleChanger {
     });
     log.rebuildQueueOffsets?.();
     server.serve(mastership.scope, mastership, end, resumed ? end : undefined);
-    await attempt.wait(log.whenDispatched?.(log.confirmOffset()));
+    await attempt.wait(log.whenDispatched?.(log.confirmedEnd()));
     attempt.throwIfEnded();
     mastership.acceptSends();
     await this.notifyMaster(mastership, attempt);

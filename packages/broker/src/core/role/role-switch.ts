@@ -34,8 +34,8 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     this.offsetClamp = new OffsetClamp(core);
     core.group.setRoleListener(this);
     // eslint-disable-next-line no-restricted-syntax -- ends the role, and keeps no state
-    core.store.onTruncate((logEnd) => {
-      if (core.role.isMaster) this.restartAsMaster(logEnd);
+    core.store.onTruncate(() => {
+      if (core.role.isMaster) void this.restartAsMaster();
     });
   }
 
@@ -80,7 +80,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
       this.core;
     metadataSync.stop();
     // Dispatch all confirmed messages first, so that consumers never see a queue shrink.
-    await change.wait(store.whenDispatched(store.log.confirmOffset()));
+    await change.wait(this.whenConfirmedIsDispatched());
     await this.prepareMetadata(change);
     change.throwIfEnded();
     await change.wait(this.offsetClamp.beforeLeading());
@@ -165,25 +165,32 @@ export class RoleSwitch implements RoleListener, Lifecycle {
    * A master's log shrinks only when a failed write discards appends. Capabilities count those as done (a delayed
    * message as delivered, a transaction as ended), so they rebuild their state from the log, as after an election.
    */
-  private restartAsMaster(logEnd: number): void {
+  private async restartAsMaster(): Promise<void> {
     const { role, store, host } = this.core;
     const mastership = this.mastership as Scope;
     this.stopLeading();
     const change = this.beginChange(mastership);
-    change
-      .wait(store.whenDispatched(logEnd))
-      .then(() => change.wait(this.offsetClamp.beforeLeading()))
-      .then(() => {
-        change.throwIfEnded();
-        role.current = 'master';
-        store.fence(false);
-        this.lead(mastership);
-      })
-      .catch((error: unknown) => {
-        if (change.hasEnded) return;
-        host.log.error({ error: textOf(error) }, 'failed to resume as master after a write failure; retrying');
-        change.timers.after(RESTART_RETRY_MS, () => this.restartAsMaster(store.log.maxOffset()));
-      });
+    try {
+      await change.wait(this.whenConfirmedIsDispatched());
+      await change.wait(this.offsetClamp.beforeLeading());
+      change.throwIfEnded();
+      role.current = 'master';
+      store.fence(false);
+      this.lead(mastership);
+    } catch (error) {
+      if (change.hasEnded) return;
+      host.log.error({ error: textOf(error) }, 'failed to resume as master after a write failure; retrying');
+      change.timers.after(RESTART_RETRY_MS, () => void this.restartAsMaster());
+    }
+  }
+
+  /**
+   * Waiting for an unconfirmed record too would be a deadlock: a slave may be needed to confirm it, and a slave copies
+   * the log only after a master has responded to its request for the tables.
+   */
+  private whenConfirmedIsDispatched(): Promise<void> {
+    const { store } = this.core;
+    return store.whenDispatched(store.log.confirmedEnd());
   }
 
   private beginChange(mastership: Scope): Scope {

@@ -1,0 +1,19 @@
+import { allowErrorLogs } from '../support/error-logs';
+import { Group } from '../support/replica-group';
+
+it('a master resumes after a failed write although its log has a tail that only a slave can confirm', async () => {
+  allowErrorLogs(/\(simulated\)/);
+  const group = await Group.start({ minInSyncReplicas: '2', slaveTimeout: '50' }, { brokers: 2, pace: 'default' });
+  const { cluster, master, slave } = group;
+  await group.send('Orders');
+  slave.machine.freeze(1e6);
+  expect(await group.trySend('Orders', {})).toMatchObject({ code: 12 });
+  master.machine.disk.failWrites('DISK_FULL', (path) => path.includes('commitlog'));
+  expect(await group.trySend('Orders', {})).not.toMatchObject({ code: 0 });
+  slave.kill();
+  master.machine.disk.heal();
+  await cluster.world.run(5000);
+  slave.start();
+  await group.inSync(2);
+  await group.send('Orders');
+});

@@ -212,6 +212,11 @@ function drawSettings(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
   return result;
 }
 
+function roundOf(sequence: Pick<Round, 'faults' | 'restartAfterTruncationMs'>): Round {
+  const durationMs = (sequence.faults.at(-1) as PlannedFault).atMs + 200;
+  return { ...sequence, durationMs, quiet: [] };
+}
+
 function drawSequence(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
   const { brokerProperties = {}, classic } = plan.cluster;
   // Replicas differ most if they need not all acknowledge.
@@ -221,14 +226,15 @@ function drawSequence(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
   }
   const isQuorum = Number(brokerProperties['inSyncReplicas']) > 1;
   const draw = prng.chance(isQuorum ? 0.8 : 0.1) ? failoverWithLag : prng.pick([failoverAndBack, quietFailoverAndBack]);
-  const sequence = draw(prng);
-  const durationMs = (sequence.faults.at(-1) as PlannedFault).atMs + 200;
-  const round = { ...sequence, durationMs, quiet: [] };
+  const round = roundOf(draw(prng));
   if (plan.settings.includes('sync-from-last-file')) return { ...plan, rounds: [...plan.rounds, round] };
   if (draw !== quietFailoverAndBack) {
     // Replicas differ only in what is written during the sequence.
     const added = draw === failoverWithLag ? 'replication' : prng.pick(WITH_DERIVED_STATE);
-    return { ...plan, workloads: [...new Set([...plan.workloads, added])], rounds: [...plan.rounds, round] };
+    // A wrong election loses messages only if it picks the slave that lags, so a quorum gets several chances.
+    const repeats = draw === failoverWithLag && isQuorum ? [draw(prng), draw(prng)].map(roundOf) : [];
+    const rounds = [...plan.rounds, round, ...repeats];
+    return { ...plan, workloads: [...new Set([...plan.workloads, added])], rounds };
   }
   const quiet = { ...round, quiet: plan.workloads.filter((name) => name !== 'replication') };
   // Only with the default timeouts and clients that keep their route does a replaced master go on writing.

@@ -24,7 +24,10 @@ const EXPECTED: readonly Expected[] = [
   // A role assignment that a partition delayed is rejected.
   { line: /the controller reports epoch \d+, this log has seen/, any: DELAYS },
   // The controllers failed right after an election.
-  { line: /role change failed; retrying .* error=request 1002/, any: [...DELAYS, 'kill', 'crash', 'lose-store'] },
+  {
+    line: /role change failed; retrying .* error=request 1002/,
+    any: [...DELAYS, 'kill', 'crash', 'site', 'lose-store'],
+  },
   // A broker that has suspended its heartbeats declines: its disk failed after the election, or heartbeats were forged.
   // Or the assignment was delayed until the controller had replaced it, and the group has no master to name instead.
   // Or the controller that elected it has failed, and the next leader rejects the acceptance.

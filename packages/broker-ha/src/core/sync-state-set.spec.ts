@@ -208,7 +208,7 @@ describe('expand-window', () => {
     expect(fixture.set.union).toEqual([1, 2]);
   });
 
-  it('under load, a lagging candidate is awaited, then proposed at the confirm offset', () => {
+  it('under load, a lagging joining replica is awaited, then proposed at the confirm offset', () => {
     const fixture = new Fixture([1]);
     fixture.connect(2, 990);
     expect(fixture.set.takeProposal(fixture.nowMs)).toBeUndefined();
@@ -219,7 +219,7 @@ describe('expand-window', () => {
     expect(fixture.propose().ids).toEqual([1, 2]);
   });
 
-  it('a stalled candidate is dropped', () => {
+  it('a stalled joining replica is dropped', () => {
     const fixture = new Fixture([1], { allAckInSyncStateSet: false });
     fixture.connect(2, 1000);
     fixture.set.closed(2, 20);
@@ -227,7 +227,7 @@ describe('expand-window', () => {
   });
 });
 
-describe('candidates', () => {
+describe('joining replicas', () => {
   it('are proposed one at a time; a rejected one is retried with backoff and blocks no other', () => {
     const fixture = new Fixture([1]);
     fixture.connect(8, 1000);

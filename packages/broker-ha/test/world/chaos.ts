@@ -1,6 +1,6 @@
 import { RequestCode } from '@batonmq/remoting';
 import type { HaOptions } from '../../src';
-import { Group, type Replica } from './group';
+import { Group, type SimulatedReplica } from './group';
 import { UntrustedPeer } from './untrusted-peer';
 
 /**
@@ -172,7 +172,7 @@ export class Chaos {
     await group.until('all ends are equal again', () => this.level(group.replicas), 5000);
   }
 
-  private level(replicas: readonly Replica[]): boolean {
+  private level(replicas: readonly SimulatedReplica[]): boolean {
     const end = replicas[0]?.log.maxOffset();
     return replicas.every((replica) => replica.log.maxOffset() === end && replica.log.confirmOffset() === end);
   }

@@ -44,7 +44,7 @@ export interface Ack {
 }
 
 /** A broker as far as HA sees it: remoting port, log, replication service. */
-export class Replica {
+export class SimulatedReplica {
   service!: ReplicationService;
   log!: FileLog;
   host!: Host;
@@ -123,12 +123,12 @@ export class Replica {
 /** Three (or more) replicas and a controller in a simulated world. */
 export class Group {
   readonly world: World;
-  readonly replicas: Replica[] = [];
+  readonly replicas: SimulatedReplica[] = [];
   readonly acks: Ack[] = [];
   readonly state = new ControllerState();
   controller!: ScriptedController;
   /** Called before each replica starts. */
-  eachReplica: (replica: Replica) => void = () => {};
+  eachReplica: (replica: SimulatedReplica) => void = () => {};
   private readonly controllerMachine: SimMachine;
   private sequence = 0;
 
@@ -137,7 +137,7 @@ export class Group {
     this.controllerMachine = this.world.machine('ctl', { address: '10.1.0.100' });
     for (let i = 1; i <= count; i++) {
       const machine = this.world.machine(`b${i}`, { address: `10.1.0.${i}` });
-      this.replicas.push(new Replica(`b${i}`, machine, this, ha));
+      this.replicas.push(new SimulatedReplica(`b${i}`, machine, this, ha));
     }
   }
 
@@ -174,11 +174,11 @@ export class Group {
     );
   }
 
-  master(): Replica | undefined {
+  master(): SimulatedReplica | undefined {
     return this.replicas.find((replica) => replica.running && replica.service?.canAccept() === 'ok');
   }
-  byId(id: number): Replica {
-    return this.replicas[id - 1] as Replica;
+  byId(id: number): SimulatedReplica {
+    return this.replicas[id - 1] as SimulatedReplica;
   }
 
   /** Sends to every replica that accepts sends. */

@@ -1,4 +1,4 @@
-import { Group, type Replica } from './group';
+import { Group, type SimulatedReplica } from './group';
 
 export async function formed(seed: number, count = 3, ha = {}): Promise<Group> {
   const group = new Group({ seed }, count, ha);
@@ -12,7 +12,7 @@ export async function sendAndAck(group: Group, count = 5): Promise<void> {
   await group.until(`${count} acks`, () => group.acks.length >= wanted, 3000);
 }
 
-export const epochs = (replica: Replica): string =>
+export const epochs = (replica: SimulatedReplica): string =>
   (replica.host.files.readAll('/store/epochFileCheckpoint')?.toString() ?? '').split('\n').slice(2).join(' ').trim();
 
 export const allCaughtUp = (group: Group): boolean => {

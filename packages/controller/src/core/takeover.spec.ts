@@ -13,7 +13,7 @@ function elected(): Group {
   return group;
 }
 
-describe('an election is provisional until the winner confirms', () => {
+describe('an election is provisional until the winner accepts', () => {
   test('a winner that dies before it accepts is replaced from the set that elected it', () => {
     const group = elected();
     group.elect({ 3: 100 });

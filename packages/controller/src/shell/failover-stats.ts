@@ -35,7 +35,7 @@ export class FailoverStats {
       const cause = history.newest(group.clusterName)?.cause;
       if (cause !== undefined) this.elections.set(cause, (this.elections.get(cause) ?? 0) + 1);
     }
-    // Java's masters do not confirm that they serve.
+    // Java's masters do not accept their elections.
     const hasTaken = event.kind === 'masterElected' && event.acceptance === 'none';
     if (event.kind === 'electionAccepted' || hasTaken) this.ended(group);
   }

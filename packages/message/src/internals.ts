@@ -1,7 +1,13 @@
 /** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
 export { countBatch } from './batch';
 export { NO_VERSION, nextVersion, sameVersion, toVersion, type DataVersion } from './data-version';
-export { MAX_DECOMPRESSED_BYTES, decompressInSteps, decompressStart, isCompressed, withoutCompression } from './decompress-body';
+export {
+  MAX_DECOMPRESSED_BYTES,
+  decompressInSteps,
+  decompressStart,
+  isCompressed,
+  withoutCompression,
+} from './decompress-body';
 export { DecompressionQueue } from './decompression-queue';
 export { javaHash, javaHashOfBytes } from './java-hash';
 export { MAX_LITE_TOPIC_LENGTH, liteQueueName, liteTopicProblem, parseLiteQueueName } from './lite-topic';

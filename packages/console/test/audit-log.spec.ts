@@ -16,7 +16,10 @@ async function logOfDeletions(deleteUser: () => Promise<void>): Promise<object[]
   const descriptor = openSync(file, 'a');
   const brokers = [{ cluster: 'main', brokerName: 'a', address: 'a', brokerId: 0 }];
   const workspace = {
-    admin: { brokers: { find: async () => brokers }, access: { deleteUser } },
+    admin: {
+      brokers: { find: async () => brokers },
+      access: { deleteUser, oncePerTable: async (_: unknown, apply: unknown) => apply },
+    },
     topology: { get: async () => ({ groups: brokers }) },
     invalidate() {},
   } as unknown as Workspace;

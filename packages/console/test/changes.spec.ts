@@ -34,8 +34,9 @@ function cluster(registered = ['a', 'b'], brokerIdOfB = 0) {
       deleteTopics: change,
     },
     offsets: { previewReset: async () => [], planReset: async () => ({ apply: change }) },
-    access: { updateUser: change, deleteUser: change },
-    deadLetters: { redrive: change, read: () => [], count: async () => 0 },
+    access: { updateUser: change, deleteUser: change, oncePerTable: async (_: unknown, apply: unknown) => apply },
+    deadLetters: { redrive: change, count: async () => 0 },
+    previews: { deadLetters: { read: () => [] } },
   };
   const groups = ['a', 'b'].map((brokerName) => ({ cluster: 'main', brokerName }));
   const workspace = { admin, user: 'root', topology: { get: async () => ({ groups }) } } as unknown as Workspace;

@@ -1,9 +1,16 @@
 import { NameServers } from '@batonmq/cluster-client';
 import { parseProperties } from '@batonmq/config';
-import { textOf, type Cancel } from '@batonmq/host';
+import { textOf, type Cancel, type Host } from '@batonmq/host';
 import { isHostName, resolveAhead } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
-import type { BrokerCore } from '../core';
+import type { RemotingClient } from '@batonmq/remoting';
+import type { BrokerSettings } from '../settings';
+
+interface ReplicaNamesDeps {
+  readonly host: Host;
+  readonly config: BrokerSettings;
+  readonly remoting: RemotingClient;
+}
 
 const POLL_MS = 2000;
 const TIMEOUT_MS = 1000;
@@ -12,11 +19,7 @@ const TIMEOUT_MS = 1000;
  * Resolves the host names of the other replicas in advance, so that the group can form again after a failure that also
  * affects DNS. A broker with IP addresses assumes that the others have them too, and does nothing.
  */
-export function resolveReplicaNames({
-  host,
-  config,
-  remoting,
-}: Pick<BrokerCore, 'host' | 'config' | 'remoting'>): Cancel {
+export function resolveReplicaNames({ host, config, remoting }: ReplicaNamesDeps): Cancel {
   const usesNames = [config.brokerIP1, config.brokerIP2].some(isHostName);
   if (!config.enableControllerMode || !usesNames || host.network.resolveAhead === undefined) return () => {};
   const nameServers = new NameServers(remoting, () => config.namesrvAddr);

@@ -124,9 +124,12 @@ class Scenario {
       // Slaves and name servers learn of the last change shortly after it is confirmed.
       await environment.sleep(500);
       await environment.allowLosses();
-      const second = this.plan.rounds.filter(({ incident }) => incident === undefined)[1];
+      let ordinaryRounds = 0;
       for (const round of this.plan.rounds) {
-        if (round === second) await this.betweenRounds();
+        if (round.incident === undefined) {
+          if (ordinaryRounds === 1) await this.betweenRounds();
+          ordinaryRounds++;
+        }
         if (round.pauseMs !== undefined) await this.pause(round.pauseMs);
         await this.runRound(round);
       }

@@ -54,7 +54,9 @@ it('with ASYNC_FLUSH, slow disks delay no send and cause no election', async () 
     ask(RequestCode.UPDATE_AND_CREATE_TOPIC, { topic, ...QUEUES, attributes });
   for (const topic of ['Prices', 'Old']) await settle(cluster, create(topic, '+cleanup.policy=COMPACTION'));
   await settle(cluster, send('Old', 'KEYS'));
-  await world.run(12_000);
+  // A change times out if it has to wait for three of these syncs. Whether it does depends on the brokers' periodic
+  // work, so the disks slow down at a fixed time after their start, however long the founding of the group took.
+  await world.run(12_200 - world.now());
   slowDown(SYNC_MS);
   const mode = { topic: 'Orders', consumerGroup: 'billing', mode: 'POP', popShareQueueNum: 0 };
   const changes = [
@@ -111,9 +113,11 @@ it.each(['ASYNC_FLUSH', 'SYNC_FLUSH'])('with %s, failovers end if all disks are 
   await sendFor(12_000);
   slowDown(SYNC_MS);
   cluster.master!.machine.stall(3000);
-  await sendFor(60_000);
+  // Each broker may step down once, but only at a moment when another member looks healthy.
+  await sendFor(120_000);
   const epoch = cluster.groupState()?.masterEpoch;
   expect(epoch).toBeGreaterThan(1);
+  expect(epoch).toBeLessThanOrEqual(2 + cluster.brokers.length);
   expect(await sendFor(30_000)).toEqual([0]);
   expect(cluster.groupState()?.masterEpoch).toBe(epoch);
 });

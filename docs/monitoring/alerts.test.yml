@@ -112,3 +112,41 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: '1', kind: authority, file: ca.crt }
             exp_annotations: { summary: 'renew the authority in ca.crt on 1' }
+  - name: lasting symptoms fire alerts, except for the sends that a slave rejects
+    interval: 1m
+    input_series:
+      - { series: 'batonmq_sends_failing_milliseconds{node_id="a",instance="1"}', values: '0+60000x6' }
+      - { series: 'batonmq_sends_failing_milliseconds{node_id="a",instance="2"}', values: '0+60000x6' }
+      - { series: 'batonmq_broker_is_master{node_id="a",instance="1"}', values: '1x6' }
+      - { series: 'batonmq_broker_is_master{node_id="a",instance="2"}', values: '0x6' }
+      - { series: 'batonmq_oldest_wait_milliseconds{work="sync",instance="1"}', values: '0+60000x6' }
+      - { series: 'batonmq_unlisted_brokers{instance="3"}', values: '1x6' }
+      - { series: 'batonmq_broker_has_role{instance="2"}', values: '0 1x5' }
+      - { series: 'batonmq_consumer_stalled_milliseconds{consumer_group="g"}', values: '0+60000x6' }
+      - { series: 'batonmq_consumer_differing_topics{consumer_group="g"}', values: '1x6' }
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BatonMQSendsKeepFailing
+        exp_alerts:
+          - exp_labels: { severity: critical, node_id: a, instance: '1' }
+            exp_annotations: { summary: 'most sends to a fail: run mqadmin doctor' }
+      - eval_time: 2m
+        alertname: BatonMQWorkWaits
+        exp_alerts:
+          - exp_labels: { severity: critical, work: sync, instance: '1' }
+            exp_annotations: { summary: 'the oldest sync of 1 is overdue' }
+      - eval_time: 2m
+        alertname: BatonMQBrokerInNoGroup
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: '3' }
+            exp_annotations: { summary: '3 reports a running broker without a group or a role' }
+      - eval_time: 6m
+        alertname: BatonMQConsumersStalled
+        exp_alerts:
+          - exp_labels: { severity: warning, consumer_group: g }
+            exp_annotations: { summary: 'g is online, but a backlog has not moved for five minutes' }
+      - eval_time: 6m
+        alertname: BatonMQSubscriptionsDiffer
+        exp_alerts:
+          - exp_labels: { severity: warning, consumer_group: g }
+            exp_annotations: { summary: 'the members of g have different subscriptions' }

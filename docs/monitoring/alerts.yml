@@ -52,6 +52,29 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations: { summary: 'more than 1 % of the sends to {{ $labels.node_id }} fail' }
+      - alert: BatonMQSendsKeepFailing
+        expr: batonmq_sends_failing_milliseconds > 30000 and batonmq_broker_is_master == 1
+        labels: { severity: critical }
+        annotations: { summary: 'most sends to {{ $labels.node_id }} fail: run mqadmin doctor' }
+      - alert: BatonMQWorkWaits
+        expr: batonmq_oldest_wait_milliseconds > 30000
+        for: 30s
+        labels: { severity: critical }
+        annotations: { summary: 'the oldest {{ $labels.work }} of {{ $labels.instance }} is overdue' }
+      - alert: BatonMQBrokerInNoGroup
+        expr: batonmq_unlisted_brokers > 0 or batonmq_broker_has_role == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations: { summary: '{{ $labels.instance }} reports a running broker without a group or a role' }
+      - alert: BatonMQConsumersStalled
+        expr: max by (cluster, consumer_group) (batonmq_consumer_stalled_milliseconds) > 300000
+        labels: { severity: warning }
+        annotations: { summary: '{{ $labels.consumer_group }} is online, but a backlog has not moved for five minutes' }
+      - alert: BatonMQSubscriptionsDiffer
+        expr: max by (cluster, consumer_group) (batonmq_consumer_differing_topics) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: 'the members of {{ $labels.consumer_group }} have different subscriptions' }
       - alert: BatonMQConsumersLate
         expr: max by (cluster, consumer_group, topic) (rocketmq_consumer_lag_latency_milliseconds{is_system="false"}) > 600000
         for: 5m

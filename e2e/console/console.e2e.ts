@@ -54,6 +54,7 @@ interopSuite('the web console in Chromium', ['chromium'], () => {
           ['127.0.0.1:1', 'Down'],
         ]),
       );
+      await tab.sees('the proxy 127.0.0.1:1 does not respond');
       await tab.check('proxies');
 
       // The console has a connection too, so the last of these is one too many.

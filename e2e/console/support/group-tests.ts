@@ -21,7 +21,7 @@ export function groupTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
     );
     try {
       await tab.page.goto('/groups/shipping');
-      await tab.sees('The consumer offset does not advance');
+      await tab.sees('the group shipping is online, but has made no progress');
       const clientId = (await cluster.admin.groups.connection('shipping'))?.connectionSet[0]?.clientId;
       await soon('the queues', async () => {
         const { lag, queues } = await progress('shipping');
@@ -39,10 +39,7 @@ export function groupTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
         expect([await tab.value('Lag'), await tab.value('Members')]).toEqual([shown(lag), '1']);
       });
       await tab.check('group');
-      await tab.page
-        .getByRole('link', { name: /^orders \/ broker-a/ })
-        .first()
-        .click();
+      await tab.page.getByRole('link', { name: 'Open the first unconsumed message' }).click();
       await tab.sees('"customer": "c-3"');
 
       await tab.click('Consumer groups');
@@ -100,7 +97,7 @@ export function groupTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
     await tab.sees('The group has not consumed anything yet.');
     expect(await tab.perform('Edit', { 'Allow consuming': false })).toBe('Saved audit');
     expect(await config()).toMatchObject({ retryMaxTimes: 3, consumeEnable: false });
-    await tab.sees('Consuming is disabled');
+    await tab.sees('consuming is disabled for the group audit');
     expect(await tab.perform('Delete', { 'Type audit to confirm': 'audit' })).toBe('Deleted audit');
     expect(await config()).toBeUndefined();
     await tab.page.waitForURL('/groups');

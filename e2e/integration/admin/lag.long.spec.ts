@@ -78,7 +78,9 @@ it('counts a topic only while the group is offline or some member subscribes to 
   expect((await run(admin.offsets.planClone(consumerGroup, 'successor', topic))).lag).toBe(2);
   await join(topic);
   await join('Third');
-  expect(await seen()).toEqual([2, 2, 2, 'group-stuck']);
+  expect(await seen()).toEqual([2, 2, 2, 'subscriptions-differ']);
+  const { findings } = await run(admin.doctor());
+  expect(findings[0]?.symptoms.map(({ kind }) => kind)).toEqual(['group-stuck']);
 });
 
 it('counts a topic that a member pulls without naming it in its heartbeats', async () => {

@@ -2,7 +2,7 @@ import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
 import { textOf } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
-import type { Election, ElectionPreview } from '@batonmq/protocol/internals';
+import type { Election, ElectionPreview, UnlistedBroker } from '@batonmq/protocol/internals';
 import { ResponseCode, type HeaderOf } from '@batonmq/remoting';
 import { readProperties, type AdminRpc } from './admin-rpc';
 import { discoverControllers } from './address-discovery';
@@ -35,6 +35,8 @@ export interface Inventory {
   readonly groups: Map<string, ReplicaGroup>;
   /** Cluster names. Undefined if the controllers cannot list their groups; `groups` may then be incomplete. */
   readonly clusters: ReadonlyMap<string, string> | undefined;
+  /** The running brokers that are in no group. RocketMQ's controllers do not report them. */
+  readonly unlisted?: readonly UnlistedBroker[] | undefined;
 }
 
 /** A controller's view of its group: leader, peers and learners. */
@@ -123,7 +125,7 @@ export class ControllerAdmin {
   }
 
   private async syncStateData(brokerNames: readonly string[], allGroups: true | undefined): Promise<Inventory> {
-    const { replicasInfoTable, clusterNames } = await this.rpc.json(
+    const { replicasInfoTable, clusterNames, unlisted } = await this.rpc.json(
       await this.leader(),
       `the SyncStateSet of ${brokerNames.join(', ')}`,
       Requests.ControllerGetSyncStateData,
@@ -143,7 +145,7 @@ export class ControllerAdmin {
         },
       ]),
     );
-    return { groups, clusters: clusterNames && new Map(Object.entries(clusterNames)) };
+    return { groups, clusters: clusterNames && new Map(Object.entries(clusterNames)), unlisted };
   }
 
   /**

@@ -19,6 +19,10 @@ export interface QueueProgress extends MessageQueue {
   readonly pullOffset: number;
   /** Store time of the last consumed message, in epoch ms; 0 if there is none or it was deleted. */
   readonly lastTimestamp: number;
+  /** In health checks: for how long `consumerOffset` has not moved although the online group has a backlog. */
+  readonly waitedMs?: number | undefined;
+  /** In health checks: the longest recent wait after which the group did move on. */
+  readonly usualWaitMs?: number | undefined;
 }
 
 /**
@@ -100,10 +104,10 @@ export class GroupAdmin {
     });
   }
 
-  /** Like `connection`, at one broker. */
-  connectionAt(address: string, consumerGroup: string): Promise<ConsumerConnection | undefined> {
+  /** Like `connection`, at one broker. @param withComparison asks for `differingTopics` */
+  connectionAt(address: string, consumerGroup: string, withComparison?: true): Promise<ConsumerConnection | undefined> {
     const type = Requests.GetConsumerConnectionList;
-    return this.ifOnline(address, `the consumers of ${consumerGroup}`, type, { consumerGroup });
+    return this.ifOnline(address, `the consumers of ${consumerGroup}`, type, { consumerGroup, withComparison });
   }
 
   /** Lists the online members of a producer group. */
@@ -119,8 +123,16 @@ export class GroupAdmin {
    * @param topic default: every topic with committed offsets, except those that the online members have dropped
    */
   async progress(group: string, topic?: string, selector: BrokerSelector = {}): Promise<ConsumeProgress> {
-    const masters = await mastersOf(this.rpc, selector);
-    const responses = await Promise.all(masters.map(({ address }) => this.progressAt(address, group, topic)));
+    return this.progressAmong(await mastersOf(this.rpc, selector), { consumerGroup: group, topic });
+  }
+
+  /** Like `progress`, at the given masters. @internal */
+  async progressAmong(
+    masters: readonly { readonly address: string }[],
+    header: RequestHeader<typeof Requests.GetConsumeStats>,
+  ): Promise<ConsumeProgress> {
+    const { consumerGroup: group, topic } = header;
+    const responses = await Promise.all(masters.map(({ address }) => this.consumeStats(address, header)));
     const reported = merged(responses);
     const topicList = [...new Set(reported.queues.map((queue) => queue.topic))]
       .filter((name) => !name.startsWith('%'))
@@ -132,7 +144,7 @@ export class GroupAdmin {
     const completed = masters.map(async ({ address }, index) => {
       const first = responses[index] as ConsumeProgress;
       if (first.queues.length > 0) return first;
-      const named = await this.consumeStats(address, { consumerGroup: group, topicList }).catch((error: unknown) => {
+      const named = await this.consumeStats(address, { ...header, topicList }).catch((error: unknown) => {
         if (isDenied(error)) return first;
         throw error;
       });
@@ -149,9 +161,9 @@ export class GroupAdmin {
     return merged(await mapLimited(await mastersOf(this.rpc, {}), ({ address }) => this.consumeStats(address, header)));
   }
 
-  /** Like `progress`, at one broker. */
-  progressAt(address: string, consumerGroup: string, topic?: string): Promise<ConsumeProgress> {
-    return this.consumeStats(address, { consumerGroup, topic });
+  /** Like `progress`, at one broker. @param withWaits asks for `waitedMs` and `usualWaitMs` */
+  progressAt(address: string, consumerGroup: string, topic?: string, withWaits?: true): Promise<ConsumeProgress> {
+    return this.consumeStats(address, { consumerGroup, topic, withWaits });
   }
 
   private async consumeStats(

@@ -316,6 +316,11 @@ export class MessageStore extends StoreReader implements Lifecycle {
     return statusOf(this.services.deps, this.bootTimestamp, this.services.putService, this.services.readService);
   }
 
+  /** For how long the commit log's sync in flight has been running, in ms; 0 if there is none. */
+  syncingMs(): number {
+    return this.services.putService.flusher.syncingMs;
+  }
+
   /** @internal */
   get topicDirectories(): TopicDirectories {
     return this.services.deps.topicDirectories;

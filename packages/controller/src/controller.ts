@@ -38,6 +38,7 @@ import { OperatorRequests } from './shell/operator-requests';
 import { PreferredMasters } from './shell/preferred-masters';
 import { RecentElections } from './shell/recent-elections';
 import { RequestTable } from './shell/request-table';
+import { UnlistedBrokers } from './shell/unlisted-brokers';
 import { RoleNotifier } from './shell/role-notifier';
 import { SetEpochBumper } from './shell/set-epoch-bumper';
 import { groupsOf, usersPathOf, type UserSource } from './shell/user-source';
@@ -94,6 +95,7 @@ export class Controller implements Lifecycle {
   private readonly probe: BrokerProbe;
   private readonly hung: HungMasterDetector;
   private readonly adoption: Adoption;
+  private readonly unlisted: UnlistedBrokers;
   private readonly electionListeners: Listeners<Election>;
   private readonly roleListeners: Listeners<ConsensusStatus>;
   /** Set while this controller is a ready leader. Everything that it does by its own initiative belongs to `scope`. */
@@ -150,6 +152,7 @@ export class Controller implements Lifecycle {
       ...this.shared(),
       enabled: () => this.configuration.current.enableAdoptBrokers,
     });
+    this.unlisted = new UnlistedBrokers(host.clock, this.machine, this.liveness);
     this.hung = new HungMasterDetector(host, {
       ...this.shared(),
       leadership: () => this.leadership?.scope,
@@ -269,6 +272,7 @@ export class Controller implements Lifecycle {
         liveness,
         status: () => ({ ...this.status(), groups: this.groups }),
         hasMaster,
+        unlistedCount: () => this.unlisted.list().length,
       }),
       ...(this.consensus.metrics?.() ?? []),
     ];
@@ -304,6 +308,7 @@ export class Controller implements Lifecycle {
       executor,
       probe,
       adoption,
+      unlisted: this.unlisted,
       client,
       unclean,
       isOnlyVoter: () =>
@@ -312,7 +317,15 @@ export class Controller implements Lifecycle {
       counters: this.counters,
       log,
     }).register(table);
-    new AdminRequests(machine, liveness, executor, consensus, this.controllers, this.configuration).register(table);
+    new AdminRequests(
+      machine,
+      liveness,
+      executor,
+      consensus,
+      this.controllers,
+      this.configuration,
+      this.unlisted,
+    ).register(table);
     const { controllers } = this;
     const { clock } = this.host;
     new OperatorRequests({ controllers, clock, adoption, consensus, ...this.shared() }).register(table);

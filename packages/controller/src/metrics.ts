@@ -13,6 +13,7 @@ interface Sources {
   readonly liveness: Pick<BrokerLiveness, 'living'>;
   readonly status: () => Omit<ControllerStatus, 'sets'> & { readonly groups: ReplicaGroups };
   readonly hasMaster: (group: ReplicaGroupState) => boolean;
+  readonly unlistedCount: () => number;
 }
 
 /** RocketMQ's controller metrics (metrics.md 6), plus BatonMQ's failover metrics. */
@@ -22,6 +23,7 @@ export function controllerMetrics({
   liveness,
   status,
   hasMaster,
+  unlistedCount,
 }: Sources): readonly Metric[] {
   return [
     {
@@ -108,6 +110,12 @@ export function controllerMetrics({
           yield { labels: { cluster: group.clusterName, broker_set }, value: hasMaster(group) ? 1 : 0 };
         }
       },
+    },
+    {
+      name: 'batonmq_unlisted_brokers',
+      kind: 'gauge',
+      help: 'running brokers that are in no replica group; 0 except on the controller leader',
+      read: () => (status().role === 'leader' ? unlistedCount() : 0),
     },
     {
       name: 'batonmq_group_master_epoch',

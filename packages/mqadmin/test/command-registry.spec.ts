@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { REMEDY_COMMANDS } from '@batonmq/admin/internals';
 import { allEntries, unsupportedCommands } from '../src/cli/command-registry';
 import { mqadmin } from './command-line';
 
@@ -26,6 +27,19 @@ describe('the subcommands', () => {
   it('cover those of RocketMQ or suggest an alternative', () => {
     expect(ROCKETMQ.filter((name) => !names.includes(name) && unsupportedCommands[name] === undefined)).toEqual([]);
     expect(new Set(names).size).toBe(names.length);
+  });
+
+  it.each(Object.values(REMEDY_COMMANDS))("accept doctor's remedy %s", async (template) => {
+    const words = template
+      .replace(/\{(address|\w+List)\}/g, '127.0.0.1:1')
+      .replace(/\{\w+\}/g, '1')
+      .split(' ');
+    const isDestructive =
+      allEntries()
+        .find(({ name }) => name === words[0])
+        ?.load().destructive === true;
+    const { error } = await mqadmin(...words, '-n', '127.0.0.1:1', ...(isDestructive ? ['-y'] : []));
+    expect(error).toContain('127.0.0.1:1');
   });
 
   it.each(names)('%s has help and no duplicate short option', async (name) => {

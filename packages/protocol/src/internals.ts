@@ -8,7 +8,15 @@ export type {
 } from './bodies/clients';
 export { LITE_POLICY, type LiteOffsetOption, type LiteSubscriptionChange } from './bodies/lite';
 export type { AclInfo, UserInfo } from './bodies/metadata';
-export type { Damage, Election, ElectionPreview, EpochCache, HaStatus, SyncStateChange } from './bodies/replication';
+export type {
+  Damage,
+  Election,
+  ElectionPreview,
+  EpochCache,
+  HaStatus,
+  SyncStateChange,
+  UnlistedBroker,
+} from './bodies/replication';
 export type { BrokerData } from './bodies/routes';
 export { controllerMembers } from './controller-members';
 export { replyRequests, variantOf } from './families';

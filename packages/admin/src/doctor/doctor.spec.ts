@@ -1,4 +1,4 @@
-import { stuck } from './checks/consumers';
+import { gaps } from './checks/gaps';
 import { findingsOf } from './doctor';
 import type { BrokerSnapshot, Snapshot } from './snapshot';
 import { clockOf } from './take-snapshot';
@@ -63,7 +63,11 @@ const healthy = (): Snapshot => {
       ],
     ]),
     brokers: [broker(0, MASTER), broker(2, SLAVE)],
-    groups: [{ group: 'billing', online: 2, queues: [queue(7, 7)] }],
+    groups: [billing(7, 7)],
+    unlisted: [],
+    cutOff: new Set(),
+    previews: new Map(),
+    proxies: [],
     deadLetters: new Map(),
     revokedWrites: new Map(),
     brokerNames: ['broker-a'],
@@ -71,8 +75,9 @@ const healthy = (): Snapshot => {
   };
 };
 
-function queue(brokerOffset: number, consumerOffset: number) {
-  return {
+/** An offline consumer group with one queue. */
+function billing(brokerOffset: number, consumerOffset: number) {
+  const queue = {
     topic: 'orders',
     brokerName: 'broker-a',
     queueId: 0,
@@ -81,6 +86,7 @@ function queue(brokerOffset: number, consumerOffset: number) {
     pullOffset: 7,
     lastTimestamp: 1,
   };
+  return { group: 'billing', cluster: 'DefaultCluster', connection: undefined, isDisabled: false, queues: [queue] };
 }
 
 const slave = (cluster: Snapshot, changes: Partial<BrokerSnapshot>): Snapshot => ({
@@ -275,7 +281,7 @@ const faults: [string, (cluster: Snapshot) => Snapshot, RegExp][] = [
   ],
   [
     'consumers that are gone',
-    (cluster) => ({ ...cluster, groups: [{ group: 'billing', online: 0, queues: [queue(9, 7)] }] }),
+    (cluster) => ({ ...cluster, groups: [billing(9, 7)] }),
     /no member of the group billing is online, and 2 messages wait in orders/,
   ],
   [
@@ -302,18 +308,28 @@ describe('doctor checks', () => {
     expect(findings[0]?.why).toMatch(/cannot fail over/);
   });
 
-  it('find exactly the queues in which an online group is stuck', () => {
-    const at = (atMs: number, brokerOffset: number, consumerOffset: number): Snapshot => ({
-      ...healthy(),
-      atMs,
-      groups: [{ group: 'billing', online: 1, queues: [queue(brokerOffset, consumerOffset)] }],
-    });
-    expect(stuck(at(0, 9, 7))(at(10_000, 12, 7))).toMatchObject([
-      { what: expect.stringMatching(/has made no progress for 10 s/) as string },
+  it('join a symptom only with a cause on the same broker', () => {
+    const failing = { brokerActive: 'true', sendsFailingMs: '9000' };
+    const full = { commitLogDiskRatio: '0.95' };
+    const kinds = (...statuses: object[]) => {
+      const cluster = healthy();
+      const brokers = cluster.brokers.map((one, at) => ({
+        ...one,
+        status: new Map(Object.entries(statuses[at] ?? {})),
+      }));
+      return findingsOf({ ...cluster, brokers }).map((one) => [one, ...one.symptoms].map(({ kind }) => kind));
+    };
+    expect(kinds({ ...failing, ...full })).toEqual([['disk-full', 'sends-failing']]);
+    expect(kinds(failing, full)).toEqual([['disk-full'], ['sends-failing']]);
+    expect(kinds({ brokerActive: 'true' }, { sendsFailingMs: '9000' })).toEqual([]);
+  });
+
+  it("state that RocketMQ's brokers report no symptoms", () => {
+    expect(gaps(healthy()).map(({ kind }) => kind)).toEqual([
+      'symptoms-unknown',
+      'inventory-unknown',
+      'proxies-unknown',
     ]);
-    expect(stuck(at(0, 9, 7))(at(10_000, 12, 8))).toEqual([]);
-    expect(stuck(at(0, 7, 7))(at(10_000, 8, 7))).toEqual([]);
-    expect(stuck(at(0, 7, 7))(at(10_000, 7, 7))).toEqual([]);
   });
 
   it.each([

@@ -1,13 +1,17 @@
 import type { Session } from '@batonmq/client/internals';
 import type { AdminApis } from '../admin-apis';
+import { Reachability } from '../views/reachability';
+import { joinCauses } from './causes';
 import { reachable, clocks, configurations, corruption, disk } from './checks/brokers';
-import { abandoned, deadLetters, missingGroups, stuck } from './checks/consumers';
+import { consumerGroups, deadLetters, waitingQueues } from './checks/consumers';
 import { etcd, oneHistory, oneLeader, quorum, votes } from './checks/controllers';
+import { gaps } from './checks/gaps';
 import { completeness, registeredGroups } from './checks/inventory';
-import { reachedLimits } from './checks/limits';
+import { reachedLimits, reachedProxyLimits } from './checks/limits';
 import { nameServersAgree } from './checks/name-servers';
 import { controllerPlacement, replicaPlacement } from './checks/placement';
 import {
+  classicSlaves,
   enoughInSync,
   epochs,
   inSync,
@@ -18,9 +22,12 @@ import {
   type LearnerStatus,
 } from './checks/replicas';
 import { staleReplicas } from './checks/stale-replicas';
+import { failingSends, overdueWork, proxiesUp, rejections } from './checks/symptoms';
 import { tieredStorage } from './checks/tiered-storage';
+import { unlistedBrokers } from './checks/unlisted';
 import { writable, writableRoutes } from './checks/write-permissions';
 import type { Check, Finding } from './finding';
+import { probeMasters } from './probe';
 import type { Snapshot } from './snapshot';
 import { takeSnapshot } from './take-snapshot';
 
@@ -33,6 +40,7 @@ const CHECKS: readonly Check[] = [
   oneLeader,
   votes,
   staleReplicas,
+  unlistedBrokers,
   registeredGroups,
   masters,
   reachable,
@@ -40,7 +48,12 @@ const CHECKS: readonly Check[] = [
   corruption,
   tieredStorage,
   enoughInSync,
+  rejections,
+  overdueWork,
+  failingSends,
+  proxiesUp,
   inSync,
+  classicSlaves,
   registeredReplicas,
   epochs,
   replicationLag,
@@ -48,45 +61,49 @@ const CHECKS: readonly Check[] = [
   configurations,
   writable,
   writableRoutes,
-  missingGroups,
-  abandoned,
+  consumerGroups,
   deadLetters,
   completeness,
 ];
 
 const PAUSE_MS = 1000;
-const SEVERITIES: readonly Finding['severity'][] = ['critical', 'major', 'minor'];
-const bySeverity = (a: Finding, b: Finding): number => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity);
 
-export function findingsOf(cluster: Snapshot): Finding[] {
-  const findings = CHECKS.flatMap((check) => check(cluster));
-  const symptoms = new Set(findings.flatMap(({ explains }) => explains));
-  return findings.filter(({ key }) => !symptoms.has(key)).sort(bySeverity);
+export function findingsOf(cluster: Snapshot, probed: readonly Finding[] = []): Finding[] {
+  return joinCauses([...CHECKS.flatMap((check) => check(cluster)), ...probed]);
 }
 
-/** Whether an online group has a backlog. A second snapshot is needed to tell whether it is stuck. */
-const waits = ({ groups }: Snapshot): boolean =>
-  groups.some(({ online, queues }) => online > 0 && queues.some((one) => one.brokerOffset > one.consumerOffset));
+/** Whether some backlog of an online group has not moved since `sinceMs`. It may yet turn out to be stalled. */
+const hasWaitedSince = (sinceMs: number, { groups, atMs }: Snapshot): boolean =>
+  groups.flatMap(waitingQueues).some(({ waitedMs = 0 }) => waitedMs >= Math.floor(atMs - sinceMs));
 
 /** Options of `admin.doctor`. */
 export interface DoctorOptions {
-  /** How long to wait for problems to clear, and for consumers to advance. Default 10,000; 0 skips the latter check. */
+  /** How long to wait for problems to clear, and for consumers to advance. Default 10,000. */
   readonly gracePeriodMs?: number;
   /** Replica groups that must exist. Needed to detect a dead group without BatonMQ controllers. */
   readonly brokerNames?: readonly string[];
+  /** `host:port` of the remoting port of each proxy to check. Proxies register nowhere. */
+  readonly proxies?: readonly string[];
+  /** Also sends one message to a system topic of each replica group, and reads it. Otherwise nothing is written. */
+  readonly probe?: boolean;
 }
 
 /** The result of a health check. */
 export interface DoctorReport {
-  /** Most severe first; empty if the cluster is healthy. */
+  /** Most severe first; empty if no check has found a problem. */
   readonly findings: readonly Finding[];
+  /** What the checks cannot tell in this cluster, or with these options. A request that failed is in `findings`. */
+  readonly notChecked: readonly Finding[];
   /** Not problems: a cluster may be meant to run on one machine or in one zone, and a quota to slow its user down. */
   readonly warnings: readonly Finding[];
   /** Not problems: learners are never in sync. */
   readonly learners: readonly LearnerStatus[];
   /** How many of each were queried, reachable or not. */
   readonly checked: Readonly<
-    Record<'nameServers' | 'controllers' | 'replicaGroups' | 'brokers' | 'consumerGroups', number>
+    Record<
+      'nameServers' | 'controllers' | 'replicaGroups' | 'brokers' | 'consumerGroups' | 'proxies' | 'probes',
+      number
+    >
   >;
   /** Whether the controllers listed all replica groups. Name servers know only those with a running broker. */
   readonly hasInventory: boolean;
@@ -96,27 +113,39 @@ export interface DoctorReport {
 export async function diagnose(
   admin: AdminApis,
   session: Session,
-  { gracePeriodMs = 10_000, brokerNames = [] }: DoctorOptions,
+  { gracePeriodMs = 10_000, brokerNames = [], proxies = [], probe = false }: DoctorOptions,
 ): Promise<DoctorReport> {
   const { clock } = session.host;
-  const first = await takeSnapshot(admin, clock, brokerNames);
+  const reach = new Reachability(admin, session.host);
+  const expected = { brokerNames, proxies };
+  const first = await takeSnapshot(admin, reach, expected);
   const deadlineMs = clock.monotonicMs() + gracePeriodMs;
   let last = first;
-  let findings = findingsOf(first);
-  while ((findings.length > 0 || (last === first && waits(first))) && clock.monotonicMs() < deadlineMs) {
+  while (clock.monotonicMs() < deadlineMs && (findingsOf(last).length > 0 || hasWaitedSince(first.atMs, last))) {
     await session.pause(Math.min(gracePeriodMs, PAUSE_MS));
     session.checkRunning();
-    // A dead group must stay a problem when the name servers unregister it.
-    last = await takeSnapshot(admin, clock, last.brokerNames);
-    findings = [...findingsOf(last), ...stuck(first)(last)].sort(bySeverity);
+    last = await takeSnapshot(admin, reach, expected, last);
   }
+  const probed = probe ? last.brokers.filter(({ brokerId }) => brokerId === 0) : [];
+  const findings = findingsOf(last, await probeMasters(session, probed));
   const checked = {
     nameServers: last.nameServers.length,
     controllers: last.controllers.length,
     replicaGroups: last.brokerNames.length,
     brokers: last.brokers.length,
     consumerGroups: last.groups.length,
+    proxies: proxies.length,
+    probes: probed.length,
   };
-  const warnings = [...replicaPlacement(last), ...controllerPlacement(last), ...reachedLimits(last)];
-  return { findings, warnings, learners: learnersOf(last), checked, hasInventory: last.clusters !== undefined };
+  const warnings = [replicaPlacement, controllerPlacement, reachedLimits, reachedProxyLimits].flatMap((check) =>
+    check(last),
+  );
+  return {
+    findings,
+    notChecked: gaps(last),
+    warnings,
+    learners: learnersOf(last),
+    checked,
+    hasInventory: last.clusters !== undefined,
+  };
 }

@@ -4,7 +4,7 @@ import { finding } from './finding';
 import { FINDING_KINDS } from './finding-kinds';
 
 const read = (path: string): string => readFileSync(join(__dirname, '../../../..', path), 'utf8');
-const placeholdersOf = (text: string) => [...new Set(text.match(/(?<=\{)\w+/g))].sort();
+const placeholdersOf = (text: string) => [...new Set(text.match(/(?<=\{)\$?\w+/g))].sort();
 
 it('fills in the values, and the words that agree with them', () => {
   const what = (count: number) => finding('corruption', 'key', { address: '{count}', count }).what;
@@ -12,6 +12,15 @@ it('fills in the values, and the words that agree with them', () => {
     'the commit log of {count} has 1 corrupt range',
     'the commit log of {count} has 2 corrupt ranges',
   ]);
+});
+
+it('makes the text of a remedy from its commands, quoted for a shell', () => {
+  const { commands, remedy } = finding('dead-letters', 'key', { group: 'a|b', count: 1 });
+  expect(commands).toEqual([
+    ['printMsg', '-t', '%DLQ%a|b'],
+    ['redriveDeadLetters', '-g', 'a|b'],
+  ]);
+  expect(remedy).toBe("mqadmin printMsg -t '%DLQ%a|b'; fix the cause; then mqadmin redriveDeadLetters -g 'a|b'");
 });
 
 it('links each kind to a section of the troubleshooting page', () => {

@@ -1,7 +1,9 @@
 import { FINDING_KINDS } from './finding-kinds';
+import { REMEDY_COMMANDS, commandLine } from './remedy-commands';
 import type { Snapshot } from './snapshot';
 
 type Kinds = typeof FINDING_KINDS;
+type Commands = typeof REMEDY_COMMANDS;
 
 /** A problem found by a check: description, impact and remedy. */
 export interface Finding {
@@ -16,34 +18,63 @@ export interface Finding {
   readonly severity: 'critical' | 'major' | 'minor';
   /** The anchor of the section in docs/troubleshooting.md. */
   readonly section: string;
+  /** The problem, followed by its `symptoms`. */
   readonly what: string;
   readonly why: string;
   /** How to fix it, with a command if there is one. */
   readonly remedy: string;
+  /** The arguments of each `mqadmin` command in `remedy`. Its text says when a command applies, and what it loses. */
+  readonly commands: readonly (readonly string[])[];
+  /** What clients notice of this problem. A symptom without a known cause is a finding of its own. */
+  readonly symptoms: readonly Finding[];
   /** The values in the texts. `address` is a broker's, `name` a replica group's, and `group` a consumer group's. */
   readonly values: Readonly<Record<string, string | number>>;
-  /** Keys of findings that are only symptoms of this one, and are not reported. */
+  /** Keys of findings that would only repeat this one, and are not reported. */
   readonly explains: readonly string[];
 }
 
 export type Check = (cluster: Snapshot) => Finding[];
 
+const SEVERITIES: readonly Finding['severity'][] = ['critical', 'major', 'minor'];
+
+export const bySeverity = (a: Finding, b: Finding): number =>
+  SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity);
+
 type Placeholders<Text> = Text extends `${string}{${infer Name}}${infer Rest}`
   ? (Name extends `${infer Count}|${string}` ? Count : Name) | Placeholders<Rest>
   : never;
+type ValueNames<Name> = Name extends keyof Commands ? Placeholders<Commands[Name]> : Name;
 
 /** A missing value does not compile. */
 export function finding<Kind extends keyof Kinds>(
   kind: Kind,
   key: string,
-  given: Record<Placeholders<Kinds[Kind]['what' | 'why' | 'remedy']>, string | number>,
+  given: Record<ValueNames<Placeholders<Kinds[Kind]['what' | 'why' | 'remedy']>>, string | number>,
   explains: readonly string[] = [],
 ): Finding {
   const { severity, section, what, why, remedy } = FINDING_KINDS[kind];
-  const values: Finding['values'] = given;
+  const values: Record<string, string | number> = { ...given };
   const fill = (text: string): string =>
-    text.replace(/\{(\w+)(?:\|(\w+)\|(\w+))?\}/g, (_, name: string, one?: string, many?: string) =>
+    text.replace(/\{(\$?\w+)(?:\|(\w+)\|(\w+))?\}/g, (_, name: string, one?: string, many?: string) =>
       String((values[name] === 1 ? one : many) ?? values[name]),
     );
-  return { key, kind, severity, section, what: fill(what), why: fill(why), remedy: fill(remedy), values, explains };
+  const commands: string[][] = [];
+  for (const name of remedy.match(/\$\w+/g) ?? []) {
+    const command = REMEDY_COMMANDS[name as keyof Commands].split(' ').map(fill);
+    commands.push(command);
+    values[name] = commandLine(command);
+  }
+  return {
+    key,
+    kind,
+    severity,
+    section,
+    what: fill(what),
+    why: fill(why),
+    remedy: fill(remedy),
+    commands,
+    symptoms: [],
+    values,
+    explains,
+  };
 }

@@ -1,8 +1,9 @@
 import type { TopicConfig } from '@batonmq/protocol';
-import type { EpochCache, HaStatus } from '@batonmq/protocol/internals';
+import type { ElectionPreview, EpochCache, HaStatus } from '@batonmq/protocol/internals';
 import type { BrokerLocation, ClusterInfo } from '../cluster';
 import type { ControllerMetadata, ReplicaGroup } from '../controller-admin';
 import type { QueueProgress } from '../groups';
+import type { GroupDetail, GroupMember } from '../views/group-detail';
 
 export type Values = ReadonlyMap<string, string>;
 
@@ -33,9 +34,21 @@ export interface BrokerSnapshot extends BrokerLocation {
   /** How far its clock is ahead of ours. */
   readonly clockAheadMs?: number;
 }
+/** A running broker that is in no replica group. `brokerId` is the id that it claims, or -1. */
+export interface UnlistedSnapshot extends BrokerSnapshot {
+  readonly reason: string;
+}
+export interface ProxySnapshot extends NodeSnapshot {
+  readonly info?: ClusterInfo;
+}
 export interface GroupSnapshot {
   readonly group: string;
-  readonly online: number;
+  readonly cluster: string;
+  /** Undefined if no member is online. */
+  readonly connection: GroupDetail['connection'];
+  /** What the members report about themselves, if they were asked. */
+  readonly members?: readonly GroupMember[];
+  readonly isDisabled: boolean;
   readonly queues: readonly QueueProgress[];
   /** The masters that lack the group and do not create it on demand. */
   readonly missingAt?: readonly BrokerLocation[];
@@ -57,7 +70,15 @@ export interface Snapshot {
   readonly brokerNames: readonly string[];
   /** What could not be read, with the error. */
   readonly unchecked: ReadonlyMap<string, string>;
+  /** The brokers that are registered with the name servers. */
   readonly brokers: readonly BrokerSnapshot[];
+  readonly unlisted: readonly UnlistedSnapshot[];
+  /** The addresses of the replicas that respond, although the controllers count them as dead. */
+  readonly cutOff: ReadonlySet<string>;
+  /** For the groups without a live master, by broker name. RocketMQ's controllers have none. */
+  readonly previews: ReadonlyMap<string, ElectionPreview>;
+  /** The proxies that the caller has listed. */
+  readonly proxies: readonly ProxySnapshot[];
   /** By broker name, the name servers whose routes deny writes that the master allows. */
   readonly revokedWrites: ReadonlyMap<string, readonly string[]>;
   readonly groups: readonly GroupSnapshot[];

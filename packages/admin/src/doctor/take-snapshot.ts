@@ -6,18 +6,33 @@ import { locationsOf, type BrokerLocation } from '../cluster';
 import { mapLimited } from '../concurrency';
 import { isDenied } from '../errors';
 import { findRevokedWrites } from './checks/write-permissions';
-import { isBuiltInGroup } from '../groups';
+import type { Inventory } from '../controller-admin';
+import { stateAfter, type Reachability } from '../views/reachability';
+import { inspectGroups } from './inspect-groups';
 import type {
   BrokerSnapshot,
   ControllerSnapshot,
-  GroupSnapshot,
   NameServerSnapshot,
+  ProxySnapshot,
   Snapshot,
+  UnlistedSnapshot,
   Values,
 } from './snapshot';
 
+/** What cannot be discovered. */
+interface Expected {
+  readonly brokerNames: readonly string[];
+  readonly proxies: readonly string[];
+}
+
 /** Queries every node once. Errors are recorded in the snapshot. */
-export async function takeSnapshot(admin: AdminApis, clock: Clock, expected: readonly string[]): Promise<Snapshot> {
+export async function takeSnapshot(
+  admin: AdminApis,
+  reach: Reachability,
+  expected: Expected,
+  previous?: Snapshot,
+): Promise<Snapshot> {
+  const { clock } = reach.host;
   const unchecked = new Map<string, string>();
   const attempt = <T>(what: string, work: Promise<T>): Promise<T | undefined> =>
     work.catch((error: unknown) => void unchecked.set(what, textOf(error)));
@@ -26,7 +41,8 @@ export async function takeSnapshot(admin: AdminApis, clock: Clock, expected: rea
   const locations = nameServers.flatMap(({ info }) => (info === undefined ? [] : locationsOf(info)));
   const distinct = new Map(locations.map((location) => [location.address, location]));
   const brokers = await mapLimited(distinct.values(), (location) => inspectBroker(admin, clock, location));
-  const known = [...new Set([...expected, ...locations.map(({ brokerName }) => brokerName)])];
+  // A dead group must stay a problem when the name servers unregister it.
+  const known = [...new Set([...(previous ?? expected).brokerNames, ...locations.map(({ brokerName }) => brokerName)])];
 
   const isClassic =
     brokers.length > 0 && brokers.every(({ config }) => config && config.get('enableControllerMode') !== 'true');
@@ -39,14 +55,23 @@ export async function takeSnapshot(admin: AdminApis, clock: Clock, expected: rea
   }
   const hasLeader = controllers.some(({ metadata }) => metadata?.controllerLeaderAddress);
   const masters = brokers.filter(({ brokerId, status }) => brokerId === 0 && status !== undefined);
-  const [inventory, groups = [], deadLetters, revokedWrites] = await Promise.all([
+  const atMs = clock.wallMs();
+  const [inventory, groups = [], deadLetters, revokedWrites, proxies] = await Promise.all([
     hasLeader ? attempt('the replica groups', admin.controllers.inventory(known)) : undefined,
-    masters.length > 0 ? attempt('the consumer groups', inspectGroups(admin, masters)) : undefined,
+    masters.length > 0
+      ? attempt('the consumer groups', inspectGroups(admin, reach, masters, previous, atMs))
+      : undefined,
     attempt('the dead-letter queues', countDeadLetters(admin, masters)),
     attempt('the routes', findRevokedWrites(admin, nameServers, masters)),
+    mapLimited(expected.proxies, (address) => inspectProxy(admin, address)),
+  ]);
+  const [unlisted = [], cutOff, previews] = await Promise.all([
+    inventory && inspectUnlisted(admin, clock, inventory, brokers),
+    inventory && findCutOff(admin, reach, inventory),
+    inventory?.clusters && attempt('the election candidates', previewElections(admin, inventory)),
   ]);
   return {
-    atMs: clock.wallMs(),
+    atMs,
     nameServerList: admin.nameServers.addresses.join(';'),
     controllerList: addresses?.join(';') ?? '',
     nameServers,
@@ -56,6 +81,10 @@ export async function takeSnapshot(admin: AdminApis, clock: Clock, expected: rea
     brokerNames: [...new Set([...known, ...(inventory?.groups.keys() ?? [])])],
     unchecked,
     brokers,
+    unlisted,
+    cutOff: new Set(cutOff),
+    previews: new Map(previews),
+    proxies,
     revokedWrites: new Map(revokedWrites),
     groups,
     deadLetters: new Map(deadLetters),
@@ -70,6 +99,15 @@ async function inspectNameServer(admin: AdminApis, address: string): Promise<Nam
     return { address, info: await admin.nameServers.clusterInfo(address) };
   } catch (error) {
     return { address, ...failureOf(error) };
+  }
+}
+
+/** Any response shows that a proxy is up. RocketMQ's rejects this request. */
+async function inspectProxy(admin: AdminApis, address: string): Promise<ProxySnapshot> {
+  try {
+    return { address, info: await admin.nameServers.clusterInfo(address) };
+  } catch (error) {
+    return stateAfter(error) === 'up' ? { address } : { address, problem: textOf(error) };
   }
 }
 
@@ -133,24 +171,43 @@ export function clockOf(status: Values, requestedMs: number, respondedMs: number
   return latest < requestedMs ? latest - requestedMs : 0;
 }
 
-async function inspectGroups({ groups }: AdminApis, masters: readonly BrokerSnapshot[]): Promise<GroupSnapshot[]> {
-  const tables = await mapLimited(
-    masters,
-    async ({ address }) => new Set((await groups.configs(address)).map(({ groupName }) => groupName)),
+async function inspectUnlisted(
+  admin: AdminApis,
+  clock: Clock,
+  { groups, unlisted }: Inventory,
+  registered: readonly BrokerSnapshot[],
+): Promise<UnlistedSnapshot[]> {
+  const reported = await mapLimited(
+    unlisted ?? [],
+    async ({ clusterName: cluster, brokerId = -1, reason, ...rest }) => ({
+      ...(await inspectBroker(admin, clock, { ...rest, cluster, brokerId })),
+      reason,
+    }),
   );
-  const names = [...new Set(tables.flatMap((table) => [...table]))].filter((group) => !isBuiltInGroup(group)).sort();
-  return mapLimited(names, async (group) => {
-    const [{ queues }, connection] = await Promise.all([groups.progress(group), groups.connection(group)]);
-    const missingAt = masters.filter(
-      ({ config }, index) => config?.get('autoCreateSubscriptionGroup') === 'false' && !tables[index]?.has(group),
-    );
-    // Broadcasting members never advance the offsets that a broker has for their group.
-    const isBroadcasting = connection?.messageModel === 'BROADCASTING';
-    const counted = queues.filter(
-      (queue) => !isBroadcasting || missingAt.some(({ brokerName }) => brokerName === queue.brokerName),
-    );
-    return { group, online: connection?.connectionSet.length ?? 0, queues: counted, missingAt };
+  // RocketMQ's controllers report none, and no controller hears from a broker that is configured to use others.
+  const others = registered.filter(({ brokerName, address, status }) => {
+    const group = groups.get(brokerName);
+    if (group === undefined || status === undefined || reported.some((one) => one.address === address)) return false;
+    return ![...group.inSync, ...group.notInSync].some(({ brokerAddress }) => brokerAddress === address);
   });
+  return [...reported, ...others.map((broker) => ({ ...broker, reason: 'only the name servers know it' }))];
+}
+
+async function findCutOff(admin: AdminApis, reach: Reachability, { groups }: Inventory): Promise<string[]> {
+  const replicas = [...groups.values()].flatMap(({ inSync, notInSync }) => [...inSync, ...notInSync]);
+  const living = new Set(replicas.filter(({ alive }) => alive).map(({ brokerAddress }) => brokerAddress));
+  const dead = replicas.map(({ brokerAddress }) => brokerAddress).filter((address) => !living.has(address));
+  const states = await Promise.all(
+    dead.map((address) => reach.promptly(admin.brokers.haStatus(address)).then(() => 'up', stateAfter)),
+  );
+  return dead.filter((_, index) => states[index] === 'up');
+}
+
+function previewElections({ controllers }: AdminApis, { groups }: Inventory) {
+  const withoutMaster = [...groups].filter(
+    ([, { inSync, masterBrokerId }]) => !inSync.some(({ brokerId, alive }) => alive && brokerId === masterBrokerId),
+  );
+  return mapLimited(withoutMaster, async ([name]) => [name, await controllers.previewElection(name)] as const);
 }
 
 async function countDeadLetters(admin: AdminApis, masters: readonly BrokerSnapshot[]): Promise<[string, number][]> {

@@ -123,13 +123,14 @@ describe('with one hung replica group', () => {
   });
 
   it('tracks since when a consumer offset has not moved', async () => {
-    const { views, state } = cluster();
+    const { views, state, admin } = cluster();
+    admin.groups.connectionAt.mockResolvedValue({ connectionSet: [], subscriptionTable: {} } as never);
     const first = await views.group('billing');
     state.nowMs = 5000;
     const second = await views.group('billing', first);
-    expect(second).toMatchObject({ lag: 12, unreachable: ['c'], queues: [{ lagMs: 7000, waitingSinceMs: 0 }, {}] });
+    expect(second).toMatchObject({ lag: 12, unreachable: ['c'], queues: [{ lagMs: 7000, waitedMs: 5000 }, {}] });
     state.consumerOffset = 5;
-    expect((await views.group('billing', second)).queues[0]?.waitingSinceMs).toBe(5000);
+    expect((await views.group('billing', second)).queues[0]?.waitedMs).toBe(0);
   });
 
   it('sums the lag of each group of a topic, and gives no numbers for a denied group', async () => {
@@ -152,16 +153,6 @@ describe('with one hung replica group', () => {
       .mockImplementationOnce(refused)
       .mockReturnValueOnce(NEVER);
     expect((await views.proxies(['p:1', 'p:2', 'p:3'])).map(({ state }) => state)).toEqual(['up', 'down', 'hung']);
-  });
-
-  it('warns of the limits that a proxy has reached in the last five minutes', async () => {
-    const { views, admin } = cluster();
-    const limitReachedAgoMs = { sendWindow: 2100, 'memory.grpc': 300_000 };
-    admin.nameServers.clusterInfo = jest.fn().mockResolvedValueOnce({ limitReachedAgoMs }).mockResolvedValueOnce({});
-    expect((await views.proxies(['p:1', 'java:1'])).map(({ warnings }) => warnings.map(({ what }) => what))).toEqual([
-      ['the proxy p:1 reached the limit sendWindow 2 s ago'],
-      [],
-    ]);
   });
 
   it('tails the others, and counts what it skips', async () => {

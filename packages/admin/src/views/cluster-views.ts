@@ -1,12 +1,12 @@
 import type { GroupConfig } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
 import { mapLimited } from '../concurrency';
-import { limitsOfProxy } from '../doctor/checks/limits';
+import { joinCauses } from '../doctor/causes';
+import { checkConsumerGroup } from '../doctor/checks/consumers';
 import type { Finding } from '../doctor/finding';
 import { listGroups, listTopics, type GroupEntry, type TopicEntry } from './catalog';
 import { readGroup, type GroupDetail } from './group-detail';
 import { collect, stateAfter, type NodeState, type PartialList, type Reachability, type Sources } from './reachability';
-import { stuckReasons, type StuckReason } from './stuck-reasons';
 import { readTopic, readTopicSizes, type TopicDetail, type TopicSize } from './topic-detail';
 import { readTopicGroups, type TopicGroup } from './topic-groups';
 import { readTopology, type Topology } from './topology';
@@ -27,16 +27,15 @@ export class ClusterViews {
   }
 
   /**
-   * The state of proxies, which register nowhere, and a warning for each limit that one has reached in the last five
-   * minutes. Any response counts as up, also a rejection.
+   * The state of proxies, which register nowhere. Any response counts as up, also a rejection.
    * @param addresses `host:port` of their remoting ports
    */
-  proxies(addresses: readonly string[]): Promise<{ address: string; state: NodeState; warnings: Finding[] }[]> {
+  proxies(addresses: readonly string[]): Promise<{ address: string; state: NodeState }[]> {
     return Promise.all(
       addresses.map((address) =>
         this.reach.promptly(this.admin.nameServers.clusterInfo(address)).then(
-          (info) => ({ address, state: 'up' as const, warnings: limitsOfProxy(address, info.limitReachedAgoMs) }),
-          (error: unknown) => ({ address, state: stateAfter(error), warnings: [] }),
+          () => ({ address, state: 'up' as const }),
+          (error: unknown) => ({ address, state: stateAfter(error) }),
         ),
       ),
     );
@@ -87,8 +86,8 @@ export class ClusterViews {
     return readGroup(this.admin, this.reach, name, previous);
   }
 
-  /** Explains a backlog that does not shrink. Empty if there is none. */
-  whyStuck(detail: GroupDetail, config?: GroupConfig): StuckReason[] {
-    return stuckReasons(detail, config);
+  /** Runs the checks of `admin.doctor` on one consumer group. It needs no permission for the rest of the cluster. */
+  groupFindings(group: string, detail: GroupDetail, config?: GroupConfig): Finding[] {
+    return joinCauses(checkConsumerGroup({ ...detail, group, isDisabled: config?.consumeEnable === false }));
   }
 }

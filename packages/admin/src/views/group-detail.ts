@@ -1,12 +1,13 @@
 import type { MessageQueue } from '@batonmq/client/internals';
 import { responseCodeOf } from '@batonmq/cluster-client';
 import { textOf } from '@batonmq/host';
-import type { ClientConnection, ConsumerConnection } from '@batonmq/protocol/internals';
+import { canonicalFilter, type ClientConnection, type ConsumerConnection } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import type { AdminApis } from '../admin-apis';
 import { mapLimited } from '../concurrency';
 import type { QueueProgress } from '../groups';
 import { lagOf } from '../lag';
+import { queueKey, withObservedWaits } from '../queue-waits';
 import { collect, type Reachability } from './reachability';
 
 /** A group's backlog in one queue. */
@@ -17,14 +18,14 @@ export interface QueueDetail extends QueueProgress {
   readonly lagMs: number | undefined;
   /** Client id of the member that reads the queue. Pop consumers own no queues. */
   readonly owner: string | undefined;
-  /** Since when every reading has shown a backlog and this consumer offset, in epoch ms; undefined without lag. */
-  readonly waitingSinceMs: number | undefined;
 }
 
 /** An online consumer, with what it reports about itself. */
 export interface GroupMember extends ClientConnection {
   /** `topic: expression`, sorted. */
   readonly subscriptions: readonly string[];
+  /** The same by topic, in a form that is equal for equivalent filters. */
+  readonly filters: Readonly<Record<string, string>>;
   readonly queues: readonly MessageQueue[];
   /** Why it reported nothing. */
   readonly problem: string | undefined;
@@ -33,6 +34,8 @@ export interface GroupMember extends ClientConnection {
 /** One consumer group in the replica groups that responded. */
 export interface GroupDetail {
   readonly atMs: number;
+  /** That of the first replica group that has offsets of the group. */
+  readonly cluster: string;
   readonly lag: number;
   readonly queues: readonly QueueDetail[];
   readonly members: readonly GroupMember[];
@@ -41,7 +44,11 @@ export interface GroupDetail {
   readonly unreachable: readonly string[];
 }
 
-const keyOf = ({ topic, brokerName, queueId }: MessageQueue): string => `${topic}@${brokerName}@${queueId}`;
+/** What one broker knows of a group's members. */
+interface OnlineAt {
+  readonly address: string;
+  readonly connection: ConsumerConnection | undefined;
+}
 
 export async function readGroup(
   admin: AdminApis,
@@ -49,45 +56,61 @@ export async function readGroup(
   group: string,
   previous?: GroupDetail,
 ): Promise<GroupDetail> {
-  const { items, unreachable } = await collect(await reach.sources(), async ({ address }) => {
+  const { items, unreachable } = await collect(await reach.sources(), async ({ address, cluster }) => {
     const [progress, connection] = await Promise.all([
-      admin.groups.progressAt(address, group),
-      admin.groups.connectionAt(address, group),
+      admin.groups.progressAt(address, group, undefined, true),
+      admin.groups.connectionAt(address, group, true),
     ]);
-    return [{ ...progress, address, connection, queues: await withDelays(admin, address, group, progress.queues) }];
+    return [
+      { ...progress, address, cluster, connection, queues: await withDelays(admin, address, group, progress.queues) },
+    ];
   });
   const atMs = reach.host.clock.wallMs();
-  const clients = new Map(
-    items.flatMap(({ address, connection }) =>
-      (connection?.connectionSet ?? []).map((client) => [client.clientId, { address, client }] as const),
-    ),
-  );
-  const members = await Promise.all(
-    [...clients.values()].map(({ address, client }) => readMember(admin, reach, address, group, client)),
-  );
-  const owners = new Map(members.flatMap(({ clientId, queues }) => queues.map((one) => [keyOf(one), clientId])));
-  const earlier = new Map(previous?.queues.map((queue) => [keyOf(queue), queue]));
-  const queues = items
+  const members = await readMembers(admin, reach, group, items);
+  const owners = new Map(members.flatMap(({ clientId, queues }) => queues.map((one) => [queueKey(one), clientId])));
+  const current = items
     .flatMap((one) => one.queues)
-    .map((queue) => {
-      const before = earlier.get(keyOf(queue));
-      const sinceMs = before?.consumerOffset === queue.consumerOffset ? before.waitingSinceMs : undefined;
-      const lag = lagOf([queue]);
-      return {
-        ...queue,
-        lag,
-        owner: owners.get(keyOf(queue)),
-        waitingSinceMs: lag > 0 ? (sinceMs ?? atMs) : undefined,
-      };
-    });
+    .map((queue) => ({ ...queue, lag: lagOf([queue]), owner: owners.get(queueKey(queue)) }));
+  const queues = previous?.connection ? withObservedWaits(current, previous.queues, atMs - previous.atMs) : current;
   return {
     atMs,
+    cluster: items.find((one) => one.queues.length > 0)?.cluster ?? '',
     lag: lagOf(queues),
     queues,
     members: members.sort((a, b) => (a.clientId < b.clientId ? -1 : 1)),
-    connection: items.find(({ connection }) => connection)?.connection,
+    connection: mergeConnections(items),
     unreachable,
   };
+}
+
+/** Clients send heartbeats only to the brokers of their topics, so each broker may know other members. */
+export function mergeConnections(online: readonly OnlineAt[]): ConsumerConnection | undefined {
+  const all = online.flatMap(({ connection }) => connection ?? []);
+  const [largest] = all.toSorted((a, b) => b.connectionSet.length - a.connectionSet.length);
+  if (largest === undefined) return undefined;
+  const isCompared = all.every(({ differingTopics }) => differingTopics !== undefined);
+  return {
+    ...largest,
+    subscriptionTable: Object.fromEntries(all.flatMap(({ subscriptionTable }) => Object.entries(subscriptionTable))),
+    differingTopics: isCompared ? [...new Set(all.flatMap(({ differingTopics = [] }) => differingTopics))] : undefined,
+  };
+}
+
+/** Asks each member about itself, through a broker that knows it. */
+export function readMembers(
+  admin: AdminApis,
+  reach: Reachability,
+  group: string,
+  online: readonly OnlineAt[],
+): Promise<GroupMember[]> {
+  const clients = new Map(
+    online.flatMap(({ address, connection }) =>
+      (connection?.connectionSet ?? []).map((client) => [client.clientId, { address, client }] as const),
+    ),
+  );
+  return Promise.all(
+    [...clients.values()].map(({ address, client }) => readMember(admin, reach, address, group, client)),
+  );
 }
 
 async function withDelays({ groups }: AdminApis, address: string, group: string, queues: readonly QueueProgress[]) {
@@ -116,8 +139,9 @@ async function readMember(
   try {
     const info = await reach.promptly(groups.runningInfo(address, group, client.clientId, false));
     const subscriptions = info.subscriptionSet.map(({ topic, subString }) => `${topic}: ${subString}`).sort();
-    return { ...client, subscriptions, queues: [...info.mqTable.keys()], problem: undefined };
+    const filters = Object.fromEntries(info.subscriptionSet.map((one) => [one.topic, canonicalFilter(one)]));
+    return { ...client, subscriptions, filters, queues: [...info.mqTable.keys()], problem: undefined };
   } catch (error) {
-    return { ...client, subscriptions: [], queues: [], problem: textOf(error) };
+    return { ...client, subscriptions: [], filters: {}, queues: [], problem: textOf(error) };
   }
 }

@@ -38,10 +38,14 @@ export class LogFlusher {
     private readonly onFlushed: () => void,
   ) {}
 
-  /** Duration of the sync in flight. Always 0 with ASYNC_FLUSH, where puts do not wait for it. */
+  /** Duration of the sync in flight; 0 if there is none. */
+  get syncingMs(): number {
+    return this.syncingSinceMs === undefined ? 0 : this.host.clock.monotonicMs() - this.syncingSinceMs;
+  }
+
+  /** How long puts have waited for that sync. With ASYNC_FLUSH they do not wait. */
   get waitedMs(): number {
-    if (this.syncingSinceMs === undefined || this.options.flushDiskType !== 'SYNC_FLUSH') return 0;
-    return this.host.clock.monotonicMs() - this.syncingSinceMs;
+    return this.options.flushDiskType === 'SYNC_FLUSH' ? this.syncingMs : 0;
   }
 
   start(): void {

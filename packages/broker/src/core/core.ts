@@ -43,6 +43,7 @@ import { ConsumeHooks } from './hooks/consume-hooks';
 import type { MessageHooks } from './hooks/message-hooks';
 import { SendHooks } from './hooks/send-hooks';
 import type { BrokerSettings } from './settings';
+import { Symptoms } from './symptoms/symptoms';
 import { TimerSources } from './storage/timer-sources';
 import { PutHooks } from './write/put-hooks';
 import { Checkpointer } from './storage/checkpointer';
@@ -141,6 +142,8 @@ export class BrokerCore implements Lifecycle {
   readonly metrics = new MetricRegistry();
   /** The entries of the GET_BROKER_RUNTIME_INFO response. */
   readonly runtimeInfo = new RuntimeInfo();
+  /** Failing sends and waiting work, for `doctor` and the alerts. */
+  readonly symptoms: Symptoms;
 
   /** Set before `start` to discard the commit log, none of which the master has. */
   isLogExpired = false;
@@ -249,6 +252,7 @@ export class BrokerCore implements Lifecycle {
     this.checkpointer = new Checkpointer(host, this.store);
     this.slaveCommits = new SlaveCommits(this, this.file('slaveCommits.json'));
     this.lostOffsets = new LostOffsets(this);
+    this.symptoms = new Symptoms(this);
   }
 
   /** Returns a live view of a capability's keys, with defaults for those not configured. */
@@ -339,6 +343,7 @@ export class BrokerCore implements Lifecycle {
     this.isLoaded = true;
     this.checkpointer.start();
     this.rates.start();
+    this.symptoms.start();
   }
 
   /** Stops the background tasks, saves the metadata (unless it was never loaded), and stops the store. */
@@ -347,6 +352,7 @@ export class BrokerCore implements Lifecycle {
     this.cancelStoreHost();
     this.cancelReplicaNames();
     this.rates.stop();
+    this.symptoms.stop();
     this.checkpointer.stop();
     await this.remoting.stop();
     // After a failed start, the state in memory is not what the files hold.

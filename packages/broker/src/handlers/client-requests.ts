@@ -7,6 +7,7 @@ import type { BrokerCore } from '../core/core';
 import { ifRoom, type Charges } from '../core/limits/table-limits';
 import { ensureTopic } from '../core/topics/create-topic';
 import type { ClientConnection } from '../core/clients/client-registry';
+import { differingTopics } from '../core/clients/differing-topics';
 import type { ReplicatedLocks } from '../core/locks/replicated-locks';
 
 export type ClientRequestDeps = Pick<
@@ -73,7 +74,7 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
     return reply(comparison, { consumerIdList });
   });
 
-  router.handle(Requests.GetConsumerConnectionList, ({ header: { consumerGroup }, reply }) => {
+  router.handle(Requests.GetConsumerConnectionList, ({ header: { consumerGroup, withComparison }, reply }) => {
     const state = clients.consumerGroup(consumerGroup);
     const proxied = deps.popSubscriptions.reportedMembers(consumerGroup).map(({ members }) => members);
     const settings = state ?? proxied[0];
@@ -86,7 +87,9 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
     // A gRPC client can have sessions at several proxies.
     const byClientId = new Map(proxied.flatMap((one) => one.connectionSet).map((one) => [one.clientId, one]));
     const connectionSet = [...connectionList(state?.connections.values() ?? []), ...byClientId.values()];
-    return reply({}, { connectionSet, subscriptionTable, consumeType, messageModel, consumeFromWhere });
+    // A proxy reports the subscriptions of its gRPC clients as one table, so they cannot be compared here.
+    const comparison = withComparison && state && proxied.length === 0 && { differingTopics: differingTopics(state) };
+    return reply({}, { connectionSet, subscriptionTable, consumeType, messageModel, consumeFromWhere, ...comparison });
   });
 
   router.handle(Requests.GetProducerConnectionList, ({ header: { producerGroup }, reply }) => {

@@ -3,6 +3,7 @@ import { incidentsOf } from '@batonmq/admin/internals';
 import * as v from 'valibot';
 import { ConsoleError } from '../errors';
 import { count, endpoint, noInput, text } from './endpoint';
+import { concerns, subjectInput } from './finding-subject';
 
 const MAX_FINDINGS = 50;
 
@@ -12,16 +13,14 @@ const unlessUnsupported = <T>(request: Promise<T>): Promise<T | undefined> =>
 
 export const clusterQueries = {
   /** The report is undefined while the first check runs. */
-  health: endpoint(noInput, async ({ health, proxies }) => {
-    const [report, proxyStates = []] = await Promise.all([health.peek(), proxies.peek()]);
+  health: endpoint(subjectInput, async ({ health }, subject) => {
+    const report = await health.peek();
     if (report === undefined) return { report };
     // A reached limit does not make the cluster unhealthy, but it can explain why a client is slow.
-    const findings = [
-      ...report.findings,
-      ...report.warnings.filter(({ kind }) => kind === 'limit-reached'),
-      ...proxyStates.flatMap(({ warnings }) => warnings),
-    ];
-    return { report: { ...report, findings: findings.slice(0, MAX_FINDINGS), total: findings.length } };
+    const limits = report.warnings.filter(({ kind }) => kind === 'limit-reached' || kind === 'proxy-limit-reached');
+    const findings = [...report.findings, ...limits].filter((finding) => concerns(finding, subject));
+    const notChecked = report.notChecked.slice(-MAX_FINDINGS);
+    return { report: { ...report, findings: findings.slice(0, MAX_FINDINGS), notChecked, total: findings.length } };
   }),
 
   history: endpoint(noInput, async ({ topology, history }) => {
@@ -32,7 +31,7 @@ export const clusterQueries = {
 
   topology: endpoint(noInput, async ({ topology, proxies }) => {
     const [nodes, proxyStates] = await Promise.all([topology.get(), proxies.get()]);
-    return { ...nodes, proxies: proxyStates.map(({ address, state }) => ({ address, state })) };
+    return { ...nodes, proxies: proxyStates };
   }),
 
   /** The last `count` entries of the controllers' history, newest first, or why there is none. */

@@ -59,7 +59,7 @@ export const groupQueries = {
       throw new ConsoleError('NOT_FOUND', `there is no consumer group ${name}`);
     }
     const committedTps = workspace.commitRates.rateOf(name);
-    return { ...detail, config, committedTps, reasons: workspace.admin.views.whyStuck(detail, config) };
+    return { ...detail, config, committedTps, findings: workspace.admin.views.groupFindings(name, detail, config) };
   }),
 
   resetPreview: endpoint(resetInput, async (workspace, { group, topic, to }) => {

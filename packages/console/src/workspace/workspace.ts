@@ -26,7 +26,8 @@ export class Workspace {
   readonly health = new Cached<DoctorReport & { atMs: number }>(
     async (previous) => {
       const isRecent = previous !== undefined && Date.now() - previous.atMs < RECENT_CHECK_MS;
-      return { ...(await this.admin.doctor(isRecent ? {} : { gracePeriodMs: 0 })), atMs: Date.now() };
+      const report = await this.admin.doctor({ proxies: this.proxyAddresses, ...(!isRecent && { gracePeriodMs: 0 }) });
+      return { ...report, atMs: Date.now() };
     },
     { freshMs: 2000, costFactor: 1 },
   );

@@ -75,17 +75,17 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'controller-learner': [
     'Controller {id}:{controller} 仍是 Learner',
     '追平之前，它不能提高容错能力',
-    "以 controllerDLegerSelfId={id} 启动它，或将其移除：mqadmin removeControllerPeer -a '{controllerList}' -i {id}",
+    '以 controllerDLegerSelfId={id} 启动它，或将其移除：{$removeController}',
   ],
   'stale-master': [
     '{name} 的副本 {staleId} 缺少副本 {id}（{address}）上已确认的消息；它是从备份恢复的吗？',
     '消费者读不到这些消息',
-    "如要找回它们（会丢失主节点此后接收的消息）：mqadmin electMaster -a '{controllerList}' -c {cluster} -bn {name} -b {id} --unclean；如要放弃它们：以 haTruncateBelowConfirm=true 重启 {address}",
+    '如要找回它们：{$elect}，这会丢失纪元 {epoch} 中偏移量 {offset} 之后的全部消息，即主节点此后接收的消息；如要放弃它们：以 haTruncateBelowConfirm=true 重启 {address}',
   ],
   'stale-candidates': [
     '{name} 的副本 {staleId} 缺少副本 {id}（{address}）上已确认的消息；它是从备份恢复的吗？',
     '{name} 没有主节点：Controller 不会选举其中任何一个副本',
-    "选举拥有这些消息的副本：mqadmin electMaster -a '{controllerList}' -c {cluster} -bn {name} -b {id} --unclean",
+    '选举拥有这些消息的副本：{$elect}',
   ],
   'no-brokers': [
     '未找到任何 Broker',
@@ -95,7 +95,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'group-down': [
     '{name} 的所有副本都已宕机：{addresses}',
     '其队列既不能写入也不能读取',
-    "启动它们；如果该副本组已下线：mqadmin cleanBrokerMetadata -a '{controllerList}' -bn {name} -c {cluster}",
+    '启动它们；如果该副本组已下线：{$removeGroup}',
   ],
   'group-unknown': [
     'Controller {controllerList} 不知道 {name}',
@@ -110,12 +110,17 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'no-master': [
     '{name} 没有主节点；其 SyncStateSet 为 [{ids}]',
     '该副本组无法接收消息',
-    "启动一个已同步的副本：{addresses}；如果它们已永久丢失：mqadmin previewElection -a '{controllerList}' -b {name}",
+    '启动一个已同步的副本：{addresses}；如果它们已永久丢失：{$preview}',
+  ],
+  'too-few-copies': [
+    '{name} 的 SyncStateSet 有 {count} 个成员，但 inSyncReplicas 为 {needed}',
+    '发往主节点的消息会失败',
+    '启动或添加副本；如果可以接受更少的副本，调低 inSyncReplicas 并重启主节点',
   ],
   'too-few-in-sync': [
     '{name} 的 SyncStateSet 有 {count} 个成员，但 minInSyncReplicas 为 {needed}',
     'Master 会拒绝发送请求',
-    '启动或添加副本；如果可以接受更少的副本：mqadmin updateBrokerConfig -b {address} -k minInSyncReplicas -v {count}',
+    '启动或添加副本；如果可以接受更少的副本：{$acceptFewerCopies}',
   ],
   'wrong-route': [
     'Controller 已选 {address} 为 {name} 的主节点，但客户端被路由到 {routed}',
@@ -140,17 +145,17 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'disk-full': [
     '{address} 的磁盘已使用 {percent} %',
     'Broker 拒绝发送',
-    'mqadmin deleteExpiredCommitLog -b {address}；或扩容磁盘，或缩短 fileReservedTime',
+    '{$deleteExpiredLog}；或扩容磁盘，或缩短 fileReservedTime',
   ],
   'disk-filling': [
     '{address} 的磁盘已使用 {percent} %',
     '消息会被提前删除；达到 diskSpaceWarningLevelRatio（默认 90 %）时 Broker 拒绝发送',
-    'mqadmin deleteExpiredCommitLog -b {address}；或扩容磁盘，或缩短 fileReservedTime',
+    '{$deleteExpiredLog}；或扩容磁盘，或缩短 fileReservedTime',
   ],
   corruption: [
     '{address} 的 CommitLog 有 {count} 处损坏',
     '无法从该 Broker 读取这些位置的消息',
-    '启动其他副本，它会自动从中修复；如果没有副本拥有这些消息，请查看 mqadmin listDamage -b {address}',
+    '启动其他副本，它会自动从中修复；如果没有副本拥有这些消息，请查看 {$listDamage}',
   ],
   'misnamed-topics': [
     '{address} 的文件系统无法按原名存储这些主题：{topics}',
@@ -160,7 +165,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'damaged-queues': [
     '{address} 有损坏的压缩队列：{queues}',
     '无法从该 Broker 读取其中的消息',
-    '启动其他副本，它会自动从中修复；如果没有副本拥有这些消息，请查看 mqadmin listDamage -b {address}',
+    '启动其他副本，它会自动从中修复；如果没有副本拥有这些消息，请查看 {$listDamage}',
   ],
   'tiered-failing': [
     '{address} 的分级存储出错：{problem}',
@@ -174,18 +179,18 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   ],
   'replica-expired': [
     '{name} 的副本 {id}（{address}）无法追平：主节点已删除它接下来需要的日志',
-    '不计该副本，{name} 的 SyncStateSet 中有 {count} 个存活的成员',
+    '该副本组少了一份副本',
     '如果它没有自动重新复制，请停止它，将其存储目录移到别处，只放回 brokerIdentity，再启动它',
   ],
   'replica-behind': [
     '{name} 的副本 {id}（{address}）在线，但未同步',
     '不计该副本，{name} 的 SyncStateSet 中有 {count} 个存活的成员',
-    'mqadmin haStatus -b {address}；如果它没有在追赶，请查看其日志',
+    '{$haStatus}；如果它没有在追赶，请查看其日志',
   ],
   'replica-down': [
     '{name} 的副本 {id}（{address}）已宕机',
     '不计该副本，{name} 的 SyncStateSet 中有 {count} 个存活的成员',
-    "启动它；如果它已永久丢失：mqadmin cleanBrokerMetadata -a '{controllerList}' -bn {name} -c {cluster} -b {id}",
+    '启动它；如果它已永久丢失：{$removeReplica}',
   ],
   'replica-unregistered': [
     '{name} 的副本 {id}（{address}）在线，但未向 NameServer 注册',
@@ -205,7 +210,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'replication-lag': [
     '从节点 {slave} 落后其主节点 {address} {mib} MiB',
     '它不能成为主节点，还会使主节点大量读盘',
-    'mqadmin haStatus -b {address} -i 5：如果差距在扩大，说明它的网络或磁盘太慢',
+    '反复执行 {$haStatus}：如果差距在扩大，说明它的网络或磁盘太慢',
   ],
   'clock-ahead': [
     '{address} 的时钟比其他节点快 {seconds} 秒',
@@ -220,37 +225,37 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'settings-differ': [
     '{name} 各副本的 {key} 不一致：{settings}',
     '主从切换后，副本组的行为会改变（{impact}）',
-    "统一取值：mqadmin updateBrokerConfig -b <address> -k {key} -v '{value}'；如果被拒绝，请修改配置文件并重启",
+    '统一取值：{$setKey}；如果被拒绝，请修改配置文件并重启',
   ],
   'read-only': [
     '{address} 不可写：其 brokerPermission 为 {permission}',
     '生产者会改用其他 Broker；没有其他 Broker 时发送失败',
-    "mqadmin updateBrokerConfig -n '{nameServerList}' -b {address} -k brokerPermission -v 6；再为 {name} 执行 addWritePerm",
+    '{$allowWrites}；再执行 {$addWritePerm}',
   ],
   'write-revoked': [
     '{name} 的写权限已在 {nameServers} 上被撤销',
     '生产者会改用其他 Broker；没有其他 Broker 时发送失败',
-    "mqadmin addWritePerm -n '{nameServerList}' -b {name}",
+    '{$addWritePerm}',
   ],
   'no-consumers': [
     '消费者组 {group} 没有在线成员，{topics} 中有 {lag} 条消息在等待',
     '保留期满后，它们会在未被消费的情况下被删除',
-    '启动其消费者；如果不再需要该组：mqadmin deleteSubGroup -c <cluster> -g {group} -r true',
+    '启动其消费者；如果不再需要该组：{$deleteGroup}',
   ],
   'group-missing': [
     '{name} 上没有消费者组 {group}，那里有 {lag} 条消息在等待该组',
     '其消费者在那里会被拒绝，保留期满后，这些消息会在未被消费的情况下被删除',
-    'mqadmin updateSubGroup -b {address} -g {group}，各项设置参照 mqadmin getConsumerConfig -g {group}；消费者随后可能从队尾开始消费，因此请对每个队列执行 mqadmin resetOffsetByTime -g {group} -t <topic> -b {address} -q <queue> -s 0',
+    '{$createGroup}，各项设置参照 {$groupConfig}；消费者随后可能从队尾开始消费，因此请对每个队列执行 mqadmin resetOffsetByTime -g {group} -t <topic> -b {address} -q <queue> -s 0',
   ],
   'group-stuck': [
     '消费者组 {group} 在线，但在 {queues} 中已有 {seconds} 秒没有进展',
     '处理函数挂起，或在某条消息上反复失败，阻塞了后续消息',
-    "mqadmin consumerStatus -g {group}；查看该消息：mqadmin queryMsgByOffset -t '{topic}' -b {brokerName} -i {queueId} -o {offset}",
+    '{$consumerStatus}；查看该消息：{$showMessage}',
   ],
   'dead-letters': [
     '消费者组 {group} 有 {count} 条消息在死信队列中',
     '它们不会再被重试',
-    "mqadmin printMsg -t '%DLQ%{group}'；排除原因后执行 mqadmin redriveDeadLetters -g {group}",
+    '{$showDeadLetters}；排除原因后执行 {$redrive}',
   ],
   'limit-reached': [
     '{address} 在 {seconds} 秒前触发了限制 {limit}',
@@ -281,5 +286,119 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '所有 Controller 都位于 {domain}',
     '该处故障后，那里的主节点无法被替换',
     '在别处再运行一个 Controller',
+  ],
+  'no-master-electable': [
+    '{name} 没有主节点；其 SyncStateSet 为 [{ids}]',
+    '该副本组无法接收消息',
+    '启动已同步的副本：{addresses}；仅当它们已永久丢失时：{$elect}，这会丢失纪元 {epoch} 中偏移量 {offset} 之后的全部消息；{$preview} 可估算丢失量',
+  ],
+  'group-unadopted': [
+    '{name} 没有主节点：其 Broker {addresses} 正在运行，但 Controller 不知道该副本组',
+    '该副本组无法接收消息，Controller 在等待可能拥有更多消息的副本',
+    '启动所有仍保有存储的副本；仅当没有其他存储时：{$elect}，这会丢失纪元 {epoch} 中偏移量 {offset} 之后的全部消息',
+  ],
+  'history-replaced': [
+    '{address} 在 {name} 之外运行，主节点 {master} 的日志不是它的日志的延续；是否有空的 Broker 接管了该组？',
+    '消费者无法读取该日志中的消息',
+    '保留 {address} 的存储，并按 docs/operations.md 中的 “An empty broker has taken over” 操作',
+  ],
+  'broker-unlisted': [
+    'Broker {address} 正在运行，但不是 {name} 的副本：{problem}',
+    '它不能成为主节点，也不算作一份副本',
+    '检查其 controllerAddr 和日志；如果它的 ID 已被移除或是复制来的，且 {name} 另有主节点，则停止它，移走其存储目录，再以空存储启动',
+  ],
+  'replica-cut-off': [
+    '{name} 的副本 {id}（{address}）正在运行，但 Controller 收不到它的心跳',
+    '它不能成为主节点',
+    '检查其磁盘和 controllerAddr，并确认它能连接 {controllerList}',
+  ],
+  'replica-replaced': [
+    '{name} 的副本 {id}（{address}）已停止，其地址已被另一个 ID 的副本使用',
+    '该副本组重启后，Controller 可能会等待它',
+    '如果它的存储已被替换：{$removeReplica}',
+  ],
+  'master-unreachable': [
+    '{name} 的主节点 {address} 在路由中，但无响应：{problem}',
+    '发往该副本组的消息会失败',
+    '启动它，或查明它卡住的原因；如果它在运行，确认客户端能连接其 brokerIP1',
+  ],
+  'store-failed': [
+    '{name} 的 {address} 无法写入 CommitLog：{problem}',
+    '它既不能接收消息，也不能复制消息',
+    '修复其磁盘或释放空间；如果没有自行恢复，请重启它',
+  ],
+  'sends-failing': [
+    '发往 {name} 的消息已持续失败 {seconds} 秒（{address} 上 {count} 次，最近一次为 {code}）',
+    '生产者会改用其他副本组；没有其他副本组时发送失败',
+    '查看生产者的错误和 {address} 的日志；mqadmin doctor --probe 可试发一条消息',
+  ],
+  'sends-rejected': [
+    '{name} 的主节点 {address} 拒绝发送：{problem}',
+    '生产者会改用其他副本组；没有其他副本组时发送失败',
+    '确认它能连接 Controller 和各从节点：{$haStatus}',
+  ],
+  'probe-failed': [
+    '发往 {name} 的测试消息失败：{problem}',
+    '客户端的消息很可能同样失败',
+    '查阅该响应码，并查看 {address} 的日志',
+  ],
+  'sync-overdue': [
+    '{name} 的 {address} 等待磁盘同步 CommitLog 已有 {seconds} 秒',
+    '它的新消息尚未落盘，等待刷盘的发送会失败',
+    '检查磁盘；如果无法恢复，在另有已同步副本时停止该 Broker',
+  ],
+  'acknowledgement-overdue': [
+    '{name} 的主节点 {address} 等待日志被确认已有 {seconds} 秒',
+    '新消息无法被消费，等待副本的发送会失败',
+    '{$haStatus} 可显示落后的从节点；启动或重新连接它，或启动 Controller 以将其移出',
+  ],
+  'dispatch-overdue': [
+    '{name} 的主节点 {address} 已有 {seconds} 秒未把已存储的消息加入队列',
+    '新消息无法被消费，发送也即将等待',
+    '查看其日志，并检查其磁盘和 {$listDamage}',
+  ],
+  'timers-overdue': [
+    '{name} 中的延迟消息已逾期 {seconds} 秒',
+    '定时消息、延迟级别消息或重试消息会被延后投递',
+    '查看主节点的日志；检查其时钟、负载和 {$brokerStatus}',
+  ],
+  'proxy-down': [
+    'Proxy {proxy} 无响应：{problem}',
+    '除非负载均衡器把它的客户端转到其他 Proxy，否则这些客户端会失败',
+    '启动它；如果它在运行，确认该地址是其 remotingListenPort，而不是 gRPC 端口',
+  ],
+  'group-disabled': [
+    '消费者组 {group} 已被禁止消费',
+    'Broker 会拒绝该组的消费者',
+    '在控制台或用 mqadmin updateSubGroup 开启 consumeEnable，其余设置与 {$groupConfig} 的输出保持一致',
+  ],
+  'subscriptions-differ': [
+    '消费者组 {group} 的成员对 {topics} 的订阅关系不一致',
+    '它们会跳过彼此的消息，或留下无人消费的队列',
+    '让所有成员订阅相同的主题和过滤条件，或为每种订阅使用单独的组；{$consumerStatus} 可列出各成员',
+  ],
+  'queues-unowned': [
+    '消费者组 {group} 中没有成员消费 {queues}',
+    '其中的消息将一直等待，直到过期被删除',
+    '确认客户端 ID 唯一，且所有成员使用相同的队列分配策略：{$consumerStatus}',
+  ],
+  'topics-dropped': [
+    '消费者组 {group} 已不再订阅 {topics}',
+    '其中的消息将一直等待，直到过期被删除',
+    '重新订阅，或通过重置位点跳过堆积',
+  ],
+  'symptoms-unknown': [
+    '{addresses} 上失败的发送和等待中的刷盘',
+    'RocketMQ 的 Broker 不报告这些信息',
+    'mqadmin doctor --probe 可试发一条消息',
+  ],
+  'inventory-unknown': ['完全停止的副本组', '没有 Controller 列出副本组', '用 mqadmin doctor -b 指定它们'],
+  'proxies-unknown': ['Proxy', '它们不向任何节点注册', '如有 Proxy，用 --proxyAddress 列出'],
+  'consumers-unknown': ['{names} 中的消费者组', '没有主节点响应', '请先解决该问题'],
+  'progress-unknown': ['消费者组 {group} 的堆积是否在推进', '观察时间还不够长', '用更长的 --grace-period 再次检查'],
+  'subscriptions-unknown': [
+    '消费者组 {group} 各成员的订阅关系是否一致',
+    '有成员没有报告：{problem}',
+    '请比较它们的配置',
   ],
 };

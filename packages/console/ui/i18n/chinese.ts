@@ -337,25 +337,9 @@ export const chinese = {
   'New lag': '重置后堆积',
   'Messages delivered again: {again}. Messages skipped: {skipped}.':
     '将重新投递 {again} 条消息，跳过 {skipped} 条消息。',
-  'Consuming is disabled': '已禁止消费',
-  'The brokers reject this group’s requests. Edit the group to allow consuming.':
-    'Broker 会拒绝该组的请求。请编辑该组以允许消费。',
   'No consumer is online': '没有在线的消费者',
-  'Messages wait until one starts, or until retention deletes them.':
-    '消息将一直等待，直到有消费者启动或消息过期被删除。',
-  'The members have different subscriptions': '各成员的订阅关系不一致',
-  'Messages may be skipped or left unread. Give all members the same topics and filters.':
-    '消息可能被跳过或无人消费。请让所有成员订阅相同的主题和过滤条件。',
-  'The group no longer subscribes to a topic with lag': '该组已不再订阅有堆积的主题',
-  'Subscribe to it again, or skip its backlog with an offset reset.': '请重新订阅，或通过重置位点跳过堆积。',
-  'No member reads some queues': '部分队列没有成员消费',
-  'Check that client IDs are unique, and that all members assign queues in the same way.':
-    '请确认客户端 ID 唯一，且所有成员使用相同的队列分配策略。',
-  'The consumer offset does not advance': '消费位点停止前进',
-  'A handler hangs or keeps failing. These are the first unconsumed messages:':
-    '处理函数卡住或持续失败。以下是最早未消费的消息：',
-  'and {count} more': '另有 {count} 个',
-  'for at least {duration}': '已持续至少 {duration}',
+  'Open the first unconsumed message': '查看最早未消费的消息',
+  'Not checked: {what} ({why}; {remedy}).': '未检查：{what}（{why}；{remedy}）。',
 
   // Messages and dead letters
   Message: '消息',

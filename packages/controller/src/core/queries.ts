@@ -1,4 +1,5 @@
 import { Requests } from '@batonmq/protocol';
+import type { UnlistedBroker } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import { masterAddressOf, type ReplicaGroupState, type ReplicaGroups } from './replica-group-state';
 import { syncStateSetBody, type Outcome } from './decision';
@@ -54,6 +55,7 @@ export function syncStateData(
   brokerNames: readonly string[] | 'all',
   viewOf: (brokerName: string) => LiveView,
   withInternalAddresses = false,
+  unlisted?: readonly UnlistedBroker[],
 ): Outcome {
   const replicasInfoTable = new Map<string, unknown>();
   for (const brokerName of brokerNames === 'all' ? groups.keys() : brokerNames) {
@@ -64,7 +66,7 @@ export function syncStateData(
   }
   if (brokerNames !== 'all') return { code: ResponseCode.SUCCESS, body: { replicasInfoTable } };
   const clusterNames = new Map([...groups].map(([name, group]) => [name, group.clusterName]));
-  return { code: ResponseCode.SUCCESS, body: { replicasInfoTable, clusterNames } };
+  return { code: ResponseCode.SUCCESS, body: { replicasInfoTable, clusterNames, unlisted } };
 }
 
 function replicasOf(group: ReplicaGroupState, live: LiveView, withInternalAddresses: boolean) {

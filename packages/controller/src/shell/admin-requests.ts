@@ -9,6 +9,7 @@ import type { BrokerLiveness } from './broker-liveness';
 import type { ControllerConfiguration } from './controller-configuration';
 import type { CommandExecutor } from './command-executor';
 import type { RequestTable } from './request-table';
+import type { UnlistedBrokers } from './unlisted-brokers';
 
 /** Handles admin requests; brokers also use 1005 (controller.md 3.6, 3.7, 3.11). */
 export class AdminRequests {
@@ -19,6 +20,7 @@ export class AdminRequests {
     private readonly consensus: Consensus,
     private readonly controllers: ControllerPeers,
     private readonly configuration: ControllerConfiguration,
+    private readonly unlisted: UnlistedBrokers,
   ) {}
 
   register(table: RequestTable): void {
@@ -62,7 +64,13 @@ export class AdminRequests {
       return { code: ResponseCode.SYSTEM_ERROR, remark: 'not set any response code' };
     }
     return this.executor.read(() =>
-      syncStateData(this.machine.groups, names, (brokerName) => this.liveness.view(brokerName), withInternalAddresses),
+      syncStateData(
+        this.machine.groups,
+        names,
+        (brokerName) => this.liveness.view(brokerName),
+        withInternalAddresses,
+        names === 'all' ? this.unlisted.list() : undefined,
+      ),
     );
   }
 }

@@ -17,6 +17,7 @@ import type { ControllerCounters } from './counters';
 import type { CommandExecutor } from './command-executor';
 import { requestMasterTransfer, type TransferResult } from './master-transfer';
 import type { RequestTable } from './request-table';
+import type { UnlistedBrokers } from './unlisted-brokers';
 import { requestedElection } from '../core/requested-election';
 import { markStale } from '../core/stale-replicas';
 import { reportWaitMs } from '../core/takeover';
@@ -29,6 +30,7 @@ export interface BrokerRequestDeps {
   readonly executor: CommandExecutor;
   readonly probe: BrokerProbe;
   readonly adoption: Adoption;
+  readonly unlisted: UnlistedBrokers;
   readonly client: Pick<RemotingClient, 'invoke'>;
   /** Whether this advertised address has only been reached through the broker's internal address. */
   readonly isBehindNat: (address: string) => boolean;
@@ -62,7 +64,12 @@ export class BrokerRequests {
     table.add(Requests.BrokerHeartbeat, ({ header, peer }) => this.heartbeat(header, peer));
     table.add(Requests.ControllerAlterSyncStateSet, ({ header, body }) => this.alterSyncStateSet(header, body));
     table.add(Requests.ControllerElectMaster, ({ header, peer }) => this.electMaster(header, peer));
-    table.add(Requests.ControllerRegisterBroker, ({ header, peer }) => this.registerBroker(header, peer));
+    table.add(Requests.ControllerRegisterBroker, async ({ header, peer }) => {
+      const { clusterName = '', brokerName, brokerId, brokerAddress: address } = header;
+      const outcome = await this.registerBroker(header, peer);
+      this.deps.unlisted.record({ clusterName, brokerName, brokerId, address }, outcome);
+      return outcome;
+    });
     table.add(Requests.ControllerGetReplicaInfo, ({ header: { brokerName, withExtensions } }) => {
       const extensions = withExtensions === true ? { isOnlyVoter: this.deps.isOnlyVoter() } : undefined;
       return executor.read(() => replicaInfo(machine.groups.get(brokerName), extensions));
@@ -72,8 +79,14 @@ export class BrokerRequests {
     });
     table.add(Requests.ControllerApplyBrokerId, async ({ header: { clusterName = '', ...rest } }) => {
       const objection = await this.deps.adoption.objectionToFounding(rest.brokerName);
-      if (objection !== undefined) return { code: ResponseCode.CONTROLLER_BROKER_ID_INVALID, remark: objection };
-      return executor.decide({ kind: 'applyBrokerId', clusterName, ...rest });
+      const outcome =
+        objection === undefined
+          ? await executor.decide({ kind: 'applyBrokerId', clusterName, ...rest })
+          : { code: ResponseCode.CONTROLLER_BROKER_ID_INVALID, remark: objection };
+      // The check code is `address;timestamp`.
+      const [address = ''] = rest.registerCheckCode.split(';');
+      this.deps.unlisted.record({ clusterName, brokerName: rest.brokerName, address }, outcome);
+      return outcome;
     });
     table.add(Requests.CleanBrokerData, ({ header }) => {
       const { brokerName, brokerControllerIdsToClean, isCleanLivingBroker } = header;

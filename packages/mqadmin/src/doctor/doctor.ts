@@ -1,5 +1,5 @@
 import type { DoctorReport, Finding } from '@batonmq/admin';
-import { text, integerOr } from '../cli/flags';
+import { text, integerOr, flag } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import type { View } from '../output/view';
 
@@ -7,22 +7,27 @@ export const doctor = subcommand({
   flags: {
     brokerNames: text('-b, --brokerNames <list>', 'replica groups that must exist, comma-separated'),
     controllerAddress: text('-a, --controllerAddress <list>', 'controllers (default: from the broker configuration)'),
+    proxyAddress: text('--proxyAddress <list>', 'remoting ports of the proxies to check, host:port;host:port'),
+    probe: flag('--probe', 'also send one message to a system topic of each replica group, and read it'),
     gracePeriod: integerOr(
       10,
       '--grace-period <seconds>',
       'ignore problems that clear within this time, such as a failover',
     ),
   },
-  async run({ admin }, { brokerNames, gracePeriod }): Promise<View> {
+  async run({ admin }, { brokerNames, proxyAddress, probe, gracePeriod }): Promise<View> {
     const report = await admin.doctor({
       gracePeriodMs: gracePeriod * 1000,
-      brokerNames: brokerNames?.split(/[;,]/).filter(Boolean) ?? [],
+      brokerNames: listOf(brokerNames),
+      proxies: listOf(proxyAddress),
+      probe,
     });
-    const { findings, warnings } = report;
+    const { findings, warnings, notChecked } = report;
     return {
       json: [
-        ...findings.map(({ what, why, remedy, severity }) => ({ what, why, remedy, severity })),
+        ...findings.map(({ what, why, remedy, commands, severity }) => ({ what, why, remedy, commands, severity })),
         ...warnings.map(({ what, why, remedy }) => ({ what, why, remedy, isWarning: true })),
+        ...notChecked.map(({ what, why, remedy }) => ({ what, why, remedy, isWarning: true, isNotChecked: true })),
       ],
       lines: [
         ...findings.flatMap(linesOf('✗')),
@@ -31,12 +36,15 @@ export const doctor = subcommand({
           ({ brokerName, brokerId, brokerAddress, lagBytes }) =>
             `Learner ${brokerId} of ${brokerName} at ${brokerAddress}: ${lagBytes === undefined ? 'lag unknown' : `${lagBytes} B behind its master`}.`,
         ),
-        ...summaryOf(report),
+        ...notChecked.map(({ what, why, remedy }) => `Not checked: ${what} (${why}; ${remedy}).`),
+        summaryOf(report),
       ],
       failed: findings.length > 0,
     };
   },
 });
+
+const listOf = (list = ''): string[] => list.split(/[;,\s]/).filter(Boolean);
 
 const linesOf =
   (mark: string) =>
@@ -47,9 +55,9 @@ const linesOf =
     `  severity:       ${severity}; see docs/troubleshooting.md#${section}`,
   ];
 
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+const counted = (count: number, noun: string, plural = `${noun}s`): string => `${count} ${count === 1 ? noun : plural}`;
 
-function summaryOf({ checked, findings, hasInventory }: DoctorReport): string[] {
+function summaryOf({ checked, findings }: DoctorReport): string {
   const counts = [
     counted(checked.nameServers, 'name server'),
     counted(checked.controllers, 'controller'),
@@ -57,11 +65,7 @@ function summaryOf({ checked, findings, hasInventory }: DoctorReport): string[] 
     counted(checked.brokers, 'broker'),
     counted(checked.consumerGroups, 'consumer group'),
   ];
-  const summary = `Checked ${counts.join(', ')}: ${counted(findings.length, 'problem')}.`;
-  return hasInventory
-    ? [summary]
-    : [
-        'No controller listed the replica groups: one that is entirely down is detected only if named with -b.',
-        summary,
-      ];
+  if (checked.proxies > 0) counts.push(counted(checked.proxies, 'proxy', 'proxies'));
+  if (checked.probes > 0) counts.push(counted(checked.probes, 'test message'));
+  return `Checked ${counts.join(', ')}: ${counted(findings.length, 'problem')}.`;
 }

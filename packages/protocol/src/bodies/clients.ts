@@ -88,6 +88,8 @@ export const consumerConnection = object({
   connectionSet: list(connection),
   subscriptionTable: table(subscriptionData),
   ...consumerSettings,
+  /** BatonMQ extension: where the members' subscriptions differ. Absent if the broker does not know those of each. */
+  differingTopics: maybe(v.array(string)),
 });
 /** @source ConsumerConnection */
 export type ConsumerConnection = Decoded<typeof consumerConnection>;

@@ -186,3 +186,14 @@ export const queueEnds = object({
   /** The queues that are left out have a record below this log offset. */
   logEnd: integer,
 });
+
+export const unlistedBroker = object({
+  clusterName: string,
+  brokerName: string,
+  /** Absent if the broker has not been given an id. */
+  brokerId: maybe(number),
+  address: string,
+  reason: string,
+});
+/** BatonMQ extension: a running broker that the controllers do not list in its replica group, and why. */
+export type UnlistedBroker = Decoded<typeof unlistedBroker>;

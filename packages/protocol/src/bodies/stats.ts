@@ -1,5 +1,5 @@
 import { messageQueue } from './routes';
-import { number, object, objectMap, or, string, table } from './schemas';
+import { maybe, number, object, objectMap, or, string, table } from './schemas';
 
 export const count = or(number, 0);
 
@@ -14,7 +14,16 @@ export const consumeStats = object({
   consumeTps: count,
   offsetTable: objectMap(
     messageQueue,
-    object({ brokerOffset: count, consumerOffset: count, lastTimestamp: count, pullOffset: count }),
+    object({
+      brokerOffset: count,
+      consumerOffset: count,
+      lastTimestamp: count,
+      pullOffset: count,
+      /** BatonMQ extension: for how long `consumerOffset` has not moved although the online group has a backlog. */
+      waitedMs: maybe(number),
+      /** BatonMQ extension: the longest recent wait after which the group did move on. */
+      usualWaitMs: maybe(number),
+    }),
   ),
 });
 

@@ -100,7 +100,11 @@ export const GetConsumerListByGroup = defineRequest({
 
 export const GetConsumerConnectionList = defineRequest({
   code: RequestCode.GET_CONSUMER_CONNECTION_LIST,
-  header: { consumerGroup: text() },
+  header: {
+    consumerGroup: text(),
+    /** BatonMQ extension: also returns `differingTopics`. RocketMQ ignores it. */
+    withComparison: optional(flag(false)),
+  },
   response: { body: jsonBody(consumerConnection) },
   servedBy: 'broker',
   retry: 'idempotent',

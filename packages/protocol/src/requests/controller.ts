@@ -2,7 +2,7 @@ import { RequestCode, flag, int32, int64, optional, orElse, text } from '@batonm
 import { sentAs } from '@batonmq/remoting/internals';
 import * as v from 'valibot';
 import { jsonBody } from '../bodies/codecs';
-import { replicasInfo, syncStateSet } from '../bodies/replication';
+import { replicasInfo, syncStateSet, unlistedBroker } from '../bodies/replication';
 import { integer, lenient, maybe, object, or, string, table } from '../bodies/schemas';
 import { defineRequest } from '../define-request';
 import { isFromUser, manualChange } from '../manual-change';
@@ -236,14 +236,20 @@ export const ControllerGetMetadataInfo = defineRequest({
 export const ControllerGetSyncStateData = defineRequest({
   code: RequestCode.CONTROLLER_GET_SYNC_STATE_DATA,
   header: {
-    /** BatonMQ extension: return every group, and `clusterNames` by broker name. RocketMQ ignores it. */
+    /** BatonMQ extension: return every group, `clusterNames` by broker name, and `unlisted`. RocketMQ ignores it. */
     allGroups: sentAs('batonAllGroups', optional(flag(false))),
     /** BatonMQ extension: also returns each broker's `brokerIP2:listenPort`. */
     withInternalAddresses: optional(flag(false)),
   },
   body: jsonBody(lenient(v.array(string), [])),
   response: {
-    body: jsonBody(object({ replicasInfoTable: table(replicasInfo), clusterNames: maybe(table(string).wrapped) })),
+    body: jsonBody(
+      object({
+        replicasInfoTable: table(replicasInfo),
+        clusterNames: maybe(table(string).wrapped),
+        unlisted: maybe(v.array(unlistedBroker)),
+      }),
+    ),
   },
   servedBy: 'controller',
   retry: 'idempotent',

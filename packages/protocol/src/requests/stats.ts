@@ -19,7 +19,13 @@ export const GetTopicStatsInfo = defineRequest({
 
 export const GetConsumeStats = defineRequest({
   code: RequestCode.GET_CONSUME_STATS,
-  header: { consumerGroup: text(), topic: optional(text()), topicList: optional(text()) },
+  header: {
+    consumerGroup: text(),
+    topic: optional(text()),
+    topicList: optional(text()),
+    /** BatonMQ extension: also returns `waitedMs` and `usualWaitMs`. RocketMQ ignores it. */
+    withWaits: optional(flag(false)),
+  },
   response: { body: jsonBody(consumeStats) },
   servedBy: 'broker',
   retry: 'idempotent',

@@ -4,8 +4,12 @@ import type { BrokerSnapshot } from '../snapshot';
 export const reachable: Check = ({ brokers }) =>
   brokers
     .filter(({ problem }) => problem !== undefined)
-    .map(({ address, brokerName, problem }) =>
-      finding('broker-unreachable', `broker ${address}`, { address, name: brokerName, problem: problem ?? '' }),
+    .map(({ address, brokerName, brokerId, problem }) =>
+      finding(brokerId === 0 ? 'master-unreachable' : 'broker-unreachable', `broker ${address}`, {
+        address,
+        name: brokerName,
+        problem: problem ?? '',
+      }),
     );
 
 /** The default of diskMaxUsedSpaceRatio, above which old logs are deleted early. */
@@ -96,9 +100,9 @@ export const configurations: Check = ({ brokers }) => {
       if (members.some(({ config }) => !config?.has(key))) return [];
       if (new Set(values.map(({ value }) => listOf(value))).size < 2) return [];
       const settings = values.map(({ address, value }) => `${address} has "${value}"`).join(', ');
-      return [
-        finding('settings-differ', `${key} of ${name}`, { name, key, settings, impact, value: values[0]?.value ?? '' }),
-      ];
+      const value = values[0]?.value ?? '';
+      const address = values.find((one) => listOf(one.value) !== listOf(value))?.address ?? '';
+      return [finding('settings-differ', `${key} of ${name}`, { name, key, settings, impact, address, value })];
     }),
   );
 };

@@ -1,52 +1,120 @@
+import { RETRY_PREFIX } from '@batonmq/message';
+import type { QueueProgress } from '../../groups';
+import { queueKey } from '../../queue-waits';
 import { finding, type Check, type Finding } from '../finding';
-import type { GroupSnapshot, Snapshot } from '../snapshot';
+import { shortList } from '../short-list';
+import type { GroupSnapshot } from '../snapshot';
 
-const behind = ({ queues }: Pick<GroupSnapshot, 'queues'>): number =>
+/** The interval at which Java consumers commit their offsets. */
+const COMMIT_INTERVAL_MS = 5000;
+/** Messages that a filter excludes do not end a long poll, so the offset passes them up to this much later. */
+const LONG_POLL_MS = 30_000;
+/** However slow a group has been, an offset that stands still for this long is reported. */
+const MAX_PATIENCE_MS = 5 * 60_000;
+
+const behind = (queues: readonly QueueProgress[]): number =>
   queues.reduce((sum, { brokerOffset, consumerOffset }) => sum + Math.max(0, brokerOffset - consumerOffset), 0);
+const topicsOf = (queues: readonly QueueProgress[]): string[] => [...new Set(queues.map(({ topic }) => topic))];
 
-/** Reports groups that have a backlog and no online consumer. */
-export const abandoned: Check = ({ groups }) =>
-  groups.flatMap((one): Finding[] => {
-    const lag = behind(one);
-    if (one.online > 0 || lag === 0) return [];
-    const topics = [...new Set(one.queues.map(({ topic }) => topic))].filter((topic) => !topic.startsWith('%'));
-    return [finding('no-consumers', `consumers of ${one.group}`, { group: one.group, lag, topics: topics.join(', ') })];
-  });
+/** All checks of one consumer group. The console runs them for a user who may read only that group. */
+export const checkConsumerGroup = (one: GroupSnapshot): Finding[] =>
+  [missingAtMasters, disabled, abandoned, differingSubscriptions, stalled].flatMap((check) => check(one));
 
-/** Reports backlogs at masters that reject the group's consumers because they lack the group. */
-export const missingGroups: Check = ({ groups }) =>
-  groups.flatMap(({ group, queues, missingAt = [] }) =>
-    missingAt.flatMap(({ brokerName: name, address }): Finding[] => {
-      const lag = behind({ queues: queues.filter(({ brokerName }) => brokerName === name) });
-      return lag === 0 ? [] : [finding('group-missing', `${group} at ${name}`, { group, name, address, lag })];
-    }),
-  );
-
-/** Reports queues with a backlog in which an online group's offset has not advanced since `before`. */
-export const stuck =
-  (before: Snapshot): Check =>
-  ({ groups, atMs }) =>
-    groups.flatMap((one): Finding[] => {
-      const earlier = before.groups.find((other) => other.group === one.group);
-      if (one.online === 0 || earlier === undefined) return [];
-      const still = one.queues.filter((queue) => {
-        if (one.missingAt?.some(({ brokerName }) => brokerName === queue.brokerName)) return false;
-        const then = earlier.queues.find(
-          ({ topic, brokerName, queueId }) =>
-            topic === queue.topic && brokerName === queue.brokerName && queueId === queue.queueId,
-        );
-        return then?.consumerOffset === queue.consumerOffset && then.brokerOffset > then.consumerOffset;
-      });
-      const [first] = still;
-      if (first === undefined) return [];
-      const { group } = one;
-      const { topic, brokerName, queueId, consumerOffset: offset } = first;
-      const seconds = Math.round((atMs - before.atMs) / 1000);
-      const queues = still.map((queue) => `${queue.topic}/${queue.brokerName}/${queue.queueId}`).join(', ');
-      return [
-        finding('group-stuck', `progress of ${group}`, { group, seconds, queues, topic, brokerName, queueId, offset }),
-      ];
-    });
+/** A group that has neither members nor a backlog is no problem of the cluster, even if it is disabled. */
+export const consumerGroups: Check = ({ groups }) =>
+  groups.filter(({ connection, queues }) => connection !== undefined || behind(queues) > 0).flatMap(checkConsumerGroup);
 
 export const deadLetters: Check = ({ deadLetters: counts }) =>
   [...counts].map(([group, count]) => finding('dead-letters', `dead letters of ${group}`, { group, count }));
+
+/** The queues in which an online group has a backlog that it should be working on. */
+export function waitingQueues({ connection, queues, missingAt = [] }: GroupSnapshot): QueueProgress[] {
+  // Broadcasting members never advance the offsets that a broker has for their group.
+  if (connection === undefined || connection.messageModel === 'BROADCASTING') return [];
+  return queues.filter(
+    (queue) => behind([queue]) > 0 && !missingAt.some(({ brokerName }) => brokerName === queue.brokerName),
+  );
+}
+
+/**
+ * A backlog is judged by its progress, not by its size, so a group that is catching up is never stalled. An offset may
+ * stand still for two commit intervals, or for twice as long as it has recently done before it moved on.
+ */
+export function stalledQueues(one: GroupSnapshot): QueueProgress[] {
+  return waitingQueues(one).filter(({ topic, consumerOffset, pullOffset, waitedMs = 0, usualWaitMs = 0 }) => {
+    const filter = one.connection?.subscriptionTable[topic]?.subString || '*';
+    const mayBeFiltered = filter !== '*' && pullOffset <= consumerOffset;
+    const leastMs = 2 * COMMIT_INTERVAL_MS + (mayBeFiltered ? LONG_POLL_MS : 0);
+    return waitedMs >= Math.min(Math.max(leastMs, 2 * usualWaitMs), MAX_PATIENCE_MS);
+  });
+}
+
+/** What is not known about a group yet. */
+export function consumerGaps(one: GroupSnapshot): Finding[] {
+  const { group, connection, members = [] } = one;
+  const found: Finding[] = [];
+  // RocketMQ's brokers do not report waits, so one reading says nothing about their queues.
+  const isUndecided = waitingQueues(one).some(
+    ({ waitedMs }) => waitedMs === undefined || waitedMs > COMMIT_INTERVAL_MS,
+  );
+  if (isUndecided && stalledQueues(one).length === 0)
+    found.push(finding('progress-unknown', `progress of ${group}`, { group }));
+  const problem = members.find((member) => member.problem !== undefined)?.problem;
+  if (connection?.differingTopics === undefined && members.length > 1 && problem !== undefined) {
+    found.push(finding('subscriptions-unknown', `subscriptions of ${group}`, { group, problem }));
+  }
+  return found;
+}
+
+function missingAtMasters({ group, queues, missingAt = [] }: GroupSnapshot): Finding[] {
+  return missingAt.flatMap(({ brokerName: name, address }): Finding[] => {
+    const lag = behind(queues.filter(({ brokerName }) => brokerName === name));
+    return lag === 0 ? [] : [finding('group-missing', `${group} at ${name}`, { group, name, address, lag })];
+  });
+}
+
+function disabled({ group, isDisabled }: GroupSnapshot): Finding[] {
+  if (!isDisabled) return [];
+  return [finding('group-disabled', `permission of ${group}`, { group }, [`consumers of ${group}`])];
+}
+
+function abandoned({ group, cluster, connection, queues }: GroupSnapshot): Finding[] {
+  const lag = behind(queues);
+  if (connection !== undefined || lag === 0) return [];
+  const topics = shortList(topicsOf(queues).filter((topic) => !topic.startsWith('%')));
+  return [finding('no-consumers', `consumers of ${group}`, { group, cluster, lag, topics })];
+}
+
+function differingSubscriptions({ group, connection, members = [] }: GroupSnapshot): Finding[] {
+  const tables = members.map(({ filters }) => filters).filter((filters) => Object.keys(filters).length > 0);
+  const differs = (topic: string): boolean =>
+    !topic.startsWith(RETRY_PREFIX) && new Set(tables.map((filters) => filters[topic])).size > 1;
+  const topics = connection?.differingTopics ?? [...new Set(tables.flatMap(Object.keys))].filter(differs);
+  if (topics.length === 0) return [];
+  return [finding('subscriptions-differ', `subscriptions of ${group}`, { group, topics: shortList(topics) })];
+}
+
+function stalled(one: GroupSnapshot): Finding[] {
+  const still = stalledQueues(one);
+  const [longest] = still.toSorted((a, b) => (b.waitedMs ?? 0) - (a.waitedMs ?? 0));
+  if (longest === undefined) return [];
+  const { group } = one;
+  const { topic, brokerName, queueId, consumerOffset: offset, waitedMs = 0 } = longest;
+  const seconds = Math.round(waitedMs / 1000);
+  const values = { group, seconds, queues: shortList(still.map(queueKey)), topic, brokerName, queueId, offset };
+  return [finding('group-stuck', `progress of ${group}`, values), ...causesOfStall(one, still)];
+}
+
+function causesOfStall({ group, connection, members = [] }: GroupSnapshot, still: readonly QueueProgress[]): Finding[] {
+  const owned = new Set(members.flatMap(({ queues }) => queues.map(queueKey)));
+  const unowned = still.filter((queue) => !owned.has(queueKey(queue)));
+  const subscribed = Object.keys(connection?.subscriptionTable ?? {});
+  const dropped = topicsOf(unowned).filter((topic) => !topic.startsWith('%') && !subscribed.includes(topic));
+  if (dropped.length > 0 && subscribed.length > 0) {
+    return [finding('topics-dropped', `topics of ${group}`, { group, topics: shortList(dropped) })];
+  }
+  // Pop consumers own no queues, and a member that does not respond may own any.
+  const areOwnersKnown = owned.size > 0 && members.every(({ problem }) => problem === undefined);
+  if (!areOwnersKnown || unowned.length === 0) return [];
+  return [finding('queues-unowned', `owners in ${group}`, { group, queues: shortList(unowned.map(queueKey)) })];
+}

@@ -1,7 +1,7 @@
 import { finding, type Check, type Finding } from '../finding';
 import type { Snapshot } from '../snapshot';
 
-const clusterOf = ({ clusters, brokers }: Snapshot, name: string): string =>
+export const clusterOf = ({ clusters, brokers }: Snapshot, name: string): string =>
   clusters?.get(name) ?? brokers.find(({ brokerName }) => brokerName === name)?.cluster ?? '<cluster>';
 
 /** Compares the replica groups that should exist with the registered brokers. */
@@ -12,13 +12,14 @@ export const registeredGroups: Check = (snapshot) => {
 };
 
 function checkGroup(snapshot: Snapshot, name: string): Finding | undefined {
-  const { brokers, replicaGroups, controllerList } = snapshot;
+  const { brokers, cutOff, replicaGroups, controllerList } = snapshot;
   const key = `group ${name}`;
   const registered = brokers.filter(({ brokerName }) => brokerName === name);
   const group = replicaGroups?.get(name);
   if (group !== undefined) {
     const replicas = [...group.inSync, ...group.notInSync];
-    if (registered.length > 0 || replicas.some(({ alive }) => alive)) return undefined;
+    if (registered.length > 0 || replicas.some(({ alive, brokerAddress }) => alive || cutOff.has(brokerAddress)))
+      return undefined;
     return finding(
       'group-down',
       key,
@@ -35,7 +36,7 @@ function checkGroup(snapshot: Snapshot, name: string): Finding | undefined {
     return finding('group-unknown', key, { controllerList, name });
   }
   if (registered.some(({ brokerId }) => brokerId === 0)) return undefined;
-  return finding('master-unregistered', key, { name });
+  return finding('master-unregistered', `registration of ${name}`, { name });
 }
 
 /** A check that could not run has not passed. */

@@ -1,4 +1,4 @@
-import { finding, type Check, type Finding } from '../finding';
+import { finding, type Check } from '../finding';
 
 const PREFIX = 'limitReachedAgoMs_';
 const RECENT_MS = 5 * 60_000;
@@ -18,8 +18,10 @@ export const reachedLimits: Check = ({ brokers }) =>
     ).map((one) => finding('limit-reached', `${one.limit} at ${address}`, { address, ...one })),
   );
 
-/** The limits that a proxy has reached recently. Proxies register nowhere, so they are not part of a snapshot. */
-export const limitsOfProxy = (proxy: string, reachedAgoMs: Readonly<Record<string, number>> = {}): Finding[] =>
-  recent(Object.entries(reachedAgoMs)).map((one) =>
-    finding('proxy-limit-reached', `${one.limit} at ${proxy}`, { proxy, ...one }),
+/** The same for the listed proxies. */
+export const reachedProxyLimits: Check = ({ proxies }) =>
+  proxies.flatMap(({ address: proxy, info }) =>
+    recent(Object.entries(info?.limitReachedAgoMs ?? {})).map((one) =>
+      finding('proxy-limit-reached', `${one.limit} at ${proxy}`, { proxy, ...one }),
+    ),
   );

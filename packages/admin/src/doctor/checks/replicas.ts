@@ -1,30 +1,26 @@
+import type { ReplicaGroup } from '../../controller-admin';
 import { finding, type Check, type Finding } from '../finding';
+import { byLog } from '../log-position';
 import type { BrokerSnapshot, Snapshot } from '../snapshot';
+import { clusterOf } from './inventory';
 
 /** Lag above this cannot be explained by data in flight. */
 const BEHIND_BYTES = 64 * 1024 * 1024;
 const MIB = 1024 * 1024;
 
 /** Reports groups without a master, or whose route points to another broker. */
-export const masters: Check = ({ replicaGroups, brokers, nameServerList, controllerList }) =>
-  [...(replicaGroups ?? [])].flatMap(([name, group]): Finding[] => {
+export const masters: Check = (snapshot) =>
+  [...(snapshot.replicaGroups ?? [])].flatMap(([name, group]): Finding[] => {
+    const { brokers, nameServerList } = snapshot;
     const members = brokers.filter(({ brokerName }) => brokerName === name);
     // The controllers keep a dead master recorded while they wait for more candidates.
     const down = group.inSync.filter(({ alive }) => !alive);
     const isRunning = members.some(({ address, status }) => address === group.masterAddress && status !== undefined);
-    const awaited = down.length > 0 ? down : group.inSync;
     if (
       group.masterAddress === undefined ||
       (!isRunning && down.some(({ brokerAddress }) => brokerAddress === group.masterAddress))
     ) {
-      return [
-        finding('no-master', `master of ${name}`, {
-          name,
-          ids: group.inSync.map(({ brokerId }) => brokerId).join(', '),
-          addresses: awaited.map(({ brokerAddress }) => brokerAddress).join(', '),
-          controllerList,
-        }),
-      ];
+      return [missingMaster(snapshot, name, group)];
     }
     const routed = members.find(({ brokerId }) => brokerId === 0)?.address;
     if (routed === group.masterAddress) return [];
@@ -37,6 +33,24 @@ export const masters: Check = ({ replicaGroups, brokers, nameServerList, control
       }),
     ];
   });
+
+/** Names the replicas that the controllers wait for, and the best running one for the case that they are lost. */
+function missingMaster(snapshot: Snapshot, name: string, { inSync: members }: ReplicaGroup): Finding {
+  const down = members.filter(({ alive }) => !alive);
+  const key = `master of ${name}`;
+  const values = {
+    name,
+    ids: members.map(({ brokerId }) => brokerId).join(', '),
+    addresses: (down.length > 0 ? down : members).map(({ brokerAddress }) => brokerAddress).join(', '),
+    controllerList: snapshot.controllerList,
+  };
+  const candidates = snapshot.previews.get(name)?.candidates ?? [];
+  // An empty replica is never advised, because its election would discard the whole history of the group.
+  const [best] = candidates.filter(({ alive, maxOffset }) => alive && maxOffset > 0).sort(byLog);
+  if (best === undefined) return finding('no-master', key, values);
+  const { brokerId: id, epoch, maxOffset: offset } = best;
+  return finding('no-master-electable', key, { ...values, cluster: clusterOf(snapshot, name), id, epoch, offset });
+}
 
 /** A running asyncLearner. `lagBytes` is undefined if it or its master did not report a log end. */
 export interface LearnerStatus {
@@ -67,11 +81,23 @@ function hasExpiredLog(brokers: readonly BrokerSnapshot[], replica: string, mast
   return end > 0 && end < offsetOf(brokers, master, 'commitLogMinOffset');
 }
 
+/** Without controllers, only the brokers' own offsets show that a slave cannot catch up. */
+export const classicSlaves: Check = ({ brokers }) =>
+  brokers.flatMap(({ brokerName: name, brokerId: id, address, config }): Finding[] => {
+    if (id === 0 || config?.get('enableControllerMode') !== 'false') return [];
+    const master = brokers.find((one) => one.brokerName === name && one.brokerId === 0);
+    return hasExpiredLog(brokers, address, master?.address)
+      ? [finding('replica-expired', `replica ${name}/${id}`, { id, name, address })]
+      : [];
+  });
+
 /** Reports replicas that are down or out of sync. */
-export const inSync: Check = ({ replicaGroups, brokers, controllerList }) =>
-  [...(replicaGroups ?? [])].flatMap(([name, group]) => {
-    const cluster = brokers.find(({ brokerName }) => brokerName === name)?.cluster ?? '';
-    return [...group.inSync, ...group.notInSync].flatMap(({ brokerId, brokerAddress, alive, learner }): Finding[] => {
+export const inSync: Check = (snapshot) =>
+  [...(snapshot.replicaGroups ?? [])].flatMap(([name, group]) => {
+    const { brokers, cutOff, controllerList } = snapshot;
+    const cluster = clusterOf(snapshot, name);
+    const replicas = [...group.inSync, ...group.notInSync];
+    return replicas.flatMap(({ brokerId, brokerAddress, alive, learner }): Finding[] => {
       const isInSync = group.inSync.some((one) => one.brokerId === brokerId);
       if (alive && isInSync) return [];
       const count = group.inSync.filter((one) => one.alive && one.brokerId !== brokerId).length;
@@ -83,18 +109,23 @@ export const inSync: Check = ({ replicaGroups, brokers, controllerList }) =>
       // `learnersOf` shows its lag, and `replicationLag` reports a large one.
       if (alive && learner === true) return [];
       if (alive) return [finding('replica-behind', key, values)];
-      return [finding('replica-down', key, values)];
+      if (cutOff.has(brokerAddress)) return [finding('replica-cut-off', key, values)];
+      const isReplaced = !isInSync && replicas.some((one) => one.alive && one.brokerAddress === brokerAddress);
+      return [finding(isReplaced ? 'replica-replaced' : 'replica-down', key, values)];
     });
   });
 
 /** Reports masters that reject sends because their SyncStateSet is too small, even if no known replica is down. */
 export const enoughInSync: Check = ({ replicaGroups, brokers }) =>
   [...(replicaGroups ?? [])].flatMap(([name, { masterAddress: address = '', inSync: members }]): Finding[] => {
-    const needed = Number(brokers.find((one) => one.address === address)?.config?.get('minInSyncReplicas') ?? 0);
+    const config = brokers.find((one) => one.address === address)?.config;
     const count = members.length;
-    return count < needed
-      ? [finding('too-few-in-sync', `SyncStateSet of ${name}`, { name, address, count, needed })]
-      : [];
+    const key = `SyncStateSet of ${name}`;
+    const explains = [`rejection at ${address}`];
+    const copies = config?.get('allAckInSyncStateSet') === 'false' ? Number(config.get('inSyncReplicas')) : 0;
+    if (count < copies) return [finding('too-few-copies', key, { name, count, needed: copies }, explains)];
+    const needed = Number(config?.get('minInSyncReplicas'));
+    return count < needed ? [finding('too-few-in-sync', key, { name, address, count, needed }, explains)] : [];
   });
 
 /** Reports in-sync slaves that clients could not find after a failover. {@link masters} covers the master. */

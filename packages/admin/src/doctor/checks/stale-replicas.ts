@@ -18,7 +18,8 @@ export const staleReplicas: Check = ({ replicaGroups, brokers, controllerList })
     const [stale] = members;
     if (ahead === undefined || stale === undefined) return [];
     const { brokerId: id, address, cluster } = ahead;
-    const values = { staleId: stale.brokerId, name, id, address, cluster, controllerList };
+    const end = { epoch: lastEpoch(ahead.log), offset: ahead.log.maxOffset };
+    const values = { ...end, staleId: stale.brokerId, name, id, address, cluster, controllerList };
     return [
       finding(hasMaster ? 'stale-master' : 'stale-candidates', `stale replicas of ${name}`, values, [
         `master of ${name}`,

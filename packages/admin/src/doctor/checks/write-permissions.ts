@@ -3,9 +3,9 @@ import { mapLimited } from '../../concurrency';
 import { finding, type Check } from '../finding';
 import type { BrokerSnapshot, NameServerSnapshot } from '../snapshot';
 
-const WRITE = 2;
+export const WRITE = 2;
 
-const acceptsWrites = ({ config }: BrokerSnapshot): boolean =>
+export const acceptsWrites = ({ config }: BrokerSnapshot): boolean =>
   (Number(config?.get('brokerPermission') ?? 6) & WRITE) !== 0;
 
 /** Reports masters that are configured as read-only. */

@@ -14,7 +14,10 @@ const declaration = {
   requests: [Requests.GetAllDelayOffset],
 };
 
-type Core = Pick<BrokerCore, 'host' | 'store' | 'topics' | 'requests' | 'putHooks' | 'state' | 'runtimeInfo' | 'file'>;
+type Core = Pick<
+  BrokerCore,
+  'host' | 'store' | 'topics' | 'requests' | 'putHooks' | 'state' | 'runtimeInfo' | 'symptoms' | 'file'
+>;
 
 /** Adds delay levels (`messageDelayLevel`), which also provide the backoff for consumer retries (broker.md 12.2). */
 export const delayLevels = standardCapability(declaration, (core: Core, settings) => {
@@ -40,6 +43,13 @@ export const delayLevels = standardCapability(declaration, (core: Core, settings
     const offsets = Object.fromEntries(usedLevels().map(({ level, delivered }) => [level, delivered]));
     return { code: ResponseCode.SUCCESS, body: writeJson(java.toJson({ ...offsets, ...state.progress })) };
   });
+  const overdueMs = (delayMs: number, queueId: number): number => {
+    const next = Math.max(state.progress?.[queueId + 1] ?? 0, store.minOffsetInQueue(SCHEDULE_TOPIC, queueId));
+    const isPending = next < store.maxOffsetInQueue(SCHEDULE_TOPIC, queueId);
+    const storedMs = isPending ? store.timeAt(SCHEDULE_TOPIC, queueId, next) : 0;
+    return storedMs > 0 ? core.host.clock.wallMs() - storedMs - delayMs : 0;
+  };
+  core.symptoms.addMasterWait('delay', () => Math.max(0, ...levels.map(overdueMs)));
   core.runtimeInfo.add(() =>
     Object.fromEntries(
       usedLevels().map(({ level, delivered, max }) => [`scheduleMessageOffset_${level}`, `${delivered},${max}`]),

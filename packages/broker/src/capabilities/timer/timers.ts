@@ -47,6 +47,7 @@ type Core = Pick<
   | 'state'
   | 'metrics'
   | 'runtimeInfo'
+  | 'symptoms'
   | 'file'
 >;
 
@@ -85,6 +86,7 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
       offsetBehind: store.maxOffsetInQueue(TIMER_TOPIC, 0) - store.queueOffsetAt(TIMER_TOPIC, 0, linkedTo),
     };
   };
+  core.symptoms.addMasterWait('timer', () => status().readBehindMs);
   core.pendingTimers.add({
     oldestOffset: () => state.neededFrom(),
     earliestSlotMs: (logEnd) => (state.appliedOffset < logEnd ? undefined : (wheel.slots[0]?.timeMs ?? Infinity)),

@@ -17,6 +17,7 @@ export type StatsRequestDeps = Pick<
   | 'config'
   | 'traffic'
   | 'rates'
+  | 'symptoms'
 >;
 
 /** More cannot fit in a frame, and would only take memory. */
@@ -27,7 +28,7 @@ const MAX_REPORTED_QUEUES = 150_000;
  * @source AdminBrokerProcessor
  */
 export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps): void {
-  const { store, topics, offsets, clients, traffic, rates } = deps;
+  const { store, topics, offsets, clients, traffic, rates, symptoms } = deps;
   const { brokerName } = deps.config;
 
   /** Store time of the message before `offset`; 0 if it has expired. */
@@ -81,7 +82,14 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
         const consumerOffset = Math.max(none, offsets.query(topic, header.consumerGroup, queueId) ?? start);
         const lastTimestamp = timeBefore(topic, queueId, consumerOffset);
         const pullOffset = Math.max(consumerOffset, pulled?.get(queueId) ?? none);
-        offsetTable.set({ brokerName, queueId, topic }, { brokerOffset, consumerOffset, lastTimestamp, pullOffset });
+        const waits = header.withWaits && {
+          waitedMs: symptoms.consumers.waitedMs(header.consumerGroup, topic, queueId, consumerOffset),
+          usualWaitMs: symptoms.consumers.usualWaitMs(header.consumerGroup),
+        };
+        offsetTable.set(
+          { brokerName, queueId, topic },
+          { brokerOffset, consumerOffset, lastTimestamp, pullOffset, ...waits },
+        );
       }
     }
     return reply({}, { consumeTps, offsetTable });

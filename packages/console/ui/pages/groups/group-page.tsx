@@ -10,7 +10,7 @@ import { t } from '../../i18n';
 import { links } from '../../links';
 import { EditGroupForm } from './group-forms';
 import { ResetForm } from './reset-form';
-import { StuckNotice } from './stuck-notice';
+import { RelatedFindings } from '../overview/findings';
 
 type Group = OutputOf<'group'>;
 
@@ -29,9 +29,7 @@ export function GroupPage({ name }: { name: string }) {
       <Loaded query={query}>
         {(group) => (
           <>
-            {group.reasons.map((reason) => (
-              <StuckNotice key={reason.kind} reason={reason} atMs={group.atMs} />
-            ))}
+            <RelatedFindings subject={{ group: name }} current={group.findings} />
             <Values
               kind="stats"
               values={[

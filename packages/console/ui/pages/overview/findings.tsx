@@ -2,7 +2,7 @@ import type { Finding } from '@batonmq/admin';
 import { CircleAlert, Info, TriangleAlert } from 'lucide-react';
 import { useState } from 'react';
 import { Link } from 'wouter';
-import { useApi, type OutputOf } from '../../api';
+import { useApi, type InputOf, type OutputOf } from '../../api';
 import { HelpLink } from '../../components/help-link';
 import { Badge, Card } from '../../components/page';
 import { Loaded, Notice } from '../../components/states';
@@ -47,20 +47,60 @@ export function Findings() {
   );
 }
 
-function Result({ report: { findings, total, checked } }: { report: Report }) {
+/**
+ * The findings that concern the subject of a page; nothing if there are none.
+ * @param current findings that the page has read itself, which replace those of the last health check
+ */
+export function RelatedFindings({
+  subject,
+  current = [],
+}: {
+  subject: InputOf<'health'>;
+  current?: readonly Finding[];
+}) {
+  const report = useApi('health', subject, { everyMs: 2000 }).data?.report;
+  const keys = new Set(
+    current.flatMap((one) => [one, ...one.symptoms]).flatMap(({ key, explains }) => [key, ...explains]),
+  );
+  const findings = [...current, ...(report?.findings.filter(({ key }) => !keys.has(key)) ?? [])];
+  if (findings.length === 0) return null;
+  const omitted = report === undefined ? 0 : report.total - report.findings.length;
+  return (
+    <Card title={t('Health')}>
+      <List findings={findings} total={findings.length + omitted} />
+    </Card>
+  );
+}
+
+function Result({ report: { findings, total, checked, notChecked } }: { report: Report }) {
+  return (
+    <>
+      {total > 0 ? (
+        <List findings={findings} total={total} />
+      ) : (
+        <Notice tone="good" title={t('No problems found')}>
+          <p>
+            {t(
+              'Checked brokers: {brokers}, controllers: {controllers}, name servers: {nameServers}, consumer groups: {consumerGroups}.',
+              checked,
+            )}
+          </p>
+        </Notice>
+      )}
+      {notChecked.map((gap) => {
+        const [what = '', why = '', remedy = ''] = textsOf(gap);
+        return (
+          <p className="footnote" key={gap.key}>
+            {t('Not checked: {what} ({why}; {remedy}).', { what, why, remedy })}
+          </p>
+        );
+      })}
+    </>
+  );
+}
+
+function List({ findings, total }: { findings: readonly Finding[]; total: number }) {
   const [isExpanded, setExpanded] = useState(false);
-  if (total === 0) {
-    return (
-      <Notice tone="good" title={t('No problems found')}>
-        <p>
-          {t(
-            'Checked brokers: {brokers}, controllers: {controllers}, name servers: {nameServers}, consumer groups: {consumerGroups}.',
-            checked,
-          )}
-        </p>
-      </Notice>
-    );
-  }
   const shown = isExpanded ? findings : findings.slice(0, FIRST_SHOWN);
   return (
     <>
@@ -88,6 +128,7 @@ function Item({ finding }: { finding: Finding }) {
   const { tone, label, Icon } = SEVERITIES[finding.severity];
   const [what, why, remedy] = textsOf(finding);
   const page = pageOf(finding);
+  const message = firstUnconsumed(finding);
   return (
     <li className={tone}>
       <Icon />
@@ -103,11 +144,23 @@ function Item({ finding }: { finding: Finding }) {
           <dd>{remedy}</dd>
         </dl>
         <div className="row links">
-          {page && <Link href={page[1]}>{t(page[0])}</Link>}
+          {page && page[1] !== location.pathname + location.search && <Link href={page[1]}>{t(page[0])}</Link>}
+          {message && <Link href={message}>{t('Open the first unconsumed message')}</Link>}
           <HelpLink section={finding.section} />
         </div>
       </div>
     </li>
+  );
+}
+
+/** The URL of the message at which a stalled group stands. */
+function firstUnconsumed(finding: Finding): string | undefined {
+  const stall = [finding, ...finding.symptoms].find(({ kind }) => kind === 'group-stuck');
+  if (stall === undefined) return undefined;
+  const { topic, brokerName, queueId, offset } = stall.values;
+  return links.message(
+    { topic: String(topic), brokerName: String(brokerName), queueId: Number(queueId) },
+    Number(offset),
   );
 }
 

@@ -9,6 +9,7 @@ import { Table } from '../../components/table';
 import { formatNumber, formatRate, formatTime } from '../../format';
 import { t } from '../../i18n';
 import { links } from '../../links';
+import { RelatedFindings } from '../overview/findings';
 import { SendAction } from '../messages/send-action';
 import { EditTopicForm, permissionOf } from './topic-forms';
 
@@ -24,6 +25,7 @@ export function TopicPage({ name }: { name: string }) {
       parent={{ label: t('Topics'), href: '/topics' }}
       actions={query.data && <Actions name={name} topic={query.data} />}
     >
+      <RelatedFindings subject={{ topic: name }} />
       <Loaded query={query}>
         {(topic) => (
           <>

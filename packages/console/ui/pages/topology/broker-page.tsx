@@ -9,6 +9,7 @@ import { Table } from '../../components/table';
 import { formatBytes, formatDuration, formatNumber, formatRate, formatTime } from '../../format';
 import { t } from '../../i18n';
 import { links, useUrlState } from '../../links';
+import { RelatedFindings } from '../overview/findings';
 import { StateBadge } from './state-badge';
 import { SyncStateChanges } from './sync-state-changes';
 import { Timeline, WithHistory } from './timeline';
@@ -26,6 +27,7 @@ export function BrokerPage() {
       parent={{ label: t('Topology'), href: '/topology' }}
       subtitle={query.data && <Standing {...query.data} />}
     >
+      <RelatedFindings subject={{ address }} />
       <Loaded query={query}>
         {({ group, replica }) => (
           <>

@@ -7,6 +7,7 @@ import { Empty, Loaded, Notice } from '../../components/states';
 import { Table } from '../../components/table';
 import { formatNumber } from '../../format';
 import { t } from '../../i18n';
+import { RelatedFindings } from '../overview/findings';
 import { ReplicaGroupCard } from './replica-group';
 import { StateBadge } from './state-badge';
 import { Timeline, WithHistory } from './timeline';
@@ -58,6 +59,7 @@ export function TopologyPage() {
           </>
         )}
       </Loaded>
+      <RelatedFindings subject={{ servers: true }} />
     </Page>
   );
 }

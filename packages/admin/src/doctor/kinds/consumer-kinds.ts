@@ -1,0 +1,62 @@
+/** Findings about consumer groups. */
+export const CONSUMER_KINDS = {
+  'no-consumers': {
+    severity: 'minor',
+    section: 'growing-lag',
+    what: 'no member of the group {group} is online, and {lag} messages wait in {topics}',
+    why: 'they will be deleted unconsumed when retention expires',
+    remedy: 'start its consumers; or, if it is not needed any more: {$deleteGroup}',
+  },
+  'group-missing': {
+    severity: 'major',
+    section: 'growing-lag',
+    what: '{name} lacks the consumer group {group}, for which {lag} {lag|message waits|messages wait} there',
+    why: 'its consumers are rejected there, so the messages will be deleted unconsumed when retention expires',
+    remedy:
+      '{$createGroup}, with the settings that {$groupConfig} shows; its consumers may then start at the end, so run for each queue: mqadmin resetOffsetByTime -g {group} -t <topic> -b {address} -q <queue> -s 0',
+  },
+  'group-stuck': {
+    severity: 'major',
+    section: 'growing-lag',
+    what: 'the group {group} is online, but has made no progress for {seconds} s in {queues}',
+    why: 'later messages wait; usually a handler hangs or keeps failing on one message',
+    remedy: '{$consumerStatus}; the message: {$showMessage}',
+  },
+  'dead-letters': {
+    severity: 'minor',
+    section: 'growing-lag',
+    what: '{count} messages of the group {group} are in the dead-letter queue',
+    why: 'they are no longer retried',
+    remedy: '{$showDeadLetters}; fix the cause; then {$redrive}',
+  },
+  'group-disabled': {
+    severity: 'minor',
+    section: 'growing-lag',
+    what: 'consuming is disabled for the group {group}',
+    why: 'the brokers reject its consumers',
+    remedy:
+      'set consumeEnable in the console or with mqadmin updateSubGroup, keeping the settings that {$groupConfig} shows',
+  },
+  'subscriptions-differ': {
+    severity: 'major',
+    section: 'growing-lag',
+    what: 'the members of the group {group} have different subscriptions to {topics}',
+    why: "they skip each other's messages, or leave queues unread",
+    remedy:
+      'give all members the same topics and filters, or use one group for each subscription; {$consumerStatus} lists them',
+  },
+  'queues-unowned': {
+    severity: 'major',
+    section: 'growing-lag',
+    what: 'no member of the group {group} reads {queues}',
+    why: 'the messages there wait until retention deletes them',
+    remedy: 'check that client ids are unique, and that all members assign queues in the same way: {$consumerStatus}',
+  },
+  'topics-dropped': {
+    severity: 'minor',
+    section: 'growing-lag',
+    what: 'the group {group} no longer subscribes to {topics}',
+    why: 'the messages there wait until retention deletes them',
+    remedy: 'subscribe again, or skip the backlog with an offset reset',
+  },
+} as const;

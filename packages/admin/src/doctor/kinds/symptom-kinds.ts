@@ -1,0 +1,60 @@
+/** What clients notice, whether or not a cause is known. */
+export const SYMPTOM_KINDS = {
+  'sends-failing': {
+    severity: 'critical',
+    section: 'failing-sends',
+    what: 'sends to {name} have been failing for {seconds} s ({count} at {address}, the last with {code})',
+    why: 'producers use other groups, or fail if there are none',
+    remedy: 'read the error of a producer and the log of {address}; mqadmin doctor --probe tries a send',
+  },
+  'sends-rejected': {
+    severity: 'critical',
+    section: 'failing-sends',
+    what: 'the master {address} of {name} rejects sends: {problem}',
+    why: 'producers use other groups, or fail if there are none',
+    remedy: 'check that it reaches the controllers and its slaves: {$haStatus}',
+  },
+  'probe-failed': {
+    severity: 'critical',
+    section: 'failing-sends',
+    what: 'a test message to {name} failed: {problem}',
+    why: 'the messages of clients probably fail in the same way',
+    remedy: 'look up the response code, and read the log of {address}',
+  },
+  'sync-overdue': {
+    severity: 'major',
+    section: 'work-that-waits',
+    what: '{address} of {name} has waited {seconds} s for its disk to sync the commit log',
+    why: 'its new messages are not on its disk, and sends that wait for the sync fail',
+    remedy: 'check the disk; if it does not recover, stop this broker while another replica is in sync',
+  },
+  'acknowledgement-overdue': {
+    severity: 'critical',
+    section: 'work-that-waits',
+    what: 'the master {address} of {name} has waited {seconds} s for its log to be acknowledged',
+    why: 'new messages cannot be consumed, and sends that wait for replicas fail',
+    remedy:
+      '{$haStatus} shows which slave is behind; start or reconnect it, or start the controllers, which then remove it',
+  },
+  'dispatch-overdue': {
+    severity: 'critical',
+    section: 'work-that-waits',
+    what: 'the master {address} of {name} has added no stored message to its queues for {seconds} s',
+    why: 'new messages cannot be consumed, and sends will soon wait',
+    remedy: 'read its log, and check its disk and {$listDamage}',
+  },
+  'timers-overdue': {
+    severity: 'major',
+    section: 'work-that-waits',
+    what: 'delayed messages in {name} are {seconds} s overdue',
+    why: 'timer messages, delay levels or retries are delivered late',
+    remedy: 'read the log of the master; check its clock, its load and {$brokerStatus}',
+  },
+  'proxy-down': {
+    severity: 'major',
+    section: 'other-findings',
+    what: 'the proxy {proxy} does not respond: {problem}',
+    why: 'its clients fail unless a load balancer moves them to another proxy',
+    remedy: 'start it; if it is running, check that this address is its remotingListenPort, not its gRPC port',
+  },
+} as const;

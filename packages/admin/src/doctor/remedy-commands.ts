@@ -1,0 +1,38 @@
+/**
+ * The `mqadmin` commands that remedies consist of. A remedy's text names one as `{$name}`, so the command that an
+ * operator reads is the one that a program gets from `Finding.commands`. Each word is one argument.
+ */
+export const REMEDY_COMMANDS = {
+  $elect: 'electMaster -a {controllerList} -c {cluster} -bn {name} -b {id} --unclean',
+  $preview: 'previewElection -a {controllerList} -b {name}',
+  $removeGroup: 'cleanBrokerMetadata -a {controllerList} -bn {name} -c {cluster}',
+  $removeReplica: 'cleanBrokerMetadata -a {controllerList} -bn {name} -c {cluster} -b {id}',
+  $removeController: 'removeControllerPeer -a {controllerList} -i {id}',
+  $acceptFewerCopies: 'updateBrokerConfig -b {address} -k minInSyncReplicas -v {count}',
+  $setKey: 'updateBrokerConfig -b {address} -k {key} -v {value}',
+  $allowWrites: 'updateBrokerConfig -n {nameServerList} -b {address} -k brokerPermission -v 6',
+  $addWritePerm: 'addWritePerm -n {nameServerList} -b {name}',
+  $deleteExpiredLog: 'deleteExpiredCommitLog -b {address}',
+  $listDamage: 'listDamage -b {address}',
+  $haStatus: 'haStatus -b {address}',
+  $brokerStatus: 'brokerStatus -b {address}',
+  $createGroup: 'updateSubGroup -b {address} -g {group}',
+  $groupConfig: 'getConsumerConfig -g {group}',
+  $deleteGroup: 'deleteSubGroup -c {cluster} -g {group} -r true',
+  $consumerStatus: 'consumerStatus -g {group}',
+  $showMessage: 'queryMsgByOffset -t {topic} -b {brokerName} -i {queueId} -o {offset}',
+  $showDeadLetters: 'printMsg -t %DLQ%{group}',
+  $redrive: 'redriveDeadLetters -g {group}',
+} as const;
+
+/** Address lists are always quoted, so that a command still works after the operator has added `;` and an address. */
+const LIST_FLAGS = ['-a', '-n'];
+
+/** Formats a command for a POSIX shell. Names of topics and groups can contain `|`, and settings anything. */
+export function commandLine(command: readonly string[]): string {
+  const words = command.map((word, index) => {
+    const isPlain = /^[\w.:-]+$/.test(word) && !LIST_FLAGS.includes(command[index - 1] ?? '');
+    return isPlain ? word : `'${word.replaceAll("'", "'\\''")}'`;
+  });
+  return ['mqadmin', ...words].join(' ');
+}

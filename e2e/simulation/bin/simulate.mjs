@@ -80,7 +80,7 @@ async function simulate(options) {
   const { seeds, only, replication } = options;
   const flags = `${only ? ` --workloads ${only}` : ''}${replication ? ' --replication' : ''}`;
   const coverage = new Coverage();
-  const totals = { confirmed: 0, faults: 0, lost: 0, operatorActs: 0, virtualMs: 0, events: 0 };
+  const totals = { confirmed: 0, faults: 0, lost: 0, operatorActs: 0, outages: 0, virtualMs: 0, events: 0 };
   const failedSeeds = [];
   // In production an unhandled rejection ends the process.
   const rejections = [];

@@ -6,7 +6,7 @@ interface Route {
   readonly brokerDatas: readonly { brokerName: string; brokerAddrs: Record<string, string | undefined> }[];
 }
 
-/** Finds the master of the first replica group as RocketMQ's clients do. */
+/** Finds the master of a replica group as RocketMQ's clients do. */
 export class RouteClient {
   /** Stays as it is while no name server responds. Undefined if the route names no master. */
   master: string | undefined;
@@ -16,6 +16,7 @@ export class RouteClient {
     private readonly client: WireClient,
     private readonly nameServers: readonly string[],
     private readonly topic: string,
+    private readonly group = BROKER_NAME,
   ) {}
 
   /** Asks the same name server for as long as it responds, and then the next. */
@@ -28,7 +29,7 @@ export class RouteClient {
         continue;
       }
       const groups = ok ? (readJson(body) as Route).brokerDatas : [];
-      this.master = groups.find(({ brokerName }) => brokerName === BROKER_NAME)?.brokerAddrs['0'];
+      this.master = groups.find(({ brokerName }) => brokerName === this.group)?.brokerAddrs['0'];
       return;
     }
   }

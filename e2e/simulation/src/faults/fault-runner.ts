@@ -17,9 +17,6 @@ import { restartSite } from './site-restart';
 import { chooseNode, chooseNodes, controllerLeader } from './targets';
 import { UntrustedPeer } from './untrusted-peer';
 
-/** How long the operator waits for a replica with an expired log to start over. */
-const START_OVER_MS = 5000;
-
 const STRANGER = 'stranger';
 const CHECKSUM_LAG_MS = 1500;
 /** What the model is told about each node of a lasting fault. */
@@ -40,10 +37,6 @@ export class FaultRunner {
   private untrustedPeer: UntrustedPeer | undefined;
   /** Faults and operator actions that end by themselves, and have not yet. */
   private pending = 0;
-  /** How often the group did not recover until the simulation acted as its operator. */
-  operatorActs = 0;
-  /** When a replica was first seen with an expired log, by its name and log end. */
-  private readonly expiredSinceMs = new Map<string, number>();
 
   constructor(
     private readonly cluster: SimulatedCluster,
@@ -147,29 +140,6 @@ export class FaultRunner {
   /** As a service manager would: a start that met a disk fault can fail after the disk has healed. */
   restartFailedStarts(): void {
     for (const node of this.cluster.nodes) if (node.problem?.includes('(simulated)')) node.start();
-  }
-
-  /**
-   * The documented remedy for a replica whose log ends before the master's begins, if it does not start over by itself.
-   */
-  emptyExpiredReplicas(): void {
-    const { brokers, master, world } = this.cluster;
-    const masterStart = master?.service?.store.log.minOffset() ?? 0;
-    for (const node of brokers) {
-      const end = node.service?.core.group.state().role === 'slave' ? node.service.store.log.maxOffset() : 0;
-      if (end === 0 || end >= masterStart) continue;
-      const key = `${node.name} ${end}`;
-      const sinceMs = this.expiredSinceMs.get(key) ?? world.now();
-      this.expiredSinceMs.set(key, sinceMs);
-      if (node.service?.replication !== undefined && world.now() - sinceMs < START_OVER_MS) continue;
-      this.operatorActs++;
-      world.note(`operator: emptying the store of ${node.name}, whose log has expired at the master`);
-      const { files } = node.machine.boot();
-      for (const name of files.list('/store')) if (name !== 'brokerIdentity') files.removeTree(`/store/${name}`);
-      files.syncDir('/store');
-      node.kill();
-      node.start();
-    }
   }
 
   private admits({ kind }: Fault, node: SimulatedNode): boolean {
@@ -351,11 +321,11 @@ export class FaultRunner {
   }
 
   /** As `mqadmin electMaster`. */
-  elect({ name }: SimulatedNode, brokerId = this.cluster.brokerIdOf(name)): void {
+  private elect({ name }: SimulatedNode): void {
     const header = {
       clusterName: CLUSTER_NAME,
       brokerName: BROKER_NAME,
-      brokerId,
+      brokerId: this.cluster.brokerIdOf(name),
       designateElect: true,
     };
     this.pending++;

@@ -14,6 +14,7 @@ import { failoverAndBack, failoverWithLag, quietFailoverAndBack } from '../fault
 import { siteDownMs } from '../faults/site-restart';
 import { workloads } from '../workloads';
 import { INCIDENTS, type Incident } from './incidents';
+import { CLASSIC_OUTAGES, OUTAGES, type Outage } from './outages';
 import { planFeatures, withFaults, type Round, type ScenarioPlan } from './scenario-plan';
 import { DEPLOYMENT_SETTINGS, type Setting } from './settings';
 
@@ -60,7 +61,20 @@ export function planScenario(seed: number): ScenarioPlan {
   ];
   const plan = steps.reduce((drawn, step, index) => step(drawn, prng.split(`step ${index}`)), planFeatures(seed));
   if (plan.settings.includes('site-restart')) return withSiteRestart(plan, prng.split('site'));
-  return drawSlowDisks(plan, prng.split('slow disks'));
+  return drawOutage(drawSlowDisks(plan, prng.split('slow disks')), prng.split('outage'));
+}
+
+/** An outage takes about as much virtual time as a whole ordinary seed, so few seeds have one. */
+function drawOutage(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
+  if (!hasFaults(plan) || plan.settings.includes('high-rate') || prng.chance(0.85)) return plan;
+  return withOutage(
+    plan,
+    prng.pick(plan.settings.includes('classic') ? CLASSIC_OUTAGES : (Object.keys(OUTAGES) as Outage[])),
+  );
+}
+
+export function withOutage(plan: ScenarioPlan, outage: Outage): ScenarioPlan {
+  return { ...plan, rounds: [...plan.rounds, { durationMs: 300, loadMs: 2000, faults: [], quiet: [], outage }] };
 }
 
 /** Adds a round in which syncs take as long as on a throttled volume, on one replica or on all, and a node may fail. */

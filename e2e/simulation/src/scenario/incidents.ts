@@ -3,12 +3,16 @@
 import type { Broker } from '@batonmq/broker';
 import type { Prng } from '@batonmq/simulator';
 import type { SimulatedNode } from '@batonmq/testing';
+import type { Operator } from '../diagnosis/operator';
+import type { OutageWatch } from '../diagnosis/outage-watch';
 import { generateReset, type Fault } from '../faults/fault';
 import type { FaultRunner } from '../faults/fault-runner';
 import { survivesLossOfOne } from '../model/guarantees';
 import type { Environment } from './environment';
 
-interface Scene {
+export interface Scene {
+  readonly operator: Operator;
+  readonly watch: OutageWatch;
   readonly environment: Environment;
   readonly runner: FaultRunner;
   readonly random: Prng;
@@ -59,33 +63,25 @@ async function lostControllers({ environment, runner, master }: Scene): Promise<
   await environment.untilHealthy('the group is adopted');
 }
 
-/** The master shared its disk with the controllers. The operator elects the replica with the longest log. */
-async function lostControllersAndDisk({ environment, runner, master, slaves }: Scene): Promise<void> {
-  const { cluster } = environment;
-  const ids = new Map(slaves.map((node) => [node, cluster.brokerIdOf(node.name)]));
+/** The master shared its disk with the controllers. Only an operator can know that it will not return. */
+async function lostControllersAndDisk({ environment, runner, operator, master }: Scene): Promise<void> {
   runner.injectNow({ kind: 'lose-controllers' }, master);
   runner.injectNow({ kind: 'replace-disk', target: 'master', downMs: 0, promote: false }, master);
   // Long enough for an election among the controllers, and for every slave to poll them.
   await environment.sleep(8000);
   if (master.service?.role.isMaster === true) throw new Error('an empty broker has founded the group again');
-  const endOf = ({ service }: SimulatedNode<Broker>): number => service?.store.log.maxOffset() ?? -1;
-  const survivor = slaves.reduce((best, node) => (endOf(node) > endOf(best) ? node : best));
-  runner.operatorActs++;
-  runner.elect(survivor, ids.get(survivor));
+  await operator.restoreService();
 }
 
 export const INCIDENTS = { connectionReset, hungSync, simultaneousStops, lostControllers, lostControllersAndDisk };
 
 export type Incident = keyof typeof INCIDENTS;
 
-export function runIncident(
-  name: Incident,
-  environment: Environment,
-  runner: FaultRunner,
-  random: Prng,
-): Promise<void> {
+/** Call on a healthy cluster. */
+export function sceneOf(parts: Omit<Scene, 'master' | 'slaves'>): Scene {
+  const { environment } = parts;
   const { brokers, learners } = environment.cluster;
   const master = environment.cluster.master as SimulatedNode<Broker>;
   const slaves = brokers.filter((node) => node !== master && !learners.includes(node));
-  return INCIDENTS[name]({ environment, runner, random, master, slaves });
+  return { ...parts, master, slaves };
 }

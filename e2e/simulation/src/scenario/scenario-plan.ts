@@ -3,6 +3,7 @@ import type { SimulatedClusterOptions } from '@batonmq/testing';
 import { generateFaults, generateOperatorActions, type LastingFault, type PlannedFault } from '../faults/fault';
 import { workloads } from '../workloads';
 import type { Incident } from './incidents';
+import type { Outage } from './outages';
 import { SETTINGS, type Setting } from './settings';
 
 /** A period of load and faults, followed by recovery. Durations are in virtual ms. */
@@ -21,6 +22,8 @@ export interface Round {
   readonly lasting?: LastingFault;
   /** Follows `durationMs`, in a round without other faults. */
   readonly incident?: Incident;
+  /** Like `incident`, for a fault that stops the group. */
+  readonly outage?: Outage;
 }
 
 /** Everything that a seed decides before the run starts. */

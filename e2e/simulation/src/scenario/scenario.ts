@@ -8,6 +8,8 @@ import { watchDerivedState } from '../checks/derived-state-agrees';
 import { readReplica } from '../checks/final-state';
 import { observeBrokerAcks } from '../checks/observe-broker-acks';
 import { watchElections } from '../checks/watch-elections';
+import { Operator } from '../diagnosis/operator';
+import { OutageWatch } from '../diagnosis/outage-watch';
 import { DAMAGE_LOGS } from '../faults/damage';
 import { isLogIntact } from '../faults/damager';
 import type { Fault } from '../faults/fault';
@@ -18,7 +20,8 @@ import { replication } from '../workloads/replication';
 import type { Workload } from '../workloads/workload';
 import { Availability } from './availability';
 import { Environment } from './environment';
-import { runIncident } from './incidents';
+import { INCIDENTS, sceneOf } from './incidents';
+import { OUTAGES } from './outages';
 import { expireLog } from './retention';
 import type { Round, ScenarioPlan } from './scenario-plan';
 import { LEASE_MS } from './time-limits';
@@ -35,6 +38,8 @@ export interface ScenarioReport {
   readonly lost: number;
   /** How often the group recovered only after a remedy that docs/durability.md leaves to an operator. */
   readonly operatorActs: number;
+  /** The outages that lasted long enough for a check of what `doctor` says about them. */
+  readonly outages: number;
   /** Each injected fault, paired with each feature that was in use. */
   readonly encounters: readonly (readonly [feature: string, fault: string])[];
   readonly virtualMs: number;
@@ -86,7 +91,8 @@ export async function runScenario(
     confirmed: [...scenario.contexts.keys()].reduce((sum, { traffic }) => sum + traffic.confirmed, 0),
     faults: scenario.faults,
     lost: environment.losses.count,
-    operatorActs: scenario.operatorActs,
+    operatorActs: scenario.operator.acts,
+    outages: scenario.outages,
     encounters: scenario.encounters,
     virtualMs: world.now(),
     events: world.events,
@@ -99,8 +105,10 @@ class Scenario {
   readonly contexts: ReadonlyMap<WorkloadContext, Workload>;
   readonly encounters: [string, string][] = [];
   faults = 0;
-  operatorActs = 0;
-  private readonly operator: WorkloadContext;
+  outages = 0;
+  readonly operator: Operator;
+  /** For the scenario's own requests and random choices. */
+  private readonly context: WorkloadContext;
   /** Idle periods and retention are added once they have happened. */
   private readonly features: string[];
 
@@ -110,7 +118,8 @@ class Scenario {
     selected: readonly Workload[],
   ) {
     this.contexts = new Map(selected.map((workload) => [new WorkloadContext(workload.name, environment), workload]));
-    this.operator = new WorkloadContext('operator', environment);
+    this.context = new WorkloadContext('operator', environment);
+    this.operator = new Operator(environment);
     this.features = [...plan.workloads, ...plan.settings.filter((name) => name !== 'idle' && name !== 'retention')];
   }
 
@@ -126,7 +135,7 @@ class Scenario {
       await environment.allowLosses();
       let ordinaryRounds = 0;
       for (const round of this.plan.rounds) {
-        if (round.incident === undefined) {
+        if (round.incident === undefined && round.outage === undefined) {
           if (ordinaryRounds === 1) await this.betweenRounds();
           ordinaryRounds++;
         }
@@ -134,6 +143,7 @@ class Scenario {
         await this.runRound(round);
       }
       await this.drainAndCheck();
+      if (environment.violations.size === 0) await this.operator.expectNoFindings();
     } catch (error) {
       environment.fail(textOf(error));
       // Lost data is often the cause of a stall.
@@ -143,35 +153,40 @@ class Scenario {
 
   private async runRound(round: Round): Promise<void> {
     const { durationMs, faults, quiet, loadMs, lasting, restartAfterTruncationMs } = round;
-    const { environment } = this;
+    const { environment, operator } = this;
+    const { random } = this.context;
     const { cluster, disruptions } = environment;
     const runner = new FaultRunner(cluster, environment.clientMachines, (fault, node) => this.noteFault(fault, node));
     cluster.world.note('phase: load');
     for (const { name, traffic } of this.contexts.keys()) traffic.enter(quiet.includes(name) ? 'drain' : 'load');
     runner.start(faults);
+    const watch = new OutageWatch(environment, operator.machine);
+    watch.start();
     const disarm =
       restartAfterTruncationMs === undefined ? undefined : runner.restartAfterTruncation(restartAfterTruncationMs);
     const cancelLoadLimit = loadMs === undefined ? undefined : cluster.world.after(loadMs, () => this.enter('drain'));
     await environment.sleep(durationMs);
     if (lasting !== undefined) {
-      const inject = (): void => runner.startLasting(lasting, this.operator.random.next());
+      const inject = (): void => runner.startLasting(lasting, random.next());
       // Load for the whole time would cost much and show little.
       const stopEarly = cluster.world.after(2000, () => this.enter('drain'));
-      await new Availability(environment, this.operator).during(lasting, inject);
+      await new Availability(environment, this.context).during(lasting, inject);
       stopEarly();
     }
-    if (round.incident !== undefined) await runIncident(round.incident, environment, runner, this.operator.random);
+    const parts = { environment, runner, random, operator, watch };
+    if (round.incident !== undefined) await INCIDENTS[round.incident](sceneOf(parts));
+    if (round.outage !== undefined) await OUTAGES[round.outage](sceneOf(parts));
     runner.end();
     // The load goes on during the first part of the recovery, which is when most elections happen.
     const stopLoad = cluster.world.after(1500, () => this.enter('drain'));
     await environment.untilHealthy('the group is complete again', () => {
       runner.restartFailedStarts();
-      runner.emptyExpiredReplicas();
+      operator.attendToExpiredReplicas();
       return runner.isIdle();
     });
     stopLoad();
     cancelLoadLimit?.();
-    this.operatorActs += runner.operatorActs;
+
     disarm?.();
     this.enter('probe');
     // A restarted name server has no routes until the brokers register again.
@@ -180,6 +195,8 @@ class Scenario {
       environment.until('operations are confirmed again', () => traffic.hasProbed(), registerNameServerPeriod),
     );
     await environment.untilHealthy('the group is complete again');
+    watch.stop();
+    this.outages += watch.judged;
     disruptions.recovered();
     this.enter('drain');
   }
@@ -199,15 +216,15 @@ class Scenario {
   }
 
   private async betweenRounds(): Promise<void> {
-    const { environment, operator } = this;
+    const { environment, context } = this;
     if (environment.has('idle')) {
-      await this.pause(operator.random.pick(IDLE_MS));
+      await this.pause(context.random.pick(IDLE_MS));
       this.features.push('idle');
     }
     if (environment.has('retention')) {
       await this.drainAndCheck();
       await this.runHooks('expiry');
-      if (await expireLog(environment, operator.admin)) this.features.push('retention');
+      if (await expireLog(environment, context.admin)) this.features.push('retention');
       await this.runHooks('expired');
     }
   }

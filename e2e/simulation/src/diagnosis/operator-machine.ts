@@ -1,0 +1,61 @@
+import { Admin, type Finding } from '@batonmq/admin';
+import { RemotingClient } from '@batonmq/remoting';
+import { RouteClient } from '../clients/route-client';
+import { WireClient } from '../clients/wire-client';
+import type { Environment } from '../scenario/environment';
+import { CLUSTER_USER } from '../scenario/settings';
+
+/** Runs tools on a machine that no partition includes. Whatever fails here fails because of the servers. */
+export class OperatorMachine {
+  private readonly host;
+  private readonly credentials;
+  private readonly client: WireClient;
+  private readonly routes = new Map<string, RouteClient>();
+
+  constructor(private readonly environment: Environment) {
+    const { cluster } = environment;
+    this.host = cluster.client('operator/tools');
+    this.credentials = environment.has('acl') ? CLUSTER_USER : undefined;
+    const note = (text: string): void => cluster.world.note(`operator: ${text}`);
+    this.client = new WireClient(
+      { host: this.host, remoting: new RemotingClient(this.host), note },
+      () => '',
+      this.credentials,
+    );
+    const nameServers = cluster.nameServers.map(({ address }) => address);
+    for (const group of environment.groups.keys()) {
+      this.routes.set(group, new RouteClient(this.client, nameServers, group, group));
+    }
+  }
+
+  /** Like one run of `mqadmin`, the task gets new connections. */
+  async withAdmin<T>(task: (admin: Admin) => Promise<T>): Promise<T> {
+    const { namesrvAddress: nameServers, controllerAddress: controllers } = this.environment.cluster;
+    const admin = new Admin({ host: this.host, nameServers, controllers, credentials: this.credentials });
+    return task(admin).finally(() => admin.stop());
+  }
+
+  /** Runs the production `doctor`. @returns its major and critical findings */
+  async doctor({ probe = false } = {}): Promise<Finding[]> {
+    const { cluster, groups } = this.environment;
+    const report = await this.withAdmin(async (admin) => {
+      const first = await admin.doctor({ gracePeriodMs: 0, probe });
+      if (first.hasInventory || first.checked.replicaGroups === groups.size) return first;
+      // The report says that it cannot know of groups that are entirely down, unless they are named.
+      return admin.doctor({ gracePeriodMs: 0, probe, brokerNames: [...groups.keys()] });
+    });
+    for (const { severity, what, remedy } of report.findings)
+      cluster.world.note(`doctor: ${severity}: ${what} => ${remedy}`);
+    return report.findings.filter(({ severity }) => severity !== 'minor');
+  }
+
+  /** Sends a valid message to the group's own topic, by its current route. @returns whether it was acknowledged */
+  async send(group: string): Promise<boolean> {
+    const route = this.routes.get(group) as RouteClient;
+    await route.refresh();
+    return route.master !== undefined && (await this.client.to(route.master).send(group, 'canary')).ok;
+  }
+}
+
+export const summaryOf = (findings: readonly Finding[]): string =>
+  findings.map(({ what }) => what).join(' | ') || 'nothing';

@@ -1,5 +1,5 @@
 import { Admin, type DoctorOptions } from '@batonmq/admin';
-import { Consumer, Producer } from '@batonmq/client';
+import { Consumer, Producer, SimpleConsumer } from '@batonmq/client';
 import { prometheusText, type Metric } from '@batonmq/metrics';
 import { SimulatedCluster, type SimulatedClusterOptions } from '@batonmq/testing';
 import { settle } from '../support/traffic';
@@ -70,6 +70,12 @@ describe('sends', () => {
     expect(await metric('sends_failing')).toBeGreaterThan(5000);
     isBroken = false;
     expect(await kinds({ gracePeriodMs: 5000, probe: true })).toEqual([]);
+  });
+
+  it('of a disabled kind are no failure of the broker', async () => {
+    const { send, kinds } = await start({ brokerProperties: { timerWheelEnable: 'false' } });
+    await expect(send({ delayMs: 1000 })).rejects.toThrow('timerWheelEnable');
+    expect(await kinds()).toEqual([]);
   });
 
   it('that wait for a hung disk are one finding with it', async () => {
@@ -143,6 +149,23 @@ describe('a running broker is reported', () => {
     expect(await kinds()).toEqual(['history-replaced']);
   });
 
+  it('without advice for an unclean election, if it is the last member', async () => {
+    const { cluster, world, master, slave, doctor } = await start();
+    cluster.partition([master.name], [slave.name]);
+    await world.run(30_000);
+    cluster.partition([master.name], ['controller-1']);
+    await world.run(30_000);
+    expect((await doctor()).findings[0]).toMatchObject({ kind: 'master-cut-off', commands: [] });
+  });
+
+  it('if it is a classic slave that does not reach its master', async () => {
+    const { cluster, world, master, slave, kinds } = await start({ classic: 'ASYNC_MASTER', controllers: 0 });
+    expect(await kinds()).toEqual([]);
+    cluster.partition([master.name], [slave.name]);
+    await world.run(30_000);
+    expect(await kinds()).toEqual(['slaves-disconnected']);
+  });
+
   it('if it does not reach the controllers', async () => {
     const { cluster, world, slave, kinds } = await start();
     cluster.partition([slave.name], ['controller-1']);
@@ -159,6 +182,34 @@ describe('a consumer group', () => {
     await world.run(20_000);
     expect(await kinds()).toEqual(['group-stuck']);
     expect(await metric('consumer_stalled')).toBeGreaterThan(10_000);
+  });
+
+  it('that has never been able to read is reported', async () => {
+    const { cluster, world, keepSending, kinds } = await start();
+    const options = { host: cluster.client('idle'), nameServers: cluster.namesrvAddress, group: 'billing', topic };
+    await settle(cluster, new SimpleConsumer(options).start());
+    keepSending();
+    await world.run(20_000);
+    expect(await kinds()).toEqual(['group-stuck']);
+  });
+
+  it('that pops one queue after another is never reported', async () => {
+    const { cluster, world, send, kinds } = await start();
+    await cluster.createTopic(topic, 8);
+    const consumer = new SimpleConsumer({
+      host: cluster.client('pop'),
+      nameServers: cluster.namesrvAddress,
+      group: 'billing',
+      topic,
+    });
+    await settle(cluster, consumer.start());
+    for (let count = 0; count < 160; count++) await send();
+    for (let batch = 0; batch < 6; batch++) {
+      const messages = await settle(cluster, consumer.receive());
+      await world.run(16_000);
+      expect(await kinds()).toEqual([]);
+      await settle(cluster, Promise.all(messages.map((message) => consumer.acknowledge(message))));
+    }
   });
 
   it.each([500, 15_000])('that catches up with %i ms per message is never reported', async (handlerMs) => {
@@ -181,6 +232,23 @@ describe('a consumer group', () => {
     expect(await kinds()).toEqual(['subscriptions-differ']);
     expect(await metric('consumer_differing_topics')).toBe(1);
   });
+});
+
+it('advises the safer of two settings', async () => {
+  const { cluster, admin, master, doctor } = await start({ brokerProperties: { minInSyncReplicas: '2' } });
+  await settle(cluster, admin.brokers.updateConfig(master.address, 'minInSyncReplicas', '1'));
+  expect((await doctor()).findings.flatMap(({ commands }) => commands)).toEqual([
+    ['updateBrokerConfig', '-b', master.address, '-k', 'minInSyncReplicas', '-v', '2'],
+  ]);
+});
+
+it('reports queues that can be written but not read', async () => {
+  const { cluster, admin, master, kinds } = await start();
+  await settle(
+    cluster,
+    admin.topics.save(master.address, { topicName: topic, readQueueNums: 1, writeQueueNums: 4, perm: 6 }),
+  );
+  expect(await kinds()).toEqual(['queues-unreadable']);
 });
 
 it('checks the listed proxies, and says so if none is listed', async () => {

@@ -55,7 +55,7 @@ export class Operator {
       await environment.sleep(RETRY_MS);
     }
     this.checkLosses(applied, lostBefore);
-    // The checks of the rest of the run assume the planned acknowledgement rule.
+    // The remedy says to set the key back, and the rest of the run assumes the planned acknowledgement rule.
     for (const { kind, values } of applied) {
       if (kind !== 'too-few-in-sync') continue;
       const { address, needed } = values;
@@ -86,7 +86,7 @@ export class Operator {
       // The controllers refuse while the replica may still be alive, which the next attempt outlasts.
       const outcomes = await Promise.allSettled(replaced.map((one) => this.apply(one)));
       if (!outcomes.some(({ status }) => status === 'fulfilled')) await environment.sleep(RETRY_MS);
-      findings = await machine.doctor();
+      findings = await machine.doctor({ probe: true });
     }
     if (findings.length > 0)
       environment.fail(`false alarm: in a settled cluster, doctor reports ${summaryOf(findings)}`);

@@ -10,7 +10,9 @@ const OF_REPLICA_GROUP: readonly Kind[] = [
   'no-master-electable',
   'no-master',
   'master-unregistered',
+  'master-cut-off',
   'wrong-route',
+  'no-route',
   'too-few-in-sync',
   'too-few-copies',
 ];

@@ -2,7 +2,8 @@ import type { Session } from '@batonmq/client/internals';
 import type { AdminApis } from '../admin-apis';
 import { Reachability } from '../views/reachability';
 import { joinCauses } from './causes';
-import { reachable, clocks, configurations, corruption, disk } from './checks/brokers';
+import { reachable, clocks, configurations, corruption, disk, unreadableQueues } from './checks/brokers';
+import { classicSlaves } from './checks/classic-slaves';
 import { consumerGroups, deadLetters, waitingQueues } from './checks/consumers';
 import { etcd, oneHistory, oneLeader, quorum, votes } from './checks/controllers';
 import { gaps } from './checks/gaps';
@@ -11,7 +12,6 @@ import { reachedLimits, reachedProxyLimits } from './checks/limits';
 import { nameServersAgree } from './checks/name-servers';
 import { controllerPlacement, replicaPlacement } from './checks/placement';
 import {
-  classicSlaves,
   enoughInSync,
   epochs,
   inSync,
@@ -61,6 +61,7 @@ const CHECKS: readonly Check[] = [
   configurations,
   writable,
   writableRoutes,
+  unreadableQueues,
   consumerGroups,
   deadLetters,
   completeness,

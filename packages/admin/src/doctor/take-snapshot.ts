@@ -141,9 +141,12 @@ async function inspectBroker(admin: AdminApis, clock: Clock, location: BrokerLoc
     const clockAheadMs = clockOf(status, requestedMs, clock.wallMs());
     const [config, topics] = await Promise.all([admin.brokers.config(address), admin.topics.configs(address)]);
     const isReplica = config.get('enableControllerMode') === 'true';
-    const [epochs, ha] = isReplica
-      ? await Promise.all([admin.brokers.epochs(address), admin.brokers.haStatus(address)])
-      : [undefined, undefined];
+    // RocketMQ's DLedger mode has no HA service.
+    const hasHa = config.get('enableDLegerCommitLog') !== 'true';
+    const [epochs, ha] = await Promise.all([
+      isReplica ? admin.brokers.epochs(address) : undefined,
+      hasHa ? admin.brokers.haStatus(address) : undefined,
+    ]);
     return {
       ...location,
       status,

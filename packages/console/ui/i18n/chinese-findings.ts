@@ -120,7 +120,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'too-few-in-sync': [
     '{name} 的 SyncStateSet 有 {count} 个成员，但 minInSyncReplicas 为 {needed}',
     'Master 会拒绝发送请求',
-    '启动或添加副本；如果可以接受更少的副本：{$acceptFewerCopies}',
+    '启动或添加副本；如果可以接受更少的副本：{$acceptFewerCopies}，事后再改回 {needed}',
   ],
   'wrong-route': [
     'Controller 已选 {address} 为 {name} 的主节点，但客户端被路由到 {routed}',
@@ -374,7 +374,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   ],
   'subscriptions-differ': [
     '消费者组 {group} 的成员对 {topics} 的订阅关系不一致',
-    '它们会跳过彼此的消息，或留下无人消费的队列',
+    '它们可能跳过彼此的消息，或留下无人消费的队列',
     '让所有成员订阅相同的主题和过滤条件，或为每种订阅使用单独的组；{$consumerStatus} 可列出各成员',
   ],
   'queues-unowned': [
@@ -393,6 +393,22 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     'mqadmin doctor --probe 可试发一条消息',
   ],
   'inventory-unknown': ['完全停止的副本组', '没有 Controller 列出副本组', '用 mqadmin doctor -b 指定它们'],
+  'master-cut-off': [
+    'Controller 认为 {name} 没有主节点：已同步的副本 {address} 正在运行，但 Controller 收不到它的心跳',
+    '该副本组无法切换；只有该 Broker 被允许独自继续时才能接收消息',
+    '检查其磁盘和 controllerAddr，并确认它能连接 {controllerList}',
+  ],
+  'slaves-disconnected': [
+    '{name} 的 {total} 个运行中的从节点里，只有 {count} 个连接着主节点',
+    '其余从节点收不到新消息',
+    '{$haStatus} 可列出已连接的从节点；确认其余从节点能连接主节点的 brokerIP2 和 haListenPort',
+  ],
+  'queues-unreadable': [
+    '在 {name} 上，{topics} 的写队列多于读队列',
+    '多出的队列中的消息不会被任何消费者收到',
+    '在控制台或用 mqadmin updateTopic 把 readQueueNums 调到与 writeQueueNums 相同',
+  ],
+  'lite-unknown': ['轻量主题的堆积是否在推进', '它们可能多达数百万个', '控制台和指标会显示其堆积'],
   'proxies-unknown': ['Proxy', '它们不向任何节点注册', '如有 Proxy，用 --proxyAddress 列出'],
   'consumers-unknown': ['{names} 中的消费者组', '没有主节点响应', '请先解决该问题'],
   'progress-unknown': ['消费者组 {group} 的堆积是否在推进', '观察时间还不够长', '用更长的 --grace-period 再次检查'],

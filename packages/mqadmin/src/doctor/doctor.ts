@@ -25,7 +25,14 @@ export const doctor = subcommand({
     const { findings, warnings, notChecked } = report;
     return {
       json: [
-        ...findings.map(({ what, why, remedy, commands, severity }) => ({ what, why, remedy, commands, severity })),
+        ...findings.map(({ kind, what, why, remedy, commands, severity }) => ({
+          kind,
+          what,
+          why,
+          remedy,
+          commands,
+          severity,
+        })),
         ...warnings.map(({ what, why, remedy }) => ({ what, why, remedy, isWarning: true })),
         ...notChecked.map(({ what, why, remedy }) => ({ what, why, remedy, isWarning: true, isNotChecked: true })),
       ],

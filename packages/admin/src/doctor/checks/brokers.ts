@@ -1,4 +1,5 @@
 import { finding, type Check, type Finding } from '../finding';
+import { shortList } from '../short-list';
 import type { BrokerSnapshot } from '../snapshot';
 
 export const reachable: Check = ({ brokers }) =>
@@ -42,6 +43,14 @@ export const corruption: Check = ({ brokers }) =>
       ...(ranges > 0 ? [finding('corruption', `commit log of ${address}`, { address, count: ranges })] : []),
       ...(queues === '' ? [] : [finding('damaged-queues', `compacted queues of ${address}`, { address, queues })]),
     ];
+  });
+
+/** Producers fill these queues, but consumers and lag reports do not know of them. */
+export const unreadableQueues: Check = ({ brokers }) =>
+  brokers.flatMap(({ brokerId, brokerName: name, topics = [] }): Finding[] => {
+    const names = topics.filter((one) => one.writeQueueNums > one.readQueueNums).map(({ topicName }) => topicName);
+    if (brokerId !== 0 || names.length === 0) return [];
+    return [finding('queues-unreadable', `queues of ${name}`, { name, topics: shortList(names) })];
   });
 
 const CLOCK_MS = 5000;
@@ -88,6 +97,10 @@ const SHARED: Readonly<Record<string, string>> = {
 
 const listOf = (value: string): string => value.split(';').sort().join(';');
 
+/** The greater value is the safer one: more replicas or hours, `true` over `false`, SYNC_FLUSH over ASYNC_FLUSH. */
+const safestFirst = (a: { value: string }, b: { value: string }): number =>
+  Number(b.value) - Number(a.value) || (a.value < b.value ? 1 : -1);
+
 export const configurations: Check = ({ brokers }) => {
   const groups = new Map<string, BrokerSnapshot[]>();
   for (const broker of brokers) {
@@ -100,7 +113,8 @@ export const configurations: Check = ({ brokers }) => {
       if (members.some(({ config }) => !config?.has(key))) return [];
       if (new Set(values.map(({ value }) => listOf(value))).size < 2) return [];
       const settings = values.map(({ address, value }) => `${address} has "${value}"`).join(', ');
-      const value = values[0]?.value ?? '';
+      const [advised] = /^(durability|access control)|retention/.test(impact) ? values.toSorted(safestFirst) : values;
+      const value = advised?.value ?? '';
       const address = values.find((one) => listOf(one.value) !== listOf(value))?.address ?? '';
       return [finding('settings-differ', `${key} of ${name}`, { name, key, settings, impact, address, value })];
     }),

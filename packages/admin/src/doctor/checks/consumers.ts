@@ -101,7 +101,8 @@ function stalled(one: GroupSnapshot): Finding[] {
   const { group } = one;
   const { topic, brokerName, queueId, consumerOffset: offset, waitedMs = 0 } = longest;
   const seconds = Math.round(waitedMs / 1000);
-  const values = { group, seconds, queues: shortList(still.map(queueKey)), topic, brokerName, queueId, offset };
+  const topics = topicsOf(still).join(', ');
+  const values = { group, seconds, topics, queues: shortList(still.map(queueKey)), topic, brokerName, queueId, offset };
   return [finding('group-stuck', `progress of ${group}`, values), ...causesOfStall(one, still)];
 }
 

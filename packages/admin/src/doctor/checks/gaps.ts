@@ -14,6 +14,10 @@ export const gaps: Check = ({ brokers, brokerNames, clusters, proxies, groups })
   if (unread.length > 0) found.push(finding('consumers-unknown', 'consumers', { names: shortList(unread) }));
   if (withoutSymptoms.length > 0)
     found.push(finding('symptoms-unknown', 'symptoms', { addresses: shortList(withoutSymptoms) }));
+  const hasLiteTopics = responding.some(({ topics }) =>
+    topics?.some(({ attributes }) => attributes?.['message.type'] === 'LITE'),
+  );
+  if (hasLiteTopics) found.push(finding('lite-unknown', 'lite topics', {}));
   if (clusters === undefined) found.push(finding('inventory-unknown', 'inventory', {}));
   if (proxies.length === 0) found.push(finding('proxies-unknown', 'proxies', {}));
   return found;

@@ -44,6 +44,17 @@ function missingMaster(snapshot: Snapshot, name: string, { inSync: members }: Re
     addresses: (down.length > 0 ? down : members).map(({ brokerAddress }) => brokerAddress).join(', '),
     controllerList: snapshot.controllerList,
   };
+  // A member that runs is not lost, and may still be acknowledging sends, so no unclean election is advised.
+  const running = down.find(({ brokerAddress }) => snapshot.cutOff.has(brokerAddress));
+  if (running !== undefined) {
+    const epochKeys = snapshot.brokers
+      .filter(({ brokerName }) => brokerName === name)
+      .map(({ address }) => `epoch of ${address}`);
+    return finding('master-cut-off', key, { ...values, address: running.brokerAddress }, [
+      `replica ${name}/${running.brokerId}`,
+      ...epochKeys,
+    ]);
+  }
   const candidates = snapshot.previews.get(name)?.candidates ?? [];
   // An empty replica is never advised, because its election would discard the whole history of the group.
   const [best] = candidates.filter(({ alive, maxOffset }) => alive && maxOffset > 0).sort(byLog);
@@ -76,20 +87,14 @@ const offsetOf = (brokers: readonly BrokerSnapshot[], address: string | undefine
   Number(brokers.find((broker) => broker.address === address)?.status?.get(key));
 
 /** Whether the replica's log ends before the master's begins. An empty replica can start anywhere. */
-function hasExpiredLog(brokers: readonly BrokerSnapshot[], replica: string, master: string | undefined): boolean {
+export function hasExpiredLog(
+  brokers: readonly BrokerSnapshot[],
+  replica: string,
+  master: string | undefined,
+): boolean {
   const end = offsetOf(brokers, replica, 'commitLogMaxOffset');
   return end > 0 && end < offsetOf(brokers, master, 'commitLogMinOffset');
 }
-
-/** Without controllers, only the brokers' own offsets show that a slave cannot catch up. */
-export const classicSlaves: Check = ({ brokers }) =>
-  brokers.flatMap(({ brokerName: name, brokerId: id, address, config }): Finding[] => {
-    if (id === 0 || config?.get('enableControllerMode') !== 'false') return [];
-    const master = brokers.find((one) => one.brokerName === name && one.brokerId === 0);
-    return hasExpiredLog(brokers, address, master?.address)
-      ? [finding('replica-expired', `replica ${name}/${id}`, { id, name, address })]
-      : [];
-  });
 
 /** Reports replicas that are down or out of sync. */
 export const inSync: Check = (snapshot) =>

@@ -19,7 +19,7 @@ export const CONSUMER_KINDS = {
     severity: 'major',
     section: 'growing-lag',
     what: 'the group {group} is online, but has made no progress for {seconds} s in {queues}',
-    why: 'later messages wait; usually a handler hangs or keeps failing on one message',
+    why: 'the backlog grows; usually a handler hangs or keeps failing on one message, or the consumers cannot read the queue',
     remedy: '{$consumerStatus}; the message: {$showMessage}',
   },
   'dead-letters': {
@@ -41,7 +41,7 @@ export const CONSUMER_KINDS = {
     severity: 'major',
     section: 'growing-lag',
     what: 'the members of the group {group} have different subscriptions to {topics}',
-    why: "they skip each other's messages, or leave queues unread",
+    why: "they may skip each other's messages, or leave queues unread",
     remedy:
       'give all members the same topics and filters, or use one group for each subscription; {$consumerStatus} lists them',
   },
@@ -51,6 +51,13 @@ export const CONSUMER_KINDS = {
     what: 'no member of the group {group} reads {queues}',
     why: 'the messages there wait until retention deletes them',
     remedy: 'check that client ids are unique, and that all members assign queues in the same way: {$consumerStatus}',
+  },
+  'queues-unreadable': {
+    severity: 'major',
+    section: 'growing-lag',
+    what: '{name} has more write queues than read queues for {topics}',
+    why: 'no consumer gets the messages in the extra queues',
+    remedy: 'raise readQueueNums to writeQueueNums, in the console or with mqadmin updateTopic',
   },
   'topics-dropped': {
     severity: 'minor',

@@ -21,6 +21,13 @@ export const GAP_KINDS = {
     why: 'no controller listed the replica groups',
     remedy: 'name them with mqadmin doctor -b',
   },
+  'lite-unknown': {
+    severity: 'minor',
+    section: 'what-was-not-checked',
+    what: 'whether the backlogs of lite topics move',
+    why: 'there can be millions of them',
+    remedy: 'the console and the metrics show their lag',
+  },
   'proxies-unknown': {
     severity: 'minor',
     section: 'what-was-not-checked',

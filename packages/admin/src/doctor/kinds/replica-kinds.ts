@@ -62,7 +62,8 @@ export const REPLICA_KINDS = {
     section: 'failing-sends',
     what: 'the SyncStateSet of {name} has {count} {count|member|members}, but minInSyncReplicas is {needed}',
     why: 'sends to the master fail',
-    remedy: 'start or add replicas; or, to accept fewer copies: {$acceptFewerCopies}',
+    remedy:
+      'start or add replicas; or, to accept fewer copies: {$acceptFewerCopies}, and set it back to {needed} afterwards',
   },
   'replica-expired': {
     severity: 'major',
@@ -129,6 +130,20 @@ export const REPLICA_KINDS = {
     why: 'the group cannot accept messages',
     remedy:
       'start its in-sync replicas: {addresses}; only if they are permanently lost: {$elect}, which loses all messages after offset {offset} of epoch {epoch}; {$preview} estimates their size',
+  },
+  'master-cut-off': {
+    severity: 'critical',
+    section: 'no-master',
+    what: 'the controllers have no master for {name}: its in-sync replica {address} is running, but they get no heartbeats from it',
+    why: 'the group cannot fail over, and accepts messages only if that broker may continue alone',
+    remedy: 'check its disk, its controllerAddr, and that it reaches {controllerList}',
+  },
+  'slaves-disconnected': {
+    severity: 'major',
+    section: 'a-replica-does-not-rejoin',
+    what: 'only {count} of the {total} running slaves of {name} {count|is|are} connected to its master',
+    why: 'the others do not get new messages',
+    remedy: "{$haStatus} lists the connected ones; check that the others reach the master's brokerIP2 and haListenPort",
   },
   'group-unadopted': {
     severity: 'critical',

@@ -57,7 +57,11 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
   if (!settings.timerWheelEnable) {
     putHooks.add({
       triggerProperties: TIMED_BY,
-      place: (message) => redirectTimed(message, settings, host.clock.wallMs()),
+      place(message) {
+        const placed = redirectTimed(message, settings, host.clock.wallMs());
+        if (placed !== undefined && 'code' in placed) core.symptoms.sends.excuse(placed.code);
+        return placed;
+      },
     });
     requests.handle(Requests.GetTimerCheckPoint, rejecting('The checkpoint is null'));
     requests.handle(Requests.GetTimerMetrics, rejecting('The timer message store is null'));

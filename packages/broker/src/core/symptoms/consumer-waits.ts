@@ -1,20 +1,33 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { ClientRegistry } from '../clients/client-registry';
 import type { PopSubscriptions } from '../clients/pop-subscriptions';
+import type { SubscriptionGroups } from '../groups/subscription-groups';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets';
 import type { TopicTable } from '../topics/topic-table';
+import type { Traffic } from '../traffic/traffic';
 import { OffsetWait } from './offset-wait';
 
 /** Keeps a sample well below a millisecond. With more queues, a round takes several samples. */
 const STEPS_PER_SAMPLE = 1000;
-/** Beyond this many queues with a backlog, `doctor` relies on its own readings. */
+/** Beyond this many queues, `doctor` relies on its own readings. */
 const MAX_WAITING_QUEUES = 100_000;
 /** A group's longest completed wait counts as usual for this long. */
 const REMEMBER_MS = 15 * 60_000;
 
+/** A pop consumer may work on one batch for its whole invisible time before it asks for the next. */
+const USUAL_POP_WAIT_MS = 30_000;
+
+interface TopicWaits {
+  /** By queue id: those with a backlog, and all of a topic without offsets. */
+  readonly queues: Map<number, OffsetWait>;
+  /** The messages that the group had been given at the last visit. */
+  readonly delivered: number;
+  readonly hasOffsets: boolean;
+  readonly isPopped: boolean;
+}
+
 interface GroupWaits {
-  /** The queues with a backlog, by `topic@queueId`. */
-  readonly queues: Map<string, OffsetWait>;
+  readonly topics: Map<string, TopicWaits>;
   longestMs: number;
   usual: { readonly waitMs: number; readonly endedMs: number } | undefined;
 }
@@ -25,29 +38,56 @@ export interface ConsumerWaitDeps {
   readonly topics: TopicTable;
   readonly offsets: ConsumerOffsets;
   readonly store: MessageStore;
+  readonly groups: SubscriptionGroups;
+  readonly traffic: Traffic;
 }
 
 /**
  * Watches the committed offsets of the online consumer groups. The size of a backlog says nothing about the health of
  * its consumers, which may be catching up. What matters is whether the offset moves, as in Burrow's rules for Kafka.
  * The broker keeps this history so that a tool needs only one reading.
+ *
+ * Two kinds of group make progress without moving the offset of a queue, so any delivery from the topic counts for them.
+ * Unordered pops work off one queue after another. A group without offsets may keep them elsewhere, or may never have
+ * been able to read; its backlog is what has arrived since it came online or last got a message.
  */
 export class ConsumerWaits {
   private groups = new Map<string, GroupWaits>();
   private round: Iterator<void> | undefined;
   private nowMs = 0;
+  /** How many more queues the present round may keep. */
+  private room = 0;
 
-  constructor(private readonly deps: ConsumerWaitDeps) {}
-
-  /** For how long the group has stood at `offset` while messages waited; 0 if that has not been observed. */
-  waitedMs(group: string, topic: string, queueId: number, offset: number): number {
-    const wait = this.groups.get(group)?.queues.get(`${topic}@${queueId}`);
-    return wait?.offset === offset ? wait.waitedMs : 0;
+  constructor(private readonly deps: ConsumerWaitDeps) {
+    // A wait that an operator has ended says nothing about the usual speed of the group.
+    deps.offsets.onReset(({ group, topic, queueId }) =>
+      this.groups.get(group)?.topics.get(topic)?.queues.delete(queueId),
+    );
   }
 
-  /** The longest recent wait after which the group did move on. It shows how slow its handlers normally are. */
-  usualWaitMs(group: string): number {
-    return this.groups.get(group)?.usual?.waitMs ?? 0;
+  /** The fields of GET_CONSUME_STATS for a queue at this offset. `waitedMs` is undefined if the topic is not watched. */
+  of(
+    group: string,
+    topic: string,
+    queueId: number,
+    offset: number,
+  ): { waitedMs: number | undefined; usualWaitMs: number } {
+    const { topics, usual } = this.groups.get(group) ?? {};
+    const watched = topics?.get(topic);
+    const wait = watched?.queues.get(queueId);
+    return {
+      waitedMs: watched && (wait?.offset === offset ? wait.waitedMs : 0),
+      usualWaitMs: Math.max(usual?.waitMs ?? 0, watched?.isPopped ? USUAL_POP_WAIT_MS : 0),
+    };
+  }
+
+  /** The topics in which messages wait for the group although it has no offsets, with the start of each backlog. */
+  unreadBy(group: string): Map<string, ReadonlyMap<number, Pick<OffsetWait, 'offset'>>> {
+    const topics = [...(this.groups.get(group)?.topics ?? [])];
+    const unread = topics.filter(
+      ([, { hasOffsets, queues }]) => !hasOffsets && [...queues.values()].some(({ waitedMs }) => waitedMs > 0),
+    );
+    return new Map(unread.map(([topic, { queues }]) => [topic, queues]));
   }
 
   /** The longest present wait of each group. */
@@ -75,46 +115,57 @@ export class ConsumerWaits {
     const { clients, popSubscriptions } = this.deps;
     const registered = Array.from(clients.consumerGroups(), ({ group }) => group);
     const groups = new Map<string, GroupWaits>();
-    let room = MAX_WAITING_QUEUES;
+    this.room = MAX_WAITING_QUEUES;
     for (const group of new Set([...registered, ...popSubscriptions.reportedGroups()])) {
-      const waits = yield* this.visitQueues(group, room);
-      room -= waits.queues.size;
+      const before = this.groups.get(group);
+      const isRecent = this.nowMs - (before?.usual?.endedMs ?? 0) < REMEMBER_MS;
+      const waits: GroupWaits = { topics: new Map(), longestMs: 0, usual: isRecent ? before?.usual : undefined };
+      for (const topic of this.topicsOf(group)) {
+        if (this.room > 0) yield* this.visitTopic(group, topic, waits, before?.topics.get(topic));
+      }
       groups.set(group, waits);
       yield;
     }
     this.groups = groups;
   }
 
-  private *visitQueues(group: string, room: number): Generator<void, GroupWaits> {
-    const { topics, offsets, store } = this.deps;
-    const before = this.groups.get(group);
-    const isRecent = this.nowMs - (before?.usual?.endedMs ?? 0) < REMEMBER_MS;
-    const waits: GroupWaits = { queues: new Map(), longestMs: 0, usual: isRecent ? before?.usual : undefined };
-    for (const topic of this.topicsOf(group)) {
-      for (let queueId = 0; queueId < (topics.get(topic)?.readQueueNums ?? 0); queueId++) {
-        yield;
-        const key = `${topic}@${queueId}`;
-        const offset = offsets.query(topic, group, queueId) ?? 0;
-        const end = store.maxOffsetInQueue(topic, queueId);
-        const wait = before?.queues.get(key) ?? new OffsetWait();
-        if (offset !== wait.offset && wait.waitedMs > (waits.usual?.waitMs ?? 0)) {
-          waits.usual = { waitMs: wait.waitedMs, endedMs: this.nowMs };
-        }
-        wait.sample(this.nowMs, offset, end);
-        waits.longestMs = Math.max(waits.longestMs, wait.waitedMs);
-        if (offset < end && waits.queues.size < room) waits.queues.set(key, wait);
-      }
+  private *visitTopic(
+    group: string,
+    topic: string,
+    waits: GroupWaits,
+    before: TopicWaits | undefined,
+  ): Generator<void> {
+    const { topics, groups, offsets, store, traffic } = this.deps;
+    const given = traffic.given.get(topic, group);
+    const delivered = given?.messages ?? 0;
+    const hasOffsets = offsets.width(`${topic}@${group}`) > 0;
+    // Only pulls record their positions.
+    const isPopped = delivered > 0 && given?.next === undefined && groups.get(group)?.consumeMessageOrderly !== true;
+    const hasProgressed = (isPopped || !hasOffsets) && delivered !== before?.delivered;
+    const queues = new Map<number, OffsetWait>();
+    for (let queueId = 0; queueId < (topics.get(topic)?.readQueueNums ?? 0); queueId++) {
+      yield;
+      const last = before?.queues.get(queueId);
+      const wait = last === undefined || hasProgressed ? new OffsetWait() : last;
+      const end = store.maxOffsetInQueue(topic, queueId);
+      const offset = hasOffsets ? (offsets.query(topic, group, queueId) ?? 0) : (wait.offset ?? end);
+      const endedWaitMs = offset === wait.offset ? 0 : (last?.waitedMs ?? 0);
+      if (endedWaitMs > (waits.usual?.waitMs ?? 0)) waits.usual = { waitMs: endedWaitMs, endedMs: this.nowMs };
+      wait.sample(this.nowMs, offset, end);
+      waits.longestMs = Math.max(waits.longestMs, wait.waitedMs);
+      if (offset < end || !hasOffsets) queues.set(queueId, wait);
     }
-    return waits;
+    this.room -= queues.size;
+    waits.topics.set(topic, { queues, delivered, hasOffsets, isPopped });
   }
 
-  /** The subscribed topics in which the group commits offsets. Broadcasting members keep theirs to themselves. */
+  /** Broadcasting members keep their offsets to themselves, and lite consumers do not read the parent topic's queues. */
   private topicsOf(group: string): string[] {
-    const { clients, popSubscriptions, offsets } = this.deps;
+    const { clients, popSubscriptions, topics } = this.deps;
     const state = clients.consumerGroup(group);
     if (state?.messageModel === 'BROADCASTING') return [];
     const proxied = popSubscriptions.reportedMembers(group).length > 0 ? popSubscriptions.reportedTopics(group) : [];
     const subscribed = new Set([...(state?.subscriptions.keys() ?? []), ...proxied]);
-    return [...subscribed].filter((topic) => offsets.width(`${topic}@${group}`) > 0);
+    return [...subscribed].filter((topic) => topics.get(topic)?.attributes['message.type'] !== 'LITE');
   }
 }

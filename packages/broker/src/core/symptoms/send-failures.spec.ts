@@ -29,11 +29,19 @@ it.each<[string, number[][], number]>([
   ['failures of long ago', [[TIMEOUT], [TIMEOUT], ...Array<number[]>(61).fill([])], 0],
 ])('measures %s', (_, responsesBySecond, failingMs) => {
   const counts = new RequestStats();
-  const failures = new SendFailures(counts);
+  const failures = new SendFailures(counts, () => false);
   for (const [second, codes] of responsesBySecond.entries()) {
     for (const code of codes) counts.record(RequestCode.SEND_MESSAGE_V2, code, 1);
     counts.record(RequestCode.PULL_MESSAGE, SUCCESS, 1);
     failures.sample(second * 1000);
   }
   expect(failures.failingMs).toBe(failingMs);
+});
+
+it('does not count the rejections of a quota', () => {
+  const counts = new RequestStats();
+  const failures = new SendFailures(counts, () => true);
+  counts.record(RequestCode.SEND_MESSAGE_V2, BUSY, 1);
+  failures.sample(0);
+  expect(failures.streak).toBeUndefined();
 });

@@ -27,10 +27,19 @@ interface FailureStreak {
 /** Finds lasting failures of sends in the response counters, so that the send path does nothing for it. */
 export class SendFailures {
   streak: FailureStreak | undefined;
-  /** The responses to sends at the last sample, by response code. */
+  /** The responses to sends at the last sample, and those excused since, by response code. */
   private totals = new Map<number, number>();
 
-  constructor(private readonly counts: Pick<RequestStats, 'entries'>) {}
+  /** @param isQuotaReached whether a quota has rejected a request since the last sample */
+  constructor(
+    private readonly counts: Pick<RequestStats, 'entries'>,
+    private readonly isQuotaReached: () => boolean,
+  ) {}
+
+  /** Call for a client's mistake to which RocketMQ responds with the code of a server failure. */
+  excuse(responseCode: number): void {
+    this.totals.set(responseCode, (this.totals.get(responseCode) ?? 0) + 1);
+  }
 
   /** The time from the first failure of the streak to its last; 0 while sends succeed. */
   get failingMs(): number {
@@ -42,10 +51,9 @@ export class SendFailures {
     this.totals = this.readTotals();
     const countOf = (code: number): number => (this.totals.get(code) ?? 0) - (before.get(code) ?? 0);
     const succeeded = countOf(ResponseCode.SUCCESS);
-    // A busy broker that still stores messages applies flow control. The limits report that themselves.
-    const failures = SERVER_FAILURES.filter(
-      (name) => countOf(ResponseCode[name]) > 0 && (name !== 'SYSTEM_BUSY' || succeeded === 0),
-    );
+    // A broker that still stores messages, or enforces a quota, applies flow control. The limits report that themselves.
+    const isFlowControl = (name: string): boolean => name === 'SYSTEM_BUSY' && (succeeded > 0 || this.isQuotaReached());
+    const failures = SERVER_FAILURES.filter((name) => countOf(ResponseCode[name]) > 0 && !isFlowControl(name));
     const failed = failures.reduce((sum, name) => sum + countOf(ResponseCode[name]), 0);
     const [code] = failures;
     const { firstMs = nowMs, lastMs = nowMs, count = 0 } = this.streak ?? {};

@@ -13,7 +13,7 @@ import { SendFailures } from './send-failures';
 const SAMPLE_MS = 1000;
 
 interface SymptomDeps extends ConsumerWaitDeps {
-  readonly host: Pick<Host, 'timers'>;
+  readonly host: Pick<Host, 'timers' | 'limits'>;
   readonly config: BrokerSettings;
   readonly role: BrokerRole;
   readonly acks: AckWaiter;
@@ -28,7 +28,7 @@ interface SymptomDeps extends ConsumerWaitDeps {
  */
 export class Symptoms {
   readonly consumers: ConsumerWaits;
-  private readonly sends: SendFailures;
+  readonly sends: SendFailures;
   private readonly acknowledgement = new OffsetWait();
   private readonly dispatch = new OffsetWait();
   private readonly waits = new Map<string, () => number>();
@@ -39,7 +39,9 @@ export class Symptoms {
 
   constructor(private readonly deps: SymptomDeps) {
     this.consumers = new ConsumerWaits(deps);
-    this.sends = new SendFailures(deps.requests.counts);
+    this.sends = new SendFailures(deps.requests.counts, () =>
+      deps.host.limits.lastReached().some(({ limit, agoMs }) => limit.startsWith('quota.') && agoMs < 2 * SAMPLE_MS),
+    );
     this.waits.set('sync', () => deps.store.syncingMs());
     this.addMasterWait('acknowledgement', () => this.acknowledgement.waitedMs);
     this.addMasterWait('dispatch', () => this.dispatch.waitedMs);

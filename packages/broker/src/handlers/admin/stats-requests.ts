@@ -60,6 +60,9 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
       header.topicList ? header.topicList.split(';') : (named ?? backlogs.topicsOf(header.consumerGroup)),
     );
     const lacksGroup = deps.groups.get(header.consumerGroup) === undefined;
+    const isHealthCheck = header.withWaits === true && !header.topic && !header.topicList && !lacksGroup;
+    const unread = isHealthCheck ? symptoms.consumers.unreadBy(header.consumerGroup) : undefined;
+    for (const topic of unread?.keys() ?? []) wanted.add(topic);
     const queues = [...wanted].reduce((sum, topic) => sum + (topics.get(topic)?.readQueueNums ?? 0), 0);
     if (queues > MAX_REPORTED_QUEUES) {
       throw new RequestRejected(
@@ -78,14 +81,12 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
       const none = topics.extensions.some((one) => one.movesQueues(topic)) ? -1 : 0;
       for (let queueId = 0; queueId < (config?.readQueueNums ?? 0); queueId += 1) {
         const brokerOffset = store.maxOffsetInQueue(topic, queueId);
-        const start = lacksGroup && none === 0 ? backlogs.firstOffset(topic, queueId) : none;
+        const first = lacksGroup && none === 0 ? backlogs.firstOffset(topic, queueId) : none;
+        const start = unread?.get(topic)?.get(queueId)?.offset ?? first;
         const consumerOffset = Math.max(none, offsets.query(topic, header.consumerGroup, queueId) ?? start);
         const lastTimestamp = timeBefore(topic, queueId, consumerOffset);
         const pullOffset = Math.max(consumerOffset, pulled?.get(queueId) ?? none);
-        const waits = header.withWaits && {
-          waitedMs: symptoms.consumers.waitedMs(header.consumerGroup, topic, queueId, consumerOffset),
-          usualWaitMs: symptoms.consumers.usualWaitMs(header.consumerGroup),
-        };
+        const waits = header.withWaits && symptoms.consumers.of(header.consumerGroup, topic, queueId, consumerOffset);
         offsetTable.set(
           { brokerName, queueId, topic },
           { brokerOffset, consumerOffset, lastTimestamp, pullOffset, ...waits },

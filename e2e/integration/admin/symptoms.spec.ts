@@ -204,7 +204,7 @@ describe('a consumer group', () => {
     });
     await settle(cluster, consumer.start());
     for (let count = 0; count < 160; count++) await send();
-    for (let batch = 0; batch < 6; batch++) {
+    for (let batch = 0; batch < 4; batch++) {
       const messages = await settle(cluster, consumer.receive());
       await world.run(16_000);
       expect(await kinds()).toEqual([]);

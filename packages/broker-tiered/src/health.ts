@@ -1,7 +1,10 @@
 import { codeOf, textOf, type Host } from '@batonmq/host';
 
-/** A read of other data can succeed while one object stays corrupt, so a failed read is reported for this long. */
-const READ_FAILURE_MS = 300_000;
+/**
+ * A read of other data can succeed while one object stays corrupt, so a failed read is reported for this long. The
+ * consumer that waits for that object tries again sooner.
+ */
+const READ_FAILURE_MS = 60_000;
 /** Failures that retrying will not end. */
 const NEEDS_OPERATOR: readonly unknown[] = ['TIERED_DENIED', 'TIERED_CORRUPT', 'TIERED_LOCAL_CORRUPT'];
 

@@ -37,6 +37,8 @@ const EXPECTED: readonly Expected[] = [
     any: DELAYS,
     controller: ['kill', 'crash'],
   },
+  // After a failed write, the index is incomplete until the next start (seed 85000073).
+  { line: /the key index is corrupt; rebuilding/, own: DISK },
   { line: /the rest must be restored/, own: [...POWER, ...DISK] },
   // A slave appends bytes as they arrive, so its log can end inside a record.
   {

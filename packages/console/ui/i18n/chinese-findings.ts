@@ -170,7 +170,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'tiered-failing': [
     '{address} 的分级存储出错：{problem}',
     '消费旧消息的消费者会等待；CommitLog 上传之前不会被删除，磁盘写满后发送会被拒绝',
-    '检查对象存储和 Broker 的 objectStore* 配置项；一次读取失败会持续报告 5 分钟',
+    '检查对象存储和 Broker 的 objectStore* 配置项；一次读取失败会持续报告 1 分钟',
   ],
   'uploads-behind': [
     '{name} 的上传落后 {minutes} 分钟',

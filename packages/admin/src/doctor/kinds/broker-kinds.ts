@@ -82,7 +82,7 @@ export const BROKER_KINDS = {
     section: 'full-disk',
     what: 'tiered storage fails on {address}: {problem}',
     why: 'consumers of old messages wait; the commit log is not deleted until it is uploaded, and a full disk rejects sends',
-    remedy: 'check the object store and the objectStore* keys of the broker; a failed read is reported for 5 min',
+    remedy: 'check the object store and the objectStore* keys of the broker; a failed read is reported for 1 min',
   },
   'uploads-behind': {
     severity: 'major',

@@ -9,15 +9,17 @@ const COPED_AFTER_MS = 12_000;
 /** Each node that does not respond delays `doctor` by its timeouts. */
 const LONGEST_MS = OUTAGE_MS + 45_000;
 /** For the faults that end by themselves. */
-const FAULT_MS = OUTAGE_MS + 20_000;
+const FAULT_MS = OUTAGE_MS + 12_000;
 
-async function untilJudged({ environment, operator, watch }: Scene): Promise<void> {
+async function untilJudged({ environment, runner, operator, watch }: Scene): Promise<void> {
   const { world } = environment.cluster;
   const endMs = world.now() + LONGEST_MS;
   await environment.sleep(COPED_AFTER_MS);
-  if (await operator.machine.send(BROKER_NAME)) return;
+  const hasCoped = await operator.machine.send(BROKER_NAME);
+// The time limit of the recovery begins afterwards, so a fault that ends by itself must have ended.
+const isOver = (): boolean => (hasCoped || watch.judged > 0) && runner.isIdle();
   environment.isPaused = true;
-  while (watch.judged === 0 && world.now() < endMs) await environment.sleep(500);
+  while (!isOver() && world.now() < endMs) await environment.sleep(500);
   environment.isPaused = false;
 }
 

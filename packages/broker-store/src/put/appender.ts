@@ -132,7 +132,7 @@ export class Appender {
     log.advance(segment, encoder.size);
     if (queue !== undefined) queue.nextOffset += plan.messages;
     lmq?.names.forEach((name, i) => this.queues.lmq.assign(name, (lmq.offsets[i] as number) + 1, log.end));
-    return new AcceptedPut(offset, log.end, queueOffset, timestamp, this.idPrefix);
+    return new AcceptedPut(offset, log.end, queueOffset, timestamp, plan.messages, this.idPrefix);
   }
 
   /** Appends all messages of the batch or none, in one file and with consecutive queue offsets. */
@@ -176,7 +176,15 @@ export class Appender {
       log.advance(segment, encoder.size);
       queue.nextOffset++;
     }
-    return new AcceptedPut(offsets[0] as number, this.log.end, first, timestamp, this.idPrefix, offsets);
+    return new AcceptedPut(
+      offsets[0] as number,
+      this.log.end,
+      first,
+      timestamp,
+      offsets.length,
+      this.idPrefix,
+      offsets,
+    );
   }
 
   /** Validates the whole batch before anything is appended. @returns its total size in bytes, or the failure */

@@ -53,15 +53,12 @@ export class AcceptedPut {
     /** Queue offset of the first message. */
     readonly queueOffset: number,
     readonly storeTimestamp: number,
+    /** How many messages were put. An inner batch is one record of several messages. */
+    readonly count: number,
     private readonly idPrefix: string,
     /** Offsets of a batch's records; undefined for one message. */
     private readonly offsets?: readonly number[],
   ) {}
-
-  /** How many messages were put. */
-  get count(): number {
-    return this.offsets?.length ?? 1;
-  }
 
   /** Offset message ids, joined with `,`. */
   get messageIds(): string {

@@ -65,7 +65,7 @@ export class PutService {
 
   private counted(result: PutResult): PutResult {
     if (result.status === 'PUT_OK') {
-      this.putCount++;
+      this.putCount += result.count;
       this.putBytes += result.endOffset - result.physicalOffset;
       if (!this.tickScheduler.pending) this.tickScheduler.schedule();
     } else {

@@ -5,6 +5,7 @@ import { lastTimestamp, type StoreComponents } from './store-components';
 /** A snapshot of the store's state. Counters are totals since startup; timestamps are epoch milliseconds. */
 export interface StoreStatus {
   readonly bootTimestamp: number;
+  /** Messages, however they were batched. */
   readonly putCount: number;
   readonly putBytes: number;
   readonly putRejected: number;

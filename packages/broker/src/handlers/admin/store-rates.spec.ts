@@ -15,7 +15,12 @@ it('counts the send latencies of the last minute only', () => {
   };
   const store = { status: () => ({}) } as MessageStore;
   const counts = new RequestStats();
-  const rates = new StoreRates({ clock, timers } as never, store, { allConsumed: {} } as never, counts);
+  const rates = new StoreRates(
+    { clock, timers } as never,
+    store,
+    { allProduced: {}, allConsumed: {} } as never,
+    counts,
+  );
   const send = (tookMs: number): void => counts.record(RequestCode.SEND_MESSAGE_V2, ResponseCode.SUCCESS, tookMs);
   rates.start();
   send(0.4);

@@ -40,7 +40,7 @@ export class StoreRates {
   constructor(
     private readonly host: Pick<Host, 'clock' | 'timers'>,
     private readonly store: Pick<MessageStore, 'status'>,
-    private readonly traffic: Pick<Traffic, 'allConsumed'>,
+    private readonly traffic: Pick<Traffic, 'allProduced' | 'allConsumed'>,
     private readonly requests: RequestStats,
   ) {
     this.day = this.today();
@@ -56,8 +56,9 @@ export class StoreRates {
   }
 
   get now(): Sample {
-    const { putCount, putBytes, getCount, getFoundCount } = this.store.status();
-    // The store's counters include internal reads, so deliveries to consumers come from the traffic counters.
+    const { getCount, getFoundCount } = this.store.status();
+    // The store's counters include internal reads and records, such as acks. The traffic counters do not.
+    const { messages: putCount, bytes: putBytes } = this.traffic.allProduced;
     const { requests, messages } = this.traffic.allConsumed;
     const getMissCount = getCount - getFoundCount;
     return {

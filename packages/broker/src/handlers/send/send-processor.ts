@@ -289,7 +289,7 @@ export class SendProcessor {
       properties: withProperty(brokerProperties.add(properties), 'INNER_NUM', count),
     });
     const batchUniqId = propertyOf(properties, 'UNIQ_KEY');
-    return this.respond(request, peer, result, target, properties, { batchUniqId }, count);
+    return this.respond(request, peer, result, target, properties, { batchUniqId });
   }
 
   private respond(
@@ -299,10 +299,9 @@ export class SendProcessor {
     { topic, queueId, deadLetterGroup }: Target,
     properties: string,
     more?: ExtFields,
-    innerCount?: number,
   ): Response | undefined {
     if (result.status !== 'PUT_OK') return this.rejected(rejectionOf(result.status, result.reason));
-    const count = innerCount ?? result.count;
+    const { count } = result;
     const size = result.endOffset - result.physicalOffset;
     this.deps.traffic.in(topic, count, size);
     if (deadLetterGroup !== undefined) {

@@ -29,6 +29,7 @@ import { brokerConfig, part } from '@batonmq/config';
 import { yieldToEventLoop } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
+import { CheckpointSearch } from './lookup/checkpoint-search';
 import { RequestModes } from './modes/request-modes';
 import { popMetrics } from './pop-metrics';
 import { PopService, type PopDeps } from './pop-service';
@@ -105,6 +106,7 @@ type Core = Pick<
   | 'consumeHooks'
   | 'clients'
   | 'popSubscriptions'
+  | 'popLookup'
   | 'requests'
   | 'pendingTimers'
   | 'putHooks'
@@ -164,6 +166,8 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   );
   core.requests.handle(Requests.SetMessageRequestMode, modeRequests.set);
   core.requests.handle(Requests.GetAllMessageRequestMode, modeRequests.all);
+  const search = new CheckpointSearch(core, service, settings);
+  core.popLookup = (message) => search.stateOf(message);
   core.topics.reserve({ topicName: reviveTopic, queues: settings.reviveQueueNum, closed: true });
   core.metadataSync.onOffsetsCopied(() => service.recent.copied());
   core.store.onArrival((topic, queueId, maxOffset, tagsCode) => service.arrived(topic, queueId, maxOffset, tagsCode));

@@ -27,3 +27,4 @@ export { systemRecord } from './state/system-record';
 export type { SharedTable } from './core/limits/shared-table';
 export { ifRoom, type Charges } from './core/limits/table-limits';
 export { TimeSlices } from './core/limits/time-slices';
+export type { GroupMessage, PopState } from './core/read/pop-lookup';

@@ -10,3 +10,4 @@ export { Sender } from './producer/sender';
 export type { ClientOptions } from './session/options';
 export { Session } from './session/session';
 export { count, groupName, optionsOf, topicName, validate } from './validation';
+export { tagMatcher } from './consumer/tag-matcher';

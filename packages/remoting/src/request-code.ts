@@ -178,6 +178,9 @@ export const RequestCode = {
   LIST_QUOTA: 30052,
   /** Proxy to broker: what its gRPC consumers subscribe to. */
   REPORT_SUBSCRIPTIONS: 30060,
+  /** For tools: what offsets do not tell about a message, and the messages that wait for a delay level. */
+  GET_DELIVERY_FACTS: 30070,
+  COUNT_DELAYED_MESSAGES: 30071,
   POP_MESSAGE: 200050,
   ACK_MESSAGE: 200051,
   PEEK_MESSAGE: 200052,

@@ -53,6 +53,7 @@ import { replicaGroupOf } from './role/replica-group';
 import { TableLimits } from './limits/table-limits';
 import { Tenants } from './limits/tenants';
 import { TimeSlices } from './limits/time-slices';
+import type { PopLookup } from './read/pop-lookup';
 import { RejoinHold } from './role/rejoin-hold';
 import { BrokerRole } from './role/role';
 import { RuntimeInfo } from './metrics/runtime-info';
@@ -119,6 +120,8 @@ export class BrokerCore implements Lifecycle {
   readonly requests = new RequestRouter();
   /** Checks publish permission; undefined if authorization is disabled. */
   publishers: Publishers | undefined;
+  /** Tells operators whether a popped message is acknowledged. Set by the pop capability. */
+  popLookup: PopLookup | undefined;
   /** Which timer messages are still pending, for the features that schedule their own. */
   readonly pendingTimers = new TimerSources();
   /** The damaged queues outside the store, for operators. */

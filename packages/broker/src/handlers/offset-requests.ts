@@ -16,6 +16,7 @@ export type OffsetRequestDeps = Pick<
   | 'queues'
   | 'topics'
   | 'groups'
+  | 'clients'
   | 'offsets'
   | 'offsetChanges'
   | 'slaveCommits'
@@ -52,6 +53,9 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
     if (setZeroIfNotFound !== false && isYoung()) return offsetResponse(0);
     if (groups.get(consumerGroup) !== undefined && queueId >= 0 && queueId < (topics.get(topic)?.readQueueNums ?? 0)) {
       deps.lostOffsets.notFound(topic, consumerGroup, queueId);
+      const isFromFirst = deps.clients.consumerGroup(consumerGroup)?.consumeFromWhere === 'CONSUME_FROM_FIRST_OFFSET';
+      const offset = isFromFirst ? 0 : store.maxOffsetInQueue(topic, queueId);
+      offsets.noteStart({ topic, group: consumerGroup, queueId, offset });
     }
     throw new RequestRejected(
       ResponseCode.QUERY_NOT_FOUND,

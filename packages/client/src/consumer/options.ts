@@ -184,7 +184,7 @@ export function consumerDataOf(
     groupName: group,
     consumeType,
     messageModel: broadcast ? 'BROADCASTING' : 'CLUSTERING',
-    consumeFromWhere: from === 'last' ? 'CONSUME_FROM_LAST_OFFSET' : 'CONSUME_FROM_FIRST_OFFSET',
+    consumeFromWhere: startPositionOf(from),
     subscriptionDataSet: Object.entries(filters).map(([name, expression]) => ({
       classFilterMode: false,
       codeSet: [],
@@ -196,4 +196,9 @@ export function consumerDataOf(
     })),
     unitMode: false,
   };
+}
+
+function startPositionOf(from: GroupOptions['from'] = 'first'): string {
+  if (from === 'first') return 'CONSUME_FROM_FIRST_OFFSET';
+  return from === 'last' ? 'CONSUME_FROM_LAST_OFFSET' : 'CONSUME_FROM_TIMESTAMP';
 }

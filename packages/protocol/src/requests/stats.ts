@@ -1,7 +1,8 @@
-import { RequestCode, flag, optional, text } from '@batonmq/remoting';
+import { RequestCode, flag, int32, int64, optional, text } from '@batonmq/remoting';
+import * as v from 'valibot';
 import { jsonBody } from '../bodies/codecs';
 import { topicList } from '../bodies/routes';
-import { list, maybe, object, string, table } from '../bodies/schemas';
+import { boolean, list, maybe, object, string, table } from '../bodies/schemas';
 import { consumeStats, count, keyValues, queueTimeSpan, statsItem, topicStats } from '../bodies/stats';
 import { defineRequest } from '../define-request';
 import { ifNamed, onGroup, onTopic, readCluster } from '../permissions';
@@ -90,4 +91,32 @@ export const GetBrokerConsumeStats = defineRequest({
   servedBy: 'broker',
   retry: 'idempotent',
   permissions: [readCluster],
+});
+
+/**
+ * BatonMQ extension: what a group's offset does not tell about a message that it has passed. `mayBeSkipped` is true if
+ * the group was reset to a later offset, or has started at one. With `withPop`, the broker also searches its
+ * checkpoints: the message is `in-flight`, was `delivered` and is no longer in flight, or has `none`.
+ */
+export const GetDeliveryFacts = defineRequest({
+  code: RequestCode.GET_DELIVERY_FACTS,
+  kind: 'read',
+  header: { topic: text(), consumerGroup: text(), queueId: int32(), queueOffset: int64(), withPop: flag(false) },
+  response: {
+    body: jsonBody(object({ mayBeSkipped: boolean, pop: v.picklist(['in-flight', 'delivered', 'none', 'unknown']) })),
+  },
+  servedBy: 'broker',
+  retry: 'idempotent',
+  permissions: [onTopic('topic', 'Get'), onGroup('consumerGroup', 'Get')],
+});
+
+/** BatonMQ extension: how many messages of a topic wait for a delay level. Unless `isComplete`, there may be more. */
+export const CountDelayedMessages = defineRequest({
+  code: RequestCode.COUNT_DELAYED_MESSAGES,
+  kind: 'read',
+  header: { topic: text() },
+  response: { body: jsonBody(object({ count, isComplete: boolean })) },
+  servedBy: 'broker',
+  retry: 'idempotent',
+  permissions: [onTopic('topic', 'Get')],
 });

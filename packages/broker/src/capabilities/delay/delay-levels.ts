@@ -8,10 +8,11 @@ import type { BrokerCore } from '../../core/core';
 import { delayHook } from './delay-hook';
 import { DelayJava } from './delay-java';
 import { DelayLeader, type DelayOffsets } from './delay-leader';
+import { DelayedCounts } from './delayed-counts';
 
 const declaration = {
   keys: part(brokerConfig, 'delay levels', ['messageDelayLevel']),
-  requests: [Requests.GetAllDelayOffset],
+  requests: [Requests.GetAllDelayOffset, Requests.CountDelayedMessages],
 };
 
 type Core = Pick<BrokerCore, 'host' | 'store' | 'topics' | 'requests' | 'putHooks' | 'state' | 'runtimeInfo' | 'file'>;
@@ -45,4 +46,9 @@ export const delayLevels = standardCapability(declaration, (core: Core, settings
       usedLevels().map(({ level, delivered, max }) => [`scheduleMessageOffset_${level}`, `${delivered},${max}`]),
     ),
   );
+  const counts = new DelayedCounts(core, [...levels.keys()], (queueId) => state.progress?.[queueId + 1] ?? 0);
+  core.requests.handle(Requests.CountDelayedMessages, async ({ header, reply }) =>
+    reply({}, await counts.count(header.topic)),
+  );
+  return { lead: () => counts.clear(), follow: () => counts.clear() };
 });

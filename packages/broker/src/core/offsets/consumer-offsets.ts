@@ -26,9 +26,10 @@
  */
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
-import { ChurnMap, ChurnSet } from '@batonmq/host/internals';
+import { ChurnMap, ChurnSet, copyString } from '@batonmq/host/internals';
 import type { JsonContent } from '@batonmq/remoting/internals';
 import { type DataVersion, LITE_PREFIX, nextVersion, NO_VERSION, toVersion } from '@batonmq/message/internals';
+import { LRUCache } from 'lru-cache';
 import type { Pages } from '../metadata/change-log';
 import { tableOf } from '../metadata/patch';
 import { OffsetSyncState } from './offset-sync-state';
@@ -63,6 +64,7 @@ const SAVED_AT_ONCE = 250;
 const MAX_ROW_QUEUES = 131_072;
 /** A row counts as one key in a page or a journal line for each so many queues. */
 const QUEUES_PER_KEY = 256;
+const MAX_REMEMBERED_STARTS = 10_000;
 /** Pairs of LMQ and group in metrics and overviews. There may be millions. */
 export const MAX_REPORTED_LMQ_PAIRS = 10_000;
 
@@ -83,6 +85,8 @@ export class ConsumerOffsets {
   private readonly groups = new ChurnMap<string, number>();
   /** The groups of each lite topic that has offsets. Lite topics expire by the thousand, too many for that search. */
   private readonly liteGroups = new ChurnMap<string, Set<string>>();
+  /** Where groups have begun that did not ask for the first message, by {@link resetKey}. Only for operators. */
+  private readonly starts = new LRUCache<string, number>({ maxSize: MAX_REMEMBERED_STARTS, sizeCalculation: () => 1 });
   private readonly check: OffsetCheck;
   private version: DataVersion = NO_VERSION;
   /** The changes that are being journaled, and the position in `share.order` that they reach. */
@@ -155,8 +159,22 @@ export class ConsumerOffsets {
     return this.resets.get(resetKey(topic, group, queueId));
   }
 
+  /** Remembers, until the broker stops, that a new group may begin as late as `offset`. */
+  noteStart({ topic, group, queueId, offset }: StartOffset): void {
+    const key = resetKey(topic, group, queueId);
+    if (offset > 0) this.starts.set(copyString(key), offset);
+    else this.starts.delete(key);
+  }
+
+  /** The offset below which the group may have skipped messages, by its last reset or its start. */
+  skippedBelow(topic: string, group: string, queueId: number): number {
+    const key = resetKey(topic, group, queueId);
+    return this.resets.get(key)?.offset ?? this.starts.get(key) ?? 0;
+  }
+
   /** Applies a confirmed start offset, unless the group already has an offset. */
   applyStart({ topic, group, queueId, offset }: StartOffset): void {
+    this.noteStart({ topic, group, queueId, offset });
     if (this.query(topic, group, queueId) === undefined) this.commit(topic, group, queueId, offset);
     this.confirmed.add(`${topic}@${group}`);
   }

@@ -14,6 +14,7 @@ export type StatsRequestDeps = Pick<
   | 'offsets'
   | 'clients'
   | 'popSubscriptions'
+  | 'popLookup'
   | 'config'
   | 'traffic'
   | 'rates'
@@ -105,6 +106,14 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
     return reply({}, { consumeTimeSpanSet });
   });
 
+  router.handle(Requests.GetDeliveryFacts, async ({ header, reply }) => {
+    const { topic, consumerGroup: group, queueId, queueOffset: offset, withPop } = header;
+    const mayBeSkipped = offset < offsets.skippedBelow(topic, group, queueId);
+    const isPassed = offset >= 0 && offset < (offsets.query(topic, group, queueId) ?? 0);
+    const pop = withPop && isPassed ? await deps.popLookup?.({ topic, group, queueId, offset }) : undefined;
+    return reply({}, { mayBeSkipped, pop: pop ?? 'none' });
+  });
+
   router.handle(Requests.QuerySubscriptionByConsumer, ({ header: { group, topic }, reply }) =>
     reply({}, { group, subscriptionData: clients.consumerGroup(group)?.subscriptions.get(topic), topic }),
   );
@@ -113,7 +122,11 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
     const online = [...clients.consumerGroups()]
       .filter((state) => state.subscriptions.has(topic))
       .map((state) => state.group);
-    return reply({}, { groupList: [...new Set([...online, ...offsets.groupsOf(topic)])] });
+    const { popSubscriptions } = deps;
+    const proxied = [...popSubscriptions.reportedGroups()].filter((group) =>
+      popSubscriptions.reportedTopics(group).includes(topic),
+    );
+    return reply({}, { groupList: [...new Set([...online, ...proxied, ...offsets.groupsOf(topic)])] });
   });
 
   router.handle(Requests.QueryTopicsByConsumer, ({ header: { group }, reply }) => {

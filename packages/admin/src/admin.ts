@@ -24,6 +24,8 @@ import type { StopRisk } from './stop-risks';
 import { StaticTopicAdmin } from './static-topics/static-topics';
 import { TopicAdmin } from './topics';
 import { trafficOf, type TopicTraffic, type TrafficOptions } from './traffic';
+import { trackMessage } from './tracking/track-message';
+import type { MessageTrack } from './tracking/whereabouts';
 import { ClusterViews } from './views/cluster-views';
 import { MessageSearch } from './views/message-search';
 import { Reachability } from './views/reachability';
@@ -106,6 +108,20 @@ export class Admin {
   /** Fetches the registered brokers and clusters from one name server. */
   clusterInfo(): Promise<ClusterInfo> {
     return clusterInfo(this.rpc);
+  }
+
+  /**
+   * Tells where a message is for each consumer group, from offsets, the key index and the online members. It changes
+   * nothing. What those cannot tell is `unknown`, with the reason.
+   * @param topic the topic in which the message was found. For a retry or a dead letter, its original is tracked.
+   * @throws ClientError NO_ROUTE, REQUEST_FAILED
+   * @example
+   * const [message] = await admin.messages.byId('orders', id, { withHeld: true });
+   * console.table((await admin.track('orders', message)).groups);
+   */
+  track(topic: string, message: Delivery): Promise<MessageTrack> {
+    const reach = new Reachability(this, this.session.host);
+    return trackMessage({ admin: this, rpc: this.rpc, reach }, topic, message);
   }
 
   /** Creates or changes a topic on one broker; resolves when its in-sync replicas and the name servers have it. */

@@ -144,9 +144,15 @@ export class GroupAdmin {
 
   /** Like `progress`, whether or not the online members subscribe to the topic. @internal */
   async offsetsIn(consumerGroup: string, topic: string): Promise<ConsumeProgress> {
+    return merged(
+      await mapLimited(await mastersOf(this.rpc, {}), ({ address }) => this.offsetsAt(address, consumerGroup, topic)),
+    );
+  }
+
+  /** Like `offsetsIn`, at one broker. @internal */
+  offsetsAt(address: string, consumerGroup: string, topic: string): Promise<ConsumeProgress> {
     // Older releases of RocketMQ ignore `topicList`.
-    const header = { consumerGroup, topic, topicList: topic };
-    return merged(await mapLimited(await mastersOf(this.rpc, {}), ({ address }) => this.consumeStats(address, header)));
+    return this.consumeStats(address, { consumerGroup, topic, topicList: topic });
   }
 
   /** Like `progress`, at one broker. */

@@ -22,3 +22,5 @@ export type { ResetPlan } from './offsets';
 export type { SwitchPlan } from './placement/plan-switches';
 export type { SwitchGoal } from './placement/switch-plan';
 export type { Topology } from './views/topology';
+export type { MessageState, MessageTrack, Whereabouts } from './tracking/whereabouts';
+export type { DelayedCount } from './delayed-count';

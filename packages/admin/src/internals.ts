@@ -13,6 +13,7 @@ export type { BrokerOverview, BrokerTraffic } from './broker-status';
 export { changeEach } from './change-each';
 export type { Candidate } from './controller-admin';
 export type { LearnerStatus } from './doctor/checks/replicas';
+export { isHeldFor } from './held-messages';
 export { incidentsOf } from './incidents';
 export type { RoutedQueue } from './messages';
 export type { QueueReset } from './offsets';

@@ -18,6 +18,8 @@ import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
 import { textOf } from '@batonmq/host';
 import type { AdminRpc } from './admin-rpc';
 import { clusterInfo, locationsOf } from './cluster';
+import { isDenied } from './errors';
+import { HOLDING_TOPICS, isHeldFor, isRecall, newestFirst } from './held-messages';
 import { tracesOf, type Trace } from './traces';
 
 /** Limits of a message query. `beginMs` and `endMs` bound the store time, in epoch ms; default: unbounded. */
@@ -28,6 +30,16 @@ export interface KeySearch {
   readonly endMs?: number;
   /** Broker names that are not asked. */
   readonly except?: readonly string[];
+  /**
+   * Also find the delayed and uncommitted messages that have not entered the topic. Their `topic` is the system topic
+   * that holds them, on which the user needs `Get`.
+   */
+  readonly withHeld?: boolean;
+}
+
+interface IndexKind {
+  readonly indexType?: string;
+  readonly byUniqueKey?: boolean;
 }
 
 /** A queue holds the offsets in `[minOffset, maxOffset)`. */
@@ -71,11 +83,17 @@ export class MessageAdmin {
     const location = locationOfId(id);
     if (location === undefined) throw new ClientError('BAD_OPTION', `${id} is not an offset id of 32 or 56 hex digits`);
     const others = topic === undefined ? [] : (await this.brokersOf(topic)).map(({ address }) => address);
-    const named = (await this.registeredAddresses(topic)).filter((address) => isSameAddress(address, location.address));
+    const replicas = await this.replicasOf(topic);
+    const named = replicas.map(({ address }) => address).filter((address) => isSameAddress(address, location.address));
     let problem: unknown = `${location.address} is not a registered broker; with a topic, its masters are searched`;
     for (const address of new Set([...named, ...others])) {
       try {
-        const [message] = await this.decode(await this.recordAt(address, location.offset, topic), topic ?? '', '');
+        const brokerName = replicas.find((one) => one.address === address)?.brokerName ?? '';
+        const [message] = await this.decode(
+          await this.recordAt(address, location.offset, topic),
+          topic ?? '',
+          brokerName,
+        );
         if (message !== undefined) return message;
       } catch (error) {
         problem = error;
@@ -86,7 +104,7 @@ export class MessageAdmin {
 
   /**
    * Reads the message at a commit log offset of one broker.
-   * @returns undefined if it is stored in another topic, which brokers do not check
+   * @returns undefined if it belongs to another topic, which brokers do not check
    * @throws ClientError REQUEST_FAILED if there is none
    */
   async atLogOffset(
@@ -95,17 +113,18 @@ export class MessageAdmin {
     topic: string,
   ): Promise<Delivery | undefined> {
     const record = await this.recordAt(address, offset, topic);
+    const [message] = await this.decode(record, topic, brokerName);
+    if (record === undefined || message === undefined) return undefined;
     // Not `Delivery.topic`, which for a retry is the original topic.
-    if (record === undefined || decodeMessages(record)[0]?.topic !== topic) return undefined;
-    return (await this.decode(record, topic, brokerName))[0];
+    return decodeMessages(record)[0]?.topic === topic || isHeldFor(message, topic) ? message : undefined;
   }
 
   /**
    * Finds messages by either kind of id. The unique id is tried first: both look alike, and consumers log that one.
    * @throws ClientError NOT_FOUND, BAD_OPTION
    */
-  async byId(topic: string, id: string): Promise<Delivery[]> {
-    const found = await this.byMessageId(topic, id);
+  async byId(topic: string, id: string, search: KeySearch = {}): Promise<Delivery[]> {
+    const found = await this.byMessageId(topic, id, search);
     return found.length > 0 ? found : [await this.byOffsetId(id, topic)];
   }
 
@@ -170,6 +189,7 @@ export class MessageAdmin {
     from: number,
     to?: number,
     subscription = '*',
+    expressionType = 'TAG',
   ): AsyncGenerator<Delivery, void, undefined> {
     const end = to ?? (await this.range(queue)).maxOffset;
     for (let next = from; next < end;) {
@@ -184,7 +204,7 @@ export class MessageAdmin {
         suspendTimeoutMillis: 0,
         subscription,
         subVersion: 0,
-        expressionType: 'TAG',
+        expressionType,
       });
       const { session } = this.rpc;
       const response = await session.invoke(await this.addressOf(queue), request, 10_000);
@@ -265,39 +285,50 @@ export class MessageAdmin {
   private async query(
     topic: string,
     key: string,
-    { max = 64, beginMs = 0, endMs = Number.MAX_SAFE_INTEGER, except = [] }: KeySearch,
-    extra: { indexType?: string; byUniqueKey?: boolean },
+    search: KeySearch,
+    kind: IndexKind,
     matches: (message: Delivery) => boolean,
   ): Promise<Delivery[]> {
-    const found = await Promise.all(
-      (await this.brokersOf(topic)).map(async ({ address, brokerName }) => {
-        if (except.includes(brokerName)) return [];
-        try {
-          const request = {
-            ...Requests.QueryMessage.request({
-              topic,
-              key,
-              maxNum: max,
-              beginTimestamp: beginMs,
-              endTimestamp: endMs,
-              ...extra,
-            }),
-            timeoutMs: 10_000,
-          };
-          const { body } = await this.rpc.invoke(address, `messages with key ${key}`, request);
-          return await this.decode(body, topic, brokerName);
-        } catch (error) {
-          if (responseCodeOf(error) === ResponseCode.QUERY_NOT_FOUND) return [];
-          throw error;
-        }
-      }),
-    );
-    // The index matches key hashes, so filter out collisions.
-    return found
-      .flat()
-      .filter(matches)
-      .sort((a, b) => b.storeTimestamp - a.storeTimestamp)
-      .slice(0, max);
+    const { max = 64, except = [], withHeld = false } = search;
+    const brokers = (await this.brokersOf(topic)).filter(({ brokerName }) => !except.includes(brokerName));
+    const lookUp = async (name: string): Promise<Delivery[]> => {
+      const found = await Promise.all(brokers.map((broker) => this.indexedAt(broker, name, key, search, kind)));
+      // The index matches key hashes, so filter out collisions.
+      return found.flat().filter(matches);
+    };
+    const found = await lookUp(topic);
+    if (withHeld && found.length < max) {
+      // A user who may read the topic need not have a permission on the system topics.
+      const held = await Promise.all(
+        HOLDING_TOPICS.map((name) =>
+          lookUp(name).catch((error: unknown) => (isDenied(error) ? [] : Promise.reject(error))),
+        ),
+      );
+      for (const message of held.flat().sort(newestFirst)) {
+        const isKnown = found.some(({ messageId }) => messageId === message.messageId);
+        if (!isKnown && isHeldFor(message, topic) && !isRecall(message)) found.push(message);
+      }
+    }
+    return found.sort((a, b) => b.storeTimestamp - a.storeTimestamp).slice(0, max);
+  }
+
+  /** What one broker's index has for a key, including hash collisions. The topic needs no route. @internal */
+  async indexedAt(
+    { address, brokerName }: { readonly address: string; readonly brokerName: string },
+    topic: string,
+    key: string,
+    { max = 64, beginMs = 0, endMs = Number.MAX_SAFE_INTEGER }: KeySearch = {},
+    kind: IndexKind = {},
+  ): Promise<Delivery[]> {
+    const header = { topic, key, maxNum: max, beginTimestamp: beginMs, endTimestamp: endMs, ...kind };
+    const request = { ...Requests.QueryMessage.request(header), timeoutMs: 10_000 };
+    try {
+      const { body } = await this.rpc.invoke(address, `messages with key ${key}`, request);
+      return await this.decode(body, topic, brokerName);
+    } catch (error) {
+      if (responseCodeOf(error) === ResponseCode.QUERY_NOT_FOUND) return [];
+      throw error;
+    }
   }
 
   private async offset(queue: RoutedQueue, request: OutgoingRequest): Promise<number> {
@@ -307,10 +338,12 @@ export class MessageAdmin {
   }
 
   /** All replicas of a topic, or of all clusters. */
-  private async registeredAddresses(topic: string | undefined): Promise<string[]> {
-    if (topic === undefined) return locationsOf(await clusterInfo(this.rpc)).map(({ address }) => address);
+  private async replicasOf(topic: string | undefined): Promise<{ address: string; brokerName: string }[]> {
+    if (topic === undefined) return locationsOf(await clusterInfo(this.rpc));
     const route = await this.rpc.session.routes.of(topic);
-    return [...route.brokers.values()].flatMap(({ addresses }) => [...addresses.values()]);
+    return [...route.brokers.values()].flatMap(({ brokerName, addresses }) =>
+      Array.from(addresses.values(), (address) => ({ address, brokerName })),
+    );
   }
 
   /** One address per broker name: the master, or a slave if there is no master. */

@@ -5,6 +5,7 @@ import { ResponseCode } from '@batonmq/remoting';
 import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import type { AdminRpc } from './admin-rpc';
 import { clusterInfo, mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';
+import { countDelayed, sumOfDelayed, type DelayedCount } from './delayed-count';
 import { changeEach } from './change-each';
 
 /**
@@ -135,6 +136,16 @@ export class TopicAdmin {
       { topic },
     );
     return { queues: queuesOfTable(offsetTable), putTps: topicPutTps };
+  }
+
+  /** Counts the messages that are not due yet, at all masters. */
+  async delayed(topic: string): Promise<DelayedCount> {
+    return sumOfDelayed(await this.perMaster(topic, (address) => this.delayedAt(address, topic)));
+  }
+
+  /** Like `delayed`, at one broker. */
+  delayedAt(address: string, topic: string): Promise<DelayedCount> {
+    return countDelayed(this.rpc, address, topic);
   }
 
   /**

@@ -29,6 +29,8 @@ export interface GroupEntry {
   readonly config: GroupConfig;
   /** In messages. */
   readonly lag: number;
+  /** The parts of `lag`, with one entry for each topic in which it has offsets. */
+  readonly topicLags: readonly (readonly [topic: string, lag: number])[];
   /** The sum of its consumer offsets, and the number of queues in that sum. */
   readonly committed: number;
   readonly queues: number;
@@ -82,9 +84,12 @@ export async function listGroups({ groups, brokers }: AdminApis, sources: Source
     const name = config.groupName;
     const known = entries.get(name);
     const topics = queues.map(({ topic }) => topic).filter((topic) => !topic.startsWith(RETRY_PREFIX));
+    const topicLags = new Map(known?.topicLags);
+    for (const queue of queues) topicLags.set(queue.topic, (topicLags.get(queue.topic) ?? 0) + lagOf([queue]));
     entries.set(name, {
       ...(known ?? { name, isBuiltIn: isBuiltInGroup(name), config }),
       lag: (known?.lag ?? 0) + lagOf(queues),
+      topicLags: [...topicLags],
       committed: queues.reduce((sum, { consumerOffset }) => sum + consumerOffset, known?.committed ?? 0),
       queues: (known?.queues ?? 0) + queues.length,
       topics: [...new Set([...(known?.topics ?? []), ...topics])].sort(),

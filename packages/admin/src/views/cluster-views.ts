@@ -52,7 +52,7 @@ export class ClusterViews {
     return listTopics(this.admin, await this.sources());
   }
 
-  /** One request per topic and replica group: pass a page of `topics()`, not all. */
+  /** One request per topic and replica group. A topic that is gone, or that the user may not read, is left out. */
   async topicSizes(topics: readonly TopicEntry[]): Promise<PartialList<TopicSize>> {
     return readTopicSizes(this.admin, await this.sources(), topics);
   }

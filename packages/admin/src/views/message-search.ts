@@ -2,6 +2,7 @@ import type { Delivery, MessageQueue } from '@batonmq/client/internals';
 import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
 import { ResponseCode } from '@batonmq/remoting';
 import { mapLimited } from '../concurrency';
+import { newestFirst } from '../held-messages';
 import { locationOfId, type KeySearch, type MessageAdmin } from '../messages';
 import { scanQueues, type ScanFilter, type ScanOptions, type ScanStep } from './message-scan';
 import { collect, type PartialList, type Reachability, type Sources } from './reachability';
@@ -12,13 +13,11 @@ export type TailPosition = Readonly<Record<string, number>>;
 type Found = Promise<PartialList<Delivery>>;
 
 const keyOf = ({ brokerName, queueId }: MessageQueue): string => `${brokerName}/${queueId}`;
-const newestFirst = (a: Delivery, b: Delivery): number =>
-  b.storeTimestamp - a.storeTimestamp || b.physicalOffset - a.physicalOffset;
 const oldestFirst = (a: Delivery, b: Delivery): number => newestFirst(b, a);
 
 /**
  * Searches one topic in the replica groups that respond. Each method returns at most `max` messages, and rejects with
- * ClientError NO_ROUTE for an unknown topic.
+ * ClientError NO_ROUTE for an unknown topic. Searches by id and key also find messages that are not in the topic yet.
  */
 export class MessageSearch {
   constructor(
@@ -33,7 +32,7 @@ export class MessageSearch {
 
   /** Newest first. Needs brokers of version 5.4 or later. */
   byTag(topic: string, tag: string, max: number): Found {
-    return this.indexed(topic, (search) => this.messages.byTags(topic, tag, { ...search, max }));
+    return this.indexed(topic, (search) => this.messages.byTags(topic, tag, { ...search, max, withHeld: false }));
   }
 
   /** By either kind of id. Never connects to the address in an id, which may be forged. */
@@ -106,7 +105,7 @@ export class MessageSearch {
 
   private async indexed(topic: string, query: (search: KeySearch) => Promise<Delivery[]>): Found {
     const { unreachable } = await this.reach.sources(topic);
-    return { items: await query({ except: unreachable }), unreachable };
+    return { items: await query({ except: unreachable, withHeld: true }), unreachable };
   }
 
   /** Keeps only the first `max` messages while reading, so that memory does not grow with the number of queues. */

@@ -1,6 +1,10 @@
+import { responseCodeOf } from '@batonmq/cluster-client';
 import type { TopicConfig } from '@batonmq/protocol';
+import { ResponseCode } from '@batonmq/remoting';
 import type { AdminApis } from '../admin-apis';
 import { mapLimited } from '../concurrency';
+import { sumOfDelayed, type DelayedCount } from '../delayed-count';
+import { isDenied } from '../errors';
 import type { QueueStatus } from '../topics';
 import { kindOf, messageTypeOf, type TopicKind } from './catalog';
 import { collect, type PartialList, type Sources } from './reachability';
@@ -14,6 +18,7 @@ export interface TopicDetail {
   readonly queues: readonly QueueStatus[];
   /** Messages per second. */
   readonly putTps: number;
+  readonly delayed: DelayedCount;
   /** Consumer groups that have read, or subscribe to, the topic. */
   readonly groups: readonly string[];
   readonly unreachable: readonly string[];
@@ -22,12 +27,13 @@ export interface TopicDetail {
 export async function readTopic({ topics }: AdminApis, sources: Sources, topic: string): Promise<TopicDetail> {
   const { items, unreachable } = await collect(sources, async (broker) => {
     const { address } = broker;
-    const [config, status, groups] = await Promise.all([
+    const [config, status, groups, delayed] = await Promise.all([
       topics.config(address, topic),
       topics.statusAt(address, topic),
       topics.groupsAt(address, topic),
+      topics.delayedAt(address, topic),
     ]);
-    return [{ broker, config, status, groups }];
+    return [{ broker, config, status, groups, delayed }];
   });
   const [first] = items;
   return {
@@ -36,6 +42,7 @@ export async function readTopic({ topics }: AdminApis, sources: Sources, topic: 
     configs: items.map(({ broker, config }) => ({ ...config, brokerName: broker.brokerName })),
     queues: items.flatMap(({ status }) => status.queues),
     putTps: items.reduce((sum, { status }) => sum + status.putTps, 0),
+    delayed: sumOfDelayed(items.map(({ delayed }) => delayed)),
     groups: [...new Set(items.flatMap(({ groups }) => groups))].sort(),
     unreachable,
   };
@@ -56,11 +63,19 @@ export async function readTopicSizes(
   const { items, unreachable } = await collect(sources, ({ address, brokerName }) =>
     mapLimited(
       wanted.filter(({ brokerNames }) => brokerNames.includes(brokerName)),
-      async ({ name }) => ({ name, ...(await topics.statusAt(address, name)) }),
+      async ({ name }) => {
+        try {
+          return [{ name, ...(await topics.statusAt(address, name)) }];
+        } catch (error) {
+          // One topic that was just deleted, or that the user may not read, must not fail the whole list.
+          if (isDenied(error) || responseCodeOf(error) === ResponseCode.TOPIC_NOT_EXIST) return [];
+          throw error;
+        }
+      },
     ),
   );
   const sizes = new Map<string, TopicSize>();
-  for (const { name, queues, putTps } of items) {
+  for (const { name, queues, putTps } of items.flat()) {
     const known = sizes.get(name);
     const messages = queues.reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0);
     sizes.set(name, { name, messages: (known?.messages ?? 0) + messages, putTps: (known?.putTps ?? 0) + putTps });

@@ -89,7 +89,7 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
   ],
   Messages: [
     ...from(() => require('../messages/query'), {
-      queryMsgById: 'find a message by unique id or offset id',
+      queryMsgById: 'find a message by either id, and its state in each group',
       queryMsgByUniqueKey: 'find a message by unique id',
       queryMsgByKey: 'find messages by key',
       queryMsgByOffset: 'find a message by queue offset',

@@ -1,8 +1,10 @@
 import { ClientError, type Delivery, type KeySearch } from '@batonmq/admin';
+import { isHeldFor } from '@batonmq/admin/internals';
 import { flag, requiredText, requiredInteger, text, time, integerOr, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import { messageJson, messagesView } from '../output/message';
 import { table, timeText, type View } from '../output/view';
+import { trackedView } from './track';
 
 const topic = requiredText('-t, --topic <name>', 'topic');
 const format = text('-f, --bodyFormat <charset>', 'body encoding: UTF-8, GBK, hex, base64');
@@ -62,11 +64,12 @@ export const queryMsgById = subcommand({
     cluster,
   },
   async run(context, { topic: name, id, group, clientId, sends, format: charset }) {
+    const withHeld = clientId === undefined && sends !== true;
     const found: Delivery[][] = [];
-    for (const one of id.split(',')) found.push(await context.admin.messages.byId(name, one.trim()));
+    for (const one of id.split(',')) found.push(await context.admin.messages.byId(name, one.trim(), { withHeld }));
     const newest = found.flatMap((copies) => copies.slice(0, 1));
     if (group !== undefined && clientId !== undefined) return redeliver(context, newest, group, clientId);
-    return sends === true ? resend(context, newest, name) : messagesView(found.flat(), charset);
+    return sends === true ? resend(context, newest, name) : trackedView(context.admin, name, found.flat(), charset);
   },
 });
 
@@ -81,11 +84,14 @@ export const queryMsgByUniqueKey = subcommand({
     cluster,
   },
   async run(context, { topic: name, id, all, begin, end, group, clientId }) {
-    const found = await context.admin.messages.byMessageId(name, id, between(begin, end));
+    const found = await context.admin.messages.byMessageId(name, id, {
+      ...between(begin, end),
+      withHeld: clientId === undefined,
+    });
     if (found.length === 0) throw new ClientError('NOT_FOUND', `there is no message ${id} in ${name}`);
     const newest = found.slice(0, 1);
     if (group !== undefined && clientId !== undefined) return redeliver(context, newest, group, clientId);
-    return messagesView(all ? found : newest, undefined);
+    return trackedView(context.admin, name, all ? found : newest);
   },
 });
 
@@ -101,13 +107,13 @@ export const queryMsgByKey = subcommand({
   },
   async run({ admin }, { topic: name, key, begin, end, max, kind }) {
     const find = kind === 'T' ? 'byTags' : 'byKey';
-    const found = await admin.messages[find](name, key, { max, ...between(begin, end) });
+    const found = await admin.messages[find](name, key, { max, withHeld: kind !== 'T', ...between(begin, end) });
     if (found.length === 0) throw new ClientError('NOT_FOUND', `${name} has no message with ${key}`);
     const { lines } = table(found, {
       '#Message ID': ({ messageId }) => messageId,
       '#Broker Name': ({ brokerName }) => brokerName,
-      '#QID': ({ queueId }) => queueId,
-      '#Offset': ({ queueOffset }) => queueOffset,
+      '#QID': (one) => (isHeldFor(one, name) ? undefined : one.queueId),
+      '#Offset': (one) => (isHeldFor(one, name) ? undefined : one.queueOffset),
       '#Stored': ({ storeTimestamp }) => timeText(storeTimestamp),
     });
     return { json: found.map((message) => messageJson(message)), lines };

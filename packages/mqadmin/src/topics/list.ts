@@ -68,7 +68,11 @@ export const topicStatus = subcommand({
       '#Max Offset': ({ maxOffset }) => maxOffset,
       '#Last Updated': ({ lastUpdateTimestamp }) => timeText(lastUpdateTimestamp),
     });
-    return { json: { queues, putTps }, lines: [...lines, '', `Topic Put TPS: ${putTps.toFixed(2)}`] };
+    const delayed = await admin.topics.delayed(topic);
+    const totals = [`Topic Put TPS: ${putTps.toFixed(2)}`];
+    // Otherwise the output is RocketMQ's, which scripts may parse.
+    if (delayed.count > 0) totals.push(`Delayed Messages: ${delayed.isComplete ? '' : 'at least '}${delayed.count}`);
+    return { json: { queues, putTps, delayed }, lines: [...lines, '', ...totals] };
   },
 });
 

@@ -1,0 +1,45 @@
+import { responseCodeOf } from '@batonmq/cluster-client';
+import { Requests } from '@batonmq/protocol';
+import type { AdminRpc } from './admin-rpc';
+import { isUnsupported } from './errors';
+
+/** The messages that wait for a timer or a delay level before they enter a topic. */
+export interface DelayedCount {
+  readonly count: number;
+  /** If false, there may be more: a broker could not count them all. */
+  readonly isComplete: boolean;
+}
+
+export const sumOfDelayed = (parts: readonly DelayedCount[]): DelayedCount => ({
+  count: parts.reduce((sum, { count }) => sum + count, 0),
+  isComplete: parts.every(({ isComplete }) => isComplete),
+});
+
+export async function countDelayed(rpc: AdminRpc, address: string, topic: string): Promise<DelayedCount> {
+  const parts = [countTimers(rpc, address, topic), countLevels(rpc, address, topic)];
+  return sumOfDelayed(await Promise.all(parts.map((part) => part.catch(incompleteIfRejected))));
+}
+
+function incompleteIfRejected(error: unknown): DelayedCount {
+  if (responseCodeOf(error) === undefined) throw error;
+  return { count: 0, isComplete: false };
+}
+
+async function countTimers(rpc: AdminRpc, address: string, topic: string): Promise<DelayedCount> {
+  const { timingCount } = await rpc.json(address, 'the timer messages', Requests.GetTimerMetrics, {});
+  const byTopic = (timingCount ?? {}) as Record<string, { count?: number }>;
+  return { count: Math.max(0, byTopic[topic]?.count ?? 0), isComplete: true };
+}
+
+async function countLevels(rpc: AdminRpc, address: string, topic: string): Promise<DelayedCount> {
+  try {
+    return await rpc.json(address, 'the delayed messages', Requests.CountDelayedMessages, { topic });
+  } catch (error) {
+    if (!isUnsupported(error)) throw error;
+  }
+  // RocketMQ reports only `delivered,end` for each level, over all topics.
+  const { table } = await rpc.json(address, 'the status', Requests.GetBrokerRuntimeInfo, {});
+  const levels = Object.entries(table).filter(([key]) => key.startsWith('scheduleMessageOffset_'));
+  const offsets = levels.map(([, value]) => value.split(','));
+  return { count: 0, isComplete: offsets.every(([delivered, end]) => delivered === end) };
+}

@@ -6,9 +6,13 @@ import { mqadminJson } from './support/mqadmin-json';
 import { useScene } from './support/scene';
 import { Shop } from './support/shop';
 import { soon } from './support/tab';
+import { trackTests } from './support/track-tests';
 
 interopSuite('the web console against RocketMQ', ['chromium', 'jdk', 'maven'], () => {
-  const scene = useScene((directory) => new JavaCluster({ directory, nameServers: 1, brokers: 2 }));
+  const scene = useScene(
+    (directory) =>
+      new JavaCluster({ directory, nameServers: 1, brokers: 2, brokerProperties: { enablePropertyFilter: 'true' } }),
+  );
   const mqadmin = <T>(command: string) => mqadminJson('-n', scene.cluster.namesrvAddress)<T>(command);
   /** RocketMQ stores a retried send twice. */
   let orders: number;
@@ -81,4 +85,6 @@ interopSuite('the web console against RocketMQ', ['chromium', 'jdk', 'maven'], (
     // Routes follow a change with a delay.
     expect(tab.takeErrors().filter((error) => !error.includes('/api/topic?'))).toEqual([]);
   });
+
+  describe('where a message is', () => trackTests(scene, 'RocketMQ'));
 });

@@ -7,6 +7,7 @@ import { componentTests } from './support/component-tests';
 import { failoverTests, outageTests } from './support/failover-tests';
 import { groupTests } from './support/group-tests';
 import { liteTopicTests } from './support/lite-topic-tests';
+import { trackTests } from './support/track-tests';
 import { messageTests } from './support/message-tests';
 import { useScene } from './support/scene';
 import { Shop } from './support/shop';
@@ -22,7 +23,7 @@ interopSuite('the web console in Chromium', ['chromium'], () => {
         directory,
         proxy: true,
         proxyProperties: { maxConnections: String(MAX_PROXY_CONNECTIONS) },
-        brokerProperties: { traceTopicEnable: 'true' },
+        brokerProperties: { traceTopicEnable: 'true', enablePropertyFilter: 'true' },
       }),
   );
   let shop: Shop;
@@ -144,10 +145,11 @@ interopSuite('the web console in Chromium', ['chromium'], () => {
       scene.defer(() => shop.stop());
       await shop.start();
     });
-    describe('topics', () => topicTests(scene));
+    describe('topics', () => topicTests(scene, () => shop));
     describe('messages', () => messageTests(scene, () => shop));
     describe('topology', () => failoverTests(scene, () => shop));
     describe('consumer groups, after the failovers', () => groupTests(scene, () => shop));
+    describe('where a message is', () => trackTests(scene, 'BatonMQ'));
     describe('an outage', () => outageTests(scene));
   });
 });

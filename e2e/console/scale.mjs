@@ -13,6 +13,8 @@ const PAGES = {
   '/topology': 'SyncStateSet',
   '/failovers': 'became master',
   '/topics': `of ${topicCount.toLocaleString('en')}`,
+  '/topics?sort=putTps&order=desc': `of ${topicCount.toLocaleString('en')}`,
+  '/topics?sort=lag&order=desc': `of ${topicCount.toLocaleString('en')}`,
   '/topics?search=topic-42': 'topic-420',
   '/topics/topic-42': 'broker-a / 3',
   '/groups': `of ${groupCount.toLocaleString('en')}`,
@@ -69,7 +71,7 @@ await withTemporaryDirectory('console-scale', async (directory) => {
       const loads = [];
       for (let run = 0; run < RUNS; run++) loads.push(await load(browser, mqconsole.url + path, text));
       console.log(
-        `${path.padEnd(28)}${loads.map(({ ms }) => `${ms} ms`.padStart(9)).join('')}  ${Math.round(loads[0].bytes / 1000)} KB`,
+        `${path.padEnd(32)}${loads.map(({ ms }) => `${ms} ms`.padStart(9)).join('')}  ${Math.round(loads[0].bytes / 1000)} KB`,
       );
     }
   } finally {

@@ -150,7 +150,11 @@ export class Tab {
       nodes.map(({ html, failureSummary }) => `${id}: ${html} ${failureSummary}`),
     );
     const overflow = await this.page.evaluate('document.documentElement.scrollWidth - innerWidth > 0');
-    expect({ name, found, overflow }).toEqual({ name, found: [], overflow: false });
+    // A table may scroll sideways, but its lag must be visible without that.
+    const hiddenLag = await this.page.evaluate(`[...document.querySelectorAll('.table th')]
+      .filter((th) => ['Lag', '堆积'].includes(th.textContent))
+      .some((th) => th.getBoundingClientRect().right > th.closest('.table').getBoundingClientRect().right + 1)`);
+    expect({ name, found, overflow, hiddenLag }).toEqual({ name, found: [], overflow: false, hiddenLag: false });
   }
 
   private async screenshot(name: string): Promise<void> {

@@ -2,10 +2,10 @@ import type { TopicStatus } from '@batonmq/admin';
 import type { LocalCluster } from 'batonmq';
 import { mqadminJson, shown } from './mqadmin-json';
 import type { Scene } from './scene';
-import { ORDERS } from './shop';
+import { ORDERS, type Shop } from './shop';
 import { soon } from './tab';
 
-export function topicTests(scene: Scene<LocalCluster>): void {
+export function topicTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
   const mqadmin = <T>(command: string) => mqadminJson('-n', scene.cluster.namesrvAddress)<T>(command);
 
   it('lists topics and their queues as mqadmin does', async () => {
@@ -91,5 +91,31 @@ export function topicTests(scene: Scene<LocalCluster>): void {
     await tab.click('%RETRY%billing');
     await tab.page.reload();
     await soon('a name with percent signs', async () => expect(await tab.rows('Queues')).toHaveLength(1));
+  });
+
+  it('sorts the topics of all pages by messages, rate and lag', async () => {
+    const { tab, cluster } = scene;
+    const { address } = await cluster.masterNode();
+    for (const [topic, length] of Object.entries({ 'sensor-37': 5, 'sensor-38': 9 })) {
+      await shop().producer.sendBatch(Array.from({ length }, () => ({ topic, body: '21 °C' })));
+    }
+    await cluster.admin.groups.save(address, { groupName: 'archive' });
+    await cluster.admin.groups.commit(
+      address,
+      'archive',
+      { topic: 'sensor-37', brokerName: 'broker-a', queueId: 0 },
+      1,
+    );
+    for (const [column, first] of [
+      ['Messages', 'sensor-38'],
+      ['Produced per second', 'sensor-38'],
+      ['Lag', 'sensor-37'],
+    ] as const) {
+      await tab.page.goto('/topics?search=sensor');
+      await tab.click(column, tab.page.getByRole('table'));
+      await soon(column, async () => expect((await tab.rows('Topics'))[0]?.[0]).toBe(first));
+    }
+    expect((await tab.rows('Topics'))[0]?.[5]).toBe('4');
+    await cluster.admin.groups.delete(address, 'archive', true);
   });
 }

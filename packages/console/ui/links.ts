@@ -20,6 +20,7 @@ export const links = {
   group: (name: string) => `/groups/${segment(name)}`,
   deadLetters: (group: string) => `/dead-letters/${segment(group)}`,
   messages: (search: Values) => withSearch('/messages', search),
+  messageById: (topic: string, id: string) => withSearch('/messages/view', { topic, id }),
   message: (at: { topic: string; brokerName: string; queueId: number }, offset: number) =>
     withSearch('/messages/view', { topic: at.topic, broker: at.brokerName, queue: at.queueId, offset }),
 };

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import type { Delivery } from '@batonmq/admin';
+import { isHeldFor } from '@batonmq/admin/internals';
 
 type Copied = 'brokerName' | 'queueId' | 'queueOffset' | 'messageId' | 'tags' | 'keys' | 'storeTimestamp' | 'attempt';
 
@@ -7,6 +8,8 @@ type Copied = 'brokerName' | 'queueId' | 'queueOffset' | 'messageId' | 'tags' | 
 export interface MessageRow extends Pick<Delivery, Copied | 'failureReason'> {
   /** The topic that stores it. For a retry, `Delivery.topic` is the original one. */
   readonly topic: string;
+  /** It is delayed or uncommitted, and its position is that in a system topic. */
+  readonly isHeld: boolean;
   /** Of the whole body. Undefined if only its start was decompressed. */
   readonly bytes: number | undefined;
   /** `base64` if the body is not UTF-8. */
@@ -31,6 +34,7 @@ export function rowOf(topic: string, message: Delivery, maxBytes = 200): Message
   const encoding = cuts.some((cut) => isUtf8(body.subarray(0, body.length - cut))) ? 'utf8' : 'base64';
   return {
     topic,
+    isHeld: isHeldFor(message, topic),
     brokerName,
     queueId,
     queueOffset,

@@ -40,6 +40,22 @@ async function find(
   }
 }
 
+/** A message that has not entered its topic has no position there. */
+const reference = v.union([v.strictObject(position), v.strictObject({ topic: name, id: text })]);
+
+async function messageAt({ search }: Pick<Admin, 'search'>, input: v.InferOutput<typeof reference>): Promise<Delivery> {
+  if ('id' in input) {
+    const { items, unreachable } = await search.byId(input.topic, input.id);
+    if (items[0] !== undefined) return items[0];
+    if (unreachable.length > 0) throw new ConsoleError('CLUSTER_ERROR', `no response from ${unreachable.join(', ')}`);
+    throw new ConsoleError('NOT_FOUND', `${input.topic} has no message ${input.id}`);
+  }
+  const { offset, ...queue } = input;
+  const [message] = await search.byOffset(queue, offset, 1);
+  if (message?.queueOffset === offset) return message;
+  throw new ConsoleError('NOT_FOUND', `queue ${queue.queueId} of ${queue.topic} has no message at offset ${offset}`);
+}
+
 export const messageQueries = {
   messages: endpoint(searchInput, async ({ admin }, input) => {
     const { items, unreachable } = await find(admin.previews, input);
@@ -74,16 +90,14 @@ export const messageQueries = {
     },
   ),
 
-  message: endpoint(v.strictObject(position), async ({ admin }, { offset, ...queue }) => {
-    const [message] = await admin.search.byOffset(queue, offset, 1);
-    if (message?.queueOffset !== offset) {
-      throw new ConsoleError(
-        'NOT_FOUND',
-        `queue ${queue.queueId} of ${queue.topic} has no message at offset ${offset}`,
-      );
-    }
-    return viewOf(queue.topic, message, MAX_SHOWN_BYTES);
-  }),
+  message: endpoint(reference, async ({ admin }, input) =>
+    viewOf(input.topic, await messageAt(admin, input), MAX_SHOWN_BYTES),
+  ),
+
+  /** Where the message is, for each consumer group. */
+  messageTrack: endpoint(reference, async ({ admin }, input) =>
+    admin.track(input.topic, await messageAt(admin.previews, input)),
+  ),
 
   /** Oldest first. The trace topic does not exist before the first trace. */
   traces: endpoint(v.strictObject({ messageId: text }), async ({ admin }, { messageId }) => {

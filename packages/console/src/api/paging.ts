@@ -21,16 +21,22 @@ export const pageInput = {
 /** The names on one page. */
 export const pageNames = v.strictObject({ names: v.pipe(v.array(name), v.maxLength(PAGE_SIZE)) });
 
-/** @param list sorted by name, which also orders items with equal values of `sort` */
+/** @param list sorted by name, which also orders items with equal values of `sort`. Missing values come last. */
 export function pageOf<T extends { readonly name: string }>(
   list: PartialList<T>,
   { search, page, sort, descending }: { search: string; page: number; sort: keyof T; descending: boolean },
 ): Page<T> {
   const wanted = search.trim().toLowerCase();
   const sign = descending ? -1 : 1;
+  const compare = (a: T[keyof T], b: T[keyof T]): number => {
+    if (a === b) return 0;
+    if (a === undefined) return 1;
+    if (b === undefined) return -1;
+    return (a as number | string) < (b as number | string) ? -sign : sign;
+  };
   const matching = list.items
     .filter((item) => item.name.toLowerCase().includes(wanted))
-    .sort((a, b) => (a[sort] < b[sort] ? -sign : a[sort] > b[sort] ? sign : 0));
+    .sort((a, b) => compare(a[sort], b[sort]));
   const shown = Math.min(page, Math.max(0, Math.ceil(matching.length / PAGE_SIZE) - 1));
   const items = matching.slice(shown * PAGE_SIZE, (shown + 1) * PAGE_SIZE);
   return { items, unreachable: list.unreachable, page: shown, pageSize: PAGE_SIZE, total: matching.length };

@@ -3,6 +3,7 @@ import { ConsoleError } from '../errors';
 import { count, endpoint, name, text } from './endpoint';
 import { pageInput, pageNames, pageOf } from './paging';
 import { allMasters, applyToEach, hasSettings, mastersOfTopic } from './targets';
+import { NOTHING, topicLags, withLoads } from './topic-loads';
 
 const queueCount = v.pipe(count, v.minValue(1), v.maxValue(1024));
 const settings = { readQueueNums: queueCount, writeQueueNums: queueCount, perm: v.picklist([0, 2, 4, 6]) };
@@ -11,19 +12,27 @@ export const topicQueries = {
   topics: endpoint(
     v.strictObject({
       ...pageInput,
-      sort: v.optional(v.picklist(['name', 'queues']), 'name'),
+      sort: v.optional(v.picklist(['name', 'queues', 'messages', 'putTps', 'lag']), 'name'),
       kind: v.optional(v.picklist(['application', 'retry', 'deadLetter', 'system', 'all']), 'application'),
     }),
-    async ({ topics }, { kind, ...wanted }) => {
-      const list = await topics.get();
-      return pageOf({ ...list, items: list.items.filter((one) => kind === 'all' || one.kind === kind) }, wanted);
+    async (workspace, { kind, ...wanted }) => {
+      const [list, sizes, lags] = await Promise.all([
+        workspace.topics.get(),
+        wanted.sort === 'messages' || wanted.sort === 'putTps' ? workspace.topicSizes.get() : NOTHING,
+        wanted.sort === 'lag' ? topicLags(workspace) : NOTHING,
+      ]);
+      const items = list.items.filter((one) => kind === 'all' || one.kind === kind);
+      return pageOf(withLoads({ ...list, items }, sizes, lags), wanted);
     },
   ),
 
-  /** Apart from `topics`, so that the list does not wait for one request per topic. */
-  topicSizes: endpoint(pageNames, async ({ admin, topics }, { names }) =>
-    admin.views.topicSizes((await topics.get()).items.filter((one) => names.includes(one.name))),
-  ),
+  /** Apart from `topics`, so that the list waits only for the values that it is sorted by. */
+  topicLoads: endpoint(pageNames, async (workspace, { names }) => {
+    const list = await workspace.topics.get();
+    const items = list.items.filter((one) => names.includes(one.name));
+    const [sizes, lags] = await Promise.all([workspace.admin.views.topicSizes(items), topicLags(workspace)]);
+    return withLoads({ ...list, items }, sizes, lags);
+  }),
 
   topic: endpoint(v.strictObject({ name }), (workspace, { name }) => workspace.topic(name)),
 };

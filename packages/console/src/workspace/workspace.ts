@@ -30,6 +30,8 @@ export class Workspace {
     },
     { freshMs: 2000, costFactor: 1 },
   );
+  /** Read only to sort by size or rate, because it takes one request per topic. */
+  readonly topicSizes = new Cached(async () => this.admin.views.topicSizes((await this.topics.get()).items), LISTS);
   readonly history: Sample[] = [];
   readonly commitRates = new CommitRates();
   private readonly watched = new LRUCache<string, Cached<GroupDetail>>({ max: MAX_WATCHED_GROUPS });
@@ -78,7 +80,8 @@ export class Workspace {
 
   /** Call after a change, so that the user sees it at once. */
   invalidate(): void {
-    for (const cached of [this.topology, this.topics, this.groups, ...this.watched.values()]) cached.invalidate();
+    for (const cached of [this.topology, this.topics, this.topicSizes, this.groups, ...this.watched.values()])
+      cached.invalidate();
     for (const { watch } of this.watchedTopics.values()) watch.current.invalidate();
   }
 

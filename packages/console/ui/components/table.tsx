@@ -16,7 +16,9 @@ export interface Column<Row> {
   readonly cell: (row: Row) => ReactNode;
   /** Makes the column sortable by this field. */
   readonly sort?: keyof Row & string;
-  readonly className?: 'number' | 'mono' | 'wide' | 'wide mono' | 'end';
+  readonly className?: 'number' | 'mono' | 'wide' | 'wide mono' | 'end' | 'name' | 'prose';
+  /** Hidden on a phone, so that the other columns fit. */
+  readonly isSecondary?: boolean;
 }
 
 /** For rows that the server sorts and pages. */
@@ -65,13 +67,13 @@ export function Table<Row>({ label, rows, columns, rowKey, empty, paging }: Tabl
   const position = paging ?? { page: pageIndex, pageSize: PAGE_SIZE, total: rows.length, onPage: table.setPageIndex };
 
   const headers = table.getAllColumns().map((column, at) => {
-    const { header, className } = columns[at] as Column<Row>;
+    const { header, className, isSecondary } = columns[at] as Column<Row>;
     const order = column.getIsSorted();
     const [state, Icon] = order ? SORT_STATES[order] : ([undefined, ChevronsUpDown] as const);
     const desc = column.getCanSort() && column.getNextSortingOrder() === 'desc';
     const sort = (): void => (paging ? paging.onSort({ id: column.id, desc }) : column.toggleSorting(desc));
     return (
-      <th key={column.id} scope="col" className={className} aria-sort={state}>
+      <th key={column.id} scope="col" className={className} data-secondary={isSecondary} aria-sort={state}>
         {column.getCanSort() ? (
           <button type="button" onClick={sort}>
             {header}
@@ -93,8 +95,8 @@ export function Table<Row>({ label, rows, columns, rowKey, empty, paging }: Tabl
           <tbody>
             {table.getRowModel().rows.map(({ id, original }) => (
               <tr key={id}>
-                {columns.map(({ cell, className }, at) => (
-                  <td key={at} className={className}>
+                {columns.map(({ cell, className, isSecondary }, at) => (
+                  <td key={at} className={className} data-secondary={isSecondary}>
                     {cell(original)}
                   </td>
                 ))}

@@ -22,7 +22,10 @@ export function GroupPage({ name }: { name: string }) {
       parent={{ label: t('Consumer groups'), href: '/groups' }}
       subtitle={
         query.data?.config &&
-        t('Retries before a dead letter: {count}', { count: formatNumber(query.data.config.retryMaxTimes) })
+        t(
+          'gRPC consumers retry {count} times before a dead letter. Other clients set their own limit; by default, ordered ones have none.',
+          { count: formatNumber(query.data.config.retryMaxTimes) },
+        )
       }
       actions={query.data && <Actions name={name} group={query.data} />}
     >
@@ -97,17 +100,34 @@ function Queues({ queues }: Group) {
         rowKey={({ topic, brokerName, queueId }) => `${topic}/${brokerName}/${queueId}`}
         empty={<Empty title={t('No offsets')} hint={t('The group has not consumed anything yet.')} />}
         columns={[
-          { header: t('Topic'), sort: 'topic', cell: ({ topic }) => <Link href={links.topic(topic)}>{topic}</Link> },
-          { header: t('Queue'), cell: ({ brokerName, queueId }) => `${brokerName} / ${queueId}` },
+          {
+            header: t('Topic'),
+            className: 'name',
+            sort: 'topic',
+            cell: ({ topic }) => <Link href={links.topic(topic)}>{topic}</Link>,
+          },
+          { header: t('Queue'), className: 'name', cell: ({ brokerName, queueId }) => `${brokerName} / ${queueId}` },
           {
             header: t('Consumer offset'),
+            isSecondary: true,
             cell: ({ consumerOffset }) => formatNumber(consumerOffset),
             className: 'number',
           },
-          { header: t('End offset'), cell: ({ brokerOffset }) => formatNumber(brokerOffset), className: 'number' },
+          {
+            header: t('End offset'),
+            isSecondary: true,
+            cell: ({ brokerOffset }) => formatNumber(brokerOffset),
+            className: 'number',
+          },
           { header: t('Lag'), sort: 'lag', cell: ({ lag }) => formatNumber(lag), className: 'number' },
           { header: t('Lag in time'), sort: 'lagMs', cell: ({ lagMs }) => formatDuration(lagMs), className: 'number' },
-          { header: t('Owner'), sort: 'owner', cell: ({ owner }) => owner ?? '–', className: 'mono' },
+          {
+            header: t('Owner'),
+            isSecondary: true,
+            sort: 'owner',
+            cell: ({ owner }) => owner ?? '–',
+            className: 'mono',
+          },
         ]}
       />
     </Card>

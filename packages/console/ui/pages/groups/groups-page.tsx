@@ -49,18 +49,24 @@ export function GroupsPage() {
                 />
               }
               columns={[
-                { header: t('Name'), sort: 'name', cell: ({ name }) => <Link href={links.group(name)}>{name}</Link> },
+                {
+                  header: t('Name'),
+                  className: 'name',
+                  sort: 'name',
+                  cell: ({ name }) => <Link href={links.group(name)}>{name}</Link>,
+                },
                 {
                   header: t('State'),
                   cell: (group) => <State {...group} online={byName(sizes, group.name)?.online} />,
                 },
                 {
                   header: t('Members'),
+                  isSecondary: true,
                   cell: ({ name }) => formatNumber(byName(sizes, name)?.online),
                   className: 'number',
                 },
                 { header: t('Lag'), sort: 'lag', cell: ({ lag }) => formatNumber(lag), className: 'number' },
-                { header: t('Topics'), cell: ({ topics }) => formatList(topics), className: 'wide' },
+                { header: t('Topics'), isSecondary: true, cell: ({ topics }) => formatList(topics), className: 'wide' },
               ]}
             />
           )}

@@ -120,9 +120,10 @@ function LiteGroup({ parent, group }: { parent: string; group: string }) {
               columns={[
                 {
                   header: t('Lite topic'),
+                  className: 'name',
                   cell: ({ liteTopic }) => <Link href={links.liteTopics(parent, liteTopic)}>{liteTopic}</Link>,
                 },
-                { header: t('Broker'), cell: (row) => row.brokerName },
+                { header: t('Broker'), isSecondary: true, cell: (row) => row.brokerName },
                 { header: t('Lag'), cell: (row) => formatNumber(row.lagCount), className: 'number' },
                 { header: t('Oldest unacknowledged'), cell: (row) => formatTime(row.earliestUnconsumedTimestamp) },
               ]}

@@ -8,21 +8,19 @@ import { formatBytes, formatDuration, formatList, formatTime } from '../../forma
 import { t } from '../../i18n';
 import { links, useUrlState } from '../../links';
 import { indentJson } from './indent-json';
+import { MessageTrack } from './message-track';
 
 type Message = OutputOf<'message'>;
 
 export function MessagePage() {
-  const [{ topic = '', broker = '', queue, offset }] = useUrlState();
-  const query = useApi(
-    'message',
-    { topic, brokerName: broker, queueId: Number(queue), offset: Number(offset) },
-    { everyMs: false },
-  );
+  const [{ topic = '', broker = '', queue, offset, id }] = useUrlState();
+  const reference = id ? { topic, id } : { topic, brokerName: broker, queueId: Number(queue), offset: Number(offset) };
+  const query = useApi('message', reference, { everyMs: false });
   return (
     <Page
       title={t('Message')}
       parent={{ label: topic || t('Messages'), href: links.messages({ topic }) }}
-      subtitle={`${broker} / ${queue} @ ${offset}`}
+      subtitle={!id && `${broker} / ${queue} @ ${offset}`}
     >
       <Loaded query={query}>
         {(message) => (
@@ -33,6 +31,7 @@ export function MessagePage() {
               </Notice>
             )}
             <Body {...message} />
+            <MessageTrack reference={reference} />
             <div className="columns">
               <Details {...message} />
               <Card title={t('Properties')}>

@@ -25,12 +25,17 @@ export function MessageTable({
     <Table
       label={t('Messages')}
       rows={rows}
-      rowKey={positionOf}
+      rowKey={(row) => (row.isHeld ? row.messageId : positionOf(row))}
       empty={empty}
       columns={[
         {
           header: t('Position'),
-          cell: (row) => <Link href={links.message(row, row.queueOffset)}>{positionOf(row)}</Link>,
+          cell: (row) =>
+            row.isHeld ? (
+              <Link href={links.messageById(row.topic, row.messageId)}>{t('Not in the topic')}</Link>
+            ) : (
+              <Link href={links.message(row, row.queueOffset)}>{positionOf(row)}</Link>
+            ),
         },
         { header: t('Stored'), sort: 'storeTimestamp', cell: ({ storeTimestamp }) => formatTime(storeTimestamp) },
         { header: t('Tag'), cell: ({ tags }) => (tags ? <Badge>{tags}</Badge> : '–') },

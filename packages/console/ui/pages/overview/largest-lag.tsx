@@ -20,8 +20,12 @@ export function LargestLag() {
             rowKey={({ name }) => name}
             empty={<Empty title={t('No consumer groups')} />}
             columns={[
-              { header: t('Consumer group'), cell: ({ name }) => <Link href={links.group(name)}>{name}</Link> },
-              { header: t('Topics'), cell: ({ topics }) => formatList(topics), className: 'wide' },
+              {
+                header: t('Consumer group'),
+                className: 'name',
+                cell: ({ name }) => <Link href={links.group(name)}>{name}</Link>,
+              },
+              { header: t('Topics'), isSecondary: true, cell: ({ topics }) => formatList(topics), className: 'wide' },
               { header: t('Lag'), cell: ({ lag }) => formatNumber(lag), className: 'number' },
             ]}
           />

@@ -31,6 +31,7 @@ export function TopicPage({ name }: { name: string }) {
               kind="stats"
               values={[
                 [t('Messages'), formatNumber(messagesIn(topic))],
+                [t('Delayed messages'), (topic.delayed.isComplete ? '' : '≥ ') + formatNumber(topic.delayed.count)],
                 [t('Produced per second, last minute'), formatRate(topic.putTps)],
                 [t('Queues'), formatNumber(topic.queues.length)],
                 [t('Message type'), topic.messageType ?? '–'],
@@ -168,9 +169,14 @@ function Consumers({ groups, groupCount }: Topic) {
         rowKey={({ name }) => name}
         empty={<Empty title={t('No group consumes this topic')} />}
         columns={[
-          { header: t('Name'), cell: ({ name }) => <Link href={links.group(name)}>{name}</Link> },
+          { header: t('Name'), className: 'name', cell: ({ name }) => <Link href={links.group(name)}>{name}</Link> },
           { header: t('State'), cell: (group) => <GroupState {...group} /> },
-          { header: t('Online consumers'), cell: ({ online }) => formatNumber(online), className: 'number' },
+          {
+            header: t('Online consumers'),
+            isSecondary: true,
+            cell: ({ online }) => formatNumber(online),
+            className: 'number',
+          },
           { header: t('Lag'), cell: ({ lag }) => formatNumber(lag), className: 'number' },
         ]}
       />

@@ -21,11 +21,11 @@ const KINDS = {
 } as const;
 
 export function TopicsPage() {
-  const { input, sort, state, filter, pagingOf } = useList(['name', 'queues']);
+  const { input, sort, state, filter, pagingOf } = useList(['name', 'queues', 'messages', 'putTps', 'lag']);
   const kind = oneOf(['application', 'retry', 'deadLetter', 'system', 'all'], state['kind']);
   const topics = useApi('topics', { ...input, sort, kind }, { keep: true });
   const names = topics.data?.items.map(({ name }) => name) ?? [];
-  const sizes = useApi('topicSizes', { names }, { enabled: names.length > 0, keep: true }).data;
+  const loads = useApi('topicLoads', { names }, { enabled: names.length > 0, keep: true }).data;
   const create = (
     <Action label={t('Create topic')} icon={Plus} look="primary">
       <CreateTopicForm />
@@ -54,26 +54,44 @@ export function TopicsPage() {
                 <Empty title={t('No topics')} hint={input.search ? t('Nothing matches the search.') : undefined} />
               }
               columns={[
-                { header: t('Name'), sort: 'name', cell: ({ name }) => <Link href={links.topic(name)}>{name}</Link> },
-                { header: t('Message type'), cell: ({ messageType }) => <Badge>{messageType}</Badge> },
+                {
+                  header: t('Name'),
+                  className: 'name',
+                  sort: 'name',
+                  cell: ({ name }) => <Link href={links.topic(name)}>{name}</Link>,
+                },
+                {
+                  header: t('Message type'),
+                  isSecondary: true,
+                  cell: ({ messageType }) => <Badge>{messageType}</Badge>,
+                },
                 {
                   header: t('Queues'),
+                  isSecondary: true,
                   sort: 'queues',
                   cell: ({ queues }) => formatNumber(queues),
                   className: 'number',
                 },
                 {
                   header: t('Messages'),
-                  cell: ({ name }) => formatNumber(byName(sizes, name)?.messages),
+                  sort: 'messages',
+                  cell: ({ name, messages }) => formatNumber(messages ?? byName(loads, name)?.messages),
                   className: 'number',
                 },
                 {
                   header: t('Produced per second'),
-                  cell: ({ name }) => formatRate(byName(sizes, name)?.putTps),
+                  sort: 'putTps',
+                  cell: ({ name, putTps }) => formatRate(putTps ?? byName(loads, name)?.putTps),
                   className: 'number',
                 },
-                { header: t('Permission'), cell: ({ perm }) => permissionOf(perm) },
-                { header: t('Replica groups'), cell: ({ brokerNames }) => formatList(brokerNames) },
+                {
+                  header: t('Lag'),
+                  sort: 'lag',
+                  cell: ({ name, lag }) => formatNumber(lag ?? byName(loads, name)?.lag),
+                  className: 'number',
+                },
+                { header: t('Permission'), isSecondary: true, cell: ({ perm }) => permissionOf(perm) },
+                { header: t('Replica groups'), isSecondary: true, cell: ({ brokerNames }) => formatList(brokerNames) },
               ]}
             />
           )}

@@ -1,0 +1,32 @@
+import type { Whereabouts } from '@batonmq/admin';
+
+/** The explanations of where a message is. */
+export const chineseReasons: Record<Whereabouts['reason'], string> = {
+  delayed: 'Broker 会保留这条消息，到期后再投递。',
+  recalled: '生产者已撤回这条消息。',
+  abandoned: '生产者始终没有给出事务结果，Broker 已停止回查。',
+  undecided: '事务仍在进行：Broker 尚未记录提交或回滚。',
+  'rolled-back': '事务已回滚。',
+  uncommitted: '事务未提交：可能仍在进行，也可能已回滚。',
+  overdue: '已经到期，但不在主题中：Broker 投递滞后，或已将其丢弃。',
+  queued: '该组尚未提交或确认这条消息。',
+  offline: '该组尚未提交这条消息的位点，且没有已注册的成员。',
+  fetched: '已拉取，但位点尚未提交。处理函数可能正在处理它或更早的消息，也可能正在顺序重试。',
+  'in-flight': '已投递，但尚未确认。不可见时间结束后会重试。',
+  committed: '该组已提交位点，且当前的过滤条件接受这条消息。',
+  acknowledged: '已有成员确认了这条消息。',
+  'retry-consumed': '该组已消费最后一次重试。',
+  filter: '不符合该组当前的过滤条件。',
+  'retry-scheduled': '消费失败，已安排下一次重试。',
+  'retry-waiting': '消费失败，重试消息尚未消费完成。',
+  'dead-letter': '已转入该组的死信队列。',
+  broadcast: '该组为广播消费，位点由各成员自行保存。',
+  'no-filter': '已消费或已被过滤：位点已越过这条消息，但没有在线成员上报过滤条件。',
+  'filters-differ': '位点已越过这条消息，但各成员的过滤条件不一致，只有部分成员接受它。',
+  skipped: '可能已被跳过：该组从更晚的位点开始消费，或位点曾被重置到它之后。',
+  'no-ack': '位点已越过这条消息，但 Broker 无法判断它是否经 Pop 投递后仍未确认。',
+  'no-index': '无法通过索引判断这条消息是否有后续副本，例如重试消息。',
+  'other-offsets': '轻量主题和静态主题使用各自的位点，这里不做检查。',
+  unreachable: '该主题有副本组没有可响应的主节点。',
+  failed: '请求失败或被拒绝。',
+};

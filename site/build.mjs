@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import { build } from 'vitepress';
 import { brokenLinks } from './broken-links.mjs';
+import { missedSearches } from './missed-searches.mjs';
 import { HTML, SITE, STAGED } from './paths.mjs';
 import { writeApiReference } from './references/api.mjs';
 import { configurationReference } from './references/configuration.mjs';
@@ -12,7 +13,7 @@ import { stagePages } from './stage-pages.mjs';
 
 const REFERENCES = { configuration: configurationReference, mqadmin: mqadminReference, requests: requestReference };
 
-/** @throws if a link or anchor is broken, or a page loads anything from another site */
+/** @throws if a link or anchor is broken, a page loads anything from another site, or the search misses a guide */
 export async function buildSite() {
   rmSync(join(SITE, 'dist'), { recursive: true, force: true });
   const staged = stagePages(repository).set('public/logo.svg', repository.read('site/logo.svg'));
@@ -32,5 +33,7 @@ export async function buildSite() {
   const files = readdirSync(HTML, { recursive: true }).map((file) => file.replaceAll('\\', '/'));
   const broken = brokenLinks(files, (file) => readFileSync(join(HTML, file), 'utf8'));
   if (broken.length > 0) throw new Error(`the site has broken links:\n${broken.join('\n')}`);
+  const missed = await missedSearches(HTML);
+  if (missed.length > 0) throw new Error(`the search does not lead to the guides:\n${missed.join('\n')}`);
   console.log(`Built ${files.filter((file) => file.endsWith('.html')).length} pages in ${HTML}; all links resolve`);
 }

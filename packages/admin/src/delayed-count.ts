@@ -1,4 +1,3 @@
-import { responseCodeOf } from '@batonmq/cluster-client';
 import { Requests } from '@batonmq/protocol';
 import type { AdminRpc } from './admin-rpc';
 import { isUnsupported } from './errors';
@@ -15,14 +14,12 @@ export const sumOfDelayed = (parts: readonly DelayedCount[]): DelayedCount => ({
   isComplete: parts.every(({ isComplete }) => isComplete),
 });
 
+const NOT_COUNTED: DelayedCount = { count: 0, isComplete: false };
+
+/** A request that fails makes the count incomplete, so that the rest of a topic's status is still shown. */
 export async function countDelayed(rpc: AdminRpc, address: string, topic: string): Promise<DelayedCount> {
   const parts = [countTimers(rpc, address, topic), countLevels(rpc, address, topic)];
-  return sumOfDelayed(await Promise.all(parts.map((part) => part.catch(incompleteIfRejected))));
-}
-
-function incompleteIfRejected(error: unknown): DelayedCount {
-  if (responseCodeOf(error) === undefined) throw error;
-  return { count: 0, isComplete: false };
+  return sumOfDelayed(await Promise.all(parts.map((part) => part.catch(() => NOT_COUNTED))));
 }
 
 async function countTimers(rpc: AdminRpc, address: string, topic: string): Promise<DelayedCount> {

@@ -22,8 +22,9 @@ it.each([{ delayMs: 30_000 }, { delayLevel: 4 }])(
     await pass(12_000);
     expect(await run(admin.topics.delayed('orders'))).toEqual({ count: 1, isComplete: true });
     expect((await run(admin.search.byKey('orders', 'order-1', 10))).items).toMatchObject([{ topic: 'orders' }]);
-    for (const id of [receipt.messageId, receipt.offsetMessageId])
+    for (const id of [receipt.messageId, receipt.offsetMessageId]) {
       expect(await where(id)).toEqual({ billing: 'consumed/committed' });
+    }
   },
 );
 

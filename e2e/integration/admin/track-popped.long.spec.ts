@@ -18,8 +18,9 @@ async function start(keys: Record<string, string> = {}, brokers = 1) {
   async function statesOf(id: string, ms = 1) {
     await scenario.pass(700);
     const seen = new Set<string | undefined>();
-    for (const end = cluster.world.now() + ms; cluster.world.now() < end; await scenario.pass(100))
+    for (const end = cluster.world.now() + ms; cluster.world.now() < end; await scenario.pass(100)) {
       seen.add((await where(id))['billing']);
+    }
     return [...seen];
   }
   return { scenario, statesOf };

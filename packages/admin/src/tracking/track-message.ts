@@ -7,7 +7,7 @@ import { mapLimited } from '../concurrency';
 import { isBuiltInGroup } from '../groups';
 import { isHeldFor } from '../held-messages';
 import { collect, type Sources } from '../views/reachability';
-import { Copies, follows, isSameRecord, type Copy } from './copies';
+import { Copies, follows, isSameRecord } from './copies';
 import { GroupTrack, type TrackDeps } from './group-track';
 import { holdOf } from './hold';
 import { because, type MessageTrack, type Whereabouts } from './whereabouts';

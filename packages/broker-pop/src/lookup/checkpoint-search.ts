@@ -51,8 +51,9 @@ export class CheckpointSearch {
     const { store } = this.core;
     const visit = (record: StoredMessage): boolean => {
       const { body, properties } = record;
-      if (!body.includes(message.group) || propertyOf(properties, 'REAL_TOPIC') !== this.service.reviveTopic)
+      if (!body.includes(message.group) || propertyOf(properties, 'REAL_TOPIC') !== this.service.reviveTopic) {
         return false;
+      }
       const relation = trail.add(
         decodeReviveRecord(record),
         (numberOf(properties, 'TIMER_OUT_MS') ?? 0) >= pendingFromMs,

@@ -80,8 +80,9 @@ export class Workspace {
 
   /** Call after a change, so that the user sees it at once. */
   invalidate(): void {
-    for (const cached of [this.topology, this.topics, this.topicSizes, this.groups, ...this.watched.values()])
+    for (const cached of [this.topology, this.topics, this.topicSizes, this.groups, ...this.watched.values()]) {
       cached.invalidate();
+    }
     for (const { watch } of this.watchedTopics.values()) watch.current.invalidate();
   }
 

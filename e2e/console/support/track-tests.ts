@@ -16,7 +16,12 @@ export function trackTests(scene: Scene<Cluster>, brokers: 'BatonMQ' | 'RocketMQ
 
   beforeAll(async () => {
     await scene.cluster.createTopic(topic, 1);
-    producer = new Producer({ ...options(), group: 'sales', checkTransaction: async () => 'unknown' });
+    producer = new Producer({
+      ...options(),
+      group: 'sales',
+      sendTimeoutMs: 120_000,
+      checkTransaction: async () => 'unknown',
+    });
     clients.push(producer);
   });
   afterAll(() => Promise.all(clients.map((client) => client.stop())));

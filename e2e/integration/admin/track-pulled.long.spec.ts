@@ -91,6 +91,24 @@ it('does not call a message consumed that a late start or a reset has skipped', 
   expect(new Set(Object.values(await where(next)))).toEqual(new Set(['consumed/committed']));
 });
 
+it('does not call a message consumed once the evidence against that is gone', async () => {
+  const { cluster, admin, consume, order, where, run, pass } = await trackingFixture();
+  const id = await order();
+  await consume({ maxRetries: 0 }, decline);
+  await consume({ group: 'last', from: 'last' }, succeed);
+  await consume({ group: 'first' }, succeed);
+  await pass(15_000);
+  await run(admin.topics.delete('%DLQ%billing', { cluster: 'DefaultCluster' }));
+  cluster.master!.start();
+  await pass(45_000);
+  expect(await where(id)).toEqual({
+    billing: 'unknown/dead-letters-deleted',
+    last: 'unknown/start-unknown',
+    first: 'consumed/committed',
+  });
+  expect(await where(await order())).toMatchObject({ last: 'consumed/committed' });
+});
+
 it('cannot rule out a retry without the key index', async () => {
   const { consume, send, where, pass } = await trackingFixture({ messageIndexEnable: 'false' });
   await consume({}, decline);

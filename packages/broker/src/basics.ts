@@ -11,6 +11,7 @@ import { ReplicatedLocks } from './core/locks/replicated-locks';
 import { brokerMetrics } from './core/metrics/broker-metrics';
 import { routeConfigRequests } from './handlers/admin/config-requests';
 import { routeDamageRequests } from './handlers/admin/damage-requests';
+import { routeDeliveryFacts } from './handlers/admin/delivery-facts';
 import { routeQueryRequests } from './handlers/admin/query-requests';
 import { routeRateRequests } from './handlers/admin/rate-requests';
 import { routeReplicationRequests } from './handlers/admin/replication-requests';
@@ -152,4 +153,13 @@ const operators: Basic = {
   },
 };
 
-export const basics: readonly Basic[] = [backpressure, sending, pulling, tables, admission, clients, operators];
+export const basics: readonly Basic[] = [
+  backpressure,
+  sending,
+  pulling,
+  tables,
+  admission,
+  clients,
+  operators,
+  { build: routeDeliveryFacts },
+];

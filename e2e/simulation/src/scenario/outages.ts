@@ -16,8 +16,8 @@ async function untilJudged({ environment, runner, operator, watch }: Scene): Pro
   const endMs = world.now() + LONGEST_MS;
   await environment.sleep(COPED_AFTER_MS);
   const hasCoped = await operator.machine.send(BROKER_NAME);
-// The time limit of the recovery begins afterwards, so a fault that ends by itself must have ended.
-const isOver = (): boolean => (hasCoped || watch.judged > 0) && runner.isIdle();
+  // The time limit of the recovery begins afterwards, so a fault that ends by itself must have ended.
+  const isOver = (): boolean => (hasCoped || watch.judged > 0) && runner.isIdle();
   environment.isPaused = true;
   while (!isOver() && world.now() < endMs) await environment.sleep(500);
   environment.isPaused = false;

@@ -84,16 +84,19 @@ export class GroupTrack {
     const withPop = !pulled.some(isItsQueue);
     const header = { topic, consumerGroup: this.group, queueId, queueOffset, withPop };
     try {
-      const { pop, mayBeSkipped } = await this.deps.rpc.json(
+      const { pop, mayBeSkipped, isStartUnknown, areDeadLettersDeleted } = await this.deps.rpc.json(
         address,
         'the deliveries',
         Requests.GetDeliveryFacts,
         header,
       );
       if (pop === 'in-flight') return pop;
+      if (areDeadLettersDeleted) return 'dead-letters-deleted';
       if (pop === 'delivered') return 'acknowledged';
       if (pop === 'unknown') return 'no-ack';
-      return mayBeSkipped ? 'skipped' : 'passed';
+      if (mayBeSkipped) return 'skipped';
+      // A retry proves that the group had started.
+      return isStartUnknown && copy === this.message ? 'start-unknown' : 'passed';
     } catch (error) {
       if (!isUnsupported(error)) throw error;
       return withPop ? 'no-ack' : 'passed';

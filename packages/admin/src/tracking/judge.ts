@@ -1,7 +1,13 @@
 import { because, type Whereabouts } from './whereabouts';
 
+/** The reasons for which an offset that has passed a message does not show that it was consumed. */
+const DOUBTS = ['skipped', 'start-unknown', 'no-ack', 'dead-letters-deleted'] as const;
+type Doubt = (typeof DOUBTS)[number];
+
 /** How far a group has come with one stored message. `passed`: only its offset says so. */
-export type Progress = 'queued' | 'fetched' | 'in-flight' | 'acknowledged' | 'passed' | 'skipped' | 'no-ack';
+export type Progress = 'queued' | 'fetched' | 'in-flight' | 'acknowledged' | 'passed' | Doubt;
+
+const isDoubt = (progress: Progress): progress is Doubt => DOUBTS.some((doubt) => doubt === progress);
 
 /** What the online members say about a message. */
 export interface Audience {
@@ -19,14 +25,14 @@ export function judgeOriginal(progress: Progress, { isOnline, isBroadcast, filte
   if (filters.length > 0 && filters.every(({ accepts }) => !accepts)) return because('filter', { detail });
   if (isBroadcast) return because('broadcast');
   if (progress === 'queued' || progress === 'fetched') return because(isOnline ? progress : 'offline');
-  if (progress === 'skipped' || progress === 'no-ack') return because(progress);
+  if (isDoubt(progress)) return because(progress);
   if (filters.length === 0) return because('no-filter');
   return filters.every(({ accepts }) => accepts) ? because('committed') : because('filters-differ', { detail });
 }
 
 /** The state of a message whose latest copy is in a retry topic. */
 export function judgeRetry(progress: Progress, attempt: number): Whereabouts {
-  if (progress === 'skipped' || progress === 'no-ack') return because(progress, { attempt });
+  if (isDoubt(progress)) return because(progress, { attempt });
   const isDone = progress === 'acknowledged' || progress === 'passed';
   return because(isDone ? 'retry-consumed' : 'retry-waiting', { attempt });
 }

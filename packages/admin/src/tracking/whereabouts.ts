@@ -32,6 +32,11 @@ const REASONS = {
     'The group has passed it, but only some of its members accept it: their filters differ.',
   ],
   skipped: ['unknown', 'It may have been skipped: the group has started after it, or was reset to a later offset.'],
+  'start-unknown': [
+    'unknown',
+    'Consumed, unless the group first started after it. That was forgotten in a restart or failover of the master.',
+  ],
+  'dead-letters-deleted': ['unknown', 'Consumed or dead-lettered: the dead-letter queue has been deleted since.'],
   'no-ack': ['unknown', 'The group has passed it, but the broker cannot tell whether a pop of it was acknowledged.'],
   'no-index': ['unknown', 'The key index cannot tell whether there is a later copy of it, such as a retry.'],
   'other-offsets': ['unknown', 'Lite topics and static topics have offsets of their own, which are not examined.'],

@@ -24,6 +24,8 @@ export const chineseReasons: Record<Whereabouts['reason'], string> = {
   'no-filter': '已消费或已被过滤：位点已越过这条消息，但没有在线成员上报过滤条件。',
   'filters-differ': '位点已越过这条消息，但各成员的过滤条件不一致，只有部分成员接受它。',
   skipped: '可能已被跳过：该组从更晚的位点开始消费，或位点曾被重置到它之后。',
+  'start-unknown': '已消费，除非该组是在它之后才首次启动的。主节点重启或切换后，这一信息已丢失。',
+  'dead-letters-deleted': '已消费或已进入死信：死信队列此后已被删除。',
   'no-ack': '位点已越过这条消息，但 Broker 无法判断它是否经 Pop 投递后仍未确认。',
   'no-index': '无法通过索引判断这条消息是否有后续副本，例如重试消息。',
   'other-offsets': '轻量主题和静态主题使用各自的位点，这里不做检查。',

@@ -109,7 +109,16 @@ export const GetDeliveryFacts = defineRequest({
   kind: 'read',
   header: { topic: text(), consumerGroup: text(), queueId: int32(), queueOffset: int64(), withPop: flag(false) },
   response: {
-    body: jsonBody(object({ mayBeSkipped: boolean, pop: v.picklist(['in-flight', 'delivered', 'none', 'unknown']) })),
+    body: jsonBody(
+      object({
+        mayBeSkipped: boolean,
+        /** The group may have started after the message under an earlier master, or before a restart. */
+        isStartUnknown: boolean,
+        /** The group's dead-letter topic was deleted after the message was stored. */
+        areDeadLettersDeleted: boolean,
+        pop: v.picklist(['in-flight', 'delivered', 'none', 'unknown']),
+      }),
+    ),
   },
   servedBy: 'broker',
   retry: 'idempotent',

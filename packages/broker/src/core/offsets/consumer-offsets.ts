@@ -166,10 +166,10 @@ export class ConsumerOffsets {
     else this.starts.delete(key);
   }
 
-  /** The offset below which the group may have skipped messages, by its last reset or its start. */
-  skippedBelow(topic: string, group: string, queueId: number): number {
+  /** The offset below which the group may have skipped messages, by its last reset or its start, if one is known. */
+  skippedBelow(topic: string, group: string, queueId: number): number | undefined {
     const key = resetKey(topic, group, queueId);
-    return this.resets.get(key)?.offset ?? this.starts.get(key) ?? 0;
+    return this.resets.get(key)?.offset ?? this.starts.get(key);
   }
 
   /** Applies a confirmed start offset, unless the group already has an offset. */

@@ -14,7 +14,6 @@ export type StatsRequestDeps = Pick<
   | 'offsets'
   | 'clients'
   | 'popSubscriptions'
-  | 'popLookup'
   | 'config'
   | 'traffic'
   | 'rates'
@@ -113,14 +112,6 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
       };
     });
     return reply({}, { consumeTimeSpanSet });
-  });
-
-  router.handle(Requests.GetDeliveryFacts, async ({ header, reply }) => {
-    const { topic, consumerGroup: group, queueId, queueOffset: offset, withPop } = header;
-    const mayBeSkipped = offset < offsets.skippedBelow(topic, group, queueId);
-    const isPassed = offset >= 0 && offset < (offsets.query(topic, group, queueId) ?? 0);
-    const pop = withPop && isPassed ? await deps.popLookup?.({ topic, group, queueId, offset }) : undefined;
-    return reply({}, { mayBeSkipped, pop: pop ?? 'none' });
   });
 
   router.handle(Requests.QuerySubscriptionByConsumer, ({ header: { group, topic }, reply }) =>

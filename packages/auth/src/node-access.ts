@@ -74,7 +74,9 @@ export class NodeAccess {
     const sources = [configured, this.files, options.users ?? last].filter((source) => source !== undefined);
     this.accounts = accountsOf(...sources);
     const { clusterName, enableLmq, catalog, isOwnAddress, mayHavePopped } = options;
-    const onUser = settings.isOn ? host.network.shareConnections?.() : undefined;
+    const { network } = host;
+    if (settings.isOn) network.enableAccessControl?.();
+    const onUser = settings.isOn ? network.identifyConnection?.bind(network) : undefined;
     const interceptor = new AccessInterceptor(
       host,
       this.accounts,

@@ -14,8 +14,8 @@ function scriptedPort(hasUsers = true) {
     listen: async (_: unknown, onConnection: typeof accept) => {
       accept = onConnection;
     },
-    timeShares: hasUsers ? {} : undefined,
-    shareConnections: () => (remote: string) => identified.push(remote),
+    hasAccessControl: hasUsers,
+    identifyConnection: (remote: string) => identified.push(remote),
   } as unknown as Network;
   const connect = (remote: string) => {
     let handlers: ConnectionHandlers;

@@ -269,12 +269,21 @@ export interface Network {
   /** Whether connecting with `tls: 'host'` uses TLS. If absent, it never does. */
   connectsWithTls?(): boolean;
   /**
-   * From now on, the connection limit closes connections of the user with the most, instead of rejecting new ones, and
-   * `timeShares` is defined. Absent if the network has no limit.
-   * @returns a function that names the user of the inbound connection from `remote` (`ip:port`). The first name counts
+   * Whether `enableAccessControl` has been called. A connection without a user is then unauthenticated, instead of an
+   * ordinary client.
    */
-  shareConnections?(): (remote: string, user: string) => void;
-  /** Undefined while there are no users to tell apart. Only transports may use it. */
+  readonly hasAccessControl?: boolean;
+  /**
+   * Declares that connections have users. From now on, users take turns, and the connection limit closes connections of
+   * the user with the most instead of rejecting new ones.
+   */
+  enableAccessControl?(): void;
+  /**
+   * Names the user of the inbound connection from `remote` (`ip:port`). The first name counts. Absent if the network
+   * has no connection limit.
+   */
+  identifyConnection?(remote: string, user: string): void;
+  /** The scheduler of the users' turns; undefined without access control. Only transports may use it. */
   readonly timeShares?: TimeShares | undefined;
 }
 

@@ -6,6 +6,5 @@ import type { Network } from './host';
  */
 export function identifyNode(network: Network, remote: string): void {
   network.reservedConnection?.(remote)?.confirm();
-  // Without access control, the call would turn the sharing on.
-  if (network.timeShares !== undefined) network.shareConnections?.()(remote, `node at ${remote}`);
+  if (network.hasAccessControl) network.identifyConnection?.(remote, `node at ${remote}`);
 }

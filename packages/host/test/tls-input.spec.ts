@@ -13,9 +13,9 @@ afterEach(() => jest.restoreAllMocks());
 /** Connects to an echo server. Corking `socket` collects TLS records for a single write. */
 async function connect(hasUsers: boolean, maxVersion: SecureVersion = 'TLSv1.3') {
   const network = nodeNetwork(silentLog, { tls });
-  const identify = hasUsers ? network.shareConnections?.() : undefined;
+  if (hasUsers) network.enableAccessControl?.();
   const listener = await network.listen({ host, port: 0, tls: 'host' }, (connection) => {
-    identify?.(connection.remote, 'shop');
+    if (hasUsers) network.identifyConnection?.(connection.remote, 'shop');
     connection.receive({ data: (bytes) => connection.write(Buffer.from(bytes)), close() {} });
   });
   const socket = connectTcp({ host, port: listener.port, allowHalfOpen: true }).on('error', () => {});
@@ -87,7 +87,7 @@ it.each([
 ])('closes a connection that announces more handshake messages %s its Finished record', async (_, alter) => {
   const log = { ...silentLog, info: jest.fn() };
   const network = nodeNetwork(log, { tls });
-  network.shareConnections?.();
+  network.enableAccessControl?.();
   const accept = jest.fn((connection) => connection.destroy());
   const listener = await network.listen({ host, port: 0, tls: 'host' }, accept);
   const socket = connectTcp({ host, port: listener.port });
@@ -116,7 +116,7 @@ it('accepts a second ClientHello if it has asked for another key share', async (
 
 it('opens a plaintext connection in a turn, with all that it has sent', async () => {
   const network = nodeNetwork(silentLog, { trustedProxies: [] });
-  network.shareConnections?.();
+  network.enableAccessControl?.();
   const run = jest.spyOn(NodeTimeShares.prototype, 'run');
   const listener = await network.listen({ host, port: 0, tls: 'host' }, (connection) =>
     connection.receive({ data: (bytes) => connection.write(Buffer.from(bytes)), close() {} }),

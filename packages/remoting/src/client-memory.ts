@@ -37,7 +37,7 @@ export function payerOfInput(
   isControl: boolean,
 ): Payer {
   const { limits, network } = host;
-  if (user !== undefined || network.timeShares === undefined) {
+  if (user !== undefined || !network.hasAccessControl) {
     return clientMemoryOf(host).requests.payer(user, isControl);
   }
   return limits.budget('memory.anonymous', (name, bytes) => new Pool(limits, name, bytes)).payer(undefined);

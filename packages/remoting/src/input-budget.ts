@@ -60,7 +60,7 @@ export class InputBudget {
   /** Sets the size of a connection's partial frame. May pause the connection, or close any unauthenticated one. */
   hold(receiver: FrameReceiver, bytes: number): void {
     const { user } = receiver;
-    const hasAccessControl = this.host.network.timeShares !== undefined;
+    const { hasAccessControl } = this.host.network;
     if (user === undefined && hasAccessControl) return this.unauthenticated.hold(receiver, bytes);
     const frame = this.frames.get(receiver) ?? { user, bytes: 0, progress: this.progressAt(bytes) };
     this.frames.set(receiver, frame);

@@ -16,7 +16,7 @@ async function start(hasUsers: boolean, dropsAbandoned = false) {
   const server = new RemotingServer(host, { host: '0.0.0.0', port: 1 });
   const { router } = server;
   if (hasUsers) {
-    host.network.shareConnections?.();
+    host.network.enableAccessControl?.();
     router.identifyWith((_request, peer) => {
       peer.user = 'shop';
     });

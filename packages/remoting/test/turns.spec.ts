@@ -30,6 +30,7 @@ async function setUp() {
       return task();
     });
   const host = nodeHost(silentLog);
+  host.network.enableAccessControl?.();
   Object.defineProperty(host.network, 'timeShares', { value: shares });
   const server = new RemotingServer(host, { host: '127.0.0.1', port: 0 });
   const identify = (request: RemotingCommand, peer: Peer) => {

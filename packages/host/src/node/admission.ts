@@ -23,8 +23,8 @@ const withoutMapping = (address: string): string => address.replace(/^::ffff:/, 
 
 /** Enforces connection limits. Rejected connections are closed immediately. */
 export class Admission {
-  /** Whether `share` has been called. */
-  isShared = false;
+  /** See `Network.hasAccessControl`. */
+  hasAccessControl = false;
   readonly waitingInput: WaitingInput;
   readonly reserve = new ConnectionReserve();
   private readonly byAddress = new Map<string, number>();
@@ -48,7 +48,7 @@ export class Admission {
     const address = socket.remoteAddress ?? '?';
     // With access control, `makeRoom` lets every new connection in, unless its own address has too many.
     const refusing =
-      !isProxy && this.isAddressFull(address) ? 'maxConnectionsPerAddress' : this.isShared ? undefined : limit;
+      !isProxy && this.isAddressFull(address) ? 'maxConnectionsPerAddress' : this.hasAccessControl ? undefined : limit;
     if (refusing !== undefined && hasReserve && !this.lacksDescriptors(socket, 1 / 2)) {
       this.reserve.add(socket, () => this.reject(socket, address, refusing));
       return true;
@@ -60,10 +60,9 @@ export class Admission {
     return true;
   }
 
-  /** See `Network.shareConnections`. */
-  share(): (remote: string, user: string) => void {
-    this.isShared = true;
-    return (remote, user) => this.open.identify(remote, user);
+  /** See `Network.identifyConnection`. */
+  identify(remote: string, user: string): void {
+    this.open.identify(remote, user);
   }
 
   userOf(socket: Socket): string | undefined {
@@ -72,7 +71,7 @@ export class Admission {
 
   /** Checks the descriptors after an outbound connection: a proxy opens some for each remoting client. */
   connected(socket: Socket): void {
-    if (this.isShared && this.lacksDescriptors(socket)) this.makeRoom('openFiles');
+    if (this.hasAccessControl && this.lacksDescriptors(socket)) this.makeRoom('openFiles');
   }
 
   /** Applies the per-address limit. @param announced the `ip:port` from a trusted PROXY header */
@@ -92,7 +91,7 @@ export class Admission {
 
   /** A new connection's user is known only after its first request, so others have to make room for it. */
   private makeRoom(limit: LimitName): boolean {
-    if (!this.isShared) return false;
+    if (!this.hasAccessControl) return false;
     const { holder, isUser, connections } = this.open.takeExcess();
     for (const socket of connections) {
       socket.destroy();

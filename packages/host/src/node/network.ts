@@ -174,12 +174,20 @@ export class NodeNetwork implements Network {
     return this.options.tls?.client() !== undefined;
   }
 
-  shareConnections(): (remote: string, user: string) => void {
-    return this.admission.share();
+  get hasAccessControl(): boolean {
+    return this.admission.hasAccessControl;
+  }
+
+  enableAccessControl(): void {
+    this.admission.hasAccessControl = true;
+  }
+
+  identifyConnection(remote: string, user: string): void {
+    this.admission.identify(remote, user);
   }
 
   get timeShares(): TimeShares | undefined {
-    return this.admission.isShared ? timeShares : undefined;
+    return this.hasAccessControl ? timeShares : undefined;
   }
 
   /** Wraps a socket from `listenForSockets`. @param announced the client address from a trusted PROXY header */

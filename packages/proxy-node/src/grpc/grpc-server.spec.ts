@@ -30,7 +30,7 @@ function deferred<T = void>() {
 async function start(hasUsers: boolean, settings: Partial<GrpcServerSettings> = {}) {
   const errors: string[] = [];
   const real = nodeHost({ ...silentLog, error: (_fields, text) => void errors.push(text) });
-  if (hasUsers) real.network.shareConnections?.();
+  if (hasUsers) real.network.enableAccessControl?.();
   /** The keepalive task of each connection. */
   const keepalives: (() => void)[] = [];
   const every = (_periodMs: number, task: () => void) => {

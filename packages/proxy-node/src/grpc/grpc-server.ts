@@ -48,7 +48,7 @@ export class GrpcServer implements GrpcTransport {
     const { bindAddress: host, grpcServerPort: port } = this.config;
     this.opened = await this.acceptor.open({ host, port }, (socket) => {
       // Node.js reads a socket faster by itself, but then parses all that has arrived.
-      if (this.host.network.timeShares === undefined || socket.destroyed) return void this.serve(socket);
+      if (!this.host.network.hasAccessControl || socket.destroyed) return void this.serve(socket);
       // The connection must count towards the limit for as long as its input waits.
       socket.allowHalfOpen = true;
       this.take(nodeNetworkOf(this.host).connectionOf(socket));

@@ -30,6 +30,7 @@ export interface SimListener {
 const FIRST_EPHEMERAL_PORT = 32768;
 
 export class SimNetwork implements Network {
+  hasAccessControl = false;
   timeShares: TimeShares | undefined;
 
   constructor(
@@ -98,14 +99,14 @@ export class SimNetwork implements Network {
   }
 
   /** Starts the turns. There is no connection limit, so the users of connections are not needed. */
-  shareConnections(): () => void {
+  enableAccessControl(): void {
     const { wire, process } = this;
+    this.hasAccessControl = true;
     this.timeShares ??= simTimeShares(
       wire.loop,
       process,
       wire.prng.split(`turns ${process.machineName} ${process.pid}`),
     );
-    return () => {};
   }
 
   freePort(): number {

@@ -1,6 +1,6 @@
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { storePaths } from '@batonmq/config';
-import type { Cancel } from '@batonmq/host';
+import { declareLimit, type Cancel } from '@batonmq/host';
 import { Requests, pullRequests, sendRequests } from '@batonmq/protocol';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { Backpressure } from '@batonmq/remoting/internals';
@@ -47,7 +47,7 @@ interface Basic {
 const backpressure: Basic = {
   build({ host, requests, catalog, store, role, metadataLog }) {
     const sends = new Backpressure(host, requests, {
-      limit: 'dispatchBacklog',
+      limit: declareLimit('dispatchBacklog'),
       appliesTo: ({ code }) => catalog.get(code)?.kind === 'send',
       isOverloaded: () =>
         store.isDispatchBehind() &&
@@ -55,7 +55,7 @@ const backpressure: Basic = {
         store.log.confirmOffset() - store.dispatchedOffset() > MAX_DISPATCH_BACKLOG_BYTES,
     });
     const changes = new Backpressure(host, requests, {
-      limit: 'unconfirmedChanges',
+      limit: declareLimit('unconfirmedChanges'),
       appliesTo: ({ code }) => catalog.get(code)?.kind === 'change',
       isOverloaded: () => metadataLog.unconfirmedCommits >= MAX_UNCONFIRMED_CHANGES,
       // A late deletion could hit a topic that its operator has created again.

@@ -1,6 +1,7 @@
 export { parseAddress } from './address';
 export { BatonError, HostError, codeOf, textOf, type HostErrorCode } from './errors';
 export { freePorts } from './node/free-ports';
+export { declareLimit } from './limit-name';
 export { Limits } from './limits';
 export { Scope } from './scope';
 export { startAll } from './lifecycle';

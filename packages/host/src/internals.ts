@@ -15,7 +15,7 @@ export type {
   TlsPolicy,
 } from './host';
 export { InFlight } from './in-flight';
-export type { LimitName } from './limit-names';
+export type { LimitName } from './limit-name';
 export { defaultClientMemory, silentLimits } from './limits';
 export { Listeners } from './listeners';
 export { missingPeer } from './missing-peer';

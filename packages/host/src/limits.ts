@@ -1,5 +1,5 @@
 import type { Clock, Logger } from './host';
-import { MEMORY_PARTS, type LimitName, type MemoryName } from './limit-names';
+import { MEMORY_PARTS, type LimitName, type MemoryName } from './limit-name';
 
 const LOG_EVERY_MS = 10_000;
 /** Further users of one limit are counted without a name. */

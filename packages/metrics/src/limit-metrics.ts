@@ -1,8 +1,7 @@
 import type { Limits } from '@batonmq/host';
-import type { LimitName } from '@batonmq/host/internals';
 import type { Metric } from './metric';
 
-const CONNECTION_LIMITS: readonly LimitName[] = ['maxConnections', 'maxConnectionsPerAddress', 'openFiles'];
+const CONNECTION_LIMITS = ['maxConnections', 'maxConnectionsPerAddress', 'openFiles'];
 
 /** The limits that clients have reached in this process, and the use of `maxClientMemoryBytes`. */
 export const limitMetrics = (limits: Limits): Metric[] => [

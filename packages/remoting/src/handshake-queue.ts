@@ -1,5 +1,7 @@
-import type { Host } from '@batonmq/host';
+import { declareLimit, type Host } from '@batonmq/host';
 import { RemotingError } from './errors';
+
+const HANDSHAKES_LIMIT = declareLimit('tlsHandshakes');
 
 /**
  * With mutual TLS, a new connection costs a server on Node.js 20 up to 30 ms. So many fit into a connect timeout on a
@@ -40,7 +42,7 @@ export class HandshakeQueue {
     if (destination.running < MAX_RUNNING) {
       destination.running += 1;
     } else {
-      const text = this.host.limits.reached('tlsHandshakes', user, `waiting for earlier connections to ${address}`);
+      const text = this.host.limits.reached(HANDSHAKES_LIMIT, user, `waiting for earlier connections to ${address}`);
       if (!(await this.waitForPlace(destination, maxWaitMs))) throw new RemotingError('CONNECT_FAILED', text);
     }
     try {

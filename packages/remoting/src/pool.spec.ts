@@ -1,3 +1,4 @@
+import { declareLimit } from '@batonmq/host';
 import { silentLimits } from '@batonmq/host/internals';
 import { Pool } from './pool';
 
@@ -8,7 +9,7 @@ function fill(pool: Pool, user: string | undefined, isControl = false): number {
 }
 
 it('gives a user seven eighths of what the others leave, and everything to callers without a user', () => {
-  const pool = new Pool(silentLimits(), 'queueLocks', 640);
+  const pool = new Pool(silentLimits(), declareLimit('queueLocks'), 640);
   expect(['a', 'b', undefined].map((user) => fill(pool, user))).toEqual([560, 70, 10]);
 });
 

@@ -1,3 +1,4 @@
+import { declareLimit } from '@batonmq/host';
 import { World } from '@batonmq/simulator';
 import { Backpressure } from '../src/backpressure';
 import { RemotingClient } from '../src/client';
@@ -24,7 +25,7 @@ async function start(hasUsers: boolean, dropsAbandoned = false) {
   const state = { isOverloaded: false, served: [] as number[], peakBytes: 0 };
   router.intercept(
     new Backpressure(host, router, {
-      limit: 'dispatchBacklog',
+      limit: declareLimit('dispatchBacklog'),
       appliesTo: ({ code }) => code === SEND,
       isOverloaded: () => state.isOverloaded,
       dropsAbandoned,

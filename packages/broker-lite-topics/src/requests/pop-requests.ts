@@ -1,4 +1,4 @@
-import type { Cancel } from '@batonmq/host';
+import { declareLimit, type Cancel } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ORDERED } from '@batonmq/protocol/internals';
 import {
@@ -15,6 +15,8 @@ import { MAX_ID_LENGTH } from '../delivery/master-state';
 import { Popper, type PopCall, type Popped } from '../delivery/popper';
 import type { LiteService } from '../lite-service';
 import { invalid } from '../topics/catalog';
+
+const POLLS_LIMIT = declareLimit('maxPopPollingSize');
 
 const { PopLiteMessage } = Requests;
 
@@ -139,7 +141,7 @@ export class PopRequests {
     if (waitMs <= EARLY_MS) return poll.empty;
     const payer = core.tenants.payerOf(poll.request);
     if (this.suspended >= settings.maxPopPollingSize) {
-      return { ...poll.full, remark: core.host.limits.reached('maxPopPollingSize', payer.user, TOO_MANY) };
+      return { ...poll.full, remark: core.host.limits.reached(POLLS_LIMIT, payer.user, TOO_MANY) };
     }
     const reservation = payer.tryReserve(entryBytes(poll.request));
     if (reservation === undefined) return { ...poll.full, remark: `[LIMIT memory.state] ${TOO_MANY}` };

@@ -1,3 +1,4 @@
+import { declareLimit } from '@batonmq/host';
 import { yieldToEventLoop, type LimitName } from '@batonmq/host/internals';
 import { liteQueueName, liteTopicProblem } from '@batonmq/message/internals';
 import type { Requests } from '@batonmq/protocol';
@@ -11,6 +12,9 @@ import type { MasterState } from '../delivery/master-state';
 import type { LiteService } from '../lite-service';
 import { busy } from '../system-record';
 import { invalid } from '../topics/catalog';
+
+const CLIENT_LIMIT = declareLimit('lite.sub.client.quota');
+const BROKER_LIMIT = declareLimit('maxLiteSubscriptionCount');
 
 interface Subscriber {
   readonly state: MasterState;
@@ -111,13 +115,13 @@ export class SubscriptionRequests {
     const added = names.filter((name) => !client.liteTopics.has(name)).length;
     if (added > 0 && client.liteTopics.size + added > group.quota) {
       throw this.overLimit(
-        'lite.sub.client.quota',
+        CLIENT_LIMIT,
         client,
         `lite.sub.client.quota of ${group.name} allows ${group.quota} lite topics per consumer`,
       );
     }
     if (added > 0 && state.totals.subscriptions + added > max) {
-      throw this.overLimit('maxLiteSubscriptionCount', client, `a broker allows ${max} subscriptions`);
+      throw this.overLimit(BROKER_LIMIT, client, `a broker allows ${max} subscriptions`);
     }
     reserveSubscriptions(client, added);
   }
@@ -185,7 +189,7 @@ export class SubscriptionRequests {
     const missing = names.filter((name) => !client.liteTopics.has(name));
     const added = missing.length;
     if (added > 0 && state.totals.subscriptions + added > max) {
-      throw this.overLimit('maxLiteSubscriptionCount', client, `a broker restores at most ${max} subscriptions`);
+      throw this.overLimit(BROKER_LIMIT, client, `a broker restores at most ${max} subscriptions`);
     }
     reserveSubscriptions(client, added);
     return missing;

@@ -1,5 +1,6 @@
 import type { BrokerCore } from '@batonmq/broker/internals';
 import type { MessageInput } from '@batonmq/broker-store';
+import { declareLimit } from '@batonmq/host';
 import { ChurnSet } from '@batonmq/host/internals';
 import { DLQ_PREFIX, PROPERTY, RETRY_PREFIX, SYS_FLAG, propertyOf } from '@batonmq/message';
 import { LITE_PREFIX, liteQueueName, liteTopicProblem, parseLiteQueueName } from '@batonmq/message/internals';
@@ -10,6 +11,8 @@ import { LimitExceeded } from '@batonmq/remoting/internals';
 import type { LiteSettings } from '../settings';
 import type { Catalog } from './catalog';
 import type { DeletionLog } from './deletion-log';
+
+const QUEUES_LIMIT = declareLimit('maxLmqConsumeQueueNum');
 
 const KEY = `${PROPERTY.liteTopic}\u0001`;
 const LMQ_KEY = `${PROPERTY.lmqNames}\u0001`;
@@ -142,7 +145,7 @@ export class LiteSends {
       if (this.total() + this.creating.size >= max) {
         throw new LimitExceeded(
           host.limits,
-          'maxLmqConsumeQueueNum',
+          QUEUES_LIMIT,
           user,
           `a broker allows ${max} lite topics`,
           ResponseCode.LMQ_QUOTA_EXCEEDED,

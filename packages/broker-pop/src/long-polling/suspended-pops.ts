@@ -1,9 +1,12 @@
 import { TimeSlices } from '@batonmq/broker/internals';
-import type { Cancel, Clock, Limits, Timers } from '@batonmq/host';
+import { declareLimit, type Cancel, type Clock, type Limits, type Timers } from '@batonmq/host';
 import { ChurnMap, type LimitName } from '@batonmq/host/internals';
 import { LMQ_PREFIX } from '@batonmq/message/internals';
 import { popRetryTopic } from '@batonmq/protocol/internals';
 import type { Payer, Reservation } from '@batonmq/remoting/internals';
+
+const QUEUE_LIMIT = declareLimit('popPollingSize');
+const BROKER_LIMIT = declareLimit('maxPopPollingSize');
 
 /** A request that waits for a message. */
 export interface SuspendedPop {
@@ -97,8 +100,8 @@ export class SuspendedPops {
   suspend(pop: SuspendedPop, waitMs: number): LimitName | undefined {
     const { popPollingSize, maxPopPollingSize } = this.limits();
     const queueId = Math.max(pop.queueId, ANY);
-    if (this.sizeOf(pop.topic, pop.group, queueId) >= popPollingSize) return this.refuse('popPollingSize', pop);
-    if (this.count >= maxPopPollingSize) return this.refuse('maxPopPollingSize', pop);
+    if (this.sizeOf(pop.topic, pop.group, queueId) >= popPollingSize) return this.refuse(QUEUE_LIMIT, pop);
+    if (this.count >= maxPopPollingSize) return this.refuse(BROKER_LIMIT, pop);
     const reservation = pop.payer.tryReserve(pop.bytes);
     if (reservation === undefined) return 'memory.state';
     const waitList = this.waitListOf(pop);

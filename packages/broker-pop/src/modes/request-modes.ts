@@ -1,4 +1,5 @@
 import type { BrokerCore, MetadataTable, SharedTable } from '@batonmq/broker/internals';
+import { declareLimit } from '@batonmq/host';
 import { RequestCode } from '@batonmq/remoting';
 
 /** How a group fetches the messages of a topic. @source SetMessageRequestModeRequestBody */
@@ -40,7 +41,7 @@ export class RequestModes {
       poll: { code: RequestCode.GET_ALL_MESSAGE_REQUEST_MODE, rows: readModes },
     });
     this.shares = core.tenants.share({
-      limit: 'requestModes',
+      limit: declareLimit('requestModes'),
       maxEntries: () => MAX_BYTES,
       size: this.table.weigh((_, key) => bytesOf(key)),
       entriesOf: (key) => (this.table.get(key) === undefined ? 0 : bytesOf(key)),

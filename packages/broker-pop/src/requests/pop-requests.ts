@@ -7,7 +7,7 @@ import {
   type Tenants,
 } from '@batonmq/broker/internals';
 import type { MessageFilter } from '@batonmq/broker-store';
-import type { Clock } from '@batonmq/host';
+import { declareLimit, type Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ORDERED } from '@batonmq/protocol/internals';
 import {
@@ -84,7 +84,7 @@ export class PopRequests {
   constructor(private readonly deps: PopRequestDeps) {
     const { tenants, orderInfo } = deps;
     this.locks = tenants.share({
-      limit: 'fifoLocks',
+      limit: declareLimit('fifoLocks'),
       maxEntries: () => MAX_FIFO_LOCK_BYTES,
       size: () => orderInfo.bytes,
       entriesOf: (key) => orderInfo.bytesOf(key),

@@ -1,7 +1,9 @@
-import { codeOf, type Limits } from '@batonmq/host';
+import { codeOf, declareLimit, type Limits } from '@batonmq/host';
 import { ChurnMap } from '@batonmq/host/internals';
 import { Pool } from '@batonmq/remoting/internals';
 import { TieredError } from '../errors';
+
+const CACHE_LIMIT = declareLimit('tieredReadCacheSize');
 
 /** Charged for each entry's key and bookkeeping. */
 const ENTRY_BYTES = 512;
@@ -44,7 +46,7 @@ export class ReadCache {
     private readonly maxBytes: number,
     private readonly limits: Limits,
   ) {
-    this.loadingBytes = new Pool(limits, 'tieredReadCacheSize', maxBytes);
+    this.loadingBytes = new Pool(limits, CACHE_LIMIT, maxBytes);
   }
 
   get bytes(): number {
@@ -101,7 +103,7 @@ export class ReadCache {
     if (this.loads.size >= MAX_LOADS || (this.loads.size > 0 && !this.loadingBytes.hasRoom(account, bytes))) {
       throw new TieredError(
         'TIERED_BUSY',
-        this.limits.reached('tieredReadCacheSize', account, 'too many downloads from the object store are in progress'),
+        this.limits.reached(CACHE_LIMIT, account, 'too many downloads from the object store are in progress'),
         {
           hint: 'try again, or raise tieredReadCacheSize',
         },

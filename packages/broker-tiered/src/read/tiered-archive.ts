@@ -27,6 +27,7 @@
  */
 import { NotLoaded, type Archive, type ArchivedQueue, type BrokerCore, type KeyQuery } from '@batonmq/broker/internals';
 import type { KeyQueryBudget } from '@batonmq/broker-store/internals';
+import { declareLimit } from '@batonmq/host';
 import { Pool } from '@batonmq/remoting/internals';
 import type { Catalog } from '../catalog';
 import { logOffsetOf } from '../format/block';
@@ -54,8 +55,8 @@ export class TieredArchive implements Archive {
     private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'tenants'>,
     { catalog, reader, health }: { catalog: Catalog; reader: SegmentReader; health: Health },
   ) {
-    this.keyQueries = new Pool(core.host.limits, 'tieredQueries', MAX_KEY_QUERIES);
-    this.waiting = new Pool(core.host.limits, 'tieredReads', MAX_WAITING);
+    this.keyQueries = new Pool(core.host.limits, declareLimit('tieredQueries'), MAX_KEY_QUERIES);
+    this.waiting = new Pool(core.host.limits, declareLimit('tieredReads'), MAX_WAITING);
     const watched = async <T>(account: string, read: (reader: SegmentReader) => Promise<T>): Promise<T> => {
       this.waiting.requireRoom(account);
       this.waiting.add(account, 1);

@@ -1,10 +1,14 @@
 import type { Socket } from 'node:net';
-import type { LimitName } from '../limit-names';
+import { declareLimit, type LimitName } from '../limit-name';
 import type { Limits } from '../limits';
 import { ConnectionReserve } from './connection-reserve';
 import { InboundConnections } from './inbound-connections';
 import { monotonicMs } from './real-timers';
 import { WaitingInput } from './waiting-input';
+
+const TOTAL_LIMIT = declareLimit('maxConnections');
+const ADDRESS_LIMIT = declareLimit('maxConnectionsPerAddress');
+const FILES_LIMIT = declareLimit('openFiles');
 
 const { readFileSync } = process.getBuiltinModule('node:fs');
 
@@ -48,7 +52,7 @@ export class Admission {
     const address = socket.remoteAddress ?? '?';
     // With access control, `makeRoom` lets every new connection in, unless its own address has too many.
     const refusing =
-      !isProxy && this.isAddressFull(address) ? 'maxConnectionsPerAddress' : this.hasAccessControl ? undefined : limit;
+      !isProxy && this.isAddressFull(address) ? ADDRESS_LIMIT : this.hasAccessControl ? undefined : limit;
     if (refusing !== undefined && hasReserve && !this.lacksDescriptors(socket, 1 / 2)) {
       this.reserve.add(socket, () => this.reject(socket, address, refusing));
       return true;
@@ -71,14 +75,14 @@ export class Admission {
 
   /** Checks the descriptors after an outbound connection: a proxy opens some for each remoting client. */
   connected(socket: Socket): void {
-    if (this.hasAccessControl && this.lacksDescriptors(socket)) this.makeRoom('openFiles');
+    if (this.hasAccessControl && this.lacksDescriptors(socket)) this.makeRoom(FILES_LIMIT);
   }
 
   /** Applies the per-address limit. @param announced the `ip:port` from a trusted PROXY header */
   admitFrom(socket: Socket, announced: string | undefined): boolean {
     const given = announced?.slice(0, announced.lastIndexOf(':')) ?? socket.remoteAddress ?? '?';
     const address = withoutMapping(given);
-    if (this.isAddressFull(address)) return this.reject(socket, address, 'maxConnectionsPerAddress');
+    if (this.isAddressFull(address)) return this.reject(socket, address, ADDRESS_LIMIT);
     this.byAddress.set(address, (this.byAddress.get(address) ?? 0) + 1);
     if (announced !== undefined) this.open.add(socket, announced);
     socket.once('close', () => {
@@ -107,8 +111,8 @@ export class Admission {
   }
 
   private exceededLimit(socket: Socket): LimitName | undefined {
-    if (this.open.size >= (this.options.maxConnections ?? Infinity)) return 'maxConnections';
-    return this.lacksDescriptors(socket) ? 'openFiles' : undefined;
+    if (this.open.size >= (this.options.maxConnections ?? Infinity)) return TOTAL_LIMIT;
+    return this.lacksDescriptors(socket) ? FILES_LIMIT : undefined;
   }
 
   private isAddressFull(address: string): boolean {

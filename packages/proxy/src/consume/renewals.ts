@@ -1,4 +1,4 @@
-import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
+import { codeOf, textOf, declareLimit, type Cancel, type Host } from '@batonmq/host';
 import { ChurnMap, yieldToEventLoop } from '@batonmq/host/internals';
 import { ORDERED } from '@batonmq/protocol/internals';
 import { Pool } from '@batonmq/remoting/internals';
@@ -81,7 +81,7 @@ export class Renewals {
      */
     private readonly isDisconnected: (clientKey: string) => boolean = () => false,
   ) {
-    this.count = new Pool(host.limits, 'renewedMessages', MAX_MESSAGES);
+    this.count = new Pool(host.limits, declareLimit('renewedMessages'), MAX_MESSAGES);
   }
 
   start(): void {

@@ -1,4 +1,4 @@
-import type { Host } from '@batonmq/host';
+import { declareLimit, type Host } from '@batonmq/host';
 import type { LiteOffsetOption } from '@batonmq/protocol/internals';
 import { userOf, type Call } from '../call';
 import type { MetadataCache } from '../cluster/metadata-cache';
@@ -14,6 +14,8 @@ import {
 import type { ProxySettings } from '../settings';
 import type { LiteConsumer, LiteConsumers } from './lite-consumers';
 import { requireLiteGroup } from './lite-groups';
+
+const RATE_LIMIT = declareLimit('maxSyncLiteSubscriptionRate');
 
 /** @source LiteSubscriptionService: a full list may exceed a quota that was just lowered */
 const QUOTA_MARGIN = 300;
@@ -115,11 +117,7 @@ export class SyncLiteSubscription {
     if (this.window.adds >= max) {
       throw new StatusError(
         'TOO_MANY_REQUESTS',
-        this.deps.host.limits.reached(
-          'maxSyncLiteSubscriptionRate',
-          user,
-          `a proxy allows ${max} subscriptions per second`,
-        ),
+        this.deps.host.limits.reached(RATE_LIMIT, user, `a proxy allows ${max} subscriptions per second`),
       );
     }
     this.window.adds += 1;

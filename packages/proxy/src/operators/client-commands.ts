@@ -1,4 +1,4 @@
-import type { Cancel, Host } from '@batonmq/host';
+import { declareLimit, type Cancel, type Host } from '@batonmq/host';
 import { Pool } from '@batonmq/remoting/internals';
 import type { Session } from '../clients/sessions';
 import { StatusError } from '../errors';
@@ -22,7 +22,7 @@ export class ClientCommands {
   private lastNonce = 0;
 
   constructor(private readonly host: Pick<Host, 'timers' | 'limits'>) {
-    this.count = new Pool(host.limits, 'clientCommands', MAX_OPEN);
+    this.count = new Pool(host.limits, declareLimit('clientCommands'), MAX_OPEN);
   }
 
   /** @throws StatusError NOT_FOUND, REQUEST_TIMEOUT; RequestRejected SYSTEM_BUSY */

@@ -1,4 +1,4 @@
-import type { Clock } from '@batonmq/host';
+import { declareLimit, type Clock } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
 import { ResponseCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { relayedRequest, type BackpressureRule } from '@batonmq/remoting/internals';
@@ -47,7 +47,7 @@ interface Window {
  * groups. The time that a send has waited for such a group counts against its deadline.
  */
 export class SendWindow implements BackpressureRule {
-  readonly limit = 'sendWindow';
+  readonly limit = declareLimit('sendWindow');
   /** By user and group. */
   private readonly windows = new LRUCache<string, Window>({
     maxSize: MAX_WINDOWS,

@@ -1,4 +1,5 @@
 import { brokerConfig, part } from '@batonmq/config';
+import { declareLimit } from '@batonmq/host';
 import { Requests, pullRequests } from '@batonmq/protocol';
 import { variantOf } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type RequestInterceptor } from '@batonmq/remoting';
@@ -6,6 +7,8 @@ import { entryBytes } from '@batonmq/remoting/internals';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { ColdReadLimiter } from './cold-read-limiter';
+
+const COLD_READS_LIMIT = declareLimit('coldDataFlowControl');
 
 const keys = part(brokerConfig, 'cold reads', [
   'coldDataFlowControlEnable',
@@ -66,7 +69,7 @@ export const coldReads = standardCapability(declaration, (core: Core, settings) 
     const user = core.tenants.userOf(request);
     if (!settings.coldDataFlowControlEnable || !meter.isThrottled(consumerGroup, user)) return undefined;
     const reservation = core.tenants.payerOf(request).reserve(entryBytes(request));
-    host.limits.reached('coldDataFlowControl', user, `delaying the cold reads of the group ${consumerGroup}`);
+    host.limits.reached(COLD_READS_LIMIT, user, `delaying the cold reads of the group ${consumerGroup}`);
     return new Promise<undefined>((resolve) => held.push(() => resolve(undefined))).finally(() =>
       reservation.release(),
     );

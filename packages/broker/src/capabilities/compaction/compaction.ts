@@ -24,6 +24,7 @@
  * - A copy with fewer messages than the checkpoint counts is taken for damaged. So the checkpoint is lowered before
  *   messages are removed on purpose, and it forgets a deleted topic before the files are removed (`TopicRemovals`).
  */
+import { declareLimit } from '@batonmq/host';
 import { CompactedQueues } from './files/compacted-queues';
 import { TopicDirectories, Trash } from '@batonmq/broker-store/internals';
 import { brokerConfig, part, storePaths } from '@batonmq/config';
@@ -97,7 +98,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
 
   topics.attributes.allow('cleanup.policy', 'COMPACTION');
   const shares = core.tenants.share({
-    limit: 'compactedQueues',
+    limit: declareLimit('compactedQueues'),
     maxEntries: () => MAX_QUEUES,
     size: () => copier.openCount,
     entriesOf: (topic) => Math.max(compactedQueueCount(topics.get(topic)), copier.widths.get(topic) ?? 0),

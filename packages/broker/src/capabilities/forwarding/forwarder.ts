@@ -1,5 +1,5 @@
 import { MasterCaller, type MasterLookup, type MasterTarget } from '@batonmq/cluster-client';
-import { codeOf, type Cancel, type Host } from '@batonmq/host';
+import { codeOf, declareLimit, type Cancel, type Host } from '@batonmq/host';
 import type { LimitName } from '@batonmq/host/internals';
 import { standardRequests, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
 import {
@@ -36,6 +36,8 @@ import {
 } from '@batonmq/remoting/internals';
 import { canDeduplicate } from '../../core/write/send-id';
 import { ForwardingRules } from './forwarding-rules';
+
+const OPEN_LIMIT = declareLimit('forwardedRequests');
 
 interface Master {
   readonly address: string;
@@ -111,7 +113,7 @@ export class Forwarder {
     private readonly watch: MasterWatch,
     private readonly options: ForwarderOptions,
   ) {
-    this.open = new Pool(host.limits, 'forwardedRequests', MAX_OPEN, true);
+    this.open = new Pool(host.limits, OPEN_LIMIT, MAX_OPEN, true);
     this.memory = clientMemoryOf(host).requests;
     this.sendIds = new SendIds(host.random);
     this.caller = new MasterCaller(host, { backoffMs: [RETRY_MS, RETRY_MS], catalog: options.catalog });
@@ -167,7 +169,7 @@ export class Forwarder {
     const bytes = isPoll ? retainedBytes(request) : contentBytesOf(request);
     const user = this.userOf(request);
     const isControl = this.typeOf(request.code)?.kind === 'control';
-    if (!this.open.admits(user, 1, isControl)) return otherwise('forwardedRequests');
+    if (!this.open.admits(user, 1, isControl)) return otherwise(OPEN_LIMIT);
     if (!this.memory.admits(user, bytes, isControl)) return otherwise('memory.requests');
     this.open.add(user, 1);
     this.memory.add(user, bytes);

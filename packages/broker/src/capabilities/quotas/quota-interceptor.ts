@@ -1,3 +1,4 @@
+import { declareLimit } from '@batonmq/host';
 import { Requests, pullRequests, type RequestDeclaration } from '@batonmq/protocol';
 import { remainingPollTime, variantOf } from '@batonmq/protocol/internals';
 import {
@@ -23,6 +24,13 @@ import { againFrom } from '../../handlers/pull/pull-processor';
 import { bodyBytesOf, changeCountOf, sendCostOf } from './request-costs';
 import type { Rate, TokenBuckets } from './token-buckets';
 import { WaitingRequests } from './waiting-requests';
+
+const QUOTA_LIMITS = {
+  sentMessages: declareLimit('quota.sentMessages'),
+  sentBytes: declareLimit('quota.sentBytes'),
+  readBytes: declareLimit('quota.readBytes'),
+  changes: declareLimit('quota.changes'),
+};
 
 /** A read that is no long poll waits too, because its client would ask again at once. */
 const MIN_READ_WAIT_MS = 400;
@@ -144,11 +152,11 @@ export class QuotaInterceptor {
   }
 
   private reportDelay(user: string, rate: Rate): string {
-    return this.core.host.limits.reached(`quota.${rate}`, user, this.reason(user, rate));
+    return this.core.host.limits.reached(QUOTA_LIMITS[rate], user, this.reason(user, rate));
   }
 
   private rejection(user: string, rate: Rate): LimitExceeded {
-    return new LimitExceeded(this.core.host.limits, `quota.${rate}`, user, this.reason(user, rate));
+    return new LimitExceeded(this.core.host.limits, QUOTA_LIMITS[rate], user, this.reason(user, rate));
   }
 
   private reason(user: string, rate: Rate): string {

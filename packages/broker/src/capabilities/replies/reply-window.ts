@@ -1,5 +1,7 @@
-import type { Limits } from '@batonmq/host';
+import { declareLimit, type Limits } from '@batonmq/host';
 import type { RemotingCommand } from '@batonmq/remoting';
+
+const WINDOW_LIMIT = declareLimit('replyWindow');
 
 /** A quarter of the requests that a connection may leave unread. */
 const MAX_BYTES = 8 << 20;
@@ -32,7 +34,7 @@ export class ReplyWindow {
     if ((this.pendingBytes.get(key) ?? 0) >= MAX_BYTES) {
       throw new Error(
         this.limits.reached(
-          'replyWindow',
+          WINDOW_LIMIT,
           sender,
           `flow control: ${MAX_BYTES} B of this user's earlier replies are unanswered; try again`,
         ),

@@ -1,3 +1,4 @@
+import { declareLimit } from '@batonmq/host';
 import { type DataVersion, nextVersion, NO_VERSION, toVersion } from '@batonmq/message/internals';
 import { RequestCode, RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
@@ -49,7 +50,7 @@ export class MappingTable {
     });
     this.mappings = this.table.confirmed;
     this.shares = core.tenants.share({
-      limit: 'staticTopics',
+      limit: declareLimit('staticTopics'),
       maxEntries: () => MAX_MAPPING_BYTES,
       size: () => [...this.all()].reduce((sum, mapping) => sum + this.bytesOf(mapping), 0),
       entriesOf: (topic) => this.bytesOf(this.get(topic)),

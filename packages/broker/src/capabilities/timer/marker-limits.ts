@@ -1,9 +1,11 @@
 import type { MessageInput } from '@batonmq/broker-store';
-import type { Limits } from '@batonmq/host';
+import { declareLimit, type Limits } from '@batonmq/host';
 import { SYS_FLAG, numberOf, propertyOf } from '@batonmq/message';
 import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { Pool } from '@batonmq/remoting/internals';
 import { DELETE_BODY_CRC } from '../../core/records/timed-properties';
+
+const RECALLS_LIMIT = declareLimit('recalls');
 
 const MAX_KEY_LENGTH = 512;
 const MAX_PER_SLOT = 1_000_000;
@@ -47,7 +49,7 @@ export class MarkerLimits {
       for (const pastMs of bySlot.keys()) if (pastMs < nowMs - SWEEP_MS) bySlot.delete(pastMs);
     }
     const slotMs = numberOf(properties, 'TIMER_OUT_MS') ?? 0;
-    const count = bySlot.get(slotMs) ?? new Pool(this.limits, 'recalls', maxPerSlot);
+    const count = bySlot.get(slotMs) ?? new Pool(this.limits, RECALLS_LIMIT, maxPerSlot);
     count.requireRoom(user);
     count.add(user, 1);
     bySlot.set(slotMs, count);

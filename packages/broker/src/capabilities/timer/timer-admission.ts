@@ -1,5 +1,5 @@
 import type { MessageInput } from '@batonmq/broker-store';
-import type { Host } from '@batonmq/host';
+import { declareLimit, type Host } from '@batonmq/host';
 import { numberOf } from '@batonmq/message';
 import { HALF_TOPIC, TIMER_TOPIC } from '@batonmq/message/internals';
 import { ResponseCode } from '@batonmq/remoting';
@@ -7,6 +7,8 @@ import { LimitExceeded } from '@batonmq/remoting/internals';
 import { wantsTimer } from '../../core/records/timed-properties';
 import { slotTime } from './files/slot-assignment';
 import { dueTime } from './timer-request';
+
+const SLOT_LIMIT = declareLimit('timerCongestNumEachSlot');
 
 const CONGESTED = 'timer message is under flow control, max num limit is reached or the current value is greater';
 
@@ -22,7 +24,7 @@ export class TimerAdmission {
   admit(placed: Pick<MessageInput, 'topic' | 'properties'>, user: string | undefined): void {
     const dueMs = this.dueMsOf(placed);
     if (dueMs !== undefined && this.isCongested(dueMs)) {
-      throw new LimitExceeded(this.host.limits, 'timerCongestNumEachSlot', user, CONGESTED, ResponseCode.SYSTEM_ERROR);
+      throw new LimitExceeded(this.host.limits, SLOT_LIMIT, user, CONGESTED, ResponseCode.SYSTEM_ERROR);
     }
   }
 

@@ -1,4 +1,4 @@
-import type { Scope } from '@batonmq/host';
+import { declareLimit, type Scope } from '@batonmq/host';
 import { HALF_TOPIC, OP_TOPIC } from '@batonmq/message/internals';
 import { Pool, type Reservation } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
@@ -20,7 +20,7 @@ export class TransactionService {
   private readonly waiting: (() => void)[] = [];
 
   constructor(private readonly deps: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'offsets' | 'role' | 'state'>) {
-    this.charged = new Pool(deps.host.limits, 'openTransactions', MAX_OPEN);
+    this.charged = new Pool(deps.host.limits, declareLimit('openTransactions'), MAX_OPEN);
     this.open = new OpenTransactions(deps, (log, progress) => {
       this.wakeAll();
       return new TransactionLeader(deps, this.open, log, progress);

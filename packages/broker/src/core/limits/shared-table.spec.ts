@@ -1,10 +1,11 @@
+import { declareLimit } from '@batonmq/host';
 import { silentLimits } from '@batonmq/host/internals';
 import { SharedTable } from './shared-table';
 
 function tableOf(max: number, inherited: readonly string[] = []) {
   const rows = new Map(inherited.map((key) => [key, 1]));
   const clock = { nowMs: 0, monotonicMs: () => clock.nowMs };
-  const definition = { limit: 'maxTopicEntries' as const, maxEntries: () => max, size: () => rows.size };
+  const definition = { limit: declareLimit('maxTopicEntries'), maxEntries: () => max, size: () => rows.size };
   const table = new SharedTable({ clock, limits: silentLimits() } as never, () => true, {
     ...definition,
     entriesOf: (key) => rows.get(key) ?? 0,

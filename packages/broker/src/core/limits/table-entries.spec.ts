@@ -1,3 +1,4 @@
+import { declareLimit } from '@batonmq/host';
 import { silentLimits } from '@batonmq/host/internals';
 import { SharedTable } from './shared-table';
 import { groupEntries, offsetEntries, topicEntries } from './table-entries';
@@ -14,7 +15,12 @@ it('leaves room for the widest topic in half of the default limit', () => {
 });
 
 it.each(['\ufffd', '\ud800'])('does not replace a charge with a smaller one for %j', (name) => {
-  const definition = { limit: 'maxTopicEntries' as const, maxEntries: () => 11, size: () => 0, entriesOf: () => 0 };
+  const definition = {
+    limit: declareLimit('maxTopicEntries'),
+    maxEntries: () => 11,
+    size: () => 0,
+    entriesOf: () => 0,
+  };
   const table = new SharedTable(
     { clock: { monotonicMs: () => 0, wallMs: () => 0 }, limits: silentLimits() },
     () => true,

@@ -1,5 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import { isLmqTopic } from '@batonmq/broker-store/internals';
+import { declareLimit } from '@batonmq/host';
 import { ChurnSet, type LimitName } from '@batonmq/host/internals';
 import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
 import { ResponseCode, type RemotingCommand, type RequestRejected } from '@batonmq/remoting';
@@ -69,11 +70,6 @@ export class TableLimits {
 
   constructor(private readonly deps: Deps) {
     const { config, store, tenants, topics, groups, offsets } = deps;
-    const share = (
-      limit: `max${'Topic' | 'Group' | 'Offset' | 'Lmq'}Entries`,
-      size: () => number,
-      entriesOf: (key: string) => number,
-    ): SharedTable => tenants.share({ limit, maxEntries: () => config[limit], size, entriesOf });
     // Queues that are removed from a topic keep their messages, and delayed ones can still arrive.
     const widest = new Map<string, number>();
     this.topicCharges.push((_user, wanted) => {
@@ -86,36 +82,45 @@ export class TableLimits {
     });
     topics.onDeleted((name) => widest.delete(name));
     this.deletions = {
-      topics: this.keep('deletedTopics', topics.tombstones),
-      groups: this.keep('deletedGroups', groups.tombstones),
+      topics: this.keep(declareLimit('deletedTopics'), topics.tombstones),
+      groups: this.keep(declareLimit('deletedGroups'), groups.tombstones),
     };
     const weightOf = (topic: TopicConfig): number => (topics.isSystem(topic.topicName) ? 1 : topicEntries(topic));
     const entriesOf = (name: string): number =>
       topicEntries(topics.get(name), Math.max(store.queueCountOf(name), widest.get(name) ?? 0));
-    this.topics = share(
-      'maxTopicEntries',
-      topics.table.weigh((topic) => (isOfGroup(topic) ? 0 : weightOf(topic))),
+    this.topics = tenants.share({
+      limit: declareLimit('maxTopicEntries'),
+      maxEntries: () => config.maxTopicEntries,
+      size: topics.table.weigh((topic) => (isOfGroup(topic) ? 0 : weightOf(topic))),
       entriesOf,
-    );
+    });
     this.retryTopics = tenants.share({
-      limit: 'retryTopics',
+      limit: declareLimit('retryTopics'),
       maxEntries: () => config.maxTopicEntries + TOPICS_PER_GROUP * groups.size,
       size: topics.table.weigh((topic) => (isOfGroup(topic) ? weightOf(topic) : 0)),
       entriesOf,
     });
-    this.groups = share('maxGroupEntries', groups.table.weigh(groupEntries), (name) => groupEntries(groups.get(name)));
-    this.offsets = share(
-      'maxOffsetEntries',
-      () => Math.max(offsets.size, offsets.bytes / OFFSET_ENTRY_BYTES) + RESET_ENTRIES * offsets.resets.size,
-      (key) => (offsets.resets.has(key) ? RESET_ENTRIES : offsetEntries(key, offsets.width(key))),
-    );
-    this.lmqs = share(
-      'maxLmqEntries',
-      () => store.lmqs.count(),
-      (key) => (isLmqTopic(key) ? Number(store.lmqs.get(key) !== undefined) : store.lmqs.count(key.slice(1))),
-    );
+    this.groups = tenants.share({
+      limit: declareLimit('maxGroupEntries'),
+      maxEntries: () => config.maxGroupEntries,
+      size: groups.table.weigh(groupEntries),
+      entriesOf: (name) => groupEntries(groups.get(name)),
+    });
+    this.offsets = tenants.share({
+      limit: declareLimit('maxOffsetEntries'),
+      maxEntries: () => config.maxOffsetEntries,
+      size: () => Math.max(offsets.size, offsets.bytes / OFFSET_ENTRY_BYTES) + RESET_ENTRIES * offsets.resets.size,
+      entriesOf: (key) => (offsets.resets.has(key) ? RESET_ENTRIES : offsetEntries(key, offsets.width(key))),
+    });
+    this.lmqs = tenants.share({
+      limit: declareLimit('maxLmqEntries'),
+      maxEntries: () => config.maxLmqEntries,
+      size: () => store.lmqs.count(),
+      entriesOf: (key) =>
+        isLmqTopic(key) ? Number(store.lmqs.get(key) !== undefined) : store.lmqs.count(key.slice(1)),
+    });
     this.forbidden = tenants.share({
-      limit: 'forbiddenTopics',
+      limit: declareLimit('forbiddenTopics'),
       maxEntries: () => MAX_FORBIDDEN,
       size: groups.forbidden.table.weigh((row) => Object.keys(row).length),
       entriesOf: (group) => Object.keys(groups.forbidden.table.get(group) ?? {}).length,

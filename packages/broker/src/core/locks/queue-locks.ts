@@ -1,4 +1,4 @@
-import type { Clock, Host } from '@batonmq/host';
+import { declareLimit, type Clock, type Host } from '@batonmq/host';
 import { ChurnMap } from '@batonmq/host/internals';
 import type { MessageQueue } from '@batonmq/protocol';
 import { Pool, retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
@@ -47,7 +47,7 @@ export class QueueLocks {
 
   constructor({ clock, limits }: Pick<Host, 'clock' | 'limits'>) {
     this.clock = clock;
-    this.count = new Pool(limits, 'queueLocks', MAX_LOCKS);
+    this.count = new Pool(limits, declareLimit('queueLocks'), MAX_LOCKS);
   }
 
   /** Adds a listener that is called when a lock gets a holder or loses it; not for renewals. */

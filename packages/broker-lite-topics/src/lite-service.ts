@@ -29,6 +29,7 @@ export type Core = Pick<
   | 'groups'
   | 'offsets'
   | 'tenants'
+  | 'budgets'
   | 'remoting'
   | 'acks'
   | 'traffic'

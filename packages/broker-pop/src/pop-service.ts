@@ -43,6 +43,7 @@ export interface PopDeps
   readonly groups: RequestValidatorDeps['groups'] & RetryTopicDeps['groups'];
   readonly offsets: RedeliveryDeps['offsets'] & RetryTopicDeps['offsets'];
   readonly tenants: PopRequestDeps['tenants'];
+  readonly budgets: PopRequestDeps['budgets'];
   readonly limits: PopRequestDeps['limits'];
   readonly timersPendingFrom: BrokerCore['pendingTimers']['earliestSlotMs'];
   readonly priorityFactor: PriorityFactor;
@@ -168,6 +169,7 @@ export class PopService {
     this.pops = new PopRequests({
       clock,
       tenants,
+      budgets: deps.budgets,
       limits: deps.limits,
       retryTopics,
       validator,
@@ -185,6 +187,7 @@ export class PopService {
     this.notifications = new NotificationRequests({
       clock,
       tenants,
+      budgets: deps.budgets,
       limits: deps.limits,
       validator,
       topicPopper,

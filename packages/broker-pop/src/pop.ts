@@ -99,6 +99,7 @@ type Core = Pick<
   | 'offsets'
   | 'offsetChanges'
   | 'tenants'
+  | 'budgets'
   | 'remoting'
   | 'acks'
   | 'traffic'
@@ -160,7 +161,7 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   core.requests.handle(Requests.PollingInfo, notifications.pollingInfo);
   core.requests.handle(Requests.PeekMessage, (incoming) => readThrough(incoming, () => notifications.peek(incoming)));
   core.requests.handle(Requests.QueryAssignment, (incoming) =>
-    core.tenants.holding(incoming.request, () => modeRequests.assign(incoming)),
+    core.budgets.holding(incoming.request, () => modeRequests.assign(incoming)),
   );
   core.requests.handle(Requests.SetMessageRequestMode, modeRequests.set);
   core.requests.handle(Requests.GetAllMessageRequestMode, modeRequests.all);
@@ -186,7 +187,8 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
 });
 
 function partsOf(core: Core): PopDeps {
-  const { host, store, queues, role, topics, groups, offsets, acks, putHooks, filters, traffic, tenants } = core;
+  const { host, store, queues, role, topics, groups, offsets, acks, putHooks, filters, traffic, tenants, budgets } =
+    core;
   return {
     host,
     store,
@@ -197,6 +199,7 @@ function partsOf(core: Core): PopDeps {
     offsets,
     traffic,
     tenants,
+    budgets,
     limits: core.limits,
     consumeHooks: core.consumeHooks,
     popSubscriptions: core.popSubscriptions,

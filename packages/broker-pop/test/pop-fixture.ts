@@ -1,4 +1,4 @@
-import { Tenants, StateRuntime } from '@batonmq/broker/internals';
+import { Tenants, StateRuntime, Budgets } from '@batonmq/broker/internals';
 import { MessageStore, type MessageInput, type PutResult } from '@batonmq/broker-store';
 import { Scope, type Host } from '@batonmq/host';
 import { silentLimits } from '@batonmq/host/internals';
@@ -150,7 +150,8 @@ export class PopFixture {
         },
         timersPendingFrom: (logEnd) =>
           logEnd <= store.dispatchedOffset() ? Math.min(...this.pendingSlots.values()) : undefined,
-        tenants: new Tenants({ clock: host.clock, limits: silentLimits() }),
+        tenants: new Tenants(),
+        budgets: new Budgets({ clock: host.clock, limits: silentLimits() }, new Tenants()),
         limits: { of: () => ({ offset: () => {}, expectTopic: () => {} }) as never },
         recordStarts: () => {},
         popSubscriptions: { requested() {} },

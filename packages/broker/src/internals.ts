@@ -14,6 +14,7 @@ export { LockJournal } from './core/locks/lock-journal';
 export type { MetadataTable } from './core/metadata/metadata-table';
 export { isSystemRecord, retryOwnerMark } from './core/records/record-marks';
 export { isForeignRetry, narrowFilter, withoutForeignRetries } from './core/read/retry-owner';
+export { Budgets } from './core/limits/budgets';
 export { Tenants } from './core/limits/tenants';
 export { ensureTopic } from './core/topics/create-topic';
 export { PairCounts } from './core/traffic/pair-counts';

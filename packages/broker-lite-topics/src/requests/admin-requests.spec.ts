@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { Tenants } from '@batonmq/broker/internals';
+import { Tenants, Budgets } from '@batonmq/broker/internals';
 import { Routes } from '@batonmq/cluster-client';
 import { silentLimits } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
@@ -15,7 +15,13 @@ it('charges queries that wait for a route, and lists the subscribers in a later 
   const requests = new RequestRouter();
   const sessionsOf = jest.fn(() => []);
   routeAdminRequests({
-    core: { requests, host, topics: { onDeleted() {} }, tenants: new Tenants({ ...host, limits: silentLimits(0) }) },
+    core: {
+      requests,
+      host,
+      topics: { onDeleted() {} },
+      tenants: new Tenants(),
+      budgets: new Budgets({ ...host, limits: silentLimits(0) }, new Tenants()),
+    },
     catalog: { requireParent() {}, bounds: () => ({ first: 0, end: 0 }) },
     settings: {},
     requireMaster: () => ({ state: { sessionsOf } }),

@@ -76,7 +76,7 @@ function routeTopicRequests(service: LiteService): void {
   requests.handle(Requests.GetLiteTopicInfo, async ({ header: { parentTopic, liteTopic }, request, reply }) => {
     catalog.requireParent(parentTopic);
     // First, so that no list of subscribers waits for a name server.
-    const route = await core.tenants.holding(request, async () => {
+    const route = await core.budgets.holding(request, async () => {
       const found = await routes.of(parentTopic).catch(() => undefined);
       await yieldToEventLoop(core.host.timers);
       return found;

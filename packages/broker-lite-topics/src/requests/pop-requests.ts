@@ -120,7 +120,7 @@ export class PopRequests {
     peer: Peer,
   ) {
     const { state, session } = this.service.requireConsumer(header.topic, header.consumerGroup);
-    const payer = this.service.core.tenants.payerOf(request);
+    const payer = this.service.core.budgets.payerOf(request);
     return { state, session, client: state.join(session, header.clientId ?? '', peer, payer) };
   }
 
@@ -139,7 +139,7 @@ export class PopRequests {
     for (const liteTopic of session.blockedBy(attemptId)) session.recheck(liteTopic);
     if (poll.attempt(call)) return undefined;
     if (waitMs <= EARLY_MS) return poll.empty;
-    const payer = core.tenants.payerOf(poll.request);
+    const payer = core.budgets.payerOf(poll.request);
     if (this.suspended >= settings.maxPopPollingSize) {
       return { ...poll.full, remark: core.host.limits.reached(POLLS_LIMIT, payer.user, TOO_MANY) };
     }
@@ -194,7 +194,7 @@ export class PopRequests {
     const body = batches.flatMap(({ records }) => records);
     const bytes = body.reduce((sum, { length }) => sum + length, 0);
     try {
-      await this.service.core.tenants.holding(request, () => call.state.confirmed(), bytes);
+      await this.service.core.budgets.holding(request, () => call.state.confirmed(), bytes);
     } catch (error) {
       this.popper.withdraw(call, popped);
       return peer.fail(request, error);

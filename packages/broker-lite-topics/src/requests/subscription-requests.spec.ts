@@ -34,7 +34,7 @@ function applying(action: string) {
     recheck: jest.fn(),
   };
   const requests = new SubscriptionRequests({
-    core: { host: { timers }, tenants: { payerOf: () => payer, holderOf: () => payer } },
+    core: { host: { timers }, budgets: { payerOf: () => payer, holderOf: () => payer } },
     settings: { maxLiteSubscriptionCount: 10_000 },
     requireConsumer: () => ({ state, session }),
   } as never);

@@ -55,9 +55,9 @@ export class SubscriptionRequests {
     );
     const max = Math.max(MAX_NAMES, 2 * settings.maxLiteSubscriptionCount);
     if (count > max) throw overQuota(`the request names ${count} lite topics, at most ${max} are allowed`);
-    const payer = core.tenants.payerOf(request);
+    const payer = core.budgets.payerOf(request);
     // Each entry can wait for the replicas.
-    const held = core.tenants.holderOf(request).reserve(entryBytes(request));
+    const held = core.budgets.holderOf(request).reserve(entryBytes(request));
     try {
       for (const [index, change] of body.subscriptionSet.entries()) {
         if (index > 0) await yieldToEventLoop(this.service.core.host.timers);

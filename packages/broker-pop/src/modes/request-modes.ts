@@ -29,7 +29,7 @@ export class RequestModes {
   private readonly shares: SharedTable;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'sealedFile' | 'metadata' | 'metadataLog' | 'topics' | 'tenants'>,
+    private readonly core: Pick<BrokerCore, 'sealedFile' | 'metadata' | 'metadataLog' | 'topics' | 'budgets'>,
   ) {
     const file = core.sealedFile('messageRequestMode.json');
     core.metadata.saveAfter(file);
@@ -40,7 +40,7 @@ export class RequestModes {
       save: () => file.update(this.toJson()),
       poll: { code: RequestCode.GET_ALL_MESSAGE_REQUEST_MODE, rows: readModes },
     });
-    this.shares = core.tenants.share({
+    this.shares = core.budgets.share({
       limit: declareLimit('requestModes'),
       maxEntries: () => MAX_BYTES,
       size: this.table.weigh((_, key) => bytesOf(key)),

@@ -19,7 +19,8 @@ it('answers suspended notifications without visiting their queues when the broke
     topicPopper: { sources },
     limits: { of() {} },
     validator: { requireMaster() {}, validateConsumer() {} },
-    tenants: { waitMs: Number, payerOf: () => ({ tryReserve: () => ({ release() {} }) }) },
+    tenants: { waitMs: Number },
+    budgets: { payerOf: () => ({ tryReserve: () => ({ release() {} }) }) },
   } as never).notify({
     header: { topic: 'Orders', consumerGroup: 'billing', queueId: -1, pollTime: 1000 },
     request: commandOf({ code: 0 }),

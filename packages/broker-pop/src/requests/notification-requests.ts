@@ -1,4 +1,4 @@
-import type { BrokerCore, Tenants } from '@batonmq/broker/internals';
+import type { Budgets, BrokerCore, Tenants } from '@batonmq/broker/internals';
 import type { MessageFilter } from '@batonmq/broker-store';
 import { MAX_SKIPPED_BYTES } from '@batonmq/broker-store/internals';
 import type { Clock } from '@batonmq/host';
@@ -24,6 +24,7 @@ import type { QueueReader } from '../read/message-reader';
 export interface NotificationDeps {
   readonly clock: Clock;
   readonly tenants: Tenants;
+  readonly budgets: Budgets;
   readonly limits: Pick<BrokerCore['limits'], 'of'>;
   readonly validator: RequestValidator;
   readonly topicPopper: TopicPopper;
@@ -102,7 +103,7 @@ export class NotificationRequests {
         peer.fail(request, error);
       }
     };
-    const payer = this.deps.tenants.payerOf(request);
+    const payer = this.deps.budgets.payerOf(request);
     const bytes = entryBytes(request);
     const matchesTags = (tagsCode: number): boolean => filter?.matchesTags?.(tagsCode) !== false;
     const pop = { topic, group, queueId, wake, payer, bytes, isOpen: () => !peer.closed, matchesTags };

@@ -1,6 +1,7 @@
 import {
   readThrough,
   resume,
+  type Budgets,
   type BrokerCore,
   type Charges,
   type SharedTable,
@@ -43,6 +44,7 @@ export type CompileFilter = (
 export interface PopRequestDeps {
   readonly clock: Clock;
   readonly tenants: Tenants;
+  readonly budgets: Budgets;
   readonly limits: Pick<BrokerCore['limits'], 'of'>;
   readonly retryTopics: Pick<RetryTopics, 'of'>;
   readonly validator: RequestValidator;
@@ -82,8 +84,8 @@ export class PopRequests {
   private readonly locks: SharedTable;
 
   constructor(private readonly deps: PopRequestDeps) {
-    const { tenants, orderInfo } = deps;
-    this.locks = tenants.share({
+    const { budgets, orderInfo } = deps;
+    this.locks = budgets.share({
       limit: declareLimit('fifoLocks'),
       maxEntries: () => MAX_FIFO_LOCK_BYTES,
       size: () => orderInfo.bytes,
@@ -152,7 +154,7 @@ export class PopRequests {
     const withdraw = (): void => popped.locked.forEach((id) => ordered.withdraw(topic, group, id, call.popTime));
     let held: Reservation;
     try {
-      held = this.deps.tenants.holderOf(request).reserve(entryBytes(request) + popped.bytes);
+      held = this.deps.budgets.holderOf(request).reserve(entryBytes(request) + popped.bytes);
     } catch (error) {
       withdraw();
       throw error;
@@ -203,7 +205,7 @@ export class PopRequests {
       group,
       queueId,
       wake,
-      payer: this.deps.tenants.payerOf(request),
+      payer: this.deps.budgets.payerOf(request),
       bytes: entryBytes(request),
       isOpen: () => !peer.closed,
       matchesTags: (tagsCode: number) => filter?.matchesTags?.(tagsCode) !== false,

@@ -70,7 +70,7 @@ export class TieredArchive implements Archive {
       }
     };
     // With access control, a user must not get a share for each of its topics through the broker's own reads.
-    const accountOf = (topic: string): string => (core.tenants.access === undefined ? topic : BY_OFFSET);
+    const accountOf = (topic: string): string => (core.tenants.hasAccessControl ? BY_OFFSET : topic);
     this.deps = { store: core.store, catalog, reader, watched, accountOf };
   }
 

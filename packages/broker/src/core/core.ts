@@ -50,6 +50,7 @@ import { DamagedQueues } from './storage/damaged-queue';
 import { discardLogIfDue } from './storage/discard-log';
 import { Queues } from './read/queues';
 import { replicaGroupOf } from './role/replica-group';
+import { Budgets } from './limits/budgets';
 import { TableLimits } from './limits/table-limits';
 import { Tenants } from './limits/tenants';
 import { TimeSlices } from './limits/time-slices';
@@ -91,8 +92,10 @@ export class BrokerCore implements Lifecycle {
   readonly offsetChanges: OffsetChanges;
   readonly slaveCommits: SlaveCommits;
   readonly lostOffsets: LostOffsets;
-  /** Attributes what is kept for clients to their users, and budgets its memory. */
-  readonly tenants: Tenants;
+  /** Tells who sent a request. */
+  readonly tenants = new Tenants();
+  /** Charges users for the memory that is held for them. */
+  readonly budgets: Budgets;
   /** Charges users for the topics, groups, offsets and LMQs that they create. */
   readonly limits: TableLimits;
   readonly clients: ClientRegistry;
@@ -180,14 +183,14 @@ export class BrokerCore implements Lifecycle {
       isLiteTopic: (topic) => this.topics.get(topic)?.attributes['message.type'] === 'LITE',
     });
     this.rates = new Rates(host, this.traffic);
-    this.tenants = new Tenants(host, catalog);
+    this.budgets = new Budgets(host, this.tenants, catalog);
     this.sendHooks = new SendHooks(host, this.tenants, sendHooks);
     this.consumeHooks = new ConsumeHooks(host, this.tenants, consumeHooks);
     this.queues = new Queues(
       host.timers,
       this.store,
       (topic) => this.topics.deletedAt(topic),
-      (request) => this.tenants.holderOf(request),
+      (request) => this.budgets.holderOf(request),
     );
     this.popSubscriptions = new PopSubscriptions(host, (group) => this.clients.reportedGroup(group)?.subscriptions);
     this.clients = new ClientRegistry(clock, groupNotifier(host, this), this.config);

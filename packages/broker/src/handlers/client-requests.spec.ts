@@ -1,5 +1,6 @@
 import { silentLimits } from '@batonmq/host/internals';
 import { RequestCode, RequestRouter, writeJson, type Peer, type RemotingCommand } from '@batonmq/remoting';
+import { Budgets } from '../core/limits/budgets';
 import type { SubscriptionGroups } from '../core/groups/subscription-groups';
 import { MessageFilters } from '../core/filters/message-filters';
 import { Tenants } from '../core/limits/tenants';
@@ -26,7 +27,11 @@ describe('a heartbeat of a consumer', () => {
     routeClientRequests(
       router,
       {
-        tenants: new Tenants({ limits: silentLimits(), clock: { monotonicMs: () => 0, wallMs: () => 0 } }),
+        tenants: new Tenants(),
+        budgets: new Budgets(
+          { limits: silentLimits(), clock: { monotonicMs: () => 0, wallMs: () => 0 } },
+          new Tenants(),
+        ),
         host: {} as never,
         popSubscriptions: {} as never,
         limits: { of: () => ({ topics: () => {} }) } as never,

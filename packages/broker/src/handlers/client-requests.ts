@@ -11,7 +11,7 @@ import type { ReplicatedLocks } from '../core/locks/replicated-locks';
 
 export type ClientRequestDeps = Pick<
   BrokerCore,
-  'host' | 'clients' | 'groups' | 'topics' | 'role' | 'filters' | 'tenants' | 'limits' | 'popSubscriptions'
+  'host' | 'clients' | 'groups' | 'topics' | 'role' | 'filters' | 'tenants' | 'budgets' | 'limits' | 'popSubscriptions'
 >;
 
 /**
@@ -19,7 +19,7 @@ export type ClientRequestDeps = Pick<
  * @source ClientManageProcessor, ConsumerManageProcessor
  */
 export function routeClientRequests(router: RequestRouter, deps: ClientRequestDeps, locks: ReplicatedLocks): void {
-  const { clients, tenants } = deps;
+  const { clients, tenants, budgets } = deps;
 
   router.handle(Requests.Heartbeat, ({ header: { confirmsChecks }, body, peer, request, reply }) => {
     const accepts = (consumer: ConsumerData): boolean => acceptConsumer(deps, consumer, deps.limits.of(request));
@@ -29,7 +29,7 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
       deps.host.log.warn({ client: peer.remote, language, version, reason }, 'cannot understand a heartbeat');
     }
     const principal = tenants.principalOf(request, peer);
-    const payer = tenants.payerOf(request);
+    const payer = budgets.payerOf(request);
     const clientAddress = ForwardingHeader.field(request, 'bornAt');
     const isProxy = isSignedByNode(request);
     clients.heartbeat(
@@ -42,7 +42,7 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
   });
 
   router.handle(Requests.ReportSubscriptions, ({ body, peer, request }) => {
-    const payer = tenants.payerOf(request);
+    const payer = budgets.payerOf(request);
     for (const { group, topics, members } of body.groups) {
       deps.popSubscriptions.report(peer, group, topics, payer, members);
       // RocketMQ's tools find a group, and the brokers to ask about it, by its retry topic.
@@ -104,7 +104,7 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
     const { consumerGroup, clientId, mqSet } = body;
     // No budget may refuse a renewal, so nothing else of the parsed body waits for the replicas.
     const queues = mqSet.map(({ topic, brokerName, queueId }) => ({ topic, brokerName, queueId }));
-    const granted = locks.lock(consumerGroup, clientId, queues, tenants.payerOf(request));
+    const granted = locks.lock(consumerGroup, clientId, queues, budgets.payerOf(request));
     return granted.then((lockOKMQSet) => reply({}, { lockOKMQSet }));
   });
 

@@ -17,7 +17,7 @@ import { masterOnly } from './topic-requests';
 
 export type GroupRequestDeps = Pick<
   BrokerCore,
-  'host' | 'topics' | 'groups' | 'offsetChanges' | 'role' | 'metadataLog' | 'limits' | 'tenants'
+  'host' | 'topics' | 'groups' | 'offsetChanges' | 'role' | 'metadataLog' | 'limits' | 'budgets'
 >;
 
 /** As JSON. A page of 2,000 groups must fit in a frame. */
@@ -40,7 +40,7 @@ function isStorable(value: unknown, depth = MAX_GROUP_DEPTH): boolean {
 
 /** Consumer groups (broker.md 4). @source AdminBrokerProcessor */
 export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps): void {
-  const { host, topics, groups, offsetChanges, role, metadataLog, limits, tenants } = deps;
+  const { host, topics, groups, offsetChanges, role, metadataLog, limits, budgets } = deps;
   /** A group from a Java broker may have any name. */
   const requireValidName = (name: string): void => {
     const problem = groups.get(name) === undefined ? groupNameProblem(name) : undefined;
@@ -79,7 +79,7 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
       parts[index] ??= [];
       parts[index].push(parse(value, list));
     }
-    await tenants.holding(request, async () => {
+    await budgets.holding(request, async () => {
       for (const part of parts) {
         charges.groups(part);
         await metadataLog.commit(part.map((group) => groups.update(group)));
@@ -100,7 +100,7 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     masterOnly(role);
     if (names.length === 0) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, 'the list of groups is empty');
     for (const name of names) requireValidName(name);
-    await tenants.holding(request, async () => {
+    await budgets.holding(request, async () => {
       for (const slice of limits.deletionSlices(names)) {
         limits.of(request).deletions('groups', slice);
         await metadataLog.commit([

@@ -34,7 +34,7 @@ export type TopicRequestDeps = Pick<
   | 'registration'
   | 'role'
   | 'limits'
-  | 'tenants'
+  | 'budgets'
 >;
 
 /** Bounded because clients enumerate all queues of a topic. */
@@ -126,11 +126,11 @@ async function deleteTopics(
     }
     rejectSharedRetryTopic(deps, topic);
   }
-  const { limits, tenants } = deps;
+  const { limits, budgets } = deps;
   function* slices(): Generator<readonly string[]> {
     for (const some of limits.deletionSlices(names)) yield* limits.deletionSlices(deps.topics.withDependents(some));
   }
-  await tenants.holding(request, async () => {
+  await budgets.holding(request, async () => {
     for (const slice of slices()) {
       // Another group may have begun to use it in the meantime.
       for (const topic of slice) if (names.includes(topic)) rejectSharedRetryTopic(deps, topic);

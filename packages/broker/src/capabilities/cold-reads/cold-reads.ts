@@ -35,7 +35,7 @@ const declaration = {
   ],
 };
 
-type Core = Pick<BrokerCore, 'host' | 'store' | 'requests' | 'queues' | 'tenants'>;
+type Core = Pick<BrokerCore, 'host' | 'store' | 'requests' | 'queues' | 'tenants' | 'budgets'>;
 
 /**
  * Throttles reads of old messages from disk, so that they do not slow down other clients. With
@@ -68,7 +68,7 @@ export const coldReads = standardCapability(declaration, (core: Core, settings) 
     if (!cold.has(nameOf(consumerGroup, topic, queueId)) || consumerGroup.startsWith('CID_RMQ_SYS_')) return undefined;
     const user = core.tenants.userOf(request);
     if (!settings.coldDataFlowControlEnable || !meter.isThrottled(consumerGroup, user)) return undefined;
-    const reservation = core.tenants.payerOf(request).reserve(entryBytes(request));
+    const reservation = core.budgets.payerOf(request).reserve(entryBytes(request));
     host.limits.reached(COLD_READS_LIMIT, user, `delaying the cold reads of the group ${consumerGroup}`);
     return new Promise<undefined>((resolve) => held.push(() => resolve(undefined))).finally(() =>
       reservation.release(),

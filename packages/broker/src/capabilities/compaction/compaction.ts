@@ -59,7 +59,7 @@ type Core = Pick<
   | 'store'
   | 'topics'
   | 'metadata'
-  | 'tenants'
+  | 'budgets'
   | 'limits'
   | 'replication'
   | 'role'
@@ -97,7 +97,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   const compactor = new Compactor(host, files, marks, () => settings.maxOffsetMapSize);
 
   topics.attributes.allow('cleanup.policy', 'COMPACTION');
-  const shares = core.tenants.share({
+  const shares = core.budgets.share({
     limit: declareLimit('compactedQueues'),
     maxEntries: () => MAX_QUEUES,
     size: () => copier.openCount,

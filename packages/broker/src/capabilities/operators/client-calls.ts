@@ -20,7 +20,7 @@ const STATUS_TIMEOUT_MS = 5000;
 const PARSED_BYTES = 32;
 const CALL_BYTES = 1024;
 
-type Deps = Pick<BrokerCore, 'host' | 'clients' | 'queues' | 'config' | 'tenants' | 'popSubscriptions'>;
+type Deps = Pick<BrokerCore, 'host' | 'clients' | 'queues' | 'config' | 'budgets' | 'popSubscriptions'>;
 
 /**
  * Forwards admin requests to consumers over their existing connections (broker.md 10). Each is encoded anew from
@@ -29,7 +29,7 @@ type Deps = Pick<BrokerCore, 'host' | 'clients' | 'queues' | 'config' | 'tenants
  */
 export function clientCalls(
   router: RequestRouter,
-  { host, clients, queues, config, tenants, popSubscriptions }: Deps,
+  { host, clients, queues, config, budgets, popSubscriptions }: Deps,
 ): void {
   const parser = new LargeBodyParser(host);
   const membersOf = (group: string): ClientConnection[] => [
@@ -48,7 +48,7 @@ export function clientCalls(
     if (member === undefined) {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `The Consumer <${consumerGroup}> <${clientId}> not online`);
     }
-    return tenants.holding(incoming.request, async () => {
+    return budgets.holding(incoming.request, async () => {
       try {
         // These responses declare no fields.
         return relayedResponse(onlyDeclared(await member.peer.invoke(request, TIMEOUT_MS)));
@@ -93,7 +93,7 @@ export function clientCalls(
     const members = membersOf(group).filter(({ clientId }) => !clientAddr || clientId === clientAddr);
     if (members.length === 0) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `no consumer of ${group} is online`);
     const request = Requests.GetConsumerStatusFromClient.request({ topic, group });
-    const holder = tenants.holderOf(incoming.request);
+    const holder = budgets.holderOf(incoming.request);
     const held = [holder.reserve(entryBytes(incoming.request) + CALL_BYTES * members.length)];
     const tables = members.map(async ({ clientId, peer }) => {
       const response = await peer.invoke(request, STATUS_TIMEOUT_MS);

@@ -34,13 +34,13 @@ export class OffsetResets {
       | 'offsetChanges'
       | 'role'
       | 'limits'
-      | 'tenants'
+      | 'budgets'
     >,
   ) {}
 
   /** INVOKE_BROKER_TO_RESET_OFFSET (222) */
   readonly reset = (incoming: Incoming<typeof Requests.InvokeBrokerToResetOffset>): Promise<Response> =>
-    this.core.tenants.holding(incoming.request, () => this.resetNow(incoming));
+    this.core.budgets.holding(incoming.request, () => this.resetNow(incoming));
 
   private readonly resetNow = async ({
     header,

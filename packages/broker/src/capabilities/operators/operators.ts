@@ -42,7 +42,7 @@ type Core = Pick<
   | 'requests'
   | 'queues'
   | 'limits'
-  | 'tenants'
+  | 'budgets'
 >;
 
 /**

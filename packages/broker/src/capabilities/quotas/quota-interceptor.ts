@@ -50,7 +50,7 @@ export class QuotaInterceptor {
 
   /** @param userOf undefined if no quota applies to the request */
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'requests' | 'catalog' | 'tenants' | 'role'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'requests' | 'catalog' | 'budgets' | 'role'>,
     private readonly buckets: TokenBuckets,
     private readonly userOf: (request: RemotingCommand) => string | undefined,
   ) {
@@ -91,7 +91,7 @@ export class QuotaInterceptor {
     const exceeded = SEND_RATES.find((rate) => this.isOver(user, rate));
     if (exceeded !== undefined && !isOneway(request)) throw this.rejection(user, exceeded);
     if (!isOneway(request) || !this.onewaySends.mustWait(user)) return record();
-    const reservation = this.core.tenants.holderOf(request).reserve(entryBytes(request));
+    const reservation = this.core.budgets.holderOf(request).reserve(entryBytes(request));
     const resumeReading = peer.pause?.();
     if (exceeded !== undefined) this.reportDelay(user, exceeded);
     const end = (): void => {
@@ -105,12 +105,12 @@ export class QuotaInterceptor {
   }
 
   private read(user: string, type: RequestDeclaration, request: RemotingCommand, peer: Peer): Response | undefined {
-    const { host, tenants, requests } = this.core;
+    const { host, budgets, requests } = this.core;
     whenAnswered(request, (response) => this.record(user, 'readBytes', bodyBytesOf(response)));
     if (!this.reads.mustWait(user)) return undefined;
     const pull = variantOf(pullRequests, request.code)?.header.of(request);
     if (pull !== undefined && (pull.sysFlag & COMMIT_FLAG) !== 0) this.commitNow(request, peer, pull);
-    const reservation = tenants.payerOf(request).reserve(entryBytes(request));
+    const reservation = budgets.payerOf(request).reserve(entryBytes(request));
     const remark = this.reportDelay(user, 'readBytes');
     const sinceMs = host.clock.monotonicMs();
     const end = (isAdmitted: boolean): void => {

@@ -13,7 +13,7 @@ const declaration = { keys, requests: [Requests.UpdateQuota, Requests.DeleteQuot
 
 type Core = Pick<
   BrokerCore,
-  'host' | 'config' | 'requests' | 'catalog' | 'tenants' | 'role' | 'metadata' | 'metadataLog'
+  'host' | 'config' | 'requests' | 'catalog' | 'tenants' | 'budgets' | 'role' | 'metadata' | 'metadataLog'
 >;
 
 /** In an update, removes a rate. */
@@ -27,7 +27,7 @@ const invalid = (remark: string): RequestRejected => new RequestRejected(Respons
  * authorized.
  */
 export const quotas = standardCapability(declaration, (core: Core) => {
-  const { requests, tenants, metadata, metadataLog } = core;
+  const { requests, tenants, budgets, metadata, metadataLog } = core;
   const table = metadata.journaledTable('quotas.json', { name: 'quotas', parse: (json) => json as Quota });
   const rows = table.confirmed;
   const buckets = new TokenBuckets((user, rate) => rows.get(user)?.[rate] ?? rows.get(DEFAULT_QUOTA)?.[rate] ?? 0);
@@ -40,7 +40,7 @@ export const quotas = standardCapability(declaration, (core: Core) => {
     return nodeUsers.includes(user) ? undefined : user;
   });
   requests.intercept(intercept);
-  tenants.onCopied(copied);
+  budgets.onCopied(copied);
 
   requests.handle(Requests.UpdateQuota, async ({ header, reply }) => {
     const { username } = header;

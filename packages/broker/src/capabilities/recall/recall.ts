@@ -80,7 +80,7 @@ export interface RecallOptions {
  */
 export class Recall {
   constructor(
-    private readonly deps: Pick<BrokerCore, 'host' | 'role' | 'topics' | 'tenants' | 'internalProducer'>,
+    private readonly deps: Pick<BrokerCore, 'host' | 'role' | 'topics' | 'budgets' | 'internalProducer'>,
     private readonly options: RecallOptions,
   ) {}
 
@@ -118,7 +118,7 @@ export class Recall {
         pair('BORN_TIMESTAMP', String(nowMs)) +
         (producerGroup === undefined || producerGroup === '' ? '' : pair('PGROUP', producerGroup)),
     };
-    const payer = this.deps.tenants.payerOf(request);
+    const payer = this.deps.budgets.payerOf(request);
     const response = await this.deps.internalProducer.send(marker, { by: 'TIMER_DELIVER_MS', payer });
     // Unlike in RocketMQ, a flush or replication timeout is an error: a failover could still lose the marker.
     if (response.code !== ResponseCode.SUCCESS) {

@@ -38,6 +38,7 @@ type Core = Pick<
   | 'role'
   | 'topics'
   | 'tenants'
+  | 'budgets'
   | 'clients'
   | 'remoting'
   | 'acks'
@@ -72,7 +73,7 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
   const addressOf = (properties: string | undefined, request: RemotingCommand): string => {
     const address = requesterOf(properties);
     if (address === '' || !isBound) return address;
-    return withUser(address, core.tenants.access?.originOf(request));
+    return withUser(address, core.tenants.userOf(request));
   };
 
   if (isBound) {
@@ -141,7 +142,7 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
         `the compressed reply is corrupt or expands beyond maxMessageSize (${maxMessageSize} B)`,
       );
     }
-    const reservation = core.tenants.payerOf(request).reserve(plain.length);
+    const reservation = core.budgets.payerOf(request).reserve(plain.length);
     return push(request, peer, { ...reply, sysFlag: withoutCompression(sysFlag) }, plain).finally(() =>
       reservation.release(),
     );
@@ -150,7 +151,7 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
   const deliver = async ({ header: reply, request, peer }: IncomingReply): Promise<Response> => {
     // The reply stays in memory until the requester responds, which it may never do.
     const bytes = entryBytes({ ...request, body: undefined }) + (request.body?.length ?? 0);
-    const reservation = core.tenants.payerOf(request).reserve(bytes);
+    const reservation = core.budgets.payerOf(request).reserve(bytes);
     const problem = await pushSafely(request, peer, reply, reservation.user).finally(() => reservation.release());
     const { regionId, traceOn } = core.config;
     const { header } = Requests.SendReplyMessage.reply({

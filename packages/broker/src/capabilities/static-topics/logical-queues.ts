@@ -40,12 +40,15 @@ export class LogicalQueues {
   private readonly translations: Readonly<Record<number, Translate>>;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'role' | 'requests' | 'groups' | 'queues' | 'limits' | 'tenants'>,
+    private readonly core: Pick<
+      BrokerCore,
+      'host' | 'role' | 'requests' | 'groups' | 'queues' | 'limits' | 'tenants' | 'budgets'
+    >,
     private readonly table: MappingTable,
     private readonly physical: PhysicalQueues,
   ) {
     this.pulls = new LogicalPulls(core, physical, (request, peer, queue, group, offset) => {
-      void this.core.tenants
+      void this.core.budgets
         .holding(request, () => this.commit(request, queue, group, offset), bytesOf(queue))
         .catch(() => {});
     });
@@ -102,7 +105,7 @@ export class LogicalQueues {
       }
       if (variantOf(sendRequests, code)) return translate(request, peer, queue);
       // It may wait for one earlier broker of the queue after the other.
-      return this.core.tenants.holding(request, () => translate(request, peer, queue), bytesOf(queue));
+      return this.core.budgets.holding(request, () => translate(request, peer, queue), bytesOf(queue));
     };
   };
 

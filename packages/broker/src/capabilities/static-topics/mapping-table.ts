@@ -27,7 +27,7 @@ export class MappingTable {
   private version: DataVersion = NO_VERSION;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'metadata' | 'metadataLog' | 'topics' | 'sealedFile' | 'tenants'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'metadata' | 'metadataLog' | 'topics' | 'sealedFile' | 'budgets'>,
     private readonly brokerName: string,
   ) {
     const { host, metadata, topics } = core;
@@ -49,7 +49,7 @@ export class MappingTable {
       },
     });
     this.mappings = this.table.confirmed;
-    this.shares = core.tenants.share({
+    this.shares = core.budgets.share({
       limit: declareLimit('staticTopics'),
       maxEntries: () => MAX_MAPPING_BYTES,
       size: () => [...this.all()].reduce((sum, mapping) => sum + this.bytesOf(mapping), 0),

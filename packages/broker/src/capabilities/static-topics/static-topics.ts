@@ -38,6 +38,7 @@ type Core = Pick<
   | 'queues'
   | 'limits'
   | 'tenants'
+  | 'budgets'
   | 'sealedFile'
 >;
 
@@ -58,7 +59,7 @@ export const staticTopics = standardCapability(declaration, (core: Core, setting
   requests.handle(Requests.UpdateAndCreateStaticTopic, ({ header: { topic, force, ...header }, body, request }) =>
     whenRegistered(
       core,
-      core.tenants.holding(request, async () => {
+      core.budgets.holding(request, async () => {
         masterOnly(role);
 
         const wanted = toMapping(body);

@@ -36,7 +36,7 @@ export class EndTransaction {
   constructor(
     private readonly deps: Pick<
       BrokerCore,
-      'host' | 'publishers' | 'store' | 'queues' | 'role' | 'acks' | 'putHooks' | 'topics' | 'tenants'
+      'host' | 'publishers' | 'store' | 'queues' | 'role' | 'acks' | 'putHooks' | 'topics' | 'budgets'
     >,
     private readonly transactions: TransactionService,
     private readonly counts: TransactionCounts,
@@ -55,7 +55,7 @@ export class EndTransaction {
     const arrivedMs = this.deps.host.clock.wallMs();
     // Only the half queue can confirm that the offset is that of a half message.
     await this.deps.queues.untilDispatched(end.commitLogOffset, request);
-    if (transactions.leader === undefined) await this.deps.tenants.holding(request, () => transactions.whenReady());
+    if (transactions.leader === undefined) await this.deps.budgets.holding(request, () => transactions.whenReady());
     const { leader } = transactions;
     if (!this.deps.role.isMaster) {
       throw new RequestRejected(

@@ -25,7 +25,7 @@ const CHECK_STATE = ['TRANSACTION_CHECK_TIMES', 'TRAN_PREPARED_QUEUE_OFFSET'];
  * @source AdminBrokerProcessor.resumeCheckHalfMessage
  */
 export async function resumeCheck(
-  core: Pick<BrokerCore, 'store' | 'queues' | 'topics' | 'tenants' | 'internalProducer'>,
+  core: Pick<BrokerCore, 'store' | 'queues' | 'topics' | 'budgets' | 'internalProducer'>,
   { header: { msgId, topic: named }, request }: Incoming<typeof Requests.ResumeCheckHalfMessage>,
 ): Promise<Response> {
   const notFound = new RequestRejected(
@@ -42,7 +42,7 @@ export async function resumeCheck(
   if (isForDeletedTopic(core.topics, message.topic, physicalOffset)) {
     throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `the topic ${message.topic} was deleted`);
   }
-  const payer = core.tenants.payerOf(request);
+  const payer = core.budgets.payerOf(request);
   const { code, remark } = await core.internalProducer.put(message, { by: 'TRAN_MSG', payer });
   return remark === undefined ? { code } : { code, remark };
 }

@@ -32,6 +32,7 @@ type Core = Pick<
   | 'topics'
   | 'offsets'
   | 'tenants'
+  | 'budgets'
   | 'clients'
   | 'acks'
   | 'internalProducer'

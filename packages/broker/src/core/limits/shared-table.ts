@@ -29,7 +29,7 @@ const CHECKED_WHEN_FULL = 10_000;
 
 /**
  * Applies a `Pool` to a table. A row is charged to the user who last made it grow. Charges are compared with
- * the table in passing, so no way of deleting a row has to release one. Create it with `core.tenants.share`.
+ * the table in passing, so no way of deleting a row has to release one. Create it with `core.budgets.share`.
  */
 export class SharedTable {
   private readonly pool: Pool;

@@ -4,6 +4,7 @@ import { declareLimit } from '@batonmq/host';
 import { ChurnSet, type LimitName } from '@batonmq/host/internals';
 import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
 import { ResponseCode, type RemotingCommand, type RequestRejected } from '@batonmq/remoting';
+import type { Budgets } from './budgets';
 import type { BrokerSettings } from '../settings';
 import type { Queues } from '../read/queues';
 import type { Tenants } from './tenants';
@@ -29,6 +30,7 @@ interface Deps {
   readonly store: MessageStore;
   readonly queues: Queues;
   readonly tenants: Tenants;
+  readonly budgets: Budgets;
   readonly topics: TopicTable;
   readonly groups: SubscriptionGroups;
   readonly offsets: ConsumerOffsets;
@@ -69,7 +71,7 @@ export class TableLimits {
   private readonly undispatched = new Map<string, Set<string>>();
 
   constructor(private readonly deps: Deps) {
-    const { config, store, tenants, topics, groups, offsets } = deps;
+    const { config, store, budgets, topics, groups, offsets } = deps;
     // Queues that are removed from a topic keep their messages, and delayed ones can still arrive.
     const widest = new Map<string, number>();
     this.topicCharges.push((_user, wanted) => {
@@ -88,38 +90,38 @@ export class TableLimits {
     const weightOf = (topic: TopicConfig): number => (topics.isSystem(topic.topicName) ? 1 : topicEntries(topic));
     const entriesOf = (name: string): number =>
       topicEntries(topics.get(name), Math.max(store.queueCountOf(name), widest.get(name) ?? 0));
-    this.topics = tenants.share({
+    this.topics = budgets.share({
       limit: declareLimit('maxTopicEntries'),
       maxEntries: () => config.maxTopicEntries,
       size: topics.table.weigh((topic) => (isOfGroup(topic) ? 0 : weightOf(topic))),
       entriesOf,
     });
-    this.retryTopics = tenants.share({
+    this.retryTopics = budgets.share({
       limit: declareLimit('retryTopics'),
       maxEntries: () => config.maxTopicEntries + TOPICS_PER_GROUP * groups.size,
       size: topics.table.weigh((topic) => (isOfGroup(topic) ? weightOf(topic) : 0)),
       entriesOf,
     });
-    this.groups = tenants.share({
+    this.groups = budgets.share({
       limit: declareLimit('maxGroupEntries'),
       maxEntries: () => config.maxGroupEntries,
       size: groups.table.weigh(groupEntries),
       entriesOf: (name) => groupEntries(groups.get(name)),
     });
-    this.offsets = tenants.share({
+    this.offsets = budgets.share({
       limit: declareLimit('maxOffsetEntries'),
       maxEntries: () => config.maxOffsetEntries,
       size: () => Math.max(offsets.size, offsets.bytes / OFFSET_ENTRY_BYTES) + RESET_ENTRIES * offsets.resets.size,
       entriesOf: (key) => (offsets.resets.has(key) ? RESET_ENTRIES : offsetEntries(key, offsets.width(key))),
     });
-    this.lmqs = tenants.share({
+    this.lmqs = budgets.share({
       limit: declareLimit('maxLmqEntries'),
       maxEntries: () => config.maxLmqEntries,
       size: () => store.lmqs.count(),
       entriesOf: (key) =>
         isLmqTopic(key) ? Number(store.lmqs.get(key) !== undefined) : store.lmqs.count(key.slice(1)),
     });
-    this.forbidden = tenants.share({
+    this.forbidden = budgets.share({
       limit: declareLimit('forbiddenTopics'),
       maxEntries: () => MAX_FORBIDDEN,
       size: groups.forbidden.table.weigh((row) => Object.keys(row).length),
@@ -132,10 +134,10 @@ export class TableLimits {
    * would evict those of another, whose old offsets would then apply to a new topic of the same name.
    */
   private keep(limit: LimitName, tombstones: Tombstones): SharedTable {
-    const { config, queues, tenants } = this.deps;
+    const { config, queues, tenants, budgets } = this.deps;
     const isKept = (offset = -1): boolean => offset >= queues.minLogOffset;
-    tombstones.hold(() => (tenants.access === undefined ? Infinity : queues.minLogOffset));
-    return tenants.share({
+    tombstones.hold(() => (tenants.hasAccessControl ? queues.minLogOffset : Infinity));
+    return budgets.share({
       limit,
       maxEntries: () => Math.min(config.maxTopicEntries + EXTRA_DELETIONS, MAX_DELETIONS),
       size: () => [...tombstones.table.confirmed.values()].filter(isKept).length,
@@ -166,7 +168,7 @@ export class TableLimits {
    */
   chargeLmq(user: string | undefined, prefix: string, name: string): void {
     const { store, tenants } = this.deps;
-    if (tenants.access === undefined) return;
+    if (!tenants.hasAccessControl) return;
     const names = this.undispatched.get(prefix) ?? new ChurnSet<string>();
     const count = store.lmqs.count(prefix) + names.size;
     if (names.has(name)) return;
@@ -190,7 +192,7 @@ export class Charges {
   ) {}
 
   get user(): string | undefined {
-    return this.request && this.deps.tenants.access?.originOf(this.request);
+    return this.request && this.deps.tenants.userOf(this.request);
   }
 
   topics(topics: readonly TopicConfig[]): void {
@@ -207,7 +209,7 @@ export class Charges {
    */
   expectTopic(name: string, dueInMs: number, isLikely: boolean): void {
     const { retryTopics: topics } = this.limits;
-    if (this.deps.tenants.access !== undefined && (isLikely || topics.lacksRoomForOwn(RETRY_TOPIC_ENTRIES))) {
+    if (this.deps.tenants.hasAccessControl && (isLikely || topics.lacksRoomForOwn(RETRY_TOPIC_ENTRIES))) {
       topics.tryCharge(this.user, [[name, 1]], dueInMs);
     }
   }
@@ -229,7 +231,7 @@ export class Charges {
   /** Never rejects an offset that exists. @param queueId negative: all read queues */
   offset(topic: string, group: string, queueId: number): void {
     const { tenants, topics, offsets } = this.deps;
-    if (tenants.access === undefined || offsets.query(topic, group, queueId) !== undefined) return;
+    if (!tenants.hasAccessControl || offsets.query(topic, group, queueId) !== undefined) return;
     const key = `${topic}@${group}`;
     const queues = queueId < 0 ? (topics.get(topic)?.readQueueNums ?? 0) : offsets.width(key) + 1;
     this.limits.offsets.charge(this.user, [[key, offsetEntries(key, queues)]]);

@@ -51,6 +51,7 @@ export type PullDeps = Pick<
   | 'traffic'
   | 'consumeHooks'
   | 'tenants'
+  | 'budgets'
   | 'limits'
   | 'metadataLog'
 >;
@@ -168,7 +169,7 @@ export class PullProcessor {
         offset: pull.queueOffset,
         filter,
         deadlineMs,
-        reservation: this.deps.tenants.payerOf(request).reserve(this.bytesOf(pull, request)),
+        reservation: this.deps.budgets.payerOf(request).reserve(this.bytesOf(pull, request)),
       });
       return undefined;
     }

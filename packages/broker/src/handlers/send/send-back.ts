@@ -49,7 +49,7 @@ export class SendBack {
       | 'groups'
       | 'internalProducer'
       | 'traffic'
-      | 'tenants'
+      | 'budgets'
       | 'limits'
     >,
   ) {}
@@ -59,16 +59,16 @@ export class SendBack {
 
   private sendBack({ header, request }: Incoming<typeof Requests.ConsumerSendMsgBack>): Promise<Response> {
     this.requireMaster();
-    const { tenants, limits } = this.deps;
-    const payer = tenants.payerOf(request);
+    const { budgets, limits } = this.deps;
+    const payer = budgets.payerOf(request);
     const charges = limits.of(request);
     const { failed, max } = this.find(header, request, charges);
     const copiedBytes = failed.reduce((sum, { length }) => sum + length, 0);
     const bytes = copiedBytes + COPY_BYTES * failed.length;
-    tenants.copied(request, copiedBytes);
+    budgets.copied(request, copiedBytes);
     const put = async (original: ReceivedMessage) =>
       this.put(this.copy(original, header, max, charges), header.group, payer);
-    return tenants.holding(request, () => this.inParts(failed, put), bytes);
+    return budgets.holding(request, () => this.inParts(failed, put), bytes);
   }
 
   private requireMaster(): void {

@@ -41,6 +41,7 @@ export type SendDeps = Pick<
   | 'host'
   | 'config'
   | 'tenants'
+  | 'budgets'
   | 'limits'
   | 'store'
   | 'role'
@@ -216,7 +217,7 @@ export class SendProcessor {
     return this.respond(
       request,
       peer,
-      putHooks.storeCharged(placed, this.deps.tenants.payerOf(request), (one) => store.put(one)),
+      putHooks.storeCharged(placed, this.deps.budgets.payerOf(request), (one) => store.put(one)),
       reported,
       message.properties,
       putHooks.responseFieldsFor(placed),
@@ -226,7 +227,7 @@ export class SendProcessor {
   /** @param isDeferred the message reaches its LMQs only after a delay or a commit */
   private chargeLmqs(request: RemotingCommand, topic: string, isDeferred: boolean): void {
     const { config, tenants, limits } = this.deps;
-    if (!config.enableLmq || tenants.access === undefined) return;
+    if (!config.enableLmq || !tenants.hasAccessControl) return;
     const names = [topic, ...(lmqNamesOf(request) ?? [])].filter(isImplicitLmq);
     limits.of(request).lmqs(names, isDeferred ? config.timerMaxDelaySec * 1000 + DAY_MS : 0);
   }

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { PLACE } from '../../build/old-build.mjs';
 import { environment, number, writeResults } from '../documents.mjs';
 import { PUBLISHED, readResults, report, scratch } from './report/documents.mjs';
+import { outageText } from './report/results.mjs';
 import { rateText } from './report/tables.mjs';
 import { CONFIGURATIONS } from './rows.mjs';
 import { Runner } from './runner.mjs';
@@ -18,6 +19,7 @@ export const ROW_IDS = CONFIGURATIONS.flatMap(({ rows }) => rows.map(({ id }) =>
 function progressOf(summary) {
   const { error, latencyMs, cpuUs, backlogMbPerSecond, lateMs, warmUpSeconds } = summary;
   if (error) return `FAILED: ${error}`;
+  if (summary.trials) return `${outageText(summary)} s without an acknowledged send`;
   const figures = {
     'ms p99': latencyMs.p99,
     'ms at most': latencyMs.max,
@@ -34,7 +36,7 @@ function progressOf(summary) {
 }
 
 /** Yields the id of each row and its results by side, until `minutes` after the start of this process. */
-async function* measureRows(sides, { ids, rounds, minutes, quick }) {
+async function* measureRows(sides, { ids, rounds, trials, minutes, quick }, say) {
   const timeIsUp = sleep(Math.min(60_000 * minutes - performance.now(), MAX_TIMER_MS), undefined, { ref: false });
   mkdirSync(PLACE, { recursive: true });
   for (const configuration of CONFIGURATIONS) {
@@ -44,9 +46,10 @@ async function* measureRows(sides, { ids, rounds, minutes, quick }) {
     const session = new Session(sides, runnerOf, { rounds, directory });
     try {
       for (const [index, row] of rows.entries()) {
-        // A failover gets new clusters, because the failed replica of the one before may never rejoin.
-        await session.keepOnlyFor(row.isFailover ? [] : rows.slice(index));
-        const measured = await Promise.race([session.measure(row), timeIsUp]);
+        await session.keepOnlyFor(rows.slice(index));
+        const onTrial = (trial) => say(`         ${row.id}: trial ${trial} of ${trials}`);
+        const measuring = row.isFailover ? session.measureTrials(row, trials, onTrial) : session.measure(row);
+        const measured = await Promise.race([measuring, timeIsUp]);
         if (measured === undefined) return;
         yield [row.id, measured];
       }
@@ -58,7 +61,7 @@ async function* measureRows(sides, { ids, rounds, minutes, quick }) {
 
 /**
  * Measures the rows, and saves the results after each. Published rows that are not measured keep their results.
- * @param options against, before, ids of the rows, rounds, minutes, quick
+ * @param options against, before, ids of the rows, rounds, trials, minutes, quick
  * @returns the ids of the rows that are missing, or in which a side has failed
  */
 export async function compare(options, say) {
@@ -72,7 +75,7 @@ export async function compare(options, say) {
   const results = { environment: machine, rounds, sides: names, rows: Object.fromEntries(kept) };
   const elapsed = () => `${(performance.now() / 60_000).toFixed(1).padStart(4)} min`;
   say(`${elapsed()} measuring ${ids.length} rows`);
-  for await (const [id, measured] of measureRows(sides, options)) {
+  for await (const [id, measured] of measureRows(sides, options, say)) {
     say(`${elapsed()} ${id} (${ids.indexOf(id) + 1} of ${ids.length})`);
     for (const [side, summary] of Object.entries(measured)) {
       say(`         ${side.padEnd(9)}${progressOf(summary)}`);

@@ -128,7 +128,32 @@ test('a side that fails is restarted once, and the others keep their results', a
   assert.deepEqual(started, ['broken', 'sound', 'broken']);
 });
 
+test('each trial has new clusters, and one failed trial fails its side', async (context) => {
+  const directory = mkdtempSync(join(tmpdir(), 'batonmq-bench-'));
+  context.after(() => rmSync(directory, { recursive: true, force: true }));
+  const clusters = { broken: 0, sound: 0 };
+  const runnerOf = ({ id }) => {
+    clusters[id] += 1;
+    const cluster = clusters[id];
+    return {
+      start() {},
+      prepare() {},
+      round: () => assert.ok(id === 'sound' || cluster !== 2, 'no new master'),
+      finish() {},
+      close() {},
+      summary: { cluster },
+    };
+  };
+  const sides = Object.keys(clusters).map((id) => ({ id, role: 'peer' }));
+  const session = new Session(sides, runnerOf, { rounds: 1, directory });
+  const results = await session.measureTrials({ open: { peer() {} } }, 5, () => {});
+  assert.deepEqual(results['sound'], { trials: [1, 2, 3, 4, 5].map((cluster) => ({ cluster })) });
+  assert.match(results['broken'].error, /no new master/);
+  assert.equal(clusters.broken, 2);
+});
+
 const summary = (rates, latency = 1, isSteady = true) => ({ ...summaryOf([round(100, [latency])]), rates, isSteady });
+const outages = (...times) => ({ trials: times.map((ms) => summary([1], ms)) });
 const ROLES = { rocketmq: 'reference', kafka: 'peer', batonmq: 'ours', bare: 'ceiling' };
 const batonmq = summary([90, 100, 110], 2);
 const RESULTS = {
@@ -140,7 +165,7 @@ const RESULTS = {
     'three/single': { sides: { batonmq, rocketmq: summary([50]), kafka: summary([60]) } },
     'three/consume': { sides: { batonmq, rocketmq: summary([50]), kafka: { error: 'timeout' } } },
     'three/proxy': { sides: { batonmq: summary([75]), rocketmq: summary([30]) } },
-    'failover/hang': { sides: { batonmq: summary([1], 1500), rocketmq: summary([1], 900), kafka: summary([1], 9000) } },
+    'failover/hang': { sides: { batonmq: outages(1500), rocketmq: outages(900), kafka: outages(9000) } },
     'one/grpc-send': { sides: { batonmq, rocketmq: summary([125]), bare: summary([400]) } },
   },
 };
@@ -165,6 +190,26 @@ const withRows = (rows, sides = []) => ({
   ...RESULTS,
   sides: [...RESULTS.sides, ...sides],
   rows: { ...RESULTS.rows, ...rows },
+});
+
+const FIVE_TRIALS = { sides: { batonmq: outages(3000, 1000, 8500, 2000, 1500), kafka: { error: 'timeout' } } };
+
+test('a failover is reported as the median and range of its trials', async () => {
+  const results = withRows({ 'failover/hang': FIVE_TRIALS });
+  assertIncludes(tables(results), ['the median and range of 5 trials', '| the master hangs | 2 (1–8.5) | failed |']);
+  assertIncludes(opening(results), ['resume after 2 s', 'the median of 5 trials']);
+  // The bars start at 120, and a second is 10 wide.
+  assertIncludes(failoverPlot(results), ['width="20"', 'd="M130 54.5v8m0 -4H205', '>2 (1–8.5)<']);
+  const documents = await documentsOf(results);
+  assertIncludes(documents['README.md'], ['the median and range of 5 trials']);
+  assertIncludes(documents['README.zh-CN.md'], ['5 次试验的中位数和范围']);
+  assert.doesNotMatch(Object.values(documents).join(), /one trial|一次试验/i);
+});
+
+test('the documents claim no more trials than were measured', () => {
+  assertIncludes(tables(RESULTS), ['one trial']);
+  assert.doesNotMatch(failoverPlot(RESULTS), /<path/);
+  assertIncludes(tables(withRows({ 'failover/kill': FIVE_TRIALS })), ['of 1–5 trials']);
 });
 
 test('the headline rows that varied too much are named', () => {

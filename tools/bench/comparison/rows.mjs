@@ -9,7 +9,7 @@
 //   isHeadline  it has long rounds, and the report says whether they varied by 10 % or more
 //   isSweep     it has a result for each of several offered rates, and a plot instead of a place in the tables
 //   isPaced     the rate is fixed, so only latency and cost are compared
-//   isFailover  only the longest latency is compared
+//   isFailover  it is measured in trials of one round, each on new clusters; only their longest latency is compared
 import { CLIENT, javaClientLoad, ownProducerLoad } from './loads/clients.mjs';
 import { QUEUES } from './loads/closed-loop.mjs';
 import { timerLoad, transactionLoad } from './loads/deferred.mjs';

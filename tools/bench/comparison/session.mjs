@@ -28,8 +28,8 @@ export class Session {
   }
 
   /** @returns for each side that takes part, by id, its summary or { error } */
-  async measure(row) {
-    const sides = this.sides.filter(({ role }) => role in row.open);
+  async measure(row, candidates = this.sides) {
+    const sides = candidates.filter(({ role }) => role in row.open);
     const errors = new Map();
     const attempt = async (side, step) => {
       if (errors.has(side) || this.#isClosed) return;
@@ -50,6 +50,26 @@ export class Session {
     for (let round = 0; round < rounds; round++) await inTurn((runner) => runner.round());
     await inTurn((runner) => runner.finish());
     return Object.fromEntries(sides.map((side) => [side.id, errors.get(side) ?? this.#runners.get(side)?.summary]));
+  }
+
+  /**
+   * Measures a row `count` times, each on new clusters, because a replica that has failed may never rejoin.
+   * @param onTrial gets the number of each trial, from 1, before it starts
+   * @returns for each side, by id, { trials } with a summary for each, or the { error } of its first failed trial.
+   * Leaving that trial out would hide the side's worst result
+   */
+  async measureTrials(row, count, onTrial) {
+    const results = {};
+    for (let trial = 1; trial <= count && !this.#isClosed; trial++) {
+      onTrial(trial);
+      await this.keepOnlyFor([]);
+      const remaining = this.sides.filter(({ id }) => !results[id]?.error);
+      for (const [id, summary] of Object.entries(await this.measure(row, remaining))) {
+        const earlier = results[id]?.trials ?? [];
+        results[id] = summary?.error ? summary : { trials: [...earlier, summary] };
+      }
+    }
+    return results;
   }
 
   /** Stops the clusters that none of these rows needs. */

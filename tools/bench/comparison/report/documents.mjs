@@ -6,7 +6,7 @@ import { ROOT, formatted, withSection } from '../../documents.mjs';
 import { costPerMessage } from './capacity.mjs';
 import { latencyPlot } from './latency-plot.mjs';
 import { failoverPlot, plot } from './plot.mjs';
-import { chineseReadme, opening, readme } from './sentences.mjs';
+import { chineseFailoverCaption, chineseReadme, failoverCaption, opening, readme } from './sentences.mjs';
 import { tables } from './tables.mjs';
 
 export const PUBLISHED = { file: join(import.meta.dirname, '..', 'results.json'), root: ROOT };
@@ -15,8 +15,10 @@ export const PUBLISHED = { file: join(import.meta.dirname, '..', 'results.json')
 const PAGES = {
   'docs/benchmarks.md': { opening, comparison: tables },
   'docs/capacity.md': { costs: costPerMessage },
-  'README.md': { speed: readme },
-  'README.zh-CN.md': { speed: chineseReadme },
+  'README.md': { speed: readme, failover: failoverCaption('docs') },
+  'README.zh-CN.md': { speed: chineseReadme, failover: chineseFailoverCaption('docs') },
+  'site/home/en.md': { failover: failoverCaption('../../docs') },
+  'site/home/zh.md': { failover: chineseFailoverCaption('../../docs') },
 };
 
 /** Where results go that are not for the documentation. */

@@ -1,6 +1,6 @@
 // Draws the rows that all four systems take part in.
 import { COLORS, svg, text } from '../../svg.mjs';
-import { METRICS, OURS, commonRowsOf, figure, rowsOf, systemsOf } from './results.mjs';
+import { METRICS, OURS, commonRowsOf, figure, outageRangeOf, outageText, rowsOf, systemsOf } from './results.mjs';
 
 const BOLD = 'font-weight="bold"';
 const MUTED = 'fill="#555"';
@@ -9,6 +9,8 @@ const MARGIN = 15;
 const TOP = 65;
 const COLUMNS = 3;
 const PANEL = { width: 310, height: 135, labels: 105, bars: 115, line: 20 };
+/** The bars are shorter where each label also states a range. */
+const BARS_WITH_RANGES = 85;
 
 function panelsOf(results) {
   const common = commonRowsOf(results);
@@ -20,19 +22,25 @@ function panelsOf(results) {
   ];
 }
 
-/** A bar for each system, on a linear scale from zero. */
+/** A horizontal line with a tick at each end. */
+const rangeLine = (fromX, toX, y) => `<path d="M${fromX} ${y - 4}v8m0 -4H${toX}m0 -4v8" fill="none" stroke="#000"/>`;
+
+/** A bar for each system, on a linear scale from zero. A line shows the range of several trials. */
 function panel({ title, sides, metric, unit }, systems, left, top) {
-  const largest = Math.max(...systems.map(({ id }) => metric.of(sides[id]) ?? 0));
+  const largest = Math.max(...systems.map(({ id }) => outageRangeOf(sides[id])?.max ?? metric.of(sides[id]) ?? 0));
+  const fullWidth = systems.some(({ id }) => outageRangeOf(sides[id])) ? BARS_WITH_RANGES : PANEL.bars;
+  const widthOf = (value) => (value ? Math.ceil((fullWidth * value) / largest) : 0);
   const bars = systems.flatMap(({ id, name }, line) => {
     const value = metric.of(sides[id]);
-    const width = value ? Math.ceil((PANEL.bars * value) / largest) : 0;
+    const range = outageRangeOf(sides[id]);
     const x = left + PANEL.labels;
     const y = top + 38 + line * PANEL.line;
     const [color, weight] = id === OURS ? [COLORS[0], BOLD] : [OTHERS, ''];
     return [
       text(left, y, name, weight),
-      `<rect x="${x}" y="${y - 12}" width="${width}" height="15" fill="${color}"/>`,
-      text(x + width + 5, y, figure(value), weight),
+      `<rect x="${x}" y="${y - 12}" width="${widthOf(value)}" height="15" fill="${color}"/>`,
+      ...(range ? [rangeLine(x + widthOf(range.min), x + widthOf(range.max), y - 4.5)] : []),
+      text(x + widthOf(range?.max ?? value) + 5, y, range ? outageText(sides[id]) : figure(value), weight),
     ];
   });
   return [

@@ -1,16 +1,19 @@
 // Reads results: { environment, rounds, sides: [{ id, name, role, version }], rows: { [id]: { commit, before, sides } }
-// }. A row's `sides` has a summary (see summary.mjs) or { error } for the id of each side that took part.
+// }. A row's `sides` has a summary (see summary.mjs) or { error } for the id of each side that took part. For a
+// failover it has { trials }, a list of summaries, in place of one.
 import { number } from '../../documents.mjs';
 import { median } from '../../statistics.mjs';
 import { CONFIGURATIONS } from '../rows.mjs';
 
 export const OURS = 'batonmq';
 
+const outagesOf = ({ trials }) => trials.map(({ latencyMs }) => latencyMs.max / 1000);
+
 /** `of` takes a side's entry in a row, and returns undefined if it is missing or has failed. */
 export const METRICS = {
   rate: { of: (summary) => summary?.rates && median(summary.rates), isCost: false },
   p99: { of: (summary) => summary?.latencyMs?.p99, isCost: true },
-  outage: { of: (summary) => summary?.latencyMs && summary.latencyMs.max / 1000, isCost: true },
+  outage: { of: (summary) => summary?.trials && median(outagesOf(summary)), isCost: true },
   cpu: { of: (summary) => summary?.cpuUs?.all, isCost: true },
   slaveCpu: { of: (summary) => summary?.cpuUs?.slave, isCost: true },
   memory: { of: (summary) => summary?.memoryMb, isCost: true },
@@ -18,6 +21,33 @@ export const METRICS = {
 };
 
 export const figure = (value) => (Number.isFinite(value) ? number(value) : 'n/a');
+
+/** The shortest and the longest outage of a side, in seconds; undefined unless it has several trials. */
+export function outageRangeOf(summary) {
+  if (summary?.trials === undefined || summary.trials.length < 2) return undefined;
+  const outages = outagesOf(summary);
+  return { min: Math.min(...outages), max: Math.max(...outages) };
+}
+
+/** The median outage in seconds, followed by the range if there is one. */
+export function outageText(summary) {
+  const middle = figure(METRICS.outage.of(summary));
+  const range = outageRangeOf(summary);
+  return range ? `${middle} (${figure(range.min)}–${figure(range.max)})` : middle;
+}
+
+/** The number of trials behind the failover figures, such as '5', or '1–5' if the rows come from different runs. */
+export function trialCountOf({ rows }) {
+  const entries = Object.values(rows).flatMap(({ sides }) => Object.values(sides));
+  const counts = new Set(entries.flatMap(({ trials }) => trials?.length ?? []));
+  return counts.size > 1 ? `${Math.min(...counts)}–${Math.max(...counts)}` : String([...counts][0] ?? 0);
+}
+
+/** Says what the failover figures are. @param statistic what is shown of several trials */
+export function trialsText(results, statistic = 'median and range') {
+  const count = trialCountOf(results);
+  return count === '1' ? 'one trial' : `the ${statistic} of ${count} trials`;
+}
 
 export const ratioOf = (one, other) => figure(Math.round((100 * one) / other) / 100);
 

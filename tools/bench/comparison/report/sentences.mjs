@@ -1,5 +1,16 @@
 // The summaries in docs/benchmarks.md and the READMEs. Every figure, and who wins, comes from the results.
-import { METRICS, OURS, commonRowsOf, figure, isBetter, list, ratioOf, systemsOf } from './results.mjs';
+import {
+  METRICS,
+  OURS,
+  commonRowsOf,
+  figure,
+  isBetter,
+  list,
+  ratioOf,
+  systemsOf,
+  trialCountOf,
+  trialsText,
+} from './results.mjs';
 
 const { rate, p99, outage } = METRICS;
 
@@ -53,7 +64,7 @@ export function opening(results) {
       `${reference}'s, and through gRPC at ${ofReference('one/grpc-send')} times ${reference}'s.`,
     ...applications,
     `- When the master hangs, sends through that proxy resume after ${ours(outage, 'failover/hang')} s ` +
-      `(${theirs(outage, 'failover/hang', ' s').join(', ')}; one trial, default server timeouts), ` +
+      `(${theirs(outage, 'failover/hang', ' s').join(', ')}; ${trialsText(results, 'median')}, default server timeouts), ` +
       'but a directly connected Java client can need [30 s](failover.md#machine-failure).',
     `- All servers and clients shared ${cores} cores and one disk, and a BatonMQ broker has one event loop where the others have ` +
       'threads, so do not expect the same ratios on larger machines.',
@@ -81,3 +92,17 @@ export function chineseReadme(results) {
     '全部结果及这项对比的局限见[性能测试](docs/benchmarks.md)。'
   );
 }
+
+/** The caption of the failover plot. @param docs the path from the page to docs/ */
+export const failoverCaption = (docs) => (results) =>
+  `The plot shows ${trialsText(results)} with default server timeouts, and with a proxy in front of BatonMQ and RocketMQ ` +
+  `([method](${docs}/benchmarks.md#method)).`;
+
+export const chineseFailoverCaption = (docs) => (results) => {
+  const count = trialCountOf(results);
+  const source = count === '1' ? '数据来自一次试验' : `数据为 ${count} 次试验的中位数和范围`;
+  return (
+    `图中是发送中断的秒数（左：主节点卡死；右：主节点被杀掉）。${source}，服务端使用默认的超时时间，` +
+    `BatonMQ 和 RocketMQ 都经 Proxy 接入（[测试方法](${docs}/benchmarks.md#method)）。`
+  );
+};

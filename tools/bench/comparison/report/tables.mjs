@@ -2,7 +2,17 @@
 import { number, table } from '../../documents.mjs';
 import { median } from '../../statistics.mjs';
 import { beforeSection, spreadNote, sweepSection, timerNote } from './details.mjs';
-import { METRICS, OURS, figure, isBetter, rowsOf, spreadPercentOf, systemsOf } from './results.mjs';
+import {
+  METRICS,
+  OURS,
+  figure,
+  isBetter,
+  outageText,
+  rowsOf,
+  spreadPercentOf,
+  systemsOf,
+  trialsText,
+} from './results.mjs';
 
 const { rate, p99, outage, cpu, memory, backlog } = METRICS;
 
@@ -86,8 +96,8 @@ export function tables(results) {
     tableOf(loads, columns(p99, latencyText)),
     ...sweepSection(results),
     '### Failover',
-    'Seconds without an acknowledged send, in one trial.',
-    tableOf(failovers, columns(outage)),
+    `Seconds without an acknowledged send: ${trialsText(results)}.`,
+    tableOf(failovers, columns(outage, outageText)),
     '### CPU and memory',
     "CPU time per message of all brokers and proxies, in µs. The last column is the main thread of BatonMQ's master (+ those of a\n" +
       'standalone proxy). It limits a broker on a larger machine: 20 µs allow 50,000 messages per second.',

@@ -169,7 +169,9 @@ export const chinese = {
       items: items({
         'zh/client-guide': '应用开发指南',
         'zh/clients': '客户端',
+        'zh/failover': '主从切换对客户端的影响',
         'zh/durability': '消息可靠性',
+        'zh/access-control': '权限控制与 TLS',
         'zh/operations': '运维手册',
         'zh/troubleshooting': '故障排查',
       }),
@@ -187,8 +189,6 @@ export const chinese = {
       items: items({
         architecture: '架构',
         console: 'Web 控制台',
-        'access-control': '权限控制与 TLS',
-        failover: '主从切换对客户端的影响',
         limits: '限制',
         benchmarks: '性能测试',
         glossary: '中英术语表',

@@ -26,8 +26,10 @@ function untranslatedPartsOf(page) {
 }
 
 const translated = new Set([
+  'access-control.md',
   'client-guide.md',
   'durability.md',
+  'failover.md',
   'first-ten-minutes.md',
   'operations.md',
   'upgrade.md',

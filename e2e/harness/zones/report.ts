@@ -33,9 +33,37 @@ export function tableOf(incidents: readonly Incident[], streams: readonly Stream
   return [['cut off', 'traffic', ...counts, 'sender pause', 'consumer pause', 'longest delay'], ...rows];
 }
 
-/** Rewrites the table and the plot of docs/failover.md. */
+const CHINESE: Readonly<Record<string, string>> = {
+  'cut off': '断网范围',
+  traffic: '流量',
+  acknowledged: '已确认',
+  lost: '丢失',
+  'failed sends': '发送失败',
+  duplicates: '重复',
+  'sender pause': '发送停顿',
+  'consumer pause': '消费停顿',
+  'longest delay': '最长延迟',
+  "a master's machine": '主节点所在的机器',
+  'a zone with a master and the controller leader': '含主节点和 Controller Leader 的可用区',
+  'a zone with a master': '含主节点的可用区',
+  'a zone with slaves and the controller leader': '含从节点和 Controller Leader 的可用区',
+  'a zone with slaves only': '只含从节点的可用区',
+  remoting: 'Remoting',
+  ordinary: '普通消息',
+  ordered: '顺序消息',
+  transactional: '事务消息',
+};
+
+function inChinese(cell: string): string {
+  const phrases = cell.split(', ').map((phrase) => CHINESE[phrase] ?? phrase);
+  return phrases.join('，').replace(/ s$/, ' 秒');
+}
+
+/** Rewrites the table and the plot of docs/failover.md and of its translation. */
 export function writeReport(incidents: readonly Incident[], streams: readonly Stream[]): void {
-  new MarkedTable(join(DOCS, 'failover.md'), 'zones').write(tableOf(incidents, streams));
+  const table = tableOf(incidents, streams);
+  new MarkedTable(join(DOCS, 'failover.md'), 'zones').write(table);
+  new MarkedTable(join(DOCS, 'zh/failover.md'), 'zones').write(table.map((row) => row.map(inChinese)));
   writeFileSync(join(DOCS, 'images/zones.svg'), plotOf(incidents, streams));
 }
 

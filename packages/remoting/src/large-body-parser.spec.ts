@@ -158,7 +158,7 @@ describe('large JSON bodies', () => {
     const bodies = new LargeBodyParser({
       ...host,
       timers: { ...host.timers, after },
-      network: { timeShares: { run } } as never,
+      network: { hasAccessControl: true, timeShares: { run } } as never,
     });
     const requests = [1, 2].map(() => ({ body: Buffer.from(`[${' '.repeat(1 << 20)}]`) }) as RemotingCommand);
     await Promise.all(requests.map(async (request) => bodies.read(request, () => true, undefined, 'brokers')));
@@ -209,7 +209,7 @@ describe('large JSON bodies', () => {
     const limits = silentLimits(0);
     const bodies = new LargeBodyParser({
       timers: { after: () => () => {} },
-      network: { timeShares: { run() {} } },
+      network: { hasAccessControl: true, timeShares: { run() {} } },
       limits,
     } as never);
     const request = { code: RequestCode.HEART_BEAT, body: large('[1],') } as RemotingCommand;

@@ -9,7 +9,7 @@ import { validateSend, type Send, type ValidateDeps } from './validate-send';
 type SendDeps = ValidateDeps & PlaceDeps & StoreDeps & Pick<BrokerCore, 'sendHooks'>;
 
 /**
- * SEND_MESSAGE (10), SEND_MESSAGE_V2 (310) and SEND_BATCH_MESSAGE (320), in four steps: validate, place, store, respond.
+ * SEND_MESSAGE (10), SEND_MESSAGE_V2 (310) and SEND_BATCH_MESSAGE (320): validate, place, store, respond.
  * @source SendMessageProcessor
  */
 export class SendProcessor {

@@ -43,6 +43,7 @@ import { ConsumeHooks } from './hooks/consume-hooks';
 import type { MessageHooks } from './hooks/message-hooks';
 import { SendHooks } from './hooks/send-hooks';
 import type { BrokerSettings } from './settings';
+import { Symptoms } from './symptoms/symptoms';
 import { TimerSources } from './storage/timer-sources';
 import { PutHooks } from './write/put-hooks';
 import { Checkpointer } from './storage/checkpointer';
@@ -54,6 +55,7 @@ import { Budgets } from './limits/budgets';
 import { TableLimits } from './limits/table-limits';
 import { Tenants } from './limits/tenants';
 import { TimeSlices } from './limits/time-slices';
+import type { PopLookup } from './read/pop-lookup';
 import { RejoinHold } from './role/rejoin-hold';
 import { BrokerRole } from './role/role';
 import { RuntimeInfo } from './metrics/runtime-info';
@@ -122,6 +124,8 @@ export class BrokerCore implements Lifecycle {
   readonly requests = new RequestRouter();
   /** Checks publish permission; undefined if authorization is disabled. */
   publishers: Publishers | undefined;
+  /** Tells operators whether a popped message is acknowledged. Set by the pop capability. */
+  popLookup: PopLookup | undefined;
   /** Which timer messages are still pending, for the features that schedule their own. */
   readonly pendingTimers = new TimerSources();
   /** The damaged queues outside the store, for operators. */
@@ -144,6 +148,8 @@ export class BrokerCore implements Lifecycle {
   readonly metrics = new MetricRegistry();
   /** The entries of the GET_BROKER_RUNTIME_INFO response. */
   readonly runtimeInfo = new RuntimeInfo();
+  /** Failing sends and waiting work, for `doctor` and the alerts. */
+  readonly symptoms: Symptoms;
 
   /** Set before `start` to discard the commit log, none of which the master has. */
   isLogExpired = false;
@@ -252,6 +258,7 @@ export class BrokerCore implements Lifecycle {
     this.checkpointer = new Checkpointer(host, this.store);
     this.slaveCommits = new SlaveCommits(this, this.file('slaveCommits.json'));
     this.lostOffsets = new LostOffsets(this);
+    this.symptoms = new Symptoms(this);
   }
 
   /** Returns a live view of a capability's keys, with defaults for those not configured. */
@@ -342,6 +349,7 @@ export class BrokerCore implements Lifecycle {
     this.isLoaded = true;
     this.checkpointer.start();
     this.rates.start();
+    this.symptoms.start();
   }
 
   /** Stops the background tasks, saves the metadata (unless it was never loaded), and stops the store. */
@@ -350,6 +358,7 @@ export class BrokerCore implements Lifecycle {
     this.cancelStoreHost();
     this.cancelReplicaNames();
     this.rates.stop();
+    this.symptoms.stop();
     this.checkpointer.stop();
     await this.remoting.stop();
     // After a failed start, the state in memory is not what the files hold.

@@ -26,10 +26,13 @@ export class Workspace {
   readonly health = new Cached<DoctorReport & { atMs: number }>(
     async (previous) => {
       const isRecent = previous !== undefined && Date.now() - previous.atMs < RECENT_CHECK_MS;
-      return { ...(await this.admin.doctor(isRecent ? {} : { gracePeriodMs: 0 })), atMs: Date.now() };
+      const report = await this.admin.doctor({ proxies: this.proxyAddresses, ...(!isRecent && { gracePeriodMs: 0 }) });
+      return { ...report, atMs: Date.now() };
     },
     { freshMs: 2000, costFactor: 1 },
   );
+  /** Read only to sort by size or rate, because it takes one request per topic. */
+  readonly topicSizes = new Cached(async () => this.admin.views.topicSizes((await this.topics.get()).items), LISTS);
   readonly history: Sample[] = [];
   readonly commitRates = new CommitRates();
   private readonly watched = new LRUCache<string, Cached<GroupDetail>>({ max: MAX_WATCHED_GROUPS });
@@ -78,7 +81,9 @@ export class Workspace {
 
   /** Call after a change, so that the user sees it at once. */
   invalidate(): void {
-    for (const cached of [this.topology, this.topics, this.groups, ...this.watched.values()]) cached.invalidate();
+    for (const cached of [this.topology, this.topics, this.topicSizes, this.groups, ...this.watched.values()]) {
+      cached.invalidate();
+    }
     for (const { watch } of this.watchedTopics.values()) watch.current.invalidate();
   }
 

@@ -75,7 +75,7 @@ export const chinese = {
   Throughput: '吞吐量',
   'messages per second': '条/秒',
   Produced: '生产',
-  Consumed: '消费',
+  Consumed: '已消费',
   Latency: '延迟',
   'Send p99, 1 min': '发送 p99（1 分钟）',
   'Round trip': '往返时间',
@@ -94,7 +94,22 @@ export const chinese = {
   'Open the topology': '查看拓扑',
   'Committed by consumers': '消费者已提交',
   'Committed per second': '每秒提交',
-  'Retries before a dead letter: {count}': '进入死信前重试 {count} 次',
+  'gRPC consumers retry {count} times before a dead letter. Other clients set their own limit; by default, ordered ones have none.':
+    'gRPC 消费者重试 {count} 次后进入死信。其他客户端自行设置上限，顺序消费默认无限重试。',
+  'Not yet due': '未到期',
+  Waiting: '等待中',
+  'Filtered out': '已过滤',
+  Retried: '重试中',
+  'Dead-lettered': '已进入死信',
+  Cancelled: '已取消',
+  Unknown: '未知',
+  'Attempt {attempt}.': '第 {attempt} 次投递。',
+  'Due at {time}.': '到期时间：{time}。',
+  Refresh: '刷新',
+  'Where is it?': '消息去向',
+  Reason: '原因',
+  'Not in the topic': '未进入主题',
+  'Delayed messages': '待投递的延时消息',
   'slowest master, in ms': '最慢的主节点，毫秒',
 
   // Topology and failovers
@@ -337,25 +352,9 @@ export const chinese = {
   'New lag': '重置后堆积',
   'Messages delivered again: {again}. Messages skipped: {skipped}.':
     '将重新投递 {again} 条消息，跳过 {skipped} 条消息。',
-  'Consuming is disabled': '已禁止消费',
-  'The brokers reject this group’s requests. Edit the group to allow consuming.':
-    'Broker 会拒绝该组的请求。请编辑该组以允许消费。',
   'No consumer is online': '没有在线的消费者',
-  'Messages wait until one starts, or until retention deletes them.':
-    '消息将一直等待，直到有消费者启动或消息过期被删除。',
-  'The members have different subscriptions': '各成员的订阅关系不一致',
-  'Messages may be skipped or left unread. Give all members the same topics and filters.':
-    '消息可能被跳过或无人消费。请让所有成员订阅相同的主题和过滤条件。',
-  'The group no longer subscribes to a topic with lag': '该组已不再订阅有堆积的主题',
-  'Subscribe to it again, or skip its backlog with an offset reset.': '请重新订阅，或通过重置位点跳过堆积。',
-  'No member reads some queues': '部分队列没有成员消费',
-  'Check that client IDs are unique, and that all members assign queues in the same way.':
-    '请确认客户端 ID 唯一，且所有成员使用相同的队列分配策略。',
-  'The consumer offset does not advance': '消费位点停止前进',
-  'A handler hangs or keeps failing. These are the first unconsumed messages:':
-    '处理函数卡住或持续失败。以下是最早未消费的消息：',
-  'and {count} more': '另有 {count} 个',
-  'for at least {duration}': '已持续至少 {duration}',
+  'Open the first unconsumed message': '查看最早未消费的消息',
+  'Not checked: {what} ({why}; {remedy}).': '未检查：{what}（{why}；{remedy}）。',
 
   // Messages and dead letters
   Message: '消息',

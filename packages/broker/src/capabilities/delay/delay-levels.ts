@@ -8,13 +8,17 @@ import type { BrokerCore } from '../../core/core';
 import { delayHook } from './delay-hook';
 import { DelayJava } from './delay-java';
 import { DelayLeader, type DelayOffsets } from './delay-leader';
+import { DelayedCounts } from './delayed-counts';
 
 const declaration = {
   keys: part(brokerConfig, 'delay levels', ['messageDelayLevel']),
-  requests: [Requests.GetAllDelayOffset],
+  requests: [Requests.GetAllDelayOffset, Requests.CountDelayedMessages],
 };
 
-type Core = Pick<BrokerCore, 'host' | 'store' | 'topics' | 'requests' | 'putHooks' | 'state' | 'runtimeInfo' | 'file'>;
+type Core = Pick<
+  BrokerCore,
+  'host' | 'store' | 'topics' | 'requests' | 'putHooks' | 'state' | 'runtimeInfo' | 'symptoms' | 'file'
+>;
 
 /** Adds delay levels (`messageDelayLevel`), which also provide the backoff for consumer retries (broker.md 12.2). */
 export const delayLevels = standardCapability(declaration, (core: Core, settings) => {
@@ -40,9 +44,21 @@ export const delayLevels = standardCapability(declaration, (core: Core, settings
     const offsets = Object.fromEntries(usedLevels().map(({ level, delivered }) => [level, delivered]));
     return { code: ResponseCode.SUCCESS, body: writeJson(java.toJson({ ...offsets, ...state.progress })) };
   });
+  const overdueMs = (delayMs: number, queueId: number): number => {
+    const next = Math.max(state.progress?.[queueId + 1] ?? 0, store.minOffsetInQueue(SCHEDULE_TOPIC, queueId));
+    const isPending = next < store.maxOffsetInQueue(SCHEDULE_TOPIC, queueId);
+    const storedMs = isPending ? store.timeAt(SCHEDULE_TOPIC, queueId, next) : 0;
+    return storedMs > 0 ? core.host.clock.wallMs() - storedMs - delayMs : 0;
+  };
+  core.symptoms.addMasterWait('delay', () => Math.max(0, ...levels.map(overdueMs)));
   core.runtimeInfo.add(() =>
     Object.fromEntries(
       usedLevels().map(({ level, delivered, max }) => [`scheduleMessageOffset_${level}`, `${delivered},${max}`]),
     ),
   );
+  const counts = new DelayedCounts(core, [...levels.keys()], (queueId) => state.progress?.[queueId + 1] ?? 0);
+  core.requests.handle(Requests.CountDelayedMessages, async ({ header, reply }) =>
+    reply({}, await counts.count(header.topic)),
+  );
+  return { lead: () => counts.clear(), follow: () => counts.clear() };
 });

@@ -47,6 +47,7 @@ type Core = Pick<
   | 'state'
   | 'metrics'
   | 'runtimeInfo'
+  | 'symptoms'
   | 'file'
 >;
 
@@ -56,7 +57,11 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
   if (!settings.timerWheelEnable) {
     putHooks.add({
       triggerProperties: TIMED_BY,
-      place: (message) => redirectTimed(message, settings, host.clock.wallMs()),
+      place(message) {
+        const placed = redirectTimed(message, settings, host.clock.wallMs());
+        if (placed !== undefined && 'code' in placed) core.symptoms.sends.excuse(placed.code);
+        return placed;
+      },
     });
     requests.handle(Requests.GetTimerCheckPoint, rejecting('The checkpoint is null'));
     requests.handle(Requests.GetTimerMetrics, rejecting('The timer message store is null'));
@@ -85,6 +90,7 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
       offsetBehind: store.maxOffsetInQueue(TIMER_TOPIC, 0) - store.queueOffsetAt(TIMER_TOPIC, 0, linkedTo),
     };
   };
+  core.symptoms.addMasterWait('timer', () => status().readBehindMs);
   core.pendingTimers.add({
     oldestOffset: () => state.neededFrom(),
     earliestSlotMs: (logEnd) => (state.appliedOffset < logEnd ? undefined : (wheel.slots[0]?.timeMs ?? Infinity)),

@@ -14,9 +14,11 @@ export type StatsRequestDeps = Pick<
   | 'offsets'
   | 'clients'
   | 'popSubscriptions'
+  | 'popLookup'
   | 'config'
   | 'traffic'
   | 'rates'
+  | 'symptoms'
 >;
 
 /** More cannot fit in a frame, and would only take memory. */
@@ -27,7 +29,7 @@ const MAX_REPORTED_QUEUES = 150_000;
  * @source AdminBrokerProcessor
  */
 export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps): void {
-  const { store, topics, offsets, clients, traffic, rates } = deps;
+  const { store, topics, offsets, clients, traffic, rates, symptoms } = deps;
   const { brokerName } = deps.config;
 
   /** Store time of the message before `offset`; 0 if it has expired. */
@@ -59,6 +61,9 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
       header.topicList ? header.topicList.split(';') : (named ?? backlogs.topicsOf(header.consumerGroup)),
     );
     const lacksGroup = deps.groups.get(header.consumerGroup) === undefined;
+    const isHealthCheck = header.withWaits === true && !header.topic && !header.topicList && !lacksGroup;
+    const unread = isHealthCheck ? symptoms.consumers.unreadBy(header.consumerGroup) : undefined;
+    for (const topic of unread?.keys() ?? []) wanted.add(topic);
     const queues = [...wanted].reduce((sum, topic) => sum + (topics.get(topic)?.readQueueNums ?? 0), 0);
     if (queues > MAX_REPORTED_QUEUES) {
       throw new RequestRejected(
@@ -77,11 +82,16 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
       const none = topics.extensions.some((one) => one.movesQueues(topic)) ? -1 : 0;
       for (let queueId = 0; queueId < (config?.readQueueNums ?? 0); queueId += 1) {
         const brokerOffset = store.maxOffsetInQueue(topic, queueId);
-        const start = lacksGroup && none === 0 ? backlogs.firstOffset(topic, queueId) : none;
+        const first = lacksGroup && none === 0 ? backlogs.firstOffset(topic, queueId) : none;
+        const start = unread?.get(topic)?.get(queueId)?.offset ?? first;
         const consumerOffset = Math.max(none, offsets.query(topic, header.consumerGroup, queueId) ?? start);
         const lastTimestamp = timeBefore(topic, queueId, consumerOffset);
         const pullOffset = Math.max(consumerOffset, pulled?.get(queueId) ?? none);
-        offsetTable.set({ brokerName, queueId, topic }, { brokerOffset, consumerOffset, lastTimestamp, pullOffset });
+        const waits = header.withWaits && symptoms.consumers.of(header.consumerGroup, topic, queueId, consumerOffset);
+        offsetTable.set(
+          { brokerName, queueId, topic },
+          { brokerOffset, consumerOffset, lastTimestamp, pullOffset, ...waits },
+        );
       }
     }
     return reply({}, { consumeTps, offsetTable });
@@ -105,6 +115,14 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
     return reply({}, { consumeTimeSpanSet });
   });
 
+  router.handle(Requests.GetDeliveryFacts, async ({ header, reply }) => {
+    const { topic, consumerGroup: group, queueId, queueOffset: offset, withPop } = header;
+    const mayBeSkipped = offset < offsets.skippedBelow(topic, group, queueId);
+    const isPassed = offset >= 0 && offset < (offsets.query(topic, group, queueId) ?? 0);
+    const pop = withPop && isPassed ? await deps.popLookup?.({ topic, group, queueId, offset }) : undefined;
+    return reply({}, { mayBeSkipped, pop: pop ?? 'none' });
+  });
+
   router.handle(Requests.QuerySubscriptionByConsumer, ({ header: { group, topic }, reply }) =>
     reply({}, { group, subscriptionData: clients.consumerGroup(group)?.subscriptions.get(topic), topic }),
   );
@@ -113,7 +131,11 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
     const online = [...clients.consumerGroups()]
       .filter((state) => state.subscriptions.has(topic))
       .map((state) => state.group);
-    return reply({}, { groupList: [...new Set([...online, ...offsets.groupsOf(topic)])] });
+    const { popSubscriptions } = deps;
+    const proxied = [...popSubscriptions.reportedGroups()].filter((group) =>
+      popSubscriptions.reportedTopics(group).includes(topic),
+    );
+    return reply({}, { groupList: [...new Set([...online, ...proxied, ...offsets.groupsOf(topic)])] });
   });
 
   router.handle(Requests.QueryTopicsByConsumer, ({ header: { group }, reply }) => {

@@ -93,7 +93,7 @@ function storeInnerBatch(deps: StoreDeps, placement: Placement): StoredSend | Re
     sysFlag: input.sysFlag | INNER_BATCH_FLAGS,
     properties: withProperty(deps.brokerProperties.add(properties), 'INNER_NUM', count),
   });
-  return completePut(deps, placement, result, { batchUniqId: propertyOf(properties, 'UNIQ_KEY') }, count);
+  return completePut(deps, placement, result, { batchUniqId: propertyOf(properties, 'UNIQ_KEY') });
 }
 
 /** Counts a successful put as traffic, and turns a failed one into a rejection. */
@@ -102,10 +102,9 @@ function completePut(
   { target, input, properties }: Placement,
   result: PutResult,
   fields?: ExtFields,
-  innerCount?: number,
 ): StoredSend | Response {
   if (result.status !== 'PUT_OK') return rejectionOf(result.status, result.reason);
-  const count = innerCount ?? result.count;
+  const { count } = result;
   const bytes = result.endOffset - result.physicalOffset;
   traffic.in(target.topic, count, bytes);
   if (target.deadLetterGroup !== undefined) {

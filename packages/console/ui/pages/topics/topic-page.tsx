@@ -9,6 +9,7 @@ import { Table } from '../../components/table';
 import { formatNumber, formatRate, formatTime } from '../../format';
 import { t } from '../../i18n';
 import { links } from '../../links';
+import { RelatedFindings } from '../overview/findings';
 import { SendAction } from '../messages/send-action';
 import { EditTopicForm, permissionOf } from './topic-forms';
 
@@ -24,6 +25,7 @@ export function TopicPage({ name }: { name: string }) {
       parent={{ label: t('Topics'), href: '/topics' }}
       actions={query.data && <Actions name={name} topic={query.data} />}
     >
+      <RelatedFindings subject={{ topic: name }} />
       <Loaded query={query}>
         {(topic) => (
           <>
@@ -31,6 +33,7 @@ export function TopicPage({ name }: { name: string }) {
               kind="stats"
               values={[
                 [t('Messages'), formatNumber(messagesIn(topic))],
+                [t('Delayed messages'), (topic.delayed.isComplete ? '' : '≥ ') + formatNumber(topic.delayed.count)],
                 [t('Produced per second, last minute'), formatRate(topic.putTps)],
                 [t('Queues'), formatNumber(topic.queues.length)],
                 [t('Message type'), topic.messageType ?? '–'],
@@ -168,9 +171,14 @@ function Consumers({ groups, groupCount }: Topic) {
         rowKey={({ name }) => name}
         empty={<Empty title={t('No group consumes this topic')} />}
         columns={[
-          { header: t('Name'), cell: ({ name }) => <Link href={links.group(name)}>{name}</Link> },
+          { header: t('Name'), className: 'name', cell: ({ name }) => <Link href={links.group(name)}>{name}</Link> },
           { header: t('State'), cell: (group) => <GroupState {...group} /> },
-          { header: t('Online consumers'), cell: ({ online }) => formatNumber(online), className: 'number' },
+          {
+            header: t('Online consumers'),
+            isSecondary: true,
+            cell: ({ online }) => formatNumber(online),
+            className: 'number',
+          },
           { header: t('Lag'), cell: ({ lag }) => formatNumber(lag), className: 'number' },
         ]}
       />

@@ -1,4 +1,4 @@
-import type { Cancel } from '@batonmq/host';
+import { declareLimit, type Cancel } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ORDERED } from '@batonmq/protocol/internals';
 import {
@@ -15,6 +15,8 @@ import { MAX_ID_LENGTH } from '../delivery/master-state';
 import { Popper, type PopCall, type Popped } from '../delivery/popper';
 import type { LiteService } from '../lite-service';
 import { invalid } from '../topics/catalog';
+
+const POLLS_LIMIT = declareLimit('maxPopPollingSize');
 
 const { PopLiteMessage } = Requests;
 
@@ -118,7 +120,7 @@ export class PopRequests {
     peer: Peer,
   ) {
     const { state, session } = this.service.requireConsumer(header.topic, header.consumerGroup);
-    const payer = this.service.core.tenants.payerOf(request);
+    const payer = this.service.core.budgets.payerOf(request);
     return { state, session, client: state.join(session, header.clientId ?? '', peer, payer) };
   }
 
@@ -137,9 +139,9 @@ export class PopRequests {
     for (const liteTopic of session.blockedBy(attemptId)) session.recheck(liteTopic);
     if (poll.attempt(call)) return undefined;
     if (waitMs <= EARLY_MS) return poll.empty;
-    const payer = core.tenants.payerOf(poll.request);
+    const payer = core.budgets.payerOf(poll.request);
     if (this.suspended >= settings.maxPopPollingSize) {
-      return { ...poll.full, remark: core.host.limits.reached('maxPopPollingSize', payer.user, TOO_MANY) };
+      return { ...poll.full, remark: core.host.limits.reached(POLLS_LIMIT, payer.user, TOO_MANY) };
     }
     const reservation = payer.tryReserve(entryBytes(poll.request));
     if (reservation === undefined) return { ...poll.full, remark: `[LIMIT memory.state] ${TOO_MANY}` };
@@ -192,7 +194,7 @@ export class PopRequests {
     const body = batches.flatMap(({ records }) => records);
     const bytes = body.reduce((sum, { length }) => sum + length, 0);
     try {
-      await this.service.core.tenants.holding(request, () => call.state.confirmed(), bytes);
+      await this.service.core.budgets.holding(request, () => call.state.confirmed(), bytes);
     } catch (error) {
       this.popper.withdraw(call, popped);
       return peer.fail(request, error);

@@ -1,4 +1,5 @@
 import type { BrokerCore, MetadataTable, SharedTable } from '@batonmq/broker/internals';
+import { declareLimit } from '@batonmq/host';
 import { RequestCode } from '@batonmq/remoting';
 
 /** How a group fetches the messages of a topic. @source SetMessageRequestModeRequestBody */
@@ -28,7 +29,7 @@ export class RequestModes {
   private readonly shares: SharedTable;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'sealedFile' | 'metadata' | 'metadataLog' | 'topics' | 'tenants'>,
+    private readonly core: Pick<BrokerCore, 'sealedFile' | 'metadata' | 'metadataLog' | 'topics' | 'budgets'>,
   ) {
     const file = core.sealedFile('messageRequestMode.json');
     core.metadata.saveAfter(file);
@@ -39,8 +40,8 @@ export class RequestModes {
       save: () => file.update(this.toJson()),
       poll: { code: RequestCode.GET_ALL_MESSAGE_REQUEST_MODE, rows: readModes },
     });
-    this.shares = core.tenants.share({
-      limit: 'requestModes',
+    this.shares = core.budgets.share({
+      limit: declareLimit('requestModes'),
       maxEntries: () => MAX_BYTES,
       size: this.table.weigh((_, key) => bytesOf(key)),
       entriesOf: (key) => (this.table.get(key) === undefined ? 0 : bytesOf(key)),

@@ -27,6 +27,7 @@
  */
 import { NotLoaded, type Archive, type ArchivedQueue, type BrokerCore, type KeyQuery } from '@batonmq/broker/internals';
 import type { KeyQueryBudget } from '@batonmq/broker-store/internals';
+import { declareLimit } from '@batonmq/host';
 import { Pool } from '@batonmq/remoting/internals';
 import type { Catalog } from '../catalog';
 import { logOffsetOf } from '../format/block';
@@ -54,8 +55,8 @@ export class TieredArchive implements Archive {
     private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'tenants'>,
     { catalog, reader, health }: { catalog: Catalog; reader: SegmentReader; health: Health },
   ) {
-    this.keyQueries = new Pool(core.host.limits, 'tieredQueries', MAX_KEY_QUERIES);
-    this.waiting = new Pool(core.host.limits, 'tieredReads', MAX_WAITING);
+    this.keyQueries = new Pool(core.host.limits, declareLimit('tieredQueries'), MAX_KEY_QUERIES);
+    this.waiting = new Pool(core.host.limits, declareLimit('tieredReads'), MAX_WAITING);
     const watched = async <T>(account: string, read: (reader: SegmentReader) => Promise<T>): Promise<T> => {
       this.waiting.requireRoom(account);
       this.waiting.add(account, 1);
@@ -69,7 +70,7 @@ export class TieredArchive implements Archive {
       }
     };
     // With access control, a user must not get a share for each of its topics through the broker's own reads.
-    const accountOf = (topic: string): string => (core.tenants.access === undefined ? topic : BY_OFFSET);
+    const accountOf = (topic: string): string => (core.tenants.hasAccessControl ? BY_OFFSET : topic);
     this.deps = { store: core.store, catalog, reader, watched, accountOf };
   }
 

@@ -1,10 +1,14 @@
 import type { Socket } from 'node:net';
-import type { LimitName } from '../limit-names';
+import { declareLimit, type LimitName } from '../limit-name';
 import type { Limits } from '../limits';
 import { ConnectionReserve } from './connection-reserve';
 import { InboundConnections } from './inbound-connections';
 import { monotonicMs } from './real-timers';
 import { WaitingInput } from './waiting-input';
+
+const TOTAL_LIMIT = declareLimit('maxConnections');
+const ADDRESS_LIMIT = declareLimit('maxConnectionsPerAddress');
+const FILES_LIMIT = declareLimit('openFiles');
 
 const { readFileSync } = process.getBuiltinModule('node:fs');
 
@@ -23,8 +27,8 @@ const withoutMapping = (address: string): string => address.replace(/^::ffff:/, 
 
 /** Enforces connection limits. Rejected connections are closed immediately. */
 export class Admission {
-  /** Whether `share` has been called. */
-  isShared = false;
+  /** See `Network.hasAccessControl`. */
+  hasAccessControl = false;
   readonly waitingInput: WaitingInput;
   readonly reserve = new ConnectionReserve();
   private readonly byAddress = new Map<string, number>();
@@ -48,7 +52,7 @@ export class Admission {
     const address = socket.remoteAddress ?? '?';
     // With access control, `makeRoom` lets every new connection in, unless its own address has too many.
     const refusing =
-      !isProxy && this.isAddressFull(address) ? 'maxConnectionsPerAddress' : this.isShared ? undefined : limit;
+      !isProxy && this.isAddressFull(address) ? ADDRESS_LIMIT : this.hasAccessControl ? undefined : limit;
     if (refusing !== undefined && hasReserve && !this.lacksDescriptors(socket, 1 / 2)) {
       this.reserve.add(socket, () => this.reject(socket, address, refusing));
       return true;
@@ -60,10 +64,9 @@ export class Admission {
     return true;
   }
 
-  /** See `Network.shareConnections`. */
-  share(): (remote: string, user: string) => void {
-    this.isShared = true;
-    return (remote, user) => this.open.identify(remote, user);
+  /** See `Network.identifyConnection`. */
+  identify(remote: string, user: string): void {
+    this.open.identify(remote, user);
   }
 
   userOf(socket: Socket): string | undefined {
@@ -72,14 +75,14 @@ export class Admission {
 
   /** Checks the descriptors after an outbound connection: a proxy opens some for each remoting client. */
   connected(socket: Socket): void {
-    if (this.isShared && this.lacksDescriptors(socket)) this.makeRoom('openFiles');
+    if (this.hasAccessControl && this.lacksDescriptors(socket)) this.makeRoom(FILES_LIMIT);
   }
 
   /** Applies the per-address limit. @param announced the `ip:port` from a trusted PROXY header */
   admitFrom(socket: Socket, announced: string | undefined): boolean {
     const given = announced?.slice(0, announced.lastIndexOf(':')) ?? socket.remoteAddress ?? '?';
     const address = withoutMapping(given);
-    if (this.isAddressFull(address)) return this.reject(socket, address, 'maxConnectionsPerAddress');
+    if (this.isAddressFull(address)) return this.reject(socket, address, ADDRESS_LIMIT);
     this.byAddress.set(address, (this.byAddress.get(address) ?? 0) + 1);
     if (announced !== undefined) this.open.add(socket, announced);
     socket.once('close', () => {
@@ -92,7 +95,7 @@ export class Admission {
 
   /** A new connection's user is known only after its first request, so others have to make room for it. */
   private makeRoom(limit: LimitName): boolean {
-    if (!this.isShared) return false;
+    if (!this.hasAccessControl) return false;
     const { holder, isUser, connections } = this.open.takeExcess();
     for (const socket of connections) {
       socket.destroy();
@@ -108,8 +111,8 @@ export class Admission {
   }
 
   private exceededLimit(socket: Socket): LimitName | undefined {
-    if (this.open.size >= (this.options.maxConnections ?? Infinity)) return 'maxConnections';
-    return this.lacksDescriptors(socket) ? 'openFiles' : undefined;
+    if (this.open.size >= (this.options.maxConnections ?? Infinity)) return TOTAL_LIMIT;
+    return this.lacksDescriptors(socket) ? FILES_LIMIT : undefined;
   }
 
   private isAddressFull(address: string): boolean {

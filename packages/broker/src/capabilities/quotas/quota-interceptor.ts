@@ -1,3 +1,4 @@
+import { declareLimit } from '@batonmq/host';
 import { Requests, pullRequests, type RequestDeclaration } from '@batonmq/protocol';
 import { remainingPollTime, variantOf } from '@batonmq/protocol/internals';
 import {
@@ -24,6 +25,13 @@ import { bodyBytesOf, changeCountOf, sendCostOf } from './request-costs';
 import type { Rate, TokenBuckets } from './token-buckets';
 import { WaitingRequests } from './waiting-requests';
 
+const QUOTA_LIMITS = {
+  sentMessages: declareLimit('quota.sentMessages'),
+  sentBytes: declareLimit('quota.sentBytes'),
+  readBytes: declareLimit('quota.readBytes'),
+  changes: declareLimit('quota.changes'),
+};
+
 /** A read that is no long poll waits too, because its client would ask again at once. */
 const MIN_READ_WAIT_MS = 400;
 /** Less than a client's usual timeout: a pull names a poll time even if it does not want to be suspended. */
@@ -42,7 +50,7 @@ export class QuotaInterceptor {
 
   /** @param userOf undefined if no quota applies to the request */
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'requests' | 'catalog' | 'tenants' | 'role'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'requests' | 'catalog' | 'budgets' | 'role'>,
     private readonly buckets: TokenBuckets,
     private readonly userOf: (request: RemotingCommand) => string | undefined,
   ) {
@@ -83,7 +91,7 @@ export class QuotaInterceptor {
     const exceeded = SEND_RATES.find((rate) => this.isOver(user, rate));
     if (exceeded !== undefined && !isOneway(request)) throw this.rejection(user, exceeded);
     if (!isOneway(request) || !this.onewaySends.mustWait(user)) return record();
-    const reservation = this.core.tenants.holderOf(request).reserve(entryBytes(request));
+    const reservation = this.core.budgets.holderOf(request).reserve(entryBytes(request));
     const resumeReading = peer.pause?.();
     if (exceeded !== undefined) this.reportDelay(user, exceeded);
     const end = (): void => {
@@ -97,12 +105,12 @@ export class QuotaInterceptor {
   }
 
   private read(user: string, type: RequestDeclaration, request: RemotingCommand, peer: Peer): Response | undefined {
-    const { host, tenants, requests } = this.core;
+    const { host, budgets, requests } = this.core;
     whenAnswered(request, (response) => this.record(user, 'readBytes', bodyBytesOf(response)));
     if (!this.reads.mustWait(user)) return undefined;
     const pull = variantOf(pullRequests, request.code)?.header.of(request);
     if (pull !== undefined && (pull.sysFlag & COMMIT_FLAG) !== 0) this.commitNow(request, peer, pull);
-    const reservation = tenants.payerOf(request).reserve(entryBytes(request));
+    const reservation = budgets.payerOf(request).reserve(entryBytes(request));
     const remark = this.reportDelay(user, 'readBytes');
     const sinceMs = host.clock.monotonicMs();
     const end = (isAdmitted: boolean): void => {
@@ -144,11 +152,11 @@ export class QuotaInterceptor {
   }
 
   private reportDelay(user: string, rate: Rate): string {
-    return this.core.host.limits.reached(`quota.${rate}`, user, this.reason(user, rate));
+    return this.core.host.limits.reached(QUOTA_LIMITS[rate], user, this.reason(user, rate));
   }
 
   private rejection(user: string, rate: Rate): LimitExceeded {
-    return new LimitExceeded(this.core.host.limits, `quota.${rate}`, user, this.reason(user, rate));
+    return new LimitExceeded(this.core.host.limits, QUOTA_LIMITS[rate], user, this.reason(user, rate));
   }
 
   private reason(user: string, rate: Rate): string {

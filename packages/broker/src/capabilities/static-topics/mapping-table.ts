@@ -1,3 +1,4 @@
+import { declareLimit } from '@batonmq/host';
 import { type DataVersion, nextVersion, NO_VERSION, toVersion } from '@batonmq/message/internals';
 import { RequestCode, RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
@@ -26,7 +27,7 @@ export class MappingTable {
   private version: DataVersion = NO_VERSION;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'metadata' | 'metadataLog' | 'topics' | 'sealedFile' | 'tenants'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'metadata' | 'metadataLog' | 'topics' | 'sealedFile' | 'budgets'>,
     private readonly brokerName: string,
   ) {
     const { host, metadata, topics } = core;
@@ -48,8 +49,8 @@ export class MappingTable {
       },
     });
     this.mappings = this.table.confirmed;
-    this.shares = core.tenants.share({
-      limit: 'staticTopics',
+    this.shares = core.budgets.share({
+      limit: declareLimit('staticTopics'),
       maxEntries: () => MAX_MAPPING_BYTES,
       size: () => [...this.all()].reduce((sum, mapping) => sum + this.bytesOf(mapping), 0),
       entriesOf: (topic) => this.bytesOf(this.get(topic)),

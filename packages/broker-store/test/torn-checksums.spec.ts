@@ -20,3 +20,11 @@ it.each([
   expect(checksums.has(91 * slot)).toBe(isKnown);
   checksums.close();
 });
+
+it('a checksum slot in which the file ends is unknown', () => {
+  const directory = tempRoot();
+  writeFileSync(join(directory, '0'.repeat(20)), Buffer.from('010101a400' + 'a5', 'hex'));
+  const checksums = new RecordChecksums(hostOfBoot('a'), directory, 1 << 20, false);
+  expect([checksums.has(0), checksums.has(91)]).toEqual([true, false]);
+  checksums.close();
+});

@@ -185,7 +185,9 @@ export class RecordChecksums extends RecordCheck {
     this.loads++;
     const slots = this.evict()?.fill(0) ?? Buffer.alloc(PAGE_SLOTS * SLOT_BYTES);
     try {
-      this.open.get(this.pathOf(start)).readSync(slots, 0, slots.length, this.filePosition(from));
+      const bytes = this.open.get(this.pathOf(start)).readSync(slots, 0, slots.length, this.filePosition(from));
+      // After a power loss the file can end within a slot, and the part that is left may pass the slot's own check.
+      slots.fill(0, bytes - (bytes % SLOT_BYTES));
     } catch (error) {
       slots.fill(0);
       if (codeOf(error) !== 'FILE_NOT_FOUND') this.fail(error);

@@ -106,7 +106,7 @@ interopSuite('three zones behind HAProxy', ['namespaces', 'python', 'haproxy', '
   });
 
   it('lose no acknowledged message and keep the order when a machine and each zone are cut off', async () => {
-    expect(await cluster.mqadmin('doctor')).toEqual([]);
+    expect(await cluster.mqadmin('doctor')).toMatchObject([{ what: 'proxies', isNotChecked: true }]);
     await cluster.mqadmin('switchMasters --spread');
     // One after the other, so that the balancer gives each proxy some connections of both.
     for (const client of CLIENTS) await startClient(client);

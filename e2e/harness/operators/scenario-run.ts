@@ -217,16 +217,12 @@ export class ScenarioRun {
   }
 
   private async followDoctor(kind: string): Promise<void> {
-    const { remedy } = await until(`the finding ${kind}`, async () =>
+    const { remedy, commands } = await until(`the finding ${kind}`, async () =>
       (await this.admin.doctor({ gracePeriodMs: 0 })).findings.find((one) => one.kind.startsWith(kind)),
     );
-    const [, command] = /mqadmin ([^;]+)/.exec(remedy) ?? [];
+    const [command] = commands;
     if (command === undefined) throw new Error(`the remedy names no command: ${remedy}`);
-    await mustRun(
-      process.execPath,
-      [cliOf('mqadmin'), ...command.replaceAll("'", '').split(' '), '-n', this.nameServers],
-      { limitMs: LIMIT_MS },
-    );
+    await mustRun(process.execPath, [cliOf('mqadmin'), ...command, '-n', this.nameServers], { limitMs: LIMIT_MS });
   }
 
   private addressOf(replica: Replica): string {

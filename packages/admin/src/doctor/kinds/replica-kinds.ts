@@ -6,7 +6,7 @@ export const REPLICA_KINDS = {
     what: 'replica {staleId} of {name} lacks acknowledged messages that replica {id} at {address} has; was it restored from a backup?',
     why: 'consumers cannot read these messages',
     remedy:
-      'to get them back: {$elect}, which loses all messages after offset {offset} of epoch {epoch}, that is, what the master has accepted since; to discard them: restart {address} with haTruncateBelowConfirm=true',
+      'to get them back: {$elect}; this loses all messages after offset {offset} of epoch {epoch}, that is, what the master has accepted since; to discard them: restart {address} with haTruncateBelowConfirm=true',
   },
   'stale-candidates': {
     severity: 'critical',
@@ -63,7 +63,7 @@ export const REPLICA_KINDS = {
     what: 'the SyncStateSet of {name} has {count} {count|member|members}, but minInSyncReplicas is {needed}',
     why: 'sends to the master fail',
     remedy:
-      'start or add replicas; or, to accept fewer copies: {$acceptFewerCopies}, and set it back to {needed} afterwards',
+      'start or add replicas; or, to accept fewer copies: {$acceptFewerCopies}; set it back to {needed} afterwards',
   },
   'replica-expired': {
     severity: 'major',
@@ -129,7 +129,7 @@ export const REPLICA_KINDS = {
     what: '{name} has no master; its SyncStateSet is [{ids}]',
     why: 'the group cannot accept messages',
     remedy:
-      'start its in-sync replicas: {addresses}; only if they are permanently lost: {$elect}, which loses all messages after offset {offset} of epoch {epoch}; {$preview} estimates their size',
+      'start its in-sync replicas: {addresses}; only if they are permanently lost: {$elect}; this loses all messages after offset {offset} of epoch {epoch}; {$preview} estimates their size',
   },
   'master-cut-off': {
     severity: 'critical',
@@ -151,7 +151,7 @@ export const REPLICA_KINDS = {
     what: '{name} has no master: its brokers at {addresses} are running, but the controllers do not know the group',
     why: 'the group cannot accept messages, and the controllers wait for replicas that may have more',
     remedy:
-      'start all replicas that still have their stores; only if no other store is left: {$elect}, which loses all messages after offset {offset} of epoch {epoch}',
+      'start all replicas that still have their stores; only if no other store is left: {$elect}; this loses all messages after offset {offset} of epoch {epoch}',
   },
   'history-replaced': {
     severity: 'critical',

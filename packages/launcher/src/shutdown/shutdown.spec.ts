@@ -48,6 +48,18 @@ describe('mqshutdown', () => {
     expect(said.split('\n').slice(1, 3)).toEqual(['/isSafeToStop', '/isSafeToStop']);
   });
 
+  it('sends no signal with waitOnly, and fails if stopping does not become safe', async () => {
+    writeFileSync(join(directory, name), PROGRAM);
+    child = spawn(process.execPath, [join(directory, name)], { stdio: ['ignore', 'pipe', 'inherit'] });
+    const operatorPort = Number.parseInt(String(await once(child.stdout!, 'data')));
+    const wait = (timeoutMs: number) => shutDown(name, { operatorPort, timeoutMs, waitOnly: true }, () => {});
+    expect(await wait(0)).toBe(1);
+    expect(await wait(60_000)).toBe(0);
+    expect((await fetch(`http://127.0.0.1:${operatorPort}/readyz`)).status).toBe(200);
+    child.kill('SIGKILL');
+    await once(child, 'exit');
+  });
+
   it('reports if the program is not running', async () => {
     const lines: string[] = [];
     expect(await shutDown(name, { operatorPort: undefined, timeoutMs: 0 }, (line) => lines.push(line))).toBe(1);

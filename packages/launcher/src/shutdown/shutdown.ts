@@ -7,6 +7,11 @@ export interface ShutdownOptions {
   readonly operatorPort: number | undefined;
   /** Total polling timeout. The program is stopped even if it expires. */
   readonly timeoutMs: number;
+  /**
+   * Leaves the signal to the caller. A Kubernetes preStop hook needs this: it is killed, and reported as failed, if the
+   * container's program exits first.
+   */
+  readonly waitOnly?: boolean | undefined;
 }
 
 const PAUSE_MS = 250;
@@ -14,13 +19,13 @@ const RESPONSE_MS = 2000;
 
 /**
  * Implements `mqshutdown`. With an operator port, waits for `/isSafeToStop` before sending SIGTERM and returns when the
- * program is no longer ready, as a Kubernetes preStop hook requires.
- * @param say prints one line
- * @returns the exit code: 1 if the program is not running or could not be signalled
+ * program is no longer ready.
+ * @param print prints one line
+ * @returns the exit code: 1 if the program is not running or could not be signalled, or if `waitOnly` timed out
  */
 export async function shutDown(
   program: string,
-  { operatorPort, timeoutMs }: ShutdownOptions,
+  { operatorPort, timeoutMs, waitOnly }: ShutdownOptions,
   print: (line: string) => void,
 ): Promise<number> {
   const pids = running(program);
@@ -31,6 +36,10 @@ export async function shutDown(
   const untilMs = performance.now() + timeoutMs;
   if (operatorPort !== undefined) {
     const problem = await waitFor(`http://127.0.0.1:${operatorPort}/isSafeToStop`, (code) => code !== 503, untilMs);
+    if (waitOnly) {
+      print(problem === undefined ? `${program} is safe to stop` : `Timed out: ${problem}`);
+      return problem === undefined ? 0 : 1;
+    }
     if (problem !== undefined) print(`Timed out; stopping anyway: ${problem}`);
   }
   let failed = false;

@@ -9,6 +9,8 @@ import { ContainerHost } from '../harness/containers';
 import { eventually } from '../harness/deadline';
 import { E2E_ROOT, removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
 import { podsOf, type Pod } from '../harness/pods';
+import { mustRun } from '../harness/run-command';
+import { shellSectionsOf } from '../harness/shell-sections';
 import { interopSuite } from '../support/interop-suite';
 
 const READY = "fetch('http://127.0.0.1:9870/readyz').then(({ ok }) => process.exit(ok ? 0 : 1))";
@@ -92,6 +94,14 @@ interopSuite('containers', ['buildah', 'helm', 'haproxy'], () => {
     const nameServers = `${host.addressOf('balancer')}:8080`;
     const brokers = ['broker-0', 'broker-1', 'broker-2'];
     const master = await masterOf('namesrv-0', brokers);
+    const page = shellSectionsOf('docs/deployment/docker.md').get('Docker Compose')!;
+    const [, send = ''] = /^docker run .* batonmq (.*)/m.exec(page)!;
+    await host.start({ name: 'neighbour', hosts: [], command: ['sleep', 'infinity'], mounts: [] });
+    await host.untilAll(['neighbour'], 'has started', () => ['mqadmin', '--version']);
+    expect((await host.exec('neighbour', send.split(' '))).stdout).toContain('SEND_OK');
+    const grpcSend = [join(E2E_ROOT, 'programs/node/grpc-send.mjs'), `endpoint=${nameServers}`, 'topic=orders'];
+    await eventually(10_000, 'a gRPC send', () => mustRun(process.execPath, grpcSend, { limitMs: 10_000 }));
+
     expect(await sendWhile(nameServers, () => host.stop(master))).toBeGreaterThan(0);
     expect(await sendWhile(nameServers, () => host.stop('proxy-0'))).toBeGreaterThan(0);
     const names = await host.exec('namesrv-0', ['mqadmin', 'clusterList', '-n', 'namesrv-1:9876']);
@@ -135,7 +145,8 @@ interopSuite('containers', ['buildah', 'helm', 'haproxy'], () => {
     const sent = await sendWhile(controllers.join(';'), async () => {
       for (const pod of brokers) {
         expect(await host.exec(pod.name, pod.preStop!)).toMatchObject({
-          stdout: expect.not.stringMatching(/Timed out|No mq/),
+          code: 0,
+          stdout: 'mqbroker is safe to stop\n',
         });
         await host.stop(pod.name);
         await startUntilReady([pod]);

@@ -1,31 +1,42 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseProperties } from '@batonmq/config';
-import { CHART, renderChart, validateManifests, type Manifest } from '../harness/chart';
+import { parse } from 'yaml';
+import { CHART, renderAsSubchart, renderChart, validateManifests, type Manifest, type PodSpec } from '../harness/chart';
 import { mustRun } from '../harness/run-command';
 import { interopSuite } from '../support/interop-suite';
 
+const ZONE = { name: 'ROCKETMQ_ZONE', value: 'a' };
 const EVERYTHING = {
   existingSecret: 'credentials',
   tlsSecret: 'certificates',
   commonLabels: { team: 'orders' },
   imagePullSecrets: [{ name: 'registry' }],
   spread: { machines: 'preferred', zones: 'required' },
-  nodeSelector: { pool: 'mq' },
-  tolerations: [{ key: 'mq', operator: 'Exists' }],
-  affinity: { podAffinity: {} },
-  priorityClassName: 'critical',
-  podAnnotations: { owner: 'orders' },
-  podLabels: { tier: 'data' },
-  env: [{ name: 'ROCKETMQ_ZONE', value: 'a' }],
+  podPatch: {
+    metadata: { annotations: { owner: 'orders' }, labels: { tier: 'data' } },
+    spec: {
+      nodeSelector: { pool: 'mq' },
+      tolerations: [{ key: 'mq', operator: 'Exists' }],
+      affinity: { podAffinity: {} },
+      priorityClassName: 'critical',
+      containers: [{ name: 'batonmq', env: [ZONE] }],
+    },
+  },
   brokers: { groups: ['broker-a', 'broker-b'], learners: 1, storage: { className: 'fast' } },
-  proxy: { nodeSelector: { pool: 'edge' }, tolerations: [], service: { type: 'LoadBalancer' } },
+  proxy: {
+    podPatch: { spec: { nodeSelector: { pool: 'edge' }, tolerations: null } },
+    servicePatch: { spec: { type: 'LoadBalancer' } },
+  },
   console: { enabled: true, login: true, args: ['--readOnly'] },
   podMonitor: { enabled: true, labels: { release: 'prometheus' } },
 };
 
 const find = (all: readonly Manifest[], kind: string, id: string): Manifest =>
   all.find((one) => one.kind === kind && one.metadata.name === `shop-${id}`)!;
+const podsIn = (all: readonly Manifest[]): PodSpec[] =>
+  all.flatMap(({ kind, spec }) => (kind === 'Pod' ? (spec as PodSpec) : (spec?.template?.spec ?? [])));
+const valuesIn = (file: string): object => parse(readFileSync(join(CHART, file), 'utf8')) as object;
 const keysOf = (all: readonly Manifest[], id: string): object =>
   Object.fromEntries(parseProperties(find(all, 'Secret', id).stringData!['server.conf']!));
 
@@ -42,6 +53,8 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     await validateManifests([
       ...all,
       ...(await renderChart({})),
+      ...(await renderChart(valuesIn('values-trial.yaml'))),
+      ...(await renderChart(valuesIn('values-secure.yaml'))),
       ...(await renderChart({ balancer: { enabled: false } })),
     ]);
     const standard = ['name', 'instance', 'component', 'version', 'managed-by'].map(
@@ -83,12 +96,12 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     expect(keysOf(all, 'proxy')).toMatchObject({ flag: 'true', count: '5', remotingAccessAddr: 'mq.example.com' });
   });
 
-  it('applies the scheduling values, and spreads each group', async () => {
+  it("applies the common patch before a component's, and spreads each group", async () => {
     const all = await renderChart(EVERYTHING);
-    const { nodeSelector, tolerations, priorityClassName, podLabels, podAnnotations } = EVERYTHING;
+    const { nodeSelector, tolerations, priorityClassName } = EVERYTHING.podPatch.spec;
     const labelSelector = { matchLabels: { 'batonmq/part': 'broker-b' } };
     expect(find(all, 'StatefulSet', 'broker-b').spec.template).toMatchObject({
-      metadata: { labels: podLabels, annotations: podAnnotations },
+      metadata: EVERYTHING.podPatch.metadata,
       spec: {
         nodeSelector,
         tolerations,
@@ -105,7 +118,7 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     const proxy = find(all, 'Deployment', 'proxy').spec.template!.spec;
     expect(proxy).toMatchObject({ nodeSelector: { pool: 'edge' } });
     expect(proxy).not.toHaveProperty('tolerations');
-    expect(proxy.containers[0].env.filter(({ name }) => name === 'ROCKETMQ_ZONE')).toEqual(EVERYTHING.env);
+    expect(proxy.containers[0].env?.filter(({ name }) => name === 'ROCKETMQ_ZONE')).toEqual([ZONE]);
     expect(find(all, 'DaemonSet', 'balancer').spec.template!.spec).not.toHaveProperty('nodeSelector');
   });
 
@@ -131,11 +144,112 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     [{ brokers: { replica: 5 } }, /replica/],
     [{ brokers: { replicas: 0 } }, /replicas/],
     [{ brokers: { tolerations: 'all' } }, /tolerations/],
+    [{ enabled: false }, /condition: batonmq.enabled/],
+    [{ global: { storageClass: 'fast' } }, /global.storageClass has no effect/],
+    [{ brokers: { storage: { persistent: false, className: 'fast' } } }, /brokers.storage.className has no effect/],
+    [{ console: { enabled: true, servicePatch: { spec: { type: 'NodePort' } } } }, /only with console.login/],
+    [{ commonLabels: { 'app.kubernetes.io/name': 'other' } }, /the chart sets the label/],
+    [{ podPatch: { metadata: { labels: { 'batonmq/part': 'other' } } } }, /the chart sets the label/],
+    [{ podPatch: { nodeSelector: {} } }, /nodeSelector/],
+    [{ podPatch: { spec: { containers: [{ name: 'broker' }] } } }, /container is named batonmq/],
+    [{ podPatch: { spec: { containers: [{ env: [] }] } } }, /needs a name/],
+    [{ podPatch: { spec: { affinity: { $patch: 'delete' } } } }, /use null/],
+    [{ userId: 0 }, /userId/],
     [{ brokers: { groups: ['proxy'] } }, /proxy is taken/],
     [{ brokers: { groups: ['a', 'a-learner'], learners: 1 } }, /a-learner is taken/],
     [{ properties: { operatorPort: 1 } }, /the chart sets operatorPort/],
     [{ properties: { size: 2 ** 60 } }, /put it in quotes/],
   ])('rejects %j', (values, message) => expect(renderChart(values)).rejects.toThrow(message));
+
+  it('patches every pod and every Service', async () => {
+    const patch = { metadata: { labels: { patched: 'yes' } } };
+    const podPatch = { spec: { priorityClassName: 'patched' } };
+    const both = { podPatch, servicePatch: patch };
+    const all = await renderChart({
+      controllers: both,
+      brokers: { ...both, learners: 1 },
+      proxy: both,
+      balancer: both,
+      console: { ...both, enabled: true, login: true },
+      test: { podPatch },
+    });
+    expect(podsIn(all)).toMatchObject(Array(7).fill(podPatch.spec));
+    expect(all.filter(({ kind }) => kind === 'Service')).toMatchObject(Array(7).fill(patch));
+  });
+
+  it("adds a sidecar, a volume and a mount, and keeps the chart's own", async () => {
+    const mount = { name: 'extra', mountPath: '/extra' };
+    const sidecar = { name: 'agent', image: 'agent:1' };
+    const spec = {
+      containers: [
+        sidecar,
+        { name: 'batonmq', volumeMounts: [mount], securityContext: { readOnlyRootFilesystem: false } },
+      ],
+      volumes: [{ name: 'extra', emptyDir: {} }],
+    };
+    const all = await renderChart({ proxy: { podPatch: { spec } } });
+    const securityContext = { readOnlyRootFilesystem: false, capabilities: { drop: ['ALL'] } };
+    expect(find(all, 'Deployment', 'proxy').spec.template!.spec).toMatchObject({
+      containers: [{ volumeMounts: [{ name: 'conf' }, mount], securityContext }, sidecar],
+      volumes: [{ name: 'conf' }, ...spec.volumes],
+    });
+  });
+
+  it("fixes a node port with the page's example", async () => {
+    const page = readFileSync(join(CHART, '../../..', 'docs/deployment/kubernetes.md'), 'utf8');
+    const all = await renderChart(parse(/```yaml\n([^]*?)```/.exec(page)![1]!) as object);
+    expect(find(all, 'Service', 'proxy').spec).toMatchObject({
+      type: 'NodePort',
+      externalTrafficPolicy: 'Local',
+      ports: [{ port: 8080, nodePort: 30080 }, { port: 8081 }],
+    });
+  });
+
+  it('is a subchart that can be disabled, or used twice', async () => {
+    const instancesWith = async (enabled: boolean) => {
+      const all = await renderAsSubchart({
+        global: { ofTheParent: 1 },
+        batonmq: { enabled },
+        events: { enabled: true },
+      });
+      expect(new Set(all.map(({ kind, metadata }) => `${kind} ${metadata.name}`)).size).toBe(all.length);
+      return new Set(all.map(({ metadata }) => metadata.labels['app.kubernetes.io/instance']));
+    };
+    expect(await instancesWith(true)).toEqual(new Set(['shop-batonmq', 'shop-events']));
+    expect(await instancesWith(false)).toEqual(new Set(['shop-events']));
+  });
+
+  it('removes a field with null in a subchart too', async () => {
+    const all = await renderAsSubchart({ events: { proxy: { podPatch: { spec: { affinity: null } } } } });
+    expect(find(all, 'Deployment', 'events-proxy').spec.template!.spec).not.toHaveProperty('affinity');
+  });
+
+  it.each(['team/mq', 'registry.example:5000/team/mq'])('pulls %s from the global registry', async (repository) => {
+    const global = { imageRegistry: 'mirror.example', imagePullSecrets: ['mirror'] };
+    const pods = podsIn(await renderChart({ global, image: { repository, tag: 20261231 } }));
+    const images = new Set(pods.map(({ containers }) => containers[0].image));
+    expect(images).toEqual(new Set(['mirror.example/team/mq:20261231', 'mirror.example/haproxy:2.6']));
+    for (const pod of pods) expect(pod).toMatchObject({ imagePullSecrets: [{ name: 'mirror' }] });
+  });
+
+  it('runs as the given user, or leaves it to the platform', async () => {
+    const userId = 1000680000;
+    for (const { securityContext } of podsIn(await renderChart({ userId }))) {
+      expect(securityContext).toMatchObject({ runAsUser: userId, runAsGroup: userId, fsGroup: userId });
+    }
+    expect(JSON.stringify(await renderChart({ userId: 'auto' }))).not.toMatch(/"(runAsUser|runAsGroup|fsGroup)"/);
+  });
+
+  it.each([
+    [{ tlsSecret: 'tls' }, 'enforcing', true],
+    [{ properties: { 'tls.server.mode': 'enforcing' } }, 'enforcing', true],
+    [{ tlsSecret: 'tls', properties: { 'tls.server.mode': 'permissive', 'tls.enable': false } }, 'permissive', false],
+  ])('connects the console as the servers do with %j', async (values, mode, usesTls) => {
+    const all = await renderChart({ ...values, console: { enabled: true } });
+    expect(keysOf(all, 'controller')).toMatchObject({ 'tls.server.mode': mode });
+    const [{ command }] = find(all, 'Deployment', 'console').spec.template!.spec.containers;
+    expect(command.includes('--tlsConfig')).toBe(usesTls);
+  });
 
   it('never shortens names, which would merge groups', async () => {
     const release = 'production-eu-central-1-order-events-batonmq';

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseAllDocuments, stringify } from 'yaml';
 import { E2E_ROOT, withTemporaryDirectory } from './paths';
@@ -23,6 +23,7 @@ export interface Manifest {
 }
 
 export interface PodSpec {
+  readonly securityContext: object;
   readonly containers: readonly [Container];
   readonly volumes: readonly {
     readonly name: string;
@@ -33,7 +34,8 @@ export interface PodSpec {
 
 interface Container {
   readonly command: readonly string[];
-  readonly env: readonly {
+  readonly image: string;
+  readonly env?: readonly {
     readonly name: string;
     readonly value?: string;
     readonly valueFrom?: { readonly fieldRef: { readonly fieldPath: string } };
@@ -45,10 +47,28 @@ interface Container {
 
 /** Renders the chart with Helm, from a values file. @throws with Helm's message */
 export function renderChart(values: object, release = 'shop', ...flags: string[]): Promise<Manifest[]> {
+  return render(values, [release, CHART, ...flags]);
+}
+
+/** Renders a parent chart that depends on ours twice: as `batonmq`, and under the alias `events`. */
+export function renderAsSubchart(values: object): Promise<Manifest[]> {
+  return withTemporaryDirectory('parent', (directory) => {
+    const dependencies = [
+      { name: 'batonmq', version: '>=0.0.0-0', condition: 'batonmq.enabled' },
+      { name: 'batonmq', version: '>=0.0.0-0', condition: 'events.enabled', alias: 'events' },
+    ];
+    const parent = { apiVersion: 'v2', name: 'parent', version: '1.0.0', dependencies };
+    writeFileSync(join(directory, 'Chart.yaml'), stringify(parent));
+    cpSync(CHART, join(directory, 'charts/batonmq'), { recursive: true });
+    return render(values, ['shop', directory]);
+  });
+}
+
+function render(values: object, words: readonly string[]): Promise<Manifest[]> {
   return withTemporaryDirectory('chart', async (directory) => {
     const file = join(directory, 'values.yaml');
     writeFileSync(file, stringify(values, { version: '1.1' }));
-    const args = ['template', release, CHART, '--namespace', NAMESPACE, '--values', file, ...flags];
+    const args = ['template', '--namespace', NAMESPACE, '--values', file, ...words];
     return parseAllDocuments(await mustRun('helm', args, { limitMs: LIMIT_MS })).map((document) => {
       if (document.errors[0] !== undefined) throw document.errors[0];
       return document.toJS() as Manifest;

@@ -38,7 +38,7 @@ export class ContainerHost {
     private readonly image: ContainerImage,
     private readonly directory: string,
   ) {
-    for (const path of ['proc', 'dev', 'conf', 'conf-secret', 'conf-merged', 'etc']) {
+    for (const path of ['proc', 'dev', 'conf', 'conf-secret', 'etc']) {
       mkdirSync(join(image.root, path), { recursive: true });
     }
     for (const file of ['hosts', 'resolv.conf']) writeFileSync(join(image.root, 'etc', file), '');
@@ -128,6 +128,7 @@ export class ContainerHost {
     const script = [
       'set -e; mount --make-rprivate /',
       `mount --bind ${root} ${root}; mount -t proc proc ${root}/proc; mount --rbind /dev ${root}/dev`,
+      `mount -t tmpfs tmpfs ${root}/dev/shm`,
       `mount --bind ${this.hostsFile} ${root}/etc/hosts`,
       ...mounts.map(({ from, to }) => `mount --bind ${from} ${root}${to}`),
       ...mounts.filter(({ writable }) => !writable).map(({ to }) => `mount -o remount,bind,ro ${root}${to}`),

@@ -48,6 +48,8 @@ function containerOf(name: string, ordinal: number, spec: PodSpec, volumes: stri
     'spec.nodeName': `node-of-${name}`,
     "metadata.labels['topology.kubernetes.io/zone']": `zone-${ordinal}`,
   };
-  const env = container.env.map((one) => `${one.name}=${one.value ?? fields[one.valueFrom?.fieldRef.fieldPath ?? '']}`);
+  const env = (container.env ?? []).map(
+    (one) => `${one.name}=${one.value ?? fields[one.valueFrom?.fieldRef.fieldPath ?? '']}`,
+  );
   return { command: container.command, env, mounts, preStop: container.lifecycle?.preStop.exec.command };
 }

@@ -1,3 +1,11 @@
+# As a subchart, the chart also accepts `enabled`, for the `condition` of the dependency.
+
+global:
+  # Replaces the registry of both images, BatonMQ's and HAProxy's.
+  imageRegistry: ''
+  # Added to imagePullSecrets.
+  imagePullSecrets: []
+
 image:
   # Build deploy/docker/Dockerfile and push it to your own registry.
   repository: batonmq
@@ -6,7 +14,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# Prefix of all object names. Default: the release name.
+# Prefix of all object names. Default: the release name; in a subchart, followed by the chart's name or alias.
 fullnameOverride: ''
 # Added to every object, but not to pods.
 commonLabels: {}
@@ -17,32 +25,36 @@ cluster: DefaultCluster
 # Configuration keys for all servers, such as access control. A component's own `properties` override them.
 properties: {}
 # Name of a Secret whose entries are properties files, for credentials. They override all `properties`.
+# The same value under controllers, brokers or proxy replaces this one.
 existingSecret: ''
-# Name of a Secret with tls.properties, certificates and keys. Mounted at /etc/rocketmq.
+# Name of a Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. Servers then require TLS and verify each
+# other, unless tls.* keys in `properties` say otherwise. Mounted at /etc/rocketmq.
 tlsSecret: ''
 
 # Whether the members of each group are kept apart: required, preferred or none.
 spread: { machines: required, zones: preferred }
 
-# For all pods except the balancer's. The same value under a component replaces the one here, as does `existingSecret`.
-nodeSelector: {}
-tolerations: []
-# Its podAntiAffinity replaces spread.machines.
-affinity: {}
-# Replaces spread.zones.
-topologySpreadConstraints: []
-priorityClassName: ''
-serviceAccountName: ''
-podAnnotations: {}
-podLabels: {}
-env: []
+# The user and group of all pods. `auto` leaves them to the platform, as OpenShift requires.
+userId: 3000
+
+# Merged into all pod templates except those of the balancer and the test, before the component's own `podPatch`.
+# In every patch, maps are merged and null removes a field. Containers, ports, variables, volumes and pull secrets are
+# matched by name, and mounts by path. Other lists are replaced. The container is named batonmq, or haproxy in the balancer.
+podPatch: {}
+#   metadata: { labels: { team: orders } }
+#   spec:
+#     nodeSelector: { pool: mq }
+#     containers: [{ name: batonmq, env: [{ name: TZ, value: Asia/Shanghai }] }]
 
 # Name servers with embedded controllers. Three tolerate one failure.
 controllers:
   replicas: 3
   properties: {}
-  storage: { size: 5Gi, className: '' }
+  # Unless it is persistent, the store is an emptyDir of at most this size, which is lost with its pod.
+  storage: { persistent: true, size: 5Gi, className: '' }
   resources: { requests: { cpu: 250m, memory: 256Mi }, limits: { memory: 512Mi } }
+  podPatch: {}
+  servicePatch: {}
 
 brokers:
   # Replica group names. Each group has its own master.
@@ -55,10 +67,12 @@ brokers:
     allAckInSyncStateSet: true
     # With three replicas, this rejects sends rather than acknowledge a single copy.
     # minInSyncReplicas: 2
-  # Timeout of the preStop hook, which waits until stopping is safe and leadership is transferred.
+  # Timeout of the preStop hook, which waits until another replica can take over.
   handOverSeconds: 120
-  storage: { size: 100Gi, className: '' }
+  storage: { persistent: true, size: 100Gi, className: '' }
   resources: { requests: { cpu: '1', memory: 1Gi }, limits: { memory: 4Gi } }
+  podPatch: {}
+  servicePatch: {}
 
 # For remoting and gRPC clients.
 proxy:
@@ -66,14 +80,18 @@ proxy:
   properties: {}
   # A proxy sizes its buffers by this limit (docs/quotas.md#memory).
   resources: { requests: { cpu: 500m, memory: 512Mi }, limits: { memory: 1Gi } }
-  # Another type exposes the cluster: enable access control first.
-  service: { type: ClusterIP, annotations: {} }
+  podPatch: {}
+  # For the clients' Service. Another `spec.type` exposes the cluster: enable access control first.
+  servicePatch: {}
 
 # HAProxy in front of the proxies. It must run on every node that has clients.
 balancer:
   enabled: true
   image: haproxy:2.6
   resources: { requests: { cpu: 50m, memory: 64Mi }, limits: { memory: 512Mi } }
+  podPatch: {}
+  # For the two Services through which HAProxy finds the proxies.
+  servicePatch: {}
 
 console:
   enabled: false
@@ -82,6 +100,13 @@ console:
   # Flags of mqconsole, such as --readOnly. --allowedHosts replaces the names of the Service.
   args: []
   resources: { requests: { cpu: 100m, memory: 128Mi }, limits: { memory: 512Mi } }
+  podPatch: {}
+  servicePatch: {}
+
+# The pod of `helm test`. Like any client, it needs a balancer on its node.
+test:
+  resources: { requests: { cpu: 50m, memory: 128Mi }, limits: { memory: 512Mi } }
+  podPatch: {}
 
 networkPolicy:
   enabled: true

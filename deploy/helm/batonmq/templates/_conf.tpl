@@ -3,7 +3,8 @@ A properties file: (list $ .Values.brokers defaults fixed). The chart's objects 
 Not `merge`, which would not let false, 0 or "" override a value.
 */}}
 {{- define "batonmq.conf" -}}
-{{- $root := index . 0 }}{{ $keys := index . 2 }}{{ $fixed := set (index . 3) "operatorPort" 9870 -}}
+{{- $root := index . 0 }}{{ $fixed := set (index . 3) "operatorPort" 9870 -}}
+{{- $keys := merge (index . 2) (include "batonmq.tlsDefaults" $root | fromYaml) -}}
 {{- $reserved := list "listenPort" "haListenPort" "remotingListenPort" "enableRemotingLocalProxyGrpc" "storePathRootDir" "brokerIP1" "machineName" "controllerDLegerSelfId" "asyncLearner" -}}
 {{- range $properties := list $root.Values.properties (index . 1).properties -}}
 {{- range $key, $value := $properties -}}
@@ -12,7 +13,11 @@ Not `merge`, which would not let false, 0 or "" override a value.
 {{- end -}}
 {{- end -}}
 {{- range $key, $value := $fixed }}{{ $_ := set $keys $key $value }}{{ end -}}
-{{- range $key, $value := $keys -}}
+{{- include "batonmq.properties" $keys -}}
+{{- end -}}
+
+{{- define "batonmq.properties" -}}
+{{- range $key, $value := . -}}
 {{- if not (kindIs "invalid" $value) }}{{ $key }}={{ include "batonmq.value" (list $key $value) }}
 {{ end -}}
 {{- end -}}
@@ -43,12 +48,15 @@ stringData:
 {{- if .conf }}{{ ternary .values.existingSecret .root.Values.existingSecret (hasKey .values "existingSecret") }}{{ end -}}
 {{- end -}}
 
-{{/* The command of a server: (list part "mqbroker" "--property ..."). The existing Secret is appended in memory. */}}
+{{/*
+The command of a server: (list part "mqbroker" "--property ..."). The existing Secret is appended in /dev/shm, which is
+memory that every pod has. An emptyDir would make `kubectl drain` refuse the node.
+*/}}
 {{- define "batonmq.command" -}}
 {{- $script := printf "exec %s -c /conf/server.conf %s" (index . 1) (index . 2) -}}
 {{- if include "batonmq.existingSecret" (index . 0) -}}
-{{- $append := `set -e; for file in /conf/server.conf /conf-secret/*; do cat "$file"; echo; done >/conf-merged/server.conf` -}}
-{{- $script = printf "%s; exec %s -c /conf-merged/server.conf %s" $append (index . 1) (index . 2) -}}
+{{- $append := `set -e; (umask 077; for file in /conf/server.conf /conf-secret/*; do cat "$file"; echo; done >/dev/shm/server.conf)` -}}
+{{- $script = printf "%s; exec %s -c /dev/shm/server.conf %s" $append (index . 1) (index . 2) -}}
 {{- end -}}
 command: [sh, -c, {{ trim $script | quote }}]
 {{- end -}}

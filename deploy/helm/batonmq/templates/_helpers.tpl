@@ -3,10 +3,23 @@ Most templates take a "part": (dict "root" $ "id" "broker-a" "component" "broker
 The id names its objects and selects its pods. A server also has "conf", the text of its configuration file.
 */}}
 
+{{- define "batonmq.isSubchart" -}}
+{{- if contains "/charts/" .Template.BasePath }}true{{ end -}}
+{{- end -}}
+
+{{/* A subchart adds its name or alias, to keep its objects and selectors apart from the others of the release. */}}
+{{- define "batonmq.instance" -}}
+{{ .Release.Name }}{{ if include "batonmq.isSubchart" . }}-{{ lower .Chart.Name }}{{ end }}
+{{- end -}}
+
+{{- define "batonmq.tag" -}}
+{{- include "batonmq.value" (list "image.tag" (.Values.image.tag | default .Chart.AppVersion)) -}}
+{{- end -}}
+
 {{/* Object name of an id: (list $ "broker-a"). A StatefulSet cannot create pods if its name is longer than 52. */}}
 {{- define "batonmq.name" -}}
 {{- $root := index . 0 -}}
-{{- $name := printf "%s-%s" ($root.Values.fullnameOverride | default $root.Release.Name) (index . 1) -}}
+{{- $name := printf "%s-%s" ($root.Values.fullnameOverride | default (include "batonmq.instance" $root)) (index . 1) -}}
 {{- if not (regexMatch "^[a-z][-a-z0-9]{0,51}$" $name) -}}
 {{- fail (printf "the name %s must be a DNS label of at most 52 characters that starts with a letter: set fullnameOverride" $name) -}}
 {{- end -}}
@@ -15,7 +28,7 @@ The id names its objects and selects its pods. A server also has "conf", the tex
 
 {{- define "batonmq.release" -}}
 app.kubernetes.io/name: batonmq
-app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/instance: {{ include "batonmq.instance" . | quote }}
 {{- end -}}
 
 {{- define "batonmq.selector" -}}
@@ -28,12 +41,17 @@ batonmq/part: {{ .id | quote }}
 {{- $chart := .root.Chart -}}
 {{- $labels := dict
   "app.kubernetes.io/component" .component
-  "app.kubernetes.io/version" (.root.Values.image.tag | default $chart.AppVersion | splitList "@" | first | trunc 63 | trimAll "-_.")
+  "app.kubernetes.io/version" (include "batonmq.tag" .root | splitList "@" | first | trunc 63 | trimAll "-_.")
   "app.kubernetes.io/managed-by" .root.Release.Service
   "helm.sh/chart" (printf "%s-%s" $chart.Name $chart.Version | replace "+" "_") -}}
+{{- $labels = merge $labels (include "batonmq.release" .root | fromYaml) -}}
+{{- range $label, $value := merge dict (.labels | default dict) (.root.Values.commonLabels | default dict) -}}
+{{- if hasKey $labels $label }}{{ fail (printf "the chart sets the label %s: remove it from the values" $label) }}{{ end -}}
+{{- $_ := set $labels $label $value -}}
+{{- end -}}
 name: {{ include "batonmq.name" (list .root (.name | default .id)) }}
 namespace: {{ .root.Release.Namespace | quote }}
-labels: {{ merge $labels (include "batonmq.release" .root | fromYaml) (.labels | default dict) .root.Values.commonLabels | toYaml | nindent 2 }}
+labels: {{ toYaml $labels | nindent 2 }}
 {{- end -}}
 
 {{/* Controller addresses for a port, optionally with peer ids: (list $ 9877 true) */}}
@@ -48,15 +66,29 @@ labels: {{ merge $labels (include "batonmq.release" .root | fromYaml) (.labels |
 {{- join ";" $all -}}
 {{- end -}}
 
-{{/* A headless Service. Pods must resolve each other before they can become ready, unless the part has "readyOnly". */}}
+{{- define "batonmq.proxyHost" -}}
+{{ include "batonmq.name" (list . "proxy") }}.{{ .Release.Namespace }}.svc
+{{- end -}}
+
+{{- define "batonmq.advertisesOtherAddress" -}}
+{{- range list .Values.properties .Values.proxy.properties | compact }}{{ if or .remotingAccessAddr .remotingAccessPort }}true{{ end }}{{ end -}}
+{{- end -}}
+
+{{- define "batonmq.isExposed" -}}
+{{- if has ((.Values.proxy.servicePatch).spec).type (list "NodePort" "LoadBalancer") }}true{{ end -}}
+{{- end -}}
+
+{{/* A Service of a part's pods, after its patch: (list part spec port...) */}}
+{{- define "batonmq.service" -}}
+{{- $part := index . 0 -}}
+{{- $spec := merge (dict "selector" (include "batonmq.selector" $part | fromYaml) "ports" (slice . 2)) (index . 1) -}}
+{{- $service := dict "apiVersion" "v1" "kind" "Service" "metadata" (include "batonmq.metadata" $part | fromYaml) "spec" $spec -}}
+{{- include "batonmq.patched" (list (toYaml $service) $part.values.servicePatch) -}}
+{{- end -}}
+
+{{/* The Service of a StatefulSet: (list part port...). Pods must resolve each other before they can become ready. */}}
 {{- define "batonmq.headless" -}}
-apiVersion: v1
-kind: Service
-metadata: {{ include "batonmq.metadata" . | nindent 2 }}
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: {{ not .readyOnly }}
-  selector: {{ include "batonmq.selector" . | nindent 4 }}
+{{- include "batonmq.service" (concat (list (first .) (dict "clusterIP" "None" "publishNotReadyAddresses" true)) (rest .)) -}}
 {{- end -}}
 
 {{- define "batonmq.disruptionBudget" -}}
@@ -70,12 +102,15 @@ spec:
 {{- end -}}
 
 {{/* The claim has no labels, because a StatefulSet cannot change them. */}}
-{{- define "batonmq.disk" -}}
-- metadata: { name: store }
-  spec:
-    accessModes: [ReadWriteOnce]
-    {{- with .values.storage.className }}
-    storageClassName: {{ quote . }}
-    {{- end }}
-    resources: { requests: { storage: {{ quote .values.storage.size }} } }
+{{- define "batonmq.claims" -}}
+{{- if .values.storage.persistent -}}
+volumeClaimTemplates:
+  - metadata: { name: store }
+    spec:
+      accessModes: [ReadWriteOnce]
+      {{- with .values.storage.className }}
+      storageClassName: {{ quote . }}
+      {{- end }}
+      resources: { requests: { storage: {{ quote .values.storage.size }} } }
+{{- end -}}
 {{- end -}}

@@ -1,11 +1,10 @@
-{{/* The pod values of a part, as JSON: its own, or else the common ones. The balancer runs where the clients do. */}}
-{{- define "batonmq.podValues" -}}
-{{- $found := dict -}}
-{{- range $key := list "nodeSelector" "tolerations" "affinity" "topologySpreadConstraints" "priorityClassName" "serviceAccountName" "podAnnotations" "podLabels" "env" -}}
-{{- $isOwn := or (hasKey $.values $key) (eq $.component "balancer") -}}
-{{- with index (ternary $.values $.root.Values $isOwn) $key }}{{ $_ := set $found $key . }}{{ end -}}
-{{- end -}}
-{{- toJson $found -}}
+{{/*
+The pod template of a part: "batonmq.pod.<component>" after its patches. The balancer and the test run where the clients
+do, so the common patch, which may select the servers' nodes, is not for them.
+*/}}
+{{- define "batonmq.podTemplate" -}}
+{{- $common := ternary dict .root.Values.podPatch (has .component (list "balancer" "test")) -}}
+{{- include "batonmq.patched" (list (include (print "batonmq.pod." .component) .) $common .values.podPatch) -}}
 {{- end -}}
 
 {{/*
@@ -13,66 +12,89 @@ A pod template, up to its containers. Any change to it restarts the pods, so it 
 checksum of this part's own configuration.
 */}}
 {{- define "batonmq.pod" -}}
-{{- $own := include "batonmq.podValues" . | fromJson -}}
-{{- $selector := include "batonmq.selector" . | fromYaml -}}
-{{- $annotations := dict -}}
-{{- with .conf | default .checksumOf }}{{ $_ := set $annotations "checksum/conf" (sha256sum .) }}{{ end -}}
-{{- if .conf }}{{ $annotations = merge $annotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "9870") }}{{ end -}}
-{{- $spec := omit $own "podAnnotations" "podLabels" "env" -}}
-{{- if has .component (list "controller" "broker" "proxy") -}}
-{{- $spread := .root.Values.spread }}{{ $members := dict "matchLabels" $selector -}}
-{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $members -}}
-{{- $rules := dict
-  "required" (dict "requiredDuringSchedulingIgnoredDuringExecution" (list $term))
-  "preferred" (dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $term))) -}}
-{{- if and (ne $spread.machines "none") (not (dig "affinity" "podAntiAffinity" "" $spec)) -}}
-{{- $_ := set $spec "affinity" (set ($spec.affinity | default dict) "podAntiAffinity" (get $rules $spread.machines)) -}}
-{{- end -}}
-{{- if and (ne $spread.zones "none") (not $spec.topologySpreadConstraints) -}}
-{{- $otherwise := ternary "DoNotSchedule" "ScheduleAnyway" (eq $spread.zones "required") -}}
-{{- $_ := set $spec "topologySpreadConstraints" (list (dict "maxSkew" 1 "topologyKey" "topology.kubernetes.io/zone" "whenUnsatisfiable" $otherwise "labelSelector" $members)) -}}
-{{- end -}}
-{{- end -}}
-{{- with .root.Values.imagePullSecrets }}{{ $_ := set $spec "imagePullSecrets" . }}{{ end -}}
+{{- $values := .root.Values -}}
 metadata:
-  labels: {{ merge (dict "app.kubernetes.io/component" .component) $selector ($own.podLabels | default dict) | toYaml | nindent 4 }}
-  annotations: {{ merge ($own.podAnnotations | default dict) $annotations | toYaml | nindent 4 }}
+  labels: {{ include "batonmq.selector" . | nindent 4 }}
+    app.kubernetes.io/component: {{ .component }}
+  {{- with .conf | default .checksumOf }}
+  annotations:
+    checksum/conf: {{ sha256sum . | quote }}
+  {{- end }}
+  {{- if .conf }}
+    prometheus.io/scrape: 'true'
+    prometheus.io/port: '9870'
+  {{- end }}
 spec:
   securityContext:
     runAsNonRoot: true
-    runAsUser: 3000
-    runAsGroup: 3000
-    fsGroup: 3000
+    {{- if and $values.userId (ne (toString $values.userId) "auto") }}
+    runAsUser: {{ int64 $values.userId }}
+    runAsGroup: {{ int64 $values.userId }}
+    fsGroup: {{ int64 $values.userId }}
+    {{- end }}
     # Otherwise each start would visit every file of the store.
     fsGroupChangePolicy: OnRootMismatch
     seccompProfile: { type: RuntimeDefault }
   automountServiceAccountToken: false
   enableServiceLinks: false
-  {{- with $spec }}{{ toYaml . | nindent 2 }}{{ end }}
+  {{- with concat (($values.global).imagePullSecrets | default list) ($values.imagePullSecrets | default list) }}
+  {{- $secrets := list }}
+  {{- range . }}{{ $secrets = append $secrets (ternary (dict "name" .) . (kindIs "string" .)) }}{{ end }}
+  imagePullSecrets: {{ uniq $secrets | toJson }}
+  {{- end }}
+  {{- if .conf }}{{ include "batonmq.spread" . | nindent 2 }}{{ end }}
 {{- end -}}
 
-{{/* What all containers have. The part may name another "image". */}}
+{{/* Keeps the pods of a part apart. */}}
+{{- define "batonmq.spread" -}}
+{{- $spread := .root.Values.spread -}}
+{{- $members := dict "matchLabels" (include "batonmq.selector" . | fromYaml) -}}
+{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $members | toJson -}}
+{{- if ne $spread.machines "none" }}
+affinity:
+  podAntiAffinity:
+    {{- if eq $spread.machines "required" }}
+    requiredDuringSchedulingIgnoredDuringExecution: [{{ $term }}]
+    {{- else }}
+    preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: {{ $term }} }]
+    {{- end }}
+{{- end }}
+{{- if ne $spread.zones "none" }}
+topologySpreadConstraints:
+  - maxSkew: 1
+    topologyKey: topology.kubernetes.io/zone
+    whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" (eq $spread.zones "required") }}
+    labelSelector: {{ toJson $members }}
+{{- end }}
+{{- end -}}
+
+{{/* The image of a part, which may name another "image". As in Docker, a registry has a dot or a port, or is localhost. */}}
+{{- define "batonmq.image" -}}
+{{- $image := .image | default (printf "%s:%s" .root.Values.image.repository (include "batonmq.tag" .root)) -}}
+{{- with (.root.Values.global).imageRegistry -}}
+{{- $image = printf "%s/%s" (trimSuffix "/" .) (regexReplaceAll "^([^/]*[.:][^/]*|localhost)/" $image "") -}}
+{{- end -}}
+{{- $image -}}
+{{- end -}}
+
+{{/* What all containers have. Those of the BatonMQ image have the same name, so that one patch can address them. */}}
 {{- define "batonmq.container" -}}
-{{- $image := .root.Values.image -}}
-name: {{ .component }}
-image: {{ .image | default (printf "%s:%s" $image.repository ($image.tag | default .root.Chart.AppVersion)) | quote }}
-imagePullPolicy: {{ $image.pullPolicy }}
+name: {{ .container | default "batonmq" }}
+image: {{ include "batonmq.image" . | quote }}
+imagePullPolicy: {{ .root.Values.image.pullPolicy }}
 securityContext:
   readOnlyRootFilesystem: true
   allowPrivilegeEscalation: false
   capabilities: { drop: [ALL] }
-resources: {{ toYaml (.values.resources | default dict) | nindent 2 }}
+resources: {{ toJson (.values.resources | default dict) }}
+{{- if .conf }}
 env:
   - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
   - { name: NODE_NAME, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
-  {{- $env := (include "batonmq.podValues" . | fromJson).env | default list }}
-  {{- $hasZone := false }}
-  {{- range $env }}{{ $hasZone = or $hasZone (eq .name "ROCKETMQ_ZONE") }}{{ end }}
-  {{- if not $hasZone }}
   - { name: ROCKETMQ_ZONE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } } }
+  {{- if include "batonmq.toolsTls" .root }}
+  - { name: MQADMIN_TLS_CONFIG, value: /conf-tools/tls.properties }
   {{- end }}
-  {{- with $env }}{{ toYaml . | nindent 2 }}{{ end }}
-{{- if .conf }}
 # Liveness never depends on other nodes. The hour is for the recovery of a large store.
 startupProbe: { httpGet: { path: /healthz, port: operator }, failureThreshold: 720, periodSeconds: 5, timeoutSeconds: 5 }
 livenessProbe: { httpGet: { path: /healthz, port: operator }, failureThreshold: 6, timeoutSeconds: 5 }
@@ -80,31 +102,32 @@ readinessProbe: { httpGet: { path: /readyz, port: operator }, periodSeconds: 5, 
 {{- end }}
 {{- end -}}
 
-{{/* The volumes of a part that runs the BatonMQ image, as JSON, by mount path. */}}
-{{- define "batonmq.volumesByPath" -}}
+{{/* The Secrets of a part that runs the BatonMQ image, as JSON, by mount path. */}}
+{{- define "batonmq.secretsByPath" -}}
 {{- $all := dict -}}
-{{- if .conf -}}
-{{- $_ := set $all "/conf" (dict "name" "conf" "secret" (dict "secretName" (include "batonmq.name" (list .root .id)))) -}}
-{{- end -}}
-{{- with include "batonmq.existingSecret" . -}}
-{{- $_ := set $all "/conf-secret" (dict "name" "conf-secret" "secret" (dict "secretName" .)) -}}
-{{- $_ := set $all "/conf-merged" (dict "name" "conf-merged" "emptyDir" (dict "medium" "Memory")) -}}
-{{- end -}}
-{{- with .root.Values.tlsSecret }}{{ $_ := set $all "/etc/rocketmq" (dict "name" "tls" "secret" (dict "secretName" .)) }}{{ end -}}
+{{- if .conf }}{{ $_ := set $all "/conf" (include "batonmq.name" (list .root .id)) }}{{ end -}}
+{{- with include "batonmq.existingSecret" . }}{{ $_ := set $all "/conf-secret" . }}{{ end -}}
+{{- if include "batonmq.toolsTls" .root }}{{ $_ := set $all "/conf-tools" (include "batonmq.name" (list .root "tools")) }}{{ end -}}
+{{- with .root.Values.tlsSecret }}{{ $_ := set $all "/etc/rocketmq" . }}{{ end -}}
 {{- toJson $all -}}
 {{- end -}}
 
 {{- define "batonmq.mounts" -}}
 {{- $mounts := list -}}
 {{- if .values.storage }}{{ $mounts = list (dict "name" "store" "mountPath" "/home/rocketmq/store") }}{{ end -}}
-{{- range $path, $volume := include "batonmq.volumesByPath" . | fromJson -}}
-{{- $mounts = append $mounts (dict "name" $volume.name "mountPath" $path "readOnly" (hasKey $volume "secret")) -}}
+{{- range $path, $secret := include "batonmq.secretsByPath" . | fromJson -}}
+{{- $mounts = append $mounts (dict "name" (base $path) "mountPath" $path "readOnly" true) -}}
 {{- end -}}
 {{- toJson $mounts -}}
 {{- end -}}
 
 {{- define "batonmq.volumes" -}}
 {{- $volumes := list -}}
-{{- range include "batonmq.volumesByPath" . | fromJson }}{{ $volumes = append $volumes . }}{{ end -}}
+{{- with .values.storage -}}
+{{- if not .persistent }}{{ $volumes = list (dict "name" "store" "emptyDir" (dict "sizeLimit" .size)) }}{{ end -}}
+{{- end -}}
+{{- range $path, $secret := include "batonmq.secretsByPath" . | fromJson -}}
+{{- $volumes = append $volumes (dict "name" (base $path) "secret" (dict "secretName" $secret)) -}}
+{{- end -}}
 {{- toJson $volumes -}}
 {{- end -}}

@@ -1,4 +1,4 @@
-{{- $ids := list "controller" "proxy" "proxies" "balancer" "console" }}
+{{- $ids := list "controller" "proxy" "proxies" "any-proxy" "balancer" "console" "tools" "test" }}
 {{- range $group := .Values.brokers.groups }}
 {{- range $isLearner := ternary (list false true) (list false) (gt (int $.Values.brokers.learners) 0) }}
 {{- $id := ternary (printf "%s-learner" $group) $group $isLearner }}
@@ -16,8 +16,7 @@
 ---
 {{ include "batonmq.secret" $part }}
 ---
-{{ include "batonmq.headless" $part }}
-  ports: [{ name: broker, port: 10911 }]
+{{ include "batonmq.headless" (list $part (dict "name" "broker" "port" 10911)) }}
 ---
 {{ include "batonmq.disruptionBudget" $part }}
 ---
@@ -31,24 +30,29 @@ spec:
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{ include "batonmq.selector" $part | nindent 6 }}
-  template:
-    {{- include "batonmq.pod" $part | nindent 4 }}
-      # Covers the preStop hook and request forwarding after the leadership transfer.
-      terminationGracePeriodSeconds: {{ add $.Values.brokers.handOverSeconds 60 }}
-      containers:
-        - {{- include "batonmq.container" $part | nindent 10 }}
-          {{ include "batonmq.command" (list $part "mqbroker" "--property brokerIP1=$POD_IP --property machineName=$NODE_NAME") }}
-          lifecycle:
-            preStop:
-              exec:
-                command: [mqshutdown, broker, --operatorPort, '9870', --timeout, '{{ int $.Values.brokers.handOverSeconds }}']
-          ports:
-            - { name: fast, containerPort: 10909 }
-            - { name: broker, containerPort: 10911 }
-            - { name: ha, containerPort: 10912 }
-            - { name: operator, containerPort: 9870 }
-          volumeMounts: {{ include "batonmq.mounts" $part }}
-      volumes: {{ include "batonmq.volumes" $part }}
-  volumeClaimTemplates: {{ include "batonmq.disk" $part | nindent 4 }}
+  template: {{ include "batonmq.podTemplate" $part | nindent 4 }}
+  {{- include "batonmq.claims" $part | nindent 2 }}
 {{- end }}
+{{- end }}
+
+{{- define "batonmq.pod.broker" -}}
+{{ include "batonmq.pod" . }}
+  # Covers the preStop hook and request forwarding after the leadership transfer.
+  terminationGracePeriodSeconds: {{ add .values.handOverSeconds 60 }}
+  containers:
+    - {{- include "batonmq.container" . | nindent 6 }}
+      {{ include "batonmq.command" (list . "mqbroker" "--property brokerIP1=$POD_IP --property machineName=$NODE_NAME") }}
+      {{- if .values.handOverSeconds }}
+      lifecycle:
+        preStop:
+          exec:
+            command: [mqshutdown, broker, --waitOnly, --operatorPort, '9870', --timeout, '{{ int .values.handOverSeconds }}']
+      {{- end }}
+      ports:
+        - { name: fast, containerPort: 10909 }
+        - { name: broker, containerPort: 10911 }
+        - { name: ha, containerPort: 10912 }
+        - { name: operator, containerPort: 9870 }
+      volumeMounts: {{ include "batonmq.mounts" . }}
+  volumes: {{ include "batonmq.volumes" . }}
 {{- end }}

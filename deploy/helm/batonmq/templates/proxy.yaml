@@ -1,7 +1,7 @@
 {{- if gt (int .Values.proxy.replicas) 0 }}
 {{- /* deploy/conf/zones/proxy.conf explains the times. */}}
 {{- $defaults := dict
-  "remotingAccessAddr" (printf "%s.%s.svc" (include "batonmq.name" (list . "proxy")) .Release.Namespace)
+  "remotingAccessAddr" (include "batonmq.proxyHost" .)
   "defaultInvisibleTimeMills" 10000
   "renewAheadTimeMillis" 5000
   "renewSchedulePeriodMillis" 1000
@@ -9,27 +9,20 @@
 {{- $fixed := dict "rocketMQClusterName" .Values.cluster "namesrvAddr" (include "batonmq.controllers" (list . 9876 false)) }}
 {{- $conf := include "batonmq.conf" (list . .Values.proxy $defaults $fixed) }}
 {{- $part := dict "root" . "id" "proxy" "component" "proxy" "values" .Values.proxy "conf" $conf }}
-{{- $service := .Values.proxy.service }}
 {{ include "batonmq.secret" $part }}
 ---
-apiVersion: v1
-kind: Service
-metadata: {{ include "batonmq.metadata" $part | nindent 2 }}
-  annotations: {{ toJson ($service.annotations | default dict) }}
-spec:
-  type: {{ $service.type }}
-  selector: {{ include "batonmq.selector" (dict "root" . "id" (ternary "balancer" "proxy" .Values.balancer.enabled)) | nindent 4 }}
-  {{- if .Values.balancer.enabled }}
-  # A client uses the balancer of its own node, so that the failure of another node cannot take its balancer away.
-  internalTrafficPolicy: Local
-  {{- if ne $service.type "ClusterIP" }}
-  externalTrafficPolicy: Local
-  {{- end }}
-  {{- end }}
-  # The proxy serves both protocols on one port.
-  ports:
-    - { name: remoting, port: 8080, targetPort: clients }
-    - { name: grpc, port: 8081, targetPort: clients }
+{{- $front := dict "root" . "id" "proxy" "name" "proxy" "component" "proxy" "values" .Values.proxy }}
+{{- $spec := dict }}
+{{- if .Values.balancer.enabled }}
+{{- /* A client uses the balancer of its own node, so that the failure of another node cannot take its balancer away. */}}
+{{- $_ := set $front "id" "balancer" }}
+{{- $_ := set $spec "internalTrafficPolicy" "Local" }}
+{{- if include "batonmq.isExposed" . }}{{ $_ := set $spec "externalTrafficPolicy" "Local" }}{{ end }}
+{{- end }}
+# The proxy serves both protocols on one port.
+{{ include "batonmq.service" (list $front $spec
+  (dict "name" "remoting" "port" 8080 "targetPort" "clients")
+  (dict "name" "grpc" "port" 8081 "targetPort" "clients")) }}
 ---
 {{ include "batonmq.disruptionBudget" $part }}
 ---
@@ -38,23 +31,29 @@ kind: Deployment
 metadata: {{ include "batonmq.metadata" $part | nindent 2 }}
 spec:
   replicas: {{ int .Values.proxy.replicas }}
-  # An additional pod may find no node that the anti-affinity allows.
-  strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 1 } }
-  # Time for the balancers to find a new pod in the DNS before the next one stops.
-  minReadySeconds: 35
+  # An additional pod may find no node with room, or none that the anti-affinity allows. A single proxy still waits for it.
+  {{- $waits := and (eq (int .Values.proxy.replicas) 1) (ne .Values.spread.machines "required") }}
+  strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: {{ ternary 0 1 $waits }} } }
   selector:
     matchLabels: {{ include "batonmq.selector" $part | nindent 6 }}
-  template:
-    {{- include "batonmq.pod" $part | nindent 4 }}
-      terminationGracePeriodSeconds: 45
-      containers:
-        - {{- include "batonmq.container" $part | nindent 10 }}
-          {{ include "batonmq.command" (list $part "mqproxy" "") }}
-          # A Service sends new connections to a stopping pod for a moment.
-          lifecycle: { preStop: { exec: { command: [sleep, '5'] } } }
-          ports:
-            - { name: clients, containerPort: 8080 }
-            - { name: operator, containerPort: 9870 }
-          volumeMounts: {{ include "batonmq.mounts" $part }}
-      volumes: {{ include "batonmq.volumes" $part }}
+  template: {{ include "batonmq.podTemplate" $part | nindent 4 }}
+{{- end }}
+
+{{- define "batonmq.pod.proxy" -}}
+{{- /*
+A deleted proxy keeps serving until new connections go to its replacement. A Service needs a moment for that, and the
+balancers need the 30 s for which the DNS is cached. Unlike minReadySeconds, this also applies to evictions.
+*/}}
+{{- $seconds := ternary 35 5 .root.Values.balancer.enabled }}
+{{ include "batonmq.pod" . }}
+  terminationGracePeriodSeconds: {{ add $seconds 40 }}
+  containers:
+    - {{- include "batonmq.container" . | nindent 6 }}
+      {{ include "batonmq.command" (list . "mqproxy" "") }}
+      lifecycle: { preStop: { exec: { command: [sleep, '{{ $seconds }}'] } } }
+      ports:
+        - { name: clients, containerPort: 8080 }
+        - { name: operator, containerPort: 9870 }
+      volumeMounts: {{ include "batonmq.mounts" . }}
+  volumes: {{ include "batonmq.volumes" . }}
 {{- end }}

@@ -31,9 +31,16 @@ jobs:
           node-version: ${{ matrix.node }}
       # .ci/install gets SeaweedFS from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
+      # The Kubernetes suite of `verify` creates and deletes its own cluster.
+      - uses: helm/kind-action@v1
+        if: matrix.command == 'npm run verify'
+        with:
+          install_only: true
       - run: npm ci
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/install
       - run: sudo --preserve-env env "PATH=$PATH" ${{ matrix.command }}
+        env:
+          BATONMQ_E2E_KUBERNETES: kind
   # The job above uses Ubuntu's etcd, which is 3.4.
   etcd:
     runs-on: ubuntu-24.04

@@ -1,4 +1,5 @@
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { missingForCluster } from './kubernetes/cluster';
 
 /** What a suite may need beyond Node. */
 export type Tool =
@@ -13,6 +14,7 @@ export type Tool =
   | 'keepalived'
   | 'haproxy'
   | 'helm'
+  | 'kubernetes'
   | 'etcd'
   | 'etcdctl'
   | 'namespaces'
@@ -22,7 +24,10 @@ export type Tool =
   | 'chromium'
   | 'weed';
 
-const PROBES: Record<Tool, { readonly command: string; readonly args: readonly string[]; readonly wanted: string }> = {
+const PROBES: Record<
+  Exclude<Tool, 'kubernetes'>,
+  { readonly command: string; readonly args: readonly string[]; readonly wanted: string }
+> = {
   jdk: { command: 'javac', args: ['-version'], wanted: 'JDK (javac)' },
   maven: { command: 'mvn', args: ['-v'], wanted: 'Maven (mvn)' },
   python: { command: 'python3', args: ['-m', 'venv', '-h'], wanted: 'Python 3 with venv (python3)' },
@@ -46,10 +51,11 @@ const PROBES: Record<Tool, { readonly command: string; readonly args: readonly s
 
 /** Returns the display names of missing tools. Synchronous, because Jest suites are declared synchronously. */
 export function missingTools(tools: readonly Tool[]): string[] {
-  return tools
-    .map((tool) => PROBES[tool])
-    .filter(({ command, args }) => isMissing(spawnSync(command, args, { stdio: 'ignore', timeout: 30_000 })))
-    .map(({ wanted }) => wanted);
+  return tools.flatMap((tool) => {
+    if (tool === 'kubernetes') return missingForCluster();
+    const { command, args, wanted } = PROBES[tool];
+    return isMissing(spawnSync(command, args, { stdio: 'ignore', timeout: 30_000 })) ? [wanted] : [];
+  });
 }
 
 /** A timeout means that the tool exists and the machine is busy. */

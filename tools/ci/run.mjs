@@ -6,7 +6,7 @@ import { mandatoryChecks, optionalChecks } from './checks.mjs';
 import { runReadmeCommands } from './readme-commands.mjs';
 import { SHARDS, readDurations, selectSteps, shardsOf } from './rotation.mjs';
 import { Runner, printList, runSteps } from './runner.mjs';
-import { isMandatory, listSuites } from './suites.mjs';
+import { isMandatory, isVerifyOnly, listSuites } from './suites.mjs';
 
 function wholeNumber(variable, fallback) {
   const text = process.env[variable] ?? String(fallback);
@@ -38,7 +38,9 @@ function changedFiles() {
 
 const suites = listSuites();
 // `npm test` runs the other quick suites.
-const rotating = suites.filter((suite) => !isMandatory(suite) && !suite.name.startsWith('quick/'));
+const rotating = suites.filter(
+  (suite) => !isMandatory(suite) && !isVerifyOnly(suite) && !suite.name.startsWith('quick/'),
+);
 const optional = [...optionalChecks, ...rotating];
 const namesOf = (steps) => steps.map(({ name }) => name);
 const runner = new Runner();

@@ -13,6 +13,9 @@ export const MANDATORY_SUITES = [
 
 export const isMandatory = ({ name }) => MANDATORY_SUITES.some((pattern) => pattern.test(name));
 
+/** This suite creates a cluster and takes about as long as a whole shard, so only `npm run verify` runs it. */
+export const isVerifyOnly = ({ name }) => name === 'deployment/kubernetes';
+
 /** A change to one of these puts its suites first. With all packages here, most changes would select most suites. */
 export const CORE_PACKAGES = ['remoting', 'raft', 'namesrv', 'controller', 'broker-ha', 'broker-store'];
 

@@ -1,9 +1,12 @@
 package batonmq.e2e;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
+import org.apache.rocketmq.client.apis.ClientConfigurationBuilder;
 import org.apache.rocketmq.client.apis.ClientServiceProvider;
+import org.apache.rocketmq.client.apis.StaticSessionCredentialsProvider;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.message.MessageBuilder;
@@ -12,16 +15,22 @@ import org.apache.rocketmq.client.apis.producer.Producer;
 import org.apache.rocketmq.client.apis.producer.Transaction;
 import org.apache.rocketmq.client.apis.producer.TransactionResolution;
 
-/** {@link Streams} with the official 5.x client on its default settings. Arguments: address, prefix. */
+/** {@link Streams} with the official 5.x client on its default settings. Arguments: address, prefix, [kinds, accessKey, secretKey]. */
 public final class GrpcStreams {
     private final ClientServiceProvider provider = ClientServiceProvider.loadService();
     private final Streams streams = new Streams();
     private final ClientConfiguration configuration;
     private final String prefix;
+    private final List<String> kinds;
 
     private GrpcStreams(Options options) {
-        configuration = ClientConfiguration.newBuilder().setEndpoints(options.text("address")).build();
+        ClientConfigurationBuilder builder = ClientConfiguration.newBuilder().setEndpoints(options.text("address"));
+        if (!options.text("accessKey", "").isEmpty()) {
+            builder.setCredentialProvider(new StaticSessionCredentialsProvider(options.text("accessKey"), options.text("secretKey")));
+        }
+        configuration = builder.build();
         prefix = options.text("prefix");
+        kinds = Streams.kinds(options);
     }
 
     public static void main(String[] args) {
@@ -29,19 +38,19 @@ public final class GrpcStreams {
     }
 
     private void run() throws Exception {
-        for (String kind : Streams.KINDS) {
+        for (String kind : kinds) {
             for (int instance = 0; instance < Streams.INSTANCES; instance++) {
                 consume(prefix + "-" + kind);
             }
         }
-        String[] topics = Streams.KINDS.stream().map(kind -> prefix + "-" + kind).toArray(String[]::new);
+        String[] topics = kinds.stream().map(kind -> prefix + "-" + kind).toArray(String[]::new);
         for (int instance = 0; instance < Streams.INSTANCES; instance++) {
             Producer producer = Streams.starting(provider.newProducerBuilder()
                 .setClientConfiguration(configuration)
                 .setTopics(topics)
                 .setTransactionChecker(this::check)
                 ::build);
-            for (String kind : Streams.KINDS) {
+            for (String kind : kinds) {
                 streams.addSender(kind, instance, (key, body) -> send(producer, kind, key, body));
             }
         }

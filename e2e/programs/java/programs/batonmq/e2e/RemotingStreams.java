@@ -7,6 +7,7 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
+import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
@@ -16,16 +17,21 @@ import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.remoting.RPCHook;
 
-/** {@link Streams} with the remoting client on its default timeouts, retries and intervals. Arguments: address, prefix. */
+/** {@link Streams} with the remoting client on its default timeouts, retries and intervals. Arguments: address, prefix, [kinds, accessKey, secretKey]. */
 public final class RemotingStreams implements TransactionListener {
     private final Streams streams = new Streams();
     private final String address;
     private final String prefix;
+    private final List<String> kinds;
+    private final RPCHook signature;
 
     private RemotingStreams(Options options) {
         address = options.text("address");
         prefix = options.text("prefix");
+        kinds = Streams.kinds(options);
+        signature = Signature.of(options);
     }
 
     public static void main(String[] args) {
@@ -34,12 +40,12 @@ public final class RemotingStreams implements TransactionListener {
 
     private void run() throws Exception {
         for (int instance = 0; instance < Streams.INSTANCES; instance++) {
-            TransactionMQProducer producer = new TransactionMQProducer(prefix);
+            TransactionMQProducer producer = new TransactionMQProducer(prefix, signature);
             producer.setNamesrvAddr(address);
             producer.setInstanceName("instance-" + instance);
             producer.setTransactionListener(this);
             producer.start();
-            for (String kind : Streams.KINDS) {
+            for (String kind : kinds) {
                 List<MessageQueue> queues = Streams.starting(() -> producer.fetchPublishMessageQueues(prefix + "-" + kind));
                 consume(kind, instance);
                 streams.addSender(kind, instance, (key, body) -> {
@@ -57,7 +63,7 @@ public final class RemotingStreams implements TransactionListener {
     }
 
     private void consume(String kind, int instance) throws Exception {
-        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(prefix + "-" + kind);
+        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(prefix + "-" + kind, signature, new AllocateMessageQueueAveragely());
         consumer.setNamesrvAddr(address);
         consumer.setInstanceName("instance-" + instance);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);

@@ -13,7 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Events: ready; sent, failed, rolledBack and received, each with {body, atMs}; quiet, after a line on standard input has stopped the senders.
  */
 final class Streams {
-    static final List<String> KINDS = List.of("ordinary", "ordered", "transactional");
     /** Of each producer and consumer, so that each proxy has one. */
     static final int INSTANCES = 3;
     private static final int KEYS_PER_SENDER = 2;
@@ -29,6 +28,11 @@ final class Streams {
     private final Set<String> committed = ConcurrentHashMap.newKeySet();
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     private volatile boolean isStopping;
+
+    /** The argument {@code kinds}, separated by commas; by default all. */
+    static List<String> kinds(Options options) {
+        return List.of(options.text("kinds", "ordinary,ordered,transactional").split(","));
+    }
 
     /** Repeats a step of the start: on a busy machine, the first requests of a JVM time out. */
     static <T> T starting(Callable<T> step) throws Exception {

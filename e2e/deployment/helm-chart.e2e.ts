@@ -6,6 +6,7 @@ import { CHART, renderAsSubchart, renderChart, validateManifests, type Manifest,
 import { mustRun } from '../harness/run-command';
 import { interopSuite } from '../support/interop-suite';
 
+const OLD_SECRET = { existingSecret: 'old' };
 const ZONE = { name: 'ROCKETMQ_ZONE', value: 'a' };
 const EVERYTHING = {
   existingSecret: 'credentials',
@@ -153,7 +154,12 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     [{ podPatch: { nodeSelector: {} } }, /nodeSelector/],
     [{ podPatch: { spec: { containers: [{ name: 'broker' }] } } }, /container is named batonmq/],
     [{ podPatch: { spec: { containers: [{ env: [] }] } } }, /needs a name/],
-    [{ podPatch: { spec: { affinity: { $patch: 'delete' } } } }, /use null/],
+    [{ podPatch: { spec: { affinity: { $patch: 'replace' } } } }, /only to remove a field/],
+    [{ podPatch: { spec: { volumes: [{ name: 'store', emptyDir: {} }] } } }, /volume store has no effect/],
+    [{ controllers: { servicePatch: { spec: { type: 'NodePort' } } } }, /is headless/],
+    [{ proxy: { servicePatch: { spec: { ports: [{ name: 'remoting', port: 9876 }] } } } }, /remotingAccessPort=9876/],
+    [{ existingSecret: 'new', controllers: OLD_SECRET, brokers: OLD_SECRET, proxy: OLD_SECRET }, /name their own/],
+    [{ image: { tag: 1 } }, /put it in quotes/],
     [{ userId: 0 }, /userId/],
     [{ brokers: { groups: ['proxy'] } }, /proxy is taken/],
     [{ brokers: { groups: ['a', 'a-learner'], learners: 1 } }, /a-learner is taken/],
@@ -219,8 +225,10 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     expect(await instancesWith(false)).toEqual(new Set(['shop-events']));
   });
 
-  it('removes a field with null in a subchart too', async () => {
-    const all = await renderAsSubchart({ events: { proxy: { podPatch: { spec: { affinity: null } } } } });
+  it('removes a field from the values of a parent chart, where Helm drops null', async () => {
+    const all = await renderAsSubchart({
+      events: { proxy: { podPatch: { spec: { affinity: { $patch: 'delete' } } } } },
+    });
     expect(find(all, 'Deployment', 'events-proxy').spec.template!.spec).not.toHaveProperty('affinity');
   });
 

@@ -49,6 +49,9 @@ interopSuite('Kubernetes', ['kubernetes', 'helm', 'jdk', 'maven'], () => {
     await release.untilSettled();
     expect(await failedSends()).toEqual([]);
     expect(new Set(await release.list('pods', '.status.containerStatuses[*].restartCount'))).toEqual(new Set(['0']));
+    // A proxy's hook only sleeps, and one test cuts it short.
+    const failedHooks = await release.list('events --field-selector reason=FailedPreStopHook', '.involvedObject.name');
+    expect(failedHooks.filter((pod) => !pod.startsWith('shop-proxy'))).toEqual([]);
   }
 
   async function checkLossesAndUninstall(): Promise<void> {
@@ -83,7 +86,7 @@ interopSuite('Kubernetes', ['kubernetes', 'helm', 'jdk', 'maven'], () => {
     const pods = () => release.shell(`kubectl get pods --no-headers -o ${columns} | tr -s ' '`);
     const before = await pods();
     await change();
-    await release.untilSettled();
+    await release.untilRolledOut();
     const after = await pods();
     const replaced = before.split('\n').filter((pod) => !after.includes(pod));
     return [...new Set(replaced.map((pod) => pod.split(' ')[0]!))];
@@ -116,7 +119,6 @@ interopSuite('Kubernetes', ['kubernetes', 'helm', 'jdk', 'maven'], () => {
         release.shell(`kubectl drain ${node} --ignore-daemonsets --timeout 10m ${flags}; kubectl uncordon ${node}`);
       for (const node of await release.list(WORKERS, '.metadata.name')) await drain(node);
       await release.untilSettled();
-      expect(await release.list('events --field-selector reason=FailedPreStopHook', '.message')).toEqual([]);
 
       // Nodes without a broker drain faster than the DNS cache expires. The selector stands for such nodes.
       for (const node of await release.list(`pods -l ${PROXIES}`, '.spec.nodeName')) {
@@ -194,7 +196,7 @@ interopSuite('Kubernetes', ['kubernetes', 'helm', 'jdk', 'maven'], () => {
       const admin = `MQADMIN_ACCESS_KEY=admin MQADMIN_SECRET_KEY=${ADMIN_PASSWORD}`;
       expect(await sendAsStranger(admin)).toContain('SEND_OK');
       await expect(sendAsStranger()).rejects.toThrow(/NO_PERMISSION|not signed|username/);
-      await expect(sendAsStranger(`-u MQADMIN_TLS_CONFIG ${admin}`)).rejects.toThrow('exit code 4');
+      await expect(sendAsStranger(`-u MQADMIN_TLS_CONFIG ${admin}`)).rejects.toThrow('none of shop-proxy:8080 responds');
     });
 
     it('lets the administrator log in to the console', async () => {

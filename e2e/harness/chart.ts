@@ -60,7 +60,8 @@ export function renderAsSubchart(values: object): Promise<Manifest[]> {
     const parent = { apiVersion: 'v2', name: 'parent', version: '1.0.0', dependencies };
     writeFileSync(join(directory, 'Chart.yaml'), stringify(parent));
     cpSync(CHART, join(directory, 'charts/batonmq'), { recursive: true });
-    return render(values, ['shop', directory]);
+    writeFileSync(join(directory, 'values.yaml'), stringify(values));
+    return render({}, ['shop', directory]);
   });
 }
 

@@ -10,7 +10,7 @@ import { stepsForSkipped } from './readme-commands.mjs';
 import { SHARDS, selectSteps, shardsOf } from './rotation.mjs';
 import { Runner, countTests, runSteps } from './runner.mjs';
 import SkippedReporter from './skipped-reporter.cjs';
-import { CORE_PACKAGES, MANDATORY_SUITES, listSuites } from './suites.mjs';
+import { CORE_PACKAGES, MANDATORY_SUITES, isVerifyOnly, listSuites } from './suites.mjs';
 
 const hasBash = process.platform !== 'win32' && spawnSync('bash', ['--version']).status === 0;
 const NEEDS_BASH = { skip: !hasBash && 'needs bash' };
@@ -75,6 +75,10 @@ test('only the specs that skipped a test run again', (t) => {
   assert.deepEqual(stepsForSkipped(file), [
     { name: 'e2e/b.ts', command: "cd 'e2e' && npx jest --runTestsByPath 'b.ts'" },
   ]);
+});
+
+test('the suite that only verify runs exists', () => {
+  assert.equal(listSuites().filter(isVerifyOnly).length, 1);
 });
 
 test('the mandatory suites exist', () => {

@@ -1,4 +1,5 @@
 # A trial on one node, without volumes or failover. Topics and messages are lost when the broker's pod is replaced.
+# Do not base production values on this file: it allows elections that lose messages.
 spread: { machines: none, zones: none }
 
 controllers:

@@ -27,8 +27,8 @@ properties: {}
 # Name of a Secret whose entries are properties files, for credentials. They override all `properties`.
 # The same value under controllers, brokers or proxy replaces this one.
 existingSecret: ''
-# Name of a Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. Servers then require TLS and verify each
-# other, unless tls.* keys in `properties` say otherwise. Mounted at /etc/rocketmq.
+# Name of a Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. Servers then require TLS and verify the
+# servers that they connect to, unless tls.* keys in `properties` say otherwise. Mounted at /etc/rocketmq.
 tlsSecret: ''
 
 # Whether the members of each group are kept apart: required, preferred or none.
@@ -38,8 +38,9 @@ spread: { machines: required, zones: preferred }
 userId: 3000
 
 # Merged into all pod templates except those of the balancer and the test, before the component's own `podPatch`.
-# In every patch, maps are merged and null removes a field. Containers, ports, variables, volumes and pull secrets are
-# matched by name, and mounts by path. Other lists are replaced. The container is named batonmq, or haproxy in the balancer.
+# In every patch, maps are merged and { $patch: delete } removes a field. Containers, ports, variables, volumes and pull
+# secrets are matched by name, and mounts by path. Other lists are replaced.
+# The container is named batonmq, or haproxy in the balancer.
 podPatch: {}
 #   metadata: { labels: { team: orders } }
 #   spec:

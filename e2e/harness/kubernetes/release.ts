@@ -66,11 +66,16 @@ export class Release {
     await this.untilSettled();
   }
 
-  /** Waits until all pods are up to date and ready, the old ones are gone, and `mqadmin doctor` finds no problem. */
-  async untilSettled(): Promise<void> {
+  /** Waits until all pods are up to date and ready, and the old ones are gone. */
+  async untilRolledOut(): Promise<void> {
     await this.shell('kubectl rollout status --timeout 10m statefulsets,deployments,daemonsets');
     const areGone = async () => (await this.list('pods', '.metadata.deletionTimestamp')).length === 0;
     await eventually(LIMIT_MS, 'the deleted pods have stopped', areGone, 2000);
+  }
+
+  /** Also waits until `mqadmin doctor` finds no problem. */
+  async untilSettled(): Promise<void> {
+    await this.untilRolledOut();
     await eventually(LIMIT_MS, 'the cluster is healthy', () => this.shell('mqadmin doctor'), 2000);
   }
 

@@ -6,8 +6,9 @@ import { LineProgram, type ProgramEvent } from '../line-program';
 import { SHOP_PASSWORD, type Release } from './release';
 
 const LIMIT_MS = 30_000;
-/** About two seconds of one client's sends. */
-const FURTHER_SENDS = 30;
+/** Between the sends of each of a client's three producers. The traffic must leave two cores enough time to start pods. */
+const PAUSE_MS = 750;
+const FURTHER_SENDS = 9;
 const CLIENTS = {
   remoting: { artifacts: 'client-5.5.0', program: 'RemotingStreams' },
   grpc: { artifacts: 'grpc-client-5.2.0', program: 'GrpcStreams' },
@@ -42,7 +43,12 @@ export class Traffic {
     const hosts = join(directory, `${protocol}.hosts`);
     const address = await release.shell("kubectl get service shop-proxy -o jsonpath='{.spec.clusterIP}'");
     writeFileSync(hosts, `${address} shop-proxy shop-proxy.${release.namespace}.svc\n`);
-    const jvm = [...javaFlags(join(directory, protocol)), ...flags, `-Djdk.net.hosts.file=${hosts}`];
+    const jvm = [
+      ...javaFlags(join(directory, protocol)),
+      ...flags,
+      `-Dstreams.pauseMs=${PAUSE_MS}`,
+      `-Djdk.net.hosts.file=${hosts}`,
+    ];
     const main = ['-cp', await compiledPrograms(artifacts), `batonmq.e2e.${program}`];
     const args = ['address=shop-proxy:8080', `prefix=orders-${protocol}`, 'kinds=ordinary'];
     const user = ['accessKey=shop', `secretKey=${SHOP_PASSWORD}`];
@@ -72,7 +78,8 @@ export class Traffic {
     try {
       await this.program.invoke('', 'quiet', LIMIT_MS);
       await this.until('receives everything', () => this.requireAll(this.received, 'delivered'));
-      const stored = await this.release.shell(`mqadmin printMsg -t ${this.topic} | grep -o 'ordinary [0-9]* [0-9]*'`);
+      const readAll = `mqadmin consumeMessage -t ${this.topic} -c 1000000`;
+      const stored = await this.release.shell(`${readAll} | grep -o 'ordinary [0-9]* [0-9]*'`);
       this.requireAll(new Set(stored.split('\n')), 'stored');
       return this.acknowledged.length;
     } finally {

@@ -8,7 +8,7 @@ const { ROCKETMQ_HOME, SEND_TO, GROUPS } = process.env;
 const { parseProperties } = require(`${ROCKETMQ_HOME}/lib/node_modules/@batonmq/config`);
 
 const TOPIC = 'batonmq-helm-test';
-const ATTEMPTS = 15;
+const RETRY_SECONDS = 40;
 
 const entries = existsSync('/conf-secret') ? readdirSync('/conf-secret').filter((name) => !name.startsWith('.')) : [];
 const files = ['/conf/server.conf', ...entries.sort().map((name) => `/conf-secret/${name}`)];
@@ -29,11 +29,11 @@ function sendAndRead(group) {
 
 /** Routes and DNS records can lag just after an installation. */
 async function main() {
-  for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
+  for (let attempt = 1; process.uptime() < RETRY_SECONDS; attempt++) {
     try {
       return GROUPS.split(',').forEach(sendAndRead);
     } catch (error) {
-      console.log(`attempt ${attempt} of ${ATTEMPTS}: ${error.message}`);
+      console.log(`attempt ${attempt}: ${error.message}`);
       await pause(2000);
     }
   }

@@ -11,8 +11,8 @@
   "ports" (list "name" "port" "containerPort") -}}
 {{- range $field, $value := index . 1 -}}
   {{- if hasPrefix "$" $field -}}
-    {{- fail (printf "a patch cannot have the directive %s: use null to remove a field" $field) -}}
-  {{- else if kindIs "invalid" $value -}}
+    {{- fail (printf "the directive %s is supported only to remove a field, as in `affinity: {$patch: delete}`" $field) -}}
+  {{- else if or (kindIs "invalid" $value) (deepEqual $value (dict "$patch" "delete")) -}}
     {{- $_ := unset $target $field -}}
   {{- else if kindIs "map" $value -}}
     {{- $_ := set $target $field (get $target $field | default dict) -}}
@@ -53,6 +53,9 @@
   {{- if not .image -}}
     {{- fail (printf "a patch adds the container %s without an image: the chart's container is named %s" .name (first $object.spec.containers).name) -}}
   {{- end -}}
+{{- end -}}
+{{- if and (eq (toString $object.spec.clusterIP) "None") (has $object.spec.type (list "NodePort" "LoadBalancer")) -}}
+  {{- fail (printf "the Service %s is headless and cannot be exposed: use proxy.servicePatch" $object.metadata.name) -}}
 {{- end -}}
 {{- toYaml $object -}}
 {{- end -}}

@@ -20,9 +20,14 @@
 {{- if include "batonmq.isExposed" . }}{{ $_ := set $spec "externalTrafficPolicy" "Local" }}{{ end }}
 {{- end }}
 # The proxy serves both protocols on one port.
-{{ include "batonmq.service" (list $front $spec
+{{- $service := include "batonmq.service" (list $front $spec
   (dict "name" "remoting" "port" 8080 "targetPort" "clients")
   (dict "name" "grpc" "port" 8081 "targetPort" "clients")) }}
+{{- $port := int (first (fromYaml $service).spec.ports).port }}
+{{- if and (ne $port 8080) (not (contains "remotingAccessPort=" $conf)) }}
+{{- fail (printf "routes would still name the port 8080: set proxy.properties.remotingAccessPort=%d" $port) }}
+{{- end }}
+{{ $service }}
 ---
 {{ include "batonmq.disruptionBudget" $part }}
 ---

@@ -16,7 +16,7 @@ final class Streams {
     /** Of each producer and consumer, so that each proxy has one. */
     static final int INSTANCES = 3;
     private static final int KEYS_PER_SENDER = 2;
-    private static final long PAUSE_MS = 200;
+    private static final long PAUSE_MS = Long.getLong("streams.pauseMs", 200);
 
     interface Sender {
         /** Returns once the message is acknowledged. A transactional sender then calls {@link #decide}. */

@@ -196,7 +196,9 @@ interopSuite('Kubernetes', ['kubernetes', 'helm', 'jdk', 'maven'], () => {
       const admin = `MQADMIN_ACCESS_KEY=admin MQADMIN_SECRET_KEY=${ADMIN_PASSWORD}`;
       expect(await sendAsStranger(admin)).toContain('SEND_OK');
       await expect(sendAsStranger()).rejects.toThrow(/NO_PERMISSION|not signed|username/);
-      await expect(sendAsStranger(`-u MQADMIN_TLS_CONFIG ${admin}`)).rejects.toThrow('none of shop-proxy:8080 responds');
+      await expect(sendAsStranger(`-u MQADMIN_TLS_CONFIG ${admin}`)).rejects.toThrow(
+        'none of shop-proxy:8080 responds',
+      );
     });
 
     it('lets the administrator log in to the console', async () => {

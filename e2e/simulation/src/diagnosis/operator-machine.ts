@@ -44,8 +44,9 @@ export class OperatorMachine {
       // The report says that it cannot know of groups that are entirely down, unless they are named.
       return admin.doctor({ gracePeriodMs: 0, probe, brokerNames: [...groups.keys()] });
     });
-    for (const { severity, what, remedy } of report.findings)
+    for (const { severity, what, remedy } of report.findings) {
       cluster.world.note(`doctor: ${severity}: ${what} => ${remedy}`);
+    }
     return report.findings.filter(({ severity }) => severity !== 'minor');
   }
 

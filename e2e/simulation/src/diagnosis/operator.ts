@@ -88,8 +88,9 @@ export class Operator {
       if (!outcomes.some(({ status }) => status === 'fulfilled')) await environment.sleep(RETRY_MS);
       findings = await machine.doctor({ probe: true });
     }
-    if (findings.length > 0)
+    if (findings.length > 0) {
       environment.fail(`false alarm: in a settled cluster, doctor reports ${summaryOf(findings)}`);
+    }
   }
 
   private addReplica(): void {

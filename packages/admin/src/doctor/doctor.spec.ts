@@ -268,6 +268,11 @@ const faults: [string, (cluster: Snapshot) => Snapshot, RegExp][] = [
     /under their names: a\|b/,
   ],
   ['a full disk', (cluster) => slave(cluster, { status: new Map([['commitLogDiskRatio', '0.93']]) }), /93 % full/],
+  [
+    'a master that denies reads',
+    (cluster) => ({ ...cluster, brokers: [{ ...broker(0, MASTER), config: new Map([['brokerPermission', '2']]) }] }),
+    /of broker-a is not readable/,
+  ],
   ['a wrong clock', (cluster) => slave(cluster, { clockAheadMs: 61_000 }), /clock of 10\.0\.0\.2:10911 is 61 s ahead/],
   [
     'replicas with different ack rules',

@@ -2,7 +2,7 @@ import type { Session } from '@batonmq/client/internals';
 import type { AdminApis } from '../admin-apis';
 import { Reachability } from '../views/reachability';
 import { joinCauses } from './causes';
-import { reachable, clocks, configurations, corruption, disk, unreadableQueues } from './checks/brokers';
+import { reachable, readable, clocks, configurations, corruption, disk, unreadableQueues } from './checks/brokers';
 import { classicSlaves } from './checks/classic-slaves';
 import { consumerGroups, deadLetters, waitingQueues } from './checks/consumers';
 import { etcd, oneHistory, oneLeader, quorum, votes } from './checks/controllers';
@@ -61,6 +61,7 @@ const CHECKS: readonly Check[] = [
   configurations,
   writable,
   writableRoutes,
+  readable,
   unreadableQueues,
   consumerGroups,
   deadLetters,

@@ -10,7 +10,7 @@ export const REMEDY_COMMANDS = {
   $removeController: 'removeControllerPeer -a {controllerList} -i {id}',
   $acceptFewerCopies: 'updateBrokerConfig -b {address} -k minInSyncReplicas -v {count}',
   $setKey: 'updateBrokerConfig -b {address} -k {key} -v {value}',
-  $allowWrites: 'updateBrokerConfig -n {nameServerList} -b {address} -k brokerPermission -v 6',
+  $resetPermission: 'updateBrokerConfig -n {nameServerList} -b {address} -k brokerPermission -v 6',
   $addWritePerm: 'addWritePerm -n {nameServerList} -b {name}',
   $deleteExpiredLog: 'deleteExpiredCommitLog -b {address}',
   $listDamage: 'listDamage -b {address}',

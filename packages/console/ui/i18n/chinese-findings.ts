@@ -230,7 +230,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'read-only': [
     '{address} 不可写：其 brokerPermission 为 {permission}',
     '生产者会改用其他 Broker；没有其他 Broker 时发送失败',
-    '{$allowWrites}；再执行 {$addWritePerm}',
+    '{$resetPermission}；再执行 {$addWritePerm}',
   ],
   'write-revoked': [
     '{name} 的写权限已在 {nameServers} 上被撤销',
@@ -380,7 +380,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'queues-unowned': [
     '消费者组 {group} 中没有成员消费 {queues}',
     '其中的消息将一直等待，直到过期被删除',
-    '确认客户端 ID 唯一，且所有成员使用相同的队列分配策略：{$consumerStatus}',
+    '确认主题可读、客户端 ID 唯一，且所有成员使用相同的队列分配策略：{$consumerStatus}',
   ],
   'topics-dropped': [
     '消费者组 {group} 已不再订阅 {topics}',
@@ -396,7 +396,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'master-cut-off': [
     'Controller 认为 {name} 没有主节点：已同步的副本 {address} 正在运行，但 Controller 收不到它的心跳',
     '该副本组无法切换；只有该 Broker 被允许独自继续时才能接收消息',
-    '检查其磁盘和 controllerAddr，并确认它能连接 {controllerList}',
+    '检查其磁盘和 controllerAddr，并确认它能连接 {controllerList}；如果还有其他已同步的副本，也可以启动它',
   ],
   'slaves-disconnected': [
     '{name} 的 {total} 个运行中的从节点里，只有 {count} 个连接着主节点',
@@ -407,6 +407,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '在 {name} 上，{topics} 的写队列多于读队列',
     '多出的队列中的消息不会被任何消费者收到',
     '在控制台或用 mqadmin updateTopic 把 readQueueNums 调到与 writeQueueNums 相同',
+  ],
+  'not-readable': [
+    '{name} 的主节点 {address} 不可读：其 brokerPermission 为 {permission}',
+    '消费者无法从它获取消息',
+    '{$resetPermission}',
   ],
   'lite-unknown': ['轻量主题的堆积是否在推进', '它们可能多达数百万个', '控制台和指标会显示其堆积'],
   'proxies-unknown': ['Proxy', '它们不向任何节点注册', '如有 Proxy，用 --proxyAddress 列出'],

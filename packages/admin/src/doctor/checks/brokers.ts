@@ -45,6 +45,16 @@ export const corruption: Check = ({ brokers }) =>
     ];
   });
 
+const READ = 4;
+
+/** A group that has never been allowed to read has no offsets, and so no backlog that would show this. */
+export const readable: Check = ({ brokers, nameServerList }) =>
+  brokers.flatMap(({ brokerId, brokerName: name, address, config }): Finding[] => {
+    const permission = Number(config?.get('brokerPermission') ?? READ);
+    if (brokerId !== 0 || (permission & READ) !== 0) return [];
+    return [finding('not-readable', `read permission of ${address}`, { name, address, permission, nameServerList })];
+  });
+
 /** Producers fill these queues, but consumers and lag reports do not know of them. */
 export const unreadableQueues: Check = ({ brokers }) =>
   brokers.flatMap(({ brokerId, brokerName: name, topics = [] }): Finding[] => {

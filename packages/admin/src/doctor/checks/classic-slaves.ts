@@ -1,7 +1,7 @@
 import { finding, type Check, type Finding } from '../finding';
 import { hasExpiredLog } from './replicas';
 
-/** Without controllers there is no SyncStateSet, so only the brokers themselves show that a slave does not replicate. */
+/** Without controllers there is no SyncStateSet, so only the brokers show that a slave does not replicate. */
 export const classicSlaves: Check = ({ brokers }) =>
   brokers.flatMap(({ brokerName: name, brokerId, address, config, ha }): Finding[] => {
     if (brokerId !== 0 || ha === undefined || config?.get('enableControllerMode') === 'true') return [];

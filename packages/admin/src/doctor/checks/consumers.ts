@@ -57,8 +57,9 @@ export function consumerGaps(one: GroupSnapshot): Finding[] {
   const isUndecided = waitingQueues(one).some(
     ({ waitedMs }) => waitedMs === undefined || waitedMs > COMMIT_INTERVAL_MS,
   );
-  if (isUndecided && stalledQueues(one).length === 0)
+  if (isUndecided && stalledQueues(one).length === 0) {
     found.push(finding('progress-unknown', `progress of ${group}`, { group }));
+  }
   const problem = members.find((member) => member.problem !== undefined)?.problem;
   if (connection?.differingTopics === undefined && members.length > 1 && problem !== undefined) {
     found.push(finding('subscriptions-unknown', `subscriptions of ${group}`, { group, problem }));

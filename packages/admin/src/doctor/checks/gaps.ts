@@ -12,8 +12,9 @@ export const gaps: Check = ({ brokers, brokerNames, clusters, proxies, groups })
   const unread = brokerNames.filter((name) => !led.has(name));
   const found = groups.flatMap(consumerGaps);
   if (unread.length > 0) found.push(finding('consumers-unknown', 'consumers', { names: shortList(unread) }));
-  if (withoutSymptoms.length > 0)
+  if (withoutSymptoms.length > 0) {
     found.push(finding('symptoms-unknown', 'symptoms', { addresses: shortList(withoutSymptoms) }));
+  }
   const hasLiteTopics = responding.some(({ topics }) =>
     topics?.some(({ attributes }) => attributes?.['message.type'] === 'LITE'),
   );

@@ -18,8 +18,9 @@ function checkGroup(snapshot: Snapshot, name: string): Finding | undefined {
   const group = replicaGroups?.get(name);
   if (group !== undefined) {
     const replicas = [...group.inSync, ...group.notInSync];
-    if (registered.length > 0 || replicas.some(({ alive, brokerAddress }) => alive || cutOff.has(brokerAddress)))
+    if (registered.length > 0 || replicas.some(({ alive, brokerAddress }) => alive || cutOff.has(brokerAddress))) {
       return undefined;
+    }
     return finding(
       'group-down',
       key,

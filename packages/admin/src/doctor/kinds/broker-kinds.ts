@@ -117,7 +117,7 @@ export const BROKER_KINDS = {
     section: 'failing-sends',
     what: '{address} is not writable: its brokerPermission is {permission}',
     why: 'producers use other brokers, or fail if there are none',
-    remedy: '{$allowWrites}; then {$addWritePerm}',
+    remedy: '{$resetPermission}; then {$addWritePerm}',
   },
   'write-revoked': {
     severity: 'major',

@@ -50,7 +50,8 @@ export const CONSUMER_KINDS = {
     section: 'growing-lag',
     what: 'no member of the group {group} reads {queues}',
     why: 'the messages there wait until retention deletes them',
-    remedy: 'check that client ids are unique, and that all members assign queues in the same way: {$consumerStatus}',
+    remedy:
+      'check that the topic is readable, that client ids are unique, and that all members assign queues in the same way: {$consumerStatus}',
   },
   'queues-unreadable': {
     severity: 'major',
@@ -58,6 +59,13 @@ export const CONSUMER_KINDS = {
     what: '{name} has more write queues than read queues for {topics}',
     why: 'no consumer gets the messages in the extra queues',
     remedy: 'raise readQueueNums to writeQueueNums, in the console or with mqadmin updateTopic',
+  },
+  'not-readable': {
+    severity: 'major',
+    section: 'growing-lag',
+    what: 'the master {address} of {name} is not readable: its brokerPermission is {permission}',
+    why: 'consumers get no messages from it',
+    remedy: '{$resetPermission}',
   },
   'topics-dropped': {
     severity: 'minor',

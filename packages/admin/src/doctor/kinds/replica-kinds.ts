@@ -136,7 +136,8 @@ export const REPLICA_KINDS = {
     section: 'no-master',
     what: 'the controllers have no master for {name}: its in-sync replica {address} is running, but they get no heartbeats from it',
     why: 'the group cannot fail over, and accepts messages only if that broker may continue alone',
-    remedy: 'check its disk, its controllerAddr, and that it reaches {controllerList}',
+    remedy:
+      'check its disk, its controllerAddr, and that it reaches {controllerList}; or start another in-sync replica, if there is one',
   },
   'slaves-disconnected': {
     severity: 'major',

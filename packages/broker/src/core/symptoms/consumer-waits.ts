@@ -47,7 +47,7 @@ export interface ConsumerWaitDeps {
  * its consumers, which may be catching up. What matters is whether the offset moves, as in Burrow's rules for Kafka.
  * The broker keeps this history so that a tool needs only one reading.
  *
- * Two kinds of group make progress without moving the offset of a queue, so any delivery from the topic counts for them.
+ * Two kinds of group make progress without moving the offset of a queue, so any delivery from the topic counts.
  * Unordered pops work off one queue after another. A group without offsets may keep them elsewhere, or may never have
  * been able to read; its backlog is what has arrived since it came online or last got a message.
  */
@@ -65,7 +65,7 @@ export class ConsumerWaits {
     );
   }
 
-  /** The fields of GET_CONSUME_STATS for a queue at this offset. `waitedMs` is undefined if the topic is not watched. */
+  /** The fields of GET_CONSUME_STATS for a queue at this offset. `waitedMs` is undefined for unwatched topics. */
   of(
     group: string,
     topic: string,
@@ -135,10 +135,13 @@ export class ConsumerWaits {
     waits: GroupWaits,
     before: TopicWaits | undefined,
   ): Generator<void> {
-    const { topics, groups, offsets, store, traffic } = this.deps;
+    const { topics, groups, clients, offsets, store, traffic } = this.deps;
     const given = traffic.given.get(topic, group);
     const delivered = given?.messages ?? 0;
     const hasOffsets = offsets.width(`${topic}@${group}`) > 0;
+    const hasFilter = (clients.consumerGroup(group)?.subscriptions.get(topic)?.subString || '*') !== '*';
+    // This group reads, but keeps its offsets elsewhere. Nothing shows when it passes a filtered message.
+    if (!hasOffsets && delivered > 0 && hasFilter) return;
     // Only pulls record their positions.
     const isPopped = delivered > 0 && given?.next === undefined && groups.get(group)?.consumeMessageOrderly !== true;
     const hasProgressed = (isPopped || !hasOffsets) && delivered !== before?.delivered;
@@ -159,7 +162,7 @@ export class ConsumerWaits {
     waits.topics.set(topic, { queues, delivered, hasOffsets, isPopped });
   }
 
-  /** Broadcasting members keep their offsets to themselves, and lite consumers do not read the parent topic's queues. */
+  /** Broadcasting members keep their own offsets, and lite consumers do not read the parent topic's queues. */
   private topicsOf(group: string): string[] {
     const { clients, popSubscriptions, topics } = this.deps;
     const state = clients.consumerGroup(group);

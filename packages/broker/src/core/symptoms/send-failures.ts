@@ -30,7 +30,7 @@ export class SendFailures {
   /** The responses to sends at the last sample, and those excused since, by response code. */
   private totals = new Map<number, number>();
 
-  /** @param isQuotaReached whether a quota has rejected a request since the last sample */
+  /** @param isQuotaReached whether a quota has rejected a send since the last sample */
   constructor(
     private readonly counts: Pick<RequestStats, 'entries'>,
     private readonly isQuotaReached: () => boolean,
@@ -51,7 +51,7 @@ export class SendFailures {
     this.totals = this.readTotals();
     const countOf = (code: number): number => (this.totals.get(code) ?? 0) - (before.get(code) ?? 0);
     const succeeded = countOf(ResponseCode.SUCCESS);
-    // A broker that still stores messages, or enforces a quota, applies flow control. The limits report that themselves.
+    // A broker that still stores messages, or enforces a quota, applies flow control. The limits report that.
     const isFlowControl = (name: string): boolean => name === 'SYSTEM_BUSY' && (succeeded > 0 || this.isQuotaReached());
     const failures = SERVER_FAILURES.filter((name) => countOf(ResponseCode[name]) > 0 && !isFlowControl(name));
     const failed = failures.reduce((sum, name) => sum + countOf(ResponseCode[name]), 0);

@@ -40,7 +40,9 @@ export class Symptoms {
   constructor(private readonly deps: SymptomDeps) {
     this.consumers = new ConsumerWaits(deps);
     this.sends = new SendFailures(deps.requests.counts, () =>
-      deps.host.limits.lastReached().some(({ limit, agoMs }) => limit.startsWith('quota.') && agoMs < 2 * SAMPLE_MS),
+      deps.host.limits
+        .lastReached()
+        .some(({ limit, agoMs }) => limit.startsWith('quota.sent') && agoMs < 2 * SAMPLE_MS),
     );
     this.waits.set('sync', () => deps.store.syncingMs());
     this.addMasterWait('acknowledgement', () => this.acknowledgement.waitedMs);

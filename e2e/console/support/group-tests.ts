@@ -72,7 +72,7 @@ export function groupTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
 
     expect(await tab.perform('Reset offsets', { Time: '2020-01-01T00:00' })).toBe('The offsets of shipping were reset');
     expect((await progress('shipping')).lag).toBe(ORDERS);
-    await tab.sees('Messages wait until one starts');
+    await tab.sees(/no member of the group \S+ is online/);
 
     await tab.begin('Reset offsets', { 'Reset to': 'The end (skip the backlog)' });
     await tab.sees(`Messages delivered again: 0. Messages skipped: ${ORDERS}.`);

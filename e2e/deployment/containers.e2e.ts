@@ -81,11 +81,12 @@ interopSuite('containers', ['buildah', 'helm', 'haproxy'], () => {
     own(volumes);
     await host.start(services.find(({ name }) => name === 'balancer')!);
     const servers = services.filter(({ name }) => name !== 'balancer');
-    for (const { command, ...service } of servers) {
-      const withAddress = command.map((word) => word.replace(/\$\{BATONMQ_ADDRESS:-.*\}/, host.addressOf('balancer')));
-      await host.start({ ...service, command: withAddress });
-    }
-    for (const { name, check } of servers) await host.untilAll([name], 'is healthy', () => check);
+    const startWith = async (some: typeof servers, address?: string): Promise<void> => {
+      const expand = (word: string) => word.replace(/\$\{BATONMQ_ADDRESS:-(.*)\}/, address ?? '$1');
+      for (const service of some) await host.start({ ...service, command: service.command.map(expand) });
+      for (const { name, check } of some) await host.untilAll([name], 'is healthy', () => check);
+    };
+    await startWith(servers);
 
     const who = await host.exec('broker-0', ['sh', '-c', 'touch /x $ROCKETMQ_HOME/x; id -u; cat /proc/1/status']);
     expect(who.stdout).toMatch(/^3000\n(.*\n)*NoNewPrivs:\s1\n/);
@@ -102,6 +103,11 @@ interopSuite('containers', ['buildah', 'helm', 'haproxy'], () => {
     const grpcSend = [join(E2E_ROOT, 'programs/node/grpc-send.mjs'), `endpoint=${nameServers}`, 'topic=orders'];
     await eventually(10_000, 'a gRPC send', () => mustRun(process.execPath, grpcSend, { limitMs: 10_000 }));
 
+    // No port is published here, so this machine's remoting clients need the balancer's own address.
+    const proxies = servers.filter(({ name }) => name.startsWith('proxy'));
+    for (const { name } of proxies) await host.stop(name);
+    await startWith(proxies, host.addressOf('balancer'));
+    await host.untilAll(['neighbour'], 'sends', () => send.replace('namesrv-0:9876', 'balancer:8080').split(' '));
     expect(await sendWhile(nameServers, () => host.stop(master))).toBeGreaterThan(0);
     expect(await sendWhile(nameServers, () => host.stop('proxy-0'))).toBeGreaterThan(0);
     const names = await host.exec('namesrv-0', ['mqadmin', 'clusterList', '-n', 'namesrv-1:9876']);

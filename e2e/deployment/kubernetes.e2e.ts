@@ -12,6 +12,12 @@ const SMALL_BROKERS = 'brokers.resources.requests.cpu=500m';
 const WORKERS = "nodes -l '!node-role.kubernetes.io/control-plane'";
 const PROXIES = 'batonmq/part=proxy';
 
+/** Ends when the DNS has just cached the proxies' addresses for 30 s, which is the worst moment to replace them. */
+const UNTIL_DNS_IS_CACHED = `setInterval(async () => {
+  const [{ ttl }] = await dns.promises.resolve4("shop-proxies.default.svc.cluster.local", { ttl: true });
+  if (ttl >= 28) process.exit(0);
+}, 200)`;
+
 const untilListening = (port: number): string =>
   `timeout 120 bash -c 'until grep -q "0100007F:$(printf %04X ${port}) 0*:0* 0A" /proc/net/tcp; do sleep 0.2; done'`;
 
@@ -92,6 +98,9 @@ interopSuite('Kubernetes', ['kubernetes', 'helm', 'jdk', 'maven'], () => {
     return [...new Set(replaced.map((pod) => pod.split(' ')[0]!))];
   }
 
+  const drain = (node: string, flags = ''): Promise<string> =>
+    release.shell(`kubectl drain ${node} --ignore-daemonsets --timeout 10m ${flags}; kubectl uncordon ${node}`);
+
   const sendAsStranger = (environment = ''): Promise<string> =>
     release.shell(`kubectl exec shop-controller-0 -- env ${environment} \
       mqadmin sendMessage -n shop-proxy:8080 -t ${clients[0]!.topic} -p stranger`);
@@ -115,15 +124,14 @@ interopSuite('Kubernetes', ['kubernetes', 'helm', 'jdk', 'maven'], () => {
     });
 
     it('drains each node in turn', async () => {
-      const drain = (node: string, flags = '') =>
-        release.shell(`kubectl drain ${node} --ignore-daemonsets --timeout 10m ${flags}; kubectl uncordon ${node}`);
       for (const node of await release.list(WORKERS, '.metadata.name')) await drain(node);
-      await release.untilSettled();
+    });
 
-      // Nodes without a broker drain faster than the DNS cache expires. The selector stands for such nodes.
-      for (const node of await release.list(`pods -l ${PROXIES}`, '.spec.nodeName')) {
-        await drain(node, `--pod-selector ${PROXIES} --skip-wait-for-delete-timeout 1`);
-      }
+    it("drains the proxies' nodes as fast as their disruption budget allows", async () => {
+      const nodes = await release.list(`pods -l ${PROXIES}`, '.spec.nodeName');
+      await release.shell(`timeout 240 kubectl exec shop-controller-0 -- node -e '${UNTIL_DNS_IS_CACHED}'`);
+      // The selector stands for nodes without a broker.
+      await Promise.all(nodes.map((node) => drain(node, `--pod-selector ${PROXIES}`)));
     });
 
     it('upgrades a key of the brokers, and restarts nothing else', async () => {
@@ -196,7 +204,9 @@ interopSuite('Kubernetes', ['kubernetes', 'helm', 'jdk', 'maven'], () => {
       const admin = `MQADMIN_ACCESS_KEY=admin MQADMIN_SECRET_KEY=${ADMIN_PASSWORD}`;
       expect(await sendAsStranger(admin)).toContain('SEND_OK');
       await expect(sendAsStranger()).rejects.toThrow(/NO_PERMISSION|not signed|username/);
-      await expect(sendAsStranger(`-u MQADMIN_TLS_CONFIG ${admin}`)).rejects.toThrow('none of shop-proxy:8080 responds');
+      await expect(sendAsStranger(`-u MQADMIN_TLS_CONFIG ${admin}`)).rejects.toThrow(
+        'none of shop-proxy:8080 responds',
+      );
     });
 
     it('lets the administrator log in to the console', async () => {

@@ -6,7 +6,7 @@ import { LineProgram, type ProgramEvent } from '../line-program';
 import { SHOP_PASSWORD, type Release } from './release';
 
 const LIMIT_MS = 30_000;
-/** Between the sends of each of a client's three producers. The traffic must leave two cores enough time to start pods. */
+/** Between a producer's sends; a client has three. The traffic must leave two cores enough time to start pods. */
 const PAUSE_MS = 750;
 const FURTHER_SENDS = 9;
 const CLIENTS = {

@@ -77,7 +77,9 @@ class Side {
     const printed = tool === 'ours' ? await runOurs(all) : await this.shell.run(all);
     appendFileSync(this.transcript, `\n### ${tool}: ${line}\n${printed}`);
     if (remember !== undefined) this.remembered[remember] = /\b[0-9A-F]{24,}\b/.exec(printed)?.[0] ?? '';
-    const comparable = withRelativeOffsets(printed, Number(values['logStart']));
+    // The states of a message must agree. Why one is unknown can differ, because RocketMQ's brokers give less evidence.
+    const withoutReasons = printed.replace(/^(\S+ +unknown) .*\.$/gm, '$1');
+    const comparable = withRelativeOffsets(withoutReasons, Number(values['logStart']));
     return normalizeOutput(comparable, compare, this.state.names(values));
   }
 

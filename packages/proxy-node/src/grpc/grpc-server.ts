@@ -3,6 +3,7 @@ import type { Connection, Host } from '@batonmq/host';
 import type { GrpcMethods, GrpcTransport, ProxySettings } from '@batonmq/proxy';
 import { BufferBudget } from '@batonmq/remoting/internals';
 import { nodeNetworkOf, type Acceptor } from '../node-acceptor';
+import { CallBatcher } from './call-batcher';
 import { FrameBoundaries } from './frame-boundaries';
 import { ServerConnection, type ConnectionDeps } from './server-connection';
 
@@ -37,7 +38,7 @@ export class GrpcServer implements GrpcTransport {
       'memory.grpc',
       (name, bytes) => new BufferBudget(limits, name, bytes + maxMessageBytes),
     );
-    this.deps = { host, methods, budget, maxMessageBytes, idleMs };
+    this.deps = { host, methods, batcher: new CallBatcher(host.timers), budget, maxMessageBytes, idleMs };
   }
 
   get port(): number {

@@ -17,6 +17,8 @@ export interface CallOwner {
   charge(bytes: number): void;
   /** Who is charged for the messages that methods are handling. Closing the connection would not release them. */
   payer(isControl: boolean): Payer;
+  /** Calls `start` now or later in this tick. */
+  startMethod(start: () => void): void;
   callClosed(): void;
 }
 

@@ -11,6 +11,7 @@ import { textOf, type Cancel, type Host, type Logger } from '@batonmq/host';
 import { GrpcStatus, type GrpcMethods } from '@batonmq/proxy';
 import { BufferBudget, payerOfInput, type Payer } from '@batonmq/remoting/internals';
 import { BidirectionalCall } from './bidirectional-call';
+import type { CallBatcher } from './call-batcher';
 import { GrpcError } from './framing';
 import { CONTENT_TYPE, checkEncoding, failureTrailers, timeoutOf } from './headers';
 import { respondWithTrailers, type CallOwner, type ServerCall } from './server-call';
@@ -20,6 +21,7 @@ import { SingleRequestCall } from './single-request-call';
 export interface ConnectionDeps {
   readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network' | 'limits'>;
   readonly methods: GrpcMethods;
+  readonly batcher: CallBatcher;
   /** For open calls, their partial messages and their unread responses. */
   readonly budget: BufferBudget;
   readonly maxMessageBytes: number;
@@ -134,6 +136,12 @@ export class ServerConnection implements CallOwner {
 
   payer(isControl: boolean): Payer {
     return payerOfInput(this.deps.host, this.user, isControl);
+  }
+
+  startMethod(start: () => void): void {
+    // At the end of the tick, the method would run in no user's turn.
+    if (this.deps.host.network.timeShares !== undefined) start();
+    else this.deps.batcher.add(start);
   }
 
   /** For `BufferBudget`. */

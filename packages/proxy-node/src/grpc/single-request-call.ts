@@ -61,7 +61,7 @@ export class SingleRequestCall extends ServerCall {
     this.requestBytes = 0;
     this.methodStarts(request, this.method.isControl);
     this.meter();
-    void this.respond(request);
+    this.owner.startMethod(() => void this.respond(request));
   }
 
   private async respond(request: Buffer): Promise<void> {

@@ -104,6 +104,16 @@ describe("a node's signature", () => {
     expect(asRocketMqChecks(header)).toBe(true);
   });
 
+  it('does not depend on the requests that were signed or verified before', () => {
+    const longer = { ...request, header: { ...request.header, filter: 'abc', group: 'd' } };
+    for (const each of [request, longer, longer, request]) {
+      const signed = signer.signFor('a:1', credentials, each).header;
+      expect(signed).toEqual(new RequestSigner(nodeChecksums).signFor('a:1', credentials, each).header);
+      expect(verify(received(3005, signed))).toBe('valid');
+      expect(verify(received(3005, { ...signed, filter: 'a', group: 'bcd' }))).toBe('wrong');
+    }
+  });
+
   it('is not valid at another address', () => {
     expect(verify(received(3005, signer.signFor('b:1', credentials, request).header))).toBe('misdirected');
   });

@@ -39,10 +39,10 @@ type SignedRequest = OutgoingRequest & { readonly header: ExtFields };
 const UNIQUE_KEY_QUERY = '_UNIQUE_KEY_QUERY';
 const V4_9_3 = 399;
 
-/** Cached signing order. Requests with the same code usually have the same fields in the same order. */
-interface Order {
-  readonly found: readonly string[];
-  readonly signed: readonly string[];
+/** `at` is the index of the field among those of its request. */
+interface FieldPosition {
+  readonly name: string;
+  readonly at: number;
 }
 
 /** Cache limit; fewer than 200 request codes exist. */
@@ -57,15 +57,15 @@ const MAX_ORDER_LENGTH = 2048;
  * @source AclClientRPCHook, AclUtils.combineRequestContent, remoting.md 17
  */
 export class RequestSigner {
-  private readonly orders = new Map<number, Order>();
+  private readonly orders = new Map<number, SigningOrder>();
 
   constructor(private readonly checksums: Pick<Checksums, 'signature'>) {}
 
   /** @param isOwnAddress whether nodes reach this server at that address */
   verify(secretKey: Buffer, request: RemotingCommand, isOwnAddress: (address: string) => boolean): SignatureVerdict {
     const { code, extFields } = request;
-    const { signed } = this.orderOf(code, extFields);
-    const text = signedText(signed, extFields, request.version);
+    const order = this.orderOf(code, extFields);
+    const text = order.textOf(extFields, request.version);
     if (
       !constantTimeEquals(
         this.checksums.signature(secretKey, text, unjoinedBodyOf(request)),
@@ -77,13 +77,13 @@ export class RequestSigner {
     const start =
       text.length >= NODE_MARK.length ? text : text + (request.body?.toString('latin1', 0, NODE_MARK.length) ?? '');
     if (!start.startsWith(NODE_MARK)) return 'valid';
-    if (signed[0] !== BINDING || extFields[BINDING] !== bindingOf(code, signed, extFields)) return 'wrong';
+    if (!order.startsWithBinding || extFields[BINDING] !== order.bindingOf(extFields)) return 'wrong';
     return isOwnAddress(String(extFields[TARGET])) ? 'valid' : 'misdirected';
   }
 
   /** Returns a copy of the request that is signed as RocketMQ's clients do, replacing any existing credentials. */
   sign(credentials: Credentials, request: OutgoingRequest): SignedRequest {
-    return this.signed(credentials, request, copyWithCredentials(credentials, request.header));
+    return this.signed(credentials, request, copyWithCredentials(credentials, request.header, {}));
   }
 
   /**
@@ -91,24 +91,22 @@ export class RequestSigner {
    * `address`. For RocketMQ it is an ordinary signature.
    */
   signFor(address: string, credentials: Credentials, request: OutgoingRequest): SignedRequest {
-    const header = copyWithCredentials(credentials, request.header);
-    header[TARGET] = address;
-    header[BINDING] = '';
-    header[BINDING] = bindingOf(request.code, this.orderOf(request.code, header).signed, header);
+    const header = copyWithCredentials(credentials, request.header, { [TARGET]: address, [BINDING]: '' });
+    header[BINDING] = this.orderOf(request.code, header).bindingOf(header);
     return this.signed(credentials, request, header);
   }
 
   private signed({ secretKey }: Credentials, request: OutgoingRequest, header: ExtFields): SignedRequest {
-    const text = signedText(this.orderOf(request.code, header).signed, header, Number.MAX_SAFE_INTEGER);
+    const text = this.orderOf(request.code, header).textOf(header, Number.MAX_SAFE_INTEGER);
     header[SIGNATURE] = this.checksums.signature(Buffer.from(secretKey), text, request.body);
     return { ...request, header };
   }
 
-  private orderOf(code: number, fields: ExtFields): Order {
+  private orderOf(code: number, fields: ExtFields): SigningOrder {
     const known = this.orders.get(code);
-    if (known !== undefined && hasNames(fields, known.found)) return known;
+    if (known?.matches(fields)) return known;
     const found = Object.keys(fields);
-    const order = { found, signed: found.filter((name) => name !== SIGNATURE).sort() };
+    const order = new SigningOrder(code, found);
     const hasRoom = known !== undefined || this.orders.size < MAX_ORDERS;
     if (hasRoom && found.join().length <= MAX_ORDER_LENGTH) this.orders.set(code, order);
     return order;
@@ -130,32 +128,86 @@ export function signAsNode(checksums: Pick<Checksums, 'signature'>, credentials:
   return (request, address) => signer.signFor(address, credentials, request);
 }
 
-/** Leaves out an earlier binding, and fields that would precede a new one. No request declares such a name. */
-function copyWithCredentials({ accessKey, securityToken }: Credentials, fields: ExtFields = {}): ExtFields {
-  const header: ExtFields = {};
+/**
+ * Leaves out an earlier binding, and fields that would precede a new one. No request declares such a name.
+ * @param added replaces the fields of the same names
+ */
+function copyWithCredentials(
+  { accessKey, securityToken }: Credentials,
+  fields: ExtFields | undefined,
+  added: ExtFields,
+): ExtFields {
+  // Assigning this many new fields would turn the object into a dictionary, which V8 is slow to read and serialize. So
+  // the literal defines all names, and the values that `fields` must not override are assigned afterwards.
+  const header: ExtFields = { [SIGNATURE]: '', [ACCESS_KEY]: '', ...added, ...fields };
   for (const name in fields) {
-    const isReplaced = name <= BINDING || name === SIGNATURE || name === SECURITY_TOKEN || name === TARGET;
-    if (!isReplaced && fields[name] !== undefined) header[name] = fields[name];
+    const isReplaced = name <= BINDING || name === SECURITY_TOKEN || name === TARGET;
+    if (isReplaced || (fields[name] === undefined && name !== SIGNATURE)) delete header[name];
   }
   header[ACCESS_KEY] = accessKey;
   if (securityToken !== undefined) header[SECURITY_TOKEN] = securityToken;
-  return header;
+  return Object.assign(header, added);
 }
 
-function signedText(names: readonly string[], fields: ExtFields, version: number): string {
-  let text = '';
-  for (const name of names) {
-    if (name === UNIQUE_KEY_QUERY && version <= V4_9_3) continue;
-    text += fields[name] ?? '';
+/**
+ * The order in which the fields of a request are signed. Requests with the same code usually have the same fields in
+ * the same order, so they share an instance. It reads values by position, which is much faster than by name.
+ */
+class SigningOrder {
+  /** The signed fields, sorted by name. */
+  private readonly signed: readonly FieldPosition[];
+  /** Those that a binding lists, with the lengths of their values in `lastBinding`. */
+  private readonly bound: readonly (FieldPosition & { length: number })[];
+  /** A binding depends only on the lengths of the values, which are often those of the previous request. */
+  private lastBinding: string | undefined;
+
+  constructor(
+    private readonly code: number,
+    private readonly names: readonly string[],
+  ) {
+    const fields = names.map((name, at) => ({ name, at }));
+    this.signed = fields.filter(({ name }) => name !== SIGNATURE).sort((a, b) => (a.name < b.name ? -1 : 1));
+    this.bound = this.signed.filter(({ name }) => name !== BINDING).map(({ name, at }) => ({ name, at, length: 0 }));
   }
-  return text;
-}
 
-/** Names have a length prefix and the text has an end mark, so no binding is the start of another. */
-function bindingOf(code: number, names: readonly string[], fields: ExtFields): string {
-  let text = NODE_MARK + code;
-  for (const name of names) if (name !== BINDING) text += ` ${name.length}:${name}=${String(fields[name]).length}`;
-  return `${text};`;
+  get startsWithBinding(): boolean {
+    return this.signed[0]?.name === BINDING;
+  }
+
+  /** Whether `fields` has the same names in the same order, which the other methods require. */
+  matches(fields: ExtFields): boolean {
+    let at = 0;
+    for (const name in fields) if (this.names[at++] !== name) return false;
+    return at === this.names.length;
+  }
+
+  textOf(fields: ExtFields, version: number): string {
+    const values = Object.values(fields);
+    let text = '';
+    for (const { name, at } of this.signed) {
+      if (name === UNIQUE_KEY_QUERY && version <= V4_9_3) continue;
+      text += values[at] ?? '';
+    }
+    return text;
+  }
+
+  bindingOf(fields: ExtFields): string {
+    const values = Object.values(fields);
+    for (const field of this.bound) {
+      const { length } = String(values[field.at]);
+      if (length !== field.length) this.lastBinding = undefined;
+      field.length = length;
+    }
+    this.lastBinding ??= this.formatBinding();
+    return this.lastBinding;
+  }
+
+  /** Names have a length prefix and the text has an end mark, so no binding is the start of another. */
+  private formatBinding(): string {
+    let text = NODE_MARK + this.code;
+    for (const { name, length } of this.bound) text += ` ${name.length}:${name}=${length}`;
+    return `${text};`;
+  }
 }
 
 /** Compares two strings in constant time, to prevent timing attacks on signatures. */
@@ -163,12 +215,6 @@ export function constantTimeEquals(expected: string, found: string): boolean {
   let difference = expected.length ^ found.length;
   for (let at = 0; at < expected.length; at++) difference |= expected.charCodeAt(at) ^ found.charCodeAt(at);
   return difference === 0;
-}
-
-function hasNames(fields: ExtFields, names: readonly string[]): boolean {
-  let at = 0;
-  for (const name in fields) if (names[at++] !== name) return false;
-  return at === names.length;
 }
 
 /** The user that a request claims to come from; not verified. */

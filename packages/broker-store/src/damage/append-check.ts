@@ -12,6 +12,8 @@ export class AppendCheck {
   /** Start of the first record that is not validated yet, provided that the log ends at `end`. */
   private next = 0;
   private end = -1;
+  /** Reused for joined records. A new buffer for each large message would cause frequent full garbage collections. */
+  private scratch = Buffer.alloc(0);
 
   /** @param endOfWholeRecords finds `next` after the log has changed in another way */
   constructor(
@@ -63,9 +65,10 @@ export class AppendCheck {
     this.end = -1;
   }
 
-  /** `size` bytes from `at`, which is in the log, on into `bytes`. */
+  /** `size` bytes from `at`, which is in the log, on into `bytes`. Valid until the next call. */
   private joined(at: number, size: number, offset: number, bytes: Buffer): Buffer {
-    const whole = Buffer.allocUnsafe(size);
+    if (this.scratch.length < size) this.scratch = Buffer.allocUnsafeSlow(size);
+    const whole = this.scratch.subarray(0, size);
     const inLog = Math.min(size, offset - at);
     for (let done = 0; done < inLog;) {
       const part = this.log.borrow(at + done, inLog - done);

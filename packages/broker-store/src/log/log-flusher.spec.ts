@@ -25,3 +25,19 @@ it.each(['ASYNC_FLUSH', 'SYNC_FLUSH'])(
     expect(flushed).toEqual([1, 5, 5, 5]);
   },
 );
+
+it('with ASYNC_FLUSH, syncs before the interval only if more than 16 MiB are unsynced', async () => {
+  const log = { writtenEnd: 0, sync: jest.fn(async () => {}) };
+  const host = { clock: { monotonicMs: () => 0 } };
+  const options = { flushDiskType: 'ASYNC_FLUSH' };
+  const flusher = new LogFlusher(host as never, log as never, options as never, () => 0, jest.fn());
+  const syncsAfter = async (bytes: number): Promise<number> => {
+    log.writtenEnd += bytes;
+    flusher.written();
+    await flusher.whenIdle();
+    return log.sync.mock.calls.length;
+  };
+  expect(await syncsAfter(16 << 20)).toBe(0);
+  expect(await syncsAfter(1)).toBe(1);
+  expect(await syncsAfter(1)).toBe(1);
+});

@@ -4,6 +4,11 @@ import type { CommitLog } from './commit-log';
 const PAGE_BYTES = 4096;
 /** flushCommitLogLeastPages: fewer dirty pages wait for the thorough flush interval. */
 const LEAST_PAGES = 4;
+/**
+ * With ASYNC_FLUSH, this much unsynced data starts a sync before the interval has passed. A file system can make a
+ * write wait while it flushes the same file, and that write blocks the event loop. Smaller flushes shorten the wait.
+ */
+const EARLY_SYNC_BYTES = 16 << 20;
 
 export interface LogFlusherOptions {
   readonly flushDiskType: 'ASYNC_FLUSH' | 'SYNC_FLUSH';
@@ -13,7 +18,7 @@ export interface LogFlusherOptions {
 
 /**
  * Syncs the commit log with group commit: one datasync is in flight, and later writes share the next one. Syncs
- * periodically with ASYNC_FLUSH, and after every write with SYNC_FLUSH.
+ * by time and size with ASYNC_FLUSH, and after every write with SYNC_FLUSH.
  * @source CommitLog.FlushRealTimeService, GroupCommitService
  */
 export class LogFlusher {
@@ -55,7 +60,8 @@ export class LogFlusher {
 
   /** Called after each write. */
   written(): void {
-    if (this.options.flushDiskType === 'SYNC_FLUSH' && this.log.writtenEnd > this.flushed) void this.sync();
+    const allowedBytes = this.options.flushDiskType === 'SYNC_FLUSH' ? 0 : EARLY_SYNC_BYTES;
+    if (this.log.writtenEnd - this.flushed > allowedBytes) void this.sync();
   }
 
   private tick(): void {

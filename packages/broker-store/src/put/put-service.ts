@@ -84,8 +84,8 @@ export class PutService {
       return;
     }
     const written = commitLog.writtenEnd;
-    if (this.sync) this.flusher.written();
-    else this.durable.reach(written);
+    this.flusher.written();
+    if (!this.sync) this.durable.reach(written);
     if (written !== this.notifiedEnd) {
       this.notifiedEnd = written;
       this.appended.call(written);

@@ -50,7 +50,11 @@ const sizeKeys = {
 const flushKeys = {
   flushDiskType: choice(['ASYNC_FLUSH', 'SYNC_FLUSH'], 'ASYNC_FLUSH', { doc: 'whether a send waits for the disk' }),
   syncFlushTimeout: int(5000, { min: 1, unit: 'ms', doc: 'flush timeout of a send with SYNC_FLUSH' }),
-  flushIntervalCommitLog: int(500, { min: 1, unit: 'ms', doc: 'interval for commit log syncs with ASYNC_FLUSH' }),
+  flushIntervalCommitLog: int(500, {
+    min: 1,
+    unit: 'ms',
+    doc: 'interval for commit log syncs with ASYNC_FLUSH; 16 MiB of unsynced data start one earlier',
+  }),
   flushCommitLogLeastPages: int(4, { min: 0, unit: 'pages', doc: 'minimum dirty pages for a commit log flush' }),
   flushCommitLogThoroughInterval: int(10000, {
     min: 1,

@@ -234,19 +234,19 @@ test('a rate that a side does not sustain is shown as such, and so is a failed s
 });
 
 test('an earlier commit appears in its own table only', () => {
-  const withSlave = (entry, slave) => ({ ...entry, cpuUs: { ...entry.cpuUs, slave } });
+  const costly = { ...summary([400]), cpuUs: { all: 2 * batonmq.cpuUs.all } };
   const row = (id, sides) => ({ [id]: { before: 'abc', sides: { ...RESULTS.rows[id].sides, ...sides } } });
   const results = withRows(
     {
-      ...row('three/send', { before: withSlave(summary([400]), 12), batonmq: withSlave(batonmq, 9) }),
+      ...row('three/send', { before: costly }),
       ...row('three/consume', { before: { error: 'timeout' } }),
     },
     [{ id: 'before', name: 'abc', role: 'before' }],
   );
   assertIncludes(tables(results), [
-    '| _three replicas:_ send | 400 | 100 ±10 % | 50 | 0.25 | 2 |',
-    '| _three replicas:_ consume a backlog | failed | 100 ±10 % | 50 | n/a | 2 |',
-    'a slave used 12 µs of CPU time per message before, and 9 µs after',
+    '| _three replicas:_ send | messages/s | 400 | 100 ±10 % | 50 | 0.25 | 2 |',
+    `| _three replicas:_ send | CPU, µs | ${costly.cpuUs.all} | ${batonmq.cpuUs.all} |`,
+    '| _three replicas:_ consume a backlog | messages/s | failed | 100 ±10 % | 50 | n/a | 2 |',
   ]);
   assert.equal(tables(results).replace(/### Before and after[^#]*/, ''), tables(RESULTS));
   for (const generate of [plot, failoverPlot, opening, readme]) assert.equal(generate(results), generate(RESULTS));

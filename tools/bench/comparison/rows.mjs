@@ -7,6 +7,7 @@
 //   maxRounds   for long rounds
 //   roundMs     the counted time of a round
 //   isHeadline  it has long rounds, and the report says whether they varied by 10 % or more
+//   compared    the keys of METRICS that the table of before and after shows
 //   isSweep     it has a result for each of several offered rates, and a plot instead of a place in the tables
 //   isPaced     the rate is fixed, so only latency and cost are compared
 //   isFailover  it is measured in trials of one round, each on new clusters; only their longest latency is compared
@@ -36,6 +37,7 @@ export const COLD_SECONDS = {
 const KB = 1024;
 const CONCURRENT = { bytes: KB, connections: 4, inFlight: 64 };
 const BATCHES = { ...CONCURRENT, inFlight: 512, batch: 32 };
+const LARGE = { bytes: KB * KB, connections: 4, inFlight: 4 };
 
 const withShape = (load, shape) => (cluster, topic) => load(cluster, topic, shape);
 const peerSends = (shape) => (cluster) => peerSendLoad(cluster, shape);
@@ -56,11 +58,12 @@ const row = (id, title, paths, open, options = {}) => ({
 
 const headline = (one) => ({ ...one, isHeadline: true, roundMs: 6000 });
 /** Lets the commit of --before take part. */
-const withBefore = (one) => ({ ...one, open: { ...one.open, before: one.open.ours } });
+const withBefore = (one, compared = ['rate']) => ({ ...one, compared, open: { ...one.open, before: one.open.ours } });
 
 const sends = withShape(sendLoad, CONCURRENT);
+const securedSends = withShape(scenarios.securedLoad, CONCURRENT);
 const send = (open) => row('send', 'send', ['send'], open);
-const PLAIN_SENDS = withBefore(send(allFour(CONCURRENT)));
+const PLAIN_SENDS = withBefore(send(allFour(CONCURRENT)), ['rate', 'cpu']);
 const afterSends = (id, title, open, options = {}) => row(id, title, [], open, { warmedBy: PLAIN_SENDS, ...options });
 
 const catchUp = (id, title, haFlowControlEnable) =>
@@ -97,26 +100,36 @@ export const CONFIGURATIONS = [
       { paths: ['client'] },
     ),
     afterSends('own-producer', 'send with `@batonmq/client`', { ours: ownProducerLoad }),
-    headline(withBefore(afterSends('batch', 'send batches of 32', allFour(BATCHES), { paths: ['batch'] }))),
+    headline(afterSends('batch', 'send batches of 32', allFour(BATCHES), { paths: ['batch'] })),
     afterSends('64kb', 'send 64 KB', allFour({ bytes: 64 * KB, connections: 4, inFlight: 16 })),
     headline(withBefore(row('consume', 'consume a backlog', ['pull'], { ...both(pullLoad), peer: peerReadLoad }))),
     headline(afterSends('proxy', 'send through a proxy', both(scenarios.throughProxy(sends)), { paths: ['proxy'] })),
     afterSends('sustained', 'send for a minute', both(withShape(scenarios.sustainedLoad, CONCURRENT)), {
       maxRounds: 1,
     }),
-    afterSends('1mb', 'send 1 MB', both(withShape(sendLoad, { bytes: KB * KB, connections: 4, inFlight: 4 }))),
+    // A p99 needs at least a thousand requests.
+    withBefore(afterSends('1mb', 'send 1 MB', both(withShape(sendLoad, LARGE)), { roundMs: 3000 }), ['p99', 'cpu']),
     withBefore(
       afterSends('cold-read', 'one at a time, beside reads from disk', both(scenarios.coldReadLoad), {
         paths: ['pull'],
       }),
+      ['rate', 'backlog'],
     ),
     catchUp('catch-up', 'one at a time, beside a catch-up', false),
     catchUp('flow-control', 'one at a time, beside a catch-up with flow control', true),
-    afterSends('end-to-end', 'end to end at 1,000/s', both(javaClientLoad('remoting', 'paced', { perSecond: 1000 })), {
-      paths: ['client', 'push'],
-      isPaced: true,
-      roundMs: 3000,
-    }),
+    withBefore(
+      afterSends(
+        'end-to-end',
+        'end to end at 1,000/s',
+        both(javaClientLoad('remoting', 'paced', { perSecond: 1000 })),
+        {
+          paths: ['client', 'push'],
+          isPaced: true,
+          roundMs: 3000,
+        },
+      ),
+      ['p99'],
+    ),
     afterSends('timer', 'send timer messages', both(withShape(timerLoad, CONCURRENT)), {
       paths: ['timer'],
       roundMs: 2000,
@@ -132,7 +145,7 @@ export const CONFIGURATIONS = [
     'recommended',
     'three replicas behind a proxy, TLS and access control',
     { ...THREE, proxy: 'standalone', isSecured: true },
-    [headline(row('send', 'send', ['send', 'proxy'], both(withShape(scenarios.securedLoad, CONCURRENT))))],
+    [headline(withBefore(row('send', 'send', ['send', 'proxy'], both(securedSends)), ['rate', 'cpu']))],
   ),
   configuration('failover', 'failover', { replicas: 3, minInSync: 2, proxy: 'standalone', hasDefaultTimeouts: true }, [
     failover('hang', 'the master hangs'),

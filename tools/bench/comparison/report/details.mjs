@@ -13,7 +13,7 @@ import {
   systemsOf,
 } from './results.mjs';
 
-const { rate, slaveCpu, backlog } = METRICS;
+const UNITS = { rate: 'messages/s', p99: 'p99, ms', cpu: 'CPU, µs', backlog: 'backlog, MB/s' };
 const MAX_SPREAD_PERCENT = 10;
 
 /** Names each side of a headline row whose rounds varied too much. */
@@ -70,31 +70,23 @@ export function beforeSection(results, rateText) {
   const rows = rowsOf(results).filter(({ sides }) => sides.before);
   if (rows.length === 0) return [];
   const reference = results.sides.find(({ role }) => role === 'reference');
-  const cell = (summary) => (summary?.error ? 'failed' : summary ? rateText(summary) : '');
-  const lines = rows.map(({ group, title, sides }) => {
-    const before = sides.before;
-    const after = sides[OURS];
-    const theirs = sides[reference?.id];
-    const ratios = [before, theirs].map((other) => ratioOf(rate.of(after), rate.of(other)));
-    return [`_${group}:_ ${title}`, ...[before, after, theirs].map(cell), ...ratios];
-  });
+  const cell = (metric, summary) => {
+    if (summary === undefined) return '';
+    if (summary.error) return 'failed';
+    return metric === 'rate' ? rateText(summary) : figure(METRICS[metric].of(summary));
+  };
+  const lineOf = ({ group, title, sides }, metric) => {
+    const summaries = [sides.before, sides[OURS], sides[reference?.id]];
+    const [before, after, theirs] = summaries.map(METRICS[metric].of);
+    const cells = summaries.map((summary) => cell(metric, summary));
+    return [`_${group}:_ ${title}`, UNITS[metric], ...cells, ratioOf(after, before), ratioOf(after, theirs)];
+  };
+  const lines = rows.flatMap((row) => (row.compared ?? []).map((metric) => lineOf(row, metric)));
   const name = reference?.name ?? 'RocketMQ';
   const commits = list([...new Set(rows.map(({ before }) => before))]);
-  const sends = rows.find(({ id }) => id === 'three/send')?.sides;
-  const reads = rows.find(({ id }) => id === 'three/cold-read')?.sides;
   return [
     '### Before and after',
-    `Messages per second of commit ${commits} ("before") and of the commit above ("after"), which took turns in the same run.`,
-    table(['workload', 'before', 'after', name, 'after / before', `after / ${name}`], lines),
-    ...(sends
-      ? [
-          `In _send_, a slave used ${figure(slaveCpu.of(sends.before))} µs of CPU time per message before, and ${figure(slaveCpu.of(sends[OURS]))} µs after.`,
-        ]
-      : []),
-    ...(reads
-      ? [
-          `Beside those single sends, the disk was read at ${figure(backlog.of(reads.before))} MB/s before, and at ${figure(backlog.of(reads[OURS]))} MB/s after.`,
-        ]
-      : []),
+    `Commit ${commits} ("before") and the commit above ("after") took turns in the same run. CPU time is per message.`,
+    table(['workload', 'figure', 'before', 'after', name, 'after / before', `after / ${name}`], lines, 2),
   ];
 }

@@ -2,7 +2,8 @@ import { defaultsOf } from '@batonmq/config';
 import { SYS_FLAG, encodeBatch, pair } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { Proxy, messagingService, proxyConfig, type GrpcMethods, type ProxySettings } from '@batonmq/proxy';
-import { RemotingClient, signWith, writeJson, type Credentials, type OutgoingRequest } from '@batonmq/remoting';
+import { RemotingClient, writeJson, type Credentials, type OutgoingRequest } from '@batonmq/remoting';
+import { RequestSigner } from '@batonmq/remoting/internals';
 import { ACL } from '../../support/pop-scenario';
 import { GROUP, OK, TOPIC, type GrpcResponse } from '../../support/proxied-run';
 import { settle } from '../../support/raw-client';
@@ -41,7 +42,8 @@ export class Clients {
     this.meter = new CostMeter(replicas, { ...(hasAccessControl && ACL), ...brokerKeys });
     this.body = Buffer.alloc(bodyBytes, 'x');
     const host = this.meter.cluster.client('application');
-    const sign = (request: OutgoingRequest) => signWith(host.checksums, this.credentials)(request);
+    const signer = new RequestSigner(host.checksums);
+const sign = (request: OutgoingRequest) => signer.sign(this.credentials, request);
     this.remoting = new RemotingClient(host, hasAccessControl ? { sign } : {});
   }
 

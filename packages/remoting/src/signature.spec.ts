@@ -79,6 +79,11 @@ describe('RequestSigner', () => {
     );
   });
 
+  it('leaves out a field named __proto__', () => {
+    const { header } = signer.sign(credentials, { code: 105, header: JSON.parse('{"__proto__":"x"}') });
+    expect(Object.keys(header).sort()).toEqual(['AccessKey', 'Signature']);
+  });
+
   it('leaves out what clients up to 4.9.3 add after signing', () => {
     const fields = { AccessKey: 'rocketmq2', topic: 'TopicTest', Signature: 'GeeGoP9mRvDhoVp4PD5omX0prgE=' };
     const later = { ...fields, _UNIQUE_KEY_QUERY: 'true' };

@@ -49,6 +49,8 @@ interface FieldPosition {
 const MAX_ORDERS = 512;
 /** Of all names of a cached order, which an unauthenticated client can choose. */
 const MAX_ORDER_LENGTH = 2048;
+/** Of a cached order. Each field takes about 100 B, however short its name is. */
+const MAX_ORDER_FIELDS = 48;
 
 /**
  * Computes request signatures: HMAC-SHA1, keyed with the secret, over all field values except the signature (sorted by
@@ -108,7 +110,8 @@ export class RequestSigner {
     const found = Object.keys(fields);
     const order = new SigningOrder(code, found);
     const hasRoom = known !== undefined || this.orders.size < MAX_ORDERS;
-    if (hasRoom && found.join().length <= MAX_ORDER_LENGTH) this.orders.set(code, order);
+    const isSmall = found.length <= MAX_ORDER_FIELDS && found.join().length <= MAX_ORDER_LENGTH;
+    if (hasRoom && isSmall) this.orders.set(code, order);
     return order;
   }
 }
@@ -129,7 +132,8 @@ export function signAsNode(checksums: Pick<Checksums, 'signature'>, credentials:
 }
 
 /**
- * Leaves out an earlier binding, and fields that would precede a new one. No request declares such a name.
+ * Leaves out an earlier binding, fields that would precede a new one, and `__proto__`, which a later copy could lose.
+ * No request declares such a name.
  * @param added replaces the fields of the same names
  */
 function copyWithCredentials(
@@ -141,8 +145,8 @@ function copyWithCredentials(
   // the literal defines all names, and the values that `fields` must not override are assigned afterwards.
   const header: ExtFields = { [SIGNATURE]: '', [ACCESS_KEY]: '', ...added, ...fields };
   for (const name in fields) {
-    const isReplaced = name <= BINDING || name === SECURITY_TOKEN || name === TARGET;
-    if (isReplaced || (fields[name] === undefined && name !== SIGNATURE)) delete header[name];
+    const isLeftOut = name <= BINDING || name === SECURITY_TOKEN || name === TARGET || name === '__proto__';
+    if (isLeftOut || (fields[name] === undefined && name !== SIGNATURE)) delete header[name];
   }
   header[ACCESS_KEY] = accessKey;
   if (securityToken !== undefined) header[SECURITY_TOKEN] = securityToken;

@@ -96,7 +96,7 @@ async function start(hasUsers: boolean, settings: Partial<GrpcServerSettings> = 
       client.makeUnaryRequest(path, same, same, request, (error, bytes) => (error ? reject(error) : resolve(bytes))),
     );
   const events = { entered: entered.promise, opened: opened.promise, release: released.resolve };
-  return { clock, server, raw, begin, clientWith, invoke, errors, echoed, keepalives, ...events };
+  return { host, clock, server, raw, begin, clientWith, invoke, errors, echoed, keepalives, ...events };
 }
 
 /** With access control, the input reaches Node.js through a stream, one frame per turn. */
@@ -118,6 +118,16 @@ function http2Frame(type: number, flags: number, streamId: number, payload: Buff
   head.writeUInt32BE(streamId, 5);
   return Buffer.concat([head, payload]);
 }
+
+it.each([
+  ['at the end of the tick', false, 1],
+  ['at once with access control, so that its user is charged', true, 0],
+])('starts a method %s', async (_when, hasUsers, deferrals) => {
+  const { host, invoke } = await start(hasUsers);
+  const endOfTick = jest.spyOn(host.timers, 'endOfTick');
+  await invoke('/echo', Buffer.from('hello'));
+  expect(endOfTick).toHaveBeenCalledTimes(deferrals);
+});
 
 describe.each(MODES)('with grpc-js as the client, %s', (_mode, setUp) => {
   it.each([0, 1, 16_384, MAX_BYTES])('echoes %i B', async (length) => {

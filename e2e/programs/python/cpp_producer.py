@@ -43,7 +43,9 @@ def send(number):
         if time.monotonic() > give_up_at:
             emit("gaveUp", n=number)
             return "gaveUp"
-        time.sleep(0.05)
+        # This build of the library skips a route refresh if another thread is connecting at that moment, and the next
+        # refresh is 30 s later. Rapid retries at the dead master can make it miss several in a row.
+        time.sleep(1)
 
 
 def send_all():

@@ -55,6 +55,9 @@ export class GrpcOperations {
           group,
           invisibleDuration,
           batchSize: operation.count,
+          // After a move, both replica groups have messages, and BatonMQ would give a SimpleConsumer those of either
+          // (decision 39). The receive of a push consumer stays at the requested group on both sides.
+          autoRenew: subject.leader !== 'broker-a',
           longPollingTimeout: { seconds: 0 },
           messageQueue: { topic, id: -1, broker: { name: subject.leader } },
           filterExpression: { type: TAG, expression: operation.filter },

@@ -146,8 +146,9 @@ interopSuite('every subcommand of mqadmin 5.4.0, at RocketMQ and at BatonMQ', ['
       if (command.otherwise !== undefined) return expect(ours).not.toEqual([]);
       // Our tool names an alternative.
       if (tool === 'ours' && / here: /.test(java.join('\n'))) return expect(ours).toEqual(java);
-      const hasFailed = /SubCommandException|^error/m.test(java.join('\n'));
-      expect(hasFailed).toBe(command.rejected === true);
+      const failure = /SubCommandException|^error/m;
+      if (command.rejected === true) expect(java.join('\n')).toMatch(failure);
+      else expect(java.join('\n')).not.toMatch(failure);
       expect(differences(java, ours)).toEqual([]);
     });
   });

@@ -201,7 +201,11 @@ export class CommitLog {
       throw new StoreError('OFFSET_MISMATCH', `replica bytes at ${offset}, the log ends at ${this.endOffset}`);
     }
     if ((offset % this.fileSize) + bytes.length > this.fileSize) {
-      throw new StoreError('OFFSET_MISMATCH', `${bytes.length} replica bytes at ${offset} cross the end of their file`);
+      throw new StoreError(
+        'OFFSET_MISMATCH',
+        `${bytes.length} replica bytes at ${offset} cross the end of their file`,
+        { hint: `all replicas need the same mappedFileSizeCommitLog; this one has ${this.fileSize}` },
+      );
     }
     if (bytes.length === 0) return;
     const { from, to } = validate();

@@ -92,7 +92,7 @@ const SHARED: Readonly<Record<string, string>> = {
   authorizationEnabled: 'access control changes after a failover',
   enableControllerMode: 'one of them does not take part in elections',
   controllerAddr: 'the replicas may follow different controllers',
-  mappedFileSizeCommitLog: 'their logs cannot be compared file by file',
+  mappedFileSizeCommitLog: 'replication stops at the end of a commit log file',
   messageDelayLevel: 'message delays change after a failover',
   fileReservedTime: 'message retention changes after a failover',
   maxMessageSize: 'messages accepted now may be rejected after a failover',

@@ -12,10 +12,12 @@ type Keys = Readonly<Record<string, string | number | boolean>>;
 
 const HOST = LOOPBACK.host;
 const LIMIT_MS = 30_000;
+/** A replica with another size stops replicating at the end of the first file. */
+export const LOG_FILE_BYTES = 4 << 20;
 /** No loss at a failover, and small files. */
 const TEST_BROKER_KEYS: Keys = {
   allAckInSyncStateSet: true,
-  mappedFileSizeCommitLog: 4 << 20,
+  mappedFileSizeCommitLog: LOG_FILE_BYTES,
   mappedFileSizeConsumeQueue: 60_000,
 };
 export const GROUP = 'broker-a';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { freePorts } from 'batonmq';
-import { GROUP } from './deployment';
+import { GROUP, LOG_FILE_BYTES } from './deployment';
 import { javaClassPath, type JavaArtifacts } from './java-programs';
 import { JavaServer } from './java-server';
 import { LOOPBACK, type NetworkLocation } from './network-location';
@@ -52,6 +52,7 @@ export async function javaMember(
       haListenPort: String(port + 1),
       storePathRootDir: store,
       storePathCommitLog: join(store, 'commitlog'),
+      mappedFileSizeCommitLog: String(LOG_FILE_BYTES),
       allAckInSyncStateSet: 'true',
       ...keys,
     },

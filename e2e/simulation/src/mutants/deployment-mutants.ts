@@ -111,7 +111,7 @@ export const deploymentMutants: readonly DeploymentMutant[] = [
   },
   {
     name: 'an election with inSyncReplicas=2 goes by heartbeats',
-    seed: 85,
+    seed: 155,
     isPromising: (plan) => copiesOf(plan) === 2 && membersOf(plan) > 2,
     mutate: ({ core: { remoting } }) => {
       const invoke = remoting.invoke.bind(remoting);

@@ -43,7 +43,7 @@ export class Clients {
     this.body = Buffer.alloc(bodyBytes, 'x');
     const host = this.meter.cluster.client('application');
     const signer = new RequestSigner(host.checksums);
-const sign = (request: OutgoingRequest) => signer.sign(this.credentials, request);
+    const sign = (request: OutgoingRequest) => signer.sign(this.credentials, request);
     this.remoting = new RemotingClient(host, hasAccessControl ? { sign } : {});
   }
 

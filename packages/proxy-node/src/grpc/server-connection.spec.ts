@@ -3,6 +3,7 @@ import { Duplex, PassThrough } from 'node:stream';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { silentLimits } from '@batonmq/host/internals';
 import { BufferBudget } from '@batonmq/remoting/internals';
+import { CallBatcher } from './call-batcher';
 import { ServerConnection } from './server-connection';
 
 it('is charged for what closed calls have left in its socket, until that closes', async () => {
@@ -10,6 +11,7 @@ it('is charged for what closed calls have left in its socket, until that closes'
   const deps = {
     host: nodeHost(silentLog),
     methods: new Map(),
+    batcher: new CallBatcher({ endOfTick: jest.fn() }),
     maxMessageBytes: 1,
     idleMs: 60_000,
   };

@@ -45,6 +45,7 @@ it.each([
     methods,
     maxMessageBytes: 1,
     idleMs: 60_000,
+    batcher: new CallBatcher({ endOfTick: jest.fn() }),
     budget: new BufferBudget(silentLimits(), 'memory.output', 8 << 20),
   };
   const connection = new ServerConnection(deps, socket);

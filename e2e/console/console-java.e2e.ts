@@ -33,7 +33,14 @@ interopSuite('the web console against RocketMQ', ['chromium', 'jdk', 'maven'], (
     const { tab, cluster } = scene;
     await tab.click('Overview');
     const { queues } = await mqadmin<TopicStatus>('topicStatus -t %DLQ%refunds');
-    await tab.sees(`${queues[0]?.maxOffset} messages of the group refunds are in the dead-letter queue`);
+    await soon('the finding', async () => {
+      // On a slow machine, more severe findings can come first.
+      const more = tab.card('Health').getByRole('button', { name: 'Show more' });
+      if (await more.isVisible()) await more.click();
+      expect(await tab.card('Health').innerText()).toContain(
+        `${queues[0]?.maxOffset} messages of the group refunds are in the dead-letter queue`,
+      );
+    });
     await tab.click('Topology');
     const { 'broker-a': group } = await mqadmin<Record<string, ReplicaGroup>>('getSyncStateSet -b broker-a');
     await tab.sees(`Epoch ${group?.masterEpoch}`);
@@ -84,7 +91,8 @@ interopSuite('the web console against RocketMQ', ['chromium', 'jdk', 'maven'], (
     expect(await tab.perform('Edit', { 'Read queues': '9' })).toBe('Saved invoices');
     expect(await tab.perform('Delete', { 'Type invoices to confirm': 'invoices' })).toBe('Deleted invoices');
     await tab.page.waitForURL('/topics');
-    // Routes follow a change with a delay.
+    // Routes follow a change with a delay. The reload cancels a poll whose error would arrive during the next test.
+    await tab.page.reload();
     expect(tab.takeErrors().filter((error) => !error.includes('/api/topic?'))).toEqual([]);
   });
 

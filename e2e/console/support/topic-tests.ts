@@ -64,7 +64,8 @@ export function topicTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
     expect(await config()).toBeUndefined();
     expect(await cluster.admin.topics.list()).not.toContain('invoices');
     await tab.page.waitForURL('/topics');
-    // The page may have polled the topic once more.
+    // The page may have polled the topic once more. The reload cancels that poll if it is still running.
+    await tab.page.reload();
     expect(tab.takeErrors().filter((error) => !error.includes('/api/topic?'))).toEqual([]);
   });
 

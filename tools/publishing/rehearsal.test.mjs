@@ -161,7 +161,7 @@ describe('a release', { skip }, () => {
     await run('helm', ['package', 'dist/release/chart'], { cwd: clone });
     const objects = await run('helm', ['template', 'shop', `batonmq-${VERSION}.tgz`], { cwd: clone });
     assert.deepEqual(
-      [...new Set(objects.match(/(?<=image: ").*batonmq[^"]*/g))],
+      [...new Set(objects.match(/(?<=image: "?)[^"\s]*batonmq[^"\s]*/g))],
       [`ghcr.io/example/batonmq:${VERSION}`],
     );
   });

@@ -1,8 +1,10 @@
-import { getHeapStatistics } from 'node:v8';
 import type { Logger } from '../host';
 import { Limits, defaultClientMemory } from '../limits';
 import { nodeClock } from './clock';
 import { totalMemoryBytes } from './machine';
+
+// An import would compile to `require`, which fails in an ES module bundle of the client.
+const { getHeapStatistics } = process.getBuiltinModule('node:v8');
 
 /** The limits of a process that has the machine or container to itself. */
 export const nodeLimits = (log: Logger): Limits =>

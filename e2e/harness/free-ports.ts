@@ -11,9 +11,9 @@ export async function freePorts(count = 1): Promise<number> {
     const first = 12_000 + Math.floor(Math.random() * 7_900);
     const ports = Array.from({ length: count }, (_, i) => first + i);
     if (ports.some((port) => taken.has(port))) continue;
-    if (!(await areFree(ports))) continue;
+    // The ports are recorded before the probe, because a concurrent caller could draw them while it runs.
     for (const port of ports) taken.add(port);
-    return first;
+    if (await areFree(ports)) return first;
   }
   throw new Error(`no ${count} neighbouring free ports found`);
 }

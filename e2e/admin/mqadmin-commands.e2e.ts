@@ -16,6 +16,8 @@ import { interopSuite } from '../support/interop-suite';
 const MAKES = ['java', 'batonmq'] as const;
 type Make = (typeof MAKES)[number];
 
+const REPLICAS = 2;
+
 /** Without these RocketMQ keeps no users, no policies and no traces. */
 const PROPERTIES = {
   authenticationMetadataProvider:
@@ -58,7 +60,12 @@ class Side {
   ) {}
 
   static async open(make: Make, directory: string): Promise<Side> {
-    const options = { directory: join(directory, make), nameServers: 1, brokers: 2, brokerProperties: PROPERTIES };
+    const options = {
+      directory: join(directory, make),
+      nameServers: 1,
+      brokers: REPLICAS,
+      brokerProperties: PROPERTIES,
+    };
     const cluster = await openCluster(options, make);
     const shell = await AdminShell.in(join(directory, `${make}-tool`));
     const transcript = join(cacheDirectory('mqadmin'), `${make}.txt`);
@@ -83,8 +90,13 @@ class Side {
     return normalizeOutput(comparable, compare, this.state.names(values));
   }
 
-  /** The previous tool's commands end with a new master, which learns of an idle producer within 30 s. */
+  /**
+   * The previous tool's commands end with an election. The old master must rejoin as a slave, and the new one learns of
+   * an idle producer within 30 s.
+   */
   async settled(): Promise<void> {
+    const isInSync = async () => (await this.cluster.groupState()).syncStateSet.length === REPLICAS;
+    await eventually(120_000, 'a full SyncStateSet', isInSync);
     const request = ['producerConnection', '-g', 'writers', '-t', 'orders', '-n', this.cluster.namesrvAddress];
     await eventually(60_000, 'a master that knows the producer', async () => !/^error/m.test(await runOurs(request)));
   }

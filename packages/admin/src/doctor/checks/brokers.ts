@@ -92,7 +92,7 @@ const SHARED: Readonly<Record<string, string>> = {
   authorizationEnabled: 'access control changes after a failover',
   enableControllerMode: 'one of them does not take part in elections',
   controllerAddr: 'the replicas may follow different controllers',
-  mappedFileSizeCommitLog: 'replication stops at the end of a commit log file',
+  mappedFileSizeCommitLog: "they cannot replicate each other's commit log",
   messageDelayLevel: 'message delays change after a failover',
   fileReservedTime: 'message retention changes after a failover',
   maxMessageSize: 'messages accepted now may be rejected after a failover',

@@ -79,6 +79,13 @@ describe('RequestSigner', () => {
     );
   });
 
+  it('covers every field of a header that has too many for the cache', () => {
+    const fields = Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`f${index}`, 'x']));
+    const { header } = signer.sign(credentials, { code: 105, header: fields });
+    expect(verify(received(105, header))).toBe('valid');
+    for (const name of Object.keys(fields)) expect(verify(received(105, { ...header, [name]: 'y' }))).toBe('wrong');
+  });
+
   it('leaves out a field named __proto__', () => {
     const { header } = signer.sign(credentials, { code: 105, header: JSON.parse('{"__proto__":"x"}') });
     expect(Object.keys(header).sort()).toEqual(['AccessKey', 'Signature']);

@@ -161,9 +161,9 @@ const RESULTS = {
   rounds: 3,
   sides: Object.entries(ROLES).map(([id, role]) => ({ id, name: id, role, version: '1' })),
   rows: {
-    'three/send': { sides: { batonmq, rocketmq: summary([50]), kafka: summary([200], 8, false) } },
+    'three/send': { commit: 'def', sides: { batonmq, rocketmq: summary([50]), kafka: summary([200], 8, false) } },
     'three/single': { sides: { batonmq, rocketmq: summary([50]), kafka: summary([60]) } },
-    'three/consume': { sides: { batonmq, rocketmq: summary([50]), kafka: { error: 'timeout' } } },
+    'three/consume': { commit: 'def', sides: { batonmq, rocketmq: summary([50]), kafka: { error: 'timeout' } } },
     'three/proxy': { sides: { batonmq: summary([75]), rocketmq: summary([30]) } },
     'failover/hang': { sides: { batonmq: outages(1500), rocketmq: outages(900), kafka: outages(9000) } },
     'one/grpc-send': { sides: { batonmq, rocketmq: summary([125]), bare: summary([400]) } },
@@ -233,9 +233,18 @@ test('a rate that a side does not sustain is shown as such, and so is a failed s
   assert.deepEqual(latencyPlot(results).match(/(?<=<circle .*fill=")#\w+/g), ['#0072b2', '#fff']);
 });
 
+test('an offered rate at which the other side has the shorter tail is bold', () => {
+  const swept = (ms) => summaryOf([{ ...round(1, []), steps: [{ offered: 1000, ...round(2000, [ms]) }] }]);
+  const against = (ms) => tables(withRows({ 'three/offered': { sides: { batonmq: swept(2), rocketmq: swept(ms) } } }));
+  assertIncludes(against(1), ['| 1,000 | 2 / 2 | **1 / 1** |']);
+  assertIncludes(against(3), ['| 1,000 | 2 / 2 | 3 / 3 |']);
+});
+
 test('an earlier commit appears in its own table only', () => {
   const costly = { ...summary([400]), cpuUs: { all: 2 * batonmq.cpuUs.all } };
-  const row = (id, sides) => ({ [id]: { before: 'abc', sides: { ...RESULTS.rows[id].sides, ...sides } } });
+  const row = (id, sides) => ({
+    [id]: { ...RESULTS.rows[id], before: 'abc', sides: { ...RESULTS.rows[id].sides, ...sides } },
+  });
   const results = withRows(
     {
       ...row('three/send', { before: costly }),
@@ -244,6 +253,7 @@ test('an earlier commit appears in its own table only', () => {
     [{ id: 'before', name: 'abc', role: 'before' }],
   );
   assertIncludes(tables(results), [
+    'Commit abc ("before") and commit def ("after")',
     '| _three replicas:_ send | messages/s | 400 | 100 ±10 % | 50 | 0.25 | 2 |',
     `| _three replicas:_ send | CPU, µs | ${costly.cpuUs.all} | ${batonmq.cpuUs.all} |`,
     '| _three replicas:_ consume a backlog | messages/s | failed | 100 ±10 % | 50 | n/a | 2 |',

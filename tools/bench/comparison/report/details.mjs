@@ -4,6 +4,7 @@ import {
   METRICS,
   OURS,
   figure,
+  isBetter,
   isSustained,
   list,
   ratioOf,
@@ -46,19 +47,21 @@ export function timerNote(results) {
 export function sweepSection(results) {
   const sides = sweepsOf(results);
   const offered = sides.find(({ steps }) => steps)?.steps.map((step) => step.offered) ?? [];
-  const cell = (step) => {
+  const ourSteps = sides.find(({ id }) => id === OURS)?.steps;
+  const cell = (steps, at) => {
+    const step = steps?.[at];
     if (step === undefined) return 'failed';
-    return isSustained(step)
-      ? `${number(step.latencyMs.p50)} / ${number(step.latencyMs.p99)}`
-      : `reached only ${number(step.rate)}`;
+    if (!isSustained(step)) return `reached only ${number(step.rate)}`;
+    const text = `${number(step.latencyMs.p50)} / ${number(step.latencyMs.p99)}`;
+    return isBetter(METRICS.p99, step, ourSteps?.[at]) ? `**${text}**` : text;
   };
-  const lines = offered.map((perSecond, at) => [number(perSecond), ...sides.map(({ steps }) => cell(steps?.[at]))]);
+  const lines = offered.map((perSecond, at) => [number(perSecond), ...sides.map(({ steps }) => cell(steps, at))]);
   return [
     '### Latency against offered load',
     '![p99 latency of sends against the offered rate, for BatonMQ and RocketMQ](images/latency.svg)',
     ...(lines.length > 0
       ? [
-          'p50 / p99 in ms, counted from the time for which a send was scheduled.',
+          'p50 / p99 in ms, counted from the time for which a send was scheduled. Bold refers to p99.',
           table(['offered per second', ...sides.map(({ name }) => name)], lines, 0),
         ]
       : []),
@@ -83,10 +86,10 @@ export function beforeSection(results, rateText) {
   };
   const lines = rows.flatMap((row) => (row.compared ?? []).map((metric) => lineOf(row, metric)));
   const name = reference?.name ?? 'RocketMQ';
-  const commits = list([...new Set(rows.map(({ before }) => before))]);
+  const commitsOf = (field) => list([...new Set(rows.map((row) => row[field]))]);
   return [
     '### Before and after',
-    `Commit ${commits} ("before") and the commit above ("after") took turns in the same run. CPU time is per message.`,
+    `Commit ${commitsOf('before')} ("before") and commit ${commitsOf('commit')} ("after") took turns in the same run. CPU time is per message.`,
     table(['workload', 'figure', 'before', 'after', name, 'after / before', `after / ${name}`], lines, 2),
   ];
 }

@@ -184,10 +184,14 @@ export class SimMachine implements NetworkNode {
     this.wallAheadMs += ms;
   }
 
-  /** Virtual time plus the steps of recent readings. The lead disappears as virtual time catches up. */
+  /**
+   * Virtual time plus the steps of recent readings, and the time that this tick has waited for uncached reads. The lead
+   * disappears as virtual time catches up.
+   */
   private readClock(): number {
     const { loop, clockStepMs } = this.world;
-    const now = loop.now();
+    const blockedUntilMs = this.disk.pageCache?.blockedUntilMs ?? 0;
+    const now = blockedUntilMs > loop.now() ? blockedUntilMs : loop.now();
     if (clockStepMs === 0) return now;
     if (this.lastReadingMs < now) this.lastReadingMs = now;
     this.lastReadingMs += this.prng.next() * clockStepMs;

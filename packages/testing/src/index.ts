@@ -9,3 +9,4 @@ export type { TestBroker } from './conformance/test-broker';
 export { TestingError, type TestingErrorCode } from './errors';
 export type { SimulatedClusterOptions } from './cluster/options';
 export { BROKER_NAME, CLUSTER_NAME } from './cluster/properties';
+export { limitPageCache } from './cluster/limit-page-cache';

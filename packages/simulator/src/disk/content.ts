@@ -4,7 +4,7 @@ import type { Prng } from '../prng';
 const { floor, min, max, ceil } = Math;
 const { alloc, allocUnsafe } = Buffer;
 
-const PAGE_BYTES = 4096;
+export const PAGE_BYTES = 4096;
 const SECTOR_BYTES = 512;
 
 /** A copy-on-write page, shared between the cache, the disk and syncs in flight. */
@@ -42,6 +42,16 @@ export class Content {
   /** Allocated size of the cached version. */
   get storedBytes(): number {
     return this.pages.size * PAGE_BYTES;
+  }
+
+  /** The indexes of the pages in a range that are not holes. */
+  storedPages(position: number, length: number): number[] {
+    const indexes: number[] = [];
+    const end = min(position + length, this.size);
+    for (let index = floor(position / PAGE_BYTES); index * PAGE_BYTES < end; index++) {
+      if (this.pages.has(index)) indexes.push(index);
+    }
+    return indexes;
   }
 
   read(target: Buffer, targetStart: number, length: number, position: number): number {

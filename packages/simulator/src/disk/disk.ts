@@ -2,6 +2,7 @@ import { HostError, type FileLock } from '@batonmq/host';
 import type { Prng } from '../prng';
 import type { ProcessResource, SimProcess } from '../process';
 import { DirectoryNode, FileNode, Tree } from './directory';
+import type { PageCache } from './page-cache';
 
 /** The latency of a simulated disk. */
 export interface DiskSpeed {
@@ -22,6 +23,8 @@ export class SimDisk {
   readonly locks = new Map<FileNode, SimProcess>();
   speed: DiskSpeed = { minMs: 0.05, maxMs: 0.5 };
   capacityBytes = 2 ** 40;
+  /** Set it to limit the page cache. By default every file is cached, and synchronous reads take no time. */
+  pageCache: PageCache | undefined;
   /** Probability that a write triggers background writeback of dirty pages. */
   writeBackRate = 1 / 64;
   private writeFault: { code: 'DISK_FULL' | 'FILE_IO'; matchesPath: PathFilter } | undefined;
@@ -112,6 +115,7 @@ export class SimDisk {
   /** Simulates a power loss: releases all locks, and randomly keeps or loses unsynced changes. */
   crash(): void {
     this.locks.clear();
+    this.pageCache?.evictAll();
     this.tree.crash(this.prng);
   }
 }

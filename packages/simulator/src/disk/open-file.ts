@@ -2,6 +2,7 @@ import { HostError, type OpenFile, type OpenMode } from '@batonmq/host';
 import type { SimProcess } from '../process';
 import type { FileNode } from './directory';
 import { BAD_PAGE_BYTES, type SimDisk } from './disk';
+import { UNCACHED_READ_MS } from './page-cache';
 
 // Cached because a global lookup costs about a microsecond inside the Jest sandbox.
 const { max } = Math;
@@ -41,13 +42,18 @@ export class SimOpenFile implements OpenFile {
     this.check('read');
     checkRange(target, targetStart, length);
     this.checkReadable(position, length);
+    this.blockIfUncached(position, length);
     return this.node.content.read(target, targetStart, length, position);
   }
 
   async read(targets: readonly Buffer[], position: number): Promise<number> {
     if (!this.user.process.alive) return never();
     this.check('read');
-    await this.wait(this.user.loop.now() + this.user.disk.delay());
+    const { loop, disk } = this.user;
+    const length = targets.reduce((sum, target) => sum + target.length, 0);
+    const isCached = disk.pageCache?.has(this.node.content, position, length) ?? true;
+    await this.wait(loop.now() + (isCached ? disk.delay() : max(disk.delay(), UNCACHED_READ_MS)));
+    disk.pageCache?.add(this.node.content, position, length);
     let done = 0;
     for (const target of targets) {
       this.checkReadable(position + done, target.length);
@@ -69,6 +75,7 @@ export class SimOpenFile implements OpenFile {
     const failure = disk.failingWrite(this.path, length);
     const count = failure === undefined ? length : failure.written;
     if (count > 0) content.write(source, sourceStart, count, position);
+    disk.pageCache?.add(content, position, count);
     this.node.modifiedMs = this.user.wallMs();
     if (failure !== undefined) throw failure.error;
   }
@@ -108,6 +115,18 @@ export class SimOpenFile implements OpenFile {
 
   close(): void {
     this.closed = true;
+  }
+
+  private blockIfUncached(position: number, length: number): void {
+    const { loop, process, disk } = this.user;
+    const { pageCache } = disk;
+    if (pageCache === undefined) return;
+    if (!pageCache.has(this.node.content, position, length)) {
+      process.block(loop.now(), UNCACHED_READ_MS);
+      pageCache.blockedUntilMs = max(pageCache.blockedUntilMs, loop.now()) + UNCACHED_READ_MS;
+      pageCache.onBlockingRead?.(this.path);
+    }
+    pageCache.add(this.node.content, position, length);
   }
 
   /** Resolves at a virtual time; never when the process has died by then. */

@@ -1,3 +1,4 @@
+import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { MessageStore } from '@batonmq/broker-store';
@@ -23,6 +24,11 @@ const RECALL_EVERY = 10;
 const PENDING = 60;
 /** Long enough for a clean stop, a copy and the start of the other broker. */
 const PENDING_MS = 75_000;
+/** A message of `PENDING_MS` is rolled after 30 s, and one of `UNROLLED_MS` is not. */
+const ROLLING = { ...SIZES, timerRollWindowSlot: '30' };
+const UNROLLED_MS = 27_000;
+/** Delivered before the takeover. */
+const EARLIER = 20;
 /** Allowed lateness: one second of timer precision plus delivery latency. */
 const LATE_MS = 1_700;
 
@@ -116,18 +122,36 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
   async function fromJavaToOurs(): Promise<void> {
     const store = join(directory, 'java-store');
     mkdirSync(store);
-    const java = await JavaBrokerOnStore.open(store, join(directory, 'java-first'), SIZES);
+    const java = await JavaBrokerOnStore.open(store, join(directory, 'java-first'), ROLLING);
     const sending: ProgramEvent[] = [];
     try {
-      const times = { count: PENDING, minMs: PENDING_MS, spreadMs: 5_000 };
-      const program = run(java.namesrvAddress, 'java-to-ours', times, sending);
-      await program.first('sent', 60_000);
-      await new Promise((resolve) => setTimeout(resolve, 3_000));
-      await program.stop();
+      const sendTimed = async (
+        topic: string,
+        count: number,
+        minMs: number,
+        spreadMs: number,
+        events: ProgramEvent[],
+      ) => {
+        const program = run(java.namesrvAddress, topic, { count, minMs, spreadMs }, events);
+        await program.first('sent', 60_000);
+        return program;
+      };
+      await (await sendTimed('earlier', EARLIER, 2_000, 0, [])).stop();
+      await (await sendTimed('java-to-ours', PENDING, PENDING_MS, 5_000, sending)).stop();
+      // Once this message is delivered, those before it have been rolled.
+      const clock = await sendTimed('clock', 1, 32_000, 0, []);
+      await clock.first('delivered', 120_000);
+      await clock.stop();
+      await (await sendTimed('unrolled', PENDING, UNROLLED_MS, 0, [])).stop();
     } finally {
       await java.stop();
     }
-    await deliverWithOurBroker(store, 'java-to-ours');
+    const log = await deliverWithOurBroker(store, ['java-to-ours', 'unrolled']);
+    const from = Number(/replaying RocketMQ's timer messages.*?from\W+(\d+)/.exec(log)?.[1]);
+    const timed = await messagesOf(store, TIMER_TOPIC);
+    expect(timed.filter(({ offset }) => offset < from).length).toBeGreaterThanOrEqual(EARLIER);
+    expect(await messagesOf(store, 'earlier')).toHaveLength(EARLIER);
+    expect(await messagesOf(store, 'unrolled')).toHaveLength(PENDING);
     const stored = await messagesOf(store, 'java-to-ours');
     expect(stored.map(({ n }) => n).sort((a, b) => a - b)).toEqual(Array.from({ length: PENDING }, (_, n) => n));
     for (const { n, storedAt } of stored) {
@@ -152,11 +176,14 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
     }
   }
 
-  /** Runs a standalone broker on the store until the pending messages are in their topic, then stops it cleanly. */
-  async function deliverWithOurBroker(store: string, topic: string): Promise<void> {
+  /**
+   * Runs a standalone broker on the store until the pending messages are in their topics, then stops it cleanly.
+   * @returns its log
+   */
+  async function deliverWithOurBroker(store: string, topics: readonly string[]): Promise<string> {
     const port = (await freePorts(4)) + 2;
     const properties = {
-      ...SIZES,
+      ...ROLLING,
       brokerClusterName: 'DefaultCluster',
       brokerName: 'broker-a',
       brokerIP1: '127.0.0.1',
@@ -165,24 +192,28 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
       storePathRootDir: store,
     };
     const broker = ServerProcess.withKeys('mqbroker', join(directory, 'ours'), properties);
+    broker.env['BATONMQ_LOG_OUTPUT'] = 'stderr';
     const client = new RemotingClient(nodeHost(silentLog));
-    const countIn = async (queueId: number): Promise<number> => {
+    const countIn = async (topic: string, queueId: number): Promise<number> => {
       const response = await client.invoke(broker.address, Requests.GetMaxOffset.request({ topic, queueId }), 10_000);
       return Requests.GetMaxOffset.response.header.of(response).offset;
     };
     try {
       await broker.start();
-      await eventually(120_000, 'all messages', async () => {
-        const counts = await Promise.all([0, 1, 2, 3].map(countIn));
-        return counts.reduce((sum, count) => sum + count) >= PENDING;
-      });
+      for (const topic of topics) {
+        await eventually(120_000, `all messages of ${topic}`, async () => {
+          const counts = await Promise.all([0, 1, 2, 3].map((queueId) => countIn(topic, queueId)));
+          return counts.reduce((sum, count) => sum + count) >= PENDING;
+        });
+      }
+      return broker.output;
     } finally {
       await client.stop();
       await broker.kill('SIGTERM');
     }
   }
 
-  async function messagesOf(store: string, topic: string): Promise<{ n: number; storedAt: number }[]> {
+  async function messagesOf(store: string, topic: string): Promise<{ n: number; storedAt: number; offset: number }[]> {
     const opened = new MessageStore(nodeHost(silentLog), {
       storePathRootDir: store,
       mappedFileSizeCommitLog: Number(SIZES.mappedFileSizeCommitLog),
@@ -191,7 +222,7 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
       storeHost: { host: '127.0.0.1', port: 10911 },
     });
     await opened.load();
-    const messages: { n: number; storedAt: number }[] = [];
+    const messages: { n: number; storedAt: number; offset: number }[] = [];
     for (const queue of opened.queues) {
       if (queue.topic !== topic) continue;
       for (let at = queue.minOffset; at < queue.maxOffset;) {
@@ -199,7 +230,11 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
         for (const bytes of found.chunks) {
           for (let place = 0; place < bytes.length;) {
             const message = decodeMessage(bytes, place);
-            messages.push({ n: Number.parseInt(message.body.toString(), 10), storedAt: message.storeTimestamp });
+            messages.push({
+              n: Number.parseInt(message.body.toString(), 10),
+              storedAt: message.storeTimestamp,
+              offset: message.physicalOffset,
+            });
             place += message.totalSize;
           }
         }

@@ -97,6 +97,14 @@ export interface ReplicaLogExtensions {
    * later.
    */
   heldOffset(): number;
+  /** Like `load`, for what `heldOffset` reads. */
+  loadHeldOffset(): Promise<unknown> | undefined;
+  /**
+   * For a log that is larger than memory: brings the bytes from `offset` on into memory. It is called before each
+   * `borrow` for a slave, and again when its promise has resolved.
+   * @returns a promise that never rejects; undefined if `borrow` would not wait for the disk
+   */
+  load(offset: number): Promise<unknown> | undefined;
   /**
    * Keeps retention from deleting the log from `offset()` on, unless the disk is about to be full.
    * @returns a function that releases the hold

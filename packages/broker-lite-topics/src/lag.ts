@@ -1,6 +1,6 @@
 import type { BrokerCore } from '@batonmq/broker/internals';
 import { textOf } from '@batonmq/host';
-import { TaskScheduler, type Steps } from '@batonmq/host/internals';
+import { TaskScheduler, runToCompletion, type WaitingSteps } from '@batonmq/host/internals';
 import { liteQueueName } from '@batonmq/message/internals';
 import { committedOf } from './cursors/cursor';
 import type { MasterState } from './delivery/master-state';
@@ -64,13 +64,25 @@ export class LagMeter {
     this.scheduler = new TaskScheduler(core.host.timers);
   }
 
+  /** Loads what `of` and `ofEach` read at once, so that they do not wait for the disk. @throws HostError */
+  async load(groups: readonly BoundGroup[]): Promise<void> {
+    const { store } = this.core;
+    let left = MAX_MEASURED_FOR_ALL;
+    for (const group of groups) {
+      const count = this.state.catalog.count(group.parent);
+      if (left > 0 && count <= MAX_MEASURED_ON_REQUEST) {
+        await store.reads.forEach(store.lmqs.list(liteQueueName(group.parent, '')), ({ name }) =>
+          this.lagIn(group, name),
+        );
+      }
+      left -= Math.min(count, MAX_MEASURED_ON_REQUEST);
+    }
+  }
+
   /** The current lag or, for a large parent, the latest measurement. @throws HostError */
   of(group: BoundGroup): GroupLag {
     if (this.state.catalog.count(group.parent) > MAX_MEASURED_ON_REQUEST) return this.inBackground(group);
-    for (const steps = this.measure(group); ;) {
-      const step = steps.next();
-      if (step.done) return step.value;
-    }
+    return runToCompletion(this.measure(group, false));
   }
 
   /** Like `of` for each group. After some, the others get their latest measurement. @throws HostError */
@@ -93,7 +105,7 @@ export class LagMeter {
     if (clock.monotonicMs() < entry.dueMs) return entry.lag;
     entry.dueMs = Infinity;
     void this.scheduler
-      .run(this.measure(group), () => !this.state.isClosed && this.latest.get(group.name) === entry)
+      .run(this.measure(group, true), () => !this.state.isClosed && this.latest.get(group.name) === entry)
       .then((lag) => {
         entry.lag = lag ?? entry.lag;
       })
@@ -106,7 +118,14 @@ export class LagMeter {
     return entry.lag;
   }
 
-  private *measure(group: BoundGroup): Steps<GroupLag> {
+  private lagIn(group: BoundGroup, queue: string): LiteLag | undefined {
+    const liteTopic = queue.slice(liteQueueName(group.parent, '').length);
+    const { count = 0, from = 0 } = lagOf(this.state, group, liteTopic) ?? {};
+    if (count <= 0) return undefined;
+    return { liteTopic, lagCount: count, earliestUnconsumedTimestamp: this.core.store.timeAt(queue, 0, from) };
+  }
+
+  private *measure(group: BoundGroup, isInBackground: boolean): WaitingSteps<GroupLag> {
     const { store, host } = this.core;
     const prefix = liteQueueName(group.parent, '');
     const measuredAt = host.clock.wallMs();
@@ -120,11 +139,9 @@ export class LagMeter {
       oldest = oldest.sort((a, b) => a.earliestUnconsumedTimestamp - b.earliestUnconsumedTimestamp).slice(0, topK);
     };
     for (const { name } of store.lmqs.list(prefix)) {
-      const liteTopic = name.slice(prefix.length);
-      const { count = 0, from = 0 } = lagOf(this.state, group, liteTopic) ?? {};
-      if (count > 0) {
-        const lag = { liteTopic, lagCount: count, earliestUnconsumedTimestamp: store.timeAt(name, 0, from) };
-        totalLagCount += count;
+      const lag = isInBackground ? yield* store.reads.inSteps(() => this.lagIn(group, name)) : this.lagIn(group, name);
+      if (lag !== undefined) {
+        totalLagCount += lag.lagCount;
         largest.push(lag);
         oldest.push(lag);
       }

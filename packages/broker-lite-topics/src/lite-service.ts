@@ -37,6 +37,7 @@ export type Core = Pick<
   | 'requests'
   | 'putHooks'
   | 'queues'
+  | 'loadWaits'
   | 'limits'
   | 'state'
   | 'metrics'

@@ -15,6 +15,9 @@ export function liteMetrics(service: LiteService): Metric[] {
       }
     }
   }
+  const load = async (isEnabled: boolean): Promise<void> => {
+    if (isEnabled && service.leadership?.state.isReady) await service.leadership.lag.load(catalog.groups());
+  };
   const ageOf = ({ earliestUnconsumedTimestamp: storedMs }: GroupLag): number =>
     storedMs > 0 ? Math.max(0, core.host.clock.wallMs() - storedMs) : 0;
   return [
@@ -41,6 +44,7 @@ export function liteMetrics(service: LiteService): Metric[] {
       name: 'batonmq_lite_lag_messages',
       kind: 'gauge',
       help: 'messages that a lite group has not acknowledged',
+      prepare: () => load(settings.liteLagCountMetricsEnable),
       read: () => (settings.liteLagCountMetricsEnable ? lag(({ totalLagCount }) => totalLagCount) : []),
     },
     {
@@ -48,6 +52,7 @@ export function liteMetrics(service: LiteService): Metric[] {
       kind: 'gauge',
       unit: 'milliseconds',
       help: 'age of the oldest of them',
+      prepare: () => load(settings.liteLagLatencyMetricsEnable),
       read: () => (settings.liteLagLatencyMetricsEnable ? lag(ageOf) : []),
     },
   ];

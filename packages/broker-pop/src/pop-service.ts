@@ -31,7 +31,7 @@ import { RetryTopics, type RetryTopicDeps, type RetryTopicSettings } from './rev
 /** The broker services that pop depends on. */
 export interface PopDeps
   extends
-    Pick<PopRequestDeps, 'compile' | 'traffic' | 'consumeHooks' | 'whenConfirmed'>,
+    Pick<PopRequestDeps, 'compile' | 'traffic' | 'consumeHooks' | 'whenConfirmed' | 'loadWaits'>,
     Pick<OrderInfoDeps, 'state' | 'orderFile'> {
   readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'log' | 'checksums' | 'limits'>;
   readonly store: MessageStore;
@@ -180,6 +180,7 @@ export class PopService {
       traffic,
       consumeHooks: deps.consumeHooks,
       reviveQueues,
+      loadWaits: deps.loadWaits,
       ordered,
       orderInfo: this.orderInfo,
       whenConfirmed,
@@ -252,7 +253,11 @@ export class PopService {
       return new Reviver({ log, store, counts, redelivery }, topic, queueId, from);
     });
     const future = new FutureCheckpoints({ log, store, points, redelivery }, topic);
-    const options = { intervalMs: () => settings().reviveInterval, revivedCount: () => redelivery.count };
+    const options = {
+      intervalMs: () => settings().reviveInterval,
+      revivedCount: () => redelivery.count,
+      wake: () => this.revival.wake(),
+    };
     return new ReviveLeader({ logger: host.log, log, timersPendingFrom, ...options }, revivers, future, progress);
   }
 

@@ -21,7 +21,7 @@
  *
  * This file connects pop to the broker. `PopService` connects the parts of pop to each other.
  */
-import { ensureTopic, readThrough, standardCapability, type BrokerCore } from '@batonmq/broker/internals';
+import { ensureTopic, standardCapability, type BrokerCore } from '@batonmq/broker/internals';
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { NameServers, Routes } from '@batonmq/cluster-client';
 import { readableQueues } from '@batonmq/cluster-client/internals';
@@ -113,6 +113,7 @@ type Core = Pick<
   | 'putHooks'
   | 'metadataSync'
   | 'queues'
+  | 'loadWaits'
   | 'limits'
   | 'state'
   | 'filters'
@@ -161,7 +162,9 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   core.requests.handle(Requests.ChangeMessageInvisibleTime, acks.changeInvisibleTime);
   core.requests.handle(Requests.Notification, notifications.notify);
   core.requests.handle(Requests.PollingInfo, notifications.pollingInfo);
-  core.requests.handle(Requests.PeekMessage, (incoming) => readThrough(incoming, () => notifications.peek(incoming)));
+  core.requests.handle(Requests.PeekMessage, (incoming) =>
+    core.loadWaits.readThrough(incoming, () => notifications.peek(incoming)),
+  );
   core.requests.handle(Requests.QueryAssignment, (incoming) =>
     core.budgets.holding(incoming.request, () => modeRequests.assign(incoming)),
   );
@@ -197,6 +200,7 @@ function partsOf(core: Core): PopDeps {
     host,
     store,
     queues,
+    loadWaits: core.loadWaits,
     role,
     topics,
     groups,

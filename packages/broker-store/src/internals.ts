@@ -19,3 +19,5 @@ export { wasLastUsedByJava, wasLastUsedByUs } from './store/directory-lock';
 export { MAX_SKIPPED_BYTES, filterBudget, skipCost } from './read/filter-budget';
 export { Trash } from './store/trash';
 export { dispatchTicks } from './dispatch/dispatch-cost';
+export { BackgroundReads } from './loading/background-reads';
+export { NotCached, NotLoaded } from './loading/not-loaded';

@@ -8,7 +8,7 @@ export class OpenFiles {
   private newest: OpenFile | undefined;
 
   constructor(
-    private readonly files: Pick<Files, 'open'>,
+    private readonly files: Pick<Files, 'open' | 'stat'>,
     limit: number,
   ) {
     this.open = new LRUCache({ max: limit, disposeAfter: (file) => file.close() });
@@ -25,6 +25,11 @@ export class OpenFiles {
     this.newestPath = path;
     this.newest = file;
     return file;
+  }
+
+  /** Like `get`, but undefined if the file does not exist. */
+  find(path: string): OpenFile | undefined {
+    return this.open.has(path) || this.files.stat(path) !== undefined ? this.get(path) : undefined;
   }
 
   /** Closes the cached handle. Call before deleting or renaming the file. */

@@ -6,6 +6,7 @@ import { VerifiedReads } from './damage/verified-reads';
 import type { Dispatcher } from './dispatch/dispatcher';
 import { StoreError } from './errors';
 import { messagesIn } from './format/message-count';
+import { NotCached } from './loading/not-loaded';
 import type { BorrowedBytes, CommitLog } from './log/commit-log';
 import type { QueueTable } from './queue/queue-table';
 import { LogScanner } from './recovery/scan-log';
@@ -35,6 +36,10 @@ export interface ReplicaLogHooks {
   /** Runs a truncation with no log sync in progress, then updates the state that depends on the log end. */
   runTruncation(work: (removesUnits: boolean) => Promise<void>, offset: number): Promise<void>;
 }
+
+/** A packet for a slave, and what its verification reads beyond it. */
+const NEXT_READ_BYTES = 128 << 10;
+const LOAD_BYTES = 2 << 20;
 
 /** The commit log interface for replication, available as `MessageStore.log`. Offsets are physical, in bytes. */
 export class ReplicaLog {
@@ -146,6 +151,32 @@ export class ReplicaLog {
   /** Like `read`, but releasing the result lets the tail cache reuse its memory. For sending the log to slaves. */
   borrow(offset: number, maxBytes: number): BorrowedBytes | undefined {
     return this.reads.borrow(offset, maxBytes);
+  }
+
+  /**
+   * Loads what `borrow` reads from `offset` on, if that is a backlog which may not be in the page cache.
+   * @returns a promise that never rejects; undefined if `borrow` can be called now
+   * @throws HostError
+   */
+  load(offset: number): Promise<unknown> | undefined {
+    const { commitLog, checksums, reads } = this.deps;
+    const isNearEnd = commitLog.writtenEnd - offset < Math.min(NEXT_READ_BYTES, this.fileSize);
+    if (isNearEnd || commitLog.cached(offset) !== undefined) return undefined;
+    const next = commitLog.rangeOf(offset, NEXT_READ_BYTES);
+    if (next === undefined || reads.loader.has(next.file.path, next.position, next.bytes)) return undefined;
+    const ranges = [commitLog.rangeOf(offset, LOAD_BYTES), checksums.rangeOf(offset, LOAD_BYTES)];
+    return reads.loader.load(ranges.filter((range) => range !== undefined));
+  }
+
+  /** Like `load`, for what `heldOffset` reads. Call it again when the promise has resolved. */
+  loadHeldOffset(): Promise<unknown> | undefined {
+    try {
+      this.deps.reads.attempt(() => this.heldOffset());
+      return undefined;
+    } catch (error) {
+      if (error instanceof NotCached) return error.loaded;
+      throw error;
+    }
   }
 
   /**

@@ -1,5 +1,7 @@
 import { decodeMessage, type StoredMessage } from '@batonmq/message';
 import type { TrustedOffset, UntrustedOffset } from '@batonmq/message/internals';
+import type { BackgroundReads } from './loading/background-reads';
+import type { NotCached } from './loading/not-loaded';
 import { NO_TRANSFER_LIMITS } from './read/get-messages';
 import type { GetResult, MessageFilter, ReadOptions, ReadResult } from './read/get-result';
 import type { KeyKind, KeyQueryResult } from './read/query-by-key';
@@ -12,6 +14,16 @@ export class StoreReader {
     /** @internal */
     protected readonly services: StoreServices,
   ) {}
+
+  /** Runs the methods of this class without waiting for the disk, which they otherwise do for old data. @internal */
+  get reads(): BackgroundReads {
+    return this.services.deps.reads;
+  }
+
+  /** Adds to a load what `recordAtTrustedOffset` reads for a record of `size` bytes. @internal */
+  addToLoad(load: NotCached, physicalOffset: TrustedOffset, size: number): void {
+    this.services.readService.addToLoad(load, physicalOffset, size);
+  }
 
   /**
    * Reads the visible messages of a queue, starting at queue offset `offset`. A message is visible once it is
@@ -190,7 +202,19 @@ export class StoreReader {
    * @throws StoreError RECORD_DAMAGED while the index is being rebuilt
    */
   queryByKey(topic: string, key: string, maxNum: number, begin: number, end: number, kind?: KeyKind): KeyQueryResult {
-    return this.services.readService.queryByKey(topic, key, maxNum, begin, end, kind);
+    return this.keyQuery(topic, key, maxNum, begin, end, kind)();
+  }
+
+  /** Like `queryByKey`, but returns the step without taking it. After NotCached, it continues where it was. @internal */
+  keyQuery(
+    topic: string,
+    key: string,
+    maxNum: number,
+    begin: number,
+    end: number,
+    kind?: KeyKind,
+  ): () => KeyQueryResult {
+    return this.services.readService.keyQuery(topic, key, maxNum, begin, end, kind);
   }
 
   /**

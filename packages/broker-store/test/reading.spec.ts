@@ -2,7 +2,7 @@ import { type Host, nodeHost, silentLog } from '@batonmq/host';
 import { bodiesOf } from './check-store';
 import { MemoryDisk } from '@batonmq/simulator';
 import { Fixture, message, testOptions } from './store-fixture';
-import { queryByKey } from '../src/read/query-by-key';
+import { keyQuery } from '../src/read/query-by-key';
 import { MessageStore } from '../src/index';
 
 async function open(disk = new MemoryDisk(), more = {}, wallMs?: () => number): Promise<Fixture> {
@@ -218,7 +218,7 @@ it('bounds the work of an expensive filter, and of a query among colliding keys'
   const query = (_hash: number, _begin: number, _end: number, visit: (phy: number) => boolean): void => {
     while (visited < 100_000 && visit(visited)) visited++;
   };
-  queryByKey({ query } as never, { recordAt: () => found.chunks[0] }, 'T', 'k', 1, 0, 1, Infinity);
+  keyQuery({ query } as never, { recordAt: () => found.chunks[0] }, 'T', 'k', 1, 0, 1, Infinity)();
   expect(visited).toBeLessThan(9000);
   await store.stop();
 });

@@ -94,7 +94,10 @@ export class Broker implements Lifecycle {
   get metrics(): Metric[] {
     const running = (name: string): Metric | undefined =>
       this.restart === undefined ? [...this.core.metrics].find((one) => one.name === name) : undefined;
-    return Array.from(this.core.metrics, (one) => ({ ...one, read: () => running(one.name)?.read() ?? [] }) as Metric);
+    return Array.from(this.core.metrics, (one) => {
+      const prepare = one.prepare && (async () => running(one.name)?.prepare?.());
+      return { ...one, prepare, read: () => running(one.name)?.read() ?? [] } as Metric;
+    });
   }
 
   /**

@@ -37,7 +37,14 @@ export { resolveAhead, resolveServers } from './resolve';
 export { isScopeEnded } from './scope';
 export { SharedTask } from './shared-task';
 export { SyncQueue, replaceFile, replacing, type SyncSteps } from './sync-queue';
-export { TaskScheduler, runToCompletion, yieldToEventLoop, type Steps } from './task-scheduler';
+export {
+  TaskScheduler,
+  awaitInSteps,
+  runToCompletion,
+  yieldToEventLoop,
+  type Steps,
+  type WaitingSteps,
+} from './task-scheduler';
 export { diskProbe } from './watchdog/disk-probe';
 export { WatchdogLoop, TICK_MS } from './watchdog/watchdog-loop';
 export { identifyNode } from './identify-node';

@@ -3,9 +3,14 @@ import type { Network, TimeOwner, Timers } from './host';
 /** A long-running task that yields every few milliseconds. */
 export type Steps<T> = Generator<undefined, T, undefined>;
 
+/** Steps that can also wait, with `awaitInSteps`. */
+export type WaitingSteps<T> = Generator<Promise<void> | undefined, T, undefined>;
+
 interface Task {
   /** @returns true when the task is finished */
   runStep(): boolean;
+  /** What the last step has yielded. */
+  awaited?: Promise<void> | undefined;
 }
 
 /** Runs long tasks in FIFO order, one step per event-loop tick, so that they do not block other requests. */
@@ -27,19 +32,21 @@ export class TaskScheduler {
    * @param isWanted checked before each step; false cancels the task
    * @returns the task's result, or undefined if cancelled. Rejects if the task throws
    */
-  run<T>(steps: Steps<T>, isWanted: () => boolean = () => true): Promise<T | undefined> {
+  run<T>(steps: WaitingSteps<T>, isWanted: () => boolean = () => true): Promise<T | undefined> {
     return new Promise((resolve, reject) => {
       const runStep = (): boolean => {
         try {
           const step = isWanted() ? steps.next() : { done: true as const, value: undefined };
           if (step.done === true) resolve(step.value);
+          else task.awaited = step.value;
           return step.done === true;
         } catch (error) {
           reject(error as Error);
           return true;
         }
       };
-      this.queue.push({ runStep });
+      const task: Task = { runStep };
+      this.queue.push(task);
       if (!this.isWorking) this.next();
     });
   }
@@ -52,16 +59,20 @@ export class TaskScheduler {
 
   private runStep(work: Task): void {
     const { share } = this;
-    if (share?.network.timeShares === undefined) {
-      this.timers.after(0, () => (work.runStep() ? this.next() : this.runStep(work)));
-    } else {
-      share.network.timeShares.run(share.owner, () => (work.runStep() ? this.next() : true));
-    }
+    /** @returns whether the task's next step can run now */
+    const step = (): boolean => {
+      if (work.runStep()) this.next();
+      else if (work.awaited === undefined) return true;
+      else void work.awaited.then(() => this.runStep(work));
+      return false;
+    };
+    if (share?.network.timeShares === undefined) this.timers.after(0, () => step() && this.runStep(work));
+    else share.network.timeShares.run(share.owner, step);
   }
 }
 
-/** Runs all steps synchronously and returns the result. */
-export function runToCompletion<T>(steps: Steps<T>): T {
+/** Runs all steps synchronously and returns the result. None of them may wait. */
+export function runToCompletion<T>(steps: WaitingSteps<T>): T {
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;
@@ -71,3 +82,14 @@ export function runToCompletion<T>(steps: Steps<T>): T {
 /** Resolves after pending I/O has been handled. A long asynchronous loop awaits it between its parts. */
 export const yieldToEventLoop = (timers: Pick<Timers, 'endOfTick'>): Promise<void> =>
   new Promise((resolve) => timers.endOfTick(resolve));
+
+/** Waits for a promise within a task, by yielding until it has settled. @throws what it rejects with */
+export function* awaitInSteps<T>(promise: Promise<T>): WaitingSteps<T> {
+  let outcome: PromiseSettledResult<T> | undefined;
+  const ended = Promise.allSettled([promise]).then(([settled]) => {
+    outcome = settled;
+  });
+  while (outcome === undefined) yield ended;
+  if (outcome.status === 'rejected') throw outcome.reason;
+  return outcome.value;
+}

@@ -23,6 +23,8 @@ interface MetricDescriptor {
   readonly name: string;
   readonly help: string;
   readonly unit?: Unit;
+  /** Awaited before each `read`, for a metric that must first load something from a disk. */
+  readonly prepare?: (() => Promise<void>) | undefined;
 }
 
 /** A counter (never decreases) or a gauge. */

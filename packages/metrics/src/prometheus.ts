@@ -41,6 +41,7 @@ export async function* prometheusText(
   const common = labelText(options.labels);
   let text = '';
   for (const metric of metrics) {
+    if (metric.prepare !== undefined) await metric.prepare();
     const name = prometheusName(metric);
     text += `# HELP ${name} ${escapeHelp(metric.help)}\n# TYPE ${name} ${metric.kind}\n`;
     for (const line of linesOf(metric, name, common, options.maxSeries ?? MAX_SERIES)) {

@@ -90,6 +90,7 @@ export class Batches {
     const slices = new TimeSlicer(this.host);
     let batch = new Batch();
     for (const metric of this.source.metrics) {
+      if (metric.prepare !== undefined) await metric.prepare();
       for (const series of seriesOf(metric, this.source.maxSeries)) {
         if (series !== undefined) this.add(batch, metric, series, atMs);
         if (batch.isFull) {

@@ -7,6 +7,7 @@ import { guaranteeOf } from '../model/guarantees';
 import { Losses } from '../model/losses';
 import { WrittenRecords } from '../model/written-records';
 import type { Workload } from '../workloads/workload';
+import { useColdStores } from './cold-store';
 import { ErrorLogs, awaitsFailedMember } from './error-logs';
 import type { ScenarioPlan } from './scenario-plan';
 import { CLUSTER_USER, RETENTION_HOURS, SECOND_GROUP, type Setting } from './settings';
@@ -77,6 +78,7 @@ export class Environment {
     });
     this.groups.set(BROKER_NAME, this.cluster.brokers);
     if (this.has('two-groups')) this.groups.set(SECOND_GROUP, this.cluster.addReplicaGroup(SECOND_GROUP, 2));
+    if (this.has('cold-store')) useColdStores(this.cluster, plan.cluster.seed, (violation) => this.fail(violation));
     this.cluster.brokers[0]?.onCreated(({ core }) => {
       this.brokerConfig = core.config;
     });

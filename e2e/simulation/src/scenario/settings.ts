@@ -15,6 +15,8 @@ export const SETTINGS = {
   idle: 0.08,
   /** The `replication` workload sends ten times as much. */
   'heavy-load': 0.08,
+  /** Brokers have almost no page cache and no tail cache, and must not wait long for their disks. */
+  'cold-store': 0.25,
 };
 
 /** The same for the ways to deploy a group. */

@@ -22,7 +22,7 @@ import {
   type LearnerStatus,
 } from './checks/replicas';
 import { staleReplicas } from './checks/stale-replicas';
-import { failingSends, overdueWork, proxiesUp, rejections } from './checks/symptoms';
+import { failingSends, overdueWork, proxiesUp, rejections, replays } from './checks/symptoms';
 import { tieredStorage } from './checks/tiered-storage';
 import { unlistedBrokers } from './checks/unlisted';
 import { writable, writableRoutes } from './checks/write-permissions';
@@ -50,6 +50,7 @@ const CHECKS: readonly Check[] = [
   enoughInSync,
   rejections,
   overdueWork,
+  replays,
   failingSends,
   proxiesUp,
   inSync,

@@ -1,4 +1,5 @@
 import type { Connection, Host } from '@batonmq/host';
+import type { ReplicaLog } from '../replica-log';
 import { CatchUpLimit, type FlowControlOptions } from './catch-up-limit';
 
 /** Sending pauses while this many bytes are buffered on the socket. */
@@ -15,6 +16,7 @@ const MAX_NEW_BYTES = 64 * 1024 * 1024;
 
 interface Source {
   readonly host: Pick<Host, 'clock' | 'timers' | 'network'>;
+  readonly log: Pick<ReplicaLog, 'load'>;
   readonly flowControl: FlowControlOptions;
   /** End of the written log. */
   written(): number;
@@ -34,7 +36,7 @@ export class LogPump {
   private readonly limit: CatchUpLimit;
   /** The smallest distance from the log end so far. What exceeds it are new writes. */
   private leastBacklog = Infinity;
-  /** The budget of this tick is used up. */
+  /** The budget of this tick is used up, or the next bytes are being loaded. */
   private isYielding = false;
 
   constructor(
@@ -58,6 +60,8 @@ export class LogPump {
     const pause = target.next() + this.budget();
     while (target.next() < end && connection.bufferedBytes < HIGH_WATER_BYTES) {
       if (target.next() >= pause) return this.runLater();
+      const loading = source.log.load?.(target.next());
+      if (loading !== undefined) return this.runAfter(loading);
       if (target.sendChunk(Math.min(end, pause)) === 0) return;
       this.leastBacklog = Math.min(this.leastBacklog, this.backlog());
     }
@@ -76,6 +80,11 @@ export class LogPump {
     this.leastBacklog = Math.max(this.leastBacklog, this.backlog() - MAX_NEW_BYTES);
     const newBytes = Math.max(0, this.backlog() - this.leastBacklog);
     return this.target.isNeeded() ? MAX_BYTES_PER_TICK : Math.min(MAX_BYTES_PER_TICK, newBytes + BACKLOG_STEP_BYTES);
+  }
+
+  private runAfter(loading: Promise<unknown>): void {
+    this.isYielding = true;
+    void loading.then(() => this.runLater());
   }
 
   private runLater(): void {

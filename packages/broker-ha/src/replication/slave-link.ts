@@ -63,6 +63,8 @@ export class SlaveLink {
   private handshake: Handshake | undefined;
   /** Last report before it was admitted. */
   private early = -1;
+  /** The log is loading what it needs to tell where an empty slave starts. */
+  private isChoosingStart = false;
   private sentConfirm = -1;
   private sentEpoch = -1;
   private readonly reader = new SlaveMessageReader({
@@ -125,14 +127,14 @@ export class SlaveLink {
 
   /** Sends pending log data, subject to backpressure and flow control. */
   pump(): void {
-    if (!this.transferring || this.connection.closed) return;
+    if (!this.transferring || this.isChoosingStart || this.connection.closed) return;
     if (this.next < 0 && !this.chooseStart()) return;
     this.logPump.run();
   }
 
   /** Sends an empty packet with the epoch and confirm offset. */
   heartbeat(): void {
-    if (!this.transferring || this.connection.closed) return;
+    if (!this.transferring || this.isChoosingStart || this.connection.closed) return;
     this.writeHeader(this.next, 0, this.epochOf(this.next));
   }
 
@@ -185,9 +187,22 @@ export class SlaveLink {
     const { log } = this.context;
     const min = log.minOffset();
     if (min < 0 || this.context.written() === 0) return false;
+    if (!this.handshake?.syncFromLastFile) {
+      this.next = min;
+      return true;
+    }
+    const loading = log.loadHeldOffset?.();
+    if (loading !== undefined) {
+      this.isChoosingStart = true;
+      void loading.then(() => {
+        this.isChoosingStart = false;
+        this.pump();
+      });
+      return false;
+    }
     // Even with syncFromLastFile the slave needs the records that it would have to deliver as master.
     const needed = Math.min(this.context.written() - 1, log.heldOffset?.() ?? Infinity);
-    this.next = this.handshake?.syncFromLastFile ? Math.max(min, needed - (needed % log.fileSize)) : min;
+    this.next = Math.max(min, needed - (needed % log.fileSize));
     return true;
   }
 

@@ -1,3 +1,4 @@
+import { NotCached } from '@batonmq/broker-store/internals';
 import type { BrokerCore } from '@batonmq/broker/internals';
 import { textOf } from '@batonmq/host';
 import { decodeMessage } from '@batonmq/message';
@@ -20,6 +21,7 @@ import type { MasterState } from './master-state';
 
 /** Per event-loop tick. After a failover every subscription is a candidate once. */
 const MAX_EXAMINED = 256;
+const LOADED_AT_ONCE = 16;
 const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 /** A lite topic that could not be read, or whose cursor could not be written, is tried again after this time. */
 const RETRY_MS = 500;
@@ -50,11 +52,12 @@ export interface Popped {
 
 /** Turns a consumer's candidates into batches (news-5.5.md 3.5). */
 export class Popper {
-  constructor(private readonly core: Pick<BrokerCore, 'host' | 'queues'>) {}
+  constructor(private readonly core: Pick<BrokerCore, 'host' | 'queues' | 'store'>) {}
 
   /**
    * Leases up to `maxCount` messages.
    * @throws RequestRejected SYSTEM_BUSY if there are some, but none could be leased
+   * @throws NotCached if the first lite topic with messages must be loaded
    */
   pop(call: PopCall): Popped {
     const { state, session, client, attemptId, invisibleMs } = call;
@@ -114,6 +117,7 @@ export class Popper {
       client: { inbox },
     } = call;
     const { candidates } = inbox;
+    const { reads } = this.core.store;
     // Also with many candidates: lite topics with a backlog must not keep new ones from being found.
     const scanned = session.scan?.advance(call.client);
     const openCount = session.scan?.openCount;
@@ -124,14 +128,23 @@ export class Popper {
     let examined = 0;
     for (const liteTopic of candidates) {
       if (count >= call.maxCount || bytes >= MAX_RESPONSE_BYTES || examined++ >= MAX_EXAMINED) break;
-      candidates.delete(liteTopic);
       try {
-        const one = this.examine(call, liteTopic, nowMs, call.maxCount - count, MAX_RESPONSE_BYTES - bytes);
+        const one = reads.attempt(() =>
+          this.examine(call, liteTopic, nowMs, call.maxCount - count, MAX_RESPONSE_BYTES - bytes),
+        );
+        candidates.delete(liteTopic);
         if (one === undefined) continue;
         found.push(one);
         count += one.records.length;
         for (const { length } of one.records) bytes += length;
       } catch (error) {
+        if (error instanceof NotCached) {
+          // The lite topic stays the first candidate, so that those with recent messages cannot overtake it for good.
+          this.addCandidates(error, call);
+          if (found.length === 0) throw error;
+          break;
+        }
+        candidates.delete(liteTopic);
         this.core.host.log.warn(
           { group: session.group.name, liteTopic, error: textOf(error) },
           'failed to read a lite topic; retrying',
@@ -143,6 +156,20 @@ export class Popper {
     if (candidates.size > 0 || scanned !== undefined || session.scan?.openCount !== openCount) inbox.wake();
     else if (session.scan?.isPaused) session.resumeScanLater();
     return found;
+  }
+
+  /** Adds to a load what the next candidates need, so that they are loaded in parallel. */
+  private addCandidates(load: NotCached, { state, session, client, maxCount }: PopCall): void {
+    const { store } = this.core;
+    let left = LOADED_AT_ONCE;
+    for (const liteTopic of client.inbox.candidates) {
+      if (left-- === 0) return;
+      const read = (): void => {
+        const { queue, cursor } = state.cursors.get(session.group, liteTopic);
+        store.getMessages(queue, 0, committedOf(cursor), maxCount, MAX_RESPONSE_BYTES / LOADED_AT_ONCE).release?.();
+      };
+      load.addRead(() => store.reads.attempt(read));
+    }
   }
 
   /** Unless it returns a batch, the lite topic is finished, or a timer will make it a candidate again. */

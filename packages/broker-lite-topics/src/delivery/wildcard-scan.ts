@@ -66,6 +66,7 @@ export class WildcardScan {
   /**
    * Reads some messages of the next queue that has any.
    * @returns their lite topics; undefined if it made no progress
+   * @throws NotCached, after which the same queue is next
    */
   advance(consumer: Consumer): string[] | undefined {
     // Lite topics expire with the local log, so the scan does not read the archive.
@@ -76,11 +77,17 @@ export class WildcardScan {
     this.width = length;
     const openBefore = this.open.size;
     for (let tried = 0; tried < length && this.open.size < MAX_OPEN; tried++) {
-      const queueId = this.nextQueue++ % length;
+      const queueId = this.nextQueue % length;
       const from = this.offsets[queueId] ?? 0;
-      if (from >= store.maxOffsetInQueue(parent, queueId)) continue;
+      if (from >= store.maxOffsetInQueue(parent, queueId)) {
+        this.nextQueue++;
+        continue;
+      }
       const count = this.isPaused ? MIN_OPEN : READ_COUNT;
-      const { status, chunks, nextBeginOffset, release } = store.scan(parent, queueId, from, count, READ_BYTES);
+      const { status, chunks, nextBeginOffset, release } = store.reads.attempt(() =>
+        store.scan(parent, queueId, from, count, READ_BYTES),
+      );
+      this.nextQueue++;
       if (status === 'DAMAGED') continue;
       const decoded = chunks.flatMap(decodeMessages);
       const names: string[] = [];

@@ -122,40 +122,47 @@ function routeGroupRequests(service: LiteService): void {
     );
   });
 
-  requests.handle(Requests.GetLiteGroupInfo, ({ header: { group: name, liteTopic, topK }, request, peer, reply }) => {
-    const { state, lag } = service.requireMaster();
-    const group = catalog.requireGroup(name);
-    // Binding a group to a topic requires no permission on that topic.
-    const readParent = commandOf(Requests.GetParentTopicInfo.request({ topic: group.parent }));
-    if (core.tenants.access?.alsoAllows(request, peer.remote, readParent) === false) {
-      throw new RequestRejected(
-        ResponseCode.NO_PERMISSION,
-        `the lag of ${name} also requires Get on Topic:${group.parent}`,
-      );
-    }
-    const batonClients = [...(state.sessionOf(name)?.clients.keys() ?? [])].slice(0, MAX_LISTED_CLIENTS);
-    const common = { group: name, parentTopic: group.parent, batonClients };
-    if (!liteTopic) {
-      if (topK < 1) throw invalid(`topK must be at least 1, not ${topK}`);
-      const { measuredAt, lagCountTopK, lagTimestampTopK, ...totals } = lag.of(group);
-      const top = { lagCountTopK: lagCountTopK.slice(0, topK), lagTimestampTopK: lagTimestampTopK.slice(0, topK) };
-      return reply({}, { ...common, ...totals, ...top, batonMeasuredAt: measuredAt });
-    }
-    const { queue, first, end, cursor } = state.cursors.get(group, liteTopic);
-    const consumerOffset = committedOf(cursor);
-    const timeAt = (offset: number): number => (offset >= first && offset < end ? store.timeAt(queue, 0, offset) : -1);
-    return reply(
-      {},
-      {
-        ...common,
-        liteTopic,
-        batonMeasuredAt: host.clock.wallMs(),
-        totalLagCount: end - consumerOffset,
-        earliestUnconsumedTimestamp: timeAt(consumerOffset),
-        liteTopicOffsetWrapper: { brokerOffset: end, consumerOffset, lastTimestamp: timeAt(consumerOffset - 1) },
-      },
-    );
-  });
+  requests.handle(
+    Requests.GetLiteGroupInfo,
+    core.loadWaits.reporting(async ({ header: { group: name, liteTopic, topK }, request, peer, reply }) => {
+      const { state, lag } = service.requireMaster();
+      const group = catalog.requireGroup(name);
+      // Binding a group to a topic requires no permission on that topic.
+      const readParent = commandOf(Requests.GetParentTopicInfo.request({ topic: group.parent }));
+      if (core.tenants.access?.alsoAllows(request, peer.remote, readParent) === false) {
+        throw new RequestRejected(
+          ResponseCode.NO_PERMISSION,
+          `the lag of ${name} also requires Get on Topic:${group.parent}`,
+        );
+      }
+      const batonClients = [...(state.sessionOf(name)?.clients.keys() ?? [])].slice(0, MAX_LISTED_CLIENTS);
+      const common = { group: name, parentTopic: group.parent, batonClients };
+      if (!liteTopic) {
+        if (topK < 1) throw invalid(`topK must be at least 1, not ${topK}`);
+        await lag.load([group]);
+        const { measuredAt, lagCountTopK, lagTimestampTopK, ...totals } = lag.of(group);
+        const top = { lagCountTopK: lagCountTopK.slice(0, topK), lagTimestampTopK: lagTimestampTopK.slice(0, topK) };
+        return reply({}, { ...common, ...totals, ...top, batonMeasuredAt: measuredAt });
+      }
+      return store.reads.complete(() => {
+        const { queue, first, end, cursor } = state.cursors.get(group, liteTopic);
+        const consumerOffset = committedOf(cursor);
+        const timeAt = (offset: number): number =>
+          offset >= first && offset < end ? store.timeAt(queue, 0, offset) : -1;
+        return reply(
+          {},
+          {
+            ...common,
+            liteTopic,
+            batonMeasuredAt: host.clock.wallMs(),
+            totalLagCount: end - consumerOffset,
+            earliestUnconsumedTimestamp: timeAt(consumerOffset),
+            liteTopicOffsetWrapper: { brokerOffset: end, consumerOffset, lastTimestamp: timeAt(consumerOffset - 1) },
+          },
+        );
+      });
+    }),
+  );
 
   requests.handle(Requests.TriggerLiteDispatch, ({ header: { group, clientId }, reply }) => {
     catalog.requireGroup(group);

@@ -1,3 +1,4 @@
+import { NotCached } from '@batonmq/broker-store/internals';
 import { declareLimit, type Cancel } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ORDERED } from '@batonmq/protocol/internals';
@@ -23,6 +24,8 @@ const { PopLiteMessage } = Requests;
 const MAX_COUNT = 32;
 /** A request this far past its deadline is rejected, because the client has timed out. */
 const LATE_MS = 500;
+/** A request whose load ends this long after its deadline gets no messages, because its client has given up. */
+const MAX_OVERDUE_MS = 5000;
 /** A long poll ends this long before the client's deadline. */
 const EARLY_MS = 50;
 
@@ -61,7 +64,7 @@ export class PopRequests {
     this.popper = new Popper(service.core);
   }
 
-  readonly pop = ({ header, request, peer }: Incoming<typeof PopLiteMessage>): Response | undefined => {
+  readonly pop = ({ header, request, peer }: Incoming<typeof PopLiteMessage>) => {
     const { maxMsgNum: maxCount, invisibleTime: invisibleMs } = header;
     if (maxCount < 1 || maxCount > MAX_COUNT) {
       throw invalid(`maxMsgNum must be from 1 to ${MAX_COUNT}, not ${maxCount}`);
@@ -92,12 +95,7 @@ export class PopRequests {
     });
   };
 
-  readonly notify = ({
-    header,
-    request,
-    peer,
-    reply,
-  }: Incoming<typeof Requests.Notification>): Response | undefined => {
+  readonly notify = ({ header, request, peer, reply }: Incoming<typeof Requests.Notification>) => {
     const position = header.wantsPosition ? 0 : undefined;
     return this.poll({
       request,
@@ -124,14 +122,27 @@ export class PopRequests {
     return { state, session, client: state.join(session, header.clientId ?? '', peer, payer) };
   }
 
-  private poll(poll: LongPoll): Response | undefined {
-    const { core, settings } = this.service;
+  private poll(poll: LongPoll) {
+    const { core } = this.service;
     const { bornTime, pollTime } = poll.header;
     const nowMs = core.host.clock.wallMs();
     const waitMs = Math.min(bornTime || nowMs, nowMs) + pollTime - nowMs;
     if (waitMs < -LATE_MS) {
       throw new RequestRejected(ResponseCode.POLLING_TIMEOUT, `the request arrived ${-waitMs} ms too late`);
     }
+    const { clock } = core.host;
+    const deadlineMs = clock.monotonicMs() + waitMs;
+    return core.loadWaits.readThrough(
+      poll,
+      () => this.attemptOrSuspend(poll, deadlineMs - clock.monotonicMs()),
+      () => poll.empty,
+    );
+  }
+
+  /** @throws NotCached */
+  private attemptOrSuspend(poll: LongPoll, waitMs: number): Response | undefined {
+    const { core, settings } = this.service;
+    if (waitMs < -MAX_OVERDUE_MS) return poll.empty;
     const call = poll.call();
     const { session, client, attemptId } = call;
     // The caller has given up the earlier request with this id, and has not received its messages.
@@ -176,6 +187,10 @@ export class PopRequests {
         if (call !== undefined && !isOver && !poll.attempt(call)) return false;
         finish();
       } catch (error) {
+        if (error instanceof NotCached) {
+          void error.loaded.then(() => inbox.wake());
+          return false;
+        }
         if (finish()) peer.fail(request, error);
       }
       return true;

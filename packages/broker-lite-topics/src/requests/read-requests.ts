@@ -12,12 +12,20 @@ export class ReadRequests {
   constructor(private readonly service: LiteService) {}
 
   /** It is never suspended, filtered or committed. */
-  readonly pull = ({ header, request, peer, reply }: Incoming<typeof Requests.PullMessage>): Response => {
+  readonly pull = (incoming: Incoming<typeof Requests.PullMessage>) =>
+    this.service.core.loadWaits.readThrough(incoming, () => this.read(incoming));
+
+  readonly searchOffset = (incoming: Incoming<typeof Requests.SearchOffsetByTimestamp>) => {
+    const { loadWaits, store } = this.service.core;
+    return loadWaits.readThrough(incoming, () => store.reads.attempt(() => this.search(incoming)));
+  };
+
+  private read({ header, request, peer, reply }: Incoming<typeof Requests.PullMessage>): Response {
     const { core, catalog } = this.service;
     const { topic, liteTopic = '', queueOffset, maxMsgNums } = header;
     this.service.requireReadable(topic);
     core.groups.forbidden.requireReadable(header.consumerGroup, topic);
-    const { queue, first, end } = catalog.bounds(topic, liteTopic);
+    const { queue, first, end } = core.store.reads.attempt(() => catalog.bounds(topic, liteTopic));
     const at = (nextBeginOffset: number): Response =>
       reply({ suggestWhichBrokerId: 0, nextBeginOffset, minOffset: first, maxOffset: end });
     if (queueOffset === end) return { ...at(end), code: ResponseCode.PULL_NOT_FOUND };
@@ -34,12 +42,12 @@ export class ReadRequests {
     if (count === 0) return { ...at(nextBeginOffset), code: ResponseCode.PULL_RETRY_IMMEDIATELY, remark: status };
     core.consumeHooks.delivering('lite', { topic, consumerGroup: header.consumerGroup }, request, peer, chunks);
     return { ...at(nextBeginOffset), remark: status, body: chunks };
-  };
+  }
 
-  readonly searchOffset = ({ header, reply }: Incoming<typeof Requests.SearchOffsetByTimestamp>): Response => {
+  private search({ header, reply }: Incoming<typeof Requests.SearchOffsetByTimestamp>): Response {
     const { core, catalog } = this.service;
     const { queue, first } = catalog.bounds(header.topic, header.liteTopic ?? '');
     const boundary = header.boundaryType?.toUpperCase() === 'UPPER' ? 'UPPER' : 'LOWER';
     return reply({ offset: Math.max(first, core.store.offsetByTime(queue, 0, header.timestamp, boundary)) });
-  };
+  }
 }

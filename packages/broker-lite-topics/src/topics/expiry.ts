@@ -1,7 +1,8 @@
+import { NotCached } from '@batonmq/broker-store/internals';
 import type { BrokerCore } from '@batonmq/broker/internals';
 import type { LmqInfo } from '@batonmq/broker-store';
 import { LITE_PREFIX, parseLiteQueueName } from '@batonmq/message/internals';
-import type { Steps } from '@batonmq/host/internals';
+import type { WaitingSteps } from '@batonmq/host/internals';
 import { parseCursorQueueName } from '../cursors/group-records';
 import type { MasterState } from '../delivery/master-state';
 import { WILDCARD } from '../delivery/wildcard-scan';
@@ -40,7 +41,7 @@ export class Expiry {
    * @param byAge false to delete only what belonged to deleted parents and groups
    * @throws RequestRejected if the log is not writable; HostError
    */
-  *sweep(state: MasterState, byAge: boolean): Steps<void> {
+  *sweep(state: MasterState, byAge: boolean): WaitingSteps<void> {
     const { host, store } = this.core;
     let groups: Map<string, BoundGroup[]> | undefined;
     let doomed: string[] = [];
@@ -59,10 +60,27 @@ export class Expiry {
       lookups = 0;
     };
     const nowMs = byAge ? host.clock.wallMs() : -Infinity;
-    for (const lmq of store.lmqs.list(LITE_PREFIX)) {
-      if (!this.deletions.isPending(lmq.name) && this.isObsolete(state, lmq, nowMs)) {
-        doomed.push(lmq.name);
-        lookups += groupsOf(lmq.name).length;
+    const isDoomed = (name: string): boolean => {
+      const lmq = store.lmqs.get(name);
+      if (lmq === undefined || this.deletions.isPending(name) || !this.isObsolete(state, lmq, nowMs)) return false;
+      // `count` reads these cursors after the deletion is appended, when no load may interrupt it.
+      store.reads.map(groupsOf(name), (group) => lagOf(state, group, parseLiteQueueName(name)?.liteTopic ?? ''));
+      return true;
+    };
+    function* decide(name: string): WaitingSteps<boolean> {
+      try {
+        return store.reads.attempt(() => isDoomed(name));
+      } catch (error) {
+        if (!(error instanceof NotCached)) throw error;
+        flush();
+        yield* store.reads.inSteps(() => isDoomed(name));
+        return isDoomed(name);
+      }
+    }
+    for (const { name } of store.lmqs.list(LITE_PREFIX)) {
+      if (yield* decide(name)) {
+        doomed.push(name);
+        lookups += groupsOf(name).length;
       }
       if (++examined < EXAMINED_PER_STEP && doomed.length < DELETED_PER_STEP && lookups < LOOKUPS_PER_STEP) continue;
       flush();

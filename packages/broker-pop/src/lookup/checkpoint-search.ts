@@ -62,9 +62,11 @@ export class CheckpointSearch {
       const isPassed = relation === 'later' && !this.settings.enablePopBufferMerge;
       return trail.state !== 'in-flight' && (relation === 'own' || isPassed);
     };
-    const scanFrom = (logOffset: number): Promise<boolean> =>
-      this.scan(TIMER_TOPIC, 0, store.queueOffsetAt(TIMER_TOPIC, 0, logOffset), visit);
-    const from = this.earliestCheckpoint(message);
+    const scanFrom = async (logOffset: number): Promise<boolean> => {
+      const offset = await store.reads.complete(() => store.queueOffsetAt(TIMER_TOPIC, 0, logOffset));
+      return this.scan(TIMER_TOPIC, 0, offset, visit);
+    };
+    const from = await store.reads.complete(() => this.earliestCheckpoint(message));
     // A message that was popped long after it was stored is too far from its checkpoint. It then suffices to know
     // whether one of the pending checkpoints has it.
     return (await scanFrom(from)) || (pendingFrom > from && (await scanFrom(pendingFrom)));
@@ -97,7 +99,7 @@ export class CheckpointSearch {
     const end = store.maxOffsetInQueue(topic, queueId);
     let next = from;
     for (let reads = 0; reads < MAX_READS && next < end; reads++) {
-      const { messages, nextBeginOffset } = store.read(topic, queueId, next, READ);
+      const { messages, nextBeginOffset } = await store.reads.complete(() => store.read(topic, queueId, next, READ));
       if (messages.some(visit)) return true;
       next = nextBeginOffset;
       await yieldToEventLoop(host.timers);

@@ -100,18 +100,16 @@ export class OrderInfo implements BatchLog {
   lowestLogOffset(): number {
     const { host, store, offsets } = this.deps;
     if (!this.journal.catchUp()) return 0;
-    let lowest = Infinity;
-    for (const { topic, group, queueId, batch } of this.current()) {
+    const logOffsets = store.reads.map([...this.current()], ({ topic, group, queueId, batch }) => {
       const next = Math.max(
         batch.next,
         offsets.query(topic, group, queueId) ?? 0,
         store.minOffsetInQueue(topic, queueId),
       );
-      if (next < batch.end && host.clock.wallMs() - batch.expiresMs <= KEEP_MS) {
-        lowest = Math.min(lowest, store.logOffsetOf(topic, queueId, next));
-      }
-    }
-    return lowest;
+      const isNeeded = next < batch.end && host.clock.wallMs() - batch.expiresMs <= KEEP_MS;
+      return isNeeded ? store.logOffsetOf(topic, queueId, next) : Infinity;
+    });
+    return logOffsets.reduce((a, b) => Math.min(a, b), Infinity);
   }
 
   /** The rows that no deletion or offset reset has invalidated. */

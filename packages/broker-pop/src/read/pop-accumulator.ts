@@ -20,6 +20,11 @@ export interface PopCall {
   readonly attemptId: string | undefined;
   readonly filter: MessageFilter | undefined;
   readonly reviveQueueId: number;
+  /**
+   * The random numbers from 0 to 100 that decide the order of the queues, once they are drawn. A pop that is repeated
+   * after a load keeps them, so that it reads the queue that was loaded.
+   */
+  readonly draws: { firstQueue?: number; priority?: number };
   /** Called before the group gets its first offset in a queue. @throws RequestRejected SYSTEM_BUSY */
   readonly chargeOffset: (topic: string, queueId: number) => void;
   /** Called before an ordered pop locks a queue. @throws RequestRejected SYSTEM_BUSY */
@@ -30,6 +35,8 @@ export interface PopCall {
 export class PopAccumulator {
   /** The filter has used up the budget that all queues of a pop share. */
   isSpent = false;
+  /** A queue is being loaded from the disk, so no further queue is read. */
+  isLoading = false;
   /** A read has skipped messages and stopped before the end of its queue, so the next read may find a match. */
   hasUnscanned = false;
   /** One or several whole records each. */

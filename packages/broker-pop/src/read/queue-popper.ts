@@ -62,6 +62,7 @@ export class QueuePopper {
       popped.count >= call.maxCount ||
       popped.bytes >= MAX_RESPONSE_BYTES ||
       popped.isSpent ||
+      popped.isLoading ||
       popped.rejection !== undefined ||
       inFlightBatches.isFull(topic, group, queueId)
     ) {

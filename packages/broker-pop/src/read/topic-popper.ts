@@ -1,5 +1,4 @@
-import { NotLoaded } from '@batonmq/broker/internals';
-import { filterBudget } from '@batonmq/broker-store/internals';
+import { NotCached, NotLoaded, filterBudget } from '@batonmq/broker-store/internals';
 import type { Random } from '@batonmq/host';
 import { PopAccumulator, type PopCall } from './pop-accumulator';
 import type { QueuePopper } from './queue-popper';
@@ -36,11 +35,14 @@ export class TopicPopper {
   pop(call: PopCall): PopAccumulator {
     const popped = new PopAccumulator();
     const isSpent = filterBudget(call.filter);
-    const chance = Math.floor(this.random.next() * 100);
+    const { draws } = call;
+    draws.firstQueue ??= Math.floor(this.random.next() * 100);
+    const chance = draws.firstQueue;
     // Ordered messages are redelivered from their original queue.
     const retryTopics = call.order ? [] : this.retryTopics(call.topic, call.group);
     const factor = call.order ? 0 : this.priorityFactor(call.topic, call.group);
-    const byPriority = factor > 0 && this.random.next() * 100 < factor;
+    if (factor > 0) draws.priority ??= this.random.next() * 100;
+    const byPriority = (draws.priority ?? 0) < factor;
     const { popFromRetryProbability, popFromRetryProbabilityForPriority, priorityOrderAsc } = this.settings();
     const retryFirst = chance < (byPriority ? popFromRetryProbabilityForPriority : popFromRetryProbability);
     const takeFrom = (topic: string, queueId: number): void => {
@@ -51,8 +53,11 @@ export class TopicPopper {
           this.queuePopper.take(call, topic, id, popped);
         } catch (error) {
           if (error instanceof NotLoaded) error.user = call.user;
-          // The messages of the other queues are still delivered.
-          popped.error ??= error;
+          // The disk responds within milliseconds, so the pop waits for it. If it went on to the next queue, recent
+          // messages would always overtake old ones, even those with a higher priority. After any other error, the
+          // messages of the other queues are still delivered.
+          popped.isLoading ||= error instanceof NotCached;
+          if (popped.error === undefined || error instanceof NotCached) popped.error = error;
         }
         popped.isSpent = isSpent(popped.skippedBytes);
       }

@@ -1,12 +1,4 @@
-import {
-  readThrough,
-  resume,
-  type Budgets,
-  type BrokerCore,
-  type Charges,
-  type SharedTable,
-  type Tenants,
-} from '@batonmq/broker/internals';
+import { type Budgets, type BrokerCore, type Charges, type SharedTable, type Tenants } from '@batonmq/broker/internals';
 import type { MessageFilter } from '@batonmq/broker-store';
 import { declareLimit, type Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
@@ -45,6 +37,7 @@ export interface PopRequestDeps {
   readonly clock: Clock;
   readonly tenants: Tenants;
   readonly budgets: Budgets;
+  readonly loadWaits: BrokerCore['loadWaits'];
   readonly limits: Pick<BrokerCore['limits'], 'of'>;
   readonly retryTopics: Pick<RetryTopics, 'of'>;
   readonly validator: RequestValidator;
@@ -62,6 +55,17 @@ export interface PopRequestDeps {
   readonly consumeHooks: Pick<BrokerCore['consumeHooks'], 'delivering'>;
   /** How many queues the revive topic has. */
   readonly reviveQueues: () => number;
+}
+
+/** A validated request. */
+interface Pop {
+  readonly request: RemotingCommand;
+  readonly peer: Peer;
+  readonly header: Header;
+  readonly filter: MessageFilter | undefined;
+  /** The monotonic time at which its long poll ends. */
+  readonly deadlineMs: number;
+  readonly draws: PopCall['draws'];
 }
 
 /** Maximum number of messages per pop. */
@@ -93,9 +97,12 @@ export class PopRequests {
     });
   }
 
-  readonly pop = (incoming: Incoming<typeof Requests.PopMessage>) => readThrough(incoming, () => this.begin(incoming));
+  readonly pop = (incoming: Incoming<typeof Requests.PopMessage>) => {
+    const pop = this.validate(incoming);
+    return this.deps.loadWaits.readThrough(pop, (isRepeat) => (isRepeat ? this.handleLater(pop) : this.handle(pop)));
+  };
 
-  private begin({ header, request, peer }: Incoming<typeof Requests.PopMessage>): Response | undefined {
+  private validate({ header, request, peer }: Incoming<typeof Requests.PopMessage>): Pop {
     const { validator, clock, compile } = this.deps;
     validator.requireMaster();
     const now = clock.wallMs();
@@ -117,20 +124,26 @@ export class PopRequests {
     if (!header.order) validator.validateRevivable(header.topic, header.consumerGroup, header.invisibleTime);
     const filter = compile(header.expType, header.exp);
     const deadlineMs = clock.monotonicMs() + (header.pollTime > 0 ? this.deps.tenants.waitMs(waitMs - EARLY_MS) : 0);
-    return this.handle(request, peer, header, filter, deadlineMs);
+    return { request, peer, header, filter, deadlineMs, draws: {} };
   }
 
-  private handle(
-    request: RemotingCommand,
-    peer: Peer,
-    header: Header,
-    filter: MessageFilter | undefined,
-    deadlineMs: number,
-  ): Response | undefined {
+  /** Handles a pop that has waited for a message or a load, during which the role or its group may have changed. */
+  private handleLater(pop: Pop, isEnding = false): Response | undefined {
+    const { validator, clock, limits } = this.deps;
+    validator.requireMaster();
+    if (isEnding || clock.monotonicMs() > pop.deadlineMs + MAX_OVERDUE_MS) {
+      throw new RequestRejected(ResponseCode.POLLING_TIMEOUT, 'the request was resumed too late');
+    }
+    validator.validateConsumer(pop.header, limits.of(pop.request));
+    return this.handle(pop);
+  }
+
+  private handle(pop: Pop): Response | undefined {
+    const { request, peer, header } = pop;
     const { topic, consumerGroup: group, queueId } = header;
     const { wake, ordered } = this.deps;
     const charges = this.deps.limits.of(request);
-    const call = this.callOf(header, filter, charges);
+    const call = this.callOf(pop, charges);
     charges.offset(topic, group, queueId);
     const popped = call.order ? this.deps.topicPopper.pop(call) : this.popWithRetries(call, charges);
     const { logEnd } = ordered;
@@ -141,7 +154,7 @@ export class PopRequests {
     if (popped.count === 0) {
       // A pop that ended early continues in a later tick, without waiting for a new message.
       const resumeAt = popped.isSpent || popped.hasUnscanned ? 0 : popped.blockedUntil;
-      const code = this.suspend(request, peer, header, filter, deadlineMs, resumeAt);
+      const code = this.suspend({ ...pop, draws: {} }, resumeAt);
       return code === undefined ? undefined : responseOf(code, call, popped);
     }
     this.deps.traffic.out(topic, group, popped.count, popped.bytes);
@@ -179,28 +192,14 @@ export class PopRequests {
   }
 
   /** @returns undefined if the request was suspended, otherwise the response code */
-  private suspend(
-    request: RemotingCommand,
-    peer: Peer,
-    header: Header,
-    filter: MessageFilter | undefined,
-    deadlineMs: number,
-    blockedUntil: number,
-  ): number | undefined {
+  private suspend(pop: Pop, blockedUntil: number): number | undefined {
+    const { request, peer, header, filter, deadlineMs } = pop;
     const { topic, consumerGroup: group, queueId } = header;
     const { clock, suspended } = this.deps;
     const waitMs = deadlineMs - clock.monotonicMs();
     if (waitMs <= 0) return ResponseCode.POLLING_TIMEOUT;
-    const wake = (isEnding: boolean): void =>
-      resume({ peer, request }, () => {
-        this.deps.validator.requireMaster();
-        if (isEnding || clock.monotonicMs() > deadlineMs + MAX_OVERDUE_MS) {
-          throw new RequestRejected(ResponseCode.POLLING_TIMEOUT, 'the request was resumed too late');
-        }
-        this.deps.validator.validateConsumer(header, this.deps.limits.of(request));
-        return this.handle(request, peer, header, filter, deadlineMs);
-      });
-    const pop = {
+    const wake = (isEnding: boolean): void => this.deps.loadWaits.resume(pop, () => this.handleLater(pop, isEnding));
+    const waiting = {
       topic,
       group,
       queueId,
@@ -211,12 +210,12 @@ export class PopRequests {
       matchesTags: (tagsCode: number) => filter?.matchesTags?.(tagsCode) !== false,
     };
     const untilFree = Math.max(1, blockedUntil - clock.wallMs());
-    const limit = suspended.suspend(pop, Math.min(waitMs, untilFree));
+    const limit = suspended.suspend(waiting, Math.min(waitMs, untilFree));
     if (limit === undefined) return undefined;
     throw new RequestRejected(ResponseCode.POLLING_FULL, `[LIMIT ${limit}] too many requests are waiting for messages`);
   }
 
-  private callOf(header: Header, filter: MessageFilter | undefined, charges: Charges): PopCall {
+  private callOf({ header, filter, draws }: Pop, charges: Charges): PopCall {
     const { topic, consumerGroup: group, queueId, maxMsgNums, invisibleTime, initMode, order, attemptId } = header;
     return {
       topic,
@@ -226,6 +225,7 @@ export class PopRequests {
       order,
       attemptId,
       filter,
+      draws,
       user: charges.user,
       chargeOffset: (from, id) => charges.offset(from, group, id),
       chargeLock: (id, count) => {

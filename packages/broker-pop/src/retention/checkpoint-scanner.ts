@@ -39,22 +39,32 @@ export class CheckpointScanner {
     if (this.position >= end) return true;
     const found = store.scan(topic, queueId, this.position, READ_RECORDS, READ_BYTES, onlyPoints);
     if (found.status === 'DAMAGED') throw new Error(`offset ${this.position} of ${topic} is damaged`);
-    for (const bytes of found.chunks) for (const { at } of recordsOf(bytes)) this.take(decodeMessage(bytes, at));
+    const messages = found.chunks.flatMap((bytes) =>
+      Array.from(recordsOf(bytes), ({ at }) => decodeMessage(bytes, at)),
+    );
+    const logOffsets = store.reads.map(messages, (message) => this.neededBy(message));
+    messages.forEach(({ physicalOffset }, index) => this.add(physicalOffset, logOffsets[index] as number));
     this.position = Math.max(this.position + 1, found.nextBeginOffset);
     return this.position >= end;
   }
 
-  private take(message: StoredMessage): void {
-    const { store, needs } = this;
-    if (this.topic === TIMER_TOPIC && propertyOf(message.properties, 'REAL_TOPIC') !== this.reviveTopic) return;
+  /** The commit log offset of a checkpoint's first retained message; Infinity for any other record. */
+  private neededBy(message: StoredMessage): number {
+    const { store } = this;
+    if (this.topic === TIMER_TOPIC && propertyOf(message.properties, 'REAL_TOPIC') !== this.reviveTopic)
+      return Infinity;
     const { point } = decodeReviveRecord(message);
-    if (point === undefined) return;
+    if (point === undefined) return Infinity;
     const min = store.minOffsetInQueue(point.topic, point.queueId);
     const first = point.offsets.find((offset) => offset >= min);
-    const logOffset = first === undefined ? Infinity : store.logOffsetOf(point.topic, point.queueId, first);
+    return first === undefined ? Infinity : store.logOffsetOf(point.topic, point.queueId, first);
+  }
+
+  private add(writtenAt: number, logOffset: number): void {
+    const { store, needs } = this;
     if (logOffset === Infinity) return;
     const fileStart = logOffset - (logOffset % store.log.fileSize);
     while ((needs.at(-1)?.fileStart ?? -1) >= fileStart) needs.pop();
-    needs.push({ writtenAt: message.physicalOffset, fileStart });
+    needs.push({ writtenAt, fileStart });
   }
 }

@@ -1,3 +1,4 @@
+import { NotCached } from '@batonmq/broker-store/internals';
 import type { BrokerCore, LongLivedState } from '@batonmq/broker/internals';
 import { textOf, type Cancel } from '@batonmq/host';
 import { TIMER_TOPIC } from '@batonmq/message/internals';
@@ -8,6 +9,7 @@ import { CheckpointScanner } from './checkpoint-scanner';
 /** Batches per queue that `neededFrom` reads before it leaves the rest to the background. */
 const SYNC_READS = 8;
 const POLL_MS = 50;
+const LOAD_MS = 5;
 
 /**
  * Keeps popped messages in the commit log until their checkpoint is processed or their FIFO lock is released.
@@ -45,13 +47,14 @@ export class PoppedRetention implements LongLivedState {
         this.readLater(scanners, 0, host.clock.monotonicMs() + 2 * this.cleanIntervalMs);
         return 0;
       }
-      let lowest = Math.min(orderInfo.lowestLogOffset(), ...scanners.map(({ needed }) => needed));
+      const lowest = Math.min(orderInfo.lowestLogOffset(), ...scanners.map(({ needed }) => needed));
       // These checkpoints are still buffered, or not dispatched yet.
-      for (const { topic, queueId, committed = 0 } of inFlightBatches.uncommitted()) {
-        lowest = Math.min(lowest, store.logOffsetOf(topic, queueId, committed));
-      }
-      return lowest;
+      const uncommitted = store.reads.map([...inFlightBatches.uncommitted()], ({ topic, queueId, committed = 0 }) =>
+        store.logOffsetOf(topic, queueId, committed),
+      );
+      return uncommitted.reduce((a, b) => Math.min(a, b), lowest);
     } catch (error) {
+      if (error instanceof NotCached) throw error;
       this.logFailure(error);
       return 0;
     }
@@ -89,9 +92,11 @@ export class PoppedRetention implements LongLivedState {
     if (clock.monotonicMs() > untilMs) return;
     this.cancel = timers.after(delayMs, () => {
       try {
-        this.readLater(scanners, this.read(scanners) ? POLL_MS : 0, untilMs);
+        const isAtEnd = this.deps.store.reads.attempt(() => this.read(scanners));
+        this.readLater(scanners, isAtEnd ? POLL_MS : 0, untilMs);
       } catch (error) {
-        this.logFailure(error);
+        if (error instanceof NotCached) this.readLater(scanners, LOAD_MS, untilMs);
+        else this.logFailure(error);
       }
     });
   }

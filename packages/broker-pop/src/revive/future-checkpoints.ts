@@ -1,5 +1,5 @@
-import { readQueue, type LeaderLog, type Now } from '@batonmq/broker';
-import { Countdown, MAX_CLOCK_SKEW_MS, aheadByMs } from '@batonmq/broker/internals';
+import { type LeaderLog, type Now } from '@batonmq/broker';
+import { tryReadQueue, Countdown, MAX_CLOCK_SKEW_MS, aheadByMs } from '@batonmq/broker/internals';
 import type { MessageStore } from '@batonmq/broker-store';
 import { numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
 import { TIMER_TOPIC } from '@batonmq/message/internals';
@@ -14,7 +14,7 @@ const MAX_OPEN = 200_000;
 
 interface Deps {
   readonly log: Pick<LeaderLog, 'now'>;
-  readonly store: Pick<MessageStore, 'read' | 'maxOffsetInQueue' | 'offsetByTime' | 'queryByKey'>;
+  readonly store: Pick<MessageStore, 'read' | 'reads' | 'maxOffsetInQueue' | 'offsetByTime' | 'queryByKey'>;
   readonly points: CheckpointWriter;
   readonly redelivery: Redelivery;
 }
@@ -56,11 +56,12 @@ export class FutureCheckpoints {
     const { store } = this.deps;
     const futureMs = now.wallMs + MAX_CLOCK_SKEW_MS;
     if (this.lastWallMs > futureMs) {
-      this.position = Math.min(this.position ?? Infinity, store.offsetByTime(TIMER_TOPIC, 0, futureMs, 'LOWER'));
+      const first = store.reads.attempt(() => store.offsetByTime(TIMER_TOPIC, 0, futureMs, 'LOWER'));
+      this.position = Math.min(this.position ?? Infinity, first);
     }
     this.lastWallMs = now.wallMs;
     if (this.position === undefined) return false;
-    const { records, next } = readQueue(store, TIMER_TOPIC, 0, this.position);
+    const { records, next } = tryReadQueue(store, TIMER_TOPIC, 0, this.position);
     this.position = Math.max(this.position, next);
     for (const record of records) this.take(record, futureMs);
     if (this.position < store.maxOffsetInQueue(TIMER_TOPIC, 0)) return records.length > 0;
@@ -109,7 +110,11 @@ export class FutureCheckpoints {
    */
   private isHeldByTimer({ point, uniqueKey }: Open, now: Now): boolean {
     if (aheadByMs(reviveTime(point), now.wallMs) === 0) return false;
-    return this.deps.store.queryByKey(this.reviveTopic, uniqueKey, 1, 0, Number.MAX_SAFE_INTEGER).records.length === 0;
+    const { store } = this.deps;
+    const found = store.reads.attempt(() =>
+      store.queryByKey(this.reviveTopic, uniqueKey, 1, 0, Number.MAX_SAFE_INTEGER),
+    );
+    return found.records.length === 0;
   }
 
   /** @returns false if the store is rejecting writes, or the budget is used up */

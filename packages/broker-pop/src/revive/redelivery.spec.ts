@@ -1,4 +1,4 @@
-import { NotLoaded } from '@batonmq/broker/internals';
+import { NotLoaded } from '@batonmq/broker-store/internals';
 import { Redelivery } from './redelivery';
 
 function failingWith(error: Error) {
@@ -10,6 +10,7 @@ function failingWith(error: Error) {
   });
   const deps = {
     host: { log: { warn } },
+    store: { reads: { attempt: (read: () => unknown) => read() } },
     topics: table,
     groups: table,
     offsets: { lastReset() {} },

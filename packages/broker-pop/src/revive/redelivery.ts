@@ -1,5 +1,6 @@
 import type { LeaderLog } from '@batonmq/broker';
-import { NotLoaded, ifRoom, isForeignRetry, type BrokerCore } from '@batonmq/broker/internals';
+import { NotCached, NotLoaded } from '@batonmq/broker-store/internals';
+import { ifRoom, isForeignRetry, type BrokerCore } from '@batonmq/broker/internals';
 import type { MessageStore } from '@batonmq/broker-store';
 import { textOf, type Host } from '@batonmq/host';
 import { decodeMessage, withoutProperty, type StoredMessage } from '@batonmq/message';
@@ -15,7 +16,7 @@ import type { RetryTopicDeps, RetryTopics } from './retry-topics';
 
 export interface RedeliveryDeps extends Pick<RetryTopicDeps, 'topics' | 'groups'> {
   readonly host: Pick<Host, 'log'>;
-  readonly store: Pick<MessageStore, 'put'>;
+  readonly store: Pick<MessageStore, 'put' | 'reads'>;
   /**
    * The sources of messages, tried in order. Both are needed: the log still has messages that compaction has removed,
    * and a compacted queue still has messages that retention has deleted from the log.
@@ -139,13 +140,14 @@ export class Redelivery {
     }
   }
 
-  private waitsFor({ loaded }: NotLoaded, point: CheckPoint, time: Time): boolean {
+  private waitsFor(load: NotLoaded, point: CheckPoint, time: Time): boolean {
     const { onLoaded } = this.deps;
-    void loaded
+    void load.loaded
       .catch(() => {
         this.loadFailedMs = time.now().monotonicMs;
       })
       .then(onLoaded);
+    if (load instanceof NotCached) return true;
     if (time.now().wallMs - reviveTime(point) > MAX_ARCHIVE_DELAY_MS) return false;
     return time.now().monotonicMs - this.loadFailedMs > ARCHIVE_BACKOFF_MS;
   }
@@ -172,7 +174,7 @@ export class Redelivery {
   private copy({ point }: ExpiredCheckpoint, offset: number): number | string | undefined {
     const { store, host, topics, offsets, retryTopics, makeTopic, counts } = this.deps;
     const { topic, group, queueId } = point;
-    const message = this.read(point, offset);
+    const message = store.reads.attempt(() => this.read(point, offset));
     if (message === undefined) {
       host.log.warn({ topic, queueId, offset, group }, 'an unacked message is no longer in the store');
       return 0;

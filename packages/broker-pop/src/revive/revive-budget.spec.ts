@@ -14,6 +14,7 @@ function fixture(popTime: number, { bytes = 1 << 20, storedBytes = bytes, ms = 0
   const { body, properties } = pointMessage('R', 0, { ...id, invisibleTime: 0, offsets: [1, 2, 3], rePutTimes: 0 }, 0);
   const checkpoints = [recordOf(Buffer.from(body), properties + pair('REAL_TOPIC', 'R'))];
   const store = {
+    reads: { attempt: (read: () => unknown) => read() },
     read: (_topic: string, _id: number, from: number) => ({
       messages: checkpoints.slice(from, from + 1).map((record) => decodeMessage(record)),
       nextBeginOffset: from + 1,

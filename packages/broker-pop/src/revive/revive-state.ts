@@ -1,5 +1,6 @@
 import type { Leader, LeaderLog, Now, StateMachine } from '@batonmq/broker';
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
+import { NotCached } from '@batonmq/broker-store/internals';
 import { textOf, type Logger } from '@batonmq/host';
 import type { GroupOffsets } from '../in-flight/in-flight-batches';
 import { POINT_TAG, REVIVE_GROUP } from '../records/revive-message';
@@ -22,6 +23,8 @@ export interface ReviveLeaderDeps {
   intervalMs(): number;
   /** How many messages have been revived since the start. */
   revivedCount(): number;
+  /** Runs the next step without further delay. */
+  wake(): void;
 }
 
 /** Runs the revivers of all queues on the master. */
@@ -50,6 +53,10 @@ export class ReviveLeader implements Leader<ReviveOffsets> {
       try {
         hasMore = task() || hasMore;
       } catch (error) {
+        if (error instanceof NotCached) {
+          void error.loaded.then(() => this.deps.wake());
+          continue;
+        }
         this.deps.logger.error({ error: textOf(error) }, 'failed to revive messages; retrying');
         pollMs = Infinity;
       }

@@ -1,5 +1,5 @@
-import { originOf, readQueue, type LeaderLog } from '@batonmq/broker';
-import { MAX_CLOCK_SKEW_MS } from '@batonmq/broker/internals';
+import { originOf, type LeaderLog } from '@batonmq/broker';
+import { MAX_CLOCK_SKEW_MS, tryReadQueue } from '@batonmq/broker/internals';
 import type { MessageStore } from '@batonmq/broker-store';
 import { numberOf, type StoredMessage } from '@batonmq/message';
 import type { PopCounts } from '../pop-metrics';
@@ -9,7 +9,7 @@ import { ReviveTracker } from './revive-tracker';
 
 export interface ReviverDeps {
   readonly log: Pick<LeaderLog, 'now'>;
-  readonly store: Pick<MessageStore, 'read' | 'maxOffsetInQueue'>;
+  readonly store: Pick<MessageStore, 'read' | 'reads' | 'maxOffsetInQueue'>;
   readonly counts: PopCounts;
   readonly redelivery: Redelivery;
 }
@@ -93,7 +93,7 @@ export class Reviver {
     for (let count = 0; count < most && this.hasBudget;) {
       const from = tracker.next;
       if (from >= store.maxOffsetInQueue(topic, queueId)) return 'all';
-      const { records, next } = readQueue(store, topic, queueId, from, most - count);
+      const { records, next } = tryReadQueue(store, topic, queueId, from, most - count);
       for (const message of records) {
         this.take(message);
         this.deps.redelivery.spend(message.totalSize);

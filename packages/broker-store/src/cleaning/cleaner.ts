@@ -2,13 +2,16 @@ import { textOf, type Host, type DiskUsage } from '@batonmq/host';
 import { SharedTask, parentDirectory } from '@batonmq/host/internals';
 import type { Checkpoint } from '../checkpoint';
 import type { IndexService } from '../index-file/index-service';
+import type { BackgroundReads } from '../loading/background-reads';
 import type { CommitLog } from '../log/commit-log';
 import { logDirectories, type ResolvedOptions } from '../options';
+import type { BatchQueue } from '../queue/batch-queue';
+import type { ConsumeQueue } from '../queue/consume-queue';
 import type { QueueTable } from '../queue/queue-table';
 import { type CleanDecision, decideByUse, effectiveRatio, isDeleteHour, usedRatio } from './clean-policy';
 import { nextDiscarded } from './discarded-files';
 import { ExpiryClock } from './expiry-clock';
-import { RetentionHolds } from './retention-holds';
+import { RetentionHolds, type RetentionHold } from './retention-holds';
 
 const HOUR_MS = 3_600_000;
 /** An operator needs time to notice a loss, however short `fileReservedTime` is. */
@@ -55,6 +58,7 @@ export class Cleaner {
     private readonly queues: QueueTable,
     private readonly index: IndexService | undefined,
     private readonly checkpoint: Checkpoint,
+    private readonly reads: BackgroundReads,
   ) {
     this.expiryClock = new ExpiryClock(host.clock);
   }
@@ -177,27 +181,41 @@ export class Cleaner {
           if (first + log.fileSize > ports.neededFrom()) break;
           const modifiedMs = this.host.files.stat(path)?.modifiedMs ?? 0;
           if (!immediately && modifiedMs > expiryMs) break;
-          if (this.isHeld(first, immediately)) break;
         }
-        if (!(await this.removeOldest(ports, immediately))) break;
+        const end = first + log.fileSize;
+        const holds = await this.reads.complete(() => this.holds.below(end, immediately));
+        if (first >= this.emptyBelow && this.isHeld(first, holds, immediately)) break;
+        if (!(await this.removeOldest(ports, end, holds, immediately))) break;
         this.host.log.info({ path, immediately }, 'commit log file removed');
         count++;
       }
     } catch (error) {
-      this.host.log.error({ error: textOf(error) }, 'removing commit log files failed');
+      if (!this.isStopped) this.host.log.error({ error: textOf(error) }, 'removing commit log files failed');
     }
     return count;
   }
 
-  /** @returns false if the file became needed again while the checkpoint was synced @throws HostError */
-  private async removeOldest(ports: CleaningPorts, isForced: boolean): Promise<boolean> {
+  /**
+   * @param end where the file ends
+   * @param overridden the holds on the file that do not keep it
+   * @returns false if the file has become needed again meanwhile
+   * @throws HostError
+   */
+  private async removeOldest(
+    ports: CleaningPorts,
+    end: number,
+    overridden: readonly RetentionHold[],
+    isForced: boolean,
+  ): Promise<boolean> {
     const { log, holds } = this;
-    const end = log.min + log.fileSize;
-    const overridden = holds.below(end, isForced).length;
+    await this.findQueueStarts(end);
+    if (log.min + log.fileSize !== end || this.isStopped) return false;
+    // The holds are asked again below, where they must not be interrupted.
+    await this.reads.complete(() => holds.below(end, isForced));
     // The next file must be durable first, or a power loss could leave no log at all.
     await Promise.all([this.recordExpiry(end), log.series.syncDirectories().catch(() => {})]);
     if (log.min + log.fileSize !== end || log.series.starts.length < 2 || log.series.hasProvisional) return false;
-    const isNeeded = end > ports.neededFrom() || holds.below(end, isForced).length > overridden;
+    const isNeeded = end > ports.neededFrom() || holds.below(end, isForced).length > overridden.length;
     if (isNeeded && log.min >= this.emptyBelow) return false;
     const durable = log.removeOldestFile();
     try {
@@ -207,6 +225,16 @@ export class Cleaner {
       await durable;
     }
     return true;
+  }
+
+  /**
+   * Searches all queues for their first message from `logStart` on, in the background. Each queue remembers the result,
+   * so all minimum offsets can move in the same tick as the start of the log, without a read.
+   */
+  private async findQueueStarts(logStart: number): Promise<void> {
+    const { queues, reads } = this;
+    // An unreadable queue must not keep a full disk from being cleaned. `correctMin` reports it after the deletion.
+    await reads.forEach(queues.all(), (queue) => queue.findMin(logStart, queues.unitView)).catch(() => {});
   }
 
   /** Tells the next start that the file is not missing. A failure must not keep a full disk from being cleaned. */
@@ -219,8 +247,7 @@ export class Cleaner {
   }
 
   /** Whether a retention hold keeps the file that begins at `start`. The disk is measured again for each held file. */
-  private isHeld(start: number, isForced: boolean): boolean {
-    const holds = this.holds.below(start + this.log.fileSize, isForced);
+  private isHeld(start: number, holds: readonly RetentionHold[], isForced: boolean): boolean {
     if (holds.length === 0) return false;
     const fields = { path: this.log.series.path(start), heldBy: holds.map(({ name }) => name) };
     if (holds.every((hold) => hold.yieldsToFullDisk && (isForced || hold.isForCopy)) && this.decide().nearlyFull) {
@@ -242,13 +269,17 @@ export class Cleaner {
     if (min <= this.cleanedMin || this.isStopped) return;
     this.cleanedMin = min;
     try {
-      this.queues.correctMin(this.log.min);
+      const { queues } = this;
+      const expired: (ConsumeQueue | BatchQueue)[] = [];
       this.index?.removeExpired(min);
-      for (const queue of [...this.queues.all()]) {
-        if (queue.series.starts.length > 1 && !this.isStopped) await this.queues.removeExpired(queue, min);
-      }
+      await this.reads.forEach(queues.all(), (queue) => {
+        queue.correctMin(this.log.min, queues.unitView);
+        if (queue.hasExpiredFile(min, queues.unitView)) expired.push(queue);
+      });
+      for (const queue of expired) if (!this.isStopped) await queues.removeExpired(queue, min);
     } catch (error) {
-      this.host.log.error({ error: textOf(error) }, 'removing expired queue and index files failed');
+      if (!this.isStopped)
+        this.host.log.error({ error: textOf(error) }, 'removing expired queue and index files failed');
     }
   }
 }

@@ -2,7 +2,10 @@
 export interface RetentionHold {
   /** Identifies the component in log messages. */
   readonly name: string;
-  /** Lowest commit log offset that is still needed; Infinity if none is. Called on every replica. Must not throw. */
+  /**
+   * Lowest commit log offset that is still needed; Infinity if none is. Called on every replica. Must not throw, except
+   * that it must pass on the error NOT_LOADED from a read of the store. It is then called again.
+   */
   offset(): number;
   /**
    * Whether forced cleaning overrides the hold just before a full disk would reject writes. Set it if releasing the

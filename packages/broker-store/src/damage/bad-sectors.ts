@@ -1,4 +1,5 @@
 import { type Files, type Logger, type OpenFile, codeOf, textOf } from '@batonmq/host';
+import { WrappedFile, wrapFiles } from '../wrapped-files';
 
 const PAGE_BYTES = 4096;
 /** More unreadable pages in a row, or any in a second file, mean that the whole disk has failed. */
@@ -14,7 +15,7 @@ const ZEROS = Buffer.alloc(PAGE_BYTES);
  */
 export function maskBadSectors(files: Files, log: Logger): Files {
   const sectors = new BadSectors(log);
-  const open: Files['open'] = (path, mode) => new MaskedFile(files.open(path, mode), sectors);
+  const masked = wrapFiles(files, (file) => new MaskedFile(file, sectors));
   const readAll: Files['readAll'] = (path) => {
     try {
       const bytes = files.readAll(path);
@@ -22,7 +23,7 @@ export function maskBadSectors(files: Files, log: Logger): Files {
       return bytes;
     } catch (error) {
       if (codeOf(error) !== 'FILE_UNREADABLE') throw error;
-      const file = open(path, 'read');
+      const file = masked.open(path, 'read');
       try {
         const bytes = Buffer.alloc(file.bytes());
         return bytes.subarray(0, file.readSync(bytes, 0, bytes.length, 0));
@@ -31,24 +32,7 @@ export function maskBadSectors(files: Files, log: Logger): Files {
       }
     }
   };
-  return {
-    hasWindowsNames: files.hasWindowsNames,
-    open,
-    readAll,
-    stat: (path) => files.stat(path),
-    list: (path) => files.list(path),
-    makeDirs: (path) => files.makeDirs(path),
-    checkWritable: (path) => files.checkWritable?.(path),
-    remove: (path) => files.remove(path),
-    removeTree: (path) => files.removeTree(path),
-    rename: (from, to) => files.rename(from, to),
-    syncDir: (path) => files.syncDir(path),
-    syncDirs: (paths) => files.syncDirs(paths),
-    replace: (path, content, options) => files.replace(path, content, options),
-    stage: (path, content, options) => files.stage(path, content, options),
-    lock: (path) => files.lock(path),
-    diskUsage: (path) => files.diskUsage(path),
-  };
+  return { ...masked, readAll };
 }
 
 class BadSectors {
@@ -68,17 +52,15 @@ class BadSectors {
   }
 }
 
-class MaskedFile implements OpenFile {
-  readonly path: string;
-
+class MaskedFile extends WrappedFile {
   constructor(
-    private readonly file: OpenFile,
+    file: OpenFile,
     private readonly sectors: BadSectors,
   ) {
-    this.path = file.path;
+    super(file);
   }
 
-  readSync(target: Buffer, targetStart: number, length: number, position: number): number {
+  override readSync(target: Buffer, targetStart: number, length: number, position: number): number {
     try {
       const count = this.file.readSync(target, targetStart, length, position);
       this.sectors.inARow = 0;
@@ -89,7 +71,7 @@ class MaskedFile implements OpenFile {
     }
   }
 
-  async read(targets: readonly Buffer[], position: number): Promise<number> {
+  override async read(targets: readonly Buffer[], position: number): Promise<number> {
     try {
       return await this.file.read(targets, position);
     } catch (error) {
@@ -103,7 +85,7 @@ class MaskedFile implements OpenFile {
    * prevent the repair. So the whole page is overwritten with zeros, which makes the disk replace the sector, and the
    * write is repeated.
    */
-  writeSync(source: Buffer, sourceStart: number, length: number, position: number): void {
+  override writeSync(source: Buffer, sourceStart: number, length: number, position: number): void {
     try {
       this.file.writeSync(source, sourceStart, length, position);
     } catch (error) {
@@ -111,26 +93,6 @@ class MaskedFile implements OpenFile {
       if (cleared.length === 0) throw error;
       this.file.writeSync(source, sourceStart, length, position);
     }
-  }
-
-  bytes(): number {
-    return this.file.bytes();
-  }
-
-  truncateSync(bytes: number): void {
-    this.file.truncateSync(bytes);
-  }
-
-  datasync(): Promise<void> {
-    return this.file.datasync();
-  }
-
-  datasyncSync(): void {
-    this.file.datasyncSync();
-  }
-
-  close(): void {
-    this.file.close();
   }
 
   private readByPage(target: Buffer, position: number): number {

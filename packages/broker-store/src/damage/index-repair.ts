@@ -1,5 +1,5 @@
 import { textOf } from '@batonmq/host';
-import type { Steps } from '@batonmq/host/internals';
+import { awaitInSteps, type WaitingSteps } from '@batonmq/host/internals';
 import type { IndexService } from '../index-file/index-service';
 import type { StoreComponents } from '../store/store-components';
 import { RecordFinder } from './record-finder';
@@ -47,7 +47,7 @@ export class IndexRepair {
     this.deps.host.log.error({ error: textOf(error) }, 'failed to verify or rebuild the key index');
   }
 
-  private continueAfter(delayMs: number, steps: Steps<void>): void {
+  private continueAfter(delayMs: number, steps: WaitingSteps<void>): void {
     const { host, options } = this.deps;
     const bytesPerSecond = Math.max(options.scrubBytesPerSecond, STEP_BYTES);
     this.cancel = host.timers.after(delayMs, () => {
@@ -62,18 +62,14 @@ export class IndexRepair {
   }
 
   /** Deletes the damaged files once the marker is durable. */
-  private *beginRebuild(from: number): Steps<void> {
-    let outcome: PromiseSettledResult<void> | undefined;
+  private *beginRebuild(from: number): WaitingSteps<void> {
     const written = this.marking.then(() => this.index.markRebuild(from));
-    this.marking = Promise.allSettled([written]).then(([settled]) => {
-      outcome = settled;
-    });
-    while (outcome === undefined) yield;
-    if (outcome.status === 'rejected') throw outcome.reason;
+    this.marking = written.catch(() => {});
+    yield* awaitInSteps(written);
     this.index.beginRebuild(from);
   }
 
-  private *check(): Steps<void> {
+  private *check(): WaitingSteps<void> {
     const { index, finder } = this;
     const { commitLog: log, dispatcher, host, options } = this.deps;
     const damagedFrom = !index.isRebuilding && options.scrubBytesPerSecond > 0 ? yield* index.verify() : undefined;

@@ -1,7 +1,8 @@
-import { type Host, codeOf, textOf } from '@batonmq/host';
+import { type Host, textOf } from '@batonmq/host';
 import type { RecordHeader } from '@batonmq/message';
 import { RecordCheck } from '@batonmq/message/internals';
 import { fileName, startOffsetOf } from '../format/file-name';
+import { NotCached, type FileRange } from '../loading/not-loaded';
 import { OpenFiles } from '../open-files';
 
 /** The size of the smallest record, so that no two records start within one slot's range. */
@@ -93,16 +94,35 @@ export class RecordChecksums extends RecordCheck {
     if (!this.has(header.physicalOffset)) this.set(header, buffer, at);
   }
 
-  /** Whether a unit's tags code is the one that its record had. If not, only the record can tell which is wrong. */
-  hasTagsCode(offset: number, tagsCode: number): boolean {
+  /**
+   * Whether the record at `offset` can have a unit's tags code. If not, only the record can tell which is wrong. Where
+   * the checksum is unknown, as in a store of RocketMQ, the unit is trusted: a filter would otherwise read every message
+   * that it skips.
+   */
+  allowsTagsCode(offset: number, tagsCode: number): boolean {
+    if ((tagsCode | 0) !== tagsCode) return false;
     const page = this.pageOf(offset);
-    return (tagsCode | 0) === tagsCode && page.slots[positionIn(page, offset) + TAGS_AT] === tagsByteOf(tagsCode);
+    return page.slots[positionIn(page, offset) + TAGS_AT] === tagsByteOf(tagsCode) || !this.has(offset);
   }
 
   setTagsCode(offset: number, tagsCode: number): void {
     const page = this.pageOf(offset);
     page.slots[positionIn(page, offset) + TAGS_AT] = tagsByteOf(tagsCode);
     page.isDirty = true;
+  }
+
+  /** What is read to verify the records that start within `bytes` from `offset`; undefined if there is no file. */
+  rangeOf(offset: number, bytes = 1): FileRange | undefined {
+    const inFile = offset % this.logFileSize;
+    const from = offset - (inFile % PAGE_LOG_BYTES);
+    const pageCount = Math.ceil((offset + bytes - from) / PAGE_LOG_BYTES);
+    try {
+      const file = this.open.find(this.pathOf(offset - inFile));
+      return file && { file, position: this.filePosition(from), bytes: pageCount * PAGE_SLOTS * SLOT_BYTES };
+    } catch {
+      // The read of the page reports the error.
+      return undefined;
+    }
   }
 
   /** Writes the changed pages, without syncing. */
@@ -185,12 +205,13 @@ export class RecordChecksums extends RecordCheck {
     this.loads++;
     const slots = this.evict()?.fill(0) ?? Buffer.alloc(PAGE_SLOTS * SLOT_BYTES);
     try {
-      const bytes = this.open.get(this.pathOf(start)).readSync(slots, 0, slots.length, this.filePosition(from));
+      const bytes = this.open.find(this.pathOf(start))?.readSync(slots, 0, slots.length, this.filePosition(from)) ?? 0;
       // After a power loss the file can end within a slot, and the part that is left may pass the slot's own check.
       slots.fill(0, bytes - (bytes % SLOT_BYTES));
     } catch (error) {
+      if (error instanceof NotCached) throw error;
       slots.fill(0);
-      if (codeOf(error) !== 'FILE_NOT_FOUND') this.fail(error);
+      this.fail(error);
     }
     return { from, to, slots, isDirty: false };
   }

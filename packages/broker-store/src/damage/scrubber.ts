@@ -194,7 +194,10 @@ export class Scrubber {
   private accept(at: number): void {
     const { header } = this;
     const { checksums, dispatcher } = this.deps;
-    if (this.isCurrent && header.physicalOffset < dispatcher.position) checksums.add(header, this.window, at);
+    const offset = header.physicalOffset;
+    if (!this.isCurrent || offset >= dispatcher.position || checksums.has(offset)) return;
+    checksums.set(header, this.window, at);
+    checksums.setTagsCode(offset, dispatcher.tagsCodeOf(this.window, header));
   }
 
   private get isCurrent(): boolean {

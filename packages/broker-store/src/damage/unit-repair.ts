@@ -66,6 +66,10 @@ export class UnitRepair {
 
   /** @throws HostError */
   judge(queue: ReadableQueue, offset: number): Verdict {
+    return this.deps.reads.blocking(() => this.judgeUnit(queue, offset));
+  }
+
+  private judgeUnit(queue: ReadableQueue, offset: number): Verdict {
     const { damage } = this.deps;
     const unit = this.unitAt(queue, offset);
     if (unit !== undefined && damage.checkAround(unit.phy) !== undefined) return 'wait';
@@ -84,6 +88,10 @@ export class UnitRepair {
    * @throws HostError
    */
   judgeBatch(queue: BatchQueue, index: number): Verdict {
+    return this.deps.reads.blocking(() => this.judgeBatchUnit(queue, index));
+  }
+
+  private judgeBatchUnit(queue: BatchQueue, index: number): Verdict {
     const { damage, commitLog } = this.deps;
     const phy = queue.unitAt(index)?.phy;
     if (phy !== undefined && damage.checkAround(phy) !== undefined) return 'wait';

@@ -18,8 +18,8 @@ const NO_SUM: EntrySum = [1, 0];
 /** The progress of a query along the hash chains of all files. */
 export interface ChainWalk {
   stepsLeft: number;
-  /** Set when the steps have run out. The next query with this walk continues there. */
-  next?: { readonly file: IndexFile; readonly entry: number } | undefined;
+  /** Where the next query with this walk continues. Without `entry`, that is the start of the file's chain. */
+  next?: { readonly file: IndexFile; entry: number | undefined } | undefined;
 }
 
 /**
@@ -257,7 +257,21 @@ export class IndexFile {
     }
     if (number < expected[0] || phy !== this.endPhy) return false;
     this.sum = [number, crc];
-    return bytesOf(slots).equals(bytesOf(this.slots ?? this.readSlots()));
+    if (this.slots !== undefined) return bytesOf(slots).equals(bytesOf(this.slots));
+    return yield* this.hasStoredSlots(swapByteOrder(bytesOf(slots)), bytesOf(words));
+  }
+
+  /** Compares in steps, because the slots have 20 MB. @returns undefined if the file was changed meanwhile */
+  private *hasStoredSlots(expected: Buffer, scratch: Buffer): Steps<boolean | undefined> {
+    const { count, truncations } = this;
+    for (let at = 0; at < expected.length; at += scratch.length) {
+      if (at > 0) yield;
+      if (count !== this.count || truncations !== this.truncations) return undefined;
+      const part = expected.subarray(at, at + scratch.length);
+      const length = this.opened().readSync(scratch, 0, part.length, HEADER_BYTES + at);
+      if (!part.equals(scratch.subarray(0, length))) return false;
+    }
+    return true;
   }
 
   writeHeader(): void {
@@ -346,13 +360,12 @@ export class IndexFile {
     walk: ChainWalk = { stepsLeft: Infinity },
   ): boolean {
     const entry = Buffer.alloc(ENTRY_BYTES);
-    let number = walk.next?.entry ?? this.slotOf(hash);
-    walk.next = undefined;
+    const next = { file: this, entry: walk.next?.file === this ? walk.next.entry : undefined };
+    walk.next = next;
+    let number = next.entry ?? this.slotOf(hash);
     while (number > 0 && number < this.count) {
-      if (walk.stepsLeft-- <= 0) {
-        walk.next = { file: this, entry: number };
-        return false;
-      }
+      next.entry = number;
+      if (walk.stepsLeft-- <= 0) return false;
       const { source, at } = this.entry(number, entry);
       const time = this.beginTimestamp + source.readInt32BE(at + 12) * 1000;
       if (time + 1000 < begin) break;

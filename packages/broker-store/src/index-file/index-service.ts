@@ -4,10 +4,14 @@ import { type RecordHeader, SYS_FLAG } from '@batonmq/message';
 import { javaHashOfBytes, type PropertyOffsets } from '@batonmq/message/internals';
 import type { RecordIndexer } from '../dispatch/dispatcher';
 import { indexHash } from '../format/index-hash';
+import { NotCached } from '../loading/not-loaded';
 import type { Topic } from '../queue/queue-table';
 import { IndexFile, type ChainWalk, type EntrySum } from './index-file';
 import { nextIndexName } from './index-name';
 
+/** How far a query looks ahead when it needs a load. The average chain of a full file has four entries. */
+const FILES_PER_LOAD = 16;
+const STEPS_PER_LOAD = 16;
 const SPACE = 0x20;
 const YEAR_MS = 365 * 24 * 3_600_000;
 
@@ -298,11 +302,19 @@ export class IndexService implements RecordIndexer {
    */
   query(hash: number, begin: number, end: number, visit: (phy: number) => boolean, walk?: ChainWalk): void {
     const first = walk?.next === undefined ? this.list.length - 1 : this.list.indexOf(walk.next.file);
+    const isInRange = (file: IndexFile): boolean => file.beginTimestamp <= end && file.endTimestamp >= begin;
     for (let i = first; i >= 0; i--) {
       const file = this.list[i] as IndexFile;
       if (i === this.list.length - 1 && !this.trusted) file.prepare(false);
-      if (file.beginTimestamp <= end && file.endTimestamp >= begin && !file.query(hash, begin, end, visit, walk)) {
-        return;
+      try {
+        if (isInRange(file) && !file.query(hash, begin, end, visit, walk)) return;
+      } catch (error) {
+        if (!(error instanceof NotCached)) throw error;
+        // Each entry of a chain leads to the next, so only the chains of different files can be loaded in parallel.
+        for (const older of this.list.slice(Math.max(0, i - FILES_PER_LOAD), i).filter(isInRange)) {
+          error.addRead(() => older.query(hash, begin, end, () => false, { stepsLeft: STEPS_PER_LOAD }));
+        }
+        throw error;
       }
       if (file.beginTimestamp < begin) return;
     }

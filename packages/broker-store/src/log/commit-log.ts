@@ -2,6 +2,8 @@ import { type Files, type Logger, textOf } from '@batonmq/host';
 import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message/internals';
 import { StoreError } from '../errors';
 import { FileSeries } from '../file-series';
+import type { BackgroundReads } from '../loading/background-reads';
+import type { FileRange } from '../loading/not-loaded';
 import { OpenFiles } from '../open-files';
 import { type Segment, TailCache } from './tail-cache';
 
@@ -35,6 +37,8 @@ export class CommitLog {
   readonly series: FileSeries;
   /** Whether the latest failure discarded appends. */
   hasDiscarded = false;
+  /** Data within this distance of the end is expected to be in the page cache. */
+  memoryBytes = Infinity;
   private readonly open: OpenFiles;
   private readonly cache: TailCache;
   private endOffset = 0;
@@ -50,6 +54,7 @@ export class CommitLog {
   constructor(
     private readonly files: Files,
     private readonly logger: Logger,
+    private readonly reads: BackgroundReads,
     options: CommitLogOptions,
   ) {
     this.open = new OpenFiles(files, MAX_OPEN_FILES);
@@ -272,11 +277,28 @@ export class CommitLog {
   /**
    * Reads written bytes from the files into `target`.
    * @returns 0 when the file is gone or `offset` is not below `writtenEnd`
+   * @throws NotCached; HostError
    */
   readInto(target: Buffer, targetStart: number, length: number, offset: number): number {
     const count = Math.min(length, this.written - offset, this.fileSize - (offset % this.fileSize));
     if (count <= 0 || !this.hasFile(offset)) return 0;
+    if (this.written - offset > this.memoryBytes) this.reads.requireLoaded(this.rangeOf(offset, count) as FileRange);
     return this.series.read(target, targetStart, count, offset);
+  }
+
+  /** The part of a file that `readInto` would read; undefined if there is none. @throws HostError */
+  rangeOf(offset: number, length: number): FileRange | undefined {
+    const position = offset % this.fileSize;
+    const bytes = Math.min(length, this.written - offset, this.fileSize - position);
+    return bytes > 0 && this.hasFile(offset)
+      ? { file: this.series.file(offset - position), position, bytes }
+      : undefined;
+  }
+
+  /** Brings bytes of one file into the page cache. @returns undefined if they were loaded recently @throws HostError */
+  load(offset: number, length: number): Promise<void> | undefined {
+    const range = this.rangeOf(offset, length);
+    return range && this.reads.loader.load([range]);
   }
 
   /** Reads asynchronously into several buffers. The range must be written and within one file. @throws HostError */

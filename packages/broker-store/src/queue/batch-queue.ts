@@ -32,6 +32,8 @@ export class BatchQueue {
   private readonly one = Buffer.alloc(BATCH_UNIT_BYTES);
   /** Start of the first record, cached by recovery until a unit is removed or replaced; -1 if unknown. */
   private firstPhy = -1;
+  /** The last result of `findMin`, valid while the files have had `removals` changes. */
+  private knownMin: { readonly minPhy: number; readonly removals: number; readonly offset: number } | undefined;
 
   constructor(
     files: Files,
@@ -73,6 +75,7 @@ export class BatchQueue {
     this.series.write(this.one, 0, BATCH_UNIT_BYTES, this.end);
     this.unsyncedFrom = Math.min(this.unsyncedFrom, this.end);
     if (this.isEmpty) this.minOffset = unit.base;
+    if (this.isEmpty || unit.phy < (this.knownMin?.minPhy ?? 0)) this.knownMin = undefined;
     this.end += BATCH_UNIT_BYTES;
     this.lastPhy = unit.phy;
     this.maxPhysic = unit.phy + unit.size;
@@ -260,21 +263,34 @@ export class BatchQueue {
 
   /** Sets minOffset to the first record that is not below the log's beginning. */
   correctMin(minPhy: number): void {
-    if (this.firstPhy >= Math.max(0, minPhy)) return;
+    this.minOffset = this.findMin(minPhy);
+  }
+
+  /** What `correctMin` would set. The result is remembered, so that `correctMin` then needs no read. */
+  findMin(minPhy: number): number {
+    if (this.firstPhy >= Math.max(0, minPhy)) return this.minOffset;
+    const { removals } = this.series;
+    if (this.knownMin?.minPhy === minPhy && this.knownMin.removals === removals) return this.knownMin.offset;
     const position = this.search((unit) => unit.phy >= minPhy);
     // A damaged unit must not hide the messages before it.
     const isExpired = (at: number): boolean => at < this.first || (this.at(at)?.phy ?? Infinity) < minPhy;
-    if (isExpired(position - BATCH_UNIT_BYTES) && isExpired(position - 2 * BATCH_UNIT_BYTES)) {
-      this.minOffset = this.at(position)?.base ?? this.maxOffset;
-    }
+    if (!isExpired(position - BATCH_UNIT_BYTES) || !isExpired(position - 2 * BATCH_UNIT_BYTES)) return this.minOffset;
+    const offset = this.at(position)?.base ?? this.maxOffset;
+    this.knownMin = { minPhy, removals, offset };
+    return offset;
+  }
+
+  /** Whether `removeExpired` would remove a file. */
+  hasExpiredFile(minPhy: number): boolean {
+    if (this.series.starts.length <= 1) return false;
+    const last = this.at(this.first + this.series.fileSize - BATCH_UNIT_BYTES);
+    return last === undefined || last.phy < minPhy;
   }
 
   /** Removes oldest files (never the newest) whose last record is below the log's beginning. @returns files removed */
   async removeExpired(minPhy: number): Promise<number> {
     let count = 0;
-    while (this.series.starts.length > 1) {
-      const last = this.at(this.first + this.series.fileSize - BATCH_UNIT_BYTES);
-      if (last !== undefined && last.phy >= minPhy) break;
+    while (this.hasExpiredFile(minPhy)) {
       this.firstPhy = -1;
       await this.series.removeFirst();
       count++;

@@ -14,6 +14,15 @@ export const MAX_GAP_UNITS = 1_000_000;
 /** 'present' for a duplicate; 'gap' if missing units were filled with blanks; 'rejected' if the gap is too large. */
 export type AppendResult = 'appended' | 'present' | 'gap' | 'rejected';
 
+/** A queue begins at `offset` if the log begins anywhere from `from` to `to`. */
+interface KnownMin {
+  readonly offset: number;
+  readonly from: number;
+  readonly to: number;
+  /** The commit log offset of the record at `offset`; undefined if there was none. */
+  readonly phy: number | undefined;
+}
+
 /**
  * One queue of a topic: a 20-byte unit per message, pointing into the commit log. New units are buffered in `tail`,
  * readable immediately, and written in batches.
@@ -45,9 +54,8 @@ export class ConsumeQueue implements ReadableQueue {
   private appendedSinceTick = false;
   /** The file may contain stale bytes after the last unit, which must be truncated. */
   private hasDirtyTail = false;
-  /** Queue offset and physical offset of the first unit, cached by recovery; -1 if unknown. */
-  private knownOffset = -1;
-  private knownPhy = -1;
+  /** The last result of `findMin`. Cleared when units change in any other way than by an append. */
+  private knownMin: KnownMin | undefined;
 
   constructor(
     files: Files,
@@ -90,6 +98,8 @@ export class ConsumeQueue implements ReadableQueue {
     const tail = this.reserveTail();
     writeUnit(tail, (this.maxOffset - this.tailStart) * UNIT_BYTES, phy, size, tagsCode);
     this.advance();
+    if (phy < (this.knownMin?.from ?? 0)) this.knownMin = undefined;
+    if (queueOffset === 0) this.noteFirstUnit(phy);
     this.maxPhysic = phy + size;
     return result;
   }
@@ -115,7 +125,7 @@ export class ConsumeQueue implements ReadableQueue {
       unit.copy(this.tail, position - this.tailStart * UNIT_BYTES);
     }
     if (offset === this.maxOffset - 1) this.maxPhysic = phy + size;
-    this.knownOffset = -1;
+    this.knownMin = undefined;
     series.removals++;
     if (offset >= this.flushed) return;
     if (!series.has(series.startOf(position))) series.fillGaps([series.startOf(position)]);
@@ -124,7 +134,7 @@ export class ConsumeQueue implements ReadableQueue {
   }
 
   private beginAt(queueOffset: number): void {
-    this.knownOffset = -1;
+    this.knownMin = undefined;
     this.minOffset = queueOffset;
     this.maxOffset = queueOffset;
     this.tail = undefined;
@@ -271,26 +281,40 @@ export class ConsumeQueue implements ReadableQueue {
 
   /** Sets minOffset to the first unit whose record is not below the log's beginning. */
   correctMin(minPhy: number, view: UnitView): void {
+    this.minOffset = this.findMin(minPhy, view);
+  }
+
+  /** What `correctMin` would set. The result is remembered, so that `correctMin` then needs no read. */
+  findMin(minPhy: number, view: UnitView): number {
     const from = Math.max(this.firstStored, 0);
-    if (this.knownOffset === from && this.knownPhy >= minPhy) {
-      this.minOffset = from;
-      return;
-    }
+    const known = this.knownMin;
+    const isKnown = known !== undefined && known.offset >= from && minPhy >= known.from;
+    if (isKnown && (minPhy <= known.to || known.offset === this.maxOffset)) return known.offset;
     // Errs towards a lower offset, where a read checks the unit: a damaged one must not hide the messages before it.
     const mayBeKept = (units: Buffer, at: number): boolean => !isUnit(units, at) || unitPhy(units, at) >= minPhy;
     const isKept = (offset: number): boolean =>
       offset >= from && this.view(offset, 1, view) === 1 && !this.isBelow(view, minPhy);
     let min = this.search(from, view, mayBeKept, true);
     while (isKept(min - 2)) min = this.search(from, view, mayBeKept, true, min - 2);
-    this.minOffset = min;
+    const phy = isKept(min) ? unitPhy(view.units, view.at) : undefined;
+    // A damaged unit could point far ahead, and would then keep the minimum from ever moving.
+    const to = Math.min(phy ?? minPhy, isKept(min + 1) ? unitPhy(view.units, view.at) : this.maxPhysic);
+    // The cleaner may already have asked for the next start of the log, and relies on that answer being kept.
+    if (minPhy >= (known?.from ?? minPhy)) this.knownMin = { offset: min, from: minPhy, to: Math.max(to, minPhy), phy };
+    return min;
+  }
+
+  /** Whether `removeExpired` would remove a file. */
+  hasExpiredFile(minPhy: number, view: UnitView): boolean {
+    if (this.series.starts.length <= 1) return false;
+    const last = ((this.series.first as number) + this.series.fileSize) / UNIT_BYTES - 1;
+    return this.view(last, 1, view) !== 1 || !isUnit(view.units, view.at) || this.isBelow(view, minPhy);
   }
 
   /** Removes oldest files (never the newest) whose last record is below the log's beginning. @returns files removed */
   async removeExpired(minPhy: number, view: UnitView): Promise<number> {
     let count = 0;
-    while (this.series.starts.length > 1) {
-      const last = ((this.series.first as number) + this.series.fileSize) / UNIT_BYTES - 1;
-      if (this.view(last, 1, view) === 1 && isUnit(view.units, view.at) && !this.isBelow(view, minPhy)) break;
+    while (this.hasExpiredFile(minPhy, view)) {
       await this.series.removeFirst();
       count++;
     }
@@ -317,11 +341,20 @@ export class ConsumeQueue implements ReadableQueue {
     this.maxPhysic = this.lastRecordEnd(view);
     this.minOffset = firstFile / UNIT_BYTES;
     const there = this.view(this.minOffset, 1, view) === 1 && !isBlankUnit(view.units, view.at);
-    this.knownOffset = there ? this.minOffset : -1;
-    this.knownPhy = there ? unitPhy(view.units, view.at) : -1;
+    if (there) this.noteFirstUnit(unitPhy(view.units, view.at));
+  }
+
+  private noteFirstUnit(phy: number): void {
+    this.knownMin = { offset: this.minOffset, from: -Infinity, to: phy, phy };
+  }
+
+  /** The commit log offset of a message if it is known without a read, which it usually is for the first one. */
+  knownPhyAt(offset: number): number | undefined {
+    return this.knownMin?.offset === offset ? this.knownMin.phy : undefined;
   }
 
   private setEnd(end: number, maxPhysic: number): void {
+    this.knownMin = undefined;
     this.maxOffset = end;
     this.nextOffset = end;
     this.tailStart = end;
@@ -384,7 +417,7 @@ export class ConsumeQueue implements ReadableQueue {
       true,
     );
     if (end < this.flushed || this.hasDirtyTail) this.truncateFiles(end, log, whole);
-    if (end <= this.knownOffset) this.knownOffset = -1;
+    if (end <= (this.knownMin?.offset ?? -1)) this.knownMin = undefined;
     this.maxOffset = end;
     this.nextOffset = end;
     this.flushed = Math.min(this.flushed, end);

@@ -1,6 +1,7 @@
 import type { UnitRepair } from '../damage/unit-repair';
 import type { BatchUnit } from '../format/batch-unit';
 import { messagesIn } from '../format/message-count';
+import type { NotCached } from '../loading/not-loaded';
 import type { BatchQueue } from '../queue/batch-queue';
 import type { StoreComponents } from '../store/store-components';
 import type { TransferLimits } from './get-messages';
@@ -104,6 +105,20 @@ export function getBatches(
     skippedBytes,
     suggestPullingFromSlave,
   };
+}
+
+/** Adds to a load the records of the next `maxCount` messages, so that they are read in parallel. @throws NotCached */
+export function addBatchesToLoad(
+  load: NotCached,
+  reader: RecordReader,
+  queue: BatchQueue,
+  offset: number,
+  maxCount: number,
+): void {
+  queue.from(queue.indexOf(offset), (unit) => {
+    reader.addToLoad(load, unit.phy, unit.size);
+    return !load.isFull && unit.base + unit.count < offset + Math.min(maxCount, MAX_UNITS);
+  });
 }
 
 function describes({ base, count }: BatchUnit, { bytes, header }: RecordReader): boolean {

@@ -3,6 +3,7 @@ import type { UnitRepair, Verdict } from '../damage/unit-repair';
 import type { RecordChecksums } from '../damage/record-checksums';
 import { extTagsCode } from '../format/ext-unit';
 import { BLANK_UNIT_SIZE, UNIT_BYTES, unitExtPosition, unitPhy, unitSize, unitTagsCode } from '../format/queue-unit';
+import { NotCached } from '../loading/not-loaded';
 import type { CommitLog } from '../log/commit-log';
 import type { ReadableQueue } from '../queue/readable-queue';
 import { sameBytes } from '../queue/queue-table';
@@ -44,6 +45,11 @@ const MAX_CHECKSUM_PAGES = 64;
 /** In skipped bytes. */
 const CHECKSUM_PAGE_COST = 16 << 10;
 const LEAST_BYTES = 100;
+/**
+ * A read that needs a load is repeated from its start, so that the page cache does not decide the size of a batch. After
+ * this many units it returns what it has instead, which bounds the repeated work.
+ */
+const MAX_REPEATED_UNITS = 128;
 
 /**
  * Reads the messages of a consume queue, following the table in store-format.md 10.1.
@@ -57,6 +63,9 @@ export class MessageGetter {
   private skippedBytes = 0;
   private next = 0;
   private lastPhy = 0;
+  /** The queue offsets of the units in `view`. */
+  private viewFrom = 0;
+  private viewTo = 0;
   private skipped: GetStatus = 'NO_MATCHED_MESSAGE';
   private hasGap = false;
   private lastLoad = 0;
@@ -123,19 +132,45 @@ export class MessageGetter {
     if (units === 0 && this.topic === undefined) {
       return this.result('OFFSET_FOUND_NULL', queue.nextFileOffset(offset), minOffset, maxOffset);
     }
-    // A view ends with its queue file, or where the units in memory begin: continue until a limit is reached.
-    for (const end = Math.min(maxOffset, offset + maxUnits); this.next < end && this.count < maxCount;) {
-      const step = units > 0 ? this.take(queue, units, maxCount, byteLimit, filter) : this.atMissingUnit(queue);
-      if (step === 'wait' && this.next === offset) this.skipped = 'DAMAGED';
-      if (step === 'wait' || step === 'full') break;
-      if (this.count < maxCount) units = queue.view(this.next, end - this.next, this.view);
+    try {
+      // A view ends with its queue file, or where the units in memory begin: continue until a limit is reached.
+      for (const end = Math.min(maxOffset, offset + maxUnits); this.next < end && this.count < maxCount;) {
+        const step = units > 0 ? this.take(queue, units, maxCount, byteLimit, filter) : this.atMissingUnit(queue);
+        this.viewTo = 0;
+        if (step === 'wait' && this.next === offset) this.skipped = 'DAMAGED';
+        if (step === 'wait' || step === 'full') break;
+        if (this.count < maxCount) units = queue.view(this.next, end - this.next, this.view);
+      }
+    } catch (error) {
+      if (!(error instanceof NotCached)) throw error;
+      const examined = this.next - offset;
+      // The more units a filter has skipped, the more it is likely to skip.
+      this.addToLoad(error, Math.max(maxCount - this.count, 2 * (examined - this.count)), filter);
+      if (examined < (error.isThrashing ? 1 : MAX_REPEATED_UNITS)) throw error;
     }
     return this.result(this.count > 0 ? 'FOUND' : this.skipped, this.next, minOffset, maxOffset);
+  }
+
+  /** Adds to a load what the next `count` units of the current view need, so that it is read in parallel. */
+  private addToLoad(load: NotCached, count: number, filter: MessageFilter | undefined): void {
+    const { units, at: first } = this.view;
+    const end = Math.min(this.viewTo, this.next + Math.min(count, MAX_REPEATED_UNITS));
+    for (let offset = this.next; offset < end && !load.isFull; offset++) {
+      const at = first + (offset - this.viewFrom) * UNIT_BYTES;
+      const phy = unitPhy(units, at);
+      const size = unitSize(units, at);
+      if (size === BLANK_UNIT_SIZE || !this.log.hasFile(phy)) continue;
+      const isRejected = unitExtPosition(units, at) < 0 && filter?.matchesTags?.(unitTagsCode(units, at)) === false;
+      if (isRejected) load.add(this.checksums.rangeOf(phy));
+      else this.reader.addToLoad(load, phy, size);
+    }
   }
 
   /** Collects the messages in the current view until a limit is reached, or a unit does not lead to its record. */
   private take(queue: ReadableQueue, count: number, maxCount: number, byteLimit: number, filter?: MessageFilter): Step {
     const { units, at: first } = this.view;
+    this.viewFrom = this.next;
+    this.viewTo = this.next + count;
     this.reader.expectGap(gapBetween(units, first, Math.min(count, maxCount)));
     for (let i = 0; i < count; i++, this.next++) {
       const at = first + i * UNIT_BYTES;
@@ -204,7 +239,8 @@ export class MessageGetter {
     const tagsCode = position < 0 ? unitTagsCode(units, at) : extTagsCode(extUnits.bytes, extUnits.at);
     if (filter.matchesTags(tagsCode)) return false;
     const phy = unitPhy(units, at);
-    if (this.topic === undefined || (this.log.hasFile(phy) && this.checksums.hasTagsCode(phy, tagsCode))) return true;
+    if (this.topic === undefined || (this.log.hasFile(phy) && this.checksums.allowsTagsCode(phy, tagsCode)))
+      return true;
     this.doubtedTagsCode = tagsCode;
     return false;
   }

@@ -17,7 +17,6 @@ class FakeLog {
   blocking: Part[] = [];
   background: Part[] = [];
   mostUnderWay = 0;
-  fails = false;
   private inMemory: Part[] = [];
   private waiting: (() => void)[] = [];
 
@@ -36,16 +35,14 @@ class FakeLog {
     return count;
   }
 
-  async readAsync(targets: readonly Buffer[], offset: number): Promise<number> {
-    const part = { from: offset, to: offset + targets.reduce((total, { length }) => total + length, 0) };
+  async load(offset: number, bytes: number): Promise<void> {
+    const part = { from: offset, to: offset + bytes };
     this.background.push(part);
     await new Promise<void>((resolve) => {
       this.waiting.push(resolve);
       this.mostUnderWay = Math.max(this.mostUnderWay, this.waiting.length);
     });
-    if (this.fails) throw new Error('the disk fails');
     this.inMemory.push(part);
-    return part.to - part.from;
   }
 
   /** Completes all pending background reads. */
@@ -66,8 +63,7 @@ class FakeLog {
 }
 
 const bytesOf = (parts: readonly Part[]): number => parts.reduce((total, { from, to }) => total + to - from, 0);
-const windowsOf = (log: FakeLog, monotonicMs = () => 0): LogWindows =>
-  new LogWindows(log as unknown as CommitLog, { monotonicMs });
+const windowsOf = (log: FakeLog): LogWindows => new LogWindows(log as unknown as CommitLog);
 
 class Reader {
   constructor(
@@ -148,23 +144,10 @@ describe('LogWindows', () => {
       expect(bytesOf(log.blocking)).toBe(count * each);
       const ahead = bytesOf(log.background) - count * each;
       expect(ahead).toBeLessThanOrEqual(128 * MiB);
-      expect(buffers.mock.calls.length).toBeLessThanOrEqual(32 + 2);
+      expect(buffers.mock.calls.length).toBeLessThanOrEqual(32);
       buffers.mockRestore();
     },
   );
-
-  it.each([
-    ['shares the read-ahead of a reader that has just passed', 1000, 1],
-    ['prefetches a range again that may have left the page cache', 60_000, 2],
-  ])('%s', async (_, laterMs, times) => {
-    const log = new FakeLog(FILE_BYTES);
-    let nowMs = 0;
-    const windows = windowsOf(log, () => nowMs);
-    await readRoundRobin(log, [new Reader(windows, 0)], FILE_BYTES);
-    nowMs = laterMs;
-    await readRoundRobin(log, [new Reader(windows, 0)], FILE_BYTES);
-    expect(bytesOf(log.background)).toBe(times * (FILE_BYTES - 256 * KiB));
-  });
 
   it('idle streams do not reduce the read-ahead of an active one', async () => {
     const log = new FakeLog(100 * FILE_BYTES);
@@ -173,13 +156,6 @@ describe('LogWindows', () => {
     log.background = [];
     await readRoundRobin(log, [new Reader(windows, 70 * FILE_BYTES)], 10 * FILE_BYTES);
     expect(Math.max(...log.background.map(({ from, to }) => to - from))).toBe(2 * MiB);
-  });
-
-  it('continues after a failed read-ahead', async () => {
-    const log = new FakeLog(FILE_BYTES);
-    log.fails = true;
-    await readRoundRobin(log, [new Reader(windowsOf(log), 0)], FILE_BYTES);
-    expect(log.background.length).toBeGreaterThan(2);
   });
 
   it('rereads everything after a reset', () => {

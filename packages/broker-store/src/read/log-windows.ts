@@ -1,4 +1,4 @@
-import type { Clock } from '@batonmq/host';
+import type { FileRange } from '../loading/not-loaded';
 import type { CommitLog } from '../log/commit-log';
 import { ReadAhead } from './read-ahead';
 
@@ -41,12 +41,9 @@ export class LogWindows {
   private readonly windowBytes: number;
   readonly ahead: ReadAhead;
 
-  constructor(
-    private readonly log: CommitLog,
-    clock: Pick<Clock, 'monotonicMs'>,
-  ) {
+  constructor(private readonly log: CommitLog) {
     this.windowBytes = Math.min(WINDOW_BYTES, log.fileSize);
-    this.ahead = new ReadAhead(log, clock);
+    this.ahead = new ReadAhead(log);
   }
 
   /** Fast path of `find` that checks only the most recently used window. */
@@ -72,6 +69,12 @@ export class LogWindows {
     if (window !== this.last) this.use(window);
     this.at = SHIFT + offset - start;
     return true;
+  }
+
+  /** What `find` reads for a record; undefined if the record spans windows. @throws HostError */
+  rangeOf(offset: number, size: number): FileRange | undefined {
+    const start = this.startOf(offset);
+    return offset + size > start + this.windowBytes ? undefined : this.log.rangeOf(start, this.windowBytes);
   }
 
   private startOf(offset: number): number {

@@ -1,7 +1,7 @@
 import { SYS_FLAG } from '@batonmq/message';
 import type { IndexService } from '../index-file/index-service';
 import { Fixture, accepted, message, removeTempRoots, tempRoot } from '../../test/store-fixture';
-import { queryByKey } from './query-by-key';
+import { keyQuery } from './query-by-key';
 import type { RecordReader } from './record-reader';
 
 afterAll(removeTempRoots);
@@ -18,7 +18,7 @@ it.each([
   const places = [...Array(100).keys()];
   const index = { query: (_hash, _begin, _end, visit) => void places.every(visit) } as Pick<IndexService, 'query'>;
   const recordAt = jest.fn(() => store.recordAtTrustedOffset(physicalOffset));
-  queryByKey(index as IndexService, { recordAt }, 'T', key, 64, 0, 2 ** 50, 2 ** 50);
+  keyQuery(index as IndexService, { recordAt }, 'T', key, 64, 0, 2 ** 50, 2 ** 50)();
   expect(recordAt.mock.calls.length).toBe(reads);
   await store.stop();
 });
@@ -37,7 +37,7 @@ it('verifies the topic, key and rollback status of each index hit', async () => 
   await store.whenDurable(store.log.maxOffset());
   const index = { query: (_hash, _begin, _end, visit) => void places.every(visit) } as Pick<IndexService, 'query'>;
   const reader = { recordAt: (offset) => store.recordAtTrustedOffset(offset) } as Pick<RecordReader, 'recordAt'>;
-  const found = queryByKey(index as IndexService, reader as RecordReader, 'T', 'k', 9, 0, 2 ** 50, 2 ** 50);
+  const found = keyQuery(index as IndexService, reader as RecordReader, 'T', 'k', 9, 0, 2 ** 50, 2 ** 50)();
   expect(found.records).toEqual([store.recordAtTrustedOffset(places[0] as number)]);
   await store.stop();
 });

@@ -56,9 +56,10 @@ export class KeyQueryBudget {
  * Queries the index and verifies each hit against its record, since the index stores only hashes. This excludes hash
  * collisions, stale entries after a truncation (store-format.md B7) and rolled-back messages. Records at or above
  * `limit` are also excluded: they may have been indexed before a restart but are not yet visible.
+ * @returns a function that takes the next step. If it throws NotCached, its next call continues at the same entry
  * @source DefaultMessageStore.queryMessage
  */
-export function queryByKey(
+export function keyQuery(
   index: IndexService | undefined,
   reader: Pick<RecordReader, 'recordAt'> & { isOfOtherTopic?(phy: number): boolean },
   topic: string,
@@ -68,16 +69,15 @@ export function queryByKey(
   end: number,
   limit: number,
   kind: KeyKind = 'key',
-): KeyQueryResult {
+): () => KeyQueryResult {
   const hash = indexHash(javaHash(key, keyPrefixHash(topic, kind)));
   const records: Buffer[] = [];
   const seen = new Set<number>();
   const budget = new KeyQueryBudget(topic);
   const visit = (phy: number): boolean => {
-    if (seen.has(phy)) return true;
-    seen.add(phy);
-    if (phy >= limit) return true;
+    if (seen.has(phy) || phy >= limit) return true;
     const record = reader.isOfOtherTopic?.(phy) ? undefined : reader.recordAt(phy);
+    seen.add(phy);
     if (record !== undefined && hasKey(record, topic, key, kind)) {
       records.push(record);
       budget.match(record);
@@ -86,19 +86,20 @@ export function queryByKey(
     }
     return records.length < maxNum && !budget.isSpent;
   };
-  const step = (from: ChainWalk['next']): KeyQueryResult => {
-    const walk: ChainWalk = { stepsLeft: MAX_STEPS, next: from };
+  const walk: ChainWalk = { stepsLeft: 0 };
+  const step = (): KeyQueryResult => {
+    walk.stepsLeft = MAX_STEPS;
     if (maxNum > 0) index?.query(hash, begin, end, visit, walk);
     const isUnfinished = walk.stepsLeft < 0;
     return {
       records: [...records].reverse(),
       isTruncated: records.length < maxNum && (budget.isSpent || isUnfinished),
-      resume: isUnfinished ? () => step(walk.next) : undefined,
+      resume: isUnfinished ? step : undefined,
       indexLastUpdateTimestamp: index?.lastTimestamp ?? 0,
       indexLastUpdatePhyoffset: index?.lastPhyOffset ?? 0,
     };
   };
-  return step(undefined);
+  return step;
 }
 
 function costOf(record: Buffer, topic: string): number {

@@ -1,6 +1,4 @@
-import type { Clock } from '@batonmq/host';
 import type { CommitLog } from '../log/commit-log';
-import { RecentRanges } from './recent-ranges';
 
 /** Read-ahead is 4 × the bytes read sequentially, from 2 to 16 MiB. */
 const DEPTH_FACTOR = 4;
@@ -14,9 +12,8 @@ const CHUNKS = 8;
 const MAX_STREAMS = 64;
 /** A stream is evicted after this many reads by other streams, which frees its share of the total. */
 const MAX_IDLE_READS = 1024;
-/** Leaves thread pool capacity for syncs. */
+/** Leaves most of the disk's time to the loads that a reader is waiting for. */
 const MAX_IN_FLIGHT = 2;
-const SCRATCH_BYTES = 256 << 10;
 
 /** The state of one sequential reader. */
 interface Stream {
@@ -28,26 +25,15 @@ interface Stream {
   lastReadSeq: number;
 }
 
-/**
- * Prefetches log data into the page cache for sequential readers, using the thread pool. The bytes read are discarded;
- * the operating system handles caching and eviction.
- */
+/** Loads the log ahead of sequential readers, so that they rarely have to wait for it. */
 export class ReadAhead {
   /** Keyed by the next expected offset, least recently used first. */
   private readonly streams = new Map<number, Stream>();
-  private readonly scratch: Buffer[] = [];
-  /** The readers of a topic's queues pass over the same log ranges, which only the first of them prefetches. */
-  private readonly recent: RecentRanges;
   private inFlight = 0;
   private readSeq = 0;
   isOn = true;
 
-  constructor(
-    private readonly log: CommitLog,
-    clock: Pick<Clock, 'monotonicMs'>,
-  ) {
-    this.recent = new RecentRanges(clock, MAX_TOTAL);
-  }
+  constructor(private readonly log: CommitLog) {}
 
   /** Records a read of [start, end). @param forward whether the preceding range was read recently */
   onRead(start: number, end: number, forward: boolean): void {
@@ -78,7 +64,7 @@ export class ReadAhead {
     stream.prefetchedTo = Math.max(stream.prefetchedTo, at);
     while (stream.prefetchedTo + part <= at + depth && this.inFlight < MAX_IN_FLIGHT) {
       const start = stream.prefetchedTo;
-      stream.prefetchedTo = this.recent.endOf(start) ?? start + this.load(start, part);
+      stream.prefetchedTo = start + this.load(start, part);
       if (stream.prefetchedTo === start) return;
     }
   }
@@ -88,25 +74,17 @@ export class ReadAhead {
     const { log } = this;
     const bytes = Math.min(most, log.writtenEnd - start, log.fileSize - (start % log.fileSize));
     if (bytes <= 0 || !log.hasFile(start)) return 0;
-    const scratch = this.scratch.pop() ?? Buffer.allocUnsafeSlow(SCRATCH_BYTES);
-    const targets = Array.from({ length: Math.ceil(bytes / SCRATCH_BYTES) }, () => scratch);
-    const rest = bytes % SCRATCH_BYTES;
-    if (rest > 0) targets[targets.length - 1] = scratch.subarray(0, rest);
+    const loading = log.load(start, bytes);
+    if (loading === undefined) return bytes;
     this.inFlight++;
-    this.recent.add(start, start + bytes);
-    void log
-      .readAsync(targets, start)
-      .catch(() => 0) // The foreground read will report the error.
-      .then(() => {
-        this.inFlight--;
-        this.scratch.push(scratch);
-      });
+    void loading.then(() => {
+      this.inFlight--;
+    });
     return bytes;
   }
 
   /** Drops all streams after a truncation or file deletion. */
   reset(): void {
     this.streams.clear();
-    this.recent.clear();
   }
 }

@@ -4,12 +4,13 @@ import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message/internals';
 import { LmqRepair } from '../damage/lmq-repair';
 import { UnitRepair } from '../damage/unit-repair';
 import { StoreError } from '../errors';
+import { NotCached } from '../loading/not-loaded';
 import type { StoreComponents } from '../store/store-components';
 import type { StoreState } from '../store/store-state';
-import { getBatches } from './get-batches';
+import { addBatchesToLoad, getBatches } from './get-batches';
 import { MessageGetter, type TransferLimits } from './get-messages';
 import type { GetResult, MessageFilter } from './get-result';
-import { type KeyKind, type KeyQueryResult, MAX_FOUND_BYTES, queryByKey } from './query-by-key';
+import { type KeyKind, type KeyQueryResult, MAX_FOUND_BYTES, keyQuery } from './query-by-key';
 import { claimedPosition } from './record-position';
 import { RecordReader } from './record-reader';
 import { TimeSearch } from './time-search';
@@ -21,6 +22,8 @@ import { ConsumeQueue } from '../queue/consume-queue';
 
 /** Without a key index, this much of the dispatched log is searched for unique keys. */
 const RECENT_BYTES = 16 << 20;
+/** Less than a page of a queue file. */
+const LAST_UNITS = 128;
 
 /** Implements the read methods of `MessageStore`, which documents them. */
 export class ReadService {
@@ -41,11 +44,12 @@ export class ReadService {
     state: StoreState,
   ) {
     const { commitLog } = deps;
-    this.reader = new RecordReader(commitLog, deps.checksums, deps.host.clock);
+    this.reader = new RecordReader(commitLog, deps.checksums);
     const isRunning = (): boolean => state.phase !== 'stopped' && !state.truncating;
     this.unitRepair = new UnitRepair(deps, isRunning);
     this.lmqRepair = new LmqRepair(deps, isRunning);
     this.limits = limitsOf(deps);
+    commitLog.memoryBytes = this.limits.memoryBytes;
     this.getter = new MessageGetter(commitLog, this.reader, deps.extUnits, this.unitRepair, deps.checksums);
     this.timeSearch = new TimeSearch(commitLog);
     this.unindexedKeys = new UnindexedKeys(commitLog, deps.host.checksums);
@@ -54,6 +58,7 @@ export class ReadService {
   /** Call after the options have changed. */
   refreshLimits(): void {
     Object.assign(this.limits, limitsOf(this.deps));
+    this.deps.commitLog.memoryBytes = this.limits.memoryBytes;
   }
 
   readAhead(on: boolean): void {
@@ -80,8 +85,12 @@ export class ReadService {
           ? this.getter.get(limits, queue, name, offset, maxCount, maxBytes, filter)
           : getBatches(this.deps, this.reader, this.unitRepair, limits, batch, offset, maxCount, maxBytes, filter);
     } catch (error) {
+      this.reader.abandon();
+      if (error instanceof NotCached && batch !== undefined) {
+        error.addRead(() => addBatchesToLoad(error, this.reader, batch, offset, filter ? Infinity : maxCount));
+      }
       if (codeOf(error) !== 'STORE_CORRUPT' || !(queue instanceof LmqQueue)) throw error;
-      const fallback = this.lmqRepair.fallbackAt(queue, offset);
+      const fallback = this.deps.reads.blocking(() => this.lmqRepair.fallbackAt(queue, offset));
       const found = this.getter.get(limits, fallback, undefined, offset, maxCount, maxBytes, filter);
       const waiting = fallback === undefined && { status: 'DAMAGED' as const, nextBeginOffset: offset };
       result = { ...found, ...waiting, maxOffset: queue.maxOffset };
@@ -129,7 +138,10 @@ export class ReadService {
   }
 
   isCold(topic: string, queueId: number, offset: number): boolean {
-    return this.deps.commitLog.writtenEnd - this.logOffsetOf(topic, queueId, offset) > this.limits.memoryBytes;
+    const { table, commitLog } = this.deps;
+    // A new group asks this of the first message of every queue, in one tick.
+    const logOffset = table.find(topic, queueId)?.knownPhyAt(offset) ?? this.logOffsetOf(topic, queueId, offset);
+    return commitLog.writtenEnd - logOffset > this.limits.memoryBytes;
   }
 
   queueOffsetAt(topic: string, queueId: number, logOffset: number): number {
@@ -143,6 +155,13 @@ export class ReadService {
     if (queue instanceof LmqQueue) return queue.offsetAt(logOffset);
     let low = queue?.minOffset ?? 0;
     let high = queue?.maxOffset ?? 0;
+    // Most callers ask for a recent offset, which needs none of the queue's old pages. Two units must agree, so that a
+    // damaged one does not hide all the messages before it.
+    if (high - low > LAST_UNITS) {
+      const first = this.logOffsetOf(topic, queueId, high - LAST_UNITS);
+      const second = this.logOffsetOf(topic, queueId, high - LAST_UNITS + 1);
+      if (first > 0 && first < second && second < logOffset) low = high - LAST_UNITS;
+    }
     while (low < high) {
       const middle = Math.floor((low + high) / 2);
       if (this.logOffsetOf(topic, queueId, middle) < logOffset) low = middle + 1;
@@ -153,10 +172,10 @@ export class ReadService {
 
   /** For an offset that may be arbitrary, only a stored checksum justifies the search for damage. */
   private recordAt(offset: number, isTrusted: boolean): Buffer | undefined {
-    const { commitLog, checksums, damage } = this.deps;
+    const { commitLog, checksums, damage, reads } = this.deps;
     const record = this.reader.recordAt(offset);
     if (record !== undefined || !Number.isSafeInteger(offset) || !commitLog.hasFile(offset)) return record;
-    const range = isTrusted || checksums.has(offset) ? damage.checkAround(offset) : undefined;
+    const range = isTrusted || checksums.has(offset) ? reads.blocking(() => damage.checkAround(offset)) : undefined;
     if (range === undefined) return undefined;
     throw new StoreError('RECORD_DAMAGED', `the commit log is corrupt from ${range.from} to ${range.to}`, {
       hint: 'try again: an intact replica repairs it',
@@ -180,6 +199,11 @@ export class ReadService {
     return this.recordAt(physicalOffset, true);
   }
 
+  addToLoad(load: NotCached, physicalOffset: number, size: number): void {
+    this.reader.expectGap(Infinity);
+    this.reader.addToLoad(load, physicalOffset, size);
+  }
+
   timeOfRecord(physicalOffset: number): number {
     return this.reader.recordAt(physicalOffset) === undefined ? -1 : this.reader.header.storeTimestamp;
   }
@@ -194,7 +218,14 @@ export class ReadService {
     return isBlank && head.readInt32BE(0) === log.fileSize - (physicalOffset % log.fileSize) ? head : undefined;
   }
 
-  queryByKey(topic: string, key: string, maxNum: number, begin: number, end: number, kind?: KeyKind): KeyQueryResult {
+  keyQuery(
+    topic: string,
+    key: string,
+    maxNum: number,
+    begin: number,
+    end: number,
+    kind?: KeyKind,
+  ): () => KeyQueryResult {
     const { index, options, dispatcher } = this.deps;
     const limit = Math.min(maxNum, options.maxMsgsNumBatch);
     if (index?.isRebuilding === true) {
@@ -202,7 +233,7 @@ export class ReadService {
         hint: 'try again later, or ask another replica',
       });
     }
-    return queryByKey(
+    return keyQuery(
       index,
       {
         recordAt: (offset) => this.recordAt(offset, false),

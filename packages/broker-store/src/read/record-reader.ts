@@ -1,6 +1,6 @@
-import type { Clock } from '@batonmq/host';
 import { RecordHeader } from '@batonmq/message';
-import type { RecordCheck } from '@batonmq/message/internals';
+import type { RecordChecksums } from '../damage/record-checksums';
+import { NotCached } from '../loading/not-loaded';
 import type { CommitLog } from '../log/commit-log';
 import type { Segment } from '../log/tail-cache';
 import { LogWindows } from './log-windows';
@@ -10,6 +10,8 @@ import { Slabs } from './slabs';
 const MAX_COPIED_BYTES = 16 << 10;
 /** Records further apart than this are read individually, bypassing the windows. */
 const MAX_GAP_BYTES = 64 << 10;
+/** What is loaded for a record whose size is not known yet. */
+const USUAL_RECORD_BYTES = 4096;
 
 /**
  * Reads records as slices that the caller may retain. Recent records are slices of the tail cache. Older ones are
@@ -35,10 +37,9 @@ export class RecordReader {
 
   constructor(
     private readonly log: CommitLog,
-    private readonly check: RecordCheck,
-    clock: Pick<Clock, 'monotonicMs'>,
+    private readonly check: RecordChecksums,
   ) {
-    this.windows = new LogWindows(log, clock);
+    this.windows = new LogWindows(log);
   }
 
   /** Enables or disables read-ahead. */
@@ -87,6 +88,15 @@ export class RecordReader {
     return this.readOne(offset, size);
   }
 
+  /** Adds to a load what `seekRecord` reads for a record. @throws HostError */
+  addToLoad(load: NotCached, offset: number, size: number): void {
+    const { log } = this;
+    if (!log.hasFile(offset) || log.cached(offset) !== undefined) return;
+    const window = this.scattered || size > MAX_COPIED_BYTES ? undefined : this.windows.rangeOf(offset, size);
+    load.add(this.check.rangeOf(offset));
+    load.add(window ?? log.rangeOf(offset, size));
+  }
+
   private inWindow(): boolean {
     this.buffer = this.windows.buffer;
     this.at = this.windows.at;
@@ -110,7 +120,12 @@ export class RecordReader {
   recordAt(offset: number): Buffer | undefined {
     this.begin();
     this.scattered = true;
-    if (!Number.isSafeInteger(offset) || !this.seek(offset, 8)) return undefined;
+    try {
+      if (!Number.isSafeInteger(offset) || !this.seek(offset, 8)) return undefined;
+    } catch (error) {
+      if (error instanceof NotCached) this.addToLoad(error, offset, USUAL_RECORD_BYTES);
+      throw error;
+    }
     const size = this.buffer.readInt32BE(this.at);
     if (!this.seekRecord(offset, size)) return undefined;
     this.take(size);
@@ -188,6 +203,12 @@ export class RecordReader {
       releaseSlabs?.();
       for (const segment of borrowed) segment.release();
     };
+  }
+
+  /** Frees the slices of a read that has failed. */
+  abandon(): void {
+    this.finish();
+    this.release()?.();
   }
 
   /** Invalidates cached data after a truncation or file deletion. */

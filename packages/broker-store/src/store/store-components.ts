@@ -10,6 +10,7 @@ import { IndexService } from '../index-file/index-service';
 import { LmqDispatch } from '../lmq/lmq-dispatch';
 import { LmqIndex } from '../lmq/lmq-index';
 import { LmqTable } from '../lmq/lmq-table';
+import { BackgroundReads } from '../loading/background-reads';
 import { CommitLog } from '../log/commit-log';
 import { logDirectories, type ResolvedOptions } from '../options';
 import { Appender } from '../put/appender';
@@ -28,6 +29,7 @@ const LMQ_FILES_PER_LOG_FILE = 16;
 export interface StoreComponents {
   readonly host: Host;
   readonly options: ResolvedOptions;
+  readonly reads: BackgroundReads;
   readonly commitLog: CommitLog;
   /** RocketMQ's checks, for records from another replica. */
   readonly check: RecordCheck;
@@ -51,10 +53,11 @@ export interface StoreComponents {
 export function createComponents(given: Host, options: ResolvedOptions): StoreComponents {
   const o = options;
   const root = o.storePathRootDir;
-  const topicDirectories = new TopicDirectories(given, root, queueDirectories(root));
+  const reads = new BackgroundReads(given);
+  const topicDirectories = new TopicDirectories({ ...given, files: reads.files }, root, queueDirectories(root));
   const host = { ...given, files: topicDirectories.files };
   const { files, log: logger, clock } = host;
-  const commitLog = new CommitLog(files, logger, {
+  const commitLog = new CommitLog(files, logger, reads, {
     directories: logDirectories(o.storePathCommitLog),
     fileSize: o.mappedFileSizeCommitLog,
     tailCacheBytes: o.tailCacheBytes,
@@ -78,7 +81,7 @@ export function createComponents(given: Host, options: ResolvedOptions): StoreCo
   const dispatcher = new Dispatcher(commitLog, checksums, damage, table, lmq, levels, index, arrivals, logger);
   const appender = new Appender(clock, host.checksums, commitLog, table, lmq, o);
   const check = new RecordCheck(host.checksums, o.forceVerifyPropCRC);
-  const cleaner = new Cleaner(host, o, commitLog, table, index, checkpoint);
+  const cleaner = new Cleaner(host, o, commitLog, table, index, checkpoint, reads);
   const manifest = new Manifest(host, root, () => ({
     logStart: Math.max(0, commitLog.min),
     position: dispatcher.position,
@@ -88,6 +91,7 @@ export function createComponents(given: Host, options: ResolvedOptions): StoreCo
   return {
     host,
     options,
+    reads,
     commitLog,
     check,
     checksums,

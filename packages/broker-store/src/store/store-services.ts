@@ -103,6 +103,7 @@ export class StoreServices {
     this.tickScheduler.end();
     state.phase = 'stopped';
     housekeeping.stop();
+    this.deps.reads.stop();
     this.stopScrubber();
     const { commitLog, table, index, dispatcher } = this.deps;
     try {

@@ -1,6 +1,6 @@
-import { NotLoaded, type ArchivedQueue } from '@batonmq/broker/internals';
+import { type ArchivedQueue } from '@batonmq/broker/internals';
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
-import { type GetResult, isLmqTopic } from '@batonmq/broker-store/internals';
+import { NotLoaded, type GetResult, isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Catalog, RemoteQueue } from '../catalog';
 import { TieredError } from '../errors';
 import { firstIndex } from '../first-index';

@@ -25,8 +25,8 @@
  * has a limit in bytes that includes downloads in progress, and the number of waiting reads is limited too. Both limits
  * are shared among accounts. An account is the user of a read, or else its topic.
  */
-import { NotLoaded, type Archive, type ArchivedQueue, type BrokerCore, type KeyQuery } from '@batonmq/broker/internals';
-import type { KeyQueryBudget } from '@batonmq/broker-store/internals';
+import { type Archive, type ArchivedQueue, type BrokerCore, type KeyQuery } from '@batonmq/broker/internals';
+import { NotLoaded, type KeyQueryBudget } from '@batonmq/broker-store/internals';
 import { declareLimit } from '@batonmq/host';
 import { Pool } from '@batonmq/remoting/internals';
 import type { Catalog } from '../catalog';

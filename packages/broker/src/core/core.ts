@@ -29,6 +29,7 @@ import { SlaveCommits } from './offsets/slave-commits';
 import { Tables } from './metadata/tables';
 import { ConsumerOffsets } from './offsets/consumer-offsets';
 import { MessageFilters } from './filters/message-filters';
+import { LoadWaits } from './read/load-waits';
 import { NameServerRegistration } from './registration/name-server-registration';
 import { builtInTopics } from './topics/built-in-topics';
 import { hasBatchQueues } from './topics/topic-config';
@@ -138,6 +139,7 @@ export class BrokerCore implements Lifecycle {
   readonly admission: Admission;
   /** The consumer read path. Unlike `store`, it includes other sources such as compacted queues. */
   readonly queues: Queues;
+  readonly loadWaits: LoadWaits;
   /** Periodically saves state that must not get ahead of the durable log. */
   readonly checkpointer: Checkpointer;
   /** Runs the state machines of the features that derive their state from the log. */
@@ -192,6 +194,7 @@ export class BrokerCore implements Lifecycle {
     this.budgets = new Budgets(host, this.tenants, catalog);
     this.sendHooks = new SendHooks(host, this.tenants, sendHooks);
     this.consumeHooks = new ConsumeHooks(host, this.tenants, consumeHooks);
+    this.loadWaits = new LoadWaits(host, (request) => this.budgets.holderOf(request));
     this.queues = new Queues(
       host.timers,
       this.store,
@@ -209,6 +212,7 @@ export class BrokerCore implements Lifecycle {
     this.group = group;
     this.replication = replication;
     this.state = new StateRuntime(this, `${storePaths(config).config}/state`);
+    this.runtimeInfo.add(() => this.state.replays());
     this.metadata = new Metadata(host, tables);
     this.metadataLog = new MetadataLog(this);
     this.metadataApplier = new MetadataApplier(this);

@@ -14,6 +14,7 @@ export type OffsetRequestDeps = Pick<
   | 'host'
   | 'store'
   | 'queues'
+  | 'budgets'
   | 'topics'
   | 'groups'
   | 'clients'
@@ -101,10 +102,11 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
     return { code: ResponseCode.SUCCESS };
   });
 
-  router.handle(Requests.SearchOffsetByTimestamp, async ({ header, peer }) => {
+  router.handle(Requests.SearchOffsetByTimestamp, async ({ header, request, peer }) => {
     const { topic, queueId, timestamp, boundaryType } = header;
     const boundary = boundaryType?.toUpperCase() === 'UPPER' ? 'UPPER' : 'LOWER';
-    return offsetResponse(await queues.offsetByTime(topic, queueId, timestamp, boundary, peer.user));
+    const search = (): Promise<number> => queues.offsetByTime(topic, queueId, timestamp, boundary, peer.user);
+    return offsetResponse(await deps.budgets.holding(request, search));
   });
 
   router.handle(Requests.GetMaxOffset, ({ header: { topic, queueId } }) => {
@@ -115,8 +117,10 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
     return offsetResponse(Math.max(0, queues.minOffsetInQueue(topic, queueId)));
   });
 
-  router.handle(Requests.GetEarliestMsgStoreTime, ({ header: { topic, queueId }, reply }) => {
-    const timestamp = queues.earliestTime(topic, queueId);
+  router.handle(Requests.GetEarliestMsgStoreTime, async ({ header: { topic, queueId }, request, reply }) => {
+    const timestamp = await deps.budgets.holding(request, () =>
+      store.reads.complete(() => queues.earliestTime(topic, queueId)),
+    );
     return reply({ timestamp });
   });
 

@@ -1,6 +1,8 @@
+import { NotCached } from '@batonmq/broker-store/internals';
 import { codeOf, textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { Leadership, type LeadershipDeps } from './leadership';
 import { LogApplier } from './log-applier';
+import { ReplayProgress } from './replay-progress';
 import { Snapshots, type SnapshotsDeps } from './snapshots';
 import type { Leader, StateMachine } from './state-machine';
 import { WorkPace } from './work-pace';
@@ -42,6 +44,7 @@ export interface StateHandle<Progress, L> {
  * the log.
  */
 export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implements StateHandle<Progress, L> {
+  readonly replay: ReplayProgress;
   private readonly applier: LogApplier<Progress, Snapshot>;
   private readonly snapshots: Snapshots<Progress, Snapshot>;
   private readonly pace: WorkPace;
@@ -66,6 +69,7 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
   ) {
     this.applier = new LogApplier(deps, machine, (offset) => this.snapshots.beforeChange(offset));
     this.snapshots = new Snapshots(deps, machine, this.applier);
+    this.replay = new ReplayProgress(deps.host, machine.name);
     this.pace = new WorkPace(deps.host.clock);
   }
 
@@ -105,6 +109,7 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
       const outstanding = machine.neededFrom?.(applier.progress) ?? Infinity;
       return Math.min(outstanding, applier.reader.nextOffset, snapshots.neededFrom);
     } catch (error) {
+      if (error instanceof NotCached) throw error;
       this.report(error);
       return 0;
     }
@@ -142,10 +147,22 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
   /** Call every five seconds. @throws HostError */
   async save(): Promise<void> {
     try {
-      if (this.isCurrent && this.snapshots.isDue()) await this.snapshots.save();
+      if (!this.isCurrent || !this.snapshots.isDue()) return;
+      await this.loadForDigest();
+      if (this.isCurrent) await this.snapshots.save();
     } catch (error) {
       if (!this.needsRebuild(error) || !this.isCurrent) throw error;
       this.recoverFrom(error);
+    }
+  }
+
+  /** A snapshot is taken in one tick, and its digest may read the machine's files. */
+  private async loadForDigest(): Promise<void> {
+    const { machine, applier, deps } = this;
+    try {
+      await deps.store.reads.complete(() => this.isCurrent && machine.files?.digest(applier.progress));
+    } catch {
+      // The save reports the error.
     }
   }
 
@@ -205,16 +222,24 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
   }
 
   catchUp(): boolean {
-    return (
-      this.guarded(() => {
-        if (!this.isRunning || this.deps.store.isTruncating || this.discarding !== undefined) return false;
-        if (!this.isLoaded) this.load();
-        const hasMore = this.applier.catchUp();
-        if (this.applier.hasDiverged) this.discard();
-        else this.role?.leadership?.begin();
-        return !hasMore;
-      }) === true
-    );
+    return this.applySome() === true;
+  }
+
+  /** @returns whether all dispatched records are applied; undefined after an error, or if records must be loaded */
+  private applySome(): boolean | undefined {
+    const { store } = this.deps;
+    if (!this.isRunning || store.isTruncating || this.discarding !== undefined) return false;
+    const apply = (): boolean => {
+      if (!this.isLoaded) this.load();
+      const { backlog } = this.applier.reader;
+      this.replay.update(backlog > MAX_BACKLOG_AT_JOIN ? backlog : 0);
+      const hasMore = this.applier.catchUp();
+      if (this.applier.hasDiverged) this.discard();
+      else this.role?.leadership?.begin();
+      return !hasMore;
+    };
+    // The caller may be within an attempt, but a load may interrupt the applier only between two records.
+    return this.guarded(() => store.reads.blocking(apply));
   }
 
   private get isCurrent(): boolean {
@@ -228,7 +253,7 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
       this.discarding.attempt ??= this.removeSnapshot();
       return Infinity;
     }
-    const applyInMs = this.catchUp() ? Infinity : this.deps.store.isTruncating ? BATCH_MS : 0;
+    const applyInMs = this.applySome() !== false ? Infinity : this.deps.store.isTruncating ? BATCH_MS : 0;
     const stepInMs = this.guarded(() => this.step()) ?? RETRY_MS;
     const cleanUpInMs = this.guarded(() => this.isCurrent && this.machine.files?.cleanUp?.()) ? 0 : Infinity;
     this.isFailing = this.lastError !== undefined;
@@ -301,12 +326,13 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
     }
   }
 
-  /** @returns undefined after an error */
+  /** @returns undefined after an error, or if `work` needs a load. Its end schedules the next round */
   private guarded<T>(work: () => T): T | undefined {
     try {
       return work();
     } catch (error) {
-      this.recoverFrom(error);
+      if (error instanceof NotCached) void error.loaded.then(() => this.schedule(0));
+      else this.recoverFrom(error);
       return undefined;
     }
   }

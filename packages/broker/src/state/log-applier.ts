@@ -3,7 +3,7 @@ import { HostError, textOf, type Host } from '@batonmq/host';
 import type { StoredMessage } from '@batonmq/message';
 import { SYSTEM_PREFIX } from '@batonmq/message/internals';
 import { isSystemRecord } from '../core/records/record-marks';
-import { LogReader, endOf, readQueue } from './log-reader';
+import { LogReader, endOf, readQueue, tryReadQueue } from './log-reader';
 import type { Position, SavedState } from './snapshot-file';
 import type { StateMachine } from './state-machine';
 
@@ -59,7 +59,7 @@ export class LogApplier<Progress, Snapshot> implements Position<Progress> {
   }
 
   get reader(): LogReader {
-    this.openReader ??= new LogReader(this.deps.store, this.topics, this.appliedTo);
+    this.openReader ??= new LogReader(this.deps.store, this.topics, this.appliedTo, tryReadQueue);
     return this.openReader;
   }
 
@@ -113,7 +113,7 @@ export class LogApplier<Progress, Snapshot> implements Position<Progress> {
     this.isImported = isImported;
   }
 
-  /** Applies a bounded number of records. @returns whether more remain @throws HostError, StoreError */
+  /** Applies a bounded number of records. @returns whether more remain @throws NotCached, HostError, StoreError */
   catchUp(): boolean {
     let bytes = 0;
     const apply = (record: StoredMessage): void => {
@@ -142,7 +142,7 @@ export class LogApplier<Progress, Snapshot> implements Position<Progress> {
   private apply(record: StoredMessage): void {
     const { topic, physicalOffset: offset } = record;
     if (offset < this.appliedTo) return;
-    this.beforeChange(offset);
+    this.deps.store.reads.attempt(() => this.beforeChange(offset));
     if (this.systemTopics.has(topic) && !isSystemRecord(record)) {
       this.deps.host.log.warn({ topic, offset }, 'ignoring a record that a client wrote to a system topic');
     } else if (topic === this.progressTopic) {

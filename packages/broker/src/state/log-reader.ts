@@ -21,6 +21,17 @@ export function readQueue(
   return { records: found.messages, next: found.nextBeginOffset };
 }
 
+/** Like `readQueue`, without waiting for the disk. @throws NotCached; HostError */
+export function tryReadQueue(
+  store: Pick<MessageStore, 'read' | 'reads'>,
+  topic: string,
+  queueId: number,
+  offset: number,
+  maxCount = BATCH,
+): ReturnType<typeof readQueue> {
+  return store.reads.attempt(() => readQueue(store, topic, queueId, offset, maxCount));
+}
+
 interface Cursor {
   readonly topic: string;
   /** The queue offset after `records`. */
@@ -41,6 +52,7 @@ export class LogReader {
     private readonly store: MessageStore,
     topics: readonly string[],
     from: number,
+    private readonly read: typeof tryReadQueue = readQueue,
   ) {
     this.cursors = topics.map((topic) => ({ topic, next: store.queueOffsetAt(topic, 0, from), records: [] }));
   }
@@ -54,9 +66,17 @@ export class LogReader {
     return lowest;
   }
 
-  /** The number of records that are not read yet. */
+  /**
+   * The number of records that are not read yet. Those that have expired do not count: a new replica learns where each
+   * queue ends without ever having its records.
+   */
   get backlog(): number {
-    return this.cursors.reduce((sum, { topic, next }) => sum + this.store.maxOffsetInQueue(topic, 0) - next, 0);
+    const { store } = this;
+    let count = 0;
+    for (const { topic, next } of this.cursors) {
+      count += store.maxOffsetInQueue(topic, 0) - Math.max(next, store.minOffsetInQueue(topic, 0));
+    }
+    return count;
   }
 
   /**
@@ -82,7 +102,7 @@ export class LogReader {
   private headOf(cursor: Cursor): StoredMessage | undefined {
     const { store } = this;
     while (cursor.records.length === 0 && cursor.next < store.maxOffsetInQueue(cursor.topic, 0)) {
-      const { records, next } = readQueue(store, cursor.topic, 0, cursor.next);
+      const { records, next } = this.read(store, cursor.topic, 0, cursor.next);
       if (next <= cursor.next) {
         throw new StoreError('RECORD_DAMAGED', `offset ${cursor.next} of ${cursor.topic} is damaged`);
       }

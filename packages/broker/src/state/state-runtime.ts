@@ -22,6 +22,7 @@
  * - `LongLivedState` is the smaller contract for state that the log cannot rebuild, such as the table of topics.
  */
 import { StoreError, type MessageStore } from '@batonmq/broker-store';
+import { NotCached } from '@batonmq/broker-store/internals';
 import { textOf, type Host, type Lifecycle, type Scope } from '@batonmq/host';
 import type { Admission } from '../core/admission/admission';
 import type { Checkpointer } from '../core/storage/checkpointer';
@@ -132,6 +133,7 @@ export class StateRuntime implements Lifecycle {
       try {
         return Math.min(state.neededFrom?.() ?? Infinity, reader?.nextOffset ?? Infinity);
       } catch (error) {
+        if (error instanceof NotCached) throw error;
         host.log.error({ state: state.name, error: textOf(error) }, 'failed to read the log; keeping expired files');
         return 0;
       }
@@ -139,6 +141,14 @@ export class StateRuntime implements Lifecycle {
     store.retention.hold({ name, offset, yieldsToFullDisk, yieldsToForcedCleaning });
     if (state.isBehind !== undefined) admission.addReader(name, () => state.isBehind?.() === true);
     return reader;
+  }
+
+  /** The runtime info about long replays: the number of unapplied records of each such state. */
+  replays(): Record<string, string> {
+    const replaying = [...this.states].filter(([, { replay }]) => replay.remainingRecords > 0);
+    return Object.fromEntries(
+      replaying.map(([name, { replay }]) => [`replayBacklog_${name}`, String(replay.remainingRecords)]),
+    );
   }
 
   /** The digests of the states that have applied the whole dispatched log, by name. Replicas agree on them. */

@@ -362,6 +362,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '定时消息、延迟级别消息或重试消息会被延后投递',
     '查看主节点的日志；检查其时钟、负载和 {$brokerStatus}',
   ],
+  'state-replaying': [
+    '{address} 正在为 {state} 重放日志，还剩 {count} 条记录',
+    '完成之前，它不会加入 SyncStateSet；作为主节点时，相应的工作会被推迟，但发送不受影响',
+    '等待即可；其日志每 10 秒显示一次进度',
+  ],
   'proxy-down': [
     'Proxy {proxy} 无响应：{problem}',
     '除非负载均衡器把它的客户端转到其他 Proxy，否则这些客户端会失败',

@@ -5,6 +5,7 @@ import { SyncQueue, replacing } from '../sync-queue';
 import { checkWritable } from './check-writable';
 import { FileRemover, STAT_BLOCK_BYTES } from './file-remover';
 import { lockFile } from './lock';
+import { ReadThreads } from './read-threads';
 import { setImmediate } from './real-timers';
 import { retryWhileBusy } from './retry-while-busy';
 
@@ -12,6 +13,7 @@ const fs = process.getBuiltinModule('node:fs');
 const { dirname } = process.getBuiltinModule('node:path');
 
 const remover = new FileRemover();
+const readThreads = new ReadThreads();
 const FLAGS: Record<OpenMode, number> = {
   read: fs.constants.O_RDONLY,
   write: fs.constants.O_RDWR,
@@ -75,7 +77,12 @@ class NodeFile implements OpenFile {
     for (let left = targets; left.length > 0;) {
       const at = done;
       const count = await this.background<number>('read', at > 0, (callback) =>
-        fs.readv(this.fd, left, position + at, callback),
+        readThreads.acquire(() =>
+          fs.readv(this.fd, left, position + at, (error, bytes) => {
+            readThreads.release();
+            callback(error, bytes);
+          }),
+        ),
       );
       if (count === 0) break;
       done += count;

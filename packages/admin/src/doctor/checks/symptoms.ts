@@ -62,6 +62,16 @@ export const overdueWork: Check = ({ brokers }) =>
       );
   });
 
+/** Reports long replays of the log, such as the one after the takeover of a large RocketMQ store. */
+export const replays: Check = ({ brokers }) =>
+  brokers.flatMap(({ address, status }) =>
+    [...(status ?? [])].flatMap(([key, count]) => {
+      const state = /^replayBacklog_(.+)/.exec(key)?.[1];
+      if (state === undefined) return [];
+      return [finding('state-replaying', `replay of ${state} at ${address}`, { address, state, count: Number(count) })];
+    }),
+  );
+
 export const proxiesUp: Check = ({ proxies }) =>
   proxies.flatMap(({ address: proxy, problem }) =>
     problem === undefined ? [] : [finding('proxy-down', `proxy ${proxy}`, { proxy, problem })],

@@ -50,6 +50,13 @@ export const SYMPTOM_KINDS = {
     why: 'timer messages, delay levels or retries are delivered late',
     remedy: 'read the log of the master; check its clock, its load and {$brokerStatus}',
   },
+  'state-replaying': {
+    severity: 'minor',
+    section: 'work-that-waits',
+    what: '{address} is replaying its log for {state}, with {count} {count|record|records} left',
+    why: 'until it has finished, it does not join the SyncStateSet, and as master it delays that work; sends do not wait',
+    remedy: 'wait; its log shows the progress every 10 s',
+  },
   'proxy-down': {
     severity: 'major',
     section: 'other-findings',

@@ -60,17 +60,25 @@ type Core = Pick<BrokerCore, 'role' | 'topics' | 'queues' | 'snapshots' | 'store
  * @returns undefined for any other request
  */
 export function serveCompacted(
-  { role, topics, queues, snapshots, store, admission }: Core,
+  core: Core,
   copier: QueueCopier,
   request: RemotingCommand,
-): Response | undefined {
-  const { code, header, response } = Requests.PullMessage;
+): Promise<Response> | undefined {
+  const { topics, snapshots, store } = core;
+  const { code, header } = Requests.PullMessage;
   if (request.code !== code || header.field(request, 'consumerGroup') !== GROUP) return undefined;
   if (!snapshots.access.allows(request)) return undefined;
   const { topic, queueId, queueOffset } = header.of(request);
   const config = topics.get(topic);
   if (config === undefined || !isCompactedTopic(config)) return undefined;
   if (queueId < 0 || queueId >= Math.max(config.readQueueNums, config.writeQueueNums)) return undefined;
+  return store.reads.complete(() => pageOf(core, copier, topic, queueId, queueOffset));
+}
+
+/** @throws NotCached */
+function pageOf(core: Core, copier: QueueCopier, topic: string, queueId: number, queueOffset: number): Response {
+  const { role, queues, store, admission } = core;
+  const { response } = Requests.PullMessage;
   const found = queues.getMessages(topic, queueId, queueOffset, PAGE_MESSAGES, PAGE_BYTES);
   const { nextBeginOffset, minOffset, maxOffset } = found;
   // The caller takes an empty page for the end of the queue.

@@ -86,7 +86,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   const { root, compaction: directory } = storePaths(core.config);
   const marks = new CompactionCheckpoint(new SealedFile(host, `${directory}/position-checkpoint`));
   const parents = [`${directory}/compactionLog`, `${directory}/compactionCq`];
-  const byTopic = { ...host, files: new TopicDirectories(host, root, parents).files };
+  const byTopic = { ...host, files: new TopicDirectories({ ...host, files: store.reads.files }, root, parents).files };
   const files = new CompactedQueues(byTopic, directory, settings);
   const trash = new Trash(byTopic, `${directory}/trash`);
   const isCompacted = (topic: string): boolean => isCompactedTopic(topics.get(topic));
@@ -163,7 +163,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   core.state.addLongLived({
     name: 'compacted-queues',
     rewind: (offset) => copier.truncate(offset),
-    neededFrom: () => queueIds().reduce((lowest, id) => Math.min(lowest, neededFrom(id)), Infinity),
+    neededFrom: () => store.reads.map(queueIds(), neededFrom).reduce((a, b) => Math.min(a, b), Infinity),
     isBehind: () => hasBacklog,
     digest: () => copier.digest(queueIds()),
   });

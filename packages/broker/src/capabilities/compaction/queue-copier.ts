@@ -19,7 +19,7 @@ export interface QueueCopierDeps {
   readonly host: Pick<Host, 'log' | 'checksums' | 'clock' | 'timers'>;
   readonly store: Pick<
     MessageStore,
-    'scan' | 'getMessages' | 'queueOffsetAt' | 'minOffsetInQueue' | 'maxOffsetInQueue' | 'logOffsetOf' | 'log'
+    'scan' | 'reads' | 'getMessages' | 'queueOffsetAt' | 'minOffsetInQueue' | 'maxOffsetInQueue' | 'logOffsetOf' | 'log'
   >;
   readonly admission: Pick<Admission, 'needsTransfer'>;
   readonly files: CompactedQueues;
@@ -145,8 +145,11 @@ export class QueueCopier {
    */
   caughtUpQueue(topic: string, queueId: number): QueueSource {
     const { store } = this.deps;
-    this.catchUpBriefly(topic, queueId);
-    const { queue, position } = this.open(topic, queueId);
+    // Opening and copying change the queue's files, so no load may interrupt them.
+    const { queue, position } = store.reads.blocking(() => {
+      this.catchUpBriefly(topic, queueId);
+      return this.open(topic, queueId);
+    });
     // Also if copying waits at a damaged record.
     const hasBacklog =
       position < store.maxOffsetInQueue(topic, queueId) && position >= store.minOffsetInQueue(topic, queueId);

@@ -1,5 +1,5 @@
 import type { MessageInput, MessageStore } from '@batonmq/broker-store';
-import { CLOCK_AT_PUT, putTime } from '@batonmq/broker-store/internals';
+import { NotCached, CLOCK_AT_PUT, putTime } from '@batonmq/broker-store/internals';
 import type { Logger } from '@batonmq/host';
 import { numberOf, propertyOf, withoutProperty, type StoredMessage } from '@batonmq/message';
 import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
@@ -46,6 +46,8 @@ export class DelayLeader implements Leader<DelayOffsets> {
     delaysMs: readonly number[],
     private readonly log: LeaderLog,
     public progress: DelayOffsets | undefined,
+    /** Runs the next step without further delay. */
+    private readonly wake: () => void,
   ) {
     this.levels = delaysMs.map((delayMs, queueId) => {
       // A queue that has expired and lost its files restarts at 0.
@@ -61,8 +63,16 @@ export class DelayLeader implements Leader<DelayOffsets> {
       if (level.pollAtMs > now.monotonicMs || !this.log.hasBudget) break;
       // If this level fails, the others go first in the next step.
       level.pollAtMs = now.monotonicMs + POLL_MS;
-      const waitMs = this.deliverDue(level, now);
-      level.pollAtMs = now.monotonicMs + Math.min(waitMs, POLL_MS);
+      try {
+        const waitMs = this.deps.store.reads.attempt(() => this.deliverDue(level, now));
+        level.pollAtMs = now.monotonicMs + Math.min(waitMs, POLL_MS);
+      } catch (error) {
+        if (!(error instanceof NotCached)) throw error;
+        void error.loaded.then(() => {
+          level.pollAtMs = Math.min(level.pollAtMs, now.monotonicMs);
+          this.wake();
+        });
+      }
       if (level.offset !== (this.progress?.[level.queueId + 1] ?? 0)) {
         this.progress = { ...this.progress, [level.queueId + 1]: level.offset };
       }

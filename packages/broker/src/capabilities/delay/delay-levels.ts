@@ -5,6 +5,7 @@ import { ResponseCode, writeJson } from '@batonmq/remoting';
 import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
+import type { StateHandle } from '../../state/derived-state';
 import { delayHook } from './delay-hook';
 import { DelayJava } from './delay-java';
 import { DelayLeader, type DelayOffsets } from './delay-leader';
@@ -25,11 +26,11 @@ export const delayLevels = standardCapability(declaration, (core: Core, settings
   const { store } = core;
   const levels = parseDelayLevels(settings.messageDelayLevel);
   const java = new DelayJava(core.host.clock, store, core.file('delayOffset.json'));
-  const state = core.state.add<DelayOffsets>({
+  const state: StateHandle<DelayOffsets, unknown> = core.state.add<DelayOffsets>({
     name: 'delayed-messages',
     neededFrom: (offsets) =>
       Math.min(...levels.map((_, queueId) => store.logOffsetOf(SCHEDULE_TOPIC, queueId, offsets?.[queueId + 1] ?? 0))),
-    lead: (log, offsets) => new DelayLeader(core, levels, log, offsets),
+    lead: (log, offsets) => new DelayLeader(core, levels, log, offsets, () => state.wake()),
     java,
   });
   core.topics.reserve({ topicName: SCHEDULE_TOPIC, queues: levels.length, closed: true });
@@ -44,13 +45,13 @@ export const delayLevels = standardCapability(declaration, (core: Core, settings
     const offsets = Object.fromEntries(usedLevels().map(({ level, delivered }) => [level, delivered]));
     return { code: ResponseCode.SUCCESS, body: writeJson(java.toJson({ ...offsets, ...state.progress })) };
   });
-  const overdueMs = (delayMs: number, queueId: number): number => {
+  const overdueMs = ([queueId, delayMs]: [number, number]): number => {
     const next = Math.max(state.progress?.[queueId + 1] ?? 0, store.minOffsetInQueue(SCHEDULE_TOPIC, queueId));
     const isPending = next < store.maxOffsetInQueue(SCHEDULE_TOPIC, queueId);
     const storedMs = isPending ? store.timeAt(SCHEDULE_TOPIC, queueId, next) : 0;
     return storedMs > 0 ? core.host.clock.wallMs() - storedMs - delayMs : 0;
   };
-  core.symptoms.addMasterWait('delay', () => Math.max(0, ...levels.map(overdueMs)));
+  core.symptoms.addMasterWait('delay', () => Math.max(0, ...store.reads.map([...levels.entries()], overdueMs)));
   core.runtimeInfo.add(() =>
     Object.fromEntries(
       usedLevels().map(({ level, delivered, max }) => [`scheduleMessageOffset_${level}`, `${delivered},${max}`]),

@@ -36,10 +36,13 @@ export class DelayedCounts {
     let count = 0;
     let isComplete = true;
     for (const { queueId, end } of levels) {
-      for (; reads < MAX_READS && this.readMore(queueId, end); reads++) await yieldToEventLoop(host.timers);
-      const known = this.waitingIn(queueId);
+      const readMore = (): Promise<boolean> => store.reads.complete(() => this.readMore(queueId, end));
+      for (; reads < MAX_READS && (await readMore()); reads++) await yieldToEventLoop(host.timers);
       // The messages of a deleted topic with this name will be dropped.
-      const first = store.queueOffsetAt(SCHEDULE_TOPIC, queueId, topics.deletedAt(topic) ?? 0);
+      const first = await store.reads.complete(() =>
+        store.queueOffsetAt(SCHEDULE_TOPIC, queueId, topics.deletedAt(topic) ?? 0),
+      );
+      const known = this.waitingIn(queueId);
       count += known.topics.filter((name, at) => name === topic && known.from + at >= first).length;
       isComplete &&= known.from + known.topics.length >= end;
     }

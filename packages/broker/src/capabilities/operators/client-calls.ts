@@ -11,7 +11,6 @@ import {
 import { LargeBodyParser, entryBytes, onlyDeclared, relayedResponse } from '@batonmq/remoting/internals';
 import { parseOffsetMessageId } from '@batonmq/message';
 import type { ClientConnection } from '../../core/clients/client-registry';
-import { readThrough } from '../../core/read/archive';
 import type { BrokerCore } from '../../core/core';
 
 const TIMEOUT_MS = 10_000;
@@ -20,7 +19,7 @@ const STATUS_TIMEOUT_MS = 5000;
 const PARSED_BYTES = 32;
 const CALL_BYTES = 1024;
 
-type Deps = Pick<BrokerCore, 'host' | 'clients' | 'queues' | 'config' | 'budgets' | 'popSubscriptions'>;
+type Deps = Pick<BrokerCore, 'host' | 'clients' | 'queues' | 'loadWaits' | 'config' | 'budgets' | 'popSubscriptions'>;
 
 /**
  * Forwards admin requests to consumers over their existing connections (broker.md 10). Each is encoded anew from
@@ -29,7 +28,7 @@ type Deps = Pick<BrokerCore, 'host' | 'clients' | 'queues' | 'config' | 'budgets
  */
 export function clientCalls(
   router: RequestRouter,
-  { host, clients, queues, config, budgets, popSubscriptions }: Deps,
+  { host, clients, queues, loadWaits, config, budgets, popSubscriptions }: Deps,
 ): void {
   const parser = new LargeBodyParser(host);
   const membersOf = (group: string): ClientConnection[] => [
@@ -75,7 +74,7 @@ export function clientCalls(
     forward(incoming, Requests.GetConsumerRunningInfo.request(incoming.header)),
   );
   router.handle(Requests.ConsumeMessageDirectly, (incoming) =>
-    readThrough(incoming, () => {
+    loadWaits.readThrough(incoming, () => {
       const { header } = incoming;
       const id = header.msgId;
       const record = /^[0-9a-f]{32,56}$/i.test(id)

@@ -12,8 +12,8 @@ import {
 } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 
-/** The offset of each can take a binary search by time. */
-const QUEUES_PER_TICK = 32;
+/** The offset of each can take a binary search by time, whose loads depend on one another. */
+const QUEUES_AT_ONCE = 32;
 
 /**
  * Resets consumer offsets to a time or an offset, for online and offline groups (broker.md 7.6). An online consumer
@@ -74,9 +74,11 @@ export class OffsetResets {
     const targets: [queueId: number, offset: number][] = [];
     const deletions = (): string => `${topics.deletedAt(topic)} ${groups.deletedAt(group)}`;
     const before = deletions();
-    for (const queueId of queues) {
-      if ((targets.length + 1) % QUEUES_PER_TICK === 0) await yieldToEventLoop(this.core.host.timers);
-      targets.push([queueId, await this.targetOf(topic, queueId, header, peer.user)]);
+    for (let at = 0; at < queues.length; at += QUEUES_AT_ONCE) {
+      if (at > 0) await yieldToEventLoop(this.core.host.timers);
+      const some = queues.slice(at, at + QUEUES_AT_ONCE);
+      const offsets = await Promise.all(some.map((queueId) => this.targetOf(topic, queueId, header, peer.user)));
+      some.forEach((queueId, index) => targets.push([queueId, offsets[index] as number]));
     }
     // The offsets would apply to a new topic or group of the same name, and skip its messages.
     if (deletions() !== before) {

@@ -41,6 +41,7 @@ type Core = Pick<
   | 'rates'
   | 'requests'
   | 'queues'
+  | 'loadWaits'
   | 'limits'
   | 'budgets'
 >;

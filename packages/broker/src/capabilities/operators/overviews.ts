@@ -13,6 +13,7 @@ type Deps = Pick<
   | 'config'
   | 'store'
   | 'queues'
+  | 'loadWaits'
   | 'topics'
   | 'offsets'
   | 'offsetChanges'
@@ -35,7 +36,7 @@ const MAX_CLONED_QUEUES = 131_072;
  * @source AdminBrokerProcessor
  */
 export function overviews(router: RequestRouter, core: Deps): void {
-  const { host, config, store, topics, offsets, clients } = core;
+  const { host, config, store, topics, offsets, clients, loadWaits } = core;
   const { brokerName } = config;
   router.handle(Requests.GetAllProducerInfo, ({ reply }) => {
     const bootMs = host.clock.wallMs() - host.clock.monotonicMs();
@@ -49,58 +50,62 @@ export function overviews(router: RequestRouter, core: Deps): void {
     return reply({}, { data: Object.fromEntries(data) });
   });
 
-  router.handle(Requests.GetBrokerConsumeStats, ({ header: { isOrder: onlyOrdered }, reply }) => {
-    const byGroup = new Map<string, object[]>();
-    let totalDiff = 0;
-    const backlogs = new Backlogs(core);
-    for (const { topic, group, queues } of backlogs.all()) {
-      const settings = topics.get(topic);
-      if (settings === undefined || (onlyOrdered && !settings.order)) continue;
-      const offsetTable = new Map<object, object>();
-      for (const [queueId, consumerOffset] of queues) {
-        const brokerOffset = store.maxOffsetInQueue(topic, queueId);
-        const lastTimestamp = consumerOffset > 0 ? store.timeAt(topic, queueId, consumerOffset - 1) : 0;
-        totalDiff += Math.max(0, brokerOffset - consumerOffset);
-        offsetTable.set(
-          { brokerName, queueId, topic },
-          { brokerOffset, consumerOffset, lastTimestamp, pullOffset: consumerOffset },
-        );
+  router.handle(
+    Requests.GetBrokerConsumeStats,
+    loadWaits.reporting(async ({ header: { isOrder: onlyOrdered }, reply }) => {
+      const byGroup = new Map<string, object[]>();
+      const timeReads: (() => void)[] = [];
+      let totalDiff = 0;
+      const backlogs = new Backlogs(core);
+      for (const { topic, group, queues } of backlogs.all()) {
+        const settings = topics.get(topic);
+        if (settings === undefined || (onlyOrdered && !settings.order)) continue;
+        const offsetTable = new Map<object, object>();
+        for (const [queueId, consumerOffset] of queues) {
+          const brokerOffset = store.maxOffsetInQueue(topic, queueId);
+          totalDiff += Math.max(0, brokerOffset - consumerOffset);
+          const row = { brokerOffset, consumerOffset, lastTimestamp: 0, pullOffset: consumerOffset };
+          offsetTable.set({ brokerName, queueId, topic }, row);
+          timeReads.push(() => {
+            if (consumerOffset > 0) row.lastTimestamp = store.timeAt(topic, queueId, consumerOffset - 1);
+          });
+        }
+        const consumeTps = core.rates.perSecond(core.traffic.given.get(topic, group));
+        if (!byGroup.has(group)) byGroup.set(group, []);
+        byGroup.get(group)?.push({ consumeTps, offsetTable });
       }
-      const consumeTps = core.rates.perSecond(core.traffic.given.get(topic, group));
-      if (!byGroup.has(group)) byGroup.set(group, []);
-      byGroup.get(group)?.push({ consumeTps, offsetTable });
-    }
-    if (!onlyOrdered) totalDiff += backlogs.unlistedMessages;
-    const consumeStatsList = [...byGroup].map(([group, stats]) => ({ [group]: stats }));
-    const brokerAddr = brokerAddresses(config).address;
-    return reply({}, { consumeStatsList, brokerAddr, totalDiff, totalInflightDiff: 0 });
-  });
+      if (!onlyOrdered) totalDiff += backlogs.unlistedMessages;
+      await store.reads.forEach(timeReads, (read) => read());
+      const consumeStatsList = [...byGroup].map(([group, stats]) => ({ [group]: stats }));
+      const brokerAddr = brokerAddresses(config).address;
+      return reply({}, { consumeStatsList, brokerAddr, totalDiff, totalInflightDiff: 0 });
+    }),
+  );
 
-  router.handle(Requests.QueryConsumeQueue, ({ header: { topic, queueId, index, count, consumerGroup }, reply }) => {
-    if (topics.get(topic) === undefined) {
-      throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${topic}] not exist`);
-    }
+  router.handle(
+    Requests.QueryConsumeQueue,
+    loadWaits.reporting(async ({ header: { topic, queueId, index, count, consumerGroup }, reply }) => {
+      if (topics.get(topic) === undefined) {
+        throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${topic}] not exist`);
+      }
 
-    const found = store.getMessages(
-      topic,
-      queueId,
-      Math.max(0, index),
-      Math.min(MAX_ENTRIES, count),
-      Number.MAX_SAFE_INTEGER,
-    );
-    const queueData = found.chunks.map((record) => {
-      const { physicalOffset, properties } = decodeMessage(record);
-      const tags = propertyOf(properties, 'TAGS');
-      const tagsCode = tags === undefined ? 0 : javaHash(tags);
-      return { physicOffset: physicalOffset, physicSize: record.length, tagsCode, eval: false };
-    });
-    const minQueueIndex = store.minOffsetInQueue(topic, queueId);
-    const maxQueueIndex = store.maxOffsetInQueue(topic, queueId);
-    const subscriptionData = clients.consumerGroup(consumerGroup ?? '')?.subscriptions.get(topic);
-    // There are no precomputed filter bitmaps; RocketMQ reports that as the text `null`.
-    const filterData = subscriptionData ? 'null' : consumerGroup && `${consumerGroup}@${topic} is not online!`;
-    return reply({}, { subscriptionData, filterData, queueData, maxQueueIndex, minQueueIndex });
-  });
+      const found = await store.reads.complete(() =>
+        store.getMessages(topic, queueId, Math.max(0, index), Math.min(MAX_ENTRIES, count), Number.MAX_SAFE_INTEGER),
+      );
+      const queueData = found.chunks.map((record) => {
+        const { physicalOffset, properties } = decodeMessage(record);
+        const tags = propertyOf(properties, 'TAGS');
+        const tagsCode = tags === undefined ? 0 : javaHash(tags);
+        return { physicOffset: physicalOffset, physicSize: record.length, tagsCode, eval: false };
+      });
+      const minQueueIndex = store.minOffsetInQueue(topic, queueId);
+      const maxQueueIndex = store.maxOffsetInQueue(topic, queueId);
+      const subscriptionData = clients.consumerGroup(consumerGroup ?? '')?.subscriptions.get(topic);
+      // There are no precomputed filter bitmaps; RocketMQ reports that as the text `null`.
+      const filterData = subscriptionData ? 'null' : consumerGroup && `${consumerGroup}@${topic} is not online!`;
+      return reply({}, { subscriptionData, filterData, queueData, maxQueueIndex, minQueueIndex });
+    }),
+  );
 
   router.handle(Requests.ResetMasterFlushOffset, () => {
     const why = 'slaves compare their logs with the master’s by epochs, and keep no offset that could be reset';

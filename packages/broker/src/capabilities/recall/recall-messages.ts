@@ -15,7 +15,10 @@ const keys = part(brokerConfig, 'recall', [
 
 const declaration = { keys, requests: [Requests.RecallMessage], requires: ['timers'] };
 
-type Core = Pick<BrokerCore, 'host' | 'role' | 'topics' | 'budgets' | 'internalProducer' | 'requests' | 'putHooks'>;
+type Core = Pick<
+  BrokerCore,
+  'host' | 'role' | 'topics' | 'budgets' | 'internalProducer' | 'loadWaits' | 'requests' | 'putHooks'
+>;
 
 /** Adds RECALL_MESSAGE, which cancels a timer message by the handle from its send response. Requires `timers`. */
 export const recall = standardCapability(declaration, (core: Core, settings) => {

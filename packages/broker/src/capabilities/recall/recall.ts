@@ -80,16 +80,15 @@ export interface RecallOptions {
  */
 export class Recall {
   constructor(
-    private readonly deps: Pick<BrokerCore, 'host' | 'role' | 'topics' | 'budgets' | 'internalProducer'>,
+    private readonly deps: Pick<BrokerCore, 'host' | 'role' | 'topics' | 'budgets' | 'internalProducer' | 'loadWaits'>,
     private readonly options: RecallOptions,
   ) {}
 
-  readonly handle = async ({
-    header,
-    request,
-    peer,
-    reply,
-  }: Incoming<typeof Requests.RecallMessage>): Promise<Response> => {
+  readonly handle = (incoming: Incoming<typeof Requests.RecallMessage>) =>
+    this.deps.loadWaits.readThrough(incoming, () => this.recall(incoming));
+
+  /** @throws NotCached before it has stored the marker */
+  private recall({ header, request, peer, reply }: Incoming<typeof Requests.RecallMessage>): Promise<Response> {
     const { producerGroup, topic, recallHandle } = header;
     const handle = this.checked(topic, recallHandle);
     if (!isPropertyValue(handle.uniqueKey) || !isPropertyValue(producerGroup ?? '')) {
@@ -119,13 +118,14 @@ export class Recall {
         (producerGroup === undefined || producerGroup === '' ? '' : pair('PGROUP', producerGroup)),
     };
     const payer = this.deps.budgets.payerOf(request);
-    const response = await this.deps.internalProducer.send(marker, { by: 'TIMER_DELIVER_MS', payer });
-    // Unlike in RocketMQ, a flush or replication timeout is an error: a failover could still lose the marker.
-    if (response.code !== ResponseCode.SUCCESS) {
-      throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `recall failed, ${response.remark ?? 'execute error'}`);
-    }
-    return reply({ msgId: handle.uniqueKey, regionId: this.options.regionId });
-  };
+    return this.deps.internalProducer.send(marker, { by: 'TIMER_DELIVER_MS', payer }).then((response) => {
+      // Unlike in RocketMQ, a flush or replication timeout is an error: a failover could still lose the marker.
+      if (response.code !== ResponseCode.SUCCESS) {
+        throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `recall failed, ${response.remark ?? 'execute error'}`);
+      }
+      return reply({ msgId: handle.uniqueKey, regionId: this.options.regionId });
+    });
+  }
 
   private checked(topic: string, text: string): RecallHandle {
     const { role, topics, host } = this.deps;

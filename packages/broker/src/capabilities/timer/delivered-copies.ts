@@ -5,15 +5,12 @@ import { messagesWithKey } from '../../core/records/messages-with-key';
 import { DELETE_BODY_CRC, deleteKey } from '../../core/records/timed-properties';
 import { originMarkOf, originOf } from '../../core/records/record-marks';
 
-/** The key index rounds times to seconds. */
-const ROUNDING_MS = 2000;
-
 /**
  * Later messages of `topic` with the unique key of `original`. Producers may reuse a key, so these are only candidates.
  */
 function copiesInTheLog(store: MessageStore, original: StoredMessage, topic: string): StoredMessage[] {
   const key = propertyOf(original.properties, 'UNIQ_KEY');
-  return key === undefined ? [] : messagesWithKey(store, topic, key, original.storeTimestamp - ROUNDING_MS);
+  return key === undefined ? [] : messagesWithKey(store, topic, key, original.storeTimestamp);
 }
 
 /**
@@ -58,9 +55,16 @@ export const deletes = ({ properties }: Pick<StoredMessage, 'properties'>, messa
   ) &&
   (numberOf(properties, DELETE_BODY_CRC) ?? message.bodyCrc) === message.bodyCrc;
 
-/** The records of the timer topic that a delete marker refers to, as far as the key index knows them. */
-export function targetsOf(store: MessageStore, marker: Pick<StoredMessage, 'properties'>): StoredMessage[] {
-  return messagesWithKey(store, TIMER_TOPIC, propertyOf(marker.properties, 'UNIQ_KEY') ?? '').filter(
+/**
+ * The records of the timer topic that a delete marker refers to, as far as the key index knows them.
+ * @param sinceMs those that were stored before this time may be omitted
+ */
+export function targetsOf(
+  store: MessageStore,
+  marker: Pick<StoredMessage, 'properties'>,
+  sinceMs = 0,
+): StoredMessage[] {
+  return messagesWithKey(store, TIMER_TOPIC, propertyOf(marker.properties, 'UNIQ_KEY') ?? '', sinceMs).filter(
     (message) => propertyOf(message.properties, 'TIMER_DEL_UNIQKEY') === undefined && deletes(marker, message),
   );
 }

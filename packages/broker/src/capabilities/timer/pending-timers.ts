@@ -13,7 +13,7 @@ import type { TimerCounts } from './timer-status';
 
 export interface PendingTimersDeps {
   readonly log: Logger;
-  readonly store: Pick<MessageStore, 'log'>;
+  readonly store: Pick<MessageStore, 'log' | 'reads'>;
   readonly timers: TimerStore;
   readonly metrics: TimerMetrics;
   readonly counts: TimerCounts;
@@ -35,7 +35,7 @@ export class PendingTimers implements StateMachine<TimerProgress, TimerSnapshot,
       sync: () => timers.sync(store.log.minOffset()),
       digest: (progress) => timers.digest(progress),
       cleanUp: () => {
-        if (timers.hasDropped) metrics.dropped(timers.subtractDropped());
+        if (timers.hasDropped) metrics.dropped(store.reads.attempt(() => timers.subtractDropped()));
         return timers.hasDropped;
       },
       close: () => timers.log.close(),

@@ -37,6 +37,7 @@ export class SlotDelivery {
   doneBelow: number;
   hasRolled = false;
   private isListed = false;
+  private nodesInPart = 0;
   private readonly markers: SlotEntries;
   private readonly messages: SlotEntries;
   /** Digests. Scoped by the marker's topic, so that permission on one topic cannot recall messages in another. */
@@ -57,7 +58,7 @@ export class SlotDelivery {
 
   /**
    * @returns `blocked` if the store is rejecting writes, or the next message is damaged, or must be rolled and may not
-   * @throws StoreError STORE_CORRUPT; HostError
+   * @throws StoreError STORE_CORRUPT; HostError; NotCached
    */
   step(maxMessages: number, mayRoll: boolean): 'done' | 'more' | 'blocked' {
     const { markers, messages, ports, range } = this;
@@ -89,13 +90,20 @@ export class SlotDelivery {
     return messages.isEmpty ? 'done' : 'more';
   }
 
+  /** Up to `count` entries whose messages the next steps will read. */
+  upcoming(count: number): TimerEntry[] {
+    return (this.markers.isEmpty ? this.messages : this.markers).next(count);
+  }
+
   /** @returns whether the list is finished and verified */
   private listPart(): boolean {
     const { markers, messages, reader } = this;
     const isFinished = reader.read((node) => {
       markers.note(node);
       messages.note(node);
-    }, NODES_PER_PART);
+      this.nodesInPart++;
+    }, NODES_PER_PART - this.nodesInPart);
+    this.nodesInPart = 0;
     const part = reader.takePart();
     markers.endPart(part);
     messages.endPart(part);

@@ -17,6 +17,8 @@ export class SlotEntries {
   private readonly parts: SlotPart[] = [];
   private loaded: TimerEntry[] = [];
   private needsPart = false;
+  /** The part that is being read. A load can interrupt that at every node. */
+  private rereading: { readonly reader: SlotReader; readonly entries: TimerEntry[] } | undefined;
 
   constructor(
     private readonly reader: SlotReader,
@@ -43,19 +45,26 @@ export class SlotEntries {
     return this.loaded.length === 0 && this.parts.length > 0;
   }
 
-  /** @throws StoreError STORE_CORRUPT; HostError. Both leave the queue unchanged */
+  /** @throws StoreError STORE_CORRUPT; HostError; NotCached. All leave the queue unchanged */
   oldest(): TimerEntry | undefined {
     if (this.mustRead) {
-      const entries: TimerEntry[] = [];
-      this.reader.reread(this.parts.at(-1) as SlotPart, (node) => {
+      this.rereading ??= { reader: this.reader.reread(this.parts.at(-1) as SlotPart), entries: [] };
+      const { reader, entries } = this.rereading;
+      reader.read((node) => {
         if (this.selects(node)) {
           entries.push({ phy: node.phy, size: node.size, roll: (node.bits & NODE_BIT.roll) !== 0 });
         }
       });
       this.loaded = entries;
+      this.rereading = undefined;
       this.parts.pop();
     }
     return this.loaded.at(-1);
+  }
+
+  /** Up to `count` of the oldest entries, as far as they are in memory. Oldest first. */
+  next(count: number): TimerEntry[] {
+    return this.loaded.slice(-count).reverse();
   }
 
   removeOldest(): void {

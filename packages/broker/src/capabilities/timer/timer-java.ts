@@ -1,21 +1,26 @@
-import type { MessageStore } from '@batonmq/broker-store';
-import type { Host } from '@batonmq/host';
+import { StoreError, type MessageStore } from '@batonmq/broker-store';
+import { textOf, type Host } from '@batonmq/host';
+import { decodeMessage } from '@batonmq/message';
 import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { RequestCode } from '@batonmq/remoting';
 import type { BrokerRole } from '../../core/role/role';
 import type { JavaAdapter } from '../../state/state-machine';
+import { scanTimerLog } from './files/scan-timer-log';
 import { slotTime } from './files/slot-assignment';
 import { TimerCheckpointFile, decodeTimerCheckpoint, type TimerCheckpoint } from './files/timer-checkpoint';
 import type { TimerStore } from './files/timer-store';
 import { WheelFile } from './files/wheel-file';
+import { firstPendingOffset } from './first-pending';
+import { timedRecordOf } from './timer-copy';
 import type { TimerMetrics } from './timer-metrics';
-import { withRange, type TimerProgress } from './timer-progress';
+import { ALL_SLOTS, withRange, type TimerProgress } from './timer-progress';
 
 /** How far a Java broker's checkpoint may be ahead of its deliveries. */
 const CHECKPOINT_LEAD_MS = 10_000;
+const RECORDS_PER_LOG_LINE = 5_000_000;
 
 export interface TimerJavaDeps {
-  readonly host: Pick<Host, 'files' | 'clock'>;
+  readonly host: Pick<Host, 'files' | 'clock' | 'log'>;
   readonly store: MessageStore;
   readonly role: BrokerRole;
   readonly timers: TimerStore;
@@ -32,7 +37,7 @@ export class TimerJava implements JavaAdapter<TimerProgress> {
   /** @param root `storePathRootDir` */
   constructor(
     private readonly deps: TimerJavaDeps,
-    root: string,
+    private readonly root: string,
   ) {
     const { files } = deps.host;
     this.checkFile = new TimerCheckpointFile(files, `${root}/config/timercheck`);
@@ -44,7 +49,43 @@ export class TimerJava implements JavaAdapter<TimerProgress> {
   }
 
   importFiles(): TimerProgress | undefined {
-    return this.import(this.checkFile.read(), undefined);
+    const { host, store, timers } = this.deps;
+    const progress = this.import(this.checkFile.read(), undefined);
+    const [range] = progress ?? [];
+    if (range === undefined) return progress;
+    const [beforeMs, below] = range;
+    const nodes = scanTimerLog(host.files, `${this.root}/timerlog`);
+    const isDone = (phy: number): boolean => {
+      const bytes = store.recordAtTrustedOffset(phy);
+      const record = bytes && timedRecordOf(decodeMessage(bytes));
+      return record !== undefined && timers.lastSlotMs(record) < beforeMs;
+    };
+    try {
+      const from = firstPendingOffset({ records: this.timerRecords(), below, beforeMs, nodes, isDone });
+      const records = store.maxOffsetInQueue(TIMER_TOPIC, 0) - store.queueOffsetAt(TIMER_TOPIC, 0, from);
+      host.log.info({ from, records }, "replaying RocketMQ's timer messages from the oldest that may be pending");
+      return withRange(progress, [ALL_SLOTS, from]);
+    } catch (error) {
+      nodes.return();
+      host.log.warn({ error: textOf(error) }, "cannot tell which of RocketMQ's timer messages are done; replaying all");
+      return progress;
+    }
+  }
+
+  /** The commit log offsets of the timer topic's records. @throws StoreError STORE_CORRUPT unless they ascend */
+  private *timerRecords(): Generator<number> {
+    const { host, store } = this.deps;
+    const first = store.minOffsetInQueue(TIMER_TOPIC, 0);
+    const total = store.maxOffsetInQueue(TIMER_TOPIC, 0) - first;
+    // Each offset is yielded only after the next one, because a damaged unit that points ahead would end the search.
+    let phy = store.logOffsetOf(TIMER_TOPIC, 0, first);
+    for (let done = 1; done <= total; done++) {
+      const next = store.logOffsetOf(TIMER_TOPIC, 0, first + done);
+      if (next <= phy) throw new StoreError('STORE_CORRUPT', `unit ${first + done} of ${TIMER_TOPIC} is out of order`);
+      yield phy;
+      phy = next;
+      if (done % RECORDS_PER_LOG_LINE === 0) host.log.info({ done, total }, "checking RocketMQ's timer messages");
+    }
   }
 
   /**

@@ -1,4 +1,4 @@
-import { CLOCK_TOLERANCE_MS } from '@batonmq/broker-store/internals';
+import { NotCached, CLOCK_TOLERANCE_MS } from '@batonmq/broker-store/internals';
 import { numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
 import { MAX_CLOCK_SKEW_MS } from '../../state/countdown';
 import type { Leader, LeaderLog, Now } from '../../state/state-machine';
@@ -67,19 +67,35 @@ export class TimerLeader implements Leader<TimerProgress> {
     this.firstInheritedMs = deps.timers.wheel.slots[0]?.timeMs;
   }
 
-  /** Whether a delete marker that is appended now is certain to come before the delivery of its message. */
+  /**
+   * Whether a delete marker that is appended now is certain to come before the delivery of its message.
+   * @throws NotCached
+   */
   allowsRecall(marker: Pick<StoredMessage, 'properties'>): boolean {
     const { store } = this.deps;
     const slotMs = numberOf(marker.properties, 'TIMER_OUT_MS') ?? 0;
     if (this.round !== undefined && this.dueMs(slotMs) <= this.round.wallMs) return false;
     if (!this.future.allowsRecall(propertyOf(marker.properties, 'TIMER_DEL_UNIQKEY') ?? '', slotMs)) return false;
-    const targets = targetsOf(store, marker);
+    const targets = store.reads.attempt(() => this.targetsOf(marker, slotMs));
     const topic = propertyOf(marker.properties, 'REAL_TOPIC') ?? '';
-    if (isAnyDelivered(store, targets, topic, false)) return false;
+    if (store.reads.attempt(() => isAnyDelivered(store, targets, topic, false))) return false;
     const mayBeBegun = slotMs === this.firstInheritedMs && slotMs < this.log.now().wallMs + MAX_CLOCK_SKEW_MS;
     if (slotMs >= deliveredBeforeMs(this.progress) && !mayBeBegun) return true;
     // A clock was ahead, so only the message's offset tells. If the key index lacks it, the recall fails.
     return targets.map(timedRecordOf).some((record) => record !== undefined && this.isPending(record));
+  }
+
+  /**
+   * A message is usually in the slot in which it is due, or not applied yet, which limits the search to the index files
+   * since then. All files are searched only for a message that is rolled, delivered or unknown.
+   */
+  private targetsOf(marker: Pick<StoredMessage, 'properties'>, slotMs: number): StoredMessage[] {
+    const { store, timers } = this.deps;
+    const firstPhy = timers.wheel.slot(slotMs)?.firstPhy ?? this.log.appliedOffset;
+    const recent = targetsOf(store, marker, store.timeOfRecord(firstPhy));
+    const isRolled = recent.some(({ properties }) => propertyOf(properties, 'TIMER_ROLL_TIMES') !== undefined);
+    const isComplete = recent.length > 0 && !isRolled && slotMs >= deliveredBeforeMs(this.progress);
+    return isComplete ? recent : targetsOf(store, marker);
   }
 
   step(now: Now): number {
@@ -92,7 +108,9 @@ export class TimerLeader implements Leader<TimerProgress> {
     this.lastWallMs = now.wallMs;
     if (timerStopDequeue) return POLL_MS;
     const pollMs = this.deps.timers.wheel.slots.length > 0 ? POLL_MS : IDLE_MS;
-    return Math.min(pollMs, this.deliverDue(now), this.future.run(now) ? 0 : Infinity);
+    return this.deps.store.reads.attempt(() =>
+      Math.min(pollMs, this.deliverDue(now), this.future.run(now) ? 0 : Infinity),
+    );
   }
 
   private isPending(record: TimedRecord): boolean {
@@ -140,13 +158,21 @@ export class TimerLeader implements Leader<TimerProgress> {
     const isInTime = now.wallMs - this.dueMs(slotMs) < IN_TIME_MS;
     // Rolling is enqueuing: the copy would wait, while its delete marker is consumed.
     const mayRoll = this.enqueuedBelow === Infinity;
-    const outcome = delivery.step(isInTime ? MESSAGES_IN_TIME : MESSAGES_WHEN_LATE, mayRoll);
-    if (outcome !== 'done') {
-      if (delivery.doneBelow > delivery.range.from) {
+    let outcome: ReturnType<SlotDelivery['step']> | undefined;
+    try {
+      outcome = delivery.step(isInTime ? MESSAGES_IN_TIME : MESSAGES_WHEN_LATE, mayRoll);
+    } catch (error) {
+      if (error instanceof NotCached) {
+        for (const { phy, size } of delivery.upcoming(MESSAGES_WHEN_LATE)) this.deps.store.addToLoad(error, phy, size);
+      }
+      throw error;
+    } finally {
+      // A step that ends at a load has appended outputs too.
+      if (outcome !== 'done' && delivery.doneBelow > delivery.range.from) {
         this.progress = withRange(this.progress, partOfSlot(slotMs, delivery.doneBelow));
       }
-      return outcome === 'more' ? 0 : RETRY_MS;
     }
+    if (outcome !== 'done') return outcome === 'more' ? 0 : RETRY_MS;
     const oldest = Math.min(this.deps.timers.wheel.oldest?.firstPhy ?? Infinity, this.log.appliedOffset);
     this.progress = withRange(withRange(this.progress, wholeSlot(slotMs, below)), [ALL_SLOTS, oldest]);
     this.delivery = undefined;

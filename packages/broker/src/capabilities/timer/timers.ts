@@ -68,11 +68,14 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
     return {};
   }
   const { root } = storePaths(core.config);
-  const files = new TimerStore(host, {
-    storePathRootDir: root,
-    mappedFileSizeTimerLog: settings.mappedFileSizeTimerLog,
-    shape: wheelShape(settings.timerPrecisionMs, settings.timerRollWindowSlot),
-  });
+  const files = new TimerStore(
+    { ...host, files: store.reads.files },
+    {
+      storePathRootDir: root,
+      mappedFileSizeTimerLog: settings.mappedFileSizeTimerLog,
+      shape: wheelShape(settings.timerPrecisionMs, settings.timerRollWindowSlot),
+    },
+  );
   const { wheel, shape } = files;
   const topicNames = (): string[] => [...topics.all()].map(({ topicName }) => topicName);
   const metrics = new TimerMetrics(host.clock, core.file('timermetrics'), files.counts, topicNames);

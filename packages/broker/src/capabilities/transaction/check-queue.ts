@@ -28,6 +28,15 @@ export class CheckQueue {
     return waiting;
   }
 
+  /** Takes back transactions that `serve` has passed on, in that order. They are the next of their owners. */
+  putBack(halves: readonly Half[]): void {
+    for (const half of halves.toReversed()) {
+      const backlog = this.backlogs.get(ownerOf(half)) ?? { halves: [], isResend: true };
+      backlog.halves.push(half);
+      this.backlogs.set(ownerOf(half), backlog);
+    }
+  }
+
   /**
    * Passes transactions to `examine` until it returns false, which ends the turn of their owner.
    * @returns whether any are left

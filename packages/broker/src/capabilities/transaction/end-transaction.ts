@@ -36,17 +36,14 @@ export class EndTransaction {
   constructor(
     private readonly deps: Pick<
       BrokerCore,
-      'host' | 'publishers' | 'store' | 'queues' | 'role' | 'acks' | 'putHooks' | 'topics' | 'budgets'
+      'host' | 'publishers' | 'store' | 'queues' | 'role' | 'acks' | 'putHooks' | 'topics' | 'budgets' | 'loadWaits'
     >,
     private readonly transactions: TransactionService,
     private readonly counts: TransactionCounts,
   ) {}
 
-  readonly handle = async ({
-    header: end,
-    request,
-    peer,
-  }: Incoming<typeof Requests.EndTransaction>): Promise<Response | undefined> => {
+  readonly handle = async (incoming: Incoming<typeof Requests.EndTransaction>): Promise<Response | undefined> => {
+    const { header: end, request } = incoming;
     if (end.commitOrRollback !== COMMIT && end.commitOrRollback !== ROLLBACK) return undefined;
     const { transactions } = this;
     if (this.deps.role.current === 'slave') {
@@ -56,7 +53,15 @@ export class EndTransaction {
     // Only the half queue can confirm that the offset is that of a half message.
     await this.deps.queues.untilDispatched(end.commitLogOffset, request);
     if (transactions.leader === undefined) await this.deps.budgets.holding(request, () => transactions.whenReady());
-    const { leader } = transactions;
+    return this.deps.loadWaits.readThrough(incoming, () => this.attempt(incoming, arrivedMs));
+  };
+
+  /** @throws NotCached before it has changed anything */
+  private attempt(
+    { header: end, request, peer }: Incoming<typeof Requests.EndTransaction>,
+    arrivedMs: number,
+  ): Response | Promise<Response> {
+    const { leader } = this.transactions;
     if (!this.deps.role.isMaster) {
       throw new RequestRejected(
         ResponseCode.SERVICE_NOT_AVAILABLE,
@@ -84,10 +89,11 @@ export class EndTransaction {
     // The first attempt may not be replicated yet.
     if (leader.hasEnded(half)) return this.whenSafe(this.deps.store.log.maxOffset(), message);
     return this.end(leader, half, message, end.commitOrRollback === COMMIT);
-  };
+  }
 
   private messageOf({ commitLogOffset }: End): StoredMessage {
-    const record = this.deps.store.indexedRecordAt(commitLogOffset);
+    const { store } = this.deps;
+    const record = store.reads.attempt(() => store.indexedRecordAt(commitLogOffset));
     if (record === undefined) {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `there is no half message at offset ${commitLogOffset}`);
     }
@@ -142,7 +148,7 @@ export class EndTransaction {
     if (commit) {
       const placed = putHooks.place(toReal(message));
       if ('code' in placed) return this.deferEnd(leader, half, placed);
-      if (!this.isCommitted(leader, half, placed)) {
+      if (!store.reads.attempt(() => this.isCommitted(leader, message, placed))) {
         const result = store.put(placed);
         if (result.status !== 'PUT_OK') return this.deferEnd(leader, half, rejectionOf(result.status, result.reason));
         end = result.endOffset;
@@ -156,12 +162,12 @@ export class EndTransaction {
   }
 
   /** Whether an earlier master stored the real message, but not the op message. */
-  private isCommitted({ log }: TransactionLeader, half: Half, real: MessageInput): boolean {
+  private isCommitted({ log }: TransactionLeader, half: StoredMessage, real: MessageInput): boolean {
     if (half.physicalOffset >= log.inheritedEnd) return false;
     if (log.isInherited(real)) return true;
     // A check can come so much later that another failover has happened since.
     const key = propertyOf(real.properties, 'UNIQ_KEY');
-    const candidates = key === undefined ? [] : messagesWithKey(this.deps.store, real.topic, key);
+    const candidates = key === undefined ? [] : messagesWithKey(this.deps.store, real.topic, key, half.storeTimestamp);
     return candidates.some((record) => originOf(record) === half.physicalOffset);
   }
 

@@ -1,4 +1,4 @@
-import { dispatchTicks } from '@batonmq/broker-store/internals';
+import { NotCached, dispatchTicks } from '@batonmq/broker-store/internals';
 import { codeOf, textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
@@ -112,19 +112,33 @@ export class TransactionCheck {
     const { timers } = leader.log.scope;
     let looked = 0;
     let checked = 0;
+    const loading = new Map<Half, Promise<unknown>>();
     this.cancelTick();
     this.tickBytes = 0;
     const hasMore = this.queue.serve((half) => {
       try {
         if (!leader.hasEnded(half)) checked += this.examine(half, leader.checksOf(half), leader.log.now());
       } catch (error) {
-        this.deps.host.log.error({ error: textOf(error) }, 'transaction check failed; retrying next round');
+        if (error instanceof NotCached) loading.set(half, error.loaded);
+        else this.deps.host.log.error({ error: textOf(error) }, 'transaction check failed; retrying next round');
       }
-      return ++looked < SCANNED_PER_TICK && checked < CHECKS_PER_TICK && this.tickBytes < BYTES_PER_TICK;
+      return ++looked < SCANNED_PER_TICK && checked + loading.size < CHECKS_PER_TICK && this.tickBytes < BYTES_PER_TICK;
     });
-    if (hasMore) this.cancelTick = timers.after(1, () => this.scan(leader));
+    this.queue.putBack([...loading.keys()]);
+    if (loading.size > 0) this.scanAfter(Promise.all(loading.values()), leader);
+    else if (hasMore) this.cancelTick = timers.after(1, () => this.scan(leader));
     else this.producers.refresh();
     if (this.unsent.length > 0) this.cancelResend ??= timers.after(RESEND_MS, () => this.resend(leader));
+  }
+
+  private scanAfter(loaded: Promise<unknown>, leader: TransactionLeader): void {
+    let isCancelled = false;
+    this.cancelTick = () => {
+      isCancelled = true;
+    };
+    void loaded.then(() => {
+      if (!isCancelled && !leader.log.scope.hasEnded) this.scan(leader);
+    });
   }
 
   private resend(leader: TransactionLeader): void {
@@ -174,7 +188,7 @@ export class TransactionCheck {
       this.unsent.push(half);
       return 1;
     }
-    const record = store.recordAtTrustedOffset(half.physicalOffset);
+    const record = store.reads.attempt(() => store.recordAtTrustedOffset(half.physicalOffset));
     if (record === undefined) {
       if (!tooOld && half.physicalOffset >= store.log.minOffset()) return 1;
       host.log.error({ offset: half.offset }, 'half message expired from the commit log');

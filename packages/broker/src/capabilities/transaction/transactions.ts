@@ -40,6 +40,7 @@ type Core = Pick<
   | 'publishers'
   | 'putHooks'
   | 'queues'
+  | 'loadWaits'
   | 'state'
   | 'metrics'
 >;

@@ -7,6 +7,12 @@ import { isSystemPair, pairLabels } from './names';
 /** These metrics also report, under empty names, the backlogs that `Backlogs` has no room to list. */
 const COUNT_UNREAD = ['rocketmq_consumer_lag_messages', 'rocketmq_consumer_ready_messages'];
 
+interface Backlog {
+  readonly topic: string;
+  readonly group: string;
+  readonly queues: Iterable<readonly [queueId: number, offset: number]>;
+}
+
 /** A group's position in one queue. */
 interface QueuePosition {
   readonly topic: string;
@@ -28,20 +34,30 @@ export function lagMetrics(core: BrokerCore): Metric[] {
     is_system: isSystemPair(topics, topic, group),
     is_retry: topic.startsWith(RETRY_PREFIX),
   });
+  function* positionsOf({ topic, group, queues }: Backlog): Generator<QueuePosition> {
+    const pulled = traffic.given.get(topic, group)?.next;
+    for (const [queueId, committed] of queues) {
+      const given = Math.max(committed, pulled?.get(queueId) ?? 0);
+      const end = Math.max(given, store.maxOffsetInQueue(topic, queueId));
+      yield { topic, queueId, committed, given, end };
+    }
+  }
+  function* allPositions(): Generator<QueuePosition> {
+    for (const backlog of new Backlogs(core).all()) yield* positionsOf(backlog);
+  }
   const lag = (name: string, help: string, isTime: boolean, of: (position: QueuePosition) => number): Metric => ({
     name,
     kind: 'gauge',
     help,
     ...(isTime ? { unit: 'milliseconds' as const } : {}),
+    prepare: isTime ? () => store.reads.forEach(allPositions(), of) : undefined,
     *read() {
       const backlogs = new Backlogs(core);
-      for (const { topic, group, queues } of backlogs.all()) {
-        const pulled = traffic.given.get(topic, group)?.next;
+      for (const backlog of backlogs.all()) {
+        const { topic, group } = backlog;
         let value = 0;
-        for (const [queueId, committed] of queues) {
-          const given = Math.max(committed, pulled?.get(queueId) ?? 0);
-          const end = Math.max(given, store.maxOffsetInQueue(topic, queueId));
-          const one = of({ topic, queueId, committed, given, end });
+        for (const position of positionsOf(backlog)) {
+          const one = of(position);
           value = isTime ? Math.max(value, one) : value + one;
         }
         yield { labels: labelsOf(topic, group), value };

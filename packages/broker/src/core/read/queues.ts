@@ -1,13 +1,13 @@
 import type { MessageFilter, MessageStore, KeyQueryResult } from '@batonmq/broker-store';
-import { type GetResult, KeyQueryBudget } from '@batonmq/broker-store/internals';
+import { type GetResult, KeyQueryBudget, NotCached, NotLoaded } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
-import { TaskScheduler, type Steps } from '@batonmq/host/internals';
+import { TaskScheduler, awaitInSteps, type WaitingSteps } from '@batonmq/host/internals';
 import { decodeMessage } from '@batonmq/message';
 import type { UntrustedOffset } from '@batonmq/message/internals';
 import { RequestRejected, ResponseCode, type Peer, type RemotingCommand } from '@batonmq/remoting';
 import { entryBytes, type Payer } from '@batonmq/remoting/internals';
 import { BrokerError } from '../../errors';
-import { NotLoaded, type Archive, type ArchivedQueue, type KeyQuery } from './archive';
+import type { Archive, ArchivedQueue, KeyQuery } from './archive';
 import { DispatchWaits } from './dispatch-waits';
 import { withoutForeignRetries } from './retry-owner';
 
@@ -98,8 +98,9 @@ export class Queues {
     filter?: MessageFilter,
   ): GetResult {
     const source = this.find(topic, queueId);
-    if (source !== undefined) return source.get(offset, maxCount, maxBytes, filter);
-    const local = this.store.getMessages(topic, queueId, offset, maxCount, maxBytes, filter);
+    const { reads } = this.store;
+    if (source !== undefined) return reads.attempt(() => source.get(offset, maxCount, maxBytes, filter));
+    const local = reads.attempt(() => this.store.getMessages(topic, queueId, offset, maxCount, maxBytes, filter));
     // An acknowledged message can wait behind a record that all replicas must have first. Its offset is not a wrong
     // one.
     if (offset > local.maxOffset && offset <= this.store.recoveredEndOfQueue(topic, queueId)) {
@@ -136,8 +137,13 @@ export class Queues {
     boundary: Boundary,
     user: string | undefined,
   ): Promise<number> {
+    const inSource = await this.store.reads.complete(() => this.searchSource(topic, queueId, timestampMs, boundary));
+    return inSource ?? this.searchLog(topic, queueId, timestampMs, boundary, user);
+  }
+
+  private searchSource(topic: string, queueId: number, timestampMs: number, boundary: Boundary): number | undefined {
     const source = this.find(topic, queueId);
-    if (source === undefined) return this.searchLog(topic, queueId, timestampMs, boundary, user);
+    if (source === undefined) return undefined;
     const end = this.maxOffsetInQueue(topic, queueId);
     if (boundary === 'LOWER') return endOfOlder(source, end, timestampMs);
     return Math.max(source.minOffset, endOfOlder(source, end, timestampMs + 1) - 1);
@@ -151,12 +157,15 @@ export class Queues {
     user: string | undefined,
   ): Promise<number> {
     const { store } = this;
-    const archived = this.archived(topic, queueId);
-    const localMin = store.minOffsetInQueue(topic, queueId);
     const fromMs = boundary === 'LOWER' ? timestampMs : timestampMs + 1;
-    if (archived === undefined || store.offsetByTime(topic, queueId, fromMs, 'LOWER') > localMin) {
-      return store.offsetByTime(topic, queueId, timestampMs, boundary);
-    }
+    const local = await store.reads.complete(() => {
+      const archived = this.archived(topic, queueId);
+      const localMin = store.minOffsetInQueue(topic, queueId);
+      const isLocal = archived === undefined || store.offsetByTime(topic, queueId, fromMs, 'LOWER') > localMin;
+      return isLocal ? store.offsetByTime(topic, queueId, timestampMs, boundary) : { archived, localMin };
+    });
+    if (typeof local === 'number') return local;
+    const { archived, localMin } = local;
     const first = Math.min(localMin, await archived.offsetByTime(fromMs, user));
     return boundary === 'LOWER' ? first : Math.max(archived.minOffset, first - 1);
   }
@@ -184,7 +193,7 @@ export class Queues {
     }
     const dispatched = this.untilDispatched(physicalOffset, request);
     if (dispatched !== undefined) throw new NotLoaded(() => dispatched);
-    return this.store.indexedRecordAt(physicalOffset);
+    return this.store.reads.attempt(() => this.store.indexedRecordAt(physicalOffset));
   }
 
   /** See `DispatchWaits.until`. */
@@ -194,8 +203,8 @@ export class Queues {
 
   /** See `MessageStore.queryByKey`. @returns a promise only if it takes several steps, or has to search the archive */
   queryByKey(query: KeyQuery, request: RemotingCommand, peer: Peer): KeyQueryResult | Promise<KeyQueryResult> {
-    const indexed = this.queryIndex(query);
-    if (indexed.resume === undefined) return this.withArchived(query, indexed);
+    const indexed = this.attemptStep(this.queryIndex(query));
+    if (!(indexed instanceof NotCached) && indexed.resume === undefined) return this.withArchived(query, indexed);
     // It starts again when the earlier long queries have ended, so that it holds no matches while it waits.
     const reservation = this.holderOf(request).reserve(entryBytes(request));
     return this.longQueries
@@ -204,15 +213,24 @@ export class Queues {
       .then((found) => this.withArchived(query, found as KeyQueryResult));
   }
 
-  private queryIndex({ topic, key, maxNum, beginMs, endMs, kind }: KeyQuery): KeyQueryResult {
-    return this.store.queryByKey(topic, key, maxNum, beginMs, endMs, kind);
+  private queryIndex({ topic, key, maxNum, beginMs, endMs, kind }: KeyQuery): () => KeyQueryResult {
+    return this.store.keyQuery(topic, key, maxNum, beginMs, endMs, kind);
   }
 
-  private *queryInSteps(query: KeyQuery, peer: Peer): Steps<KeyQueryResult> {
-    for (let step = () => this.queryIndex(query); !peer.closed; yield) {
-      const found = step();
-      if (found.resume === undefined) return found;
-      step = found.resume;
+  private attemptStep(step: () => KeyQueryResult): KeyQueryResult | NotCached {
+    try {
+      return this.store.reads.attempt(step);
+    } catch (error) {
+      if (error instanceof NotCached) return error;
+      throw error;
+    }
+  }
+
+  private *queryInSteps(query: KeyQuery, peer: Peer): WaitingSteps<KeyQueryResult> {
+    for (const step = this.queryIndex(query); !peer.closed; yield) {
+      const found = this.attemptStep(step);
+      if (found instanceof NotCached) yield* awaitInSteps(found.loaded);
+      else if (found.resume === undefined) return found;
     }
     throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'the client has disconnected');
   }

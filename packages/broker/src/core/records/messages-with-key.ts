@@ -4,6 +4,8 @@ import { decodeMessage, type StoredMessage } from '@batonmq/message';
 type KeyQueries = Pick<MessageStore, 'queryByKey' | 'queryUnindexed'>;
 
 export const MAX_COPIES = 64;
+/** The key index rounds times to seconds. */
+const ROUNDING_MS = 2000;
 
 /**
  * Finds the latest messages of `topic` with a unique key, including those that are still waiting for replication and
@@ -16,7 +18,13 @@ export function searchByKey(
   key: string,
   sinceMs = 0,
 ): { readonly messages: StoredMessage[]; readonly isTruncated: boolean } {
-  const { records, isTruncated } = store.queryByKey(topic, key, MAX_COPIES, sinceMs, Number.MAX_SAFE_INTEGER);
+  const { records, isTruncated } = store.queryByKey(
+    topic,
+    key,
+    MAX_COPIES,
+    sinceMs - ROUNDING_MS,
+    Number.MAX_SAFE_INTEGER,
+  );
   const messages = [...records, ...store.queryUnindexed(topic, key, MAX_COPIES)].map((record) => decodeMessage(record));
   return { messages, isTruncated };
 }

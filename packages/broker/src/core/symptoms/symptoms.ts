@@ -127,6 +127,7 @@ export class Symptoms {
         kind: 'gauge',
         unit: 'milliseconds',
         help: 'time for which the oldest pending work of each kind has waited',
+        prepare: () => this.deps.store.reads.forEach(this.waits.values(), (waitedMs) => waitedMs()),
         read: () => Array.from(this.waits, ([work, waitedMs]) => ({ labels: { work }, value: waitedMs() })),
       },
       {

@@ -11,7 +11,7 @@ export function routeDeliveryFacts(core: BrokerCore): LifecycleHooks {
 
   requests.handle(Requests.GetDeliveryFacts, async ({ header, reply }) => {
     const { topic, consumerGroup: group, queueId, queueOffset: offset, withPop } = header;
-    const logOffset = store.logOffsetOf(topic, queueId, offset);
+    const logOffset = await store.reads.complete(() => store.logOffsetOf(topic, queueId, offset));
     const skippedBelow = offsets.skippedBelow(topic, group, queueId);
     const isFromFirst = clients.consumerGroup(group)?.consumeFromWhere === 'CONSUME_FROM_FIRST_OFFSET';
     const isStartUnknown = skippedBelow === undefined && !isFromFirst && logOffset < ledFrom;

@@ -1,16 +1,15 @@
 import type { KeyQueryResult } from '@batonmq/broker-store';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
-import { readThrough } from '../../core/read/archive';
 import type { BrokerCore } from '../../core/core';
 
 /** Messages by id and by key (broker.md 11). @source QueryMessageProcessor */
 export function routeQueryRequests(
   router: RequestRouter,
-  { store, queues, config }: Pick<BrokerCore, 'store' | 'queues' | 'config'>,
+  { store, queues, config, loadWaits }: Pick<BrokerCore, 'loadWaits' | 'store' | 'queues' | 'config'>,
 ): void {
   router.handle(Requests.ViewMessageById, (incoming) =>
-    readThrough(incoming, () => {
+    loadWaits.readThrough(incoming, () => {
       const { offset, forRepair } = incoming.header;
       // A repair also needs the records of deleted topics, and the blank record at the end of each file. The bytes are
       // only returned, to a caller that may read every topic.

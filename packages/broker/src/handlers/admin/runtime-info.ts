@@ -16,12 +16,16 @@ const MAX_TOPICS_SHOWN = 10;
  * @returns the rate sampler, which the caller starts and stops
  */
 export function routeRuntimeInfo(
-  { requests, runtimeInfo, host, store, traffic, role }: BrokerCore,
+  { requests, loadWaits, runtimeInfo, host, store, traffic, role }: BrokerCore,
   paths: StorePaths,
 ): { start(): void; stop(): void } {
   const bootMs = host.clock.wallMs();
   const rates = new StoreRates(host, store, traffic, requests.counts);
-  requests.handle(Requests.GetBrokerRuntimeInfo, ({ reply }) => reply({}, { table: runtimeInfo.table() }));
+  requests.handle(Requests.GetBrokerRuntimeInfo, (incoming) =>
+    loadWaits.readThrough(incoming, () =>
+      incoming.reply({}, { table: store.reads.attempt(() => runtimeInfo.table()) }),
+    ),
+  );
   runtimeInfo.add(() => ({
     ...noQueues(),
     ...rateInfo(rates),

@@ -9,6 +9,7 @@ export type StatsRequestDeps = Pick<
   | 'host'
   | 'store'
   | 'queues'
+  | 'loadWaits'
   | 'topics'
   | 'groups'
   | 'offsets'
@@ -20,6 +21,19 @@ export type StatsRequestDeps = Pick<
   | 'symptoms'
 >;
 
+interface Queue {
+  readonly brokerName: string;
+  readonly queueId: number;
+  readonly topic: string;
+}
+
+interface ConsumeRow {
+  readonly brokerOffset: number;
+  readonly consumerOffset: number;
+  readonly pullOffset: number;
+  lastTimestamp: number;
+}
+
 /** More cannot fit in a frame, and would only take memory. */
 const MAX_REPORTED_QUEUES = 150_000;
 
@@ -28,7 +42,7 @@ const MAX_REPORTED_QUEUES = 150_000;
  * @source AdminBrokerProcessor
  */
 export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps): void {
-  const { store, topics, offsets, clients, traffic, rates, symptoms } = deps;
+  const { store, topics, offsets, clients, traffic, rates, symptoms, loadWaits } = deps;
   const { brokerName } = deps.config;
 
   /** Store time of the message before `offset`; 0 if it has expired. */
@@ -37,82 +51,99 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
       ? Math.max(0, store.timeAt(topic, queueId, offset - 1))
       : 0;
 
-  router.handle(Requests.GetTopicStatsInfo, ({ header: { topic }, reply }) => {
-    const config = topics.get(topic);
-    if (config === undefined) throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${topic}] not exist`);
-    const offsetTable = new Map();
-    for (let queueId = 0; queueId < Math.max(config.readQueueNums, config.writeQueueNums); queueId += 1) {
-      const minOffset = Math.max(0, deps.queues.minOffsetInQueue(topic, queueId));
-      const maxOffset = store.maxOffsetInQueue(topic, queueId);
-      const lastUpdateTimestamp = maxOffset > 0 ? timeBefore(topic, queueId, maxOffset) : 0;
-      offsetTable.set({ brokerName, queueId, topic }, { lastUpdateTimestamp, maxOffset, minOffset });
-    }
-    return reply({}, { offsetTable, topicPutTps: rates.perSecond(traffic.produced.get(topic)) });
-  });
-
-  router.handle(Requests.GetConsumeStats, ({ header, reply }) => {
-    const backlogs = new Backlogs(deps);
-    const named = header.topic
-      ? [header.topic].filter((topic) => backlogs.counts(topic, header.consumerGroup))
-      : undefined;
-    // As in RocketMQ, only the topics of `topicList` are reported whatever the group subscribes to.
-    const wanted = new Set(
-      header.topicList ? header.topicList.split(';') : (named ?? backlogs.topicsOf(header.consumerGroup)),
-    );
-    const lacksGroup = deps.groups.get(header.consumerGroup) === undefined;
-    const isHealthCheck = header.withWaits === true && !header.topic && !header.topicList && !lacksGroup;
-    const unread = isHealthCheck ? symptoms.consumers.unreadBy(header.consumerGroup) : undefined;
-    for (const topic of unread?.keys() ?? []) wanted.add(topic);
-    const queues = [...wanted].reduce((sum, topic) => sum + (topics.get(topic)?.readQueueNums ?? 0), 0);
-    if (queues > MAX_REPORTED_QUEUES) {
-      throw new RequestRejected(
-        ResponseCode.INVALID_PARAMETER,
-        `${queues} queues do not fit in a response: name fewer topics`,
-      );
-    }
-    const offsetTable = new Map();
-    let consumeTps = 0;
-    for (const topic of wanted) {
-      const given = traffic.given.get(topic, header.consumerGroup);
-      const pulled = given?.next;
-      consumeTps += rates.perSecond(given);
+  router.handle(
+    Requests.GetTopicStatsInfo,
+    loadWaits.reporting(async ({ header: { topic }, reply }) => {
       const config = topics.get(topic);
-      // -1 makes tools look for the offset at the queue's previous broker.
-      const none = topics.extensions.some((one) => one.movesQueues(topic)) ? -1 : 0;
-      for (let queueId = 0; queueId < (config?.readQueueNums ?? 0); queueId += 1) {
-        const brokerOffset = store.maxOffsetInQueue(topic, queueId);
-        const first = lacksGroup && none === 0 ? backlogs.firstOffset(topic, queueId) : none;
-        const start = unread?.get(topic)?.get(queueId)?.offset ?? first;
-        const consumerOffset = Math.max(none, offsets.query(topic, header.consumerGroup, queueId) ?? start);
-        const lastTimestamp = timeBefore(topic, queueId, consumerOffset);
-        const pullOffset = Math.max(consumerOffset, pulled?.get(queueId) ?? none);
-        const waits = header.withWaits && symptoms.consumers.of(header.consumerGroup, topic, queueId, consumerOffset);
-        offsetTable.set(
-          { brokerName, queueId, topic },
-          { brokerOffset, consumerOffset, lastTimestamp, pullOffset, ...waits },
+      if (config === undefined) throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${topic}] not exist`);
+      const offsetTable = new Map<Queue, { lastUpdateTimestamp: number; maxOffset: number; minOffset: number }>();
+      for (let queueId = 0; queueId < Math.max(config.readQueueNums, config.writeQueueNums); queueId += 1) {
+        const minOffset = Math.max(0, deps.queues.minOffsetInQueue(topic, queueId));
+        const maxOffset = store.maxOffsetInQueue(topic, queueId);
+        offsetTable.set({ brokerName, queueId, topic }, { lastUpdateTimestamp: 0, maxOffset, minOffset });
+      }
+      await store.reads.forEach(offsetTable, ([{ queueId }, row]) => {
+        row.lastUpdateTimestamp = timeBefore(topic, queueId, row.maxOffset);
+      });
+      return reply({}, { offsetTable, topicPutTps: rates.perSecond(traffic.produced.get(topic)) });
+    }),
+  );
+
+  router.handle(
+    Requests.GetConsumeStats,
+    loadWaits.reporting(async ({ header, reply }) => {
+      const backlogs = new Backlogs(deps);
+      const named = header.topic
+        ? [header.topic].filter((topic) => backlogs.counts(topic, header.consumerGroup))
+        : undefined;
+      // As in RocketMQ, only the topics of `topicList` are reported whatever the group subscribes to.
+      const wanted = new Set(
+        header.topicList ? header.topicList.split(';') : (named ?? backlogs.topicsOf(header.consumerGroup)),
+      );
+      const lacksGroup = deps.groups.get(header.consumerGroup) === undefined;
+      const isHealthCheck = header.withWaits === true && !header.topic && !header.topicList && !lacksGroup;
+      const unread = isHealthCheck ? symptoms.consumers.unreadBy(header.consumerGroup) : undefined;
+      for (const topic of unread?.keys() ?? []) wanted.add(topic);
+      const queues = [...wanted].reduce((sum, topic) => sum + (topics.get(topic)?.readQueueNums ?? 0), 0);
+      if (queues > MAX_REPORTED_QUEUES) {
+        throw new RequestRejected(
+          ResponseCode.INVALID_PARAMETER,
+          `${queues} queues do not fit in a response: name fewer topics`,
         );
       }
-    }
-    return reply({}, { consumeTps, offsetTable });
-  });
+      const offsetTable = new Map<Queue, ConsumeRow>();
+      let consumeTps = 0;
+      for (const topic of wanted) {
+        const given = traffic.given.get(topic, header.consumerGroup);
+        const pulled = given?.next;
+        consumeTps += rates.perSecond(given);
+        const config = topics.get(topic);
+        // -1 makes tools look for the offset at the queue's previous broker.
+        const none = topics.extensions.some((one) => one.movesQueues(topic)) ? -1 : 0;
+        for (let queueId = 0; queueId < (config?.readQueueNums ?? 0); queueId += 1) {
+          const brokerOffset = store.maxOffsetInQueue(topic, queueId);
+          const first = lacksGroup && none === 0 ? backlogs.firstOffset(topic, queueId) : none;
+          const start = unread?.get(topic)?.get(queueId)?.offset ?? first;
+          const consumerOffset = Math.max(none, offsets.query(topic, header.consumerGroup, queueId) ?? start);
+          const pullOffset = Math.max(consumerOffset, pulled?.get(queueId) ?? none);
+          const waits = header.withWaits && symptoms.consumers.of(header.consumerGroup, topic, queueId, consumerOffset);
+          offsetTable.set(
+            { brokerName, queueId, topic },
+            { brokerOffset, consumerOffset, lastTimestamp: 0, pullOffset, ...waits },
+          );
+        }
+      }
+      await store.reads.forEach(offsetTable, ([{ topic, queueId }, row]) => {
+        row.lastTimestamp = timeBefore(topic, queueId, row.consumerOffset);
+      });
+      return reply({}, { consumeTps, offsetTable });
+    }),
+  );
 
-  router.handle(Requests.QueryConsumeTimeSpan, ({ header: { topic, group }, reply }) => {
-    const config = topics.get(topic);
-    if (config === undefined) throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${topic}] not exist`);
-    const consumeTimeSpanSet = Array.from({ length: config.writeQueueNums }, (_, queueId) => {
-      const minTimeStamp = deps.queues.earliestTime(topic, queueId);
-      const consumed = offsets.query(topic, group, queueId) ?? 0;
-      const oldestUnread = timeBefore(topic, queueId, Math.max(consumed, store.minOffsetInQueue(topic, queueId)) + 1);
-      return {
-        consumeTimeStamp: consumed > 0 ? timeBefore(topic, queueId, consumed) || -1 : minTimeStamp,
-        delayTime: oldestUnread === 0 ? 0 : Math.max(0, deps.host.clock.wallMs() - oldestUnread),
-        maxTimeStamp: timeBefore(topic, queueId, store.maxOffsetInQueue(topic, queueId)) || -1,
-        messageQueue: { brokerName, queueId, topic },
-        minTimeStamp,
+  router.handle(
+    Requests.QueryConsumeTimeSpan,
+    loadWaits.reporting(async ({ header: { topic, group }, reply }) => {
+      const config = topics.get(topic);
+      if (config === undefined) throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${topic}] not exist`);
+      const spanOf = (queueId: number) => {
+        const minTimeStamp = deps.queues.earliestTime(topic, queueId);
+        const consumed = offsets.query(topic, group, queueId) ?? 0;
+        const oldestUnread = timeBefore(topic, queueId, Math.max(consumed, store.minOffsetInQueue(topic, queueId)) + 1);
+        return {
+          consumeTimeStamp: consumed > 0 ? timeBefore(topic, queueId, consumed) || -1 : minTimeStamp,
+          delayTime: oldestUnread === 0 ? 0 : Math.max(0, deps.host.clock.wallMs() - oldestUnread),
+          maxTimeStamp: timeBefore(topic, queueId, store.maxOffsetInQueue(topic, queueId)) || -1,
+          messageQueue: { brokerName, queueId, topic },
+          minTimeStamp,
+        };
       };
-    });
-    return reply({}, { consumeTimeSpanSet });
-  });
+      const consumeTimeSpanSet = new Array<ReturnType<typeof spanOf>>(config.writeQueueNums);
+      await store.reads.forEach(consumeTimeSpanSet.keys(), (queueId) => {
+        consumeTimeSpanSet[queueId] = spanOf(queueId);
+      });
+      return reply({}, { consumeTimeSpanSet });
+    }),
+  );
 
   router.handle(Requests.QuerySubscriptionByConsumer, ({ header: { group, topic }, reply }) =>
     reply({}, { group, subscriptionData: clients.consumerGroup(group)?.subscriptions.get(topic), topic }),

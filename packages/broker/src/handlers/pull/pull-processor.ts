@@ -12,13 +12,11 @@ import {
   type Response,
 } from '@batonmq/remoting';
 import { entryBytes } from '@batonmq/remoting/internals';
-import { readThrough, resume } from '../../core/read/archive';
 import type { BrokerCore } from '../../core/core';
 import { readForbidden } from '../../core/groups/forbidden-topics';
 import type { SubscriptionGroup } from '../../core/groups/subscription-groups';
 import { PERM_READ } from '../../core/topics/topic-config';
-import { ColdPulls } from './cold-pulls';
-import { SuspendedPulls, type WaitingPull } from './suspended-pulls';
+import { SuspendedPulls, type SuspendedPull } from './suspended-pulls';
 import { suggestedBroker } from './suggested-broker';
 
 /** A woken pull whose turn comes this long after its deadline must be sent again: it was authorized only on arrival. */
@@ -39,6 +37,7 @@ export type PullDeps = Pick<
   | 'config'
   | 'store'
   | 'queues'
+  | 'loadWaits'
   | 'offsetChanges'
   | 'slaveCommits'
   | 'role'
@@ -59,14 +58,11 @@ export type PullDeps = Pick<
 /** How long a pull waits for the repair of a damaged message. After an error, a Java consumer pauses for seconds. */
 const REPAIR_WAIT_MS = 300;
 
-/** How long a pull from the disk waits for its client to read earlier responses. */
-const COLD_WAIT_MS = 10_000;
-
 const UNCHARGED_POSITIONS = 16;
 
 type Pull = HeaderOf<typeof Requests.PullMessage.header>;
 
-/** Whether a pull has just arrived, has waited for the archive or for its turn at the disk, or has been suspended. */
+/** Whether a pull has just arrived, has waited for a load, or has been suspended. */
 type Stage = 'new' | 'loaded' | 'resumed';
 
 /** Maps read statuses to response codes (broker.md 6.4). */
@@ -90,11 +86,9 @@ const CODES: Readonly<Record<GetResult['status'], number>> = {
  */
 export class PullProcessor {
   readonly suspended: SuspendedPulls;
-  private readonly cold: ColdPulls;
 
   constructor(private readonly deps: PullDeps) {
-    this.suspended = new SuspendedPulls(deps.host, (pull) => this.rerun(pull, 'resumed'));
-    this.cold = new ColdPulls(deps.host, (pull) => this.rerun(pull, 'loaded'));
+    this.suspended = new SuspendedPulls(deps.host, (pull) => this.resume(pull));
     deps.store.onArrival((topic, queueId, maxOffset, tagsCode) =>
       this.suspended.arrived(topic, queueId, maxOffset, tagsCode),
     );
@@ -102,22 +96,22 @@ export class PullProcessor {
 
   readonly handle = (incoming: Incoming<typeof Requests.PullMessage>) => {
     const { header, request, peer } = incoming;
-    return readThrough(
+    return this.deps.loadWaits.readThrough(
       incoming,
       (isRepeat) => this.pull(header, request, peer, isRepeat ? 'loaded' : 'new'),
       () => responsesUnread(header.queueOffset),
     );
   };
 
-  private rerun(pull: WaitingPull, stage: Stage): void {
+  private resume(pull: SuspendedPull): void {
     const { request, peer, offset } = pull;
     // Backpressure: a client that suspends thousands of pulls and reads nothing would buffer one copy for each.
     if (peer.busy || this.deps.host.clock.monotonicMs() > pull.deadlineMs + MAX_OVERDUE_MS) {
       return peer.respond(request, responsesUnread(offset));
     }
-    resume(
+    this.deps.loadWaits.resume(
       pull,
-      () => this.pull(Requests.PullMessage.header.of(request), request, peer, stage),
+      () => this.pull(Requests.PullMessage.header.of(request), request, peer, 'resumed'),
       () => responsesUnread(offset),
     );
   }
@@ -135,10 +129,6 @@ export class PullProcessor {
       this.deps.slaveCommits.record(pull.topic, pull.consumerGroup, pull.queueId, pull.commitOffset);
       this.deps.offsets.commit(pull.topic, pull.consumerGroup, pull.queueId, pull.commitOffset);
     }
-    if (stage === 'new' && this.cold.isBusy && queues.isCold(pull.topic, pull.queueId, pull.queueOffset)) {
-      const deadlineMs = host.clock.monotonicMs() + this.deps.tenants.waitMs(COLD_WAIT_MS);
-      if (this.cold.add({ request, peer, offset: pull.queueOffset, deadlineMs })) return undefined;
-    }
     const result = queues.read(
       pull.consumerGroup,
       pull.topic,
@@ -149,7 +139,6 @@ export class PullProcessor {
       MAX_RESPONSE_BYTES,
       filter,
     );
-    if (result.suggestPullingFromSlave) this.cold.onRead();
     const isDamaged = result.status === 'DAMAGED';
     const isOutsideSlaveLog = !this.deps.role.isMaster && (isDamaged || isOutsideLog(result, pull));
     const code = isOutsideSlaveLog ? ResponseCode.PULL_RETRY_IMMEDIATELY : codeOf(result, pull);

@@ -6,15 +6,12 @@ import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import type { Reservation } from '@batonmq/remoting/internals';
 import { TimeSlices } from '../../core/limits/time-slices';
 
-/** A pull that will be handled later. */
-export interface WaitingPull {
+/** A pull that waits for a message. */
+export interface SuspendedPull {
   readonly request: RemotingCommand;
   readonly peer: Peer;
   readonly offset: number;
   readonly deadlineMs: number;
-}
-
-export interface SuspendedPull extends WaitingPull {
   readonly filter: MessageFilter | undefined;
   /** Released when the pull is resumed or dropped. */
   readonly reservation: Reservation;

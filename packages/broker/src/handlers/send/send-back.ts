@@ -12,7 +12,6 @@ import {
   type ReceivedMessage,
 } from '@batonmq/message';
 import { MAX_PROPERTIES_BYTES } from '@batonmq/message/internals';
-import { readThrough } from '../../core/read/archive';
 import { bornHost } from '../../core/write/born-host';
 import type { BrokerCore } from '../../core/core';
 import { FIRST_POP_TIME } from '../../core/read/retry-owner';
@@ -42,6 +41,7 @@ export class SendBack {
       BrokerCore,
       | 'host'
       | 'queues'
+      | 'loadWaits'
       | 'config'
       | 'store'
       | 'role'
@@ -55,7 +55,7 @@ export class SendBack {
   ) {}
 
   readonly handle = (incoming: Incoming<typeof Requests.ConsumerSendMsgBack>) =>
-    readThrough(incoming, () => this.sendBack(incoming));
+    this.deps.loadWaits.readThrough(incoming, () => this.sendBack(incoming));
 
   private sendBack({ header, request }: Incoming<typeof Requests.ConsumerSendMsgBack>): Promise<Response> {
     this.requireMaster();

@@ -1,3 +1,4 @@
+import { NotCached } from '@batonmq/broker-store/internals';
 import { propertyOf } from '@batonmq/message';
 import type { ExtFields, RemotingCommand, Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
@@ -6,7 +7,7 @@ import { placeBatch, placeMessage, type PlaceDeps } from './place-send';
 import { findStoredSend, storeSend, type StoreDeps, type StoredSend } from './store-send';
 import { validateSend, type Send, type ValidateDeps } from './validate-send';
 
-type SendDeps = ValidateDeps & PlaceDeps & StoreDeps & Pick<BrokerCore, 'sendHooks'>;
+type SendDeps = ValidateDeps & PlaceDeps & StoreDeps & Pick<BrokerCore, 'sendHooks' | 'loadWaits'>;
 
 /**
  * SEND_MESSAGE (10), SEND_MESSAGE_V2 (310) and SEND_BATCH_MESSAGE (320): validate, place, store, respond.
@@ -17,9 +18,20 @@ export class SendProcessor {
 
   /** @returns a rejection, or undefined if the send is stored and will be answered when it is safe */
   readonly handle = (send: Send): Response | undefined => {
+    try {
+      return this.attempt(send);
+    } catch (error) {
+      if (!(error instanceof NotCached)) throw error;
+      // Only a message that recalls a timer message has to read old data before it is stored.
+      this.deps.loadWaits.resume(send, () => this.attempt(send));
+      return undefined;
+    }
+  };
+
+  private attempt(send: Send): Response | undefined {
     const rejection = this.process(send);
     return rejection && { ...rejection, header: this.commonFields() };
-  };
+  }
 
   private process(send: Send): Response | undefined {
     const { deps } = this;

@@ -26,7 +26,7 @@ export class SlotReader {
   /**
    * @param visit gets a view that is valid only during the call
    * @returns whether the list is finished, and what was visited is right
-   * @throws StoreError STORE_CORRUPT; HostError
+   * @throws StoreError STORE_CORRUPT; HostError or NotCached, after which the next call continues
    */
   read(visit: (node: TimerNode) => void, maxNodes = Infinity): boolean {
     const { slot, log } = this;
@@ -58,8 +58,8 @@ export class SlotReader {
     return { timeMs: this.slot.timeMs, first: this.next + 1, last, hash };
   }
 
-  /** Visits the nodes of a part again, newest first. @throws StoreError STORE_CORRUPT if they differ; HostError */
-  reread(part: SlotPart, visit: (node: TimerNode) => void): void {
-    new SlotReader(this.log, part).read(visit);
+  /** A reader that visits the nodes of a part again, and verifies that they are the same. */
+  reread(part: SlotPart): SlotReader {
+    return new SlotReader(this.log, part);
   }
 }

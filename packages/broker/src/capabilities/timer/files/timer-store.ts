@@ -1,3 +1,4 @@
+import { NotCached } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
 import { ChurnMap } from '@batonmq/host/internals';
 import { javaHash } from '@batonmq/message/internals';
@@ -114,6 +115,11 @@ export class TimerStore {
     return isAtWindowEnd(dueMs, slotTime(storeTimestamp, this.shape.precisionMs), this.shape);
   }
 
+  /** The last slot into which `link` would put a record. */
+  lastSlotMs(record: TimedRecord): number {
+    return this.isLinkedTwice(record) ? slotTime(record.dueMs, this.shape.precisionMs) : this.assignSlot(record).slotMs;
+  }
+
   /** Adds a record to its slot. @returns false if `progress` covers it */
   link(record: TimedRecord, progress: TimerProgress | undefined): boolean {
     const isLinked = this.linkAt(record, this.assignSlot(record), progress);
@@ -160,7 +166,7 @@ export class TimerStore {
   /**
    * Subtracts some nodes of dropped slots from the counts.
    * @returns how much each topic lost of its count
-   * @throws StoreError STORE_CORRUPT
+   * @throws StoreError STORE_CORRUPT; NotCached if it could not read any
    */
   subtractDropped(): Map<TopicKey, number> {
     const lost = new Map<TopicKey, number>();
@@ -174,7 +180,13 @@ export class TimerStore {
     };
     while (parts < this.dropped.length && nodes < NODES_PER_TICK) {
       const reader = this.readSlot(this.dropped[parts++] as SlotPart);
-      if (!reader.read(visit, NODES_PER_TICK - nodes)) unfinished.push(reader.rest);
+      try {
+        if (!reader.read(visit, NODES_PER_TICK - nodes)) unfinished.push(reader.rest);
+      } catch (error) {
+        if (!(error instanceof NotCached) || nodes === 0) throw error;
+        unfinished.push(reader.rest);
+        break;
+      }
     }
     this.dropped.splice(0, parts, ...unfinished);
     for (const [key, count] of lost) this.count(key, -count);

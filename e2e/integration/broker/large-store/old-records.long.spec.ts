@@ -1,0 +1,98 @@
+import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { RequestCode } from '@batonmq/remoting';
+import { switchMaster } from '../../support/raw-client';
+import { ColdGroup, range } from './cold-group';
+
+/** Restarts the slave with an empty page cache, as if RocketMQ had used its store last. */
+async function takeOverFromJava({ group, cluster }: ColdGroup): Promise<void> {
+  const { slave } = group;
+  void slave.stop();
+  await cluster.until('the stop', 60_000, () => !slave.machine.running);
+  await group.inSync(1);
+  slave.machine.boot().files.replace('/store/lock', 'lock');
+  slave.machine.disk.pageCache?.evictAll();
+  slave.start();
+}
+
+async function sendTimers(cold: ColdGroup, thousands: number, seconds: number): Promise<void> {
+  for (let left = thousands; left > 0; left--)
+    await cold.all(1000, () => cold.send('Orders', 0, { TIMER_DELAY_SEC: seconds }, 0, 'm'));
+}
+
+it('the takeover of a store replays its timers only from the oldest pending one', async () => {
+  const cold = await ColdGroup.start(1);
+  await sendTimers(cold, 1, 1);
+  await cold.run(cold.send('Orders', 0, { TIMER_DELAY_SEC: 60 }));
+  await cold.run(cold.send('Orders', 0, { TIMER_DELAY_SEC: 20 }));
+  await cold.cluster.world.run(30_000);
+  await takeOverFromJava(cold);
+  const read = jest.spyOn(cold.group.slave.service!.store, 'read');
+  await cold.group.failOver();
+  await cold.cluster.world.run(40_000);
+  expect(read.mock.calls.find(([topic]) => topic === TIMER_TOPIC)?.[2]).toBe(1000);
+  expect(cold.broker.store.maxOffsetInQueue('Orders', 0)).toBe(1002);
+});
+
+describe('a group with 12,000 timer messages', () => {
+  let cold: ColdGroup;
+  beforeAll(async () => {
+    cold = await ColdGroup.start(1, { accessMessageInMemoryMaxRatio: '0' });
+    await sendTimers(cold, 12, 60);
+  });
+
+  it('shows a long replay in doctor, and only while it lasts', async () => {
+    const { cluster, group, admin } = cold;
+    const replays = async () =>
+      (await cold.run(admin.doctor({ gracePeriodMs: 0 }))).findings.filter(({ kind }) => kind === 'state-replaying');
+    await takeOverFromJava(cold);
+    const { loader } = group.slave.service!.store.reads;
+    const load = loader.load.bind(loader);
+    const slowDisk = jest.spyOn(loader, 'load').mockImplementation(async (ranges) => {
+      // The replay reads whole windows of the log, while doctor's requests read single records.
+      const isReplay = ranges.some(({ bytes }) => bytes > 64 << 10);
+      await (isReplay ? new Promise<void>((resolve) => cluster.world.after(1000, resolve)) : load(ranges));
+    });
+    await cluster.world.run(15_000);
+    expect(await replays()).toMatchObject([{ values: { state: 'timer-messages' } }]);
+    slowDisk.mockRestore();
+    await group.inSync(2);
+    expect(await replays()).toEqual([]);
+    expect(cold.violations).toEqual([]);
+  });
+
+  it('admits a new replica after they have expired', async () => {
+    const { store } = cold.broker;
+    await cold.cluster.world.run(60_000);
+    await cold.age();
+    await cold.age();
+    await cold.run(store.deleteExpired());
+    expect(store.minOffsetInQueue(TIMER_TOPIC, 0)).toBe(12_000);
+    await cold.group.replaceDisk();
+    await cold.group.inSync(2);
+  });
+});
+
+it('a commit and a recall search only the index files since their messages', async () => {
+  const cold = await ColdGroup.start(1, { recallMessageEnable: 'true' });
+  await cold.all(40, (file) =>
+    cold.send('Orders', 0, {
+      KEYS: range(255)
+        .map((key) => `${file}-${key}`)
+        .join(' '),
+    }),
+  );
+  await cold.cluster.world.run(5000);
+  const half = await cold.run(cold.send('Orders', 0, { TRAN_MSG: 'true', PGROUP: 'shop', UNIQ_KEY: 'half' }, 4));
+  const timer = await cold.run(cold.send('Orders', 0, { TIMER_DELAY_SEC: 1800, UNIQ_KEY: 'timer' }));
+  await switchMaster(cold.cluster);
+  await cold.evict();
+  const load = jest.spyOn(cold.broker.store.reads.loader, 'load');
+  const commitLogOffset = parseInt(String(half.extFields['msgId']).slice(16), 16);
+  const commit = { producerGroup: 'shop', tranStateTableOffset: 0, commitLogOffset, commitOrRollback: 8 };
+  const recall = { topic: 'Orders', recallHandle: timer.extFields['recallHandle'] };
+  expect(await cold.run(cold.invoke(RequestCode.END_TRANSACTION, commit))).toMatchObject({ code: 0 });
+  expect(await cold.run(cold.invoke(RequestCode.RECALL_MESSAGE, recall))).toMatchObject({ code: 0 });
+  const paths = load.mock.calls.flat(2).map(({ file }) => file.path);
+  expect(new Set(paths.filter((path) => path.includes('/index/'))).size).toBeLessThanOrEqual(1);
+  expect(cold.violations).toEqual([]);
+});

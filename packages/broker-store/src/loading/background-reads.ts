@@ -1,0 +1,179 @@
+/**
+ * Keeps the event loop from waiting for old data (docs/decisions/0001).
+ *
+ * The problem. A read from the page cache takes 5 µs, and an asynchronous one costs the event loop five times as much.
+ * So the store's readers are synchronous. But a store is much larger than memory, and a thousand reads from a cloud disk
+ * stop all clients for a second.
+ *
+ * The rule. Within `attempt`, a file read that may have to wait for the disk throws `NotCached` instead. That loads the
+ * data into the page cache in the background, and the caller then repeats its synchronous code. The repetition sees
+ * the store as it is then, so whatever has happened during the load needs no handling here.
+ *
+ * Unless its pages were loaded recently, a read may have to wait if
+ * - it is of a part of the commit log that is older than `accessMessageInMemoryMaxRatio` allows, or
+ * - reads have turned out to be slow in this tick or in this file (`WaitBudget`), as they are after a reboot.
+ *
+ * Outside `attempt`, reads block. Starts, truncations and repairs rely on that.
+ */
+import type { Files, Host, OpenFile } from '@batonmq/host';
+import { awaitInSteps, yieldToEventLoop, type WaitingSteps } from '@batonmq/host/internals';
+import { StoreError } from '../errors';
+import { WrappedFile, wrapFiles } from '../wrapped-files';
+import { NotCached, type FileRange } from './not-loaded';
+import { PageLoader } from './page-loader';
+import { WaitBudget } from './wait-budget';
+
+/** Searches and scans usually continue nearby, and a disk takes no longer for this much than for one page. */
+const BLOCK_BYTES = 16 << 10;
+/** A search by time needs about 60 loads. After this many, the page cache cannot keep them, and the read blocks. */
+const MAX_LOADS = 512;
+const PARALLEL_ITEMS = 64;
+const SLICE_MS = 2;
+
+/** What a read of pages that were not loaded does: wait, wait only while the budget lasts, or never wait. */
+type Mode = 'blocking' | 'budget' | 'background';
+
+type ReadSync = (file: OpenFile, target: Buffer, targetStart: number, length: number, position: number) => number;
+
+class InterruptibleFile extends WrappedFile {
+  constructor(
+    file: OpenFile,
+    private readonly readOrThrow: ReadSync,
+  ) {
+    super(file);
+  }
+
+  override readSync(target: Buffer, targetStart: number, length: number, position: number): number {
+    return this.readOrThrow(this.file, target, targetStart, length, position);
+  }
+}
+
+/** Runs synchronous readers without waiting for the disk. They must be safe to repeat after any of their file reads. */
+export class BackgroundReads {
+  /** The host's files, whose reads follow the rule above. */
+  readonly files: Files;
+  readonly loader: PageLoader;
+  private readonly budget: WaitBudget;
+  private mode: Mode = 'blocking';
+  private isStopped = false;
+
+  constructor(private readonly host: Pick<Host, 'files' | 'clock' | 'timers'>) {
+    this.files = wrapFiles(host.files, (file) => new InterruptibleFile(file, this.readOrThrow));
+    this.loader = new PageLoader(host.files, host.clock);
+    this.budget = new WaitBudget(host.timers);
+  }
+
+  /** Runs `read` once. @throws NotCached instead of waiting for the disk */
+  attempt<T>(read: () => T): T {
+    return this.mode === 'blocking' ? this.inMode('budget', read) : read();
+  }
+
+  /** Runs `work`, which is not safe to repeat, with blocking reads even within an `attempt`. */
+  blocking<T>(work: () => T): T {
+    return this.inMode('blocking', work);
+  }
+
+  /** Runs `read` now, and again after each load that it needs. @throws StoreError STORE_STOPPED; what `read` throws */
+  async complete<T>(read: () => T): Promise<T> {
+    return this.begin('budget', read);
+  }
+
+  /** Like `complete` for each item, in time slices and with parallel loads. The visits can end in any order. */
+  async forEach<T>(items: Iterable<T>, visit: (item: T) => void): Promise<void> {
+    const { clock, timers } = this.host;
+    const waiting: Promise<void>[] = [];
+    let pauseAtMs = clock.monotonicMs() + SLICE_MS;
+    for (const item of items) {
+      const visited = this.begin(waiting.length > 0 ? 'background' : 'budget', () => visit(item));
+      if (visited instanceof Promise) {
+        // If a later visit throws at once, this one is never awaited.
+        visited.catch(() => {});
+        waiting.push(visited);
+      }
+      if (waiting.length < PARALLEL_ITEMS && clock.monotonicMs() < pauseAtMs) continue;
+      await (waiting.length < PARALLEL_ITEMS ? yieldToEventLoop(timers) : Promise.all(waiting.splice(0)));
+      this.requireRunning();
+      pauseAtMs = clock.monotonicMs() + SLICE_MS;
+    }
+    await Promise.all(waiting);
+  }
+
+  /** Like `complete`, for a task of a `TaskScheduler`. */
+  *inSteps<T>(read: () => T): WaitingSteps<T> {
+    const result = this.begin('budget', read);
+    return result instanceof Promise ? yield* awaitInSteps(result) : result;
+  }
+
+  /** Like `items.map(read)`. If that throws NotCached, the load also covers what the remaining items lack. */
+  map<T, R>(items: readonly T[], read: (item: T) => R): R[] {
+    const results: R[] = [];
+    try {
+      for (const item of items) results.push(read(item));
+      return results;
+    } catch (error) {
+      if (error instanceof NotCached)
+        for (const item of items.slice(results.length + 1)) error.addRead(() => read(item));
+      throw error;
+    }
+  }
+
+  /** Call before a read of data that is known to be old. @throws NotCached within an `attempt` */
+  requireLoaded(range: FileRange): void {
+    if (this.mode !== 'blocking' && !this.loader.has(range.file.path, range.position, range.bytes)) {
+      throw this.notCached(range);
+    }
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    this.loader.cancel();
+  }
+
+  private begin<T>(mode: Mode, read: () => T, loads = 0): T | Promise<T> {
+    try {
+      return this.inMode(loads < MAX_LOADS ? mode : 'blocking', read);
+    } catch (error) {
+      if (!(error instanceof NotCached)) throw error;
+      return error.loaded.then(() => {
+        this.requireRunning();
+        return this.begin('background', read, loads + 1);
+      });
+    }
+  }
+
+  private inMode<T>(mode: Mode, work: () => T): T {
+    const outer = this.mode;
+    this.mode = mode;
+    try {
+      return work();
+    } finally {
+      this.mode = outer;
+    }
+  }
+
+  private readonly readOrThrow: ReadSync = (file, target, targetStart, length, position) => {
+    const { mode, budget, loader } = this;
+    if (mode === 'blocking') return file.readSync(target, targetStart, length, position);
+    const { clock } = this.host;
+    const beganMs = clock.monotonicMs();
+    const isLoaded = loader.has(file.path, position, length, beganMs);
+    if (!isLoaded && (mode === 'background' || !budget.allows(file.path, beganMs))) {
+      const start = position - (position % BLOCK_BYTES);
+      throw this.notCached({ file, position: start, bytes: Math.max(BLOCK_BYTES, position + length - start) });
+    }
+    const count = file.readSync(target, targetStart, length, position);
+    budget.charge(file.path, length, beganMs, clock.monotonicMs(), isLoaded);
+    if (budget.isThrashing) loader.forgetAll();
+    return count;
+  };
+
+  private notCached(range: FileRange): NotCached {
+    const error = new NotCached((ranges) => this.loader.load(ranges), this.budget.isThrashing);
+    error.add(range);
+    return error;
+  }
+
+  private requireRunning(): void {
+    if (this.isStopped) throw new StoreError('STORE_STOPPED', 'the store was stopped during a read');
+  }
+}

@@ -1,0 +1,107 @@
+import { pair } from '@batonmq/message';
+import { javaHash } from '@batonmq/message/internals';
+import { PageCache, World } from '@batonmq/simulator';
+import { MessageStore, type StoreOptions } from '../src/index';
+import { NotCached } from '../src/internals';
+import { message, testOptions } from './store-fixture';
+
+const COUNT = 40;
+/** Too large for two records to share a read. */
+const BODY = Buffer.alloc(20_000);
+const REFUNDS = { matchesTags: (tagsCode: number) => tagsCode === javaHash('refund') };
+
+/** A restarted store with an empty page cache. Only its last message has the tag `refund`. */
+async function coldStore({
+  cacheBytes = 8 << 20,
+  hasChecksums = true,
+  ...more
+}: Partial<StoreOptions> & { cacheBytes?: number; hasChecksums?: boolean } = {}) {
+  const world = new World({ seed: 1 });
+  const machine = world.machine('broker');
+  const host = machine.boot();
+  const run = async <T>(work: Promise<T>): Promise<T> => {
+    let isSettled = false;
+    void Promise.allSettled([work]).then(() => {
+      isSettled = true;
+    });
+    await world.run(60_000, () => isSettled);
+    return work;
+  };
+  const open = async (): Promise<MessageStore> => {
+    const opened = new MessageStore(host, testOptions('/store', { mappedFileSizeCommitLog: 256 << 10, ...more }));
+    await run(opened.load().then(() => opened.start()));
+    return opened;
+  };
+  const first = await open();
+  for (let index = 1; index <= COUNT; index++) {
+    first.put(message('Orders', 0, BODY, { properties: pair('TAGS', index === COUNT ? 'refund' : 'order') }));
+  }
+  await run(first.stop());
+  if (!hasChecksums) host.files.removeTree('/store/checksums');
+  const store = await open();
+  const cache = new PageCache(cacheBytes);
+  const waits: string[] = [];
+  cache.onBlockingRead = (path) => waits.push(path);
+  machine.disk.pageCache = cache;
+  const logWaits = (): number => waits.filter((path) => path.includes('commitlog')).length;
+  return { world, store, cache, waits, logWaits, run, read: () => store.read('Orders', 0, 0) };
+}
+
+it('loads old records in parallel, without waiting for any of them', async () => {
+  const { world, store, logWaits, run, read } = await coldStore({ accessMessageInMemoryMaxRatio: 0 });
+  const beganMs = world.now();
+  expect((await run(store.reads.complete(read))).messages).toHaveLength(32);
+  expect(logWaits()).toBe(0);
+  expect(world.now() - beganMs).toBeLessThan(8);
+});
+
+it('waits for two reads per tick, for all readers together, where it wrongly expects cached data', async () => {
+  const { store, waits } = await coldStore();
+  for (const offset of [0, 15, 30])
+    expect(() => store.reads.attempt(() => store.read('Orders', 0, offset))).toThrow(NotCached);
+  expect(waits).toHaveLength(2);
+});
+
+it('reads recent data that is cached at once', async () => {
+  const { store, read } = await coldStore();
+  read();
+  expect(store.reads.attempt(read).messages).toHaveLength(32);
+});
+
+it('makes progress if the page cache cannot keep a load', async () => {
+  const { store, run, read, waits } = await coldStore({ cacheBytes: 4096 });
+  expect((await run(store.reads.complete(read))).messages.length).toBeGreaterThan(0);
+  expect(waits.length).toBeLessThan(32);
+});
+
+it('sees a truncation that has happened during the load', async () => {
+  const { store, run, read } = await coldStore({ accessMessageInMemoryMaxRatio: 0 });
+  const end = store.logOffsetOf('Orders', 0, 5);
+  expect(() => store.reads.attempt(read)).toThrow(NotCached);
+  await run(store.log.truncate(end));
+  expect((await run(store.reads.complete(read))).messages).toHaveLength(5);
+});
+
+it('sees an expiry that has happened during the load', async () => {
+  const { store, run, read } = await coldStore({ accessMessageInMemoryMaxRatio: 0, fileReservedTime: 0 });
+  expect(() => store.reads.attempt(read)).toThrow(NotCached);
+  await run(store.deleteExpired());
+  expect(await run(store.reads.complete(read))).toMatchObject({ status: 'OFFSET_TOO_SMALL', nextBeginOffset: 39 });
+});
+
+it('fails a read whose store stops during the load', async () => {
+  const { store, run, read } = await coldStore({ accessMessageInMemoryMaxRatio: 0 });
+  const [outcome] = await run(Promise.allSettled([store.reads.complete(read), store.stop()]));
+  expect(outcome).toMatchObject({ reason: { code: 'STORE_STOPPED' } });
+});
+
+it.each([
+  ['before', 0],
+  ['after', 70_000],
+])('skips other tags unread in a store of RocketMQ, %s the scrubber has added checksums', async (_, laterMs) => {
+  const { world, store, cache, logWaits } = await coldStore({ hasChecksums: false });
+  await world.run(laterMs);
+  cache.evictAll();
+  expect(store.read('Orders', 0, 0, { filter: REFUNDS }).messages).toMatchObject([{ queueOffset: COUNT - 1 }]);
+  expect(logWaits()).toBe(1);
+});

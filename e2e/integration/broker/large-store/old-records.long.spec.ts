@@ -96,3 +96,19 @@ it('a commit and a recall search only the index files since their messages', asy
   expect(new Set(paths.filter((path) => path.includes('/index/'))).size).toBeLessThanOrEqual(1);
   expect(cold.violations).toEqual([]);
 });
+
+it('a commit after a switch reads the end of its queue once, however many loads that takes', async () => {
+  const cold = await ColdGroup.start(1);
+  const half = await cold.run(cold.send('Orders', 0, { TRAN_MSG: 'true', PGROUP: 'shop', UNIQ_KEY: 'half' }, 4));
+  await cold.all(1280, () => cold.send('Orders', 0, {}));
+  await switchMaster(cold.cluster);
+  await cold.age();
+  const read = jest.spyOn(cold.broker.store, 'read');
+  const commitLogOffset = parseInt(String(half.extFields['msgId']).slice(16), 16);
+  const commit = { producerGroup: 'shop', tranStateTableOffset: 0, commitLogOffset, commitOrRollback: 8 };
+  expect(await cold.run(cold.invoke(RequestCode.END_TRANSACTION, commit))).toMatchObject({ code: 0 });
+  const offsets = read.mock.calls.filter(([topic]) => topic === 'Orders').map(([, , offset]) => offset);
+  expect(offsets.length).toBeGreaterThan(new Set(offsets).size);
+  expect(offsets).toEqual(offsets.toSorted((a, b) => a - b));
+  expect(cold.violations).toEqual([]);
+});

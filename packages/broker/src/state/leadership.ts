@@ -21,6 +21,13 @@ const IN_DOUBT_BYTES = 8 << 20;
 const MAX_QUEUES = 10_000;
 const RETRY_MS = 500;
 
+/** The search of one queue for outputs in doubt. It has reached the queue offset `offset`, and stops at `end`. */
+interface QueueScan {
+  offset: number;
+  readonly end: number;
+  readonly marks: Set<number>;
+}
+
 export interface LeadershipDeps {
   readonly host: Pick<Host, 'clock' | 'log'>;
   readonly store: MessageStore;
@@ -42,8 +49,8 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
   inheritsFromJava = false;
   private logged: Progress | undefined;
   private inDoubtFrom = 0;
-  /** The origin marks of the outputs in doubt, by queue. */
-  private readonly marks = new LRUCache<string, ReadonlySet<number>>({ maxSize: MAX_QUEUES, sizeCalculation: () => 1 });
+  /** By queue. */
+  private readonly scans = new LRUCache<string, QueueScan>({ maxSize: MAX_QUEUES, sizeCalculation: () => 1 });
   private readonly lmqOutputs: LmqOutputs;
   private outputs = 0;
   private bytes = 0;
@@ -131,25 +138,25 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
     const mark = originOf(output);
     if (mark === undefined || mark >= this.inheritedEnd || this.inDoubtFrom >= this.inheritedEnd) return false;
     if (isLmqTopic(topic)) return this.lmqOutputs.has(topic, queueId, mark, this.inDoubtFrom);
-    const key = `${queueId} ${topic}`;
-    let marks = this.marks.get(key);
-    if (marks === undefined) {
-      marks = this.readMarks(topic, queueId);
-      this.marks.set(key, marks);
-    }
-    return marks.has(mark);
+    return this.marksIn(topic, queueId).has(mark);
   }
 
-  private readMarks(topic: string, queueId: number): ReadonlySet<number> {
+  /** The origin marks of a queue's outputs in doubt. After NotCached, the next call continues the same scan. */
+  private marksIn(topic: string, queueId: number): ReadonlySet<number> {
     const { store } = this.deps;
-    const end = store.queueOffsetAt(topic, queueId, this.inheritedEnd);
-    const marks = new Set<number>();
-    for (let offset = store.queueOffsetAt(topic, queueId, this.inDoubtFrom); offset < end;) {
-      const { records, next } = readQueue(store, topic, queueId, offset, end - offset);
-      for (const mark of records.map(originOf)) if (mark !== undefined) marks.add(mark);
-      offset = Math.max(offset + 1, next);
+    const key = `${queueId} ${topic}`;
+    let scan = this.scans.get(key);
+    if (scan === undefined) {
+      const offset = store.queueOffsetAt(topic, queueId, this.inDoubtFrom);
+      scan = { offset, end: store.queueOffsetAt(topic, queueId, this.inheritedEnd), marks: new Set() };
+      this.scans.set(key, scan);
     }
-    return marks;
+    while (scan.offset < scan.end) {
+      const { records, next } = readQueue(store, topic, queueId, scan.offset, scan.end - scan.offset);
+      for (const mark of records.map(originOf)) if (mark !== undefined) scan.marks.add(mark);
+      scan.offset = Math.max(scan.offset + 1, next);
+    }
+    return scan.marks;
   }
 
   /**

@@ -19,6 +19,8 @@ type Store = Pick<MessageStore, 'queueOffsetAt' | 'logOffsetOf' | 'blankAt' | 'r
 export class LmqOutputs {
   private readonly found = new Set<string>();
   private readonly visited = new Set<number>();
+  /** The next record of a search that a failed or postponed read has interrupted; Infinity if there is none. */
+  private next = Infinity;
   private readonly searched = new LRUCache<string, true>({ maxSize: MAX_SEARCHED, sizeCalculation: () => 1 });
 
   constructor(
@@ -43,13 +45,19 @@ export class LmqOutputs {
   }
 
   private search(lmq: string, queueId: number, from: number): void {
-    const { store, visited } = this;
-    let offset = store.logOffsetOf(lmq, queueId, store.queueOffsetAt(lmq, queueId, from));
-    const path: number[] = [];
-    for (; offset < this.logEnd && !visited.has(offset); offset += this.read(offset)) path.push(offset);
-    // Mark the records as visited only after all reads have succeeded. Otherwise the retry after a failed read would
-    // stop at the first of them, and miss the later outputs.
-    for (const one of path) visited.add(one);
+    const { store } = this;
+    // A search stops at the first visited record, so an interrupted one must be completed first.
+    this.readOn();
+    this.next = store.logOffsetOf(lmq, queueId, store.queueOffsetAt(lmq, queueId, from));
+    this.readOn();
+  }
+
+  private readOn(): void {
+    while (this.next < this.logEnd && !this.visited.has(this.next)) {
+      const distance = this.read(this.next);
+      this.visited.add(this.next);
+      this.next += distance;
+    }
   }
 
   /** @returns the distance to the next record; Infinity if it is unknown */

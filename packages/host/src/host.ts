@@ -404,8 +404,11 @@ export interface Connection {
    *   without retransmitting it. Other transports close normally.
    */
   end(how?: 'reset'): void;
-  /** Closes immediately and passes `reason` to the local close handler. */
-  destroy(reason?: Error): void;
+  /**
+   * Closes immediately and passes `reason` to the local close handler.
+   * @param how `reset` closes a connection from `connect` with RST, so that the kernel drops what it has not delivered
+   */
+  destroy(reason?: Error, how?: 'reset'): void;
 }
 
 /** The event callbacks of a {@link Connection}. */

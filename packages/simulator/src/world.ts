@@ -133,7 +133,13 @@ export class World {
     this.wire.slowDown(b, a, extraMs);
   }
 
-  /** Ends all partitions and slow links. */
+  /** Drops new connections to one port of a machine until `heal`, as a firewall does. Open ones are not affected. */
+  closePort(machine: string, port: number): void {
+    this.log.add('-', `close ${machine}:${port}`);
+    this.wire.closePort(machine, port);
+  }
+
+  /** Ends all partitions and slow links, and opens all ports. */
   heal(): void {
     this.log.add('-', 'heal');
     this.wire.heal();

@@ -30,6 +30,8 @@ const NO_ROOM = new HostError(
 export class NodeConnection implements Connection {
   readonly remote: string;
   readonly local: string;
+  /** For an outbound connection: the socket below TLS, or else the socket itself. Only that can send a reset. */
+  tcpSocket: Socket | undefined;
   private readonly reader: SocketReader;
   private handlers: ConnectionHandlers | undefined;
   /** The current handlers have received nothing yet, so `unread` bytes go to them. */
@@ -146,10 +148,11 @@ export class NodeConnection implements Connection {
     if (this.handlers === undefined) this.socket.resume();
   }
 
-  destroy(reason?: Error): void {
+  destroy(reason?: Error, how?: 'reset'): void {
     if (!this.closed) this.reason ??= reason;
     // Also after the socket has closed: the input of a paused connection holds back the report.
     this.pending = [];
+    if (how === 'reset' && this.tcpSocket?.destroyed === false && !this.ending) this.tcpSocket.resetAndDestroy();
     if (this.gone) this.schedulePump();
     else this.socket.destroy();
   }

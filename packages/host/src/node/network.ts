@@ -202,13 +202,13 @@ export class NodeNetwork implements Network {
       const target = { host, port, noDelay: true, allowHalfOpen: true, lookup: this.resolver.lookup };
       const secure = address.tls === 'host' ? this.options.tls?.client() : address.tls;
       // A plain socket starts reading only after `connect`. TLS decrypts 16 KiB at a time, whatever the buffer.
-      const socket =
-        secure === undefined
-          ? net.connect({
-              ...target,
-              ...readOptions(readBufferBytes, (bytes) => connection?.arrivedInReadBuffer(bytes)),
-            })
-          : tlsModule().connect({ ...target, ...clientOptions(secure) });
+      const bufferBytes = secure === undefined ? readBufferBytes : undefined;
+      const tlsOptions = secure && clientOptions(secure);
+      const tcpSocket = net.connect({
+        ...target,
+        ...readOptions(bufferBytes, (bytes) => connection?.arrivedInReadBuffer(bytes)),
+      });
+      const socket = tlsOptions ? tlsModule().connect({ host, socket: tcpSocket, ...tlsOptions }) : tcpSocket;
       const fail = (code: 'CONNECT_FAILED' | 'CONNECT_TIMEOUT', text: string, cause?: unknown): void => {
         clearTimeout(timer);
         socket.destroy();
@@ -218,12 +218,13 @@ export class NodeNetwork implements Network {
       const onError = (cause: Error): void => fail('CONNECT_FAILED', textOf(cause), cause);
       socket.on('error', onError);
       // Not only once it is connected: attempts to reach a peer that hangs take descriptors too.
-      const checkDescriptors = (): void => this.admission.connected(socket);
+      const checkDescriptors = (): void => this.admission.connected(tcpSocket);
       setImmediate(checkDescriptors);
-      socket.once('lookup', () => setImmediate(checkDescriptors));
+      tcpSocket.once('lookup', () => setImmediate(checkDescriptors));
       socket.once(secure === undefined ? 'connect' : 'secureConnect', () => {
         clearTimeout(timer);
         connection = new NodeConnection(socket, this.log);
+        connection.tcpSocket = tcpSocket;
         socket.removeListener('error', onError);
         resolve(connection);
       });

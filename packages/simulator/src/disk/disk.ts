@@ -23,6 +23,10 @@ export class SimDisk {
   readonly locks = new Map<FileNode, SimProcess>();
   speed: DiskSpeed = { minMs: 0.05, maxMs: 0.5 };
   capacityBytes = 2 ** 40;
+  /** The space that other programs use. It changes the reported usage, but makes no write fail. */
+  foreignBytes = 0;
+  /** If false, no file can be created, while the existing ones can still be written. */
+  hasFreeInodes = true;
   /** Set it to limit the page cache. By default every file is cached, and synchronous reads take no time. */
   pageCache: PageCache | undefined;
   /** Probability that a write triggers background writeback of dirty pages. */

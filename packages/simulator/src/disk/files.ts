@@ -144,7 +144,7 @@ export class SimFiles implements Files {
   diskUsage(path: string): DiskUsage {
     this.check('get disk usage of', path);
     const totalBytes = this.user.disk.capacityBytes;
-    const usedBytes = this.user.disk.usedBytes();
+    const usedBytes = this.user.disk.usedBytes() + this.user.disk.foreignBytes;
     return { totalBytes, usedBytes, availableBytes: Math.max(totalBytes - usedBytes, 0) };
   }
 
@@ -155,6 +155,9 @@ export class SimFiles implements Files {
   private make(path: string): FileNode {
     const place = this.tree.locate(path);
     if (place === undefined) throw missing('open', path);
+    if (!this.user.disk.hasFreeInodes) {
+      throw new HostError('DISK_FULL', `cannot create ${path}: no space left`, { hint: 'simulated' });
+    }
     const fault = this.user.disk.failingWrite(path, 1);
     if (fault !== undefined) throw fault.error;
     const node = new FileNode(this.user.wallMs());

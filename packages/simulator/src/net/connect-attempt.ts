@@ -37,7 +37,7 @@ export class ConnectAttempt {
     const { own } = this.network;
     if (target === undefined) return;
     this.then(this.wire.delay(own, target), () => {
-      if (this.wire.isBlocked(own, target)) return this.retrySyn();
+      if (this.wire.isBlocked(own, target) || this.wire.isPortClosed(target, this.address.port)) return this.retrySyn();
       const listener = target.ports.get(this.address.port);
       const isOpen = listener !== undefined && (!listener.onlyLocal || own === target);
       this.then(this.wire.delay(target, own), () => {

@@ -112,9 +112,10 @@ export class SimConnection implements Connection, PipeEnd, PipeSource, ProcessRe
     this.flush();
   }
 
-  destroy(reason?: Error): void {
+  destroy(reason?: Error, how?: 'reset'): void {
     if (this.isClosed) return;
-    this.leave(this.inbox.length > 0);
+    if (how === 'reset') this.outgoing.dropStalled();
+    this.leave(how === 'reset' || this.inbox.length > 0);
     this.settle(reason);
   }
 

@@ -37,6 +37,8 @@ export class Pipe implements Stalled {
   private head = 0;
   private lastArrivalMs = 0;
   private notBeforeMs = 0;
+  /** When the last stall began. */
+  private stalledMs = 0;
   /** Bytes sent but not yet acknowledged as read. */
   private usedBytes = 0;
   /** Bytes whose acknowledgement is blocked by a partition. */
@@ -71,6 +73,11 @@ export class Pipe implements Stalled {
     this.segments.length = this.head + this.wire.prng.int(waiting + 1);
   }
 
+  /** Drops the segments that wait for a retransmission, which a sender that has reset no longer makes. */
+  dropStalled(): void {
+    if (this.ackTimer !== undefined || this.wire.loop.now() < this.notBeforeMs) this.segments.length = this.head;
+  }
+
   /** Acknowledges bytes read by the receiving process. */
   acknowledge(bytes: number): void {
     if (this.wire.isBlocked(this.to, this.from)) {
@@ -86,7 +93,8 @@ export class Pipe implements Stalled {
   }
 
   resumed(delayMs: number): void {
-    this.notBeforeMs = this.wire.loop.now() + delayMs;
+    const nowMs = this.wire.loop.now();
+    this.notBeforeMs = nowMs + delayMs + this.wire.backoffAfter(nowMs - this.stalledMs);
     if (this.ackTimer !== undefined) this.wire.loop.cancel(this.ackTimer);
     this.ackTimer = undefined;
     this.wire.loop.at(this.notBeforeMs, undefined, this.arrive);
@@ -128,6 +136,7 @@ export class Pipe implements Stalled {
 
   private stall(): void {
     this.wire.waitFor(this);
+    if (this.ackTimer === undefined) this.stalledMs = this.wire.loop.now();
     this.ackTimer ??= this.wire.loop.after(this.wire.faults.ackTimeoutMs, undefined, () => {
       this.wire.forget(this);
       this.segments.length = this.head;

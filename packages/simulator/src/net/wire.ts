@@ -19,6 +19,11 @@ export interface NetworkFaults {
   windowBytes: number;
   /** Timeout for unacknowledged data (tcp_retries2 on Linux, about 15 minutes). */
   ackTimeoutMs: number;
+  /**
+   * After a partition, a connection stays stalled for as long again, but at most for this time. That is the worst case
+   * of TCP's retransmission backoff, which Linux limits to 120 s. Default: 0.
+   */
+  maxBackoffMs: number;
 }
 
 /** A LAN with up to 1 ms of delay and 0.1 % packet loss. */
@@ -30,6 +35,7 @@ const DEFAULT_FAULTS: NetworkFaults = {
   splitRate: 0.1,
   windowBytes: 256 * 1024,
   ackTimeoutMs: 924_600,
+  maxBackoffMs: 0,
 };
 
 /** The source or destination of a packet. */
@@ -51,6 +57,7 @@ export interface Stalled {
 export class Wire {
   faults: NetworkFaults;
   private readonly blocked = new Set<string>();
+  private readonly closedPorts = new Set<string>();
   private readonly slow = new Map<string, number>();
   private waiting = new Set<Stalled>();
 
@@ -80,6 +87,19 @@ export class Wire {
     if (from !== to) this.blocked.add(`${from}\n${to}`);
   }
 
+  closePort(machine: string, port: number): void {
+    this.closedPorts.add(`${machine}:${port}`);
+  }
+
+  isPortClosed({ name }: Endpoint, port: number): boolean {
+    return this.closedPorts.has(`${name}:${port}`);
+  }
+
+  /** How long a connection that was stalled for `stalledMs` waits for its next retransmission. */
+  backoffAfter(stalledMs: number): number {
+    return Math.min(stalledMs, this.faults.maxBackoffMs);
+  }
+
   slowDown(from: string, to: string, extraMs: number): void {
     this.slow.set(`${from}\n${to}`, extraMs);
   }
@@ -87,6 +107,7 @@ export class Wire {
   /** Removes all partitions and extra delays. */
   heal(): void {
     this.blocked.clear();
+    this.closedPorts.clear();
     this.slow.clear();
     this.wake();
   }

@@ -97,8 +97,8 @@ class Link implements Connection {
     this.connection.end();
   }
 
-  destroy(reason?: Error): void {
-    this.connection.destroy(reason);
+  destroy(reason?: Error, how?: 'reset'): void {
+    this.connection.destroy(reason, how);
   }
 
   private isPartitioned(): boolean {

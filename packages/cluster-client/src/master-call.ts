@@ -6,6 +6,8 @@ export interface MasterLookup {
   cachedMaster(brokerName: string): string | undefined;
   /** Reloads from the name servers. Concurrent calls share one request. */
   refresh?(): Promise<unknown>;
+  /** Called before `refresh` if the master at `address` has failed, so that another name server can be asked. */
+  reportFailure?(address: string): void;
   /** Calls `listener` whenever a master may have changed, until cancelled. */
   whenChanged?(listener: () => void): Cancel;
 }

@@ -175,8 +175,10 @@ export class MasterCaller {
           const response = await this.attempt(call, active, target, request, nowMs);
           if (!this.retriesResponse(call, type, response)) return { response, target, attempts };
           rejection = { response, target, attempts };
+          if (limitOf(response) === undefined) lookup.reportFailure?.(target.address);
         } catch (error) {
           this.checkActive(call);
+          if (!call.isAbandoned?.()) lookup.reportFailure?.(target.address);
           if (!(rules?.retriesError(error) ?? mayResend(type, error))) throw error;
           problem = rejection === undefined ? error : afterRejection(error, rejection.response);
           rejection = undefined;
@@ -291,6 +293,7 @@ export class MasterCaller {
     for (const { attempt, lookup } of this.active) {
       if (attempt === undefined) continue;
       const waitedMs = nowMs - attempt.sinceMs;
+      if (!attempt.isLongPoll && waitedMs >= watchMs) lookup.reportFailure?.(attempt.target.address);
       if ((watchesAll && waitedMs >= watchMs / 2) || (!attempt.isLongPoll && waitedMs >= overdueWatchMs)) {
         lookups.add(lookup);
       }

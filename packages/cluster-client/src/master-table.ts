@@ -1,6 +1,4 @@
 import type { Logger } from '@batonmq/host';
-import { Requests } from '@batonmq/protocol';
-import { succeeded } from './errors';
 import type { MasterLookup } from './master-call';
 import type { NameServers } from './name-servers';
 import { MASTER_ID } from './topic-route';
@@ -10,6 +8,8 @@ export class MasterTable implements MasterLookup {
   private masters: ReadonlyMap<string, string> = new Map();
   private replicas: ReadonlyMap<string, readonly string[]> = new Map();
   private byCluster: ReadonlyMap<string, readonly string[]> = new Map();
+  /** A group that a caller has missed since the last request. */
+  private needed: string | undefined;
   private inFlight: Promise<void> | undefined;
   private readonly listeners: (() => void)[] = [];
 
@@ -53,8 +53,15 @@ export class MasterTable implements MasterLookup {
 
   /** The master's address, if there is one now. */
   async masterOf(brokerName: string): Promise<string | undefined> {
-    if (!this.masters.has(brokerName)) await this.refresh();
+    if (!this.masters.has(brokerName)) {
+      this.needed = brokerName;
+      await this.refresh();
+    }
     return this.masters.get(brokerName);
+  }
+
+  reportFailure(address: string): void {
+    this.nameServers.reportFailure(address);
   }
 
   refresh(): Promise<void> {
@@ -65,9 +72,9 @@ export class MasterTable implements MasterLookup {
   }
 
   private async fetch(): Promise<void> {
-    const type = Requests.GetBrokerClusterInfo;
-    const response = succeeded(await this.nameServers.invoke(type.request({})), 'fetching the cluster info');
-    const { brokerAddrTable, clusterAddrTable } = type.response.body.of(response);
+    const { needed } = this;
+    this.needed = undefined;
+    const { brokerAddrTable, clusterAddrTable } = await this.nameServers.clusterInfo(needed);
     const masters = new Map<string, string>();
     const replicas = new Map<string, string[]>();
     let changed = false;

@@ -1,14 +1,16 @@
 import { textOf } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
-import { Requests } from '@batonmq/protocol';
+import { Requests, type TopicRouteData } from '@batonmq/protocol';
 import {
   ResponseCode,
   type OutgoingRequest,
   type RemotingClient,
   type RemotingCommand,
+  type RequestHeader,
   type Sign,
 } from '@batonmq/remoting';
 import { ClientError, succeeded } from './errors';
+import type { Listing, NameServerChoice } from './name-server-choice';
 import { MASTER_ID, toTopicRoute, type TopicRoute } from './topic-route';
 
 interface NameServerOptions {
@@ -16,11 +18,22 @@ interface NameServerOptions {
   readonly timeoutMs?: number;
   /** Signs each request, for a `client` that does not. */
   readonly sign?: Sign | undefined;
+  /** Leaves a name server that knows fewer masters than another. May be shared. @internal */
+  readonly choice?: NameServerChoice;
 }
+
+/** No topic has this name. */
+const ALL_GROUPS = '*';
+/** No topic has a longer name, but the clients of a proxy may ask for any. */
+const MAX_TOPIC_LENGTH = 255;
+
+/** A name server responds with an error while it starts. */
+const isAnswer = ({ code }: RemotingCommand): boolean =>
+  code === ResponseCode.SUCCESS || code === ResponseCode.TOPIC_NOT_EXIST;
 
 /** Sends requests to the name servers with failover, preferring the last one that responded. */
 export class NameServers {
-  private preferred = 0;
+  private readonly choice: Pick<NameServerChoice, 'preferred'>;
   private pendingAddresses: Promise<RemotingCommand> | undefined;
 
   /** @param addresses `host:port;host:port`, a list, or a function that returns the current text */
@@ -28,7 +41,9 @@ export class NameServers {
     private readonly client: Pick<RemotingClient, 'invoke'> & Partial<Pick<RemotingClient, 'resolveAhead'>>,
     private readonly addresses: string | readonly string[] | (() => string | undefined),
     private readonly options: NameServerOptions = {},
-  ) {}
+  ) {
+    this.choice = options.choice ?? { preferred: undefined };
+  }
 
   /** The current `host:port` addresses. */
   get all(): readonly string[] {
@@ -46,14 +61,15 @@ export class NameServers {
     timeoutMs?: number,
     isFinal = (_: RemotingCommand) => true,
   ): Promise<RemotingCommand> {
-    const { all, preferred } = this;
+    const { all } = this;
+    const preferred = this.preferredIn(all);
     let cause: unknown = 'none is configured';
     let response: RemotingCommand | undefined;
     for (const address of [...all.slice(preferred), ...all.slice(0, preferred)]) {
       try {
         response = await this.invokeAt(address, request, timeoutMs);
         if (!isFinal(response)) continue;
-        this.preferred = all.indexOf(address);
+        if (address !== all[preferred]) this.choice.preferred = address;
         break;
       } catch (error) {
         cause = error;
@@ -69,18 +85,55 @@ export class NameServers {
    * @throws ClientError NO_ROUTE, NO_NAME_SERVER, REQUEST_FAILED
    */
   async route(topic: string): Promise<TopicRoute> {
-    const type = Requests.GetRouteInfoByTopic;
-    const isFinal = ({ code }: RemotingCommand) =>
-      code === ResponseCode.SUCCESS || code === ResponseCode.TOPIC_NOT_EXIST;
-    const response = await this.invoke(type.request({ topic, acceptStandardJsonOnly: true }), undefined, isFinal);
+    const { response, route } = await this.routeResponse({ topic });
     if (response.code === ResponseCode.TOPIC_NOT_EXIST) {
       throw new ClientError('NO_ROUTE', `no name server knows the topic ${topic}`, {
         hint: 'create it with mqadmin updateTopic, or set autoCreateTopicEnable=true at the brokers',
       });
     }
-    const route = type.response.body.of(succeeded(response, `the route of ${topic}`));
-    for (const { brokerAddrs } of route.brokerDatas) this.resolveAhead(Object.values(brokerAddrs));
-    return toTopicRoute(route);
+    const found = route ?? Requests.GetRouteInfoByTopic.response.body.of(succeeded(response, `the route of ${topic}`));
+    for (const { brokerAddrs } of found.brokerDatas) this.resolveAhead(Object.values(brokerAddrs));
+    return toTopicRoute(found);
+  }
+
+  /**
+   * The response to a route request, and its decoded body if it has succeeded.
+   * @throws ClientError NO_NAME_SERVER
+   * @internal
+   */
+  routeResponse(
+    header: RequestHeader<typeof Requests.GetRouteInfoByTopic>,
+  ): Promise<{ response: RemotingCommand; route: TopicRouteData | undefined }> {
+    const type = Requests.GetRouteInfoByTopic;
+    const request = type.request({ ...header, acceptStandardJsonOnly: true });
+    return this.lookUp(header.topic.length > MAX_TOPIC_LENGTH ? '' : header.topic, request, (response) => {
+      const hasRoute = response.code === ResponseCode.SUCCESS && response.body !== undefined;
+      const route = hasRoute ? type.response.body.of(response) : undefined;
+      return { response, route, masters: route?.brokerDatas.map(({ brokerAddrs }) => brokerAddrs[MASTER_ID]) ?? [] };
+    });
+  }
+
+  /**
+   * The replica groups of all clusters.
+   * @param needed a group that the answer should list
+   * @throws ClientError NO_NAME_SERVER, REQUEST_FAILED
+   * @internal
+   */
+  clusterInfo(needed?: string) {
+    const type = Requests.GetBrokerClusterInfo;
+    return this.lookUp(ALL_GROUPS, type.request({}), (response) => {
+      const { brokerAddrTable, clusterAddrTable } = type.response.body.of(
+        succeeded(response, 'fetching the cluster info'),
+      );
+      const masters = Object.values(brokerAddrTable).map(({ brokerAddrs }) => brokerAddrs[MASTER_ID]);
+      if (needed !== undefined && !Object.hasOwn(brokerAddrTable, needed)) masters.push(undefined);
+      return { brokerAddrTable, clusterAddrTable, masters };
+    });
+  }
+
+  /** See `MasterLookup.reportFailure`. @internal */
+  reportFailure(master: string): void {
+    this.options.choice?.reportFailure(master);
   }
 
   /** Prepares for a failover among these servers while DNS is down. @internal */
@@ -109,6 +162,24 @@ export class NameServers {
       this.pendingAddresses = undefined;
     });
     return type.response.body.of(succeeded(await this.pendingAddresses, type.name)).internalAddresses?.[address];
+  }
+
+  private async lookUp<T extends Listing>(
+    key: string,
+    request: OutgoingRequest,
+    decode: (response: RemotingCommand) => T,
+  ): Promise<T> {
+    const first = decode(await this.invoke(request, undefined, isAnswer));
+    const { all, options } = this;
+    if (options.choice === undefined || all.length < 2) return first;
+    return options.choice.bestAnswer(key, first, () => {
+      const others = all.toSpliced(this.preferredIn(all), 1);
+      return new Map(others.map((address) => [address, this.invokeAt(address, request).then(decode)]));
+    });
+  }
+
+  private preferredIn(all: readonly string[]): number {
+    return Math.max(0, all.indexOf(this.choice.preferred ?? ''));
   }
 
   private invokeAt(address: string, request: OutgoingRequest, timeoutMs = this.options.timeoutMs ?? 1000) {

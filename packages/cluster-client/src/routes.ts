@@ -15,7 +15,11 @@ const DEFAULTS: RefreshingCacheOptions = { staleMs: 30_000, expiredMs: Infinity,
  * const address = await routes.masterOf('orders', 'broker-a');
  */
 export class Routes extends RefreshingCache<TopicRoute> {
-  constructor(host: Pick<Host, 'clock'>, nameServers: NameServers, options: Partial<RefreshingCacheOptions> = {}) {
+  constructor(
+    host: Pick<Host, 'clock'>,
+    private readonly nameServers: NameServers,
+    options: Partial<RefreshingCacheOptions> = {},
+  ) {
     super(host, (topic) => nameServers.route(topic), { ...DEFAULTS, ...options });
   }
 
@@ -35,6 +39,7 @@ export class Routes extends RefreshingCache<TopicRoute> {
   lookup(topic: string): MasterLookup {
     return {
       refresh: () => this.refresh(topic),
+      reportFailure: (address) => this.nameServers.reportFailure(address),
       cachedMaster: (brokerName) => masterOf(this.cached(topic), brokerName),
     };
   }

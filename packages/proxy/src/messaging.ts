@@ -1,11 +1,12 @@
 import { NameServers } from '@batonmq/cluster-client';
+import { NameServerChoice } from '@batonmq/cluster-client/internals';
 import type { Host, Lifecycle } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
 import { Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import { internalAddressFallback } from '@batonmq/protocol/internals';
 import { RemotingClient } from '@batonmq/remoting';
 import type { LocalServer } from '@batonmq/remoting';
-import { clientMemoryOf, signAsNode } from '@batonmq/remoting/internals';
+import { SilentConnections, clientMemoryOf, signAsNode } from '@batonmq/remoting/internals';
 import type { ClientAuthenticator } from './access/client-authenticator';
 import { CallAuthorizer } from './access/call-authorizer';
 import { ownCredentials } from './access/own-credentials';
@@ -95,14 +96,16 @@ export class Messaging implements Lifecycle {
     const sign = own && signAsNode(host.checksums, own);
     const fallback = internalAddressFallback(host.timers, (address) => nameServers.internalAddressOf(address), sign);
     const { state: memory, output: requestBudget } = clientMemoryOf(host);
-    this.client = new RemotingClient(host, { local, fallback, maxPending: MAX_PENDING, requestBudget });
+    const silence = new SilentConnections(host);
+    this.client = new RemotingClient(host, { local, fallback, silence, maxPending: MAX_PENDING, requestBudget });
     this.client.handle(Requests.NotifyUnsubscribeLite, ({ header }) => void this.liteConsumers.evicted(header));
     // Without another name server to try, a short timeout only turns a pause of either process into an error.
     const timeoutMs = splitAddresses(addresses() ?? '').length > 1 ? 1000 : 3000;
-    const nameServers: NameServers = new NameServers(this.client, addresses, { sign, timeoutMs });
+    const choice = new NameServerChoice(host);
+    const nameServers: NameServers = new NameServers(this.client, addresses, { sign, timeoutMs, choice });
     // The lookups that find a new master must not wait behind the route queries of clients.
-    this.lookupClient = new RemotingClient(host);
-    const lookups = new NameServers(this.lookupClient, addresses, { sign, timeoutMs });
+    this.lookupClient = new RemotingClient(host, { silence });
+    const lookups = new NameServers(this.lookupClient, addresses, { sign, timeoutMs, choice });
     const brokers = new Brokers(host, this.client, lookups, own, catalog);
     this.brokers = brokers;
     const access = own && new ProxyAccess(host, config, brokers, catalog);
@@ -138,6 +141,7 @@ export class Messaging implements Lifecycle {
       this.client.handle(code, (request) => operators.handleForwarded(request));
     }
     this.remoting = {
+      silence,
       fallback,
       requestBudget,
       catalog,

@@ -1,4 +1,4 @@
-import { codeOf, parseAddress, textOf, type Host, type ConnectAddress } from '@batonmq/host';
+import { parseAddress, textOf, type Host, type ConnectAddress } from '@batonmq/host';
 import { resolveAhead, isHostName } from '@batonmq/host/internals';
 import type { AddressFallback } from './address-fallback';
 import { FLAG_ONEWAY, type OutgoingRequest, type RemotingCommand } from './command';
@@ -7,8 +7,10 @@ import { encodeFrame } from './frame';
 import type { HandshakeQueue } from './handshake-queue';
 import { LocalPeer, type LocalServer } from './local-peer';
 import { RemotingPeer, type Peer, type PeerOptions } from './peer';
+import { RequestCode } from './request-code';
 import { RequestRouter, type RequestHandler } from './router';
 import type { Sign } from './signature';
+import type { SilentConnections } from './silent-connections';
 
 const HANDSHAKES_PER_TURN = 8;
 
@@ -29,10 +31,15 @@ export interface RemotingClientOptions extends PeerOptions {
    * @internal
    */
   readonly handshakes?: HandshakeQueue | undefined;
+  /** Replaces connections that a network fault has left silent. @internal */
+  readonly silence?: SilentConnections | undefined;
 }
 
 /** How long `stop` lets buffered requests drain. */
 const DRAIN_TIMEOUT_MS = 1000;
+/** Without a body, this request changes nothing. Any response to it shows that a server answers. */
+const PROBE: OutgoingRequest = { code: RequestCode.CHECK_CLIENT_CONFIG };
+const PROBE_TIMEOUT_MS = 3000;
 
 type ClientHost = Pick<Host, 'network' | 'clock' | 'timers' | 'log' | 'limits'>;
 
@@ -130,13 +137,25 @@ export class RemotingClient {
   }
 
   private invokeOn(address: string, peer: Peer, request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand> {
-    const response = peer.invoke(this.signed(request, address), timeoutMs);
-    if (this.hostNames.has(peer)) {
-      response.catch((error: unknown) => {
-        if (codeOf(error) === 'REQUEST_TIMEOUT') void this.closeIfMoved(peer);
-      });
+    return peer.invoke(this.signed(request, address), timeoutMs);
+  }
+
+  private timedOut(address: string, peer: RemotingPeer): void {
+    void this.closeIfMoved(peer);
+    this.options.silence?.timedOut(peer, () => this.answersNewConnection(address));
+  }
+
+  private async answersNewConnection(address: string): Promise<boolean> {
+    let peer: Peer | undefined;
+    try {
+      peer = await this.dial(address, PROBE_TIMEOUT_MS, () => {});
+      await this.invokeOn(address, peer, PROBE, PROBE_TIMEOUT_MS);
+      return true;
+    } catch {
+      return false;
+    } finally {
+      peer?.close(new RemotingError('CONNECTION_CLOSED', 'the probe is over'));
     }
-    return response;
   }
 
   /** A replaced machine does not reset its connections, and TCP takes minutes to give up on them. */
@@ -272,6 +291,7 @@ export class RemotingClient {
     const shares = options.user === undefined ? undefined : host.network.timeShares;
     const peer: RemotingPeer = new RemotingPeer(host, connection, router, () => onClosed(peer), options, shares);
     if (isHostName(target.host)) this.hostNames.set(peer, target.host);
+    peer.onTimeout = () => this.timedOut(address, peer);
     peer.open();
     return peer;
   }

@@ -36,3 +36,4 @@ export {
 export { HELD } from './router';
 export { LargeBodyParser } from './large-body-parser';
 export { MAX_KEY_LENGTH, isLargeIndex, isTooDeep } from './long-keys';
+export { SilentConnections } from './silent-connections';

@@ -143,6 +143,10 @@ export class RemotingPeer implements Peer, FrameReceiver {
   readonly id = nextPeerId();
   /** Monotonic time of the last byte in or out. */
   lastActiveMs: number;
+  /** Monotonic time of the last byte in, or of the connection's start. */
+  lastReceivedMs: number;
+  /** Called whenever a request of this side has timed out. */
+  onTimeout: (() => void) | undefined;
   user: string | undefined;
   private readonly reader: FrameReader;
   private readonly pending = new InFlight<Pending>();
@@ -182,6 +186,7 @@ export class RemotingPeer implements Peer, FrameReceiver {
     this.maxPending = options.maxPending ?? 65535;
     this.highWaterBytes = options.highWaterBytes ?? 4 * 1024 * 1024;
     this.lastActiveMs = host.clock.monotonicMs();
+    this.lastReceivedMs = this.lastActiveMs;
   }
 
   /** Starts reading. */
@@ -189,6 +194,7 @@ export class RemotingPeer implements Peer, FrameReceiver {
     this.connection.receive({
       data: (bytes) => {
         this.lastActiveMs = this.host.clock.monotonicMs();
+        this.lastReceivedMs = this.lastActiveMs;
         this.reader.push(bytes, this.onCommand);
       },
       drain: () => {
@@ -282,6 +288,7 @@ export class RemotingPeer implements Peer, FrameReceiver {
           return;
         }
         this.pending.take(opaque);
+        this.onTimeout?.();
         reject(
           new RemotingError(
             'REQUEST_TIMEOUT',
@@ -321,6 +328,12 @@ export class RemotingPeer implements Peer, FrameReceiver {
   reset(): void {
     if (!this.isClosed) this.failAll(undefined);
     this.connection.end('reset');
+  }
+
+  /** Like `close` with a reason, but requests that the kernel still holds are not delivered either. */
+  discard(reason: Error): void {
+    if (!this.isClosed) this.failAll(reason);
+    this.connection.destroy(reason, 'reset');
   }
 
   abort(reason: Error): void {

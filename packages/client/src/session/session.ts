@@ -1,4 +1,5 @@
 import { MasterCaller, NameServers, Routes, masterOf, type MasterCall, type TopicRoute } from '@batonmq/cluster-client';
+import { NameServerChoice } from '@batonmq/cluster-client/internals';
 import { codeOf, type Host } from '@batonmq/host';
 import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import {
@@ -12,7 +13,7 @@ import {
   type RequestBody,
   type RequestHeader,
 } from '@batonmq/remoting';
-import { RequestSigner } from '@batonmq/remoting/internals';
+import { SilentConnections, RequestSigner } from '@batonmq/remoting/internals';
 import * as v from 'valibot';
 import { ClientError, abortedError, checkAborted, succeeded } from '../errors';
 import { validate } from '../validation';
@@ -53,8 +54,15 @@ export class Session {
       .padStart(8, '0')}`;
     const signer = new RequestSigner(this.host.checksums);
     this.sign = (request) => (credentials === undefined ? request : signer.sign(credentialsOf(credentials), request));
-    this.remoting = new RemotingClient(this.host, { sign: this.sign, ...(tls === undefined ? {} : { tls }) });
-    this.nameServers = new NameServers(this, options.nameServers ?? [], { timeoutMs: 2000 });
+    this.remoting = new RemotingClient(this.host, {
+      sign: this.sign,
+      silence: new SilentConnections(this.host),
+      ...(tls === undefined ? {} : { tls }),
+    });
+    this.nameServers = new NameServers(this, options.nameServers ?? [], {
+      timeoutMs: 2000,
+      choice: new NameServerChoice(this.host),
+    });
     checkNameServers(this.nameServers.all, needsNameServer);
     this.routes = new Routes(this.host, this.nameServers);
     this.masters = new MasterCaller(this.host, {

@@ -10,7 +10,7 @@ const RETRY_PREFIX = '%RETRY%';
 export const MAX_ROUTED_LENGTH = 255;
 
 interface AdvertisedRoutesDeps {
-  readonly nameServers: Pick<NameServers, 'invoke'>;
+  readonly nameServers: Pick<NameServers, 'invoke' | 'routeResponse'>;
   readonly clusterName: string;
   readonly limits: Pick<Host['limits'], 'lastReached'>;
   /** The `host:port` at which clients reach the proxy. */
@@ -31,9 +31,8 @@ export class AdvertisedRoutes {
   async route(request: RemotingCommand): Promise<Response> {
     const type = Requests.GetRouteInfoByTopic;
     const header = type.header.of(request);
-    const response = await this.deps.nameServers.invoke(type.request({ ...header, acceptStandardJsonOnly: true }));
-    if (response.code === ResponseCode.SUCCESS && response.body !== undefined) {
-      const route = type.response.body.of(response);
+    const { response, route } = await this.deps.nameServers.routeResponse(header);
+    if (route !== undefined) {
       return success({ ...route, brokerDatas: route.brokerDatas.map((one) => this.here(one)) });
     }
     const group = header.topic.startsWith(RETRY_PREFIX) ? header.topic.slice(RETRY_PREFIX.length) : '';
@@ -63,12 +62,8 @@ export class AdvertisedRoutes {
   /** The groups that a direct client would ask. Undefined without a topic or a route, as for an LMQ. */
   async groupsOf(topic: string | undefined): Promise<string[] | undefined> {
     if (!topic || topic.length > MAX_ROUTED_LENGTH) return undefined;
-    const type = Requests.GetRouteInfoByTopic;
-    const response = await this.deps.nameServers
-      .invoke(type.request({ topic, acceptStandardJsonOnly: true }))
-      .catch(() => {});
-    if (response?.code !== ResponseCode.SUCCESS) return undefined;
-    return type.response.body.of(response).brokerDatas.map(({ brokerName }) => brokerName);
+    const answer = await this.deps.nameServers.routeResponse({ topic }).catch(() => undefined);
+    return answer?.route?.brokerDatas.map(({ brokerName }) => brokerName);
   }
 
   private here(broker: BrokerData): BrokerData {

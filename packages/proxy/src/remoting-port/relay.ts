@@ -11,6 +11,7 @@ import {
   type Response,
 } from '@batonmq/remoting';
 import {
+  type SilentConnections,
   LimitExceeded,
   SIGNATURE,
   clientMemoryOf,
@@ -65,6 +66,7 @@ const UNDECLARED = defineRequest({ code: -1, servedBy: 'broker', retry: 'never',
 export interface RelayDeps {
   readonly catalog: RequestCatalog;
   readonly fallback?: AddressFallback;
+  readonly silence?: SilentConnections;
   readonly requestBudget?: BufferBudget | undefined;
   readonly handshakes?: HandshakeQueue;
   readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network' | 'limits'>;
@@ -103,11 +105,12 @@ export class Relay {
     private readonly deps: RelayDeps,
     private readonly peer: Peer,
   ) {
-    const { fallback, requestBudget, handshakes } = deps;
+    const { fallback, requestBudget, handshakes, silence } = deps;
     this.client = new RemotingClient(deps.host, {
       fallback,
       requestBudget,
       handshakes,
+      silence,
       inputBudget: inputBudgetOf(deps.host),
       user: peer.user,
       isRelay: true,

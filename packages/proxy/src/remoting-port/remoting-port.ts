@@ -2,7 +2,12 @@ import type { NameServers } from '@batonmq/cluster-client';
 import type { Connection, Host, Lifecycle } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
 import { RemotingServer, RequestCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
-import { Backpressure, HandshakeQueue, type AddressFallback } from '@batonmq/remoting/internals';
+import {
+  type SilentConnections,
+  Backpressure,
+  HandshakeQueue,
+  type AddressFallback,
+} from '@batonmq/remoting/internals';
 import type { ProxyAccess } from '../access/proxy-access';
 import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
@@ -24,6 +29,7 @@ const DRAIN_MS = 3000;
 export interface RemotingPortDeps {
   readonly catalog: RequestCatalog;
   readonly fallback?: AddressFallback;
+  readonly silence?: SilentConnections;
   readonly requestBudget?: RelayDeps['requestBudget'];
   readonly brokers: Brokers;
   readonly nameServers: NameServers;

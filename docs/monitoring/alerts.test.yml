@@ -150,3 +150,21 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, consumer_group: g }
             exp_annotations: { summary: 'the members of g have different subscriptions' }
+  - name: a filling disk fires an alert before unexpired files are deleted, and another one afterwards
+    interval: 30s
+    input_series:
+      - { series: 'batonmq_storage_free_bytes{instance="1"}', values: '19x10' }
+      - { series: 'rocketmq_storage_size_bytes{instance="1"}', values: '81x10' }
+      - { series: 'batonmq_storage_unexpired_files_deleted_total{instance="1"}', values: '0x6 3x3' }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: BatonMQDiskNearlyFull
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: '1' }
+            exp_annotations: { summary: '1 has 19% of its disk left' }
+      - { eval_time: 2m, alertname: BatonMQUnexpiredFilesDeleted, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: BatonMQUnexpiredFilesDeleted
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: '1' }
+            exp_annotations: { summary: '1 has deleted unexpired messages, because its disk is full' }

@@ -81,10 +81,14 @@ groups:
         labels: { severity: warning }
         annotations: { summary: '{{ $labels.consumer_group }} lags by more than ten minutes on {{ $labels.topic }}' }
       - alert: BatonMQDiskNearlyFull
-        expr: batonmq_storage_free_bytes / (batonmq_storage_free_bytes + rocketmq_storage_size_bytes) < 0.15
-        for: 5m
+        expr: batonmq_storage_free_bytes / (batonmq_storage_free_bytes + rocketmq_storage_size_bytes) < 0.2
+        for: 1m
         labels: { severity: critical }
         annotations: { summary: '{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left' }
+      - alert: BatonMQUnexpiredFilesDeleted
+        expr: increase(batonmq_storage_unexpired_files_deleted_total[1h]) > 0
+        labels: { severity: critical }
+        annotations: { summary: '{{ $labels.instance }} has deleted unexpired messages, because its disk is full' }
       - alert: BatonMQLogDamaged
         expr: batonmq_storage_damaged_ranges > 0
         for: 1m

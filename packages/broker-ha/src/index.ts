@@ -4,7 +4,7 @@ export { ClassicReplication, type ClassicOptions } from './classic/classic-repli
 export type { ReplicationOptions } from './default-options';
 export type { ReplicaGroup, ReplicationState } from './replica-group';
 export type { HaOptions, RoleListener } from './options';
-export type { ReplicaLog, ReplicaLogExtensions } from './replica-log';
+export type { ReplicaLog, ReplicaLogExtensions, StorageCondition } from './replica-log';
 export { HaError, type HaErrorCode } from './errors';
 export type { ReplicatedCallback, ReplicationOutcome } from './core/replication-waiters';
 export type { Acceptance } from './role/mastership';

@@ -71,6 +71,20 @@ export interface ReplicaLog extends Partial<ReplicaLogExtensions> {
   failure(): Error | undefined;
 }
 
+/** What decides whether a log's storage is fit for a master. */
+export interface StorageCondition {
+  /** The disk is so full that writes are rejected, or are about to be. */
+  readonly isFull: boolean;
+  /** The disk is above `diskMaxUsedSpaceRatio`. */
+  readonly isLowOnSpace: boolean;
+  /** Why writes are rejected although the log has not failed, for example because a file cannot be created. */
+  readonly writeError: string | undefined;
+  /** Duration of the sync in flight, in ms, whether or not anything waits for it; 0 if there is none. */
+  readonly syncingMs: number;
+  /** The offset at which the first unexpired file begins. */
+  readonly unexpiredStart: number;
+}
+
 /** What a log may offer in addition. Replication is safe without these. */
 export interface ReplicaLogExtensions {
   /**
@@ -84,6 +98,10 @@ export interface ReplicaLogExtensions {
   diskWaitMs(): number;
   /** Whether the log has damage that is not repaired yet. */
   isDamaged(): boolean;
+  /** The state of the disk, by which an unfit master hands over. It is called several times a second. */
+  condition(): StorageCondition;
+  /** Sets the function to await before unexpired files are deleted. It never rejects, and takes at most 10 s. */
+  beforeForcedDeletion(prepare: () => Promise<void>): void;
 
   /** For a log with derived indexes: the end of the last record that readers can see. Default: `confirmedEnd`. */
   dispatchedOffset(): number;

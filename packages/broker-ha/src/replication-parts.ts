@@ -17,7 +17,8 @@ import { HaAddressPusher } from './replication/ha-address-pusher';
 import { ReplicaProbe } from './replication/replica-probe';
 import { AssignmentFile } from './role/assignment-file';
 import { DeclinedElection } from './role/declined-election';
-import { DiskHealthMonitor } from './role/disk-health-monitor';
+import { DiskWatch } from './role/disk-watch';
+import { FitnessMonitor } from './role/fitness-monitor';
 import { Handover } from './role/handover';
 import { Mastership } from './role/mastership';
 import { RoleChanger } from './role/role-changer';
@@ -41,7 +42,8 @@ export class ReplicationParts {
   readonly plaintextPolicy: PlaintextPolicy;
   readonly session: ControllerSession;
   readonly roles: RoleChanger;
-  readonly diskHealth: DiskHealthMonitor;
+  readonly disk: DiskWatch;
+  readonly fitness: FitnessMonitor;
   readonly handover: Handover;
   private readonly addressPusher: HaAddressPusher;
   readonly logReporter: LogReporter;
@@ -81,7 +83,8 @@ export class ReplicationParts {
     this.client = this.makeHaClient();
     this.session = this.makeSession();
     this.roles = this.makeRoleChanger();
-    this.diskHealth = this.makeDiskHealthMonitor();
+    this.disk = new DiskWatch(host.clock, log);
+    this.fitness = new FitnessMonitor(host, this);
     this.handover = new Handover(host, this);
     remoting.onConnected((address) => this.client.connectedTo(address));
   }
@@ -107,7 +110,7 @@ export class ReplicationParts {
       guaranteedEnd: () => this.declined.offsetIn(this.epochs.lastEpoch()) ?? log.confirmedEnd(),
       elections: () => this.session.extensions ?? { comparesLogs: true },
       refreshElections: () => this.session.refreshExtensions(),
-      isDiskHung: () => this.diskHealth.isHung,
+      isDiskHung: () => this.fitness.isHung,
       onCaughtUp: () => {
         if (this.logReporter.caughtUp()) this.session.heartbeat();
       },
@@ -149,19 +152,6 @@ export class ReplicationParts {
     });
   }
 
-  private makeDiskHealthMonitor(): DiskHealthMonitor {
-    const { host, log } = this;
-    return new DiskHealthMonitor(host, {
-      failure: () => log.failure(),
-      diskWaitMs: () => log.diskWaitMs?.() ?? 0,
-      isMaster: () => this.mastership !== undefined,
-      hasHealthySuccessor: () => this.mastership?.hasHealthySuccessor === true,
-      isReplaceable: () => this.mastership === undefined || this.mastership.set.ids.length > 1,
-      suspendHeartbeats: () => this.session.suspendHeartbeats('disk'),
-      resumeHeartbeats: () => this.session.resumeHeartbeats(),
-    });
-  }
-
   private makeMastership(scope: Scope): Mastership {
     const { host, options, log, remoting } = this;
     return new Mastership(host, scope, options, log, {
@@ -169,7 +159,7 @@ export class ReplicationParts {
       refreshAssignment: () => this.session.readSoon(),
       contact: this.session,
       memberClosed: () => this.session.connectionClosed(),
-      syncForAcks: () => this.diskHealth.watch(log.sync()),
+      syncForAcks: () => this.disk.watch(log.sync()),
       isOnlyVoter: () => this.session.extensions?.isOnlyVoter === true,
       highestEpochOfReplicas: () => {
         const addresses = this.replicas.others(this.session.brokerId).map(([, address]) => address);
@@ -191,6 +181,7 @@ export class ReplicationParts {
         confirmOffset: log.confirmOffset(),
         truncation: this.truncations.current,
         ...this.logReporter.report(),
+        ...this.fitness.report(),
       }),
       identified: (id) => {
         this.requireListener().identified?.(id);

@@ -4,6 +4,7 @@ import type { RemotingCommand, Response } from '@batonmq/remoting';
 import { checkLog } from './check-log';
 import type { ReplicaAddresses } from './controller/replica-addresses';
 import type { ReplicatedCallback, ReplicationOutcome } from './core/replication-waiters';
+import type { SyncStateSet } from './core/sync-state-set';
 import { withDefaults, type ReplicationOptions } from './default-options';
 import type { HaOptions, RoleListener } from './options';
 import type { ReplicaGroup, ReplicationState } from './replica-group';
@@ -115,7 +116,8 @@ export class ReplicationService implements ReplicaGroup {
     this.parts.logReporter.start();
     this.parts.truncations.hasLostTail = this.log.unsyncedTailLost();
     this.parts.session.start();
-    this.parts.diskHealth.start();
+    this.parts.fitness.start();
+    this.log.beforeForcedDeletion?.(() => this.parts.fitness.beforeForcedDeletion());
   }
 
   /** Ends the controller session and closes all HA connections. A slave first reports its log end. Idempotent. */
@@ -123,7 +125,7 @@ export class ReplicationService implements ReplicaGroup {
     if (this.stopped) return;
     this.stopped = true;
     for (const cancel of this.cancels) cancel();
-    this.parts.diskHealth.stop();
+    this.parts.fitness.stop();
     if (this.parts.roles.own.role !== 'none') this.parts.session.announceStop();
     this.parts.session.stop();
     this.parts.roles.stop();
@@ -256,6 +258,11 @@ export class ReplicationService implements ReplicaGroup {
 
   runtimeInfo(): Buffer {
     return this.requests.runtimeInfo();
+  }
+
+  /** The master's SyncStateSet, for simulations that check its invariants. @internal */
+  get syncStateSet(): SyncStateSet | undefined {
+    return this.mastership?.set;
   }
 
   private get mastership(): Mastership | undefined {

@@ -25,6 +25,8 @@ export interface ReplicaLogHooks {
   settle(): Promise<void>;
   heldOffset(): number;
   diskWaitMs(): number;
+  syncingMs(): number;
+  queueFailure(): string | undefined;
   unsyncedTailLost(): boolean;
   clearLostTail(): void;
   wasOurs(): boolean;
@@ -35,6 +37,20 @@ export interface ReplicaLogHooks {
   backUp(offset: number): void;
   /** Runs a truncation with no log sync in progress, then updates the state that depends on the log end. */
   runTruncation(work: (removesUnits: boolean) => Promise<void>, offset: number): Promise<void>;
+}
+
+/** What decides whether this store is fit for a master. */
+interface StorageCondition {
+  /** The disk is so full that writes are rejected, or are about to be. */
+  readonly isFull: boolean;
+  /** The disk is above `diskMaxUsedSpaceRatio`. */
+  readonly isLowOnSpace: boolean;
+  /** Why writes are rejected although the log has not failed, for example because a file cannot be created. */
+  readonly writeError: string | undefined;
+  /** Duration of the sync in flight, in ms, whether or not anything waits for it; 0 if there is none. */
+  readonly syncingMs: number;
+  /** The offset at which the first unexpired file begins. */
+  readonly unexpiredStart: number;
 }
 
 /** A packet for a slave, and what its verification reads beyond it. */
@@ -232,6 +248,24 @@ export class ReplicaLog {
   /** The error that made the log unwritable, if any. */
   failure(): Error | undefined {
     return this.commitLog.failed;
+  }
+
+  /** The state of the disk. Its usage is up to a second old. */
+  condition(): StorageCondition {
+    const { cleaner } = this.deps;
+    const { isFull, isLow } = cleaner.space();
+    return {
+      isFull,
+      isLowOnSpace: isLow,
+      writeError: this.commitLog.creationFailure ?? this.hooks.queueFailure(),
+      syncingMs: this.hooks.syncingMs(),
+      unexpiredStart: cleaner.unexpiredStart,
+    };
+  }
+
+  /** Sets the function that a cleaning pass awaits before it deletes unexpired files. */
+  beforeForcedDeletion(prepare: () => Promise<void>): void {
+    this.deps.cleaner.beforeForcedDeletion = prepare;
   }
 
   /** Duration of the sync in flight; 0 if there is none, or with ASYNC_FLUSH. */

@@ -7,6 +7,7 @@ import { controllersConverged, watchControllers } from '../checks/controllers-ag
 import { watchDerivedState } from '../checks/derived-state-agrees';
 import { readReplica } from '../checks/final-state';
 import { observeBrokerAcks } from '../checks/observe-broker-acks';
+import { checkSyncStateSets } from '../checks/sync-state-set-invariants';
 import { watchElections } from '../checks/watch-elections';
 import { Operator } from '../diagnosis/operator';
 import { OutageWatch } from '../diagnosis/outage-watch';
@@ -85,7 +86,11 @@ export async function runScenario(
       isOver = true;
     });
   const limitMs = plan.rounds.reduce((sum, { pauseMs = 0 }) => sum + pauseMs, RUN_LIMIT_MS);
-  await cluster.until('the scenario ends', limitMs, () => isOver).catch(crashed);
+  const afterEachEvent = (): boolean => {
+    checkSyncStateSets(cluster);
+    return isOver;
+  };
+  await cluster.until('the scenario ends', limitMs, afterEachEvent).catch(crashed);
   return {
     violations: [...history.violations, ...environment.violations],
     confirmed: [...scenario.contexts.keys()].reduce((sum, { traffic }) => sum + traffic.confirmed, 0),

@@ -101,7 +101,8 @@ export class ControllerModel {
 
   request(state: State, request: Partial<ElectionRequest> & { brokerId: number }): Result {
     return this.once(state, JSON.stringify(request), () => {
-      const context = { unclean: this.unclean, live: this.view(state) };
+      const live = request.isUnfit === true ? markUnfit(this.view(state), request.brokerId) : this.view(state);
+      const context = { unclean: this.unclean, live };
       const command = requestedElection({ brokerName: GROUP, designateElect: false, ...request }, context);
       return this.rules.decideElection(state.group, command);
     });
@@ -223,4 +224,9 @@ export class ControllerModel {
     this.ids.set(group, this.ids.size);
     return group;
   }
+}
+
+function markUnfit(live: LiveView, brokerId: number): LiveView {
+  const alive = live.alive.map((one) => (one.brokerId === brokerId ? { ...one, unfit: 'unreachable' } : one));
+  return { ...live, alive };
 }

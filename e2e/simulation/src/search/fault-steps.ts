@@ -59,11 +59,12 @@ function* electionFaults({ controller, bounds }: Model, state: State): Generator
     yield { name: `${brokerId} gives up its election`, next: withFacts(next, { members }) };
   }
   const master = replicaOf(state, brokerId);
-  if (
-    phase.kind === 'serving' &&
-    seenAs === 'alive' &&
-    master.mastership?.set.value.replicatedToAll() === master.log.length
-  ) {
+  const mayResign = seenAs === 'alive' && master.mastership?.set.value.replicatedToAll() === master.log.length;
+  if (mayResign && master.mastership?.set.value.masterEpoch === masterEpoch) {
+    const { group } = controller.request(state, { brokerId, resignedEpoch: masterEpoch, isUnfit: true });
+    if (group !== state.group) yield { name: `${brokerId} resigns as unfit`, next: { ...state, group } };
+  }
+  if (mayResign && phase.kind === 'serving') {
     const { group } = controller.request(state, { brokerId, resignedEpoch: masterEpoch });
     if (group !== state.group) yield { name: `${brokerId} resigns`, next: { ...state, group } };
   }

@@ -37,6 +37,11 @@ export class SharedSyncStateSet {
     if (result === undefined) {
       const value = copyOf(this.value);
       operation(value);
+      const broken = value.brokenInvariant();
+      if (broken !== undefined) throw new Error(`${name} breaks an invariant of the SyncStateSet: ${broken}`);
+      if (value.masterEpoch === this.value.masterEpoch && value.confirmOffset < this.value.confirmOffset) {
+        throw new Error(`${name} lowers the confirm offset`);
+      }
       const key = JSON.stringify(value, withoutTiming);
       result = this.all.get(key) ?? new SharedSyncStateSet(value, this.all.size + 1, this.all);
       this.all.set(key, result);

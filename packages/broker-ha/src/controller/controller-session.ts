@@ -68,8 +68,8 @@ export class ControllerSession implements Contact {
   private leaving: Leaving | undefined;
   private fastPollUntilMs = -Infinity;
   private contactMs = -Infinity;
-  /** When the connection to the leader, or as master to a member, last closed. */
-  private closedMs = -Infinity;
+  /** Only the response to a request from this time on renews the lease. */
+  private leaseFromMs = -Infinity;
   /** See `Contact`. */
   hasSeenClose = false;
   private readonly cancels: Cancel[] = [];
@@ -106,7 +106,12 @@ export class ControllerSession implements Contact {
 
   /** Call when a connection closes whose end may be the cause or the effect of an election. */
   connectionClosed(): void {
-    this.closedMs = this.now();
+    this.suspendLease(0);
+  }
+
+  /** Ends the lease, until the leader has responded to a request that is sent at least `ms` from now. */
+  suspendLease(ms: number): void {
+    this.leaseFromMs = Math.max(this.leaseFromMs, this.now() + ms);
     this.hasSeenClose = true;
     this.readSoon();
   }
@@ -183,8 +188,8 @@ export class ControllerSession implements Contact {
    * Asks the controller to replace this master by a member. Never throws.
    * @returns `unsupported` if the controller is RocketMQ's, which ignores the request and names the same master
    */
-  async resign(resignedEpoch: number): Promise<'replaced' | 'unsupported' | 'failed'> {
-    const request = electRequest(this.options, this.id, this.host.clock.wallMs(), { resignedEpoch });
+  async resign(resignedEpoch: number, isUnfit?: true): Promise<'replaced' | 'unsupported' | 'failed'> {
+    const request = electRequest(this.options, this.id, this.host.clock.wallMs(), { resignedEpoch, isUnfit });
     const reply = await this.invoke(request).catch(() => undefined);
     // Even a request that failed may have been applied.
     this.readSoon();
@@ -320,7 +325,7 @@ export class ControllerSession implements Contact {
 
   private contact(sentMs: number): void {
     this.contactMs = Math.max(this.contactMs, sentMs);
-    if (sentMs >= this.closedMs) this.hasSeenClose = false;
+    if (sentMs >= this.leaseFromMs) this.hasSeenClose = false;
   }
 
   private logFailure(kind: string, error: string): void {

@@ -14,6 +14,11 @@ export interface LogReport {
   readonly hasLostTail?: true | undefined;
   /** The log has damage that is not repaired yet. */
   readonly isDamaged?: true | undefined;
+  /** The offset at which the log begins. */
+  readonly logStart?: number | undefined;
+  /** See `StorageCondition`. */
+  readonly unexpiredStart?: number | undefined;
+  readonly isLowOnSpace?: true | undefined;
 }
 
 /**
@@ -60,10 +65,15 @@ export class LogReporter {
   }
 
   report(): LogReport {
+    const condition = this.log.condition?.();
+    const logStart = this.log.minOffset();
     // Not the confirm offset: that may lie inside a message, which a restarted replica has rightly truncated.
     const always = {
       acknowledgedOffset: acknowledgedEnd(this.log),
       isDamaged: this.log.isDamaged?.() || undefined,
+      logStart: logStart > 0 ? logStart : undefined,
+      unexpiredStart: logStart < 0 ? undefined : condition?.unexpiredStart,
+      isLowOnSpace: condition?.isLowOnSpace || undefined,
     };
     if (this.isCurrent) return always;
     const nowMs = this.host.clock.monotonicMs();

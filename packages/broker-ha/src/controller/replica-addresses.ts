@@ -58,6 +58,20 @@ export class ReplicaAddresses {
       .map(({ brokerId }) => brokerId);
   }
 
+  /**
+   * Asks a controller whether a fit eligible replica runs, and whether a replica would succeed this unfit master;
+   * undefined if none responds. RocketMQ's controller knows of neither.
+   */
+  async standby(): Promise<{ hasEligibleReplica: boolean; hasSuccessor: boolean } | undefined> {
+    const group = await this.fetch().catch(() => undefined);
+    if (group === undefined) return undefined;
+    const all = [...group.inSyncReplicas, ...group.notInSyncReplicas];
+    return {
+      hasEligibleReplica: all.some(({ eligible, alive, stopping, unfit }) => eligible && alive && !stopping && !unfit),
+      hasSuccessor: all.some(({ successor }) => successor),
+    };
+  }
+
   /** Reloads the addresses unless rate limited. Never throws; a failure keeps the cached entries. */
   refresh(): Promise<void> {
     if (this.reading !== undefined) return this.reading;

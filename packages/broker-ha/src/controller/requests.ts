@@ -9,10 +9,16 @@ import type { Truncation } from './truncation-report';
 
 type Names = Pick<HaOptions, 'brokerClusterName' | 'brokerName' | 'brokerAddr'>;
 
+/** The heartbeat fields that tell the controllers whether this broker could serve as master. */
+export interface FitnessReport {
+  readonly unfit?: string | undefined;
+  readonly wasUnreachable?: true | undefined;
+}
+
 /** Why a broker closes its connections to the controllers; see `Requests.BrokerHeartbeat`. */
 export type Leaving = 'stop' | 'transfer' | 'disk';
 
-export interface HeartbeatValues extends LogReport {
+export interface HeartbeatValues extends LogReport, FitnessReport {
   readonly id: number;
   readonly epoch: number;
   readonly assignedEpoch: number;
@@ -38,6 +44,11 @@ export function heartbeatRequest(names: Names, values: HeartbeatValues): Outgoin
     sinceRestartMs: values.sinceRestartMs,
     hasLostTail: values.hasLostTail,
     isDamaged: values.isDamaged,
+    unfit: values.unfit,
+    wasUnreachable: values.wasUnreachable,
+    isLowOnSpace: values.isLowOnSpace,
+    logStart: values.logStart,
+    unexpiredStart: values.unexpiredStart,
     heartbeatTimeoutMills: values.timeoutMs,
     electionPriority: values.priority,
     leaving: values.leaving,
@@ -81,7 +92,7 @@ export function electRequest(
   names: Names,
   brokerId: number,
   invokeTime: number,
-  response?: ElectionResponse | { readonly resignedEpoch: number },
+  response?: ElectionResponse | { readonly resignedEpoch: number; readonly isUnfit?: true | undefined },
 ): OutgoingRequest {
   const { brokerClusterName: clusterName, brokerName } = names;
   const values = { clusterName, brokerName, brokerId, designateElect: false, invokeTime, ...response };

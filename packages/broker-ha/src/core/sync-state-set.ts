@@ -217,6 +217,29 @@ export class SyncStateSet {
     return this.replicas.get(id)?.ack ?? -1;
   }
 
+  /** `ackOf` each connected slave outside the adopted set, by broker id. */
+  acksOutside(): Map<number, number> {
+    const outside = [...this.replicas.values()].filter((one) => one.connection >= 0 && !this.localIds.includes(one.id));
+    return new Map(outside.map(({ id, ack }) => [id, ack]));
+  }
+
+  /**
+   * Checks what the comments of this class state about its fields, once a mastership has begun. For tests.
+   * @returns the first invariant that does not hold
+   */
+  brokenInvariant(): string | undefined {
+    const { localIds } = this;
+    const union = new Set([...localIds, ...this.proposed, ...this.joining.keys()]);
+    const isMember = (id: number): boolean => localIds.includes(id);
+    if (!isMember(this.start.selfId)) return 'the master is a member';
+    if (!sameIds(localIds, ascending(new Set(localIds)))) return 'the members are distinct and ascending';
+    if (![...this.proposedOut, ...this.leaving].every(isMember)) return 'only members leave';
+    if ([...this.joining.keys()].some(isMember)) return 'no member is joining';
+    if (!sameIds(this.inForce, ascending(union))) return 'the effective set has the adopted, proposed and joining ids';
+    if (this.acked > this.confirm || this.confirm > this.writtenEnd) return 'acked <= confirm <= written';
+    return undefined;
+  }
+
   /** Time since the replica was last caught up; undefined if it never was. */
   behindMs(id: number, nowMs: number): number | undefined {
     const replica = this.replicas.get(id);
@@ -355,7 +378,7 @@ export class SyncStateSet {
       return false;
     }
     if (!ids.includes(this.start.selfId)) return false;
-    this.localIds = [...ids].sort((a, b) => a - b);
+    this.localIds = ascending(ids);
     this.setEpoch = setEpoch;
     if (hasEligibleReplicas !== this.isHeld) this.hold = hasEligibleReplicas ? 'held' : 'none';
     this.forgetProposed();
@@ -441,7 +464,7 @@ export class SyncStateSet {
     const dropped = membersToDrop(others, { ...this.options, written: this.writtenEnd, nowMs });
     const stay = this.localIds.filter((id) => !dropped.includes(id));
     const joiningId = this.nextToJoin();
-    return joiningId === undefined ? stay : [...stay, joiningId].sort((a, b) => a - b);
+    return joiningId === undefined ? stay : ascending([...stay, joiningId]);
   }
 
   /** One at a time: the controller rejects a whole proposal for one invalid member. */
@@ -458,7 +481,7 @@ export class SyncStateSet {
     const union = new Set(this.localIds);
     for (const id of this.proposed) union.add(id);
     for (const id of this.joining.keys()) union.add(id);
-    this.inForce = [...union].sort((a, b) => a - b);
+    this.inForce = ascending(union);
     this.recompute();
   }
 
@@ -496,6 +519,10 @@ const NOT_STARTED: MastershipStart = {
   epochStart: 0,
   nowMs: 0,
 };
+
+function ascending(ids: Iterable<number>): number[] {
+  return [...ids].sort((a, b) => a - b);
+}
 
 function sameIds(a: readonly number[], b: readonly number[]): boolean {
   return a.length === b.length && a.every((id, i) => id === b[i]);

@@ -63,7 +63,7 @@ export interface HaClientPorts {
   elections(): PollExtensions;
   /** Asks the controller again. @throws HaError HA_CONTROLLER */
   refreshElections(): Promise<void>;
-  /** See `DiskHealthMonitor.isHung`. */
+  /** See `FitnessMonitor.isHung`. */
   isDiskHung(): boolean;
   /** The log now has all that the master had when this connection began. */
   onCaughtUp(): void;

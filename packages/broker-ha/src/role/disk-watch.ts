@@ -1,115 +1,73 @@
-import type { Cancel, Host } from '@batonmq/host';
-import { Backoff } from '@batonmq/host/internals';
-import { OncePerMinute } from '../replication/once-per-minute';
+import type { Clock } from '@batonmq/host';
+import type { ReplicaLog } from '../replica-log';
 
-export interface DiskHealthPorts {
-  /** The error that currently prevents writes, if any. */
-  failure(): Error | undefined;
-  /** How long pending messages have been waiting for the disk. */
-  diskWaitMs(): number;
-  isMaster(): boolean;
-  /** Whether enough members keep up with this master to replace it. */
-  hasHealthySuccessor(): boolean;
-  /** Others have everything that this broker has acknowledged, so that one of them can take over. */
-  isReplaceable(): boolean;
-  /** Makes the controller treat this broker as dead. */
-  suspendHeartbeats(): void;
-  resumeHeartbeats(): void;
+/** Why a broker is unfit (docs/replication.md, "An unfit master"). */
+export interface Problem {
+  readonly kind: 'disk-failed' | 'disk-hung' | 'disk-full' | 'cannot-write' | 'unreachable' | 'deleting';
+  /** For the log. */
+  readonly reason: string;
 }
 
-const CHECK_INTERVAL_MS = 200;
-/** A check delayed by more than this indicates a process stall; disk completions may still be unprocessed. */
-const STALL_MS = 200;
-/** A master steps down after messages have waited this long for the disk, which they do only with SYNC_FLUSH. */
-const DISK_TIMEOUT_MS = 1000;
-/** The timeout doubles after each step-down, because failing over does not help if all disks are slow. */
-const TIMEOUT_BACKOFF_MS = { min: DISK_TIMEOUT_MS, max: 60_000, halfLifeMs: 600_000 };
-/** The occasional sync under ASYNC_FLUSH may have much to write, so its timeout is this many times as long. */
-const OCCASIONAL_SYNC_FACTOR = 5;
+/** How long sends may wait for the disk, in ms. */
+export interface WaitLimits {
+  /** For the sync that follows every write with SYNC_FLUSH. */
+  readonly flushMs: number;
+  /** For the occasional sync under ASYNC_FLUSH, which may have much to write. */
+  readonly syncMs: number;
+}
 
-/**
- * Suspends heartbeats while the log is not writable or the disk hangs, so that another member is elected
- * (`disk-dead-master`). A master without a possible successor keeps its role, since it can still serve reads.
- */
-export class DiskHealthMonitor {
-  private unhealthy = false;
-  private readonly timeoutMs = new Backoff(TIMEOUT_BACKOFF_MS);
-  private lastCheckMs = Number.POSITIVE_INFINITY;
-  /** End of the last process stall; earlier waiting is not attributed to the disk. */
-  private lastStallMs = Number.NEGATIVE_INFINITY;
+/** A store retries a failed write every second, and may seem to be healthy in between. */
+const WRITE_ERROR_MEMORY_MS = 1500;
+
+/** Finds the problems of a replica's disk. `FitnessMonitor` decides what follows from them. */
+export class DiskWatch {
   /** The syncs in progress that acknowledgements wait for, oldest first. They outlive the master role. */
   private readonly syncs = new Set<{ readonly sinceMs: number }>();
-  private readonly logLimiter: OncePerMinute;
-  private cancel: Cancel = () => {};
+  private lastWriteError = { reason: '', atMs: -Infinity };
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers' | 'log'>,
-    private readonly ports: DiskHealthPorts,
-  ) {
-    this.logLimiter = new OncePerMinute(host.clock);
-  }
-
-  /** Whether this broker has stepped down for a disk that still does not respond. */
-  get isHung(): boolean {
-    return this.unhealthy && this.ports.failure() === undefined;
-  }
+    private readonly clock: Pick<Clock, 'monotonicMs'>,
+    private readonly log: Pick<ReplicaLog, 'failure' | 'diskWaitMs' | 'condition'>,
+  ) {}
 
   /** Counts the duration of a sync that acknowledgements wait for. */
   watch(sync: Promise<void>): Promise<void> {
-    const entry = { sinceMs: this.host.clock.monotonicMs() };
+    const entry = { sinceMs: this.clock.monotonicMs() };
     this.syncs.add(entry);
     return sync.finally(() => this.syncs.delete(entry));
   }
 
-  start(): void {
-    this.cancel = this.host.timers.every(CHECK_INTERVAL_MS, () => this.check());
+  failure(): Problem | undefined {
+    const failure = this.log.failure();
+    return failure && { kind: 'disk-failed', reason: failure.message };
   }
 
-  stop(): void {
-    this.cancel();
-  }
-
-  private check(): void {
-    const { ports } = this;
-    const nowMs = this.host.clock.monotonicMs();
-    const stalled = nowMs - this.lastCheckMs > CHECK_INTERVAL_MS + STALL_MS;
-    this.lastCheckMs = nowMs;
-    if (stalled) this.lastStallMs = nowMs;
-    if (stalled) return;
-    const reason = this.reason(nowMs);
-    const unhealthy = reason !== undefined && (this.unhealthy || ports.isReplaceable());
-    if (unhealthy === this.unhealthy) return;
-    this.unhealthy = unhealthy;
-    if (unhealthy) {
-      this.host.log.error({ reason }, 'commit log not writable; stepping down and suspending heartbeats');
-      ports.suspendHeartbeats();
-    } else {
-      this.host.log.info({}, 'commit log writable again; resuming heartbeats');
-      ports.resumeHeartbeats();
-    }
-  }
-
-  private reason(nowMs: number): string | undefined {
-    const { ports } = this;
-    const failure = ports.failure();
-    if (failure !== undefined) return failure.message;
-    const flushMs = ports.diskWaitMs();
+  /** @param runningMs the time since the process was last stalled; earlier waiting is not attributed to the disk */
+  overdueWait(limits: WaitLimits, runningMs: number): Problem | undefined {
+    const flushMs = this.log.diskWaitMs?.() ?? 0;
     const [oldest] = this.syncs;
-    const waitedMs = Math.max(flushMs, nowMs - (oldest?.sinceMs ?? nowMs));
-    const reason = `the disk has not responded for ${Math.round(waitedMs)} ms`;
-    if (this.unhealthy) return waitedMs >= DISK_TIMEOUT_MS ? reason : undefined;
-    const runningMs = nowMs - this.lastStallMs;
-    const timeoutMs = this.timeoutMs.valueAt(nowMs);
-    const syncTimeoutMs = Math.min(OCCASIONAL_SYNC_FACTOR * timeoutMs, TIMEOUT_BACKOFF_MS.max);
-    const isOverdue = Math.min(flushMs, runningMs) >= timeoutMs || Math.min(waitedMs, runningMs) >= syncTimeoutMs;
-    if (!isOverdue || !ports.isMaster()) return undefined;
-    if (ports.hasHealthySuccessor()) {
-      this.timeoutMs.raise(nowMs);
-      return reason;
-    }
-    if (this.logLimiter.due('no successor')) {
-      this.host.log.warn({ reason }, 'sends wait for a sync of the commit log, and no healthy member can take over');
-    }
-    return undefined;
+    const waitedMs = Math.max(flushMs, oldest === undefined ? 0 : this.clock.monotonicMs() - oldest.sinceMs);
+    const isOverdue = Math.min(flushMs, runningMs) >= limits.flushMs || Math.min(waitedMs, runningMs) >= limits.syncMs;
+    return isOverdue ? hungFor(waitedMs) : undefined;
   }
+
+  /** A sync that nothing waits for yet. A slave would have to wait for it before it accepts an election. */
+  overdueSync(limitMs: number): Problem | undefined {
+    const syncingMs = this.log.condition?.().syncingMs ?? 0;
+    return syncingMs >= limitMs ? hungFor(syncingMs) : undefined;
+  }
+
+  /** Why a disk that responds does not take further messages. */
+  rejection(): Problem | undefined {
+    const condition = this.log.condition?.();
+    if (condition?.isFull === true) return { kind: 'disk-full', reason: 'the disk is full' };
+    const nowMs = this.clock.monotonicMs();
+    if (condition?.writeError !== undefined) this.lastWriteError = { reason: condition.writeError, atMs: nowMs };
+    const { reason, atMs } = this.lastWriteError;
+    return nowMs - atMs < WRITE_ERROR_MEMORY_MS ? { kind: 'cannot-write', reason } : undefined;
+  }
+}
+
+function hungFor(ms: number): Problem {
+  return { kind: 'disk-hung', reason: `the disk has not responded for ${Math.round(ms)} ms` };
 }

@@ -1,6 +1,8 @@
 import { silentLog } from '@batonmq/host';
 import { World } from '@batonmq/simulator';
-import { DiskHealthMonitor } from './disk-health-monitor';
+import { DiskWatch } from './disk-watch';
+import { FitnessMonitor } from './fitness-monitor';
+import type { Mastership } from './mastership';
 
 it('waits longer for the disk after each step-down, and less again after a period without one', async () => {
   const world = new World({ seed: 1 });
@@ -8,19 +10,21 @@ it('waits longer for the disk after each step-down, and less again after a perio
   let hangsSinceMs = Infinity;
   let isSuspended = false;
   const diskWaitMs = (): number => Math.max(0, clock.monotonicMs() - hangsSinceMs);
-  new DiskHealthMonitor(
+  new FitnessMonitor(
     { clock, timers, log: silentLog },
     {
-      failure: () => undefined,
-      diskWaitMs,
-      isMaster: () => true,
-      hasHealthySuccessor: () => true,
-      isReplaceable: () => true,
-      suspendHeartbeats: () => {
-        isSuspended = true;
-      },
-      resumeHeartbeats: () => {
-        isSuspended = false;
+      disk: new DiskWatch(clock, { failure: () => undefined, diskWaitMs }),
+      mastership: { hasHealthySuccessor: true, set: { enough: () => true } } as Mastership,
+      replicas: { standby: jest.fn() },
+      handover: { resignAsUnfit: jest.fn() },
+      session: {
+        heartbeat: () => {},
+        suspendHeartbeats: () => {
+          isSuspended = true;
+        },
+        resumeHeartbeats: () => {
+          isSuspended = false;
+        },
       },
     },
   ).start();

@@ -1,4 +1,4 @@
-// How a broker that is being stopped gives up the master role (docs/replication.md, "Planned stops").
+// How a broker that is being stopped, or is unfit, gives up the master role (docs/replication.md, "Planned stops").
 //
 // Other replicas may be stopping at the same moment, and an election makes its winner the only member of the
 // SyncStateSet. A winner that simply exited would therefore leave no candidate. So a stopping broker completes any
@@ -7,6 +7,7 @@
 import type { Host } from '@batonmq/host';
 import type { ControllerSession } from '../controller/controller-session';
 import type { ReplicaAddresses } from '../controller/replica-addresses';
+import { LOST_PROPOSAL_MS } from '../core/sync-state-set';
 import type { ReplicaLog } from '../replica-log';
 import type { HaClient } from '../replication/ha-client';
 import type { Mastership } from './mastership';
@@ -27,10 +28,13 @@ const REQUEST_INTERVAL_MS = 100;
 const SUCCESSOR_WAIT_MS = 4500;
 /** How long a master keeps reporting after its resignation. The controller passes over a silent successor after 5 s. */
 const ELECTION_WAIT_MS = 7500;
+/** How long an unfit master pauses for its members. It can try again later, and pops pause too. */
+const UNFIT_DRAIN_MS = 1000;
 
 export class Handover {
   /** A broker that has resigned stays out of the SyncStateSet, which it would soon leave again. */
   hasResigned = false;
+  private isStopping = false;
   private running: Promise<boolean> | undefined;
   /** The epoch in which a handover has timed out. Another attempt would only prolong the stop. */
   private failedEpoch: number | undefined;
@@ -42,6 +46,7 @@ export class Handover {
 
   /** See `ReplicaGroup.stepDown`. Concurrent callers share one attempt. */
   stepDown(limitMs: number): Promise<boolean> {
+    this.isStopping = true;
     this.deps.session.announceStop();
     this.running ??= this.run(limitMs).finally(() => {
       this.running = undefined;
@@ -58,6 +63,23 @@ export class Handover {
     if (mastership === undefined || !mastership.set.hasConnectedSlave || mastership.isPaused) return;
     // The members are stopping too, and any of them may be the first to start again.
     if (await this.drain(mastership, limitMs)) session.announceStop('transfer');
+  }
+
+  /** Tries once to give the role to a fit replica. This broker then follows it, or else resumes. Never rejects. */
+  async resignAsUnfit(mastership: Mastership): Promise<void> {
+    if (this.isStopping || mastership.isPaused) return;
+    const { session } = this.deps;
+    const { masterEpoch } = mastership.set;
+    const isReplicated = await this.drain(mastership, UNFIT_DRAIN_MS);
+    if (mastership.scope.hasEnded) return;
+    if (isReplicated) {
+      if ((await session.resign(masterEpoch, true)) === 'replaced') return;
+      // The request may still be applied, and any member may then be elected. So all of them need what follows.
+      session.suspendLease(LOST_PROPOSAL_MS);
+    }
+    // A stop that has begun meanwhile needs the pause for its own resignation.
+    if (!this.hasResigned) mastership.isPaused = false;
+    this.host.log.warn({ epoch: masterEpoch }, 'the handover has failed; resuming as master');
   }
 
   private async run(limitMs: number): Promise<boolean> {
@@ -132,7 +154,7 @@ export class Handover {
     const isDurable = (): boolean => (log.durableOffset?.() ?? Infinity) >= log.maxOffset();
     await this.until(() => lagBytes() <= 0 && mastership.waiting === 0 && isDurable(), limitMs);
     if (lagBytes() <= 0) return true;
-    this.host.log.warn({ lagBytes: lagBytes() }, 'stepping down before all in-sync replicas have caught up');
+    this.host.log.warn({ lagBytes: lagBytes() }, 'not all in-sync replicas have caught up for the handover');
     return false;
   }
 

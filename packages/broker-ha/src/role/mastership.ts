@@ -59,7 +59,7 @@ const MAX_TRANSFER_LAG_BYTES = 16 << 20;
  */
 export class Mastership implements SlaveListener {
   readonly set: SyncStateSet;
-  /** Set while this master hands over before a stop. It then accepts no sends, but completes those in progress. */
+  /** Set while this master hands over. It then accepts no sends, but completes those in progress. */
   isPaused = false;
   private readonly waiters = new ReplicationWaiters();
   private readonly barriers = new ConfirmBarriers();

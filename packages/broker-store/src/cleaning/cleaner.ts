@@ -1,4 +1,4 @@
-import { textOf, type Host, type DiskUsage } from '@batonmq/host';
+import { textOf, type Host } from '@batonmq/host';
 import { SharedTask, parentDirectory } from '@batonmq/host/internals';
 import type { Checkpoint } from '../checkpoint';
 import type { IndexService } from '../index-file/index-service';
@@ -8,10 +8,12 @@ import { logDirectories, type ResolvedOptions } from '../options';
 import type { BatchQueue } from '../queue/batch-queue';
 import type { ConsumeQueue } from '../queue/consume-queue';
 import type { QueueTable } from '../queue/queue-table';
-import { type CleanDecision, decideByUse, effectiveRatio, isDeleteHour, usedRatio } from './clean-policy';
+import { type CleanDecision, decideByUse, effectiveRatio, isDeleteHour } from './clean-policy';
 import { nextDiscarded } from './discarded-files';
+import { DiskGauge } from './disk-gauge';
 import { ExpiryClock } from './expiry-clock';
 import { RetentionHolds, type RetentionHold } from './retention-holds';
+import { findUnexpiredStart } from './unexpired-start';
 
 const HOUR_MS = 3_600_000;
 /** An operator needs time to notice a loss, however short `fileReservedTime` is. */
@@ -37,7 +39,14 @@ export class Cleaner {
   usedRatio = -1;
   /** Commit log files that were deleted despite a hold, to keep the disk from filling up. */
   heldFilesDeleted = 0;
+  /** Commit log files that were deleted before they expired, to keep the disk from filling up. */
+  unexpiredFilesDeleted = 0;
+  /** Awaited once by a pass that is about to delete unexpired files. */
+  beforeForcedDeletion: (() => Promise<void>) | undefined;
   readonly holds = new RetentionHolds();
+  private readonly gauge: DiskGauge;
+  /** The last result of `findUnexpiredStart`. */
+  private expiredBelow = 0;
   private readonly expiryClock: ExpiryClock;
   private cleanedMin = 0;
   private emptyBelow = 0;
@@ -60,7 +69,19 @@ export class Cleaner {
     private readonly checkpoint: Checkpoint,
     private readonly reads: BackgroundReads,
   ) {
+    this.gauge = new DiskGauge(host, options);
     this.expiryClock = new ExpiryClock(host.clock);
+  }
+
+  /** Where the first unexpired file begins. Until the first pass, all files count as unexpired. */
+  get unexpiredStart(): number {
+    return Math.max(this.expiredBelow, this.log.min);
+  }
+
+  /** Whether writes are rejected or are about to be, and whether the disk is above `diskMaxUsedSpaceRatio`. */
+  space(): { readonly isFull: boolean; readonly isLow: boolean } {
+    const { diskFull, atAnyHour, immediately } = decideByUse(this.gauge.recent(), this.options, this.diskFull);
+    return { isFull: diskFull || this.diskFull, isLow: atAnyHour || immediately };
   }
 
   /**
@@ -87,6 +108,7 @@ export class Cleaner {
     this.setDiskFull((removed > 0 ? this.decide() : decision).diskFull);
     this.durableMin = this.log.min;
     await this.dependents.run();
+    await this.updateUnexpiredStart(nowMs - this.options.fileReservedTime * HOUR_MS);
   }
 
   /** Ends the pass in progress as soon as its last deletion is durable. */
@@ -104,9 +126,17 @@ export class Cleaner {
   }
 
   private decide(): CleanDecision {
-    this.usedRatio = this.measure(usedRatio);
-    const ratio = this.measure((usage) => effectiveRatio(usage, this.options.diskSpaceSufficientBytes));
-    return decideByUse(ratio, this.options, this.diskFull);
+    this.usedRatio = this.gauge.used();
+    return decideByUse(this.gauge.effective(), this.options, this.diskFull);
+  }
+
+  private async updateUnexpiredStart(expiryMs: number): Promise<void> {
+    if (this.isStopped) return;
+    try {
+      this.expiredBelow = (await this.reads.complete(() => findUnexpiredStart(this.log, expiryMs))) ?? 0;
+    } catch (error) {
+      if (!this.isStopped) this.host.log.warn({ error: textOf(error) }, 'cannot read the age of the commit log files');
+    }
   }
 
   private setDiskFull(isFull: boolean): void {
@@ -116,21 +146,6 @@ export class Cleaner {
       { used: this.usedRatio },
       isFull ? 'the disk is full; rejecting writes' : 'disk space available; accepting writes',
     );
-  }
-
-  /**
-   * The higher of two ratios: that of the store's root, and that of the emptiest log directory, because the log can
-   * grow while any directory has space. -1 if unknown.
-   */
-  private measure(ratioOf: (usage: DiskUsage) => number): number {
-    const { files } = this.host;
-    const useOf = (directory: string): number => ratioOf(files.diskUsage(directory));
-    try {
-      const logs = logDirectories(this.options.storePathCommitLog).filter((one) => files.stat(one) !== undefined);
-      return Math.max(useOf(this.options.storePathRootDir), logs.length === 0 ? -1 : Math.min(...logs.map(useOf)));
-    } catch {
-      return -1;
-    }
   }
 
   /** Backups go first, so that they never cost a file of the log. @returns the number of deletions */
@@ -172,27 +187,43 @@ export class Cleaner {
   private async removeLogFiles(ports: CleaningPorts, expiryMs: number, immediately: boolean): Promise<number> {
     const { log, options } = this;
     let count = 0;
+    let announce = this.beforeForcedDeletion;
     try {
       while (count < options.deleteFileBatchMax && log.series.starts.length > 1) {
         const first = log.series.first as number;
         if (this.isStopped) break;
         const path = log.series.path(first);
-        if (first >= this.emptyBelow) {
-          if (first + log.fileSize > ports.neededFrom()) break;
-          const modifiedMs = this.host.files.stat(path)?.modifiedMs ?? 0;
-          if (!immediately && modifiedMs > expiryMs) break;
-        }
         const end = first + log.fileSize;
+        const hasContent = first >= this.emptyBelow;
+        if (hasContent && end > ports.neededFrom()) break;
+        const isUnexpired = hasContent && (this.host.files.stat(path)?.modifiedMs ?? 0) > expiryMs;
+        if (isUnexpired && !immediately) break;
+        if (isUnexpired && announce !== undefined) {
+          // The expired files may have made enough room, and then no replica has to give up its role.
+          if (this.decide().immediately) await announce();
+          if (!this.decide().immediately) break;
+          announce = undefined;
+          continue;
+        }
         const holds = await this.reads.complete(() => this.holds.below(end, immediately));
         if (first >= this.emptyBelow && this.isHeld(first, holds, immediately)) break;
         if (!(await this.removeOldest(ports, end, holds, immediately))) break;
-        this.host.log.info({ path, immediately }, 'commit log file removed');
+        this.reportRemoval(path, isUnexpired);
         count++;
       }
     } catch (error) {
       if (!this.isStopped) this.host.log.error({ error: textOf(error) }, 'removing commit log files failed');
     }
     return count;
+  }
+
+  private reportRemoval(path: string, isUnexpired: boolean): void {
+    if (!isUnexpired) return this.host.log.info({ path }, 'commit log file removed');
+    this.unexpiredFilesDeleted++;
+    this.host.log.warn(
+      { path, used: this.usedRatio },
+      'commit log file removed before it expired, because the disk is above diskSpaceCleanForciblyRatio',
+    );
   }
 
   /**

@@ -39,6 +39,8 @@ export class CommitLog {
   hasDiscarded = false;
   /** Data within this distance of the end is expected to be in the page cache. */
   memoryBytes = Infinity;
+  /** Set from a failure to create the next file until an attempt succeeds, or a truncation makes room again. */
+  creationFailure: string | undefined;
   private readonly open: OpenFiles;
   private readonly cache: TailCache;
   private endOffset = 0;
@@ -89,6 +91,7 @@ export class CommitLog {
   /** Sets the end of the log after recovery or truncation. */
   openAt(end: number): void {
     this.cache.clear();
+    this.creationFailure = undefined;
     this.endOffset = end;
     this.written = end;
   }
@@ -152,7 +155,16 @@ export class CommitLog {
   private createFile(start: number): void {
     const isFirst = this.series.first === undefined;
     const isNaming = this.series.hasProvisional;
-    this.series.create(start, !isFirst && this.isFirstFileUnsynced);
+    try {
+      this.series.create(start, !isFirst && this.isFirstFileUnsynced);
+    } catch (error) {
+      if (this.creationFailure === undefined) {
+        this.logger.error({ error: textOf(error) }, 'cannot create the next commit log file; rejecting writes');
+      }
+      this.creationFailure = textOf(error);
+      throw error;
+    }
+    this.creationFailure = undefined;
     this.isFirstFileUnsynced ||= isFirst;
     // The next `sync` repeats this, and reports a failure.
     if (this.series.hasProvisional && !isNaming) this.nameProvisionalFiles().catch(() => {});

@@ -70,6 +70,8 @@ export class PutService {
       if (!this.tickScheduler.pending) this.tickScheduler.schedule();
     } else {
       this.putRejected++;
+      // The previous file was completed with a blank record, which the slaves need before one of them can take over.
+      if (result.status === 'CREATE_MAPPED_FILE_FAILED') this.tickScheduler.schedule();
     }
     return result;
   }

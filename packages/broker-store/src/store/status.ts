@@ -24,6 +24,8 @@ export interface StoreStatus {
   readonly diskUsedRatio: number;
   /** Commit log files that a full disk has deleted although a retention hold needed them. */
   readonly heldFilesDeleted: number;
+  /** Commit log files that a full disk has deleted before they expired. */
+  readonly unexpiredFilesDeleted: number;
   /** The error message while the commit log is unwritable. */
   readonly failed: string | undefined;
   /** Corrupt ranges that are known and not repaired. */
@@ -60,6 +62,7 @@ export function statusOf(
     lastTimestamp: lastTimestamp(deps),
     diskUsedRatio: cleaner.usedRatio,
     heldFilesDeleted: cleaner.heldFilesDeleted,
+    unexpiredFilesDeleted: cleaner.unexpiredFilesDeleted,
     failed: commitLog.failed?.message,
     damagedRanges: deps.damage.ranges.length,
     repairedRanges: deps.damage.repairedCount,

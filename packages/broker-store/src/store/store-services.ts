@@ -66,6 +66,8 @@ export class StoreServices {
       heldOffset: () => deps.cleaner.holds.lowestOffset(),
       settle: () => this.settle(),
       diskWaitMs: () => this.putService.flusher.waitedMs,
+      syncingMs: () => this.putService.flusher.syncingMs,
+      queueFailure: () => state.queueFailure,
       unsyncedTailLost: () => this.directoryLock.unsyncedTailLost,
       clearLostTail: () => this.directoryLock.clearLostTail(),
       wasOurs: () => this.directoryLock.wasOurs,

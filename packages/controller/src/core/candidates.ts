@@ -5,6 +5,7 @@
 // restarted, or is cut off, has no reliable knowledge of that.
 import { candidatesOf, lastSyncStateSet, type ReplicaGroupState } from './replica-group-state';
 import { compareLogs, preferredOf } from './compare-logs';
+import { fittestOf } from './fitness';
 import { electable, liveBrokers, type LiveBroker, type LiveView } from './live-view';
 
 /**
@@ -46,7 +47,8 @@ export function ackReplicasOf(group: ReplicaGroupState): number | undefined {
   return rules.length === 0 ? undefined : Math.min(...rules);
 }
 
-const allSendReports = (group: ReplicaGroupState): boolean =>
+/** Whether no candidate is a Java broker. */
+export const allSendReports = (group: ReplicaGroupState): boolean =>
   candidatesOf(group).every((id) => group.replicas.get(id)?.acceptsElections === true);
 
 /** The number of candidates over which the copies were spread. Removing one does not put its copies on the others. */
@@ -82,8 +84,13 @@ export function chooseMaster(group: ReplicaGroupState, live: LiveView): Choice {
   if (choice.kind === 'wait') return choice;
   const best = electable(live, group, choice.brokerId) as LiveBroker;
   const chosen = best.isDamaged === true || best.isStopping === true ? substituteFor(group, live, best) : best;
-  const wanted = live.policyChoice === undefined ? undefined : electable(live, group, live.policyChoice);
-  return { ...choice, brokerId: (wanted && isAsSafe(group, live, wanted, chosen) ? wanted : chosen).brokerId };
+  const asSafe = [...group.replicas.keys()]
+    .flatMap((id) => electable(live, group, id) ?? [])
+    .filter((one) => one === chosen || isAsSafe(group, live, one, chosen));
+  const fittest = fittestOf(asSafe);
+  const builtIn = fittest.includes(chosen) ? chosen : (preferredOf(fittest) as LiveBroker);
+  const wanted = fittest.find(({ brokerId }) => brokerId === live.policyChoice);
+  return { ...choice, brokerId: (wanted ?? builtIn).brokerId };
 }
 
 /**
@@ -91,18 +98,21 @@ export function chooseMaster(group: ReplicaGroupState, live: LiveView): Choice {
  * that log may only seem longer. If it is longer, the acceptance shows that.
  */
 function substituteFor(group: ReplicaGroupState, live: LiveView, best: LiveBroker): LiveBroker {
-  const isCheckedLater = ({ brokerId }: LiveBroker): boolean =>
-    lastSyncStateSet(group).includes(brokerId) && group.replicas.get(brokerId)?.acceptsElections === true;
   const others = candidatesOf(group)
     .filter((id) => !passedOverIn(group).includes(id))
     .flatMap((id) => electable(live, group, id) ?? [])
-    .filter((one) => isCheckedLater(one) || groundOf(group, one, live, liveBrokers(live, group)) === 'complete');
+    .filter((one) => isCheckedLater(group, one) || groundOf(group, one, live, liveBrokers(live, group)) === 'complete');
   const all = [best, ...others];
   return preferredOf(all.filter(({ isStopping }) => isStopping !== true)) ?? (preferredOf(all) as LiveBroker);
 }
 
+/** Whether this member may be elected provisionally without a ground, because its acceptance will need one. */
+function isCheckedLater(group: ReplicaGroupState, { brokerId }: LiveBroker): boolean {
+  return lastSyncStateSet(group).includes(brokerId) && group.replicas.get(brokerId)?.acceptsElections === true;
+}
+
 /**
- * Whether an election policy may replace the built-in choice `chosen` by `wanted`. Both must be electable on the same
+ * Whether fitness or an election policy may replace the choice `chosen` by `wanted`. Both must be electable on the same
  * ground, and `wanted` must be no worse in any other respect that affects messages or the length of the failover.
  *
  * A shorter log is acceptable, because a ground that admits it proves that the difference was never confirmed. A group
@@ -114,6 +124,7 @@ function isAsSafe(group: ReplicaGroupState, live: LiveView, wanted: LiveBroker, 
   if (ground(wanted) !== ground(chosen) || failure(wanted) !== failure(chosen) || wanted.epoch !== chosen.epoch) {
     return false;
   }
+  if (ground(wanted) === undefined && !isCheckedLater(group, wanted)) return false;
   if (wanted.isDamaged === true || wanted.isStopping === true) return false;
   if (wanted.hasLostTail === true && chosen.hasLostTail !== true) return false;
   return wanted.maxOffset >= chosen.maxOffset || (ground(wanted) === 'complete' && allSendReports(group));

@@ -69,9 +69,10 @@ export interface DeclineElectionCommand extends ElectionBase {
   readonly masterEpoch: number;
 }
 
-/** The master of `masterEpoch` is stopping. It has paused sends, and every member has its whole log. */
+/** The master of `masterEpoch` is stopping or unfit. It has paused sends, and every member has its whole log. */
 export interface ResignMasterCommand extends ElectionBase {
   readonly kind: 'resignMaster';
+  readonly isUnfit?: boolean | undefined;
   readonly brokerId: number;
   readonly masterEpoch: number;
 }

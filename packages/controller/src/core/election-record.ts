@@ -9,6 +9,7 @@ import { liveBroker, liveBrokers, type LiveView } from './live-view';
  * - master-stopped, master-disk-failed, master-disconnected, master-unresponsive: see `DepartureReason`.
  * - master-lost: the master is gone, and the controller cannot tell why.
  * - master-restarted: the recorded master registered again before it was missed.
+ * - master-unfit: the master was running but could not serve, and handed its role over.
  * - election-not-accepted: the elected broker was alive, but did not accept or gave up.
  * - longer-log: a candidate reported a longer log than the elected broker's.
  * - broker-request: a broker found no master and requested an election.
@@ -17,7 +18,7 @@ import { liveBroker, liveBrokers, type LiveView } from './live-view';
  * - adopted: the group came from another controller or a saved state.
  */
 export type ElectionCause =
-  | `master-${DepartureReason | 'lost' | 'restarted'}`
+  | `master-${DepartureReason | 'lost' | 'restarted' | 'unfit'}`
   | 'election-not-accepted'
   | 'longer-log'
   | 'broker-request'
@@ -156,7 +157,7 @@ function causeOf(group: ReplicaGroupState, command: ViewedCommand): ElectionCaus
     case 'designateMaster':
       return command.cause;
     case 'resignMaster':
-      return 'master-stopped';
+      return command.isUnfit === true ? 'master-unfit' : 'master-stopped';
     case 'declineElection':
     case 'passOverMaster':
       return 'election-not-accepted';

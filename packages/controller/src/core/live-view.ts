@@ -1,8 +1,22 @@
 import type { ReplicaGroupState } from './replica-group-state';
 import type { Departure } from './departure';
 
+/** How well a replica could serve as master (docs/replication.md, "Reports"). Java brokers report none of it. */
+export interface FitnessReport {
+  /** Why it could not acknowledge sends, or `deleting` for a master that is about to delete unexpired files. */
+  readonly unfit?: string | undefined;
+  /** No slave reached it when it was last master. */
+  readonly wasUnreachable?: boolean | undefined;
+  /** Its disk is above diskMaxUsedSpaceRatio. */
+  readonly isLowOnSpace?: boolean | undefined;
+  /** The offset at which its log begins. */
+  readonly logStart?: number | undefined;
+  /** The offset at which its first unexpired file begins. */
+  readonly unexpiredStart?: number | undefined;
+}
+
 /** The fields of a live broker's latest heartbeat that elections use. */
-export interface LiveBroker {
+export interface LiveBroker extends FitnessReport {
   readonly clusterName: string;
   readonly brokerId: number;
   /** Last epoch in its epoch file; -1 if not reported. */

@@ -1,5 +1,5 @@
 import { RESTART_WAIT_MS } from './candidates';
-import type { LiveBroker, LiveView } from './live-view';
+import type { FitnessReport, LiveBroker, LiveView } from './live-view';
 
 /** Identifies one replica across clusters. */
 export interface BrokerKey {
@@ -9,7 +9,7 @@ export interface BrokerKey {
 }
 
 /** A broker heartbeat (controller.md 3.1). Epoch and offsets are -1 if not reported. */
-export interface Heartbeat extends BrokerKey {
+export interface Heartbeat extends BrokerKey, FitnessReport {
   readonly brokerAddr: string;
   readonly epoch: number;
   readonly maxOffset: number;
@@ -35,6 +35,8 @@ export const DEFAULT_HEARTBEAT_TIMEOUT_MS = 10_000;
 export const LOWEST_PRIORITY = 2_147_483_647;
 /** Bounds the memory that untrusted peers can use. */
 const DEFAULT_LIMITS = { brokers: 200_000, brokersOfOneName: 1000 };
+/** A view is written to the Raft log, and a heartbeat is untrusted input. */
+const MAX_REASON_LENGTH = 32;
 
 interface Entry {
   heartbeat: Heartbeat;
@@ -161,7 +163,7 @@ export class LivenessTable {
       const isStopping = entry.heartbeat.leaving !== undefined || undefined;
       const extensions = { assignedEpoch, isStopping, isDamaged, hasLostTail, sinceRestartMs };
       if (isAlive(entry, nowMs)) {
-        alive.push({ clusterName, brokerId, epoch, maxOffset, electionPriority, ...extensions });
+        alive.push({ clusterName, brokerId, epoch, maxOffset, electionPriority, ...extensions, ...fitnessOf(entry) });
       } else {
         lost.push({ clusterName, brokerId, silentMs: Math.round(nowMs - entry.lastMs) });
       }
@@ -227,6 +229,11 @@ export class LivenessTable {
 /** last + timeout = now is alive (controller.md 16.16). */
 function isAlive({ heartbeat, lastMs, lostMs }: Entry, nowMs: number): boolean {
   return lostMs === undefined && lastMs + heartbeat.timeoutMs >= nowMs;
+}
+
+function fitnessOf({ heartbeat }: Entry): FitnessReport {
+  const { unfit, wasUnreachable, isLowOnSpace, logStart, unexpiredStart } = heartbeat;
+  return { unfit: unfit?.slice(0, MAX_REASON_LENGTH), wasUnreachable, isLowOnSpace, logStart, unexpiredStart };
 }
 
 function keyOf({ heartbeat: { clusterName, brokerName, brokerId } }: Entry): BrokerKey {

@@ -4,6 +4,7 @@ import { ResponseCode } from '@batonmq/remoting';
 import { masterAddressOf, type ReplicaGroupState, type ReplicaGroups } from './replica-group-state';
 import { syncStateSetBody, type Outcome } from './decision';
 import { liveBroker, type LiveView } from './live-view';
+import { successorOfUnfit } from './resign';
 
 /**
  * Response to the brokers' poll: the recorded master, dead or alive (controller.md 3.5).
@@ -70,15 +71,22 @@ export function syncStateData(
 }
 
 function replicasOf(group: ReplicaGroupState, live: LiveView, withInternalAddresses: boolean) {
-  const replicas = [...group.replicas.values()].map(({ brokerId, address, internalAddress, learner }) => ({
-    alive: liveBroker(live, group, brokerId) !== undefined,
-    brokerAddress: address,
-    brokerId,
-    brokerName: group.brokerName,
-    ...(learner === true && { learner }),
-    ...(liveBroker(live, group, brokerId)?.isStopping === true && { stopping: true }),
-    ...(withInternalAddresses && { internalAddress }),
-  }));
+  const successorId = successorOfUnfit(group, live);
+  const replicas = [...group.replicas.values()].map(({ brokerId, address, internalAddress, learner }) => {
+    const report = liveBroker(live, group, brokerId);
+    return {
+      alive: report !== undefined,
+      brokerAddress: address,
+      brokerId,
+      brokerName: group.brokerName,
+      learner: learner || undefined,
+      stopping: report?.isStopping,
+      unfit: report?.unfit,
+      eligible: group.eligible?.ids.includes(brokerId) || undefined,
+      successor: brokerId === successorId || undefined,
+      internalAddress: withInternalAddresses ? internalAddress : undefined,
+    };
+  });
   const inSync = ({ brokerId }: { brokerId: number }) => group.syncStateSet.includes(brokerId);
   return {
     inSyncReplicas: replicas.filter(inSync),

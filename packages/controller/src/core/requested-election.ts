@@ -34,6 +34,8 @@ export function requestedElection(request: ElectionRequest, context: ElectionCon
     return { kind: 'acceptElection', ...base, brokerId, masterEpoch: acceptedEpoch, holdsConfirmOffset, syncedOffset };
   }
   if (declinedEpoch !== undefined) return { kind: 'declineElection', ...base, brokerId, masterEpoch: declinedEpoch };
-  if (resignedEpoch !== undefined) return { kind: 'resignMaster', ...base, brokerId, masterEpoch: resignedEpoch };
+  if (resignedEpoch !== undefined) {
+    return { kind: 'resignMaster', ...base, brokerId, masterEpoch: resignedEpoch, isUnfit: request.isUnfit };
+  }
   return { kind: 'electMaster', ...base, requesterId: brokerId };
 }

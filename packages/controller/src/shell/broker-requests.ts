@@ -18,7 +18,7 @@ import type { CommandExecutor } from './command-executor';
 import { requestMasterTransfer, type TransferResult } from './master-transfer';
 import type { RequestTable } from './request-table';
 import type { UnlistedBrokers } from './unlisted-brokers';
-import { requestedElection } from '../core/requested-election';
+import { requestedElection, type ElectionContext } from '../core/requested-election';
 import { markStale } from '../core/stale-replicas';
 import { reportWaitMs } from '../core/takeover';
 
@@ -46,6 +46,8 @@ export interface BrokerRequestDeps {
   readonly log: Logger;
 }
 
+type ElectRequest = RequestHeader<typeof Requests.ControllerElectMaster>;
+
 /** A rejected broker registers again within 3 s. */
 const REGISTRATION_WAIT_MS = 4000;
 
@@ -63,7 +65,9 @@ export class BrokerRequests {
     const { executor, machine, liveness } = this;
     table.add(Requests.BrokerHeartbeat, ({ header, peer }) => this.heartbeat(header, peer));
     table.add(Requests.ControllerAlterSyncStateSet, ({ header, body }) => this.alterSyncStateSet(header, body));
-    table.add(Requests.ControllerElectMaster, ({ header, peer }) => this.electMaster(header, peer));
+    table.add(Requests.ControllerElectMaster, ({ header, peer }) =>
+      header.designateElect ? this.designateMaster(header) : this.electForBroker(header, peer),
+    );
     table.add(Requests.ControllerRegisterBroker, async ({ header, peer }) => {
       const { clusterName = '', brokerName, brokerId, brokerAddress: address } = header;
       const outcome = await this.registerBroker(header, peer);
@@ -143,35 +147,43 @@ export class BrokerRequests {
     return { ...outcome, code: ResponseCode.CONTROLLER_BROKER_NOT_ALIVE, remark };
   }
 
-  private async electMaster(
-    fields: RequestHeader<typeof Requests.ControllerElectMaster>,
-    peer: Peer,
-  ): Promise<Outcome> {
-    const { clusterName, brokerName, brokerId, designateElect, unclean } = fields;
-    if (this.executor.isLeader && !designateElect) this.markRequesterAlive(clusterName, brokerName, brokerId, peer);
-    await this.waitForReports(fields);
-    const adopted = designateElect ? await this.adoptWithMaster(brokerName, brokerId) : undefined;
+  /** A broker asks for an election, accepts or declines its own, or resigns. */
+  private async electForBroker(request: ElectRequest, peer: Peer): Promise<Outcome> {
+    const { clusterName, brokerName, brokerId } = request;
+    if (this.executor.isLeader) this.markRequesterAlive(clusterName, brokerName, brokerId, peer);
+    await this.waitForReports(request);
+    return this.decideElection(request);
+  }
+
+  /** An operator names the master. */
+  private async designateMaster(request: ElectRequest): Promise<Outcome> {
+    const { brokerName, brokerId } = request;
+    const adopted = await this.adoptWithMaster(brokerName, brokerId);
     if (adopted !== undefined) return { code: ResponseCode.SUCCESS, ...electionResponse(adopted) };
-    if (designateElect && (await this.isUnreachable(brokerName, brokerId))) {
+    if (await this.isUnreachable(brokerName, brokerId)) {
       const remark = `cannot elect broker ${brokerId}: it is unreachable at its registered address`;
       return { code: ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, remark };
     }
-    const isPlanned = designateElect && unclean !== true;
-    const plannedEpoch = isPlanned ? this.machine.groups.get(brokerName)?.masterEpoch : undefined;
-    const transfer = isPlanned ? await this.transferMaster(brokerName, brokerId) : undefined;
+    // The election replaces only the master that was checked above, and that prepares the transfer.
+    const ifMasterEpoch = this.machine.groups.get(brokerName)?.masterEpoch;
+    if (request.unclean === true) return this.decideElection(request, { ifMasterEpoch });
+    const transfer = await this.transferMaster(brokerName, brokerId);
     if (transfer?.kind === 'rejected') {
       return { code: ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, remark: transfer.because };
     }
+    return this.decideElection(request, { ifMasterEpoch, isTransferred: transfer?.kind === 'ready' });
+  }
+
+  /** Proposes the command that a request stands for. If a restored store prevents the election, the remark says so. */
+  private async decideElection(
+    request: ElectRequest,
+    designation?: Pick<ElectionContext, 'ifMasterEpoch' | 'isTransferred'>,
+  ): Promise<Outcome> {
+    const { brokerName } = request;
     const group = this.machine.groups.get(brokerName);
     const stale = group === undefined ? [] : this.liveness.staleReplicas(group);
     const live = markStale(this.liveness.view(brokerName), stale);
-    const command = requestedElection(fields, {
-      unclean: this.deps.unclean(),
-      // Replace only the master that prepared the transfer, or that was checked above.
-      ifMasterEpoch: isPlanned ? plannedEpoch : group?.masterEpoch,
-      isTransferred: transfer?.kind === 'ready',
-      live,
-    });
+    const command = requestedElection(request, { unclean: this.deps.unclean(), live, ...designation });
     const outcome = await this.executor.decide(command);
     this.deps.counters.elected(brokerName, outcome);
     const [first] = stale;
@@ -197,7 +209,7 @@ export class BrokerRequests {
     return isMaster() ? this.machine.groups.get(brokerName) : undefined;
   }
 
-  private async waitForReports(request: RequestHeader<typeof Requests.ControllerElectMaster>): Promise<void> {
+  private async waitForReports(request: ElectRequest): Promise<void> {
     const { brokerName, brokerId, acceptedEpoch } = request;
     const group = this.machine.groups.get(brokerName);
     const scope = this.deps.leadership();

@@ -20,6 +20,12 @@ const replica = object({
   learner: maybe(boolean),
   /** BatonMQ only: it runs, but has announced its stop. */
   stopping: maybe(boolean),
+  /** BatonMQ only: why it could not serve as master. */
+  unfit: maybe(string),
+  /** BatonMQ only: it is outside the SyncStateSet, but has every confirmed message. */
+  eligible: maybe(boolean),
+  /** BatonMQ only: the master is unfit, and this replica would be elected if it resigned. */
+  successor: maybe(boolean),
 });
 
 /** @source BrokerReplicasInfo.ReplicasInfo */

@@ -48,6 +48,15 @@ export const BrokerHeartbeat = defineRequest({
     assignedEpoch: optional(int32()),
     /** BatonMQ extension: the broker's log has damage that is not repaired yet. */
     isDamaged: optional(flag(false)),
+    /** BatonMQ extension: why the broker could not serve as master (docs/replication.md, "An unfit master"). */
+    unfit: optional(text()),
+    /** BatonMQ extension: no slave reached the broker when it was last master. */
+    wasUnreachable: optional(flag(false)),
+    /** BatonMQ extension: the disk is above diskMaxUsedSpaceRatio. */
+    isLowOnSpace: optional(flag(false)),
+    /** BatonMQ extension: the offsets at which the broker's log, and its first unexpired file, begin. */
+    logStart: optional(int64()),
+    unexpiredStart: optional(int64()),
   },
   servedBy: 'controller',
   retry: 'idempotent',
@@ -117,6 +126,8 @@ export const ControllerElectMaster = defineRequest({
     declinedEpoch: optional(int32()),
     /** BatonMQ extension: `brokerId` is the master of this epoch and is stopping. All members have its whole log. */
     resignedEpoch: optional(int32()),
+    /** BatonMQ extension, with resignedEpoch: it is unfit instead of stopping, so only a fit replica may replace it. */
+    isUnfit: optional(flag(false)),
   },
   response: {
     header: {

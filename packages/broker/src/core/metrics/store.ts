@@ -58,6 +58,12 @@ export function storeMetrics(core: BrokerCore): Metric[] {
       help: 'commit log files that a full disk deleted although pending messages or a copying replica needed them',
       read: () => [{ labels: LOCAL, value: store.status().heldFilesDeleted }],
     },
+    {
+      name: 'batonmq_storage_unexpired_files_deleted_total',
+      kind: 'counter',
+      help: 'commit log files that a full disk deleted before they expired',
+      read: () => [{ labels: LOCAL, value: store.status().unexpiredFilesDeleted }],
+    },
     one('rocketmq_storage_dispatch_behind_bytes', 'bytes not yet dispatched to consume queues', () =>
       Math.max(0, store.log.confirmOffset() - store.dispatchedOffset()),
     ),

@@ -1,0 +1,62 @@
+// One machine gets one fault that never heals. Clients must be served again without an operator.
+import { allowErrorLogs } from '../error-logs';
+import { seeds } from '../seeds/depth';
+import { FOREVER_MS, HA_PORT, ThreeMachines } from './three-machines';
+
+const RECOVERY_MS = 30_000;
+
+const FAULTS: Record<string, (site: ThreeMachines, machine: number) => void> = {
+  'a disk that is 93 % full': (site, machine) => site.occupy(machine, 0.93),
+  'a disk that fails every write': (site, machine) => site.broker(machine).machine.disk.failWrites('DISK_FULL'),
+  'no free inodes': (site, machine) => {
+    site.broker(machine).machine.disk.hasFreeInodes = false;
+  },
+  'a hung disk': (site, machine) => site.broker(machine).machine.disk.hangSyncs(FOREVER_MS),
+  'a closed replication port': (site, machine) => site.cluster.world.closePort(`broker-${machine}`, HA_PORT),
+  'no links to the other servers': (site, machine) => {
+    const others = [1, 2, 3].filter((one) => one !== machine);
+    site.cluster.partition(site.serversOn(machine), [...site.serversOn(...others), 'proxy']);
+  },
+  'no links to the other servers but the proxy': (site, machine) => {
+    const others = [1, 2, 3].filter((one) => one !== machine);
+    site.cluster.partition(site.serversOn(machine), site.serversOn(...others));
+  },
+};
+
+async function siteWithConsumer(seed: number): Promise<ThreeMachines> {
+  const site = await ThreeMachines.start({ seed });
+  site.startConsumer();
+  expect(await site.unconsumed()).toEqual([]);
+  return site;
+}
+
+async function expectLastingRecovery(site: ThreeMachines): Promise<void> {
+  await site.pass(RECOVERY_MS);
+  const { epoch } = site;
+  expect(await site.longestPauseIn(10_000)).toBeLessThan(2000);
+  expect(await site.unconsumed()).toEqual([]);
+  expect(site.epoch).toBe(epoch);
+}
+
+beforeEach(() => allowErrorLogs(/\(simulated\)/, /stepping down/));
+
+describe.each(Object.entries(FAULTS))('%s', (_, inject) => {
+  it.each(seeds(1, 10))('on the master, and then a slave restarts (seed %i)', async (seed) => {
+    const site = await siteWithConsumer(seed);
+    inject(site, 1);
+    await expectLastingRecovery(site);
+    // A hung disk and a closed port do no harm until the set changes.
+    for (const machine of [2, 3]) {
+      await site.restart(site.broker(machine));
+      await expectLastingRecovery(site);
+    }
+  });
+
+  it.each(seeds(1, 10))('on the slave that would be elected, and then the master restarts (seed %i)', async (seed) => {
+    const site = await siteWithConsumer(seed);
+    inject(site, 2);
+    await site.pass(site.cluster.world.random.between(0, 15_000));
+    await site.restart(site.broker(1));
+    await expectLastingRecovery(site);
+  });
+});

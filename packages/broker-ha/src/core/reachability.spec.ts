@@ -1,0 +1,38 @@
+import { Reachability } from './reachability';
+
+/** Observes a shortage once a second, for a minute. @returns the second from which the master is unreachable */
+function unreachableAt(ackAt: (second: number) => number | undefined, runsFrom = 0, watch = new Reachability()) {
+  for (let second = 0; second < 60; second++) {
+    const ack = ackAt(second);
+    const acks = new Map(ack === undefined ? [] : [[2, ack]]);
+    watch.observeShortage({ hasEligibleReplica: second >= runsFrom, acks, written: 100 }, 5000, second * 1000);
+    if (watch.isUnreachable(second * 1000)) return second;
+  }
+  return undefined;
+}
+
+it('counts from the moment when an eligible replica runs', () => {
+  expect(unreachableAt(() => undefined, 30)).toBe(35);
+});
+
+it('waits for a slave that catches up, or that has the log and copies other state', () => {
+  expect(unreachableAt((second) => second)).toBeUndefined();
+  expect(unreachableAt(() => 100)).toBeUndefined();
+});
+
+it('waits twice as long for a slave that keeps connecting and receives nothing', () => {
+  expect(unreachableAt((second) => [50, undefined, -1][second % 3])).toBe(10);
+});
+
+it('leaves a former master unfit for five minutes, and less preferred until it has had enough members', () => {
+  const watch = new Reachability();
+  unreachableAt(() => undefined, 0, watch);
+  watch.observeOtherRole(6000);
+  expect([watch.isUnreachable(305_000), watch.isUnreachable(307_000), watch.wasUnreachable]).toEqual([
+    true,
+    false,
+    true,
+  ]);
+  watch.observeEnough();
+  expect(watch.wasUnreachable).toBe(false);
+});

@@ -1,0 +1,230 @@
+import type { Cancel, Host } from '@batonmq/host';
+import { Backoff } from '@batonmq/host/internals';
+import type { ControllerSession } from '../controller/controller-session';
+import type { ReplicaAddresses } from '../controller/replica-addresses';
+import type { FitnessReport } from '../controller/requests';
+import { Reachability } from '../core/reachability';
+import { OncePerMinute } from '../replication/once-per-minute';
+import type { DiskWatch, Problem } from './disk-watch';
+import type { Handover } from './handover';
+import type { Mastership } from './mastership';
+
+export interface FitnessDeps {
+  readonly disk: DiskWatch;
+  readonly mastership: Mastership | undefined;
+  readonly session: Pick<ControllerSession, 'heartbeat' | 'suspendHeartbeats' | 'resumeHeartbeats'>;
+  readonly replicas: Pick<ReplicaAddresses, 'standby'>;
+  readonly handover: Pick<Handover, 'resignAsUnfit'>;
+}
+
+const CHECK_INTERVAL_MS = 200;
+/** A check delayed by more than this indicates a process stall; disk completions may still be unprocessed. */
+const STALL_MS = 200;
+/** How long a master bears a problem. It doubles with each attempt, because the successors may be no better. */
+const PATIENCE_MS = { min: 1000, max: 60_000, halfLifeMs: 600_000 };
+/** An occasional sync and the return of a slave may take this many times as long. */
+const SLOW_FACTOR = 5;
+/** How often a master that is unfit or short of members asks the controller about the other replicas. */
+const QUERY_INTERVAL_MS = 1000;
+const DELETION_DELAY_MS = 10_000;
+/** After a deletion was delayed in vain, the following ones are not, or they could fall behind the producers. */
+const DELETION_RETRY_MS = 60_000;
+
+const UNREACHABLE: Problem = {
+  kind: 'unreachable',
+  reason: 'running slaves could not copy from this broker; check brokerIP2, haListenPort and the firewall',
+};
+const DELETING: Problem = { kind: 'deleting', reason: 'the disk is so full that unexpired files must be deleted' };
+
+/**
+ * The rule for an unfit master (docs/replication.md, "An unfit master"): it gives its role to a replica that can do
+ * better. Without one it keeps the role, since it can still serve reads. Slaves only report their problems.
+ *
+ * A failed or hung disk cannot take part in a handover, so its broker steps down by suspending its heartbeats
+ * (`disk-dead-master`). For every other problem, the master resigns once its members have caught up.
+ */
+export class FitnessMonitor {
+  private problem: Problem | undefined;
+  private hasSteppedDown = false;
+  private readonly patienceMs = new Backoff(PATIENCE_MS);
+  private readonly reachability = new Reachability();
+  private lastCheckMs = Infinity;
+  private lastStallMs = -Infinity;
+  /** The earliest time of the next handover for `problem`. */
+  private handOverAtMs = 0;
+  /** The earliest time of the next query. Infinity during a query, and during the handover that follows it. */
+  private nextQueryMs = 0;
+  /** The result of the last query in the present shortage of members. */
+  private hasEligibleReplica = false;
+  /** Set while a cleaning pass waits. It lets that pass continue. */
+  private allowDeletion: (() => void) | undefined;
+  private delaysDeletionsFromMs = 0;
+  private readonly logLimiter: OncePerMinute;
+  private cancel: Cancel = () => {};
+
+  constructor(
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'log'>,
+    private readonly deps: FitnessDeps,
+  ) {
+    this.logLimiter = new OncePerMinute(host.clock);
+  }
+
+  /** Whether this broker has stepped down for a disk that still does not respond. */
+  get isHung(): boolean {
+    return this.hasSteppedDown && this.deps.disk.failure() === undefined;
+  }
+
+  report(): FitnessReport {
+    return { unfit: this.problem?.kind, wasUnreachable: this.reachability.wasUnreachable || undefined };
+  }
+
+  start(): void {
+    this.cancel = this.host.timers.every(CHECK_INTERVAL_MS, () => this.check());
+  }
+
+  stop(): void {
+    this.cancel();
+  }
+
+  /** Resolves when unexpired files may be deleted: this broker is not master, has no successor, or has tried for 10 s. */
+  async beforeForcedDeletion(): Promise<void> {
+    const { mastership } = this.deps;
+    if (mastership?.set.hasConnectedSlave !== true || this.now() < this.delaysDeletionsFromMs) return;
+    const delay = mastership.scope.child('handing over before a forced deletion');
+    this.allowDeletion = () => delay.end();
+    delay.timers.after(DELETION_DELAY_MS, () => {
+      this.host.log.warn({}, 'no replica has taken over; deleting unexpired files as master');
+      this.delaysDeletionsFromMs = this.now() + DELETION_RETRY_MS;
+      delay.end();
+    });
+    await new Promise<void>((resolve) => delay.onEnd(() => resolve()));
+    this.allowDeletion = undefined;
+  }
+
+  private check(): void {
+    const nowMs = this.now();
+    const wasStalled = nowMs - this.lastCheckMs > CHECK_INTERVAL_MS + STALL_MS;
+    this.lastCheckMs = nowMs;
+    if (wasStalled) {
+      this.lastStallMs = nowMs;
+      return;
+    }
+    const { disk, mastership } = this.deps;
+    const isHandingOver = mastership?.isPaused === true;
+    if (!isHandingOver) this.watchSlaves(nowMs);
+    const deadDisk = disk.failure() ?? this.findHungDisk(nowMs);
+    this.stepDownFor(deadDisk, nowMs);
+    this.setProblem(deadDisk ?? disk.rejection() ?? this.findOtherProblem(nowMs), nowMs);
+    if (mastership === undefined || isHandingOver || this.hasSteppedDown || nowMs < this.nextQueryMs) return;
+    if (this.isHandoverDue() || this.problem === DELETING || mastership.set.isHeld)
+      void this.consultController(mastership);
+  }
+
+  private watchSlaves(nowMs: number): void {
+    const { reachability } = this;
+    const set = this.deps.mastership?.set;
+    this.hasEligibleReplica &&= set?.isHeld === true;
+    if (set === undefined) return reachability.observeOtherRole(nowMs);
+    if (set.enough()) return reachability.observeEnough();
+    // After a stall, the slaves' connections may still be waiting to be accepted.
+    const hasEligibleReplica = this.hasEligibleReplica && nowMs - this.lastStallMs > QUERY_INTERVAL_MS;
+    const shortage = { hasEligibleReplica, acks: set.acksOutside(), written: set.written };
+    reachability.observeShortage(shortage, this.slowLimitMs(nowMs), nowMs);
+  }
+
+  private findHungDisk(nowMs: number): Problem | undefined {
+    const { disk } = this.deps;
+    if (this.hasSteppedDown) return disk.overdueWait({ flushMs: PATIENCE_MS.min, syncMs: PATIENCE_MS.min }, Infinity);
+    const limits = { flushMs: this.patienceMs.valueAt(nowMs), syncMs: this.slowLimitMs(nowMs) };
+    return disk.overdueWait(limits, nowMs - this.lastStallMs);
+  }
+
+  private findOtherProblem(nowMs: number): Problem | undefined {
+    if (this.reachability.isUnreachable(nowMs)) return UNREACHABLE;
+    if (this.deps.mastership === undefined) return this.deps.disk.overdueSync(SLOW_FACTOR * PATIENCE_MS.min);
+    return this.allowDeletion && DELETING;
+  }
+
+  /** Suspends the heartbeats for as long as the disk is failed or hung, once the others can do without this broker. */
+  private stepDownFor(deadDisk: Problem | undefined, nowMs: number): void {
+    const { session } = this.deps;
+    if (deadDisk === undefined && this.hasSteppedDown) {
+      this.hasSteppedDown = false;
+      this.host.log.info({}, 'commit log writable again; resuming heartbeats');
+      session.resumeHeartbeats();
+    }
+    if (deadDisk === undefined || this.hasSteppedDown || !this.mayStepDown(deadDisk)) return;
+    this.hasSteppedDown = true;
+    if (deadDisk.kind === 'disk-hung') this.patienceMs.raise(nowMs);
+    this.host.log.error(
+      { reason: deadDisk.reason },
+      'commit log not writable; stepping down and suspending heartbeats',
+    );
+    session.suspendHeartbeats('disk');
+  }
+
+  private mayStepDown({ kind, reason }: Problem): boolean {
+    const { mastership } = this.deps;
+    if (kind === 'disk-failed') return mastership === undefined || mastership.set.ids.length > 1;
+    if (mastership === undefined) return false;
+    if (mastership.hasHealthySuccessor) return true;
+    if (this.logLimiter.due('no healthy member')) {
+      this.host.log.warn({ reason }, 'sends wait for a sync of the commit log, and no healthy member can take over');
+    }
+    return false;
+  }
+
+  private setProblem(problem: Problem | undefined, nowMs: number): void {
+    const before = this.problem;
+    this.problem = problem;
+    if (problem?.kind === before?.kind) return;
+    // The wait also lets the slaves report the same problem. An unreachable master has already waited.
+    this.handOverAtMs = problem === UNREACHABLE ? nowMs : nowMs + this.patienceMs.valueAt(nowMs);
+    this.deps.session.heartbeat();
+    if (problem !== undefined && problem !== DELETING && this.logLimiter.due(problem.kind)) {
+      this.host.log.warn({ reason: problem.reason }, 'this broker is unfit to be master');
+    }
+  }
+
+  /** A handover waits for the sends in progress, which a hung disk does not complete. */
+  private isHandoverDue(): boolean {
+    return this.problem !== undefined && this.problem.kind !== 'disk-hung' && this.now() >= this.handOverAtMs;
+  }
+
+  /** Asks which replicas stand by, and hands over if that is due. Never rejects. */
+  private async consultController(mastership: Mastership): Promise<void> {
+    const { problem } = this;
+    this.nextQueryMs = Infinity;
+    // Sent first on the same connection, because the response depends on this broker's report.
+    this.deps.session.heartbeat();
+    const standby = await this.deps.replicas.standby();
+    this.hasEligibleReplica = standby?.hasEligibleReplica === true;
+    if (standby !== undefined && problem !== undefined && !mastership.scope.hasEnded) {
+      if (!standby.hasSuccessor) this.keepRole(problem);
+      else if (this.isHandoverDue()) await this.handOver(mastership, problem);
+    }
+    this.nextQueryMs = this.now() + QUERY_INTERVAL_MS;
+  }
+
+  private keepRole({ reason }: Problem): void {
+    this.allowDeletion?.();
+    if (!this.logLimiter.due('no successor')) return;
+    this.host.log.warn({ reason }, 'keeping the master role, because no complete replica can do better');
+  }
+
+  private async handOver(mastership: Mastership, { reason }: Problem): Promise<void> {
+    this.host.log.warn({ reason }, 'handing the master role to another replica');
+    await this.deps.handover.resignAsUnfit(mastership);
+    const nowMs = this.now();
+    this.patienceMs.raise(nowMs);
+    this.handOverAtMs = nowMs + this.patienceMs.valueAt(nowMs);
+  }
+
+  private slowLimitMs(nowMs: number): number {
+    return Math.min(SLOW_FACTOR * this.patienceMs.valueAt(nowMs), PATIENCE_MS.max);
+  }
+
+  private now(): number {
+    return this.host.clock.monotonicMs();
+  }
+}

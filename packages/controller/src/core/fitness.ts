@@ -1,0 +1,29 @@
+// Preferences among replicas that are equally safe to elect (docs/replication.md, "Who is elected"). Nothing here
+// decides whether a replica may be elected.
+import type { FitnessReport } from './live-view';
+
+/**
+ * Whether `other` has unexpired files that `replica` has deleted or never copied. Consumers would skip their messages.
+ * Expired files do not count, because each replica deletes them at a time of its own.
+ */
+export function lacksFilesOf(replica: FitnessReport, other: FitnessReport): boolean {
+  return (replica.logStart ?? -Infinity) > (other.unexpiredStart ?? Infinity);
+}
+
+/** The replicas that would serve best. The result is empty only if `replicas` is. */
+export function fittestOf<T extends FitnessReport>(replicas: readonly T[]): readonly T[] {
+  const fit = preferring(replicas, ({ unfit }) => unfit === undefined);
+  const withBacklog = preferring(fit, (one) => !fit.some((other) => lacksFilesOf(one, other)));
+  return preferring(withBacklog, ({ wasUnreachable }) => wasUnreachable !== true);
+}
+
+/** Whether it would help if the unfit `master` gave its role to `replica`. False if the master is fit. */
+export function canDoBetter(replica: FitnessReport, master: FitnessReport): boolean {
+  if (master.unfit === undefined || replica.unfit !== undefined) return false;
+  return master.unfit !== 'deleting' || (replica.isLowOnSpace !== true && !lacksFilesOf(replica, master));
+}
+
+function preferring<T>(all: readonly T[], isPreferred: (one: T) => boolean): readonly T[] {
+  const preferred = all.filter(isPreferred);
+  return preferred.length > 0 ? preferred : all;
+}

@@ -1,4 +1,4 @@
-import { Tenants, StateRuntime, Budgets } from '@batonmq/broker/internals';
+import { LoadWaits, Tenants, StateRuntime, Budgets } from '@batonmq/broker/internals';
 import { MessageStore, type MessageInput, type PutResult } from '@batonmq/broker-store';
 import { Scope, type Host } from '@batonmq/host';
 import { silentLimits } from '@batonmq/host/internals';
@@ -12,6 +12,7 @@ import {
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
+import { clientMemoryOf } from '@batonmq/remoting/internals';
 import { World } from '@batonmq/simulator';
 import { decodeMessages, decodeProperties } from '@batonmq/message';
 import { PopService, type PopSettings } from '../src/pop-service';
@@ -132,6 +133,7 @@ export class PopFixture {
         host,
         store,
         queues: this.queues,
+        loadWaits: new LoadWaits(host, () => clientMemoryOf(host).requests.payer(undefined)),
         role,
         state: this.state,
         orderFile: { read: () => undefined, save: () => Promise.resolve() },

@@ -30,3 +30,4 @@ export { ifRoom, type Charges } from './core/limits/table-limits';
 export { TimeSlices } from './core/limits/time-slices';
 export type { GroupMessage, PopState } from './core/read/pop-lookup';
 export { tryReadQueue } from './state/log-reader';
+export { LoadWaits } from './core/read/load-waits';

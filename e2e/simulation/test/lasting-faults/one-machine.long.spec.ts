@@ -55,7 +55,7 @@ describe.each(Object.entries(FAULTS))('%s', (_, inject) => {
   it.each(seeds(1, 10))('on the slave that would be elected, and then the master restarts (seed %i)', async (seed) => {
     const site = await siteWithConsumer(seed);
     inject(site, 2);
-    await site.pass(site.cluster.world.random.between(0, 15_000));
+    await site.pass(site.cluster.world.random.next() * 15_000);
     await site.restart(site.broker(1));
     await expectLastingRecovery(site);
   });

@@ -19,7 +19,11 @@ it.each([
     return bytes;
   };
   const target = { next: () => next, isNeeded: () => isNeeded, sendChunk };
-  const pump = new LogPump({ host, flowControl, written: () => written }, { closed: false, bufferedBytes: 0 }, target);
+  const pump = new LogPump(
+    { host, log: {}, flowControl, written: () => written },
+    { closed: false, bufferedBytes: 0 },
+    target,
+  );
   pump.run();
   const sentInTick = (writtenKib: number): number => {
     const before = next;

@@ -8,7 +8,7 @@ import type { BodyCodec } from './request-type';
 
 /**
  * Maximum members per array or object in a request body. Handlers process them in one event-loop tick, which should
- * stay under 50 ms; `node tools/bench/largest-requests.mjs` measures this.
+ * stay under 50 ms.
  */
 const MAX_MEMBERS = 10_000;
 

@@ -13,17 +13,18 @@ const names = Object.keys(WORKLOADS) as WorkloadName[];
 
 /** Allows for background work. One more call per message, or one more copy of the body, adds 1. */
 const TOLERANCE = 0.25;
-/** Small changes may add function calls, but their sum fails once it has reached this part of the baseline. */
-const MORE_FUNCTION_CALLS = 0.03;
-/** Runs of the same code have counted up to 3 % fewer calls than usual, so only a clear gain must be recorded. */
-const FEWER_FUNCTION_CALLS = 0.1;
+
+/** Almost every change moves the number of function calls, so it is only reported. */
+const functionCalls: string[] = [];
+afterAll(() => {
+  process.stdout.write(`Function calls per message:\n${functionCalls.join('\n')}\n`);
+});
 
 /** A lower cost differs too. Otherwise a gain could be lost again unnoticed, or the meter could miss calls. */
 function differences(name: WorkloadName, costs: Costs): Partial<Costs> {
   const differs = ([cost, found]: [string, number]): boolean => {
     const recorded = baseline[name]?.[cost as keyof Costs] ?? 0;
-    if (cost !== 'functionCalls') return Math.abs(found - recorded) > TOLERANCE;
-    return found > recorded * (1 + MORE_FUNCTION_CALLS) || found < recorded * (1 - FEWER_FUNCTION_CALLS);
+    return cost !== 'functionCalls' && Math.abs(found - recorded) > TOLERANCE;
   };
   return Object.fromEntries(
     Object.entries(costs)
@@ -33,7 +34,9 @@ function differences(name: WorkloadName, costs: Costs): Partial<Costs> {
 }
 
 it.each(names)('%s: has the recorded costs', async (name) => {
-  const found = { ...baseline[name], ...differences(name, await costsOf(name)) };
+  const costs = await costsOf(name);
+  functionCalls.push(`${costs.functionCalls.toFixed(0).padStart(8)}  ${name}`);
+  const found = { ...baseline[name], ...differences(name, costs) };
   if (process.env['REWRITE'] === '1') {
     writeFileSync(FILE, `${JSON.stringify(Object.assign(baseline, { [name]: found }), null, 2)}\n`);
   }

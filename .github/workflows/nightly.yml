@@ -1,47 +1,36 @@
+# These jobs can fail on a commit that has passed before, so no release depends on them.
 name: Nightly
 on:
   schedule:
     - cron: '17 2 * * *'
   workflow_dispatch:
-  workflow_call:
 permissions:
   contents: read
 jobs:
-  test:
+  newest-node:
+    uses: ./.github/workflows/verify.yml
+    with:
+      node: '26'
+  explore:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { node: 22, command: npm run verify }
-          - { node: 24, command: npm run verify }
-          - { node: 26, command: npm run verify }
-          - { node: 24, command: npm run search }
-          - { node: 24, command: 'npm run test:deep' }
-          - { node: 24, command: 'npm run simulate -- --from ${{ github.run_number }}000 --seeds 1000' }
-          - { node: 24, command: npm audit --omit=dev }
+        command:
+          - BATONMQ_PROPERTY_SEED=${{ github.run_number }} npm run test:deep
+          - npm run simulate -- --from ${{ github.run_number }}000 --seeds 1000
+          - npm audit --omit=dev
     steps:
       - uses: actions/checkout@v6
         with:
-          fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
-      # .ci/install gets SeaweedFS from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
-      # The Kubernetes suite of `verify` creates and deletes its own cluster.
-      - uses: helm/kind-action@v1
-        if: matrix.command == 'npm run verify'
-        with:
-          install_only: true
+          node-version: 24
       - run: npm ci
-      - run: sudo --preserve-env env "PATH=$PATH" bash .ci/install
-      - run: sudo --preserve-env env "PATH=$PATH" ${{ matrix.command }}
-        env:
-          BATONMQ_E2E_KUBERNETES: kind
-  # The job above uses Ubuntu's etcd, which is 3.4.
+      - run: ${{ matrix.command }}
+  # `verify` uses Ubuntu's etcd, which is 3.4.
   etcd:
     runs-on: ubuntu-24.04
     timeout-minutes: 60

@@ -27,28 +27,8 @@ jobs:
           node-version: ${{ matrix.node }}
       # Network namespaces need root.
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run
-        env:
-          BATONMQ_CI_MINUTES: '0'
-  shards:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 150
-    strategy:
-      fail-fast: false
-      matrix:
-        shard: [1, 2, 3, 4]
-    steps:
-      - uses: actions/checkout@v6
-        with:
-          fetch-depth: 0
-          persist-credentials: false
-      - uses: actions/setup-node@v6
-        with:
-          node-version: 24
-      # .ci/install gets SeaweedFS from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
-      - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run
-        env:
-          BATONMQ_CI_SHARD: ${{ matrix.shard }}
+  verify:
+    uses: ./.github/workflows/verify.yml
   platforms:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30

@@ -7,7 +7,7 @@ permissions:
   contents: read
 jobs:
   verify:
-    uses: ./.github/workflows/nightly.yml
+    uses: ./.github/workflows/verify.yml
 
   # Runs third-party code, and therefore has no permission to publish.
   build:

@@ -5,17 +5,17 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
-import { optionalChecks } from './checks.mjs';
+import { areasOf, listAllSteps } from './checks.mjs';
+import { Passes } from './passes.mjs';
 import { stepsForSkipped } from './readme-commands.mjs';
-import { SHARDS, selectSteps, shardsOf } from './rotation.mjs';
-import { Runner, countTests, runSteps } from './runner.mjs';
+import { Runner, countTests } from './runner.mjs';
 import SkippedReporter from './skipped-reporter.cjs';
-import { CORE_PACKAGES, MANDATORY_SUITES, isVerifyOnly, listSuites } from './suites.mjs';
+import { MANDATORY_SUITES, listSuites } from './suites.mjs';
 
 const hasBash = process.platform !== 'win32' && spawnSync('bash', ['--version']).status === 0;
 const NEEDS_BASH = { skip: !hasBash && 'needs bash' };
-const steps = [...optionalChecks, ...listSuites()];
-const selected = (changed, run) => selectSteps(steps, {}, changed, run).map(({ name }) => name);
+const steps = listAllSteps();
+const workflow = (name) => readFileSync(`.github/workflows/${name}.yml`, 'utf8');
 
 function temporaryFile(t) {
   const directory = mkdtempSync(join(tmpdir(), 'ci-test-'));
@@ -23,48 +23,35 @@ function temporaryFile(t) {
   return join(directory, 'file');
 }
 
-test('consecutive runs cover every step once', () => {
-  const covered = Array.from({ length: SHARDS }, (_, run) => selected([], 7 + run)).flat();
-  assert.deepEqual(covered.sort(), steps.map(({ name }) => name).sort());
-});
-
-test('a machine that has time for only two optional steps per run reaches every step', () => {
-  const reached = Array.from({ length: 2 * steps.length }, (_, run) => selected([], run).slice(0, 2)).flat();
-  assert.deepEqual([...new Set(reached)].sort(), steps.map(({ name }) => name).sort());
-});
-
-test('shards are balanced by duration', () => {
-  const durations = { a: 10, b: 90, c: 20, d: 80, e: 30, f: 100, g: 70 };
-  const named = Object.keys(durations).map((name) => ({ name }));
-  assert.deepEqual(
-    shardsOf(named, durations).map(({ seconds }) => seconds),
-    [100, 100, 100, 100],
-  );
-});
-
-test('steps whose inputs changed come first in every run', () => {
-  for (let run = 0; run < SHARDS; run++) {
-    assert.deepEqual(selected(['docs/glossary.md', 'e2e/admin/alerts.e2e.ts'], run).slice(0, 2), [
-      'site',
-      'admin/alerts',
-    ]);
+test('pull requests and releases verify every area, and call no other workflow', () => {
+  assert.deepEqual(workflow('verify').match(/(?<=^ {10}- ).+/gm), areasOf(steps));
+  for (const name of ['pull-request', 'release']) {
+    assert.deepEqual(workflow(name).match(/(?<=workflows\/)\S+/g), ['verify.yml']);
   }
 });
 
-test('a change to a core package puts its suites first, and each of them gets to be the first', () => {
-  const failover = steps.map(({ name }) => name).filter((name) => name.startsWith('failover/'));
-  const firsts = Array.from({ length: 50 }, (_, run) => selected(['README.md', 'packages/raft/src/index.ts'], run)[0]);
-  assert.deepEqual(new Set(firsts), new Set(failover));
+test('verify is complete only if all steps have passed on the same commit', (t) => {
+  const file = temporaryFile(t);
+  const both = [{ name: 'lint' }, { name: 'types' }];
+  new Passes(file, () => 'aaa').add(both[0]);
+  const passes = new Passes(file, () => 'bbb');
+  passes.add(both[1]);
+  assert.match(passes.report(both), /^lint +aaa\ntypes +bbb\nIncomplete: 1 of 2 /);
+  passes.add(both[0]);
+  assert.match(passes.report(both), /\nComplete: 2 of 2 steps have passed on bbb$/);
 });
 
-test('each core package has suites', () => {
-  assert.deepEqual(new Set(listSuites().flatMap(({ packages }) => packages)), new Set(CORE_PACKAGES));
-});
-
-test('the pull request workflow runs every shard', () => {
-  const shards = Array.from({ length: SHARDS }, (_, index) => index + 1);
-  assert.ok(readFileSync('.github/workflows/pull-request.yml', 'utf8').includes(`shard: [${shards.join(', ')}]`));
-});
+for (const [when, commits] of Object.entries({
+  'with uncommitted changes': ['aaa with changes', 'aaa with changes'],
+  'while a file is edited': ['aaa', 'aaa with changes'],
+  'while a commit is made': ['aaa', 'bbb'],
+})) {
+  test(`a pass ${when} does not count`, (t) => {
+    const passes = new Passes(temporaryFile(t), () => commits.shift());
+    passes.add({ name: 'lint' });
+    assert.match(passes.report([{ name: 'lint' }]), /^lint +aaa with changes\nIncomplete/);
+  });
+}
 
 test('only the specs that skipped a test run again', (t) => {
   const file = temporaryFile(t);
@@ -75,10 +62,6 @@ test('only the specs that skipped a test run again', (t) => {
   assert.deepEqual(stepsForSkipped(file), [
     { name: 'e2e/b.ts', command: "cd 'e2e' && npx jest --runTestsByPath 'b.ts'" },
   ]);
-});
-
-test('the suite that only verify runs exists', () => {
-  assert.equal(listSuites().filter(isVerifyOnly).length, 1);
 });
 
 test('the mandatory suites exist', () => {
@@ -94,17 +77,6 @@ test('the command of a suite selects only that suite and exits with 0', () => {
   const [{ name, command }] = listSuites();
   const listed = execSync(`${command} --listTests`, { encoding: 'utf8' }).trim().replaceAll('\\', '/');
   assert.match(listed, new RegExp(`^.*/${name}\\.e2e\\.ts$`));
-});
-
-test('steps that could not start in time are returned', async () => {
-  const started = [];
-  const leftOut = await runSteps(
-    [1, 2, 3, 4],
-    2,
-    (step) => started.push(step),
-    () => started.length < 3,
-  );
-  assert.deepEqual({ started, leftOut }, { started: [1, 2, 3], leftOut: [4] });
 });
 
 test('the summaries of both test runners are counted', () => {
@@ -123,22 +95,9 @@ test('a step that passes when repeated is flaky, and one that fails twice fails'
   t.mock.method(console, 'log', () => {});
   const runner = new Runner();
   const file = temporaryFile(t);
-  await runner.run({ name: 'flaky', command: `test -e '${file}' || ! touch '${file}'` }, { repeat: true });
-  await runner.run({ name: 'broken', command: 'false' }, { repeat: true });
+  await runner.run({ name: 'flaky', command: `test -e '${file}' || ! touch '${file}'`, mayRepeat: true });
+  await runner.run({ name: 'broken', command: 'false', mayRepeat: true });
   assert.deepEqual([runner.flakySteps, runner.failedSteps, runner.failed], [['flaky'], ['broken'], 1]);
-});
-
-test('a step that ignores SIGTERM is stopped at the time limit, and does not fail', NEEDS_BASH, async (t) => {
-  t.mock.method(console, 'log', () => {});
-  const runner = new Runner();
-  const file = temporaryFile(t);
-  const limit = new AbortController();
-  const command = `trap '' TERM; sleep 3600 & touch '${file}'; wait`;
-  const running = runner.run({ name: 'slow', command }, { repeat: true, stop: limit.signal });
-  while (!existsSync(file)) await setTimeout(10);
-  limit.abort();
-  await running;
-  assert.deepEqual([runner.stoppedSteps, runner.failed], [['slow'], 0]);
 });
 
 test('a step ends although it leaves a process behind that holds its output', NEEDS_BASH, async (t) => {
@@ -148,33 +107,38 @@ test('a step ends although it leaves a process behind that holds its output', NE
   assert.deepEqual(runner.failedSteps, ['leaky']);
 });
 
-test('a step that hangs is repeated without a time limit', NEEDS_BASH, async (t) => {
+/** Runs a step, and lets its time limit expire each of the `hangs` times that it calls the shell function `hang`. */
+async function runHanging(t, { command, mayRepeat = false, hangs = 1 }) {
   t.mock.method(console, 'log', () => {});
-  const runner = new Runner();
   const file = temporaryFile(t);
-  const limit = new AbortController();
-  const command = `test -e '${file}' || { touch '${file}'; sleep 3600; }`;
-  const running = runner.run({ name: 'hung', command }, { hung: limit.signal });
-  while (!existsSync(file)) await setTimeout(10);
-  limit.abort();
-  await running;
-  assert.deepEqual([runner.flakySteps, runner.stoppedSteps, runner.failed], [['hung'], [], 0]);
-});
-
-for (const [when, failure] of Object.entries({
-  'during its repetition': (file) => `test -e '${file}.first' || { touch '${file}.first'; exit 1; }`,
-  'after it has reported a failed test': () => `echo 'Tests: 1 failed'`,
-})) {
-  test(`a step that is stopped ${when} has failed`, NEEDS_BASH, async (t) => {
-    t.mock.method(console, 'log', () => {});
-    const runner = new Runner();
-    const file = temporaryFile(t);
-    const limit = new AbortController();
-    const command = `${failure(file)}; touch '${file}'; sleep 3600`;
-    const running = runner.run({ name: 'broken', command }, { repeat: true, stop: limit.signal });
+  const limits = [];
+  const runner = new Runner(() => {
+    limits.push(new AbortController());
+    return limits.at(-1).signal;
+  });
+  const hang = `hang() { sleep 3600 & : >'${file}'; wait; }`;
+  const running = runner.run({ name: 'hung', command: `${hang}; ${command}`, mayRepeat });
+  for (let count = 0; count < hangs; count++) {
     while (!existsSync(file)) await setTimeout(10);
-    limit.abort();
-    await running;
-    assert.deepEqual([runner.failedSteps, runner.stoppedSteps], [['broken'], []]);
+    rmSync(file);
+    limits.at(-1).abort();
+  }
+  await running;
+  return { flaky: runner.flakySteps, failed: runner.failedSteps };
+}
+
+for (const [how, step] of Object.entries({
+  'and ignores SIGTERM': { command: `trap '' TERM; hang` },
+  'and exits with 0 when it is stopped': { command: `trap 'exit 0' TERM; hang` },
+  'again when it is repeated': { command: 'hang', mayRepeat: true, hangs: 2 },
+})) {
+  test(`a step fails if it hangs ${how}`, NEEDS_BASH, async (t) => {
+    assert.deepEqual(await runHanging(t, step), { flaky: [], failed: ['hung'] });
   });
 }
+
+test('a step that hangs and then passes is flaky', NEEDS_BASH, async (t) => {
+  const file = temporaryFile(t);
+  const command = `test -e '${file}' || { touch '${file}'; hang; }`;
+  assert.deepEqual(await runHanging(t, { command, mayRepeat: true }), { flaky: ['hung'], failed: [] });
+});

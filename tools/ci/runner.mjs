@@ -2,6 +2,18 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { stripVTControlCharacters } from 'node:util';
 
+/**
+ * @typedef {object} Step
+ * @property {string} name
+ * @property {string} command a command line for bash
+ * @property {string} [area] selects the step in `npm run verify -- --area`
+ * @property {boolean} [mayRepeat] whether a failure is repeated once, because the step uses real processes and networks
+ * @property {number} [hungMinutes] an attempt that takes longer is stopped, and has failed
+ */
+
+/** Only catches hangs: a loaded machine can be seven times slower. */
+const HUNG_MINUTES = 75;
+
 const env = { ...process.env, CI: 'true', BATONMQ_E2E_REQUIRED: '1', FORCE_COLOR: '0' };
 
 /** Sums the summary lines of Jest (`Tests: 1 failed, 12 passed`) and of Node's test runner (`# pass 12`). */
@@ -35,13 +47,6 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
   });
 }
 
-/** A failed test is a result, even if the command was stopped afterwards. */
-function outcomeOf(code, failedTests, stop) {
-  if (failedTests > 0) return 'failed';
-  if (stop?.aborted) return 'stopped';
-  return code === 0 ? 'ok' : 'failed';
-}
-
 /**
  * Runs a command in bash until it ends or `stop` aborts. Prints the output at the end, so that concurrent steps do not
  * interleave.
@@ -72,83 +77,72 @@ async function attempt({ name, command }, stop) {
     signalGroup(child.pid, 'SIGTERM');
     killTimer ??= setTimeout(kill, GRACE_MS);
   };
-  stop?.addEventListener('abort', onStop);
+  stop.addEventListener('abort', onStop);
   // A server that the command has left behind would keep the pipes open forever.
   child.once('exit', onStop);
   const [code] = await once(child, 'close');
-  stop?.removeEventListener('abort', onStop);
+  stop.removeEventListener('abort', onStop);
   clearTimeout(killTimer);
   // Servers that a failed suite left behind must not disturb the next step.
   kill();
   groups.delete(child.pid);
 
   const { passed, failed } = countTests(output);
-  const outcome = outcomeOf(code, failed, stop);
+  // A command may exit with 0 when it is stopped.
+  const ok = code === 0 && failed === 0 && !stop.aborted;
+  const failure = stop.aborted ? 'hung, and was stopped' : `failed with code ${code}`;
   const seconds = Math.round((performance.now() - startMs) / 1000);
-  console.log(
-    `${output}\n=== ${name}: ${outcome === 'failed' ? `failed with code ${code}` : outcome} after ${seconds} s`,
-  );
-  return { outcome, passed, failed, seconds };
+  console.log(`${output}\n=== ${name}: ${ok ? 'ok' : failure} after ${seconds} s`);
+  return { ok, passed, failed };
 }
 
-/** Runs steps (`{ name, command }`). Each step counts as one test, in addition to the tests that it reports. */
+/** Runs steps. Each step counts as one test, in addition to the tests that it reports. */
 export class Runner {
   passed = 0;
   failed = 0;
   failedSteps = [];
-  /** Failed, and passed when repeated. */
+  /** Failed or hung, and passed when repeated. */
   flakySteps = [];
-  /** Stopped before they had a result. They count as neither passed nor failed. */
-  stoppedSteps = [];
+
+  /** @param timeout returns a signal that aborts after so many milliseconds */
+  constructor(timeout = (ms) => AbortSignal.timeout(ms)) {
+    this.timeout = timeout;
+  }
 
   /**
-   * @param {{ name: string, command: string }} step
-   * @param {{ repeat?: boolean, stop?: AbortSignal, hung?: AbortSignal }} options `repeat` runs a failed step once
-   * more. `stop` ends the step, which has no result unless it has failed before. `hung`, used instead of `stop`, ends
-   * only the first attempt and then repeats the step, so that a machine that is merely slow does not fail it.
-   * @returns the duration in seconds if the step passed
+   * @param {Step} step
+   * @returns whether the step has passed
    */
-  async run(step, { repeat = false, stop, hung } = {}) {
-    const first = await attempt(step, hung ?? stop);
-    const isRepeated = (repeat && first.outcome === 'failed') || (hung !== undefined && first.outcome === 'stopped');
-    const last = isRepeated && !stop?.aborted ? await attempt(step, stop) : first;
-    // A failure stands until a repetition has passed.
-    const { outcome, passed, failed, seconds } = last.outcome === 'stopped' ? first : last;
-    if (outcome === 'stopped') {
-      this.stoppedSteps.push(step.name);
-      return undefined;
-    }
-    const ok = outcome === 'ok';
+  async run(step) {
+    const limitMs = (step.hungMinutes ?? HUNG_MINUTES) * 60_000;
+    const first = await attempt(step, this.timeout(limitMs));
+    const isRepeated = !first.ok && step.mayRepeat;
+    const { ok, passed, failed } = isRepeated ? await attempt(step, this.timeout(limitMs)) : first;
     this.passed += passed + (ok ? 1 : 0);
     this.failed += failed + (ok ? 0 : 1);
     if (!ok) this.failedSteps.push(step.name);
     else if (isRepeated) this.flakySteps.push(step.name);
-    return ok ? seconds : undefined;
+    return ok;
   }
 
   /** Prints the totals and sets the exit code. */
   finish() {
-    printList('Stopped at the time limit', this.stoppedSteps);
-    printList('Flaky (failed, then passed alone)', this.flakySteps);
+    printList('Flaky (failed, then passed)', this.flakySteps);
     printList('Failed steps', this.failedSteps);
     console.log(`\n${this.passed} passed, ${this.failed} failed`);
     process.exitCode = this.failed === 0 ? 0 : 1;
   }
 }
 
-export function printList(title, names) {
+function printList(title, names) {
   if (names.length > 0) console.log(`\n${title}: ${names.join('; ')}`);
 }
 
-/**
- * Calls `run` for the steps in order, `jobs` at a time, while `mayStart()` holds. Resolves to the steps that were not
- * started.
- */
-export async function runSteps(steps, jobs, run, mayStart = () => true) {
+/** Calls `run` for the steps in order, `jobs` at a time. */
+export async function runSteps(steps, jobs, run) {
   const queue = [...steps];
   const worker = async () => {
-    while (queue.length > 0 && mayStart()) await run(queue.shift());
+    while (queue.length > 0) await run(queue.shift());
   };
   await Promise.all(Array.from({ length: jobs }, worker));
-  return queue;
 }

@@ -1,0 +1,54 @@
+# One `npm run verify` of one commit. It has a job for each area, because a job may take at most six hours.
+name: Verify
+on:
+  workflow_call:
+    inputs:
+      node:
+        type: string
+        default: '24'
+permissions:
+  contents: read
+jobs:
+  area:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        area:
+          - admin
+          - clients
+          - console
+          - deployment
+          - examples
+          - failover
+          - messaging
+          - packaging
+          - proxy
+          - quick
+          - runtimes
+          - search
+          - security
+          - store
+          - upgrade
+          - workspace
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ inputs.node }}
+      # .ci/install gets SeaweedFS from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+      # The Kubernetes suite creates and deletes its own cluster.
+      - uses: helm/kind-action@v1
+        if: matrix.area == 'deployment'
+        with:
+          install_only: true
+      - run: npm ci
+      - run: sudo --preserve-env env "PATH=$PATH" bash .ci/install
+      - run: sudo --preserve-env env "PATH=$PATH" npm run verify -- --area ${{ matrix.area }}
+        env:
+          BATONMQ_E2E_KUBERNETES: kind

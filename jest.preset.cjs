@@ -11,7 +11,8 @@ const reporters = ['default', [`${__dirname}/tools/ci/skipped-reporter.cjs`, { f
 
 /** Tests run from source: the `@batonmq/source` condition of each package's exports points at src/index.ts. */
 module.exports = {
-  testEnvironment: 'node',
+  testEnvironment: `${__dirname}/tools/jest/environment.cjs`,
+  setupFiles: [`${__dirname}/tools/jest/property-seed.cjs`],
   ...(skippedFile && { reporters }),
   // Only catches hangs: a loaded machine can be seven times slower. Tests do not need their own timeouts.
   testTimeout: 600_000,
@@ -22,7 +23,7 @@ module.exports = {
       {
         jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
         module: { type: 'commonjs' },
-        sourceMaps: 'inline',
+        sourceMaps: true,
       },
     ],
   },

@@ -8,9 +8,10 @@ import { setTimeout } from 'node:timers/promises';
 import { areasOf, listAllSteps } from './checks.mjs';
 import { Passes } from './passes.mjs';
 import { stepsForSkipped } from './readme-commands.mjs';
-import { Runner, countTests } from './runner.mjs';
+import { Runner } from './runner.mjs';
 import SkippedReporter from './skipped-reporter.cjs';
 import { MANDATORY_SUITES, listSuites } from './suites.mjs';
+import { countTests } from './test-counts.mjs';
 
 const hasBash = process.platform !== 'win32' && spawnSync('bash', ['--version']).status === 0;
 const NEEDS_BASH = { skip: !hasBash && 'needs bash' };
@@ -56,9 +57,8 @@ for (const [when, commits] of Object.entries({
 test('only the specs that skipped a test run again', (t) => {
   const file = temporaryFile(t);
   const reporter = new SkippedReporter({}, { file });
-  const context = { config: { rootDir: resolve('e2e') } };
-  reporter.onTestFileResult({ path: resolve('e2e/a.ts'), context }, { numPendingTests: 0 });
-  reporter.onTestFileResult({ path: resolve('e2e/b.ts'), context }, { numPendingTests: 1 });
+  reporter.onTestFileResult({ path: resolve('e2e/a.ts') }, { numPendingTests: 0 });
+  reporter.onTestFileResult({ path: resolve('e2e/b.ts') }, { numPendingTests: 1 });
   assert.deepEqual(stepsForSkipped(file), [
     { name: 'e2e/b.ts', command: "cd 'e2e' && npx jest --runTestsByPath 'b.ts'" },
   ]);
@@ -81,7 +81,7 @@ test('the command of a suite selects only that suite and exits with 0', () => {
 
 test('the summaries of both test runners are counted', () => {
   const output = 'Test Suites: 9 passed\nTests:  1 failed, 2 skipped, 12 passed, 15 total\n# pass 30\n# fail 2\n';
-  assert.deepEqual(countTests(output), { passed: 42, failed: 3 });
+  assert.deepEqual(countTests(output), { passed: 42, failed: 3, skipped: 2 });
 });
 
 test('a step fails on an exit code or a signal', NEEDS_BASH, async (t) => {

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { stripVTControlCharacters } from 'node:util';
+import { countTests } from './test-counts.mjs';
 
 /**
  * @typedef {object} Step
@@ -15,17 +15,6 @@ import { stripVTControlCharacters } from 'node:util';
 const HUNG_MINUTES = 75;
 
 const env = { ...process.env, CI: 'true', BATONMQ_E2E_REQUIRED: '1', FORCE_COLOR: '0' };
-
-/** Sums the summary lines of Jest (`Tests: 1 failed, 12 passed`) and of Node's test runner (`# pass 12`). */
-export function countTests(output) {
-  const text = stripVTControlCharacters(output);
-  const sum = (word) =>
-    [...text.matchAll(new RegExp(`^\\s*Tests:.*?(\\d+) ${word}ed|^[#ℹ] ${word} (\\d+)$`, 'gm'))].reduce(
-      (total, [, jest, node]) => total + Number(jest ?? node),
-      0,
-    );
-  return { passed: sum('pass'), failed: sum('fail') };
-}
 
 /** Each command has its own process group, so that it can be stopped with all its children. */
 const groups = new Set();

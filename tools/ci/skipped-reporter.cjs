@@ -1,5 +1,6 @@
 const { appendFileSync } = require('node:fs');
 const { join, relative } = require('node:path');
+const projectOf = require('../jest/project-of.cjs');
 
 /** A Jest reporter. For each spec with a skipped test, it appends a line with `{ project, spec }` to `file`. */
 module.exports = class SkippedReporter {
@@ -7,9 +8,9 @@ module.exports = class SkippedReporter {
     this.file = file;
   }
 
-  onTestFileResult({ path, context }, { numPendingTests }) {
+  onTestFileResult({ path }, { numPendingTests }) {
     if (numPendingTests === 0) return;
-    const { rootDir } = context.config;
+    const rootDir = projectOf(path);
     const project = relative(join(__dirname, '../..'), rootDir);
     appendFileSync(this.file, `${JSON.stringify({ project, spec: relative(rootDir, path) })}\n`);
   }

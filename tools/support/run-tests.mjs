@@ -7,5 +7,5 @@ import { join } from 'node:path';
 const files = readdirSync('tools', { recursive: true, encoding: 'utf8' }).filter(
   (file) => file.endsWith('.test.mjs') && !file.startsWith('publishing'),
 );
-const args = ['--test', ...files.map((file) => join('tools', file))];
+const args = ['--test', '--test-reporter=spec', ...files.map((file) => join('tools', file))];
 process.exitCode = spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1;

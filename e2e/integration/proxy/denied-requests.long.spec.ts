@@ -1,4 +1,4 @@
-import { BrokerUsers } from '@batonmq/auth/internals';
+import { ClusterUsers } from '@batonmq/auth/internals';
 import { RemotingClient, RequestCode, ResponseCode, signWith } from '@batonmq/remoting';
 import { clientMemoryOf } from '@batonmq/remoting/internals';
 import { send, startTenants } from './tenants';
@@ -7,7 +7,7 @@ it('bounds the denied requests that wait for a refresh of the policies', async (
   const { at, world } = await startTenants({});
   expect(await at.invoke('hostile', send('hostile', ''))).toBe(ResponseCode.SUCCESS);
   clientMemoryOf(at.proxy.host).requests.capacity = 21 << 20;
-  jest.spyOn(BrokerUsers.prototype, 'refresh').mockReturnValue(new Promise(() => {}));
+  jest.spyOn(ClusterUsers.prototype, 'refresh').mockReturnValue(new Promise(() => {}));
   const sign = signWith(at.clientHost.checksums, { accessKey: 'hostile', secretKey: 'hostile-secret' });
   const client = new RemotingClient(at.clientHost, { sign });
   const denied = {

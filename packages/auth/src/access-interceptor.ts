@@ -7,6 +7,7 @@ import { actionNames } from './action';
 import { addressOf, type AddressSegments } from './addresses';
 import { BEST_SOURCE } from './acl-index';
 import { Audit } from './audit';
+import { denialAcrossClusters } from './cluster-scope';
 import type { Account, Accounts } from './directory';
 import { lmqNamesOf } from './lmq-names';
 import {
@@ -27,6 +28,8 @@ export interface AccessInterceptorOptions {
   readonly authorizationWhitelist: ReadonlySet<number>;
   /** The broker's cluster. Undefined, as on a name server, requires permission on all clusters. */
   readonly clusterName?: string | undefined;
+  /** On a node that clusters share: those that a request can change. Each must permit it. */
+  readonly changedClusters?: ((request: RemotingCommand) => readonly string[]) | undefined;
   /** Also require Pub permission on every LMQ that a message is dispatched to. */
   readonly enableLmq?: boolean | undefined;
   /** On a broker, tells which groups share a retry topic. Default: none. */
@@ -155,7 +158,7 @@ export class AccessInterceptor implements Publishers {
 
   /** Whether `checkAs` would admit the request. Writes no audit log entry. */
   allows(account: Account, request: RemotingCommand, peer: Sender): boolean {
-    if (this.isExempt(account, request.code) || this.trusted?.trusts(account.user.username, peer.remote)) return true;
+    if (this.trusted?.trusts(account.user.username, peer.remote)) return true;
     return this.missing(request, account, peer, 'all') === undefined;
   }
 
@@ -180,8 +183,11 @@ export class AccessInterceptor implements Publishers {
    * Undefined if it needed no signature.
    */
   originOf(admitted: RemotingCommand): string | undefined {
-    const signer = this.isOpen(admitted.code) ? undefined : this.accounts.account(accessKeyOf(admitted) ?? '')?.user;
-    return (signer?.userType === 'Super' && ForwardingHeader.field(admitted, 'sentBy')) || signer?.username;
+    const named = this.isOpen(admitted.code) ? undefined : this.accounts.account(accessKeyOf(admitted) ?? '');
+    // The name may belong to a Super user in only one of several clusters, so the signature must decide.
+    const signer = named?.cluster !== undefined && named.alternative ? this.signerOf(admitted) : named;
+    const user = typeof signer === 'string' ? undefined : signer?.user;
+    return (user?.userType === 'Super' && ForwardingHeader.field(admitted, 'sentBy')) || user?.username;
   }
 
   /** Whether the origin of an admitted request may also send `implied`, which names what only the handler knows. */
@@ -301,9 +307,11 @@ export class AccessInterceptor implements Publishers {
   private authorize(request: RemotingCommand, peer: Sender, account: Account, part: Part): Response | undefined {
     const { username, userType } = account.user;
     this.setUser(peer, username, request);
-    const denied = this.isExempt(account, request.code)
-      ? account.restriction?.(request)
-      : this.missing(request, account, peer, part);
+    const { changedClusters } = this.options;
+    const denied =
+      changedClusters === undefined || account.cluster === undefined
+        ? this.missing(request, account, peer, part)
+        : denialAcrossClusters(account, changedClusters(request), (one) => this.missing(request, one, peer, part));
     if (denied !== undefined) return this.rejectUnauthorized(request, account, peer, denied);
     this.noteAuthor(request, account);
     if (part === 'all' && this.audit.writesGrants) {
@@ -342,6 +350,7 @@ export class AccessInterceptor implements Publishers {
     peer: Sender,
     part: Part,
   ): DeniedPermission | string | undefined {
+    if (this.isExempt(account, request.code)) return undefined;
     try {
       if (part === 'all' && this.touchesSuper(request)) {
         return 'only a Super user may create, update or delete a Super user';

@@ -1,10 +1,23 @@
 import { host, request } from '../test/requests';
 import { readPolicies } from './acl-json';
-import { BrokerUsers } from './broker-users';
+import { brokerUsers } from './broker-users';
+import { ClusterUsers } from './cluster-users';
 import { Directory } from './directory';
 import { userRequests } from './user-requests';
 
-describe('BrokerUsers', () => {
+/** The users of one cluster. A master's position in the list identifies its group. */
+function usersOf(
+  node: ConstructorParameters<typeof ClusterUsers>[0],
+  invoke: Parameters<typeof brokerUsers>[0],
+  masters: () => string[],
+  withPolicies = true,
+): ClusterUsers {
+  const groups = () =>
+    masters().map((masterAddress, at) => ({ clusterName: 'A', brokerName: `g${at}`, masterAddress }));
+  return new ClusterUsers(node, brokerUsers(invoke, groups, withPolicies));
+}
+
+describe('the users of a name server or proxy', () => {
   let nowMs = 0;
   let asked = 0;
   const broker = new Directory();
@@ -17,7 +30,7 @@ describe('BrokerUsers', () => {
     },
   };
   const masters = ['a:1', 'dead:1'];
-  const users = new BrokerUsers(
+  const users = usersOf(
     { ...host, clock: { monotonicMs: () => nowMs, wallMs: () => 0 }, timers: timers as never },
     async (address, { code }) => {
       asked += 1;
@@ -59,17 +72,17 @@ describe('BrokerUsers', () => {
 
 it('pauses longer after a table that was slow to load', async () => {
   let nowMs = 0;
-  const load = jest.spyOn(Directory.prototype, 'load').mockImplementation(() => {
+  const load = () => {
     nowMs += 100;
-  });
+    return [];
+  };
   const after = jest.fn();
-  const users = new BrokerUsers(
+  const groups = [{ clusterName: 'A', brokerName: 'a', masterAddress: 'a:1' }];
+  const users = new ClusterUsers(
     { ...host, clock: { monotonicMs: () => nowMs, wallMs: () => 0 }, timers: { after } as never },
-    async () => ({ ...request(0), body: Buffer.from('[]') }),
-    () => ['a:1'],
+    { ...brokerUsers(jest.fn(), () => groups), fetch: async () => load },
   );
   await users.refresh();
-  load.mockRestore();
   void users.refresh();
   expect(after).toHaveBeenCalledWith(1900, expect.any(Function));
 });
@@ -77,7 +90,7 @@ it('pauses longer after a table that was slow to load', async () => {
 describe('after a failover', () => {
   async function failOver() {
     const state = { nowMs: 0, master: 'old:1', users: '[{"username":"rocket","password":"one"}]', isDown: false };
-    const users = new BrokerUsers(
+    const users = usersOf(
       { ...host, timers: {} as never, clock: { monotonicMs: () => state.nowMs, wallMs: () => 0 } },
       async () => {
         if (state.isDown) throw new Error('connection refused');
@@ -114,7 +127,7 @@ describe('with two groups', () => {
   /** A group without a user list is down. */
   async function start() {
     const state = { nowMs: 0, lists: {} as Record<string, string> };
-    const users = new BrokerUsers(
+    const users = usersOf(
       { ...host, timers: {} as never, clock: { monotonicMs: () => state.nowMs, wallMs: () => 0 } },
       async (group) => {
         const list = state.lists[group];

@@ -1,20 +1,18 @@
-import { textOf, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
+import { textOf, type Host, type Lifecycle } from '@batonmq/host';
 import { CheckedFile, parentDirectory, replaceFile } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { call, type RemotingClient, type RemotingCommand } from '@batonmq/remoting';
-import { affectedClusters, type ControlledGroup } from './cluster-scope';
-import { byName, superAccount, type Account, type Accounts } from './directory';
-import { carriedOver, keptUser, superLogins, type GroupUsers, type Login } from './group-users';
-import { newUser, readUserInfo } from './user';
+import { NO_POLICIES } from './acl';
+import { changedAtController, type ControlledGroup } from './cluster-scope';
+import { ClusterUsers, type KnownCluster } from './cluster-users';
+import { accountOf, superAccount, type Account, type Accounts } from './directory';
+import { keepMissed } from './group-users';
+import { newUser, readUserInfo, type User } from './user';
 
 const PERIOD_MS = 5000;
 const TIMEOUT_MS = 2000;
-/** Anyone can cause a fetch with a wrong password, so such fetches are this far apart. */
-const PAUSE_MS = 300;
 /** How long a request waits for a fetch. A tool must get its denial before it takes the controller to be down. */
 const MAX_WAIT_MS = 1000;
-/** So many masters of a cluster are asked at once, and further ones only if none of them responds. */
-const MAX_MASTERS = 8;
 
 /** What access control needs of its controller. */
 export interface GuardedController {
@@ -25,11 +23,17 @@ export interface GuardedController {
   groups(): readonly ControlledGroup[];
 }
 
-/** The last fetch from one cluster. */
+/** A user as a controller keeps it. Only an enabled Super user has its password here. */
+interface KeptUser {
+  readonly username: string;
+  readonly password?: string;
+}
+
+/** The last fetch from one cluster, as it is saved. */
 interface Fetched {
   readonly cluster: string;
   /** Oldest group first. */
-  readonly tables: readonly GroupUsers[];
+  readonly tables: readonly { readonly brokerName: string; readonly users: readonly KeptUser[] }[];
   readonly groups: readonly ControlledGroup[];
 }
 
@@ -40,40 +44,46 @@ interface Fetched {
  */
 export class ControllerUsers implements Accounts, Lifecycle {
   private readonly file: CheckedFile<readonly Fetched[]>;
-  private readonly fetched = new Map<string, Fetched>();
-  private accounts: ReadonlyMap<string, Account> = new Map();
-  /** By cluster. Fetches do not overlap, so that an older response cannot replace a newer one. */
-  private readonly fetching = new Map<string, Promise<void>>();
-  /** The clusters whose failure has been logged. */
-  private readonly failing = new Set<string>();
-  private nextRefresh: Promise<void> | undefined;
+  private readonly users: ClusterUsers;
+  private firstAccount: Account | undefined;
   private saving = Promise.resolve();
   private saved: Buffer = Buffer.alloc(0);
-  private cancel: Cancel | undefined;
 
   /** @param firstUser the configured administrator, who counts until the first fetch */
   constructor(
-    private readonly host: Pick<Host, 'timers' | 'log' | 'files' | 'checksums'>,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'files' | 'checksums'>,
     private readonly controller: GuardedController,
-    private readonly firstUser: Login | undefined,
+    private readonly firstUser: Required<KeptUser> | undefined,
   ) {
     this.file = new CheckedFile(host, controller.usersPath, 'controller users');
+    this.users = new ClusterUsers(host, {
+      periodMs: PERIOD_MS,
+      unlistedMs: 0,
+      retention: keepMissed,
+      groups: () => this.groups(),
+      fetch: (address) => this.usersAt(address),
+      onFetched: () => {
+        this.firstAccount = undefined;
+        this.saving = this.saving.then(() => this.save());
+      },
+    });
   }
 
   account(username: string): Account | undefined {
-    return this.accounts.get(username);
+    const account = this.users.account(username) ?? this.firstAccount;
+    return account?.user.username === username && account.user.userStatus === 'enable' ? account : undefined;
   }
 
   refresh(): Promise<void> {
-    const { timers } = this.host;
-    this.nextRefresh ??= new Promise((resolve) => {
-      timers.after(MAX_WAIT_MS, resolve);
-      timers.after(PAUSE_MS, () => {
-        this.nextRefresh = undefined;
-        void this.fetchAll().then(resolve);
-      });
+    return new Promise((resolve) => {
+      const cancel = this.host.timers.after(MAX_WAIT_MS, resolve);
+      void this.users.refresh().then(cancel).then(resolve);
     });
-    return this.nextRefresh;
+  }
+
+  /** The clusters that a request to the controller can change. */
+  changedClusters(request: RemotingCommand): readonly string[] {
+    return changedAtController(request, this.groups());
   }
 
   async start(): Promise<void> {
@@ -85,18 +95,16 @@ export class ControllerUsers implements Accounts, Lifecycle {
         'the saved users are unreadable: only the cluster credentials work until a master responds',
       );
     } else if (content !== 'missing') {
-      for (const one of content) this.fetched.set(one.cluster, one);
-      this.index();
+      for (const one of content) this.users.restore(restored(one));
     } else if (firstUser !== undefined) {
-      this.accounts = byName([superAccount(firstUser.username, firstUser.password)]);
+      this.firstAccount = superAccount(firstUser.username, firstUser.password);
     }
-    this.cancel = host.timers.every(PERIOD_MS, () => void this.fetchAll());
-    void this.fetchAll();
+    await this.users.start();
+    void this.users.refresh();
   }
 
   async stop(): Promise<void> {
-    this.cancel?.();
-    this.cancel = undefined;
+    await this.users.stop();
     await this.saving;
   }
 
@@ -113,99 +121,21 @@ export class ControllerUsers implements Accounts, Lifecycle {
   /** A restarted controller may know no groups until it has a leader, but must learn of revocations before that. */
   private groups(): readonly ControlledGroup[] {
     const current = this.controller.groups();
-    return current.length > 0 ? current : [...this.fetched.values()].flatMap(({ groups }) => groups);
-  }
-
-  private async fetchAll(): Promise<void> {
-    if (this.cancel === undefined) return;
-    const groups = this.groups();
-    for (const cluster of new Set(groups.map(({ clusterName }) => clusterName))) {
-      if (this.fetching.has(cluster)) continue;
-      const own = groups.filter(({ clusterName }) => clusterName === cluster);
-      this.fetching.set(
-        cluster,
-        this.fetch(cluster, own).finally(() => this.fetching.delete(cluster)),
-      );
-    }
-    await Promise.all(this.fetching.values());
-  }
-
-  private async fetch(cluster: string, groups: readonly ControlledGroup[]): Promise<void> {
-    const masters = groups.flatMap(({ brokerName, masterAddress: address }) =>
-      address ? { brokerName, address } : [],
-    );
-    let error: string | undefined;
-    const failed = (cause: unknown): undefined => {
-      error = textOf(cause);
-    };
-    while (masters.length > 0) {
-      const asked = masters
-        .splice(0, MAX_MASTERS)
-        .map((one) => this.usersAt(one.brokerName, one.address).catch(failed));
-      const tables = (await Promise.all(asked)).filter((table) => table !== undefined);
-      if (this.cancel === undefined) return;
-      if (tables.length === 0) continue;
-      this.update(cluster, groups, tables);
-      this.failing.delete(cluster);
-      this.index();
-      this.saving = this.saving.then(() => this.save());
-      return;
-    }
-    if (error === undefined || this.failing.has(cluster)) return;
-    this.failing.add(cluster);
-    this.host.log.warn({ cluster, error }, 'failed to fetch users from the masters; keeping the last known ones');
-  }
-
-  private update(cluster: string, groups: readonly ControlledGroup[], fetched: readonly GroupUsers[]): void {
-    const carried = carriedOver(this.fetched.get(cluster)?.tables ?? [], fetched);
-    const tables = groups.flatMap(({ brokerName }, position) => {
-      // A later group is not asked regularly, so its table would never be brought up to date.
-      const known = position < MAX_MASTERS ? [...fetched, ...carried] : fetched;
-      return known.filter((table) => table.brokerName === brokerName);
-    });
-    this.fetched.set(cluster, { cluster, tables, groups });
+    return current.length > 0 ? current : this.users.known.flatMap(({ groups }) => groups);
   }
 
   /** @returns undefined unless the broker is master: it may have been restarted with an old or an empty store */
-  private async usersAt(brokerName: string, address: string): Promise<GroupUsers | undefined> {
+  private async usersAt(address: string): Promise<(() => Account[]) | undefined> {
     const { client } = this.controller;
     const status = await call(client, address, Requests.GetBrokerHaStatus, {}, undefined, TIMEOUT_MS);
     if (!status.body.master) return undefined;
     const { body } = await call(client, address, Requests.AuthListUser, {}, undefined, TIMEOUT_MS);
-    return { brokerName, users: body.map((user) => keptUser(newUser(user.username, readUserInfo(user)))) };
-  }
-
-  /** Users of several clusters are one account only if they have the same name and the same password. */
-  private index(): void {
-    const logins = new Map<string, Login & { readonly clusters: Set<string> }>();
-    for (const { cluster, tables } of this.fetched.values()) {
-      for (const { username, password } of superLogins(tables)) {
-        const key = JSON.stringify([username, password]);
-        const login = logins.get(key) ?? { username, password, clusters: new Set<string>() };
-        login.clusters.add(cluster);
-        logins.set(key, login);
-      }
-    }
-    this.accounts = byName(
-      Array.from(logins.values(), ({ username, password, clusters }) => ({
-        ...superAccount(username, password),
-        restriction: (request: RemotingCommand) => this.restrictionOf(request, clusters),
-      })),
-    );
-  }
-
-  private restrictionOf(request: RemotingCommand, own: ReadonlySet<string>): string | undefined {
-    const groups = this.groups();
-    if (!groups.some(({ clusterName }) => own.has(clusterName))) return "the user's cluster has been removed";
-    const foreign = affectedClusters(request, groups).find((cluster) => !own.has(cluster));
-    return foreign === undefined
-      ? undefined
-      : `it also needs a Super user of the cluster "${foreign}", or the cluster credentials`;
+    return () => body.map((user) => keptAccount(keptUser(newUser(user.username, readUserInfo(user)))));
   }
 
   private async save(): Promise<void> {
     const { host, file } = this;
-    const content = file.encode([...this.fetched.values()]);
+    const content = file.encode(this.users.known.map(toSave));
     if (content.equals(this.saved)) return;
     try {
       host.files.makeDirs(parentDirectory(file.path));
@@ -219,3 +149,34 @@ export class ControllerUsers implements Accounts, Lifecycle {
     }
   }
 }
+
+const keptUser = ({ username, password, userType, userStatus }: User): KeptUser =>
+  userType === 'Super' && userStatus === 'enable' ? { username, password } : { username };
+
+/** Other users are kept as disabled accounts, which hide a Super user of the same name in a later group. */
+const keptAccount = ({ username, password }: KeptUser): Account =>
+  password === undefined
+    ? accountOf({ username, password: '', userType: 'Normal', userStatus: 'disable' }, NO_POLICIES)
+    : superAccount(username, password);
+
+const toSave = ({ name, tables, groups }: KnownCluster): Fetched => ({
+  cluster: name,
+  tables: tables.map(({ brokerName, accounts }) => ({
+    brokerName,
+    users: Array.from(accounts.values(), ({ user }) => keptUser(user)),
+  })),
+  groups,
+});
+
+const restored = ({ cluster, tables, groups }: Fetched): KnownCluster => ({
+  name: cluster,
+  tables: tables.map(({ brokerName, users }) => ({
+    brokerName,
+    address: '',
+    accounts: new Map(users.map((user) => [user.username, { ...keptAccount(user), cluster }])),
+    askedMs: -Infinity,
+    loadMs: 0,
+    expiresMs: Infinity,
+  })),
+  groups,
+});

@@ -1,4 +1,3 @@
-import type { RemotingCommand } from '@batonmq/remoting';
 import { merged, NO_POLICIES, without, type Policies, type PolicyType } from './acl';
 import { policiesJson, readPolicies } from './acl-json';
 import { AuthError } from './errors';
@@ -17,10 +16,10 @@ export interface Account {
   readonly isLimitedAdmin?: boolean;
   /** It has the cluster credentials, so it is believed when it names the user for whom it forwards a change. */
   readonly isNode?: boolean;
-  /** An account of the same name with another password, which is tried if a signature does not match this one. */
+  /** Another account of the same name, which is tried if a signature does not match this one. */
   readonly alternative?: Account | undefined;
-  /** Limits even a Super user. @returns why it may not send this request, whose body has not been parsed */
-  readonly restriction?: (request: RemotingCommand) => string | undefined;
+  /** The cluster that it was fetched from. Undefined for an account of the node itself. */
+  readonly cluster?: string;
 }
 
 /** Looks up accounts by user name (access key). */

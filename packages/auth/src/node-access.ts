@@ -9,7 +9,10 @@ import { AccessInterceptor, type AccessInterceptorOptions, type Publishers } fro
 import { readAuthSettings, type AuthKeys, type AuthSettings } from './settings';
 
 /** The node-specific inputs of `NodeAccess`. */
-export interface NodeAccessOptions extends Pick<AccessInterceptorOptions, 'isOwnAddress' | 'mayHavePopped'> {
+export interface NodeAccessOptions extends Pick<
+  AccessInterceptorOptions,
+  'isOwnAddress' | 'mayHavePopped' | 'changedClusters'
+> {
   /** The broker's cluster. Undefined on name servers and controllers, which serve all clusters. */
   readonly clusterName?: string | undefined;
   /** The directory that contains `conf/plain_acl.yml`. */
@@ -73,14 +76,14 @@ export class NodeAccess {
     const last: Accounts = { account: (name) => (name === firstUser?.username ? first : undefined) };
     const sources = [configured, this.files, options.users ?? last].filter((source) => source !== undefined);
     this.accounts = accountsOf(...sources);
-    const { clusterName, enableLmq, catalog, isOwnAddress, mayHavePopped } = options;
+    const { clusterName, enableLmq, catalog, isOwnAddress, mayHavePopped, changedClusters } = options;
     const { network } = host;
     if (settings.isOn) network.enableAccessControl?.();
     const onUser = settings.isOn ? network.identifyConnection?.bind(network) : undefined;
     const interceptor = new AccessInterceptor(
       host,
       this.accounts,
-      { ...settings, clusterName, enableLmq, catalog, isOwnAddress, mayHavePopped, onUser },
+      { ...settings, clusterName, enableLmq, catalog, isOwnAddress, mayHavePopped, changedClusters, onUser },
       this.files,
     );
     this.authorizer = interceptor;

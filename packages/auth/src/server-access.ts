@@ -1,7 +1,9 @@
 import { accessConfig, namesrvConfig, part, readOptions, type AccessConfig, type Options } from '@batonmq/config';
 import { startAll, type Host, type Lifecycle } from '@batonmq/host';
 import { RemotingClient, RequestCode, type RequestInterceptor, type Sign } from '@batonmq/remoting';
-import { BrokerUsers } from './broker-users';
+import { brokerUsers } from './broker-users';
+import { changedAtNameServer, type GuardedNameServer } from './cluster-scope';
+import { ClusterUsers } from './cluster-users';
 import { ControllerUsers, type GuardedController } from './controller-users';
 import { superAccount, type Accounts } from './directory';
 import { NodeAccess, type NodeAccessOptions } from './node-access';
@@ -31,9 +33,10 @@ export interface ServerAccess extends Lifecycle {
  * await startAll([access, new Controller(host, keys, raftConsensus(host, keys), access)]);
  */
 export function controllerAccess(host: Host, keys: ServerAccessKeys): ServerAccess {
-  let users: Accounts;
+  let users: Accounts & Partial<Pick<ControllerUsers, 'changedClusters'>>;
   const access = accessOf(host, keys, {
     users: { account: (name) => users.account(name), refresh: () => users.refresh?.() },
+    changedClusters: (request) => users.changedClusters?.(request) ?? [],
   });
   if (access === undefined) return { interceptor: undefined, sign: undefined, ...lifecycleOf(host, []) };
   const { firstUser } = access.settings;
@@ -50,16 +53,20 @@ export function controllerAccess(host: Host, keys: ServerAccessKeys): ServerAcce
 /**
  * Access control for a name server. Clients sign their requests as they do for brokers. A name server stores no users,
  * so this fetches them from the brokers.
- * @param masters returns the addresses of the registered masters
+ * @param server returns the name server, which is created later
  * @throws ConfigError for an unknown key; AuthError BAD_SETTING
  * @example
- * const access = nameServerAccess(host, keys, () => server.masters());
+ * const access = nameServerAccess(host, keys, () => server);
  * const server: NameServer = new NameServer(host, {}, access);
  */
-export function nameServerAccess(host: Host, keys: ServerAccessKeys, masters: () => readonly string[]): ServerAccess {
+export function nameServerAccess(host: Host, keys: ServerAccessKeys, server: () => GuardedNameServer): ServerAccess {
   const client = new RemotingClient(host, { sign: (request, address) => access?.sign?.(request, address) ?? request });
-  const users = new BrokerUsers(host, (...args) => client.invoke(...args), masters);
-  const access = accessOf(host, keys, { users });
+  const source = brokerUsers(
+    (...args) => client.invoke(...args),
+    () => server().groups(),
+  );
+  const users = new ClusterUsers(host, source);
+  const access = accessOf(host, keys, { users, changedClusters: (request) => changedAtNameServer(request, server()) });
   if (access === undefined) return { interceptor: undefined, sign: undefined, ...lifecycleOf(host, []) };
   const check: RequestInterceptor = (request, peer) => {
     // Brokers register immediately when their users change.

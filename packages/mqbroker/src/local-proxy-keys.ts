@@ -3,6 +3,7 @@ import { BatonError } from '@batonmq/host';
 
 /** The settings that an in-process proxy inherits from its broker. */
 export interface BrokerKeys extends AccessConfig {
+  readonly brokerClusterName: string;
   readonly bindAddress: string;
   readonly namesrvAddr: string | undefined;
   readonly rocketmqHome: string | undefined;
@@ -11,12 +12,13 @@ export interface BrokerKeys extends AccessConfig {
 }
 
 /**
- * Merges the proxy's file with the broker's name servers. `bindAddress` and access control keys default to the broker's
- * values.
+ * Merges the proxy's file with the broker's cluster and name servers. `bindAddress` and access control keys default to
+ * the broker's values.
  * @throws BatonError BAD_CONFIG if the file disables access control that the broker enables
  */
 export function localProxyKeys(file: ReadonlyMap<string, string>, broker: BrokerKeys): Map<string, string> {
   const map = new Map(file);
+  map.set('rocketMQClusterName', broker.brokerClusterName);
   if (!map.has('bindAddress')) map.set('bindAddress', broker.bindAddress);
   if (broker.namesrvAddr !== undefined) map.set('namesrvAddr', broker.namesrvAddr);
   if (!broker.authenticationEnabled && !broker.aclEnable) return map;

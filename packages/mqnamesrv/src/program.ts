@@ -48,7 +48,7 @@ function compose(host: Host, { map, source, file, machine }: Properties): Compos
   if (file !== undefined) properties.set('configStorePath', file);
   const { values: config } = readConfig([namesrvConfig, remotingServerConfig], properties, source, machine);
   const keys = { ...readConfig(accessConfig, map, source, machine).values, rocketmqHome: config.rocketmqHome };
-  const access = nameServerAccess(host, keys, () => nameServer.masters());
+  const access = nameServerAccess(host, keys, () => nameServer);
   const extraConfig = (): string => controller?.configText() ?? '';
   const nameServer = new NameServer(host, config, { ...access, extraConfig });
   const components: Lifecycle[] = [access, nameServer];

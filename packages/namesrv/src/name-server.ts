@@ -103,18 +103,25 @@ export class NameServer implements Lifecycle {
     return this.server.port;
   }
 
-  /** The addresses of the registered masters, in the order of their groups' names. */
-  masters(): string[] {
-    const groups = [...this.table.allGroups()].sort((one, other) => (one.name < other.name ? -1 : 1));
-    return groups.flatMap((group) => group.members.get(MASTER_ID)?.address ?? []);
+  /** The registered replica groups, in the order of their names. With a topic, only those that have it. */
+  groups(topic?: string): { clusterName: string; brokerName: string; masterAddress: string | undefined }[] {
+    const groups = [...this.table.allGroups()].filter(({ topics }) => topic === undefined || topics.has(topic));
+    groups.sort((one, other) => (one.name < other.name ? -1 : 1));
+    return groups.flatMap(({ name, members }) => {
+      const master = members.get(MASTER_ID);
+      const [member] = master === undefined ? members.values() : [master];
+      return member ? { clusterName: member.clusterName, brokerName: name, masterAddress: master?.address } : [];
+    });
   }
 
   /** Returns the metrics to export. RocketMQ's name server has none. */
   metrics(): readonly Metric[] {
     const gauge = (name: string, help: string, read: () => number): Metric => ({ kind: 'gauge', name, help, read });
+    const masterCount = (): number =>
+      [...this.table.allGroups()].filter(({ members }) => members.has(MASTER_ID)).length;
     return [
       gauge('batonmq_namesrv_groups', 'registered replica groups', () => [...this.table.allGroups()].length),
-      gauge('batonmq_namesrv_masters', 'registered replica groups that have a master', () => this.masters().length),
+      gauge('batonmq_namesrv_masters', 'registered replica groups that have a master', masterCount),
       gauge('batonmq_namesrv_connections', 'connections of brokers and clients', () => this.server.connectionCount),
     ];
   }

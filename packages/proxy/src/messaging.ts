@@ -18,6 +18,7 @@ import { SubscriptionReporter } from './clients/subscription-reporter';
 import { Telemetry } from './clients/telemetry';
 import { Brokers } from './cluster/brokers';
 import { MetadataCache } from './cluster/metadata-cache';
+import { OwnCluster } from './cluster/own-cluster';
 import { notReady } from './cluster/readiness';
 import { Routes } from './cluster/routes';
 import { AckBatcher } from './consume/ack-batcher';
@@ -72,6 +73,8 @@ export class Messaging implements Lifecycle {
   private readonly client: RemotingClient;
   private readonly lookupClient: RemotingClient;
   private readonly brokers: Brokers;
+  /** Undefined without access control, when the proxy serves all clusters. */
+  private readonly onlyCluster: string | undefined;
   private readonly sessions: Sessions;
   private readonly renewals: Renewals;
   private readonly transactions: TransactionProducers;
@@ -102,12 +105,16 @@ export class Messaging implements Lifecycle {
     // Without another name server to try, a short timeout only turns a pause of either process into an error.
     const timeoutMs = splitAddresses(addresses() ?? '').length > 1 ? 1000 : 3000;
     const choice = new NameServerChoice(host);
-    const nameServers: NameServers = new NameServers(this.client, addresses, { sign, timeoutMs, choice });
+    const ownCluster = own && new OwnCluster(host.log, config.rocketMQClusterName);
+    const nameServersVia = (client: RemotingClient): NameServers =>
+      new NameServers(ownCluster?.filter(client) ?? client, addresses, { sign, timeoutMs, choice });
+    const nameServers = nameServersVia(this.client);
     // The lookups that find a new master must not wait behind the route queries of clients.
     this.lookupClient = new RemotingClient(host, { silence });
-    const lookups = new NameServers(this.lookupClient, addresses, { sign, timeoutMs, choice });
+    const lookups = nameServersVia(this.lookupClient);
     const brokers = new Brokers(host, this.client, lookups, own, catalog);
     this.brokers = brokers;
+    this.onlyCluster = own && config.rocketMQClusterName;
     const access = own && new ProxyAccess(host, config, brokers, catalog);
     this.access = access;
     this.identity = access?.identity;
@@ -196,7 +203,7 @@ export class Messaging implements Lifecycle {
 
   /** Returns the reason why the proxy is not ready, or undefined if it is. */
   notReady(): Promise<string | undefined> {
-    return notReady(this.brokers);
+    return notReady(this.brokers, this.onlyCluster);
   }
 
   /** Number of client sessions. */

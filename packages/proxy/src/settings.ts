@@ -30,7 +30,9 @@ export const proxyConfig = schema('proxy', {
   namesrvAddr: asAddressList(
     optionalText({ doc: 'name servers, host:port;host:port' }, ({ namesrvAddr }) => namesrvAddr),
   ),
-  rocketMQClusterName: text('DefaultCluster', { doc: 'cluster that provides groups and users' }),
+  rocketMQClusterName: text('DefaultCluster', {
+    doc: 'with access control, the only cluster that is served; inside a broker, always the broker’s',
+  }),
   proxyClusterName: text('DefaultCluster', { doc: 'value of the metric label cluster' }),
   proxyName: optionalText({ doc: 'value of the metric label node_id; default: the host name' }),
   bindAddress: asHost(

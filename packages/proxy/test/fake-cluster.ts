@@ -31,6 +31,7 @@ export class FakeCluster {
 
   private clusterInfo(): Buffer {
     const brokerAddrs = this.master === undefined ? { 2: 'elsewhere:1' } : { 0: `${this.master}:${PORT}` };
-    return Buffer.from(JSON.stringify({ brokerAddrTable: { 'broker-a': { brokerAddrs } }, clusterAddrTable: {} }));
+    const brokerAddrTable = { 'broker-a': { cluster: 'DefaultCluster', brokerName: 'broker-a', brokerAddrs } };
+    return Buffer.from(JSON.stringify({ brokerAddrTable, clusterAddrTable: { DefaultCluster: ['broker-a'] } }));
   }
 }

@@ -1,5 +1,5 @@
 import { readAuthSettings, type Account } from '@batonmq/auth';
-import { BrokerUsers, NodeAccess, findAlternative } from '@batonmq/auth/internals';
+import { ClusterUsers, NodeAccess, brokerUsers, findAlternative } from '@batonmq/auth/internals';
 import type { Host, Lifecycle } from '@batonmq/host';
 import { standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import { ForwardingHeader } from '@batonmq/protocol/internals';
@@ -22,14 +22,14 @@ import { ClientAuthenticator } from './client-authenticator';
 import { authKeysOf } from './own-credentials';
 
 /**
- * Access control for the proxy, using the users stored on the brokers. It must run here because only the proxy sees the
+ * Access control for the proxy, using the users of its own cluster. It must run here because only the proxy sees the
  * client's address, and some calls never reach a broker (docs/decisions/0014).
  */
 export class ProxyAccess implements Lifecycle {
   readonly identity: ClientAuthenticator;
   /** For the remoting port. */
   readonly interceptor: RequestInterceptor;
-  private readonly users: BrokerUsers;
+  private readonly users: ClusterUsers;
   private readonly node: NodeAccess;
   private readonly signer: RequestSigner;
 
@@ -41,15 +41,19 @@ export class ProxyAccess implements Lifecycle {
     private readonly catalog: RequestCatalog = standardRequests,
   ) {
     const keys = authKeysOf(config);
-    // Keyed by broker name instead of master address, so that cached users survive a failover.
-    const users = new BrokerUsers(
-      host,
+    const { rocketmqHome, rocketMQClusterName: clusterName } = config;
+    // Masters are addressed by the name of their group, so that cached users survive a failover.
+    const groups = async () => {
+      const names = await brokers.names(clusterName).catch(() => []);
+      return names.map((brokerName) => ({ clusterName, brokerName, masterAddress: brokerName }));
+    };
+    const source = brokerUsers(
       (name, request, timeoutMs) => brokers.invoke(name, request, { deadlineMs: host.clock.monotonicMs() + timeoutMs }),
-      () => brokers.names().catch(() => []),
+      groups,
       readAuthSettings(keys).authorizationEnabled,
     );
+    const users = new ClusterUsers(host, source);
     this.users = users;
-    const { rocketmqHome, rocketMQClusterName: clusterName } = config;
     // No node sends requests to a proxy.
     this.node = new NodeAccess(host, keys, { rocketmqHome, clusterName, users, catalog, isOwnAddress: () => false });
     this.signer = new RequestSigner(host.checksums);

@@ -90,10 +90,15 @@ export class SimulatedCluster {
   /**
    * Adds a replica group on the machines `<brokerName>-1`, `<brokerName>-2`, ...; call it before `start`.
    * `brokers`, `master` and the state queries still describe only the first group.
+   * @param keys RocketMQ keys of these brokers only, such as `brokerClusterName`
    */
-  addReplicaGroup(brokerName: string, replicas: number): readonly SimulatedNode<Broker>[] {
+  addReplicaGroup(brokerName: string, replicas: number, keys: NodeProperties = {}): readonly SimulatedNode<Broker>[] {
     const nodes = Array.from({ length: replicas }, (_, index) =>
-      this.broker(this.machine(`${brokerName}-${index + 1}`), { brokerName, ...classicRole(this.options, index) }),
+      this.broker(this.machine(`${brokerName}-${index + 1}`), {
+        brokerName,
+        ...classicRole(this.options, index),
+        ...keys,
+      }),
     );
     this.otherBrokers.push(...nodes);
     return nodes;

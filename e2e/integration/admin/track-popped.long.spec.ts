@@ -121,3 +121,12 @@ it('knows the filter of a gRPC consumer from its proxy', async () => {
   expect(await where(paid.messageId)).toEqual({ billing: 'waiting/queued' });
   expect(await where(unpaid.messageId)).toEqual({ billing: 'filtered/filter' });
 });
+
+it('does not call a message consumed that an earlier filter has skipped', async () => {
+  const { scenario, statesOf } = await start();
+  await scenario.ack(...(await scenario.pop({ expType: 'TAG', exp: 'b' })));
+  const subscriptionDataSet = [{ topic: 'Orders', subString: '*' }];
+  const consumerDataSet = [{ groupName: 'billing', subscriptionDataSet }];
+  await scenario.ok(RequestCode.HEART_BEAT, {}, { clientID: 'next-release', consumerDataSet });
+  expect([await statesOf('a'), await statesOf('b')]).toEqual([['unknown/no-checkpoint'], ['consumed/acknowledged']]);
+});

@@ -85,7 +85,7 @@ export class BrokerAdmin {
     isOrder: boolean,
     timeoutMs = 30_000,
   ): Promise<Reply<typeof Requests.GetBrokerConsumeStats>['body']> {
-    const header = { isOrder };
+    const header = { isOrder, withBacklog: true };
     return this.rpc.json(address, 'the lag of all groups', Requests.GetBrokerConsumeStats, header, { timeoutMs });
   }
 

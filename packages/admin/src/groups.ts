@@ -3,7 +3,12 @@ import { responseCodeOf } from '@batonmq/cluster-client';
 import { textOf } from '@batonmq/host';
 import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
 import { Requests, type GroupConfig } from '@batonmq/protocol';
-import type { ClientConnection, ConsumerConnection, ConsumerRunningInfo } from '@batonmq/protocol/internals';
+import type {
+  ClientConnection,
+  ConsumerConnection,
+  ConsumerRunningInfo,
+  QueueBacklog,
+} from '@batonmq/protocol/internals';
 import { ResponseCode, type Reply, type RequestType, type RequestHeader } from '@batonmq/remoting';
 import type { AdminRpc } from './admin-rpc';
 import { mastersOf, type BrokerSelector } from './cluster';
@@ -11,7 +16,7 @@ import { mapLimited } from './concurrency';
 import { TopicAdmin, queuesOfTable } from './topics';
 import { isDenied } from './errors';
 
-/** A group's offsets in one queue. Lag is `brokerOffset - consumerOffset`, in messages. */
+/** A group's offsets in one queue. */
 export interface QueueProgress extends MessageQueue {
   /** End of the queue. */
   readonly brokerOffset: number;
@@ -19,6 +24,8 @@ export interface QueueProgress extends MessageQueue {
   readonly pullOffset: number;
   /** Store time of the last consumed message, in epoch ms; 0 if there is none or it was deleted. */
   readonly lastTimestamp: number;
+  /** RocketMQ's brokers do not report it. Their lag is `brokerOffset - consumerOffset`, without unacknowledged pops. */
+  readonly backlog?: QueueBacklog | undefined;
   /** In health checks: for how long `consumerOffset` has not moved although the online group has a backlog. */
   readonly waitedMs?: number | undefined;
   /** In health checks: the longest recent wait after which the group did move on. */
@@ -180,7 +187,7 @@ export class GroupAdmin {
       address,
       `the progress of ${header.consumerGroup}`,
       Requests.GetConsumeStats,
-      header,
+      { ...header, withBacklog: true },
     );
     // For a static topic, brokers report -1 where the group has committed nothing.
     const queues = queuesOfTable(offsetTable).map((queue) => ({

@@ -1,13 +1,13 @@
 import type { MessageQueue } from '@batonmq/client/internals';
 import { ClientError } from '@batonmq/cluster-client';
-import type { ConsumerConnection } from '@batonmq/protocol/internals';
+import { isInternalGroup, type ConsumerConnection } from '@batonmq/protocol/internals';
 import type { AdminApis } from './admin-apis';
 import { mapLimited } from './concurrency';
 import type { QueueProgress } from './groups';
 
 /** A group's backlog in one queue, in messages. */
 export interface QueueLag extends QueueProgress {
-  /** Stored, but not committed. */
+  /** Stored, but not acknowledged. */
   readonly lag: number;
   /** The part of `lag` that was delivered. */
   readonly inflight: number;
@@ -37,7 +37,11 @@ interface LagOptions {
 }
 
 export const lagOf = (queues: readonly QueueProgress[]): number =>
-  queues.reduce((sum, { brokerOffset, consumerOffset }) => sum + brokerOffset - consumerOffset, 0);
+  queues.reduce(
+    (sum, { backlog, brokerOffset, consumerOffset }) =>
+      sum + (backlog?.lag ?? Math.max(0, brokerOffset - consumerOffset)),
+    0,
+  );
 const keyOf = ({ topic, brokerName, queueId }: MessageQueue): string => `${topic}@${brokerName}@${queueId}`;
 const isUsed = ({ queues, online }: GroupLag): boolean => queues.length > 0 || online > 0;
 
@@ -65,9 +69,8 @@ export class LagAdmin {
 
   /** Lists the groups that have offsets or online consumers, largest lag first. */
   async all(cluster?: string): Promise<GroupLag[]> {
-    const groups = await mapLimited(await this.admin.groups.list({ cluster }), (group) =>
-      this.read(group, { cluster }),
-    );
+    const names = (await this.admin.groups.list({ cluster })).filter((group) => !isInternalGroup(group));
+    const groups = await mapLimited(names, (group) => this.read(group, { cluster }));
     return groups.filter(isUsed).sort((a, b) => b.lag - a.lag);
   }
 
@@ -85,7 +88,7 @@ export class LagAdmin {
             group,
             ...queue,
             ...offsets,
-            lag: offsets.brokerOffset - offsets.consumerOffset,
+            lag: lagOf([{ ...queue, ...offsets }]),
           })),
         ),
       ),
@@ -101,7 +104,7 @@ export class LagAdmin {
     const queues = progress.queues.map((queue) => ({
       ...queue,
       lag: lagOf([queue]),
-      inflight: Math.max(0, queue.pullOffset - queue.consumerOffset),
+      inflight: queue.backlog?.inflight ?? Math.max(0, queue.pullOffset - queue.consumerOffset),
     }));
     return {
       group,

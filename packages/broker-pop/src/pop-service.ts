@@ -9,9 +9,11 @@ import { InFlightBatches, keyOf } from './in-flight/in-flight-batches';
 import { CheckpointBuffer, type BufferLimits } from './in-flight/checkpoint-buffer';
 import { CheckpointWriter, type PutRecord } from './in-flight/checkpoint-writer';
 import { RecentCheckpoints } from './in-flight/recent-checkpoints';
+import { UnackedMessages } from './lag/unacked-messages';
+import { UnackedRecovery } from './lag/unacked-recovery';
 import { OrderedQueues } from './ordered/ordered-queues';
 import { SuspendedPops, type LongPollingLimits } from './long-polling/suspended-pops';
-import { POINT_TAG, reviveTopic } from './records/revive-message';
+import { POINT_TAG, REVIVE_TAGS, reviveTopic } from './records/revive-message';
 import { PopCounts } from './pop-metrics';
 import { AckRequests } from './requests/ack-requests';
 import { RequestValidator, type RequestValidatorDeps } from './requests/request-validator';
@@ -45,7 +47,7 @@ export interface PopDeps
   readonly tenants: PopRequestDeps['tenants'];
   readonly budgets: PopRequestDeps['budgets'];
   readonly limits: PopRequestDeps['limits'];
-  readonly timersPendingFrom: BrokerCore['pendingTimers']['earliestSlotMs'];
+  readonly pendingTimers: Pick<BrokerCore['pendingTimers'], 'oldestOffset' | 'earliestSlotMs'>;
   readonly priorityFactor: PriorityFactor;
   readonly recordStarts: QueuePopperDeps['recordStarts'];
   /** Creates a topic if it does not exist. */
@@ -89,6 +91,7 @@ export class PopService {
   readonly retryTopics: RetryTopics;
   readonly inFlightBatches: InFlightBatches;
   readonly buffer: CheckpointBuffer;
+  readonly unacked: UnackedMessages;
   readonly acks: AckRequests;
   readonly pops: PopRequests;
   readonly notifications: NotificationRequests;
@@ -118,7 +121,16 @@ export class PopService {
     this.reviveTopic = reviveTopic(brokerClusterName);
     this.inFlightBatches = new InFlightBatches(offsets, () => settings().popCkOffsetMaxQueueSize);
     this.buffer = new CheckpointBuffer(settings);
-    this.points = new CheckpointWriter(clock, this.reviveTopic, this.inFlightBatches, this.buffer, put, this.counts);
+    this.unacked = new UnackedMessages(host.log);
+    this.points = new CheckpointWriter(
+      clock,
+      this.reviveTopic,
+      this.inFlightBatches,
+      this.buffer,
+      put,
+      this.counts,
+      this.unacked,
+    );
     this.orderInfo = new OrderInfo(deps, () => this.ordered.restore());
     this.ordered = new OrderedQueues(offsets, this.orderInfo);
     this.retryTopics = new RetryTopics(deps, settings);
@@ -131,10 +143,15 @@ export class PopService {
     // removed, a compacted queue returns the next one, which may be large and would be read in vain.
     const readers = [store, deps.queues].map((source) => new MessageReader(source, host.checksums, true));
     const onLoaded = (): void => this.revival.wake();
+    // The retry counts as lag only once it is dispatched. Until then the original must, or the lag would drop to zero.
+    const onRevived: RedeliveryDeps['onRevived'] = (point, offset, logEnd) => {
+      const remove = (): void => this.unacked.remove(point, [offset]);
+      store.whenDispatched(logEnd).then(remove, remove);
+    };
     this.revival = deps.state.add(
       reviveMachine(deps, this.reviveTopic, (log, progress) => this.leadRevival(log, progress)),
     );
-    this.redelivery = new Redelivery({ ...deps, readers, retryTopics, points, counts, onLoaded }, settings);
+    this.redelivery = new Redelivery({ ...deps, readers, retryTopics, points, counts, onLoaded, onRevived }, settings);
     const validator = new RequestValidator(
       { topics, groups, role, store, queues, popSubscriptions: deps.popSubscriptions },
       this.reviveTopic,
@@ -214,6 +231,7 @@ export class PopService {
     // The reset delivers these messages again from their queue. `Redelivery` ignores checkpoints that precede the reset
     // in the log, but a buffered checkpoint would be written after it, and would deliver the messages a second time.
     this.buffer.forgetFrom(key, offset);
+    this.unacked.forgetFrom({ topic, group, queueId }, offset);
     for (const state of [this.inFlightBatches, this.out, this.ordered]) state.forgetQueue(key);
     // Wake the pops in a later tick. A woken pop writes a checkpoint, and a listener for resets must not write to the
     // log.
@@ -231,7 +249,7 @@ export class PopService {
   }
 
   private forget(isAffected: Affected): void {
-    for (const state of [this.inFlightBatches, this.out, this.ordered]) state.forget(isAffected);
+    for (const state of [this.inFlightBatches, this.out, this.ordered, this.unacked]) state.forget(isAffected);
   }
 
   lead(scope: Scope): void {
@@ -243,8 +261,8 @@ export class PopService {
   }
 
   private leadRevival(log: LeaderLog, progress: ReviveOffsets | undefined): ReviveLeader {
-    const { host, store, topics, timersPendingFrom } = this.deps;
-    const { points, counts, redelivery, reviveTopic: topic, settings } = this;
+    const { host, store, topics, offsets, pendingTimers, compile } = this.deps;
+    const { points, counts, redelivery, unacked, reviveTopic: topic, settings } = this;
     const length = topics.get(topic)?.readQueueNums ?? settings().reviveQueueNum;
     const revivers = Array.from({ length }, (_, queueId) => {
       // Limit the progress to the end of the queue. A revive queue whose records have expired and whose files are lost
@@ -253,18 +271,27 @@ export class PopService {
       return new Reviver({ log, store, counts, redelivery }, topic, queueId, from);
     });
     const future = new FutureCheckpoints({ log, store, points, redelivery }, topic);
+    const filter = compile('TAG', REVIVE_TAGS);
+    const recovery = new UnackedRecovery({ log, store, offsets, pendingTimers, redelivery, unacked, filter }, topic);
+    const timersPendingFrom = (logEnd: number): number | undefined => pendingTimers.earliestSlotMs(logEnd);
     const options = {
       intervalMs: () => settings().reviveInterval,
       revivedCount: () => redelivery.count,
       wake: () => this.revival.wake(),
     };
-    return new ReviveLeader({ logger: host.log, log, timersPendingFrom, ...options }, revivers, future, progress);
+    return new ReviveLeader(
+      { logger: host.log, log, timersPendingFrom, recovery, ...options },
+      revivers,
+      future,
+      progress,
+    );
   }
 
   /** Drops all master state. The next master redelivers the messages that have no durable checkpoint. */
   follow(): void {
     this.clear();
     this.recent.forget();
+    this.unacked.clear();
   }
 
   private clear(): void {

@@ -16,6 +16,8 @@
  * flushed and replicated (`InFlightBatches`). And retention keeps a popped message until its checkpoint is processed
  * (retention/). If an ack is lost instead, the message is delivered twice, which is allowed.
  *
+ * The consumer offset therefore does not show the messages that await their ack. They are listed for the lag (lag/).
+ *
  * Ordered pops have no checkpoints, because a copy in the retry topic would change the order. They lock the queue for
  * one batch at a time, and the consumer offset moves only with the acks (ordered/).
  *
@@ -108,6 +110,7 @@ type Core = Pick<
   | 'clients'
   | 'popSubscriptions'
   | 'popLookup'
+  | 'lag'
   | 'requests'
   | 'pendingTimers'
   | 'putHooks'
@@ -172,6 +175,11 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   core.requests.handle(Requests.GetAllMessageRequestMode, modeRequests.all);
   const search = new CheckpointSearch(core, service, settings);
   core.popLookup = (message) => search.stateOf(message);
+  core.lag.pops = {
+    nextOffset: ({ topic, group, queueId }) => service.inFlightBatches.next(topic, group, queueId),
+    unackedBelow: (queue, end) => service.unacked.below(queue, end),
+    heldCount: (queue) => service.unacked.heldCount(queue),
+  };
   core.topics.reserve({ topicName: reviveTopic, queues: settings.reviveQueueNum, closed: true });
   core.metadataSync.onOffsetsCopied(() => service.recent.copied());
   core.store.onArrival((topic, queueId, maxOffset, tagsCode) => service.arrived(topic, queueId, maxOffset, tagsCode));
@@ -212,7 +220,7 @@ function partsOf(core: Core): PopDeps {
     consumeHooks: core.consumeHooks,
     popSubscriptions: core.popSubscriptions,
     state: core.state,
-    timersPendingFrom: (logEnd) => core.pendingTimers.earliestSlotMs(logEnd),
+    pendingTimers: core.pendingTimers,
     orderFile: core.file('consumerOrderInfo.json'),
     compile: (expressionType, expression) => filters.compile(expressionType, expression),
     priorityFactor: (topic, group) =>

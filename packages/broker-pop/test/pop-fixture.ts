@@ -150,8 +150,11 @@ export class PopFixture {
           query: (topic, group, queueId) => offsets.get(key(topic, group, queueId)),
           commit: (topic, group, queueId, offset) => offsets.set(key(topic, group, queueId), offset),
         },
-        timersPendingFrom: (logEnd) =>
-          logEnd <= store.dispatchedOffset() ? Math.min(...this.pendingSlots.values()) : undefined,
+        pendingTimers: {
+          oldestOffset: () => 0,
+          earliestSlotMs: (logEnd) =>
+            logEnd <= store.dispatchedOffset() ? Math.min(...this.pendingSlots.values()) : undefined,
+        },
         tenants: new Tenants(),
         budgets: new Budgets({ clock: host.clock, limits: silentLimits() }, new Tenants()),
         limits: { of: () => ({ offset: () => {}, expectTopic: () => {} }) as never },

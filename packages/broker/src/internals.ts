@@ -31,3 +31,4 @@ export { TimeSlices } from './core/limits/time-slices';
 export type { GroupMessage, PopState } from './core/read/pop-lookup';
 export { tryReadQueue } from './state/log-reader';
 export { LoadWaits } from './core/read/load-waits';
+export { ConsumerLag } from './core/offsets/consumer-lag';

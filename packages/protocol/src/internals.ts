@@ -39,3 +39,5 @@ export { canonicalFilter } from './canonical-filter';
 export { auditChanges } from './audit-changes';
 export { onlyForChanges } from './permissions';
 export { isFromApplication } from './is-from-application';
+export type { QueueBacklog } from './bodies/stats';
+export { isInternalGroup } from './internal-groups';

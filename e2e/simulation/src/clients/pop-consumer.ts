@@ -3,6 +3,7 @@ import { Requests, parsePopHandle, withHandles, type PopHandle } from '@batonmq/
 import { markedTopic } from '@batonmq/protocol/internals';
 import { RequestCode } from '@batonmq/remoting';
 import { BROKER_NAME } from '@batonmq/testing';
+import { expectNoLag } from './check-lag';
 import { consumeByPull, type Subscription } from './pull-consumer';
 import type { TestTopic } from './test-topic';
 import type { Fields, WireClient } from './wire-client';
@@ -58,6 +59,7 @@ export async function consumeByPop(
   const group = `${topic.name}-${name}`;
   const client = await topic.createGroup(group);
   const model = topic.model.subscribe(group, matches);
+  expectNoLag(context, group);
 
   const handle = async ({ message, receipt }: Popped): Promise<void> => {
     const consumption = model.deliver(message.body);

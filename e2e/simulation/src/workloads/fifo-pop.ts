@@ -1,4 +1,5 @@
 import { RequestCode } from '@batonmq/remoting';
+import { expectNoLag } from '../clients/check-lag';
 import { INVISIBLE_MS, popMessages } from '../clients/pop-consumer';
 import { TestTopic } from '../clients/test-topic';
 import type { Workload } from './workload';
@@ -17,6 +18,7 @@ export const fifoPop: Workload = {
     const group = 'fifo-workers';
     const client = await topic.createGroup(group, { consumeMessageOrderly: true });
     const model = topic.model.subscribe(group);
+    expectNoLag(context, group);
     let firstUnprocessed = 0;
     /** The invisible time of a batch starts no earlier than its request. */
     let holder = { requestedMs: -Infinity, lastOffset: -1 };

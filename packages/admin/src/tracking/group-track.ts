@@ -84,7 +84,7 @@ export class GroupTrack {
     const withPop = !pulled.some(isItsQueue);
     const header = { topic, consumerGroup: this.group, queueId, queueOffset, withPop };
     try {
-      const { pop, mayBeSkipped, isStartUnknown, areDeadLettersDeleted } = await this.deps.rpc.json(
+      const { pop, mayBeSkipped, isStartUnknown, areDeadLettersDeleted, usesCheckpoints } = await this.deps.rpc.json(
         address,
         'the deliveries',
         Requests.GetDeliveryFacts,
@@ -95,6 +95,7 @@ export class GroupTrack {
       if (pop === 'delivered') return 'acknowledged';
       if (pop === 'unknown') return 'no-ack';
       if (mayBeSkipped) return 'skipped';
+      if (withPop && usesCheckpoints && copy === this.message) return 'no-checkpoint';
       // A retry proves that the group had started.
       return isStartUnknown && copy === this.message ? 'start-unknown' : 'passed';
     } catch (error) {

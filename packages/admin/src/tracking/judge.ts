@@ -1,7 +1,7 @@
 import { because, type Whereabouts } from './whereabouts';
 
 /** The reasons for which an offset that has passed a message does not show that it was consumed. */
-const DOUBTS = ['skipped', 'start-unknown', 'no-ack', 'dead-letters-deleted'] as const;
+const DOUBTS = ['skipped', 'start-unknown', 'no-ack', 'no-checkpoint', 'dead-letters-deleted'] as const;
 type Doubt = (typeof DOUBTS)[number];
 
 /** How far a group has come with one stored message. `passed`: only its offset says so. */
@@ -25,9 +25,11 @@ export function judgeOriginal(progress: Progress, { isOnline, isBroadcast, filte
   if (filters.length > 0 && filters.every(({ accepts }) => !accepts)) return because('filter', { detail });
   if (isBroadcast) return because('broadcast');
   if (progress === 'queued' || progress === 'fetched') return because(isOnline ? progress : 'offline');
-  if (isDoubt(progress)) return because(progress);
+  // Unknown or differing filters explain a missing checkpoint, so they are reported first.
+  if (isDoubt(progress) && progress !== 'no-checkpoint') return because(progress);
   if (filters.length === 0) return because('no-filter');
-  return filters.every(({ accepts }) => accepts) ? because('committed') : because('filters-differ', { detail });
+  if (filters.some(({ accepts }) => !accepts)) return because('filters-differ', { detail });
+  return because(progress === 'passed' ? 'committed' : progress);
 }
 
 /** The state of a message whose latest copy is in a retry topic. */

@@ -38,6 +38,10 @@ const REASONS = {
   ],
   'dead-letters-deleted': ['unknown', 'Consumed or dead-lettered: the dead-letter queue has been deleted since.'],
   'no-ack': ['unknown', 'The group has passed it, but the broker cannot tell whether a pop of it was acknowledged.'],
+  'no-checkpoint': [
+    'unknown',
+    'The group has passed it, but no delivery is recorded. An earlier filter may have rejected it.',
+  ],
   'no-index': ['unknown', 'The key index cannot tell whether there is a later copy of it, such as a retry.'],
   'other-offsets': ['unknown', 'Lite topics and static topics have offsets of their own, which are not examined.'],
   unreachable: ['unknown', 'A replica group of the topic has no master that responds.'],

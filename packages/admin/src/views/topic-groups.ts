@@ -7,7 +7,7 @@ import { collect, type PartialList, type Sources } from './reachability';
 /** A consumer group of one topic. Both numbers are undefined if the user may not read the group. */
 export interface TopicGroup {
   readonly name: string;
-  /** Messages of this topic that the group has not committed. */
+  /** Messages of this topic that the group has not acknowledged. */
   readonly lag: number | undefined;
   /** Connected consumers of the group. */
   readonly online: number | undefined;

@@ -2,6 +2,7 @@ import { MAX_CLOCK_SKEW_MS, aheadByMs } from '@batonmq/broker/internals';
 import type { MessageInput } from '@batonmq/broker-store';
 import type { PopHandle } from '@batonmq/protocol';
 import { formatPopHandle, renewalKey } from '@batonmq/protocol/internals';
+import type { UnackedMessages } from '../lag/unacked-messages';
 import type { Ack } from '../records/ack';
 import { reviveTime, type CheckPoint } from '../records/check-point';
 import { ackMessage, pointMessage } from '../records/revive-message';
@@ -24,6 +25,7 @@ export class CheckpointWriter {
     private readonly buffer: CheckpointBuffer,
     private readonly put: PutRecord,
     private readonly counts: PopCounts,
+    private readonly unacked: Pick<UnackedMessages, 'add' | 'remove'>,
   ) {}
 
   /**
@@ -35,6 +37,7 @@ export class CheckpointWriter {
     const { topic, group, queueId } = point;
     if (this.buffer.accepts(point, now)) {
       this.buffer.add(point, reviveQueueId, this.inFlightBatches.add(topic, group, queueId, next, Infinity));
+      this.unacked.add(point);
       return undefined;
     }
     const end = this.putPoint(point, reviveQueueId);
@@ -44,6 +47,12 @@ export class CheckpointWriter {
   }
 
   putPoint(point: CheckPoint, reviveQueueId: number): number | string {
+    const end = this.writePoint(point, reviveQueueId);
+    if (typeof end === 'number') this.unacked.add(point);
+    return end;
+  }
+
+  private writePoint(point: CheckPoint, reviveQueueId: number): number | string {
     const end = this.put(pointMessage(this.topic, reviveQueueId, point, this.clock.wallMs()));
     if (typeof end === 'number') this.counts.stored.CK.add(point.topic, point.group, 1, 0);
     return end;
@@ -56,10 +65,12 @@ export class CheckpointWriter {
     const { topic, group, queueId, startOffset } = point;
     const message = pointMessage(this.topic, handle.reviveQueueId, point, this.clock.wallMs());
     const key = renewalKey(topic, group, queueId, startOffset);
-    return this.put({
+    const end = this.put({
       ...message,
       properties: `${message.properties}KEYS\u0001${key}\u0002POP_CK\u0001${formatPopHandle(handle)}\u0002`,
     });
+    if (typeof end === 'number') this.unacked.add(point, true);
+    return end;
   }
 
   /**
@@ -67,8 +78,9 @@ export class CheckpointWriter {
    * @returns the ack's log end offset, 0 if it was merged in the buffer, or the reason for the failure
    */
   ack(ack: Ack, reviveQueueId: number, dueMs: number): number | string {
-    if (this.buffer.ack(ack)) return 0;
-    return this.putAck(ack, reviveQueueId, dueMs);
+    const end = this.buffer.ack(ack) ? 0 : this.putAck(ack, reviveQueueId, dueMs);
+    if (typeof end === 'number') this.unacked.remove(ack, ack.offsets);
+    return end;
   }
 
   private putAck(ack: Ack, reviveQueueId: number, dueMs: number): number | string {
@@ -85,7 +97,7 @@ export class CheckpointWriter {
   /** Writes expired buffered checkpoints. Called periodically. */
   flushExpired(): void {
     this.buffer.flushExpired(this.clock.wallMs(), (point, reviveQueueId, acked) => {
-      const end = this.putPoint(point, reviveQueueId);
+      const end = this.writePoint(point, reviveQueueId);
       if (typeof end === 'string' || acked.length === 0) return typeof end === 'string' ? undefined : end;
       const behind = this.putAck({ ...point, offsets: acked }, reviveQueueId, reviveTime(point));
       // Losing the acks only causes a redelivery, so the checkpoint is not written again.

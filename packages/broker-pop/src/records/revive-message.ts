@@ -11,6 +11,8 @@ export const reviveTopic = (clusterName: string): string => REVIVE_PREFIX + clus
 export const POINT_TAG = 'ck';
 const ACK_TAG = 'ack';
 const ACKS_TAG = 'bAck';
+/** The tag expression that selects all of them. */
+export const REVIVE_TAGS = [POINT_TAG, ACK_TAG, ACKS_TAG].join('||');
 
 /**
  * A checkpoint is delivered to the revive queue this long before its acks.

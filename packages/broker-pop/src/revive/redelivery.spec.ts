@@ -17,6 +17,7 @@ function failingWith(error: Error) {
     readers: [{ getMessages }],
     points: { putPoint },
     onLoaded() {},
+    onRevived() {},
   };
   const settings = { skipWhenCKRePutReachMaxTimes: true, useSeparateRetryQueue: false, timerMaxDelaySec: 7200 };
   const point = {

@@ -26,6 +26,8 @@ export interface RedeliveryDeps extends Pick<RetryTopicDeps, 'topics' | 'groups'
   readonly limits: Pick<BrokerCore['limits'], 'of'>;
   readonly retryTopics: RetryTopics;
   readonly points: CheckpointWriter;
+  /** Called when a checkpoint no longer covers a message. @param logEnd of the record that replaces it; 0 if none */
+  readonly onRevived: (point: CheckPoint, offset: number, logEnd: number) => void;
   readonly counts: PopCounts;
   /** Creates a topic, or adds queues to it. */
   readonly makeTopic: (name: string, queues: number) => void;
@@ -120,6 +122,17 @@ export class Redelivery {
    *   or the message is being loaded
    */
   revive(expired: ExpiredCheckpoint, offset: number, reviveQueueId: number, time: Time): number | undefined {
+    const end = this.copyOrPostpone(expired, offset, reviveQueueId, time);
+    if (end !== undefined) this.deps.onRevived(expired.point, offset, end);
+    return end;
+  }
+
+  private copyOrPostpone(
+    expired: ExpiredCheckpoint,
+    offset: number,
+    reviveQueueId: number,
+    time: Time,
+  ): number | undefined {
     this.spend(ENTRY_COST);
     if (this.isObsolete(expired, offset)) return 0;
     try {
@@ -155,7 +168,7 @@ export class Redelivery {
   /**
    * Whether a deletion or an offset reset after the pop has made the redelivery of this message unnecessary or wrong.
    */
-  private isObsolete({ point, writtenAt }: ExpiredCheckpoint, offset: number): boolean {
+  isObsolete({ point, writtenAt }: ExpiredCheckpoint, offset: number): boolean {
     const { topics, groups, offsets } = this.deps;
     const { topic, group, queueId } = point;
     const original = originalTopic(topic, group);

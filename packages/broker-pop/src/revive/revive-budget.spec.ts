@@ -33,6 +33,7 @@ function fixture(popTime: number, { bytes = 1 << 20, storedBytes = bytes, ms = 0
     host: { log: { warn() {} } },
     topics: table,
     groups: table,
+    onRevived() {},
     offsets: { lastReset() {} },
   };
   const redelivery = new Redelivery({ ...shared, readers: [{ getMessages }] } as never, () => ({}) as never);

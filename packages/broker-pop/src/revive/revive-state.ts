@@ -3,6 +3,7 @@ import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
 import { NotCached } from '@batonmq/broker-store/internals';
 import { textOf, type Logger } from '@batonmq/host';
 import type { GroupOffsets } from '../in-flight/in-flight-batches';
+import type { UnackedRecovery } from '../lag/unacked-recovery';
 import { POINT_TAG, REVIVE_GROUP } from '../records/revive-message';
 import type { FutureCheckpoints } from './future-checkpoints';
 import type { Reviver } from './reviver';
@@ -20,6 +21,7 @@ export interface ReviveLeaderDeps {
   readonly log: Pick<LeaderLog, 'end'>;
   /** See `TimerSource.earliestSlotMs`. */
   timersPendingFrom(logEnd: number): number | undefined;
+  readonly recovery: Pick<UnackedRecovery, 'run'>;
   intervalMs(): number;
   /** How many messages have been revived since the start. */
   revivedCount(): number;
@@ -46,7 +48,11 @@ export class ReviveLeader implements Leader<ReviveOffsets> {
 
   step(now: Now): number {
     const ackedUntilMs = this.ackedUntil(now);
-    const tasks = [...this.revivers.map((one) => () => one.run(ackedUntilMs)), () => this.future.run(now)];
+    const tasks = [
+      ...this.revivers.map((one) => () => one.run(ackedUntilMs)),
+      () => this.future.run(now),
+      () => this.deps.recovery.run(now, this.dueMs),
+    ];
     let hasMore = false;
     let pollMs = POLL_MS;
     for (const task of tasks) {

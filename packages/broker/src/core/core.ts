@@ -44,6 +44,7 @@ import { ConsumeHooks } from './hooks/consume-hooks';
 import type { MessageHooks } from './hooks/message-hooks';
 import { SendHooks } from './hooks/send-hooks';
 import type { BrokerSettings } from './settings';
+import { ConsumerLag } from './offsets/consumer-lag';
 import { Symptoms } from './symptoms/symptoms';
 import { TimerSources } from './storage/timer-sources';
 import { PutHooks } from './write/put-hooks';
@@ -127,6 +128,8 @@ export class BrokerCore implements Lifecycle {
   publishers: Publishers | undefined;
   /** Tells operators whether a popped message is acknowledged. Set by the pop capability. */
   popLookup: PopLookup | undefined;
+  /** What consumer groups have not acknowledged. */
+  readonly lag: ConsumerLag = new ConsumerLag(this);
   /** Which timer messages are still pending, for the features that schedule their own. */
   readonly pendingTimers = new TimerSources();
   /** The damaged queues outside the store, for operators. */

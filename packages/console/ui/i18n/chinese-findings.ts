@@ -237,6 +237,16 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '生产者会改用其他 Broker；没有其他 Broker 时发送失败',
     '{$addWritePerm}',
   ],
+  'messages-expired': [
+    '{topics} 中有 {count} 条消息在消费者组 {group} 读取之前已过期删除',
+    '该组再也收不到这些消息；在它越过这些消息之前，它们仍计入堆积',
+    '启动或增加消费者，或者调大 fileReservedTime；如果不再需要该组：{$deleteGroup}',
+  ],
+  'backlog-unreadable': [
+    '消费者组 {group} 有 {lag} 条消息留在读队列之外的 {queues} 中',
+    '没有消费者读取这些队列，消息会在保留期结束时未经消费就被删除',
+    '在控制台或用 mqadmin updateTopic 重新调大 readQueueNums，直到该组读完这些消息',
+  ],
   'no-consumers': [
     '消费者组 {group} 没有在线成员，{topics} 中有 {lag} 条消息在等待',
     '保留期满后，它们会在未被消费的情况下被删除',

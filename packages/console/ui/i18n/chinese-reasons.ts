@@ -27,6 +27,7 @@ export const chineseReasons: Record<Whereabouts['reason'], string> = {
   'start-unknown': '已消费，除非该组是在它之后才首次启动的。主节点重启或切换后，这一信息已丢失。',
   'dead-letters-deleted': '已消费或已进入死信：死信队列此后已被删除。',
   'no-ack': '位点已越过这条消息，但 Broker 无法判断它是否经 Pop 投递后仍未确认。',
+  'no-checkpoint': '该组已越过它，但没有投递记录。它可能被之前的过滤条件排除了。',
   'no-index': '无法通过索引判断这条消息是否有后续副本，例如重试消息。',
   'other-offsets': '轻量主题和静态主题使用各自的位点，这里不做检查。',
   unreachable: '该主题有副本组没有可响应的主节点。',

@@ -1,5 +1,6 @@
+import type { Decoded } from './codecs';
 import { messageQueue } from './routes';
-import { maybe, number, object, objectMap, or, string, table } from './schemas';
+import { boolean, maybe, number, object, objectMap, or, string, table } from './schemas';
 
 export const count = or(number, 0);
 
@@ -8,6 +9,23 @@ export const topicStats = object({
   offsetTable: objectMap(messageQueue, object({ lastUpdateTimestamp: count, maxOffset: count, minOffset: count })),
   topicPutTps: count,
 });
+
+const queueBacklog = object({
+  /** The messages that the group has not acknowledged, including popped ones below its offset. */
+  lag: count,
+  /** The part of `lag` that was delivered. */
+  inflight: count,
+  /** The queue offset of the first message of `lag`. */
+  oldestOffset: count,
+  /** The queue offset of the first message that was not delivered. */
+  readyOffset: count,
+  /** The part of `lag` that retention has deleted. */
+  expired: maybe(number),
+  /** Set if the queue lies beyond the topic's read queues. */
+  isUnreadable: maybe(boolean),
+});
+/** A group's lag in one queue, as its broker counts it. */
+export type QueueBacklog = Decoded<typeof queueBacklog>;
 
 /** @source ConsumeStats */
 export const consumeStats = object({
@@ -23,6 +41,8 @@ export const consumeStats = object({
       waitedMs: maybe(number),
       /** BatonMQ extension: the longest recent wait after which the group did move on. */
       usualWaitMs: maybe(number),
+      /** BatonMQ extension, with `withBacklog`. */
+      backlog: maybe(queueBacklog),
     }),
   ),
 });

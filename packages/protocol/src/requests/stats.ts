@@ -26,6 +26,8 @@ export const GetConsumeStats = defineRequest({
     topicList: optional(text()),
     /** BatonMQ extension: also returns `waitedMs` and `usualWaitMs`. RocketMQ ignores it. */
     withWaits: optional(flag(false)),
+    /** BatonMQ extension: also returns `backlog`, and the queues beyond the read queues that have one. */
+    withBacklog: optional(flag(false)),
   },
   response: { body: jsonBody(consumeStats) },
   servedBy: 'broker',
@@ -83,7 +85,11 @@ export const ViewBrokerStatsData = defineRequest({
 
 export const GetBrokerConsumeStats = defineRequest({
   code: RequestCode.GET_BROKER_CONSUME_STATS,
-  header: { isOrder: flag(false) },
+  header: {
+    isOrder: flag(false),
+    /** BatonMQ extension: also returns `backlog`. */
+    withBacklog: optional(flag(false)),
+  },
   response: {
     body: jsonBody(
       object({
@@ -116,6 +122,8 @@ export const GetDeliveryFacts = defineRequest({
         isStartUnknown: boolean,
         /** The group's dead-letter topic was deleted after the message was stored. */
         areDeadLettersDeleted: boolean,
+        /** The group pops this topic without order, so it has had a checkpoint for each delivery. */
+        usesCheckpoints: maybe(boolean),
         pop: v.picklist(['in-flight', 'delivered', 'none', 'unknown']),
       }),
     ),

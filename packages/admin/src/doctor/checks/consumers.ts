@@ -1,5 +1,6 @@
 import { RETRY_PREFIX } from '@batonmq/message';
 import type { QueueProgress } from '../../groups';
+import { lagOf } from '../../lag';
 import { queueKey } from '../../queue-waits';
 import { finding, type Check, type Finding } from '../finding';
 import { shortList } from '../short-list';
@@ -12,27 +13,35 @@ const LONG_POLL_MS = 30_000;
 /** However slow a group has been, an offset that stands still for this long is reported. */
 const MAX_PATIENCE_MS = 5 * 60_000;
 
-const behind = (queues: readonly QueueProgress[]): number =>
-  queues.reduce((sum, { brokerOffset, consumerOffset }) => sum + Math.max(0, brokerOffset - consumerOffset), 0);
+const expiredIn = (queues: readonly QueueProgress[]): number =>
+  queues.reduce((sum, { backlog }) => sum + (backlog?.expired ?? 0), 0);
 const topicsOf = (queues: readonly QueueProgress[]): string[] => [...new Set(queues.map(({ topic }) => topic))];
 
 /** All checks of one consumer group. The console runs them for a user who may read only that group. */
 export const checkConsumerGroup = (one: GroupSnapshot): Finding[] =>
-  [missingAtMasters, disabled, abandoned, differingSubscriptions, stalled].flatMap((check) => check(one));
+  [missingAtMasters, disabled, abandoned, expired, stranded, differingSubscriptions, stalled].flatMap((check) =>
+    check(one),
+  );
 
 /** A group that has neither members nor a backlog is no problem of the cluster, even if it is disabled. */
 export const consumerGroups: Check = ({ groups }) =>
-  groups.filter(({ connection, queues }) => connection !== undefined || behind(queues) > 0).flatMap(checkConsumerGroup);
+  groups.filter(({ connection, queues }) => connection !== undefined || lagOf(queues) > 0).flatMap(checkConsumerGroup);
 
 export const deadLetters: Check = ({ deadLetters: counts }) =>
   [...counts].map(([group, count]) => finding('dead-letters', `dead letters of ${group}`, { group, count }));
+
+/** Unacknowledged pops may only be waiting for their retry. The broker reports a wait if they are not. */
+function hasWork(queue: QueueProgress): boolean {
+  const { brokerOffset, consumerOffset, backlog, waitedMs = 0 } = queue;
+  return lagOf([queue]) > 0 && backlog?.isUnreadable !== true && (brokerOffset > consumerOffset || waitedMs > 0);
+}
 
 /** The queues in which an online group has a backlog that it should be working on. */
 export function waitingQueues({ connection, queues, missingAt = [] }: GroupSnapshot): QueueProgress[] {
   // Broadcasting members never advance the offsets that a broker has for their group.
   if (connection === undefined || connection.messageModel === 'BROADCASTING') return [];
   return queues.filter(
-    (queue) => behind([queue]) > 0 && !missingAt.some(({ brokerName }) => brokerName === queue.brokerName),
+    (queue) => hasWork(queue) && !missingAt.some(({ brokerName }) => brokerName === queue.brokerName),
   );
 }
 
@@ -69,7 +78,7 @@ export function consumerGaps(one: GroupSnapshot): Finding[] {
 
 function missingAtMasters({ group, queues, missingAt = [] }: GroupSnapshot): Finding[] {
   return missingAt.flatMap(({ brokerName: name, address }): Finding[] => {
-    const lag = behind(queues.filter(({ brokerName }) => brokerName === name));
+    const lag = lagOf(queues.filter(({ brokerName }) => brokerName === name));
     return lag === 0 ? [] : [finding('group-missing', `${group} at ${name}`, { group, name, address, lag })];
   });
 }
@@ -80,10 +89,25 @@ function disabled({ group, isDisabled }: GroupSnapshot): Finding[] {
 }
 
 function abandoned({ group, cluster, connection, queues }: GroupSnapshot): Finding[] {
-  const lag = behind(queues);
+  const lag = lagOf(queues) - expiredIn(queues);
   if (connection !== undefined || lag === 0) return [];
   const topics = shortList(topicsOf(queues).filter((topic) => !topic.startsWith('%')));
   return [finding('no-consumers', `consumers of ${group}`, { group, cluster, lag, topics })];
+}
+
+function expired({ group, cluster, queues }: GroupSnapshot): Finding[] {
+  const affected = queues.filter((queue) => expiredIn([queue]) > 0);
+  if (affected.length === 0) return [];
+  const values = { group, cluster, count: expiredIn(affected), topics: shortList(topicsOf(affected)) };
+  return [finding('messages-expired', `expired messages of ${group}`, values)];
+}
+
+/** Messages in flight do not count: they can still be acknowledged, and their retries go to another topic. */
+function stranded({ group, queues }: GroupSnapshot): Finding[] {
+  const affected = queues.filter((one) => one.backlog?.isUnreadable && one.brokerOffset > one.consumerOffset);
+  if (affected.length === 0) return [];
+  const values = { group, lag: lagOf(affected), queues: shortList(affected.map(queueKey)) };
+  return [finding('backlog-unreadable', `removed queues of ${group}`, values)];
 }
 
 function differingSubscriptions({ group, connection, members = [] }: GroupSnapshot): Finding[] {
@@ -100,7 +124,8 @@ function stalled(one: GroupSnapshot): Finding[] {
   const [longest] = still.toSorted((a, b) => (b.waitedMs ?? 0) - (a.waitedMs ?? 0));
   if (longest === undefined) return [];
   const { group } = one;
-  const { topic, brokerName, queueId, consumerOffset: offset, waitedMs = 0 } = longest;
+  const { topic, brokerName, queueId, waitedMs = 0 } = longest;
+  const offset = longest.backlog?.oldestOffset ?? longest.consumerOffset;
   const seconds = Math.round(waitedMs / 1000);
   const topics = topicsOf(still).join(', ');
   const values = { group, seconds, topics, queues: shortList(still.map(queueKey)), topic, brokerName, queueId, offset };

@@ -7,6 +7,20 @@ export const CONSUMER_KINDS = {
     why: 'they will be deleted unconsumed when retention expires',
     remedy: 'start its consumers; or, if it is not needed any more: {$deleteGroup}',
   },
+  'messages-expired': {
+    severity: 'minor',
+    section: 'growing-lag',
+    what: 'retention has deleted {count} {count|message|messages} of {topics} that the group {group} had not read',
+    why: 'the group will never get them, and they count as lag until it has moved past them',
+    remedy: 'start or add consumers, or raise fileReservedTime; if the group is not needed any more: {$deleteGroup}',
+  },
+  'backlog-unreadable': {
+    severity: 'major',
+    section: 'growing-lag',
+    what: '{lag} {lag|message waits|messages wait} for the group {group} in {queues}, beyond the read queues',
+    why: 'no consumer reads those queues, so the messages will be deleted unconsumed when retention expires',
+    remedy: 'raise readQueueNums again, in the console or with mqadmin updateTopic, until the group has read them',
+  },
   'group-missing': {
     severity: 'major',
     section: 'growing-lag',

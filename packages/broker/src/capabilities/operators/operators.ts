@@ -43,6 +43,7 @@ type Core = Pick<
   | 'queues'
   | 'loadWaits'
   | 'limits'
+  | 'lag'
   | 'budgets'
 >;
 

@@ -52,10 +52,11 @@ export function overviews(router: RequestRouter, core: Deps): void {
 
   router.handle(
     Requests.GetBrokerConsumeStats,
-    loadWaits.reporting(async ({ header: { isOrder: onlyOrdered }, reply }) => {
+    loadWaits.reporting(async ({ header: { isOrder: onlyOrdered, withBacklog }, reply }) => {
       const byGroup = new Map<string, object[]>();
       const timeReads: (() => void)[] = [];
       let totalDiff = 0;
+      let totalInflightDiff = 0;
       const backlogs = new Backlogs(core);
       for (const { topic, group, queues } of backlogs.all()) {
         const settings = topics.get(topic);
@@ -63,8 +64,16 @@ export function overviews(router: RequestRouter, core: Deps): void {
         const offsetTable = new Map<object, object>();
         for (const [queueId, consumerOffset] of queues) {
           const brokerOffset = store.maxOffsetInQueue(topic, queueId);
-          totalDiff += Math.max(0, brokerOffset - consumerOffset);
-          const row = { brokerOffset, consumerOffset, lastTimestamp: 0, pullOffset: consumerOffset };
+          const backlog = core.lag.of({ topic, group, queueId }, consumerOffset);
+          totalDiff += backlog.lag;
+          totalInflightDiff += backlog.inflight;
+          const row = {
+            brokerOffset,
+            consumerOffset,
+            lastTimestamp: 0,
+            pullOffset: consumerOffset,
+            backlog: withBacklog ? backlog : undefined,
+          };
           offsetTable.set({ brokerName, queueId, topic }, row);
           timeReads.push(() => {
             if (consumerOffset > 0) row.lastTimestamp = store.timeAt(topic, queueId, consumerOffset - 1);
@@ -78,7 +87,7 @@ export function overviews(router: RequestRouter, core: Deps): void {
       await store.reads.forEach(timeReads, (read) => read());
       const consumeStatsList = [...byGroup].map(([group, stats]) => ({ [group]: stats }));
       const brokerAddr = brokerAddresses(config).address;
-      return reply({}, { consumeStatsList, brokerAddr, totalDiff, totalInflightDiff: 0 });
+      return reply({}, { consumeStatsList, brokerAddr, totalDiff, totalInflightDiff });
     }),
   );
 

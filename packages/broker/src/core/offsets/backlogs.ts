@@ -1,5 +1,6 @@
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { RETRY_PREFIX } from '@batonmq/message';
+import { isInternalGroup } from '@batonmq/protocol/internals';
 import type { BrokerCore } from '../core';
 import { MAX_REPORTED_LMQ_PAIRS, type ConsumerOffsets } from './consumer-offsets';
 
@@ -15,6 +16,8 @@ const MAX_UNSERVED_QUEUES = 50_000;
 export class Backlogs {
   /** After `all`: the messages in the backlogs of missing groups that it had no room to list. */
   unlistedMessages = 0;
+  /** How many more queues `unstartedQueues` may examine. */
+  private unstartedRoom = MAX_UNSERVED_QUEUES;
   private readonly subscribed = new Map<string, ReadonlySet<string>>();
   private readonly popped: ReadonlyMap<string, ReadonlySet<string>>;
   private readonly unread = new Map<string, { queues: [queueId: number, offset: number][]; messages: number }>();
@@ -48,7 +51,7 @@ export class Backlogs {
     ];
   }
 
-  /** Where the backlog of a group that this broker lacks begins. */
+  /** Where the backlog of a group without an offset begins. */
   firstOffset(topic: string, queueId: number): number {
     return Math.max(0, this.core.queues.minOffsetInQueue(topic, queueId));
   }
@@ -56,7 +59,11 @@ export class Backlogs {
   /** Yields every pair of topic and group that counts, with the offset at which the backlog of each queue begins. */
   *all(): ReturnType<ConsumerOffsets['all']> {
     const { clients, offsets, popSubscriptions } = this.core;
-    for (const pair of offsets.all(MAX_REPORTED_LMQ_PAIRS)) if (this.counts(pair.topic, pair.group)) yield pair;
+    for (const { topic, group, queues } of offsets.all(MAX_REPORTED_LMQ_PAIRS)) {
+      if (isInternalGroup(group) || !this.counts(topic, group)) continue;
+      const unstarted = this.unstartedQueues(topic, group);
+      yield { topic, group, queues: unstarted.length === 0 ? queues : [...queues, ...unstarted] };
+    }
     let room = MAX_UNSERVED_QUEUES;
     const online = Array.from(clients.reportedGroups(), ({ group }) => group);
     for (const group of new Set([...online, ...popSubscriptions.reportedGroups(), ...this.popped.keys()])) {
@@ -70,6 +77,15 @@ export class Backlogs {
         }
       }
     }
+  }
+
+  /** The queues with messages in which a group has no offset, although it has one in other queues of the topic. */
+  private unstartedQueues(topic: string, group: string): [queueId: number, offset: number][] {
+    const { offsets, topics } = this.core;
+    const count = topics.get(topic)?.readQueueNums ?? 0;
+    if (offsets.width(`${topic}@${group}`) >= count || count > this.unstartedRoom) return [];
+    this.unstartedRoom -= count;
+    return this.unreadIn(topic).queues.filter(([queueId]) => offsets.query(topic, group, queueId) === undefined);
   }
 
   /** The queues of a topic that have messages, which are the backlog of every group that this broker lacks. */

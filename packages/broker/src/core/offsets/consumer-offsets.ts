@@ -133,6 +133,11 @@ export class ConsumerOffsets {
     return this.table.get(`${topic}@${group}`, queueId);
   }
 
+  /** A group's offsets in one topic. */
+  queuesOf(topic: string, group: string): Iterable<[queueId: number, offset: number]> {
+    return this.table.queues(`${topic}@${group}`);
+  }
+
   /** No comparison with the old value or the queue's bounds: a reset moves backwards (broker.md 7.2). */
   commit(topic: string, group: string, queueId: number, offset: number): void {
     this.set(`${topic}@${group}`, queueId, offset, false);

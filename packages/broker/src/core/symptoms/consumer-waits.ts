@@ -2,6 +2,7 @@ import type { MessageStore } from '@batonmq/broker-store';
 import type { ClientRegistry } from '../clients/client-registry';
 import type { PopSubscriptions } from '../clients/pop-subscriptions';
 import type { SubscriptionGroups } from '../groups/subscription-groups';
+import type { ConsumerLag } from '../offsets/consumer-lag';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets';
 import type { TopicTable } from '../topics/topic-table';
 import type { Traffic } from '../traffic/traffic';
@@ -22,6 +23,9 @@ interface TopicWaits {
   readonly queues: Map<number, OffsetWait>;
   /** The messages that the group had been given at the last visit. */
   readonly delivered: number;
+  /** The popped messages that its consumers were working on, and whether those were fewer than at the visit before. */
+  readonly held: number;
+  readonly hasFinishedSome: boolean;
   readonly hasOffsets: boolean;
   readonly isPopped: boolean;
 }
@@ -40,6 +44,7 @@ export interface ConsumerWaitDeps {
   readonly store: MessageStore;
   readonly groups: SubscriptionGroups;
   readonly traffic: Traffic;
+  readonly lag: ConsumerLag;
 }
 
 /**
@@ -135,7 +140,7 @@ export class ConsumerWaits {
     waits: GroupWaits,
     before: TopicWaits | undefined,
   ): Generator<void> {
-    const { topics, groups, clients, offsets, store, traffic } = this.deps;
+    const { topics, groups, clients, offsets, store, traffic, lag } = this.deps;
     const given = traffic.given.get(topic, group);
     const delivered = given?.messages ?? 0;
     const hasOffsets = offsets.width(`${topic}@${group}`) > 0;
@@ -143,8 +148,10 @@ export class ConsumerWaits {
     // This group reads, but keeps its offsets elsewhere. Nothing shows when it passes a filtered message.
     if (!hasOffsets && delivered > 0 && hasFilter) return;
     // Only pulls record their positions.
-    const isPopped = delivered > 0 && given?.next === undefined && groups.get(group)?.consumeMessageOrderly !== true;
-    const hasProgressed = (isPopped || !hasOffsets) && delivered !== before?.delivered;
+    const hasReceived = delivered > 0 || (before?.held ?? 0) > 0;
+    const isPopped = hasReceived && given?.next === undefined && groups.get(group)?.consumeMessageOrderly !== true;
+    const hasProgressed = (isPopped || !hasOffsets) && (delivered !== before?.delivered || before.hasFinishedSome);
+    let held = 0;
     const queues = new Map<number, OffsetWait>();
     for (let queueId = 0; queueId < (topics.get(topic)?.readQueueNums ?? 0); queueId++) {
       yield;
@@ -154,12 +161,22 @@ export class ConsumerWaits {
       const offset = hasOffsets ? (offsets.query(topic, group, queueId) ?? 0) : (wait.offset ?? end);
       const endedWaitMs = offset === wait.offset ? 0 : (last?.waitedMs ?? 0);
       if (endedWaitMs > (waits.usual?.waitMs ?? 0)) waits.usual = { waitMs: endedWaitMs, endedMs: this.nowMs };
-      wait.sample(this.nowMs, offset, end);
+      // A pop has moved the offset past the messages that a handler is still working on.
+      const heldHere = lag.pops?.heldCount({ topic, group, queueId }) ?? 0;
+      held += heldHere;
+      wait.sample(this.nowMs, offset, end + heldHere);
       waits.longestMs = Math.max(waits.longestMs, wait.waitedMs);
-      if (offset < end || !hasOffsets) queues.set(queueId, wait);
+      if (offset < end + heldHere || !hasOffsets) queues.set(queueId, wait);
     }
     this.room -= queues.size;
-    waits.topics.set(topic, { queues, delivered, hasOffsets, isPopped });
+    waits.topics.set(topic, {
+      queues,
+      delivered,
+      held,
+      hasFinishedSome: held < (before?.held ?? 0),
+      hasOffsets,
+      isPopped,
+    });
   }
 
   /** Broadcasting members keep their own offsets, and lite consumers do not read the parent topic's queues. */

@@ -9,6 +9,14 @@ export function routeDeliveryFacts(core: BrokerCore): LifecycleHooks {
   /** The commit log offset at which this process last became master. It knows where groups have started since. */
   let ledFrom = 0;
 
+  const usesCheckpoints = (topic: string, group: string): boolean => {
+    const { popSubscriptions, groups, traffic } = core;
+    const given = traffic.given.get(topic, group);
+    // Only pulls record their positions.
+    if (groups.get(group)?.consumeMessageOrderly || given?.next !== undefined) return false;
+    return (given?.messages ?? 0) > 0 || popSubscriptions.reportedTopics(group).includes(topic);
+  };
+
   requests.handle(Requests.GetDeliveryFacts, async ({ header, reply }) => {
     const { topic, consumerGroup: group, queueId, queueOffset: offset, withPop } = header;
     const logOffset = await store.reads.complete(() => store.logOffsetOf(topic, queueId, offset));
@@ -20,7 +28,13 @@ export function routeDeliveryFacts(core: BrokerCore): LifecycleHooks {
     const pop = withPop && isPassed ? await core.popLookup?.({ topic, group, queueId, offset }) : undefined;
     return reply(
       {},
-      { mayBeSkipped: offset < (skippedBelow ?? 0), isStartUnknown, areDeadLettersDeleted, pop: pop ?? 'none' },
+      {
+        mayBeSkipped: offset < (skippedBelow ?? 0),
+        isStartUnknown,
+        areDeadLettersDeleted,
+        usesCheckpoints: usesCheckpoints(topic, group),
+        pop: pop ?? 'none',
+      },
     );
   });
 

@@ -1,5 +1,6 @@
 import { brokerAddresses } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
+import type { QueueBacklog } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { Backlogs } from '../../core/offsets/backlogs';
@@ -19,6 +20,7 @@ export type StatsRequestDeps = Pick<
   | 'traffic'
   | 'rates'
   | 'symptoms'
+  | 'lag'
 >;
 
 interface Queue {
@@ -31,6 +33,7 @@ interface ConsumeRow {
   readonly brokerOffset: number;
   readonly consumerOffset: number;
   readonly pullOffset: number;
+  readonly backlog: QueueBacklog | undefined;
   lastTimestamp: number;
 }
 
@@ -100,16 +103,19 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
         const config = topics.get(topic);
         // -1 makes tools look for the offset at the queue's previous broker.
         const none = topics.extensions.some((one) => one.movesQueues(topic)) ? -1 : 0;
-        for (let queueId = 0; queueId < (config?.readQueueNums ?? 0); queueId += 1) {
+        const readable = Array.from({ length: config?.readQueueNums ?? 0 }, (_, queueId) => queueId);
+        const unreadable = header.withBacklog ? unreadableQueues(deps, topic, header.consumerGroup) : [];
+        for (const queueId of [...readable, ...unreadable]) {
           const brokerOffset = store.maxOffsetInQueue(topic, queueId);
           const first = lacksGroup && none === 0 ? backlogs.firstOffset(topic, queueId) : none;
           const start = unread?.get(topic)?.get(queueId)?.offset ?? first;
           const consumerOffset = Math.max(none, offsets.query(topic, header.consumerGroup, queueId) ?? start);
           const pullOffset = Math.max(consumerOffset, pulled?.get(queueId) ?? none);
           const waits = header.withWaits && symptoms.consumers.of(header.consumerGroup, topic, queueId, consumerOffset);
+          const backlog = header.withBacklog ? backlogOf(deps, topic, header.consumerGroup, queueId, start) : undefined;
           offsetTable.set(
             { brokerName, queueId, topic },
-            { brokerOffset, consumerOffset, lastTimestamp: 0, pullOffset, ...waits },
+            { brokerOffset, consumerOffset, lastTimestamp: 0, pullOffset, ...waits, backlog },
           );
         }
       }
@@ -128,10 +134,10 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
       const spanOf = (queueId: number) => {
         const minTimeStamp = deps.queues.earliestTime(topic, queueId);
         const consumed = offsets.query(topic, group, queueId) ?? 0;
-        const oldestUnread = timeBefore(topic, queueId, Math.max(consumed, store.minOffsetInQueue(topic, queueId)) + 1);
+        const { oldestOffset } = backlogOf(deps, topic, group, queueId, 0);
         return {
           consumeTimeStamp: consumed > 0 ? timeBefore(topic, queueId, consumed) || -1 : minTimeStamp,
-          delayTime: oldestUnread === 0 ? 0 : Math.max(0, deps.host.clock.wallMs() - oldestUnread),
+          delayTime: deps.lag.ageMs({ topic, group, queueId }, oldestOffset),
           maxTimeStamp: timeBefore(topic, queueId, store.maxOffsetInQueue(topic, queueId)) || -1,
           messageQueue: { brokerName, queueId, topic },
           minTimeStamp,
@@ -163,4 +169,21 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
   router.handle(Requests.QueryTopicsByConsumer, ({ header: { group }, reply }) => {
     return reply({}, { brokerAddr: brokerAddresses(deps.config).address, topicList: offsets.topicsOf(group) });
   });
+}
+
+/** @param start where the backlog begins if the group has no offset, unless that message has expired */
+function backlogOf(deps: StatsRequestDeps, topic: string, group: string, queueId: number, start: number): QueueBacklog {
+  const first = Math.max(0, deps.queues.minOffsetInQueue(topic, queueId));
+  const committed = deps.offsets.query(topic, group, queueId) ?? Math.max(start, first);
+  const backlog = deps.lag.of({ topic, group, queueId }, committed);
+  const expired = Math.max(0, first - backlog.readyOffset);
+  return { ...backlog, expired, isUnreadable: queueId >= (deps.topics.get(topic)?.readQueueNums ?? 0) };
+}
+
+/** The queues in which a group has kept a backlog when the topic's read queues were reduced. */
+function unreadableQueues({ topics, offsets, lag }: StatsRequestDeps, topic: string, group: string): number[] {
+  const readable = topics.get(topic)?.readQueueNums ?? Infinity;
+  return [...offsets.queuesOf(topic, group)]
+    .filter(([queueId, offset]) => queueId >= readable && lag.of({ topic, group, queueId }, offset).lag > 0)
+    .map(([queueId]) => queueId);
 }

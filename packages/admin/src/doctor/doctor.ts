@@ -7,6 +7,7 @@ import { classicSlaves } from './checks/classic-slaves';
 import { consumerGroups, deadLetters, waitingQueues } from './checks/consumers';
 import { etcd, oneHistory, oneLeader, quorum, votes } from './checks/controllers';
 import { gaps } from './checks/gaps';
+import { groupSettings } from './checks/group-settings';
 import { completeness, registeredGroups } from './checks/inventory';
 import { reachedLimits, reachedProxyLimits } from './checks/limits';
 import { nameServersAgree } from './checks/name-servers';
@@ -65,6 +66,7 @@ const CHECKS: readonly Check[] = [
   readable,
   unreadableQueues,
   consumerGroups,
+  groupSettings,
   deadLetters,
   completeness,
 ];

@@ -41,6 +41,10 @@ export async function inspectGroups(
       connection,
       queues: withObservedWaits(queues, earlier.get(group) ?? [], elapsedMs),
       isDisabled: tables.some((table) => table.get(group)?.consumeEnable === false),
+      copies: masters.flatMap(({ cluster, brokerName }, index) => {
+        const config = tables[index]?.get(group);
+        return config === undefined ? [] : { cluster, brokerName, config };
+      }),
       missingAt: masters.filter(
         ({ config }, index) => config?.get('autoCreateSubscriptionGroup') === 'false' && !tables[index]?.has(group),
       ),

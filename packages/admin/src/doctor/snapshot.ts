@@ -1,4 +1,4 @@
-import type { TopicConfig } from '@batonmq/protocol';
+import type { GroupConfig, TopicConfig } from '@batonmq/protocol';
 import type { ElectionPreview, EpochCache, HaStatus } from '@batonmq/protocol/internals';
 import type { BrokerLocation, ClusterInfo } from '../cluster';
 import type { ControllerMetadata, ReplicaGroup } from '../controller-admin';
@@ -50,6 +50,8 @@ export interface GroupSnapshot {
   readonly members?: readonly GroupMember[];
   readonly isDisabled: boolean;
   readonly queues: readonly QueueProgress[];
+  /** Its settings at each master that has it. */
+  readonly copies?: readonly { readonly cluster: string; readonly brokerName: string; readonly config: GroupConfig }[];
   /** The masters that lack the group and do not create it on demand. */
   readonly missingAt?: readonly BrokerLocation[];
 }

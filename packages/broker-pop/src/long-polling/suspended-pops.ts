@@ -17,6 +17,11 @@ export interface SuspendedPop {
   /** Is charged `bytes` for the wait. */
   readonly payer: Payer;
   readonly bytes: number;
+  /**
+   * When the request arrived, in monotonic ms. With it, a request that was woken in vain returns to its place in the
+   * list. At the end, it would wait behind the client that has just been served, which would get every message.
+   */
+  readonly arrivedMs?: number;
   /** False once the client has disconnected. */
   isOpen(): boolean;
   /** Whether a message with this tag hash may match the request's filter. */
@@ -109,7 +114,7 @@ export class SuspendedPops {
     const waiter: Waiter = { pop, cancel, reservation };
     const waiters = waitList.queues.get(queueId);
     if (waiters === undefined) waitList.queues.set(queueId, [waiter]);
-    else waiters.push(waiter);
+    else waiters.splice(placeOf(pop, waiters), 0, waiter);
     this.count += 1;
     return undefined;
   }
@@ -240,6 +245,9 @@ export class SuspendedPops {
     }
   }
 }
+
+const placeOf = ({ arrivedMs }: SuspendedPop, waiters: readonly Waiter[]): number =>
+  arrivedMs === undefined ? waiters.length : waiters.findLastIndex(({ pop }) => (pop.arrivedMs ?? 0) <= arrivedMs) + 1;
 
 const arrivalsFor = ({ topic, group }: WaitList): string[] => [
   topic,

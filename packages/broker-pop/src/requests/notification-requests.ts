@@ -85,6 +85,7 @@ export class NotificationRequests {
     header: Header,
     filter: MessageFilter | undefined,
     deadlineMs: number,
+    arrivedMs = this.deps.clock.monotonicMs(),
   ): Response | undefined {
     const { clock, suspendedNotifications } = this.deps;
     const { topic, consumerGroup: group, queueId } = header;
@@ -97,7 +98,7 @@ export class NotificationRequests {
       try {
         const response = isEnding
           ? notificationResponse(header, NOTHING)
-          : this.handle(request, peer, header, filter, deadlineMs);
+          : this.handle(request, peer, header, filter, deadlineMs, arrivedMs);
         if (response !== undefined) peer.respond(request, response);
       } catch (error) {
         peer.fail(request, error);
@@ -106,7 +107,7 @@ export class NotificationRequests {
     const payer = this.deps.budgets.payerOf(request);
     const bytes = entryBytes(request);
     const matchesTags = (tagsCode: number): boolean => filter?.matchesTags?.(tagsCode) !== false;
-    const pop = { topic, group, queueId, wake, payer, bytes, isOpen: () => !peer.closed, matchesTags };
+    const pop = { topic, group, queueId, wake, payer, bytes, arrivedMs, isOpen: () => !peer.closed, matchesTags };
     const untilFree = Math.max(1, found.blockedUntil - clock.wallMs());
     const limit = suspendedNotifications.suspend(pop, Math.min(waitMs, untilFree));
     return limit === undefined ? undefined : notificationResponse(header, found, true);

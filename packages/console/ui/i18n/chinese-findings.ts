@@ -257,6 +257,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '其消费者在那里会被拒绝，保留期满后，这些消息会在未被消费的情况下被删除',
     '{$createGroup}，各项设置参照 {$groupConfig}；消费者随后可能从队尾开始消费，因此请对每个队列执行 mqadmin resetOffsetByTime -g {group} -t <topic> -b {address} -q <queue> -s 0',
   ],
+  'group-settings-differ': [
+    '消费者组 {group} 在 {names} 上的 {keys} 不一致',
+    'Proxy 会把其中一份配置用于该主题的所有 Broker，并优先采用顺序消费的配置',
+    '用 {$groupConfig} 查看；用 mqadmin updateSubGroup 为整个集群统一设置，然后重启它的 gRPC 消费者',
+  ],
   'group-stuck': [
     '消费者组 {group} 在线，但在 {queues} 中已有 {seconds} 秒没有进展',
     '堆积会增长；通常是处理函数挂起或在某条消息上反复失败，或消费者无法读取该队列',

@@ -64,7 +64,7 @@ export class Telemetry {
     if (subscription) {
       const group = groupName(subscription.group);
       const topics = subscription.subscriptions.map(({ topic }) => topicName(topic));
-      const known = await groupOfConsumer(this.metadataCache, group, settings.clientType, topics[0]).catch(
+      const known = await groupOfConsumer(this.metadataCache, group, settings.clientType, topics).catch(
         (error: unknown) => {
           // An error status fails the client's startup; after a plain stream error it reconnects forever
           // (proxy.md 5.1).

@@ -66,6 +66,19 @@ export function groupSettings(stored: unknown): GroupSettings {
   };
 }
 
+/**
+ * Chooses among the settings that several brokers have for a group. Order wins, because its loss cannot be undone.
+ * Defaults come last, because a broker that lacks the group creates it with those.
+ */
+export function prevailing(all: readonly GroupSettings[]): GroupSettings {
+  return (
+    all.find(({ isOrdered }) => isOrdered) ?? all.find(({ lite }) => lite) ?? all.find(hasOwnRetries) ?? DEFAULT_GROUP
+  );
+}
+
+const hasOwnRetries = ({ maxAttempts, retry }: GroupSettings): boolean =>
+  maxAttempts !== DEFAULT_GROUP.maxAttempts || retry.kind !== 'customized' || retry.nextMs !== DEFAULT_STEPS;
+
 const isAmount = (value: unknown): value is number => Number.isFinite(value) && (value as number) >= 0;
 
 function steps(policy: NonNullable<StoredGroup['groupRetryPolicy']>): RetryBackoff {

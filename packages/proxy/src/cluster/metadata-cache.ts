@@ -1,14 +1,23 @@
+import { masterOf } from '@batonmq/cluster-client';
 import { RefreshingCache, type RefreshingCacheOptions } from '@batonmq/cluster-client/internals';
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import { brokerError } from '../errors';
 import { MessageType } from '../proto/messaging.gen';
-import { DEFAULT_GROUP, groupSettings, type GroupSettings } from './group-settings';
+import { DEFAULT_GROUP, groupSettings, prevailing, type GroupSettings } from './group-settings';
 import type { Brokers } from './brokers';
 import type { Routes } from './routes';
 
 const TIMEOUT_MS = 2000;
+/** Once one broker has returned a group's settings, the others get this long, so that one that hangs fails no call. */
+const OTHERS_MS = 1000;
+
+interface KnownGroup {
+  readonly settings: GroupSettings;
+  /** The replica groups at which it is ordered. */
+  readonly orderedAt: readonly string[];
+}
 
 /** Without PRIORITY, which older clients do not know. */
 const ALL_TYPES = [MessageType.NORMAL, MessageType.FIFO, MessageType.DELAY, MessageType.TRANSACTION] as const;
@@ -24,16 +33,17 @@ const TYPES: Readonly<Record<string, readonly number[]>> = {
 /** Caches broker metadata: message types of topics, and retry and ordering settings of groups. */
 export class MetadataCache {
   private readonly topics: RefreshingCache<readonly number[]>;
-  private readonly groups: RefreshingCache<GroupSettings>;
+  /** By `group@topic`. */
+  private readonly groups: RefreshingCache<KnownGroup>;
 
   constructor(
-    private readonly host: Pick<Host, 'clock'>,
-    private readonly brokers: Pick<Brokers, 'names' | 'hasMaster' | 'invoke'>,
+    private readonly host: Pick<Host, 'clock' | 'timers'>,
+    private readonly brokers: Pick<Brokers, 'hasMaster' | 'invoke'>,
     private readonly routes: Pick<Routes, 'of'>,
     options: RefreshingCacheOptions,
   ) {
     this.topics = new RefreshingCache(host, (topic) => this.fetchTopic(topic), options);
-    this.groups = new RefreshingCache(host, (group) => this.fetchGroup(group), options);
+    this.groups = new RefreshingCache(host, (key) => this.fetchGroup(key), options);
   }
 
   /** Returns the message types that a topic accepts (`message.type`); all types if the lookup fails. */
@@ -47,16 +57,19 @@ export class MetadataCache {
   }
 
   /**
-   * Returns a group's settings; RocketMQ's defaults if it does not exist. Rejects if the lookup fails: with the
-   * defaults, an ordered group would lose its order.
+   * Returns a group's settings at the brokers that have the topic; RocketMQ's defaults if it does not exist there. No
+   * other broker is asked, because the request creates the group. Rejects if the lookup fails: with the defaults, an
+   * ordered group would lose its order.
+   * @throws StatusError TOPIC_NOT_FOUND
    */
-  group(name: string): Promise<GroupSettings> {
-    return this.groups.get(name);
+  async group(name: string, topic: string): Promise<GroupSettings> {
+    const key = `${name}@${topic}`;
+    return (this.groups.cached(key) ?? (await this.groups.refresh(key))).settings;
   }
 
-  /** Like `group`, but always asks a broker. */
-  currentGroup(name: string): Promise<GroupSettings> {
-    return this.groups.refresh(name);
+  /** Like `group`, but always asks the brokers. */
+  async currentGroup(name: string, topic: string): Promise<GroupSettings> {
+    return (await this.groups.refresh(`${name}@${topic}`)).settings;
   }
 
   private async fetchTopic(topic: string): Promise<readonly number[]> {
@@ -68,9 +81,35 @@ export class MetadataCache {
     return (Object.hasOwn(TYPES, type) && TYPES[type]) || ALL_TYPES;
   }
 
-  private async fetchGroup(group: string): Promise<GroupSettings> {
-    const names = await this.brokers.names();
-    const response = await this.invokeAny(names, Requests.GetSubscriptionGroupConfig.request({ group }));
+  private async fetchGroup(key: string): Promise<KnownGroup> {
+    const [group = '', topic = ''] = key.split('@');
+    const route = await this.routes.of(topic);
+    const all = route.queues.map(({ brokerName }) => brokerName);
+    const withMaster = all.filter((name) => this.brokers.hasMaster(name) || masterOf(route, name) !== undefined);
+    const answers = await this.askEach(withMaster.length > 0 ? withMaster : all, group);
+    const orderedAt = all.filter((name) => answers.get(name)?.isOrdered);
+    const before = this.groups.cached(key);
+    // A group must not lose its order because the only brokers at which it is ordered are down.
+    const isOrderUnknown = orderedAt.length === 0 && before?.orderedAt.every((name) => !answers.has(name));
+    if (isOrderUnknown && before?.settings.isOrdered) return before;
+    return { settings: prevailing(all.flatMap((name) => answers.get(name) ?? [])), orderedAt };
+  }
+
+  /** @returns the settings at each replica group that responds in time. Rejects if none does */
+  private async askEach(names: readonly string[], group: string): Promise<Map<string, GroupSettings>> {
+    const answers = new Map<string, GroupSettings>();
+    const asked = names.map(async (name) => void answers.set(name, await this.groupAt(name, group)));
+    await Promise.any(asked).catch(() => Promise.all(asked));
+    if (answers.size === names.length) return answers;
+    await new Promise<void>((resolve) => {
+      const cancel = this.host.timers.after(OTHERS_MS, resolve);
+      void Promise.allSettled(asked).then(cancel).then(resolve);
+    });
+    return answers;
+  }
+
+  private async groupAt(brokerName: string, group: string): Promise<GroupSettings> {
+    const response = await this.invokeAny([brokerName], Requests.GetSubscriptionGroupConfig.request({ group }));
     if (response.code === ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST) return DEFAULT_GROUP;
     return groupSettings(
       Requests.GetSubscriptionGroupConfig.response.body.of(checked(response, `the settings of ${group}`)),

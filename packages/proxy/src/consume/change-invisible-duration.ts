@@ -49,16 +49,22 @@ export class ChangeInvisibleDuration {
     const suspend = request.suspend === true;
     const pauseMs = suspend
       ? invisibleMs
-      : await this.pauseFor(group, invisibleMs, call, renewals.attempt(clientKeyOf(call), given));
+      : await this.pauseFor(group, topic, invisibleMs, call, renewals.attempt(clientKeyOf(call), given));
     const changed = await deliveries.changeInvisibleTime(delivery, pauseMs, call, suspend);
     renewals.forget(clientKeyOf(call), given);
     return writeHandle(changed);
   }
 
   /** For a push consumer this call is a nack, so the group's retry policy determines the delay. */
-  private async pauseFor(group: string, requestedMs: number, call: Call, attempt: number | undefined): Promise<number> {
+  private async pauseFor(
+    group: string,
+    topic: string,
+    requestedMs: number,
+    call: Call,
+    attempt: number | undefined,
+  ): Promise<number> {
     const isPush = this.deps.sessions.of(clientKeyOf(call))?.settings.clientType === ClientType.PUSH_CONSUMER;
     if (!isPush || attempt === undefined || requestedMs >= NO_PAUSE_MS) return requestedMs;
-    return backoffAfter((await this.deps.metadataCache.group(group)).retry, attempt);
+    return backoffAfter((await this.deps.metadataCache.group(group, topic)).retry, attempt);
   }
 }

@@ -224,7 +224,7 @@ export class ReceiveMessage {
       count: Math.min(Math.max(1, request.batchSize), MAX_BATCH_SIZE),
       invisibleMs: isRenewed ? config.defaultInvisibleTimeMills : requestedMs,
       isRenewed,
-      settings: await metadataCache.group(group),
+      settings: await metadataCache.group(group, topic),
     };
   }
 

@@ -1,11 +1,14 @@
 import { codeOf } from '@batonmq/host';
 import type { LiteGroup } from '@batonmq/protocol/internals';
-import type { GroupSettings } from '../cluster/group-settings';
+import { prevailing, type GroupSettings } from '../cluster/group-settings';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import { StatusError } from '../errors';
 import { ClientType } from '../proto/messaging.gen';
 
 type Groups = Pick<MetadataCache, 'group' | 'currentGroup'>;
+
+/** Each topic costs a lookup at each of its brokers, and a client chooses their number. */
+const MAX_TOPICS = 32;
 
 /** @param clientType from a client's settings */
 export const isLiteClient = (clientType: unknown): boolean =>
@@ -13,15 +16,15 @@ export const isLiteClient = (clientType: unknown): boolean =>
 
 /**
  * Returns the settings of a lite group that is bound to `topic` (news-5.5.md 4.2).
- * @throws StatusError ILLEGAL_CONSUMER_GROUP, ILLEGAL_TOPIC; the error of the lookup
+ * @throws StatusError ILLEGAL_CONSUMER_GROUP, ILLEGAL_TOPIC, TOPIC_NOT_FOUND; the error of the lookup
  */
 export async function requireLiteGroup(
   groups: Groups,
   name: string,
   topic: string,
 ): Promise<GroupSettings & { lite: LiteGroup }> {
-  const cached = await groups.group(name);
-  const settings = cached.lite?.parent === topic ? cached : await groups.currentGroup(name);
+  const cached = await groups.group(name, topic);
+  const settings = cached.lite?.parent === topic ? cached : await groups.currentGroup(name, topic);
   const { lite } = settings;
   if (lite?.parent === topic) return { ...settings, lite };
   if (lite !== undefined) {
@@ -40,11 +43,19 @@ export async function groupOfConsumer(
   groups: Groups,
   name: string,
   clientType: unknown,
-  topic = '',
+  topics: readonly string[],
 ): Promise<GroupSettings> {
-  if (isLiteClient(clientType)) return requireLiteGroup(groups, name, topic);
-  const cached = await groups.group(name);
-  const settings = cached.lite === undefined ? cached : await groups.currentGroup(name);
+  if (isLiteClient(clientType)) return requireLiteGroup(groups, name, topics[0] ?? '');
+  const lookups = topics.slice(0, MAX_TOPICS).map(async (topic) => {
+    const cached = await groups.group(name, topic);
+    return cached.lite === undefined ? cached : groups.currentGroup(name, topic);
+  });
+  const found = (await Promise.allSettled(lookups)).flatMap((lookup) => {
+    if (lookup.status === 'fulfilled') return lookup.value;
+    if (codeOf(lookup.reason) === 'TOPIC_NOT_FOUND') return [];
+    throw lookup.reason;
+  });
+  const settings = prevailing(found);
   if (settings.lite === undefined) return settings;
   throw new StatusError('ILLEGAL_CONSUMER_GROUP', `${name} is a lite group`, {
     hint: 'use a lite consumer, or another group',
@@ -53,4 +64,4 @@ export async function groupOfConsumer(
 
 /** Whether the error says that the consumer does not fit its group, which a reconnect cannot change. */
 export const isMismatch = (error: unknown): boolean =>
-  codeOf(error) === 'ILLEGAL_CONSUMER_GROUP' || codeOf(error) === 'ILLEGAL_TOPIC';
+  ['ILLEGAL_CONSUMER_GROUP', 'ILLEGAL_TOPIC', 'TOPIC_NOT_FOUND'].includes(codeOf(error) ?? '');

@@ -25,7 +25,7 @@ export class QueryAssignment {
     const consumerGroup = groupName(group);
     // Not in parallel: if one lookup failed, the other would outlive the admission of this call.
     const { queues } = await this.routes.of(name);
-    const { isOrdered } = await this.metadataCache.group(consumerGroup);
+    const { isOrdered } = await this.metadataCache.group(consumerGroup, name);
     // Thousands of calls can wait for one lookup. Each large response must be sent and counted before the next is
     // built.
     await yieldToEventLoop(this.timers);

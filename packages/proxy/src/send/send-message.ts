@@ -1,5 +1,11 @@
 import type { TopicRoute } from '@batonmq/cluster-client';
-import { LiteTopicSelector, canWrite, queueOfHash, type WritableQueue } from '@batonmq/cluster-client/internals';
+import {
+  LiteTopicSelector,
+  canWrite,
+  orderedRoute,
+  queueOfHash,
+  type WritableQueue,
+} from '@batonmq/cluster-client/internals';
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { RequestCode, ResponseCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
@@ -104,7 +110,9 @@ export class SendMessage {
 
   private queueFor({ topic, type, group }: OutgoingMessage, route: TopicRoute): WritableQueue | undefined {
     if (group === undefined) return this.selector.next(route, (name) => this.deps.brokers.hasMaster(name));
-    return type === MessageType.LITE ? this.liteTopics.queueOf(topic, route, group) : queueOfHash(route, group);
+    return type === MessageType.LITE
+      ? this.liteTopics.queueOf(topic, route, group)
+      : queueOfHash(orderedRoute(route), group);
   }
 
   private async sendOne(message: OutgoingMessage, route: TopicRoute, context: CallContext): Promise<Entry> {

@@ -29,6 +29,14 @@ export const CONSUMER_KINDS = {
     remedy:
       '{$createGroup}, with the settings that {$groupConfig} shows; its consumers may then start at the end, so run for each queue: mqadmin resetOffsetByTime -g {group} -t <topic> -b {address} -q <queue> -s 0',
   },
+  'group-settings-differ': {
+    severity: 'major',
+    section: 'growing-lag',
+    what: 'the group {group} has different values of {keys} at {names}',
+    why: 'a proxy applies one of them to all brokers of a topic, and prefers an ordered one',
+    remedy:
+      '{$groupConfig} shows them; set them for the whole cluster with mqadmin updateSubGroup, and restart its gRPC consumers',
+  },
   'group-stuck': {
     severity: 'major',
     section: 'growing-lag',

@@ -78,7 +78,7 @@ export class Admin {
     this.liteTopics = new LiteTopicAdmin(this.rpc);
     this.groups = new GroupAdmin(this.rpc);
     this.messages = new MessageAdmin(this.rpc);
-    this.deadLetters = new DeadLetterAdmin(this.session, this.messages);
+    this.deadLetters = new DeadLetterAdmin(this.session, this.messages, this.groups);
     this.brokers = new BrokerAdmin(this.rpc);
     this.containers = new ContainerAdmin(this.rpc);
     this.nameServers = new NameServerAdmin(this.rpc);
@@ -90,7 +90,7 @@ export class Admin {
     const previews = new MessageAdmin(this.rpc, PREVIEW_BYTES);
     this.previews = {
       search: new MessageSearch(previews, reach),
-      deadLetters: new DeadLetterAdmin(this.session, previews),
+      deadLetters: new DeadLetterAdmin(this.session, previews, this.groups),
     };
     this.stopping = new StopAdmin(this.rpc, this.controllers);
   }

@@ -12,15 +12,16 @@ import { ClientError, succeeded } from '@batonmq/cluster-client';
 import { codeOf } from '@batonmq/host';
 import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
+import { originalTopic } from '@batonmq/protocol/internals';
+import { filterAccepts } from './filter-accepts';
+import type { GroupAdmin } from './groups';
 import type { KeySearch, MessageAdmin } from './messages';
 
 /** Options of `admin.deadLetters.redrive`. */
 export interface RedriveOptions {
   /** Default: all that are in the queue when the call starts. */
   readonly max?: number | undefined;
-  /**
-   * Publishes to this topic, for all its groups. Default: the retry topic, which only the group's push consumers read.
-   */
+  /** Publishes to this topic, for all its groups. Default: a retry topic that only the group's consumers read. */
   readonly topic?: string | undefined;
 }
 
@@ -36,6 +37,7 @@ export class DeadLetterAdmin {
   constructor(
     private readonly session: Session,
     private readonly messages: MessageAdmin,
+    private readonly groups: Pick<GroupAdmin, 'connectionAt'>,
   ) {
     this.cursor = new BrokerOffsetStore(session, CURSOR_GROUP);
   }
@@ -54,9 +56,11 @@ export class DeadLetterAdmin {
 
   /**
    * Delivers dead letters again. Progress is saved after each message, so a later call continues where this one ended.
-   * In the retry topic a message keeps its attempt count: if that exceeds `maxRetries`, it gets one more attempt.
+   * For gRPC consumers a message starts with its first attempt. For others it keeps its count: if that exceeds
+   * `maxRetries`, it gets one more attempt.
    * @returns the number of messages
-   * @throws ClientError BAD_OPTION if no `topic` is given and the group does not read its retry topic; REQUEST_FAILED
+   * @throws ClientError BAD_OPTION if no `topic` is given and no online member would get the next message, which then
+   * remains a dead letter; REQUEST_FAILED
    */
   async redrive(group: string, options: RedriveOptions = {}): Promise<number> {
     validate('options', optionsOf({ max: count, topic: topicName }), options);
@@ -76,16 +80,10 @@ export class DeadLetterAdmin {
   }
 
   /** A send to the retry topic would not do: brokers dead-letter it again while an ordered consumer holds a lock. */
-  private async sendBack(group: string, { brokerName, physicalOffset: offset, messageId }: Delivery): Promise<void> {
+  private async sendBack(group: string, letter: Delivery): Promise<void> {
+    const { brokerName, physicalOffset: offset, messageId } = letter;
     const { session } = this;
     const topic = DLQ_PREFIX + group;
-    const address = await session.routes.masterOf(topic, brokerName);
-    const retryQueue = { topic: RETRY_PREFIX + group, brokerName, queueId: 0 };
-    if ((await new BrokerOffsetStore(session, group).load(address, retryQueue)) === undefined) {
-      throw new ClientError('BAD_OPTION', `no push consumer has read ${retryQueue.topic} on ${brokerName}`, {
-        hint: 'start one; for pop and gRPC consumers, name a topic to publish to',
-      });
-    }
     const request = Requests.ConsumerSendMsgBack.request({
       offset,
       group,
@@ -95,8 +93,34 @@ export class DeadLetterAdmin {
       unitMode: false,
       maxReconsumeTimes: 2 ** 31 - 1,
       bname: brokerName,
+      popTopic: await this.popTopicFor(group, letter),
     });
     succeeded(await session.invokeMaster({ topic, brokerName }, request), `redriving message ${messageId}`);
+  }
+
+  /**
+   * Finds out how the members that are online now get retries. Offsets do not tell, because they outlast a change of
+   * the client.
+   * @returns the topic with which gRPC members pop the message; undefined if push consumers pull it
+   */
+  private async popTopicFor(group: string, letter: Delivery): Promise<string | undefined> {
+    const { session, groups, messages } = this;
+    const { brokerName, messageId, properties } = letter;
+    const address = await session.routes.masterOf(DLQ_PREFIX + group, brokerName);
+    const members = await groups.connectionAt(address, group, true);
+    if (members?.poppedTopics !== undefined) {
+      const topic = originalTopic(properties.get('RETRY_TOPIC') ?? letter.topic, group);
+      const subscription = members.poppedTopics.includes(topic) ? members.subscriptionTable[topic] : undefined;
+      // Pops filter their retries too.
+      if (subscription && (await filterAccepts(messages, subscription, letter, DLQ_PREFIX + group))) return topic;
+      throw undeliverable(`no gRPC consumer of ${group} subscribes to message ${messageId} of ${topic}`);
+    }
+    const retryQueue = { topic: RETRY_PREFIX + group, brokerName, queueId: 0 };
+    const isPush = members?.consumeType === 'CONSUME_PASSIVELY' && members.messageModel !== 'BROADCASTING';
+    if (isPush && (await new BrokerOffsetStore(session, group).load(address, retryQueue)) !== undefined) {
+      return undefined;
+    }
+    throw undeliverable(`no push consumer or gRPC consumer of ${group} reads its retries on ${brokerName}`);
   }
 
   private async ranges(group: string, except?: readonly string[]) {
@@ -115,3 +139,6 @@ export class DeadLetterAdmin {
     );
   }
 }
+
+const undeliverable = (problem: string): ClientError =>
+  new ClientError('BAD_OPTION', problem, { hint: 'start one, or name a topic to publish to' });

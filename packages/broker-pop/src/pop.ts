@@ -36,6 +36,7 @@ import { RequestModes } from './modes/request-modes';
 import { popMetrics } from './pop-metrics';
 import { PopService, type PopDeps } from './pop-service';
 import { ModeRequests } from './requests/mode-requests';
+import { popRedrive } from './requests/redrive';
 import { PoppedRetention } from './retention/popped-retention';
 
 const keys = part(brokerConfig, 'pop', [
@@ -111,6 +112,7 @@ type Core = Pick<
   | 'popSubscriptions'
   | 'popLookup'
   | 'lag'
+  | 'popRedrive'
   | 'requests'
   | 'pendingTimers'
   | 'putHooks'
@@ -175,6 +177,7 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   core.requests.handle(Requests.GetAllMessageRequestMode, modeRequests.all);
   const search = new CheckpointSearch(core, service, settings);
   core.popLookup = (message) => search.stateOf(message);
+  core.popRedrive = popRedrive(core, service.retryTopics);
   core.lag.pops = {
     nextOffset: ({ topic, group, queueId }) => service.inFlightBatches.next(topic, group, queueId),
     unackedBelow: (queue, end) => service.unacked.below(queue, end),

@@ -30,7 +30,7 @@ export { liteGroupOf, type LiteGroup } from './pop/lite-group';
 export { poppedLiteMessages } from './pop/lite-messages';
 export { OffsetInfo } from './pop/offset-info';
 export { releasePopped } from './pop/release';
-export { markedTopic, originalTopic, popRetryTopic, retryMark, type RetryMark } from './pop/retry-topic';
+export { markedTopic, originalTopic, ownAttempts, popRetryTopic, retryMark, type RetryMark } from './pop/retry-topic';
 export { StaticTopicHeader } from './shared-fields';
 export { NO_TOPICS, TOPICS_MORE, TOPICS_SINCE, TOPICS_UP_TO } from './topic-delta';
 export { MAX_EXPRESSION_LENGTH } from './filter-limits';

@@ -1,4 +1,4 @@
-import { tagMatcher, type MessageQueue } from '@batonmq/client/internals';
+import type { MessageQueue } from '@batonmq/client/internals';
 import { DLQ_PREFIX } from '@batonmq/message';
 import { Requests, type SubscriptionData } from '@batonmq/protocol';
 import type { ConsumerConnection } from '@batonmq/protocol/internals';
@@ -6,6 +6,7 @@ import type { AdminApis } from '../admin-apis';
 import type { AdminRpc } from '../admin-rpc';
 import { mapLimited } from '../concurrency';
 import { isUnsupported } from '../errors';
+import { filterAccepts } from '../filter-accepts';
 import { HOLDING_TOPICS } from '../held-messages';
 import type { Reachability } from '../views/reachability';
 import { isSameRecord, type Copies, type Copy } from './copies';
@@ -111,25 +112,9 @@ export class GroupTrack {
       isBroadcast: connection?.messageModel === 'BROADCASTING',
       filters: await mapLimited(distinct.values(), async (one) => ({
         expression: one.subString,
-        accepts: await this.accepts(one),
+        accepts: await filterAccepts(this.deps.admin.messages, one, this.message, this.message.storedIn),
       })),
     };
-  }
-
-  /** The broker evaluates SQL, in a pull of only this message. */
-  private async accepts(subscription: SubscriptionData): Promise<boolean> {
-    const { message } = this;
-    const { expressionType, subString } = subscription;
-    if (expressionType === 'TAG') return tagMatcher(subscription)?.(message) ?? true;
-    const queue = { topic: message.storedIn, brokerName: message.brokerName, queueId: message.queueId };
-    const read = this.deps.admin.messages.read(
-      queue,
-      message.queueOffset,
-      message.queueOffset + 1,
-      subString,
-      expressionType,
-    );
-    return (await read.next()).done !== true;
   }
 }
 

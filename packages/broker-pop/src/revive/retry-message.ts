@@ -1,6 +1,7 @@
 import type { MessageInput } from '@batonmq/broker-store';
-import { decodeProperties, encodeProperties, type StoredMessage } from '@batonmq/message';
+import { DLQ_PREFIX, decodeProperties, encodeProperties, type StoredMessage } from '@batonmq/message';
 import { retryOwnerMark } from '@batonmq/broker/internals';
+import { ownAttempts } from '@batonmq/protocol/internals';
 import type { CheckPoint } from '../records/check-point';
 
 /** Removed so that the retry message is not delayed again. */
@@ -20,11 +21,14 @@ export function toRetryMessage(
   message: StoredMessage,
   retryTopic: string,
   queueId: number,
-  { popTime, suspend, group }: CheckPoint,
+  { popTime, suspend, group }: Pick<CheckPoint, 'popTime' | 'suspend' | 'group'>,
 ): MessageInput {
   const properties = decodeProperties(message.properties);
   for (const name of SCHEDULING_PROPERTIES) properties.delete(name);
-  if (message.reconsumeTimes === 0 || !properties.has('1ST_POP_TIME')) properties.set('1ST_POP_TIME', String(popTime));
+  // Otherwise, if it becomes a dead letter of this group too, it would name the topic of the first group.
+  if (message.topic.startsWith(DLQ_PREFIX)) properties.delete('RETRY_TOPIC');
+  const attempts = ownAttempts(message);
+  if (attempts === 0 || !properties.has('1ST_POP_TIME')) properties.set('1ST_POP_TIME', String(popTime));
   return {
     topic: retryTopic,
     queueId,
@@ -32,7 +36,7 @@ export function toRetryMessage(
     sysFlag: message.sysFlag,
     bornTimestamp: message.bornTimestamp,
     bornHost: message.bornHost,
-    reconsumeTimes: message.reconsumeTimes + (suspend === true ? 0 : 1),
+    reconsumeTimes: attempts + (suspend === true ? 0 : 1),
     preparedTransactionOffset: retryOwnerMark(group),
     body: message.body,
     properties: encodeProperties(properties),

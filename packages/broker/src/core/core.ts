@@ -47,6 +47,7 @@ import type { BrokerSettings } from './settings';
 import { ConsumerLag } from './offsets/consumer-lag';
 import { Symptoms } from './symptoms/symptoms';
 import { TimerSources } from './storage/timer-sources';
+import type { PopRedrive } from './write/pop-redrive';
 import { PutHooks } from './write/put-hooks';
 import { Checkpointer } from './storage/checkpointer';
 import { DamagedQueues } from './storage/damaged-queue';
@@ -128,6 +129,8 @@ export class BrokerCore implements Lifecycle {
   publishers: Publishers | undefined;
   /** Tells operators whether a popped message is acknowledged. Set by the pop capability. */
   popLookup: PopLookup | undefined;
+  /** Returns dead letters to groups that pop. Set by the pop capability. */
+  popRedrive: PopRedrive | undefined;
   /** What consumer groups have not acknowledged. */
   readonly lag: ConsumerLag = new ConsumerLag(this);
   /** Which timer messages are still pending, for the features that schedule their own. */

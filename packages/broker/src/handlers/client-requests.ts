@@ -89,7 +89,11 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
     const connectionSet = [...connectionList(state?.connections.values() ?? []), ...byClientId.values()];
     // A proxy reports the subscriptions of its gRPC clients as one table, so they cannot be compared here.
     const comparison = withComparison && state && proxied.length === 0 && { differingTopics: differingTopics(state) };
-    return reply({}, { connectionSet, subscriptionTable, consumeType, messageModel, consumeFromWhere, ...comparison });
+    const popped = withComparison && proxied.length > 0 && { poppedTopics: subscriptions.map(([topic]) => topic) };
+    return reply(
+      {},
+      { connectionSet, subscriptionTable, consumeType, messageModel, consumeFromWhere, ...comparison, ...popped },
+    );
   });
 
   router.handle(Requests.GetProducerConnectionList, ({ header: { producerGroup }, reply }) => {

@@ -423,8 +423,8 @@ export const chinese = {
   'Delivers the messages again, in the order of the list.': '按列表顺序重新投递消息。',
   'Number of messages': '消息数量',
   'Publish to topic': '发布到主题',
-  'If empty, only this group gets them. Pop and gRPC consumers need a topic, whose groups all get them.':
-    '留空则只投递给该组。Pop 和 gRPC 消费者需要指定主题，该主题的所有消费者组都会收到。',
+  'If empty, only this group gets them. Ordered gRPC consumers need a topic, whose groups all get them.':
+    '留空则只投递给该组。顺序消费的 gRPC 消费者需要指定主题，该主题的所有消费者组都会收到。',
   'Messages redriven: {count}': '已重新投递 {count} 条消息',
 
   // Access control

@@ -6,7 +6,10 @@ export const redriveDeadLetters = subcommand({
   flags: {
     group: requiredText('-g, --groupName <name>', 'consumer group'),
     max: integer('-m, --max <count>', 'maximum number of messages (default: all)'),
-    topic: text('-t, --topic <name>', "publish to this topic, for all its groups (default: the group's retry topic)"),
+    topic: text(
+      '-t, --topic <name>',
+      "publish to this topic, for all its groups (default: only this group's consumers)",
+    ),
   },
   async run({ admin }, { group, max, topic }) {
     const redriven = await admin.deadLetters.redrive(group, { max, topic });

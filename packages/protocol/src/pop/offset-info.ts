@@ -1,6 +1,6 @@
 import type { ReceivedMessage } from '@batonmq/message';
 import { formatPopHandle, parsePopHandle } from './handle';
-import { retryMark, type RetryMark } from './retry-topic';
+import { ownAttempts, retryMark, type RetryMark } from './retry-topic';
 
 /**
  * Builds the offset fields of a pop response header, with at most one entry per queue (broker.md 14.2):
@@ -96,7 +96,7 @@ export function withHandles(
           queueId,
           queueOffset,
         }),
-        reconsumeTimes: times > 0 ? times : message.reconsumeTimes,
+        reconsumeTimes: times > 0 ? times : ownAttempts(message),
       },
     ];
   });

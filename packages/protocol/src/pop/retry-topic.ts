@@ -1,4 +1,4 @@
-import { RETRY_PREFIX } from '@batonmq/message';
+import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
 /**
  * Naming scheme of pop retry topics, one per group and topic (broker.md 14.2). V1 joins the names with `_`, which is
  * ambiguous; V2 uses `+`.
@@ -38,4 +38,12 @@ export function originalTopic(topic: string, group: string): string {
   const start = RETRY_PREFIX + group;
   const isRetry = topic.startsWith(`${start}+`) || topic.startsWith(`${start}_`);
   return isRetry ? topic.slice(start.length + 1) : topic;
+}
+
+/**
+ * The failed deliveries of a stored message that count against a group which pops it. A dead letter records those of
+ * the group that gave it up. RocketMQ counts them too, and so moves it to its reader's dead letters without a delivery.
+ */
+export function ownAttempts({ topic, reconsumeTimes }: { topic: string; reconsumeTimes: number }): number {
+  return topic.startsWith(DLQ_PREFIX) ? 0 : reconsumeTimes;
 }

@@ -77,6 +77,8 @@ export const ConsumerSendMsgBack = defineRequest({
     /** BatonMQ extension: the position in `originTopic`. Finds a compacted message that has left the commit log. */
     originQueueId: optional(int32()),
     originQueueOffset: optional(int64()),
+    /** BatonMQ extension: the message is a dead letter of the group, and returns to its pops of this topic. */
+    popTopic: optional(text()),
   },
   servedBy: 'master',
   retry: 'at-least-once',

@@ -4,6 +4,7 @@ import type { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type Incoming, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { Payer } from '@batonmq/remoting/internals';
 import {
+  decodeMessage,
   decodeMessages,
   DLQ_PREFIX,
   encodeProperties,
@@ -51,6 +52,7 @@ export class SendBack {
       | 'traffic'
       | 'budgets'
       | 'limits'
+      | 'popRedrive'
     >,
   ) {}
 
@@ -59,6 +61,7 @@ export class SendBack {
 
   private sendBack({ header, request }: Incoming<typeof Requests.ConsumerSendMsgBack>): Promise<Response> {
     this.requireMaster();
+    if (header.popTopic !== undefined) return this.redrive(header, header.popTopic, request);
     const { budgets, limits } = this.deps;
     const payer = budgets.payerOf(request);
     const charges = limits.of(request);
@@ -69,6 +72,16 @@ export class SendBack {
     const put = async (original: ReceivedMessage) =>
       this.put(this.copy(original, header, max, charges), header.group, payer);
     return budgets.holding(request, () => this.inParts(failed, put), bytes);
+  }
+
+  private redrive(header: Header, topic: string, request: RemotingCommand): Promise<Response> {
+    const { popRedrive, budgets, limits } = this.deps;
+    const { group } = header;
+    if (popRedrive === undefined) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'this broker serves no pops');
+    const [record] = findFailedMessages(this.deps, header, request) as [Buffer];
+    const copy = popRedrive(decodeMessage(record), { topic, group }, limits.of(request));
+    budgets.copied(request, record.length);
+    return budgets.holding(request, () => this.deps.internalProducer.put(copy), record.length + COPY_BYTES);
   }
 
   private requireMaster(): void {

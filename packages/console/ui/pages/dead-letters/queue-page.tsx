@@ -61,7 +61,7 @@ function RedriveForm({ group, max }: { group: string; max: number }) {
       <Field label={t('Number of messages')} name="max" type="number" min={1} max={max} required defaultValue={max} />
       <Field
         label={t('Publish to topic')}
-        hint={t('If empty, only this group gets them. Pop and gRPC consumers need a topic, whose groups all get them.')}
+        hint={t('If empty, only this group gets them. Ordered gRPC consumers need a topic, whose groups all get them.')}
         name="topic"
       />
     </ActionForm>

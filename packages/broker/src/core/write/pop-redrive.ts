@@ -1,0 +1,13 @@
+import type { MessageInput } from '@batonmq/broker-store';
+import type { StoredMessage } from '@batonmq/message';
+import type { Charges } from '../limits/table-limits';
+
+/**
+ * Builds the copy of a dead letter that its group receives when it pops the topic.
+ * @throws RequestRejected if the group would not receive it
+ */
+export type PopRedrive = (
+  letter: StoredMessage,
+  reader: { readonly topic: string; readonly group: string },
+  charges: Charges,
+) => MessageInput;

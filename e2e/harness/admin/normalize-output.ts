@@ -5,6 +5,8 @@ export type Names = readonly (readonly [value: string, name: string])[];
 
 const TIME = /\b20\d\d-\d\d-\d\d[ #T]\d\d:\d\d:\d\d(?:[:,.]\d{1,3})?\b|\b1[6-9]\d{11}\b/g;
 const NOISE = /^\s*$|\|-(?:INFO|WARN|ERROR) in |^WARNING:|^SLF4J/;
+/** Our tool's warning at each change of a cluster that has RocketMQ's controllers. */
+const NO_INVENTORY = /^warning: .*RocketMQ's controllers cannot list their groups$/;
 /** After its label, or in the first column of our `queryCq`. */
 const LOG_OFFSET = /(?<=CommitLog Offset: +|commitLogOffset=|physicOffset=)\d+|(?<=^ +)\d+(?= +\d+ +\d+$)/gm;
 
@@ -19,7 +21,7 @@ export const withRelativeOffsets = (printed: string, logStart: number): string =
 export function normalizeOutput(printed: string, compare: AdminCommand['compare'], names: Names): string[] {
   const lines = printed
     .split('\n')
-    .filter((line) => !NOISE.test(line))
+    .filter((line) => !NOISE.test(line) && !NO_INVENTORY.test(line))
     .map((line) => normal(line, names))
     .map((line) => (compare === 'facts' ? line : line.replace(/(?<![A-Za-z_])\d+/g, '#')))
     .map((line) => (compare === 'names' ? (line.split(/[:=]/)[0] ?? line) : line))

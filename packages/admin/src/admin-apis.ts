@@ -1,3 +1,4 @@
+import type { AccessAdmin } from './access';
 import type { BrokerAdmin } from './brokers';
 import type { ControllerAdmin } from './controller-admin';
 import type { DeadLetterAdmin } from './dead-letters';
@@ -8,6 +9,7 @@ import type { TopicAdmin } from './topics';
 
 /** The request-level APIs from which cluster-wide read models are built. */
 export interface AdminApis {
+  readonly access: AccessAdmin;
   readonly brokers: BrokerAdmin;
   readonly controllers: ControllerAdmin;
   readonly deadLetters: DeadLetterAdmin;

@@ -7,6 +7,7 @@ import { AdminRpc } from './admin-rpc';
 import { clusterInfo, type BrokerSelector, type ClusterInfo } from './cluster';
 import { ContainerAdmin } from './containers';
 import { ControllerAdmin, type ReplicaGroup } from './controller-admin';
+import { coverageOf, type ClusterCoverage } from './cluster-coverage';
 import { DeadLetterAdmin } from './dead-letters';
 import { diagnose, type DoctorOptions, type DoctorReport } from './doctor/doctor';
 import { electionImpact, type ElectionImpact } from './election-impact';
@@ -140,6 +141,11 @@ export class Admin {
    */
   stopRisks(address: string): Promise<StopRisk[]> {
     return this.stopping.risks(address);
+  }
+
+  /** Finds the replica groups that a change of a whole cluster would miss now. @internal */
+  coverageOf(cluster: string): Promise<ClusterCoverage> {
+    return coverageOf(this.rpc, cluster);
   }
 
   /** Checks the cluster's health. Unreachable nodes, and checks that could not run, are findings instead of errors. */

@@ -112,6 +112,16 @@ export class TopicAdmin {
     return this.rpc.json(address, `the settings of ${topic}`, Requests.GetTopicConfig, header);
   }
 
+  /** Like `config`, but undefined if the broker does not know the topic. @internal */
+  async findConfig(address: string, topic: string): Promise<TopicConfig | undefined> {
+    try {
+      return await this.config(address, topic);
+    } catch (error) {
+      if (responseCodeOf(error) === ResponseCode.TOPIC_NOT_EXIST) return undefined;
+      throw error;
+    }
+  }
+
   /** Lists all topics of one broker, including internal ones. */
   async configs(address: string): Promise<TopicConfig[]> {
     const { topicConfigTable } = await this.rpc.json(address, 'the topics', Requests.GetAllTopicConfig, {});
@@ -215,12 +225,8 @@ export class TopicAdmin {
     );
     const found = await Promise.all(
       locations.map(async ({ address, brokerName }) => {
-        try {
-          return [{ address, brokerName, config: await this.config(address, topic) }];
-        } catch (error) {
-          if (responseCodeOf(error) === ResponseCode.TOPIC_NOT_EXIST) return [];
-          throw error;
-        }
+        const config = await this.findConfig(address, topic);
+        return config === undefined ? [] : [{ address, brokerName, config }];
       }),
     );
     return found.flat();

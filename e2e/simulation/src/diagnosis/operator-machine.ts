@@ -5,6 +5,9 @@ import { WireClient } from '../clients/wire-client';
 import type { Environment } from '../scenario/environment';
 import { CLUSTER_USER } from '../scenario/settings';
 
+/** These workloads change users in the first replica group only, which `doctor` rightly reports. */
+const WITH_LOCAL_USERS = ['users', 'hostile-tenant'];
+
 /** Runs tools on a machine that no partition includes. Whatever fails here fails because of the servers. */
 export class OperatorMachine {
   private readonly host;
@@ -37,7 +40,7 @@ export class OperatorMachine {
 
   /** Runs the production `doctor`. @returns its major and critical findings */
   async doctor({ probe = false } = {}): Promise<Finding[]> {
-    const { cluster, groups } = this.environment;
+    const { cluster, groups, plan } = this.environment;
     const report = await this.withAdmin(async (admin) => {
       const first = await admin.doctor({ gracePeriodMs: 0, probe });
       if (first.hasInventory || first.checked.replicaGroups === groups.size) return first;
@@ -47,7 +50,10 @@ export class OperatorMachine {
     for (const { severity, what, remedy } of report.findings) {
       cluster.world.note(`doctor: ${severity}: ${what} => ${remedy}`);
     }
-    return report.findings.filter(({ severity }) => severity !== 'minor');
+    const usersDiffer = WITH_LOCAL_USERS.some((name) => plan.workloads.includes(name));
+    return report.findings.filter(
+      ({ severity, kind }) => severity !== 'minor' && !(usersDiffer && kind === 'users-differ'),
+    );
   }
 
   /** Sends a valid message to the group's own topic, by its current route. @returns whether it was acknowledged */

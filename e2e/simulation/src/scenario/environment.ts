@@ -52,7 +52,7 @@ export class Environment {
   isPaused = false;
 
   constructor(
-    private readonly plan: ScenarioPlan,
+    readonly plan: ScenarioPlan,
     workloads: readonly Workload[],
   ) {
     this.cluster = new SimulatedCluster({

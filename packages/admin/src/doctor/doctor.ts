@@ -26,6 +26,7 @@ import { staleReplicas } from './checks/stale-replicas';
 import { failingSends, overdueWork, proxiesUp, rejections, replays } from './checks/symptoms';
 import { tieredStorage } from './checks/tiered-storage';
 import { unlistedBrokers } from './checks/unlisted';
+import { differingUsers } from './checks/users';
 import { writable, writableRoutes } from './checks/write-permissions';
 import type { Check, Finding } from './finding';
 import { probeMasters } from './probe';
@@ -61,6 +62,7 @@ const CHECKS: readonly Check[] = [
   replicationLag,
   clocks,
   configurations,
+  differingUsers,
   writable,
   writableRoutes,
   readable,

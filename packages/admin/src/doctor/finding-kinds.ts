@@ -4,6 +4,7 @@ import { CONTROLLER_KINDS } from './kinds/controller-kinds';
 import { GAP_KINDS } from './kinds/gap-kinds';
 import { REPLICA_KINDS } from './kinds/replica-kinds';
 import { SYMPTOM_KINDS } from './kinds/symptom-kinds';
+import { USER_KINDS } from './kinds/user-kinds';
 
 /**
  * Every kind of finding. `section` is an anchor in docs/troubleshooting.md. In the texts, `{name}` stands for a value,
@@ -15,6 +16,7 @@ export const FINDING_KINDS = {
   ...REPLICA_KINDS,
   ...BROKER_KINDS,
   ...CONSUMER_KINDS,
+  ...USER_KINDS,
   ...SYMPTOM_KINDS,
   ...GAP_KINDS,
 } as const;

@@ -56,6 +56,16 @@ export interface GroupSnapshot {
   readonly missingAt?: readonly BrokerLocation[];
 }
 
+/** The users whose accounts at `brokerNames` differ from those at the replica group `reference`. */
+export interface UserDifference {
+  /** `users`: in their existence, type or status. */
+  readonly aspect: 'users' | 'passwords' | 'policies';
+  readonly cluster: string;
+  readonly reference: string;
+  readonly brokerNames: readonly string[];
+  readonly usernames: readonly string[];
+}
+
 /** The state of all reachable nodes at one time. */
 export interface Snapshot {
   readonly atMs: number;
@@ -84,6 +94,7 @@ export interface Snapshot {
   /** By broker name, the name servers whose routes deny writes that the master allows. */
   readonly revokedWrites: ReadonlyMap<string, readonly string[]>;
   readonly groups: readonly GroupSnapshot[];
+  readonly userDifferences?: readonly UserDifference[] | undefined;
   /** Dead-letter message count, by group. */
   readonly deadLetters: ReadonlyMap<string, number>;
 }

@@ -5,6 +5,7 @@ import type { AdminApis } from '../admin-apis';
 import { locationsOf, type BrokerLocation } from '../cluster';
 import { mapLimited } from '../concurrency';
 import { isDenied } from '../errors';
+import { compareUsers } from './checks/users';
 import { findRevokedWrites } from './checks/write-permissions';
 import type { Inventory } from '../controller-admin';
 import { stateAfter, type Reachability } from '../views/reachability';
@@ -56,7 +57,7 @@ export async function takeSnapshot(
   const hasLeader = controllers.some(({ metadata }) => metadata?.controllerLeaderAddress);
   const masters = brokers.filter(({ brokerId, status }) => brokerId === 0 && status !== undefined);
   const atMs = clock.wallMs();
-  const [inventory, groups = [], deadLetters, revokedWrites, proxies] = await Promise.all([
+  const [inventory, groups = [], deadLetters, revokedWrites, proxies, userDifferences] = await Promise.all([
     hasLeader ? attempt('the replica groups', admin.controllers.inventory(known)) : undefined,
     masters.length > 0
       ? attempt('the consumer groups', inspectGroups(admin, reach, masters, previous, atMs))
@@ -64,6 +65,7 @@ export async function takeSnapshot(
     attempt('the dead-letter queues', countDeadLetters(admin, masters)),
     attempt('the routes', findRevokedWrites(admin, nameServers, masters)),
     mapLimited(expected.proxies, (address) => inspectProxy(admin, address)),
+    attempt('the users', compareUsers(admin, masters)),
   ]);
   const [unlisted = [], cutOff, previews] = await Promise.all([
     inventory && inspectUnlisted(admin, clock, inventory, brokers),
@@ -87,6 +89,7 @@ export async function takeSnapshot(
     proxies,
     revokedWrites: new Map(revokedWrites),
     groups,
+    userDifferences,
     deadLetters: new Map(deadLetters),
   };
 }

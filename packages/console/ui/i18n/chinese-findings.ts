@@ -237,6 +237,21 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '生产者会改用其他 Broker；没有其他 Broker 时发送失败',
     '{$addWritePerm}',
   ],
+  'users-differ': [
+    '集群 {cluster} 中，用户 {users} 在 {reference} 与 {names} 上的存在与否、类型或状态不一致',
+    '已撤销的用户可能仍能访问，有效的用户也可能被拒绝',
+    '对整个集群重新执行最近一次 createUser、updateUser 或 deleteUser',
+  ],
+  'passwords-differ': [
+    '集群 {cluster} 中，{users} 在 {reference} 与 {names} 上的密码不一致',
+    '旧密码在部分服务器上仍然有效，而新密码在那里会被拒绝',
+    '对整个集群重新执行 updateUser；如果是你自己的密码，请使用集群凭据',
+  ],
+  'policies-differ': [
+    '集群 {cluster} 中，{users} 在 {reference} 与 {names} 上的策略不一致',
+    '已撤销的权限可能仍然生效，已授予的权限也可能被拒绝',
+    '用 getAcl 比较，然后对整个集群重新执行最近一次 createAcl、updateAcl 或 deleteAcl',
+  ],
   'messages-expired': [
     '{topics} 中有 {count} 条消息在消费者组 {group} 读取之前已过期删除',
     '该组再也收不到这些消息；在它越过这些消息之前，它们仍计入堆积',

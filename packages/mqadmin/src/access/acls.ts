@@ -1,5 +1,6 @@
 import { ClientError, type Acl } from '@batonmq/admin';
 import { brokerOrCluster, requiredText, text, brokerSelectorOf } from '../cli/flags';
+import { clusterChange } from '../cli/cluster-change';
 import { subcommand } from '../cli/subcommand';
 import { alignedLines, type View } from '../output/view';
 import { changeUsers } from './change-users';
@@ -56,7 +57,7 @@ function view(acls: readonly Acl[]): View {
   };
 }
 
-export const createAcl = subcommand({
+export const createAcl = clusterChange({
   flags: { ...brokerOrCluster, subject, ...rule },
   async run({ admin }, { subject: name, brokerAddr, clusterName, ...rules }) {
     return changeUsers(
@@ -68,7 +69,7 @@ export const createAcl = subcommand({
   },
 });
 
-export const updateAcl = subcommand({
+export const updateAcl = clusterChange({
   flags: { ...brokerOrCluster, subject, ...rule },
   async run({ admin }, { subject: name, brokerAddr, clusterName, ...rules }) {
     return changeUsers(
@@ -80,7 +81,7 @@ export const updateAcl = subcommand({
   },
 });
 
-export const deleteAcl = subcommand({
+export const deleteAcl = clusterChange({
   destructive: true,
   flags: {
     ...brokerOrCluster,

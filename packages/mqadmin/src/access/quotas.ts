@@ -1,5 +1,6 @@
 import { ClientError } from '@batonmq/admin';
 import { brokerOrCluster, brokerSelectorOf, integer, requiredText } from '../cli/flags';
+import { clusterChange } from '../cli/cluster-change';
 import { subcommand } from '../cli/subcommand';
 import { forEachBroker } from '../brokers/for-each-broker';
 import { table } from '../output/view';
@@ -9,7 +10,7 @@ const rate = (definition: string, what: string) =>
   integer(definition, `${what} per second and broker; 0: unlimited; -1: the default`);
 const shown = (value: number | undefined): string => (value === 0 ? 'unlimited' : String(value ?? '-'));
 
-export const updateQuota = subcommand({
+export const updateQuota = clusterChange({
   flags: {
     ...brokerOrCluster,
     username,
@@ -31,7 +32,7 @@ export const updateQuota = subcommand({
   },
 });
 
-export const deleteQuota = subcommand({
+export const deleteQuota = clusterChange({
   flags: { ...brokerOrCluster, username },
   async run({ admin }, { username: name, ...where }) {
     return forEachBroker(

@@ -1,5 +1,6 @@
 import { ClientError, type User } from '@batonmq/admin';
 import { brokerOrCluster, requiredText, text, brokerSelectorOf } from '../cli/flags';
+import { clusterChange } from '../cli/cluster-change';
 import { subcommand } from '../cli/subcommand';
 import { table, type View } from '../output/view';
 import { changeUsers } from './change-users';
@@ -18,7 +19,7 @@ const view = (users: readonly User[]): View =>
     },
   );
 
-export const createUser = subcommand({
+export const createUser = clusterChange({
   flags: { ...brokerOrCluster, username, password: requiredText('-p, --password <password>', 'password'), userType },
   async run({ admin }, { username: name, password, userType: type, ...where }) {
     const user = { username: name, password, userType: type };
@@ -31,7 +32,7 @@ export const createUser = subcommand({
   },
 });
 
-export const updateUser = subcommand({
+export const updateUser = clusterChange({
   flags: {
     ...brokerOrCluster,
     username,
@@ -52,7 +53,7 @@ export const updateUser = subcommand({
   },
 });
 
-export const deleteUser = subcommand({
+export const deleteUser = clusterChange({
   destructive: true,
   flags: { ...brokerOrCluster, username },
   async run({ admin, confirmAction }, { username: name, ...where }) {

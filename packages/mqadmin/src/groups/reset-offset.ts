@@ -1,4 +1,5 @@
 import { ClientError, type BrokerSelector, type MessageQueue } from '@batonmq/admin';
+import { clusterChange } from '../cli/cluster-change';
 import { flag, requiredText, requiredTime, text, integer, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import { done, table, timeText, type View } from '../output/view';
@@ -35,7 +36,7 @@ async function resetAll(
   return offsetTable(await plan.apply());
 }
 
-export const resetOffsetByTime = subcommand({
+export const resetOffsetByTime = clusterChange({
   destructive: true,
   flags: {
     ...groupAndTopic,
@@ -63,7 +64,7 @@ export const resetOffsetByTime = subcommand({
   },
 });
 
-export const skipAccumulatedMessage = subcommand({
+export const skipAccumulatedMessage = clusterChange({
   destructive: true,
   flags: { ...groupAndTopic, force, cluster },
   async run(context, { group, topic, cluster: name }) {
@@ -72,7 +73,7 @@ export const skipAccumulatedMessage = subcommand({
 });
 
 /** Computes offsets locally, for brokers without server-side reset. Online consumers would overwrite them. */
-export const resetOffsetByTimeOld = subcommand({
+export const resetOffsetByTimeOld = clusterChange({
   destructive: true,
   flags: {
     ...groupAndTopic,

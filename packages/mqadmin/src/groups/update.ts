@@ -1,12 +1,14 @@
 import { ClientError, type GroupConfig } from '@batonmq/admin';
 import { changeEach } from '@batonmq/admin/internals';
 import { brokerOrCluster, requiredText, text, integer, integerOr, brokerSelectorOf, trueOrFalse } from '../cli/flags';
+import { mayHave } from '../brokers/may-have';
+import { clusterChange } from '../cli/cluster-change';
 import { subcommand } from '../cli/subcommand';
 import { done, properties, type View } from '../output/view';
 import { readList } from '../topics/update';
 import { groupLine } from '../output/settings-lines';
 
-export const updateSubGroup = subcommand({
+export const updateSubGroup = clusterChange({
   flags: {
     group: requiredText('-g, --groupName <name>', 'consumer group'),
     ...brokerOrCluster,
@@ -84,7 +86,7 @@ const attributesOf = (list: string): Record<string, string> =>
     }),
   );
 
-export const updateSubGroupList = subcommand({
+export const updateSubGroupList = clusterChange({
   flags: {
     file: requiredText('-f, --filename <file>', 'JSON: a list of groups as getConsumerConfig --json prints them'),
     ...brokerOrCluster,
@@ -120,7 +122,7 @@ export const getConsumerConfig = subcommand({
 
 const textOfValue = (value: unknown): string => (typeof value === 'object' ? JSON.stringify(value) : String(value));
 
-export const deleteSubGroup = subcommand({
+export const deleteSubGroup = clusterChange({
   destructive: true,
   flags: {
     group: requiredText('-g, --groupName <name>', 'consumer group'),
@@ -129,26 +131,22 @@ export const deleteSubGroup = subcommand({
   },
   async run({ admin, confirmAction }, { group, removeOffset = false, ...where }) {
     const which = brokerSelectorOf(where);
-    const masters = await admin.brokers.masters(which);
-    const there: string[] = [];
-    for (const { address } of masters) {
-      if ((await admin.groups.configs(address)).some(({ groupName }) => groupName === group)) there.push(address);
-    }
+    const masters = await mayHave(await admin.brokers.masters(which), async (address) =>
+      (await admin.groups.configs(address)).find(({ groupName }) => groupName === group),
+    );
+    const there = masters.map(({ address }) => address);
     if (there.length === 0) throw new ClientError('NOT_FOUND', `none of these brokers has the group ${group}`);
     const offsets = removeOffset ? ', with its offsets' : '';
     await confirmAction(
       `delete the consumer group ${group} from ${there.join(', ')}${offsets}, with its retry and dead-letter topics`,
     );
-    await changeEach(
-      masters.filter(({ address }) => there.includes(address)),
-      ({ address }) => admin.groups.delete(address, group, removeOffset),
-    );
+    await changeEach(masters, ({ address }) => admin.groups.delete(address, group, removeOffset));
     await admin.groups.deleteTopics(group, which);
     return done(there.map((address) => `delete subscription group [${group}] from broker [${address}] success.`));
   },
 });
 
-export const setConsumeMode = subcommand({
+export const setConsumeMode = clusterChange({
   flags: {
     topic: requiredText('-t, --topicName <name>', 'topic'),
     group: requiredText('-g, --groupName <name>', 'consumer group'),

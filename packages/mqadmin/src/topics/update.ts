@@ -10,6 +10,8 @@ import {
   brokerSelectorOf,
   trueOrFalse,
 } from '../cli/flags';
+import { mayHave } from '../brokers/may-have';
+import { clusterChange } from '../cli/cluster-change';
 import { subcommand } from '../cli/subcommand';
 import { done } from '../output/view';
 import { topicLine } from '../output/settings-lines';
@@ -17,7 +19,7 @@ import { topicLine } from '../output/settings-lines';
 const UNIT = 1;
 const UNIT_SUBSCRIPTION = 2;
 
-export const updateTopic = subcommand({
+export const updateTopic = clusterChange({
   flags: {
     topic: requiredText('-t, --topic <name>', 'topic'),
     ...brokerOrCluster,
@@ -30,13 +32,9 @@ export const updateTopic = subcommand({
     attributes: text('-a, --attributes <list>', '+a=b,+c=d,-e: sets and removes'),
   },
   async run({ admin }, { topic, readQueues, writeQueues, perm, order, unit, unitSub, attributes, ...where }) {
-    const which = brokerSelectorOf(where);
-    const masters = await admin.brokers.masters(which);
-    const known = new Map(
-      (await admin.topics.configsOf(topic, which)).map(({ address, config }) => [address, config] as const),
-    );
+    const masters = await admin.brokers.masters(brokerSelectorOf(where));
     const settingsLines = await changeEach(masters, async ({ address }) => {
-      const now = known.get(address);
+      const now = await admin.topics.findConfig(address, topic);
       const flags = now?.topicSysFlag ?? 0;
       const config = {
         topicName: topic,
@@ -62,7 +60,7 @@ export const updateTopic = subcommand({
 const bit = (flags: number, one: number, isSet: boolean | undefined): number =>
   isSet === undefined ? flags : isSet ? flags | one : flags & ~one;
 
-export const updateTopicList = subcommand({
+export const updateTopicList = clusterChange({
   flags: {
     file: requiredText(
       '-f, --filename <file>',
@@ -97,14 +95,15 @@ export function readList<T>(file: string, name: string): T[] {
   return items as T[];
 }
 
-export const deleteTopic = subcommand({
+export const deleteTopic = clusterChange({
   destructive: true,
   flags: {
     topic: requiredText('-t, --topic <name>', 'topic'),
     clusterName: requiredText('-c, --clusterName <name>', 'the cluster to delete it from'),
   },
   async run({ admin, confirmAction }, { topic, clusterName }) {
-    const there = await admin.topics.configsOf(topic, { cluster: clusterName });
+    const masters = await admin.brokers.masters({ cluster: clusterName });
+    const there = await mayHave(masters, (address) => admin.topics.findConfig(address, topic));
     if (there.length === 0 && !(await admin.topics.isRouted(topic, clusterName))) {
       throw new ClientError('NOT_FOUND', `no broker of ${clusterName} has the topic ${topic}`);
     }
@@ -121,22 +120,22 @@ export const deleteTopic = subcommand({
   },
 });
 
-export const updateTopicPerm = subcommand({
+export const updateTopicPerm = clusterChange({
   flags: {
     topic: requiredText('-t, --topic <name>', 'topic'),
     perm: requiredInteger('-p, --perm <bits>', '2 write, 4 read, 6 both'),
     ...brokerOrCluster,
   },
   async run({ admin }, { topic, perm, ...where }) {
-    const there = await admin.topics.configsOf(topic, brokerSelectorOf(where));
+    const masters = await admin.brokers.masters(brokerSelectorOf(where));
+    const there = await mayHave(masters, (address) => admin.topics.findConfig(address, topic));
     if (there.length === 0) throw new ClientError('NOT_FOUND', `none of these brokers has the topic ${topic}`);
-    await changeEach(there, async ({ address, config }) => {
-      const { attributes: _unchanged, ...settings } = config;
+    const lines = await changeEach(there, async ({ address }) => {
+      const { attributes: _unchanged, ...settings } = await admin.topics.config(address, topic);
       await admin.topics.save(address, { ...settings, perm });
+      return `update topic perm from ${settings.perm} to ${perm} in ${address} success.`;
     });
-    return done(
-      there.map(({ address, config }) => `update topic perm from ${config.perm} to ${perm} in ${address} success.`),
-    );
+    return done(lines);
   },
 });
 

@@ -1,0 +1,40 @@
+import { textOf } from '@batonmq/host';
+import type { AdminRpc } from './admin-rpc';
+import { BrokerAdmin } from './brokers';
+import { findBrokers, clusterInfo, locationsOf } from './cluster';
+import { ControllerAdmin } from './controller-admin';
+
+/** So many brokers are asked for their controllers at once, in case some of them hang. */
+const ASKED_BROKERS = 4;
+
+/** Whether a change at the registered masters reaches a whole cluster. */
+export interface ClusterCoverage {
+  /** The replica groups without a registered master, sorted. */
+  readonly missed: readonly string[];
+  /** Why the controllers could not list the groups. Those whose brokers are all down are then not in `missed`. */
+  readonly problem: string | undefined;
+}
+
+/** Name servers forget a group when its brokers stop, so the cluster's controllers are asked too, if it has any. */
+export async function coverageOf(rpc: AdminRpc, cluster: string): Promise<ClusterCoverage> {
+  let problem: string | undefined;
+  const recorded = await recordedGroups(rpc, cluster).catch((error: unknown) => {
+    problem = textOf(error instanceof AggregateError ? error.errors[0] : error);
+    return [];
+  });
+  // The masters are read last, so that the result is as recent as possible when the change begins.
+  const brokers = locationsOf(await clusterInfo(rpc)).filter((one) => one.cluster === cluster);
+  const missed = new Set([...recorded, ...brokers.map(({ brokerName }) => brokerName)]);
+  for (const { brokerName, brokerId } of brokers) if (brokerId === 0) missed.delete(brokerName);
+  return { missed: [...missed].sort(), problem };
+}
+
+/** Clusters that share name servers may have different controllers, so their addresses come from this one's brokers. */
+async function recordedGroups(rpc: AdminRpc, cluster: string): Promise<string[]> {
+  const asked = (await findBrokers(rpc, { cluster })).slice(0, ASKED_BROKERS);
+  const config = await Promise.any(asked.map(({ address }) => new BrokerAdmin(rpc).config(address)));
+  if (config.get('enableControllerMode') !== 'true') return [];
+  const { clusters } = await new ControllerAdmin(rpc, config.get('controllerAddr') ?? '').inventory();
+  if (clusters === undefined) throw new Error("RocketMQ's controllers cannot list their groups");
+  return [...clusters].flatMap(([brokerName, its]) => (its === cluster ? brokerName : []));
+}

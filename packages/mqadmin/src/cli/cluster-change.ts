@@ -1,0 +1,40 @@
+import type { View } from '../output/view';
+import type { Flags, ValuesOf } from './flags';
+import type { Context, Subcommand } from './subcommand';
+
+/** The options by which commands select their brokers. */
+type Selection = Partial<Record<'cluster' | 'clusterName' | 'broker' | 'brokerAddr', string>>;
+
+interface ClusterChange<F extends Flags> extends Omit<Subcommand<F>, 'run'> {
+  /** @param missed the replica groups of the selected cluster that have no registered master */
+  run(context: Context, options: ValuesOf<F>, missed: readonly string[]): Promise<View>;
+}
+
+/**
+ * A subcommand that changes what each replica group stores for itself, such as users or topics. With `-c`, it changes
+ * the groups that it can reach, and then fails if the cluster has others: those would return with their old state.
+ */
+export const clusterChange = <F extends Flags>(command: ClusterChange<F>): Subcommand<F> => ({
+  ...command,
+  async run(context, options) {
+    const { clusterName, cluster = clusterName, brokerAddr, broker = brokerAddr } = options as Selection;
+    if (cluster === undefined || broker !== undefined) return command.run(context, options, []);
+    // This comes first, because the change may revoke the caller's own password.
+    const { missed, problem } = await context.admin.coverageOf(cluster);
+    try {
+      const view = await command.run(context, options, missed);
+      if (problem !== undefined) {
+        context.printNote(
+          `warning: a stopped replica group may have been missed, because the controllers could not be asked: ${problem}`,
+        );
+      }
+      return missed.length === 0 ? view : { ...view, failed: true };
+    } finally {
+      if (missed.length > 0) {
+        context.printNote(
+          `mqadmin: not applied to ${missed.join(', ')}: no master is registered (repeat the command when there is one, or remove a retired group with cleanBrokerMetadata)`,
+        );
+      }
+    }
+  },
+});

@@ -28,3 +28,4 @@ export type { NodeState, PartialList } from './views/reachability';
 export type { TopicSize } from './views/topic-detail';
 export type { ControllerView, ReplicaGroupView, ReplicaView } from './views/topology';
 export type { TopicGroup } from './views/topic-groups';
+export { lagOf } from './lag';

@@ -1,4 +1,7 @@
+import { responseCodeOf } from '@batonmq/cluster-client';
+import { parseOrderList } from '@batonmq/cluster-client/internals';
 import { Requests } from '@batonmq/protocol';
+import { ResponseCode } from '@batonmq/remoting';
 import { readProperties, type AdminRpc } from './admin-rpc';
 import { clusterInfo, type ClusterInfo } from './cluster';
 
@@ -72,6 +75,28 @@ export class NameServerAdmin {
   /** Sets the list that `orderOf` returns. */
   setOrder(topic: string, queues: string): Promise<void> {
     return this.setValue(ORDER_NAMESPACE, topic, queues);
+  }
+
+  /** Changes the queue counts of that list, which `edit` gets by broker name. Creates no empty list. @internal */
+  async editOrder(topic: string, edit: (counts: Map<string, number>) => void): Promise<void> {
+    const list = await this.orderOf(topic).catch((error: unknown) => {
+      if (responseCodeOf(error) === ResponseCode.QUERY_NOT_FOUND) return undefined;
+      throw error;
+    });
+    const counts = parseOrderList(list);
+    edit(counts);
+    if (counts.size > 0) await this.setOrder(topic, Array.from(counts, (entry) => entry.join(':')).join(';'));
+  }
+
+  /**
+   * Updates the replica groups that are in that list. Producers would otherwise keep to the old queues.
+   * @param writeQueues by broker name
+   * @internal
+   */
+  resizeOrder(topic: string, writeQueues: ReadonlyMap<string, number>): Promise<void> {
+    return this.editOrder(topic, (counts) => {
+      for (const [brokerName, count] of writeQueues) if (counts.has(brokerName)) counts.set(brokerName, count);
+    });
   }
 
   /** Deletes the list that `orderOf` returns. */

@@ -13,6 +13,7 @@ import type { BrokerRole } from '../core/role/role';
 import { fullTableResponse } from '../core/sync/replicated-table';
 import { pageResponse } from '../core/sync/table-pages';
 import type { MetadataChange } from '../core/metadata/metadata-table';
+import { gainsQueues, startAddedQueues } from '../core/offsets/added-queues';
 import { readAttributeChanges } from '../core/topics/topic-attributes';
 import {
   MAX_RETRY_QUEUES,
@@ -29,6 +30,8 @@ export type TopicRequestDeps = Pick<
   | 'topics'
   | 'groups'
   | 'offsets'
+  | 'offsetChanges'
+  | 'queues'
   | 'metadataLog'
   | 'snapshots'
   | 'registration'
@@ -227,6 +230,11 @@ export async function commitTopics(
     if (topic.topicName.startsWith(RETRY_PREFIX)) requirePlainRetryTopic(topic);
   }
   deps.topics.requireStorable(wanted.map(({ topicName }) => topicName));
-  deps.limits.of(request).topics(wanted);
+  const charges = deps.limits.of(request);
+  charges.topics(wanted);
+  const growing = wanted.filter((topic) => gainsQueues(deps, topic));
+  for (const topic of growing) await startAddedQueues(deps, topic, charges);
+  // Other requests may have taken the room meanwhile.
+  if (growing.length > 0) charges.topics(wanted);
   await deps.metadataLog.commit([...related, ...deps.topics.updates(wanted)]);
 }

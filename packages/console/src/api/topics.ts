@@ -65,9 +65,10 @@ export const topicActions = {
   /** In every replica group that has the topic. Its other settings are kept. */
   updateTopic: endpoint(v.strictObject({ name, ...settings }), async (workspace, { name, ...changes }) => {
     const { admin } = workspace;
-    await applyToEach(await mastersOfTopic(workspace, name), async ({ address }) => {
+    await applyToEach(await mastersOfTopic(workspace, name), async ({ address, brokerName }) => {
       const { attributes: _unchanged, ...config } = await admin.topics.config(address, name);
       await admin.topics.save(address, { ...config, ...changes });
+      if (config.order) await admin.nameServers.resizeOrder(name, new Map([[brokerName, changes.writeQueueNums]]));
     });
   }),
 

@@ -15,6 +15,7 @@ import { clusterChange } from '../cli/cluster-change';
 import { subcommand } from '../cli/subcommand';
 import { done } from '../output/view';
 import { topicLine } from '../output/settings-lines';
+import { addToOrderList, warnOfStrandedBacklog } from './queue-changes';
 
 const UNIT = 1;
 const UNIT_SUBSCRIPTION = 2;
@@ -31,9 +32,11 @@ export const updateTopic = clusterChange({
     unitSub: trueOrFalse('-s, --hasUnitSub <true|false>', 'whether units subscribe to it'),
     attributes: text('-a, --attributes <list>', '+a=b,+c=d,-e: sets and removes'),
   },
-  async run({ admin }, { topic, readQueues, writeQueues, perm, order, unit, unitSub, attributes, ...where }) {
+  async run(context, { topic, readQueues, writeQueues, perm, order, unit, unitSub, attributes, ...where }, missed) {
+    const { admin } = context;
     const masters = await admin.brokers.masters(brokerSelectorOf(where));
-    const settingsLines = await changeEach(masters, async ({ address }) => {
+    const saved = await changeEach(masters, async (master) => {
+      const { address, brokerName } = master;
       const now = await admin.topics.findConfig(address, topic);
       const flags = now?.topicSysFlag ?? 0;
       const config = {
@@ -45,13 +48,17 @@ export const updateTopic = clusterChange({
         topicSysFlag: bit(bit(flags, UNIT, unit), UNIT_SUBSCRIPTION, unitSub),
         ...(attributes === undefined ? {} : { attributes }),
       };
+      await warnOfStrandedBacklog(context, master, now, config);
       await admin.topics.save(address, config);
-      return topicLine(config, attributes);
+      return { brokerName, config };
     });
+    const counts = new Map(saved.map(({ brokerName, config }) => [brokerName, config.writeQueueNums]));
     if (order === true) {
-      const queues = writeQueues ?? 8;
-      await admin.nameServers.setOrder(topic, masters.map(({ brokerName }) => `${brokerName}:${queues}`).join(';'));
+      await addToOrderList(admin, topic, counts, where.brokerAddr === undefined ? missed : undefined);
+    } else if (writeQueues !== undefined && saved.some(({ config }) => config.order)) {
+      await admin.nameServers.resizeOrder(topic, counts);
     }
+    const settingsLines = saved.map(({ config }) => topicLine(config, attributes));
     const view = done(masters.map(({ address }) => `create topic to ${address} success.`));
     return { ...view, lines: [...view.lines, ...new Set(settingsLines)] };
   },
@@ -68,10 +75,23 @@ export const updateTopicList = clusterChange({
     ),
     ...brokerOrCluster,
   },
-  async run({ admin }, { file, ...where }) {
+  async run(context, { file, ...where }) {
+    const { admin } = context;
     const topics = readList<TopicConfig>(file, 'topicName');
     const masters = await admin.brokers.masters(brokerSelectorOf(where));
-    await changeEach(masters, ({ address }) => admin.topics.saveAll(address, topics));
+    await changeEach(masters, async (master) => {
+      // A user may be allowed to change these topics, but not to list all.
+      const existing = await admin.topics.configs(master.address).catch(() => []);
+      const before = new Map(existing.map((one) => [one.topicName, one]));
+      for (const topic of topics) await warnOfStrandedBacklog(context, master, before.get(topic.topicName), topic);
+      await admin.topics.saveAll(master.address, topics);
+    });
+    for (const { topicName, writeQueueNums } of topics.filter((one) => one.order && one.writeQueueNums >= 0)) {
+      await admin.nameServers.resizeOrder(
+        topicName,
+        new Map(masters.map(({ brokerName }) => [brokerName, writeQueueNums])),
+      );
+    }
     return done(masters.map(({ address }) => `created ${topics.length} topics at ${address}`));
   },
 });

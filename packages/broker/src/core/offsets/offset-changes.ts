@@ -111,13 +111,15 @@ export class OffsetChanges {
   /**
    * Records where a group that consumes from the end of a queue has started. Unlike a routine commit this must not be
    * lost: the next master would start the group at the new end, skipping the messages in between.
+   * @returns whether all were written
    */
-  start(starts: readonly StartOffset[]): void {
+  start(starts: readonly StartOffset[]): boolean {
     const perRecord = Math.ceil(this.deps.metadataLog.maxRecordBytes / START_BYTES);
     for (let at = 0; at < starts.length; at += perRecord) {
       const changes = starts.slice(at, at + perRecord).map((start) => this.starts.change('', start));
-      this.deps.metadataLog.append([...changes, this.starts.change('', undefined)]);
+      if (!this.deps.metadataLog.append([...changes, this.starts.change('', undefined)])) return false;
     }
+    return true;
   }
 
   /** The changes that remove all offsets of groups. */

@@ -7,6 +7,7 @@ import { mustRun } from '../harness/run-command';
 import { Sandbox } from '../harness/sandbox';
 import { shellSectionsOf } from '../harness/shell-sections';
 import { interopSuite } from '../support/interop-suite';
+import { proceduresUnderTraffic } from './operations-under-traffic';
 
 const ROOT = join(E2E_ROOT, '..');
 const SECTIONS = shellSectionsOf('docs/operations.md');
@@ -15,11 +16,14 @@ const SEND = 'mqadmin sendMessage -t Orders -p';
 const DOCTOR = 'mqadmin doctor -a "$CONTROLLERS" --grace-period 0';
 
 it('covers every section of the operations manual that has commands', () => {
-  const source = readFileSync(__filename, 'utf8');
+  const files = [__filename, join(__dirname, 'operations-under-traffic.ts')];
+  const source = files.map((file) => readFileSync(file, 'utf8')).join();
   expect(
     [...SECTIONS.keys()].filter((heading) => SECTIONS.get(heading) !== '' && !source.includes(`'${heading}'`)),
   ).toEqual([]);
 });
+
+interopSuite('the operations manual, under traffic', ['namespaces'], proceduresUnderTraffic);
 
 interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
   let directory: string;

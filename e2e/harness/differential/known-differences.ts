@@ -388,6 +388,18 @@ const BEHAVIOR: readonly KnownDifference[] = [
     reason: 'They keep their own offsets. RocketMQ reports success, but tells only the first member that pulls.',
   },
   {
+    what: 'A group that has read a topic gets offsets at the start of added queues',
+    reason: 'In RocketMQ it counts as a new group there, and can skip their messages.',
+  },
+  {
+    what: 'A group that pops a dead-letter topic starts with its first attempt',
+    reason: 'RocketMQ counts the attempts of the first group, so its proxy delivers no dead letter.',
+  },
+  {
+    what: 'A broker’s total lag includes popped messages until their ack',
+    reason: 'Otherwise it would be 0 while a consumer hangs. The offsets are the same as in RocketMQ.',
+  },
+  {
     what: 'Lag includes the backlog at a broker that lacks the group, and excludes the offsets of a broadcasting group',
     reason:
       'The former would expire unnoticed, and the latter never advance. RocketMQ’s `consumerProgress` does not ask such a broker.',

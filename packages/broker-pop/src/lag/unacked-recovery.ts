@@ -18,7 +18,7 @@ const MARGIN_MS = 2000;
 
 interface Deps {
   readonly log: Pick<LeaderLog, 'now' | 'end' | 'inheritedEnd'>;
-  readonly store: Pick<MessageStore, 'scan' | 'maxOffsetInQueue' | 'queueOffsetAt' | 'dispatchedOffset'>;
+  readonly store: Pick<MessageStore, 'scan' | 'reads' | 'maxOffsetInQueue' | 'queueOffsetAt' | 'dispatchedOffset'>;
   readonly offsets: GroupOffsets;
   readonly pendingTimers: Pick<BrokerCore['pendingTimers'], 'oldestOffset' | 'earliestSlotMs'>;
   readonly redelivery: Pick<Redelivery, 'isObsolete'>;
@@ -56,6 +56,7 @@ export class UnackedRecovery {
   /**
    * @param firstOpenMs the revive time of the oldest checkpoint that the revivers have read and not finished
    * @returns whether more work is ready
+   * @throws NotCached
    */
   run(now: Now, firstOpenMs: number): boolean {
     const { log, pendingTimers } = this.deps;
@@ -70,7 +71,7 @@ export class UnackedRecovery {
   /** @returns whether more work is ready */
   private rebuild(): boolean {
     const { log, store } = this.deps;
-    this.next ??= this.firstOffset();
+    this.next ??= store.reads.attempt(() => this.firstOffset());
     if (store.dispatchedOffset() < this.logEnd) return false;
     this.end ??= store.maxOffsetInQueue(TIMER_TOPIC, 0);
     if (this.next < this.end) this.next = this.read(this.next);
@@ -90,7 +91,9 @@ export class UnackedRecovery {
   /** Reads one batch, and skips a damaged record. @returns the next queue offset */
   private read(from: number): number {
     const { store, filter } = this.deps;
-    const { chunks, nextBeginOffset } = store.scan(TIMER_TOPIC, 0, from, READ_RECORDS, READ_BYTES, filter);
+    const { chunks, nextBeginOffset } = store.reads.attempt(() =>
+      store.scan(TIMER_TOPIC, 0, from, READ_RECORDS, READ_BYTES, filter),
+    );
     for (const bytes of chunks) for (const { at } of recordsOf(bytes)) this.take(decodeMessage(bytes, at), from);
     return Math.max(from + 1, nextBeginOffset);
   }

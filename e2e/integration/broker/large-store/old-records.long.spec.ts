@@ -1,4 +1,6 @@
+import { pair } from '@batonmq/message';
 import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { ForwardingHeader } from '@batonmq/protocol/internals';
 import { RequestCode } from '@batonmq/remoting';
 import { switchMaster } from '../../support/raw-client';
 import { ColdGroup, range } from './cold-group';
@@ -110,5 +112,37 @@ it('a commit after a switch reads the end of its queue once, however many loads 
   const offsets = read.mock.calls.filter(([topic]) => topic === 'Orders').map(([, , offset]) => offset);
   expect(offsets.length).toBeGreaterThan(new Set(offsets).size);
   expect(offsets).toEqual(offsets.toSorted((a, b) => a - b));
+  expect(cold.violations).toEqual([]);
+});
+
+it('retried sends read no old index entries, and are still stored once', async () => {
+  const cold = await ColdGroup.start(1, { maxHashSlotNum: '20000', maxIndexNum: '80000' });
+  const keysOf = (message: number) => range(400).map((key) => Math.imul(400 * message + key, 2_654_435_761));
+  await cold.all(100, (message) => cold.send('Orders', 0, { KEYS: keysOf(message).join(' ') }));
+  await cold.cluster.world.run(60_000);
+  await cold.evict();
+  const resend = (index: number) => {
+    const marks = ForwardingHeader.encodeSome({ isResend: true, sendId: `send-${index}` });
+    const header = { b: 'Orders', e: 0, i: pair('UNIQ_KEY', `id-${7919 * index}`), ...marks };
+    return cold.invoke(RequestCode.SEND_MESSAGE_V2, header, 'm');
+  };
+  await cold.run(resend(0));
+  await cold.all(200, resend);
+  await cold.all(200, resend);
+  expect(cold.broker.store.maxOffsetInQueue('Orders', 0)).toBe(300);
+  expect(cold.violations).toEqual([]);
+});
+
+it('subscriptions to lite topics find their start in the background', async () => {
+  const cold = await ColdGroup.start(1);
+  await cold.group.createTopic('Replies', '+message.type=LITE');
+  const attributes = { '+lite.bind.topic': 'Replies', '+lite.sub.model': 'Exclusive' };
+  await cold.run(cold.admin.groups.save(cold.group.master.address, { groupName: 'gateway', attributes }));
+  await cold.all(100, (index) => cold.send('Replies', 0, { __LITE_TOPIC: `s${index}` }));
+  await cold.age();
+  const liteTopicSet = range(100).map((index) => `s${index}`);
+  const change = { action: 'PARTIAL_ADD', clientId: 'one', topic: 'Replies', group: 'gateway', liteTopicSet };
+  const body = JSON.stringify({ subscriptionSet: [{ ...change, offsetOption: { type: 'TIMESTAMP', value: 1 } }] });
+  expect(await cold.run(cold.invoke(RequestCode.LITE_SUBSCRIPTION_CTL, {}, body))).toMatchObject({ code: 0 });
   expect(cold.violations).toEqual([]);
 });

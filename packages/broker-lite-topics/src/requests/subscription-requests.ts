@@ -1,3 +1,4 @@
+import { NotCached } from '@batonmq/broker-store/internals';
 import { declareLimit } from '@batonmq/host';
 import { yieldToEventLoop, type LimitName } from '@batonmq/host/internals';
 import { liteQueueName, liteTopicProblem } from '@batonmq/message/internals';
@@ -89,8 +90,11 @@ export class SubscriptionRequests {
     const inParts = async (names: readonly string[], work: (part: string[]) => unknown): Promise<void> => {
       for (let at = 0; at < names.length; at += NAMES_PER_TICK) {
         if (at > 0) await yieldToEventLoop(this.service.core.host.timers);
+        const part = names.slice(at, at + NAMES_PER_TICK);
+        const loaded = this.loadPositions(subscriber, part, change);
+        if (loaded !== undefined) await loaded;
         if (session.clients.get(clientId) !== client) throw busy(`the consumer ${clientId} has left ${group}`);
-        await work(names.slice(at, at + NAMES_PER_TICK));
+        await work(part);
       }
     };
     const all = [...new Set(liteTopicSet)];
@@ -106,6 +110,32 @@ export class SubscriptionRequests {
     for (const name of client.liteTopics) if (!wanted.has(name)) session.unsubscribe(client, name);
     await inParts(this.reserveRestored(subscriber, names), (part) => this.restore(subscriber, part));
     client.isComplete = true;
+  }
+
+  /**
+   * Loads what a change reads about these lite topics. The change itself cannot be interrupted and repeated.
+   * @returns undefined if all of that is cached
+   */
+  private loadPositions(
+    { state, session: { group } }: Subscriber,
+    names: readonly string[],
+    { action, offsetOption }: LiteSubscriptionChange,
+  ): Promise<unknown> | undefined {
+    if (!group.isExclusive && offsetOption === undefined && action !== 'PARTIAL_REMOVE') return undefined;
+    const { reads } = this.service.core.store;
+    const read = (name: string): void => {
+      const position = state.cursors.get(group, name);
+      if (offsetOption !== undefined) this.offsetFor(offsetOption, position);
+    };
+    try {
+      reads.attempt(() => names.forEach(read));
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof NotCached)) throw error;
+      return reads.forEach(names, read).then(() => {
+        if (this.service.requireMaster().state !== state) throw busy('the master has changed');
+      });
+    }
   }
 
   /** For a whole list, so that one over the quota changes nothing, and again for each part. */

@@ -2,6 +2,7 @@ import type { Host, OpenFile } from '@batonmq/host';
 import type { Steps } from '@batonmq/host/internals';
 import { readInt64, writeInt64 } from '@batonmq/message/internals';
 import { LastMessage } from './last-message';
+import { RecentEntries } from './recent-entries';
 
 export const HEADER_BYTES = 40;
 const SLOT_BYTES = 4;
@@ -35,6 +36,7 @@ export interface ChainWalk {
 export class IndexFile {
   beginTimestamp = 0;
   endTimestamp = 0;
+  private readonly recent = new RecentEntries();
   beginPhy = 0;
   endPhy = 0;
   private usedSlots = 0;
@@ -187,6 +189,7 @@ export class IndexFile {
   put(hash: number, phy: number, storeTimestamp: number): void {
     this.sealing = false;
     const slots = this.slots as Int32Array;
+    this.recent.adding(this.count, this.endTimestamp, storeTimestamp);
     const slot = hash % this.slotCount;
     const found = slots[slot] as number;
     const previous = found > 0 && found <= this.count ? found : 0;
@@ -338,6 +341,7 @@ export class IndexFile {
       if (previous === 0) this.usedSlots--;
       this.count--;
     }
+    this.recent.truncateTo(this.count);
     this.truncations++;
     if (this.count < this.sum[0]) this.sum = NO_SUM;
     if (this.count <= 1) this.endPhy = Math.min(this.beginPhy, phy);
@@ -363,7 +367,8 @@ export class IndexFile {
     const next = { file: this, entry: walk.next?.file === this ? walk.next.entry : undefined };
     walk.next = next;
     let number = next.entry ?? this.slotOf(hash);
-    while (number > 0 && number < this.count) {
+    const first = this.recent.firstSince(begin - 1000);
+    while (number >= first && number < this.count) {
       next.entry = number;
       if (walk.stepsLeft-- <= 0) return false;
       const { source, at } = this.entry(number, entry);

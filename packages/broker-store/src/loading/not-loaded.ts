@@ -56,6 +56,12 @@ export class NotCached extends NotLoaded {
     this.bytes += Math.max(range.bytes, PAGE_BYTES);
   }
 
+  /** Adds the bytes that follow those of the interrupted read, for a reader that goes through a file in order. */
+  readAhead(bytes: number): void {
+    const [first] = this.ranges;
+    this.add(first && { file: first.file, position: first.position + first.bytes, bytes });
+  }
+
   /** Tries a read that will follow the interrupted one, and adds what it lacks. `read` must have no effects. */
   addRead(read: () => unknown): void {
     try {

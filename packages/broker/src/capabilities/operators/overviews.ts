@@ -14,6 +14,7 @@ type Deps = Pick<
   | 'store'
   | 'queues'
   | 'loadWaits'
+  | 'lag'
   | 'topics'
   | 'offsets'
   | 'offsetChanges'

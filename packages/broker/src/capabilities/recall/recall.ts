@@ -85,7 +85,7 @@ export class Recall {
   ) {}
 
   readonly handle = (incoming: Incoming<typeof Requests.RecallMessage>) =>
-    this.deps.loadWaits.readThrough(incoming, () => this.recall(incoming));
+    this.deps.loadWaits.writeThrough(incoming, () => this.recall(incoming));
 
   /** @throws NotCached before it has stored the marker */
   private recall({ header, request, peer, reply }: Incoming<typeof Requests.RecallMessage>): Promise<Response> {

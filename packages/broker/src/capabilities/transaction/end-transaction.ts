@@ -53,7 +53,7 @@ export class EndTransaction {
     // Only the half queue can confirm that the offset is that of a half message.
     await this.deps.queues.untilDispatched(end.commitLogOffset, request);
     if (transactions.leader === undefined) await this.deps.budgets.holding(request, () => transactions.whenReady());
-    return this.deps.loadWaits.readThrough(incoming, () => this.attempt(incoming, arrivedMs));
+    return this.deps.loadWaits.writeThrough(incoming, () => this.attempt(incoming, arrivedMs));
   };
 
   /** @throws NotCached before it has changed anything */

@@ -80,3 +80,14 @@ it('builds a report only when the previous one has been read', async () => {
   await world.run(1000);
   expect(build).toHaveBeenCalledTimes(2);
 });
+
+it.each(['closed', 'busy'] as const)('completes a write whose connection is %s after its load', async (state) => {
+  const { world, waits, peer, held, readOf } = fixture();
+  const commit = jest.fn().mockImplementationOnce(() => {
+    throw new NotLoaded(() => Promise.resolve());
+  });
+  void waits.writeThrough(readOf('commit'), commit);
+  peer[state] = true;
+  await world.run(1000);
+  expect([commit.mock.calls.length, held.bytes]).toEqual([2, 0]);
+});

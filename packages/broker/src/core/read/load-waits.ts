@@ -43,8 +43,8 @@ export class LoadWaits {
    * a consumer on a slow link could lose their turn every time.
    */
   private readonly readyByPeer = new Map<Peer, Ready[]>();
-  /** Resolves when the last report of each user has ended. */
-  private readonly reportsByUser = new Map<string | undefined, Promise<unknown>>();
+  /** Resolves when the last report of each user has ended. Without access control, each connection counts as one. */
+  private readonly reportsByUser = new Map<string | Peer, Promise<unknown>>();
 
   constructor(
     private readonly host: {
@@ -63,6 +63,26 @@ export class LoadWaits {
    * @throws RequestRejected SYSTEM_BUSY if the sender has no memory left for waiting requests
    */
   readThrough(read: Read, handle: (isRepeat: boolean) => Outcome, tryAgain = busy): Outcome {
+    const { peer } = read;
+    return this.repeating(read, handle, (repeat) =>
+      this.whenWritable(peer, () => repeat(peer.closed || peer.busy ? tryAgain : undefined)),
+    );
+  }
+
+  /**
+   * Like `readThrough`, for a request that changes something and has a small response. It takes effect even if its
+   * connection has closed or is full, because the sender of a one-way commit would never learn that it must try again.
+   */
+  writeThrough(read: Read, handle: () => Outcome): Outcome {
+    return this.repeating(read, handle, (repeat) => repeat());
+  }
+
+  /** @param schedule is called after each load. It calls `repeat`, with a response if the request is given up */
+  private repeating(
+    read: Read,
+    handle: (isRepeat: boolean) => Outcome,
+    schedule: (repeat: (giveUp?: () => Response) => void) => void,
+  ): Outcome {
     const { peer, request } = read;
     let loads = 0;
     let archiveLoads = 0;
@@ -75,15 +95,15 @@ export class LoadWaits {
         if (++loads >= MAX_LOADS || (!(error instanceof NotCached) && ++archiveLoads >= MAX_ARCHIVE_LOADS))
           return busy();
         const held = this.holderOf(request).reserve(entryBytes(request));
-        const repeat = (): void => {
+        const repeat = (giveUp?: () => Response): void => {
           held.release();
-          respond(read, peer.closed || peer.busy ? tryAgain : attempt);
+          respond(read, giveUp ?? attempt);
         };
         const fail = (failure: unknown): void => {
           held.release();
           peer.fail(request, failure);
         };
-        error.loaded.then(() => this.whenWritable(peer, repeat), fail);
+        error.loaded.then(() => schedule(repeat), fail);
         return undefined;
       }
     };
@@ -105,7 +125,7 @@ export class LoadWaits {
   }
 
   private report({ peer, request }: Read, build: () => Promise<Response>): undefined {
-    const { user } = peer;
+    const user = peer.user ?? peer;
     const held = this.holderOf(request).reserve(entryBytes(request));
     const ended: Promise<unknown> = Promise.resolve(this.reportsByUser.get(user))
       .then(() => (peer.closed || peer.busy ? undefined : build()))

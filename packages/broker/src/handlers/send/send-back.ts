@@ -57,7 +57,7 @@ export class SendBack {
   ) {}
 
   readonly handle = (incoming: Incoming<typeof Requests.ConsumerSendMsgBack>) =>
-    this.deps.loadWaits.readThrough(incoming, () => this.sendBack(incoming));
+    this.deps.loadWaits.writeThrough(incoming, () => this.sendBack(incoming));
 
   private sendBack({ header, request }: Incoming<typeof Requests.ConsumerSendMsgBack>): Promise<Response> {
     this.requireMaster();

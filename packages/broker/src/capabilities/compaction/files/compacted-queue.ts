@@ -6,6 +6,7 @@ import { BrokerError } from '../../../errors';
 import { CompactedSegment, fits, type CompactedLayout, type SegmentHost, type StoredRecord } from './compacted-segment';
 import { KeyedRecord, eachKeyedRecord } from './keyed-record';
 import { OffsetMap } from './offset-map';
+import { whileCached } from './while-cached';
 
 /** Staging directory for the output of a compaction. */
 const WORK = 'compacting';
@@ -231,7 +232,7 @@ export class CompactedQueue {
       const isSpent = filterBudget(filter);
       const wants = (size: number): boolean =>
         !isSpent(skippedBytes) && (chunks.length === 0 || bytes + size <= maxBytes);
-      for (const record of recordsFrom(this.segments, offset, wants)) {
+      for (const record of whileCached(recordsFrom(this.segments, offset, wants))) {
         next = record.base + 1;
         if (filter?.matchesTags?.(record.tagsCode) === false || filter?.matchesMessage?.(record.bytes, 0) === false) {
           skippedBytes += skipCost(record.size);

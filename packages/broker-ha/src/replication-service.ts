@@ -4,7 +4,6 @@ import type { RemotingCommand, Response } from '@batonmq/remoting';
 import { checkLog } from './check-log';
 import type { ReplicaAddresses } from './controller/replica-addresses';
 import type { ReplicatedCallback, ReplicationOutcome } from './core/replication-waiters';
-import type { SyncStateSet } from './core/sync-state-set';
 import { withDefaults, type ReplicationOptions } from './default-options';
 import type { HaOptions, RoleListener } from './options';
 import type { ReplicaGroup, ReplicationState } from './replica-group';
@@ -260,9 +259,9 @@ export class ReplicationService implements ReplicaGroup {
     return this.requests.runtimeInfo();
   }
 
-  /** The master's SyncStateSet, for simulations that check its invariants. @internal */
-  get syncStateSet(): SyncStateSet | undefined {
-    return this.mastership?.set;
+  /** For simulations: the first invariant that the master's SyncStateSet breaks. @internal */
+  brokenInvariant(): string | undefined {
+    return this.mastership?.set.brokenInvariant();
   }
 
   private get mastership(): Mastership | undefined {

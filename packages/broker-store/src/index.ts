@@ -21,3 +21,4 @@ export { reportText } from './inspect/report-text';
 export type { IndexReport, QueueReport, SegmentReport, StoreProblem, StoreReport } from './inspect/report';
 
 export { exportLmqs } from './lmq/export-lmqs';
+export type { StorageCondition } from './replica-log';

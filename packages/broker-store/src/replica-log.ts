@@ -40,7 +40,7 @@ export interface ReplicaLogHooks {
 }
 
 /** What decides whether this store is fit for a master. */
-interface StorageCondition {
+export interface StorageCondition {
   /** The disk is so full that writes are rejected, or are about to be. */
   readonly isFull: boolean;
   /** The disk is above `diskMaxUsedSpaceRatio`. */

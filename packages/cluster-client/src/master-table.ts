@@ -74,11 +74,11 @@ export class MasterTable implements MasterLookup {
   private async fetch(): Promise<void> {
     const { needed } = this;
     this.needed = undefined;
-    const { brokerAddrTable, clusterAddrTable } = await this.nameServers.clusterInfo(needed);
+    const { groups, clusterAddrTable } = await this.nameServers.clusterInfo(needed);
     const masters = new Map<string, string>();
     const replicas = new Map<string, string[]>();
     let changed = false;
-    for (const [brokerName, { brokerAddrs }] of Object.entries(brokerAddrTable)) {
+    for (const { brokerName, brokerAddrs } of groups) {
       replicas.set(brokerName, Object.values(brokerAddrs));
       const before = this.masters.get(brokerName);
       const master = brokerAddrs[MASTER_ID];

@@ -1,7 +1,9 @@
 import { World } from '@batonmq/simulator';
 import { NameServerChoice, type Listing } from './name-server-choice';
 
-type Masters = Listing['masters'];
+type Masters = readonly (string | undefined)[];
+
+const listing = (masters: Masters): Listing => ({ masters: new Map(masters.map((one, at) => [`group-${at}`, one])) });
 
 function setUp() {
   const world = new World({ seed: 1 });
@@ -12,11 +14,11 @@ function setUp() {
     let result: Masters | undefined;
     const askOthers = (): Map<string, Promise<Listing>> => {
       asked();
-      return new Map([['second', new Promise<Listing>((resolve) => second && resolve({ masters: second }))]]);
+      return new Map([['second', new Promise<Listing>((resolve) => second && resolve(listing(second)))]]);
     };
     world.after(0, () => {
-      void choice.bestAnswer('orders', { masters: first }, askOthers).then(({ masters }) => {
-        result = masters;
+      void choice.bestAnswer('orders', listing(first), askOthers).then(({ masters }) => {
+        result = [...masters.values()];
       });
     });
     world.after(100, () => {});
@@ -50,6 +52,12 @@ it('asks once a second about a group that really has no master, and stays', asyn
   for (let count = 0; count < 30; count++) await lookUp(['a1', undefined], ['a1', undefined]);
   expect(asked).toHaveBeenCalledTimes(3);
   expect(choice.preferred).toBeUndefined();
+});
+
+it('combines name servers that each know one of two masters', async () => {
+  const { lookUp } = setUp();
+  for (let count = 0; count < 15; count++)
+    expect(await lookUp(['a1', undefined], [undefined, 'b1'])).toEqual(['a1', 'b1']);
 });
 
 it('does not wait for a name server that is down', async () => {

@@ -1,9 +1,10 @@
 import type { Host } from '@batonmq/host';
 import { LRUCache } from 'lru-cache';
 
-/** A name server's answer, with the master of each replica group that it lists; undefined if the group has none. */
+/** A name server's answer. */
 export interface Listing {
-  readonly masters: readonly (string | undefined)[];
+  /** The `host:port` of the master of each replica group that it lists, by name; undefined if the group has none. */
+  readonly masters: ReadonlyMap<string, string | undefined>;
 }
 
 /** What is remembered about one question: the route of a topic, or the list of all groups. */
@@ -13,6 +14,8 @@ interface Question {
   listedMs: number;
   /** When the other name servers may be asked again. Infinity while they are being asked. */
   nextComparisonMs: number;
+  /** The masters that the other name servers have named in the last comparison, by group. */
+  readonly named: Map<string, string>;
 }
 
 const COMPARISON_INTERVAL_MS = 1000;
@@ -49,25 +52,37 @@ export class NameServerChoice {
    * @param key identifies the question
    * @param first the answer of the preferred name server
    * @param askOthers sends the question to the others, and returns their answers by address
-   * @returns the best answer that has arrived in time
+   * @returns the best answer that has arrived in time, with the masters that it lacks and another one has
    */
   async bestAnswer<T extends Listing>(key: string, first: T, askOthers: () => Map<string, Promise<T>>): Promise<T> {
-    const { clock, timers, log } = this.host;
-    const question = this.questions.get(key) ?? { groups: 0, listedMs: -Infinity, nextComparisonMs: -Infinity };
+    const question: Question = this.questions.get(key) ?? {
+      groups: 0,
+      listedMs: -Infinity,
+      nextComparisonMs: -Infinity,
+      named: new Map(),
+    };
     this.questions.set(key, question);
-    const nowMs = clock.monotonicMs();
-    const isInDoubt = this.scoreOf(first) < Math.max(1, question.groups, first.masters.length);
-    if (first.masters.length >= question.groups || nowMs - question.listedMs > MISSING_GROUP_MS) {
-      question.groups = first.masters.length;
+    const nowMs = this.host.clock.monotonicMs();
+    const isInDoubt = this.scoreOf(first) < Math.max(1, question.groups, first.masters.size);
+    if (first.masters.size >= question.groups || nowMs - question.listedMs > MISSING_GROUP_MS) {
+      question.groups = first.masters.size;
       question.listedMs = nowMs;
     }
-    if (!isInDoubt || nowMs < question.nextComparisonMs) return first;
+    if (!isInDoubt) question.named.clear();
+    if (!isInDoubt || nowMs < question.nextComparisonMs) return completed(first, question);
+    return completed(await this.compare(question, first, askOthers()), question);
+  }
 
+  private async compare<T extends Listing>(question: Question, first: T, others: Map<string, Promise<T>>): Promise<T> {
+    const { clock, timers, log } = this.host;
     question.nextComparisonMs = Infinity;
+    question.named.clear();
     let best = first;
-    const comparisons = [...askOthers()].map(async ([nameServer, pending]) => {
+    const comparisons = [...others].map(async ([nameServer, pending]) => {
       const answer = await pending;
+      rememberMasters(answer, question);
       if (this.scoreOf(answer) > this.scoreOf(best)) {
+        rememberMasters(best, question);
         log.info({ nameServer, before: this.preferred }, 'changing to a name server that knows more working masters');
         best = answer;
         this.preferred = nameServer;
@@ -87,9 +102,20 @@ export class NameServerChoice {
   private scoreOf({ masters }: Listing): number {
     const sinceMs = this.host.clock.monotonicMs() - FAILING_MS;
     let score = 0;
-    for (const master of masters) {
+    for (const master of masters.values()) {
       if (master !== undefined) score += (this.failedAtMs.get(master) ?? -Infinity) > sinceMs ? 0.5 : 1;
     }
     return score;
   }
+}
+
+function rememberMasters({ masters }: Listing, { named }: Question): void {
+  for (const [name, master] of masters) if (master !== undefined) named.set(name, master);
+}
+
+/** No single name server may know all masters, as when two machines with a master each cannot reach each other. */
+function completed<T extends Listing>(answer: T, { named }: Question): T {
+  if (named.size === 0) return answer;
+  const masters = new Map([...answer.masters].map(([name, master]) => [name, master ?? named.get(name)]));
+  return { ...answer, masters };
 }

@@ -1,6 +1,7 @@
 import { textOf } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
 import { Requests, type TopicRouteData } from '@batonmq/protocol';
+import type { BrokerData } from '@batonmq/protocol/internals';
 import {
   ResponseCode,
   type OutgoingRequest,
@@ -101,16 +102,17 @@ export class NameServers {
    * @throws ClientError NO_NAME_SERVER
    * @internal
    */
-  routeResponse(
+  async routeResponse(
     header: RequestHeader<typeof Requests.GetRouteInfoByTopic>,
   ): Promise<{ response: RemotingCommand; route: TopicRouteData | undefined }> {
     const type = Requests.GetRouteInfoByTopic;
     const request = type.request({ ...header, acceptStandardJsonOnly: true });
-    return this.lookUp(header.topic.length > MAX_TOPIC_LENGTH ? '' : header.topic, request, (response) => {
-      const hasRoute = response.code === ResponseCode.SUCCESS && response.body !== undefined;
-      const route = hasRoute ? type.response.body.of(response) : undefined;
-      return { response, route, masters: route?.brokerDatas.map(({ brokerAddrs }) => brokerAddrs[MASTER_ID]) ?? [] };
-    });
+    const { response, route, masters } = await this.lookUp(
+      header.topic.length > MAX_TOPIC_LENGTH ? '' : header.topic,
+      request,
+      decodeRoute,
+    );
+    return { response, route: route && { ...route, brokerDatas: withMasters(route.brokerDatas, masters) } };
   }
 
   /**
@@ -119,16 +121,18 @@ export class NameServers {
    * @throws ClientError NO_NAME_SERVER, REQUEST_FAILED
    * @internal
    */
-  clusterInfo(needed?: string) {
+  async clusterInfo(needed?: string) {
     const type = Requests.GetBrokerClusterInfo;
-    return this.lookUp(ALL_GROUPS, type.request({}), (response) => {
+    const answer = await this.lookUp(ALL_GROUPS, type.request({}), (response) => {
       const { brokerAddrTable, clusterAddrTable } = type.response.body.of(
         succeeded(response, 'fetching the cluster info'),
       );
-      const masters = Object.values(brokerAddrTable).map(({ brokerAddrs }) => brokerAddrs[MASTER_ID]);
-      if (needed !== undefined && !Object.hasOwn(brokerAddrTable, needed)) masters.push(undefined);
-      return { brokerAddrTable, clusterAddrTable, masters };
+      const groups = Object.entries(brokerAddrTable).map(([brokerName, group]) => ({ ...group, brokerName }));
+      const masters = mastersIn(groups);
+      if (needed !== undefined && !masters.has(needed)) masters.set(needed, undefined);
+      return { groups, clusterAddrTable, masters };
     });
+    return { groups: withMasters(answer.groups, answer.masters), clusterAddrTable: answer.clusterAddrTable };
   }
 
   /** See `MasterLookup.reportFailure`. @internal */
@@ -185,4 +189,23 @@ export class NameServers {
   private invokeAt(address: string, request: OutgoingRequest, timeoutMs = this.options.timeoutMs ?? 1000) {
     return this.client.invoke(address, this.options.sign?.(request, address) ?? request, timeoutMs);
   }
+}
+
+function decodeRoute(response: RemotingCommand) {
+  const hasRoute = response.code === ResponseCode.SUCCESS && response.body !== undefined;
+  const route = hasRoute ? Requests.GetRouteInfoByTopic.response.body.of(response) : undefined;
+  return { response, route, masters: mastersIn(route?.brokerDatas ?? []) };
+}
+
+function mastersIn(groups: readonly BrokerData[]): Map<string, string | undefined> {
+  return new Map(groups.map(({ brokerName, brokerAddrs }) => [brokerName, brokerAddrs[MASTER_ID]]));
+}
+
+/** Adds the masters that only other name servers have named. */
+function withMasters(groups: readonly BrokerData[], masters: Listing['masters']): BrokerData[] {
+  return groups.map((group) => {
+    const master = masters.get(group.brokerName);
+    if (master === undefined || master === group.brokerAddrs[MASTER_ID]) return group;
+    return { ...group, brokerAddrs: { ...group.brokerAddrs, [MASTER_ID]: master } };
+  });
 }

@@ -4,7 +4,7 @@ import type { SimulatedCluster } from '@batonmq/testing';
 export function checkSyncStateSets({ brokers, otherBrokers }: SimulatedCluster): void {
   for (const nodes of [brokers, otherBrokers]) {
     for (const { name, service } of nodes) {
-      const broken = service?.replication?.syncStateSet?.brokenInvariant();
+      const broken = service?.replication?.brokenInvariant();
       if (broken !== undefined) throw new Error(`${name} breaks an invariant of the SyncStateSet: ${broken}`);
     }
   }

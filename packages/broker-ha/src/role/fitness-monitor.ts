@@ -30,6 +30,8 @@ const DELETION_DELAY_MS = 10_000;
 /** After a deletion was delayed in vain, the following ones are not, or they could fall behind the producers. */
 const DELETION_RETRY_MS = 60_000;
 
+const slowLimitOf = (patienceMs: number): number => Math.min(SLOW_FACTOR * patienceMs, PATIENCE_MS.max);
+
 const UNREACHABLE: Problem = {
   kind: 'unreachable',
   reason: 'running slaves could not copy from this broker; check brokerIP2, haListenPort and the firewall',
@@ -47,6 +49,8 @@ export class FitnessMonitor {
   private problem: Problem | undefined;
   private hasSteppedDown = false;
   private readonly patienceMs = new Backoff(PATIENCE_MS);
+  /** Apart from that for handovers, which say nothing about how fast the successors' disks are. */
+  private readonly diskPatienceMs = new Backoff(PATIENCE_MS);
   private readonly reachability = new Reachability();
   private lastCheckMs = Infinity;
   private lastStallMs = -Infinity;
@@ -129,19 +133,21 @@ export class FitnessMonitor {
     // After a stall, the slaves' connections may still be waiting to be accepted.
     const hasEligibleReplica = this.hasEligibleReplica && nowMs - this.lastStallMs > QUERY_INTERVAL_MS;
     const shortage = { hasEligibleReplica, acks: set.acksOutside(), written: set.written };
-    reachability.observeShortage(shortage, this.slowLimitMs(nowMs), nowMs);
+    reachability.observeShortage(shortage, slowLimitOf(this.patienceMs.valueAt(nowMs)), nowMs);
   }
 
   private findHungDisk(nowMs: number): Problem | undefined {
     const { disk } = this.deps;
     if (this.hasSteppedDown) return disk.overdueWait({ flushMs: PATIENCE_MS.min, syncMs: PATIENCE_MS.min }, Infinity);
-    const limits = { flushMs: this.patienceMs.valueAt(nowMs), syncMs: this.slowLimitMs(nowMs) };
-    return disk.overdueWait(limits, nowMs - this.lastStallMs);
+    const flushMs = this.diskPatienceMs.valueAt(nowMs);
+    return disk.overdueWait({ flushMs, syncMs: slowLimitOf(flushMs) }, nowMs - this.lastStallMs);
   }
 
   private findOtherProblem(nowMs: number): Problem | undefined {
+    const { mastership, disk } = this.deps;
+    const hungDisk = mastership === undefined ? disk.overdueSync(slowLimitOf(PATIENCE_MS.min)) : undefined;
+    if (hungDisk !== undefined) return hungDisk;
     if (this.reachability.isUnreachable(nowMs)) return UNREACHABLE;
-    if (this.deps.mastership === undefined) return this.deps.disk.overdueSync(SLOW_FACTOR * PATIENCE_MS.min);
     return this.allowDeletion && DELETING;
   }
 
@@ -155,7 +161,7 @@ export class FitnessMonitor {
     }
     if (deadDisk === undefined || this.hasSteppedDown || !this.mayStepDown(deadDisk)) return;
     this.hasSteppedDown = true;
-    if (deadDisk.kind === 'disk-hung') this.patienceMs.raise(nowMs);
+    if (deadDisk.kind === 'disk-hung') this.diskPatienceMs.raise(nowMs);
     this.host.log.error(
       { reason: deadDisk.reason },
       'commit log not writable; stepping down and suspending heartbeats',
@@ -178,12 +184,19 @@ export class FitnessMonitor {
     const before = this.problem;
     this.problem = problem;
     if (problem?.kind === before?.kind) return;
-    // The wait also lets the slaves report the same problem. An unreachable master has already waited.
-    this.handOverAtMs = problem === UNREACHABLE ? nowMs : nowMs + this.patienceMs.valueAt(nowMs);
+    this.handOverAtMs = nowMs + this.firstWaitMs(nowMs);
     this.deps.session.heartbeat();
     if (problem !== undefined && problem !== DELETING && this.logLimiter.due(problem.kind)) {
       this.host.log.warn({ reason: problem.reason }, 'this broker is unfit to be master');
     }
+  }
+
+  /** The wait before the first handover for a problem. It also lets the slaves report the same problem. */
+  private firstWaitMs(nowMs: number): number {
+    // An unreachable master has waited already. A deletion cannot wait long, and cannot make the role circle either,
+    // because the former master lacks the files afterwards.
+    if (this.problem === UNREACHABLE) return 0;
+    return this.problem === DELETING ? PATIENCE_MS.min : this.patienceMs.valueAt(nowMs);
   }
 
   /** A handover waits for the sends in progress, which a hung disk does not complete. */
@@ -218,10 +231,6 @@ export class FitnessMonitor {
     const nowMs = this.now();
     this.patienceMs.raise(nowMs);
     this.handOverAtMs = nowMs + this.patienceMs.valueAt(nowMs);
-  }
-
-  private slowLimitMs(nowMs: number): number {
-    return Math.min(SLOW_FACTOR * this.patienceMs.valueAt(nowMs), PATIENCE_MS.max);
   }
 
   private now(): number {

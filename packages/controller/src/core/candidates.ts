@@ -86,10 +86,10 @@ export function chooseMaster(group: ReplicaGroupState, live: LiveView): Choice {
   const chosen = best.isDamaged === true || best.isStopping === true ? substituteFor(group, live, best) : best;
   const asSafe = [...group.replicas.keys()]
     .flatMap((id) => electable(live, group, id) ?? [])
-    .filter((one) => one === chosen || isAsSafe(group, live, one, chosen));
+    .filter((one) => one === chosen || isAsSafe(group, live, one, chosen) || mayProveAsSafe(group, live, one, chosen));
   const fittest = fittestOf(asSafe);
   const builtIn = fittest.includes(chosen) ? chosen : (preferredOf(fittest) as LiveBroker);
-  const wanted = fittest.find(({ brokerId }) => brokerId === live.policyChoice);
+  const wanted = fittest.find((one) => one.brokerId === live.policyChoice && isAsSafe(group, live, one, chosen));
   return { ...choice, brokerId: (wanted ?? builtIn).brokerId };
 }
 
@@ -128,6 +128,16 @@ function isAsSafe(group: ReplicaGroupState, live: LiveView, wanted: LiveBroker, 
   if (wanted.isDamaged === true || wanted.isStopping === true) return false;
   if (wanted.hasLostTail === true && chosen.hasLostTail !== true) return false;
   return wanted.maxOffset >= chosen.maxOffset || (ground(wanted) === 'complete' && allSendReports(group));
+}
+
+/**
+ * Whether a member is as safe as `chosen`, except that its log seems shorter. Under traffic, that is so for whichever
+ * sent its heartbeat earlier. Such a member can be tried first: if its log is really shorter, its acceptance elects the
+ * longer one.
+ */
+function mayProveAsSafe(group: ReplicaGroupState, live: LiveView, wanted: LiveBroker, chosen: LiveBroker): boolean {
+  if (!allSendReports(group) || !isCheckedLater(group, wanted) || wanted.sinceRestartMs !== undefined) return false;
+  return isAsSafe(group, live, { ...wanted, maxOffset: chosen.maxOffset }, chosen);
 }
 
 /**

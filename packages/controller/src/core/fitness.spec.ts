@@ -21,7 +21,17 @@ describe('an election', () => {
   });
 
   it.each([1, 2])('with inSyncReplicas=%i, prefers the longer log of an unfit replica', (copies) => {
-    expect(new Group(copies).failOver({ 2: 90, 3: FULL })).toBe(3);
+    const group = new Group(copies);
+    expect(group.failOver({ 2: 90, 3: FULL })).toBeUndefined();
+    group.accept({ 2: 90, 3: FULL });
+    expect(group.serving).toBe(3);
+  });
+
+  it.each([1, 2])('with inSyncReplicas=%i, does not let an older heartbeat cost the backlog', (copies) => {
+    const group = new Group(copies);
+    group.elect({ 2: FEWER_FILES, 3: { ...ALL_FILES, maxOffset: 90 } });
+    group.accept({ 2: FEWER_FILES, 3: ALL_FILES });
+    expect(group.serving).toBe(3);
   });
 });
 
@@ -31,6 +41,8 @@ describe('the resignation of an unfit master', () => {
   it.each<[string, Ends, number]>([
     ['elects a fit member', { 1: FULL, 2: FULL, 3: 90 }, 3],
     ['elects one that only lacks files', { 1: { ...ALL_FILES, ...FULL }, 2: FEWER_FILES }, 2],
+    ['with a full disk, tries one that was unreachable', { 1: FULL, 2: { unfit: 'unreachable' } }, 2],
+    ['fails if both are unreachable', { 1: { unfit: 'unreachable' }, 2: { unfit: 'unreachable' } }, 1],
     ['fails if the master has recovered', { 1: 100, 2: 100 }, 1],
     ['fails if the others are unfit or stopping', { 1: FULL, 2: FULL, 3: { isStopping: true } }, 1],
     [

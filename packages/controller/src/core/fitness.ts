@@ -19,8 +19,17 @@ export function fittestOf<T extends FitnessReport>(replicas: readonly T[]): read
 
 /** Whether it would help if the unfit `master` gave its role to `replica`. False if the master is fit. */
 export function canDoBetter(replica: FitnessReport, master: FitnessReport): boolean {
-  if (master.unfit === undefined || replica.unfit !== undefined) return false;
-  return master.unfit !== 'deleting' || (replica.isLowOnSpace !== true && !lacksFilesOf(replica, master));
+  switch (master.unfit) {
+    case undefined:
+      return false;
+    case 'unreachable':
+      return replica.unfit === undefined;
+    case 'deleting':
+      return replica.unfit === undefined && replica.isLowOnSpace !== true && !lacksFilesOf(replica, master);
+    default:
+      // The master's disk is known to reject sends, while the network of a former master may have been repaired.
+      return replica.unfit === undefined || replica.unfit === 'unreachable';
+  }
 }
 
 function preferring<T>(all: readonly T[], isPreferred: (one: T) => boolean): readonly T[] {

@@ -208,7 +208,7 @@ export class NodeNetwork implements Network {
         ...target,
         ...readOptions(bufferBytes, (bytes) => connection?.arrivedInReadBuffer(bytes)),
       });
-      const socket = tlsOptions ? tlsModule().connect({ host, socket: tcpSocket, ...tlsOptions }) : tcpSocket;
+      let socket = tcpSocket;
       const fail = (code: 'CONNECT_FAILED' | 'CONNECT_TIMEOUT', text: string, cause?: unknown): void => {
         clearTimeout(timer);
         socket.destroy();
@@ -221,12 +221,19 @@ export class NodeNetwork implements Network {
       const checkDescriptors = (): void => this.admission.connected(tcpSocket);
       setImmediate(checkDescriptors);
       tcpSocket.once('lookup', () => setImmediate(checkDescriptors));
-      socket.once(secure === undefined ? 'connect' : 'secureConnect', () => {
+      const onConnected = (): void => {
         clearTimeout(timer);
         connection = new NodeConnection(socket, this.log);
         connection.tcpSocket = tcpSocket;
         socket.removeListener('error', onError);
         resolve(connection);
+      };
+      // TLS starts only on a connected socket. Until then, Node.js replaces the socket's handle for each address of the
+      // host that it tries, which crashes the process if TLS has already taken the handle.
+      tcpSocket.once('connect', () => {
+        if (tlsOptions === undefined) return onConnected();
+        socket = tlsModule().connect({ host, socket: tcpSocket, ...tlsOptions });
+        socket.on('error', onError).once('secureConnect', onConnected);
       });
     });
   }

@@ -1,5 +1,5 @@
 export { MessageStore, type QueueRange } from './message-store';
-export { ReplicaLog } from './replica-log';
+export { ReplicaLog, type StorageCondition } from './replica-log';
 export { StoreError, type StoreErrorCode } from './errors';
 export { DYNAMIC_STORE_OPTIONS, type StoreOptions } from './options';
 export type { AcceptedPut, BatchInput, MessageInput, PutResult, PutStatus, RejectedPut } from './put/messages';
@@ -21,4 +21,3 @@ export { reportText } from './inspect/report-text';
 export type { IndexReport, QueueReport, SegmentReport, StoreProblem, StoreReport } from './inspect/report';
 
 export { exportLmqs } from './lmq/export-lmqs';
-export type { StorageCondition } from './replica-log';

@@ -1,6 +1,6 @@
 import { join, dirname } from 'node:path';
 import { Admin, type ReplicaGroup } from '@batonmq/admin';
-import { textOf } from '@batonmq/host';
+import { textOf, type Host } from '@batonmq/host';
 import { isSameAddress, joinAddress } from './address';
 import { bindKeys } from './bind-keys';
 import {
@@ -37,6 +37,11 @@ export interface LocalClusterOptions {
   readonly namesrvProperties?: Readonly<Record<string, string>>;
   /** Credentials of a Super user; needed if the properties enable access control. */
   readonly credentials?: { readonly accessKey: string; readonly secretKey: string };
+  /**
+   * The host of the admin client; needed if the properties enforce TLS.
+   * @internal
+   */
+  readonly adminHost?: Host;
   /** Also start a gRPC proxy, where 5.x clients connect. */
   readonly proxy?: boolean;
   readonly proxyProperties?: Readonly<Record<string, string>>;
@@ -128,6 +133,7 @@ export class LocalCluster {
     this.adminClient = new Admin({
       nameServers: this.namesrvAddress,
       controllers: this.controllers,
+      ...(this.options.adminHost && { host: this.options.adminHost }),
       ...(this.options.credentials === undefined ? {} : { credentials: this.options.credentials }),
     });
     try {

@@ -1,12 +1,12 @@
 // One application with one user, which must see no rejection, disconnection or loss. Prints a JSON line per workload.
-// Needs Linux, OpenSSL and the ports of the secure example. The workloads are fixed, so that builds can be compared.
+// Needs Linux, OpenSSL and the ports of `npm start`. The workloads are fixed, so that builds can be compared.
 //
 // node tools/bench/limits/application.mjs [--build CHECKOUT] [--profiles defaults,acl,secure] [--only PATTERN]
 import { setTimeout as sleep } from 'node:timers/promises';
 import { optionsOf } from '../../support/options.mjs';
 import { report } from '../capacity/usage.mjs';
 import { Client, Code, GrpcClient, batchOf } from './client.mjs';
-import { Cluster, GRPC, MASTER, PROXY } from './cluster.mjs';
+import { Cluster, GRPC, MASTER, MASTER_NODE, PROXY } from './cluster.mjs';
 import { Tally, eventually, inParallel, succeeded, times } from './tally.mjs';
 
 const options = optionsOf(import.meta.url, {
@@ -121,7 +121,7 @@ async function provisioning({ connect, topic, tally }) {
 async function masterKill(cluster) {
   const topic = 'app-kill';
   const clients = await openConnections(1000, { connect: () => cluster.connect(PROXY, 'app'), topic });
-  cluster.kill('broker-n0');
+  cluster.kill(MASTER_NODE);
   const attempts = new Tally();
   const startMs = performance.now();
   const recovered = await Promise.all(
@@ -158,7 +158,7 @@ const WORKLOADS = [
 
 async function measure(cluster, path, workload, topic) {
   const [address, Type] = PATHS[path];
-  const usage = () => [performance.now(), cluster.cpuMs('broker-n0'), cluster.cpuMs('proxy')];
+  const usage = () => [performance.now(), cluster.cpuMs(MASTER_NODE), cluster.cpuMs('proxy')];
   const tally = new Tally();
   let before = usage();
   const connect = () => cluster.connect(address, 'app', Type);
@@ -197,8 +197,8 @@ for (const profile of options.profiles.split(',')) {
       report(name, { profile, path, ...result });
     }
   }
-  report('peak memory', { profile, brokerMb: cluster.peakMb('broker-n0'), proxyMb: cluster.peakMb('proxy') });
+  report('peak memory', { profile, brokerMb: cluster.peakMb(MASTER_NODE), proxyMb: cluster.peakMb('proxy') });
   if (profile === 'secure' && selected.test('master kill')) report('master kill', await masterKill(cluster));
-  cluster.stop();
+  await cluster.stop();
 }
 process.exit();

@@ -1,27 +1,37 @@
-// A name server with a controller, two replicas and a proxy, from the configuration files of the secure example.
-import { execFileSync, fork } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+// A LocalCluster with two replicas, a proxy and the security keys of the secure example, and its users and clients.
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { nodeHost, silentLog } from '@batonmq/host';
 import { cpuMsOf, processTreeOf, sum } from '../capacity/usage.mjs';
 import { Client, Code } from './client.mjs';
 import { succeeded, until } from './tally.mjs';
 
-export const [MASTER, PROXY, GRPC, CONTROLLER] = [30911, 8080, 8081, 9878].map((port) => `127.0.0.1:${port}`);
+const NAMESRV_PORT = 9876;
+export const [MASTER, PROXY, GRPC] = [10911, 8082, 8081].map((port) => `127.0.0.1:${port}`);
+export const MASTER_NODE = 'broker-a/1';
 
 /** The keys of the example that only say where the nodes are. */
 const TOPOLOGY = /^(?:broker|enableController|controller|namesrv|allAck|listenPort|storePath|rocketMQ|remotingAccess)/;
-const ACCESS_CONTROL = /^(?:auth|innerClient|initAuth)/;
 const PROFILES = {
-  defaults: (line) => TOPOLOGY.test(line),
-  acl: (line) => TOPOLOGY.test(line) || ACCESS_CONTROL.test(line),
-  secure: () => true,
+  defaults: () => false,
+  acl: (key) => /^(?:auth|innerClient|initAuth)/.test(key),
+  secure: (key) => !TOPOLOGY.test(key),
 };
+
+/** A host whose connections use these TLS options. */
+function hostWith(tls) {
+  const host = nodeHost(silentLog);
+  const connect = host.network.connect.bind(host.network);
+  host.network.connect = (address) => connect({ ...address, tls });
+  return host;
+}
 
 export class Cluster {
   #directory = mkdtempSync(join(tmpdir(), 'batonmq-limits-'));
-  #children = new Map();
+  #local;
   #clients = [];
   #passwords = {};
   #tls;
@@ -30,24 +40,34 @@ export class Cluster {
   constructor(build, profile) {
     this.build = resolve(build);
     this.profile = profile;
-    process.on('exit', () => this.stop());
+    process.on('exit', () => this.#discard());
   }
 
-  /** @param keys further lines for the configuration of each node */
-  async start(users, keys = []) {
+  /** @param keys further properties of each node */
+  async start(users, keys = {}) {
     execFileSync('sh', [join(this.build, 'deploy/conf/secure/setup.sh')], { cwd: this.#directory, stdio: 'ignore' });
     this.#passwords.admin = /"password":"(\w+)"/.exec(this.#read('namesrv.conf'))[1];
     if (this.profile === 'secure') {
       this.#tls = { ca: this.#read('authority.crt'), cert: this.#read('client.crt'), key: this.#read('client.key') };
     }
     this.admin = new Client(this.target(MASTER, 'admin'));
-    await this.#launch('namesrv', 'mqnamesrv', keys);
-    await this.#launch('broker-n0', 'mqbroker', keys);
-    await until('a master', async () => (await this.admin.createGroup('ready')).code === 0);
-    await this.#launch('broker-n1', 'mqbroker', keys);
-    await until('two replicas', async () => (await this.state()).syncStateSet?.length === 2);
+    const { LocalCluster } = createRequire(import.meta.url)(join(this.build, 'packages/batonmq'));
+    this.#local = new LocalCluster({
+      directory: this.#directory,
+      port: NAMESRV_PORT,
+      nameServers: 1,
+      brokers: 2,
+      proxy: true,
+      namesrvProperties: { ...this.#keysOf('namesrv'), ...keys },
+      brokerProperties: { ...this.#keysOf('broker-n0'), ...keys },
+      proxyProperties: { remotingAccessAddr: '127.0.0.1', ...this.#keysOf('proxy'), ...keys },
+      credentials: this.target(MASTER, 'admin').credentials,
+      adminHost: this.#tls && hostWith(this.#tls),
+    });
+    await this.#local.start();
+    const { name } = await this.#local.masterNode();
+    if (name !== MASTER_NODE) throw new Error(`expected ${MASTER_NODE} to be master, found ${name}`);
     if (this.profile !== 'defaults') for (const user of users) await this.#createUser(user);
-    await this.#launch('proxy', 'mqproxy', keys);
     return this;
   }
 
@@ -78,21 +98,18 @@ export class Cluster {
     await until('a route', async () => (await client.route(topic)).code === 0);
   }
 
-  async state() {
-    const client = new Client(this.target(CONTROLLER, 'admin'));
-    const { code, body, extFields } = await client.call(Code.CONTROLLER_GET_REPLICA_INFO, { brokerName: 'broker-a' });
-    client.close();
-    return code === 0 ? { ...JSON.parse(body), masterEpoch: Number(extFields.masterEpoch) } : {};
+  state() {
+    return this.#local.groupState();
   }
 
   /** Includes the processes that a supervisor has started. */
   pidsOf(name) {
-    const { pid, exitCode, signalCode } = this.#children.get(name);
-    return exitCode === null && signalCode === null ? processTreeOf(pid) : [];
+    const { pid } = this.#local.node(name);
+    return pid === undefined ? [] : processTreeOf(pid);
   }
 
   pids() {
-    return [...this.#children.keys()].flatMap((name) => this.pidsOf(name));
+    return this.#local?.nodes.flatMap(({ name }) => this.pidsOf(name)) ?? [];
   }
 
   cpuMs(name) {
@@ -106,13 +123,17 @@ export class Cluster {
 
   kill(name) {
     for (const pid of this.pidsOf(name)) process.kill(pid, 'SIGKILL');
-    this.#children.delete(name);
   }
 
-  stop() {
+  async stop() {
     this.closeClients();
     this.admin?.close();
-    for (const name of this.#children.keys()) this.kill(name);
+    await this.#local.stop();
+    this.#discard();
+  }
+
+  #discard() {
+    for (const pid of this.pids()) process.kill(pid, 'SIGKILL');
     rmSync(this.#directory, { recursive: true, force: true, maxRetries: 5 });
   }
 
@@ -120,19 +141,11 @@ export class Cluster {
     return readFileSync(join(this.#directory, 'secure', name), 'utf8');
   }
 
-  async #launch(name, program, keys) {
-    const cwd = this.#directory;
-    const file = join(this.#directory, `${name}.conf`);
-    const lines = this.#read(`${name}.conf`).split('\n').filter(PROFILES[this.profile]);
-    writeFileSync(file, [...lines, ...keys].join('\n'));
-    const log = openSync(`${file}.log`, 'a');
-    const env = { ...process.env, HOME: cwd, BATONMQ_LOG_OUTPUT: 'stderr' };
-    const cli = join(this.build, 'packages', program, 'dist/cli.js');
-    // In a session of its own, as in production: Linux divides CPU time between sessions first.
-    const child = fork(cli, ['-c', file], { detached: true, cwd, env, stdio: ['ignore', log, log, 'ipc'] });
-    this.#children.set(name, child);
-    const [event] = await Promise.race([once(child, 'message'), once(child, 'exit')]);
-    if (event !== 'ready') throw new Error(`${name} did not start:\n${readFileSync(`${file}.log`, 'utf8')}`);
+  /** The profile's properties from one of the example's files, with absolute paths. */
+  #keysOf(node) {
+    const text = this.#read(`${node}.conf`).replaceAll('= secure/', `= ${this.#directory}/secure/`);
+    const entries = [...text.matchAll(/^([\w.]+) = (.*)$/gm)].map(([, key, value]) => [key, value]);
+    return Object.fromEntries(entries.filter(([key]) => PROFILES[this.profile](key)));
   }
 
   async #createUser(username) {

@@ -1,6 +1,6 @@
 // Six floods by one user, beside a quiet user, on the secure example with quotas and a connection limit. No process may
 // die, the master must stay, and the quiet user must get no error. Prints a JSON line per flood. The list of floods is
-// fixed. Needs Linux, OpenSSL and the ports of the secure example.
+// fixed. Needs Linux, OpenSSL and the ports of `npm start`.
 //
 // node tools/bench/limits/floods.mjs [--build CHECKOUT] [--no-quotas] [--seconds 6] [--only PATTERN]
 import { once } from 'node:events';
@@ -9,7 +9,7 @@ import { Worker } from 'node:worker_threads';
 import { optionsOf } from '../../support/options.mjs';
 import { report } from '../capacity/usage.mjs';
 import { Code, QUEUES, batchOf } from './client.mjs';
-import { Cluster, MASTER, PROXY } from './cluster.mjs';
+import { Cluster, MASTER, MASTER_NODE, PROXY } from './cluster.mjs';
 import { Tally, inParallel, succeeded, times } from './tally.mjs';
 
 const options = optionsOf(import.meta.url, {
@@ -58,7 +58,7 @@ async function flood(cluster, { width, request, addresses = [MASTER, PROXY] }) {
   return tally.summary();
 }
 
-const cluster = await new Cluster(options.build, 'secure').start(['noisy', 'quiet'], ['maxConnections=500']);
+const cluster = await new Cluster(options.build, 'secure').start(['noisy', 'quiet'], { maxConnections: '500' });
 for (const topic of ['quiet', 'noisy', 'noisy-backlog', 'noisy-empty']) await cluster.createTopic(topic);
 await inParallel(64, 4, async () => succeeded(await cluster.admin.sendBatch('noisy-backlog', batchOf(16, 65_536))));
 if (!options['no-quotas']) succeeded(await cluster.admin.call(Code.UPDATE_QUOTA, { username: 'noisy', ...QUOTA }));
@@ -78,5 +78,5 @@ for (const name of Object.keys(FLOODS).filter((one) => new RegExp(options.only).
   if (died + failovers + direct.errors + proxied.errors !== 0) process.exitCode = 1;
   report(name, { direct, proxied, died, failovers, noisy });
 }
-report('peak memory', { brokerMb: cluster.peakMb('broker-n0'), proxyMb: cluster.peakMb('proxy') });
+report('peak memory', { brokerMb: cluster.peakMb(MASTER_NODE), proxyMb: cluster.peakMb('proxy') });
 process.exit();

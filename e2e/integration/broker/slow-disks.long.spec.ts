@@ -4,6 +4,8 @@ import { allowErrorLogs } from '../support/error-logs';
 import { settle } from '../support/traffic';
 
 const SYNC_MS = 1500;
+/** Stands for the response that asks the caller to repeat a change, which has no code of its own. */
+const NOT_CONFIRMED = -1;
 const QUEUES = {
   defaultTopic: 'TBW102',
   readQueueNums: '1',
@@ -27,7 +29,8 @@ async function begin(brokers: number, brokerProperties: Record<string, string> =
   const client = new RemotingClient(cluster.client('client'));
   const ask = async (code: number, header: Record<string, string>, body?: Buffer): Promise<number> => {
     const { address } = cluster.master ?? cluster.brokers[0]!;
-    return (await client.invoke(address, { code, header, ...(body && { body }) }, 30_000)).code;
+    const response = await client.invoke(address, { code, header, ...(body && { body }) }, 30_000);
+    return response.remark?.includes('the change is not confirmed') ? NOT_CONFIRMED : response.code;
   };
   const send = (topic: string, name = 'TAGS', value = 'a'): Promise<number> => {
     const header = { a: 'shop', b: topic, c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0' };
@@ -37,7 +40,10 @@ async function begin(brokers: number, brokerProperties: Record<string, string> =
   return { cluster, world: cluster.world, ask, send, slowDown };
 }
 
-it('with ASYNC_FLUSH, slow disks delay no send and cause no election', async () => {
+/** These cover the five seconds after which the brokers repeat their periodic syncs. */
+const START_TIMES_MS = [0, 625, 1250, 1875, 2500, 3125, 3750, 4375];
+
+it.each(START_TIMES_MS)('with ASYNC_FLUSH, slow disks delay no send and cause no election (+%d ms)', async (ms) => {
   const { cluster, world, ask, send, slowDown } = await begin(2, {
     allAckInSyncStateSet: 'true',
     enableLmq: 'true',
@@ -54,9 +60,7 @@ it('with ASYNC_FLUSH, slow disks delay no send and cause no election', async () 
     ask(RequestCode.UPDATE_AND_CREATE_TOPIC, { topic, ...QUEUES, attributes });
   for (const topic of ['Prices', 'Old']) await settle(cluster, create(topic, '+cleanup.policy=COMPACTION'));
   await settle(cluster, send('Old', 'KEYS'));
-  // A change times out if it has to wait for three of these syncs. Whether it does depends on the brokers' periodic
-  // work, so the disks slow down at a fixed time after their start, however long the founding of the group took.
-  await world.run(12_200 - world.now());
+  await world.run(10_000 + ms);
   slowDown(SYNC_MS);
   const mode = { topic: 'Orders', consumerGroup: 'billing', mode: 'POP', popShareQueueNum: 0 };
   const changes = [
@@ -85,7 +89,11 @@ it('with ASYNC_FLUSH, slow disks delay no send and cause no election', async () 
   ];
   const codes: number[] = [];
   void (async () => {
-    for (const change of changes) codes.push(await change());
+    for (const change of changes) {
+      // A change times out if it has to wait for three syncs, which depends on the brokers' periodic work.
+      const code = await change();
+      codes.push(code === NOT_CONFIRMED ? await change() : code);
+    }
   })();
   let longestMs = 0;
   for (let count = 0; count < 1000 && codes.length < changes.length; count++) {

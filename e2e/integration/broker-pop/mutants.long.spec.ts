@@ -1,4 +1,5 @@
 import { CheckpointWriter, ReviveTracker } from '@batonmq/broker-pop/internals';
+import { seeds } from '../support/depth';
 import { runPopping, verdictOf } from './popping-run';
 
 // Mutants: the simulation must detect messages that are never redelivered.
@@ -9,14 +10,11 @@ it('detects messages popped without a checkpoint', async () => {
   expect(verdictOf(await runPopping(1, 'kill')).invisible.length).toBeGreaterThan(0);
 });
 
-it('detects a new master that skips open checkpoints', async () => {
+it.each(seeds(1, 5))('detects a new master that skips open checkpoints (seed %i)', async (seed) => {
   jest.spyOn(ReviveTracker.prototype, 'progress', 'get').mockImplementation(function (this: ReviveTracker) {
     return this.next - 1;
   });
-  // Only a failover while the reviver holds an open checkpoint exposes this mutant, and not every seed has one.
-  let invisible = 0;
-  for (let seed = 1; seed <= 10 && invisible === 0; seed++) {
-    invisible = verdictOf(await runPopping(seed, 'kill')).invisible.length;
-  }
-  expect(invisible).toBeGreaterThan(0);
+  // The sends last for longer than the invisible time, so the reviver holds open checkpoints at both failovers.
+  const run = await runPopping(seed, 'kill', {}, 800, 6000);
+  expect(verdictOf(run).invisible.length).toBeGreaterThan(0);
 });

@@ -124,6 +124,7 @@ export async function runPopping(
   end: 'kill' | 'crash' | 'partition',
   more: Record<string, string> = {},
   messages = 150,
+  failoverAfterMs?: number,
 ): Promise<PoppingRun> {
   const flushDiskType = end === 'crash' ? 'SYNC_FLUSH' : 'ASYNC_FLUSH';
   const cluster = new SimulatedCluster({ seed, brokerProperties: { flushDiskType, ...more } });
@@ -172,7 +173,7 @@ export async function runPopping(
     () => (messages >= 1000 ? 1 : 5 + chance(20)),
   );
   for (let round = 0; round < 2; round++) {
-    await world.run(1000 + chance(4000));
+    await world.run(failoverAfterMs ?? 1000 + chance(4000));
     await replaceMaster(cluster, end, chance);
   }
   await cluster.until('all is sent', 120_000, () => count > messages);

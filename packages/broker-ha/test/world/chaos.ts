@@ -1,6 +1,7 @@
 import { RequestCode } from '@batonmq/remoting';
 import type { HaOptions } from '../../src';
 import { Group, type SimulatedReplica } from './group';
+import { epochs as recordedEpochs } from './steps';
 import { UntrustedPeer } from './untrusted-peer';
 
 /**
@@ -13,7 +14,7 @@ import { UntrustedPeer } from './untrusted-peer';
 export class Chaos {
   readonly group: Group;
   private readonly random: () => number;
-  private readonly untrustedPeer: UntrustedPeer;
+  readonly untrustedPeer: UntrustedPeer;
   private loseRate = 0;
   private silent = false;
   private faultOnSetChange = false;
@@ -42,7 +43,26 @@ export class Chaos {
     this.check();
   }
 
-  private async trafficFor(ms: number): Promise<void> {
+  /** Runs a script instead of random faults, on a group whose master is b1. */
+  async follow(script: (chaos: Chaos) => Promise<void>): Promise<void> {
+    await this.group.form();
+    await this.trafficFor(100);
+    await script(this);
+    // A replica refuses to truncate what it has confirmed, so after a loss the group would not recover.
+    await this.group.until('there is a master', () => this.group.master() !== undefined, 30_000);
+    const present = new Set(this.group.master()?.log.texts());
+    const lost = this.group.acks.filter(({ text }) => !present.has(text));
+    if (lost.length > 0) throw new Error(`${lost.length} acknowledged messages are lost`);
+    await this.recover();
+    this.check();
+    const recorded = recordedEpochs(this.group.byId(1));
+    const epoch = this.group.acks.at(-1)?.epoch;
+    if (!recorded.split(' ').some((entry) => entry.startsWith(`${epoch}-`))) {
+      throw new Error(`epoch ${epoch} has messages, but is not recorded: ${recorded}`);
+    }
+  }
+
+  async trafficFor(ms: number): Promise<void> {
     const { group } = this;
     const endMs = group.world.now() + ms;
     while (group.world.now() < endMs) {

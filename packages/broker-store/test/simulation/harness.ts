@@ -69,7 +69,7 @@ export class Harness {
     const drawn = randomRunConfig((world.random as Prng).split(`weather ${seed}`));
     this.runConfig = { ...drawn, ...more, options: { ...drawn.options, ...more.options } };
     this.machine.disk.writeBackRate = this.runConfig.writeBackRate;
-    this.isMaster = this.runConfig.role === 'alone' || this.prng.chance(0.4);
+    this.isMaster = this.runConfig.role === 'alone' || this.runConfig.script !== undefined || this.prng.chance(0.4);
   }
 
   get fileSize(): number {
@@ -86,8 +86,8 @@ export class Harness {
 
   // ---- crashes ----
 
-  armDeath(): void {
-    this.operationsLeft = 1 + this.prng.int(this.prng.chance(0.5) ? 10 : 60);
+  armDeath(operations = 1 + this.prng.int(this.prng.chance(0.5) ? 10 : 60)): void {
+    this.operationsLeft = operations;
     this.howToDie = this.prng.chance(this.runConfig.powerLosses) ? 'power' : 'kill';
   }
 

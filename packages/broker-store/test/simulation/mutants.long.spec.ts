@@ -2,34 +2,21 @@ import { lmqBugs } from './lmq-bugs';
 import { type Mutant, mutatedStore } from './mutant';
 import { simulate } from './simulation';
 import type { RunConfig } from './run-config';
+import { ASYNC_FLUSH, CONTROLLED, LARGE_FILES, RARE_QUEUE_SYNCS, SIX_QUEUES, script } from './scripts';
 
-/** Every mutant must be caught within this many seeds. */
-const SEEDS = 400;
 const DEPTH = Number(process.env['BATONMQ_DEPTH'] ?? 1);
 
 interface Bug extends Mutant {
   readonly name: string;
   /** Matches the invariants that may catch it. */
   readonly caughtBy: RegExp;
+  /** With a script, every seed must catch the bug. Without one, random runs search for it. */
   readonly runConfig?: Partial<RunConfig>;
-  /** Needs many seeds, so it runs only in `npm run test:deep`. */
+  /** Needs many random runs, so it runs only in `npm run test:deep`. */
   readonly rare?: true;
   /** A second mutation that disables a safeguard which would mask the first. */
   readonly also?: Mutant;
 }
-
-/** One queue, whose topic is deleted now and then. */
-const USED_AGAIN: Partial<RunConfig> = {
-  role: 'controlled',
-  deletions: true,
-  targets: { topics: 1, queues: 1 },
-  options: { enableControllerMode: true },
-};
-
-const WITH_LMQS: Partial<RunConfig> = {
-  targets: { topics: 2, queues: 1 },
-  options: { enableLmq: true, enableMultiDispatch: true },
-};
 
 /** Makes recovery trust the written mark without verifying it. */
 const skipMarkVerification: Mutant = {
@@ -41,6 +28,7 @@ const skipMarkVerification: Mutant = {
 const bugs: readonly Bug[] = [
   {
     name: 'SYNC_FLUSH acknowledges unsynced data',
+    runConfig: script(['put', 'tick', 'acknowledge', 'power loss']),
     file: 'put/put-service.ts',
     find: 'return this.sync ? this.flusher.flushed : this.deps.commitLog.writtenEnd;',
     replace: 'return this.deps.commitLog.writtenEnd;',
@@ -48,7 +36,7 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'what is written during a sync counts as synced by it',
-    rare: true,
+    runConfig: script(['put', 'tick', 'put', 'acknowledge', 'power loss']),
     file: 'log/log-flusher.ts',
     find: 'this.flushed = Math.max(this.flushed, Math.min(target, this.log.writtenEnd));',
     replace: 'this.flushed = this.log.writtenEnd;',
@@ -56,6 +44,7 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'only the newest file is synced',
+    runConfig: script(['put', 'put', 'acknowledge', 'power loss']),
     file: 'log/commit-log.ts',
     find: `      await this.series.syncFile(start);
     }
@@ -67,6 +56,7 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'the directory entry of a new log file is not synced',
+    runConfig: script(['put', 'acknowledge', 'power loss']),
     file: 'log/commit-log.ts',
     find: '    await this.files.syncDirs(unsyncedDirs);',
     replace: '',
@@ -74,34 +64,26 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'a failed sync is ignored',
+    runConfig: script(['fail syncs', 'put', 'put', 'put', 'acknowledge', 'repair', 'power loss'], LARGE_FILES),
     file: 'log/log-flusher.ts',
     find: "this.log.fail('syncing the commit log failed', cause);",
     replace: 'void cause; this.flushed = target;',
     caughtBy: /acknowledged messages survive|consumed messages survive/,
-    runConfig: { faults: true, powerLosses: 1 },
   },
   {
     name: 'after a failed sync the page cache is trusted',
+    runConfig: script(
+      ['fail syncs', 'put', 'put', 'put', 'acknowledge', 'repair', 'put', 'acknowledge', 'power loss'],
+      LARGE_FILES,
+    ),
     file: 'log/log-repair.ts',
     find: '    log.series.write(bytes, 0, bytes.length, at);',
     replace: '',
     caughtBy: /acknowledged messages survive|consumed messages survive/,
-    // Later writes to the same page would mask the bug, so use files larger than one page. It takes a failed sync of a
-    // full page, a repair and a power loss, in this order: long runs with no other faults have that in about one seed
-    // of seven.
-    runConfig: {
-      role: 'alone',
-      faults: 'sync',
-      damage: false,
-      steps: 100,
-      writeBackRate: 0,
-      targets: { topics: 1, queues: 1 },
-      powerLosses: 1,
-      options: { enableControllerMode: false, flushDiskType: 'SYNC_FLUSH', mappedFileSizeCommitLog: 65_536 },
-    },
   },
   {
     name: 'truncate-then-crash: a truncation is not synced',
+    runConfig: script(['put', 'acknowledge', 'truncate', 'power loss']),
     file: 'log/commit-log.ts',
     find: '    this.truncateInFiles(offset);\n    await this.series.sync();',
     replace: '    this.truncateInFiles(offset);',
@@ -109,6 +91,7 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'cut-comes-back: a truncation leaves the bytes',
+    runConfig: script(['put', 'acknowledge', 'truncate', 'kill']),
     file: 'file-series.ts',
     find: `    const file = this.file(last);
     file.truncateSync(position - last);`,
@@ -117,6 +100,7 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'shared-queue-offset: next offsets are the ends of the queues',
+    runConfig: script(['change role', 'put', 'put', 'change role', 'put', 'acknowledge'], CONTROLLED),
     file: 'replica-log.ts',
     find: 'queue.nextOffset = nextAfter(header.queueOffset, queue.nextOffset);',
     replace: '',
@@ -124,6 +108,7 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'dispatch continues above the confirm offset',
+    runConfig: script(['put', 'acknowledge', 'wait'], CONTROLLED),
     file: 'dispatch/dispatch-service.ts',
     find: 'dispatcher.run(this.confirmOffset(), DISPATCH_PER_TICK)',
     replace: 'dispatcher.run(Infinity, DISPATCH_PER_TICK)',
@@ -131,6 +116,7 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'recovery shows everything, confirmed or not',
+    runConfig: script(['put', 'acknowledge', 'kill'], CONTROLLED),
     file: 'recovery/recover.ts',
     find: 'if (header.physicalOffset + size > confirmed) return;',
     replace: '',
@@ -138,6 +124,7 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'recovery begins where the log is safe but queues are not',
+    runConfig: script(['put', 'wait', 'put', 'wait', 'power loss'], RARE_QUEUE_SYNCS),
     file: 'checkpoint.ts',
     find: 'Math.min(this.logTimestamp, this.queuesTimestamp) - MARGIN_MS',
     replace: 'this.logTimestamp + MARGIN_MS',
@@ -152,6 +139,7 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'the index is not truncated with the log',
+    runConfig: script(['put', 'acknowledge', 'check', 'truncate', 'put', 'acknowledge', 'check']),
     file: 'store/store-services.ts',
     find: '      this.deps.index?.truncateAbove(offset);',
     replace: '',
@@ -159,71 +147,100 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'times may go back under a new master',
+    runConfig: script(['change role', 'put', 'put', 'change role', 'put', 'acknowledge'], CONTROLLED),
     file: 'store/store-services.ts',
     find: 'deps.appender.lastTimestamp = Math.max(deps.appender.lastTimestamp, timestamp);',
     replace: 'void timestamp;',
     caughtBy: /times do not go back|queue/,
-    runConfig: { role: 'controlled', options: { enableControllerMode: true } },
   },
   {
     name: 'records are accepted without checking CRC and offset',
+    runConfig: script(['put', 'tick', 'power loss'], ASYNC_FLUSH, LARGE_FILES, { steps: 300 }),
     file: 'recovery/scan-log.ts',
     find: 'holds && !(offset >= this.tornFrom && this.check.isTorn(header, cursor.buffer, cursor.at))',
     replace: 'true',
     caughtBy: /log/,
-    runConfig: { powerLosses: 1 },
   },
   {
     name: 'a reset queue reuses its offsets',
-    rare: true,
+    runConfig: script(
+      [
+        'put',
+        'acknowledge',
+        'confirm',
+        'delete topic',
+        'put',
+        'acknowledge',
+        'kill',
+        'confirm',
+        'check',
+        'put',
+        'acknowledge',
+      ],
+      CONTROLLED,
+    ),
     file: 'queue/consume-queue.ts',
     find: '      this.resetToEmpty();\n',
     replace: '      this.resetToEmpty();\n      this.nextOffset = 1;\n',
     caughtBy: /queue offsets are unique/,
-    runConfig: USED_AGAIN,
   },
   {
     name: 'a record at offset 0 does not reset its queue',
+    runConfig: script(
+      [
+        'put',
+        'put',
+        'put',
+        'acknowledge',
+        'confirm',
+        'delete topic',
+        'put',
+        'acknowledge',
+        'power loss',
+        'put',
+        'acknowledge',
+      ],
+      CONTROLLED,
+    ),
     file: 'replica-log.ts',
     find: 'return queueOffset === 0 ? count : ',
     replace: 'return ',
     caughtBy: /queue/,
-    runConfig: USED_AGAIN,
   },
   {
     name: 'after a power loss queues count as written, as after a kill',
+    runConfig: { powerLosses: 1 },
     file: 'store/written-mark.ts',
     find: 'line === this.line(Number(digits))',
     replace: 'true',
     also: skipMarkVerification,
     caughtBy: /queue|offset|log is intact|index is complete/,
-    runConfig: { powerLosses: 1 },
   },
   {
     name: 'queues count as written before they are',
+    runConfig: { powerLosses: 0 },
     file: 'store/housekeeping.ts',
     find: '    this.round ??=',
     replace: '    this.advanceWrittenMark(dispatcher.position);\n    this.round ??=',
     also: skipMarkVerification,
     caughtBy: /queue|offset/,
-    runConfig: { powerLosses: 0 },
   },
   {
     name: 'after a truncation queues count as written beyond it',
+    runConfig: script(['put', 'write queues', 'kill soon', 'truncate', 'put', 'acknowledge', 'kill'], SIX_QUEUES),
     file: 'store/store-services.ts',
     find: '      this.directoryLock.setWrittenMark(-1);',
     replace: '',
     also: skipMarkVerification,
     caughtBy: /queue|offset|log/,
-    runConfig: { powerLosses: 0 },
   },
   {
     name: 'rebuilt queues still count as written',
+    runConfig: { powerLosses: 0, interruptedStarts: 1, deletions: true, steps: 60 },
     file: 'recovery/recover.ts',
     find: '    deps.invalidateMark();',
     replace: '',
     caughtBy: /queue|offset|index is complete/,
-    runConfig: { powerLosses: 0, interruptedStarts: 1, deletions: true, steps: 60 },
   },
   {
     name: 'what the killed process wrote to queues counts as synced',
@@ -235,6 +252,7 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'what the killed process wrote to the log counts as synced',
+    runConfig: script(['put', 'tick', 'kill', 'power loss'], ASYNC_FLUSH),
     file: 'recovery/recover.ts',
     find: "  if (way !== 'stopped') for (const start of log.series.starts)",
     replace: "  if (way === 'lost') for (const start of log.series.starts)",
@@ -250,35 +268,61 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'parts of the log stay in memory after a truncation',
-    rare: true,
+    runConfig: script([
+      'put',
+      'put',
+      'put',
+      'put',
+      'wait',
+      'check',
+      'truncate',
+      'put',
+      'put',
+      'put',
+      'put',
+      'wait',
+      'check',
+    ]),
     file: 'store/store-services.ts',
     find: '      this.readService.reset();\n',
     replace: '',
-    caughtBy: /queue is contiguous|a consumer gets what was put/,
+    caughtBy: /log is intact|queue is contiguous|a consumer gets what was put/,
   },
-  ...lmqBugs.map((bug) => ({ caughtBy: /LMQ|lmqindex/, runConfig: WITH_LMQS, ...bug })),
+  ...lmqBugs.map((bug) => ({ caughtBy: /LMQ|lmqindex/, ...bug })),
 ];
 
 /** Verification could otherwise mask a written mark that is too high. */
 it('the written mark is correct without verification', async () => {
   const store = mutatedStore(skipMarkVerification);
-  for (let seed = 1; seed <= Math.min(10 * DEPTH, SEEDS / 4); seed++) {
+  for (let seed = 1; seed <= Math.min(10 * DEPTH, 100); seed++) {
     expect((await simulate(seed, store)).why).toBe('');
   }
 });
 
-describe('store mutants', () => {
-  it.each(bugs.filter(({ rare }) => DEPTH > 1 || !rare))('$name', async ({ caughtBy, runConfig, also, ...mutant }) => {
-    const store = mutatedStore(mutant, ...(also === undefined ? [] : [also]));
-    // LMQs take operations away from the other queues, so only their own bugs run with them.
-    const options = { enableLmq: false, ...runConfig?.options };
-    for (let seed = 1; seed <= SEEDS; seed++) {
-      const outcome = await simulate(seed, store, { ...runConfig, options });
-      if (outcome.failed) {
-        expect(outcome.why).toMatch(caughtBy);
-        return;
-      }
-    }
-    throw new Error(`not caught within ${SEEDS} seeds`);
-  });
+const SEEDS = Array.from({ length: DEPTH }, (_, index) => index + 1);
+
+describe.each(bugs.filter(({ runConfig }) => runConfig?.script !== undefined))(
+  '$name',
+  ({ caughtBy, runConfig, also, ...mutant }) => {
+    it.each(SEEDS)('is caught (seed %i)', async (seed) => {
+      const store = mutatedStore(mutant, ...(also === undefined ? [] : [also]));
+      const { why, counts } = await simulate(seed, store, runConfig);
+      expect(why).toMatch(caughtBy);
+      expect((await simulate(seed, undefined, { ...runConfig, steps: counts['repetitions'] })).why).toBe('');
+    });
+  },
+);
+
+const RANDOM_RUNS = 400;
+const unscripted = bugs.filter(({ runConfig, rare }) => runConfig?.script === undefined && (DEPTH > 1 || !rare));
+
+it.each(unscripted)('random runs catch: $name', async ({ caughtBy, runConfig, also, ...mutant }) => {
+  const store = mutatedStore(mutant, ...(also === undefined ? [] : [also]));
+  // LMQs take operations away from the other queues, so only their own bugs run with them.
+  const options = { enableLmq: false, ...runConfig?.options };
+  let why = '';
+  for (let seed = 1; seed <= RANDOM_RUNS && why === ''; seed++) {
+    ({ why } = await simulate(seed, store, { ...runConfig, options }));
+  }
+  expect(why).toMatch(caughtBy);
 });

@@ -2,11 +2,35 @@ import type { Prng } from '@batonmq/simulator';
 import type { StoreOptions } from '../../src/index';
 import { ALL_TARGETS, type QueueTargets } from './records';
 
+/** A step of a scripted run; see `Run.perform`. */
+export type Step =
+  | 'put'
+  | 'tick'
+  | 'acknowledge'
+  | 'confirm'
+  | 'write queues'
+  | 'wait'
+  | 'expire'
+  | 'check'
+  | 'truncate'
+  | 'change role'
+  | 'delete topic'
+  | 'delete LMQ'
+  | 'fail syncs'
+  | 'repair'
+  | 'kill'
+  | 'power loss'
+  | 'kill and lose LMQs'
+  | 'kill soon';
+
 /** The random configuration of one run, printed with its seed. */
 export interface RunConfig {
   readonly options: Partial<StoreOptions>;
   readonly role: 'alone' | 'controlled';
+  /** The number of random steps, or of repetitions of `script`. */
   readonly steps: number;
+  /** Replaces the random steps. */
+  readonly script?: readonly Step[];
   /** Probability that a write triggers background writeback. */
   readonly writeBackRate: number;
   /** Fraction of unclean restarts that are power losses. */

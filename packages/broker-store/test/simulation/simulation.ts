@@ -4,9 +4,9 @@ import { adopt, checkAll, checkNow } from './after-restart';
 import { changeRole, truncate, deleteTopic } from './changes';
 import { InvariantViolation } from './invariant-violation';
 import { damage, endDamaged } from './damage';
-import { type Restart, Harness, type Store } from './harness';
+import { type Restart, Harness, ROOT, type Store } from './harness';
 import { deleteLmq } from './lmqs';
-import type { RunConfig } from './run-config';
+import type { RunConfig, Step } from './run-config';
 import { Writer } from './writer';
 
 export type { Store } from './harness';
@@ -48,7 +48,7 @@ export async function simulate(
   return { failed: why !== '', why, runConfig: harness.runConfig, trace: world.trace, counts: harness.counts };
 }
 
-/** Chooses and executes random steps. */
+/** Executes random steps, or those of a script. */
 class Run {
   private readonly writer: Writer;
   /** Where a bit has flipped; see `damage`. */
@@ -61,6 +61,7 @@ class Run {
   async play(): Promise<void> {
     const { harness } = this;
     await harness.openUntilUp();
+    if (harness.runConfig.script !== undefined) return this.follow(harness.runConfig.script);
     for (let step = 0; step < harness.runConfig.steps && this.damagedAt === undefined; step++) {
       await this.step();
       if (this.damagedAt !== undefined) break;
@@ -72,6 +73,55 @@ class Run {
     harness.disarm();
     await this.restart('stop');
     await harness.stop();
+  }
+
+  private async follow(script: readonly Step[]): Promise<void> {
+    const { harness } = this;
+    for (let repetition = 0; repetition < harness.runConfig.steps; repetition++) {
+      harness.counts['repetitions'] = repetition + 1;
+      for (const step of script) {
+        await this.perform(step, repetition);
+        if (!harness.machine.running) await this.comeBack();
+      }
+    }
+  }
+
+  private perform(step: Step, repetition: number): Promise<unknown> | void {
+    const { harness, writer } = this;
+    const steps: Record<Step, () => Promise<unknown> | void> = {
+      put: () => writer.put(),
+      // Long enough to write what was put and to begin its sync, but not to finish that.
+      tick: () => harness.pass(0.02),
+      acknowledge: () => writer.acknowledge(harness.history.end),
+      confirm: () => writer.confirmUpTo(harness.store.log.writtenOffset()),
+      'write queues': () => harness.pass(600),
+      // The first cleaning is a minute after the start.
+      expire: () => harness.pass(65_000),
+      wait: () => harness.pass(4000),
+      check: () => harness.dispatched().then(() => checkAll(harness)),
+      truncate: () => truncate(harness, writer),
+      'change role': () => changeRole(harness, writer),
+      'delete topic': () => deleteTopic(harness),
+      'delete LMQ': () => deleteLmq(harness),
+      'fail syncs': () => harness.breakOrHeal(),
+      repair: () => {
+        harness.heal();
+        return harness.repairs();
+      },
+      kill: () => this.restart('kill'),
+      'power loss': () => this.restart('power'),
+      'kill and lose LMQs': () => this.killAndDelete('lmqindex'),
+      // Each repetition dies one file operation later.
+      'kill soon': () => harness.armDeath(1 + (repetition % 30)),
+    };
+    return steps[step]();
+  }
+
+  private killAndDelete(directory: string): void {
+    const { machine } = this.harness;
+    this.harness.die('kill');
+    machine.boot().files.removeTree(`${ROOT}/${directory}`);
+    machine.kill();
   }
 
   private async step(): Promise<void> {

@@ -36,26 +36,42 @@ export class Writer {
     await this.promise(end);
   }
 
+  /** Writes several messages. A master does not wait for them. */
+  async put(): Promise<void> {
+    if (!this.harness.isMaster) return this.append();
+    for (let count = 0; count < 6 && this.harness.machine.running; count++) this.putOne();
+  }
+
   private async promise(end: number): Promise<void> {
+    const { runConfig, prng } = this.harness;
+    if ((await this.acknowledge(end)) && runConfig.role === 'controlled' && prng.chance(0.7)) this.confirm();
+  }
+
+  /** Waits until the log is durable up to `end`. @returns false after a crash or a disk fault */
+  async acknowledge(end: number): Promise<boolean> {
     const { harness } = this;
     const { history, store } = harness;
     try {
-      if (!(await harness.until(store.whenDurable(end)))) return;
+      if (!(await harness.until(store.whenDurable(end)))) return false;
     } catch (error) {
       if (!harness.faulty && !harness.hadFault) throw error;
       harness.lostByFault();
-      return;
+      return false;
     }
     history.promisedEnd = Math.max(history.promisedEnd, end);
-    if (harness.runConfig.role === 'controlled' && harness.prng.chance(0.7)) this.confirm();
+    return true;
   }
 
   private confirm(): void {
-    const { history, store, prng } = this.harness;
+    const { store, prng } = this.harness;
     const end = store.log.writtenOffset();
     const from = store.log.confirmOffset();
     if (end <= from) return;
-    const to = prng.chance(0.5) ? end : from + prng.int(end - from + 1);
+    this.confirmUpTo(prng.chance(0.5) ? end : from + prng.int(end - from + 1));
+  }
+
+  confirmUpTo(to: number): void {
+    const { history, store } = this.harness;
     history.confirmed = Math.max(history.confirmed, to);
     store.log.setConfirmOffset(to);
   }

@@ -20,6 +20,8 @@ export interface BrokerAck {
   readonly ackedMs: number;
   /** The master went on without the controllers, under the only settings for which docs/replication.md allows that. */
   readonly isCutOff: boolean;
+  /** The master acknowledges alone, and had seen no connection close that would fence it before its lease ends. */
+  readonly reliesOnLease: boolean;
   /**
    * The table of guarantees allows the loss of the message, and of the fencing if a forced election replaced its
    * master.

@@ -1,6 +1,7 @@
 import type { SimulatedCluster } from '@batonmq/testing';
 import type { History } from '../history';
-import { mayContinueCutOff } from '../model/guarantees';
+import { guaranteeOf, mayContinueCutOff } from '../model/guarantees';
+import { observeCloses } from './observe-closes';
 
 /** Records the time and epoch of each successful replication wait on every broker. */
 export function observeBrokerAcks(cluster: SimulatedCluster, history: History): void {
@@ -9,6 +10,7 @@ export function observeBrokerAcks(cluster: SimulatedCluster, history: History): 
     node.onCreated((broker) => {
       const { replication } = broker;
       if (replication === undefined) return;
+      const hasSeenClose = observeCloses(cluster, broker);
       const inner = replication.onReplicated.bind(replication);
       replication.onReplicated = (endOffset, callback) => {
         const { epoch } = broker.role;
@@ -25,8 +27,17 @@ export function observeBrokerAcks(cluster: SimulatedCluster, history: History): 
           const isCutOff =
             mayContinueCutOff(broker.core.config, cluster.controllers.length) &&
             replication.cutOffReason() !== undefined;
+          const reliesOnLease = guaranteeOf(broker.core.config).ack === 'one' && !hasSeenClose();
           const record = () =>
-            history.brokerAcks.push({ broker: node.name, epoch, endOffset, acceptedMs, ackedMs, isCutOff });
+            history.brokerAcks.push({
+              broker: node.name,
+              epoch,
+              endOffset,
+              acceptedMs,
+              ackedMs,
+              isCutOff,
+              reliesOnLease,
+            });
           // With SYNC_FLUSH the response also waits for the disk.
           const waitsForDisk = broker.core.config.flushDiskType === 'SYNC_FLUSH';
           if (outcome === 'ok' && waitsForDisk) broker.store.whenDurable(endOffset).then(record, () => {});

@@ -1,13 +1,17 @@
 import type { BrokerAck } from '../history';
 import { firstFew, type Check } from './check';
 
+/** Invariant 3 of docs/replication.md. */
+const OVERLAP_LIMIT_MS = 1000;
+
 /**
  * Only one broker acknowledges sends in each epoch. A deposed master never acknowledges a message that it accepted
  * after its successor's first ack. In the final log, every acknowledged message precedes the successor's epoch. It may
  * be in an earlier epoch, because a re-forwarded send is deduplicated against the log.
  *
- * This holds for messages whose loss the table of guarantees excuses too. The two exceptions are a master that its
- * settings allow to continue while it is cut off, and one that a forced election has replaced.
+ * This holds for messages whose loss the table of guarantees excuses too. The exceptions are a master that its
+ * settings allow to continue while it is cut off, and one that a forced election has replaced. In addition, a master
+ * that acknowledges alone and has seen no connection close may overlap with its successor for less than a second.
  *
  * A deposed master may respond late if a replica's ack was delayed. That is safe: the successor has the message.
  */
@@ -29,6 +33,7 @@ export const oneAcknowledgingMaster: Check = {
       const { broker, epoch, endOffset, acceptedMs, isCutOff, excusedBy } = ack;
       for (const later of isCutOff || excusedBy === 'forced-election' ? [] : firsts) {
         if (later.epoch <= epoch || later.broker === broker || later.ackedMs >= acceptedMs) continue;
+        if (ack.reliesOnLease && ack.ackedMs - later.ackedMs < OVERLAP_LIMIT_MS) continue;
         // A duplicate send, found in the part of the log that the successor also has.
         if (endOffset <= (master.epochs.find((entry) => entry.epoch === later.epoch)?.startOffset ?? 0)) continue;
         wrong.push(

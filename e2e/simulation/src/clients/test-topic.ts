@@ -69,11 +69,17 @@ export class TestTopic {
     const queueId = Number(fields['queueId']);
     const offset = Number(fields['queueOffset']);
     const last = earlier.get(queueId);
-    const isLost = (one?: ModelMessage): boolean => one?.state === 'unknown';
-    if (!(offset > (last?.offset ?? -1)) && !isLost(last?.message) && !isLost(message)) {
+    if (!(offset > (last?.offset ?? -1)) && !this.isLost(last?.message) && !this.isLost(message)) {
       this.context.fail(`${message.body} was confirmed at queue offset ${offset}, after offset ${last?.offset}`);
     }
     this.lastOffsets.set(queueId, { offset, message });
     return true;
+  }
+
+  /** Whether a confirmed message is among the permitted losses, so that another one may have its offset. */
+  private isLost(message: ModelMessage | undefined): boolean {
+    if (message === undefined) return false;
+    const { losses, history } = this.context;
+    return message.state === 'unknown' || losses.isFromReplacedMaster(history, this.name, message.body);
   }
 }

@@ -52,6 +52,21 @@ export class Losses {
     return this.update().some((record) => record.atMs <= untilMs && isOf(record, topic, body));
   }
 
+  /**
+   * Whether a replaced master has acknowledged this message while it continued cut off (docs/replication.md,
+   * "Fencing"). Such a message is lost, but `includes` finds that only while the successor serves.
+   */
+  isFromReplacedMaster({ brokerAcks }: History, topic: string, body: string): boolean {
+    const records = this.logs.flatMap(({ all }) => all.filter((record) => isOf(record, topic, body)));
+    return records.some(({ group, broker, epoch, endOffset }) => {
+      const ack = brokerAcks.find((one) => one.broker === broker && one.epoch === epoch && one.endOffset === endOffset);
+      const isReplaced = this.elections.some(
+        (one) => one.group === group && one.epoch > epoch && one.elected !== broker,
+      );
+      return ack?.isCutOff === true && isReplaced;
+    });
+  }
+
   /** Whether a lost record had this queue offset, in the first replica group. */
   hasOffset(topic: string, queueId: number, offset: number): boolean {
     return this.count > 0 && this.lostPlaces.has(`${BROKER_NAME} ${topic} ${queueId}@${offset}`);

@@ -3,13 +3,14 @@ import { QueueCopier } from '@batonmq/broker/internals';
 import type { Scope } from '@batonmq/host';
 import { RequestCode } from '@batonmq/remoting';
 import type { ScenarioPlan } from '../scenario/scenario-plan';
+import { HEAL, SWITCH, acksOf, at, isolate, kill, round, type Script } from './script';
 
 /** A bug that BatonMQ once had, and that shows only with certain settings, rates or lasting faults. */
 export interface DeploymentMutant {
   readonly name: string;
-  /** A seed that detects it. Its test starts there, and tries others if the draws have changed. */
-  readonly seed: number;
-  /** Other seeds are skipped to save time. */
+  /** Brings about the situation in which the bug shows. */
+  readonly script: Script;
+  /** `simulate --mutants` measures how soon drawn plans find the bug, and skips the others to save time. */
   readonly isPromising: (plan: ScenarioPlan) => boolean;
   readonly mutate: (broker: Broker) => void;
   /** For objects that a broker does not expose: patches their class for one run. @returns undoes that */
@@ -56,7 +57,16 @@ const lastingOf = ({ rounds }: ScenarioPlan) => rounds.at(-1)?.lasting;
 export const deploymentMutants: readonly DeploymentMutant[] = [
   {
     name: 'a timer of a former master raises the confirm offset above its truncated log',
-    seed: 15,
+    script: {
+      cluster: { controllers: 3, brokerProperties: acksOf(1) },
+      settings: ['default-timeouts', 'heavy-load'],
+      rounds: [
+        {
+          ...round(5000, at(200, isolate('master', 'servers')), at(2200, HEAL), at(4700, kill('master'))),
+          loadMs: 900,
+        },
+      ],
+    },
     isPromising: (plan) => copiesOf(plan) === 1 && plan.rounds.some(({ loadMs }) => loadMs !== undefined),
     mutate: (broker) =>
       inMasterships(broker, (mastership) => {
@@ -80,7 +90,7 @@ export const deploymentMutants: readonly DeploymentMutant[] = [
   },
   {
     name: 'a master stops serving when it has not heard from a controller',
-    seed: 26,
+    script: { rounds: [{ ...round(300), lasting: { target: 'controllers', how: 'dead' } }] },
     isPromising: (plan) => lastingOf(plan)?.target.startsWith('controller') === true,
     mutate: (broker) =>
       inMasterships(broker, (mastership) => {
@@ -91,7 +101,16 @@ export const deploymentMutants: readonly DeploymentMutant[] = [
   },
   {
     name: 'a truncation rewinds derived state only in memory, and the next start believes what was saved',
-    seed: 12,
+    script: {
+      cluster: { brokerProperties: acksOf(1) },
+      workloads: ['timers', 'delay-levels', 'transactions'],
+      rounds: [
+        {
+          ...round(9500, at(200, isolate('master', 'servers')), at(7000, HEAL), at(9300, kill('master'))),
+          restartAfterTruncationMs: 300,
+        },
+      ],
+    },
     isPromising: (plan) => copiesOf(plan) === 1 && plan.rounds.some((round) => 'restartAfterTruncationMs' in round),
     mutate: ({ core: { state }, store }) => {
       const { states } = state as unknown as { states: Map<string, { snapshots: Snapshots }> };
@@ -111,7 +130,20 @@ export const deploymentMutants: readonly DeploymentMutant[] = [
   },
   {
     name: 'an election with inSyncReplicas=2 goes by heartbeats',
-    seed: 155,
+    script: {
+      cluster: { brokers: 3, brokerProperties: acksOf(2) },
+      settings: ['default-timeouts'],
+      // The heartbeats of the last slave stop first, so the slave that then falls behind seems to have the longer log.
+      // The election may first wait for the master for 10 s.
+      rounds: [
+        round(
+          16_000,
+          at(0, isolate('replica', 'controllers'), 'last'),
+          at(1600, isolate('replica', 'brokers')),
+          at(2400, kill('master')),
+        ),
+      ],
+    },
     isPromising: (plan) => copiesOf(plan) === 2 && membersOf(plan) > 2,
     mutate: ({ core: { remoting } }) => {
       const invoke = remoting.invoke.bind(remoting);
@@ -124,7 +156,12 @@ export const deploymentMutants: readonly DeploymentMutant[] = [
   },
   {
     name: 'compacted queues copy at most 256 messages a second',
-    seed: 94,
+    script: {
+      cluster: { brokerProperties: { mappedFileSizeCommitLog: '262144', mappedFileSizeConsumeQueue: '12000' } },
+      settings: ['high-rate'],
+      workloads: ['compaction'],
+      rounds: [{ ...round(900, at(800, SWITCH)), loadMs: 850 }],
+    },
     isPromising: ({ settings, workloads }) => settings.includes('high-rate') && workloads.includes('compaction'),
     mutate: ({ store }) => {
       const scan = store.scan.bind(store);
@@ -149,7 +186,7 @@ export const deploymentMutants: readonly DeploymentMutant[] = [
   },
   {
     name: 'a slave that is always late stays in the SyncStateSet',
-    seed: 78,
+    script: { cluster: { brokers: 3 }, rounds: [{ ...round(300), lasting: { target: 'replica', how: 'slow' } }] },
     isPromising: (plan) =>
       copiesOf(plan) === Infinity && lastingOf(plan)?.how === 'slow' && lastingOf(plan)?.target === 'replica',
     mutate: (broker) =>

@@ -2,7 +2,7 @@ import { Prng } from '@batonmq/simulator';
 import type { SimulatedClusterOptions } from '@batonmq/testing';
 import { generateFaults, generateOperatorActions, type LastingFault, type PlannedFault } from '../faults/fault';
 import { workloads } from '../workloads';
-import type { Incident } from './incidents';
+import type { Incident, Scene } from './incidents';
 import type { Outage } from './outages';
 import { SETTINGS, type Setting } from './settings';
 
@@ -24,6 +24,8 @@ export interface Round {
   readonly incident?: Incident;
   /** Like `incident`, for a fault that stops the group. */
   readonly outage?: Outage;
+  /** Follows `durationMs` in a hand-written plan, for steps that are not faults at fixed times. */
+  readonly steps?: (scene: Scene) => Promise<void>;
 }
 
 /** Everything that a seed decides before the run starts. */

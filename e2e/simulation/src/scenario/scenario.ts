@@ -181,6 +181,7 @@ class Scenario {
     const parts = { environment, runner, random, operator, watch };
     if (round.incident !== undefined) await INCIDENTS[round.incident](sceneOf(parts));
     if (round.outage !== undefined) await OUTAGES[round.outage](sceneOf(parts));
+    if (round.steps !== undefined) await round.steps(sceneOf(parts));
     runner.end();
     // The load goes on during the first part of the recovery, which is when most elections happen.
     const stopLoad = cluster.world.after(1500, () => this.enter('drain'));

@@ -8,6 +8,11 @@ import type { Workload } from './workload';
 const MESSAGES = 5;
 /** Longer than any run, so that only the reset can make a message visible again. */
 const INVISIBLE_MS = 6 * 3_600_000;
+const PREFIX = 'reset';
+const MODES = ['pull', 'pop', 'pull', 'fifo'];
+
+/** The groups are numbered, and use the modes in turn. */
+const modeOf = (group: string) => MODES[Number(group.slice(PREFIX.length)) % MODES.length];
 
 /**
  * A group consumes by pull, pop or FIFO pop and is then reset. It must resume at the offset of the last confirmed
@@ -27,8 +32,8 @@ export const offsetResets: Workload = {
     await fill();
     context.on('expired', fill);
 
-    const mode = context.random.pick(['pull', 'pull', 'pop', 'fifo']);
     const consume = async (consumerGroup: string): Promise<Reply> => {
+      const mode = modeOf(consumerGroup);
       const created = await admin.createGroup(consumerGroup);
       if (!created.ok) return created;
       if (mode === 'pull') {
@@ -47,7 +52,7 @@ export const offsetResets: Workload = {
     };
     const reset = (group: string, offset: number) =>
       [
-        `offset ${offset}`,
+        `${modeOf(group)} from ${offset}`,
         () =>
           admin.call(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, {
             topic,
@@ -60,7 +65,7 @@ export const offsetResets: Workload = {
       ] as const;
 
     modelEntities(context, {
-      prefix: `reset-${mode}`,
+      prefix: PREFIX,
       observeOnce: true,
       changes: (group) => [
         [UNSPECIFIED, () => consume(group)],
@@ -68,12 +73,13 @@ export const offsetResets: Workload = {
         reset(group, start + context.random.pick([1, 3])),
       ],
       async observe(consumerGroup) {
+        const mode = modeOf(consumerGroup);
         if (mode === 'pull') {
-          return `offset ${(await admin.call(RequestCode.QUERY_CONSUMER_OFFSET, { topic, consumerGroup, queueId: 0 })).fields['offset']}`;
+          return `pull from ${(await admin.call(RequestCode.QUERY_CONSUMER_OFFSET, { topic, consumerGroup, queueId: 0 })).fields['offset']}`;
         }
         const popped = await popMessages(admin, topic, consumerGroup, { order: mode === 'fifo' });
         for (const { receipt } of popped) await admin.call(RequestCode.ACK_MESSAGE, receipt);
-        return `offset ${popped.find(({ receipt }) => receipt['topic'] === topic)?.receipt['offset']}`;
+        return `${mode} from ${popped.find(({ receipt }) => receipt['topic'] === topic)?.receipt['offset']}`;
       },
     });
   },

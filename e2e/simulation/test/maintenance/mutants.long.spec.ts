@@ -1,23 +1,16 @@
 import type { Broker } from '@batonmq/broker';
 import type { Controller } from '@batonmq/controller';
-import type { SimulatedCluster } from '@batonmq/testing';
-import { planReplication, runScenario } from '../../src';
-import { controllersReplaced, alternatingProtocols, type Operation } from './operations';
-
-const SEEDS = 20;
-
-interface Mutant {
-  readonly name: string;
-  readonly during: Operation;
-  readonly mutate: (cluster: SimulatedCluster) => void;
-  readonly detectedBy: RegExp;
-}
+import { SWITCH, at, round } from '../../src/mutants/script';
+import { itDetects, type Mutant } from '../mutants/it-detects';
+import { controllersReplaced, alternatingProtocols } from './operations';
 
 /** Bugs that appear only during maintenance operations. */
 const mutants: readonly Mutant[] = [
   {
     name: 'a broker that cannot verify its HA connection is treated as untrusted',
-    during: alternatingProtocols,
+    // Each of the two brokers is master once.
+    script: { rounds: [round(500, at(200, SWITCH))] },
+    prepare: alternatingProtocols.begin,
     mutate: ({ brokers }) => {
       for (const node of brokers) {
         node.onCreated(({ core: { remoting } }: Broker) => {
@@ -36,7 +29,8 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'a controller that comes back without its disk misses the first changes',
-    during: controllersReplaced,
+    script: { cluster: { controllers: 3 }, rounds: [round(5000)] },
+    prepare: controllersReplaced.begin,
     mutate: ({ controllers }) => {
       for (const node of controllers) {
         let starts = 0;
@@ -52,16 +46,4 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-it.each(mutants)('detected: $name', async ({ during, mutate, detectedBy }) => {
-  const seen = new Set<string>();
-  for (let seed = 1; seed <= SEEDS; seed++) {
-    const plan = planReplication(seed);
-    const { violations } = await runScenario(during.adjust?.(plan) ?? plan, (cluster) => {
-      during.begin(cluster);
-      mutate(cluster);
-    });
-    if (violations.some((line) => detectedBy.test(line))) return;
-    for (const line of violations) seen.add(line);
-  }
-  throw new Error(`not detected within ${SEEDS} seeds; seen instead: ${[...seen].slice(0, 5).join('\n')}`);
-});
+mutants.forEach(itDetects);

@@ -1,6 +1,5 @@
-import type { Broker } from '@batonmq/broker';
-import type { SimulatedCluster } from '@batonmq/testing';
-import { deploymentMutants, detect, runScenario, type ScenarioPlan } from '../../src';
+import { deploymentMutants, runScenario, type ScenarioPlan } from '../../src';
+import { inBrokers, itDetects } from './it-detects';
 
 type Round = ScenarioPlan['rounds'][number];
 
@@ -16,12 +15,6 @@ const planOf = (inSyncReplicas: number, round: Partial<Round>): ScenarioPlan => 
   rounds: [{ durationMs: 1000, faults: [], quiet: [], ...round }],
   drainLimitMs: 3000,
 });
-
-const inBrokers =
-  (mutate: (broker: Broker) => void) =>
-  ({ brokers }: SimulatedCluster): void => {
-    for (const node of brokers) node.onCreated(mutate);
-  };
 
 describe('a master that dies while it is cut off from its slaves', () => {
   const faults = [
@@ -80,9 +73,4 @@ it('detected: an election that no fault calls for', async () => {
   expect(violations).toContainEqual(expect.stringMatching(/^needless election/));
 });
 
-const SEEDS = 200;
-
-it.each(deploymentMutants)(`detected within ${SEEDS} seeds: $name`, async (mutant) => {
-  const seeds = Array.from({ length: SEEDS }, (_, index) => 1 + ((mutant.seed - 1 + index) % SEEDS));
-  expect(await detect(mutant, seeds)).toBeDefined();
-});
+for (const mutant of deploymentMutants) itDetects({ ...mutant, mutate: inBrokers(mutant.mutate) });

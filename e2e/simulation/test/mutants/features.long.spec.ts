@@ -3,21 +3,27 @@ import { Cursors, DeletionLog, GroupSession } from '@batonmq/broker-lite-topics/
 import { decodeMessage, isSystemTopic, propertyOf } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { ForwardingHeader } from '@batonmq/protocol/internals';
-import type { SimulatedCluster } from '@batonmq/testing';
-import { planFeatures, runScenario, type Fault, type ScenarioPlan } from '../../src';
+import { SWITCH, at, isolate, kill, repeat, round } from '../../src/mutants/script';
+import type { Scene } from '../../src/scenario/incidents';
+import { inBrokers, itDetects, type Mutant } from './it-detects';
 
-/** A bug that BatonMQ or RocketMQ once had. The seeds draw the same features and faults as in `npm run simulate`. */
-interface Mutant {
-  readonly name: string;
-  /** Seeds that do not draw these workloads and settings, and such a fault, are skipped to save time. */
-  readonly features: readonly string[];
-  readonly fault?: (fault: Fault) => boolean;
-  readonly mutate: (core: BrokerCore) => void;
-  readonly detectedBy: RegExp;
+/** The log expires after the first round. A slave then gets a new disk and takes over, while the clients are quiet. */
+const newDiskAfterExpiry = (workload: string): Mutant['script'] => ({
+  cluster: { brokerProperties: { mappedFileSizeCommitLog: '16384' } },
+  settings: ['retention'],
+  workloads: [workload],
+  rounds: [
+    round(1500),
+    { ...round(500, at(0, { kind: 'replace-disk', target: 'replica', downMs: 10, promote: true })), quiet: [workload] },
+  ],
+});
+
+/** Keeps each batch in flight for longer than the time between two messages of a lite topic. */
+async function slowDownLiteConsumers({ environment, master }: Scene): Promise<void> {
+  const consumers = environment.clientMachines.filter((name) => name.startsWith('lite/lite-'));
+  for (const name of consumers) environment.cluster.world.slowLink(name, master.name, 600);
+  await environment.sleep(2000);
 }
-
-const SEEDS = 1000;
-const isDiskReplacement = (fault: Fault): boolean => fault.kind === 'replace-disk' && fault.promote;
 
 const skipTransfers = (pattern: RegExp) => (core: BrokerCore) => {
   const admission = core.admission as unknown as { transfers: { name: string }[] };
@@ -27,10 +33,11 @@ const skipTransfers = (pattern: RegExp) => (core: BrokerCore) => {
 const { arrived, recheck } = GroupSession.prototype;
 const { set: setCursor } = Cursors.prototype;
 
-const mutants: readonly Mutant[] = [
+/** Bugs that BatonMQ or RocketMQ once had. */
+const mutants: readonly Mutant<BrokerCore>[] = [
   {
     name: 'a forwarded send is dropped because an earlier message has the same key',
-    features: ['sends', 'reused-keys'],
+    script: { cluster: { brokers: 3 }, settings: ['reused-keys'], workloads: ['sends'], rounds: [round(4000)] },
     mutate: ({ requests, store }) =>
       requests.intercept((request) => {
         if (request.code !== Requests.SendMessageV2.code || ForwardingHeader.field(request, 'hop') === undefined) {
@@ -52,22 +59,30 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'a replica with a new disk joins without the compacted data',
-    features: ['compaction', 'retention'],
-    fault: isDiskReplacement,
+    script: newDiskAfterExpiry('compaction'),
     mutate: skipTransfers(/compacted/),
     detectedBy: /^compaction: .* has no value/,
   },
   {
     name: 'a replica with a new disk joins without the end offsets of quiet queues',
-    features: ['retention'],
-    fault: isDiskReplacement,
+    script: newDiskAfterExpiry('sends'),
     mutate: skipTransfers(/queue end/),
     detectedBy: /confirmed at queue offset 0|moved back from offset/,
   },
   {
     name: 'a deposed master confirms the user changes that were waiting for replication',
-    features: ['users'],
-    fault: (fault) => fault.kind === 'isolate' && fault.target === 'master',
+    script: {
+      settings: ['acl', 'default-timeouts'],
+      workloads: ['users'],
+      rounds: repeat(
+        2,
+        round(
+          1300,
+          at(100, isolate('master', 'brokers')),
+          at(1000, { kind: 'reset', target: 'master', from: 'controllers', seenBy: 'both' }),
+        ),
+      ),
+    },
     mutate: ({ metadataLog }) => {
       const { waiting } = metadataLog as unknown as { waiting: Set<(problem?: string) => void> };
       const stepDown = metadataLog.stepDown.bind(metadataLog);
@@ -80,8 +95,10 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'transaction checks go by log time, which stays ahead after a clock jump',
-    features: ['transactions'],
-    fault: (fault) => fault.kind === 'clock' && fault.target === 'master' && fault.aheadMs > 3_600_000,
+    script: {
+      workloads: ['transactions'],
+      rounds: [round(6000, at(100, { kind: 'clock', target: 'master', aheadMs: 86_400_000, ms: 1000 }))],
+    },
     mutate: () => {
       jest
         .spyOn(Countdown.prototype, 'remainingMs')
@@ -91,19 +108,21 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'an offset reset is confirmed before it is replicated',
-    features: ['offset-resets'],
-    fault: ({ kind }) => kind === 'switch',
+    script: {
+      settings: ['default-timeouts'],
+      workloads: ['offset-resets'],
+      rounds: repeat(8, round(800, at(700, kill('master')))),
+    },
     mutate: ({ offsetChanges, offsets }) => {
       offsetChanges.reset = async (targets) => {
         for (const { topic, group, queueId, offset } of targets) offsets.commit(topic, group, queueId, offset);
       };
     },
-    detectedBy: /^offset-resets: reset-pull\d+: expected/,
+    detectedBy: /^offset-resets: reset\d+: expected "pull/,
   },
   {
     name: 'a timer fires into a deleted topic, and the next master recreates the topic from its queues',
-    features: ['topics'],
-    fault: ({ kind }) => kind === 'switch',
+    script: { workloads: ['topics'], rounds: [round(18_000, at(17_500, SWITCH))] },
     mutate: ({ topics, store, registration, role }) => {
       topics.deletedAt = () => undefined;
       const activate = registration.activate.bind(registration);
@@ -116,7 +135,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'the event of a lite message is lost if it arrives while a batch is in flight',
-    features: ['lite'],
+    script: { workloads: ['lite'], rounds: [{ ...round(0), steps: slowDownLiteConsumers }] },
     mutate: () => {
       jest.spyOn(GroupSession.prototype, 'recheck').mockImplementation(function (this: GroupSession, liteTopic) {
         const session = this as unknown as {
@@ -137,7 +156,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'the expiry of a lite topic is not replicated',
-    features: ['lite-expiry', 'retention'],
+    script: { settings: ['retention'], workloads: ['lite-expiry'], rounds: [round(2000), round(500)] },
     mutate: () => {
       jest.spyOn(DeletionLog.prototype, 'append').mockImplementation(function (this: DeletionLog, queues) {
         const { store } = (this as unknown as { core: BrokerCore }).core;
@@ -148,8 +167,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'only the master knows the owner of an exclusive lite topic, so its successor accepts the evicted one',
-    features: ['lite-exclusive'],
-    fault: ({ kind }) => kind === 'switch',
+    script: { workloads: ['lite-exclusive'], rounds: repeat(12, round(1200, at(400, SWITCH))) },
     mutate: () => {
       jest.spyOn(Cursors.prototype, 'set').mockImplementation(function (this: Cursors, group, liteTopic, cursor) {
         setCursor.call(this, group, liteTopic, { ...cursor, owner: undefined });
@@ -159,27 +177,4 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-function isPromising({ workloads, settings, rounds }: ScenarioPlan, { features, fault }: Mutant): boolean {
-  const relevant = features.includes('retention') ? rounds.slice(1) : rounds;
-  const hasFault = fault === undefined || relevant.some(({ faults }) => faults.some((planned) => fault(planned.fault)));
-  return hasFault && features.every((name) => [...workloads, ...settings].includes(name));
-}
-
-afterEach(() => jest.restoreAllMocks());
-
-it.each(mutants)(`detected within ${SEEDS} seeds: $name`, async (mutant) => {
-  const mutate = ({ brokers }: SimulatedCluster): void => {
-    for (const node of brokers) node.onCreated(({ core }) => mutant.mutate(core));
-  };
-  for (let seed = 1; seed <= SEEDS; seed++) {
-    const plan = planFeatures(seed);
-    if (!isPromising(plan, mutant)) continue;
-    // Waiting for lost messages is most of the cost. The control run below has the same limit.
-    const hurried = { ...plan, drainLimitMs: 20_000 };
-    const { violations } = await runScenario(hurried, mutate);
-    jest.restoreAllMocks();
-    if (!violations.some((line) => mutant.detectedBy.test(line))) continue;
-    if ((await runScenario(hurried)).violations.length === 0) return;
-  }
-  throw new Error('no seed fails with the mutant and passes without it');
-});
+for (const mutant of mutants) itDetects({ ...mutant, mutate: inBrokers(({ core }) => mutant.mutate?.(core)) });

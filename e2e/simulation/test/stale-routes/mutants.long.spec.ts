@@ -4,26 +4,24 @@ import { Requests } from '@batonmq/protocol';
 import { HOP } from '@batonmq/protocol/internals';
 import { RemotingClient, RequestCode } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
+import type { PlannedFault } from '../../src';
+import { SWITCH, at, isolate, kill, planScript, round } from '../../src/mutants/script';
 import { FAULT_ERROR_LOGS } from '../../src/scenario/error-logs';
 import { allowErrorLogs } from '../error-logs';
+import { seeds } from '../seeds/depth';
 import { runStaleRoutes } from './stale-route-run';
 
 beforeEach(() => allowErrorLogs(...FAULT_ERROR_LOGS));
 
-const SEEDS = 40;
-
 afterEach(() => jest.restoreAllMocks());
 
-/** @param from a seed known to expose the bug, to keep the test short */
-async function isDetected(by: RegExp, from: number): Promise<boolean> {
-  for (let seed = from; seed < from + SEEDS; seed++) {
-    const { violations } = await runStaleRoutes(seed);
-    if (violations.some((line) => by.test(line))) return true;
+describe.each(seeds(1, 5))('forwarding mutants are detected (seed %i)', (seed) => {
+  /** The client sends the messages of one queue to the first slave. */
+  async function violationsAfter(...faults: PlannedFault[]): Promise<string> {
+    const plan = planScript({ cluster: { brokers: 3 }, rounds: [round(1500, ...faults)] }, seed);
+    return (await runStaleRoutes(plan)).violations.join('\n');
   }
-  return false;
-}
 
-describe('forwarding mutants are detected', () => {
   it('a loop: a forwarded request is forwarded again', async () => {
     const treat = hopRule.decide.bind(hopRule);
     jest
@@ -31,7 +29,9 @@ describe('forwarding mutants are detected', () => {
       .mockImplementation((arrival, clientHost) =>
         treat(clientHost.isMaster ? arrival : { ...arrival, hop: undefined }, clientHost),
       );
-    expect(await isDetected(/nothing is forwarded twice/, 9)).toBe(true);
+    // The first slave does not learn of the switch, and keeps forwarding to the former master.
+    const violations = await violationsAfter(at(100, isolate('replica', 'controllers')), at(200, SWITCH, 'last'));
+    expect(violations).toMatch(/nothing is forwarded twice/);
   });
 
   it('a send that is forwarded to another queue', async () => {
@@ -39,18 +39,20 @@ describe('forwarding mutants are detected', () => {
     jest.spyOn(Forwarder.prototype, 'forward').mockImplementation(function (this: Forwarder, request, client) {
       return pass.call(this, { ...request, extFields: { ...request.extFields, e: '2' } }, client);
     });
-    expect(await isDetected(/a message is in its queue/, 1)).toBe(true);
+    expect(await violationsAfter()).toMatch(/a message is in its queue/);
   });
 
   it('a re-forwarded send is stored twice', async () => {
     const nothing = { records: [] } as unknown as ReturnType<MessageStore['queryByKey']>;
     jest.spyOn(MessageStore.prototype, 'queryByKey').mockReturnValue(nothing);
-    expect(await isDetected(/a request is executed once/, 18)).toBe(true);
+    // The first slave has copied the sends that it forwarded, but their responses wait for the other slave.
+    const violations = await violationsAfter(at(100, isolate('replica', 'all'), 'last'), at(600, kill('master')));
+    expect(violations).toMatch(/a request is executed once/);
   });
 
   // Random faults rarely leave a re-elected master unaware of its new epoch, so force it.
   it('a stale epoch: a master accepts a request meant for a later epoch', async () => {
-    const cluster = new SimulatedCluster({ seed: 1 });
+    const cluster = new SimulatedCluster({ seed });
     await cluster.start();
     await cluster.createTopic('orders', 1);
     const client = new RemotingClient(cluster.client('replica'));

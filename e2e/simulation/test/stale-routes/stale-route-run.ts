@@ -1,7 +1,7 @@
 import { HOP } from '@batonmq/protocol/internals';
 import { RequestCode, type OutgoingRequest } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
-import { planReplication } from '../../src';
+import type { ScenarioPlan } from '../../src';
 import { allChecks } from '../../src/checks/all-checks';
 import { readReplica } from '../../src/checks/final-state';
 import { controllersConverged, watchControllers } from '../../src/checks/controllers-agree';
@@ -27,17 +27,12 @@ export interface StaleRouteRun {
 }
 
 /**
- * Runs clients that never refresh their routes under the seed's faults. After recovery, compares the stored messages
+ * Runs clients that never refresh their routes under the plan's faults. After recovery, compares the stored messages
  * with the responses that the clients received.
  */
-export async function runStaleRoutes(
-  seed: number,
-  mutate?: (cluster: SimulatedCluster) => void,
-): Promise<StaleRouteRun> {
-  const drawn = planReplication(seed);
-  const cluster = new SimulatedCluster(drawn.cluster);
+export async function runStaleRoutes(plan: ScenarioPlan): Promise<StaleRouteRun> {
+  const cluster = new SimulatedCluster(plan.cluster);
   const history = new History();
-  mutate?.(cluster);
   observeBrokerAcks(cluster, history);
   watchControllers(cluster, history);
   const passed = observeForwarding(cluster);
@@ -48,7 +43,7 @@ export async function runStaleRoutes(
   await learnRoute(cluster, sender);
   sender.start(KEYS);
   const faults = new FaultRunner(cluster, [CLIENT]);
-  for (const round of drawn.rounds) {
+  for (const round of plan.rounds) {
     faults.start(round.faults);
     await world.run(round.durationMs);
   }

@@ -1,3 +1,4 @@
+import { planReplication } from '../../src';
 import { runStaleRoutes } from './stale-route-run';
 import { FAULT_ERROR_LOGS } from '../../src/scenario/error-logs';
 import { allowErrorLogs } from '../error-logs';
@@ -12,7 +13,7 @@ const seeds = Array.from({ length: SEEDS }, (_, index) => FROM + index);
 describe('clients with stale routes get only correct responses under random faults', () => {
   if (SEEDS === 0) it('has no seeds to run', () => {});
   it.each(seeds)('seed %i', async (seed) => {
-    const { violations, acknowledged, passed } = await runStaleRoutes(seed);
+    const { violations, acknowledged, passed } = await runStaleRoutes(planReplication(seed));
     expect(violations).toEqual([]);
     expect(Math.min(acknowledged, passed)).toBeGreaterThan(0);
   });

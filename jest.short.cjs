@@ -12,5 +12,5 @@ module.exports = {
   setupFilesAfterEnv: ['<rootDir>/tools/jest/project-setup.cjs'],
   maxWorkers: Math.min(4, availableParallelism()),
   // A worker does not free all the memory of the specs that it has run.
-  workerIdleMemoryLimit: '1GB',
+  workerIdleMemoryLimit: '512MB',
 };

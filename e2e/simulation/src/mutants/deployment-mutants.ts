@@ -132,15 +132,15 @@ export const deploymentMutants: readonly DeploymentMutant[] = [
     name: 'an election with inSyncReplicas=2 goes by heartbeats',
     script: {
       cluster: { brokers: 3, brokerProperties: acksOf(2) },
-      settings: ['default-timeouts'],
+      settings: ['default-timeouts', 'heavy-load'],
       // The heartbeats of the last slave stop first, so the slave that then falls behind seems to have the longer log.
-      // The election may first wait for the master for 10 s.
+      // The master dies before it can remove that slave from its set.
       rounds: [
         round(
-          16_000,
+          3500,
           at(0, isolate('replica', 'controllers'), 'last'),
           at(1600, isolate('replica', 'brokers')),
-          at(2400, kill('master')),
+          at(1850, kill('master')),
         ),
       ],
     },

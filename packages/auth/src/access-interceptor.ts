@@ -311,7 +311,11 @@ export class AccessInterceptor implements Publishers {
     const denied =
       changedClusters === undefined || account.cluster === undefined
         ? this.missing(request, account, peer, part)
-        : denialAcrossClusters(account, changedClusters(request), (one) => this.missing(request, one, peer, part));
+        : denialAcrossClusters(
+            account,
+            () => changedClusters(request),
+            (one) => this.missing(request, one, peer, part),
+          );
     if (denied !== undefined) return this.rejectUnauthorized(request, account, peer, denied);
     this.noteAuthor(request, account);
     if (part === 'all' && this.audit.writesGrants) {

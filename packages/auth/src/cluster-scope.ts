@@ -68,11 +68,12 @@ function changedGroups(request: RemotingCommand, server: GuardedNameServer): rea
  * Authorizes a request on a node that several clusters share. Only the accounts with the signer's name and password
  * count. A change needs the permission of each cluster that it affects, and a query that of any cluster.
  * @param signer the first of the alternatives that matches the signature
+ * @param changedClusters called only for a permitted request, because it throws if the header is malformed
  * @param denialFor why one account may not send the request; undefined if it may
  */
 export function denialAcrossClusters<Denial>(
   signer: Account,
-  changedClusters: readonly string[],
+  changedClusters: () => readonly string[],
   denialFor: (account: Account) => Denial | undefined,
 ): Denial | string | undefined {
   const denials = new Map<string | undefined, Denial | undefined>();
@@ -80,7 +81,7 @@ export function denialAcrossClusters<Denial>(
     if (one.user.password === signer.user.password) denials.set(one.cluster, denialFor(one));
   }
   if (![...denials.values()].includes(undefined)) return denials.get(signer.cluster);
-  for (const cluster of changedClusters) {
+  for (const cluster of changedClusters()) {
     if (!denials.has(cluster)) return `it also needs a user of the cluster "${cluster}", or the cluster credentials`;
     const denial = denials.get(cluster);
     if (denial !== undefined) return denial;

@@ -24,3 +24,15 @@ export function useColdStores(cluster: SimulatedCluster, seed: number, fail: (vi
     });
   }
 }
+
+/** Runs a check that reads the brokers' stores directly. Its reads stall no broker and leave the page caches alone. */
+export function inspecting<T>(cluster: SimulatedCluster, check: () => T): T {
+  const disks = [...cluster.brokers, ...cluster.otherBrokers].map(({ machine }) => machine.disk);
+  const caches = disks.map(({ pageCache }) => pageCache);
+  for (const disk of disks) disk.pageCache = undefined;
+  try {
+    return check();
+  } finally {
+    for (const [index, disk] of disks.entries()) disk.pageCache = caches[index];
+  }
+}

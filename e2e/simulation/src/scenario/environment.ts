@@ -7,7 +7,7 @@ import { guaranteeOf } from '../model/guarantees';
 import { Losses } from '../model/losses';
 import { WrittenRecords } from '../model/written-records';
 import type { Workload } from '../workloads/workload';
-import { useColdStores } from './cold-store';
+import { inspecting, useColdStores } from './cold-store';
 import { ErrorLogs, awaitsFailedMember } from './error-logs';
 import type { ScenarioPlan } from './scenario-plan';
 import { CLUSTER_USER, RETENTION_HOURS, SECOND_GROUP, type Setting } from './settings';
@@ -126,7 +126,7 @@ export class Environment {
       void (async () => {
         for (;;) {
           await this.sleep(this.isPaused ? 1000 : POLL_MS).then(poll);
-          this.losses.update();
+          inspecting(this.cluster, () => this.losses.update());
           for (const log of this.logs) log.pollSyncs();
         }
       })();

@@ -20,6 +20,7 @@ import { workloads } from '../workloads';
 import { replication } from '../workloads/replication';
 import type { Workload } from '../workloads/workload';
 import { Availability } from './availability';
+import { inspecting } from './cold-store';
 import { Environment } from './environment';
 import { INCIDENTS, sceneOf } from './incidents';
 import { OUTAGES } from './outages';
@@ -152,7 +153,7 @@ class Scenario {
     } catch (error) {
       environment.fail(textOf(error));
       // Lost data is often the cause of a stall.
-      this.checkLog(masterChecks);
+      inspecting(this.environment.cluster, () => this.checkLog(masterChecks));
     }
   }
 
@@ -260,9 +261,9 @@ class Scenario {
     await this.runHooks('verify');
     // The checks below say more precisely what did not converge.
     await environment
-      .until('replicas converge', () => this.hasConverged())
+      .until('replicas converge', () => inspecting(environment.cluster, () => this.hasConverged()))
       .catch((error: unknown) => environment.fail(textOf(error)));
-    this.checkLog(allChecks);
+    inspecting(environment.cluster, () => this.checkLog(allChecks));
     // A reservation that is never released would become an outage.
     for (const node of environment.cluster.brokers) {
       await environment.until(

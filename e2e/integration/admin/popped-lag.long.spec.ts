@@ -91,6 +91,12 @@ it.each([
   expect(await lag()).toEqual({ lag: 0, inflight: 0 });
 });
 
+it('counts revived messages towards the topic that is named', async () => {
+  const { at, admin } = await popped();
+  await at.pass(80_000);
+  expect(await settle(at.cluster, admin.lag.of('billing', { topic: 'Orders' }))).toMatchObject({ lag: 3, inflight: 0 });
+});
+
 it('counts a message once after a reset to before it', async () => {
   const { at, lag } = await popped();
   await at.reset(1);

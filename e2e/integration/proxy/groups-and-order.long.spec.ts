@@ -1,6 +1,6 @@
 import { Admin } from '@batonmq/admin';
 import { SimulatedCluster } from '@batonmq/testing';
-import { GROUP, OK, TOPIC, createProxy } from '../support/proxied-run';
+import { GROUP, OK, TOPIC, createProxy, roundTrip } from '../support/proxied-run';
 import { settle } from '../support/traffic';
 
 /** Two replica groups of one broker each, without topics. */
@@ -32,6 +32,31 @@ it("reads a group at its topic's brokers, creates it nowhere else, and lets doct
   await addTopic(a);
   expect(await assignedBy('second')).toHaveProperty('assignments.length', 4);
   expect(await findings()).toEqual(['group-settings-differ']);
+});
+
+it('tells a consumer that its group is ordered without topics, and while their brokers hang or are down', async () => {
+  const { cluster, admin, run, addTopic, a, b } = await start();
+  const isOrderedAt = async (proxy: string, ...topics: string[]): Promise<unknown> => {
+    const subscriptions = topics.map((name) => ({ topic: { name }, expression: { type: 1, expression: '*' } }));
+    const command = roundTrip('Telemetry', {
+      settings: { clientType: 2, subscription: { group: GROUP, subscriptions } },
+    });
+    const call = { clientId: 'one', language: 'JAVA', version: '5', remote: 'x:1', deadlineMs: 0, cancelled: false };
+    const send = jest.fn();
+    await run(createProxy(cluster, proxy).messaging.telemetry.take(command as never, call, { send, end() {} }));
+    return send.mock.calls[0][0].settings.subscription.fifo;
+  };
+  await addTopic(b);
+  await run(admin.topics.save(a, { topicName: 'Other', readQueueNums: 1, writeQueueNums: 1, perm: 6 }));
+  await run(admin.groups.save(a, { groupName: GROUP.name, consumeMessageOrderly: true }));
+  expect(await isOrderedAt('first')).toBe(true);
+  expect(await run(admin.groups.list({ address: b }))).not.toContain(GROUP.name);
+  cluster.node('broker-b-1').machine.freeze(8000);
+  expect(await isOrderedAt('second', TOPIC.name, 'Other')).toBe(true);
+  await cluster.world.run(9000);
+  cluster.kill('broker-b-1');
+  await cluster.world.run(2000);
+  expect(await isOrderedAt('third', TOPIC.name)).toBe(true);
 });
 
 it('keeps order keys in the queues of the order list while a replica group is down', async () => {

@@ -141,4 +141,6 @@ export class DeadLetterAdmin {
 }
 
 const undeliverable = (problem: string): ClientError =>
-  new ClientError('BAD_OPTION', problem, { hint: 'start one, or name a topic to publish to' });
+  new ClientError('BAD_OPTION', problem, {
+    hint: 'start one, or name a topic to publish to; in mqadmin, -m 1 -t <topic> publishes only this letter',
+  });

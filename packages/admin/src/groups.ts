@@ -127,7 +127,8 @@ export class GroupAdmin {
 
   /**
    * Fetches offsets from all masters, even if the group was never online.
-   * @param topic default: every topic with committed offsets, except those that the online members have dropped
+   * @param topic includes its pop retry topic. Default: every topic with committed offsets, except those that the
+   * online members have dropped
    */
   async progress(group: string, topic?: string, selector: BrokerSelector = {}): Promise<ConsumeProgress> {
     return this.progressAmong(await mastersOf(this.rpc, selector), { consumerGroup: group, topic });

@@ -1,9 +1,10 @@
 import { responseCodeOf } from '@batonmq/cluster-client';
-import { parseOrderList } from '@batonmq/cluster-client/internals';
-import { Requests } from '@batonmq/protocol';
+import { formatOrderList, parseOrderList } from '@batonmq/cluster-client/internals';
+import { Requests, type TopicConfig } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { readProperties, type AdminRpc } from './admin-rpc';
 import { clusterInfo, type ClusterInfo } from './cluster';
+import { isDenied } from './errors';
 
 const ORDER_NAMESPACE = 'ORDER_TOPIC_CONFIG';
 const WRITE = 2;
@@ -79,24 +80,44 @@ export class NameServerAdmin {
 
   /** Changes the queue counts of that list, which `edit` gets by broker name. Creates no empty list. @internal */
   async editOrder(topic: string, edit: (counts: Map<string, number>) => void): Promise<void> {
-    const list = await this.orderOf(topic).catch((error: unknown) => {
-      if (responseCodeOf(error) === ResponseCode.QUERY_NOT_FOUND) return undefined;
-      throw error;
-    });
-    const counts = parseOrderList(list);
+    const counts = await this.orderCounts(topic);
     edit(counts);
-    if (counts.size > 0) await this.setOrder(topic, Array.from(counts, (entry) => entry.join(':')).join(';'));
+    if (counts.size > 0) await this.setOrder(topic, formatOrderList(counts));
   }
 
   /**
-   * Updates the replica groups that are in that list. Producers would otherwise keep to the old queues.
-   * @param writeQueues by broker name
+   * Updates the replica groups that are in that list, if there is one. Producers follow it whatever the topic's `order`
+   * flag says, and would otherwise keep to the old queues.
+   * @param changes the topic's new settings by broker name; undefined where it was deleted
    * @internal
    */
-  resizeOrder(topic: string, writeQueues: ReadonlyMap<string, number>): Promise<void> {
-    return this.editOrder(topic, (counts) => {
-      for (const [brokerName, count] of writeQueues) if (counts.has(brokerName)) counts.set(brokerName, count);
+  async resizeOrder(
+    topic: string,
+    changes: ReadonlyMap<string, Pick<TopicConfig, 'writeQueueNums' | 'order'> | undefined>,
+  ): Promise<void> {
+    // A broker that was selected by its address has no name if no name server knows it.
+    if ([...changes.keys()].every((brokerName) => brokerName === '')) return;
+    const counts = await this.orderCounts(topic).catch((error: unknown) => {
+      // A user may be allowed to change plain topics, but not to look for a list.
+      if (isDenied(error) && ![...changes.values()].some((config) => config?.order)) return new Map<string, number>();
+      throw error;
     });
+    const listed = [...changes].filter(([brokerName]) => counts.has(brokerName));
+    if (listed.length === 0) return;
+    for (const [brokerName, config] of listed) {
+      if (config === undefined) counts.delete(brokerName);
+      else counts.set(brokerName, config.writeQueueNums);
+    }
+    await (counts.size === 0 ? this.deleteOrder(topic) : this.setOrder(topic, formatOrderList(counts)));
+  }
+
+  private async orderCounts(topic: string): Promise<Map<string, number>> {
+    try {
+      return parseOrderList(await this.orderOf(topic));
+    } catch (error) {
+      if (responseCodeOf(error) === ResponseCode.QUERY_NOT_FOUND) return new Map();
+      throw error;
+    }
   }
 
   /** Deletes the list that `orderOf` returns. */

@@ -85,7 +85,8 @@ export class OffsetAdmin {
         },
       );
     }
-    const { queues } = await groups.progress(group, topic, selector);
+    const progress = await groups.progress(group, topic, selector);
+    const queues = progress.queues.filter((queue) => queue.topic === topic);
     const rows = await Promise.all(
       queues.map(async (queue) => ({ ...queue, resetOffset: await messages.offsetAt(queue, timestamp) })),
     );

@@ -7,6 +7,7 @@ import type { AdminRpc } from './admin-rpc';
 import { clusterInfo, mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';
 import { countDelayed, sumOfDelayed, type DelayedCount } from './delayed-count';
 import { changeEach } from './change-each';
+import { NameServerAdmin } from './name-server-admin';
 
 /**
  * A queue's offset range, `[minOffset, maxOffset)`.
@@ -189,7 +190,8 @@ export class TopicAdmin {
   }
 
   /**
-   * Deletes a topic and its messages from the selected masters and from the name servers.
+   * Deletes a topic and its messages from the selected masters and from the name servers, and takes those
+   * masters out of its order list.
    * @returns the masters' addresses
    * @throws BatonError PARTLY_DONE if only some servers have deleted it
    */
@@ -203,6 +205,8 @@ export class TopicAdmin {
       Requests.DeleteTopicInNamesrv.request({ topic, clusterName: selector.cluster }),
       masters,
     );
+    const deleted = new Map(locations.map(({ brokerName }) => [brokerName, undefined]));
+    await new NameServerAdmin(this.rpc).resizeOrder(topic, deleted);
     return masters;
   }
 

@@ -15,4 +15,4 @@ export {
   writableQueueAt,
   type WritableQueue,
 } from './topic-route';
-export { orderedRoute, parseOrderList } from './order-list';
+export { formatOrderList, orderedRoute, parseOrderList } from './order-list';

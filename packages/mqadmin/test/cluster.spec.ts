@@ -52,6 +52,24 @@ describe('mqadmin against a cluster', () => {
     expect(await run(...line.split(' '))).toEqual({ code: 0, out: expect.stringMatching(printed), error });
   });
 
+  it(
+    'keeps an order list in step with its topic',
+    async () => {
+      const change = (line: string) => json(...line.split(' '), '-t', 'listed', '-c', 'DefaultCluster');
+      const list = () => json('updateOrderConf', '-m', 'get', '-t', 'listed');
+      await change('updateTopic -o true');
+      await change('updateTopic -o false -w 2');
+      expect(await list()).toMatchObject({ orderConf: 'broker-a:2' });
+      await change('deleteTopic -y');
+      await expect(list()).rejects.toThrow('No config item');
+      await change('updateTopic');
+      await json('updateOrderConf', '-m', 'put', '-t', 'listed', '-v', 'broker-a:8;other:4');
+      await change('deleteTopic -y');
+      expect(await list()).toMatchObject({ orderConf: 'other:4' });
+    },
+    LIMIT_MS,
+  );
+
   it.each(['addWritePerm -b broker-a', 'deleteTopic -t partly -c DefaultCluster -y'])(
     'says where %s is done if a name server is down',
     async (line) => {

@@ -140,10 +140,10 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
       fullTableResponse(host.timers, groups.content()),
   );
 
-  router.handle(Requests.GetSubscriptionGroupConfig, ({ header: { group }, reply }) => {
+  router.handle(Requests.GetSubscriptionGroupConfig, ({ header: { group, existingOnly }, reply }) => {
     // RocketMQ's proxy rejects a consumer unless this lookup has created its group (autoCreateSubscriptionGroup).
     // A proxy asks under its own name, for any user. Without room, the consumer's next request creates the group.
-    const stored = ifRoom(() => ({ group: groups.find(group, limits.of()) }));
+    const stored = ifRoom(() => ({ group: existingOnly ? groups.get(group) : groups.find(group, limits.of()) }));
     const found = stored === undefined ? subscriptionGroup(group) : stored.group;
     if (found === undefined) {
       throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `No group in this broker. group: ${group}`);

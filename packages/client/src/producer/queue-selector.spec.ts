@@ -66,3 +66,12 @@ describe('queue selection', () => {
     expect(queueOfKey(headless, 'customer-1')).toBeUndefined();
   });
 });
+
+it('selects no queue of an outdated order list that the broker lacks', () => {
+  const shrunk = {
+    brokers: new Map([['a', { addresses: new Map([[0, 'a:1']]) } as never]]),
+    queues: [{ brokerName: 'a', readQueueNums: 2, writeQueueNums: 2, perm: 6 }],
+    orderTopicConf: 'a:8',
+  };
+  expect(new Set([...'abcdefgh'].map((key) => queueOfKey(shrunk, key)?.queueId))).toEqual(new Set([0, 1]));
+});

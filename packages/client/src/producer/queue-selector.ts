@@ -1,5 +1,5 @@
 import { masterOf, writableQueues, type QueueRoute, type TopicRoute } from '@batonmq/cluster-client';
-import { canWrite, type WritableQueue } from '@batonmq/cluster-client/internals';
+import { canWrite, orderedRoute, type WritableQueue } from '@batonmq/cluster-client/internals';
 import { javaHash } from '@batonmq/message/internals';
 
 export interface Target {
@@ -45,7 +45,7 @@ export function nextQueue(
  * @returns undefined while its broker has no master: another queue would break the order
  */
 export function queueOfKey(route: TopicRoute, key: string, brokerName?: string): Target | undefined {
-  const all = route.orderTopicConf ? configuredQueues(route.orderTopicConf) : writableQueues(route);
+  const all = route.orderTopicConf ? listedQueues(route) : writableQueues(route);
   const queues = brokerName === undefined ? all : all.filter((one) => one.brokerName === brokerName);
   const queue = queues[Math.abs(javaHash(key) % queues.length)];
   return queue && onBroker(queue.brokerName, queue.queueId)(route);
@@ -59,8 +59,10 @@ export const onBroker =
     return address === undefined ? undefined : { address, brokerName, queueId };
   };
 
-const configuredQueues = (orderTopicConf: string): WritableQueue[] =>
-  orderTopicConf.split(';').flatMap((entry) => {
-    const [brokerName = '', count] = entry.split(':');
-    return Array.from({ length: Number(count) }, (_, queueId) => ({ brokerName, queueId }));
-  });
+/** Java keeps the order of the list, whereas `writableQueues` sorts by broker name. */
+const listedQueues = (route: TopicRoute): WritableQueue[] =>
+  orderedRoute(route)
+    .queues.filter(canWrite)
+    .flatMap(({ brokerName, writeQueueNums: length }) =>
+      Array.from({ length }, (_, queueId) => ({ brokerName, queueId })),
+    );

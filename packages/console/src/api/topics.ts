@@ -68,7 +68,7 @@ export const topicActions = {
     await applyToEach(await mastersOfTopic(workspace, name), async ({ address, brokerName }) => {
       const { attributes: _unchanged, ...config } = await admin.topics.config(address, name);
       await admin.topics.save(address, { ...config, ...changes });
-      if (config.order) await admin.nameServers.resizeOrder(name, new Map([[brokerName, changes.writeQueueNums]]));
+      await admin.nameServers.resizeOrder(name, new Map([[brokerName, { ...config, ...changes }]]));
     });
   }),
 

@@ -3,7 +3,14 @@ import type { Flags, ValuesOf } from './flags';
 import type { Context, Subcommand } from './subcommand';
 
 /** The options by which commands select their brokers. */
-type Selection = Partial<Record<'cluster' | 'clusterName' | 'broker' | 'brokerAddr', string>>;
+type Selection = Partial<Record<'cluster' | 'clusterName' | 'clusters' | 'broker' | 'brokerAddr' | 'brokers', string>>;
+
+function selectedClusters(selection: Selection): string[] {
+  if ((selection.broker ?? selection.brokerAddr ?? selection.brokers) !== undefined) return [];
+  const cluster = selection.cluster ?? selection.clusterName;
+  if (cluster !== undefined) return [cluster];
+  return selection.clusters?.split(',').map((name) => name.trim()) ?? [];
+}
 
 interface ClusterChange<F extends Flags> extends Omit<Subcommand<F>, 'run'> {
   /** @param missed the replica groups of the selected cluster that have no registered master */
@@ -17,10 +24,11 @@ interface ClusterChange<F extends Flags> extends Omit<Subcommand<F>, 'run'> {
 export const clusterChange = <F extends Flags>(command: ClusterChange<F>): Subcommand<F> => ({
   ...command,
   async run(context, options) {
-    const { clusterName, cluster = clusterName, brokerAddr, broker = brokerAddr } = options as Selection;
-    if (cluster === undefined || broker !== undefined) return command.run(context, options, []);
+    const clusters = selectedClusters(options as Selection);
     // This comes first, because the change may revoke the caller's own password.
-    const { missed, problem } = await context.admin.coverageOf(cluster);
+    const coverages = await Promise.all(clusters.map((cluster) => context.admin.coverageOf(cluster)));
+    const missed = coverages.flatMap((one) => one.missed);
+    const problem = coverages.find((one) => one.problem !== undefined)?.problem;
     try {
       const view = await command.run(context, options, missed);
       if (problem !== undefined) {

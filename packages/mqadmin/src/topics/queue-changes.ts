@@ -17,7 +17,7 @@ export async function warnOfStrandedBacklog(
   try {
     for (const group of await admin.topics.groupsAt(address, topic)) {
       const { queues } = await admin.groups.progressAt(address, group, topic);
-      const removed = queues.filter(({ queueId }) => queueId >= readQueueNums);
+      const removed = queues.filter((queue) => queue.topic === topic && queue.queueId >= readQueueNums);
       const unread = lagOf(removed);
       if (unread === 0) continue;
       printNote(

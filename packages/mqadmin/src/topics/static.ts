@@ -1,6 +1,6 @@
 import { ClientError, type Admin, type StaticTopicPlan } from '@batonmq/admin';
 import { requiredText, requiredInteger, text } from '../cli/flags';
-import { subcommand } from '../cli/subcommand';
+import { clusterChange } from '../cli/cluster-change';
 import { done } from '../output/view';
 
 const topic = requiredText('-t, --topic <name>', 'topic');
@@ -9,7 +9,7 @@ const where = {
   clusters: text('-c, --clusters <names>', 'target clusters, comma-separated'),
 };
 
-export const updateStaticTopic = subcommand({
+export const updateStaticTopic = clusterChange({
   flags: { topic, queues: requiredInteger('--totalQueueNum <count>', 'queues over all brokers; also -qn'), ...where },
   async run({ admin, confirmAction }, { topic: name, queues, ...which }) {
     const plan = await admin.staticTopics.grow(name, queues, await namesOf(admin, which));
@@ -19,7 +19,7 @@ export const updateStaticTopic = subcommand({
   },
 });
 
-export const remappingStaticTopic = subcommand({
+export const remappingStaticTopic = clusterChange({
   destructive: true,
   flags: { topic, ...where },
   async run({ admin, confirmAction }, { topic: name, ...which }) {

@@ -35,6 +35,8 @@ export const updateTopic = clusterChange({
   async run(context, { topic, readQueues, writeQueues, perm, order, unit, unitSub, attributes, ...where }, missed) {
     const { admin } = context;
     const masters = await admin.brokers.masters(brokerSelectorOf(where));
+    const resized = new Map<string, Omit<TopicConfig, 'attributes'>>();
+    // The order list follows the masters that have changed, even if others fail.
     const saved = await changeEach(masters, async (master) => {
       const { address, brokerName } = master;
       const now = await admin.topics.findConfig(address, topic);
@@ -50,13 +52,12 @@ export const updateTopic = clusterChange({
       };
       await warnOfStrandedBacklog(context, master, now, config);
       await admin.topics.save(address, config);
+      if (writeQueues !== undefined) resized.set(brokerName, config);
       return { brokerName, config };
-    });
-    const counts = new Map(saved.map(({ brokerName, config }) => [brokerName, config.writeQueueNums]));
+    }).finally(() => admin.nameServers.resizeOrder(topic, resized));
     if (order === true) {
+      const counts = new Map(saved.map(({ brokerName, config }) => [brokerName, config.writeQueueNums]));
       await addToOrderList(admin, topic, counts, where.brokerAddr === undefined ? missed : undefined);
-    } else if (writeQueues !== undefined && saved.some(({ config }) => config.order)) {
-      await admin.nameServers.resizeOrder(topic, counts);
     }
     const settingsLines = saved.map(({ config }) => topicLine(config, attributes));
     const view = done(masters.map(({ address }) => `create topic to ${address} success.`));
@@ -79,19 +80,19 @@ export const updateTopicList = clusterChange({
     const { admin } = context;
     const topics = readList<TopicConfig>(file, 'topicName');
     const masters = await admin.brokers.masters(brokerSelectorOf(where));
+    const changed: string[] = [];
     await changeEach(masters, async (master) => {
       // A user may be allowed to change these topics, but not to list all.
       const existing = await admin.topics.configs(master.address).catch(() => []);
       const before = new Map(existing.map((one) => [one.topicName, one]));
       for (const topic of topics) await warnOfStrandedBacklog(context, master, before.get(topic.topicName), topic);
       await admin.topics.saveAll(master.address, topics);
+      changed.push(master.brokerName);
+    }).finally(async () => {
+      for (const topic of topics.filter(({ writeQueueNums }) => writeQueueNums >= 0)) {
+        await admin.nameServers.resizeOrder(topic.topicName, new Map(changed.map((name) => [name, topic])));
+      }
     });
-    for (const { topicName, writeQueueNums } of topics.filter((one) => one.order && one.writeQueueNums >= 0)) {
-      await admin.nameServers.resizeOrder(
-        topicName,
-        new Map(masters.map(({ brokerName }) => [brokerName, writeQueueNums])),
-      );
-    }
     return done(masters.map(({ address }) => `created ${topics.length} topics at ${address}`));
   },
 });

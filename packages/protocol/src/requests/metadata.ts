@@ -174,7 +174,11 @@ export const UpdateAndGetGroupForbidden = defineRequest({
 
 export const GetSubscriptionGroupConfig = defineRequest({
   code: RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG,
-  header: { group: text() },
+  header: {
+    group: text(),
+    /** BatonMQ extension: does not create a missing group. RocketMQ ignores it. */
+    existingOnly: optional(flag(false)),
+  },
   response: { body: jsonBody(groupConfig) },
   servedBy: 'broker',
   retry: 'idempotent',

@@ -26,7 +26,10 @@ export const GetConsumeStats = defineRequest({
     topicList: optional(text()),
     /** BatonMQ extension: also returns `waitedMs` and `usualWaitMs`. RocketMQ ignores it. */
     withWaits: optional(flag(false)),
-    /** BatonMQ extension: also returns `backlog`, and the queues beyond the read queues that have one. */
+    /**
+     * BatonMQ extension: also returns `backlog`, the queues beyond the read queues that have one, and the group's pop
+     * retry queues for `topic`.
+     */
     withBacklog: optional(flag(false)),
   },
   response: { body: jsonBody(consumeStats) },

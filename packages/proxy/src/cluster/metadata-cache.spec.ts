@@ -10,6 +10,7 @@ function setUp(stored: Record<string, object | undefined>) {
   const cache = new MetadataCache(
     { clock: { monotonicMs: () => 0, wallMs: () => 0 }, timers: { after: () => () => {} } as never },
     {
+      names: async () => Object.keys(stored),
       hasMaster: () => true,
       async invoke(name) {
         asked.add(name);

@@ -3,7 +3,7 @@ import { RefreshingCache, type RefreshingCacheOptions } from '@batonmq/cluster-c
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
-import { brokerError } from '../errors';
+import { StatusError, brokerError } from '../errors';
 import { MessageType } from '../proto/messaging.gen';
 import { DEFAULT_GROUP, groupSettings, prevailing, type GroupSettings } from './group-settings';
 import type { Brokers } from './brokers';
@@ -12,6 +12,11 @@ import type { Routes } from './routes';
 const TIMEOUT_MS = 2000;
 /** Once one broker has returned a group's settings, the others get this long, so that one that hangs fails no call. */
 const OTHERS_MS = 1000;
+
+interface GroupQuery {
+  readonly group: string;
+  readonly existingOnly?: boolean;
+}
 
 interface KnownGroup {
   readonly settings: GroupSettings;
@@ -33,12 +38,12 @@ const TYPES: Readonly<Record<string, readonly number[]>> = {
 /** Caches broker metadata: message types of topics, and retry and ordering settings of groups. */
 export class MetadataCache {
   private readonly topics: RefreshingCache<readonly number[]>;
-  /** By `group@topic`. */
+  /** By `group@topic`, where the topic can be empty. */
   private readonly groups: RefreshingCache<KnownGroup>;
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'timers'>,
-    private readonly brokers: Pick<Brokers, 'hasMaster' | 'invoke'>,
+    private readonly brokers: Pick<Brokers, 'hasMaster' | 'invoke' | 'names'>,
     private readonly routes: Pick<Routes, 'of'>,
     options: RefreshingCacheOptions,
   ) {
@@ -60,15 +65,16 @@ export class MetadataCache {
    * Returns a group's settings at the brokers that have the topic; RocketMQ's defaults if it does not exist there. No
    * other broker is asked, because the request creates the group. Rejects if the lookup fails: with the defaults, an
    * ordered group would lose its order.
+   * @param topic without one, all brokers are asked, and told not to create the group
    * @throws StatusError TOPIC_NOT_FOUND
    */
-  async group(name: string, topic: string): Promise<GroupSettings> {
+  async group(name: string, topic = ''): Promise<GroupSettings> {
     const key = `${name}@${topic}`;
     return (this.groups.cached(key) ?? (await this.groups.refresh(key))).settings;
   }
 
   /** Like `group`, but always asks the brokers. */
-  async currentGroup(name: string, topic: string): Promise<GroupSettings> {
+  async currentGroup(name: string, topic = ''): Promise<GroupSettings> {
     return (await this.groups.refresh(`${name}@${topic}`)).settings;
   }
 
@@ -83,10 +89,12 @@ export class MetadataCache {
 
   private async fetchGroup(key: string): Promise<KnownGroup> {
     const [group = '', topic = ''] = key.split('@');
-    const route = await this.routes.of(topic);
-    const all = route.queues.map(({ brokerName }) => brokerName);
-    const withMaster = all.filter((name) => this.brokers.hasMaster(name) || masterOf(route, name) !== undefined);
-    const answers = await this.askEach(withMaster.length > 0 ? withMaster : all, group);
+    const route = topic === '' ? undefined : await this.routes.of(topic);
+    const all = route?.queues.map(({ brokerName }) => brokerName) ?? (await this.brokers.names());
+    if (all.length === 0) throw new StatusError('HA_NOT_AVAILABLE', `no broker can return the settings of ${group}`);
+    const withMaster = all.filter((name) => this.brokers.hasMaster(name) || (route && masterOf(route, name)));
+    const query = route === undefined ? { group, existingOnly: true } : { group };
+    const answers = await this.askEach(withMaster.length > 0 ? withMaster : all, query);
     const orderedAt = all.filter((name) => answers.get(name)?.isOrdered);
     const before = this.groups.cached(key);
     // A group must not lose its order because the only brokers at which it is ordered are down.
@@ -96,9 +104,9 @@ export class MetadataCache {
   }
 
   /** @returns the settings at each replica group that responds in time. Rejects if none does */
-  private async askEach(names: readonly string[], group: string): Promise<Map<string, GroupSettings>> {
+  private async askEach(names: readonly string[], query: GroupQuery): Promise<Map<string, GroupSettings>> {
     const answers = new Map<string, GroupSettings>();
-    const asked = names.map(async (name) => void answers.set(name, await this.groupAt(name, group)));
+    const asked = names.map(async (name) => void answers.set(name, await this.groupAt(name, query)));
     await Promise.any(asked).catch(() => Promise.all(asked));
     if (answers.size === names.length) return answers;
     await new Promise<void>((resolve) => {
@@ -108,11 +116,11 @@ export class MetadataCache {
     return answers;
   }
 
-  private async groupAt(brokerName: string, group: string): Promise<GroupSettings> {
-    const response = await this.invokeAny([brokerName], Requests.GetSubscriptionGroupConfig.request({ group }));
+  private async groupAt(brokerName: string, query: GroupQuery): Promise<GroupSettings> {
+    const response = await this.invokeAny([brokerName], Requests.GetSubscriptionGroupConfig.request(query));
     if (response.code === ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST) return DEFAULT_GROUP;
     return groupSettings(
-      Requests.GetSubscriptionGroupConfig.response.body.of(checked(response, `the settings of ${group}`)),
+      Requests.GetSubscriptionGroupConfig.response.body.of(checked(response, `the settings of ${query.group}`)),
     );
   }
 

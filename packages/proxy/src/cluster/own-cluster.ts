@@ -1,9 +1,12 @@
+import { formatOrderList, parseOrderList } from '@batonmq/cluster-client/internals';
 import type { Logger } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { BrokerData } from '@batonmq/protocol/internals';
 import { ResponseCode, writeJson, type RemotingClient, type RemotingCommand } from '@batonmq/remoting';
 
 type NameServerClient = Pick<RemotingClient, 'invoke' | 'resolveAhead'>;
+
+const MAX_REMEMBERED_GROUPS = 10_000;
 
 /**
  * Removes other clusters from the responses of the name servers. A proxy with access control has the users of one
@@ -13,6 +16,8 @@ type NameServerClient = Pick<RemotingClient, 'invoke' | 'resolveAhead'>;
 export class OwnCluster {
   /** The other clusters that have been logged. */
   private readonly reported = new Set<string | undefined>();
+  /** By broker name. Name servers forget a replica group while it is down, but order lists still name it. */
+  private readonly isOwn = new Map<string, boolean>();
 
   constructor(
     private readonly log: Logger,
@@ -35,14 +40,24 @@ export class OwnCluster {
   private route(response: RemotingCommand): RemotingCommand {
     const route = Requests.GetRouteInfoByTopic.response.body.of(response);
     const brokerDatas = this.ownOf(route.brokerDatas);
-    if (brokerDatas.length === route.brokerDatas.length) return response;
+    const orderTopicConf = this.ownOrderList(route.orderTopicConf);
+    if (brokerDatas.length === route.brokerDatas.length && orderTopicConf === route.orderTopicConf) return response;
     if (brokerDatas.length === 0) {
       const remark = `the topic is not in the cluster ${this.name}, which this proxy serves`;
       return { ...response, code: ResponseCode.TOPIC_NOT_EXIST, remark, body: undefined };
     }
     const names = new Set(brokerDatas.map(({ brokerName }) => brokerName));
     const queueDatas = route.queueDatas.filter(({ brokerName }) => names.has(brokerName));
-    return { ...response, body: writeJson({ ...route, brokerDatas, queueDatas }) };
+    return { ...response, body: writeJson({ ...route, brokerDatas, queueDatas, orderTopicConf }) };
+  }
+
+  /**
+   * All clusters share the order list of a topic name. A list without a group of this cluster is ignored. In any other,
+   * a group that has never been seen stays, because it may be a stopped one of this cluster, whose keys must not move.
+   */
+  private ownOrderList(list: string | undefined): string | undefined {
+    const entries = [...parseOrderList(list)].filter(([brokerName]) => this.isOwn.get(brokerName) !== false);
+    return entries.some(([brokerName]) => this.isOwn.has(brokerName)) ? formatOrderList(entries) : undefined;
   }
 
   private clusterInfo(response: RemotingCommand): RemotingCommand {
@@ -56,7 +71,9 @@ export class OwnCluster {
   }
 
   private ownOf(groups: readonly BrokerData[]): BrokerData[] {
-    for (const { cluster } of groups) {
+    if (this.isOwn.size > MAX_REMEMBERED_GROUPS) this.isOwn.clear();
+    for (const { cluster, brokerName } of groups) {
+      this.isOwn.set(brokerName, cluster === this.name);
       if (cluster === this.name || this.reported.has(cluster)) continue;
       this.reported.add(cluster);
       this.log.warn(

@@ -46,16 +46,18 @@ export async function groupOfConsumer(
   topics: readonly string[],
 ): Promise<GroupSettings> {
   if (isLiteClient(clientType)) return requireLiteGroup(groups, name, topics[0] ?? '');
-  const lookups = topics.slice(0, MAX_TOPICS).map(async (topic) => {
+  const lookUp = async (topic?: string): Promise<GroupSettings> => {
     const cached = await groups.group(name, topic);
     return cached.lite === undefined ? cached : groups.currentGroup(name, topic);
-  });
-  const found = (await Promise.allSettled(lookups)).flatMap((lookup) => {
-    if (lookup.status === 'fulfilled') return lookup.value;
-    if (codeOf(lookup.reason) === 'TOPIC_NOT_FOUND') return [];
-    throw lookup.reason;
-  });
-  const settings = prevailing(found);
+  };
+  const lookups = await Promise.allSettled(topics.slice(0, MAX_TOPICS).map(lookUp));
+  const found = lookups.filter((one) => one.status === 'fulfilled').map(({ value }) => value);
+  const failure = lookups
+    .filter((one) => one.status === 'rejected')
+    .find(({ reason }) => codeOf(reason) !== 'TOPIC_NOT_FOUND');
+  if (found.length === 0 && failure !== undefined) throw failure.reason;
+  // A topic has no route while all its brokers are down. With the defaults, an ordered group would lose its order.
+  const settings = found.length > 0 ? prevailing(found) : await lookUp();
   if (settings.lite === undefined) return settings;
   throw new StatusError('ILLEGAL_CONSUMER_GROUP', `${name} is a lite group`, {
     hint: 'use a lite consumer, or another group',

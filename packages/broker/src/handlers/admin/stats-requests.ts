@@ -1,6 +1,6 @@
 import { brokerAddresses } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
-import type { QueueBacklog } from '@batonmq/protocol/internals';
+import { originalTopic, type QueueBacklog } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { Backlogs } from '../../core/offsets/backlogs';
@@ -76,8 +76,10 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
     Requests.GetConsumeStats,
     loadWaits.reporting(async ({ header, reply }) => {
       const backlogs = new Backlogs(deps);
+      const retried =
+        header.topic && header.withBacklog ? popRetryTopics(deps, header.topic, header.consumerGroup) : [];
       const named = header.topic
-        ? [header.topic].filter((topic) => backlogs.counts(topic, header.consumerGroup))
+        ? [header.topic, ...retried].filter((topic) => backlogs.counts(topic, header.consumerGroup))
         : undefined;
       // As in RocketMQ, only the topics of `topicList` are reported whatever the group subscribes to.
       const wanted = new Set(
@@ -169,6 +171,11 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
   router.handle(Requests.QueryTopicsByConsumer, ({ header: { group }, reply }) => {
     return reply({}, { brokerAddr: brokerAddresses(deps.config).address, topicList: offsets.topicsOf(group) });
   });
+}
+
+/** Where the messages of a topic wait that a group has popped, but not acknowledged in time. */
+function popRetryTopics({ offsets }: StatsRequestDeps, topic: string, group: string): string[] {
+  return offsets.topicsOf(group).filter((name) => name !== topic && originalTopic(name, group) === topic);
 }
 
 /** @param start where the backlog begins if the group has no offset, unless that message has expired */

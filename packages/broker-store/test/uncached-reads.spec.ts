@@ -101,7 +101,8 @@ it.each([
 ])('skips other tags unread in a store of RocketMQ, %s the scrubber has added checksums', async (_, laterMs) => {
   const { world, store, cache, logWaits } = await coldStore({ hasChecksums: false });
   await world.run(laterMs);
+  const earlierWaits = logWaits();
   cache.evictAll();
   expect(store.read('Orders', 0, 0, { filter: REFUNDS }).messages).toMatchObject([{ queueOffset: COUNT - 1 }]);
-  expect(logWaits()).toBe(1);
+  expect(logWaits() - earlierWaits).toBe(1);
 });

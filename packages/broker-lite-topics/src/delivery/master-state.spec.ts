@@ -65,7 +65,11 @@ it('rechecks a lite topic once when dispatch is triggered for all its subscriber
   const { state, session } = subscribed(50);
   const handlers = new Map<unknown, (incoming: object) => void>();
   routeAdminRequests({
-    core: { topics: { onDeleted() {} }, requests: { handle: handlers.set.bind(handlers) } },
+    core: {
+      loadWaits: { reporting() {} },
+      topics: { onDeleted() {} },
+      requests: { handle: handlers.set.bind(handlers) },
+    },
     settings: {},
     catalog: { requireGroup() {} },
     requireMaster: () => ({ state }),
@@ -78,6 +82,9 @@ it('rechecks a lite topic once when dispatch is triggered for all its subscriber
 it('drops the cached route of a deleted parent', () => {
   const invalidate = jest.spyOn(Routes.prototype, 'invalidate');
   const topics = { onDeleted: (listener: (topic: string) => void) => listener('P') };
-  routeAdminRequests({ core: { topics, requests: { handle() {} } }, settings: {} } as never);
+  routeAdminRequests({
+    core: { topics, loadWaits: { reporting() {} }, requests: { handle() {} } },
+    settings: {},
+  } as never);
   expect(invalidate).toHaveBeenCalledWith('P');
 });

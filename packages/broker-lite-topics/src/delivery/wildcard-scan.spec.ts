@@ -4,6 +4,8 @@ import { MasterState } from './master-state';
 import { Popper } from './popper';
 import { WildcardScan } from './wildcard-scan';
 
+const reads = { attempt: (read: () => unknown) => read() };
+
 jest.mock('@batonmq/message', () => ({
   ...jest.requireActual<object>('@batonmq/message'),
   decodeMessages: (name: string) => [{ queueOffset: Number(name), properties: { get: () => name } }],
@@ -15,6 +17,7 @@ it('saves a position only for queues with messages, from which the next master f
     host: { clock: { monotonicMs: () => 0 } },
     topics: { get: () => ({ readQueueNums: 1000 }), deletedAt() {} },
     store: {
+      reads,
       maxOffsetInQueue: (_: string, id: number) => queues[id]?.length ?? 0,
       scan: (_: string, id: number, from: number) => ({ chunks: [queues[id]?.[from]], nextBeginOffset: from + 1 }),
     },
@@ -59,6 +62,7 @@ describe('with 1,000 lite topics and memory for about 100 per user', () => {
       },
       topics: { get: () => ({ readQueueNums: 1 }), deletedAt() {} },
       store: {
+        reads,
         log: { maxOffset: () => 0 },
         maxOffsetInQueue: (topic: string) => (topic === 'P' ? all.length : 0),
         scan: (_: string, _id: number, from: number, count: number) => ({

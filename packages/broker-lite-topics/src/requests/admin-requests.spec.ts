@@ -16,6 +16,7 @@ it('charges queries that wait for a route, and lists the subscribers in a later 
   const sessionsOf = jest.fn(() => []);
   routeAdminRequests({
     core: {
+      loadWaits: { reporting() {} },
       requests,
       host,
       topics: { onDeleted() {} },

@@ -3,11 +3,11 @@ import { Pool } from '@batonmq/remoting/internals';
 import { SubscriptionRequests } from './subscription-requests';
 
 function applying(action: string) {
-  const ticks: string[][] = [[]];
+  const ticks = [new Set<string>()];
   const peer = {};
   const timers = {
     endOfTick: (task: () => void) => {
-      ticks.push([]);
+      ticks.push(new Set());
       return task();
     },
   };
@@ -18,7 +18,7 @@ function applying(action: string) {
     totals: { subscriptions: 0 },
     cursors: {
       get: (_group: unknown, name: string) => {
-        ticks.at(-1)?.push(name);
+        ticks.at(-1)?.add(name);
         return { cursor: {} };
       },
       set: jest.fn(),
@@ -34,7 +34,11 @@ function applying(action: string) {
     recheck: jest.fn(),
   };
   const requests = new SubscriptionRequests({
-    core: { host: { timers }, budgets: { payerOf: () => payer, holderOf: () => payer } },
+    core: {
+      host: { timers },
+      store: { reads: { attempt: (read: () => unknown) => read() } },
+      budgets: { payerOf: () => payer, holderOf: () => payer },
+    },
     settings: { maxLiteSubscriptionCount: 10_000 },
     requireConsumer: () => ({ state, session }),
   } as never);
@@ -52,13 +56,13 @@ describe.each(['PARTIAL_ADD', 'PARTIAL_REMOVE', 'COMPLETE_ADD'])('%s', (action) 
   it('reads few cursors per tick', async () => {
     const { ticks, done } = applying(action);
     await done;
-    expect(ticks.map(({ length }) => length)).toEqual([256, 44, 256, 44]);
+    expect(ticks.map(({ size }) => size)).toEqual([256, 44, 256, 44]);
   });
 
   it('stops when the consumer leaves', async () => {
     const { ticks, session, done } = applying(action);
     session.clients.clear();
     await expect(done).rejects.toThrow('has left');
-    expect(ticks.flat()).toHaveLength(256);
+    expect(ticks.flatMap((names) => [...names])).toHaveLength(256);
   });
 });

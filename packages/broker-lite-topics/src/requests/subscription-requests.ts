@@ -87,13 +87,16 @@ export class SubscriptionRequests {
       }
       return;
     }
+    const requireMember = (): void => {
+      if (session.clients.get(clientId) !== client) throw busy(`the consumer ${clientId} has left ${group}`);
+    };
     const inParts = async (names: readonly string[], work: (part: string[]) => unknown): Promise<void> => {
       for (let at = 0; at < names.length; at += NAMES_PER_TICK) {
         if (at > 0) await yieldToEventLoop(this.service.core.host.timers);
+        requireMember();
         const part = names.slice(at, at + NAMES_PER_TICK);
         const loaded = this.loadPositions(subscriber, part, change);
-        if (loaded !== undefined) await loaded;
-        if (session.clients.get(clientId) !== client) throw busy(`the consumer ${clientId} has left ${group}`);
+        if (loaded !== undefined) await loaded.then(requireMember);
         await work(part);
       }
     };

@@ -36,7 +36,7 @@ function fixture(popTime: number, { bytes = 1 << 20, storedBytes = bytes, ms = 0
     onRevived() {},
     offsets: { lastReset() {} },
   };
-  const redelivery = new Redelivery({ ...shared, readers: [{ getMessages }] } as never, () => ({}) as never);
+  const redelivery = new Redelivery({ ...shared, store, readers: [{ getMessages }] } as never, () => ({}) as never);
   const deps = {
     log: { end: 0, now: () => ({ ...NOW, monotonicMs: nowMs }) },
     store,

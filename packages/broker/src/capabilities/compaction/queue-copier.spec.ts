@@ -1,10 +1,13 @@
 import { QueueCopier } from './queue-copier';
 
+const reads = { blocking: (work: () => unknown) => work() };
+
 it.each([0, 50])(
   'copies for a limited time per tick, and reads the other queues from a log that starts at %d',
   (first) => {
     let nowMs = 0;
     const store = {
+      reads,
       minOffsetInQueue: () => first,
       maxOffsetInQueue: () => 100,
       scan: () => {

@@ -67,7 +67,7 @@ it('skips nothing when a read fails within a part', () => {
   let reads = 0;
   let failures = 0;
   log.node = (position) => {
-    if (++reads % 3500 === 0 && failures < 5) throw new Error('EIO');
+    if (++reads % 1700 === 0 && failures < 5) throw new Error('EIO');
     return node(position);
   };
   for (let isDone = false; !isDone;) {

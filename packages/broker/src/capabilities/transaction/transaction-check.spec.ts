@@ -3,6 +3,8 @@ import { pair } from '@batonmq/message';
 import { HALF_TOPIC, MAGIC_V1 } from '@batonmq/message/internals';
 import { TransactionCheck } from './transaction-check';
 
+const reads = { attempt: (read: () => unknown) => read() };
+
 function recordOf(bodyBytes: number, id: string): Buffer {
   const properties = pair('UNIQ_KEY', id);
   const record = Buffer.concat([Buffer.alloc(88 + bodyBytes), Buffer.from(`\u0001T\0\0${properties}`)]);
@@ -57,7 +59,7 @@ it.each<[string, number, number[][], string]>([
       mayPublishFromSomewhere: () => true,
       mayPublish: (_: string, remote: number) => remote >= firstAllowed,
     },
-    store: { recordAtTrustedOffset() {}, log: { minOffset: () => 0 } },
+    store: { reads, recordAtTrustedOffset() {}, log: { minOffset: () => 0 } },
   };
   const options = { transactionCheckMax: 15, transactionCheckInterval: 1 };
   const service = { leader };
@@ -111,7 +113,7 @@ it.each([
       mayPublish: (_user: string, _remote: string, topic: string) => topic !== HALF_TOPIC,
       mayPublishFromSomewhere: () => true,
     },
-    store: { recordAtTrustedOffset: () => record },
+    store: { reads, recordAtTrustedOffset: () => record },
   };
   const service = { leader };
   const after = jest.fn().mockImplementationOnce(leader.log.scope.timers.after);
@@ -143,6 +145,7 @@ it('discards transactions no faster than the copies are confirmed', () => {
     topics: { get: () => ({}), deletedAt() {} },
     acks: { rejection() {} },
     store: {
+      reads,
       recordAtTrustedOffset: () => record,
       put: () => {
         const physicalOffset = log.end;

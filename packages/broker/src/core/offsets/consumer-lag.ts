@@ -1,5 +1,15 @@
+import type { MessageStore } from '@batonmq/broker-store';
+import type { Host } from '@batonmq/host';
 import type { QueueBacklog } from '@batonmq/protocol/internals';
-import type { BrokerCore } from '../core';
+import type { Queues } from '../read/queues';
+import type { Traffic } from '../traffic/traffic';
+
+interface ConsumerLagDeps {
+  readonly host: Pick<Host, 'clock'>;
+  readonly store: MessageStore;
+  readonly queues: Pick<Queues, 'latestTimeAt'>;
+  readonly traffic: Pick<Traffic, 'given'>;
+}
 
 /** A queue as consumed by one group. */
 interface GroupQueue {
@@ -28,7 +38,7 @@ export class ConsumerLag {
   /** Set by the pop capability. */
   pops: PopProgress | undefined;
 
-  constructor(private readonly core: Pick<BrokerCore, 'host' | 'store' | 'queues' | 'traffic'>) {}
+  constructor(private readonly core: ConsumerLagDeps) {}
 
   /** Reads no message. @param committed the group's offset, or where its backlog begins if it has none */
   of(queue: GroupQueue, committed: number): QueueBacklog {

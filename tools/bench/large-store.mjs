@@ -1,5 +1,6 @@
 // Measures BatonMQ and RocketMQ 5.5.0 on one large store that is not in the page cache, with 1 ms added to each read
-// from the disk. It needs Linux, gcc, a JDK, Maven, a build, and three times the store's size in the temporary directory.
+// from the disk. It needs Linux, gcc, a JDK, Maven, a build, and three times the store's size in the temporary
+// directory.
 //
 //   node tools/bench/large-store.mjs [--gib 12] [--without-java]
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -36,7 +36,7 @@ const ALLOWED = {
     'broker/src/state/snapshots.ts': ['discard'],
   },
   'to forward the calls of `Files`': {
-    'broker-store/src/damage/bad-sectors.ts': ['maskBadSectors'],
+    'broker-store/src/wrapped-files.ts': ['wrapFiles'],
     'broker-store/src/queue/topic-directories.ts': ['constructor'],
   },
 };

@@ -205,7 +205,9 @@ export class StoreReader {
     return this.keyQuery(topic, key, maxNum, begin, end, kind)();
   }
 
-  /** Like `queryByKey`, but returns the step without taking it. After NotCached, it continues where it was. @internal */
+  /**
+   * Like `queryByKey`, but returns the step without taking it. After NotCached, it continues where it was. @internal
+   */
   keyQuery(
     topic: string,
     key: string,

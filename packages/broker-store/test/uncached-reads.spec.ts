@@ -57,8 +57,9 @@ it('loads old records in parallel, without waiting for any of them', async () =>
 
 it('waits for two reads per tick, for all readers together, where it wrongly expects cached data', async () => {
   const { store, waits } = await coldStore();
-  for (const offset of [0, 15, 30])
+  for (const offset of [0, 15, 30]) {
     expect(() => store.reads.attempt(() => store.read('Orders', 0, offset))).toThrow(NotCached);
+  }
   expect(waits).toHaveLength(2);
 });
 

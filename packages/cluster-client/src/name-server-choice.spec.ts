@@ -56,8 +56,9 @@ it('asks once a second about a group that really has no master, and stays', asyn
 
 it('combines name servers that each know one of two masters', async () => {
   const { lookUp } = setUp();
-  for (let count = 0; count < 15; count++)
+  for (let count = 0; count < 15; count++) {
     expect(await lookUp(['a1', undefined], [undefined, 'b1'])).toEqual(['a1', 'b1']);
+  }
 });
 
 it('does not wait for a name server that is down', async () => {

@@ -17,8 +17,9 @@ async function takeOverFromJava({ group, cluster }: ColdGroup): Promise<void> {
 }
 
 async function sendTimers(cold: ColdGroup, thousands: number, seconds: number): Promise<void> {
-  for (let left = thousands; left > 0; left--)
+  for (let left = thousands; left > 0; left--) {
     await cold.all(1000, () => cold.send('Orders', 0, { TIMER_DELAY_SEC: seconds }, 0, 'm'));
+  }
 }
 
 it('the takeover of a store replays its timers only from the oldest pending one', async () => {

@@ -90,7 +90,9 @@ export class FitnessMonitor {
     this.cancel();
   }
 
-  /** Resolves when unexpired files may be deleted: this broker is not master, has no successor, or has tried for 10 s. */
+  /**
+   * Resolves when unexpired files may be deleted: this broker is not master, has no successor, or has tried for 10 s.
+   */
   async beforeForcedDeletion(): Promise<void> {
     const { mastership } = this.deps;
     if (mastership?.set.hasConnectedSlave !== true || this.now() < this.delaysDeletionsFromMs) return;
@@ -120,8 +122,9 @@ export class FitnessMonitor {
     this.stepDownFor(deadDisk, nowMs);
     this.setProblem(deadDisk ?? disk.rejection() ?? this.findOtherProblem(nowMs), nowMs);
     if (mastership === undefined || isHandingOver || this.hasSteppedDown || nowMs < this.nextQueryMs) return;
-    if (this.isHandoverDue() || this.problem === DELETING || mastership.set.isHeld)
+    if (this.isHandoverDue() || this.problem === DELETING || mastership.set.isHeld) {
       void this.consultController(mastership);
+    }
   }
 
   private watchSlaves(nowMs: number): void {

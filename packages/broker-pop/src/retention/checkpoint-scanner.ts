@@ -51,8 +51,9 @@ export class CheckpointScanner {
   /** The commit log offset of a checkpoint's first retained message; Infinity for any other record. */
   private neededBy(message: StoredMessage): number {
     const { store } = this;
-    if (this.topic === TIMER_TOPIC && propertyOf(message.properties, 'REAL_TOPIC') !== this.reviveTopic)
+    if (this.topic === TIMER_TOPIC && propertyOf(message.properties, 'REAL_TOPIC') !== this.reviveTopic) {
       return Infinity;
+    }
     const { point } = decodeReviveRecord(message);
     if (point === undefined) return Infinity;
     const min = store.minOffsetInQueue(point.topic, point.queueId);

@@ -309,8 +309,9 @@ export class Cleaner {
       });
       for (const queue of expired) if (!this.isStopped) await queues.removeExpired(queue, min);
     } catch (error) {
-      if (!this.isStopped)
+      if (!this.isStopped) {
         this.host.log.error({ error: textOf(error) }, 'removing expired queue and index files failed');
+      }
     }
   }
 }

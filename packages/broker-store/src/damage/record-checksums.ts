@@ -96,8 +96,8 @@ export class RecordChecksums extends RecordCheck {
 
   /**
    * Whether the record at `offset` can have a unit's tags code. If not, only the record can tell which is wrong. Where
-   * the checksum is unknown, as in a store of RocketMQ, the unit is trusted: a filter would otherwise read every message
-   * that it skips.
+   * the checksum is unknown, as in a store of RocketMQ, the unit is trusted: a filter would otherwise read every
+   * message that it skips.
    */
   allowsTagsCode(offset: number, tagsCode: number): boolean {
     if ((tagsCode | 0) !== tagsCode) return false;

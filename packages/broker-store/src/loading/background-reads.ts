@@ -2,8 +2,8 @@
  * Keeps the event loop from waiting for old data (docs/decisions/0001).
  *
  * The problem. A read from the page cache takes 5 µs, and an asynchronous one costs the event loop five times as much.
- * So the store's readers are synchronous. But a store is much larger than memory, and a thousand reads from a cloud disk
- * stop all clients for a second.
+ * So the store's readers are synchronous. But a store is much larger than memory, and a thousand reads from a cloud
+ * disk stop all clients for a second.
  *
  * The rule. Within `attempt`, a file read that may have to wait for the disk throws `NotCached` instead. That loads the
  * data into the page cache in the background, and the caller then repeats its synchronous code. The repetition sees
@@ -111,8 +111,9 @@ export class BackgroundReads {
       for (const item of items) results.push(read(item));
       return results;
     } catch (error) {
-      if (error instanceof NotCached)
+      if (error instanceof NotCached) {
         for (const item of items.slice(results.length + 1)) error.addRead(() => read(item));
+      }
       throw error;
     }
   }

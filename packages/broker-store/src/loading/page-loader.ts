@@ -159,8 +159,9 @@ export class PageLoader {
 
 /** Extends a read to a later page. @returns undefined if the page is too far away */
 function extended(read: Read | undefined, page: number): Read | undefined {
-  if (read === undefined || page - read.last > MAX_GAP_PAGES + 1 || page - read.first >= MAX_READ_PAGES)
+  if (read === undefined || page - read.last > MAX_GAP_PAGES + 1 || page - read.first >= MAX_READ_PAGES) {
     return undefined;
+  }
   read.last = page;
   return read;
 }

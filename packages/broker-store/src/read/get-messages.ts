@@ -46,8 +46,8 @@ const MAX_CHECKSUM_PAGES = 64;
 const CHECKSUM_PAGE_COST = 16 << 10;
 const LEAST_BYTES = 100;
 /**
- * A read that needs a load is repeated from its start, so that the page cache does not decide the size of a batch. After
- * this many units it returns what it has instead, which bounds the repeated work.
+ * A read that needs a load is repeated from its start, so that the page cache does not decide the size of a batch.
+ * After this many units it returns what it has instead, which bounds the repeated work.
  */
 const MAX_REPEATED_UNITS = 128;
 
@@ -239,8 +239,9 @@ export class MessageGetter {
     const tagsCode = position < 0 ? unitTagsCode(units, at) : extTagsCode(extUnits.bytes, extUnits.at);
     if (filter.matchesTags(tagsCode)) return false;
     const phy = unitPhy(units, at);
-    if (this.topic === undefined || (this.log.hasFile(phy) && this.checksums.allowsTagsCode(phy, tagsCode)))
+    if (this.topic === undefined || (this.log.hasFile(phy) && this.checksums.allowsTagsCode(phy, tagsCode))) {
       return true;
+    }
     this.doubtedTagsCode = tagsCode;
     return false;
   }

@@ -19,7 +19,8 @@ export function preferredOver(group: ReplicaGroupState, live: LiveView): number 
   const best = syncStateSet.reduce((a, b) => (priorityOf(b) < priorityOf(a) ? b : a), masterBrokerId);
   if (best === masterBrokerId) return undefined;
   const preferred = liveBroker(live, group, best) as LiveBroker;
-  if (preferred.isDamaged === true || preferred.unfit !== undefined || preferred.wasUnreachable === true)
+  if (preferred.isDamaged === true || preferred.unfit !== undefined || preferred.wasUnreachable === true) {
     return undefined;
+  }
   return lacksFilesOf(preferred, liveBroker(live, group, masterBrokerId) ?? {}) ? undefined : best;
 }

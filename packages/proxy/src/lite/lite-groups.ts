@@ -55,7 +55,8 @@ export async function groupOfConsumer(
   const failure = lookups
     .filter((one) => one.status === 'rejected')
     .find(({ reason }) => codeOf(reason) !== 'TOPIC_NOT_FOUND');
-  if (found.length === 0 && failure !== undefined) throw failure.reason;
+  // The broker that failed may be the one where the group is ordered, and clients decide that only at their start.
+  if (failure !== undefined && !found.some(({ isOrdered }) => isOrdered)) throw failure.reason;
   // A topic has no route while all its brokers are down. With the defaults, an ordered group would lose its order.
   const settings = found.length > 0 ? prevailing(found) : await lookUp();
   if (settings.lite === undefined) return settings;

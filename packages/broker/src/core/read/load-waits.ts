@@ -6,7 +6,9 @@ import { entryBytes, type Payer } from '@batonmq/remoting/internals';
 
 /** Each attempt follows a successful load, so this is reached only if the archive's cache is far too small. */
 const MAX_ARCHIVE_LOADS = 32;
-/** A load from the disk is small: a lite topic needs one for each message, and a pop may lose its messages to others. */
+/**
+ * A load from the disk is small: a lite topic needs one for each message, and a pop may lose its messages to others.
+ */
 const MAX_LOADS = 4096;
 /** How long a loaded request waits for its client to read earlier responses, and how often that is checked. */
 const BUSY_PEER_MS = 10_000;
@@ -39,8 +41,8 @@ const busy = (): Response => ({ code: ResponseCode.SYSTEM_BUSY, remark: 'the mes
  */
 export class LoadWaits {
   /**
-   * Oldest first. A request keeps its place while its connection is busy. If it had to be sent again, the same queues of
-   * a consumer on a slow link could lose their turn every time.
+   * Oldest first. A request keeps its place while its connection is busy. If it had to be sent again, the same queues
+   * of a consumer on a slow link could lose their turn every time.
    */
   private readonly readyByPeer = new Map<Peer, Ready[]>();
   /** Resolves when the last report of each user has ended. Without access control, each connection counts as one. */
@@ -92,8 +94,9 @@ export class LoadWaits {
       } catch (error) {
         if (!(error instanceof NotLoaded)) throw error;
         error.user = peer.user;
-        if (++loads >= MAX_LOADS || (!(error instanceof NotCached) && ++archiveLoads >= MAX_ARCHIVE_LOADS))
+        if (++loads >= MAX_LOADS || (!(error instanceof NotCached) && ++archiveLoads >= MAX_ARCHIVE_LOADS)) {
           return busy();
+        }
         const held = this.holderOf(request).reserve(entryBytes(request));
         const repeat = (giveUp?: () => Response): void => {
           held.release();

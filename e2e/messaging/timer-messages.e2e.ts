@@ -147,7 +147,9 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
       await java.stop();
     }
     const log = await deliverWithOurBroker(store, ['java-to-ours', 'unrolled']);
-    const from = Number(/replaying RocketMQ's timer messages.*?from\W+(\d+)/.exec(log)?.[1]);
+    const line = log.split('\n').find((one) => one.includes("replaying RocketMQ's timer messages"));
+    const from = Number(/from\W+(\d+)/.exec(line ?? '')?.[1]);
+    expect(from).toBeGreaterThan(0);
     const timed = await messagesOf(store, TIMER_TOPIC);
     expect(timed.filter(({ offset }) => offset < from).length).toBeGreaterThanOrEqual(EARLIER);
     expect(await messagesOf(store, 'earlier')).toHaveLength(EARLIER);

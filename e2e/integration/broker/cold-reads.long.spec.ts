@@ -4,6 +4,7 @@ import { RemotingClient, RequestCode, readJson } from '@batonmq/remoting';
 import { decodeMessages } from '@batonmq/message';
 import { SimulatedCluster } from '@batonmq/testing';
 import { settle } from '../support/traffic';
+import { ColdGroup, messagesOf } from './large-store/cold-group';
 
 const TOPIC = 'Orders';
 /** Treats the whole log as cold data. */
@@ -106,16 +107,14 @@ it('a lagging consumer reads from a slave, then returns to the master', async ()
 }, 120_000);
 
 it('a burst of cold pulls is answered in full, and a pull at the end of the queue does not wait for it', async () => {
-  const reading = new Reading();
-  await reading.start();
-  const master = reading.cluster.master?.address ?? '';
+  const cold = await ColdGroup.start(1, { accessMessageInMemoryMaxRatio: '0' });
+  await cold.all(60, () => cold.send(TOPIC, 0, {}));
+  await cold.age();
   const answered: number[] = [];
   const offsets = Array.from({ length: 61 }, (_, offset) => offset);
-  const pulls = offsets.map((offset) =>
-    reading.request(master, offset, 1, 'readers').finally(() => answered.push(offset)),
-  );
-  const pulled = await settle(reading.cluster, Promise.all(pulls));
-  expect(pulled.map(({ count, next }) => [count, next])).toEqual([
+  const pulls = offsets.map((offset) => cold.pull(0, offset, { maxMsgNums: 1 }).finally(() => answered.push(offset)));
+  const pulled = await cold.run(Promise.all(pulls));
+  expect(pulled.map((one) => [messagesOf(one).length, Number(one.extFields['nextBeginOffset'])])).toEqual([
     ...offsets.slice(1).map((next) => [1, next]),
     [0, 60],
   ]);

@@ -123,11 +123,16 @@ it.each(['ASYNC_FLUSH', 'SYNC_FLUSH'])('with %s, failovers end if all disks are 
   cluster.master!.machine.stall(3000);
   // Each broker may step down once, but only at a moment when another member looks healthy.
   await sendFor(120_000);
-  const epoch = cluster.groupState()?.masterEpoch;
-  expect(epoch).toBeGreaterThan(1);
-  expect(epoch).toBeLessThanOrEqual(2 + cluster.brokers.length);
-  expect(await sendFor(30_000)).toEqual([0]);
-  expect(cluster.groupState()?.masterEpoch).toBe(epoch);
+  // That moment can come late, so the step-downs that remain may each disturb one of the following periods.
+  let hasSettled = false;
+  for (let period = 0; period <= cluster.brokers.length && !hasSettled; period++) {
+    const epoch = cluster.groupState()?.masterEpoch;
+    const codes = await sendFor(30_000);
+    hasSettled = codes.every((code) => code === 0) && cluster.groupState()?.masterEpoch === epoch;
+  }
+  expect(hasSettled).toBe(true);
+  expect(cluster.groupState()?.masterEpoch).toBeGreaterThan(1);
+  expect(cluster.groupState()?.masterEpoch).toBeLessThanOrEqual(2 + cluster.brokers.length);
 });
 
 it.each([

@@ -23,6 +23,6 @@ it('does not report a key as missing after an incomplete search', async () => {
   const query = async () => (await honest.invoke({ code: RequestCode.QUERY_MESSAGE, header })).code;
   expect(await query()).toBe(ResponseCode.QUERY_NOT_FOUND);
   const truncated = { ...store.queryByKey('honest', 'k', 1, 0, 1), isTruncated: true };
-  jest.spyOn(store, 'queryByKey').mockReturnValue(truncated);
+  jest.spyOn(store, 'keyQuery').mockReturnValue(() => truncated);
   expect(await query()).toBe(ResponseCode.SYSTEM_ERROR);
 });

@@ -6,6 +6,8 @@ export interface Problem {
   readonly kind: 'disk-failed' | 'disk-hung' | 'disk-full' | 'cannot-write' | 'unreachable' | 'deleting';
   /** For the log. */
   readonly reason: string;
+  /** It was seen a moment ago, but not now. It is still reported, but is no reason to hand over. */
+  readonly mayBeOver?: boolean;
 }
 
 /** How long sends may wait for the disk, in ms. */
@@ -64,7 +66,8 @@ export class DiskWatch {
     const nowMs = this.clock.monotonicMs();
     if (condition?.writeError !== undefined) this.lastWriteError = { reason: condition.writeError, atMs: nowMs };
     const { reason, atMs } = this.lastWriteError;
-    return nowMs - atMs < WRITE_ERROR_MEMORY_MS ? { kind: 'cannot-write', reason } : undefined;
+    if (nowMs - atMs >= WRITE_ERROR_MEMORY_MS) return undefined;
+    return { kind: 'cannot-write', reason, mayBeOver: condition?.writeError === undefined };
   }
 }
 

@@ -204,7 +204,9 @@ export class FitnessMonitor {
 
   /** A handover waits for the sends in progress, which a hung disk does not complete. */
   private isHandoverDue(): boolean {
-    return this.problem !== undefined && this.problem.kind !== 'disk-hung' && this.now() >= this.handOverAtMs;
+    const { problem } = this;
+    if (problem === undefined || problem.mayBeOver === true) return false;
+    return problem.kind !== 'disk-hung' && this.now() >= this.handOverAtMs;
   }
 
   /** Asks which replicas stand by, and hands over if that is due. Never rejects. */

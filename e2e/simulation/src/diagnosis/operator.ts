@@ -1,7 +1,6 @@
 import type { Admin, Finding } from '@batonmq/admin';
 import type { Broker } from '@batonmq/broker';
 import { BROKER_NAME, type SimulatedNode } from '@batonmq/testing';
-import { inspecting } from '../scenario/cold-store';
 import type { Environment } from '../scenario/environment';
 import { recoveryLimitMs } from '../scenario/time-limits';
 import { OperatorMachine, summaryOf } from './operator-machine';
@@ -114,7 +113,7 @@ export class Operator {
     if (applied.length === 0) return;
     const announced = applied.find(({ remedy }) => remedy.includes('loses all messages after'));
     const { epoch = Infinity, offset = Infinity } = announced?.values ?? {};
-    const lost = inspecting(this.environment.cluster, () => this.environment.losses.update()).slice(lostBefore);
+    const lost = this.environment.losses.update().slice(lostBefore);
     const unannounced = lost.find(
       (one) => one.group === BROKER_NAME && one.epoch <= Number(epoch) && one.endOffset <= Number(offset),
     );

@@ -18,7 +18,11 @@ export class Losses {
   private guarantee: Guarantee | undefined;
   private logs: readonly WrittenRecords[] = [];
 
-  constructor(private readonly disruptions: Disruptions) {}
+  /** @param inspect runs a function that reads the brokers' logs */
+  constructor(
+    private readonly disruptions: Disruptions,
+    private readonly inspect = <T>(read: () => T): T => read(),
+  ) {}
 
   /** Until this is called, nothing may be lost. */
   allow(guarantee: Guarantee, logs: readonly WrittenRecords[]): void {
@@ -128,7 +132,7 @@ export class Losses {
 
   /** Compares the log of each new master with what was written before. */
   update(): Losses['lost'] {
-    for (const record of this.logs.flatMap((log) => log.takeDiscarded())) {
+    for (const record of this.inspect(() => this.logs.flatMap((log) => log.takeDiscarded()))) {
       const hazards = hazardsOf(record, this.elections, this.disruptions).filter(
         (hazard) => this.guarantee?.loses[hazard] !== 'nothing',
       );

@@ -39,7 +39,7 @@ export class Environment {
   readonly clientMachines: string[] = [];
   readonly history = new History();
   readonly disruptions = new Disruptions(() => this.cluster.world.now());
-  readonly losses = new Losses(this.disruptions);
+  readonly losses = new Losses(this.disruptions, (read) => inspecting(this.cluster, read));
   /** One for each of `groups`. */
   readonly logs: WrittenRecords[];
   readonly violations = new Set<string>();
@@ -126,7 +126,7 @@ export class Environment {
       void (async () => {
         for (;;) {
           await this.sleep(this.isPaused ? 1000 : POLL_MS).then(poll);
-          inspecting(this.cluster, () => this.losses.update());
+          this.losses.update();
           for (const log of this.logs) log.pollSyncs();
         }
       })();

@@ -35,9 +35,9 @@ export class SnapshotWriter {
   async write(): Promise<void> {
     const { core, bucket, catalog, settings } = this.deps;
     const { host, store } = core;
-    this.session.check();
     // The hold of tiered storage keeps this below the log end, where later pending messages will be.
-    const heldFrom = Math.max(store.log.minOffset(), store.retention.lowestOffset());
+    const heldFrom = await store.reads.complete(() => Math.max(store.log.minOffset(), store.retention.lowestOffset()));
+    this.session.check();
     const lines: Buffer[] = [];
     const crc = await this.session.run(this.encodeContent(lines));
     const logEnd = store.log.maxOffset();

@@ -14,8 +14,9 @@ function cluster(registered = ['a', 'b'], brokerIdOfB = 0) {
     brokerId: name === 'b' ? brokerIdOfB : 0,
   }));
   const change = jest.fn(async (..._: unknown[]) => 1);
+  const resizeOrder = jest.fn(async (..._: unknown[]) => {});
   const admin = {
-    nameServers: { addresses: ['names:1'] },
+    nameServers: { addresses: ['names:1'], resizeOrder },
     brokers: { find: async () => brokers },
     views: { sources: async () => ({ brokers, unreachable: [] }) },
     topics: {
@@ -41,7 +42,8 @@ function cluster(registered = ['a', 'b'], brokerIdOfB = 0) {
   const groups = ['a', 'b'].map((brokerName) => ({ cluster: 'main', brokerName }));
   const workspace = { admin, user: 'root', topology: { get: async () => ({ groups }) } } as unknown as Workspace;
   const endpoints = { ...queries, ...actions };
-  return { change, run: (name: keyof typeof endpoints, input: object) => endpoints[name].run(workspace, input) };
+  const run = (name: keyof typeof endpoints, input: object) => endpoints[name].run(workspace, input);
+  return { change, resizeOrder, run };
 }
 
 it.each([
@@ -105,4 +107,11 @@ it('edits a topic without granting access to it', async () => {
   const { run, change } = cluster();
   await run('updateTopic', { name: 'orders', ...TOPIC, perm: 0 });
   expect(change).toHaveBeenCalledWith('a', { ...TOPIC, perm: 0 });
+});
+
+it('passes a new number of queues on to the order list', async () => {
+  const { run, resizeOrder } = cluster();
+  const grown = { ...TOPIC, readQueueNums: 8, writeQueueNums: 8 };
+  await run('updateTopic', { name: 'orders', ...grown });
+  expect(resizeOrder).toHaveBeenCalledWith('orders', new Map([['a', grown]]));
 });

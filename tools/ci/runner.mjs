@@ -92,6 +92,8 @@ export class Runner {
   failedSteps = [];
   /** Failed or hung, and passed when repeated. */
   flakySteps = [];
+  /** The elapsed seconds of each step, including its repetition. */
+  secondsByStep = new Map();
 
   /** @param timeout returns a signal that aborts after so many milliseconds */
   constructor(timeout = (ms) => AbortSignal.timeout(ms)) {
@@ -104,9 +106,11 @@ export class Runner {
    */
   async run(step) {
     const limitMs = (step.hungMinutes ?? HUNG_MINUTES) * 60_000;
+    const startMs = performance.now();
     const first = await attempt(step, this.timeout(limitMs));
     const isRepeated = !first.ok && step.mayRepeat;
     const { ok, passed, failed } = isRepeated ? await attempt(step, this.timeout(limitMs)) : first;
+    this.secondsByStep.set(step.name, Math.round((performance.now() - startMs) / 1000));
     this.passed += passed + (ok ? 1 : 0);
     this.failed += failed + (ok ? 0 : 1);
     if (!ok) this.failedSteps.push(step.name);
@@ -116,6 +120,8 @@ export class Runner {
 
   /** Prints the totals and sets the exit code. */
   finish() {
+    const durations = [...this.secondsByStep].map(([name, seconds]) => `${name} ${seconds}`);
+    printList('Seconds', durations);
     printList('Flaky (failed, then passed)', this.flakySteps);
     printList('Failed steps', this.failedSteps);
     console.log(`\n${this.passed} passed, ${this.failed} failed`);

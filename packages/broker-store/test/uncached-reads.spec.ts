@@ -90,6 +90,12 @@ it('sees an expiry that has happened during the load', async () => {
   expect(await run(store.reads.complete(read))).toMatchObject({ status: 'OFFSET_TOO_SMALL', nextBeginOffset: 39 });
 });
 
+it('reads the age of its log files without waiting for the disk', async () => {
+  const { store, logWaits, run } = await coldStore();
+  await run(store.deleteExpired());
+  expect(logWaits()).toBe(0);
+});
+
 it('fails a read whose store stops during the load', async () => {
   const { store, run, read } = await coldStore({ accessMessageInMemoryMaxRatio: 0 });
   const [outcome] = await run(Promise.allSettled([store.reads.complete(read), store.stop()]));

@@ -133,7 +133,8 @@ export class Cleaner {
   private async updateUnexpiredStart(expiryMs: number): Promise<void> {
     if (this.isStopped) return;
     try {
-      this.expiredBelow = (await this.reads.complete(() => findUnexpiredStart(this.log, expiryMs))) ?? 0;
+      // This often follows a deletion, when the disk is busy freeing a whole file.
+      this.expiredBelow = (await this.reads.completeInBackground(() => findUnexpiredStart(this.log, expiryMs))) ?? 0;
     } catch (error) {
       if (!this.isStopped) this.host.log.warn({ error: textOf(error) }, 'cannot read the age of the commit log files');
     }

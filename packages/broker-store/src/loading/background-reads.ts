@@ -78,6 +78,14 @@ export class BackgroundReads {
     return this.begin('budget', read);
   }
 
+  /**
+   * Like `complete`, but no read waits for the disk, even if the budget would allow it. Use it for work that no client
+   * waits for: the budget notices a slow read only afterwards, and one read from a busy disk can take 100 ms.
+   */
+  async completeInBackground<T>(read: () => T): Promise<T> {
+    return this.begin('background', read);
+  }
+
   /** Like `complete` for each item, in time slices and with parallel loads. The visits can end in any order. */
   async forEach<T>(items: Iterable<T>, visit: (item: T) => void): Promise<void> {
     const { clock, timers } = this.host;

@@ -26,7 +26,10 @@ const RETRY_MS = 500;
 /** While delivery is less than this late, small steps keep request latency low: a request spans several ticks. */
 const IN_TIME_MS = 250;
 const MESSAGES_IN_TIME = 32;
-const MESSAGES_WHEN_LATE = 256;
+/** A step of this size takes a few milliseconds. `WorkPace` runs several in one tick if delivery stays behind. */
+const MESSAGES_WHEN_LATE = 64;
+/** One load covers several steps, so that its reads keep the disk busy. */
+const MESSAGES_PER_LOAD = 256;
 
 export interface TimerSwitches {
   readonly timerStopEnqueue: boolean;
@@ -163,7 +166,7 @@ export class TimerLeader implements Leader<TimerProgress> {
       outcome = delivery.step(isInTime ? MESSAGES_IN_TIME : MESSAGES_WHEN_LATE, mayRoll);
     } catch (error) {
       if (error instanceof NotCached) {
-        for (const { phy, size } of delivery.upcoming(MESSAGES_WHEN_LATE)) this.deps.store.addToLoad(error, phy, size);
+        for (const { phy, size } of delivery.upcoming(MESSAGES_PER_LOAD)) this.deps.store.addToLoad(error, phy, size);
       }
       throw error;
     } finally {

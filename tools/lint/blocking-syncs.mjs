@@ -35,6 +35,9 @@ const ALLOWED = {
     'broker/src/capabilities/timer/timer-java.ts': ['forgetLinks'],
     'broker/src/state/snapshots.ts': ['discard'],
   },
+  'once per format in the life of a store': {
+    'broker-store/src/store/store-format.ts': ['raiseTo'],
+  },
   'to forward the calls of `Files`': {
     'broker-store/src/wrapped-files.ts': ['wrapFiles'],
     'broker-store/src/queue/topic-directories.ts': ['constructor'],

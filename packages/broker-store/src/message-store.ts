@@ -13,6 +13,7 @@ import type { ReplicaLog } from './replica-log';
 import { type StoreStatus, statusOf } from './store/status';
 import { StoreServices } from './store/store-services';
 import { StoreReader } from './store-reader';
+import type { StoreFormat } from './store/store-format';
 
 /** The offsets of a queue's visible messages: from `minOffset` up to, but not including, `maxOffset`. */
 export interface QueueRange {
@@ -52,6 +53,11 @@ export class MessageStore extends StoreReader implements Lifecycle {
   readonly retention: RetentionHolds;
   /** Lists and repairs corrupt ranges of the commit log. */
   readonly damage: StoreDamage;
+  /**
+   * The highest format that has been written to this store.
+   * @internal
+   */
+  readonly format: StoreFormat;
   private hasDeletedQueues = false;
   private bootTimestamp = 0;
 
@@ -62,6 +68,7 @@ export class MessageStore extends StoreReader implements Lifecycle {
     super(new StoreServices(host, resolveOptions(options)));
     const { deps, log, damage } = this.services;
     this.options = deps.options;
+    this.format = deps.format;
     this.log = log;
     this.damage = damage;
     this.topicQueues = { [Symbol.iterator]: () => deps.table.all() };
@@ -74,7 +81,7 @@ export class MessageStore extends StoreReader implements Lifecycle {
 
   /**
    * Locks the directory before `load`, for callers that read other files in it first. `stop` releases the lock.
-   * @throws StoreError STORE_LOCKED; HostError
+   * @throws StoreError STORE_LOCKED, FORMAT_UNKNOWN; HostError
    */
   takeLock(): Promise<void> {
     return this.services.directoryLock.take();
@@ -100,7 +107,7 @@ export class MessageStore extends StoreReader implements Lifecycle {
   /**
    * Locks the directory, loads its files and runs recovery.
    * @param deletions the log end at the last deletion of each topic; recovery does not dispatch its earlier records
-   * @throws StoreError STORE_LOCKED, STORE_CORRUPT, STORE_UNSUPPORTED; HostError
+   * @throws StoreError STORE_LOCKED, STORE_CORRUPT, STORE_UNSUPPORTED, FORMAT_UNKNOWN; HostError
    */
   async load(deletions: Iterable<readonly [topic: string, logEnd: number]> = []): Promise<void> {
     const { state, directoryLock } = this.services;

@@ -78,7 +78,7 @@ export class ReplicaLog {
     this.dispatcher = deps.dispatcher;
     this.fileSize = commitLog.fileSize;
     this.scanner = new LogScanner(commitLog, deps.checksums);
-    this.appendCheck = new AppendCheck(commitLog, deps.check, () => this.endOfWholeRecords(Infinity));
+    this.appendCheck = new AppendCheck(commitLog, deps.check, deps.format, () => this.endOfWholeRecords(Infinity));
     this.reads = new VerifiedReads(commitLog, deps.damage);
   }
 
@@ -217,7 +217,7 @@ export class ReplicaLog {
   /**
    * Validates replicated bytes and writes them immediately, without syncing. `offset` must be the log end unless the
    * log is empty.
-   * @throws StoreError OFFSET_MISMATCH, INVALID_RECORD, STORE_FAILED; HostError
+   * @throws StoreError OFFSET_MISMATCH, INVALID_RECORD, FORMAT_UNKNOWN, STORE_FAILED; HostError
    */
   append(offset: number, bytes: Buffer): void {
     if (this.hooks.isTruncating()) {

@@ -96,6 +96,7 @@ const tables: Basic = {
       core.traffic.forget(topic);
     });
     offsets.onRemoved((topic, group) => core.traffic.given.get(topic, group)?.next?.clear());
+    core.admission.require("a release that reads the master's format", () => !metadataSync.followsUnknownFormat);
     core.admission.require('consumer offsets', () => metadataSync.hasProgress);
     checkpointer.add(() => metadata.flush());
     checkpointer.add(() => offsets.saveIfChanged());

@@ -32,6 +32,7 @@ export { NodeTimeShares } from './node/time-shares';
 export { checkClientTls, hasLegacyEncryption, supportsCipherSuite } from './node/tls-support';
 export { nodeWatchdog } from './node/watchdog';
 export { parentDirectory } from './path';
+export { FORMAT_VERSION, RELEASE } from './release';
 export { repeating } from './repeating';
 export { resolveAhead, resolveServers } from './resolve';
 export { isScopeEnded } from './scope';

@@ -20,7 +20,7 @@ export const FILE_KINDS = {
   'the checkpoint': /^checkpoint$/,
   'a mark of how the last process ended':
     /^(abort|unsynced|index\.rebuilding|epochFileCheckpoint\.(declined|assignment))$/,
-  'the lock': /^lock$/,
+  'the lock, or the format number': /^(lock|batonmq-format-\d+)$/,
   'the epochs': /^epochFileCheckpoint$/,
   'the copy of the epochs': /^epochFileCheckpoint\.bak$/,
   'the identity': /^brokerIdentity$/,

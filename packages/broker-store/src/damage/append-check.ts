@@ -1,11 +1,17 @@
 import { RecordHeader } from '@batonmq/message';
-import { BLANK_BYTES, FOUND, type RecordCheck } from '@batonmq/message/internals';
+import { BLANK_BYTES, FOUND, readInt64, type RecordCheck } from '@batonmq/message/internals';
 import { StoreError } from '../errors';
+import { formatOfMark } from '../format/system-mark';
 import type { CommitLog } from '../log/commit-log';
+import type { StoreFormat } from '../store/store-format';
+
+/** `preparedTransactionOffset` and the body's length precede the body. */
+const MARK_BEFORE_BODY = 12;
 
 /**
  * Validates replicated bytes before a slave appends them. Otherwise the slave could acknowledge a record that was
- * damaged on the master or in transit, and would count as a copy of a message that it cannot read.
+ * damaged on the master or in transit, or has a newer format, and would count as a copy of a message that it cannot
+ * read.
  */
 export class AppendCheck {
   private readonly header = new RecordHeader();
@@ -19,6 +25,7 @@ export class AppendCheck {
   constructor(
     private readonly log: CommitLog,
     private readonly check: RecordCheck,
+    private readonly format: StoreFormat,
     private readonly endOfWholeRecords: () => number,
   ) {}
 
@@ -26,7 +33,7 @@ export class AppendCheck {
    * Validates the records that `bytes` complete.
    * @param offset the end of the log
    * @returns the range of the records that begin in `bytes`; the last one may end beyond them
-   * @throws StoreError INVALID_RECORD; HostError
+   * @throws StoreError INVALID_RECORD, FORMAT_UNKNOWN; HostError
    */
   verify(offset: number, bytes: Buffer): { from: number; to: number } {
     const { log, header } = this;
@@ -52,6 +59,8 @@ export class AppendCheck {
           start = 0;
         }
         if (this.check.size(header, buffer, start, size, at) !== size) throw invalid(at, 'its checks fail');
+        const format = formatOfMark(readInt64(buffer, header.bodyStart - MARK_BEFORE_BODY));
+        if (format > this.format.written) this.format.accept(format, `the replicated record at ${at}`);
       }
       at += size;
     }

@@ -8,6 +8,7 @@ import { rejectUnsupportedStores } from '../unsupported-stores';
 import { HEADER_BYTES } from '../index-file/index-file';
 import { TopicDirectories, queueDirectories } from '../queue/topic-directories';
 import { readManifest } from '../recovery/manifest';
+import { requireKnownFormat } from '../store/store-format';
 import { readBatchQueueFiles, readQueueFiles } from './queue-reader';
 import type { IndexReport, QueueReport, SegmentReport, StoreProblem, StoreReport } from './report';
 import { SegmentReader } from './segment-reader';
@@ -26,13 +27,14 @@ type InspectHost = { readonly files: Files; readonly checksums: Checksums };
 /**
  * Checks every record and queue unit in a BatonMQ or RocketMQ store directory. Synchronous and read-only. It takes no
  * lock, so the broker may be running, but its latest writes may then appear torn.
- * @throws StoreError STORE_CORRUPT if `directory` has no commit log
+ * @throws StoreError STORE_CORRUPT if `directory` has no commit log; FORMAT_UNKNOWN if a later release wrote it
  * @throws HostError if a file cannot be read
  * @example
  * console.log(reportText(inspectStore(nodeHost(), '/home/rocketmq/store')));
  */
 export function inspectStore(host: InspectHost, directory: string, options: InspectOptions = {}): StoreReport {
   const { files } = host;
+  requireKnownFormat(files, directory);
   const { logDirectories = [`${directory}/commitlog`] } = options;
   if (!logDirectories.some((one) => files.stat(one)?.kind === 'directory')) {
     throw new StoreError('STORE_CORRUPT', `${directory} has no commitlog directory`, {

@@ -1,5 +1,7 @@
+import { textOf } from '@batonmq/host';
 import { StoreError } from '../errors';
 import { Listeners } from '../dispatch/dispatcher';
+import { formatOfMark } from '../format/system-mark';
 import { LogFlusher } from '../log/log-flusher';
 import { OffsetWaiters } from '../log/offset-waiters';
 import { type StoreComponents, lastTimestamp } from '../store/store-components';
@@ -44,7 +46,7 @@ export class PutService {
   put(message: MessageInput): PutResult {
     const unavailable = this.state.notWritableReason();
     return this.counted(
-      unavailable === undefined ? this.deps.appender.put(message) : putFailure('SERVICE_NOT_AVAILABLE', unavailable),
+      unavailable === undefined ? this.append(message) : putFailure('SERVICE_NOT_AVAILABLE', unavailable),
     );
   }
 
@@ -53,7 +55,7 @@ export class PutService {
     const unavailable = this.state.notWritableReason(true);
     if (unavailable !== undefined) return putFailure('SERVICE_NOT_AVAILABLE', unavailable);
     if (!this.tickScheduler.pending) this.tickScheduler.schedule();
-    return this.deps.appender.put(message);
+    return this.append(message);
   }
 
   putBatch(batch: BatchInput): PutResult {
@@ -61,6 +63,16 @@ export class PutService {
     return this.counted(
       unavailable === undefined ? this.deps.appender.putBatch(batch) : putFailure('SERVICE_NOT_AVAILABLE', unavailable),
     );
+  }
+
+  private append(message: MessageInput): PutResult {
+    const { format, appender } = this.deps;
+    try {
+      format.raiseTo(formatOfMark(message.preparedTransactionOffset));
+    } catch (error) {
+      return putFailure('SERVICE_NOT_AVAILABLE', `cannot record the store's new format: ${textOf(error)}`);
+    }
+    return appender.put(message);
   }
 
   private counted(result: PutResult): PutResult {

@@ -13,7 +13,7 @@ import { recover } from './recover';
 /**
  * Loads the files of a locked store and recovers it.
  * @param applyDeletions called when the queues are loaded, before anything is dispatched
- * @throws StoreError STORE_CORRUPT, STORE_UNSUPPORTED; HostError
+ * @throws StoreError STORE_CORRUPT, STORE_UNSUPPORTED, FORMAT_UNKNOWN; HostError
  */
 export async function loadStore(services: StoreServices, applyDeletions: () => void): Promise<void> {
   const { deps } = services;
@@ -22,6 +22,7 @@ export async function loadStore(services: StoreServices, applyDeletions: () => v
   rejectUnsupportedStores(host.files, options.storePathRootDir, host.log);
   rejectMissingLog(host, options);
   checkDirectoriesWritable(deps);
+  deps.format.load();
   const clean = directoryLock.wasCleanShutdown;
   directoryLock.markRunning();
   if (failureRecovery.unsyncedFrom() !== undefined) directoryLock.setWrittenMark(-1);

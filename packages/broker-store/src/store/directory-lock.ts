@@ -1,5 +1,6 @@
 import { codeOf, textOf, type Files, type Host, type OpenFile, type FileLock } from '@batonmq/host';
 import { StoreError } from '../errors';
+import { requireKnownFormat } from './store-format';
 import { WrittenMark } from './written-mark';
 
 /** Our content of `lock`. A Java broker overwrites it with `lock` at every start (DefaultMessageStore.start). */
@@ -39,10 +40,14 @@ export class DirectoryLock {
     this.mark = new WrittenMark(host, this.abortPath);
   }
 
-  /** Acquires the lock; does nothing if this instance already holds it. @throws StoreError STORE_LOCKED; HostError */
+  /**
+   * Acquires the lock; does nothing if this instance already holds it.
+   * @throws StoreError STORE_LOCKED, FORMAT_UNKNOWN; HostError
+   */
   async take(): Promise<void> {
     if (this.lock !== undefined) return;
     const { files } = this.host;
+    requireKnownFormat(files, this.root);
     files.makeDirs(this.root);
     const path = `${this.root}/lock`;
     try {

@@ -20,6 +20,7 @@ import { QueueTable } from '../queue/queue-table';
 import { TopicDirectories, queueDirectories } from '../queue/topic-directories';
 import { Manifest } from '../recovery/manifest';
 import { UnreachedEnds } from '../recovery/unreached-ends';
+import { StoreFormat } from './store-format';
 import { Trash } from './trash';
 
 /** Files of the LMQ journal have 64 MiB by default. */
@@ -29,6 +30,7 @@ const LMQ_FILES_PER_LOG_FILE = 16;
 export interface StoreComponents {
   readonly host: Host;
   readonly options: ResolvedOptions;
+  readonly format: StoreFormat;
   readonly reads: BackgroundReads;
   readonly commitLog: CommitLog;
   /** RocketMQ's checks, for records from another replica. */
@@ -91,6 +93,7 @@ export function createComponents(given: Host, options: ResolvedOptions): StoreCo
   return {
     host,
     options,
+    format: new StoreFormat(files, root),
     reads,
     commitLog,
     check,

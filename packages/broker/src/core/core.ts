@@ -1,7 +1,7 @@
 import type { Publishers } from '@batonmq/auth/internals';
 import type { ReplicaGroup, ReplicationService } from '@batonmq/broker-ha';
 import { MessageStore } from '@batonmq/broker-store';
-import { maskBadSectors } from '@batonmq/broker-store/internals';
+import { maskBadSectors, requireKnownFormat } from '@batonmq/broker-store/internals';
 import { brokerAddresses, defaultsOf, storePaths, type AnySchema, type ConfigSchema } from '@batonmq/config';
 import type { Cancel, Host, Lifecycle } from '@batonmq/host';
 import { MetricRegistry } from '@batonmq/metrics';
@@ -222,7 +222,7 @@ export class BrokerCore implements Lifecycle {
     this.metadata = new Metadata(host, tables);
     this.metadataLog = new MetadataLog(this);
     this.metadataApplier = new MetadataApplier(this);
-    this.snapshots = new SnapshotServer(host, this.metadata);
+    this.snapshots = new SnapshotServer(host, this.metadata, this.store.format);
     this.topics = new TopicTable(this, builtInTopics(this.config), config.enableLmq, this.store.topicDirectories);
     this.groups = new SubscriptionGroups(this, this.config);
     this.offsetChanges = new OffsetChanges(this);
@@ -294,9 +294,11 @@ export class BrokerCore implements Lifecycle {
    * @throws StoreError; BrokerError METADATA_UNREADABLE
    */
   async start(): Promise<void> {
+    const paths = storePaths(this.config);
+    // The identity check may already repair a file.
+    requireKnownFormat(this.host.files, paths.root);
     this.replication?.checkIdentity();
     await this.store.takeLock();
-    const paths = storePaths(this.config);
     if (this.replication !== undefined && this.host.files.stat(paths.epochFile)?.kind === 'directory') {
       throw new BrokerError(
         'BAD_CONFIG',

@@ -104,7 +104,12 @@ export const GetAllTopicConfig = defineRequest({
     dataVersion: optional(text()),
   },
   response: {
-    header: { totalTopicNum: optional(int32()), metadataQuery: sentAs('batonMetadata', optional(text())) },
+    header: {
+      totalTopicNum: optional(int32()),
+      metadataQuery: sentAs('batonMetadata', optional(text())),
+      /** With `metadataQuery`: the highest format that has been written to the master's store. */
+      storeFormat: sentAs('batonStoreFormat', optional(int32())),
+    },
     body: jsonBody(object({ topicConfigTable: largeTable<TopicConfig>(), dataVersion: maybe(dataVersion) })),
   },
   servedBy: 'broker',

@@ -1,4 +1,4 @@
-import { wasLastUsedByJava, wasLastUsedByUs } from '@batonmq/broker-store/internals';
+import { requireKnownFormat, wasLastUsedByJava, wasLastUsedByUs } from '@batonmq/broker-store/internals';
 import { storePaths } from '@batonmq/config';
 import type { StoreConfig } from '@batonmq/config/internals';
 import type { Host } from '@batonmq/host';
@@ -42,6 +42,7 @@ async function whileStopped(
   work: (directory: string) => string[],
 ): Promise<string[]> {
   const paths = storePaths(config);
+  requireKnownFormat(host.files, paths.root);
   if (host.files.stat(paths.config) === undefined) return [];
   const wasOurs = wasLastUsedByUs(host.files, paths.root);
   const wasJavas = wasLastUsedByJava(host.files, paths.root);

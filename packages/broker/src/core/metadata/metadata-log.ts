@@ -1,10 +1,11 @@
 import type { ReplicaGroup } from '@batonmq/broker-ha';
 import type { MessageStore } from '@batonmq/broker-store';
+import { systemMarkOf } from '@batonmq/broker-store/internals';
 import { textOf, type Host } from '@batonmq/host';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerRole } from '../role/role';
 import type { Metadata } from './metadata';
-import { METADATA_TOPIC, batchesOf, encodeRecord } from './metadata-record';
+import { METADATA_TOPIC, batchesOf, encodeRecord, formatOfRecord } from './metadata-record';
 import type { MetadataChange } from './metadata-table';
 
 /** Below the 5 s that RocketMQ's tools wait for a response. */
@@ -150,7 +151,9 @@ export class MetadataLog {
     const maxBytes = this.maxRecordBytes;
     for (const changes of batchesOf(all, maxBytes)) {
       const body = encodeRecord(host, key, { at: store.log.maxOffset(), changes });
-      const result = store.putReserved({ ...MESSAGE, bornTimestamp: host.clock.wallMs(), body });
+      const preparedTransactionOffset = systemMarkOf(formatOfRecord(body));
+      const bornTimestamp = host.clock.wallMs();
+      const result = store.putReserved({ ...MESSAGE, preparedTransactionOffset, bornTimestamp, body });
       if (result.status !== 'PUT_OK') return result.reason ?? result.status;
       this.last = { logEnd: result.endOffset, queueOffset: result.queueOffset };
       for (const [table, row, value] of changes) metadata.tables.get(table)?.addPending(row, value, result.endOffset);
@@ -166,7 +169,6 @@ const MESSAGE = {
   sysFlag: 0,
   bornHost: { host: '0.0.0.0', port: 0 },
   reconsumeTimes: 0,
-  preparedTransactionOffset: 0,
   properties: '',
 };
 

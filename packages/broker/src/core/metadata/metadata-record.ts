@@ -6,6 +6,7 @@ import type { MetadataChange } from './metadata-table';
 /** Has one queue. It is not in the topic table, so clients can neither route to it nor read it. */
 export const METADATA_TOPIC = `${SYSTEM_PREFIX}BATON_METADATA`;
 
+/** The store format that introduced this encoding (docs/decisions/0042-format-version.md). */
 const FORMAT = 1;
 const NONCE_BYTES = 12;
 
@@ -21,6 +22,9 @@ export function encodeRecord(host: Pick<Host, 'cipher' | 'random'>, key: Metadat
   const sealed = host.cipher.encrypt(Buffer.from(key.secret, 'hex'), nonce, Buffer.from(JSON.stringify(record)));
   return Buffer.concat([Buffer.of(FORMAT), nonce, sealed]);
 }
+
+/** The format of a body from `encodeRecord`. In a body from the log, the byte proves nothing. */
+export const formatOfRecord = (body: Buffer): number => body.readUInt8(0);
 
 /**
  * @param segmentBytes the size of commit log files; a record that does not fit starts the next one

@@ -37,6 +37,7 @@ export class SnapshotServer {
   constructor(
     private readonly host: Pick<Host, 'checksums' | 'random' | 'timers'>,
     private readonly metadata: Metadata,
+    private readonly format: { readonly written: number },
   ) {}
 
   /** @throws RequestRejected NO_PERMISSION, SYSTEM_ERROR */
@@ -49,7 +50,10 @@ export class SnapshotServer {
     if (body === undefined) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'no such metadata snapshot');
     return {
       code: ResponseCode.SUCCESS,
-      header: Requests.GetAllTopicConfig.response.header.encode({ metadataQuery: query }),
+      header: Requests.GetAllTopicConfig.response.header.encode({
+        metadataQuery: query,
+        storeFormat: this.format.written,
+      }),
       body: Buffer.from(JSON.stringify(body)),
     };
   }

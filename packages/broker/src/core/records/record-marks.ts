@@ -8,13 +8,14 @@
  * | a log offset       | a commit; the offset of its half message (RocketMQ's use)    |
  * | a log offset + 1   | a delivered or rolled copy of the record at that offset      |
  * | -1 to -255         | a revived message; the negated length of its group's name    |
- * | -2^40              | a system record                                              |
+ * | -2^40 and below    | a system record; see `systemMarkOf` for its format           |
  */
+import { systemMarkOf } from '@batonmq/broker-store/internals';
 import { SYS_FLAG, type StoredMessage } from '@batonmq/message';
 
 type Marked = Pick<StoredMessage, 'preparedTransactionOffset' | 'sysFlag'>;
 
-export const SYSTEM_MARK = -(2 ** 40);
+export const SYSTEM_MARK = systemMarkOf(1);
 
 /** Whether a record was made by `systemRecord`, and not by a client. */
 export const isSystemRecord = (record: Marked): boolean => record.preparedTransactionOffset === SYSTEM_MARK;

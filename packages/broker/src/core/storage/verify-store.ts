@@ -1,5 +1,5 @@
 import { inspectStore, type StoreProblem } from '@batonmq/broker-store';
-import { wasLastUsedByUs } from '@batonmq/broker-store/internals';
+import { requireKnownFormat, wasLastUsedByUs } from '@batonmq/broker-store/internals';
 import { storePaths } from '@batonmq/config';
 import type { StoreConfig } from '@batonmq/config/internals';
 import type { Host } from '@batonmq/host';
@@ -18,6 +18,7 @@ export async function verifyStore(
   onProgress: (done: number, total: number) => void,
 ): Promise<StoreProblem[]> {
   const paths = storePaths(config);
+  requireKnownFormat(host.files, paths.root);
   const wasOurs = wasLastUsedByUs(host.files, paths.root);
   const lock = host.files.stat(paths.lock) === undefined ? undefined : await host.files.lock(paths.lock);
   try {

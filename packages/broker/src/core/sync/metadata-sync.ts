@@ -54,6 +54,11 @@ export class MetadataSync {
     return this.following?.tables.isJavaMaster === true;
   }
 
+  /** Whether the master has written a format that this release cannot read. */
+  get followsUnknownFormat(): boolean {
+    return this.following?.tables.hasUnknownFormat === true;
+  }
+
   /** The master that is being followed. */
   get master(): string | undefined {
     return this.following?.session.master;
@@ -109,6 +114,7 @@ export class MetadataSync {
    * @returns the milliseconds until the next copy
    */
   private async copyProgress(session: SyncSession, tables: TableSync, needsLog: () => void): Promise<number> {
+    if (tables.hasUnknownFormat) return PROGRESS_EVERY_MS;
     const isComplete = await this.copyOffsets(session, needsLog);
     if (tables.isJavaMaster) await this.copyJavaProgress(session);
     if (isComplete && !this.hasProgress) {

@@ -1,5 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import type { Host } from '@batonmq/host';
+import { codeOf, textOf, type Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { RequestCode, type RemotingCommand } from '@batonmq/remoting';
 import type { Metadata } from '../metadata/metadata';
@@ -29,6 +29,8 @@ export interface TableSyncDeps {
 export class TableSync {
   /** Whether the master writes no metadata or progress records. False until the first check. */
   isJavaMaster = false;
+  /** Whether the master has written a format that this release cannot read. */
+  hasUnknownFormat = false;
   private readonly poller: TablePoller;
   /** Whether this master has sent a snapshot. */
   private hasSnapshot = false;
@@ -37,14 +39,14 @@ export class TableSync {
     this.poller = new TablePoller(deps.host.checksums, deps.metadata);
   }
 
-  /** @returns the milliseconds until the next check */
+  /**
+   * @returns the milliseconds until the next check
+   * @throws StoreError FORMAT_UNKNOWN
+   */
   async check(session: SyncSession): Promise<number> {
     const { host, store, metadata } = this.deps;
     const logEnd = store.log.maxOffset();
-    const response = await session.fetch(
-      RequestCode.GET_ALL_TOPIC_CONFIG,
-      Topics.header.encode({ metadataQuery: 'status' }),
-    );
+    const response = await this.query(session, 'status');
     this.isJavaMaster = Topics.response.header.field(response, 'metadataQuery') === undefined;
     if (this.isJavaMaster) {
       await this.poller.poll(session, response, logEnd);
@@ -63,11 +65,29 @@ export class TableSync {
     return CHECK_MS;
   }
 
+  /** Each response states the master's format, which is checked before the body is parsed. Java masters state none. */
+  private async query(session: SyncSession, metadataQuery: string): Promise<RemotingCommand> {
+    const { host, store } = this.deps;
+    const response = await session.fetch(RequestCode.GET_ALL_TOPIC_CONFIG, Topics.header.encode({ metadataQuery }));
+    const format = Topics.response.header.field(response, 'storeFormat') ?? 0;
+    try {
+      store.format.accept(format, `the store of the master ${session.master}`);
+    } catch (error) {
+      if (codeOf(error) === 'FORMAT_UNKNOWN' && !this.hasUnknownFormat) {
+        this.hasUnknownFormat = true;
+        host.log.error({ error: textOf(error) }, 'cannot follow a master with a newer format');
+      }
+      throw error;
+    }
+    this.hasUnknownFormat = false;
+    return response;
+  }
+
   private async installSnapshot(session: SyncSession): Promise<void> {
     const { host, metadata, metadataApplier, offsets } = this.deps;
     metadataApplier.pause();
     try {
-      const { key, revision, historyId, position, contents } = await download(session);
+      const { key, revision, historyId, position, contents } = await download((query) => this.query(session, query));
       if (metadata.key?.secret !== key.secret) metadata.dropKey();
       // Deletions and resets in the snapshot overwrite offsets that may be newer.
       offsets.share.restart();
@@ -87,9 +107,8 @@ export class TableSync {
   }
 }
 
-async function download(session: SyncSession) {
-  const fetch = async (query: string): Promise<SnapshotPage> =>
-    jsonOf(await session.fetch(RequestCode.GET_ALL_TOPIC_CONFIG, Topics.header.encode({ metadataQuery: query })));
+async function download(ask: (query: string) => Promise<RemotingCommand>) {
+  const fetch = async (query: string): Promise<SnapshotPage> => jsonOf(await ask(query));
   let page = await fetch('snapshot');
   const key = parseKey(page.key);
   const contents = new Map(page.tables.map((name) => [name, new Map<string, unknown>()]));

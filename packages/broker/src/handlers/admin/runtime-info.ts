@@ -2,6 +2,7 @@ import type { MessageStore } from '@batonmq/broker-store';
 import { usedRatio } from '@batonmq/broker-store/internals';
 import type { StorePaths } from '@batonmq/config/internals';
 import type { Host } from '@batonmq/host';
+import { FORMAT_VERSION, RELEASE } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { PROTOCOL_VERSION } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
@@ -35,6 +36,9 @@ export function routeRuntimeInfo(
     ...limitInfo(host),
     brokerVersionDesc: 'V5_3_3',
     brokerVersion: String(PROTOCOL_VERSION),
+    batonmqRelease: RELEASE,
+    batonmqFormatVersion: String(FORMAT_VERSION),
+    batonmqStoreFormat: String(store.format.written),
     brokerActive: String(role.current === 'master'),
     startAcceptSendRequestTimeStamp: '0',
     bootTimestamp: String(bootMs),

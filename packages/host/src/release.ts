@@ -1,0 +1,9 @@
+/** The BatonMQ release, such as `0.1.0`. All packages have the same version. */
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- the manifest is outside the compiler's root
+export const RELEASE = (require('../package.json') as { version: string }).version;
+
+/**
+ * The highest format that this release can read. Raise it with any change to what brokers or controllers store that an
+ * earlier release would misread or skip (docs/decisions/0042-format-version.md).
+ */
+export const FORMAT_VERSION = 1;

@@ -141,7 +141,9 @@ interopSuite('containers', ['buildah', 'helm', 'haproxy'], () => {
     const keys = await mqadmin(`getBrokerConfig -b ${host.addressOf('shop-broker-a-1')}:10911`);
     const expected = { maxMessageSize: 8388608, fileReservedTime: 5, zoneName: 'zone-1', machineName: 'node-of-shop' };
     for (const [key, value] of Object.entries(expected)) expect(keys).toMatch(new RegExp(`${key} += +${value}`));
-    expect(await mqadmin('doctor')).toMatch(/^Learner .*\nNot checked: proxies .*\nChecked .* 0 problems/);
+    expect(await mqadmin('doctor')).toMatch(
+      /^Learner .*\nNot checked: proxies .*\nRelease: BatonMQ .*\nChecked .* 0 problems/,
+    );
     const page = "fetch('http://127.0.0.1:8088/').then(({ ok }) => process.exit(ok ? 0 : 1))";
     await host.untilAll(['shop-console-0'], 'serves', () => ['node', '-e', page]);
 

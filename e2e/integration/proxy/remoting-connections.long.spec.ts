@@ -1,5 +1,6 @@
 import { decodeMessages } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
+import { OWN_RELEASE } from '@batonmq/protocol/internals';
 import { RemotingClient, ResponseCode } from '@batonmq/remoting';
 import { settle } from '../support/raw-client';
 import { A, B, RelayedCluster, consumerGroup, heartbeat, pull, send, topic } from '../support/relayed-cluster';
@@ -116,5 +117,10 @@ describe('requests to the remoting port that name no group', () => {
       ...route.response.body.of(await run.call(route.request({ topic }))).brokerDatas,
     ];
     expect(groups.map(({ brokerAddrs }) => brokerAddrs)).toEqual(Array(4).fill({ 0: 'mq.example:443' }));
+  });
+
+  it("state the proxy's release with the list of groups", async () => {
+    const type = Requests.GetBrokerClusterInfo;
+    expect(type.response.body.of(await run.call(type.request({})))).toMatchObject(OWN_RELEASE);
   });
 });

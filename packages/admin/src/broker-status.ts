@@ -1,4 +1,5 @@
 import type { BrokerLocation } from './cluster';
+import { brokerReleaseOf, type Release } from './release';
 
 /** Incoming or outgoing traffic of a broker. */
 export interface BrokerTraffic {
@@ -16,6 +17,10 @@ export interface BrokerTraffic {
 export interface BrokerSummary {
   /** RocketMQ's version name, such as `V5_5_0`. */
   readonly version: string | undefined;
+  /** Undefined for RocketMQ's brokers. */
+  readonly release: Release | undefined;
+  /** The highest format that has been written to its store; undefined for RocketMQ's brokers. */
+  readonly storeFormat: number | undefined;
   readonly isActive: boolean;
   readonly incoming: BrokerTraffic;
   readonly outgoing: BrokerTraffic;
@@ -54,6 +59,8 @@ export function summarize(status: ReadonlyMap<string, string> = new Map()): Brok
   });
   return {
     version: status.get('brokerVersionDesc'),
+    release: brokerReleaseOf(status),
+    storeFormat: optional('batonmqStoreFormat'),
     isActive: status.get('brokerActive') === 'true',
     incoming: traffic('putTps', 'send', 'msgPutTotal'),
     outgoing: traffic('getTransferredTps', 'pull', 'msgGetTotal'),

@@ -1,6 +1,7 @@
 import { ClientError } from '@batonmq/cluster-client';
 import { Requests } from '@batonmq/protocol';
 import type { AdminRpc } from './admin-rpc';
+import { releaseOf, type Release } from './release';
 
 /** The brokers and clusters registered with a name server. */
 export interface ClusterInfo {
@@ -8,6 +9,8 @@ export interface ClusterInfo {
   readonly brokers: ReadonlyMap<string, ReadonlyMap<number, string>>;
   /** cluster → broker names */
   readonly clusters: ReadonlyMap<string, readonly string[]>;
+  /** What the responding server runs; absent if it is RocketMQ's. */
+  readonly release?: Release;
   /** Only from a BatonMQ proxy: by limit, how long ago that proxy last reached it. */
   readonly limitReachedAgoMs?: Readonly<Record<string, number>>;
 }
@@ -32,15 +35,21 @@ export interface BrokerSelector {
 export async function clusterInfo(rpc: AdminRpc, nameServer?: string): Promise<ClusterInfo> {
   const body =
     nameServer === undefined
-      ? await rpc.nameServerJson('the cluster info', Requests.GetBrokerClusterInfo, {})
-      : await rpc.json(nameServer, 'the cluster info', Requests.GetBrokerClusterInfo, {});
+      ? await rpc.nameServerJson('the cluster info', Requests.GetBrokerClusterInfo, { withRelease: true })
+      : await rpc.json(nameServer, 'the cluster info', Requests.GetBrokerClusterInfo, { withRelease: true });
   const brokers = Object.entries(body.brokerAddrTable).map(([name, data]): [string, Map<number, string>] => [
     name,
     new Map(Object.entries(data.brokerAddrs).map(([id, address]) => [Number(id), address])),
   ]);
   const { clusterAddrTable, limitReachedAgoMs } = body;
   const clusters = new Map(Object.entries(clusterAddrTable));
-  return { brokers: new Map(brokers), clusters, ...(limitReachedAgoMs && { limitReachedAgoMs }) };
+  const release = releaseOf(body);
+  return {
+    brokers: new Map(brokers),
+    clusters,
+    ...(release && { release }),
+    ...(limitReachedAgoMs && { limitReachedAgoMs }),
+  };
 }
 
 export function locationsOf({ clusters, brokers }: ClusterInfo): BrokerLocation[] {

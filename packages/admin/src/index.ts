@@ -24,3 +24,5 @@ export type { SwitchGoal } from './placement/switch-plan';
 export type { Topology } from './views/topology';
 export type { MessageState, MessageTrack, Whereabouts } from './tracking/whereabouts';
 export type { DelayedCount } from './delayed-count';
+export type { Release } from './release';
+export type { ReleaseUse } from './doctor/checks/releases';

@@ -26,6 +26,6 @@ export type { GroupDetail, GroupMember, QueueDetail } from './views/group-detail
 export type { ScanCursor } from './views/message-scan';
 export type { NodeState, PartialList } from './views/reachability';
 export type { TopicSize } from './views/topic-detail';
-export type { ControllerView, ReplicaGroupView, ReplicaView } from './views/topology';
+export type { ControllerView, ServerView, ReplicaGroupView, ReplicaView } from './views/topology';
 export type { TopicGroup } from './views/topic-groups';
 export { lagOf } from './lag';

@@ -1,6 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { RELEASE } from '@batonmq/host/internals';
 
 /** The BatonMQ release. All packages have the same version. */
-export const version = (): string =>
-  (JSON.parse(readFileSync(join(__dirname, '../package.json'), 'utf8')) as { version: string }).version;
+export const version = (): string => RELEASE;

@@ -1,5 +1,6 @@
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
+import { OWN_RELEASE } from '@batonmq/protocol/internals';
 import { ResponseCode, type RequestRouter, type Response, type RequestHeader } from '@batonmq/remoting';
 import { ORDER_TOPIC_CONFIG, type KvConfig } from './kv-config';
 import { routeBody, zoneKey, type RouteView } from './route-responses';
@@ -41,7 +42,11 @@ export function handleQueryRequests(router: RequestRouter, deps: QueryRequestDep
   router.handle(Requests.GetBrokerClusterInfo, ({ header, reply }) =>
     reply(
       {},
-      { ...clusterInfo(table), ...(header.withInternalAddresses && { internalAddresses: internalAddresses(table) }) },
+      {
+        ...clusterInfo(table),
+        ...(header.withInternalAddresses && { internalAddresses: internalAddresses(table) }),
+        ...(header.withRelease && OWN_RELEASE),
+      },
     ),
   );
   router.handle(Requests.GetAllTopicListFromNameServer, () =>

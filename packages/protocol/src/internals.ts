@@ -41,3 +41,4 @@ export { onlyForChanges } from './permissions';
 export { isFromApplication } from './is-from-application';
 export type { QueueBacklog } from './bodies/stats';
 export { isInternalGroup } from './internal-groups';
+export { OWN_RELEASE } from './own-release';

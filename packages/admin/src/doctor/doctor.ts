@@ -12,6 +12,7 @@ import { completeness, registeredGroups } from './checks/inventory';
 import { reachedLimits, reachedProxyLimits } from './checks/limits';
 import { nameServersAgree } from './checks/name-servers';
 import { controllerPlacement, replicaPlacement } from './checks/placement';
+import { mixedReleases, releasesOf, unknownFormats, type ReleaseUse } from './checks/releases';
 import {
   enoughInSync,
   epochs,
@@ -55,6 +56,7 @@ const CHECKS: readonly Check[] = [
   replays,
   failingSends,
   proxiesUp,
+  unknownFormats,
   inSync,
   classicSlaves,
   registeredReplicas,
@@ -105,6 +107,8 @@ export interface DoctorReport {
   readonly warnings: readonly Finding[];
   /** Not problems: learners are never in sync. */
   readonly learners: readonly LearnerStatus[];
+  /** What the responding servers run. More than one entry is also among the `warnings`. */
+  readonly releases: readonly ReleaseUse[];
   /** How many of each were queried, reachable or not. */
   readonly checked: Readonly<
     Record<
@@ -144,14 +148,15 @@ export async function diagnose(
     proxies: proxies.length,
     probes: probed.length,
   };
-  const warnings = [replicaPlacement, controllerPlacement, reachedLimits, reachedProxyLimits].flatMap((check) =>
-    check(last),
+  const warnings = [replicaPlacement, controllerPlacement, reachedLimits, reachedProxyLimits, mixedReleases].flatMap(
+    (check) => check(last),
   );
   return {
     findings,
     notChecked: gaps(last),
     warnings,
     learners: learnersOf(last),
+    releases: releasesOf(last),
     checked,
     hasInventory: last.clusters !== undefined,
   };

@@ -2,6 +2,7 @@ import { BROKER_KINDS } from './kinds/broker-kinds';
 import { CONSUMER_KINDS } from './kinds/consumer-kinds';
 import { CONTROLLER_KINDS } from './kinds/controller-kinds';
 import { GAP_KINDS } from './kinds/gap-kinds';
+import { RELEASE_KINDS } from './kinds/release-kinds';
 import { REPLICA_KINDS } from './kinds/replica-kinds';
 import { SYMPTOM_KINDS } from './kinds/symptom-kinds';
 import { USER_KINDS } from './kinds/user-kinds';
@@ -15,6 +16,7 @@ export const FINDING_KINDS = {
   ...CONTROLLER_KINDS,
   ...REPLICA_KINDS,
   ...BROKER_KINDS,
+  ...RELEASE_KINDS,
   ...CONSUMER_KINDS,
   ...USER_KINDS,
   ...SYMPTOM_KINDS,

@@ -6,10 +6,10 @@ import { checkConsumerGroup } from '../doctor/checks/consumers';
 import type { Finding } from '../doctor/finding';
 import { listGroups, listTopics, type GroupEntry, type TopicEntry } from './catalog';
 import { readGroup, type GroupDetail } from './group-detail';
-import { collect, stateAfter, type NodeState, type PartialList, type Reachability, type Sources } from './reachability';
+import { collect, stateAfter, type PartialList, type Reachability, type Sources } from './reachability';
 import { readTopic, readTopicSizes, type TopicDetail, type TopicSize } from './topic-detail';
 import { readTopicGroups, type TopicGroup } from './topic-groups';
-import { readTopology, type Topology } from './topology';
+import { readTopology, type ServerView, type Topology } from './topology';
 
 /**
  * Read models for dashboards, as plain data. A node that does not respond within two seconds is named in the result
@@ -30,11 +30,11 @@ export class ClusterViews {
    * The state of proxies, which register nowhere. Any response counts as up, also a rejection.
    * @param addresses `host:port` of their remoting ports
    */
-  proxies(addresses: readonly string[]): Promise<{ address: string; state: NodeState }[]> {
+  proxies(addresses: readonly string[]): Promise<ServerView[]> {
     return Promise.all(
       addresses.map((address) =>
         this.reach.promptly(this.admin.nameServers.clusterInfo(address)).then(
-          () => ({ address, state: 'up' as const }),
+          ({ release }) => ({ address, state: 'up' as const, release }),
           (error: unknown) => ({ address, state: stateAfter(error) }),
         ),
       ),

@@ -5,13 +5,20 @@ import { summarize, type BrokerSummary } from '../broker-status';
 import { locationsOf, type BrokerLocation } from '../cluster';
 import type { ControllerMetadata, Inventory } from '../controller-admin';
 import { isDenied } from '../errors';
+import { releaseOf, type Release } from '../release';
 import { stateAfter, type NodeState, type Reachability } from './reachability';
 
-/** A member of the controller group. */
-export interface ControllerView {
-  readonly id: string | undefined;
+/** A name server, proxy or controller. */
+export interface ServerView {
   readonly address: string;
   readonly state: NodeState;
+  /** Undefined if it did not respond, or is RocketMQ's. */
+  readonly release?: Release | undefined;
+}
+
+/** A member of the controller group. */
+export interface ControllerView extends ServerView {
+  readonly id: string | undefined;
   /** Undefined if it did not tell. */
   readonly role: 'leader' | 'follower' | 'learner' | undefined;
   /** RocketMQ controllers do not report it. */
@@ -52,7 +59,7 @@ export interface ReplicaGroupView {
 /** All nodes of a cluster and their state. */
 export interface Topology {
   readonly atMs: number;
-  readonly nameServers: readonly { readonly address: string; readonly state: NodeState }[];
+  readonly nameServers: readonly ServerView[];
   readonly controllers: readonly ControllerView[];
   /** Why the controllers did not report the replica groups. Undefined if they did, or if there are none. */
   readonly controllerProblem: string | undefined;
@@ -82,7 +89,7 @@ export async function readTopology(admin: AdminApis, reach: Reachability, previo
   const groups = membershipsOf(registered, inventory, previous?.groups ?? [], atMs);
   return {
     atMs,
-    nameServers: nameServers.map(({ address, state }) => ({ address, state })),
+    nameServers: nameServers.map(({ address, state, release }) => ({ address, state, release })),
     controllers,
     controllerProblem,
     groups: await Promise.all(groups.map((group) => withStatus(admin, reach, group))),
@@ -138,8 +145,8 @@ function readNameServers({ nameServers }: AdminApis, reach: Reachability) {
   return Promise.all(
     nameServers.addresses.map(async (address) => {
       try {
-        const locations = locationsOf(await reach.promptly(nameServers.clusterInfo(address)));
-        return { address, state: 'up' as NodeState, locations };
+        const info = await reach.promptly(nameServers.clusterInfo(address));
+        return { address, state: 'up' as NodeState, release: info.release, locations: locationsOf(info) };
       } catch (error) {
         if (isDenied(error)) throw error;
         return { address, state: stateAfter(error), locations: [] };
@@ -165,7 +172,8 @@ async function readControllers({ controllers }: AdminApis, reach: Reachability):
     const member = members.find((one) => one.id === metadata?.selfId || one.address === address);
     const role = metadata?.isLeader ? 'leader' : member?.isLearner ? 'learner' : 'follower';
     const { term, consensus, consensusProblem } = metadata ?? {};
-    return { id: member?.id, address, state, role: metadata && role, term, consensus, consensusProblem };
+    const release = releaseOf(metadata);
+    return { id: member?.id, address, state, release, role: metadata && role, term, consensus, consensusProblem };
   });
 }
 

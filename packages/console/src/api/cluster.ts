@@ -6,6 +6,8 @@ import { count, endpoint, noInput, text } from './endpoint';
 import { concerns, subjectInput } from './finding-subject';
 
 const MAX_FINDINGS = 50;
+/** These do not make the cluster unhealthy, but they explain a slow client, or show a server that was not upgraded. */
+const SHOWN_WARNINGS = ['limit-reached', 'proxy-limit-reached', 'releases-mixed'];
 
 /** RocketMQ's controllers keep no election history and offer no preview. */
 const unlessUnsupported = <T>(request: Promise<T>): Promise<T | undefined> =>
@@ -16,9 +18,8 @@ export const clusterQueries = {
   health: endpoint(subjectInput, async ({ health }, subject) => {
     const report = await health.peek();
     if (report === undefined) return { report };
-    // A reached limit does not make the cluster unhealthy, but it can explain why a client is slow.
-    const limits = report.warnings.filter(({ kind }) => kind === 'limit-reached' || kind === 'proxy-limit-reached');
-    const findings = [...report.findings, ...limits].filter((finding) => concerns(finding, subject));
+    const warnings = report.warnings.filter(({ kind }) => SHOWN_WARNINGS.includes(kind));
+    const findings = [...report.findings, ...warnings].filter((finding) => concerns(finding, subject));
     const notChecked = report.notChecked.slice(-MAX_FINDINGS);
     return { report: { ...report, findings: findings.slice(0, MAX_FINDINGS), notChecked, total: findings.length } };
   }),

@@ -438,6 +438,16 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '其余从节点收不到新消息',
     '{$haStatus} 可列出已连接的从节点；确认其余从节点能连接主节点的 brokerIP2 和 haListenPort',
   ],
+  'releases-mixed': [
+    '各服务器运行的发行版本不同：{releases}',
+    '升级或迁移期间这是正常的；结束后仍如此，说明遗漏了某台服务器',
+    '完成升级或回滚',
+  ],
+  'format-unknown': [
+    '{name} 的主节点已写入格式 {format}，但 {address} 运行的 BatonMQ {release} 最高只能读取格式 {known}',
+    '该从节点不再复制，副本组因此少了一份副本',
+    '把它升级到主节点的发行版本',
+  ],
   'queues-unreadable': [
     '在 {name} 上，{topics} 的写队列多于读队列',
     '多出的队列中的消息不会被任何消费者收到',

@@ -1,5 +1,6 @@
 import type { ControllerPeers, Peer } from '@batonmq/config/internals';
 import { Requests } from '@batonmq/protocol';
+import { OWN_RELEASE } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import type { Consensus } from '../consensus';
 import type { Outcome } from '../core/decision';
@@ -43,6 +44,7 @@ export class AdminRequests {
       this.consensus.members?.() ?? this.controllers.peers;
     const learners = peers.filter(({ learner }) => learner === true).map(({ id }) => id);
     const header = Requests.ControllerGetMetadataInfo.response.header.encode({
+      ...OWN_RELEASE,
       group,
       controllerLeaderId: leaderId,
       controllerLeaderAddress: peers.find(({ id }) => id === leaderId)?.address,

@@ -1,6 +1,6 @@
 import { monitoringConfig, readConfig } from '@batonmq/config';
 import type { Host, Lifecycle } from '@batonmq/host';
-import { missingPeer } from '@batonmq/host/internals';
+import { FORMAT_VERSION, RELEASE, missingPeer } from '@batonmq/host/internals';
 import { MetricRegistry, type Metric, type Labels } from '@batonmq/metrics';
 import { LoopDelay, limitMetrics, readPairs } from '@batonmq/metrics/internals';
 import type { Properties } from '../launch';
@@ -63,7 +63,7 @@ export function monitoringOf(
   const health = new Health();
   const own = processMetrics(host);
   const metrics = new MetricRegistry();
-  metrics.add(...(options?.metrics ?? []), ...own.metrics);
+  metrics.add(...(options?.metrics ?? []), ...own.metrics, buildInfo);
   const monitored: Monitored = {
     metrics: { [Symbol.iterator]: () => (options?.extendMetrics?.(metrics) ?? metrics)[Symbol.iterator]() },
     labels: { ...options?.labels, ...Object.fromEntries(readPairs(keys.metricsLabel)) },
@@ -101,6 +101,13 @@ export function processMetrics(host: Host): Lifecycle & { readonly metrics: read
     stop: async () => delay.stop(),
   };
 }
+
+const buildInfo: Metric = {
+  name: 'batonmq_build_info',
+  kind: 'gauge',
+  help: 'always 1; the labels are the release and the highest stored format that it reads',
+  read: () => [{ labels: { release: RELEASE, format_version: String(FORMAT_VERSION) }, value: 1 }],
+};
 
 const droppedLines: Metric = {
   name: 'batonmq_log_lines_dropped_total',

@@ -1,4 +1,4 @@
-import type { DoctorReport, Finding } from '@batonmq/admin';
+import type { DoctorReport, Finding, ReleaseUse } from '@batonmq/admin';
 import { text, integerOr, flag } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import type { View } from '../output/view';
@@ -44,6 +44,7 @@ export const doctor = subcommand({
             `Learner ${brokerId} of ${brokerName} at ${brokerAddress}: ${lagBytes === undefined ? 'lag unknown' : `${lagBytes} B behind its master`}.`,
         ),
         ...notChecked.map(({ what, why, remedy }) => `Not checked: ${what} (${why}; ${remedy}).`),
+        ...report.releases.map(releaseLine),
         summaryOf(report),
       ],
       failed: findings.length > 0,
@@ -63,6 +64,12 @@ const linesOf =
   ];
 
 const counted = (count: number, noun: string, plural = `${noun}s`): string => `${count} ${count === 1 ? noun : plural}`;
+
+function releaseLine({ release, addresses }: ReleaseUse): string {
+  const name =
+    release === undefined ? 'RocketMQ' : `BatonMQ ${release.version}, format version ${release.formatVersion}`;
+  return `Release: ${name}, on ${counted(addresses.length, 'server')}.`;
+}
 
 function summaryOf({ checked, findings }: DoctorReport): string {
   const counts = [

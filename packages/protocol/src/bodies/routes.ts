@@ -41,6 +41,9 @@ export const clusterInfo = object({
   internalAddresses: maybe(table(string).wrapped),
   /** BatonMQ extension, only from a proxy: by limit, how long ago that proxy last reached it. */
   limitReachedAgoMs: maybe(table(integer).wrapped),
+  /** BatonMQ extension: the release of the responding server, and the highest format that it reads. */
+  batonmqRelease: maybe(string),
+  batonmqFormatVersion: maybe(integer),
 });
 
 export const topicList = object({ brokerAddr: maybe(string), topicList: list(string) });

@@ -223,6 +223,9 @@ export const ControllerGetMetadataInfo = defineRequest({
       isLeader: flag(false),
       /** `n0:host:port;n1:host:port;` */
       peers: optional(text()),
+      /** BatonMQ extension: the release of the responding controller, and the highest format that it reads. */
+      batonmqRelease: optional(text()),
+      batonmqFormatVersion: optional(int64()),
       /** BatonMQ extension: controllerDLegerSelfId of the responding controller. */
       selfId: optional(text()),
       /** BatonMQ extension: last index of this controller's Raft log; 0 if it has no history. */

@@ -32,6 +32,8 @@ export const GetBrokerClusterInfo = defineRequest({
   header: {
     /** BatonMQ extension: also returns each broker's `brokerIP2:listenPort`. */
     withInternalAddresses: optional(flag(false)),
+    /** BatonMQ extension: also returns the name server's release. */
+    withRelease: optional(flag(false)),
   },
   response: { body: jsonBody(clusterInfo) },
   servedBy: 'namesrv',

@@ -1,7 +1,7 @@
 import type { NameServers } from '@batonmq/cluster-client';
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import type { BrokerData } from '@batonmq/protocol/internals';
+import { OWN_RELEASE, type BrokerData } from '@batonmq/protocol/internals';
 import { ResponseCode, writeJson, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { relayedResponse } from '@batonmq/remoting/internals';
 
@@ -56,7 +56,12 @@ export class AdvertisedRoutes {
     const groups = Object.entries(brokerAddrTable).map(([name, one]) => [name, this.here(one)] as const);
     const reached = this.deps.limits.lastReached().map(({ limit, agoMs }) => [limit, agoMs] as const);
     const limitReachedAgoMs = Object.fromEntries(reached);
-    return success({ brokerAddrTable: Object.fromEntries(groups), clusterAddrTable, limitReachedAgoMs });
+    return success({
+      brokerAddrTable: Object.fromEntries(groups),
+      clusterAddrTable,
+      limitReachedAgoMs,
+      ...OWN_RELEASE,
+    });
   }
 
   /** The groups that a direct client would ask. Undefined without a topic or a route, as for an LMQ. */

@@ -10,6 +10,7 @@ import { formatBytes, formatDuration, formatNumber, formatRate, formatTime } fro
 import { t } from '../../i18n';
 import { links, useUrlState } from '../../links';
 import { RelatedFindings } from '../overview/findings';
+import { releaseText } from './release-text';
 import { StateBadge } from './state-badge';
 import { SyncStateChanges } from './sync-state-changes';
 import { Timeline, WithHistory } from './timeline';
@@ -107,6 +108,8 @@ function Status({ group, replica: { address, isMaster, lagBytes, responseMs, sum
             kind="facts"
             values={[
               [t('Started'), formatTime(summary?.startedMs)],
+              [t('Release'), releaseText(summary?.release)],
+              [t('Store format'), formatNumber(summary?.storeFormat)],
               [t('RocketMQ version'), summary?.version ?? '–'],
               [t('Master epoch'), formatNumber(group.masterEpoch)],
               [t('Oldest message'), formatTime(summary?.oldestMessageMs)],

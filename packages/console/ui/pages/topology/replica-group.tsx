@@ -6,6 +6,7 @@ import { Badge, Card, Values } from '../../components/page';
 import { formatBytes, formatList, formatNumber, formatRate } from '../../format';
 import { t } from '../../i18n';
 import { links } from '../../links';
+import { releaseText } from './release-text';
 import { StateBadge } from './state-badge';
 import { SwitchForm } from './switch-form';
 
@@ -71,6 +72,7 @@ function Replica({ brokerId, address, isMaster, inSync, state, lagBytes, summary
             : [t('Replica lag'), formatBytes(lagBytes)],
           [t('Log end'), formatBytes(summary?.logEnd)],
           [t('Disk used'), disk === undefined ? '–' : `${formatNumber(disk * 100)}%`],
+          [t('Release'), releaseText(summary?.release)],
         ]}
       />
     </li>

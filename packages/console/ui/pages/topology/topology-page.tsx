@@ -8,6 +8,7 @@ import { Table } from '../../components/table';
 import { formatNumber } from '../../format';
 import { t } from '../../i18n';
 import { RelatedFindings } from '../overview/findings';
+import { releaseText } from './release-text';
 import { ReplicaGroupCard } from './replica-group';
 import { StateBadge } from './state-badge';
 import { Timeline, WithHistory } from './timeline';
@@ -94,6 +95,7 @@ function Controllers({ controllers }: Topology) {
               role ? <Badge tone={role === 'leader' ? 'accent' : 'neutral'}>{t(ROLES[role])}</Badge> : '–',
           },
           { header: t('Term'), cell: ({ term }) => formatNumber(term), className: 'number' },
+          { header: t('Release'), cell: ({ release }) => releaseText(release) },
           { header: t('State'), cell: ({ state }) => <StateBadge state={state} />, className: 'end' },
         ]}
       />
@@ -119,6 +121,7 @@ function Nodes({
         rowKey={({ address }) => address}
         columns={[
           { header: t('Address'), cell: ({ address }) => address, className: 'mono' },
+          { header: t('Release'), cell: ({ release }) => releaseText(release) },
           { header: t('State'), cell: ({ state }) => <StateBadge state={state} />, className: 'end' },
         ]}
       />

@@ -1,24 +1,23 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Admin } from '@batonmq/admin';
 import { AdminQueries } from '../harness/admin-queries';
 import { eventually } from '../harness/deadline';
 import { Deployment, bodyOf, groupWhen, inSync, masterOf, startAll, type ServerProcess } from '../harness/deployment';
+import { latestRelease } from '../harness/latest-release';
 import { oldBuild } from '../harness/old-build';
-import { withTemporaryDirectory } from '../harness/paths';
-import { toolsAreRequired } from '../harness/tools';
+import { E2E_ROOT, withTemporaryDirectory } from '../harness/paths';
 import { cliOf } from '../harness/test-process';
 
-/** The tag of the latest release. Until there is one, the suite replaces this build by itself. */
-const RELEASE = undefined as string | undefined;
+const ROOT = join(E2E_ROOT, '..');
 const TOPIC = 'Orders';
 const LIMIT_MS = 60_000;
 
-const build = RELEASE === undefined ? undefined : oldBuild(RELEASE);
-const isMissing = RELEASE !== undefined && build === undefined;
-if (isMissing && toolsAreRequired()) throw new Error(`this clone lacks the tag ${RELEASE}`);
-const run = isMissing ? test.skip : test;
+const release = latestRelease(ROOT);
+const build = release.tag === undefined ? undefined : oldBuild(release.tag);
+const origin = release.tag === undefined ? `this build (${release.reason})` : release.tag;
+if (release.tag === undefined) console.warn(`Not tested against an earlier release: ${release.reason}.`);
 
 /** Topics, groups and offsets created during the upgrade. Every broker must have them, whichever build created them. */
 class Tables {
@@ -116,7 +115,7 @@ async function replace(
   await part.start();
 }
 
-run(`a rolling upgrade from ${RELEASE ?? 'this build'} and its rollback lose nothing`, () =>
+test(`a rolling upgrade from ${origin} and its rollback lose nothing`, () =>
   withTemporaryDirectory('upgrade', async (directory) => {
     const deployment = new Deployment(directory);
     const queries = new AdminQueries();
@@ -185,5 +184,19 @@ run(`a rolling upgrade from ${RELEASE ?? 'this build'} and its rollback lose not
       await queries.stop();
       await deployment.stop();
     }
-  }),
-);
+  }));
+
+if (release.tag !== undefined) {
+  test(`the fixtures of the formats of ${release.tag} are unchanged`, () => {
+    const command = [
+      'diff',
+      '--name-only',
+      '--no-renames',
+      '--diff-filter=MD',
+      release.tag,
+      '--',
+      '*/fixtures/format-*',
+    ];
+    expect(execFileSync('git', command, { cwd: ROOT, encoding: 'utf8' })).toBe('');
+  });
+}

@@ -140,7 +140,8 @@ export class Admin {
    * @throws ClientError, RemotingError if a node needed for the check is unreachable
    */
   stopRisks(address: string): Promise<StopRisk[]> {
-    return this.stopping.risks(address);
+    const release = this.session.host.keepAlive?.();
+    return this.stopping.risks(address).finally(release);
   }
 
   /** Finds the replica groups that a change of a whole cluster would miss now. @internal */

@@ -80,6 +80,13 @@ export class ControllerAdmin {
     );
   }
 
+  /** The digest of one controller's state at an index of the log; undefined if it has none. @internal */
+  async stateDigest(address: string, digestIndex: number): Promise<string | undefined> {
+    const request = { ...Requests.ControllerGetMetadataInfo.request({ digestIndex }), timeoutMs: TIMEOUT_MS };
+    const response = await this.rpc.invoke(address, 'the controllers', request);
+    return Requests.ControllerGetMetadataInfo.response.header.of(response).stateDigest;
+  }
+
   /**
    * Returns the active controller's address, from the first controller that reports one.
    * @throws ClientError NO_LEADER; REQUEST_FAILED if none reports one, and one denies the request

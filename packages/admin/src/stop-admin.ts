@@ -5,10 +5,11 @@ import { controllerMembers } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import { BrokerAdmin } from './brokers';
 import type { AdminRpc } from './admin-rpc';
-import { ControllerAdmin, type ReplicaGroup } from './controller-admin';
+import { compareControllers, type StateComparison } from './compare-controllers';
+import { ControllerAdmin, type ControllerMetadata, type ReplicaGroup } from './controller-admin';
 import { discoverAddresses } from './address-discovery';
 import { isDenied } from './errors';
-import { classicRisks, quorumRisks, replicaRisks, routeRisks, type StopRisk } from './stop-risks';
+import { classicRisks, quorumRisks, replicaRisks, routeRisks, stateRisks, type StopRisk } from './stop-risks';
 
 type Keys = ReadonlyMap<string, string>;
 
@@ -16,6 +17,17 @@ type Keys = ReadonlyMap<string, string>;
 function falseUnlessDenied(error: unknown): false {
   if (isDenied(error)) throw error;
   return false;
+}
+
+/** A controller that has just been restarted counts only once it has caught up, so that its state has been compared. */
+function canTakeOver(
+  address: string,
+  metadata: ControllerMetadata | undefined,
+  comparison: StateComparison | undefined,
+): boolean {
+  if (metadata === undefined || metadata.consensusProblem !== undefined) return false;
+  if (metadata.appliedIndex === undefined || comparison?.hasLeader !== true) return true;
+  return comparison.agreeing.includes(address) || comparison.differing.includes(address);
 }
 
 /** Collects the cluster state needed to decide whether a node is safe to stop. */
@@ -94,12 +106,18 @@ export class StopAdmin {
     const members = controllerMembers(metadata);
     const named = [metadata.selfId, keys.get('controllerDLegerSelfId'), address];
     const self = named.find((name) => members.some(({ id }) => id === name)) ?? '';
-    const voters = members.filter(({ isLearner }) => !isLearner);
-    const seen = voters.map(async ({ id, address: at }) => ({
-      id,
-      alive: id === self || (await this.canTakeOver(at)),
-    }));
-    return quorumRisks(self, await Promise.all(seen), metadata.consensus === 'etcd');
+    const seen = await Promise.all(
+      members.map(async (member) =>
+        member.id === self
+          ? { ...member, address, metadata }
+          : { ...member, metadata: await this.metadataIfRunning(member.address) },
+      ),
+    );
+    const comparison = await compareControllers(this.controllers, this.rpc.session.host.timers, seen);
+    const voters = seen
+      .filter(({ isLearner }) => !isLearner)
+      .map((voter) => ({ id: voter.id, alive: canTakeOver(voter.address, voter.metadata, comparison) }));
+    return [...quorumRisks(self, voters, metadata.consensus === 'etcd'), ...stateRisks(address, comparison)];
   }
 
   private async ofNameServer(): Promise<StopRisk[]> {
@@ -114,10 +132,8 @@ export class StopAdmin {
     return named.length > 0 ? named : this.rpc.session.nameServers.all;
   }
 
-  private canTakeOver(controller: string): Promise<boolean> {
-    return this.controllers
-      .metadata(controller)
-      .then(({ consensusProblem }) => consensusProblem === undefined, falseUnlessDenied);
+  private async metadataIfRunning(controller: string): Promise<ControllerMetadata | undefined> {
+    return (await this.controllers.metadata(controller).catch(falseUnlessDenied)) || undefined;
   }
 
   private isNameServer(address: string): Promise<boolean> {

@@ -1,20 +1,22 @@
+import type { StateComparison } from './compare-controllers';
 import type { ReplicaGroup } from './controller-admin';
 
 /** Why a node should not be stopped now. */
 export interface StopRisk {
   /**
    * - `quorum`: too few controllers would be left to elect a master
+   * - `state`: the controllers' states differ, and one with the wrong state could become the leader
    * - `last-in-sync`: no other replica has all acknowledged messages
    * - `sends`: the group could not accept messages
    * - `routes`: no name server would be left
    */
-  readonly kind: 'quorum' | 'last-in-sync' | 'sends' | 'routes';
+  readonly kind: 'quorum' | 'state' | 'last-in-sync' | 'sends' | 'routes';
   readonly text: string;
 }
 
 export interface Voter {
   readonly id: string;
-  /** Currently reachable, and able to use etcd if it is configured. */
+  /** Currently reachable, able to use its store or etcd, and caught up with the leader. */
   readonly alive: boolean;
 }
 
@@ -29,6 +31,19 @@ export function quorumRisks(id: string, voters: readonly Voter[], usesEtcd = fal
   if (left >= needed) return [];
   const text = `${left} of ${voters.length} controllers would be left, and an election needs ${needed}`;
   return [{ kind: 'quorum', text }];
+}
+
+/**
+ * While states differ, only the controllers that differ from the leader may stop, which their repair needs.
+ * @param address the controller to stop, as `comparison` names it
+ */
+export function stateRisks(address: string, comparison: StateComparison | undefined): StopRisk[] {
+  if (comparison === undefined || comparison.differing.length === 0) return [];
+  const { reference, hasLeader, index, agreeing, differing } = comparison;
+  if (hasLeader && address !== reference && !agreeing.includes(address)) return [];
+  const advice = hasLeader ? 'repair that first, as mqadmin doctor describes' : 'wait until one of them leads';
+  const text = `at index ${index}, the state of ${differing.join(', ')} differs from that of ${reference}: ${advice}`;
+  return [{ kind: 'state', text }];
 }
 
 /** The master's settings that determine how many replicas a send needs. */

@@ -145,7 +145,18 @@ export class EtcdConsensus implements Consensus {
     const { writer, leader, term } = this.election;
     const ready = writer !== undefined;
     const role = ready ? 'leader' : leader === undefined ? 'candidate' : 'follower';
-    return { role, term, leaderId: leader?.id, ready, lastIndex: this.log.appliedIndex, problem: this.health.problem };
+    const { appliedIndex, needsNewerRelease } = this.log;
+    const { problem } = this.health;
+    return {
+      role,
+      term,
+      leaderId: leader?.id,
+      ready,
+      lastIndex: appliedIndex,
+      appliedIndex,
+      problem,
+      needsNewerRelease,
+    };
   }
 
   onRoleChange(listener: (status: ConsensusStatus) => void): () => void {

@@ -1,5 +1,5 @@
 import type { ReplicatedState } from '@batonmq/controller';
-import type { Host } from '@batonmq/host';
+import { codeOf, type Host } from '@batonmq/host';
 import type { Condition, EtcdClient, KeyValue, Operation } from './etcd-client';
 import { EtcdError } from './etcd-error';
 import {
@@ -30,6 +30,8 @@ export class EtcdLog {
   private manifest: Manifest | undefined;
   /** The state before anything was applied. */
   private readonly blank: Buffer;
+  /** What the state machine has thrown. It may have applied a part of that entry, so nothing more is applied. */
+  private refusal: { readonly error: unknown } | undefined;
 
   constructor(
     private readonly host: Pick<Host, 'checksums' | 'log'>,
@@ -44,6 +46,11 @@ export class EtcdLog {
     return this.position.index;
   }
 
+  /** Whether the log has stopped at a command that this release does not know. */
+  get needsNewerRelease(): boolean {
+    return codeOf(this.refusal?.error) === 'COMMAND_UNSUPPORTED';
+  }
+
   private get snapshotIndex(): number {
     return this.manifest?.position.index ?? 0;
   }
@@ -56,9 +63,10 @@ export class EtcdLog {
   /**
    * Applies everything that was committed before the call.
    * @returns the leader key at the revision that the state now reflects
-   * @throws EtcdError ETCD_CORRUPT, ETCD_ROLLED_BACK, and the errors of {@link EtcdClient}
+   * @throws EtcdError ETCD_CORRUPT, ETCD_ROLLED_BACK, and the errors of {@link EtcdClient} and of the state machine
    */
   async catchUp(): Promise<KeyValue | undefined> {
+    this.checkNotRefused();
     for (let isFromScratch = this.position === START; ;) {
       const { leader, head, manifest, entries, isRolledBack } = await this.read();
       if (isRolledBack) throw rolledBack(this.keys.prefix);
@@ -93,6 +101,7 @@ export class EtcdLog {
    * @returns their results; undefined if a condition failed
    */
   async append(writer: LeaderRecord, commands: readonly Buffer[]): Promise<Buffer[] | undefined> {
+    this.checkNotRefused();
     const { position, value } = encodeEntry(this.host.checksums, this.position, writer.leaseId, commands);
     const { succeeded, results } = await this.write(writer, [
       { kind: 'put', key: this.keys.entry(this.position.index + 1), value },
@@ -220,8 +229,18 @@ export class EtcdLog {
 
   private apply(commands: readonly Buffer[], position: Position): Buffer[] {
     const first = this.position.index + 1;
-    this.position = position;
-    return commands.map((command, at) => this.state.apply(command, first + at));
+    try {
+      const results = commands.map((command, at) => this.state.apply(command, first + at));
+      this.position = position;
+      return results;
+    } catch (error) {
+      this.refusal = { error };
+      throw error;
+    }
+  }
+
+  private checkNotRefused(): void {
+    if (this.refusal !== undefined) throw this.refusal.error;
   }
 }
 

@@ -1,6 +1,7 @@
+import { BatonError } from '@batonmq/host';
 import { EtcdError } from '../src';
 import type { KeyValue, Transaction } from '../src/etcd-client';
-import { IDS, TestGroup } from './test-group';
+import { IDS, TestGroup, type Member } from './test-group';
 
 const numbered = (count: number, prefix = 'c'): string[] => Array.from({ length: count }, (_, at) => `${prefix}${at}`);
 const puts = (transaction: Transaction | undefined, part: string): boolean =>
@@ -56,6 +57,27 @@ describe('the lease', () => {
 });
 
 describe('a command', () => {
+  it('that a controller does not know stops it there, even when it is the last one left', async () => {
+    const leader = await group.leader();
+    const older = [...group.members.values()].find((one) => one !== leader) as Member;
+    const { apply } = older.state;
+    older.state.apply = (data) => {
+      if (String(data) === 'new') throw new BatonError('COMMAND_UNSUPPORTED', 'a command of an unknown kind');
+      return apply(data);
+    };
+    await group.commit('a', 'new', 'b');
+    await group.until('it stops', () => older.consensus.status().problem !== undefined);
+    for (const id of IDS) if (id !== older.id) group.kill(id);
+    await group.world.run(20_000);
+    expect(older.state.commands).toEqual(['a']);
+    expect(older.consensus.status()).toMatchObject({
+      ready: false,
+      appliedIndex: 1,
+      needsNewerRelease: true,
+      problem: expect.stringContaining('unknown kind'),
+    });
+  });
+
   it.each(['response-lost', 'late'] as const)('is applied once if its first attempt is %s', async (fault) => {
     let attempts = 0;
     group.etcd.fault = (_, transaction) => (puts(transaction, '/log/') && attempts++ === 0 ? fault : 'none');

@@ -12,10 +12,14 @@ export interface ConsensusStatus {
   readonly ready: boolean;
   /** Index of the last log entry; 0 or undefined if the log is empty. */
   readonly lastIndex?: number;
+  /** Index of the last entry that the state reflects. Without it, the controllers' states cannot be compared. */
+  readonly appliedIndex?: number;
   /** The random identity of a Raft group; undefined until it is founded. */
   readonly historyId?: string | undefined;
   /** Why this node cannot use its store; undefined if it can. */
   readonly problem?: string | undefined;
+  /** Whether `problem` is a committed command that this release does not know. */
+  readonly needsNewerRelease?: boolean;
 }
 
 /** A controller of the group, as brokers and tools reach it. */
@@ -72,6 +76,7 @@ export type ConsensusFactory = (state: ReplicatedState, sign?: Sign) => Consensu
 
 /** The replicated state as consensus sees it. */
 export interface ReplicatedState {
+  /** @throws ControllerError COMMAND_UNSUPPORTED; the engine must then apply no later command, and must not lead */
   apply(data: Buffer, index: number): Buffer;
   snapshot(): Buffer;
   restore(snapshot: Buffer): void;

@@ -41,6 +41,7 @@ import { RequestTable } from './shell/request-table';
 import { UnlistedBrokers } from './shell/unlisted-brokers';
 import { RoleNotifier } from './shell/role-notifier';
 import { SetEpochBumper } from './shell/set-epoch-bumper';
+import { StateReport } from './shell/state-report';
 import { groupsOf, usersPathOf, type UserSource } from './shell/user-source';
 import type { ControllerStatus } from './status';
 
@@ -325,6 +326,7 @@ export class Controller implements Lifecycle {
       this.controllers,
       this.configuration,
       this.unlisted,
+      new StateReport(this.host, machine, consensus),
     ).register(table);
     const { controllers } = this;
     const { clock } = this.host;

@@ -5,6 +5,7 @@ import { joinCauses } from './causes';
 import { reachable, readable, clocks, configurations, corruption, disk, unreadableQueues } from './checks/brokers';
 import { classicSlaves } from './checks/classic-slaves';
 import { consumerGroups, deadLetters, waitingQueues } from './checks/consumers';
+import { appliedCommands, equalStates } from './checks/controller-states';
 import { etcd, oneHistory, oneLeader, quorum, votes } from './checks/controllers';
 import { gaps } from './checks/gaps';
 import { groupSettings } from './checks/group-settings';
@@ -41,6 +42,8 @@ const CHECKS: readonly Check[] = [
   quorum,
   oneHistory,
   oneLeader,
+  equalStates,
+  appliedCommands,
   votes,
   staleReplicas,
   unlistedBrokers,

@@ -1,6 +1,7 @@
 import type { GroupConfig, TopicConfig } from '@batonmq/protocol';
 import type { ElectionPreview, EpochCache, HaStatus } from '@batonmq/protocol/internals';
 import type { BrokerLocation, ClusterInfo } from '../cluster';
+import type { StateComparison } from '../compare-controllers';
 import type { ControllerMetadata, ReplicaGroup } from '../controller-admin';
 import type { QueueProgress } from '../groups';
 import type { GroupDetail, GroupMember } from '../views/group-detail';
@@ -74,6 +75,8 @@ export interface Snapshot {
   readonly controllerList: string;
   readonly nameServers: readonly NameServerSnapshot[];
   readonly controllers: readonly ControllerSnapshot[];
+  /** Undefined with RocketMQ's controllers. */
+  readonly stateComparison?: StateComparison | undefined;
   /** By broker name; undefined if there is no active controller. */
   readonly replicaGroups: ReadonlyMap<string, ReplicaGroup> | undefined;
   /** Cluster by broker name; undefined if the controllers did not list their groups. */

@@ -3,6 +3,7 @@ import { DLQ_PREFIX } from '@batonmq/message';
 import { controllerMembers } from '@batonmq/protocol/internals';
 import type { AdminApis } from '../admin-apis';
 import { locationsOf, type BrokerLocation } from '../cluster';
+import { compareControllers } from '../compare-controllers';
 import { mapLimited } from '../concurrency';
 import { isDenied } from '../errors';
 import { compareUsers } from './checks/users';
@@ -51,6 +52,7 @@ export async function takeSnapshot(
     ? admin.controllers.all().catch(() => [])
     : attempt('the controllers', admin.controllers.all()));
   const controllers = await inspectControllers(admin, addresses ?? []);
+  const stateComparison = await compareControllers(admin.controllers, reach.host.timers, controllers);
   for (const { address, denial } of [...nameServers, ...brokers, ...controllers]) {
     if (denial !== undefined) unchecked.set(address, `it is running, but access was denied: ${denial}`);
   }
@@ -78,6 +80,7 @@ export async function takeSnapshot(
     controllerList: addresses?.join(';') ?? '',
     nameServers,
     controllers,
+    stateComparison,
     replicaGroups: inventory?.groups,
     clusters: inventory?.clusters,
     brokerNames: [...new Set([...known, ...(inventory?.groups.keys() ?? [])])],

@@ -47,6 +47,21 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '两个组永远不会合并，并且可能选出不同的主节点',
     '停止 {controllers}，移走其 controllerStorePath 后重新启动；如果要保留它们的状态，见 docs/operations.md 中的 “Two controller groups”',
   ],
+  'states-differ': [
+    '在索引 {index} 处，Controller {controllers} 的状态与 {reference} 的不同',
+    '如果其中之一成为 Leader，副本组可能失去主节点或 SyncStateSet',
+    '保持 {reference} 运行；逐个停止 {controllers}，移走其 controllerStorePath（使用 etcd 时除外），再用 {reference} 的版本启动',
+  ],
+  'apply-failed': [
+    'Controller {controller} 未能应用 {problem}',
+    '该变更可能没有在这个 Controller 上生效，或者在所有 Controller 上都没有生效',
+    '用 mqadmin getSyncStateSet 检查该副本组，并将此错误作为缺陷报告；如果它始于一次升级，请回到之前的版本；最后一次失败一小时后不再报告此问题',
+  ],
+  'controller-too-old': [
+    'Controller {controller} 已停止于 {problem}',
+    '它既不能跟随 Leader，也不能接替 Leader',
+    '保留其存储，用各 Controller 运行过的最新版本重新启动它',
+  ],
   'no-quorum': [
     '没有活跃的 Controller；{total} 个中有 {living} 个有响应',
     'Broker 无法切换',

@@ -179,6 +179,21 @@ export type Command =
  */
 export const RULES_VERSION = 2;
 
+const KINDS: Record<Command['kind'], true> = {
+  alterSyncStateSet: true,
+  electMaster: true,
+  designateMaster: true,
+  acceptElection: true,
+  declineElection: true,
+  resignMaster: true,
+  passOverMaster: true,
+  registerBroker: true,
+  applyBrokerId: true,
+  cleanBrokerData: true,
+  adoptBrokers: true,
+  observe: true,
+};
+
 /** Encodes a command as versioned UTF-8 JSON for the Raft log. */
 export function encodeCommand(command: Command): Buffer {
   return Buffer.from(JSON.stringify({ v: RULES_VERSION, ...command }), 'utf8');
@@ -186,14 +201,20 @@ export function encodeCommand(command: Command): Buffer {
 
 /**
  * @returns undefined if `data` is not a command of any version, which all controllers agree on
- * @throws ControllerError COMMAND_UNSUPPORTED for another version: skipping it would let this controller's state
- * diverge
+ * @throws ControllerError COMMAND_UNSUPPORTED for another version or an unknown kind: skipping it would let this
+ * controller's state diverge
  */
 export function decodeCommand(data: Buffer): Command | undefined {
   const { v, ...command } = parseObject(data);
-  if (v === RULES_VERSION) return command as unknown as Command;
   if (typeof v !== 'number') return undefined;
-  throw new ControllerError('COMMAND_UNSUPPORTED', `a command of version ${v}, expected ${RULES_VERSION}`, {
+  if (v !== RULES_VERSION) throw unsupported(`a command of version ${v}, expected ${RULES_VERSION}`);
+  const kind = String(command['kind']);
+  if (!Object.hasOwn(KINDS, kind)) throw unsupported(`a command of the unknown kind ${kind}`);
+  return command as unknown as Command;
+}
+
+function unsupported(found: string): ControllerError {
+  return new ControllerError('COMMAND_UNSUPPORTED', found, {
     hint: 'run the release that wrote it, or a later one, on this controller',
   });
 }

@@ -243,14 +243,7 @@ test('the checker detects violations', () => {
 
 test('an invalid command is rejected and changes nothing', () => {
   const machine = new ControllerStateMachine();
-  for (const text of [
-    '',
-    '{',
-    '{"kind":"electMaster"}',
-    '{"v":2,"kind":"later"}',
-    '{"v":2,"kind":"electMaster"}',
-    'null',
-  ]) {
+  for (const text of ['', '{', '{"kind":"electMaster"}', '{"v":2,"kind":"electMaster"}', 'null']) {
     expect(decodeOutcome(machine.apply(Buffer.from(text))).code).not.toBe(0);
   }
   expect(machine.groups.size).toBe(0);

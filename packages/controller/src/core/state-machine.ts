@@ -11,10 +11,17 @@ import { decideElection } from './elect-master';
 import { applyEvent, type Event } from './event';
 import { registerBroker } from './register-broker';
 import { ElectionHistory } from './election-history';
+import { PastStates, type DecisionState } from './past-states';
 import { decodeSnapshot, encodeSnapshot } from './snapshot';
 
 /** Receives an event and the resulting group; undefined if the group was removed. */
 export type EventListener = (event: Event, group: ReplicaGroupState | undefined) => void;
+
+/** A committed command that has thrown an exception, whose text is `error`. */
+export interface ApplyFailure extends Pick<Command, 'kind' | 'brokerName'> {
+  readonly index: number;
+  readonly error: string;
+}
 
 /**
  * The deterministic, replicated state of the controllers. A command holds the request and the leader's liveness view.
@@ -24,8 +31,10 @@ export type EventListener = (event: Event, group: ReplicaGroupState | undefined)
 export class ControllerStateMachine {
   private table = new Map<string, ReplicaGroupState>();
   private history = new ElectionHistory();
-  private cleanedAlive = new Set<string>();
+  private cleanedAlive: ReadonlySet<string> = new Set();
+  private past = new PastStates();
   private readonly listeners: EventListener[] = [];
+  private readonly failureListeners: ((failure: ApplyFailure) => void)[] = [];
 
   /** The replica groups by broker name, as of the last applied command. */
   get groups(): ReplicaGroups {
@@ -49,6 +58,16 @@ export class ControllerStateMachine {
   /** Calls `listener` after each applied event, in order, but not on `restore`. It must not throw. */
   onEvent(listener: EventListener): void {
     this.listeners.push(listener);
+  }
+
+  /** Calls `listener` for each exception while a command is applied. It must not throw. */
+  onFailure(listener: (failure: ApplyFailure) => void): void {
+    this.failureListeners.push(listener);
+  }
+
+  /** See {@link PastStates.at}. */
+  stateAt(index: number, appliedIndex: number): DecisionState | undefined {
+    return this.past.at(index, appliedIndex, { groups: this.table, cleaned: this.cleanedAlive });
   }
 
   /** Dry run: the outcome and events of a command in the current state. */
@@ -75,7 +94,7 @@ export class ControllerStateMachine {
       case 'observe':
         return succeed({});
       default:
-        return failed(`unknown command ${(command satisfies never as Command).kind}`);
+        return command satisfies never;
     }
   }
 
@@ -83,9 +102,9 @@ export class ControllerStateMachine {
    * Applies an encoded command; see {@link decodeOutcome}. An invalid command yields SYSTEM_ERROR.
    * @throws ControllerError COMMAND_UNSUPPORTED
    */
-  apply(data: Buffer): Buffer {
+  apply(data: Buffer, index = 0): Buffer {
     const command = decodeCommand(data);
-    const decision = command === undefined ? failed('not a command') : this.attempt(command);
+    const decision = command === undefined ? failed('not a command') : this.attempt(command, index);
     return encodeOutcome(decision.outcome);
   }
 
@@ -97,14 +116,18 @@ export class ControllerStateMachine {
   /** @throws ControllerError SNAPSHOT_UNREADABLE */
   restore(snapshot: Buffer): void {
     ({ groups: this.table, elections: this.history, cleaned: this.cleanedAlive } = decodeSnapshot(snapshot));
+    this.past = new PastStates();
   }
 
-  private attempt(command: Command): Decision {
+  private attempt(command: Command, index: number): Decision {
+    const { kind, brokerName } = command;
+    this.past.remember(index, brokerName, { groups: this.table, cleaned: this.cleanedAlive });
     try {
       const decision = this.decide(command);
       this.commit(command, decision.events);
       return decision;
     } catch (error) {
+      for (const listener of this.failureListeners) listener({ index, kind, brokerName, error: textOf(error) });
       return failed(textOf(error));
     }
   }
@@ -136,12 +159,12 @@ export class ControllerStateMachine {
     before: ReplicaGroupState | undefined,
     after: ReplicaGroupState | undefined,
   ): void {
-    if (after !== undefined) this.cleanedAlive.delete(after.brokerName);
+    if (after !== undefined && this.cleanedAlive.has(after.brokerName)) {
+      this.cleanedAlive = new Set([...this.cleanedAlive].filter((name) => name !== after.brokerName));
+    }
     if (before === undefined || after !== undefined || command.kind !== 'cleanBrokerData') return;
     if (!command.live.alive.some(({ clusterName }) => clusterName === before.clusterName)) return;
-    this.cleanedAlive.add(before.brokerName);
-    const [oldest] = this.cleanedAlive;
-    if (this.cleanedAlive.size > MAX_CLEANED) this.cleanedAlive.delete(oldest as string);
+    this.cleanedAlive = new Set([...this.cleanedAlive, before.brokerName].slice(-MAX_CLEANED));
   }
 }
 

@@ -96,6 +96,8 @@ export class RaftConsensus implements Consensus {
   private readonly peerList: PeerList;
   /** Why this controller has left Raft until its next start. */
   private withdrawal: string | undefined;
+  /** The command at which the node has stopped. Each restart meets it again, unless a snapshot replaces it. */
+  private unsupported: { readonly index: number; readonly text: string } | undefined;
   private stopped = false;
 
   /** @throws ConfigError CONFIG_INVALID when the peers or the own id are missing or wrong, or etcd keys are set */
@@ -287,8 +289,11 @@ export class RaftConsensus implements Consensus {
   }
 
   /** The local Raft node's status. Sends no request. */
-  status(): RaftStatus & Pick<ConsensusStatus, 'problem'> {
+  status(): RaftStatus & Pick<ConsensusStatus, 'problem' | 'needsNewerRelease'> {
     const status = this.node.status();
+    if (this.unsupported !== undefined && status.appliedIndex <= this.unsupported.index) {
+      return { ...status, problem: this.unsupported.text, needsNewerRelease: true };
+    }
     const isWaiting = this.readmission.isJoining && status.lastIndex === 0;
     const waiting = isWaiting ? 'its store is empty; it waits for readmission' : undefined;
     const problem = this.withdrawal ?? this.damage.finding ?? waiting;
@@ -301,6 +306,9 @@ export class RaftConsensus implements Consensus {
   }
 
   private roleChanged(status: RaftStatus): void {
+    if (codeOf(status.failure) === 'COMMAND_UNSUPPORTED') {
+      this.unsupported = { index: status.appliedIndex, text: textOf(status.failure) };
+    }
     for (const listener of this.listeners) listener(status);
     if (status.role !== 'stopped' || this.stopped) return;
     // A store that was restored from a copy opens, but the leader finds that it lacks entries. A restart cannot help.

@@ -10,6 +10,7 @@ import type { BrokerLiveness } from './broker-liveness';
 import type { ControllerConfiguration } from './controller-configuration';
 import type { CommandExecutor } from './command-executor';
 import type { RequestTable } from './request-table';
+import type { StateReport } from './state-report';
 import type { UnlistedBrokers } from './unlisted-brokers';
 
 /** Handles admin requests; brokers also use 1005 (controller.md 3.6, 3.7, 3.11). */
@@ -22,10 +23,11 @@ export class AdminRequests {
     private readonly controllers: ControllerPeers,
     private readonly configuration: ControllerConfiguration,
     private readonly unlisted: UnlistedBrokers,
+    private readonly stateReport: StateReport,
   ) {}
 
   register(table: RequestTable): void {
-    table.add(Requests.ControllerGetMetadataInfo, () => this.metadata());
+    table.add(Requests.ControllerGetMetadataInfo, ({ header }) => this.metadata(header.digestIndex));
     table.add(Requests.ControllerGetSyncStateData, ({ header, body }) =>
       this.syncStateData(header.allGroups ? 'all' : body, header.withInternalAddresses),
     );
@@ -37,7 +39,7 @@ export class AdminRequests {
   }
 
   /** Served from local state on every node; brokers use it to find the leader. */
-  private metadata(): Outcome {
+  private metadata(digestIndex: number | undefined): Outcome {
     const { leaderId, role, term, lastIndex, historyId, problem } = this.consensus.status();
     const { group, selfId } = this.controllers;
     const peers: readonly (Pick<Peer, 'id' | 'address'> & { learner?: boolean })[] =
@@ -50,6 +52,7 @@ export class AdminRequests {
       controllerLeaderAddress: peers.find(({ id }) => id === leaderId)?.address,
       isLeader: role === 'leader',
       peers: peers.map(({ id, address }) => `${id}:${address};`).join(''),
+      ...this.stateReport.fields(digestIndex),
       selfId,
       lastIndex,
       term,

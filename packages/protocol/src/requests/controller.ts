@@ -215,6 +215,10 @@ export const ControllerGetReplicaInfo = defineRequest({
 
 export const ControllerGetMetadataInfo = defineRequest({
   code: RequestCode.CONTROLLER_GET_METADATA_INFO,
+  header: {
+    /** BatonMQ extension: asks for `stateDigest` at this index of the log. */
+    digestIndex: optional(int64()),
+  },
   response: {
     header: {
       group: optional(text()),
@@ -230,6 +234,14 @@ export const ControllerGetMetadataInfo = defineRequest({
       selfId: optional(text()),
       /** BatonMQ extension: last index of this controller's Raft log; 0 if it has no history. */
       lastIndex: optional(int64()),
+      /** BatonMQ extension: index of the last entry that this controller's state reflects. */
+      appliedIndex: optional(int64()),
+      /** BatonMQ extension: digest of the state at `digestIndex`; absent if that is not applied yet, or is too old. */
+      stateDigest: optional(text()),
+      /** BatonMQ extension: the last exception while applying a command, if it occurred within an hour. */
+      applyFailure: optional(text()),
+      /** BatonMQ extension: `consensusProblem` is a command that this controller's release does not know. */
+      needsNewerRelease: optional(flag(false)),
       /** BatonMQ extension: this controller's Raft term. */
       term: optional(int64()),
       /** BatonMQ extension: the random identity of this controller's Raft group; absent until it is founded. */

@@ -53,6 +53,29 @@ export const CONTROLLER_KINDS = {
     remedy:
       'stop {controllers}, move their controllerStorePath away and start them again; to keep their state instead, see "Two controller groups" in docs/operations.md',
   },
+  'states-differ': {
+    severity: 'critical',
+    section: 'controllers-differ',
+    what: 'at index {index}, the state of the controllers {controllers} differs from that of {reference}',
+    why: 'if one of them becomes the leader, replica groups may lose their master or their SyncStateSet',
+    remedy:
+      'keep {reference} running; one at a time, stop {controllers}, move its controllerStorePath away unless it uses etcd, and start it with the release of {reference}',
+  },
+  'apply-failed': {
+    severity: 'major',
+    section: 'controllers-differ',
+    what: 'the controller {controller} has failed to apply {problem}',
+    why: 'the change may not have taken effect there, or on any controller',
+    remedy:
+      'check that group with mqadmin getSyncStateSet, and report the error as a bug; if it began with an upgrade, return to the previous release; this finding ends an hour after the last failure',
+  },
+  'controller-too-old': {
+    severity: 'major',
+    section: 'controllers-differ',
+    what: 'the controller {controller} has stopped at {problem}',
+    why: 'it cannot follow or replace the leader',
+    remedy: 'restart it with the newest release that any controller has run, and keep its store',
+  },
   'no-quorum': {
     severity: 'critical',
     section: 'no-failover',

@@ -49,5 +49,5 @@ it('a transaction checker can be registered while the cluster is down', async ()
   await until(() => codes.includes('NO_NAME_SERVER'));
   for (const { name } of cluster.nodes) cluster.restart(name);
   await until(() => checkTransaction.mock.calls.length > 0);
-  expect(await run(producer.status())).toEqual({ ready: true, problems: [], warnings: [] });
+  expect(await run(producer.status())).toEqual({ ready: true, problems: [], warnings: [], timedOutHandlers: 0 });
 });

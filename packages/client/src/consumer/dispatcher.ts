@@ -44,8 +44,17 @@ export class Dispatcher {
   /** Starts as many handlers as the concurrency limit allows. */
   wake(woken: QueueReader): void {
     this.ready.add(woken);
+    this.startHandlers();
+  }
+
+  private readonly startHandlers = (): void => {
+    const { timeSlice } = this.session;
     for (const reader of this.ready) {
       if (this.freeSlots <= 0) break;
+      if (timeSlice.isUsedUp()) {
+        timeSlice.afterwards(this.startHandlers);
+        break;
+      }
       this.ready.delete(reader);
       const processQueue = reader.available;
       if (processQueue?.head === undefined || this.isPaused(reader.queue.topic, processQueue.head.topic)) continue;
@@ -54,7 +63,7 @@ export class Dispatcher {
       void this.run(reader, processQueue, processQueue.take(this.batchSize));
     }
     this.budget.grant();
-  }
+  };
 
   /** Runs the handler for an admin tool, without a retry or commit. @throws what the handler throws */
   async runDirectly(received: Delivery): Promise<void> {

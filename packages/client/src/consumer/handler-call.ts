@@ -97,7 +97,7 @@ export class HandlerCall {
       const result = Promise.resolve(returned).then(resolve, reject);
       void result.then(() => this.cancelTimer?.());
       this.watch(0, this.settings.slowMs, (error) => {
-        this.lateResult = result;
+        this.countUntilReturned(result);
         reject(error);
         this.abort(error);
       });
@@ -125,6 +125,14 @@ export class HandlerCall {
     this.controller ??= new AbortController();
     if (this.abortReason !== undefined) this.controller.abort(this.abortReason);
     return this.controller.signal;
+  }
+
+  private countUntilReturned(result: Promise<void>): void {
+    const { session } = this.settings;
+    session.timedOutHandlers += 1;
+    this.lateResult = result.then(() => {
+      session.timedOutHandlers -= 1;
+    });
   }
 
   /** Sets one timer, for the next warning or for the timeout. The times count from the start of the call. */

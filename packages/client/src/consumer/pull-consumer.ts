@@ -82,7 +82,8 @@ export class PullConsumer
   async receive(options: ReceiveOptions = {}): Promise<Delivery[]> {
     validate('options', receiveOptions, options);
     const { max = 32, timeoutMs = Infinity, signal } = options;
-    const { clock } = this.session.host;
+    const { timeSlice, host } = this.session;
+    const { clock } = host;
     checkAborted(signal);
     if (this.wake !== undefined) {
       throw new ClientError('BAD_OPTION', 'another receive is still waiting', {
@@ -93,6 +94,14 @@ export class PullConsumer
     if (this.starting === undefined) this.start().catch(() => {}); // thrown below
     for (const deadlineMs = clock.monotonicMs() + timeoutMs; ;) {
       if (this.isStopping) throw this.startFailure ?? new ClientError('STOPPED', 'this client is stopped');
+      if (timeSlice.isUsedUp()) {
+        // The caller's loop may be synchronous. Meanwhile, this call counts as waiting.
+        this.wake = () => {};
+        await timeSlice.ended();
+        this.wake = undefined;
+        checkAborted(signal);
+        continue;
+      }
       this.take(max);
       this.wantsMessages = this.received.length === 0;
       this.assigned.budget.grant();

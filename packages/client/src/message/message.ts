@@ -24,7 +24,10 @@ interface MessageFields {
   readonly tags?: string;
   /** Index keys without spaces, for `mqadmin queryMsgByKey`. */
   readonly keys?: string | readonly string[];
-  /** User properties, up to 32 KiB in total. RocketMQ's wire format drops those with an empty value. */
+  /**
+   * User properties, up to 32 KiB in total. RocketMQ's wire format drops those with an empty value. If they are those
+   * of a received message, its delay, retry and transaction state is left out.
+   */
   readonly properties?: Readonly<Record<string, string>>;
   /** Messages with the same key are sent sequentially to one queue, so an ordered consumer receives them in order. */
   readonly orderKey?: string;

@@ -4,6 +4,7 @@ import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import type { OutgoingRequest } from '@batonmq/remoting';
 import { NEW_TOPIC_QUEUES } from '../session/session';
+import { NOT_COPIED } from './forwarded-properties';
 import { COMPRESS_FROM_BYTES, encodeBody } from './message';
 import type { Delivery } from './received';
 
@@ -46,9 +47,6 @@ export function sendRequest(
   return type.request(header, message.body);
 }
 
-/** Properties that would delay or reroute a copy, or that the broker sets again. */
-const NOT_COPIED =
-  /^(DELAY|TIMER_(DEL|OUT|ENQUEUE|DEQUEUE|ROLL).*|REAL_(TOPIC|QID)|TRAN_MSG|PGROUP|INNER_(MULTI_.*|NUM|BASE)|POP_CK|1ST_POP_TIME|MSG_REGION|TRACE_ON|CLUSTER|RETRY_TOPIC|__(SEND_ID|CRC32#|FAILURE_REASON|STARTDELIVERTIME))$/;
 const COMPRESSION_BITS = 0x701;
 
 /** A copy of a received message for another topic, with the same id, keys, tags and user properties. */

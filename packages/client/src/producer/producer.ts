@@ -246,7 +246,8 @@ export class Producer<T = unknown> extends Client {
   private publishBatch(messages: readonly Message[], options: SendOptions | undefined): Promise<SendReceipt[]> {
     const batch = Array.from(messages, (message) => this.publisher.prepare(message));
     const differs = (key: keyof Message): boolean => messages.some((one) => one[key] !== messages[0]?.[key]);
-    if ((['topic', 'orderKey', 'queueId', 'brokerName'] as const).some(differs) || messages.some(isDelayed)) {
+    const hasDelay = batch.some(({ message }) => isDelayed(message));
+    if ((['topic', 'orderKey', 'queueId', 'brokerName'] as const).some(differs) || hasDelay) {
       throw new ClientError('BAD_OPTION', 'messages of a batch must have one topic, order key and queue, and no delay');
     }
     if (messages.some(({ liteTopic }) => liteTopic !== undefined)) {

@@ -7,6 +7,7 @@ import { MAX_FRAME_BYTES } from '@batonmq/remoting/internals';
 import { LRUCache } from 'lru-cache';
 import { ClientError } from '../errors';
 import { encodeValue } from '../message/json';
+import { areForwarded, withoutDeliveryState } from '../message/forwarded-properties';
 import { COMPRESS_FROM_BYTES, bytesOf, encodeBody, propertiesOf, type Message } from '../message/message';
 import { sendRequest, type EncodedMessage } from '../message/send-request';
 import { UniqueIds } from '../message/unique-ids';
@@ -60,11 +61,12 @@ export class Publisher {
 
   /** @throws ClientError BAD_OPTION, INVALID_PAYLOAD */
   prepare(given: Message, systemProperties?: Readonly<Record<string, string>>): OutgoingMessage {
-    validateMessage(given);
     // A copy, because the caller may reuse its object while the send is queued.
     const message = { ...given };
+    if (areForwarded(message.properties)) message.properties = withoutDeliveryState(message.properties);
+    validateMessage(message);
     if (this.options.inject) {
-      message.properties = { ...given.properties };
+      message.properties = { ...message.properties };
       this.options.inject(message.properties);
     }
     const messageId = this.ids.next();

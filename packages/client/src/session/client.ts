@@ -13,6 +13,7 @@ const eventName = v.picklist(['error', 'warning', 'connect', 'disconnect', 'reba
 
 /** The life cycle and events of producers and consumers. */
 export abstract class Client<Event extends keyof ClientEvents = 'error' | 'warning' | 'connect' | 'disconnect'> {
+  /** @internal */
   protected readonly session: Session;
   protected readonly stopTimeoutMs: number;
   /**
@@ -62,7 +63,7 @@ export abstract class Client<Event extends keyof ClientEvents = 'error' | 'warni
       ? ['the client is stopped']
       : (found ?? [`the cluster did not respond within ${STATUS_TIMEOUT_MS} ms`]);
     const warnings = session.events.recentWarnings().map(({ code, message }) => ({ code, message }));
-    return { ready: problems.length === 0, problems, warnings };
+    return { ready: problems.length === 0, problems, warnings, timedOutHandlers: session.timedOutHandlers };
   }
 
   /**

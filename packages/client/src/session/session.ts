@@ -19,6 +19,7 @@ import { ClientError, abortedError, checkAborted, succeeded } from '../errors';
 import { validate } from '../validation';
 import { Events } from './events';
 import { checkNameServers, clientOptions, credentialsOf, hostOf, type ClientOptions } from './options';
+import { TimeSlice } from './time-slice';
 
 /**
  * Queue count of an auto-created topic, capped by that of the template topic.
@@ -39,6 +40,9 @@ export class Session {
   readonly routes: Routes;
   readonly masters: MasterCaller;
   readonly events: Events;
+  readonly timeSlice: TimeSlice;
+  /** See `ClientStatus`. */
+  timedOutHandlers = 0;
   private readonly sign: (request: OutgoingRequest) => OutgoingRequest;
   private readonly waits = new Set<() => void>();
   private isStopped = false;
@@ -70,6 +74,7 @@ export class Session {
       watchMs: 500,
       overdueWatchMs: 100,
     });
+    this.timeSlice = new TimeSlice(this.host);
     this.events = new Events(this.host, options.log !== undefined);
     this.remoting.onConnected((address) => this.events.emit('connect', { address }));
     this.remoting.onConnectionLost((address) => this.events.emit('disconnect', { address }));

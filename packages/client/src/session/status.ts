@@ -13,6 +13,11 @@ export interface ClientStatus {
   readonly problems: readonly string[];
   /** The `warning` events of the last minute. They do not affect `ready`. */
   readonly warnings: readonly { readonly code: ClientErrorCode; readonly message: string }[];
+  /**
+   * How many handler calls have exceeded `handlerTimeoutMs` and have not returned yet. They do not count against
+   * `concurrency`, and do not affect `ready`.
+   */
+  readonly timedOutHandlers: number;
 }
 
 /** After this time the cached route is used, because a client that has one works without name servers. */

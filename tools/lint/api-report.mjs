@@ -65,19 +65,21 @@ const compilerState = CompilerState.create(configs[0], {
 
 const DECLARATION = /^(?=(?:import|export|declare|abstract|class|interface|type|const|function) )/m;
 const nameOf = (block) =>
-  block.match(block.startsWith('import ') ? /(\w+)(?: \})? from / : /^(?:declare |abstract )?\w+ (\w+)/)?.[1];
+  block.match(
+    block.startsWith('import ') ? /(\w+)(?: \})? from / : /^(?:export )?(?:declare |abstract )?\w+ (\w+)/,
+  )?.[1];
 
 /**
  * Keeps the exports and what they refer to. API Extractor also lists what is referred to only by `@internal` members,
  * or by the constructors of classes that are not exported: most of the store and of the broker.
  */
-function reachableIn(declarations) {
+function reachableIn(declarations, isRoot = (block) => /^(export|declare namespace) /.test(block)) {
   const isHiddenClass = (block) => /^class /.test(block) && !declarations.includes(`export { ${nameOf(block)} `);
   const blocks = declarations
     .split(DECLARATION)
     .map((block) => (isHiddenClass(block) ? block.replace(/^ +(protected )?constructor\([^]*?\);\n/m, '') : block));
   // `export * as Name` is reported as `declare namespace Name`.
-  const kept = new Set(blocks.filter((block) => /^(export|declare namespace) /.test(block)));
+  const kept = new Set(blocks.filter(isRoot));
   for (const block of kept) {
     // Not the names of members and parameters.
     const words = new Set(block.match(/\b\w+\b(?!\??[:(])/g));
@@ -115,9 +117,56 @@ function internalTypesIn(report) {
   return [...new Set([...hidden, ...namesIn(/^import .*?(\w+) \} from '.*\/internals'/gm)])];
 }
 
-for (const { directory, entries } of packages) {
+/** The packages whose API docs/upgrade.md promises to keep. */
+const STABLE = ['client'];
+
+const reports = new Map(
+  packages.map(({ directory, entries }) => [resolve(directory), entries.map(reportOf).join('\n')]),
+);
+
+/** The new report of a package, or the recorded one if it is not among those to check. */
+const reportIn = (directory) => reports.get(directory) ?? readFileSync(join(directory, 'api.txt'), 'utf8');
+
+/** The names that a package exports from `/internals`. */
+function internalsOf(directory) {
+  const { exports } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
+  const path = exports['./internals']?.types;
+  const lists = path === undefined ? [] : readFileSync(join(directory, path), 'utf8').match(/\{[^}]*\}/g);
+  return new Set(lists?.join().match(/\w+/g));
+}
+
+/**
+ * The types from any `/internals` that some declarations need, directly or through the public types of other packages.
+ * @param declarations all or a part of the report of the package in `directory`
+ */
+function internalsNeededBy(directory, declarations) {
+  const internals = internalsOf(directory);
+  const isExported = (name) => new RegExp(`^export (\\{ |[a-z ]+ )${name}\\b`, 'm').test(reportIn(directory));
+  const needed = declarations.split(DECLARATION).flatMap((block) => {
+    const [, name, from, path] = block.match(/^import (?:type )?\{ (\w+).* from '@batonmq\/([\w-]+)(.*)'/) ?? [];
+    if (name === undefined) {
+      const declared = nameOf(block);
+      const isInternal = !block.startsWith('import ') && internals.has(declared) && !isExported(declared);
+      return isInternal ? [`${declared} of ${basename(directory)}`] : [];
+    }
+    if (path === '/internals') return [`${name} of ${from}`];
+    const other = resolve(directory, '..', from);
+    return internalsNeededBy(
+      other,
+      reachableIn(reportIn(other), (one) => nameOf(one) === name),
+    );
+  });
+  return [...new Set(needed)];
+}
+
+for (const { directory } of packages) {
   const file = join(directory, 'api.txt');
-  const report = entries.map(reportOf).join('\n');
+  const report = reportIn(resolve(directory));
+  const unstable = STABLE.includes(basename(directory)) ? internalsNeededBy(resolve(directory), report) : [];
+  if (unstable.length > 0) {
+    console.error(`${directory} is stable, but its API needs types from /internals: ${unstable.join(', ')}.`);
+    process.exitCode = 1;
+  }
   const internal = LIBRARIES.includes(basename(directory)) ? internalTypesIn(report) : [];
   if (internal.length > 0) {
     console.error(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
@@ -43,5 +43,47 @@ it('fails for a changed public API, but not for changed comments or internals', 
   assert.deepEqual(
     [status, stderr.match(/^\w+(?=.api\.txt .* npm run api$)/gm)],
     [1, ['added', 'namespace', 'reachable']],
+  );
+});
+
+it('fails if a stable package needs a type from its own or any other /internals', (t) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'api-report-'));
+  t.after(() => rmSync(cwd, { recursive: true, force: true }));
+  const packages = {
+    wire: {
+      shapes: 'export interface Direct { a: 1 }\nexport interface Nested { b: 1 }\nexport interface Unused { c: 1 }',
+      internals: "export type { Direct, Nested, Unused } from './shapes';",
+      index: `import type { Nested, Unused } from './shapes';
+        export interface Reply { nested: Nested }
+        export interface Other { unused: Unused }`,
+    },
+    client: {
+      shapes: 'export interface Session { d: 1 }\nexport interface Shared { e: 1 }',
+      internals: "export type { Session, Shared } from './shapes';",
+      index: `import type { Reply } from '@batonmq/wire';
+        import type { Direct } from '@batonmq/wire/internals';
+        import type { Session, Shared } from './shapes';
+        export type { Shared };
+        export declare function send(session: Session, direct: Direct, shared: Shared): Reply;`,
+    },
+  };
+  const scope = join(cwd, 'node_modules/@batonmq');
+  mkdirSync(scope, { recursive: true });
+  for (const [name, files] of Object.entries(packages)) {
+    const exports = { '.': { types: './index.d.ts' }, './internals': { types: './internals.d.ts' } };
+    const manifest = { name: `@batonmq/${name}`, version: '1.0.0', exports };
+    mkdirSync(join(cwd, name));
+    symlinkSync(join(cwd, name), join(scope, name), 'junction');
+    writeFileSync(join(cwd, name, 'package.json'), JSON.stringify(manifest));
+    for (const [file, text] of Object.entries(files)) writeFileSync(join(cwd, name, `${file}.d.ts`), text);
+  }
+
+  const { status, stderr } = spawnSync(process.execPath, [TOOL, '--write', 'wire', 'client'], {
+    cwd,
+    encoding: 'utf8',
+  });
+  assert.deepEqual(
+    [status, stderr.match(/\w+ of \w+/g)?.sort()],
+    [1, ['Direct of wire', 'Nested of wire', 'Session of client']],
   );
 });

@@ -1,7 +1,7 @@
 export { parseAddress } from './address';
 export { BatonError, HostError, codeOf, textOf, type HostErrorCode } from './errors';
 export { freePorts } from './node/free-ports';
-export { declareLimit } from './limit-name';
+export { declareLimit, type LimitName } from './limit-name';
 export { Limits } from './limits';
 export { Scope } from './scope';
 export { startAll } from './lifecycle';
@@ -23,6 +23,7 @@ export type {
   Files,
   Host,
   HostTls,
+  InputTurns,
   Lifecycle,
   ListenAddress,
   Listener,
@@ -32,7 +33,12 @@ export type {
   OpenFile,
   OpenMode,
   Random,
+  TimeOwner,
   Timers,
+  TimeShares,
   TlsClientOptions,
+  TlsPolicy,
   TlsServerOptions,
+  Watchdog,
+  WatchdogOptions,
 } from './host';

@@ -384,8 +384,18 @@ export default [
       '@nx/dependency-checks': [
         'error',
         {
-          // The apps are spawned, not imported; @batonmq/host needs classic-level to lock a store.
-          ignoredDependencies: ['@batonmq/mqnamesrv', '@batonmq/mqbroker', '@batonmq/mqproxy', 'classic-level'],
+          // The apps are spawned, not imported; classic-level is loaded by a name that is not a literal.
+          // Optional peers are also declared by the packages that only pass them on, and @opentelemetry/api is the SDK's peer.
+          ignoredDependencies: [
+            '@batonmq/mqnamesrv',
+            '@batonmq/mqbroker',
+            '@batonmq/mqproxy',
+            'classic-level',
+            '@batonmq/otlp',
+            '@batonmq/controller-etcd',
+            '@aws-sdk/client-s3',
+            '@opentelemetry/api',
+          ],
           ignoredFiles: [
             '{projectRoot}/**/*.spec.ts',
             '{projectRoot}/test/**',

@@ -71,3 +71,28 @@ test('the links of each package page lead to files of the repository, and none s
     }
   }
 });
+
+test('passes on the optional peers of dependencies, which Yarn takes only from the package that imports them', () => {
+  const manifests = new Map(packages.map(({ manifest }) => [manifest.name, manifest]));
+  const missing = [...manifests.values()].flatMap(({ name, dependencies = {}, peerDependencies = {} }) =>
+    Object.keys(dependencies)
+      .flatMap((dependency) => Object.keys(manifests.get(dependency)?.peerDependencies ?? {}))
+      // The store passes this module to the Host.
+      .filter((peer) => peer !== 'classic-level' && !(peer in dependencies) && !(peer in peerDependencies))
+      .map((peer) => `${name} lacks ${peer}`),
+  );
+  assert.deepEqual(missing, []);
+});
+
+test('provides the peers that third-party dependencies require, which Yarn does not install by itself', () => {
+  const locked = readJson(ROOT, 'package-lock.json').packages;
+  const missing = packages.flatMap(({ manifest: { name, dependencies = {} } }) =>
+    Object.keys(dependencies).flatMap((dependency) => {
+      const { peerDependencies = {}, peerDependenciesMeta = {} } = locked[`node_modules/${dependency}`] ?? {};
+      return Object.keys(peerDependencies)
+        .filter((peer) => !peerDependenciesMeta[peer]?.optional && !(peer in dependencies))
+        .map((peer) => `${name} lacks ${peer}`);
+    }),
+  );
+  assert.deepEqual(missing, []);
+});

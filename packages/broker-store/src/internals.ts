@@ -17,6 +17,7 @@ export { TopicDirectories } from './queue/topic-directories';
 export type { GetResult } from './read/get-result';
 export { KeyQueryBudget, hasKey, keyPrefixHash } from './read/query-by-key';
 export { wasLastUsedByJava, wasLastUsedByUs } from './store/directory-lock';
+export { lockStore } from './store/lock-store';
 export { MAX_SKIPPED_BYTES, filterBudget, skipCost } from './read/filter-budget';
 export { requireKnownFormat } from './store/store-format';
 export { Trash } from './store/trash';

@@ -17,7 +17,7 @@ export function wrapFiles(files: Files, wrap: (file: OpenFile) => OpenFile): Fil
     syncDirs: (paths) => files.syncDirs(paths),
     replace: (path, content, options) => files.replace(path, content, options),
     stage: (path, content, options) => files.stage(path, content, options),
-    lock: (path) => files.lock(path),
+    lock: (path, loadLevelDb) => files.lock(path, loadLevelDb),
     diskUsage: (path) => files.diskUsage(path),
   };
 }

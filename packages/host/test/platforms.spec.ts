@@ -1,5 +1,5 @@
 // Runs the code paths for macOS and Windows on the current system. This does not replace a run on those systems.
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, promises, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeHost, silentLog } from '../src';
@@ -51,4 +51,19 @@ it('finds the descriptor limit without /proc', () => {
   const limit = descriptorLimit();
   pretend('darwin');
   expect(descriptorLimit()).toBe(limit);
+});
+
+it('syncs directories under Yarn, whose FileHandle cannot sync', async () => {
+  const handle = await promises.open(__filename);
+  const sync = jest
+    .spyOn(Object.getPrototypeOf(handle), 'sync')
+    .mockRejectedValue(new Error('Method not implemented.'));
+  await handle.close();
+  const root = mkdtempSync(join(tmpdir(), 'platforms-'));
+  try {
+    await expect(nodeHost(silentLog).files.syncDirs([root])).resolves.toBeUndefined();
+  } finally {
+    sync.mockRestore();
+    rmSync(root, { recursive: true });
+  }
 });

@@ -44,7 +44,7 @@ export class TopicDirectories {
       readAll: (path) => files.readAll(real(path)),
       replace: (path, content, options) => files.replace(real(path), content, options),
       stage: (path, content, options) => files.stage(real(path), content, options),
-      lock: (path) => files.lock(path),
+      lock: (path, loadLevelDb) => files.lock(path, loadLevelDb),
       diskUsage: (path) => files.diskUsage(real(path)),
     };
   }

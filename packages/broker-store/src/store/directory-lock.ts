@@ -1,6 +1,7 @@
 import { codeOf, textOf, type Files, type Host, type OpenFile, type FileLock } from '@batonmq/host';
 import { StoreError } from '../errors';
 import { requireKnownFormat } from './store-format';
+import { lockStore } from './lock-store';
 import { WrittenMark } from './written-mark';
 
 /** Our content of `lock`. A Java broker overwrites it with `lock` at every start (DefaultMessageStore.start). */
@@ -51,7 +52,7 @@ export class DirectoryLock {
     files.makeDirs(this.root);
     const path = `${this.root}/lock`;
     try {
-      this.lock = await files.lock(path);
+      this.lock = await lockStore(files, path);
     } catch (cause) {
       if (codeOf(cause) !== 'FILE_LOCKED') throw cause;
       throw new StoreError('STORE_LOCKED', textOf(cause), { cause });

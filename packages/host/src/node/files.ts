@@ -11,6 +11,7 @@ import { retryWhileBusy } from './retry-while-busy';
 
 const fs = process.getBuiltinModule('node:fs');
 const { dirname } = process.getBuiltinModule('node:path');
+const { promisify } = process.getBuiltinModule('node:util');
 
 const remover = new FileRemover();
 const readThreads = new ReadThreads();
@@ -252,9 +253,9 @@ export class NodeFiles implements Files {
     attempt('write', temporary, () => fs.writeFileSync(temporary, bytes, { mode }));
   }
 
-  async lock(path: string): Promise<FileLock> {
+  async lock(path: string, loadLevelDb?: () => unknown): Promise<FileLock> {
     this.makeDirs(dirname(path));
-    return lockFile(path);
+    return lockFile(path, loadLevelDb);
   }
 
   diskUsage(path: string): DiskUsage {
@@ -285,7 +286,8 @@ async function syncDirAsync(path: string): Promise<void> {
     throw hostError('open', path, cause);
   }
   try {
-    await handle.sync();
+    // Yarn replaces FileHandle by a class of its own, whose `sync` is not implemented.
+    await promisify(fs.fsync)(handle.fd);
   } catch (cause) {
     throwUnlessUnsupported(path, cause);
   } finally {

@@ -18,7 +18,8 @@ const held = new Set<string>();
  * On Windows, LevelDB opens LOCK without sharing, so even this process could not read the target through a link.
  * There LOCK is a file of its own, which excludes other BatonMQ processes but no Java broker.
  */
-export async function lockFile(path: string): Promise<FileLock> {
+export async function lockFile(path: string, loadLevelDb: () => unknown = loadPeer): Promise<FileLock> {
+  const level = levelDb(loadLevelDb);
   const holder = join(dirname(path), `.${basename(path)}.holder`);
   const identity = prepare(path, holder);
   if (held.has(identity)) throw lockedError(path, 'this process');
@@ -31,8 +32,8 @@ export async function lockFile(path: string): Promise<FileLock> {
   try {
     // `held` is per thread. LevelDB's table of locked paths is per process, but LevelDB opens and closes the LOCK file
     // even when the table rejects it. Other threads must therefore fail on a database whose LOCK does not matter.
-    opened.unshift(await open(join(fs.realpathSync(holder), 'threads'), path));
-    opened.unshift(await open(holder, path));
+    opened.unshift(await open(level, join(fs.realpathSync(holder), 'threads'), path));
+    opened.unshift(await open(level, holder, path));
   } catch (error) {
     await close();
     throw error;
@@ -46,12 +47,14 @@ export async function lockFile(path: string): Promise<FileLock> {
   };
 }
 
+type LevelDb = typeof import('classic-level');
+
 interface Database {
   close(): Promise<void>;
 }
 
-async function open(directory: string, path: string): Promise<Database> {
-  const database = new (levelDb().ClassicLevel)(directory);
+async function open(level: LevelDb, directory: string, path: string): Promise<Database> {
+  const database = new level.ClassicLevel(directory);
   try {
     await database.open();
     return database;
@@ -65,10 +68,14 @@ async function open(directory: string, path: string): Promise<Database> {
 }
 
 /** Loaded lazily, and by a name that bundlers do not follow: clients never lock files and need no native module. */
-function levelDb(name = 'classic-level'): typeof import('classic-level') {
+function loadPeer(name = 'classic-level'): unknown {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() would start Node's other module loader
+  return require(name);
+}
+
+function levelDb(load: () => unknown): LevelDb {
   try {
-    // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() would start Node's other module loader
-    return require(name) as typeof import('classic-level');
+    return load() as LevelDb;
   } catch (cause) {
     throw new HostError('FILE_IO', `the package classic-level, which locks files, cannot be loaded: ${textOf(cause)}`, {
       hint: 'npm install classic-level, and allow its install script',

@@ -54,7 +54,7 @@ export class CrashingFiles implements Files {
   stat: Files['stat'] = (path) => this.files.stat(path);
   list: Files['list'] = (path) => this.files.list(path);
   readAll: Files['readAll'] = (path) => this.files.readAll(path);
-  lock: Files['lock'] = (path) => this.files.lock(path);
+  lock: Files['lock'] = (path, loadLevelDb) => this.files.lock(path, loadLevelDb);
   diskUsage: Files['diskUsage'] = () => ({ totalBytes: 100, usedBytes: 10, availableBytes: 90 });
 }
 

@@ -30,8 +30,8 @@ class RealStorage implements Storage {
   constructor(files: Files) {
     this.files = Object.assign(Object.create(files) as Files, {
       open: (path: string, mode: 'read' | 'write' | 'create') => this.track(files.open(path, mode)),
-      lock: async (path: string) => {
-        const lock = await files.lock(path);
+      lock: async (path: string, loadLevelDb?: () => unknown) => {
+        const lock = await files.lock(path, loadLevelDb);
         if (this.ended) await lock.release();
         this.locks.add(lock);
         return lock;

@@ -1,4 +1,4 @@
-import { requireKnownFormat, wasLastUsedByJava, wasLastUsedByUs } from '@batonmq/broker-store/internals';
+import { lockStore, requireKnownFormat, wasLastUsedByJava, wasLastUsedByUs } from '@batonmq/broker-store/internals';
 import { storePaths } from '@batonmq/config';
 import type { StoreConfig } from '@batonmq/config/internals';
 import type { Host } from '@batonmq/host';
@@ -46,7 +46,7 @@ async function whileStopped(
   if (host.files.stat(paths.config) === undefined) return [];
   const wasOurs = wasLastUsedByUs(host.files, paths.root);
   const wasJavas = wasLastUsedByJava(host.files, paths.root);
-  const lock = await host.files.lock(paths.lock);
+  const lock = await lockStore(host.files, paths.lock);
   try {
     if (!wasOurs) unseal(host, paths.config, wasJavas);
     return work(paths.config);

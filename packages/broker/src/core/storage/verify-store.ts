@@ -1,5 +1,5 @@
 import { inspectStore, type StoreProblem } from '@batonmq/broker-store';
-import { requireKnownFormat, wasLastUsedByUs } from '@batonmq/broker-store/internals';
+import { lockStore, requireKnownFormat, wasLastUsedByUs } from '@batonmq/broker-store/internals';
 import { storePaths } from '@batonmq/config';
 import type { StoreConfig } from '@batonmq/config/internals';
 import type { Host } from '@batonmq/host';
@@ -20,7 +20,7 @@ export async function verifyStore(
   const paths = storePaths(config);
   requireKnownFormat(host.files, paths.root);
   const wasOurs = wasLastUsedByUs(host.files, paths.root);
-  const lock = host.files.stat(paths.lock) === undefined ? undefined : await host.files.lock(paths.lock);
+  const lock = host.files.stat(paths.lock) === undefined ? undefined : await lockStore(host.files, paths.lock);
   try {
     const { problems } = inspectStore(host, paths.root, { logDirectories: paths.commitLogs, wasOurs, onProgress });
     if (wasOurs && hasLostTables(host.files, paths)) {

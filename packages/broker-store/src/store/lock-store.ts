@@ -1,0 +1,16 @@
+import type { FileLock, Files } from '@batonmq/host';
+
+/**
+ * Locks a store's `lock` file. This package depends on LevelDB, so every package manager lets it load that module.
+ * Yarn gives it to `@batonmq/host` only if the package that has created the Host depends on it too.
+ * @throws HostError FILE_LOCKED, FILE_IO
+ */
+export function lockStore(files: Pick<Files, 'lock'>, path: string): Promise<FileLock> {
+  return files.lock(path, loadLevelDb);
+}
+
+/** Loaded by a name that bundlers do not follow, because a simulated store also runs in a browser. */
+function loadLevelDb(name = 'classic-level'): unknown {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() would start Node's other module loader
+  return require(name);
+}

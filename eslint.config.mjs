@@ -385,7 +385,7 @@ export default [
         'error',
         {
           // The apps are spawned, not imported; classic-level is loaded by a name that is not a literal.
-          // Optional peers are also declared by the packages that only pass them on, and @opentelemetry/api is the SDK's peer.
+          // Packages declare the optional peers that they only pass on. @opentelemetry/api is the SDK's peer.
           ignoredDependencies: [
             '@batonmq/mqnamesrv',
             '@batonmq/mqbroker',

@@ -54,9 +54,9 @@ export async function compareControllers(
   const differing: string[] = [];
   const pending: string[] = [];
   for (const [at, { address, metadata }] of members.entries()) {
-    if (digests[at] !== undefined && expected !== undefined) {
-      (digests[at] === expected ? agreeing : differing).push(address);
-    } else if (metadata.controllerLeaderId === selfId) pending.push(address);
+    const isCompared = digests[at] !== undefined && expected !== undefined;
+    if (isCompared) (digests[at] === expected ? agreeing : differing).push(address);
+    else if (metadata.controllerLeaderId === selfId) pending.push(address);
   }
   return { reference: reference.address, hasLeader, index, agreeing, differing, pending };
 }

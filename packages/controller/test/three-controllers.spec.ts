@@ -80,6 +80,7 @@ describe('three controllers in one process', () => {
         isLeader: String(id === selfId),
         peers: addresses.map((item, at) => `n${at}:${item};`).join(''),
         lastIndex: expect.stringMatching(/^\d+$/) as string,
+        appliedIndex: expect.stringMatching(/^\d+$/) as string,
         term: expect.stringMatching(/^[1-9]\d*$/) as string,
         selfId: id,
       });

@@ -189,8 +189,8 @@ export interface Files {
   /**
    * Acquires an exclusive POSIX record lock, compatible with Java's FileChannel.tryLock, creating the file if needed.
    * The lock is released when the process exits. On Windows, it excludes only other callers of this method.
-   * @param loadLevelDb returns the module `classic-level`, through which Node.js takes the lock. Default: this package's
-   *   optional peer. A wrapper of `Files` must pass it on.
+   * @param loadLevelDb returns the module `classic-level`, through which Node.js takes the lock. Default: this
+   *   package's optional peer. A wrapper of `Files` must pass it on.
    * @throws HostError FILE_LOCKED if this or another process already holds it
    */
   lock(path: string, loadLevelDb?: () => unknown): Promise<FileLock>;

@@ -1,3 +1,4 @@
+import { unshared } from '@batonmq/host/internals';
 import { merged, NO_POLICIES, without, type Policies, type PolicyType } from './acl';
 import { policiesJson, readPolicies } from './acl-json';
 import { AuthError } from './errors';
@@ -52,7 +53,7 @@ const MAX_ENTRIES = 10_000;
 
 /** Builds an account and indexes its policies. */
 export function accountOf(user: User, policies: Policies): Account {
-  return { user, secret: Buffer.from(user.password), policies, acl: new AclIndex(policies) };
+  return { user, secret: unshared(Buffer.from(user.password)), policies, acl: new AclIndex(policies) };
 }
 
 /** Builds the account of an enabled Super user. */

@@ -46,6 +46,7 @@ export {
   type Steps,
   type WaitingSteps,
 } from './task-scheduler';
+export { unshared } from './unshared';
 export { diskProbe } from './watchdog/disk-probe';
 export { WatchdogLoop, TICK_MS } from './watchdog/watchdog-loop';
 export { identifyNode } from './identify-node';

@@ -12,3 +12,8 @@ it('keeps routes up to a size, which dropped ones do not count against', () => {
   for (const topic of ['a', 'b', 'c']) get(topic);
   expect(get('first')).not.toBe(first);
 });
+
+it('keeps no more memory than it counts for a small route', () => {
+  const body = new RouteCache().get('orders', undefined, () => Buffer.from('{}'))?.body as Buffer;
+  expect([body.toString(), body.buffer.byteLength]).toEqual(['{}', 2]);
+});

@@ -1,4 +1,4 @@
-import { copyString } from '@batonmq/host/internals';
+import { copyString, unshared } from '@batonmq/host/internals';
 import { ResponseCode, type Response } from '@batonmq/remoting';
 import { LRUCache } from 'lru-cache';
 
@@ -31,7 +31,7 @@ export class RouteCache {
     if (cached !== undefined) return cached;
     const body = encode(topic);
     if (body === undefined) return undefined;
-    const response = { code: ResponseCode.SUCCESS, body };
+    const response = { code: ResponseCode.SUCCESS, body: unshared(body) };
     const zones = (entry?.zones ?? new Map<string | undefined, Response>()).set(zone, response);
     // The name may be a slice that keeps a whole request header alive.
     this.topics.set(copyString(topic), { zones, bytes: (entry?.bytes ?? 0) + body.length + OVERHEAD_BYTES });

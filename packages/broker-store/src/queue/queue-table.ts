@@ -1,5 +1,5 @@
 import type { Files, Logger } from '@batonmq/host';
-import { ChurnMap } from '@batonmq/host/internals';
+import { ChurnMap, unshared } from '@batonmq/host/internals';
 import { javaHash, javaHashOfBytes } from '@batonmq/message/internals';
 import { StoreError } from '../errors';
 import type { LmqIndex } from '../lmq/lmq-index';
@@ -40,7 +40,7 @@ export class Topic {
 
   constructor(readonly name: string) {
     this.usable = isUsableTopic(name);
-    this.bytes = Buffer.from(name, 'utf8');
+    this.bytes = unshared(Buffer.from(name, 'utf8'));
     this.long = name.length > 127;
     this.keyHash = javaHash('#', javaHash(name));
     this.tagHash = javaHash('T#', this.keyHash);

@@ -1,5 +1,6 @@
 import type { KeyQuery } from '@batonmq/broker/internals';
 import { hasKey, keyPrefixHash, type KeyQueryBudget } from '@batonmq/broker-store/internals';
+import { unshared } from '@batonmq/host/internals';
 import { decodeMessage } from '@batonmq/message';
 import { javaHash } from '@batonmq/message/internals';
 import type { RemoteSegment } from '../catalog';
@@ -57,5 +58,5 @@ function matchesIn(block: Block, query: KeyQuery, budget: KeyQueryBudget): Buffe
   // The neighbors of a match are not collisions.
   if (matches.length === 0) for (const record of [undefined, ...candidates]) budget.miss(record);
   // Copies, so that the result does not retain whole blocks.
-  return matches.map((record) => (block.length === 1 ? record : Buffer.from(record)));
+  return matches.map(unshared);
 }

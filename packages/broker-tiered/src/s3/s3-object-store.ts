@@ -7,6 +7,7 @@ import {
   type S3ServiceException,
 } from '@aws-sdk/client-s3';
 import { textOf } from '@batonmq/host';
+import { unshared } from '@batonmq/host/internals';
 import { TieredError } from '../errors';
 import type { TieredSettings } from '../keys';
 import type { Extent, ObjectListing, ObjectStore } from '../object-store';
@@ -55,7 +56,8 @@ export class S3ObjectStore implements ObjectStore {
       const { Body } = await this.client.send(command, { abortSignal });
       const parts: Buffer[] = [];
       for await (const part of Body as AsyncIterable<Buffer>) parts.push(part);
-      return Buffer.concat(parts);
+      // The read cache keeps small blocks, and counts only their length.
+      return unshared(Buffer.concat(parts));
     } catch (error) {
       const { name } = error as Error;
       if (name === 'NoSuchKey') return undefined;

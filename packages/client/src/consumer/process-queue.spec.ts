@@ -1,4 +1,5 @@
 import * as fc from 'fast-check';
+import type { Delivery } from '../message/received';
 import { MemoryBudget } from './memory-budget';
 import { ProcessQueue } from './process-queue';
 
@@ -13,6 +14,16 @@ describe('ProcessQueue', () => {
     expect(processQueue.commitOffset).toBe(8);
     processQueue.end(8);
     expect(processQueue.commitOffset).toBe(10);
+  });
+
+  it('keeps only the admitted messages of a response in memory', () => {
+    const response = Buffer.alloc(1 << 16);
+    const messages = [response.subarray(0, 10), response.subarray(10)].map(
+      (body, queueOffset) => ({ body, queueOffset, properties: new Map() }) as unknown as Delivery,
+    );
+    const processQueue = new ProcessQueue(0, new MemoryBudget(10_000, () => 1));
+    const admitted = processQueue.admit({ messages, nextOffset: 2, hasMore: false });
+    expect(admitted.map(({ body }) => body.buffer.byteLength)).toEqual([10]);
   });
 
   it('never commits past an in-flight message, in any completion order', () => {

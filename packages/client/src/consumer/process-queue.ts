@@ -1,3 +1,4 @@
+import { unshared } from '@batonmq/host/internals';
 import { sizeOf, type Delivery } from '../message/received';
 import type { Entry } from './entry';
 import type { MemoryBudget } from './memory-budget';
@@ -68,7 +69,7 @@ export class ProcessQueue {
         this.expectedBytes = bytes;
         this.readTo(message.queueOffset);
         // A slice would keep the whole response in memory.
-        return admitted.map((one) => ({ ...one, body: Buffer.from(one.body) }));
+        return admitted.map((one) => ({ ...one, body: unshared(one.body) }));
       }
       this.begin(message.queueOffset, bytes);
       admitted.push(message);

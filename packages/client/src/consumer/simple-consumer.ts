@@ -1,4 +1,5 @@
 import { masterOf } from '@batonmq/cluster-client';
+import { unshared } from '@batonmq/host/internals';
 import { decodeMessages } from '@batonmq/message';
 import { isCompressed } from '@batonmq/message/internals';
 import { Requests, parsePopHandle, withHandles, type PopHandle, type SubscriptionData } from '@batonmq/protocol';
@@ -264,7 +265,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
     });
     if (NO_MESSAGE_CODES.has(response.code)) return [];
     const header = Requests.PopMessage.response.header.of(succeeded(response, `popping ${topic}`));
-    const messages = decodeMessages(Requests.PopMessage.response.body.of(response));
+    const messages = decodeMessages(unshared(Requests.PopMessage.response.body.of(response)));
     return withHandles(messages, header, brokerName).map(({ message, handle, reconsumeTimes }) => ({
       ...toDelivery({ ...message, reconsumeTimes }, brokerName, compression),
       handle,

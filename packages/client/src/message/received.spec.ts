@@ -37,3 +37,10 @@ it.each([-22, -1, 1])('an inner batch with a properties length of %i is delivere
   body.writeInt16BE(length, 20);
   expect(readDeliveries(record(INNER_BATCH, body), 'broker-a', nodeCompression)).toMatchObject([{ body }]);
 });
+
+it('a small message does not keep the whole network read in memory', () => {
+  const response = record(0, Buffer.from('paid'));
+  const read = Buffer.concat([response], 1 << 16);
+  const [delivery] = readDeliveries(read.subarray(0, response.length), 'broker-a', nodeCompression);
+  expect([delivery?.body.toString(), delivery?.body.buffer.byteLength]).toEqual(['paid', response.length]);
+});

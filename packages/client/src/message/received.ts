@@ -1,5 +1,5 @@
 import type { Compression } from '@batonmq/host';
-import { runToCompletion, type Steps } from '@batonmq/host/internals';
+import { runToCompletion, type Steps, unshared } from '@batonmq/host/internals';
 import {
   ClientBatchReader,
   DLQ_PREFIX,
@@ -84,7 +84,8 @@ export function* decodeLazily(
   previewBytes?: number,
 ): Generator<Delivery | void, void> {
   if (body === undefined) return;
-  for (const record of decodeMessages(body)) {
+  // The bodies are slices of the response, and may wait for a handler for long.
+  for (const record of decodeMessages(unshared(body))) {
     let leftBytes = Math.min(MAX_DECOMPRESSED_BYTES, Math.max(USUAL_MAX_BYTES, budgetBytes));
     for (const message of (record.sysFlag & INNER_BATCH) === INNER_BATCH ? unwrap(record) : [record]) {
       const plain =

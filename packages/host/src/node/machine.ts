@@ -1,5 +1,6 @@
 import { HostError } from '../errors';
 import type { Checksums, Compression, Machine } from '../host';
+import { unshared } from '../unshared';
 import { cryptoModule, zlibModule } from './lazy-modules';
 import { signature } from './signature';
 
@@ -14,16 +15,6 @@ export const nodeChecksums: Checksums = {
   signature,
 };
 
-/**
- * `Buffer.from` would copy into Node's shared pool. Recent versions of Node.js also take zlib's chunks from that pool,
- * so such a copy would keep them in memory.
- */
-function unpooledCopyOf(bytes: Buffer): Buffer {
-  const copy = Buffer.allocUnsafeSlow(bytes.length);
-  bytes.copy(copy);
-  return copy;
-}
-
 /** Compression backed by `node:zlib`. */
 export const nodeCompression: Compression = {
   inflate(bytes, maxBytes, isPartial) {
@@ -34,7 +25,7 @@ export const nodeCompression: Compression = {
         finishFlush: isPartial ? Z_SYNC_FLUSH : Z_FINISH,
       });
       // A short output is a slice of zlib's 16 KiB chunk, all of which would stay in memory with it.
-      return output.length < output.buffer.byteLength ? unpooledCopyOf(output) : output;
+      return unshared(output);
     } catch (cause) {
       throw new HostError('COMPRESSION', `cannot inflate ${bytes.length} B into at most ${maxBytes} B`, { cause });
     }

@@ -1,4 +1,5 @@
 import type { Clock } from '@batonmq/host';
+import { unshared } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import {
   RequestCode,
@@ -128,4 +129,4 @@ export class Registration {
 
 /** A received body is a slice of a much larger network buffer. */
 const copyOf = (request: RemotingCommand): OutgoingRequest =>
-  relayedRequest({ ...request, body: request.body && Buffer.from(request.body) });
+  relayedRequest({ ...request, body: request.body && unshared(request.body) });

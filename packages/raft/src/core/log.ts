@@ -1,3 +1,4 @@
+import { unshared } from '@batonmq/host/internals';
 import { invariant } from '../errors';
 import type { Entry, LogPoint } from './types';
 
@@ -40,7 +41,9 @@ export class RaftLog {
     for (const entry of entries) {
       invariant(entry.index === this.lastIndex + 1, `entry ${entry.index} after ${this.lastIndex}`);
       invariant(entry.term >= this.lastTerm, `entry ${entry.index} of term ${entry.term} after term ${this.lastTerm}`);
-      this.entries.push(entry);
+      // An entry stays until the next snapshot, which can take years in a quiet cluster.
+      const data = unshared(entry.data);
+      this.entries.push(data === entry.data ? entry : { ...entry, data });
     }
   }
 

@@ -20,6 +20,25 @@ tests:
           - exp_labels: { severity: critical, cluster: c, broker_set: a }
             exp_annotations: { summary: 'group a has no master and rejects sends' }
       - { eval_time: 45s, alertname: BatonMQGroupWithoutMaster, exp_alerts: [] }
+  - name: a proxy that fails sends of either protocol fires an alert, and a healthy one does not
+    interval: 1m
+    input_series:
+      - series: 'rocketmq_rpc_latency_milliseconds_count{cluster="c",node_id="healthy",protocol_type="grpc",request_code="send_message",response_code="ok"}'
+        values: '0+60x10'
+      - series: 'rocketmq_rpc_latency_milliseconds_count{cluster="c",node_id="healthy",protocol_type="remoting",request_code="send_message_v2",response_code="success"}'
+        values: '0+60x10'
+      - series: 'rocketmq_rpc_latency_milliseconds_count{cluster="c",node_id="p1",protocol_type="grpc",request_code="send_message",response_code="proxy_timeout"}'
+        values: '0+60x10'
+      - series: 'rocketmq_rpc_latency_milliseconds_count{cluster="c",node_id="p2",protocol_type="remoting",request_code="send_message_v2",response_code="system_error"}'
+        values: '0+60x10'
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: BatonMQSendsFail
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: c, node_id: p1 }
+            exp_annotations: { summary: 'more than 1 % of the sends to p1 fail' }
+          - exp_labels: { severity: critical, cluster: c, node_id: p2 }
+            exp_annotations: { summary: 'more than 1 % of the sends to p2 fail' }
   - name: a controller that cannot use etcd fires an alert
     interval: 5s
     input_series:

@@ -47,7 +47,7 @@ groups:
         annotations: { summary: '{{ $value | humanize }} elections in an hour' }
       - alert: BatonMQSendsFail
         expr: |
-          sum by (cluster, node_id) (rate(rocketmq_rpc_latency_milliseconds_count{request_code=~"send_.*",response_code!="success"}[5m]))
+          sum by (cluster, node_id) (rate(rocketmq_rpc_latency_milliseconds_count{request_code=~"send_.*",response_code!~"success|ok"}[5m]))
             > 0.01 * sum by (cluster, node_id) (rate(rocketmq_rpc_latency_milliseconds_count{request_code=~"send_.*"}[5m]))
         for: 5m
         labels: { severity: critical }

@@ -90,9 +90,11 @@ export class Proxy implements Lifecycle {
     }
     this.grpc = transport(methods);
     if (remoting) {
-      this.forRemoting = new RemotingPort(host, config, { ...messaging.remoting, siblings }, (connection) =>
+      const port = new RemotingPort(host, config, { ...messaging.remoting, siblings }, (connection) =>
         this.grpc.take(connection),
       );
+      latencies.include(() => port.sendLatencies());
+      this.forRemoting = port;
     }
   }
 

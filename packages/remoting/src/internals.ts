@@ -22,6 +22,7 @@ export {
   setFields,
   withFields,
 } from './relay';
+export { latencySeries } from './latency-series';
 export { LATENCY_BOUNDS_MS, RequestStats, percentileOf } from './request-stats';
 export {
   ACCESS_KEY,

@@ -31,7 +31,7 @@ import { unlistedBrokers } from './checks/unlisted';
 import { differingUsers } from './checks/users';
 import { writable, writableRoutes } from './checks/write-permissions';
 import type { Check, Finding } from './finding';
-import { probeMasters } from './probe';
+import { probeCluster } from './probe';
 import type { Snapshot } from './snapshot';
 import { takeSnapshot } from './take-snapshot';
 
@@ -96,7 +96,10 @@ export interface DoctorOptions {
   readonly brokerNames?: readonly string[];
   /** `host:port` of the remoting port of each proxy to check. Proxies register nowhere. */
   readonly proxies?: readonly string[];
-  /** Also sends one message to a system topic of each replica group, and reads it. Otherwise nothing is written. */
+  /**
+   * Also sends one message to a system topic of each replica group, directly and through each of `proxies`, and reads
+   * it. Otherwise nothing is written.
+   */
   readonly probe?: boolean;
 }
 
@@ -140,8 +143,8 @@ export async function diagnose(
     session.checkRunning();
     last = await takeSnapshot(admin, reach, expected, last);
   }
-  const probed = probe ? last.brokers.filter(({ brokerId }) => brokerId === 0) : [];
-  const findings = findingsOf(last, await probeMasters(session, probed));
+  const probed = probe ? await probeCluster(session, last) : undefined;
+  const findings = findingsOf(last, probed?.findings);
   const checked = {
     nameServers: last.nameServers.length,
     controllers: last.controllers.length,
@@ -149,14 +152,14 @@ export async function diagnose(
     brokers: last.brokers.length,
     consumerGroups: last.groups.length,
     proxies: proxies.length,
-    probes: probed.length,
+    probes: probed?.count ?? 0,
   };
   const warnings = [replicaPlacement, controllerPlacement, reachedLimits, reachedProxyLimits, mixedReleases].flatMap(
     (check) => check(last),
   );
   return {
     findings,
-    notChecked: gaps(last),
+    notChecked: [...gaps(last), ...(probed?.notChecked ?? [])],
     warnings,
     learners: learnersOf(last),
     releases: releasesOf(last),

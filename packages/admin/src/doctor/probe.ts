@@ -1,5 +1,5 @@
 import { sendRequest, type Session } from '@batonmq/client/internals';
-import { ClientError, succeeded } from '@batonmq/cluster-client';
+import { ClientError, responseCodeOf, succeeded } from '@batonmq/cluster-client';
 import { textOf } from '@batonmq/host';
 import { decodeMessages, topicNameProblem } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
@@ -8,7 +8,8 @@ import { mapLimited } from '../concurrency';
 import { isDenied } from '../errors';
 import { WRITE, acceptsWrites } from './checks/write-permissions';
 import { finding, type Finding } from './finding';
-import type { BrokerSnapshot } from './snapshot';
+import { shortList } from './short-list';
+import type { BrokerSnapshot, ProxySnapshot, Snapshot } from './snapshot';
 
 /** Longer than a broker waits for its disk or its slaves, so that the response names the reason. */
 const TIMEOUT_MS = 6000;
@@ -17,21 +18,78 @@ const RETRY_MS = 100;
 /** The pull may be suspended, and carries its own subscription. */
 const PULL_FLAGS = 2 | 4;
 
-/** Sends one message to each master and reads it back. @returns a finding for each group in which that failed */
-export async function probeMasters(session: Session, masters: readonly BrokerSnapshot[]): Promise<Finding[]> {
-  const outcomes = await mapLimited(masters, async (master) => {
-    const { address, brokerName: name } = master;
-    try {
-      await sendAndRead(session, master);
-      return [];
-    } catch (error) {
-      const problem = textOf(error);
-      return isDenied(error) && acceptsWrites(master)
-        ? [finding('unchecked', `probe of ${name}`, { subject: `a send to ${name}`, problem })]
-        : [finding('probe-failed', `probe of ${name}`, { name, address, problem })];
-    }
-  });
-  return outcomes.flat();
+/** What the test messages have shown. */
+export interface ProbeResult {
+  readonly findings: readonly Finding[];
+  readonly notChecked: readonly Finding[];
+  /** The number of test messages. */
+  readonly count: number;
+}
+
+/** Sends one message to each master and reads it back: first directly, and then through each proxy that responds. */
+export async function probeCluster(session: Session, { brokers, proxies }: Snapshot): Promise<ProbeResult> {
+  const masters = brokers.filter(({ brokerId }) => brokerId === 0);
+  const direct = await mapLimited(masters, (master) => probeMaster(session, master));
+  // If a group fails without a proxy too, its failure says nothing about the proxy.
+  const working = masters.filter((_, index) => direct[index]?.findings.length === 0);
+  const responding = proxies.filter(({ problem }) => problem === undefined);
+  const proxied = await mapLimited(responding, (proxy) =>
+    probeProxy(
+      session,
+      proxy.address,
+      servedBy(proxy, masters).filter((master) => working.includes(master)),
+    ),
+  );
+  const all = [...direct, ...proxied];
+  return {
+    findings: all.flatMap(({ findings }) => findings),
+    notChecked: all.flatMap(({ notChecked }) => notChecked),
+    count: all.reduce((sum, { count }) => sum + count, 0),
+  };
+}
+
+async function probeMaster(session: Session, master: BrokerSnapshot): Promise<ProbeResult> {
+  const { address, brokerName: name } = master;
+  try {
+    await sendAndRead(session, master, address);
+    return { findings: [], notChecked: [], count: 1 };
+  } catch (error) {
+    const problem = textOf(error);
+    const failure =
+      isDenied(error) && acceptsWrites(master)
+        ? finding('unchecked', `probe of ${name}`, { subject: `a send to ${name}`, problem })
+        : finding('probe-failed', `probe of ${name}`, { name, address, problem });
+    return { findings: [failure], notChecked: [], count: 1 };
+  }
+}
+
+/** A proxy serves one cluster. One that names none of the masters is tried with all, so that it cannot pass untested. */
+function servedBy({ info }: ProxySnapshot, masters: readonly BrokerSnapshot[]): readonly BrokerSnapshot[] {
+  const own = masters.filter(({ cluster }) => info?.clusters.has(cluster));
+  return own.length > 0 ? own : masters;
+}
+
+/** The masters have accepted the same message from the same user, so even a denial is a failure of the proxy. */
+async function probeProxy(session: Session, proxy: string, masters: readonly BrokerSnapshot[]): Promise<ProbeResult> {
+  const outcomes = await mapLimited(masters, (master) =>
+    sendAndRead(session, master, proxy).then(
+      () => [],
+      (error: unknown) => [{ name: master.brokerName, error }],
+    ),
+  );
+  const failures = outcomes.flat();
+  const key = `probe through ${proxy}`;
+  const count = masters.length;
+  const [first] = failures;
+  if (first === undefined) return { findings: [], notChecked: [], count };
+  const problem = textOf(first.error);
+  // RocketMQ's proxy rejects every send to a topic without a message type, which system topics lack (proxy.md 7.3).
+  if (failures.every(({ error }) => responseCodeOf(error) === ResponseCode.MESSAGE_ILLEGAL)) {
+    return { findings: [], notChecked: [finding('proxy-sends-unknown', key, { proxy, problem })], count };
+  }
+  const names = shortList(failures.map(({ name }) => name));
+  const failed = finding('proxy-probe-failed', key, { proxy, names, problem }, [`unchecked the proxy ${proxy}`]);
+  return { findings: [failed], notChecked: [], count };
 }
 
 /** Each broker has a system topic of its own name, which RocketMQ's tools also test with, unless it is disabled. */
@@ -40,13 +98,14 @@ function topicOf({ brokerName, topics = [] }: BrokerSnapshot): string {
   return isWritable && topicNameProblem(brokerName) === undefined ? brokerName : 'BenchmarkTest';
 }
 
-async function sendAndRead(session: Session, master: BrokerSnapshot): Promise<void> {
+/** @param address of the master, or of a proxy */
+async function sendAndRead(session: Session, master: BrokerSnapshot, address: string): Promise<void> {
   const { clock, random } = session.host;
   const topic = topicOf(master);
   const body = Buffer.from(`mqadmin doctor ${random.bytes(8).toString('hex')}`);
   const message = { topic, body, sysFlag: 0, properties: '', bornTimestamp: Math.floor(clock.wallMs()) };
   const send = sendRequest('TOOLS_PRODUCER', message, { brokerName: master.brokerName, queueId: 0 });
-  const sent = succeeded(await session.invoke(master.address, send, TIMEOUT_MS), `sending to ${topic}`);
+  const sent = succeeded(await session.invoke(address, send, TIMEOUT_MS), `sending to ${topic}`);
   const { queueOffset } = Requests.SendMessageV2.response.header.of(sent);
   const pull = Requests.PullMessage.request({
     consumerGroup: 'TOOLS_CONSUMER',
@@ -60,13 +119,14 @@ async function sendAndRead(session: Session, master: BrokerSnapshot): Promise<vo
     subscription: '*',
     subVersion: 0,
     expressionType: 'TAG',
+    bname: master.brokerName,
   });
   const deadlineMs = clock.monotonicMs() + READ_WAIT_MS;
-  let pulled = await session.invoke(master.address, pull, TIMEOUT_MS);
+  let pulled = await session.invoke(address, pull, TIMEOUT_MS);
   // While earlier messages are not readable yet, the offset lies beyond the queue, and the broker does not wait.
   while (pulled.code === ResponseCode.PULL_OFFSET_MOVED && clock.monotonicMs() < deadlineMs) {
     await session.pause(RETRY_MS);
-    pulled = await session.invoke(master.address, pull, TIMEOUT_MS);
+    pulled = await session.invoke(address, pull, TIMEOUT_MS);
   }
   const [read] = decodeMessages(succeeded(pulled, `reading ${topic}`).body ?? Buffer.alloc(0));
   if (read?.body.equals(body) !== true) {

@@ -40,6 +40,8 @@ export interface UnlistedSnapshot extends BrokerSnapshot {
   readonly reason: string;
 }
 export interface ProxySnapshot extends NodeSnapshot {
+  /** The error with which it responded, such as a denial. */
+  readonly rejection?: string;
   readonly info?: ClusterInfo;
 }
 export interface GroupSnapshot {

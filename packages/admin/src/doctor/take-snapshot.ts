@@ -5,7 +5,7 @@ import type { AdminApis } from '../admin-apis';
 import { locationsOf, type BrokerLocation } from '../cluster';
 import { compareControllers } from '../compare-controllers';
 import { mapLimited } from '../concurrency';
-import { isDenied } from '../errors';
+import { isDenied, isUnsupported } from '../errors';
 import { compareUsers } from './checks/users';
 import { findRevokedWrites } from './checks/write-permissions';
 import type { Inventory } from '../controller-admin';
@@ -69,6 +69,9 @@ export async function takeSnapshot(
     mapLimited(expected.proxies, (address) => inspectProxy(admin, address)),
     attempt('the users', compareUsers(admin, masters)),
   ]);
+  for (const { address, rejection } of proxies) {
+    if (rejection !== undefined) unchecked.set(`the proxy ${address}`, `it is running, but responded: ${rejection}`);
+  }
   const [unlisted = [], cutOff, previews] = await Promise.all([
     inventory && inspectUnlisted(admin, clock, inventory, brokers),
     inventory && findCutOff(admin, reach, inventory),
@@ -108,12 +111,13 @@ async function inspectNameServer(admin: AdminApis, address: string): Promise<Nam
   }
 }
 
-/** Any response shows that a proxy is up. RocketMQ's rejects this request. */
+/** RocketMQ's proxy does not support this request, and that response shows that it is up. */
 async function inspectProxy(admin: AdminApis, address: string): Promise<ProxySnapshot> {
   try {
     return { address, info: await admin.nameServers.clusterInfo(address) };
   } catch (error) {
-    return stateAfter(error) === 'up' ? { address } : { address, problem: textOf(error) };
+    if (stateAfter(error) !== 'up') return { address, problem: textOf(error) };
+    return isUnsupported(error) ? { address } : { address, rejection: textOf(error) };
   }
 }
 

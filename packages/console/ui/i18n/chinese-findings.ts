@@ -417,6 +417,16 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '除非负载均衡器把它的客户端转到其他 Proxy，否则这些客户端会失败',
     '启动它；如果它在运行，确认该地址是其 remotingListenPort，而不是 gRPC 端口',
   ],
+  'proxy-probe-failed': [
+    '经 Proxy {proxy} 发往 {names} 的测试消息失败，而直接发送成功：{problem}',
+    '其客户端的发送很可能同样失败，而负载均衡器仍认为它是健康的',
+    '确认它能连接 NameServer 和各主节点，并且使用集群当前的密码；修复之前把它移出负载均衡器',
+  ],
+  'proxy-sends-unknown': [
+    '经 Proxy {proxy} 的发送',
+    '它不接受测试消息，RocketMQ 的 Proxy 默认如此：{problem}',
+    '通过它向你自己的某个主题发送消息',
+  ],
   'group-disabled': [
     '消费者组 {group} 已被禁止消费',
     'Broker 会拒绝该组的消费者',

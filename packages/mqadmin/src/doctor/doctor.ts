@@ -8,7 +8,7 @@ export const doctor = subcommand({
     brokerNames: text('-b, --brokerNames <list>', 'replica groups that must exist, comma-separated'),
     controllerAddress: text('-a, --controllerAddress <list>', 'controllers (default: from the broker configuration)'),
     proxyAddress: text('--proxyAddress <list>', 'remoting ports of the proxies to check, host:port;host:port'),
-    probe: flag('--probe', 'also send one message to a system topic of each replica group, and read it'),
+    probe: flag('--probe', 'also send and read a test message for each replica group, directly and through each proxy'),
     gracePeriod: integerOr(
       10,
       '--grace-period <seconds>',

@@ -1,14 +1,15 @@
 import type { Clock } from '@batonmq/host';
-import { HistogramRecorder, type Metric } from '@batonmq/metrics';
+import { HistogramRecorder, type Distribution, type Metric } from '@batonmq/metrics';
 import { LATENCY_BOUNDS_MS } from '@batonmq/remoting/internals';
 import { Code } from '../proto/messaging.gen';
 
 /** Called with the response status when a call completes. */
 export type Stopwatch = (code: number) => void;
 
-/** Latency histograms of unary RPCs, in ms, by method and response status. */
+/** Latency histograms of unary RPCs and of the remoting port's sends, in ms, by method and response status. */
 export class CallLatencies {
   private readonly histograms = new Map<string, Map<number, HistogramRecorder>>();
+  private readonly sources: (() => Iterable<Distribution>)[] = [];
 
   constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
 
@@ -21,6 +22,11 @@ export class CallLatencies {
     return (code) => this.histogram(method, code).record(this.clock.monotonicMs() - startMs);
   }
 
+  /** Adds series that are counted elsewhere, with the same buckets. */
+  include(source: () => Iterable<Distribution>): void {
+    this.sources.push(source);
+  }
+
   /** Uses RocketMQ's metric name for remoting requests; its own proxy records no latency (metrics.md 7). */
   metric(): Metric {
     return {
@@ -28,8 +34,11 @@ export class CallLatencies {
       kind: 'histogram',
       unit: 'milliseconds',
       bounds: LATENCY_BOUNDS_MS,
-      help: 'latency of unary gRPC calls',
-      read: () => [...this.histograms.values()].flatMap((byCode) => [...byCode.values()]),
+      help: 'latency of unary gRPC calls, and of sends through the remoting port',
+      read: () => [
+        ...[...this.histograms.values()].flatMap((byCode) => [...byCode.values()]),
+        ...this.sources.flatMap((source) => [...source()]),
+      ],
     };
   }
 

@@ -1,5 +1,6 @@
 import type { NameServers } from '@batonmq/cluster-client';
 import type { Connection, Host, Lifecycle } from '@batonmq/host';
+import type { Distribution } from '@batonmq/metrics';
 import type { RequestCatalog } from '@batonmq/protocol';
 import { RemotingServer, RequestCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
 import {
@@ -7,6 +8,7 @@ import {
   Backpressure,
   HandshakeQueue,
   type AddressFallback,
+  latencySeries,
 } from '@batonmq/remoting/internals';
 import type { ProxyAccess } from '../access/proxy-access';
 import type { Sessions } from '../clients/sessions';
@@ -105,6 +107,11 @@ export class RemotingPort implements Lifecycle {
   /** The TCP port, after `start`. */
   get port(): number {
     return this.server.port;
+  }
+
+  /** The responses to sends, by code. They include the failures that no broker sees, such as an unreachable master. */
+  sendLatencies(): Iterable<Distribution> {
+    return latencySeries(this.server.router.counts, (code) => this.deps.catalog.get(code)?.kind === 'send');
   }
 
   /** Resolves when the port is listening. @throws HostError ADDRESS_IN_USE */

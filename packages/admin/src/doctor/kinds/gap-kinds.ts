@@ -35,6 +35,13 @@ export const GAP_KINDS = {
     why: 'they register nowhere',
     remedy: 'if there are any, list them with --proxyAddress',
   },
+  'proxy-sends-unknown': {
+    severity: 'minor',
+    section: 'what-was-not-checked',
+    what: 'sends through the proxy {proxy}',
+    why: "it does not accept the test message, as RocketMQ's proxy does not by default: {problem}",
+    remedy: 'send to one of your own topics through it',
+  },
   'consumers-unknown': {
     severity: 'minor',
     section: 'what-was-not-checked',

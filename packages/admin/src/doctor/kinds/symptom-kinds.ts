@@ -21,6 +21,14 @@ export const SYMPTOM_KINDS = {
     why: 'the messages of clients probably fail in the same way',
     remedy: 'look up the response code, and read the log of {address}',
   },
+  'proxy-probe-failed': {
+    severity: 'critical',
+    section: 'failing-sends',
+    what: 'a test message through the proxy {proxy} to {names} failed, although a direct one succeeded: {problem}',
+    why: 'the sends of its clients probably fail too, and a load balancer still counts it as healthy',
+    remedy:
+      "check that it reaches the name servers and the masters, and that it has the cluster's current password; until then, take it out of the load balancer",
+  },
   'sync-overdue': {
     severity: 'major',
     section: 'work-that-waits',

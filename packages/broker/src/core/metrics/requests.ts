@@ -1,6 +1,6 @@
 import type { Metric } from '@batonmq/metrics';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
-import { LATENCY_BOUNDS_MS } from '@batonmq/remoting/internals';
+import { LATENCY_BOUNDS_MS, latencySeries } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../core';
 
 /** Must be a subset of the request latency bounds. */
@@ -49,21 +49,7 @@ export function requestMetrics({ requests }: BrokerCore): Metric[] {
       unit: 'milliseconds',
       bounds: LATENCY_BOUNDS_MS,
       help: 'time from reading a request to writing its response',
-      *read() {
-        for (const { requestCode, responseCode, responses } of requests.counts.entries()) {
-          const labels = {
-            protocol_type: 'remoting',
-            request_code: nameOf(RequestCode, requestCode),
-            response_code: nameOf(ResponseCode, responseCode),
-            is_long_polling: responses.isLongPolling,
-            result: responses.result,
-          };
-          yield { labels, buckets: responses.buckets, sum: responses.totalMs };
-        }
-      },
+      read: () => latencySeries(requests.counts),
     },
   ];
 }
-
-const nameOf = (codes: Readonly<Record<string, number>>, code: number): string =>
-  (Object.keys(codes).find((name) => codes[name] === code) ?? String(code)).toLowerCase();

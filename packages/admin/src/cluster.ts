@@ -13,6 +13,8 @@ export interface ClusterInfo {
   readonly release?: Release;
   /** Only from a BatonMQ proxy: by limit, how long ago that proxy last reached it. */
   readonly limitReachedAgoMs?: Readonly<Record<string, number>>;
+  /** Only from a BatonMQ server: when one of its certificates expires, in epoch ms, if that is within two weeks. */
+  readonly certificateExpiresMs?: number;
 }
 
 /** A registered broker. `address` is `host:port`. */
@@ -41,7 +43,7 @@ export async function clusterInfo(rpc: AdminRpc, nameServer?: string): Promise<C
     name,
     new Map(Object.entries(data.brokerAddrs).map(([id, address]) => [Number(id), address])),
   ]);
-  const { clusterAddrTable, limitReachedAgoMs } = body;
+  const { clusterAddrTable, limitReachedAgoMs, certificateExpiresMs } = body;
   const clusters = new Map(Object.entries(clusterAddrTable));
   const release = releaseOf(body);
   return {
@@ -49,6 +51,7 @@ export async function clusterInfo(rpc: AdminRpc, nameServer?: string): Promise<C
     clusters,
     ...(release && { release }),
     ...(limitReachedAgoMs && { limitReachedAgoMs }),
+    ...(certificateExpiresMs !== undefined && { certificateExpiresMs }),
   };
 }
 

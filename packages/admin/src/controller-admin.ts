@@ -18,6 +18,8 @@ export interface Replica {
   readonly alive: boolean;
   /** An asyncLearner, which never joins the SyncStateSet. Known only among BatonMQ brokers and controllers. */
   readonly learner?: boolean | undefined;
+  /** Why it could not serve as master, such as `disk-full`. Known only among BatonMQ brokers and controllers. */
+  readonly unfit?: string | undefined;
 }
 
 /** A replica group as reported by the active controller. Master id and address are undefined without a master. */

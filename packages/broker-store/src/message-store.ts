@@ -242,6 +242,14 @@ export class MessageStore extends StoreReader implements Lifecycle {
     return this.services.truncateListeners.add(listener);
   }
 
+  /**
+   * Calls `listener` when retention removes a commit log file. The queues' minimum offsets follow in the same tick.
+   * @returns a function that unsubscribes
+   */
+  onExpiry(listener: () => void): () => void {
+    return this.services.expiryListeners.add(listener);
+  }
+
   // ---- administration ----
 
   /** Applies new values of {@link DYNAMIC_STORE_OPTIONS}. Omitted options keep their values. */

@@ -5,6 +5,7 @@ import {
   isCertificateOf,
   type TlsPolicy,
   type HostTlsServer,
+  EXPIRY_WARNING_MS,
 } from '@batonmq/host/internals';
 import { ConfigError } from './config-error';
 import { type NetworkConfig } from './schemas';
@@ -20,8 +21,6 @@ import { tlsPolicyOf } from './tls-policy';
 const RELOAD_INTERVAL_MS = 500;
 
 const DAY_MS = 24 * 3600_000;
-/** A certificate that expires within this time is logged once a day. */
-const EXPIRY_WARNING_MS = 14 * DAY_MS;
 
 /** When the first certificate of a file in use expires, in epoch milliseconds. */
 interface Expiry {

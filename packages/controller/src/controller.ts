@@ -327,6 +327,7 @@ export class Controller implements Lifecycle {
       this.configuration,
       this.unlisted,
       new StateReport(this.host, machine, consensus),
+      this.host,
     ).register(table);
     const { controllers } = this;
     const { clock } = this.host;

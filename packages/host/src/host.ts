@@ -270,6 +270,8 @@ export interface Network {
   reservedConnection?(remote: string): { confirm(): void; reject(): void } | undefined;
   /** Whether connecting with `tls: 'host'` uses TLS. If absent, it never does. */
   connectsWithTls?(): boolean;
+  /** When the certificates and trusted authorities of `tls: 'host'` expire, in epoch ms. */
+  certificateExpiries?(): number[];
   /**
    * Whether `enableAccessControl` has been called. A connection without a user is then unauthenticated, instead of an
    * ordinary client.
@@ -359,6 +361,8 @@ export interface HostTls {
   server(): HostTlsServer;
   /** Returns undefined to connect in plaintext. */
   client(): TlsClientOptions | undefined;
+  /** When each certificate file in use expires, in epoch ms. */
+  expiries?(): readonly { readonly expiresMs: number }[];
 }
 /** The TLS mode and certificate of the host's listeners. @source TlsMode */
 export interface HostTlsServer {

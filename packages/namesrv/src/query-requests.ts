@@ -1,4 +1,5 @@
 import type { Host } from '@batonmq/host';
+import { expiringCertificateMs } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { OWN_RELEASE } from '@batonmq/protocol/internals';
 import { ResponseCode, type RequestRouter, type Response, type RequestHeader } from '@batonmq/remoting';
@@ -19,7 +20,7 @@ import {
 } from './topic-lists';
 
 export interface QueryRequestDeps {
-  readonly host: Pick<Host, 'clock' | 'timers'>;
+  readonly host: Pick<Host, 'clock' | 'timers' | 'network'>;
   readonly table: RouteTable;
   readonly kv: KvConfig;
   readonly config: RuntimeConfig;
@@ -46,6 +47,7 @@ export function handleQueryRequests(router: RequestRouter, deps: QueryRequestDep
         ...clusterInfo(table),
         ...(header.withInternalAddresses && { internalAddresses: internalAddresses(table) }),
         ...(header.withRelease && OWN_RELEASE),
+        certificateExpiresMs: expiringCertificateMs(deps.host),
       },
     ),
   );

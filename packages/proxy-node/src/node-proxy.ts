@@ -59,7 +59,7 @@ export class NodeProxy implements Lifecycle {
     const certificate = (): TlsServerOptions => this.ownTls?.server().certificate as TlsServerOptions;
     const host = config.tlsTestModeEnable
       ? this.host
-      : { ...this.host, network: nodeNetworkOf(this.host).withCertificate(certificate) };
+      : { ...this.host, network: nodeNetworkOf(this.host).withCertificate(certificate, this.ownTls) };
     const transport: ProxyOptions['transport'] = (methods) => new GrpcServer(host, nodeAcceptor(host), config, methods);
     this.proxy = new Proxy(host, config, { ...this.options, transport, latencies });
     await this.proxy.start();

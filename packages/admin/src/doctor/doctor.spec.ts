@@ -1,5 +1,6 @@
+import type { ReplicaGroup } from '../controller-admin';
 import { gaps } from './checks/gaps';
-import { findingsOf } from './doctor';
+import { findingsOf, warningsOf } from './doctor';
 import type { BrokerSnapshot, Snapshot } from './snapshot';
 import { clockOf } from './take-snapshot';
 
@@ -389,4 +390,18 @@ describe('after a restore from an older backup', () => {
     const brokers = [{ ...master, epochs: { ...master.epochs!, maxOffset: 50, epochList } }, other];
     expect(remedies({ ...cluster, brokers })).toEqual([election]);
   });
+});
+
+it.each([
+  ['cannot-write', 0.31, ['replica-unfit'], []],
+  ['disk-full', 0.95, ['disk-full'], []],
+  ['unreachable', 0.31, [], ['replica-unfit']],
+])('shows a slave that is unfit with the reason %s once', (unfit, diskRatio, problems, warnings) => {
+  const group = healthy().replicaGroups?.get('broker-a') as ReplicaGroup;
+  const inSync = group.inSync.map((one) => (one.brokerAddress === SLAVE ? { ...one, unfit } : one));
+  const slave = { ...broker(2, SLAVE), status: new Map([['commitLogDiskRatio', String(diskRatio)]]) };
+  const replicaGroups = new Map([['broker-a', { ...group, inSync }]]);
+  const cluster = { ...healthy(), replicaGroups, brokers: [broker(0, MASTER), slave] };
+  expect(findingsOf(cluster).map(({ kind }) => kind)).toEqual(problems);
+  expect(warningsOf(cluster).map(({ kind }) => kind)).toEqual(warnings);
 });

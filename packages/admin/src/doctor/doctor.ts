@@ -2,15 +2,17 @@ import type { Session } from '@batonmq/client/internals';
 import type { AdminApis } from '../admin-apis';
 import { Reachability } from '../views/reachability';
 import { joinCauses } from './causes';
-import { reachable, readable, clocks, configurations, corruption, disk, unreadableQueues } from './checks/brokers';
+import { reachable, readable, clocks, corruption, disk, unreadableQueues } from './checks/brokers';
 import { classicSlaves } from './checks/classic-slaves';
 import { consumerGroups, deadLetters, waitingQueues } from './checks/consumers';
 import { appliedCommands, equalStates } from './checks/controller-states';
 import { etcd, oneHistory, oneLeader, quorum, votes } from './checks/controllers';
+import { formerlyUnreachable, unfitReplicas } from './checks/fitness';
 import { gaps } from './checks/gaps';
 import { groupSettings } from './checks/group-settings';
 import { completeness, registeredGroups } from './checks/inventory';
 import { reachedLimits, reachedProxyLimits } from './checks/limits';
+import { olderDiscards, pastLossesIn, recentLosses } from './checks/losses';
 import { nameServersAgree } from './checks/name-servers';
 import { controllerPlacement, replicaPlacement } from './checks/placement';
 import { mixedReleases, releasesOf, unknownFormats, type ReleaseUse } from './checks/releases';
@@ -24,9 +26,12 @@ import {
   learnersOf,
   type LearnerStatus,
 } from './checks/replicas';
+import { closedReplicationPorts, unknownReplicationPorts } from './checks/replication-ports';
+import { configurations, otherSettings } from './checks/settings';
 import { staleReplicas } from './checks/stale-replicas';
 import { failingSends, overdueWork, proxiesUp, rejections, replays } from './checks/symptoms';
 import { tieredStorage } from './checks/tiered-storage';
+import { duplicateClientIds, expiringCertificates, unwritableTopics } from './checks/traps';
 import { unlistedBrokers } from './checks/unlisted';
 import { differingUsers } from './checks/users';
 import { writable, writableRoutes } from './checks/write-permissions';
@@ -65,6 +70,8 @@ const CHECKS: readonly Check[] = [
   registeredReplicas,
   epochs,
   replicationLag,
+  closedReplicationPorts,
+  unfitReplicas,
   clocks,
   configurations,
   differingUsers,
@@ -75,13 +82,35 @@ const CHECKS: readonly Check[] = [
   consumerGroups,
   groupSettings,
   deadLetters,
+  recentLosses,
   completeness,
+];
+
+/** States that may be intended, or that need no action now. */
+const WARNINGS: readonly Check[] = [
+  replicaPlacement,
+  controllerPlacement,
+  reachedLimits,
+  reachedProxyLimits,
+  mixedReleases,
+  formerlyUnreachable,
+  otherSettings,
+  unwritableTopics,
+  duplicateClientIds,
+  expiringCertificates,
+  olderDiscards,
 ];
 
 const PAUSE_MS = 1000;
 
 export function findingsOf(cluster: Snapshot, probed: readonly Finding[] = []): Finding[] {
-  return joinCauses([...CHECKS.flatMap((check) => check(cluster)), ...probed]);
+  const isPastLoss = pastLossesIn(cluster);
+  const found = CHECKS.flatMap((check) => check(cluster));
+  return joinCauses([...found.filter((one) => !isPastLoss(one)), ...probed]);
+}
+
+export function warningsOf(cluster: Snapshot): Finding[] {
+  return [...WARNINGS.flatMap((check) => check(cluster)), ...consumerGroups(cluster).filter(pastLossesIn(cluster))];
 }
 
 /** Whether some backlog of an online group has not moved since `sinceMs`. It may yet turn out to be stalled. */
@@ -109,7 +138,7 @@ export interface DoctorReport {
   readonly findings: readonly Finding[];
   /** What the checks cannot tell in this cluster, or with these options. A request that failed is in `findings`. */
   readonly notChecked: readonly Finding[];
-  /** Not problems: a cluster may be meant to run on one machine or in one zone, and a quota to slow its user down. */
+  /** Not problems: states that may be intended, such as one zone or a read-only topic, and losses of over a day ago. */
   readonly warnings: readonly Finding[];
   /** Not problems: learners are never in sync. */
   readonly learners: readonly LearnerStatus[];
@@ -154,13 +183,10 @@ export async function diagnose(
     proxies: proxies.length,
     probes: probed?.count ?? 0,
   };
-  const warnings = [replicaPlacement, controllerPlacement, reachedLimits, reachedProxyLimits, mixedReleases].flatMap(
-    (check) => check(last),
-  );
   return {
     findings,
-    notChecked: [...gaps(last), ...(probed?.notChecked ?? [])],
-    warnings,
+    notChecked: [...gaps(last), ...unknownReplicationPorts(last), ...(probed?.notChecked ?? [])],
+    warnings: warningsOf(last),
     learners: learnersOf(last),
     releases: releasesOf(last),
     checked,

@@ -5,6 +5,7 @@ import { GAP_KINDS } from './kinds/gap-kinds';
 import { RELEASE_KINDS } from './kinds/release-kinds';
 import { REPLICA_KINDS } from './kinds/replica-kinds';
 import { SYMPTOM_KINDS } from './kinds/symptom-kinds';
+import { TRAP_KINDS } from './kinds/trap-kinds';
 import { USER_KINDS } from './kinds/user-kinds';
 
 /**
@@ -20,5 +21,6 @@ export const FINDING_KINDS = {
   ...CONSUMER_KINDS,
   ...USER_KINDS,
   ...SYMPTOM_KINDS,
+  ...TRAP_KINDS,
   ...GAP_KINDS,
 } as const;

@@ -39,6 +39,7 @@ export async function inspectGroups(
       group,
       cluster: masters.find((_, index) => tables[index]?.has(group))?.cluster ?? '',
       connection,
+      clients: connection?.connectionSet,
       queues: withObservedWaits(queues, earlier.get(group) ?? [], elapsedMs),
       isDisabled: tables.some((table) => table.get(group)?.consumeEnable === false),
       copies: masters.flatMap(({ cluster, brokerName }, index) => {

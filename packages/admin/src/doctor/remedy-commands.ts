@@ -22,6 +22,7 @@ export const REMEDY_COMMANDS = {
   $consumerStatus: 'consumerStatus -g {group}',
   $showMessage: 'queryMsgByOffset -t {topic} -b {brokerName} -i {queueId} -o {offset}',
   $showDeadLetters: 'printMsg -t %DLQ%{group}',
+  $showDiscarded: 'printMsg -t TRANS_CHECK_MAX_TIME_TOPIC',
   $redrive: 'redriveDeadLetters -g {group}',
 } as const;
 

@@ -49,6 +49,8 @@ export interface GroupSnapshot {
   readonly cluster: string;
   /** Undefined if no member is online. */
   readonly connection: GroupDetail['connection'];
+  /** The connections at the master that has the most. */
+  readonly clients?: readonly { readonly clientId: string; readonly clientAddr: string }[] | undefined;
   /** What the members report about themselves, if they were asked. */
   readonly members?: readonly GroupMember[];
   readonly isDisabled: boolean;
@@ -67,6 +69,19 @@ export interface UserDifference {
   readonly reference: string;
   readonly brokerNames: readonly string[];
   readonly usernames: readonly string[];
+}
+
+/** The transactions that a replica group has given up and still stores. `lastMs` is the store time of the last. */
+export interface DiscardedTransactions {
+  readonly brokerName: string;
+  readonly count: number;
+  readonly lastMs: number;
+}
+
+/** The outcome of connecting to `haAddress`, the replication port of the replica at `address`. */
+export interface ReplicationPort extends NodeSnapshot {
+  readonly brokerName: string;
+  readonly haAddress: string;
 }
 
 /** The state of all reachable nodes at one time. */
@@ -100,6 +115,8 @@ export interface Snapshot {
   readonly revokedWrites: ReadonlyMap<string, readonly string[]>;
   readonly groups: readonly GroupSnapshot[];
   readonly userDifferences?: readonly UserDifference[] | undefined;
+  readonly discardedTransactions?: readonly DiscardedTransactions[] | undefined;
+  readonly replicationPorts?: readonly ReplicationPort[];
   /** Dead-letter message count, by group. */
   readonly deadLetters: ReadonlyMap<string, number>;
 }

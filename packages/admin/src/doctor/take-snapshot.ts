@@ -6,6 +6,8 @@ import { locationsOf, type BrokerLocation } from '../cluster';
 import { compareControllers } from '../compare-controllers';
 import { mapLimited } from '../concurrency';
 import { isDenied, isUnsupported } from '../errors';
+import { findDiscardedTransactions } from './checks/losses';
+import { tryReplicationPorts } from './checks/replication-ports';
 import { compareUsers } from './checks/users';
 import { findRevokedWrites } from './checks/write-permissions';
 import type { Inventory } from '../controller-admin';
@@ -72,10 +74,12 @@ export async function takeSnapshot(
   for (const { address, rejection } of proxies) {
     if (rejection !== undefined) unchecked.set(`the proxy ${address}`, `it is running, but responded: ${rejection}`);
   }
-  const [unlisted = [], cutOff, previews] = await Promise.all([
+  const [unlisted = [], cutOff, previews, discardedTransactions, replicationPorts] = await Promise.all([
     inventory && inspectUnlisted(admin, clock, inventory, brokers),
     inventory && findCutOff(admin, reach, inventory),
     inventory?.clusters && attempt('the election candidates', previewElections(admin, inventory)),
+    attempt('the discarded transactions', findDiscardedTransactions(admin, masters)),
+    tryReplicationPorts(reach.host, brokers),
   ]);
   return {
     atMs,
@@ -96,6 +100,8 @@ export async function takeSnapshot(
     revokedWrites: new Map(revokedWrites),
     groups,
     userDifferences,
+    discardedTransactions,
+    replicationPorts,
     deadLetters: new Map(deadLetters),
   };
 }

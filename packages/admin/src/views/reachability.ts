@@ -31,7 +31,7 @@ export function stateAfter(error: unknown): NodeState {
 export class Reachability {
   constructor(
     private readonly admin: Pick<AdminApis, 'brokers' | 'topics'>,
-    readonly host: Pick<Host, 'clock' | 'timers'>,
+    readonly host: Pick<Host, 'clock' | 'timers' | 'network'>,
   ) {}
 
   /** Stops waiting for a cheap request. @throws ClientError TIMEOUT */

@@ -19,6 +19,8 @@ interface HousekeepingPorts {
   setWrittenMark(offset: number): void;
   /** The offset up to which the log is synced. */
   syncedEnd(): number;
+  /** Retention has removed the oldest file of the log. */
+  logStartMoved(): void;
 }
 
 /** Runs the periodic tasks: flushing queues, saving the checkpoint and enforcing retention. */
@@ -261,6 +263,7 @@ export class Housekeeping {
     this.readService.invalidateReadCache();
     this.deps.manifest.isDue = true;
     damage.limitToLog();
+    this.ports.logStartMoved();
     try {
       checksums.removeBelow(commitLog.min);
     } catch (error) {

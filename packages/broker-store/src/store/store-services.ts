@@ -36,6 +36,7 @@ export class StoreServices {
   /** Stays set if the truncation fails: the units are then gone from memory, but maybe not from the disk. */
   private isRemovingUnits = false;
   readonly truncateListeners: Listeners<[offset: number]>;
+  readonly expiryListeners: Listeners<[]>;
   readonly rewinders = new Set<(offset: number) => void | Promise<void>>();
 
   constructor(host: Host, options: ResolvedOptions) {
@@ -46,6 +47,7 @@ export class StoreServices {
     const tickScheduler = new TickScheduler(host.timers, state, () => this.endTick());
     this.tickScheduler = tickScheduler;
     this.truncateListeners = new Listeners(host.log);
+    this.expiryListeners = new Listeners(host.log);
     this.directoryLock = new DirectoryLock(host, options.storePathRootDir, options.flushDiskType);
     this.indexRepair = deps.index && new IndexRepair(deps, deps.index, () => state.truncating);
     this.putService = new PutService(deps, state, tickScheduler, () => {
@@ -57,6 +59,7 @@ export class StoreServices {
     this.housekeeping = new Housekeeping(deps, state, this.dispatchService, this.readService, {
       setWrittenMark: (offset) => this.directoryLock.setWrittenMark(offset),
       syncedEnd: () => this.putService.flusher.flushed,
+      logStartMoved: () => this.expiryListeners.call(),
     });
     this.log = new ReplicaLog(deps, {
       confirmOffset: () => this.dispatchService.confirmOffset(),

@@ -427,6 +427,51 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '它不接受测试消息，RocketMQ 的 Proxy 默认如此：{problem}',
     '通过它向你自己的某个主题发送消息',
   ],
+  'transactions-discarded': [
+    '{name} 丢弃了 {count} 个回查无法确定结果的事务',
+    '即使本地事务已提交，它们的消息也永远不会投递',
+    '{$showDiscarded}；修复生产者的事务回查；然后重新发送已提交的消息',
+  ],
+  'messages-skipped': [
+    '消费者组 {group} 跳过了 {topics} 的 {count} 条消息，它们在过去一天内未被读取就已过期',
+    '该消费者组永远收不到这些消息',
+    '如有需要请重新发送；增加消费者，或调大 fileReservedTime',
+  ],
+  'topics-unwritable': [
+    '{topics} 没有可写的队列',
+    '向这些主题的发送全部失败',
+    '如果并非有意为之，在控制台中或用 mqadmin updateTopic 设置 perm 6 和写队列',
+  ],
+  'other-settings-differ': [
+    '{name} 的各副本在以下配置上不一致：{settings}',
+    '切换后副本组的行为会改变',
+    '如果并非有意为之，请使用同一个值：mqadmin updateBrokerConfig，或修改文件后重启',
+  ],
+  'client-ids-shared': [
+    '消费者组 {group} 的多个成员使用相同的客户端 ID：{ids}',
+    '它们读取相同的队列，消息会被重复消费，其他队列可能无人读取',
+    '为每个成员设置各自的 instanceName；已被成员替换的旧连接会在 2 分钟内消失',
+  ],
+  'certificate-expiring': [
+    '{addresses} 的 TLS 证书或受信任的 CA 有效期只到 {time}',
+    '此后依赖它的新连接都会失败',
+    '请续期；服务器日志会给出文件名，该文件无需重启即可重新加载',
+  ],
+  'replication-port-closed': [
+    '无法连接 {name} 中 {address} 的复制端口 {haAddress}：{problem}',
+    '它担任主节点时，从节点无法从它复制，需要从节点的发送会失败',
+    '检查它的 brokerIP2、haListenPort 和防火墙',
+  ],
+  'replica-unfit': [
+    '{name} 的 {address} 报告自己不适合担任主节点：{reason}',
+    '选举会避开它；作为主节点，只有存在合适的副本时它才会移交',
+    '其日志中的警告 "this broker is unfit to be master" 给出了详情',
+  ],
+  'replication-ports-unknown': [
+    '{names} 的复制端口',
+    '从这里一个也连接不上',
+    '在某个副本所在的机器上运行 mqadmin doctor',
+  ],
   'group-disabled': [
     '消费者组 {group} 已被禁止消费',
     'Broker 会拒绝该组的消费者',

@@ -1,4 +1,6 @@
 import type { ControllerPeers, Peer } from '@batonmq/config/internals';
+import type { Host } from '@batonmq/host';
+import { expiringCertificateMs } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { OWN_RELEASE } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
@@ -24,6 +26,7 @@ export class AdminRequests {
     private readonly configuration: ControllerConfiguration,
     private readonly unlisted: UnlistedBrokers,
     private readonly stateReport: StateReport,
+    private readonly host: Pick<Host, 'clock' | 'network'>,
   ) {}
 
   register(table: RequestTable): void {
@@ -57,6 +60,7 @@ export class AdminRequests {
       lastIndex,
       term,
       historyId,
+      certificateExpiresMs: expiringCertificateMs(this.host),
       learners: learners.length === 0 ? undefined : learners.join(';'),
       consensus: this.consensus.externalStore,
       consensusProblem: problem,

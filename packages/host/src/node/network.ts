@@ -73,9 +73,14 @@ export class NodeNetwork implements Network {
    * Returns a network whose listeners present another certificate. It shares the connection limits, the TLS mode and
    * client verification with this one.
    * @param certificate returns the current certificate
+   * @param source tells when that certificate expires
    */
-  withCertificate(certificate: () => TlsServerOptions): NodeNetwork {
-    const tls = { ...socketTls(this.options.tls, certificate), client: () => this.options.tls?.client() };
+  withCertificate(certificate: () => TlsServerOptions, source?: Pick<HostTls, 'expiries'>): NodeNetwork {
+    const tls = {
+      ...socketTls(this.options.tls, certificate),
+      client: () => this.options.tls?.client(),
+      expiries: () => [this.options.tls, source].flatMap((one) => one?.expiries?.() ?? []),
+    };
     return new NodeNetwork(this.log, { ...this.options, tls }, this.admission);
   }
 
@@ -168,6 +173,10 @@ export class NodeNetwork implements Network {
 
   reservedConnection(remote: string): { confirm(): void; reject(): void } | undefined {
     return this.admission.reserve.find(remote);
+  }
+
+  certificateExpiries(): number[] {
+    return (this.options.tls?.expiries?.() ?? []).map(({ expiresMs }) => expiresMs);
   }
 
   connectsWithTls(): boolean {

@@ -44,6 +44,8 @@ export const clusterInfo = object({
   /** BatonMQ extension: the release of the responding server, and the highest format that it reads. */
   batonmqRelease: maybe(string),
   batonmqFormatVersion: maybe(integer),
+  /** BatonMQ extension: when a certificate of the responding server expires, in epoch ms, if that is soon. */
+  certificateExpiresMs: maybe(integer),
 });
 
 export const topicList = object({ brokerAddr: maybe(string), topicList: list(string) });

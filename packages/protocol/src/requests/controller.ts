@@ -246,6 +246,8 @@ export const ControllerGetMetadataInfo = defineRequest({
       term: optional(int64()),
       /** BatonMQ extension: the random identity of this controller's Raft group; absent until it is founded. */
       historyId: optional(text()),
+      /** BatonMQ extension: when a certificate of this controller expires, in epoch ms, if that is soon. */
+      certificateExpiresMs: optional(int64()),
       /** BatonMQ extension: ids of the non-voting `peers`, joined with `;`. */
       learners: optional(text()),
       /** BatonMQ extension: `etcd` if the state is kept there; absent with Raft. */

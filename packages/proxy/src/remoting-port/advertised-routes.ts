@@ -15,6 +15,8 @@ interface AdvertisedRoutesDeps {
   readonly limits: Pick<Host['limits'], 'lastReached'>;
   /** The `host:port` at which clients reach the proxy. */
   address(): string;
+  /** See `expiringCertificateMs`. */
+  certificateExpiresMs(): number | undefined;
   brokerNames(): Promise<readonly string[]>;
   /** Whether 5.x consumers of this group are connected. */
   hasConsumers(group: string): Promise<boolean>;
@@ -45,7 +47,8 @@ export class AdvertisedRoutes {
   }
 
   /**
-   * Also reports the limits that this proxy has reached, because a proxy has no status request of its own.
+   * Also reports the limits that this proxy has reached and a certificate that expires, because
+   * a proxy has no status request of its own.
    * @throws ClientError NO_NAME_SERVER
    */
   async clusterInfo(): Promise<Response> {
@@ -61,6 +64,7 @@ export class AdvertisedRoutes {
       clusterAddrTable,
       limitReachedAgoMs,
       ...OWN_RELEASE,
+      certificateExpiresMs: this.deps.certificateExpiresMs(),
     });
   }
 

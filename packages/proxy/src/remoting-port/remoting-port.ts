@@ -1,5 +1,6 @@
 import type { NameServers } from '@batonmq/cluster-client';
 import type { Connection, Host, Lifecycle } from '@batonmq/host';
+import { expiringCertificateMs } from '@batonmq/host/internals';
 import type { Distribution } from '@batonmq/metrics';
 import type { RequestCatalog } from '@batonmq/protocol';
 import { RemotingServer, RequestCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
@@ -85,6 +86,7 @@ export class RemotingPort implements Lifecycle {
       clusterName: config.rocketMQClusterName,
       limits: host.limits,
       address: () => `${remotingAccessAddr}:${remotingAccessPort || this.port}`,
+      certificateExpiresMs: () => expiringCertificateMs(host),
       brokerNames: () => deps.brokers.names(),
       hasConsumers: async (group) =>
         deps.sessions.hasConsumers(group) || (await this.siblings?.haveConsumers(group)) === true,

@@ -1,6 +1,5 @@
 import { finding, type Check, type Finding } from '../finding';
 import { shortList } from '../short-list';
-import type { BrokerSnapshot } from '../snapshot';
 
 export const reachable: Check = ({ brokers }) =>
   brokers
@@ -79,54 +78,4 @@ export const clocks: Check = ({ brokers }) => {
         seconds: Math.abs(seconds),
       });
     });
-};
-
-/** Keys that must match across a group's replicas, with the impact of a mismatch. */
-const SHARED: Readonly<Record<string, string>> = {
-  brokerClusterName: 'after a failover the group is in another cluster',
-  allAckInSyncStateSet: 'durability guarantees change after a failover',
-  minInSyncReplicas: 'durability guarantees change after a failover',
-  flushDiskType: 'durability guarantees change after a failover',
-  aclEnable: 'access control changes after a failover',
-  authenticationEnabled: 'access control changes after a failover',
-  authorizationEnabled: 'access control changes after a failover',
-  enableControllerMode: 'one of them does not take part in elections',
-  controllerAddr: 'the replicas may follow different controllers',
-  mappedFileSizeCommitLog: "they cannot replicate each other's commit log",
-  messageDelayLevel: 'message delays change after a failover',
-  fileReservedTime: 'message retention changes after a failover',
-  maxMessageSize: 'messages accepted now may be rejected after a failover',
-  autoCreateTopicEnable: 'automatic topic creation changes after a failover',
-  tieredStorageLevel: 'after a failover, consumers skip the messages that only the object store has',
-  objectStoreBucket: 'after a failover, the messages in the object store cannot be read',
-  tieredStoreFileReservedTime: 'retention in the object store changes after a failover',
-  timerPrecisionMs: 'timer messages are not delivered after a failover',
-  timerRollWindowSlot: 'timer messages are not delivered after a failover',
-  timerWheelEnable: 'timer messages are not delivered after a failover',
-};
-
-const listOf = (value: string): string => value.split(';').sort().join(';');
-
-/** The greater value is the safer one: more replicas or hours, `true` over `false`, SYNC_FLUSH over ASYNC_FLUSH. */
-const safestFirst = (a: { value: string }, b: { value: string }): number =>
-  Number(b.value) - Number(a.value) || (a.value < b.value ? 1 : -1);
-
-export const configurations: Check = ({ brokers }) => {
-  const groups = new Map<string, BrokerSnapshot[]>();
-  for (const broker of brokers) {
-    if (broker.config !== undefined) groups.set(broker.brokerName, [...(groups.get(broker.brokerName) ?? []), broker]);
-  }
-  return [...groups].flatMap(([name, members]) =>
-    Object.entries(SHARED).flatMap(([key, impact]): Finding[] => {
-      const values = members.map(({ address, config }) => ({ address, value: config?.get(key) ?? '' }));
-      // Not every release of RocketMQ reports the access control keys.
-      if (members.some(({ config }) => !config?.has(key))) return [];
-      if (new Set(values.map(({ value }) => listOf(value))).size < 2) return [];
-      const settings = values.map(({ address, value }) => `${address} has "${value}"`).join(', ');
-      const [advised] = /^(durability|access control)|retention/.test(impact) ? values.toSorted(safestFirst) : values;
-      const value = advised?.value ?? '';
-      const address = values.find((one) => listOf(one.value) !== listOf(value))?.address ?? '';
-      return [finding('settings-differ', `${key} of ${name}`, { name, key, settings, impact, address, value })];
-    }),
-  );
 };

@@ -42,6 +42,13 @@ export const GAP_KINDS = {
     why: "it does not accept the test message, as RocketMQ's proxy does not by default: {problem}",
     remedy: 'send to one of your own topics through it',
   },
+  'replication-ports-unknown': {
+    severity: 'minor',
+    section: 'what-was-not-checked',
+    what: 'the replication ports of {names}',
+    why: 'none of them can be reached from here',
+    remedy: 'run mqadmin doctor on the machine of a replica',
+  },
   'consumers-unknown': {
     severity: 'minor',
     section: 'what-was-not-checked',

@@ -1,19 +1,23 @@
 import type { Cancel, Host } from '@batonmq/host';
+import { expiringCertificateMs } from '@batonmq/host/internals';
 import type { Metric, MetricRegistry } from '@batonmq/metrics';
 import type { RequestRouter } from '@batonmq/remoting';
 import { differingTopics } from '../clients/differing-topics';
 import type { RuntimeInfo } from '../metrics/runtime-info';
+import type { Queues } from '../read/queues';
 import type { BrokerRole } from '../role/role';
 import type { BrokerSettings } from '../settings';
 import type { AckWaiter } from '../write/ack-waiter';
 import { ConsumerWaits, type ConsumerWaitDeps } from './consumer-waits';
+import { ExpiredUnread } from './expired-unread';
 import { OffsetWait } from './offset-wait';
 import { SendFailures } from './send-failures';
 
 const SAMPLE_MS = 1000;
 
 interface SymptomDeps extends ConsumerWaitDeps {
-  readonly host: Pick<Host, 'timers' | 'limits'>;
+  readonly host: Pick<Host, 'clock' | 'timers' | 'limits' | 'network'>;
+  readonly queues: Queues;
   readonly config: BrokerSettings;
   readonly role: BrokerRole;
   readonly acks: AckWaiter;
@@ -29,6 +33,7 @@ interface SymptomDeps extends ConsumerWaitDeps {
 export class Symptoms {
   readonly consumers: ConsumerWaits;
   readonly sends: SendFailures;
+  private readonly expired: ExpiredUnread;
   private readonly acknowledgement = new OffsetWait();
   private readonly dispatch = new OffsetWait();
   private readonly waits = new Map<string, () => number>();
@@ -44,6 +49,8 @@ export class Symptoms {
         .lastReached()
         .some(({ limit, agoMs }) => limit.startsWith('quota.sent') && agoMs < 2 * SAMPLE_MS),
     );
+    this.expired = new ExpiredUnread(deps);
+    deps.store.onExpiry(() => this.expired.check());
     this.waits.set('sync', () => deps.store.syncingMs());
     this.addMasterWait('acknowledgement', () => this.acknowledgement.waitedMs);
     this.addMasterWait('dispatch', () => this.dispatch.waitedMs);
@@ -62,6 +69,7 @@ export class Symptoms {
 
   stop(): void {
     this.cancel();
+    this.expired.stop();
   }
 
   private sample(): void {
@@ -77,13 +85,18 @@ export class Symptoms {
     this.acknowledgement.sample(this.nowMs, log.confirmOffset(), isMaster ? log.maxOffset() : -1);
     this.dispatch.sample(this.nowMs, log.dispatchedOffset(), isMaster ? log.confirmOffset() : -1);
     if (isMaster) this.consumers.sample(this.nowMs);
+    // A promotion, and the expiry of archived messages, remove no log file.
+    this.expired.check();
   }
 
   private runtimeInfo(): Record<string, string> {
-    const { role, acks, store } = this.deps;
+    const { host, role, acks, store } = this.deps;
+    const expiresMs = expiringCertificateMs(host);
     const waits = Array.from(this.waits, ([name, waitedMs]) => [`waitedMs_${name}`, waitedMs().toFixed(0)] as const);
     return {
       ...Object.fromEntries(waits),
+      ...this.expired.runtimeInfo(),
+      ...(expiresMs !== undefined && { certificateExpiresMs: String(expiresMs) }),
       sendsFailingMs: String(this.sends.failingMs),
       sendsFailedCount: String(this.sends.streak?.count ?? 0),
       sendsFailedCode: this.sends.streak?.code ?? '',

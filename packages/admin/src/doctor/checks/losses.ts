@@ -1,0 +1,100 @@
+import { TRANS_CHECK_MAX_TIME_TOPIC } from '@batonmq/message/internals';
+import type { AdminApis } from '../../admin-apis';
+import { mapLimited } from '../../concurrency';
+import { finding, type Check, type Finding } from '../finding';
+import { shortList } from '../short-list';
+import type { BrokerSnapshot, DiscardedTransactions, GroupSnapshot, Snapshot } from '../snapshot';
+
+/** Nothing undoes a loss, so it is a problem only for this long. Otherwise it would hide later problems for days. */
+const RECENT_MS = 86_400_000;
+
+/** Reads the topic to which brokers move the transactions that they give up. */
+export async function findDiscardedTransactions(
+  admin: AdminApis,
+  masters: readonly BrokerSnapshot[],
+): Promise<DiscardedTransactions[]> {
+  const withTopic = masters.filter(({ topics }) => topics?.some((one) => one.topicName === TRANS_CHECK_MAX_TIME_TOPIC));
+  const found = await mapLimited(withTopic, async ({ address, brokerName }) => {
+    const { queues } = await admin.topics.statusAt(address, TRANS_CHECK_MAX_TIME_TOPIC);
+    const count = queues.reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0);
+    return { brokerName, count, lastMs: Math.max(0, ...queues.map((one) => one.lastUpdateTimestamp)) };
+  });
+  return found.filter(({ count }) => count > 0);
+}
+
+function discarded({ discardedTransactions = [], atMs }: Snapshot, isRecent: boolean): Finding[] {
+  return discardedTransactions
+    .filter(({ lastMs }) => atMs - lastMs < RECENT_MS === isRecent)
+    .map(({ brokerName: name, count }) =>
+      finding('transactions-discarded', `discarded transactions of ${name}`, { name, count }),
+    );
+}
+
+/** What one replica group has deleted of a topic before a consumer group read it. */
+interface Expiry {
+  readonly brokerName: string;
+  readonly topic: string;
+  readonly group: string;
+  readonly count: number;
+  readonly agoMs: number;
+}
+
+/** By consumer group. A former master still knows the losses of its time, and the latest report counts. */
+function expiriesOf({ brokers }: Snapshot): Map<string, Expiry[]> {
+  const reported = brokers.flatMap(({ brokerName, status = new Map<string, string>() }) =>
+    [...status].flatMap(([key, value]) => {
+      const [, topic, group] = /^expiredUnread_(.+)@(.+)/.exec(key) ?? [];
+      const [count = 0, agoMs = 0] = value.split(' ').map(Number);
+      return topic === undefined || group === undefined ? [] : { brokerName, topic, group, count, agoMs };
+    }),
+  );
+  const byGroup = new Map<string, Expiry[]>();
+  for (const expiry of reported.sort((a, b) => a.agoMs - b.agoMs)) {
+    const known = byGroup.get(expiry.group) ?? [];
+    if (!known.some((one) => isSamePlace(one, expiry))) byGroup.set(expiry.group, [...known, expiry]);
+  }
+  return byGroup;
+}
+
+type Place = Pick<Expiry, 'brokerName' | 'topic'>;
+
+const isSamePlace = (a: Place, b: Place): boolean => a.brokerName === b.brokerName && a.topic === b.topic;
+
+const withExpired = ({ queues }: GroupSnapshot) => queues.filter(({ backlog }) => (backlog?.expired ?? 0) > 0);
+
+/** Reports the groups that have moved past expired messages. Until they do, their offsets show the loss. */
+function skipped(cluster: Snapshot): Finding[] {
+  const expiries = expiriesOf(cluster);
+  return cluster.groups.flatMap((one): Finding[] => {
+    const { group, connection, queues } = one;
+    // Broadcasting members keep their own offsets.
+    if (connection?.messageModel === 'BROADCASTING') return [];
+    const pending = withExpired(one);
+    const passed = (expiries.get(group) ?? []).filter(
+      (expiry) =>
+        expiry.agoMs < RECENT_MS &&
+        queues.some((queue) => isSamePlace(queue, expiry)) &&
+        !pending.some((queue) => isSamePlace(queue, expiry)),
+    );
+    if (passed.length === 0) return [];
+    const count = passed.reduce((sum, expiry) => sum + expiry.count, 0);
+    const topics = shortList([...new Set(passed.map(({ topic }) => topic))]);
+    return [finding('messages-skipped', `skipped messages of ${group}`, { group, count, topics })];
+  });
+}
+
+/** Reports the losses of the last day. */
+export const recentLosses: Check = (cluster) => [...discarded(cluster, true), ...skipped(cluster)];
+
+/** Discarded transactions can be read until retention deletes them, so they remain a warning. */
+export const olderDiscards: Check = (cluster) => discarded(cluster, false);
+
+/** Recognizes a finding about expired messages that a group has not moved past, if all expired over a day ago. */
+export function pastLossesIn(cluster: Snapshot): (one: Finding) => boolean {
+  const expiries = expiriesOf(cluster);
+  const isOld = (group: string, queue: Place): boolean =>
+    expiries.get(group)?.some((expiry) => isSamePlace(queue, expiry) && expiry.agoMs >= RECENT_MS) === true;
+  const past = cluster.groups.filter((one) => withExpired(one).every((queue) => isOld(one.group, queue)));
+  const names = new Set<unknown>(past.map(({ group }) => group));
+  return ({ kind, values }) => kind === 'messages-expired' && names.has(values['group']);
+}

@@ -63,7 +63,7 @@ async function probeMaster(session: Session, master: BrokerSnapshot): Promise<Pr
   }
 }
 
-/** A proxy serves one cluster. One that names none of the masters is tried with all, so that it cannot pass untested. */
+/** A proxy serves one cluster. One that names no master is tried with all, so that it cannot pass untested. */
 function servedBy({ info }: ProxySnapshot, masters: readonly BrokerSnapshot[]): readonly BrokerSnapshot[] {
   const own = masters.filter(({ cluster }) => info?.clusters.has(cluster));
   return own.length > 0 ? own : masters;

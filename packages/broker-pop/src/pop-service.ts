@@ -47,7 +47,7 @@ export interface PopDeps
   readonly tenants: PopRequestDeps['tenants'];
   readonly budgets: PopRequestDeps['budgets'];
   readonly limits: PopRequestDeps['limits'];
-  readonly pendingTimers: Pick<BrokerCore['pendingTimers'], 'oldestOffset' | 'earliestSlotMs'>;
+  readonly pendingTimers: Pick<BrokerCore['pendingTimers'], 'oldestOffset' | 'earliestSlotMs' | 'addEarlyReader'>;
   readonly priorityFactor: PriorityFactor;
   readonly recordStarts: QueuePopperDeps['recordStarts'];
   /** Creates a topic if it does not exist. */
@@ -151,6 +151,9 @@ export class PopService {
     this.revival = deps.state.add(
       reviveMachine(deps, this.reviveTopic, (log, progress) => this.leadRevival(log, progress)),
     );
+    deps.pendingTimers.addEarlyReader({
+      finishedBelow: (logOffset, wallMs) => this.revival.leader?.future.finishedBelow(logOffset, wallMs),
+    });
     this.redelivery = new Redelivery({ ...deps, readers, retryTopics, points, counts, onLoaded, onRevived }, settings);
     const validator = new RequestValidator(
       { topics, groups, role, store, queues, popSubscriptions: deps.popSubscriptions },

@@ -151,6 +151,7 @@ export class PopFixture {
           commit: (topic, group, queueId, offset) => offsets.set(key(topic, group, queueId), offset),
         },
         pendingTimers: {
+          addEarlyReader: () => {},
           oldestOffset: () => 0,
           earliestSlotMs: (logEnd) =>
             logEnd <= store.dispatchedOffset() ? Math.min(...this.pendingSlots.values()) : undefined,

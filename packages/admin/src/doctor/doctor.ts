@@ -29,6 +29,7 @@ import {
 import { closedReplicationPorts, unknownReplicationPorts } from './checks/replication-ports';
 import { configurations, otherSettings } from './checks/settings';
 import { staleReplicas } from './checks/stale-replicas';
+import { frozenStoreTimes } from './checks/store-times';
 import { failingSends, overdueWork, proxiesUp, rejections, replays } from './checks/symptoms';
 import { tieredStorage } from './checks/tiered-storage';
 import { duplicateClientIds, expiringCertificates, unwritableTopics } from './checks/traps';
@@ -93,6 +94,7 @@ const WARNINGS: readonly Check[] = [
   reachedLimits,
   reachedProxyLimits,
   mixedReleases,
+  frozenStoreTimes,
   formerlyUnreachable,
   otherSettings,
   unwritableTopics,

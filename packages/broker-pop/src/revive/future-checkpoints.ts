@@ -14,7 +14,10 @@ const MAX_OPEN = 200_000;
 
 interface Deps {
   readonly log: Pick<LeaderLog, 'now'>;
-  readonly store: Pick<MessageStore, 'read' | 'reads' | 'maxOffsetInQueue' | 'offsetByTime' | 'queryByKey'>;
+  readonly store: Pick<
+    MessageStore,
+    'read' | 'reads' | 'maxOffsetInQueue' | 'offsetByTime' | 'logOffsetOf' | 'queryByKey'
+  >;
   readonly points: CheckpointWriter;
   readonly redelivery: Redelivery;
 }
@@ -40,6 +43,10 @@ export class FutureCheckpoints {
   private position: number | undefined;
   /** Starts at Infinity, because the previous master's clock may have been ahead. */
   private lastWallMs = Infinity;
+  /** The offsets of the timer topic that were read since the clock last stepped back; `to` is exclusive. */
+  private scanned = { from: 0, to: 0 };
+  /** The commit log offset of the first checkpoint that was left to the timer. */
+  private firstLeftAt = Infinity;
 
   constructor(
     private readonly deps: Deps,
@@ -58,15 +65,37 @@ export class FutureCheckpoints {
     if (this.lastWallMs > futureMs) {
       const first = store.reads.attempt(() => store.offsetByTime(TIMER_TOPIC, 0, futureMs, 'LOWER'));
       this.position = Math.min(this.position ?? Infinity, first);
+      this.scanned = { from: this.position, to: this.position };
     }
     this.lastWallMs = now.wallMs;
     if (this.position === undefined) return false;
     const { records, next } = tryReadQueue(store, TIMER_TOPIC, 0, this.position);
     this.position = Math.max(this.position, next);
     for (const record of records) this.take(record, futureMs);
+    this.scanned.to = this.position;
     if (this.position < store.maxOffsetInQueue(TIMER_TOPIC, 0)) return records.length > 0;
     if (this.open.size === 0) this.position = undefined;
     return this.reviveDue(now);
+  }
+
+  /**
+   * See `EarlyReader`. Once its messages are acknowledged or revived, the timer need not keep a checkpoint or its acks.
+   * It must not even roll them, because a checkpoint in the timer keeps its messages in the log.
+   */
+  finishedBelow(logOffset: number, wallMs: number): ((record: StoredMessage) => boolean) | undefined {
+    const { store } = this.deps;
+    const futureMs = wallMs + MAX_CLOCK_SKEW_MS;
+    if (this.lastWallMs > futureMs || this.firstLeftAt < logOffset) return undefined;
+    if (this.position !== undefined && store.logOffsetOf(TIMER_TOPIC, 0, this.position) < logOffset) return undefined;
+    for (const { writtenAt } of this.open.values()) if (writtenAt < logOffset) return undefined;
+    const { from, to } = this.scanned;
+    return (record) => {
+      const { queueOffset, properties } = record;
+      if (queueOffset < from || queueOffset >= to) return false;
+      if (propertyOf(properties, 'REAL_TOPIC') !== this.reviveTopic) return false;
+      const { point, ack } = decodeReviveRecord(record);
+      return ((point ?? ack)?.popTime ?? 0) > futureMs;
+    };
   }
 
   private take(message: StoredMessage, futureMs: number): void {
@@ -79,7 +108,11 @@ export class FutureCheckpoints {
       if (left?.size === 0) this.open.delete(pointKey(ack));
     }
     if (point === undefined || point.popTime <= futureMs) return;
-    if (this.open.size >= MAX_OPEN || this.open.has(pointKey(point))) return;
+    if (this.open.has(pointKey(point))) return;
+    if (this.open.size >= MAX_OPEN) {
+      this.firstLeftAt = Math.min(this.firstLeftAt, writtenAt);
+      return;
+    }
     this.open.set(pointKey(point), {
       point,
       writtenAt,

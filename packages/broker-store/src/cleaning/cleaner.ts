@@ -16,6 +16,8 @@ import { RetentionHolds, type RetentionHold } from './retention-holds';
 import { findUnexpiredStart } from './unexpired-start';
 
 const HOUR_MS = 3_600_000;
+/** A modification time further ahead than this comes from a wrong clock. */
+const FUTURE_FILE_MS = 60_000;
 /** An operator needs time to notice a loss, however short `fileReservedTime` is. */
 const MIN_BACKUP_HOURS = 72;
 
@@ -197,7 +199,7 @@ export class Cleaner {
         const end = first + log.fileSize;
         const hasContent = first >= this.emptyBelow;
         if (hasContent && end > ports.neededFrom()) break;
-        const isUnexpired = hasContent && (this.host.files.stat(path)?.modifiedMs ?? 0) > expiryMs;
+        const isUnexpired = hasContent && this.oldestFileMs() > expiryMs;
         if (isUnexpired && !immediately) break;
         if (isUnexpired && announce !== undefined) {
           // The expired files may have made enough room, and then no replica has to give up its role.
@@ -216,6 +218,22 @@ export class Cleaner {
       if (!this.isStopped) this.host.log.error({ error: textOf(error) }, 'removing commit log files failed');
     }
     return count;
+  }
+
+  /**
+   * When the oldest file was last written. If that lies in the future, the clock was ahead then, and the file would
+   * stop retention until that time. It is not newer than any later file, so the next plausible time applies.
+   */
+  private oldestFileMs(): number {
+    const { log, host } = this;
+    const nowMs = host.clock.wallMs();
+    for (const start of log.series.starts) {
+      // A file that was created in advance can be older than its predecessor's last record.
+      if (start > log.min && start >= log.end) break;
+      const modifiedMs = host.files.stat(log.series.path(start))?.modifiedMs ?? 0;
+      if (modifiedMs <= nowMs + FUTURE_FILE_MS) return modifiedMs;
+    }
+    return Infinity;
   }
 
   private reportRemoval(path: string, isUnexpired: boolean): void {

@@ -472,6 +472,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '从这里一个也连接不上',
     '在某个副本所在的机器上运行 mqadmin doctor',
   ],
+  'store-times-ahead': [
+    '{name} 的存储时间超前于时钟：在 {time} 之前，每条新消息都使用这个时间',
+    '堆积没有时长，其告警无法触发；按时间重置位点和按时间查询 Key 的结果不正确；轻量主题和已上传的数据会延迟过期',
+    '如果 {address} 的时钟偏慢，请校正；否则等到该时间，或者添加一个副本组并下线这一个，因为重启和切换都无济于事',
+  ],
   'group-disabled': [
     '消费者组 {group} 已被禁止消费',
     'Broker 会拒绝该组的消费者',

@@ -42,6 +42,14 @@ export const TRAP_KINDS = {
     why: 'from then on, new connections that rely on it fail',
     remedy: "renew it; the server's log names the file, which is reloaded without a restart",
   },
+  'store-times-ahead': {
+    severity: 'minor',
+    section: 'store-times-in-the-future',
+    what: 'the store times of {name} are ahead of the clock: every new message gets the time {time} until then',
+    why: 'lag has no age, so its alert cannot fire; offset resets and key queries by time are wrong; lite topics and uploads expire late',
+    remedy:
+      'if the clock of {address} is behind, correct it; otherwise wait until that time, or add a replica group and retire this one, because no restart or failover helps',
+  },
   'replication-port-closed': {
     severity: 'major',
     section: 'losses-and-traps',

@@ -2,6 +2,7 @@ import type { MessageStore } from '@batonmq/broker-store';
 import { decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
 import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { isForDeletedTopic, type TopicDeletions } from '../../core/records/destination';
+import type { EarlyReader } from '../../core/storage/timer-sources';
 import { Countdown, aheadByMs } from '../../state/countdown';
 import { readQueue } from '../../state/log-reader';
 import type { LeaderLog, Now } from '../../state/state-machine';
@@ -28,7 +29,7 @@ interface Waiting {
  * Delivers messages with a relative delay that were stored while the master's clock was ahead. Their slot is as wrong
  * as that clock was, so their delay counts from when they are found (decision 17).
  */
-export class FutureTimers {
+export class FutureTimers implements EarlyReader {
   /** By commit log offset. */
   private readonly waiting = new Map<number, Waiting>();
   /** The offsets in `waiting` by the digest of their delete key. */
@@ -37,6 +38,8 @@ export class FutureTimers {
   private slots = { first: Infinity, last: -Infinity };
   /** The next offset to read of the timer topic; undefined while its timestamps are not ahead of the clock. */
   private position: number | undefined;
+  /** Whether `position` has been determined since the start, or since the clock stepped back. */
+  private hasLooked = false;
 
   constructor(
     private readonly deps: { readonly store: MessageStore; readonly topics: TopicDeletions },
@@ -48,6 +51,7 @@ export class FutureTimers {
 
   /** Call after the clock stepped back. */
   rescan(): void {
+    this.hasLooked = false;
     this.position = undefined;
   }
 
@@ -60,15 +64,28 @@ export class FutureTimers {
     return offsets.length > 0 && offsets.every(isCertain);
   }
 
+  /** A rolled copy would wait for its wrong due time, so the messages must be delivered before their slot is rolled. */
+  finishedBelow(logOffset: number): ((record: StoredMessage) => boolean) | undefined {
+    const { store } = this.deps;
+    if (!this.hasLooked) return undefined;
+    if (this.position !== undefined && store.logOffsetOf(TIMER_TOPIC, 0, this.position) < logOffset) return undefined;
+    for (const offset of this.waiting.keys()) if (offset < logOffset) return undefined;
+    return (record) =>
+      relativeDelayOf(record) !== undefined &&
+      isDelivered(store, record, propertyOf(record.properties, 'REAL_TOPIC') ?? '', false);
+  }
+
   /** @returns whether more work is ready */
   run(now: Now): boolean {
     const { store } = this.deps;
     const end = store.maxOffsetInQueue(TIMER_TOPIC, 0);
     if (this.waiting.size === 0 && (end === 0 || !isFuture(store.timeAt(TIMER_TOPIC, 0, end - 1), now))) {
       this.position = undefined;
+      this.hasLooked = true;
       return false;
     }
     this.position ??= store.offsetByTime(TIMER_TOPIC, 0, now.wallMs + MIN_JUMP_MS, 'LOWER');
+    this.hasLooked = true;
     const from = this.position;
     if (from < end && this.waiting.size < MAX_WAITING) this.position = this.read(from, now);
     // The rest may have a delete marker.

@@ -15,6 +15,8 @@ export interface SlotRange {
   readonly slotMs: number;
   readonly from: number;
   readonly below: number;
+  /** The slot is not due. Its delete markers are passed on like messages, because their targets may come later. */
+  readonly rollsAll?: boolean;
 }
 
 /** The operations that slot delivery depends on. */
@@ -49,10 +51,11 @@ export class SlotDelivery {
     private readonly ports: SlotPorts,
   ) {
     this.doneBelow = range.from;
-    this.markers = new SlotEntries(reader, isMarker);
+    const { from, below, rollsAll = false } = range;
+    this.markers = new SlotEntries(reader, (node) => isMarker(node) && !rollsAll);
     this.messages = new SlotEntries(
       reader,
-      (node) => !isMarker(node) && node.phy >= range.from && node.phy < range.below,
+      (node) => node.phy < below && (isMarker(node) ? rollsAll : node.phy >= from),
     );
   }
 

@@ -1,8 +1,10 @@
 import { NotCached, CLOCK_TOLERANCE_MS } from '@batonmq/broker-store/internals';
 import { numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
+import type { EarlyReader } from '../../core/storage/timer-sources';
 import { MAX_CLOCK_SKEW_MS } from '../../state/countdown';
 import type { Leader, LeaderLog, Now } from '../../state/state-machine';
 import { isAnyDelivered, targetsOf } from './delivered-copies';
+import { DistantSlots } from './distant-slots';
 import type { TimedRecord } from './files/timer-store';
 import type { Slot } from './files/timer-wheel';
 import { FutureTimers } from './future-timers';
@@ -53,6 +55,7 @@ export class TimerLeader implements Leader<TimerProgress> {
   enqueuedBelow = Infinity;
   private readonly output: TimerOutput;
   private readonly future: FutureTimers;
+  private readonly distant: DistantSlots;
   private round: Round | undefined;
   private delivery: SlotDelivery | undefined;
   private lastWallMs = 0;
@@ -64,9 +67,12 @@ export class TimerLeader implements Leader<TimerProgress> {
     private readonly switches: TimerSwitches,
     private readonly log: LeaderLog,
     public progress: TimerProgress | undefined,
+    earlyReaders: readonly EarlyReader[],
   ) {
     this.output = new TimerOutput(deps, log);
     this.future = new FutureTimers(deps, log, this.output, (record) => this.isPending(record));
+    const readers = [this.future, ...earlyReaders];
+    this.distant = new DistantSlots(deps.timers, this.output, readers, (below) => this.nextSlot(below));
     this.firstInheritedMs = deps.timers.wheel.slots[0]?.timeMs;
   }
 
@@ -129,7 +135,11 @@ export class TimerLeader implements Leader<TimerProgress> {
     if (this.round === undefined) {
       const slot = this.nextSlot(this.enqueuedBelow);
       if (slot === undefined) return Infinity;
-      if (this.dueMs(slot.timeMs) > now.wallMs) return this.dueMs(slot.timeMs) - now.wallMs;
+      const dueInMs = this.dueMs(slot.timeMs) - now.wallMs;
+      if (dueInMs > 0) {
+        if (this.enqueuedBelow === Infinity) this.delivery = this.distant.begin(this.progress, now);
+        if (this.delivery === undefined) return dueInMs;
+      }
       this.round = { wallMs: now.wallMs, monotonicMs: now.monotonicMs, logEnd: this.log.end };
     }
     const { round } = this;

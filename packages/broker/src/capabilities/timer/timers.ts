@@ -83,7 +83,11 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
   const deps = { host, log: host.log, store, role, topics, timers: files, metrics, counts };
   const java = new TimerJava(deps, root);
   const state = core.state.add(
-    new PendingTimers(deps, java, (log, progress) => new TimerLeader(deps, settings, log, progress)),
+    new PendingTimers(
+      deps,
+      java,
+      (log, progress) => new TimerLeader(deps, settings, log, progress, core.pendingTimers.earlyReaders),
+    ),
   );
   const status = (): TimerStatus => {
     const linkedTo = Math.min(state.appliedOffset, state.leader?.enqueuedBelow ?? Infinity);

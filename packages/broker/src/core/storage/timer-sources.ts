@@ -1,3 +1,5 @@
+import type { StoredMessage } from '@batonmq/message';
+
 /** Tells how far the delivery of timer messages has come. */
 export interface TimerSource {
   /** The commit log offset below which all timer messages are durably delivered. */
@@ -9,12 +11,28 @@ export interface TimerSource {
   earliestSlotMs(logEnd: number): number | undefined;
 }
 
+/** Handles some of the timer messages that a wrong clock has put far ahead, without waiting for their slot. */
+export interface EarlyReader {
+  /**
+   * @param wallMs the current time
+   * @returns a test for the records of the timer topic that the wheel need not deliver any more; undefined while work
+   * on those below `logOffset` remains
+   * @throws NotCached, also from the test
+   */
+  finishedBelow(logOffset: number, wallMs: number): ((record: StoredMessage) => boolean) | undefined;
+}
+
 /** Lets pop follow the timers, although capabilities do not import each other. Without a source, nothing is pending. */
 export class TimerSources implements TimerSource {
+  readonly earlyReaders: EarlyReader[] = [];
   private readonly sources: TimerSource[] = [];
 
   add(source: TimerSource): void {
     this.sources.push(source);
+  }
+
+  addEarlyReader(reader: EarlyReader): void {
+    this.earlyReaders.push(reader);
   }
 
   oldestOffset(): number {

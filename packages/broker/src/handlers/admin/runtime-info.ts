@@ -31,7 +31,7 @@ export function routeRuntimeInfo(
     ...noQueues(),
     ...rateInfo(rates),
     ...requestTimes(requests.counts, rates.sendLatencies()),
-    ...storeInfo(store),
+    ...storeInfo(store, host.clock.wallMs()),
     ...diskInfo(host, paths, store.log.maxOffset() === 0),
     ...limitInfo(host),
     brokerVersionDesc: 'V5_3_3',
@@ -84,7 +84,7 @@ function rateInfo(rates: StoreRates): Record<string, string> {
   };
 }
 
-function storeInfo(store: MessageStore): Record<string, string> {
+function storeInfo(store: MessageStore, nowMs: number): Record<string, string> {
   const status = store.status();
   const behind = store.log.confirmOffset() - store.dispatchedOffset();
   return {
@@ -94,6 +94,7 @@ function storeInfo(store: MessageStore): Record<string, string> {
     earliestMessageTimeStamp: String(store.timeOfRecord(store.log.minOffset())),
     // By the master's clock. Store times never decrease along the log, so a replica lacks no earlier message.
     lastMessageTime: status.lastTimestamp > 0 ? new Date(status.lastTimestamp).toISOString() : 'none',
+    storeTimeAheadMs: String(Math.max(0, Math.round(status.lastTimestamp - nowMs))),
     dispatchBehindBytes: String(Math.max(0, behind)),
     commitLogMinOffset: String(Math.max(0, store.log.minOffset())),
     commitLogMaxOffset: String(store.log.maxOffset()),

@@ -1,29 +1,16 @@
-import { Rng } from './rng';
 import { type Mutant } from './mutant';
-import type { Action } from './plan';
-import type { FaultProfile } from './fault-profile';
-import {
-  CHANGES,
-  QUIET,
-  BUSY_READERS,
-  STAGED,
-  restartsUnderALease,
-  deafFollower,
-  cutOffLeader,
-  lateResponses,
-  veryLateResponses,
-  firstTermLost,
-  soleVoterRestarts,
-  onlyTheRemovedKnows,
-} from './scenarios';
+import * as elections from './scenarios/elections';
+import * as membership from './scenarios/membership';
+import * as reads from './scenarios/reads';
+import * as replication from './scenarios/replication';
+import type { Scenario } from './scenarios/scenario';
 
 export interface Bug extends Mutant {
   readonly name: string;
   /** The rule that catches it, or one of them. */
   readonly caughtBy: RegExp;
-  readonly faults?: Partial<FaultProfile>;
-  /** A fixed fault schedule, for bugs that random faults find too slowly. */
-  readonly plan?: (rng: Rng) => Action[];
+  /** Shows the bug with every seed. */
+  readonly scenario: Scenario;
 }
 
 /** Bugs injected into the source, one at a time. */
@@ -34,6 +21,7 @@ export const bugs: readonly Bug[] = [
     find: 'if (state.log.termAt(index) !== state.term) return false;',
     replace: '',
     caughtBy: /commit rule|leader completeness|state machine safety/,
+    scenario: replication.inheritedEntries,
   },
   {
     name: 'a vote is not persisted',
@@ -42,6 +30,7 @@ export const bugs: readonly Bug[] = [
     persist(state, { hardState: hardStateOf(state) });`,
     replace: '    state.votedFor = from;',
     caughtBy: /vote is durable|election safety/,
+    scenario: elections.firstElection,
   },
   {
     name: 'a vote is sent before it is durable',
@@ -49,6 +38,7 @@ export const bugs: readonly Bug[] = [
     find: `emit(state, { kind: 'send', to: from, message, after: 'persist' });`,
     replace: `emit(state, { kind: 'send', to: from, message, after: 'now' });`,
     caughtBy: /vote is durable|election safety/,
+    scenario: elections.firstElection,
   },
   {
     name: 'two votes in one term',
@@ -56,6 +46,7 @@ export const bugs: readonly Bug[] = [
     find: 'return state.votedFor === undefined || state.votedFor === from;',
     replace: 'return true;',
     caughtBy: /one vote a term|election safety/,
+    scenario: elections.twoCandidates,
   },
   {
     name: 'a vote for a shorter log',
@@ -63,6 +54,7 @@ export const bugs: readonly Bug[] = [
     find: 'return request.lastIndex >= state.log.lastIndex;',
     replace: 'return true;',
     caughtBy: /leader completeness|no committed entry lost|state machine safety|core failed/,
+    scenario: elections.candidateWithShorterLog,
   },
   {
     name: 'a vote for a log of an older term',
@@ -70,6 +62,7 @@ export const bugs: readonly Bug[] = [
     find: 'return request.lastTerm > state.log.lastTerm;',
     replace: 'return true;',
     caughtBy: /leader completeness|no committed entry lost|state machine safety|core failed/,
+    scenario: elections.candidateWithOlderLog,
   },
   {
     name: 'a follower acknowledges before its disk has it',
@@ -79,6 +72,7 @@ export const bugs: readonly Bug[] = [
     replace: `{ kind: 'append-response', term: state.term, ...what };
   emit(state, { kind: 'send', to, message, after: 'now' });`,
     caughtBy: /ack is durable|durable commit/,
+    scenario: elections.firstElection,
   },
   {
     name: 'the leader counts what is not on its own disk',
@@ -86,6 +80,7 @@ export const bugs: readonly Bug[] = [
     find: 'state.log.stableIndex',
     replace: 'state.log.lastIndex',
     caughtBy: /durable commit/,
+    scenario: replication.stalledLeaderDisk,
   },
   {
     name: 'a delayed append truncates newer entries',
@@ -97,6 +92,7 @@ export const bugs: readonly Bug[] = [
     }
     if (fresh === -1) return;`,
     caughtBy: /no committed entry lost|core failed|ack is durable|durable commit|liveness/,
+    scenario: replication.overtakenAppend,
   },
   {
     name: 'a conflict is not truncated on disk',
@@ -104,7 +100,7 @@ export const bugs: readonly Bug[] = [
     find: 'into.truncateAfter = Math.min(into.truncateAfter ?? after, after);',
     replace: 'into.truncateAfter = Math.max(into.truncateAfter ?? after, after);',
     caughtBy: /core failed|log matching|ack is durable/,
-    faults: { ...QUIET, nodes: 5, maxSyncMs: 60, proposeEveryMs: 5, partitionEveryMs: 60, faultPhaseMs: 1200 },
+    scenario: replication.conflictBehindStalledWrite,
   },
   {
     name: 'the term of the entry before is not compared',
@@ -112,6 +108,7 @@ export const bugs: readonly Bug[] = [
     find: 'if (state.log.termAt(prevIndex) !== prevTerm) {',
     replace: 'if (state.log.termAt(prevIndex) === undefined) {',
     caughtBy: /log matching|state machine safety|core failed/,
+    scenario: replication.divergedLeaderReturns,
   },
   {
     name: 'a read is served without confirmation by a majority',
@@ -119,7 +116,7 @@ export const bugs: readonly Bug[] = [
     find: 'if (confirmed < readRound.round) return;',
     replace: '',
     caughtBy: /linearizable|^lease/,
-    faults: { ...BUSY_READERS, partitionEveryMs: 100, faultPhaseMs: 1200 },
+    scenario: reads.cutOffLeader,
   },
   {
     name: 'a new leader reads before its first commit',
@@ -127,6 +124,7 @@ export const bugs: readonly Bug[] = [
     find: ' || !isReady(state)',
     replace: '',
     caughtBy: /linearizable read/,
+    scenario: reads.readsBeforeFirstCommit,
   },
   {
     name: 'pieces of two snapshots are put together',
@@ -134,7 +132,7 @@ export const bugs: readonly Bug[] = [
     find: 'return incoming?.index === chunk.index && incoming.leaderTerm === term && incoming.bytes.length === chunk.totalBytes;',
     replace: 'return incoming !== undefined && incoming.bytes.length === chunk.totalBytes;',
     caughtBy: /state machine safety/,
-    faults: { snapshotEvery: 3, keepEntries: 0 },
+    scenario: replication.interruptedSnapshot,
   },
   {
     name: 'an installed snapshot keeps a conflicting log',
@@ -142,7 +140,7 @@ export const bugs: readonly Bug[] = [
     find: 'const agrees = state.log.termAt(index) === term;',
     replace: 'const agrees = state.log.termAt(index) !== undefined;',
     caughtBy: /log matching|leader completeness|state machine safety|no committed entry lost|core failed|liveness/,
-    faults: { ...QUIET, snapshotEvery: 3, keepEntries: 0, partitionEveryMs: 60, proposeEveryMs: 5 },
+    scenario: replication.snapshotOverDivergedLog,
   },
   {
     name: 'the commit index is announced beyond what a follower has',
@@ -150,6 +148,7 @@ export const bugs: readonly Bug[] = [
     find: 'Math.min(progress.matchIndex, state.commitIndex)',
     replace: 'state.commitIndex',
     caughtBy: /core failed|state machine safety|durable commit/,
+    scenario: replication.divergedLeaderReturns,
   },
   {
     name: 'a follower commits what it has beyond what matches',
@@ -158,6 +157,7 @@ export const bugs: readonly Bug[] = [
     replace: `if (state.log.termAt(prevIndex) !== prevTerm) {
       commitTo(state, Math.min(request.commitIndex, state.log.lastIndex));\n`,
     caughtBy: /state machine safety|durable commit|core failed/,
+    scenario: replication.divergedLeaderReturns,
   },
   {
     name: 'no PreVote',
@@ -165,6 +165,7 @@ export const bugs: readonly Bug[] = [
     find: "if (countVotes(state.configuration, state.votes) === 'won') return startElection(state, false);",
     replace: 'return startElection(state, false);',
     caughtBy: /pre-vote/,
+    scenario: elections.firstElection,
   },
   {
     name: 'no CheckQuorum',
@@ -172,6 +173,7 @@ export const bugs: readonly Bug[] = [
     find: 'if (!isQuorumActive(state)) return becomeFollower(state, state.term, undefined);',
     replace: '',
     caughtBy: /check quorum/,
+    scenario: reads.cutOffLeader,
   },
   {
     name: 'a lease takes no account of clock drift',
@@ -179,8 +181,7 @@ export const bugs: readonly Bug[] = [
     find: '(electionTimeoutMs * (1 - maxClockDrift)) / (1 + maxClockDrift)',
     replace: 'electionTimeoutMs',
     caughtBy: /linearizable|^lease/,
-    faults: { ...STAGED, clockDrift: 0.4 },
-    plan: cutOffLeader,
+    scenario: reads.cutOffLeaderWithSlowClock,
   },
   {
     name: 'a lease is relied upon after leadership was handed over',
@@ -188,7 +189,7 @@ export const bugs: readonly Bug[] = [
     find: 'state.leaseForfeited = true;',
     replace: '',
     caughtBy: /linearizable|^lease/,
-    faults: { ...BUSY_READERS, transferEveryMs: 60, loss: 0.1, partitionEveryMs: 60, faultPhaseMs: 1200 },
+    scenario: reads.unnoticedHandover,
   },
   {
     name: 'a restarted voter forgets the lease it gave',
@@ -196,8 +197,7 @@ export const bugs: readonly Bug[] = [
     find: 'leaderHeardMs: hardState.term > 0 ? now : Number.NEGATIVE_INFINITY,',
     replace: 'leaderHeardMs: Number.NEGATIVE_INFINITY,',
     caughtBy: /linearizable|^lease/,
-    faults: STAGED,
-    plan: restartsUnderALease,
+    scenario: reads.restartUnderALease,
   },
   {
     name: 'a lease is taken before the first commit of the term',
@@ -205,7 +205,7 @@ export const bugs: readonly Bug[] = [
     find: 'byLease && isReady(state) &&',
     replace: 'byLease &&',
     caughtBy: /linearizable|^lease/,
-    faults: { ...BUSY_READERS, transferEveryMs: 60, maxSyncMs: 20 },
+    scenario: reads.readsBeforeFirstCommit,
   },
   {
     name: 'a lease takes account of the own clock only',
@@ -213,8 +213,7 @@ export const bugs: readonly Bug[] = [
     find: '(electionTimeoutMs * (1 - maxClockDrift)) / (1 + maxClockDrift)',
     replace: 'electionTimeoutMs * (1 - maxClockDrift)',
     caughtBy: /linearizable|^lease/,
-    faults: { ...STAGED, clockDrift: 0.4 },
-    plan: cutOffLeader,
+    scenario: reads.cutOffLeaderWithSlowClock,
   },
   {
     name: 'a lease starts at the response instead of the request',
@@ -222,8 +221,7 @@ export const bugs: readonly Bug[] = [
     find: 'progress.confirmedMs = state.roundSentMs[response.round % ROUNDS_KEPT] as number;',
     replace: 'progress.confirmedMs = state.now;',
     caughtBy: /linearizable|^lease/,
-    faults: STAGED,
-    plan: lateResponses,
+    scenario: reads.lateResponse,
   },
   {
     name: 'the send time of a newer request is used for an old one',
@@ -231,8 +229,7 @@ export const bugs: readonly Bug[] = [
     find: 'if (state.round - response.round < ROUNDS_KEPT) {',
     replace: 'if (state.round - response.round >= 0) {',
     caughtBy: /linearizable|^lease/,
-    faults: { ...STAGED, maxDelayMs: 1 },
-    plan: veryLateResponses,
+    scenario: reads.veryLateResponse,
   },
   {
     name: 'a heartbeat is acknowledged before its term is durable',
@@ -240,8 +237,7 @@ export const bugs: readonly Bug[] = [
     find: "after: state.durableTerm === state.term ? 'now' : 'persist' });",
     replace: "after: 'now' });",
     caughtBy: /linearizable|^lease/,
-    faults: STAGED,
-    plan: firstTermLost,
+    scenario: reads.firstTermLost,
   },
   {
     name: 'a new sole voter forgets the lease it granted',
@@ -249,8 +245,7 @@ export const bugs: readonly Bug[] = [
     find: 'const isAlone = configuration.index <= 1 && configuration.voters.join() === options.id;',
     replace: 'const isAlone = configuration.voters.join() === options.id;',
     caughtBy: /linearizable|^lease/,
-    faults: { ...STAGED, nodes: 2 },
-    plan: soleVoterRestarts,
+    scenario: membership.soleVoterRestarts,
   },
   {
     name: 'a lease binds only as long as its leader is known',
@@ -259,8 +254,7 @@ export const bugs: readonly Bug[] = [
     replace:
       'return state.leaderId !== undefined && state.now - state.leaderHeardMs < state.options.electionTimeoutMs;',
     caughtBy: /linearizable|^lease/,
-    faults: STAGED,
-    plan: restartsUnderALease,
+    scenario: reads.restartUnderALease,
   },
   {
     name: 'votes are given while the lease of a leader runs',
@@ -268,8 +262,7 @@ export const bugs: readonly Bug[] = [
     find: 'if (leaseHolds(state) && !request.transfer) return;',
     replace: '',
     caughtBy: /linearizable|^lease/,
-    faults: STAGED,
-    plan: deafFollower,
+    scenario: reads.campaignUnderALease,
   },
   {
     name: 'a follower that lost its leader campaigns before the lease ends',
@@ -277,6 +270,7 @@ export const bugs: readonly Bug[] = [
     find: 'const soonMs = state.leaderHeardMs +',
     replace: 'const soonMs = state.now + 0 *',
     caughtBy: /early election/,
+    scenario: elections.unreachableLeader,
   },
   {
     name: 'a configuration is in force only when it is committed',
@@ -285,7 +279,7 @@ export const bugs: readonly Bug[] = [
     replace: 'const configuration = configurationAt(state, state.commitIndex);\n  if',
     caughtBy:
       /elected by a majority|durable commit|election safety|one change at a time|configuration in force|pre-vote/,
-    faults: CHANGES,
+    scenario: membership.restartAfterChange,
   },
   {
     name: 'a membership entry is lost by a restart',
@@ -294,7 +288,7 @@ export const bugs: readonly Bug[] = [
     replace: "if (kind !== 'config' && index < 0)",
     caughtBy:
       /elected by a majority|durable commit|election safety|pre-vote|core failed|one change|configuration in force/,
-    faults: CHANGES,
+    scenario: membership.restartAfterChange,
   },
   {
     name: 'a snapshot does not hold the members',
@@ -303,7 +297,7 @@ export const bugs: readonly Bug[] = [
     replace: 'configuration: undefined }',
     caughtBy:
       /elected by a majority|durable commit|election safety|pre-vote|liveness|one change|configuration in force/,
-    faults: { ...CHANGES, snapshotEvery: 3, keepEntries: 0 },
+    scenario: membership.changeInSnapshot,
   },
   {
     name: 'an installed snapshot does not change the members',
@@ -312,7 +306,7 @@ export const bugs: readonly Bug[] = [
     replace: '',
     caughtBy:
       /elected by a majority|durable commit|election safety|pre-vote|liveness|one change|configuration in force/,
-    faults: { ...CHANGES, snapshotEvery: 3, keepEntries: 0 },
+    scenario: membership.changeInSnapshot,
   },
   {
     name: 'a truncated configuration stays active',
@@ -321,7 +315,7 @@ export const bugs: readonly Bug[] = [
     replace: '',
     caughtBy:
       /elected by a majority|durable commit|election safety|pre-vote|one change|configuration in force|core failed/,
-    faults: CHANGES,
+    scenario: membership.overwrittenChange,
   },
   {
     name: 'learners count when it is committed',
@@ -330,7 +324,7 @@ export const bugs: readonly Bug[] = [
     replace:
       'quorumIndex({ ...state.configuration, voters: [...state.configuration.voters, ...state.configuration.learners] }, (id)',
     caughtBy: /durable commit|commit rule/,
-    faults: CHANGES,
+    scenario: membership.onlyLearnersRespond,
   },
   {
     name: 'votes of learners and of those who were removed count',
@@ -344,7 +338,7 @@ export const bugs: readonly Bug[] = [
       replace: 'if (to !== state.id)',
     },
     caughtBy: /elected by a majority|pre-vote|election safety/,
-    faults: CHANGES,
+    scenario: membership.onlyLearnersRespond,
   },
   {
     name: 'the former voters have no say in a joint election',
@@ -352,7 +346,7 @@ export const bugs: readonly Bug[] = [
     find: "if (outgoing.length === 0 || verdict === 'lost') return verdict;",
     replace: 'if (voters.length > 0) return verdict;',
     caughtBy: /elected by a majority|pre-vote|election safety/,
-    faults: CHANGES,
+    scenario: membership.onlyNewVotersRespond,
   },
   {
     name: 'the former voters have no say in a joint commit',
@@ -360,7 +354,7 @@ export const bugs: readonly Bug[] = [
     find: 'return outgoing.length === 0 ? index : Math.min(index, reachedBy(outgoing, indexOf));',
     replace: 'return outgoing.length < 0 ? 0 : index;',
     caughtBy: /durable commit/,
-    faults: CHANGES,
+    scenario: membership.onlyNewVotersRespond,
   },
   {
     name: 'several voters change without a joint configuration',
@@ -369,7 +363,7 @@ export const bugs: readonly Bug[] = [
     replace: 'outgoing: []',
     caughtBy:
       /election safety|leader completeness|no committed entry lost|state machine safety|core failed|majorities meet/,
-    faults: CHANGES,
+    scenario: membership.onlyNewVotersRespond,
   },
   {
     name: 'a change before anything of the term is committed',
@@ -377,7 +371,7 @@ export const bugs: readonly Bug[] = [
     find: "if (!isReady(state)) return 'not-ready';",
     replace: '',
     caughtBy: /one change at a time/,
-    faults: CHANGES,
+    scenario: membership.changeBeforeFirstCommit,
   },
   {
     name: 'an impossible term is believed',
@@ -385,6 +379,7 @@ export const bugs: readonly Bug[] = [
     find: 'if (message.term > state.term + MAX_TERM_JUMP)',
     replace: 'if (message.term > Number.MAX_VALUE)',
     caughtBy: /no jumps/,
+    scenario: elections.forgedTerm,
   },
   {
     name: 'two changes at once',
@@ -392,7 +387,7 @@ export const bugs: readonly Bug[] = [
     find: "return isJoint(configuration) || configuration.index > commitIndex ? 'in-progress' : undefined;",
     replace: 'return configuration.index > commitIndex + 1e9 ? undefined : undefined;',
     caughtBy: /one change at a time/,
-    faults: CHANGES,
+    scenario: membership.overlappingChanges,
   },
   {
     name: 'a leader that is no longer a voter does not step down',
@@ -400,7 +395,7 @@ export const bugs: readonly Bug[] = [
     find: '} else if (!configuration.voters.includes(state.id)) {',
     replace: '} else if (configuration.voters.length === 0) {',
     caughtBy: /liveness/,
-    faults: CHANGES,
+    scenario: membership.leaderRemovesItself,
   },
   {
     name: 'a member that a configuration leaves out does not stand although that is not committed',
@@ -408,7 +403,6 @@ export const bugs: readonly Bug[] = [
     find: 'return configuration.index > commitIndex && before !== undefined && isVoter(before, id);',
     replace: 'return configuration.index > commitIndex && before === undefined;',
     caughtBy: /liveness/,
-    faults: { ...STAGED, nodes: 2 },
-    plan: onlyTheRemovedKnows,
+    scenario: membership.onlyTheRemovedKnows,
   },
 ];

@@ -29,6 +29,10 @@ export interface FaultProfile {
   readonly proposeEveryMs: number;
   readonly readEveryMs: number;
   readonly clockDrift: number;
+  /** This node's clock is slow by all of `clockDrift`, and the others are as fast. By default the seed decides. */
+  readonly slowClock?: string;
+  /** By node, a number in [0, 1) that replaces its random numbers, and so fixes its election timeout. */
+  readonly electionJitters?: Readonly<Record<string, number>>;
   readonly snapshotEvery: number;
   readonly keepEntries: number;
   readonly maxAppendBytes: number;

@@ -1,3 +1,4 @@
+import type { MembershipChange } from '../../src/core/configuration';
 import type { Rng } from './rng';
 import type { FaultProfile } from './fault-profile';
 
@@ -14,11 +15,14 @@ export type ActionPayload =
   | { readonly kind: 'cut-leader'; readonly ways: 'in' | 'out' | 'both'; readonly forMs: number }
   | { readonly kind: 'pause'; readonly node: string; readonly forMs: number }
   | { readonly kind: 'slow-disk'; readonly node: string; readonly forMs: number }
+  /** Writes that begin during the fault finish just after it. Only scenarios use it. */
+  | { readonly kind: 'stall-disk'; readonly node: string; readonly forMs: number }
   | { readonly kind: 'transfer'; readonly to: string | undefined }
   /** Sends `node` a forged or corrupted message. */
   | { readonly kind: 'forge'; readonly node: string; readonly from: string; readonly changeSeed: number }
   /** A seeded choice among the membership changes possible at that time. */
-  | { readonly kind: 'change'; readonly changeSeed: number };
+  | { readonly kind: 'change'; readonly changeSeed: number }
+  | { readonly kind: 'given-change'; readonly change: MembershipChange };
 
 /** Crash during the next write: before it, with a torn tail, or after it but before its completion is reported. */
 export type CrashPoint = 'lost' | 'torn' | 'durable';

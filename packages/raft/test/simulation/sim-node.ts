@@ -57,6 +57,7 @@ export class SimNode {
   private writing: WriteBatch | undefined;
   private pausedUntilMs = 0;
   private slowUntilMs = 0;
+  private stalledUntilMs = 0;
   private crashAtWrite: Armed | undefined;
   private tickAtMs = Number.POSITIVE_INFINITY;
   private readonly speed: number;
@@ -82,12 +83,7 @@ export class SimNode {
     readonly id: string,
     private readonly world: SimContext,
   ) {
-    const { rng, faults } = world;
-    // Favor the maximum drift, where a lease has no margin.
-    const drift = rng.chance(0.5)
-      ? rng.pick([-faults.clockDrift, faults.clockDrift])
-      : rng.between(-faults.clockDrift, faults.clockDrift);
-    this.speed = 1 + drift;
+    this.speed = 1 + driftOf(id, world);
   }
 
   get appliedIndex(): number {
@@ -116,9 +112,13 @@ export class SimNode {
     return this.world.eventQueue.nowMs * this.speed;
   }
 
+  private random(): number {
+    return this.world.faults.electionJitters?.[this.id] ?? this.world.rng.next();
+  }
+
   start(): void {
     if (this.state !== undefined) return;
-    const { core, rng, faults, founders } = this.world;
+    const { core, faults, founders } = this.world;
     const recovered = this.disk.read();
     const options = {
       id: this.id,
@@ -133,7 +133,7 @@ export class SimNode {
       maxClockDrift: faults.clockDrift,
     };
     this.world.trace?.(`${this.id} starts in term ${recovered.hardState.term}`);
-    this.state = core.createState(options, recovered, this.nowMs(), rng.next());
+    this.state = core.createState(options, recovered, this.nowMs(), this.random());
     this.batcher = new core.WriteBatcher();
     this.incarnation++;
     this.value = 0;
@@ -185,10 +185,16 @@ export class SimNode {
     this.slowUntilMs = this.world.eventQueue.nowMs + forMs;
   }
 
+  stallDisk(forMs: number): void {
+    this.world.trace?.(`the disk of ${this.id} stalls for ${Math.round(forMs)} ms`);
+    this.stalledUntilMs = this.world.eventQueue.nowMs + forMs;
+  }
+
   /** Clears all faults. */
   runRecovery(): void {
     this.pausedUntilMs = 0;
     this.slowUntilMs = 0;
+    this.stalledUntilMs = 0;
     this.crashAtWrite = undefined;
     this.start();
   }
@@ -228,10 +234,10 @@ export class SimNode {
   }
 
   private handle(what: EventPayload): void {
-    const { core, rng, checker } = this.world;
+    const { core, checker } = this.world;
     const state = this.state as RaftState;
     const now = this.nowMs();
-    const effects = core.step(state, { what, now, random: rng.next() });
+    const effects = core.step(state, { what, now, random: this.random() });
     // Late messages of an earlier term are rejected.
     if (what.kind === 'message' && isFromLeader(what.message) && what.message.term === state.term) this.ledMs = now;
     for (const effect of effects) this.perform(state, effect);
@@ -359,7 +365,8 @@ export class SimNode {
     this.writing = batch;
     const { incarnation, crashAtWrite } = this;
     const slow = eventQueue.nowMs < this.slowUntilMs ? rng.between(5, 200) : 0;
-    eventQueue.after(slow + rng.between(0, faults.maxSyncMs), () => {
+    const stalled = Math.max(0, this.stalledUntilMs - eventQueue.nowMs);
+    eventQueue.after(stalled + slow + rng.between(0, faults.maxSyncMs), () => {
       if (incarnation !== this.incarnation) return;
       if (crashAtWrite !== undefined) this.crashFor(crashAtWrite.forMs, crashAtWrite.when);
       else this.written(batch);
@@ -408,4 +415,11 @@ function bytesOf(value: number): Buffer {
 function torn(batch: WriteBatch, rng: Rng): WriteBatch {
   if (batch.snapshot !== undefined || batch.base !== undefined || batch.entries.length === 0) return batch;
   return { ...batch, entries: batch.entries.slice(0, rng.whole(0, batch.entries.length - 1)) };
+}
+
+function driftOf(id: string, { rng, faults }: SimContext): number {
+  const { clockDrift, slowClock } = faults;
+  if (slowClock !== undefined) return id === slowClock ? -clockDrift : clockDrift;
+  // Favor the maximum drift, where a lease has no margin.
+  return rng.chance(0.5) ? rng.pick([-clockDrift, clockDrift]) : rng.between(-clockDrift, clockDrift);
 }

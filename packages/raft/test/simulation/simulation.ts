@@ -254,10 +254,14 @@ class Simulation implements SimContext {
         return this.nodes.get(action.node)?.pause(action.forMs);
       case 'slow-disk':
         return this.nodes.get(action.node)?.slowDisk(action.forMs);
+      case 'stall-disk':
+        return this.nodes.get(action.node)?.stallDisk(action.forMs);
       case 'transfer':
         return this.leaders().forEach((node) => node.deliver({ kind: 'transfer', to: action.to }));
       case 'change':
         return this.change(action.changeSeed);
+      case 'given-change':
+        return this.leaders().forEach((node) => node.deliver({ kind: 'change', change: action.change }));
       case 'forge':
         return this.forge(action);
       default:
@@ -362,7 +366,7 @@ function forgedMessage(rng: Rng): Message {
   ]);
 }
 
-function memberOf(id: string): Member {
+export function memberOf(id: string): Member {
   return { id, address: `${id}:1` };
 }
 

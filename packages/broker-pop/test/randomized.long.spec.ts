@@ -13,9 +13,27 @@ interface Life {
 
 const GOOD: Life = { lost: [], skipped: [], restless: [] };
 const INVISIBLE_MS = 3000;
+const STEPS = 120;
+/** Long enough for one pass of the task that commits offsets. */
+const SETTLED_MS = 150;
 
-/** Runs random acks, missing and late acks, failovers and power losses, followed by a fault-free period. */
-async function runScenario(seed: number, order: boolean, merge: boolean): Promise<Life> {
+type Step = 'send' | 'pop' | 'ack' | 'consumer crash' | 'failover' | 'power loss' | 'wait' | 'settle';
+
+/** @param dice in [0, 40) */
+function stepOf(dice: number): Step {
+  if (dice < 12) return 'send';
+  if (dice < 24) return 'pop';
+  if (dice < 32) return 'ack';
+  if (dice < 33) return 'consumer crash';
+  if (dice < 34) return 'failover';
+  return dice < 35 ? 'power loss' : 'wait';
+}
+
+/**
+ * Runs random acks, missing and late acks, failovers and power losses, followed by a fault-free period.
+ * @param script steps that are repeated instead of the random ones
+ */
+async function runScenario(seed: number, order: boolean, merge: boolean, script?: readonly Step[]): Promise<Life> {
   const work = new PopFixture({ enablePopBufferMerge: merge, enableRetryTopicV2: seed % 2 === 0 }, seed);
   const chance = (limit: number): number => Math.floor(work.world.random.next() * limit);
   await work.start();
@@ -34,27 +52,27 @@ async function runScenario(seed: number, order: boolean, merge: boolean): Promis
   };
   const counts: [number, number] = [0, 0];
   let held: PoppedMessage[] = [];
-  for (let step = 0; step < 120; step++) {
-    const deed = chance(40);
-    if (deed < 12) {
+  for (let index = 0; index < STEPS; index++) {
+    const step = script?.[index % script.length] ?? stepOf(chance(40));
+    if (step === 'send') {
       const queue = chance(2) as 0 | 1;
       const body = `${queue}-${counts[queue]++}`;
       await work.send('t', queue, body);
       // Sent messages are durable, so later faults affect only pop state.
       await work.until(work.store.log.sync());
       sent.push(body);
-    } else if (deed < 24) {
+    } else if (step === 'pop') {
       held.push(...take());
-    } else if (deed < 32) {
+    } else if (step === 'ack') {
       for (const one of held.splice(0, 1 + chance(4))) await ack(one);
-    } else if (deed < 33) {
+    } else if (step === 'consumer crash') {
       held = [];
-    } else if (deed < 34) {
+    } else if (step === 'failover') {
       work.takeOver();
-    } else if (deed < 35) {
+    } else if (step === 'power loss') {
       await work.losePower();
     } else {
-      await work.pass(chance(1500));
+      await work.pass(step === 'settle' ? SETTLED_MS : chance(1500));
     }
   }
   for (let round = 0; round < 40 && acked.size < sent.length; round++) {
@@ -83,14 +101,17 @@ it.each([
   240_000,
 );
 
-it('detects a broker that treats the log as durable too early', async () => {
-  // The injected bug.
-  const safeEnd = jest.spyOn(PopService.prototype as unknown as { safeEnd(): number }, 'safeEnd');
-  safeEnd.mockReturnValue(Infinity);
-  const lost: string[] = [];
-  for (let seed = 1; seed <= 40 && lost.length === 0; seed++) {
-    lost.push(...(await runScenario(seed, false, false)).lost);
-  }
-  safeEnd.mockRestore();
-  expect(lost.length).toBeGreaterThan(0);
-}, 240_000);
+/** Each power loss comes when the offsets may have been committed, but before the log's periodic flush. */
+const POWER_LOSS_AFTER_POP: readonly Step[] = ['send', 'pop', 'settle', 'power loss'];
+
+it.each(Array.from({ length: Number(process.env['BATONMQ_DEPTH'] ?? 1) }, (_, index) => index + 1))(
+  'detects a broker that treats the log as durable too early (seed %i)',
+  async (seed) => {
+    expect(await runScenario(seed, false, false, POWER_LOSS_AFTER_POP)).toEqual(GOOD);
+    // The injected bug.
+    const safeEnd = jest.spyOn(PopService.prototype as unknown as { safeEnd(): number }, 'safeEnd');
+    safeEnd.mockReturnValue(Infinity);
+    const { lost } = await runScenario(seed, false, false, POWER_LOSS_AFTER_POP).finally(() => safeEnd.mockRestore());
+    expect(lost.length).toBeGreaterThan(0);
+  },
+);

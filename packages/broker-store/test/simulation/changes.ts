@@ -33,14 +33,14 @@ async function becomeMaster(harness: Harness, writer: Writer): Promise<boolean> 
   return true;
 }
 
-/** Truncates the log at a record boundary, as a diverged slave does. */
-export async function truncate(harness: Harness, writer: Writer): Promise<void> {
-  const { history, store, prng } = harness;
+/**
+ * Truncates the log at a record boundary, as a diverged slave does.
+ * @param lastKept the index of the last record that stays; by default a random one
+ */
+export async function truncate(harness: Harness, writer: Writer, lastKept?: number): Promise<void> {
+  const { history, store } = harness;
   if (history.entries.length === 0 || harness.faulty || harness.hadFault) return;
-  const keep = prng.chance(0.7)
-    ? Math.max(0, history.entries.length - 1 - prng.int(6))
-    : prng.int(history.entries.length);
-  const { end } = history.entries[keep] as Entry;
+  const { end } = history.entries[lastKept ?? drawLastKept(harness)] as Entry;
   if (end < store.log.minOffset() || end > store.log.maxOffset()) return;
   harness.note(`cut at ${end} of ${store.log.maxOffset()}`);
   history.beginCut(end);
@@ -50,6 +50,11 @@ export async function truncate(harness: Harness, writer: Writer): Promise<void> 
   writer.forgetStream();
   history.endCut();
   harness.counts['cuts']!++;
+}
+
+function drawLastKept({ history, prng }: Harness): number {
+  const { length } = history.entries;
+  return prng.chance(0.7) ? Math.max(0, length - 1 - prng.int(6)) : prng.int(length);
 }
 
 function forgetEndsAbove(harness: Harness, end: number): void {

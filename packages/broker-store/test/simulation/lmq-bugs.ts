@@ -62,7 +62,8 @@ export const lmqBugs: readonly (Mutant & { readonly name: string; readonly runCo
   },
   {
     name: 'imported LMQ files are trusted after a crash',
-    runConfig: { ...LMQS, targets: { topics: 2, queues: 1 } },
+    // Recovery removes the units of the last log file from the exported files, before they are imported.
+    runConfig: script(['put to A', 'acknowledge', 'export LMQs and crash'], LMQS),
     file: 'lmq/recover-lmqs.ts',
     find: 'Math.min(filesCompleteTo, dispatcher.position)',
     replace: 'dispatcher.position',

@@ -2,7 +2,7 @@ import { lmqBugs } from './lmq-bugs';
 import { type Mutant, mutatedStore } from './mutant';
 import { simulate } from './simulation';
 import type { RunConfig } from './run-config';
-import { ASYNC_FLUSH, CONTROLLED, LARGE_FILES, RARE_QUEUE_SYNCS, SIX_QUEUES, script } from './scripts';
+import { ASYNC_FLUSH, CONTROLLED, LARGE_FILES, NO_MANIFEST, RARE_QUEUE_SYNCS, SIX_QUEUES, script } from './scripts';
 
 const DEPTH = Number(process.env['BATONMQ_DEPTH'] ?? 1);
 
@@ -10,10 +10,8 @@ interface Bug extends Mutant {
   readonly name: string;
   /** Matches the invariants that may catch it. */
   readonly caughtBy: RegExp;
-  /** With a script, every seed must catch the bug. Without one, random runs search for it. */
-  readonly runConfig?: Partial<RunConfig>;
-  /** Needs many random runs, so it runs only in `npm run test:deep`. */
-  readonly rare?: true;
+  /** A script with which every seed must catch the bug. */
+  readonly runConfig: Partial<RunConfig>;
   /** A second mutation that disables a safeguard which would mask the first. */
   readonly also?: Mutant;
 }
@@ -132,6 +130,8 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'the first undispatched record is skipped',
+    // The replay begins at offset 0, where a record must get its unit.
+    runConfig: script(['put to A', 'acknowledge', 'power loss'], NO_MANIFEST),
     file: 'recovery/recover.ts',
     find: 'if (header.physicalOffset >= dispatchFrom)',
     replace: 'if (header.physicalOffset > dispatchFrom + 1)',
@@ -209,7 +209,13 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'after a power loss queues count as written, as after a kill',
-    runConfig: { powerLosses: 1 },
+    // About one power loss in ten keeps the mark and the units of A, but drops the earlier units of B.
+    runConfig: script(
+      ['put to B', 'put to A', 'acknowledge', 'write queues', 'power loss'],
+      NO_MANIFEST,
+      RARE_QUEUE_SYNCS,
+      { steps: 300 },
+    ),
     file: 'store/written-mark.ts',
     find: 'line === this.line(Number(digits))',
     replace: 'true',
@@ -218,7 +224,8 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'queues count as written before they are',
-    runConfig: { powerLosses: 0 },
+    // One of the kills comes after the units of A are written, and before the earlier ones of B are.
+    runConfig: script(['put to B', 'put to A', 'acknowledge', 'kill soon', 'write queues', 'kill'], NO_MANIFEST),
     file: 'store/housekeeping.ts',
     find: '    this.round ??=',
     replace: '    this.advanceWrittenMark(dispatcher.position);\n    this.round ??=',
@@ -236,7 +243,11 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'rebuilt queues still count as written',
-    runConfig: { powerLosses: 0, interruptedStarts: 1, deletions: true, steps: 60 },
+    // Without A the mark fails its verification, so both queues are rebuilt. One of the kills comes after A is written
+    // and before B is. The mark then passes, because the verification begins at the first record of A.
+    runConfig: script(['delete topic', 'kill during the next start', 'kill'], NO_MANIFEST, {
+      setUp: ['put to B', 'put to A', 'wait'],
+    }),
     file: 'recovery/recover.ts',
     find: '    deps.invalidateMark();',
     replace: '',
@@ -244,7 +255,11 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'what the killed process wrote to queues counts as synced',
-    rare: true,
+    // The next process writes only to A, until the checkpoint has passed the records of B.
+    runConfig: script(
+      ['put to B', 'write queues', 'kill', 'wait', 'put to A', 'put to A', 'wait', 'put to A', 'wait', 'power loss'],
+      NO_MANIFEST,
+    ),
     file: 'recovery/recover.ts',
     find: '  queues.markUnsynced(from);',
     replace: '',
@@ -260,7 +275,19 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'units read ahead stay after a truncation of their queue',
-    rare: true,
+    // The units that the first check has read point at records of B in the second.
+    runConfig: script([
+      'put to A',
+      'put to A',
+      'put to A',
+      'wait',
+      'check',
+      'truncate half',
+      'put to B',
+      'put to A',
+      'wait',
+      'check',
+    ]),
     file: 'read/unit-windows.ts',
     find: 'window.removals === series.removals && ',
     replace: '',
@@ -301,28 +328,11 @@ it('the written mark is correct without verification', async () => {
 
 const SEEDS = Array.from({ length: DEPTH }, (_, index) => index + 1);
 
-describe.each(bugs.filter(({ runConfig }) => runConfig?.script !== undefined))(
-  '$name',
-  ({ caughtBy, runConfig, also, ...mutant }) => {
-    it.each(SEEDS)('is caught (seed %i)', async (seed) => {
-      const store = mutatedStore(mutant, ...(also === undefined ? [] : [also]));
-      const { why, counts } = await simulate(seed, store, runConfig);
-      expect(why).toMatch(caughtBy);
-      expect((await simulate(seed, undefined, { ...runConfig, steps: counts['repetitions'] })).why).toBe('');
-    });
-  },
-);
-
-const RANDOM_RUNS = 400;
-const unscripted = bugs.filter(({ runConfig, rare }) => runConfig?.script === undefined && (DEPTH > 1 || !rare));
-
-it.each(unscripted)('random runs catch: $name', async ({ caughtBy, runConfig, also, ...mutant }) => {
-  const store = mutatedStore(mutant, ...(also === undefined ? [] : [also]));
-  // LMQs take operations away from the other queues, so only their own bugs run with them.
-  const options = { enableLmq: false, ...runConfig?.options };
-  let why = '';
-  for (let seed = 1; seed <= RANDOM_RUNS && why === ''; seed++) {
-    ({ why } = await simulate(seed, store, { ...runConfig, options }));
-  }
-  expect(why).toMatch(caughtBy);
+describe.each(bugs)('$name', ({ caughtBy, runConfig, also, ...mutant }) => {
+  it.each(SEEDS)('is caught (seed %i)', async (seed) => {
+    const store = mutatedStore(mutant, ...(also === undefined ? [] : [also]));
+    const { why, counts } = await simulate(seed, store, runConfig);
+    expect(why).toMatch(caughtBy);
+    expect((await simulate(seed, undefined, { ...runConfig, steps: counts['repetitions'] })).why).toBe('');
+  });
 });

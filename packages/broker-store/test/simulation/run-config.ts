@@ -5,6 +5,8 @@ import { ALL_TARGETS, type QueueTargets } from './records';
 /** A step of a scripted run; see `Run.perform`. */
 export type Step =
   | 'put'
+  | 'put to A'
+  | 'put to B'
   | 'tick'
   | 'acknowledge'
   | 'confirm'
@@ -13,6 +15,7 @@ export type Step =
   | 'expire'
   | 'check'
   | 'truncate'
+  | 'truncate half'
   | 'change role'
   | 'delete topic'
   | 'delete LMQ'
@@ -21,6 +24,8 @@ export type Step =
   | 'kill'
   | 'power loss'
   | 'kill and lose LMQs'
+  | 'export LMQs and crash'
+  | 'kill during the next start'
   | 'kill soon';
 
 /** The random configuration of one run, printed with its seed. */
@@ -31,6 +36,10 @@ export interface RunConfig {
   readonly steps: number;
   /** Replaces the random steps. */
   readonly script?: readonly Step[];
+  /** Steps that run once, before `script`. */
+  readonly setUp?: readonly Step[];
+  /** Whether `manifest.json` is missing at every restart. */
+  readonly losesManifest?: boolean;
   /** Probability that a write triggers background writeback. */
   readonly writeBackRate: number;
   /** Fraction of unclean restarts that are power losses. */

@@ -53,3 +53,5 @@ export const LARGE_FILES: Partial<RunConfig> = { options: { mappedFileSizeCommit
 export const RARE_QUEUE_SYNCS: Partial<RunConfig> = { options: { flushConsumeQueueThoroughInterval: 600_000 } };
 /** Recovery resumes at the last unit of any queue, which hides missing units if there is only one queue. */
 export const SIX_QUEUES: Partial<RunConfig> = { targets: { topics: 2, queues: 3 } };
+/** Recovery rebuilds the queues that lack what the manifest lists, which hides other ways of losing units. */
+export const NO_MANIFEST: Partial<RunConfig> = { losesManifest: true };

@@ -77,6 +77,7 @@ class Run {
 
   private async follow(script: readonly Step[]): Promise<void> {
     const { harness } = this;
+    for (const step of harness.runConfig.setUp ?? []) await this.perform(step, 0);
     for (let repetition = 0; repetition < harness.runConfig.steps; repetition++) {
       harness.counts['repetitions'] = repetition + 1;
       for (const step of script) {
@@ -90,6 +91,8 @@ class Run {
     const { harness, writer } = this;
     const steps: Record<Step, () => Promise<unknown> | void> = {
       put: () => writer.put(),
+      'put to A': () => writer.putTo('A'),
+      'put to B': () => writer.putTo('B'),
       // Long enough to write what was put and to begin its sync, but not to finish that.
       tick: () => harness.pass(0.02),
       acknowledge: () => writer.acknowledge(harness.history.end),
@@ -100,6 +103,7 @@ class Run {
       wait: () => harness.pass(4000),
       check: () => harness.dispatched().then(() => checkAll(harness)),
       truncate: () => truncate(harness, writer),
+      'truncate half': () => truncate(harness, writer, Math.floor(harness.history.entries.length / 2)),
       'change role': () => changeRole(harness, writer),
       'delete topic': () => deleteTopic(harness),
       'delete LMQ': () => deleteLmq(harness),
@@ -111,17 +115,29 @@ class Run {
       kill: () => this.restart('kill'),
       'power loss': () => this.restart('power'),
       'kill and lose LMQs': () => this.killAndDelete('lmqindex'),
-      // Each repetition dies one file operation later.
+      'export LMQs and crash': () => this.exportAndCrash(),
+      // With these two, each repetition dies one file operation later.
+      'kill during the next start': () => harness.armDeath(1 + repetition),
       'kill soon': () => harness.armDeath(1 + (repetition % 30)),
     };
     return steps[step]();
   }
 
-  private killAndDelete(directory: string): void {
+  private killAndDelete(name: string): void {
     const { machine } = this.harness;
     this.harness.die('kill');
-    machine.boot().files.removeTree(`${ROOT}/${directory}`);
+    machine.boot().files.removeTree(`${ROOT}/${name}`);
     machine.kill();
+  }
+
+  /** Leaves the store as RocketMQ does if it opens it after an export, and crashes. */
+  private async exportAndCrash(): Promise<void> {
+    const { harness } = this;
+    await harness.stop();
+    await harness.exportLmqs();
+    harness.die('kill');
+    harness.machine.boot().files.open(`${ROOT}/abort`, 'create').close();
+    harness.machine.kill();
   }
 
   private async step(): Promise<void> {
@@ -171,6 +187,7 @@ class Run {
     const how = harness.howToDie;
     harness.counts[{ stop: 'stops', kill: 'kills', power: 'powerLosses' }[how]]!++;
     if (harness.faulty) harness.heal();
+    if (harness.runConfig.losesManifest === true) this.killAndDelete('manifest.json');
     let power = how === 'power';
     await harness.openUntilUp(() => {
       power ||= harness.howToDie === 'power';

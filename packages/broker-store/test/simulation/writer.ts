@@ -2,7 +2,7 @@ import type { RejectedPut } from '../../src/index';
 import { message } from '../store-fixture';
 import { InvariantViolation } from './invariant-violation';
 import type { Entry } from './history';
-import { KEYS, MasterFeed, TOPICS, batchBody, drawMessage } from './records';
+import { type GeneratedMessage, KEYS, MasterFeed, TOPICS, batchBody, drawMessage } from './records';
 import type { Harness } from './harness';
 import { assignedOffsets, drawLmqs, lmqProperties } from './lmqs';
 
@@ -42,6 +42,15 @@ export class Writer {
     for (let count = 0; count < 6 && this.harness.machine.running; count++) this.putOne();
   }
 
+  /** As a master, writes several plain messages to queue 0 of a topic. */
+  putTo(topic: string): void {
+    const { history, machine } = this.harness;
+    for (let count = 0; count < 6 && machine.running; count++) {
+      const body = history.nextBody(200);
+      this.putOne({ input: message(topic, 0, body), key: undefined, numbered: true, body });
+    }
+  }
+
   private async promise(end: number): Promise<void> {
     const { runConfig, prng } = this.harness;
     if ((await this.acknowledge(end)) && runConfig.role === 'controlled' && prng.chance(0.7)) this.confirm();
@@ -78,10 +87,11 @@ export class Writer {
 
   // ---- as a master ----
 
-  private putOne(): number {
+  private putOne(given?: GeneratedMessage): number {
     const { harness } = this;
     harness.lostByFault();
-    const drawn = drawMessage(harness.prng, harness.history, harness.runConfig.targets, harness.fileSize - 700);
+    const drawn =
+      given ?? drawMessage(harness.prng, harness.history, harness.runConfig.targets, harness.fileSize - 700);
     const { input } = drawn;
     const names = harness.hasLmqs && drawn.numbered ? drawLmqs(harness.prng, input.topic) : [];
     const result = harness.store.put({ ...input, properties: input.properties + lmqProperties(names) });

@@ -16,7 +16,8 @@ export class Losses {
   private readonly elections: Election[] = [];
   private readonly lostPlaces = new Set<string>();
   private guarantee: Guarantee | undefined;
-  private logs: readonly WrittenRecords[] = [];
+  private logs: readonly Pick<WrittenRecords, 'all' | 'takeDiscarded'>[] = [];
+  private mayContinueCutOff = false;
 
   /** @param inspect runs a function that reads the brokers' logs */
   constructor(
@@ -24,10 +25,14 @@ export class Losses {
     private readonly inspect = <T>(read: () => T): T => read(),
   ) {}
 
-  /** Until this is called, nothing may be lost. */
-  allow(guarantee: Guarantee, logs: readonly WrittenRecords[]): void {
+  /**
+   * Until this is called, nothing may be lost.
+   * @param mayContinueCutOff whether the brokers' settings let a master serve while it is cut off
+   */
+  allow(guarantee: Guarantee, logs: Losses['logs'], mayContinueCutOff: boolean): void {
     this.guarantee = guarantee;
     this.logs = logs;
+    this.mayContinueCutOff = mayContinueCutOff;
   }
 
   /** Call for each election that names a master, in order. */
@@ -69,6 +74,21 @@ export class Losses {
       );
       return ack?.isCutOff === true && isReplaced;
     });
+  }
+
+  /**
+   * Whether only masters that had been replaced, and continued cut off, put this message into its topic. Such a master
+   * cannot know of a recall or rollback that its successor has confirmed.
+   */
+  isOnlyFromReplacedMasters(topic: string, body: string): boolean {
+    if (!this.mayContinueCutOff) return false;
+    const isCopy = (record: WrittenRecord): boolean => record.message.topic === topic && isOf(record, topic, body);
+    const copies = this.logs.flatMap(({ all }) => all.filter(isCopy));
+    const wasReplaced = ({ group, broker, epoch, atMs }: WrittenRecord): boolean =>
+      this.elections.some(
+        (one) => one.group === group && one.epoch > epoch && one.elected !== broker && one.atMs < atMs,
+      );
+    return copies.length > 0 && copies.every(wasReplaced);
   }
 
   /** Whether a lost record had this queue offset, in the first replica group. */

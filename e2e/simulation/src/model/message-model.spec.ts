@@ -1,25 +1,28 @@
 import type { Fault } from '../faults/fault';
 import { Disruptions } from './disruptions';
+import { GUARANTEES, type Guarantee } from './guarantees';
 import { Losses } from './losses';
 import { MessageModel } from './message-model';
+import type { WrittenRecord } from './written-records';
 
 function setUp() {
   const clock = { ms: 1000 };
   const now = (): number => clock.ms;
   const disruptions = new Disruptions(now);
   const fail = jest.fn();
+  const losses = new Losses(disruptions);
   const model = new MessageModel({
     name: 't',
     now,
     disruptions,
-    losses: new Losses(disruptions),
+    losses,
     fail,
     expiredUntilMs: () => -1,
     note() {},
     eventually() {},
   });
   const group = model.subscribe('g');
-  return { clock, disruptions, fail, model, group, deliver: () => group.deliver(Buffer.from('m-0')) };
+  return { clock, disruptions, losses, fail, model, group, deliver: () => group.deliver(Buffer.from('m-0')) };
 }
 
 it.each<[Fault['kind'] | undefined, number, boolean]>([
@@ -135,4 +138,30 @@ it('reports unknown, early and cancelled messages', () => {
   deliver();
   group.problems();
   expect(fail.mock.calls.join()).toMatch(/never sent.*too early.*cancelled/);
+});
+
+describe('a recalled message that is delivered', () => {
+  const ELECTION_MS = 500;
+  const replaced = { broker: 'broker-1', epoch: 1, atMs: ELECTION_MS + 1 };
+  const notYetReplaced = { broker: 'broker-1', epoch: 1, atMs: ELECTION_MS - 1 };
+  const successor = { broker: 'broker-2', epoch: 2, atMs: ELECTION_MS + 1 };
+
+  it.each([
+    ['by a replaced master that may continue cut off', [replaced], true, true],
+    ['by a replaced master that may not', [replaced], false, false],
+    ['before the election', [notYetReplaced], true, false],
+    ['by the successor too', [replaced, successor], true, false],
+  ])('%s', (_, writers, mayContinueCutOff, isAllowed) => {
+    const { losses, fail, model, group, deliver } = setUp();
+    const message = { topic: 't', body: Buffer.from('m-0'), properties: new Map<string, string>() };
+    const all = writers.map((writer) => ({ group: 'a', ...writer, message }) as unknown as WrittenRecord);
+    losses.allow(GUARANTEES[0] as Guarantee, [{ all, takeDiscarded: () => [] }], mayContinueCutOff);
+    const brokers = { former: 'broker-1', elected: 'broker-2', compared: [] };
+    losses.elected({ group: 'a', epoch: 2, atMs: ELECTION_MS, kind: 'failover', ...brokers });
+
+    model.add().state = 'cancelled';
+    group.commit(deliver());
+    group.problems();
+    expect(fail).toHaveBeenCalledTimes(isAllowed ? 0 : 1);
+  });
 });

@@ -176,7 +176,8 @@ export class GroupModel {
           problems.push(`${body} is not due yet`);
         }
       } else if (state === 'cancelled') {
-        this.context.fail(`${this.group} received cancelled message ${body}`);
+        const isPermitted = this.context.losses.isOnlyFromReplacedMasters(this.topic, body);
+        if (!isPermitted) this.context.fail(`${this.group} received cancelled message ${body}`);
       } else if (!consumption.processed && !this.mayBeGone(message)) {
         problems.push(`${body} was not redelivered to ${this.group}`);
       }

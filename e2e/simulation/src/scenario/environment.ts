@@ -3,7 +3,7 @@ import { capabilities } from '@batonmq/capabilities';
 import { BROKER_NAME, SimulatedCluster, type SimulatedNode } from '@batonmq/testing';
 import { History } from '../history';
 import { Disruptions } from '../model/disruptions';
-import { guaranteeOf } from '../model/guarantees';
+import { guaranteeOf, mayContinueCutOff } from '../model/guarantees';
 import { Losses } from '../model/losses';
 import { WrittenRecords } from '../model/written-records';
 import type { Workload } from '../workloads/workload';
@@ -106,7 +106,8 @@ export class Environment {
     if (this.has('power-loss-of-set') || this.has('site-restart') || this.has('unclean-elections')) {
       await Promise.all(brokers.map(({ store }) => store.log.sync()));
     }
-    this.losses.allow(guaranteeOf((brokers[0] as Broker).core.config), this.logs);
+    const { config } = (brokers[0] as Broker).core;
+    this.losses.allow(guaranteeOf(config), this.logs, mayContinueCutOff(config, this.cluster.controllers.length));
   }
 
   /** Reports every change of master to `disruptions` from now on. */

@@ -29,3 +29,4 @@ export type { TopicSize } from './views/topic-detail';
 export type { ControllerView, ServerView, ReplicaGroupView, ReplicaView } from './views/topology';
 export type { TopicGroup } from './views/topic-groups';
 export { lagOf } from './lag';
+export { isSecretKey } from './secret-keys';

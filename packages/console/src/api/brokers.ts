@@ -1,11 +1,10 @@
+import { isSecretKey } from '@batonmq/admin/internals';
 import * as v from 'valibot';
 import { ConsoleError } from '../errors';
 import type { Workspace } from '../workspace/workspace';
 import { endpoint, text } from './endpoint';
 
 const input = v.strictObject({ address: text });
-/** RocketMQ's brokers return these with their configuration. */
-const SECRET_KEYS = /password|secret|credential|accessKey|AuthenticationUser|ExporterHeader/i;
 
 /** The console connects only to nodes that the cluster names. */
 async function replicaAt({ topology }: Workspace, address: string) {
@@ -29,7 +28,7 @@ export const brokerQueries = {
   brokerConfig: endpoint(input, async (workspace, { address }) => {
     await replicaAt(workspace, address);
     const settings = [...(await workspace.admin.brokers.config(address))]
-      .filter(([key]) => !SECRET_KEYS.test(key))
+      .filter(([key]) => !isSecretKey(key))
       .map(([key, value]) => ({ key, value }));
     return { settings: settings.sort((a, b) => (a.key < b.key ? -1 : 1)) };
   }),

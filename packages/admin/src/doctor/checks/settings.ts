@@ -1,3 +1,4 @@
+import { isSecretKey } from '../../secret-keys';
 import { finding, type Check, type Finding } from '../finding';
 import { shortList } from '../short-list';
 import type { BrokerSnapshot } from '../snapshot';
@@ -72,8 +73,8 @@ function differencesOf(brokers: readonly BrokerSnapshot[]): [name: string, Diffe
   });
 }
 
-const settingsOf = ({ values }: Difference): string =>
-  values.map(({ address, value }) => `${address} has "${value}"`).join(', ');
+const settingsOf = ({ key, values }: Difference): string =>
+  isSecretKey(key) ? 'not shown' : values.map(({ address, value }) => `${address} has "${value}"`).join(', ');
 
 /** Reports differences that are known to do harm. */
 export const configurations: Check = ({ brokers }) =>

@@ -79,6 +79,28 @@ it('a clock that is behind for a while delivers nothing early and loses nothing'
   expect(await at.drain(15_000)).toEqual(['timer']);
 });
 
+it.each([
+  ['ahead at its send', YEAR_MS],
+  ['behind after its send', 0],
+])('a message that is too large to be rolled is kept if the clock is %s', async (_, aheadMs) => {
+  const at = await PopScenario.start({}, 1);
+  at.shiftClocks(aheadMs);
+  const dueMs = nowOf(at) + 60_000;
+  const isAccepted = (padding: number): Promise<boolean> =>
+    at.send('largest', { TIMER_DELIVER_MS: String(dueMs), PADDING: 'x'.repeat(padding) }).then(
+      () => true,
+      () => false,
+    );
+  let padding = 32_767;
+  while (!(await isAccepted(padding))) padding -= 5;
+  await at.pass(500);
+  at.shiftClocks(-YEAR_MS);
+  await at.send('ordinary', { TIMER_DELIVER_MS: String(nowOf(at) + 15_000) });
+  expect(await at.drain(18_000)).toEqual(['ordinary']);
+  at.shiftClocks(dueMs - 3000 - nowOf(at));
+  expect(await at.drain(8000)).toEqual(['largest']);
+});
+
 it('a file that was completed during a slip expires, and doctor warns of the store times', async () => {
   const at = await start();
   const admin = new Admin({ host: at.cluster.client('operator'), nameServers: at.cluster.namesrvAddress });

@@ -185,6 +185,11 @@ export class TimerLeader implements Leader<TimerProgress> {
         this.progress = withRange(this.progress, partOfSlot(slotMs, delivery.doneBelow));
       }
     }
+    if (outcome === 'blocked' && delivery.range.rollsAll === true) {
+      // A slot that is not due must not hold up those that become due.
+      this.delivery = undefined;
+      this.round = undefined;
+    }
     if (outcome !== 'done') return outcome === 'more' ? 0 : RETRY_MS;
     const oldest = Math.min(this.deps.timers.wheel.oldest?.firstPhy ?? Infinity, this.log.appliedOffset);
     this.progress = withRange(withRange(this.progress, wholeSlot(slotMs, below)), [ALL_SLOTS, oldest]);

@@ -1,8 +1,8 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
-import { decodeMessage, type StoredMessage } from '@batonmq/message';
+import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
 import { isForDeletedTopic, withoutDeletedLmqs, type TopicDeletions } from '../../core/records/destination';
-import type { LeaderLog } from '../../state/state-machine';
+import type { LeaderLog, PutOutcome } from '../../state/state-machine';
 import { isDelivered } from './delivered-copies';
 import { slotTime } from './files/slot-assignment';
 import type { TimerStore } from './files/timer-store';
@@ -74,7 +74,7 @@ export class TimerOutput implements SlotPorts {
   deliver(message: StoredMessage, roll: boolean): boolean {
     const { timers } = this.deps;
     if (!roll && this.twins.take(message)) return true;
-    if (!this.put(message, roll, String(slotTime(message.storeTimestamp, timers.shape.precisionMs)))) return false;
+    if (!this.putOrDrop(message, roll, this.enqueueMsOf(message))) return false;
     const record = roll ? undefined : timedRecordOf(message);
     if (record !== undefined && timers.isLinkedTwice(record)) this.twins.add(message);
     return true;
@@ -82,7 +82,12 @@ export class TimerOutput implements SlotPorts {
 
   /** Delivers a message ahead of its slot. @returns false if the store is rejecting writes */
   deliverAtOnce(message: StoredMessage): boolean {
-    return this.put(message, false, NEVER_IN_WHEEL);
+    return this.putOrDrop(message, false, NEVER_IN_WHEEL);
+  }
+
+  /** Rolls a message whose slot is not due. It is never dropped, because that slot can still deliver it. */
+  rollEarly(message: StoredMessage): PutOutcome {
+    return this.put(message, true, this.enqueueMsOf(message));
   }
 
   deleted(): void {
@@ -103,18 +108,30 @@ export class TimerOutput implements SlotPorts {
     }
   }
 
-  private put(stored: StoredMessage, roll: boolean, enqueueMs: string): boolean {
-    const { host, store, topics, counts } = this.deps;
+  private enqueueMsOf({ storeTimestamp }: StoredMessage): string {
+    return String(slotTime(storeTimestamp, this.deps.timers.shape.precisionMs));
+  }
+
+  /** @returns false if the store is rejecting writes */
+  private putOrDrop(message: StoredMessage, roll: boolean, enqueueMs: string): boolean {
+    const { host, counts } = this.deps;
+    const outcome = this.put(message, roll, enqueueMs);
+    if (outcome !== 'illegal') return outcome === 'stored';
+    counts.dropped++;
+    const topic = propertyOf(message.properties, 'REAL_TOPIC');
+    host.log.error({ topic, queueOffset: message.queueOffset }, 'dropping illegal timer message');
+    return true;
+  }
+
+  private put(stored: StoredMessage, roll: boolean, enqueueMs: string): PutOutcome {
+    const { store, topics, counts } = this.deps;
     const message = withoutDeletedLmqs(topics, stored);
     const copy = copyOf(message, roll, enqueueMs, this.log.now().wallMs);
-    if (this.mayHaveJavaCopy(message) && isDelivered(store, message, copy.topic, roll)) return true;
+    if (this.mayHaveJavaCopy(message) && isDelivered(store, message, copy.topic, roll)) return 'stored';
     let outcome = this.log.put(copy);
     if (outcome === 'illegal') outcome = this.log.put(bareCopyOf(message, roll));
     if (outcome === 'stored') counts[roll ? 'rolled' : 'delivered']++;
-    if (outcome !== 'illegal') return outcome === 'stored';
-    counts.dropped++;
-    host.log.error({ topic: copy.topic, queueOffset: message.queueOffset }, 'dropping illegal timer message');
-    return true;
+    return outcome;
   }
 
   private mayHaveJavaCopy(message: StoredMessage): boolean {

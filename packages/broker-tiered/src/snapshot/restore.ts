@@ -112,6 +112,7 @@ async function restore(core: BrokerCore, bucket: Bucket, options: RestoreOptions
   host.files.replace(restoreMarker(config), '');
   await core.start();
   try {
+    store.format.raiseTo(snapshot.header.storeFormat);
     installTables(core, point);
     await copyLog(
       core,

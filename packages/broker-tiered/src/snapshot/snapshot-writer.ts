@@ -42,7 +42,13 @@ export class SnapshotWriter {
     const crc = await this.session.run(this.encodeContent(lines));
     const logEnd = store.log.maxOffset();
     if (this.written === `${logEnd} ${crc}`) return;
-    const header = { takenMs: host.clock.wallMs(), fileSize: store.log.fileSize, logEnd, heldFrom };
+    const header = {
+      storeFormat: store.format.written,
+      takenMs: host.clock.wallMs(),
+      fileSize: store.log.fileSize,
+      logEnd,
+      heldFrom,
+    };
     const { history, epoch } = catalog.state;
     const path = snapshotsFolder(history) + snapshotName(epoch, this.sequence++, logEnd);
     lines.unshift(encodePart({ header }));

@@ -1,5 +1,5 @@
 import { nodeHost } from '@batonmq/host';
-import { runToCompletion } from '@batonmq/host/internals';
+import { FORMAT_VERSION, runToCompletion } from '@batonmq/host/internals';
 import { FRAME_HEADER_BYTES, payloadOf } from '../format/frame';
 import { decodeSnapshot, encodePart, encodeSnapshot } from './snapshot';
 
@@ -12,6 +12,18 @@ describe.each([undefined, 'secret'])('a snapshot with the secret %s', (secret) =
   it('is encoded in steps', () => {
     expect(encode().next()).toEqual({ done: false });
     expect(decodeSnapshot(host, 'path', runToCompletion(encode()), secret).rows).toEqual(rows);
+  });
+
+  it('is rejected if its store had a newer format', () => {
+    const header = { storeFormat: FORMAT_VERSION + 1, takenMs: 0, fileSize: 1024, logEnd: 0, heldFrom: 0 };
+    const object = runToCompletion(encodeSnapshot(host, 'path', [encodePart({ header })], secret));
+    expect(() => decodeSnapshot(host, 'path', object, secret)).toThrow(`it has format ${FORMAT_VERSION + 1}`);
+  });
+
+  it('does not blame the secret for an unknown encoding', () => {
+    const object = runToCompletion(encode());
+    object[FRAME_HEADER_BYTES] = 3;
+    expect(() => decodeSnapshot(host, 'path', object, secret)).toThrow('the unknown encoding 3');
   });
 
   it('is rejected if whole frames are missing', () => {

@@ -1,7 +1,7 @@
 import type { MetadataChange } from '@batonmq/broker';
 import type { QueueEnd } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
-import type { Steps } from '@batonmq/host/internals';
+import { FORMAT_VERSION, RELEASE, type Steps } from '@batonmq/host/internals';
 import { TieredError, corruptObject } from '../errors';
 import { FRAME_HEADER_BYTES, payloadOf, sealFrame } from '../format/frame';
 
@@ -13,6 +13,8 @@ const TAG_BYTES = 16;
 const BYTES_PER_STEP = 1 << 20;
 
 export interface SnapshotHeader {
+  /** The format of the master's store, and so of the tables and the log (docs/decisions/0042-format-version.md). */
+  readonly storeFormat: number;
   readonly takenMs: number;
   readonly fileSize: number;
   /** The end of the commit log. The consumer offsets depend on nothing beyond it. */
@@ -83,6 +85,7 @@ function nonceOf({ checksums }: SnapshotHost, head: Buffer, index: number): Buff
 /** @param object verified frames @throws TieredError TIERED_RESTORE, TIERED_CORRUPT */
 export function decodeSnapshot(host: SnapshotHost, path: string, object: Buffer, secret: string | undefined): Snapshot {
   const head = payloadOf(object);
+  if (head[0] !== PLAIN && head[0] !== ENCRYPTED) throw fromLaterRelease(path, `the unknown encoding ${head[0]}`);
   const key = keyOf(host, secret ?? '');
   const parts: SnapshotPart[] = [];
   for (let at = FRAME_HEADER_BYTES + head.length; at < object.length;) {
@@ -93,7 +96,11 @@ export function decodeSnapshot(host: SnapshotHost, path: string, object: Buffer,
         hint: 'set tieredSnapshotSecret to the value that the group had',
       });
     }
-    parts.push(JSON.parse(String(line)) as SnapshotPart);
+    const part = JSON.parse(String(line)) as SnapshotPart;
+    // The header is the first line, so nothing of a newer format is parsed.
+    const format = part.header?.storeFormat ?? 0;
+    if (format > FORMAT_VERSION) throw fromLaterRelease(path, `format ${format}, expected at most ${FORMAT_VERSION}`);
+    parts.push(part);
     at += FRAME_HEADER_BYTES + payload.length;
   }
   const count = head.readUInt32BE(COUNT_AT);
@@ -105,6 +112,11 @@ export function decodeSnapshot(host: SnapshotHost, path: string, object: Buffer,
     queueEnds: parts.flatMap(({ queueEnds = [] }) => queueEnds),
   };
 }
+
+const fromLaterRelease = (path: string, found: string): TieredError =>
+  new TieredError('TIERED_RESTORE', `BatonMQ ${RELEASE} cannot read snapshot ${path}: it has ${found}`, {
+    hint: 'restore with the release that wrote it, or a later one',
+  });
 
 /** The secret is random text, not a password, so one HMAC per half of the key is enough. */
 function keyOf({ checksums }: SnapshotHost, secret: string): Buffer {

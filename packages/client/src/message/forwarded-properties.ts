@@ -17,6 +17,9 @@ export const areForwarded = (properties: Properties | undefined): properties is 
 
 /** Removes the delay, retry and transaction state of the message from which the properties were taken. */
 export function withoutDeliveryState(properties: Properties): Properties {
-  const kept = Object.entries(properties).filter(([name]) => !NOT_COPIED.test(name) && !DELIVERY_HISTORY.test(name));
-  return Object.fromEntries(kept);
+  // A broker stores the offsets beside the names of the LMQs, so names without offsets come from the application.
+  const hasOwnLmqs = properties['INNER_MULTI_QUEUE_OFFSET'] === undefined;
+  const isKept = (name: string): boolean =>
+    name === 'INNER_MULTI_DISPATCH' ? hasOwnLmqs : !NOT_COPIED.test(name) && !DELIVERY_HISTORY.test(name);
+  return Object.fromEntries(Object.entries(properties).filter(([name]) => isKept(name)));
 }

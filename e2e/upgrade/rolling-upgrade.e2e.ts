@@ -157,22 +157,35 @@ test(`a rolling upgrade from ${origin} and its rollback lose nothing`, () =>
         await master.start();
         await groupWhen(admin, 'all are in sync again', inSync(3));
       };
-      // Brokers first: new ones under old controllers, and on the way back old ones under new controllers.
-      for (const isRollback of [false, true]) {
-        const by = isRollback ? build : undefined;
+      const replaceControllers = async (by: string | undefined): Promise<void> => {
+        for (const [index, peer] of peers.entries()) {
+          await replace(admin, peer, by, 'SIGTERM');
+          if (index === 1) await killMaster();
+        }
+      };
+      const replaceNameServer = async (by: string | undefined): Promise<void> => {
+        const [name] = names as [ServerProcess];
+        await name.kill('SIGTERM');
+        name.build = by;
+        await name.start();
+        await eventually(
+          LIMIT_MS,
+          'the brokers have registered',
+          async () => (await admin.brokers.find()).length === 3,
+        );
+      };
+      const replaceBrokers = async (by: string | undefined, isRollback: boolean): Promise<void> => {
         for (const [index, broker] of brokers.entries()) {
           await tables.grow();
           await replace(admin, broker, by, isRollback && index === 0 ? 'SIGKILL' : 'SIGTERM', tables.latestTopic);
           if (index === 1) await killMaster();
         }
-        for (const [index, peer] of peers.entries()) {
-          await replace(admin, peer, by, 'SIGTERM');
-          if (index === 1) await killMaster();
-        }
-        const [name] = names as [ServerProcess];
-        await name.kill('SIGTERM');
-        name.build = by;
-        await name.start();
+      };
+      // The order of docs/upgrade.md. Within a step, a leader or master need not be last, because any may fail early.
+      const steps = [replaceControllers, replaceNameServer, replaceBrokers];
+      for (const isRollback of [false, true]) {
+        const by = isRollback ? build : undefined;
+        for (const step of isRollback ? steps.toReversed() : steps) await step(by, isRollback);
         await groupWhen(admin, 'all are in sync', inSync(3));
         await tables.grow();
         await complete();

@@ -1,3 +1,4 @@
+import { FORMAT_VERSION, RELEASE } from '@batonmq/host/internals';
 import { RemotingClient, RequestCode, readJson, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
 import { World } from '@batonmq/simulator';
 import { Controller, type ControllerSettings, type ReplicatedState } from '../src';
@@ -124,6 +125,8 @@ describe('16.18 responses by role', () => {
       group: 'g',
       isLeader: 'false',
       peers,
+      batonmqRelease: RELEASE,
+      batonmqFormatVersion: String(FORMAT_VERSION),
       selfId: 'n0',
       term: '1',
     });

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { controllerConfig, readConfig, remotingServerConfig } from '@batonmq/config';
 import { freePorts, nodeHost, silentLog, type Host } from '@batonmq/host';
+import { FORMAT_VERSION, RELEASE } from '@batonmq/host/internals';
 import { prometheusText } from '@batonmq/metrics';
 import { Requests } from '@batonmq/protocol';
 import { RemotingClient, RequestCode, ResponseCode, readJson, type RemotingCommand } from '@batonmq/remoting';
@@ -83,6 +84,8 @@ describe('three controllers in one process', () => {
         appliedIndex: expect.stringMatching(/^\d+$/) as string,
         term: expect.stringMatching(/^[1-9]\d*$/) as string,
         selfId: id,
+        batonmqRelease: RELEASE,
+        batonmqFormatVersion: String(FORMAT_VERSION),
       });
       if (id === selfId) continue;
       for (const code of [1001, 1002, 1003, 1004, 1006, 1011, 1012, 1013]) {

@@ -55,7 +55,7 @@ describe('monitoring', () => {
       expect(metrics).toContain('\norders{cluster="main",zone="a"} 3\n');
       expect(metrics).toContain('batonmq_event_loop_delay_milliseconds_count{cluster="main",zone="a"}');
       expect(metrics).toMatch(/batonmq_connections_over_limit_total\{.*\} 0/);
-      expect(metrics).toMatch(/batonmq_build_info\{.*release="\d+\.\d+\.\d[^"]*",format_version="\d+".*\} 1\n/);
+      expect(metrics).toMatch(/batonmq_build_info\{.*release="\d+\.\d+\.\d[^"]*",format_version="\d+".*\} 1$/m);
       expect(metrics).toMatch(/batonmq_resident_memory_bytes\{.*\} \d{6,}/);
     } finally {
       await stop();

@@ -34,3 +34,20 @@ it.each([
     expect([...properties.keys()].filter((name) => /DELAY|TIMER|RETRY|RECONSUME|ORIGIN|REAL/.test(name))).toEqual([]);
   }
 });
+
+it.each([1, 2])('the properties of attempt %i do not send a new message to the same LMQ', async (attempt) => {
+  const brokerProperties = { enableLmq: 'true', enableMultiDispatch: 'true' };
+  const { cluster, producer, consume, run, until } = await clientFixture({ brokerProperties });
+  let received: Delivery | undefined;
+  await consume({ log: recordingLog().log }, (message) => {
+    if (message.attempt < attempt) throw new Error('the database is busy');
+    received ??= message;
+  });
+  await run(producer.send({ topic: 'orders', body: 'first', properties: { INNER_MULTI_DISPATCH: '%LMQ%room' } }));
+  await until(() => received !== undefined);
+
+  const properties = Object.fromEntries(received?.properties ?? []);
+  await run(producer.send({ topic: 'orders', body: 'follow-up', properties }));
+  await cluster.world.run(500);
+  expect(cluster.master?.service?.store.maxOffsetInQueue('%LMQ%room', 0)).toBe(1);
+});

@@ -17,7 +17,7 @@ export const areForwarded = (properties: Properties | undefined): properties is 
 
 /** Removes the delay, retry and transaction state of the message from which the properties were taken. */
 export function withoutDeliveryState(properties: Properties): Properties {
-  // A broker stores the offsets beside the names of the LMQs, so names without offsets come from the application.
+  // A received message has the offsets beside the names of its LMQs, so names alone come from the application.
   const hasOwnLmqs = properties['INNER_MULTI_QUEUE_OFFSET'] === undefined;
   const isKept = (name: string): boolean =>
     name === 'INNER_MULTI_DISPATCH' ? hasOwnLmqs : !NOT_COPIED.test(name) && !DELIVERY_HISTORY.test(name);

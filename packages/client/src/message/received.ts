@@ -118,7 +118,8 @@ export const toDelivery = (message: ReceivedMessage, brokerName: string, compres
 
 /** @param body undefined if it could not be decompressed */
 function withBody(message: ReceivedMessage, brokerName: string, body: Buffer | undefined): Delivery {
-  const { properties, sysFlag } = message;
+  const { sysFlag } = message;
+  const properties = message.reconsumeTimes > 0 ? withoutFormerLmqs(message.properties) : message.properties;
   // Listed instead of spread, which is several times slower when further fields follow.
   return {
     queueId: message.queueId,
@@ -147,6 +148,12 @@ function withBody(message: ReceivedMessage, brokerName: string, body: Buffer | u
 /** In other topics, RETRY_TOPIC comes from an application that forwarded a retried message with its properties. */
 const originalTopicOf = ({ topic, properties }: ReceivedMessage): string =>
   topic.startsWith(RETRY_PREFIX) || topic.startsWith(DLQ_PREFIX) ? (properties.get('RETRY_TOPIC') ?? topic) : topic;
+
+/** A retry keeps the names of the original's LMQs, but is not in them. Forwarded, they would count as a new request. */
+function withoutFormerLmqs(properties: ReceivedMessage['properties']): ReceivedMessage['properties'] {
+  if (!properties.has('INNER_MULTI_DISPATCH') || properties.has('INNER_MULTI_QUEUE_OFFSET')) return properties;
+  return new Map([...properties].filter(([name]) => name !== 'INNER_MULTI_DISPATCH'));
+}
 
 /** Message i of an inner batch has the queue offset of the batch plus i; flag, properties and body are its own. */
 function* unwrap(batch: ReceivedMessage): Generator<ReceivedMessage, void> {

@@ -23,6 +23,8 @@ const TOO_LARGE_RETRY_MS = 3_600_000;
  * same due time. Records that an early reader has finished are dropped.
  */
 export class DistantSlots {
+  /** Whether the latest rolling has met a message that it cannot copy. The caller must then abandon it. */
+  hasGivenUp = false;
   /** The monotonic time before which no slot is begun; undefined while no slot is distant. */
   private notBeforeMs: number | undefined;
 
@@ -47,6 +49,7 @@ export class DistantSlots {
     const slot = wheel.slots.find(
       ({ timeMs, lastPhy }) => timeMs > limitMs && lastPhy >= doneBelow(progress, timeMs, true),
     );
+    this.hasGivenUp = false;
     const delivery = slot && this.rollingOf(slot, progress, now);
     if (delivery === undefined) this.notBeforeMs = now.monotonicMs + RETRY_MS;
     return delivery;
@@ -75,7 +78,9 @@ export class DistantSlots {
   /** A copy also records the clock, for which its properties may have no room. The message then stays in its slot. */
   private roll(message: StoredMessage, now: Now): boolean {
     const outcome = this.output.rollEarly(message);
-    if (outcome === 'illegal') this.notBeforeMs = now.monotonicMs + TOO_LARGE_RETRY_MS;
-    return outcome === 'stored';
+    if (outcome !== 'illegal') return outcome === 'stored';
+    this.hasGivenUp = true;
+    this.notBeforeMs = now.monotonicMs + TOO_LARGE_RETRY_MS;
+    return false;
   }
 }

@@ -185,7 +185,11 @@ export class TimerLeader implements Leader<TimerProgress> {
         this.progress = withRange(this.progress, partOfSlot(slotMs, delivery.doneBelow));
       }
     }
-    if (outcome === 'blocked' && delivery.range.rollsAll === true) {
+    if (delivery.range.rollsAll === true && this.distant.hasGivenUp) {
+      this.deps.host.log.warn(
+        { slotMs },
+        'a timer message is too large to be rolled; it holds the log until it is due',
+      );
       // A slot that is not due must not hold up those that become due.
       this.delivery = undefined;
       this.round = undefined;

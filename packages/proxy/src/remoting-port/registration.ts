@@ -127,6 +127,6 @@ export class Registration {
   }
 }
 
-/** A received body is a slice of a much larger network buffer. */
+/** Always copies the body: a received one is a slice of a larger network buffer, and may keep its parsed form. */
 const copyOf = (request: RemotingCommand): OutgoingRequest =>
-  relayedRequest({ ...request, body: request.body && unshared(request.body) });
+  relayedRequest({ ...request, body: request.body && unshared(Buffer.from(request.body)) });

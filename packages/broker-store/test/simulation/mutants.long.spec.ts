@@ -159,7 +159,8 @@ const bugs: readonly Bug[] = [
     file: 'recovery/scan-log.ts',
     find: 'holds && !(offset >= this.tornFrom && this.check.isTorn(header, cursor.buffer, cursor.at))',
     replace: 'true',
-    caughtBy: /log/,
+    // A record whose properties are torn shows first as a missing key.
+    caughtBy: /log|index is complete/,
   },
   {
     name: 'a reset queue reuses its offsets',

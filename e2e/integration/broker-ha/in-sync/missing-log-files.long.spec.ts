@@ -103,6 +103,8 @@ describe('a queue whose last messages were in deleted files, and are newer than 
     const file = loser.machine.boot().files.open(`/store/consumequeue/Idle/0/${'0'.repeat(20)}`, 'write');
     file.writeSync(Buffer.alloc(40), 0, 40, 60);
     file.datasyncSync();
+    // The power loss may also tear the key index, which is then rebuilt.
+    allowErrorLogs(/key index is corrupt/);
     loser.crash();
     for (const node of [loser, other]) removeOldest(node, 2);
     for (const node of order) {

@@ -16,7 +16,8 @@ const runner = new Runner();
 const runInOrder = (steps) => runSteps(steps, 1, (step) => runner.run(step));
 
 await runReadmeCommands(runner);
-// The steps with real servers mostly wait, and the workspace checks only compute, so the two lists share the cores.
-// Two suites never overlap, because some use fixed ports and all share the compiled Java programs.
-await Promise.all([runInOrder(workspaceChecks), runInOrder(serverSteps)]);
+// The long tests only compute, and take as long as all other steps together. The steps with real servers mostly wait,
+// so they run beside them. Two suites never overlap, because they share fixed ports and the compiled Java programs.
+const [longTests, ...shorterChecks] = workspaceChecks;
+await Promise.all([runner.run(longTests), runInOrder([...serverSteps, ...shorterChecks])]);
 runner.finish();

@@ -79,13 +79,8 @@ it('a clock that is behind for a while delivers nothing early and loses nothing'
   expect(await at.drain(15_000)).toEqual(['timer']);
 });
 
-it.each([
-  ['ahead at its send', YEAR_MS],
-  ['behind after its send', 0],
-])('a message that is too large to be rolled is kept if the clock is %s', async (_, aheadMs) => {
-  const at = await PopScenario.start({}, 1);
-  at.shiftClocks(aheadMs);
-  const dueMs = nowOf(at) + 60_000;
+/** Sends a timer message with the largest properties that the broker accepts. */
+async function sendLargest(at: PopScenario, dueMs: number): Promise<void> {
   const isAccepted = (padding: number): Promise<boolean> =>
     at.send('largest', { TIMER_DELIVER_MS: String(dueMs), PADDING: 'x'.repeat(padding) }).then(
       () => true,
@@ -93,6 +88,27 @@ it.each([
     );
   let padding = 32_767;
   while (!(await isAccepted(padding))) padding -= 5;
+}
+
+it('the largest message with a long delay survives a roll while store times are ahead', async () => {
+  const at = await PopScenario.start({ timerRollWindowSlot: '6' }, 1);
+  await sendLargest(at, nowOf(at) + 15_000);
+  // The slip ends before the master looks at its timers again.
+  at.shiftClocks(YEAR_MS);
+  await at.send('ahead', {});
+  at.shiftClocks(-YEAR_MS);
+  expect(await at.drain(1000)).toEqual(['ahead']);
+  expect(await at.drain(20_000)).toEqual(['largest']);
+});
+
+it.each([
+  ['ahead at its send', YEAR_MS],
+  ['behind after its send', 0],
+])('a message that is too large to be rolled is kept if the clock is %s', async (_, aheadMs) => {
+  const at = await PopScenario.start({}, 1);
+  at.shiftClocks(aheadMs);
+  const dueMs = nowOf(at) + 60_000;
+  await sendLargest(at, dueMs);
   await at.pass(500);
   at.shiftClocks(-YEAR_MS);
   await at.send('ordinary', { TIMER_DELIVER_MS: String(nowOf(at) + 15_000) });

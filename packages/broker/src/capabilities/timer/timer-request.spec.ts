@@ -6,7 +6,12 @@ import { wantsTimer } from '../../core/records/timed-properties';
 import { redirectTimed } from './timer-request';
 
 const NOW = 1_700_000_000_300;
-const RULES = { timerWheelEnable: true, timerPrecisionMs: 1000, timerMaxDelaySec: 259_200 };
+const RULES = {
+  timerWheelEnable: true,
+  timerPrecisionMs: 1000,
+  timerMaxDelaySec: 259_200,
+  timerRollWindowSlot: 172_800,
+};
 
 const message = (properties: string, more: Partial<MessageInput> = {}): MessageInput => ({
   topic: 'Orders',

@@ -2,17 +2,25 @@ import { type MessageInput } from '@batonmq/broker-store';
 import { hasReceiptKey } from '@batonmq/protocol/internals';
 import { ResponseCode, type Response } from '@batonmq/remoting';
 import { numberOf, propertyOf, withProperty } from '@batonmq/message';
-import { SYSTEM_PREFIX, TIMER_TOPIC } from '@batonmq/message/internals';
+import { MAX_PROPERTIES_BYTES, SYSTEM_PREFIX, TIMER_TOPIC } from '@batonmq/message/internals';
 import { isUndecided } from '../../core/write/put-hooks';
 import { TIMED_BY, wantsTimer } from '../../core/records/timed-properties';
 import { withDestination } from '../../core/records/destination';
+import { assignSlot, slotTime, wheelShape } from './files/slot-assignment';
 import { markerProblem } from './marker-limits';
 
 export interface TimerRules {
   readonly timerWheelEnable: boolean;
   readonly timerPrecisionMs: number;
   readonly timerMaxDelaySec: number;
+  readonly timerRollWindowSlot: number;
 }
+
+/**
+ * What RocketMQ adds to the properties when it rolls a message, and drops the message for if it does not fit. A rolled
+ * copy here can do without those properties, but needs part of the room for CLOCK_AT_PUT while store times are ahead.
+ */
+const ROLL_BYTES = 81;
 
 /**
  * Redirects a timer message to the timer topic (broker.md 12.1, 12.3).
@@ -43,7 +51,14 @@ export function redirectTimed(message: MessageInput, rules: TimerRules, nowMs: n
   const { timerPrecisionMs: precision } = rules;
   const slotMs = dueMs % precision === 0 ? dueMs - precision : dueMs - (dueMs % precision);
   const timed = withDestination(withProperty(properties, 'TIMER_OUT_MS', slotMs), message);
+  if (Buffer.byteLength(timed) > MAX_PROPERTIES_BYTES - ROLL_BYTES && isRolled(slotMs, rules, nowMs)) {
+    return illegal(`with this delay, the properties must leave ${ROLL_BYTES} B of ${MAX_PROPERTIES_BYTES} B unused`);
+  }
   return { ...message, topic: TIMER_TOPIC, queueId: 0, properties: timed };
+}
+
+function isRolled(dueMs: number, { timerPrecisionMs, timerRollWindowSlot }: TimerRules, nowMs: number): boolean {
+  return assignSlot(dueMs, slotTime(nowMs, timerPrecisionMs), wheelShape(timerPrecisionMs, timerRollWindowSlot)).roll;
 }
 
 /** In epoch ms; undefined if the timer property is not an integer. */

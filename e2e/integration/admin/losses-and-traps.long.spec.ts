@@ -4,6 +4,7 @@ import type { Network } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { RemotingClient } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
+import { CLOCK_WENT_BACK, allowErrorLogs } from '../support/error-logs';
 import { settle } from '../support/traffic';
 
 const DAY_MS = 86_400_000;
@@ -29,21 +30,28 @@ async function start(brokerProperties: Record<string, string> = {}) {
   return { cluster, world, host, nameServers, admin, master, slave, report };
 }
 
-it('reports discarded transactions as a problem for a day', async () => {
+it.each([
+  ['', 0, []],
+  [', also while store times are ahead', 365 * DAY_MS, ['store-times-ahead?']],
+])('reports discarded transactions as a problem for a day%s', async (_, slipMs, others) => {
+  allowErrorLogs(CLOCK_WENT_BACK);
   const { cluster, world, host, nameServers, report } = await start({
     transactionCheckInterval: '1000',
     transactionTimeOut: '1000',
     transactionCheckMax: '2',
   });
   const producer = new Producer({ host, nameServers, group: 'checkout', checkTransaction: async () => 'unknown' });
+  world.shiftWallClocks(slipMs);
+  await settle(cluster, producer.send({ topic, body: 'ordered' }));
+  world.shiftWallClocks(-slipMs);
   await settle(
     cluster,
     producer.sendInTransaction({ topic, body: 'paid' }, async () => 'unknown'),
   );
   await world.run(10_000);
-  expect(await report()).toEqual(['transactions-discarded']);
+  expect(await report()).toEqual(['transactions-discarded', ...others]);
   world.shiftWallClocks(DAY_MS);
-  expect(await report()).toEqual(['transactions-discarded?']);
+  expect((await report()).sort()).toEqual([...others, 'transactions-discarded?']);
 });
 
 describe('messages that expired unread', () => {

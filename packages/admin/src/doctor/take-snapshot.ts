@@ -78,7 +78,7 @@ export async function takeSnapshot(
     inventory && inspectUnlisted(admin, clock, inventory, brokers),
     inventory && findCutOff(admin, reach, inventory),
     inventory?.clusters && attempt('the election candidates', previewElections(admin, inventory)),
-    attempt('the discarded transactions', findDiscardedTransactions(admin, masters)),
+    attempt('the discarded transactions', findDiscardedTransactions(admin, masters, clock.wallMs())),
     tryReplicationPorts(reach.host, brokers),
   ]);
   return {

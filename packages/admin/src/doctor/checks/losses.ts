@@ -1,25 +1,40 @@
 import { TRANS_CHECK_MAX_TIME_TOPIC } from '@batonmq/message/internals';
 import type { AdminApis } from '../../admin-apis';
 import { mapLimited } from '../../concurrency';
+import type { TopicStatus } from '../../topics';
 import { finding, type Check, type Finding } from '../finding';
 import { shortList } from '../short-list';
 import type { BrokerSnapshot, DiscardedTransactions, GroupSnapshot, Snapshot } from '../snapshot';
 
 /** Nothing undoes a loss, so it is a problem only for this long. Otherwise it would hide later problems for days. */
 const RECENT_MS = 86_400_000;
+const CLOCK_SKEW_MS = 60_000;
 
 /** Reads the topic to which brokers move the transactions that they give up. */
 export async function findDiscardedTransactions(
   admin: AdminApis,
   masters: readonly BrokerSnapshot[],
+  nowMs: number,
 ): Promise<DiscardedTransactions[]> {
   const withTopic = masters.filter(({ topics }) => topics?.some((one) => one.topicName === TRANS_CHECK_MAX_TIME_TOPIC));
   const found = await mapLimited(withTopic, async ({ address, brokerName }) => {
     const { queues } = await admin.topics.statusAt(address, TRANS_CHECK_MAX_TIME_TOPIC);
     const count = queues.reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0);
-    return { brokerName, count, lastMs: Math.max(0, ...queues.map((one) => one.lastUpdateTimestamp)) };
+    const times = await Promise.all(queues.map((queue) => lastDiscardMs(admin, queue, nowMs)));
+    return { brokerName, count, lastMs: Math.max(0, ...times) };
   });
   return found.filter(({ count }) => count > 0);
+}
+
+/**
+ * The store time of a queue's last message. While store times are ahead of the clock (decision 17), that time would not
+ * age, so the time at which the producer sent the message takes its place.
+ */
+async function lastDiscardMs(admin: AdminApis, queue: TopicStatus['queues'][number], nowMs: number): Promise<number> {
+  const { maxOffset, lastUpdateTimestamp } = queue;
+  if (lastUpdateTimestamp <= nowMs + CLOCK_SKEW_MS) return lastUpdateTimestamp;
+  for await (const last of admin.messages.read(queue, maxOffset - 1, maxOffset)) return last.bornTimestamp;
+  return lastUpdateTimestamp;
 }
 
 function discarded({ discardedTransactions = [], atMs }: Snapshot, isRecent: boolean): Finding[] {

@@ -10,26 +10,62 @@ type Kinds = Readonly<Record<RecordKind, PairCounts>>;
 
 const kinds = (): Kinds => ({ CK: new PairCounts(MAX_PAIRS), ACK: new PairCounts(MAX_PAIRS) });
 
-/** Counts checkpoints, acks and revived messages since startup. */
+/** The names under which a record is counted. */
+interface Pair {
+  readonly topic: string;
+  readonly group: string;
+}
+
+const UNKNOWN: Pair = { topic: '', group: '' };
+
+/** Counts checkpoints, acks and revived messages since startup, for the topics and groups that exist. */
 export class PopCounts {
   readonly stored = kinds();
   readonly returned = new PairCounts(MAX_PAIRS);
   /** Duration of checkpoint buffer scans, in ms. */
   readonly scans = new HistogramRecorder(SCAN_BOUNDS_MS);
+  /** By revive queue. */
   private readonly read = new Map<number, Kinds>();
 
-  /** Counts of the records read from one revive queue. */
-  readOf(queueId: number): Kinds {
-    let found = this.read.get(queueId);
-    if (found === undefined) {
-      found = kinds();
-      this.read.set(queueId, found);
-    }
-    return found;
+  /**
+   * @param exists whether both the topic and the group exist. A checkpoint is read when its invisible time ends, which
+   * can be after their deletion. It is then counted under empty names, because nothing would remove its series again.
+   */
+  constructor(private readonly exists: (pair: Pair) => boolean) {}
+
+  countStored(kind: RecordKind, pair: Pair): void {
+    this.count(this.stored[kind], pair);
+  }
+
+  countRead(reviveQueueId: number, kind: RecordKind, pair: Pair): void {
+    const counts = this.read.get(reviveQueueId) ?? kinds();
+    this.read.set(reviveQueueId, counts);
+    this.count(counts[kind], pair);
+  }
+
+  countReturned(pair: Pair): void {
+    this.count(this.returned, pair);
+  }
+
+  forgetTopic(topic: string): void {
+    for (const counts of this.tables()) counts.forget(topic);
+  }
+
+  forgetGroup(group: string): void {
+    for (const counts of this.tables()) counts.forgetGroup(group);
   }
 
   *allRead(): Generator<Point, void> {
     for (const [queue_id, found] of this.read) yield* pointsOf(found, undefined, queue_id);
+  }
+
+  private count(counts: PairCounts, pair: Pair): void {
+    const { topic, group } = counts.get(pair.topic, pair.group) !== undefined || this.exists(pair) ? pair : UNKNOWN;
+    counts.add(topic, group, 1, 0);
+  }
+
+  private tables(): PairCounts[] {
+    return [this.returned, ...[this.stored, ...this.read.values()].flatMap(({ CK, ACK }) => [CK, ACK])];
   }
 }
 

@@ -95,7 +95,7 @@ export class PopService {
   readonly acks: AckRequests;
   readonly pops: PopRequests;
   readonly notifications: NotificationRequests;
-  readonly counts = new PopCounts();
+  readonly counts: PopCounts;
   /** Updated while this broker is a slave. */
   readonly recent: RecentCheckpoints;
   private readonly out: InheritedInFlight;
@@ -122,6 +122,9 @@ export class PopService {
     this.inFlightBatches = new InFlightBatches(offsets, () => settings().popCkOffsetMaxQueueSize);
     this.buffer = new CheckpointBuffer(settings);
     this.unacked = new UnackedMessages(host.log);
+    this.counts = new PopCounts(
+      ({ topic, group }) => topics.get(topic) !== undefined && groups.get(group) !== undefined,
+    );
     this.points = new CheckpointWriter(
       clock,
       this.reviveTopic,
@@ -244,11 +247,13 @@ export class PopService {
   topicDeleted(topic: string): void {
     this.buffer.forget((point) => point.topic === topic || originalTopic(point.topic, point.group) === topic);
     this.forget((queue) => queue.topic === topic);
+    this.counts.forgetTopic(topic);
   }
 
   groupDeleted(group: string): void {
     this.buffer.forget((point) => point.group === group);
     this.forget((queue) => queue.group === group);
+    this.counts.forgetGroup(group);
   }
 
   private forget(isAffected: Affected): void {

@@ -95,6 +95,7 @@ const tables: Basic = {
       store.forgetTopic(topic, logEnd);
       core.traffic.forget(topic);
     });
+    core.groups.onDeleted((group) => core.traffic.forgetGroup(group));
     offsets.onRemoved((topic, group) => core.traffic.given.get(topic, group)?.next?.clear());
     core.admission.require("a release that reads the master's format", () => !metadataSync.followsUnknownFormat);
     core.admission.require('consumer offsets', () => metadataSync.hasProgress);

@@ -54,7 +54,7 @@ export class CheckpointWriter {
 
   private writePoint(point: CheckPoint, reviveQueueId: number): number | string {
     const end = this.put(pointMessage(this.topic, reviveQueueId, point, this.clock.wallMs()));
-    if (typeof end === 'number') this.counts.stored.CK.add(point.topic, point.group, 1, 0);
+    if (typeof end === 'number') this.counts.countStored('CK', point);
     return end;
   }
 
@@ -90,7 +90,7 @@ export class CheckpointWriter {
     // If the message was popped while the clock was ahead, the timer may reject the due time as too distant. Store the
     // ack with an earlier time then. `FutureCheckpoints` reads it from the timer topic, whatever its due time.
     if (typeof end === 'string' && aheadByMs(ack.popTime, now) > 0) end = putFor(now + MAX_CLOCK_SKEW_MS);
-    if (typeof end === 'number') this.counts.stored.ACK.add(ack.topic, ack.group, 1, 0);
+    if (typeof end === 'number') this.counts.countStored('ACK', ack);
     return end;
   }
 

@@ -217,7 +217,7 @@ export class Redelivery {
     if (status === 'MESSAGE_ILLEGAL' || status === 'PROPERTIES_SIZE_EXCEEDED') return result.reason;
     if (status !== 'PUT_OK') return undefined;
     this.count++;
-    counts.returned.add(original, group, 1, message.totalSize);
+    counts.countReturned({ topic: original, group });
     return result.endOffset;
   }
 

@@ -41,7 +41,7 @@ function fixture(popTime: number, { bytes = 1 << 20, storedBytes = bytes, ms = 0
     log: { end: 0, now: () => ({ ...NOW, monotonicMs: nowMs }) },
     store,
     redelivery,
-    counts: new PopCounts(),
+    counts: new PopCounts(() => true),
     points: { ack() {} },
   };
   const readsPerTick = (run: () => boolean): number[] => {

@@ -118,7 +118,7 @@ export class Reviver {
     const { point, ack } = decodeReviveRecord(message);
     const record = point ?? ack;
     if (record !== undefined) {
-      this.deps.counts.readOf(this.queueId)[point === undefined ? 'ACK' : 'CK'].add(record.topic, record.group, 1, 0);
+      this.deps.counts.countRead(this.queueId, point === undefined ? 'ACK' : 'CK', record);
     }
     if (point !== undefined) this.tracker.readPoint(queueOffset, deliverMs, point, writtenAt);
     else if (ack !== undefined) this.tracker.readAck(queueOffset, deliverMs, ack);

@@ -29,6 +29,15 @@ export class PairCounts {
     this.byTopic.delete(topic);
   }
 
+  /** Removes the counters of a group, for all topics. */
+  forgetGroup(group: string): void {
+    for (const [topic, groups] of this.byTopic) {
+      if (!groups.delete(group)) continue;
+      this.size -= 1;
+      if (groups.size === 0) this.byTopic.delete(topic);
+    }
+  }
+
   /** Iterates over all pairs. The aggregate of those beyond the limit has an empty topic and group. */
   *[Symbol.iterator](): Generator<{ readonly topic: string; readonly group: string; readonly count: Count }, void> {
     for (const [topic, groups] of this.byTopic) for (const [group, count] of groups) yield { topic, group, count };

@@ -48,6 +48,11 @@ export class Traffic {
     for (const counts of [this.given, this.sentBack, this.deadLettered]) counts.forget(topic);
   }
 
+  /** Drops a deleted group's counters. Its topics may live on, and would otherwise keep them. */
+  forgetGroup(group: string): void {
+    for (const counts of [this.given, this.sentBack, this.deadLettered]) counts.forgetGroup(group);
+  }
+
   /** Yields every counter. */
   *counts(): Generator<Count, void> {
     yield this.allProduced;

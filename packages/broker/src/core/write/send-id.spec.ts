@@ -6,7 +6,11 @@ it('stores a retried send again only after a complete search', () => {
   const find = (isTruncated: boolean) =>
     findEarlierAttempt(
       {
-        store: { queryByKey: () => ({ records: [], isTruncated }), queryUnindexed: () => [] },
+        store: {
+          queryByKey: () => ({ records: [], isTruncated }),
+          queryUnindexed: () => [],
+          reads: { attempt: (read: () => unknown) => read() },
+        },
         host: { clock: { wallMs: () => 0 } },
       } as never,
       { extFields: ForwardingHeader.encode({ isResend: true, sendId: 'id' } as never) } as never,

@@ -34,9 +34,10 @@ export function canDeduplicate(request: RemotingCommand): boolean {
  * @returns undefined when the message is to be stored
  * @throws RequestRejected SYSTEM_ERROR if other messages may hide the record; the producer decides whether to send
  * again
+ * @throws NotCached
  */
 export function findEarlierAttempt(
-  { store, host }: { store: Pick<MessageStore, 'queryByKey' | 'queryUnindexed'>; host: Pick<Host, 'clock'> },
+  { store, host }: { store: Pick<MessageStore, 'queryByKey' | 'queryUnindexed' | 'reads'>; host: Pick<Host, 'clock'> },
   request: RemotingCommand,
   placed: MessageInput,
 ): StoredMessage | undefined {
@@ -45,7 +46,8 @@ export function findEarlierAttempt(
   const key = propertyOf(placed.properties, 'UNIQ_KEY');
   if (id === undefined || key === undefined) return undefined;
   const destinationOf = ({ topic, properties }: MessageInput): string => propertyOf(properties, 'REAL_TOPIC') ?? topic;
-  const { messages, isTruncated } = searchByKey(store, placed.topic, key, host.clock.wallMs() - MAX_AGE_MS);
+  const sinceMs = host.clock.wallMs() - MAX_AGE_MS;
+  const { messages, isTruncated } = store.reads.attempt(() => searchByKey(store, placed.topic, key, sinceMs));
   const earlier = messages.find(
     (stored) =>
       propertyOf(stored.properties, SEND_ID_PROPERTY) === id &&

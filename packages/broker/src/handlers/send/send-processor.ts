@@ -22,7 +22,7 @@ export class SendProcessor {
       return this.attempt(send);
     } catch (error) {
       if (!(error instanceof NotCached)) throw error;
-      // Only a message that recalls a timer message has to read old data before it is stored.
+      // Only a repeated send and the recall of a timer message have to read from the store first.
       this.deps.loadWaits.resume(send, () => this.attempt(send));
       return undefined;
     }

@@ -1,4 +1,4 @@
-import { codeOf, textOf, type Files, type Logger } from '@batonmq/host';
+import { codeOf, textOf, type Clock, type Files, type Logger } from '@batonmq/host';
 import { SyncQueue, parentDirectory, type SyncSteps } from '@batonmq/host/internals';
 import type { GetStatus, MessageFilter } from '@batonmq/broker-store';
 import { type GetResult, filterBudget, skipCost, startOffsetOf, type OpenFiles } from '@batonmq/broker-store/internals';
@@ -18,6 +18,8 @@ const MAX_UNITS = 800;
 /** Records scanned per compaction step. */
 const STEP_RECORDS = 500;
 const STEP_BYTES = 4 << 20;
+/** The reads block, and old segments are rarely cached, so a step also ends after this time. */
+const STEP_MS = 2;
 
 /** What the owner of a queue records durably. The methods may throw HostError. */
 export interface QueueObserver {
@@ -51,7 +53,10 @@ export class CompactedQueue {
   private readonly record = new KeyedRecord();
 
   constructor(
-    private readonly host: SegmentHost & { readonly log: Pick<Logger, 'warn'> },
+    private readonly host: SegmentHost & {
+      readonly log: Pick<Logger, 'warn'>;
+      readonly clock: Pick<Clock, 'monotonicMs'>;
+    },
     private readonly open: OpenFiles,
     private readonly layout: CompactedLayout,
     private readonly observer = UNOBSERVED,
@@ -347,16 +352,19 @@ export class CompactedQueue {
    */
   private *recordsOf(segments: readonly CompactedSegment[]): Generator<StoredRecord | undefined> {
     const { truncations } = this;
+    const { clock } = this.host;
     const records = recordsFrom(segments, 0);
+    let endMs = clock.monotonicMs() + STEP_MS;
     for (let count = 1, bytes = 0; truncations === this.truncations; count++) {
       const next = this.unlessDamaged(() => records.next());
       if (next === undefined || next.done === true) return;
       bytes += next.value.size;
       yield next.value;
-      if (count < STEP_RECORDS && bytes < STEP_BYTES) continue;
+      if (count < STEP_RECORDS && bytes < STEP_BYTES && clock.monotonicMs() < endMs) continue;
       count = 0;
       bytes = 0;
       yield undefined;
+      endMs = clock.monotonicMs() + STEP_MS;
     }
   }
 

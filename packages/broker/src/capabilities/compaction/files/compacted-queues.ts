@@ -21,7 +21,7 @@ export class CompactedQueues {
   private readonly logBytes: number;
 
   constructor(
-    private readonly host: Pick<Host, 'files' | 'checksums' | 'log'>,
+    private readonly host: Pick<Host, 'files' | 'checksums' | 'log' | 'clock'>,
     private readonly directory: string,
     sizes: CompactedSizes,
   ) {

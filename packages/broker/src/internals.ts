@@ -2,6 +2,7 @@
 export { QueueCopier } from './capabilities/compaction/queue-copier';
 export { Forwarder } from './capabilities/forwarding/forwarder';
 export { hopRule } from './capabilities/forwarding/hop-rule';
+export { DistantSlots } from './capabilities/timer/distant-slots';
 export { encodeTimerCheckpoint } from './capabilities/timer/files/timer-checkpoint';
 export { TimerStore } from './capabilities/timer/files/timer-store';
 export { TimerLeader } from './capabilities/timer/timer-leader';
@@ -29,6 +30,6 @@ export type { SharedTable } from './core/limits/shared-table';
 export { ifRoom, type Charges } from './core/limits/table-limits';
 export { TimeSlices } from './core/limits/time-slices';
 export type { GroupMessage, PopState } from './core/read/pop-lookup';
-export { tryReadQueue } from './state/log-reader';
+export { LogReader, tryReadQueue } from './state/log-reader';
 export { LoadWaits } from './core/read/load-waits';
 export { ConsumerLag } from './core/offsets/consumer-lag';

@@ -12,6 +12,8 @@ interface TopicOptions {
 /** A topic with its reference model and a producer that has no permission but to publish to it. */
 export class TestTopic {
   readonly model: MessageModel;
+  /** By queue: the offset of the first message, which is not 0 in an old store. */
+  private readonly firstOffsets: readonly number[];
   /** By queue: the offset of the latest confirmed `append`. */
   private readonly lastOffsets = new Map<number, { readonly offset: number; readonly message: ModelMessage }>();
 
@@ -23,6 +25,12 @@ export class TestTopic {
     readonly isCompacted: boolean,
   ) {
     this.model = new MessageModel(context);
+    const store = context.cluster.master?.service?.store;
+    this.firstOffsets = Array.from({ length: queues }, (_, queueId) => store?.maxOffsetInQueue(name, queueId) ?? 0);
+  }
+
+  firstOffset(queueId: number): number {
+    return this.firstOffsets[queueId] ?? 0;
   }
 
   static async create(

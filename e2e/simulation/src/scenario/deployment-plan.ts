@@ -16,7 +16,7 @@ import { workloads } from '../workloads';
 import { INCIDENTS, type Incident } from './incidents';
 import { CLASSIC_OUTAGES, OUTAGES, type Outage } from './outages';
 import { planFeatures, withFaults, type Round, type ScenarioPlan } from './scenario-plan';
-import { DEPLOYMENT_SETTINGS, type Setting } from './settings';
+import { DAY_MS, DEPLOYMENT_SETTINGS, type Setting } from './settings';
 
 type Properties = Readonly<Record<string, string>>;
 
@@ -32,6 +32,8 @@ const TINY_LIMITS: Properties = {
 const HOUR_MS = 3_600_000;
 const NEED_CONTROLLERS: readonly Setting[] = ['learner', 'unclean-elections', 'power-loss-of-set', 'site-restart'];
 const LOSE_LOGS: readonly Setting[] = ['unclean-elections', 'power-loss-of-set', 'site-restart', 'sync-from-last-file'];
+const WITHOUT_DAYS: readonly Setting[] = ['classic', 'high-rate', 'hours'];
+const SKIPPED_DAYS = [1, 3, 3, 10, 35];
 /** The other kinds are drawn by steps of their own. */
 const MIXED_KINDS = FAULT_KINDS.filter((kind) => !['reset', 'hung-sync', 'lose-controllers'].includes(kind));
 const SLOW_SLAVE = { target: 'replica', how: 'slow' } as const;
@@ -60,8 +62,30 @@ export function planScenario(seed: number): ScenarioPlan {
     allowOperatorsLoss,
   ];
   const plan = steps.reduce((drawn, step, index) => step(drawn, prng.split(`step ${index}`)), planFeatures(seed));
-  if (plan.settings.includes('site-restart')) return withSiteRestart(plan, prng.split('site'));
-  return drawOutage(drawSlowDisks(plan, prng.split('slow disks')), prng.split('outage'));
+  const complete = plan.settings.includes('site-restart')
+    ? withSiteRestart(plan, prng.split('site'))
+    : drawOutage(drawSlowDisks(plan, prng.split('slow disks')), prng.split('outage'));
+  return complete.settings.includes('days') ? withDays(complete, prng.split('days')) : complete;
+}
+
+/** Lets days pass after each round. Then an empty replica joins, and shows as master what it has learned. */
+function withDays(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
+  const fault = { kind: 'replace-disk', target: 'replica', downMs: 10, promote: true } as const;
+  const emptyReplica = {
+    durationMs: 1500,
+    faults: [{ atMs: 0, fault, random: prng.next() }],
+    quiet: plan.workloads.filter(() => prng.chance(0.5)),
+  };
+  const rounds = [...plan.rounds, emptyReplica].map((round, index) =>
+    index === 0 ? round : { ...round, skipMs: prng.pick(SKIPPED_DAYS) * DAY_MS },
+  );
+  const settings = [...new Set<Setting>([...plan.settings, 'retention'])];
+  // Some timers wait for longer than any skip, and the object store must keep every message of the run.
+  const limits = {
+    timerMaxDelaySec: String((40 * DAY_MS) / 1000),
+    ...(plan.workloads.includes('tiered') && { tieredStoreFileReservedTime: String(1000 * 24) }),
+  };
+  return withProperties({ ...plan, settings, rounds }, limits);
 }
 
 /** An outage takes about as much virtual time as a whole ordinary seed, so few seeds have one. */
@@ -207,6 +231,15 @@ const APPLY: Record<keyof typeof DEPLOYMENT_SETTINGS, (plan: ScenarioPlan, prng:
       rounds: [first, later(last), later(first)],
     };
   },
+  'old-store': (plan) => {
+    // A classic slave learns nothing about queues whose messages have expired.
+    if (plan.settings.includes('classic')) return withoutSetting(plan, 'old-store');
+    // The store is written before a broker could tell its sizes.
+    const { mappedFileSizeConsumeQueue = '1200' } = plan.cluster.brokerProperties ?? {};
+    return withProperties(plan, { mappedFileSizeConsumeQueue });
+  },
+  // The days pass between the rounds that the other steps add.
+  days: (plan) => (plan.settings.some((name) => WITHOUT_DAYS.includes(name)) ? withoutSetting(plan, 'days') : plan),
 };
 
 /** Whether the fault exists without controllers. */
@@ -344,6 +377,10 @@ const hasFaults = ({ rounds }: ScenarioPlan): boolean => rounds.some(({ faults }
 function without(plan: ScenarioPlan, names: readonly string[]): ScenarioPlan {
   const kept = plan.workloads.filter((name) => !names.includes(name));
   return { ...plan, workloads: kept.length > 0 ? kept : ['sends'] };
+}
+
+function withoutSetting(plan: ScenarioPlan, setting: Setting): ScenarioPlan {
+  return { ...plan, settings: plan.settings.filter((name) => name !== setting) };
 }
 
 function withProperties(plan: ScenarioPlan, properties: Properties): ScenarioPlan {

@@ -128,7 +128,7 @@ export class Environment {
         for (;;) {
           await this.sleep(this.isPaused ? 1000 : POLL_MS).then(poll);
           this.losses.update();
-          for (const log of this.logs) log.pollSyncs();
+          inspecting(this.cluster, () => this.logs.forEach((log) => log.pollSyncs()));
         }
       })();
     }

@@ -18,6 +18,8 @@ export interface Round {
   readonly restartAfterTruncationMs?: number;
   /** How long clients are silent before this round. */
   readonly pauseMs?: number;
+  /** How far all wall clocks move before this round. The log expires meanwhile. Needs the setting `retention`. */
+  readonly skipMs?: number;
   /** Follows `durationMs`, and heals only after the group has shown that it serves despite it. */
   readonly lasting?: LastingFault;
   /** Follows `durationMs`, in a round without other faults. */

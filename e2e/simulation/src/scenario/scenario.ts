@@ -1,3 +1,4 @@
+import type { Broker } from '@batonmq/broker';
 import { textOf } from '@batonmq/host';
 import { clientMemoryOf } from '@batonmq/remoting/internals';
 import type { SimulatedCluster, SimulatedNode } from '@batonmq/testing';
@@ -23,9 +24,11 @@ import { Availability } from './availability';
 import { inspecting } from './cold-store';
 import { Environment } from './environment';
 import { INCIDENTS, sceneOf } from './incidents';
+import { writeOldStore } from './old-store';
 import { OUTAGES } from './outages';
-import { expireLog } from './retention';
+import { expireLog, sealLog } from './retention';
 import type { Round, ScenarioPlan } from './scenario-plan';
+import { TIME_SKIP_MS } from './settings';
 import { LEASE_MS } from './time-limits';
 import type { Phase } from './traffic';
 import { WorkloadContext } from './workload-context';
@@ -132,7 +135,7 @@ class Scenario {
   async run(): Promise<void> {
     const { environment } = this;
     try {
-      for (const node of environment.cluster.nodes) node.start();
+      await this.startNodes();
       await environment.untilHealthy('the group is complete');
       environment.watchMasters();
       await this.forEach((context, workload) => workload.setUp(context));
@@ -146,6 +149,7 @@ class Scenario {
           ordinaryRounds++;
         }
         if (round.pauseMs !== undefined) await this.pause(round.pauseMs);
+        if (round.skipMs !== undefined) await this.skipTime(round.skipMs);
         await this.runRound(round);
       }
       await this.drainAndCheck();
@@ -155,6 +159,18 @@ class Scenario {
       // Lost data is often the cause of a stall.
       inspecting(this.environment.cluster, () => this.checkLog(masterChecks));
     }
+  }
+
+  private async startNodes(): Promise<void> {
+    const { environment } = this;
+    const { nodes, brokers } = environment.cluster;
+    const [first, ...others] = brokers as [SimulatedNode<Broker>, ...SimulatedNode<Broker>[]];
+    if (!environment.has('old-store')) return nodes.forEach((node) => node.start());
+    await writeOldStore(environment, first);
+    // The broker with the data must found the group.
+    for (const node of nodes) if (!others.some((other) => other === node)) node.start();
+    await environment.until('the broker with the old store is master', () => environment.cluster.master === first);
+    for (const node of others) node.start();
   }
 
   private async runRound(round: Round): Promise<void> {
@@ -228,12 +244,19 @@ class Scenario {
       await this.pause(context.random.pick(IDLE_MS));
       this.features.push('idle');
     }
-    if (environment.has('retention')) {
-      await this.drainAndCheck();
-      await this.runHooks('expiry');
-      if (await expireLog(environment, context.admin)) this.features.push('retention');
-      await this.runHooks('expired');
-    }
+    if (environment.has('retention') && !environment.has('days')) await this.skipTime(TIME_SKIP_MS);
+  }
+
+  /** Checks everything so far, and then lets it expire. */
+  private async skipTime(skipMs: number): Promise<void> {
+    const { environment } = this;
+    const { admin } = this.context;
+    await this.drainAndCheck();
+    const sealedEnd = await sealLog(environment, admin);
+    await this.runHooks('expiry', skipMs);
+    const isDeleted = await expireLog(environment, admin, { sealedEnd, skipMs });
+    if (isDeleted && !this.features.includes('retention')) this.features.push('retention');
+    await this.runHooks('expired');
   }
 
   private async pause(ms: number): Promise<void> {
@@ -312,9 +335,9 @@ class Scenario {
     for (const { traffic } of this.contexts.keys()) traffic.enter(phase);
   }
 
-  private runHooks(name: keyof WorkloadContext['hooks']): Promise<void> {
+  private runHooks(name: keyof WorkloadContext['hooks'], skipMs = 0): Promise<void> {
     return this.forEach(async ({ hooks }) => {
-      for (const hook of hooks[name]) await hook();
+      for (const hook of hooks[name]) await hook(skipMs);
     });
   }
 

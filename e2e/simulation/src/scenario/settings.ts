@@ -37,6 +37,10 @@ export const DEPLOYMENT_SETTINGS = {
   classic: 0.06,
   /** An hour passes between two rounds, twice. It costs as much as 40 other seeds. */
   hours: 0.002,
+  /** The log and all queues start just below offset 2^31 or 2^32. */
+  'old-store': 0.15,
+  /** Days pass and the log expires after each round. In the end, an empty replica joins and takes over. */
+  days: 0.08,
 };
 
 export type Setting = keyof typeof SETTINGS | keyof typeof DEPLOYMENT_SETTINGS;
@@ -44,5 +48,8 @@ export type Setting = keyof typeof SETTINGS | keyof typeof DEPLOYMENT_SETTINGS;
 export const SECOND_GROUP = 'broker-b';
 export const CLUSTER_USER = { accessKey: 'cluster', secretKey: 'cluster-secret' };
 export const RETENTION_HOURS = 1;
-/** How far all wall clocks move to make the log expire. */
+/** How far all wall clocks move at least to make the log expire. */
 export const TIME_SKIP_MS = RETENTION_HOURS * 3_600_000 + 60_000;
+export const DAY_MS = 86_400_000;
+/** The default of `timerRollWindowSlot`. */
+export const ROLL_WINDOW_MS = 2 * DAY_MS;

@@ -11,6 +11,8 @@ import { Traffic } from './traffic';
 /** `expiry`: the log is about to expire. `expired`: it has. */
 type RetentionEvent = 'expiry' | 'expired';
 type Task = () => Promise<void>;
+/** @param skipMs for `expiry`, the time that is about to pass */
+type Hook = (skipMs: number) => Promise<void>;
 
 const HIGH_RATE_LOOPS = 12;
 
@@ -23,7 +25,7 @@ export class WorkloadContext {
   readonly admins: readonly WireClient[];
   readonly traffic = new Traffic(this);
   readonly conditions: (() => string[] | Promise<string[]>)[] = [];
-  readonly hooks: Record<RetentionEvent | 'verify', Task[]> = { verify: [], expiry: [], expired: [] };
+  readonly hooks: Record<RetentionEvent | 'verify', Hook[]> = { verify: [], expiry: [], expired: [] };
   private readonly machine: Host;
   private readonly anyReplica: WireClient;
 
@@ -67,8 +69,8 @@ export class WorkloadContext {
     this.hooks.verify.push(check);
   }
 
-  on(event: RetentionEvent, task: Task): void {
-    this.hooks[event].push(task);
+  on(event: RetentionEvent, hook: Hook): void {
+    this.hooks[event].push(hook);
   }
 
   fail(violation: string): void {

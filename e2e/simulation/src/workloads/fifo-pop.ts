@@ -19,7 +19,7 @@ export const fifoPop: Workload = {
     const client = await topic.createGroup(group, { consumeMessageOrderly: true });
     const model = topic.model.subscribe(group);
     expectNoLag(context, group);
-    let firstUnprocessed = 0;
+    let firstUnprocessed = topic.firstOffset(0);
     /** The invisible time of a batch starts no earlier than its request. */
     let holder = { requestedMs: -Infinity, lastOffset: -1 };
     const overlapping: { sinceMs: number; untilMs: number; offset: number }[] = [];

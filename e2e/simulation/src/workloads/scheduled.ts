@@ -3,7 +3,6 @@ import { RequestCode } from '@batonmq/remoting';
 import { consumeByPullOrPop } from '../clients/pop-consumer';
 import { TestTopic } from '../clients/test-topic';
 import { expectOk } from '../clients/wire-client';
-import { TIME_SKIP_MS } from '../scenario/settings';
 import type { Workload } from './workload';
 
 /** How far the drifting clocks of two machines may be apart. */
@@ -35,9 +34,9 @@ export const timers: Workload = {
     const topic = await TestTopic.create(context);
     await consumeByPullOrPop(topic);
     context.produce(200, async () => (await sendTimer(topic)).reply.ok);
-    context.on('expiry', async () => {
+    context.on('expiry', async (skipMs) => {
       if (context.random.chance(0.5)) {
-        await expectOk(topic.send(topic.model.add('long'), { TIMER_DELAY_MS: TIME_SKIP_MS + 10_000 }));
+        await expectOk(topic.send(topic.model.add('long'), { TIMER_DELAY_MS: skipMs + 10_000 }));
       }
     });
   },

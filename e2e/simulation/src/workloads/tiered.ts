@@ -60,10 +60,10 @@ export const tiered: Workload = {
       return true;
     });
     const reader = await topic.createGroup('tiered-pull');
-    for (let queueId = 0; queueId < QUEUES; queueId++) replay(context, reader, queueId, sent);
+    for (let queueId = 0; queueId < QUEUES; queueId++) replay(topic, reader, queueId, sent);
     await popAfterExpiry(topic, sent);
     context.eventually(() => unfinishedUploads(context, store));
-    context.eventually(() => unreadable(context, reader, sent()));
+    context.eventually(() => unreadable(topic, reader, sent()));
   },
 };
 
@@ -92,8 +92,9 @@ function injectFaults(context: WorkloadContext, store: SimulatedObjectStore): vo
 }
 
 /** Reads a queue from its first message, again and again. */
-function replay(context: WorkloadContext, reader: WireClient, queueId: number, sent: () => Sent[]): void {
-  let offset = 0;
+function replay(topic: TestTopic, reader: WireClient, queueId: number, sent: () => Sent[]): void {
+  const { context } = topic;
+  let offset = topic.firstOffset(queueId);
   context.consume(async () => {
     const queue = { topic: context.name, consumerGroup: 'tiered-pull', queueId, maxMsgNums: 8 };
     const { code, messages, next } = await reader.pull(queue, offset);
@@ -109,7 +110,7 @@ function replay(context: WorkloadContext, reader: WireClient, queueId: number, s
         );
       }
     }
-    offset = code === ResponseCode.PULL_NOT_FOUND ? 0 : next;
+    offset = code === ResponseCode.PULL_NOT_FOUND ? topic.firstOffset(queueId) : next;
   });
 }
 
@@ -120,7 +121,10 @@ async function popAfterExpiry(topic: TestTopic, sent: () => Sent[]): Promise<voi
   const { context } = topic;
   const client = await topic.createGroup('tiered-pop');
   const processed = new Set<string>();
+  let hasStarted = false;
   context.on('expired', async () => {
+    if (hasStarted) return;
+    hasStarted = true;
     context.consume(async () => {
       for (const { message, receipt } of await popMessages(client, topic.name, 'tiered-pop')) {
         if (context.isLoaded() && context.random.chance(0.25)) continue;
@@ -149,14 +153,14 @@ function unfinishedUploads({ cluster }: WorkloadContext, store: SimulatedObjectS
 }
 
 /** Reads every message from every replica, and the oldest one also by id, key and time. */
-async function unreadable(context: WorkloadContext, reader: WireClient, sent: readonly Sent[]): Promise<string[]> {
+async function unreadable(testTopic: TestTopic, reader: WireClient, sent: readonly Sent[]): Promise<string[]> {
   const problems: string[] = [];
-  const topic = context.name;
+  const { context, name: topic } = testTopic;
   for (const { name, address, service } of context.cluster.brokers) {
     for (let queueId = 0; queueId < QUEUES; queueId++) {
       const { messages } = await reader.to(address).readAll({ topic, consumerGroup: 'tiered-pull', queueId });
       for (const { body, queueOffset } of sent.filter((one) => one.queueId === queueId)) {
-        if (String(messages[queueOffset]?.body) !== body) {
+        if (String(messages[queueOffset - testTopic.firstOffset(queueId)]?.body) !== body) {
           problems.push(`${name} lacks ${body} at ${queueId}@${queueOffset}`);
         }
       }
@@ -183,7 +187,9 @@ async function unreadable(context: WorkloadContext, reader: WireClient, sent: re
       queueId: oldest.queueId,
       timestamp: 1,
     });
-    if (fields['offset'] !== '0') problems.push(`${name} finds offset ${fields['offset']} as the oldest by time`);
+    if (Number(fields['offset']) !== testTopic.firstOffset(oldest.queueId)) {
+      problems.push(`${name} finds offset ${fields['offset']} as the oldest by time`);
+    }
   }
   return problems;
 }

@@ -1,3 +1,4 @@
+import { IMAGE_NODE_VERSION } from '../support/image-node.mjs';
 import { listSuites } from './suites.mjs';
 
 /** The packages that use the parts of Node.js that change between its versions: sockets, TLS, HTTP/2 and processes. */
@@ -34,7 +35,7 @@ const newerNode = (version) => ({
   mayRepeat: true,
 });
 
-export const node24 = newerNode('24.24.0');
+export const node24 = newerNode(IMAGE_NODE_VERSION);
 
 const emulated = (emulator) => ({
   name: `demo under ${emulator}`,

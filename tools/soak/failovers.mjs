@@ -1,5 +1,6 @@
 // A restart hides leaks, so one broker, two name servers and the proxy are never restarted. That broker still changes
 // its role, by planned switches.
+import { signalNode } from './resources.mjs';
 
 export const LONG_LIVED_BROKER = 'broker-a/1';
 const RESTARTED_NAME_SERVER = 'namesrv-2';
@@ -24,7 +25,8 @@ export async function failOver(cluster, previous) {
   const master = await cluster.masterNode();
   const { kind, to } = nextFailover(master.name, previous);
   const victims = { switch: [], stop: [master.name], kill: [master.name, RESTARTED_NAME_SERVER] }[kind];
-  await Promise.all(victims.map((name) => cluster.kill(name, kind === 'kill' ? 'SIGKILL' : 'SIGTERM')));
+  const signal = kind === 'kill' ? 'SIGKILL' : 'SIGTERM';
+  await Promise.all(victims.map((name) => signalNode(cluster.node(name), signal)));
   await cluster.until(`a new master after the ${kind}`, LIMIT_MS, async () => {
     const { masterAddress = master.address, inSync } = await cluster.replicaGroup();
     if (masterAddress !== master.address) return true;

@@ -11,7 +11,7 @@ const { Consumer, LiteConsumer, Producer, PullConsumer, SimpleConsumer } = requi
 const official = require('rocketmq-client-nodejs');
 
 export const QUEUES = 4;
-const INVISIBLE_MS = 10_000;
+export const INVISIBLE_MS = 10_000;
 const ORDER_KEYS = 8;
 /** The first messages of the compacted topic have keys that are never written again, so they must outlive retention. */
 const KEYS = { writtenOnce: 100, rewritten: 200 };
@@ -28,6 +28,20 @@ const pushed = (send, options = {}) =>
     await context.own(new Consumer({ ...context.consumer, ...options }, context.deliver)).start();
     return { send: (messages) => send(context, ...messages) };
   };
+
+/** Starts a producer and a simple consumer of the official gRPC client. */
+export async function officialClientsOf({ cluster, topic, group, own }) {
+  const logger = { info() {}, debug() {}, warn() {}, error() {}, close() {} };
+  const base = { endpoints: cluster.grpcEndpoint, namespace: '', logger, requestTimeout: 30_000 };
+  const producer = new official.Producer({ ...base, topics: [topic] });
+  const subscriptions = new Map([[topic, '*']]);
+  const consumer = new official.SimpleConsumer({ ...base, consumerGroup: group, subscriptions, awaitDuration: 5000 });
+  for (const client of [producer, consumer]) {
+    await client.startup();
+    own({ stop: () => client.shutdown() });
+  }
+  return { producer, consumer };
+}
 
 export const FEATURES = {
   plain: {
@@ -136,15 +150,7 @@ export const FEATURES = {
       for (let queueId = 0; queueId < QUEUES; queueId++) {
         await cluster.admin.groups.commit(address, group, { topic, queueId }, 0);
       }
-      const logger = { info() {}, debug() {}, warn() {}, error() {}, close() {} };
-      const base = { endpoints: cluster.grpcEndpoint, namespace: '', logger, requestTimeout: 30_000 };
-      const producer = new official.Producer({ ...base, topics: [topic] });
-      const subscriptions = new Map([[topic, '*']]);
-      const client = new official.SimpleConsumer({ ...base, consumerGroup: group, subscriptions, awaitDuration: 5000 });
-      for (const one of [producer, client]) {
-        await one.startup();
-        own({ stop: () => one.shutdown() });
-      }
+      const { producer, consumer: client } = await officialClientsOf({ cluster, topic, group, own });
       repeat(async () => {
         const messages = await client.receive(16, INVISIBLE_MS);
         messages.forEach(deliver);

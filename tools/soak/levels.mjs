@@ -1,7 +1,13 @@
 import { quantile } from '../bench/statistics.mjs';
 
-/** `slack`: growth that is tolerated however small the value is. */
+/**
+ * `slack` is the growth that is tolerated however small the value is. Heap and buffers are measured after a forced
+ * collection, so they vary little. A process's memory also contains garbage and free pages, and shows native leaks.
+ */
 export const RESOURCES = {
+  heapMb: { title: 'heap, MB', slack: 2 },
+  buffersMb: { title: 'buffers, MB', slack: 2 },
+  series: { title: 'metric series', slack: 30 },
   memoryMb: { title: 'memory, MB', slack: 5 },
   descriptors: { title: 'open descriptors', slack: 5 },
   diskMb: { title: 'disk, MB', slack: 4 },
@@ -27,7 +33,7 @@ export function levelOf(values, slack) {
 }
 
 /**
- * @returns a description of each resource that still grows. Memory and descriptors of restarted nodes prove nothing.
+ * @returns a description of each resource that still grows. Of a restarted node, only the disk proves anything.
  */
 export const growthOf = (nodes) =>
   Object.entries(nodes).flatMap(([name, node]) =>

@@ -1,5 +1,6 @@
 // Faults on any name server or broker, which may overlap. They take the place of the planned failovers.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { signalNode } from './resources.mjs';
 
 /** The signal that starts each kind of fault, and its longest duration. */
 const FAULTS = [
@@ -27,9 +28,9 @@ export async function injectRandomFaults(cluster, prng, goesOn, onFault) {
   async function inject(node, { kind, signal }, durationMs) {
     if (!node.running) throw new Error(`${node.name} has exited; see ${node.logFile}`);
     onFault(kind, node.name);
-    await cluster.kill(node.name, signal);
+    await signalNode(node, signal);
     await sleep(durationMs);
-    await (kind === 'freeze' ? cluster.kill(node.name, 'SIGCONT') : cluster.restart(node.name));
+    await (kind === 'freeze' ? signalNode(node, 'SIGCONT') : cluster.restart(node.name));
   }
 
   while (goesOn() && failure === undefined) {

@@ -28,7 +28,7 @@ export function markdown({ minutes, environment, node, load, failovers, features
       `acknowledged messages were lost in ${minutes} minutes, with ${count('kill')} kills, ${count('stop')} graceful ` +
       `stops and ${others}.\nRetention deleted at least ${deletedLogFiles} commit log ` +
       `files on each broker. Commit ${environment.commit}, Node.js ${node}, ${environment.cores} cores, mean load average ${number(load)}.`,
-    '![Memory, open descriptors and disk use of each server during the soak test](images/soak.svg)',
+    '![The resources that each server uses during the soak test](images/soak.svg)',
     'The 90th percentile in the middle third of the run → in the last third:',
     table(['server', 'restarts', ...Object.values(RESOURCES).map(({ title }) => title)], levels),
     table(['feature', 'acknowledged', 'lost', 'duplicates', 'failed sends'], deliveries),
@@ -75,5 +75,9 @@ export function plot({ minutes, seconds, failovers, nodes }) {
   });
   const names = Object.keys(nodes).map((name, at) => [name, COLORS[at]]);
   const note = 'Thick lines: never restarted. Dotted lines: failovers.';
-  return svg(WIDTH, HEADER + 3 * PANEL, [legend(LEFT, 20, names), text(LEFT, 40, note, 'fill="#666"'), ...panels]);
+  return svg(WIDTH, HEADER + Object.keys(RESOURCES).length * PANEL, [
+    legend(LEFT, 20, names),
+    text(LEFT, 40, note, 'fill="#666"'),
+    ...panels,
+  ]);
 }

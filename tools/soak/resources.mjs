@@ -8,13 +8,14 @@ const SIZES = {
   mappedFileSizeCommitLog: 4 << 20,
   mappedFileSizeConsumeQueue: 4000,
   mappedFileSizeTimerLog: 52 * 1024,
+  tailCacheBytes: 4 << 20,
   maxHashSlotNum: 5000,
   maxIndexNum: 20_000,
   compactionMappedFileSize: 256 << 10,
   compactionCqMappedFileSize: 46 * 1024,
 };
 
-/** Files of every kind are small enough to be filled and deleted within minutes. */
+/** The tail cache and files of every kind are small enough to be filled, and the files deleted, within minutes. */
 export const RETENTION_PROPERTIES = {
   ...Object.fromEntries(Object.entries(SIZES).map(([key, value]) => [key, String(value)])),
   fileReservedTime: '1',
@@ -59,6 +60,17 @@ function bytesBelow(path) {
       return sum(readdirSync(path).map((name) => bytesBelow(join(path, name))));
     }) ?? 0
   );
+}
+
+/** The processes of a node, such as a supervisor and its broker. Empty while the node is down. */
+export const processesOf = (node) => (node.running && unlessGone(() => processTreeOf(node.pid))) || [];
+
+/** Sends a signal to all processes of a node, as if its machine had failed. A supervisor passes only SIGTERM on. */
+export function signalNode(node, signal) {
+  const children = signal === 'SIGTERM' ? [] : processesOf(node).slice(1);
+  const signalled = node.kill(signal);
+  for (const pid of children) unlessGone(() => process.kill(pid, signal));
+  return signalled;
 }
 
 /** @returns null while the node is down. Disk use excludes the node's diagnostic log. */

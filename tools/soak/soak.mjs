@@ -1,8 +1,9 @@
-// Runs a three-replica cluster and its proxy with mixed traffic, retention and failovers:
+// Runs a three-replica cluster and its proxy with mixed traffic, retention and failovers, while topics, groups and
+// clients come and go. It uses the image's version of Node.js, which it fetches if necessary, and supervisors:
 //   npm run soak -- [--minutes 30] [--rate 6] [--keep DIR] [--chaos SEED] [--inject-loss] [--report]
-// Exits with 0 only if no acknowledged message was lost, and memory, descriptors and disk use have levelled off.
-// A run of 30 minutes or more that passes rewrites tools/soak/results.json and the section of docs/benchmarks.md. A
-// shorter run does not judge the levels. Needs Linux.
+// Exits with 0 only if no acknowledged message was lost, and heap, buffers, metric series, memory, descriptors and
+// disk use have levelled off. A run of less than 10 minutes does not judge the levels. A run of 30 minutes or more that
+// passes rewrites tools/soak/results.json and the section of docs/benchmarks.md. Needs Linux.
 //   --rate         sends per second of each feature
 //   --keep         keeps stores, logs, results and the plot in DIR; a failed run keeps them anyway
 //   --chaos        kills, stops and freezes random nodes every few seconds, two at a time. Only loss is judged, because
@@ -16,12 +17,14 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sum } from '../bench/capacity/usage.mjs';
 import { DOCS, environment, writeResults, writeSection } from '../bench/documents.mjs';
+import { continueOnImageNode } from '../support/image-node.mjs';
 import { optionsOf } from '../support/options.mjs';
 import { LONG_LIVED_BROKER, failOver, untilAllInSync } from './failovers.mjs';
 import { RESOURCES, growthOf } from './levels.mjs';
 import { injectRandomFaults } from './random-faults.mjs';
 import { markdown, plot } from './report.mjs';
-import { RETENTION_PROPERTIES, deletedLogFiles, expireFiles, usageOf } from './resources.mjs';
+import { RETENTION_PROPERTIES, deletedLogFiles, expireFiles, processesOf, usageOf } from './resources.mjs';
+import { METRICS_PROPERTIES, Probes } from './retained.mjs';
 import { Traffic } from './traffic.mjs';
 
 const require = createRequire(import.meta.url);
@@ -30,7 +33,9 @@ const { Prng } = require('../../packages/simulator/dist/index.js');
 
 const RESULTS = join(import.meta.dirname, 'results.json');
 const FULL_MINUTES = 30;
-const SAMPLES = 180;
+/** In a shorter run, caches and retention are still filling in the middle third. */
+const JUDGED_MINUTES = 10;
+const SAMPLES = 60;
 
 const values = optionsOf(import.meta.url, {
   minutes: { type: 'string', default: String(FULL_MINUTES) },
@@ -55,13 +60,29 @@ if (values.report) {
   process.exit(0);
 }
 
-const judgesLevels = minutes >= FULL_MINUTES && chaosSeed === undefined;
+continueOnImageNode();
+
+const judgesLevels = minutes >= JUDGED_MINUTES && chaosSeed === undefined;
+const clamp = (value, min, max) => Math.min(Math.max(value, min), max);
 const durationMs = minutes * 60_000;
-const retentionMs = Math.min(300_000, durationMs / 2);
-const failoverEveryMs = Math.min(150_000, durationMs / 5);
+const retentionMs = clamp(durationMs / 6, 60_000, 300_000);
+// The long-lived broker should be master and slave in each third of the run.
+const failoverEveryMs = clamp(durationMs / 12, 24_000, 150_000);
 const directory = values.keep ?? mkdtempSync(join(tmpdir(), 'batonmq-soak-'));
-const brokerProperties = { ...RETENTION_PROPERTIES, transactionCheckInterval: '10000', recallMessageEnable: 'true' };
-const cluster = new LocalCluster({ directory, proxy: true, brokerProperties });
+const probes = new Probes();
+const cluster = new LocalCluster({
+  directory,
+  proxy: true,
+  brokerProperties: {
+    ...RETENTION_PROPERTIES,
+    ...METRICS_PROPERTIES,
+    keepAddress: 'true',
+    transactionCheckInterval: '10000',
+    recallMessageEnable: 'true',
+  },
+  namesrvProperties: METRICS_PROPERTIES,
+  proxyProperties: METRICS_PROPERTIES,
+});
 const traffic = new Traffic(cluster, { sendsPerSecond, retentionMs, injectLoss: values['inject-loss'] });
 const brokers = () => cluster.nodes.filter(({ kind }) => kind === 'broker');
 const results = {
@@ -82,20 +103,31 @@ const elapsedMs = () => performance.now() - began;
 const sleepUntil = (ms) => sleep(Math.max(0, ms - elapsedMs()));
 const say = (text) => process.stderr.write(`${(elapsedMs() / 60_000).toFixed(1).padStart(5)} min  ${text}\n`);
 
+/**
+ * A node that is down, starting or frozen has no sample. If that is true of a whole third, its level counts as growing.
+ * The forced collection comes first, so that the process's memory is always read in the same state.
+ */
+async function sampleOf(node) {
+  const retained = chaosSeed === undefined ? await probes.retainedBy(processesOf(node)).catch(() => ({})) : {};
+  return { ...retained, ...usageOf(node) };
+}
+
 async function sampleResources() {
   const loads = [];
   for (const { name } of cluster.nodes) {
-    results.nodes[name] = { restarts: 0, memoryMb: [], descriptors: [], diskMb: [] };
+    results.nodes[name] = { restarts: 0, ...Object.fromEntries(Object.keys(RESOURCES).map((key) => [key, []])) };
   }
   const pids = new Map(cluster.nodes.map(({ name, pid }) => [name, pid]));
-  for (let index = 0; index <= SAMPLES && problems.length === 0; index++) {
-    await sleepUntil((index * durationMs) / SAMPLES);
+  // The collections can take longer than a period on a busy machine. Samples are then left out.
+  const periodMs = Math.max(10_000, durationMs / SAMPLES);
+  while (elapsedMs() < durationMs && problems.length === 0) {
+    await sleep(periodMs - (elapsedMs() % periodMs));
     results.seconds.push(Math.round(elapsedMs() / 1000));
     loads.push(loadavg()[0]);
     for (const node of cluster.nodes) {
-      const usage = usageOf(node);
+      const usage = await sampleOf(node);
       const series = results.nodes[node.name];
-      for (const key of Object.keys(RESOURCES)) series[key].push(usage?.[key] ?? null);
+      for (const key of Object.keys(RESOURCES)) series[key].push(usage[key] ?? null);
       if (node.running && node.pid !== pids.get(node.name)) series.restarts++;
       if (node.running) pids.set(node.name, node.pid);
     }
@@ -154,6 +186,7 @@ async function soak() {
 await noting(soak());
 await traffic.stop();
 await cluster.stop();
+probes.close();
 results.problems = problems;
 if (results.features !== undefined) {
   await writeResults(join(directory, 'results.json'), results);
@@ -161,7 +194,7 @@ if (results.features !== undefined) {
   console.log(markdown(results));
 }
 for (const problem of problems) say(`FAILED: ${problem}`);
-if (problems.length === 0 && judgesLevels) {
+if (problems.length === 0 && judgesLevels && minutes >= FULL_MINUTES) {
   await writeResults(RESULTS, results);
   await writeDocuments(JSON.parse(readFileSync(RESULTS, 'utf8')));
 }

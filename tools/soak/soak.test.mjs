@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DeliveryChecker } from './delivery-checker.mjs';
 import { LONG_LIVED_BROKER, nextFailover } from './failovers.mjs';
-import { growthOf, levelOf } from './levels.mjs';
+import { RESOURCES, growthOf, levelOf } from './levels.mjs';
 
 function checkerAfter(events, lanes) {
   const checker = new DeliveryChecker(lanes);
@@ -52,8 +52,8 @@ test('a ramp followed by a sawtooth is level; steady growth and missing samples 
 
 test('of a restarted node, only the disk is judged', () => {
   const growing = series((at) => at);
-  const node = { memoryMb: growing, descriptors: growing, diskMb: growing };
-  assert.equal(growthOf({ a: { ...node, restarts: 0 } }).length, 3);
+  const node = Object.fromEntries(Object.keys(RESOURCES).map((key) => [key, growing]));
+  assert.equal(growthOf({ a: { ...node, restarts: 0 } }).length, 6);
   assert.match(growthOf({ a: { ...node, restarts: 1 } }).join(), /^a: disk, MB grew [^,]*$/);
 });
 

@@ -2,6 +2,7 @@ import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DeliveryChecker } from './delivery-checker.mjs';
 import { FEATURES, QUEUES, numberOf } from './features.mjs';
+import { Visitors } from './visitors.mjs';
 
 const require = createRequire(import.meta.url);
 const { Producer } = require('@batonmq/client');
@@ -51,6 +52,8 @@ export class Traffic {
     for (const stream of this.#streams) {
       stream.sending = this.#send(stream).catch((error) => stream.checker.violation(error.message));
     }
+    const visitors = new Visitors(cluster);
+    this.#streams.push({ name: 'visitors', checker: visitors.checker, sending: visitors.run(() => this.#isSending) });
   }
 
   /** Counts by feature. Until `finish` has resolved, `lost` includes messages that are on their way. */

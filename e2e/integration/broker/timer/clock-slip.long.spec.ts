@@ -8,8 +8,9 @@ beforeEach(() => allowErrorLogs(CLOCK_WENT_BACK));
 const DAY_MS = 86_400_000;
 const YEAR_MS = 365 * DAY_MS;
 const FILE_BYTES = 1 << 16;
+const LARGE_FILES = { mappedFileSizeCommitLog: String(FILE_BYTES), maxMessageSize: '32768' };
 
-const start = () => PopScenario.start({ mappedFileSizeCommitLog: String(FILE_BYTES), maxMessageSize: '32768' }, 2);
+const start = () => PopScenario.start(LARGE_FILES, 2);
 const nowOf = ({ cluster }: PopScenario): number => Math.round(cluster.master!.service!.core.host.clock.wallMs());
 
 async function fillFile(at: PopScenario): Promise<void> {
@@ -90,22 +91,26 @@ async function sendLargest(at: PopScenario, dueMs: number): Promise<void> {
   while (!(await isAccepted(padding))) padding -= 5;
 }
 
-it('the largest message with a long delay survives a roll while store times are ahead', async () => {
-  const at = await PopScenario.start({ timerRollWindowSlot: '6' }, 1);
-  await sendLargest(at, nowOf(at) + 15_000);
+it.each([
+  ['first', 0],
+  ['second', 7500],
+])('the largest message with a long delay survives its %s roll while store times are ahead', async (_, waitMs) => {
+  const at = await PopScenario.start({ ...LARGE_FILES, timerRollWindowSlot: '6' }, 1);
+  await sendLargest(at, nowOf(at) + 21_000);
+  await at.pass(waitMs);
   // The slip ends before the master looks at its timers again.
   at.shiftClocks(YEAR_MS);
   await at.send('ahead', {});
   at.shiftClocks(-YEAR_MS);
   expect(await at.drain(1000)).toEqual(['ahead']);
-  expect(await at.drain(20_000)).toEqual(['largest']);
+  expect(await at.drain(23_000 - waitMs)).toEqual(['largest']);
 });
 
 it.each([
   ['ahead at its send', YEAR_MS],
   ['behind after its send', 0],
 ])('a message that is too large to be rolled is kept if the clock is %s', async (_, aheadMs) => {
-  const at = await PopScenario.start({}, 1);
+  const at = await PopScenario.start(LARGE_FILES, 1);
   at.shiftClocks(aheadMs);
   const dueMs = nowOf(at) + 60_000;
   await sendLargest(at, dueMs);

@@ -40,9 +40,11 @@ export function copyOf(message: StoredMessage, roll: boolean, enqueueMs: string,
   return inputOf(message, roll, properties);
 }
 
-/** Like `copyOf` without the added properties, for a message at the size limit. */
-export const bareCopyOf = (message: StoredMessage, roll: boolean): MessageInput =>
-  inputOf(message, roll, message.properties);
+/** Like `copyOf` without the times that it adds, or that an earlier roll has added, for a message at the size limit. */
+export function bareCopyOf(message: StoredMessage, roll: boolean): MessageInput {
+  const properties = withoutProperty(withoutProperty(message.properties, 'TIMER_ENQUEUE_MS'), 'TIMER_DEQUEUE_MS');
+  return inputOf(message, roll, properties);
+}
 
 /** Hot path, taken by every pop ack: no object spread (decision 21). */
 function inputOf(message: StoredMessage, roll: boolean, properties: string): MessageInput {

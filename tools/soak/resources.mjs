@@ -1,5 +1,5 @@
 // Samples the resources of the servers, and shortens retention.
-import { readdirSync, statSync, utimesSync } from 'node:fs';
+import { readFileSync, readdirSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { anonymousMbOf, processTreeOf, sum } from '../bench/capacity/usage.mjs';
 
@@ -64,6 +64,10 @@ function bytesBelow(path) {
 
 /** The processes of a node, such as a supervisor and its broker. Empty while the node is down. */
 export const processesOf = (node) => (node.running && unlessGone(() => processTreeOf(node.pid))) || [];
+
+/** Whether the node's supervisor has had to restart its broker, which hides a crash from everything else. */
+export const wasRestartedBySupervisor = (node) =>
+  readFileSync(node.logFile, 'utf8').includes('child process exited; restarting');
 
 /** Sends a signal to all processes of a node, as if its machine had failed. A supervisor passes only SIGTERM on. */
 export function signalNode(node, signal) {

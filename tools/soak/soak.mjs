@@ -23,7 +23,14 @@ import { LONG_LIVED_BROKER, failOver, untilAllInSync } from './failovers.mjs';
 import { RESOURCES, growthOf } from './levels.mjs';
 import { injectRandomFaults } from './random-faults.mjs';
 import { markdown, plot } from './report.mjs';
-import { RETENTION_PROPERTIES, deletedLogFiles, expireFiles, processesOf, usageOf } from './resources.mjs';
+import {
+  RETENTION_PROPERTIES,
+  deletedLogFiles,
+  expireFiles,
+  processesOf,
+  usageOf,
+  wasRestartedBySupervisor,
+} from './resources.mjs';
 import { METRICS_PROPERTIES, Probes } from './retained.mjs';
 import { Traffic } from './traffic.mjs';
 
@@ -137,7 +144,7 @@ async function sampleResources() {
 }
 
 function checkAllRunning() {
-  const ended = cluster.nodes.find(({ running }) => !running);
+  const ended = cluster.nodes.find((node) => !node.running || wasRestartedBySupervisor(node));
   if (ended !== undefined) throw new Error(`${ended.name} has exited; see ${ended.logFile}`);
 }
 

@@ -34,7 +34,9 @@ const CLIENT_KINDS = [
 
   async function popped({ nameServers, topic, group, own }) {
     // What a deleted group leaves in a topic that lives on is not removed together with the visit's topic.
-    const guest = own(new SimpleConsumer({ nameServers, topic: STANDING_TOPIC, group, invisibleMs: INVISIBLE_MS }));
+    // The group starts at the end, because a steady supply of pops of the oldest message would keep it from expiring.
+    const standing = { topic: STANDING_TOPIC, from: /** @type {const} */ ('last') };
+    const guest = own(new SimpleConsumer({ nameServers, ...standing, group, invisibleMs: INVISIBLE_MS }));
     await guest.acknowledge(...(await guest.receive()));
     await guest.stop();
     const producer = own(new Producer({ nameServers }));

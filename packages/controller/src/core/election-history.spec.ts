@@ -63,7 +63,7 @@ it('does not record an outage again after its record was evicted', () => {
   const names = Array.from({ length: 1001 }, (_, at) => `group-${at}`);
   const machine = run(withGroups(...names), ...names.map((name) => observe(name, outage)));
   expect(machine.elections.all).toHaveLength(1000);
-  expect(machine.elections.isNews(machine.groups.get('group-0')!, outage)).toBe(false);
+  expect(machine.elections.wouldRecord(machine.groups.get('group-0')!, outage)).toBe(false);
 });
 
 it('has the same snapshot whether or not it was restored during an incident', () => {

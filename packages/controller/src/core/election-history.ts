@@ -13,9 +13,14 @@ export interface StoredHistory {
   readonly vacancies: readonly (readonly [brokerName: string, Vacancy])[];
 }
 
+type TruncationReport = Extract<Observation, { kind: 'truncation' }>;
+
 /**
  * What happened to each group: elections, outages and changes of the SyncStateSet. Part of the replicated state, but no
  * decision about a group reads it.
+ *
+ * A vacancy is the time in which a group has no serving master. It can span an outage and several elections. Their
+ * records share its start, `sinceMs`, and receive their `untilMs` when it ends.
  */
 export class ElectionHistory {
   private readonly elections: RecentRecords<ElectionRecord>;
@@ -30,7 +35,10 @@ export class ElectionHistory {
     this.vacancies = new Map(stored.vacancies);
   }
 
-  /** Canonical: fields that are added to a record later are in the same order with and without a restore. */
+  /**
+   * `untilMs` and `truncations` are added to a record later, in either order. They are listed last, so that snapshots
+   * have the same bytes whether or not a controller was restored in between.
+   */
   get stored(): StoredHistory {
     return {
       elections: this.all.map(({ untilMs, truncations, ...rest }) => ({ ...rest, untilMs, truncations })),
@@ -48,21 +56,20 @@ export class ElectionHistory {
   }
 
   /** The records of the group's latest change of master, oldest first. Empty if they have been evicted. */
-  incidentOf({ clusterName, brokerName, masterEpoch }: ReplicaGroupState): ElectionRecord[] {
-    const records = this.elections.of(clusterName).filter((record) => record.brokerName === brokerName);
+  incidentOf(group: ReplicaGroupState): ElectionRecord[] {
+    const records = this.recordsOf(group);
     const last = records.at(-1);
-    return last?.masterEpoch === masterEpoch ? records.filter(({ sinceMs }) => sinceMs === last.sinceMs) : [];
+    return last?.masterEpoch === group.masterEpoch ? records.filter(({ sinceMs }) => sinceMs === last.sinceMs) : [];
   }
 
   /** Up to `count` records of each kind, newest first. */
   latest(count: number, filter: RecordFilter) {
-    const elections = this.elections.latest(count, filter).map(({ untilMs, ...record }) => ({
-      ...record,
+    const elections = this.elections.latest(count, filter).map(({ untilMs, ...record }) => {
       // An election that needs no acceptance takes no measurable time.
-      durationMs: untilMs !== undefined && untilMs > record.sinceMs ? untilMs - record.sinceMs : undefined,
-      isOngoing:
-        (untilMs === undefined && this.vacancies.get(record.brokerName)?.sinceMs === record.sinceMs) || undefined,
-    }));
+      const durationMs = untilMs !== undefined && untilMs > record.sinceMs ? untilMs - record.sinceMs : undefined;
+      const isOngoing = untilMs === undefined && this.vacancies.get(record.brokerName)?.sinceMs === record.sinceMs;
+      return { ...record, durationMs, isOngoing: isOngoing || undefined };
+    });
     return { elections, syncStateChanges: this.changes.latest(count, filter) };
   }
 
@@ -76,72 +83,87 @@ export class ElectionHistory {
     const { brokerName } = event;
     if (after === undefined) this.vacancies.delete(brokerName);
     if (before === undefined || after === undefined || !('live' in command)) return;
-    const vacancy = this.vacancies.get(brokerName);
-    if (event.kind === 'masterElected') this.add(electionRecord(before, event, command, vacancy), false);
+
+    if (event.kind === 'masterElected') {
+      const election = electionRecord(before, event, command, this.vacancies.get(brokerName));
+      this.addToVacancy(election, { isOutage: false });
+    }
     for (const change of syncStateChanges(before, after, event, command.live)) this.changes.add(change);
-    // Only a serving master accepts its election or changes the SyncStateSet.
+    // An election may be final at once. Otherwise its acceptance, or a new SyncStateSet, shows that the master serves.
     if (['masterElected', 'electionAccepted', 'syncStateSetAltered'].includes(event.kind)) {
-      this.close(after, command.live);
+      this.endVacancyIfFinal(after, command.live);
     }
   }
 
-  /** Whether `observe` would change anything. */
-  isNews(group: ReplicaGroupState, observation: Observation): boolean {
-    if (observation.kind === 'truncation') return this.electionBehind(group, observation) >= 0;
+  /** Whether `observe` would change the history. It ignores repeated and outdated observations. */
+  wouldRecord(group: ReplicaGroupState, observation: Observation): boolean {
+    if (observation.kind === 'truncation') return this.electionToAmend(group, observation) !== undefined;
     if (observation.masterEpoch !== group.masterEpoch || group.masterBrokerId === undefined) return false;
-    const isRecorded = this.vacancies.get(group.brokerName)?.isOutage === true;
-    return observation.kind === 'outage' ? !isRecorded : isRecorded;
+    const isInOutage = this.vacancies.get(group.brokerName)?.isOutage === true;
+    return observation.kind === 'outage' ? !isInOutage : isInOutage;
   }
 
+  /** Records what a leader has seen that changes no group: an outage, its end, or a replica's truncation. */
   observe(group: ReplicaGroupState, observation: Observation, live: LiveView): void {
-    if (!this.isNews(group, observation)) return;
+    if (!this.wouldRecord(group, observation)) return;
     const vacancy = this.vacancies.get(group.brokerName);
     switch (observation.kind) {
       case 'outage':
-        return this.add(outageRecord(group, live, vacancy), true);
+        return this.addToVacancy(outageRecord(group, live, vacancy), { isOutage: true });
       case 'masterReturned':
         this.vacancies.set(group.brokerName, { ...(vacancy as Vacancy), isOutage: false });
-        return this.close(group, live);
-      case 'truncation': {
-        const records = this.elections.of(group.clusterName);
-        const at = this.electionBehind(group, observation);
-        const record = records[at] as ElectionRecord;
-        const { brokerId, bytes, confirmedBytes } = observation;
-        records[at] = { ...record, truncations: [...(record.truncations ?? []), { brokerId, bytes, confirmedBytes }] };
-      }
+        return this.endVacancyIfFinal(group, live);
+      case 'truncation':
+        return this.addTruncation(group, observation);
     }
   }
 
-  private add(record: ElectionRecord, isOutage: boolean): void {
+  /** Adds a record, and starts or continues its group's vacancy. */
+  private addToVacancy(record: ElectionRecord, { isOutage }: Pick<Vacancy, 'isOutage'>): void {
     const { brokerName, sinceMs } = record;
     this.elections.add(record);
     this.vacancies.set(brokerName, { sinceMs, isOutage });
   }
 
   /** Ends the vacancy, if the group has a master whose election is final. */
-  private close(group: ReplicaGroupState, { atMs = 0 }: LiveView): void {
-    const { clusterName, brokerName } = group;
-    const vacancy = this.vacancies.get(brokerName);
+  private endVacancyIfFinal(group: ReplicaGroupState, { atMs = 0 }: LiveView): void {
+    const vacancy = this.vacancies.get(group.brokerName);
     if (vacancy === undefined || !hasFinalMaster(group)) return;
-    this.vacancies.delete(brokerName);
-    this.elections.of(clusterName).forEach((record, at, records) => {
-      if (record.sinceMs === vacancy.sinceMs && record.brokerName === brokerName) {
-        records[at] = { ...record, untilMs: record.untilMs ?? atMs };
-      }
-    });
+    this.vacancies.delete(group.brokerName);
+    for (const record of this.recordsOf(group)) {
+      if (record.sinceMs === vacancy.sinceMs) this.elections.update(record, { untilMs: record.untilMs ?? atMs });
+    }
   }
 
-  /** The index of the election that caused a truncation; -1 if there is none, or nothing to add to it. */
-  private electionBehind(group: ReplicaGroupState, report: Extract<Observation, { kind: 'truncation' }>): number {
-    const records = this.elections.of(group.clusterName);
-    const at = records.findIndex(
-      (one) =>
-        one.masterEpoch > report.epoch && one.brokerName === group.brokerName && one.masterBrokerId !== undefined,
+  private addTruncation(group: ReplicaGroupState, report: TruncationReport): void {
+    const election = this.electionToAmend(group, report);
+    if (election === undefined) return;
+    const { brokerId, bytes, confirmedBytes } = report;
+    const truncations = [...(election.truncations ?? []), { brokerId, bytes, confirmedBytes }];
+    this.elections.update(election, { truncations });
+  }
+
+  /**
+   * The election that caused a truncation, which is the first one after the replica's last epoch.
+   * @returns undefined if there is none, or if the report adds nothing to it
+   */
+  private electionToAmend(group: ReplicaGroupState, report: TruncationReport): ElectionRecord | undefined {
+    const election = this.recordsOf(group).find(
+      ({ masterEpoch, masterBrokerId }) => masterEpoch > report.epoch && masterBrokerId !== undefined,
     );
-    const { truncations = [], lossRisk, lastMasterBrokerId } = records[at] ?? {};
-    // That the last master had nothing to truncate proves that all it acknowledged was replicated.
-    const matters = report.bytes > 0 || (lossRisk === 'unreplicated' && lastMasterBrokerId === report.brokerId);
-    const isNew = truncations.length < MAX_LISTED && !truncations.some(({ brokerId }) => brokerId === report.brokerId);
-    return matters && isNew && group.replicas.has(report.brokerId) ? at : -1;
+    if (election === undefined || !group.replicas.has(report.brokerId)) return undefined;
+
+    const { truncations = [], lossRisk, lastMasterBrokerId } = election;
+    const isListed = truncations.some(({ brokerId }) => brokerId === report.brokerId);
+    if (isListed || truncations.length >= MAX_LISTED) return undefined;
+
+    // If the last master had nothing to truncate, everything that it acknowledged was replicated.
+    const settlesLossRisk = lossRisk === 'unreplicated' && lastMasterBrokerId === report.brokerId;
+    return report.bytes > 0 || settlesLossRisk ? election : undefined;
+  }
+
+  /** The elections and outages of a group, oldest first. */
+  private recordsOf({ clusterName, brokerName }: ReplicaGroupState): ElectionRecord[] {
+    return this.elections.of(clusterName).filter((record) => record.brokerName === brokerName);
   }
 }

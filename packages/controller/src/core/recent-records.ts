@@ -23,7 +23,7 @@ export class RecentRecords<T extends Dated> {
   }
 
   add(record: T): void {
-    const kept = this.of(record.clusterName);
+    const kept = this.byCluster.get(record.clusterName) ?? [];
     kept.push(record);
     if (kept.length > KEPT_PER_CLUSTER) kept.shift();
     this.byCluster.set(record.clusterName, kept);
@@ -31,8 +31,14 @@ export class RecentRecords<T extends Dated> {
     if (this.byCluster.size > MAX_CLUSTERS) this.byCluster.delete(oldest);
   }
 
-  /** The stored list, in which the caller may replace records. */
-  of(clusterName: string): T[] {
+  /** Changes some fields of a record, which keeps its position. Does nothing if the record has been evicted. */
+  update(record: T, changes: Partial<T>): void {
+    const kept = this.byCluster.get(record.clusterName) ?? [];
+    const index = kept.indexOf(record);
+    if (index >= 0) kept[index] = { ...record, ...changes };
+  }
+
+  of(clusterName: string): readonly T[] {
     return this.byCluster.get(clusterName) ?? [];
   }
 

@@ -73,7 +73,7 @@ export class HistoryRecorder {
       const { truncatedEpoch: epoch, truncatedBytes: bytes = 0, truncatedConfirmedBytes: confirmedBytes = 0 } = report;
       if (epoch !== undefined) seen.push({ kind: 'truncation', brokerId, epoch, bytes, confirmedBytes });
     }
-    return seen.find((one) => this.deps.machine.elections.isNews(group, one));
+    return seen.find((one) => this.deps.machine.elections.wouldRecord(group, one));
   }
 
   private drain(): void {

@@ -29,27 +29,39 @@ const STANDARD_ORDER = [
   'tiered storage',
 ];
 
+const ACCESS_CONTROL_RANK = -1;
+
 /**
- * Returns the order in which capabilities are built, and so that of their interceptors and hooks. Access control is
- * first. The standard capabilities have a fixed order, and any other follows all those that are listed before it.
+ * Returns the order in which capabilities are built, and so that of their interceptors and hooks:
+ * - Access control is first. Without the standard one, a custom capability that reads its keys takes its place.
+ * - The other standard capabilities have a fixed order, however they are listed.
+ * - A custom capability follows all the capabilities that are listed before it.
  * @throws BrokerError BAD_CONFIG if the name of a standard capability occurs twice
  */
 export function inBuildOrder(capabilities: readonly Capability[]): Capability[] {
   const names = capabilities.map(({ keys }) => keys.name);
-  const repeated = STANDARD_ORDER.find((name) => names.indexOf(name) !== names.lastIndexOf(name));
-  if (repeated !== undefined) {
-    throw new BrokerError('BAD_CONFIG', `two capabilities are named "${repeated}"`, {
-      hint: 'list each standard capability once, and give other names to your own',
-    });
+  requireUniqueStandardNames(names);
+  const isAccessControl = names.includes('access control')
+    ? ({ keys }: Capability) => keys.name === 'access control'
+    : readsAccessKeys;
+
+  const ranked: { capability: Capability; rank: number }[] = [];
+  let highestRankSoFar = 0;
+  for (const capability of capabilities) {
+    const { name } = capability.keys;
+    const rank = STANDARD_ORDER.includes(name) ? STANDARD_ORDER.indexOf(name) : highestRankSoFar;
+    highestRankSoFar = Math.max(highestRankSoFar, rank);
+    ranked.push({ capability, rank: isAccessControl(capability) ? ACCESS_CONTROL_RANK : rank });
   }
-  const hasStandardAccess = names.includes('access control');
-  let latest = 0;
-  const ranked = capabilities.map((one) => {
-    const position = STANDARD_ORDER.indexOf(one.keys.name);
-    latest = Math.max(latest, position);
-    const isAccessControl = hasStandardAccess ? position === 0 : readsAccessKeys(one);
-    if (isAccessControl) return { one, rank: -1 };
-    return { one, rank: position < 0 ? latest : position };
+  // The sort is stable, so a custom capability stays behind the standard one whose rank it shares.
+  ranked.sort((a, b) => a.rank - b.rank);
+  return ranked.map(({ capability }) => capability);
+}
+
+function requireUniqueStandardNames(names: readonly string[]): void {
+  const repeated = STANDARD_ORDER.find((name) => names.indexOf(name) !== names.lastIndexOf(name));
+  if (repeated === undefined) return;
+  throw new BrokerError('BAD_CONFIG', `two capabilities are named "${repeated}"`, {
+    hint: 'list each standard capability once, and give other names to your own',
   });
-  return ranked.sort((a, b) => a.rank - b.rank).map(({ one }) => one);
 }

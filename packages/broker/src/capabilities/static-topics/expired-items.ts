@@ -27,11 +27,11 @@ export async function dropExpired(
         const queue = table.leaderQueue(topic, Number(id));
         const [oldest, next] = queue?.items ?? [];
         if (queue === undefined || oldest === undefined || next === undefined || next.logicOffset < 0) continue;
-        if ((await physical.min(topic, oldest)) !== (await physical.max(topic, oldest))) continue;
-        for (const group of await physical.groups(topic, oldest)) {
+        if ((await physical.minOffset(topic, oldest)) !== (await physical.maxOffset(topic, oldest))) continue;
+        for (const group of await physical.consumerGroups(topic, oldest)) {
           const isOnlyThere =
-            (await physical.progress(topic, oldest, group)) !== undefined &&
-            (await physical.progress(topic, next, group)) === undefined;
+            (await physical.committedOffset(topic, oldest, group)) !== undefined &&
+            (await physical.committedOffset(topic, next, group)) === undefined;
           scope.throwIfEnded();
           if (isOnlyThere) await physical.commit(topic, next, group, next.startOffset, charges);
         }

@@ -51,7 +51,7 @@ export class LogicalPulls {
       ...PHYSICAL,
     };
     const back = (response: Response): Response => this.logical(queue, from, queueOffset, response);
-    if (this.physical.isHere(from)) return deliverAs(this.core.requests, request, peer, fields, back);
+    if (this.physical.isLocal(from)) return deliverAs(this.core.requests, request, peer, fields, back);
     // The other broker receives it with the cluster's credentials.
     const { header = {} } = relayedRequest(onlyDeclared(request, Requests.PullMessage.header), fields);
     return this.physical
@@ -70,7 +70,7 @@ export class LogicalPulls {
     let next = toLogical(from, offsets.nextBeginOffset);
     // A slave's queue may end early only because replication lags.
     const mayLag =
-      this.physical.isHere(from) && !this.core.role.isMaster && (from.endOffset < 0 || requested < from.endOffset);
+      this.physical.isLocal(from) && !this.core.role.isMaster && (from.endOffset < 0 || requested < from.endOffset);
     if (code !== SUCCESS && from !== queue.leader && requested >= offsets.maxOffset && !mayLag) {
       // End of this item: continue with the next one once its logical offset is assigned.
       const all = readable(queue);

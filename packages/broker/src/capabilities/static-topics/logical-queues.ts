@@ -68,11 +68,11 @@ export class LogicalQueues {
       [RequestCode.SEARCH_OFFSET_BY_TIMESTAMP]: (request, _, queue) => this.byTime(request, queue),
       [RequestCode.GET_MAX_OFFSET]: async (request, _peer, queue) => {
         const last = readable(queue).at(-1) ?? queue.leader;
-        return offsetResponse(toLogical(last, await this.physicalFor(request).max(queue.topic, last)));
+        return offsetResponse(toLogical(last, await this.physicalFor(request).maxOffset(queue.topic, last)));
       },
       [RequestCode.GET_MIN_OFFSET]: async (request, _peer, queue) => {
         const first = readable(queue)[0] ?? queue.leader;
-        return offsetResponse(toLogical(first, await this.physicalFor(request).min(queue.topic, first)));
+        return offsetResponse(toLogical(first, await this.physicalFor(request).minOffset(queue.topic, first)));
       },
       [RequestCode.GET_EARLIEST_MSG_STORETIME]: async (request, _peer, queue) => {
         const first = readable(queue)[0] ?? queue.leader;
@@ -141,12 +141,12 @@ export class LogicalQueues {
     const { consumerGroup } = Requests.QueryConsumerOffset.header.of(request);
     const all = readable(queue);
     for (const one of [...all].reverse()) {
-      const offset = await this.physicalFor(request).progress(queue.topic, one, consumerGroup);
+      const offset = await this.physicalFor(request).committedOffset(queue.topic, one, consumerGroup);
       if (offset !== undefined) return offsetResponse(toLogical(one, offset));
     }
     const [only] = all;
     // Behave like a normal queue, which is consumed from 0 if it still has its first message.
-    if (all.length === 1 && only !== undefined && this.physical.isHere(only)) {
+    if (all.length === 1 && only !== undefined && this.physical.isLocal(only)) {
       const fields: ExtFields = {
         ...Requests.QueryConsumerOffset.header.encodeSome({ queueId: only.queueId }),
         ...PHYSICAL,
@@ -181,10 +181,10 @@ export class LogicalQueues {
     const all = readable(queue);
     for (const one of all) {
       await yieldToEventLoop(this.core.host.timers);
-      const offset = await this.physicalFor(request).byTime(queue.topic, one, timestamp, boundary);
+      const offset = await this.physicalFor(request).offsetByTime(queue.topic, one, timestamp, boundary);
       if (
         one === all.at(-1) ||
-        offset < (await this.physicalFor(request).max(queue.topic, one)) - (boundary === 'UPPER' ? 1 : 0)
+        offset < (await this.physicalFor(request).maxOffset(queue.topic, one)) - (boundary === 'UPPER' ? 1 : 0)
       ) {
         return offsetResponse(toLogical(one, offset));
       }

@@ -17,7 +17,8 @@ import type { LogicQueueMappingItem } from './mapping';
 /** Header field that marks a request as targeting a physical queue. */
 export const PHYSICAL = StaticTopicHeader.encode({ logical: false });
 
-type Where = Pick<LogicQueueMappingItem, 'bname' | 'queueId'>;
+/** A physical queue of a topic: the name of its replica group, and its queue id there. */
+type QueueLocation = Pick<LogicQueueMappingItem, 'bname' | 'queueId'>;
 type Deps = Pick<BrokerCore, 'store' | 'queues' | 'offsets' | 'offsetChanges' | 'slaveCommits' | 'groups'> & {
   readonly remoting: Pick<RemotingClient, 'forUser'>;
   readonly addresses: Pick<Routes, 'masterOf' | 'invalidate'>;
@@ -26,7 +27,11 @@ type Deps = Pick<BrokerCore, 'store' | 'queues' | 'offsets' | 'offsetChanges' | 
   readonly timeout: () => number;
 };
 
-/** Accesses the physical queues of a topic, locally or on another broker. */
+/**
+ * Reads and commits the offsets of the physical queues that hold a static topic's logical queues. Each method uses this
+ * broker's own state if the queue is local, and otherwise sends the equivalent request to the master of the queue's
+ * replica group. All offsets are physical. A method throws as `invoke` does, and also if that master returns an error.
+ */
 export class PhysicalQueues {
   constructor(
     private readonly deps: Deps,
@@ -38,7 +43,7 @@ export class PhysicalQueues {
     return new PhysicalQueues(this.deps, user);
   }
 
-  isHere({ bname }: Where): boolean {
+  isLocal({ bname }: QueueLocation): boolean {
     return bname === this.deps.brokerName;
   }
 
@@ -46,17 +51,18 @@ export class PhysicalQueues {
    * Sends a request to the queue's broker.
    * @throws RemotingError; Error if the broker's address is unknown
    */
-  async invoke(topic: string, where: Where, code: number, header: ExtFields): Promise<RemotingCommand> {
+  async invoke(topic: string, queue: QueueLocation, code: number, header: ExtFields): Promise<RemotingCommand> {
     const { addresses, remoting, timeout } = this.deps;
-    const address = await addresses.masterOf(topic, where.bname);
+    const address = await addresses.masterOf(topic, queue.bname);
     // All of these requests name their queue like GET_MAX_OFFSET.
-    const queue = Requests.GetMaxOffset.header.encode({ topic, queueId: where.queueId });
+    const queueFields = Requests.GetMaxOffset.header.encode({ topic, queueId: queue.queueId });
     const request = {
       code,
-      header: { ...header, ...queue, ...PHYSICAL, ...ForwardingHeader.encodeSome({ sentBy: this.user }) },
+      header: { ...header, ...queueFields, ...PHYSICAL, ...ForwardingHeader.encodeSome({ sentBy: this.user }) },
     };
     try {
       const response = await remoting.forUser(this.user).invoke(address, request, timeout());
+      // After this code or a failed request, the master may have changed, so the next request looks it up again.
       if (response.code === ResponseCode.SERVICE_NOT_AVAILABLE) addresses.invalidate(topic);
       return response;
     } catch (error) {
@@ -65,76 +71,100 @@ export class PhysicalQueues {
     }
   }
 
-  private async number(topic: string, where: Where, code: number, header: ExtFields = {}): Promise<number> {
-    const response = await this.invoke(topic, where, code, header);
-    if (response.code !== ResponseCode.SUCCESS) {
-      throw new Error(`${where.bname} returned code ${response.code}: ${response.remark ?? ''}`);
-    }
-    return code === RequestCode.GET_EARLIEST_MSG_STORETIME
-      ? Requests.GetEarliestMsgStoreTime.response.header.of(response).timestamp
-      : Requests.GetMinOffset.response.header.of(response).offset;
+  /** The first offset whose message has not expired. */
+  async minOffset(topic: string, queue: QueueLocation): Promise<number> {
+    if (this.isLocal(queue)) return Math.max(0, this.deps.queues.minOffsetInQueue(topic, queue.queueId));
+    return this.query(topic, queue, RequestCode.GET_MIN_OFFSET, offsetIn);
   }
 
-  async min(topic: string, where: Where): Promise<number> {
-    if (this.isHere(where)) return Math.max(0, this.deps.queues.minOffsetInQueue(topic, where.queueId));
-    return this.number(topic, where, RequestCode.GET_MIN_OFFSET);
+  /** The offset after the last message. */
+  async maxOffset(topic: string, queue: QueueLocation): Promise<number> {
+    if (this.isLocal(queue)) return this.deps.queues.maxOffsetInQueue(topic, queue.queueId);
+    return this.query(topic, queue, RequestCode.GET_MAX_OFFSET, offsetIn);
   }
 
-  async max(topic: string, where: Where): Promise<number> {
-    if (this.isHere(where)) return this.deps.queues.maxOffsetInQueue(topic, where.queueId);
-    return this.number(topic, where, RequestCode.GET_MAX_OFFSET);
+  /** When the first message was stored, in epoch ms. */
+  async earliestTime(topic: string, queue: QueueLocation): Promise<number> {
+    if (this.isLocal(queue)) return this.deps.queues.earliestTime(topic, queue.queueId);
+    return this.query(topic, queue, RequestCode.GET_EARLIEST_MSG_STORETIME, timestampIn);
   }
 
-  async earliestTime(topic: string, where: Where): Promise<number> {
-    if (this.isHere(where)) return this.deps.queues.earliestTime(topic, where.queueId);
-    return this.number(topic, where, RequestCode.GET_EARLIEST_MSG_STORETIME);
-  }
-
-  async byTime(topic: string, where: Where, timestamp: number, boundary: 'LOWER' | 'UPPER'): Promise<number> {
-    if (this.isHere(where)) return this.deps.queues.offsetByTime(topic, where.queueId, timestamp, boundary, this.user);
+  async offsetByTime(
+    topic: string,
+    queue: QueueLocation,
+    timestamp: number,
+    boundary: 'LOWER' | 'UPPER',
+  ): Promise<number> {
+    if (this.isLocal(queue)) return this.deps.queues.offsetByTime(topic, queue.queueId, timestamp, boundary, this.user);
     const header = Requests.SearchOffsetByTimestamp.header.encodeSome({ timestamp, boundaryType: boundary });
-    return this.number(topic, where, RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, header);
+    return this.query(topic, queue, RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, offsetIn, header);
   }
 
-  /** The groups with offsets for the topic on that broker. */
-  async groups(topic: string, where: Where): Promise<readonly string[]> {
-    if (this.isHere(where)) return this.deps.offsets.groupsOf(topic);
-    const { code, body } = await this.invoke(topic, where, RequestCode.QUERY_TOPIC_CONSUME_BY_WHO, {});
-    if (code !== ResponseCode.SUCCESS || body === undefined) throw new Error(`${where.bname} returned code ${code}`);
+  /** The consumer groups with offsets for the topic on the queue's broker. */
+  async consumerGroups(topic: string, queue: QueueLocation): Promise<readonly string[]> {
+    if (this.isLocal(queue)) return this.deps.offsets.groupsOf(topic);
+    const { code, body } = await this.invoke(topic, queue, RequestCode.QUERY_TOPIC_CONSUME_BY_WHO, {});
+    if (code !== ResponseCode.SUCCESS || body === undefined) throw new Error(`${queue.bname} returned code ${code}`);
     return Requests.QueryTopicConsumeByWho.response.body.of({ body }).groupList;
   }
 
-  /** @throws Error if the commit fails */
-  async commit(topic: string, where: Where, consumerGroup: string, offset: number, charges: Charges): Promise<void> {
-    const problem = this.deps.groups.get(consumerGroup) === undefined ? groupNameProblem(consumerGroup) : undefined;
-    if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
-    if (this.isHere(where)) {
-      const { groups, offsets, offsetChanges, slaveCommits } = this.deps;
-      if (groups.find(consumerGroup, charges) === undefined) {
-        throw new RequestRejected(
-          ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
-          `the group ${consumerGroup} does not exist`,
-        );
-      }
-      if (offsetChanges.isPending(topic, consumerGroup, where.queueId)) return;
-      charges.offset(topic, consumerGroup, where.queueId);
-      slaveCommits.record(topic, consumerGroup, where.queueId, offset);
-      return offsets.commit(topic, consumerGroup, where.queueId, offset);
-    }
-    const header = Requests.UpdateConsumerOffset.header.encodeSome({ consumerGroup, commitOffset: offset });
-    const { code, remark } = await this.invoke(topic, where, RequestCode.UPDATE_CONSUMER_OFFSET, header);
-    if (code !== ResponseCode.SUCCESS) throw new Error(`${where.bname} returned code ${code}: ${remark ?? ''}`);
-  }
-
-  /** The group's committed offset; undefined if it has none. */
-  async progress(topic: string, where: Where, consumerGroup: string): Promise<number | undefined> {
-    if (this.isHere(where)) return this.deps.offsets.query(topic, consumerGroup, where.queueId);
+  /** @returns undefined if the group has committed no offset */
+  async committedOffset(topic: string, queue: QueueLocation, consumerGroup: string): Promise<number | undefined> {
+    if (this.isLocal(queue)) return this.deps.offsets.query(topic, consumerGroup, queue.queueId);
     const header = Requests.QueryConsumerOffset.header.encodeSome({ consumerGroup, setZeroIfNotFound: false });
-    const response = await this.invoke(topic, where, RequestCode.QUERY_CONSUMER_OFFSET, header);
+    const response = await this.invoke(topic, queue, RequestCode.QUERY_CONSUMER_OFFSET, header);
     if (response.code === ResponseCode.QUERY_NOT_FOUND) return undefined;
-    if (response.code !== ResponseCode.SUCCESS) {
-      throw new Error(`${where.bname} returned code ${response.code}: ${response.remark ?? ''}`);
-    }
+    requireSuccess(queue, response);
     return Requests.QueryConsumerOffset.response.header.of(response).offset;
   }
+
+  /** @throws RequestRejected if the group's name is invalid, or the queue is local and the group does not exist */
+  async commit(
+    topic: string,
+    queue: QueueLocation,
+    consumerGroup: string,
+    offset: number,
+    charges: Charges,
+  ): Promise<void> {
+    const problem = this.deps.groups.get(consumerGroup) === undefined ? groupNameProblem(consumerGroup) : undefined;
+    if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
+    if (this.isLocal(queue)) return this.commitLocally(topic, queue.queueId, consumerGroup, offset, charges);
+    const header = Requests.UpdateConsumerOffset.header.encodeSome({ consumerGroup, commitOffset: offset });
+    const response = await this.invoke(topic, queue, RequestCode.UPDATE_CONSUMER_OFFSET, header);
+    requireSuccess(queue, response);
+  }
+
+  private commitLocally(topic: string, queueId: number, consumerGroup: string, offset: number, charges: Charges): void {
+    const { groups, offsets, offsetChanges, slaveCommits } = this.deps;
+    if (groups.find(consumerGroup, charges) === undefined) {
+      throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `the group ${consumerGroup} does not exist`);
+    }
+    if (offsetChanges.isPending(topic, consumerGroup, queueId)) return;
+    charges.offset(topic, consumerGroup, queueId);
+    slaveCommits.record(topic, consumerGroup, queueId, offset);
+    offsets.commit(topic, consumerGroup, queueId, offset);
+  }
+
+  /** Sends a request that must succeed, and decodes one field of its response. */
+  private async query(
+    topic: string,
+    queue: QueueLocation,
+    code: number,
+    decode: (response: RemotingCommand) => number,
+    header: ExtFields = {},
+  ): Promise<number> {
+    const response = await this.invoke(topic, queue, code, header);
+    requireSuccess(queue, response);
+    return decode(response);
+  }
 }
+
+function requireSuccess({ bname }: QueueLocation, { code, remark }: RemotingCommand): void {
+  if (code !== ResponseCode.SUCCESS) throw new Error(`${bname} returned code ${code}: ${remark ?? ''}`);
+}
+
+/** The responses of all three offset requests have the header of GET_MIN_OFFSET. */
+const offsetIn = (response: RemotingCommand): number => Requests.GetMinOffset.response.header.of(response).offset;
+
+const timestampIn = (response: RemotingCommand): number =>
+  Requests.GetEarliestMsgStoreTime.response.header.of(response).timestamp;

@@ -1,3 +1,6 @@
+// A timer message that is damaged in the commit log cannot be delivered until it is repaired, and would block all later
+// ones. It is postponed instead: a placeholder, which is itself a timer message, records its position in the log. When
+// the placeholder is due, the original is read again, and is delivered or postponed once more.
 import type { MessageInput } from '@batonmq/broker-store';
 import { pair, type StoredMessage } from '@batonmq/message';
 import { SYSTEM_PREFIX, TIMER_TOPIC } from '@batonmq/message/internals';
@@ -5,16 +8,23 @@ import { isSystemRecord } from '../../core/records/record-marks';
 import { systemRecord } from '../../state/system-record';
 import type { TimerEntry } from './slot-entries';
 
-/** A Java master delivers a reminder here, where nobody reads it. */
-const REMINDER_TOPIC = `${SYSTEM_PREFIX}BATON_POSTPONED`;
+/** A Java master treats a placeholder as an ordinary timer message. It goes to this topic, which has no consumers. */
+const PLACEHOLDER_TOPIC = `${SYSTEM_PREFIX}BATON_POSTPONED`;
 const POSTPONE_MS = 60_000;
 
-/** A timer message that stands for a damaged one, so that the others need not wait for its repair. */
-export const reminderOf = (entry: TimerEntry, nowMs: number): MessageInput => ({
+/**
+ * The placeholder for a damaged timer message. Its body is the message's `TimerEntry` as JSON.
+ * @param nowMs epoch ms; the placeholder is due `POSTPONE_MS` later
+ */
+export const placeholderFor = (entry: TimerEntry, nowMs: number): MessageInput => ({
   ...systemRecord(TIMER_TOPIC, entry, nowMs),
-  properties: pair('TIMER_OUT_MS', String(nowMs + POSTPONE_MS)) + pair('REAL_TOPIC', REMINDER_TOPIC),
+  properties: pair('TIMER_OUT_MS', String(nowMs + POSTPONE_MS)) + pair('REAL_TOPIC', PLACEHOLDER_TOPIC),
 });
 
-/** The entry that a record of the timer topic stands for; undefined for an ordinary message. */
-export const postponedBy = (record: StoredMessage): TimerEntry | undefined =>
+/**
+ * The entry of the message that a placeholder postpones.
+ * @param record a record of the timer topic
+ * @returns undefined if the record is an ordinary timer message
+ */
+export const postponedEntryOf = (record: StoredMessage): TimerEntry | undefined =>
   isSystemRecord(record) ? (JSON.parse(String(record.body)) as TimerEntry) : undefined;

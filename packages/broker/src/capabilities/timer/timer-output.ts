@@ -6,7 +6,7 @@ import type { LeaderLog, PutOutcome } from '../../state/state-machine';
 import { isDelivered } from './delivered-copies';
 import { slotTime } from './files/slot-assignment';
 import type { TimerStore } from './files/timer-store';
-import { postponedBy, reminderOf } from './postponed-timers';
+import { placeholderFor, postponedEntryOf } from './postponed-timers';
 import { RolledTwins } from './rolled-twins';
 import type { SlotPorts } from './slot-delivery';
 import type { TimerEntry } from './slot-entries';
@@ -52,7 +52,7 @@ export class TimerOutput implements SlotPorts {
     const message = hasExpired ? undefined : this.read(phy);
     if (message === undefined && !hasExpired) return 'damaged';
     this.damagedSinceMs = undefined;
-    const postponed = message && postponedBy(message);
+    const postponed = message && postponedEntryOf(message);
     if (postponed !== undefined) return this.message(postponed, slotMs);
     const record = message && timedRecordOf(message);
     if (record !== undefined) return isForDeletedTopic(topics, record.topic, phy) ? undefined : message;
@@ -62,11 +62,11 @@ export class TimerOutput implements SlotPorts {
 
   postpone(entry: TimerEntry): boolean {
     const { wallMs, monotonicMs } = this.log.now();
-    const reminder = this.read(entry.phy);
-    const target = (reminder && postponedBy(reminder)) ?? entry;
+    const record = this.read(entry.phy);
+    const target = (record && postponedEntryOf(record)) ?? entry;
     this.damagedSinceMs ??= monotonicMs;
     const hasWaited = monotonicMs - this.damagedSinceMs >= REPAIR_MS;
-    if ((target === entry && !hasWaited) || this.log.put(reminderOf(target, wallMs)) !== 'stored') return false;
+    if ((target === entry && !hasWaited) || this.log.put(placeholderFor(target, wallMs)) !== 'stored') return false;
     this.deps.host.log.warn({ phy: target.phy }, 'a timer message is damaged; postponed until it is repaired');
     return true;
   }

@@ -20,7 +20,7 @@ import {
   whenAnswered,
 } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
-import { againFrom } from '../../handlers/pull/pull-processor';
+import { againFrom } from '../../handlers/pull/pull-response';
 import { bodyBytesOf, changeCountOf, sendCostOf } from './request-costs';
 import type { Rate, TokenBuckets } from './token-buckets';
 import { WaitingRequests } from './waiting-requests';

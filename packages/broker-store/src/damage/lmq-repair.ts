@@ -85,7 +85,7 @@ export class LmqRepair {
       at = end;
       if (at <= lastPhy) yield;
     }
-    fallback.minOffset = Math.min(fallback.minOffset, fallback.maxOffset);
+    fallback.finish();
     entry.isReady = true;
   }
 }

@@ -2,13 +2,20 @@
 // current directory: node tools/release/tarballs.mjs <package>... Needs a build. See docs/install.md.
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT, packInto, publicPackages, withDependencies } from './workspace.mjs';
+import { ROOT, packInto, publicPackages, readJson, withDependencies } from './workspace.mjs';
 
 const VENDOR = 'vendor/batonmq';
 
 function fail(text) {
   console.error(text);
   process.exit(1);
+}
+
+/** A package manager fetches each of these from the registry, unless it is given a tarball. */
+function projectDependencies() {
+  if (!existsSync('package.json')) return {};
+  const { dependencies, devDependencies, optionalDependencies } = readJson('package.json');
+  return { ...dependencies, ...devDependencies, ...optionalDependencies };
 }
 
 const all = publicPackages();
@@ -22,6 +29,11 @@ const wanted = process.argv
   );
 if (wanted.length === 0) fail(usage);
 const packages = withDependencies(wanted, all);
+const omitted = all.filter((one) => one.manifest.name in projectDependencies() && !packages.includes(one));
+if (omitted.length > 0) {
+  const names = omitted.map(({ shortName }) => shortName).join(' ');
+  fail(`package.json also depends on BatonMQ packages that would have no tarball; add these names: ${names}`);
+}
 if (!packages.every(({ directory, manifest }) => existsSync(join(ROOT, directory, manifest.main)))) {
   fail(`the packages are not built: run "npm ci" and "npm run build" in ${ROOT}`);
 }

@@ -94,7 +94,7 @@ export const english = {
     {
       text: 'Guarantees and limits',
       items: items({
-        promises: 'Guarantees and their tests',
+        testing: 'How BatonMQ is tested',
         replication: 'Replication and elections',
         durability: 'Durability',
         quotas: 'Quotas and limits',

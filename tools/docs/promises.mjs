@@ -1,29 +1,25 @@
-// Generates docs/promises.md, which maps guarantees to tests. A test covers a guarantee if its name starts with the
-// number from the deployment guide (`G7: ...`) or with comma-separated names of known losses (`cut-off-master: ...`).
+// Fills in the tests of each guarantee in the appendix of docs/testing.md and of its Chinese version. A test covers a
+// guarantee if its name starts with the number from the deployment guide (`G7: ...`) or with comma-separated names of
+// known losses (`cut-off-master: ...`). The sentences are written by hand, in the pages.
 import { readFileSync, writeFileSync } from 'node:fs';
+import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { sourceFiles } from '../support/source-files.mjs';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-export const PAGE = 'docs/promises.md';
-const GUIDE = 'docs/protocol/deployment-guide.md';
-const LOSSES = 'docs/protocol/known-losses.md';
-/** A path relative to the generated page. */
-const linkTo = (path) => path.replace('docs/', '');
-const read = (path) => readFileSync(`${ROOT}/${path}`, 'utf8');
+export const PAGES = ['docs/testing.md', 'docs/zh/testing.md'];
+/** The notes on RocketMQ that define the guarantees. */
+const SOURCES = ['docs/protocol/deployment-guide.md', 'docs/protocol/known-losses.md'];
+export const read = (path) => readFileSync(`${ROOT}/${path}`, 'utf8');
 
-/** Rows of the table of a page, whose first cell is a name: `[name, ...cells]`. */
-export const rowsOf = (page) =>
-  page
-    .split('\n')
-    .filter((line) => /^\| (?:G\d+|`[a-z0-9-]+`) \|/.test(line))
-    .map((line) =>
-      line
-        .slice(1, -1)
-        .split(/(?<!\\)\|/)
-        .map((cell) => cell.trim().replace(/^`([^`]*)`$/, '$1')),
-    );
+/** A table row that starts with the name of a guarantee. It captures the name and the second cell. */
+const ROW = /^\| `?(G\d+|[a-z0-9]+(?:-[a-z0-9]+)+)`? +\|((?:\\.|[^|\\\n])*)\|.*$/gm;
+
+/** The names of the guarantees in the tables of a page. */
+export const namesIn = (page) => [...page.matchAll(ROW)].map(([, name]) => name);
+
+export const guaranteeNames = () => SOURCES.flatMap((path) => namesIn(read(path)));
 
 const NAMES =
   /^(?:known[- ]loss(?:es)?:? )?`?((?:G\d+|[a-z0-9]+(?:-[a-z0-9]+)+)(?:, (?:G\d+|[a-z0-9]+(?:-[a-z0-9]+)+))*)`?(?::|$)/;
@@ -58,44 +54,29 @@ export function testsByName() {
   return found;
 }
 
-const testsCell = (tests = []) =>
-  tests.length === 0
-    ? '**none yet**'
-    : [...new Set(tests.map(({ file }) => `[${file.split('/').at(-1)}](../${file})`))].join(', ');
+/** Links to the files of these tests, for the page at `path`. */
+function linksTo(tests, path) {
+  const files = new Set(tests.map(({ file }) => file));
+  const labelOf = (file) => posix.basename(file).split('.')[0];
+  return [...files].map((file) => `[${labelOf(file)}](${posix.relative(posix.dirname(path), file)})`).join(', ');
+}
 
-/** @returns the page and the guarantees that have no test */
-export async function promisesPage() {
-  const tests = testsByName();
-  const guide = rowsOf(read(GUIDE));
-  const losses = rowsOf(read(LOSSES));
-  const table = (rows, textAt) =>
-    rows.map((row) => `| ${row[0]} | ${row[textAt]} | ${testsCell(tests.get(row[0]))} |`).join('\n');
-  const missing = [...guide, ...losses].map(([name]) => name).filter((name) => !tests.has(name));
-  const text = `<!-- Written by tools/docs/promises.mjs from the names of tests; do not edit. -->
-
-# Guarantees and their tests
-
-${guide.length} guarantees of RocketMQ's [deployment guide](${linkTo(GUIDE)}) and ${losses.length} [known losses](${linkTo(LOSSES)}) of the
-reference, which must not happen here. ${missing.length === 0 ? 'Each has a test named after it.' : `Without a test of their name: ${missing.join(', ')}.`}
-
-## The deployment guide
-
-| # | expected behaviour | tests |
-|---|---|---|
-${table(guide, 2)}
-
-## Known losses
-
-| name | what must hold | tests |
-|---|---|---|
-${table(losses, 3)}
-`;
-  const options = await resolveConfig(`${ROOT}/${PAGE}`);
-  return { page: await format(text, { ...options, parser: 'markdown' }), missing };
+/**
+ * @param tests the result of `testsByName`
+ * @returns the page at `path`, with the present tests in the last column of each guarantee
+ */
+export async function withTests(path, tests) {
+  const page = read(path).replace(
+    ROW,
+    (_, name, sentence) => `| ${name} | ${sentence} | ${linksTo(tests.get(name) ?? [], path)} |`,
+  );
+  const options = await resolveConfig(`${ROOT}/${path}`);
+  return format(page, { ...options, parser: 'markdown' });
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  const { page, missing } = await promisesPage();
-  writeFileSync(`${ROOT}/${PAGE}`, page);
-  process.stdout.write(`${PAGE}; without a test: ${missing.join(', ') || 'none'}\n`);
+  const tests = testsByName();
+  for (const path of PAGES) writeFileSync(`${ROOT}/${path}`, await withTests(path, tests));
+  const missing = guaranteeNames().filter((name) => !tests.has(name));
+  process.stdout.write(`${PAGES.join(', ')}; without a test: ${missing.join(', ') || 'none'}\n`);
 }

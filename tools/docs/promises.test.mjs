@@ -1,14 +1,22 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { PAGE, heldBy, promisesPage, rowsOf } from './promises.mjs';
+import { PAGES, guaranteeNames, heldBy, namesIn, read, testsByName, withTests } from './promises.mjs';
 
-test('the guarantees page is up to date and every guarantee has a test', async () => {
-  const { page, missing } = await promisesPage();
+const tests = testsByName();
+
+test('every guarantee has a test', () => {
+  const names = guaranteeNames();
+  assert.ok(names.includes('G1') && names.includes('cut-off-master'), 'the tables of guarantees were not found');
+  const missing = names.filter((name) => !tests.has(name));
   assert.deepEqual(missing, [], 'name a test after the guarantee: `name: description`');
-  const written = readFileSync(new URL(`../../${PAGE}`, import.meta.url), 'utf8');
-  assert.ok(written === page, `${PAGE} is out of date: node tools/docs/promises.mjs`);
 });
+
+for (const path of PAGES) {
+  test(`${path} states every guarantee, and links to its present tests`, async () => {
+    assert.deepEqual(namesIn(read(path)), guaranteeNames());
+    assert.ok(read(path) === (await withTests(path, tests)), `${path} is out of date: node tools/docs/promises.mjs`);
+  });
+}
 
 test('names count at the beginning of a title, and nowhere else', () => {
   const text = [
@@ -23,8 +31,5 @@ test('names count at the beginning of a title, and nowhere else', () => {
     heldBy(text.join('\n')).map(({ name }) => name),
     ['G7', 'cut-off-master', 'lazy-flush', 'stale-rank'],
   );
-  assert.deepEqual(rowsOf('| # | what |\n|---|---|\n| G1 | a \\| b |\n| `x-y` | c |'), [
-    ['G1', 'a \\| b'],
-    ['x-y', 'c'],
-  ]);
+  assert.deepEqual(namesIn('| # | what |\n|---|---|\n| G1  | a \\| b |\n| `x-y` | c |'), ['G1', 'x-y']);
 });

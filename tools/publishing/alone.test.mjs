@@ -11,7 +11,7 @@ import { freePorts, startBroker } from 'batonmq';
 import { transformSync } from 'esbuild';
 import { ROOT, publicPackages, withDependencies } from '../release/workspace.mjs';
 import { withPnpm } from './pnpm.mjs';
-import { killServers, run, startServer } from './processes.mjs';
+import { killServers, run, startServer, until } from './processes.mjs';
 import { alsoNeededBy, examplesOf } from './readme-examples.mjs';
 import { startTarballRegistry } from './tarball-registry.mjs';
 
@@ -57,6 +57,8 @@ function emptyProject(name, registryUrl) {
   return {
     write,
     install: (script) => run('sh', ['-ec', script], { cwd, env: { ...env, BATONMQ: ROOT } }),
+    /** Starts a server, and resolves to a function that kills it once it has printed `ready`. */
+    start: (line, ready) => startServer('sh', ['-c', line], options, ready),
     /** Runs a command until it exits, or until it prints `ready`. */
     async check(line, { ready = undefined, prints = undefined, printedLines = [] } = {}) {
       if (ready !== undefined) return (await startServer('sh', ['-c', line], options, ready))();
@@ -148,6 +150,51 @@ async function testRecipe(manager) {
   assert.deepEqual(empty.requests, []);
 }
 
+/** Follows the README's section on controllers, with a registry that has no packages. */
+async function testControllersOfReadme() {
+  const [section] = /^## Run a controller[^]*?^## /m.exec(readFileSync(join(ROOT, 'README.md'), 'utf8'));
+  const blocks = [...section.matchAll(/^```\w+\n([^]*?)^```/gm)].map(([, code]) => code);
+  const [install, config, commands, ...programs] = blocks;
+  const empty = await startTarballRegistry(directory, []);
+  const project = emptyProject('readme', empty.url);
+  await project.install(install);
+  project.write('.npmrc', `registry=${empty.url}\nupdate-notifier=false\n`);
+
+  const [nameServerPort, controllerPort] = await freePorts(2);
+  const relocate = (text) => text.replace('9876', String(nameServerPort)).replace('9878', String(controllerPort));
+  const mqadmin = (...args) => run(process.execPath, [join(ROOT, 'packages/mqadmin/dist/cli.js'), ...args]);
+  const hasLeader = async () =>
+    /ControllerLeaderId\s+n0/.test(await mqadmin('getControllerMetaData', '-a', `127.0.0.1:${controllerPort}`));
+  async function checkServer(line, ready, hasNameServer) {
+    const kill = await project.start(line, ready);
+    await until(`a controller leads after: ${line}`, hasLeader);
+    if (hasNameServer) assert.match(await mqadmin('getNamesrvConfig', '-n', `127.0.0.1:${nameServerPort}`), /kvConfig/);
+    await kill();
+  }
+
+  const [embedded, alone] = commands.match(/^npx .*/gm);
+  project.write('controller.conf', relocate(config));
+  await checkServer(`${embedded} --property listenPort=${nameServerPort}`, /boot success/, true);
+  await checkServer(alone, /boot success/, false);
+  assert.equal(programs.length, 2);
+  for (const program of programs) {
+    project.write('server.mjs', `${relocate(program)}console.log('program started');`);
+    await checkServer('node server.mjs', /program started/, program.includes('NameServer'));
+  }
+  assert.deepEqual(empty.requests, []);
+}
+
+/** The example projects of @batonmq/testing depend on two packages by version. */
+async function testProjectWithDependencies(manager) {
+  const empty = await startTarballRegistry(directory, []);
+  const project = emptyProject(`${manager}-dependent`, empty.url);
+  project.write('package.json', '{ "private": true, "devDependencies": { "@batonmq/message": "^0.1.0" } }');
+  const tarballs = 'node "$BATONMQ/tools/release/tarballs.mjs"';
+  await assert.rejects(project.install(`${tarballs} host`), /add these names: message/);
+  await project.install(`${tarballs} message && ${manager} add --ignore-scripts ./vendor/batonmq/*.tgz`);
+  assert.deepEqual(empty.requests, []);
+}
+
 describe('installation', { skip: process.platform === 'win32' && 'needs process groups' }, () => {
   before(async () => {
     const names = selected.flatMap((one) => [one.manifest.name, ...(alsoNeededBy(one) ?? [])]);
@@ -162,6 +209,10 @@ describe('installation', { skip: process.platform === 'win32' && 'needs process 
   });
 
   describe('from tarballs asks no registry for a BatonMQ package', { skip: !isSelected(RECIPES) }, () => {
-    for (const manager of ['npm', 'pnpm']) it(manager, () => testRecipe(manager));
+    for (const manager of ['npm', 'pnpm']) {
+      it(manager, () => testRecipe(manager));
+      it(`${manager}, in a project that names a package by version`, () => testProjectWithDependencies(manager));
+    }
+    it("npm and npx, for the README's controllers", testControllersOfReadme);
   });
 });

@@ -9,7 +9,7 @@ import { buildSync, transformSync } from 'esbuild';
 import { ROOT, packedProject } from './packed-project.mjs';
 
 const { directory, run, write, node } = await packedProject();
-const { startBroker } = createRequire(join(directory, 'package.json'))('batonmq');
+const { freePorts, startBroker } = createRequire(join(directory, 'package.json'))('batonmq');
 const broker = await startBroker({ directory: join(directory, 'shared'), port: 0 });
 after(async () => {
   await broker.stop();
@@ -232,9 +232,14 @@ describe('README code', () => {
     ({ file, context }) => /^README\.md|\/client\/README\.md\.(?!1\.)/.test(file) && context === '',
   )) {
     it(`runs: ${file}`, async () => {
-      await script(
-        `${code.replaceAll('127.0.0.1:9876', broker.nameServers).replace("directory: 'data'", '$&, port: 0')}\nprocess.exit(0);`,
-      );
+      const [nameServerPort, controllerPort] = await freePorts(2);
+      const relocated = code
+        .replaceAll('127.0.0.1:9876', broker.nameServers)
+        .replace('listenPort: 9876', `listenPort: ${nameServerPort}`)
+        .replace(':9878', `:${controllerPort}`)
+        .replace("controllerStorePath: 'controller", `$&-${controllerPort}`)
+        .replace("directory: 'data'", '$&, port: 0');
+      await script(`${relocated}\nprocess.exit(0);`);
     });
   }
 });

@@ -6,7 +6,8 @@ import { ROOT, formatted, withSection } from '../../documents.mjs';
 import { costPerMessage } from './capacity.mjs';
 import { latencyPlot } from './latency-plot.mjs';
 import { failoverPlot, plot } from './plot.mjs';
-import { chineseFailoverCaption, chineseReadme, failoverCaption, opening, readme } from './sentences.mjs';
+import { chineseReadme, readme } from './readme-table.mjs';
+import { chineseFailoverCaption, failoverCaption, opening } from './sentences.mjs';
 import { tables } from './tables.mjs';
 
 export const PUBLISHED = { file: join(import.meta.dirname, '..', 'results.json'), root: ROOT };

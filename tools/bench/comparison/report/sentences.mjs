@@ -1,4 +1,4 @@
-// The summaries in docs/benchmarks.md and the READMEs. Every figure, and who wins, comes from the results.
+// The summary in docs/benchmarks.md, and the captions. Every figure, and who wins, comes from the results.
 import {
   METRICS,
   OURS,
@@ -69,29 +69,6 @@ export function opening(results) {
     `- All servers and clients shared ${cores} cores and one disk, and a BatonMQ broker has one event loop where the others have ` +
       'threads, so do not expect the same ratios on larger machines.',
   ].join('\n');
-}
-
-export function readme(results) {
-  const { cores, ours, theirs, ofReference, workloads, wins } = factsOf(results);
-  return (
-    `**Speed.** With three replicas on ${cores} shared cores, BatonMQ acknowledges ${ours(rate, 'three/send')} sends of 1 KB per second ` +
-    `(${theirs(rate, 'three/send').join(', ')}), and has the highest median of these in ${wins} of ${workloads} workloads, ` +
-    `though a lead of less than a third is within the noise. ` +
-    `Its rate is ${ofReference('three/proxy')} times RocketMQ's for sends through a proxy, ${ofReference('three/consume')} times for consuming a backlog, ` +
-    `${ofReference('one/grpc-send')} times for gRPC sends, and ${ofReference('one/grpc-consume')} times for sending and consuming through gRPC. ` +
-    'The [benchmarks](docs/benchmarks.md) have all results, and the limits of this comparison.'
-  );
-}
-
-export function chineseReadme(results) {
-  const { cores, ours, theirs, ofReference, workloads, wins } = factsOf(results);
-  return (
-    `**性能**：三个副本共用 ${cores} 个 CPU 核心时，BatonMQ 每秒确认 ${ours(rate, 'three/send')} 条 1 KB 消息` +
-    `（${theirs(rate, 'three/send').join('，')}），在 ${workloads} 项负载中有 ${wins} 项的中位数最高，不过领先不足三分之一时属于测量误差。` +
-    `经 Proxy 发送的吞吐量是 RocketMQ 的 ${ofReference('three/proxy')} 倍，消费积压消息为 ${ofReference('three/consume')} 倍，` +
-    `经 gRPC 发送为 ${ofReference('one/grpc-send')} 倍，经 gRPC 发送并消费为 ${ofReference('one/grpc-consume')} 倍。` +
-    '全部结果及这项对比的局限见[性能测试](docs/benchmarks.md)。'
-  );
 }
 
 /** The caption of the failover plot. @param docs the path from the page to docs/ */

@@ -30,6 +30,8 @@ export async function missedSearches(htmlDirectory) {
       searchOptions: { fuzzy: 0.2, prefix: true, boost: { title: 4, text: 2, titles: 1 }, ...searchOptions },
       ...options,
     });
+    const notes = index.search('RocketMQ').find(({ id }) => id.startsWith('/protocol/'));
+    if (notes !== undefined) missed.push(`"RocketMQ": expected no protocol notes, found ${notes.id}`);
     for (const [query, expected] of Object.entries(queries)) {
       const found = index.search(query)[0]?.id ?? 'nothing';
       if (found !== expected) missed.push(`"${query}": expected ${expected}, found ${found}`);

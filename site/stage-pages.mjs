@@ -8,6 +8,8 @@ const IMAGE = /\.(png|jpe?g|svg|webp)$/;
 const BYTE_ORDER_MARK = '\uFEFF';
 /** The npm page of @batonmq/config lists some of the keys. The site has the complete reference instead. */
 const KEY_TABLES = /<!-- Tables: written by npm run tables -->[^]*<!-- prettier-ignore-end -->/;
+/** These notes describe RocketMQ, and would outrank the guides. They are built only so that links to them work. */
+const UNSEARCHED = /^docs\/protocol\//;
 
 /**
  * Converts the repository's Markdown files to the site's input. Links are written for the repository, so they are
@@ -35,10 +37,7 @@ export function stagePages({ files, read }) {
       const nameOf = (file) =>
         (file.endsWith('.md') && titleOf(String(read(file)))) || `\`${posix.relative(directory, file)}\``;
       const items = contents.map((file) => `- [${nameOf(file)}](${urlOfFile(file)})`);
-      staged.set(
-        `${routeOf(readme)}.md`,
-        `---\nsearch: false\nnext: false\n---\n\n# ${directory}\n\n${items.join('\n')}\n`,
-      );
+      staged.set(`${routeOf(readme)}.md`, `---\nsearch: false\n---\n\n# ${directory}\n\n${items.join('\n')}\n`);
     }
     return urlOfFile(readme);
   }
@@ -60,7 +59,7 @@ export function stagePages({ files, read }) {
     if (routes.has(`zh/${route}`) && !text.includes(translation)) {
       text = text.replace(/^# .+$/m, `$&\n\n[简体中文](${translation})`);
     }
-    staged.set(`${route}.md`, text);
+    staged.set(`${route}.md`, UNSEARCHED.test(page) ? `---\nsearch: false\n---\n\n${text}` : text);
   }
   return staged;
 }

@@ -17,7 +17,8 @@ export default {
   // The search index and the longest pages exceed the default; they are loaded on demand.
   vite: { build: { chunkSizeWarningLimit: 2000 } },
   // Most pages have no translation, so the language menu leads to the home pages.
-  themeConfig: { logo: '/logo.svg', i18nRouting: false, search },
+  // Most pages are not in the sidebar either, so there is no previous or next page.
+  themeConfig: { logo: '/logo.svg', i18nRouting: false, docFooter: { prev: false, next: false }, search },
   locales: {
     root: {
       label: 'English',

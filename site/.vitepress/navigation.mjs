@@ -1,202 +1,106 @@
-import { repository } from '../repository.mjs';
-import { routeOf, titleOf } from '../routes.mjs';
+// The sidebars have only the pages for a user's main tasks. The page `contents` lists all others (all-pages.mjs).
 
-const linkOf = (route) => `/${route}`.replace(/index$/, '');
-const pages = repository.files
-  .filter((file) => file.endsWith('.md'))
-  .map((file) => ({ route: routeOf(file), title: titleOf(String(repository.read(file))) }));
-
-/** Sidebar items from labels by route. */
-const items = (labels) => Object.entries(labels).map(([route, text]) => ({ text, link: linkOf(route) }));
-/** Sidebar items for the pages whose route matches, with their titles up to the first colon. */
-const matching = (pattern) =>
-  pages
-    .filter(({ route }) => pattern.test(route))
-    .map(({ route, title }) => ({ text: title.split(':')[0], link: linkOf(route) }));
-/**
- * `target` makes the browser load TypeDoc's pages, which VitePress's router does not know. A sidebar's "Next page"
- * would drop it.
- */
+/** Links from labels by route. */
+const items = (labels) =>
+  Object.entries(labels).map(([route, text]) => ({ text, link: `/${route}`.replace(/index$/, '') }));
+const group = (text, labels) => ({ text, items: items(labels) });
+/** `target` makes the browser load TypeDoc's pages, which VitePress's router does not know. */
 const api = { text: 'API', link: '/api/', target: '_self' };
-
-/** Lists the pages of docs/ that no group names, so that a new page is never unreachable. */
-function withRemainingPages(groups) {
-  const listed = new Set(groups.flatMap((group) => group.items.map(({ link }) => link)));
-  const remaining = matching(/^(?!index$)(deployment\/)?[^/]+$/).filter(({ link }) => !listed.has(link));
-  return remaining.length === 0 ? groups : [...groups, { text: 'More', items: remaining }];
-}
 
 export const english = {
   nav: [
     ...items({
-      'deployment/controller-mode': 'Deploy',
       'first-ten-minutes': 'Quick start',
-      architecture: 'Architecture',
+      'deployment/controller-mode': 'Deploy',
+      operations: 'Operate',
     }),
     { text: 'Reference', link: '/reference/configuration', activeMatch: '^/reference/' },
     api,
   ],
-  sidebar: withRemainingPages([
-    {
-      text: 'Getting started',
-      items: items({
-        'deployment/controller-mode': 'Automatic master/slave switching',
-        introduction: 'Introduction',
-        'first-ten-minutes': 'Quick start',
-        install: 'Installation',
-        architecture: 'Architecture',
-        glossary: 'Glossary',
-      }),
-    },
-    {
-      text: 'Deployment',
-      items: items({
-        'deployment/index': 'Overview',
-        'deployment/distribution': 'The distribution',
-        'deployment/systemd': 'systemd',
-        'deployment/docker': 'Docker',
-        'deployment/kubernetes': 'Kubernetes',
-        'deployment/keepalived': 'Floating IP addresses',
-        'deployment/networks': 'DNS, IPv6 and NAT',
-        'deployment/remoting-proxy': 'Remoting clients behind a proxy',
-        'deployment/cores': 'Using several cores',
-        composing: 'Composing your own deployment',
-        zones: 'Zones',
-        'second-site': 'A second site',
-        etcd: 'Controllers on etcd',
-        configuration: 'Configuration and logs',
-      }),
-    },
-    {
-      text: 'Operations',
-      items: items({
-        operations: 'Operations manual',
-        troubleshooting: 'Troubleshooting',
-        console: 'Web console',
-        monitoring: 'Monitoring',
-        'access-control': 'Access control and TLS',
-        'tiered-storage': 'Tiered storage',
-        upgrade: 'Upgrade and rollback',
-      }),
-    },
-    {
-      text: 'Clients',
-      items: items({
-        'client-guide': 'Application guide',
-        clients: 'Clients',
-        'packages/client/index': 'Node.js client',
-        '5x-clients': 'gRPC clients',
-        'lite-topics': 'Lite topics',
-        failover: 'Clients during a failover',
-        'examples/index': 'Examples',
-      }),
-    },
-    {
-      text: 'Guarantees and limits',
-      items: items({
-        testing: 'How BatonMQ is tested',
-        replication: 'Replication and elections',
-        durability: 'Durability',
-        quotas: 'Quotas and limits',
-        limits: 'Limits',
-        compatibility: 'Compatibility',
-        benchmarks: 'Benchmarks',
-        capacity: 'Capacity planning',
-      }),
-    },
-    {
-      text: 'Reference',
-      items: items({
-        'reference/configuration': 'Configuration keys',
-        'reference/mqadmin': 'mqadmin commands',
-        'reference/requests': 'Remoting requests',
-        'access-by-service': 'Permissions by service',
-      }),
-    },
-    { text: 'Packages', collapsed: true, items: matching(/^packages\/(?!client\/)[^/]+\/index$/) },
-    { text: 'Design decisions', collapsed: true, items: matching(/^decisions\//) },
-    {
-      text: 'Project',
-      collapsed: true,
-      items: items({
-        contributing: 'Contributing',
-        releasing: 'Releasing',
-        'e2e/index': 'End-to-end tests',
-        'e2e/integration/index': 'Integration tests',
-        'e2e/simulation/index': 'Simulation',
-        security: 'Security policy',
-        changelog: 'Changelog',
-      }),
-    },
-    { text: "Developers' appendix: RocketMQ's protocols", collapsed: true, items: matching(/^protocol\//) },
-  ]),
+  sidebar: [
+    group('Get started', {
+      introduction: 'Introduction',
+      'first-ten-minutes': 'Quick start',
+      install: 'Installation',
+    }),
+    group('Deploy a cluster', {
+      'deployment/controller-mode': 'Automatic master/slave switching',
+      'deployment/index': 'Other ways to deploy',
+      'deployment/kubernetes': 'Kubernetes',
+      'access-control': 'Access control and TLS',
+    }),
+    group('Write an application', {
+      'client-guide': 'Send and consume',
+      clients: 'Connect a RocketMQ client',
+      'packages/client/index': 'Node.js client',
+      composing: 'Embed the servers',
+    }),
+    group('Operate a cluster', {
+      operations: 'Operations manual',
+      monitoring: 'Monitoring',
+      console: 'Web console',
+      troubleshooting: 'Troubleshooting',
+      upgrade: 'Upgrade and rollback',
+    }),
+    group('Evaluate BatonMQ', {
+      testing: 'How BatonMQ is tested',
+      durability: 'Durability',
+      failover: 'Clients during a failover',
+      compatibility: 'Compatibility with RocketMQ',
+      benchmarks: 'Benchmarks',
+      limits: 'Limits',
+    }),
+    group('Look up', {
+      'reference/configuration': 'Configuration keys',
+      'reference/mqadmin': 'mqadmin commands',
+      contents: 'All pages',
+    }),
+  ],
 };
 
 export const chinese = {
   nav: [
-    ...items({ 'zh/deployment/controller-mode': '部署', 'zh/first-ten-minutes': '快速开始', 'zh/upgrade': '升级' }),
+    ...items({ 'zh/first-ten-minutes': '快速开始', 'zh/deployment/controller-mode': '部署', 'zh/operations': '运维' }),
     { text: '参考', link: '/zh/reference/configuration', activeMatch: '^/zh/reference/' },
     api,
   ],
   sidebar: [
-    {
-      text: '入门',
-      items: items({
-        'zh/deployment/controller-mode': '主备自动切换',
-        'zh/introduction': '简介',
-        'zh/first-ten-minutes': '快速开始',
-        'zh/install': '安装',
-      }),
-    },
-    {
-      text: '部署与升级',
-      items: items({
-        'zh/deployment/index': '部署概览',
-        'zh/deployment/distribution': '发行包',
-        'zh/deployment/systemd': 'systemd',
-        'zh/deployment/docker': 'Docker',
-        'zh/deployment/kubernetes': 'Kubernetes',
-        'zh/deployment/keepalived': '浮动 IP',
-        'zh/deployment/networks': 'DNS、IPv6 与 NAT',
-        'zh/deployment/remoting-proxy': 'Remoting 客户端经 Proxy 接入',
-        'zh/deployment/cores': '利用多核',
-        'zh/composing': '组合自己的部署',
-        'zh/upgrade': '滚动升级与回滚',
-      }),
-    },
-    {
-      text: '开发与运维',
-      items: items({
-        'zh/client-guide': '应用开发指南',
-        'zh/clients': '客户端',
-        'zh/failover': '主从切换对客户端的影响',
-        'zh/durability': '消息可靠性',
-        'zh/access-control': '权限控制与 TLS',
-        'zh/operations': '运维手册',
-        'zh/troubleshooting': '故障排查',
-      }),
-    },
-    {
-      text: '参考（英文）',
-      items: items({
-        'zh/reference/configuration': '配置项',
-        'zh/reference/mqadmin': 'mqadmin 命令',
-        'zh/reference/requests': 'Remoting 请求',
-      }),
-    },
-    {
-      text: '更多文档（英文）',
-      items: items({
-        architecture: '架构',
-        console: 'Web 控制台',
-        limits: '限制',
-        benchmarks: '性能测试',
-        glossary: '中英术语表',
-      }),
-    },
+    group('入门', {
+      'zh/introduction': '简介',
+      'zh/first-ten-minutes': '快速开始',
+      'zh/install': '安装',
+    }),
+    group('部署集群', {
+      'zh/deployment/controller-mode': '主备自动切换',
+      'zh/deployment/index': '其他部署方式',
+      'zh/deployment/kubernetes': 'Kubernetes',
+      'zh/access-control': '权限控制与 TLS',
+    }),
+    group('开发应用', {
+      'zh/client-guide': '发送与消费消息',
+      'zh/clients': '接入 RocketMQ 客户端',
+      'zh/composing': '在程序中嵌入服务端',
+    }),
+    group('运维集群', {
+      'zh/operations': '运维手册',
+      monitoring: '监控（英文）',
+      'zh/troubleshooting': '故障排查',
+      'zh/upgrade': '滚动升级与回滚',
+    }),
+    group('选型评估', {
+      'zh/testing': 'BatonMQ 是如何测试的',
+      'zh/durability': '消息可靠性',
+      'zh/failover': '主从切换对客户端的影响',
+      compatibility: '兼容性（英文）',
+      benchmarks: '性能测试（英文）',
+    }),
+    group('参考', {
+      'zh/reference/configuration': '配置项（英文）',
+      'zh/reference/mqadmin': 'mqadmin 命令（英文）',
+      'zh/contents': '全部文档',
+    }),
   ],
   outline: { label: '本页目录' },
-  docFooter: { prev: '上一页', next: '下一页' },
   sidebarMenuLabel: '目录',
   returnToTopLabel: '回到顶部',
   langMenuLabel: '切换语言',

@@ -20,8 +20,8 @@ export const search = {
       options: { tokenize },
       searchOptions: {
         combineWith: 'AND',
-        // The long specifications of RocketMQ's protocols would otherwise outrank the guides.
-        boostDocument: (id) => (/^\/(protocol|changelog)/.test(id) ? 0.3 : 1),
+        // The changelog mentions every feature, and would otherwise outrank the guides.
+        boostDocument: (id) => (id.startsWith('/changelog') ? 0.3 : 1),
       },
     },
     locales: {

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { tokenize } from '../../site/.vitepress/search.mjs';
+import { allPages } from '../../site/all-pages.mjs';
 import { brokenLinks } from '../../site/broken-links.mjs';
 import { stagePages } from '../../site/stage-pages.mjs';
 
@@ -20,6 +21,16 @@ test('links lead to pages, directory listings and copies of source files', () =>
   );
   assert.match([...staged.values()].join(), /\(\/source\/deploy\/broker\.conf\.txt\)/);
   assert.match(staged.get('public/source/deploy/broker.conf.txt'), /brokerName=a/);
+});
+
+test('the protocol notes can be linked to, but are neither searched nor listed', () => {
+  const staged = stage({
+    'docs/zones.md': '# Zones\n[a](protocol/broker.md#pull)',
+    'docs/protocol/broker.md': '# Broker',
+  });
+  assert.equal(staged.get('zones.md'), '# Zones\n[a](/protocol/broker.html#pull)');
+  assert.match(staged.get('protocol/broker.md'), /^---\nsearch: false\n/);
+  assert.deepEqual(allPages(staged).get('contents').match(/^- .*/gm), ['- [Zones](/zones.html)']);
 });
 
 test('a link to a missing file is an error', () => {

@@ -1,35 +1,37 @@
 import { quantile } from '../bench/statistics.mjs';
 
 /**
- * `slack` is the growth that is tolerated however small the value is. Heap and buffers are measured after a forced
- * collection, so they vary little. A process's memory also contains garbage and free pages, and shows native leaks.
+ * A resource may grow by `share` of its use, or by `slack` if that is more. Heap, buffers and series are measured after
+ * a forced collection, so they vary little. A process's memory also has garbage and free pages, and shows native leaks.
  */
 export const RESOURCES = {
-  heapMb: { title: 'heap, MB', slack: 2 },
-  buffersMb: { title: 'buffers, MB', slack: 2 },
-  series: { title: 'metric series', slack: 30 },
-  memoryMb: { title: 'memory, MB', slack: 5 },
-  descriptors: { title: 'open descriptors', slack: 5 },
-  diskMb: { title: 'disk, MB', slack: 4 },
+  heapMb: { title: 'heap, MB', share: 0.05, slack: 2 },
+  buffersMb: { title: 'buffers, MB', share: 0.05, slack: 2 },
+  series: { title: 'metric series', share: 0, slack: 30 },
+  memoryMb: { title: 'memory, MB', share: 0.1, slack: 5 },
+  descriptors: { title: 'open descriptors', share: 0.1, slack: 5 },
+  diskMb: { title: 'disk, MB', share: 0.1, slack: 4 },
 };
-const TOLERATED_GROWTH = 0.1;
-/** A high percentile, because use rises and falls with the role, garbage collection and retention. */
+/** Use rises and falls with the role, garbage collection and retention, between these percentiles. */
+const TROUGH = 0.1;
 const PEAK = 0.9;
 
 /**
  * Compares the last third of a run with the middle third. The first third is left for caches and retention to fill.
- * @param values evenly spaced samples; null where the process was down
+ *
+ * A leak raises both the peaks and the troughs. A single event raises only one of them: a burst after a stall, a broker
+ * that deletes nothing in its first minute, or a controller that exports more series once it has been the leader.
+ * @param values evenly spaced samples; null where the process was down. A third without any sample is not level
+ * @returns the peaks of both thirds, and the verdict
  */
-export function levelOf(values, slack) {
+export function levelOf(values, { share, slack }) {
   const third = Math.floor(values.length / 3);
-  const peakOf = (part) =>
-    quantile(
-      part.filter((value) => value !== null),
-      PEAK,
-    );
-  const middle = peakOf(values.slice(third, 2 * third));
-  const last = peakOf(values.slice(2 * third));
-  return { middle, last, isLevel: last - middle <= Math.max(slack, TOLERATED_GROWTH * middle) };
+  const parts = [values.slice(third, 2 * third), values.slice(2 * third)];
+  const sampled = parts.map((part) => part.filter((value) => value !== null));
+  const peaks = sampled.map((part) => quantile(part, PEAK));
+  const troughs = sampled.map((part) => quantile(part, TROUGH));
+  const isTolerated = ([middle, last]) => last - middle <= Math.max(slack, share * middle);
+  return { middle: peaks[0], last: peaks[1], isLevel: isTolerated(peaks) || isTolerated(troughs) };
 }
 
 /**
@@ -37,9 +39,9 @@ export function levelOf(values, slack) {
  */
 export const growthOf = (nodes) =>
   Object.entries(nodes).flatMap(([name, node]) =>
-    Object.entries(RESOURCES).flatMap(([key, { title, slack }]) => {
-      const { middle, last, isLevel } = levelOf(node[key], slack);
+    Object.entries(RESOURCES).flatMap(([key, resource]) => {
+      const { middle, last, isLevel } = levelOf(node[key], resource);
       if (isLevel || (node.restarts > 0 && key !== 'diskMb')) return [];
-      return [`${name}: ${title} grew from ${middle.toFixed(1)} to ${last.toFixed(1)}`];
+      return [`${name}: ${resource.title} grew from ${middle.toFixed(1)} to ${last.toFixed(1)}`];
     }),
   );

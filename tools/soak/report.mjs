@@ -14,8 +14,8 @@ export function markdown({ minutes, environment, node, load, failovers, features
   const levels = Object.entries(nodes).map(([name, usage]) => [
     name,
     usage.restarts,
-    ...Object.entries(RESOURCES).map(([key, { slack }]) => {
-      const { middle, last } = levelOf(usage[key], slack);
+    ...Object.entries(RESOURCES).map(([key, resource]) => {
+      const { middle, last } = levelOf(usage[key], resource);
       return `${number(middle)} → ${number(last)}`;
     }),
   ]);

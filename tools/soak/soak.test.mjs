@@ -44,10 +44,17 @@ test('the checker forgets delivered messages, and bounds the others', () => {
 const series = (valueAt) => Array.from({ length: 180 }, (_, at) => valueAt(at));
 
 test('a ramp followed by a sawtooth is level; steady growth and missing samples are not', () => {
-  const isLevel = (valueAt) => levelOf(series(valueAt), 5).isLevel;
+  const isLevel = (valueAt) => levelOf(series(valueAt), { share: 0.1, slack: 5 }).isLevel;
   assert.ok(isLevel((at) => (at === 100 ? null : 2 * Math.min(at, 50) + (at % 20))));
   assert.ok(!isLevel((at) => 100 + at / 3));
   assert.ok(!isLevel((at) => (at < 120 ? 100 : null)));
+});
+
+test('a single step or burst is level, but a step in each third is not', () => {
+  const isLevel = (valueAt) => levelOf(series(valueAt), RESOURCES.series).isLevel;
+  for (const stepAt of [90, 150]) assert.ok(isLevel((at) => (at < stepAt ? 160 : 310)));
+  assert.ok(isLevel((at) => (at > 130 && at < 160 ? 310 : 160)));
+  assert.ok(!isLevel((at) => 160 + 50 * Math.floor((at + 30) / 60)));
 });
 
 test('of a restarted node, only the disk is judged', () => {

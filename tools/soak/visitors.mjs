@@ -67,7 +67,8 @@ const CLIENT_KINDS = [
 export class Visitors {
   checker = new DeliveryChecker();
   #planned = 0;
-  #completed = 0;
+  /** For each of CLIENT_KINDS: how many of its messages were consumed, and why the last one was not sent. */
+  #outcomes = CLIENT_KINDS.map(({ name }) => ({ name, consumed: 0, error: 'none' }));
   #visits = new Set();
 
   constructor(cluster) {
@@ -81,8 +82,12 @@ export class Visitors {
       await sleep(VISIT_EVERY_MS);
     }
     await Promise.all(this.#visits);
-    if (this.#completed < MIN_SHARE_OF_VISITS * this.#planned) {
-      this.checker.violation(`only ${this.#completed} of ${this.#planned} visits took place`);
+    const planned = Math.floor(this.#planned / CLIENT_KINDS.length);
+    for (const { name, consumed, error } of this.#outcomes) {
+      if (consumed >= MIN_SHARE_OF_VISITS * planned) continue;
+      this.checker.violation(
+        `only ${consumed} of ${planned} visits of the kind ${name} succeeded; last error: ${error}`,
+      );
     }
   }
 
@@ -109,24 +114,26 @@ export class Visitors {
       await Promise.allSettled(clients.map((client) => client.stop()));
       await this.#delete(name);
     }
-    this.#completed++;
   }
 
   async #passMessage(n, visit) {
     const { cluster, checker } = this;
     const open = CLIENT_KINDS[n % CLIENT_KINDS.length];
+    const outcome = this.#outcomes[n % CLIENT_KINDS.length];
     let receive;
     checker.sending(n);
     try {
       const opened = await open({ ...visit, cluster, nameServers: cluster.namesrvAddress });
       await opened.send(Buffer.from(String(n)));
       receive = opened.receive;
-    } catch {
+    } catch (error) {
+      outcome.error = error.message;
       return checker.failed(n);
     }
     checker.acknowledged(n);
     await cluster.until(`the message of ${visit.topic} is consumed`, LIMIT_MS, receive);
     checker.delivered(n);
+    outcome.consumed++;
   }
 
   #create(name) {

@@ -1,4 +1,4 @@
-// A commit that raises the baseline of the cost checks must give a reason (docs/benchmarks.md, "Cost checks").
+// A commit that raises the baseline of the cost checks must give a reason (README.md, "Cost checks").
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';

@@ -16,6 +16,9 @@ export function table(head, rows, textColumns = 1) {
   return [head, rule, ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
 
+/** Markdown that a reader opens by clicking the summary. */
+export const folded = (summary, text) => `<details>\n<summary>${summary}</summary>\n\n${text}\n\n</details>`;
+
 /** Replaces what is between `<!-- name -->` and `<!-- /name -->`. @throws Error if a marker is missing */
 export function withSection(page, name, text) {
   const open = `<!-- ${name} -->`;

@@ -2,13 +2,17 @@
 // from the disk. It needs Linux, gcc, a JDK, Maven, a build, and three times the store's size in the temporary
 // directory.
 //
-//   node tools/bench/large-store.mjs [--gib 12] [--without-java]
+//   node tools/bench/large-store.mjs [--gib 10] [--without-java]
+//
+// Only a run without options rewrites large-store/results.json and its section of docs/benchmarks.md.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { optionsOf } from '../support/options.mjs';
+import { cpuMsOf, processTreeOf, sum } from './capacity/usage.mjs';
+import { DOCS, environment, writeResults, writeSection } from './documents.mjs';
 import { evict, fill, slowDiskLibrary } from './large-store/disk.mjs';
 import {
   awaitTimers,
@@ -20,6 +24,7 @@ import {
   send,
   sendTimers,
 } from './large-store/loads.mjs';
+import { RESULTS_FILE, largeStoreSection, readLargeStore } from './large-store/report.mjs';
 
 const require = createRequire(import.meta.url);
 const { ServerProcess } = require('../../e2e/dist/deployment.js');
@@ -29,11 +34,14 @@ const { JavaServer } = require('../../e2e/dist/java-server.js');
 const { Admin } = require('@batonmq/admin');
 
 const GIB = 2 ** 30;
+const PUBLISHED_GIB = 10;
 const options = optionsOf(import.meta.url, {
-  gib: { type: 'string', default: '12' },
+  gib: { type: 'string' },
   'without-java': { type: 'boolean' },
 });
-const storeBytes = Number(options.gib) * GIB;
+const isPublished = options.gib === undefined && !options['without-java'];
+const gib = Number(options.gib ?? PUBLISHED_GIB);
+const storeBytes = gib * GIB;
 const fileBytes = storeBytes >= 4 * GIB ? GIB : GIB / 16;
 const classPath = options['without-java'] ? undefined : await javaClassPath('server-5.5.0');
 const directory = mkdtempSync(join(tmpdir(), 'large-store-'));
@@ -43,8 +51,13 @@ const namesrvPort = await freePorts(2);
 const namesrvAddr = `127.0.0.1:${namesrvPort}`;
 const controllerAddr = `127.0.0.1:${namesrvPort + 1}`;
 const servers = [];
+const results = { environment: environment(), node: process.versions.node, gib, sides: {} };
+
+const cpuMsOfTree = ({ pid }) => sum(processTreeOf(pid).map(cpuMsOf));
 
 function report(side, load, values) {
+  results.sides[side] ??= {};
+  results.sides[side][load] = values;
   const rounded = Object.entries(values).map(([name, value]) => [name, Number(value.toPrecision(3))]);
   console.log(JSON.stringify({ side, load, ...Object.fromEntries(rounded) }));
 }
@@ -72,20 +85,23 @@ function ourBroker(name, keys) {
   return broker;
 }
 
-async function measureStart(side, load, address, start) {
+async function measureStart(side, load, broker, address, start) {
   evict(root);
   const [seconds] = await Promise.all([secondsUntil(() => send(address)), start()]);
-  report(side, load, { seconds });
+  report(side, load, { seconds, cpuUs: 1000 * cpuMsOfTree(broker) });
 }
 
 /** @param unmap makes the broker release its mapped pages, which could not be evicted otherwise */
-async function measureLoads(side, address, unmap = async () => {}) {
+async function measureLoads(side, broker, address, unmap = async () => {}) {
   const measure = async (load, work, atMs = undefined) => {
     await unmap();
     evict(root);
     if (atMs !== undefined && Date.now() > atMs) throw new Error(`this machine is too slow to prepare ${load} in time`);
     if (atMs !== undefined) await sleep(atMs - Date.now());
-    report(side, load, await besideProducer(address, work));
+    const cpuMsBefore = cpuMsOfTree(broker);
+    const figures = await besideProducer(address, work);
+    const cpuUs = (1000 * (cpuMsOfTree(broker) - cpuMsBefore)) / (figures.messages ?? figures.sends);
+    report(side, load, { ...figures, cpuUs });
   };
   for (const topic of ['t0', 't1']) await createTopic(address, topic);
   // Sending the timers and reading another topic also warm the broker's code up.
@@ -99,8 +115,8 @@ async function measureLoads(side, address, unmap = async () => {}) {
 
 async function measureOurs() {
   const broker = ourBroker('alone', await brokerKeys(root));
-  await measureStart('BatonMQ', 'start', broker.address, () => broker.start());
-  await measureLoads('BatonMQ', broker.address);
+  await measureStart('BatonMQ', 'start', broker, broker.address, () => broker.start());
+  await measureLoads('BatonMQ', broker, broker.address);
   await broker.kill('SIGTERM');
 }
 
@@ -121,12 +137,12 @@ async function measureJava() {
     heap: '2g',
   });
   servers.push(broker);
-  await measureStart('RocketMQ', 'start', address, () => {
+  await measureStart('RocketMQ', 'start', broker, address, () => {
     process.env.LD_PRELOAD = slowDisk;
     broker.start();
     delete process.env.LD_PRELOAD;
   });
-  await measureLoads('RocketMQ', address, async () => {
+  await measureLoads('RocketMQ', broker, address, async () => {
     process.kill(broker.pid, 'SIGPWR');
     await sleep(2000);
   });
@@ -139,7 +155,7 @@ async function measureFailover() {
   const slave = ourBroker('slave', { ...(await brokerKeys(join(directory, 'copy'))), ...group });
   const admin = new Admin({ nameServers: namesrvAddr, controllers: controllerAddr });
   const isInSync = async () => (await admin.replicaGroup('broker-a')).inSync.length === 2;
-  await measureStart('BatonMQ', classPath ? 'start after RocketMQ' : 'second start', master.address, () =>
+  await measureStart('BatonMQ', classPath ? 'start after RocketMQ' : 'second start', master, master.address, () =>
     master.start(),
   );
   await slave.start();
@@ -176,4 +192,10 @@ try {
   for (const server of servers) await server.kill('SIGKILL');
   rmSync(directory, { recursive: true, force: true });
 }
+if (isPublished) {
+  await writeResults(RESULTS_FILE, results);
+  // The page quotes the rounded figures of the file, as `npm run bench -- --report` does.
+  await writeSection(DOCS, 'large-store', largeStoreSection(readLargeStore()), {});
+}
+console.log(largeStoreSection(results));
 process.exit(0);

@@ -37,9 +37,14 @@ export class Heads {
   #have = 0;
   #bodyLeft = 0;
 
-  /** @param told called with each header (valid only during the call) and the size of its body */
-  constructor(onResponse) {
+  /**
+   * @param onResponse gets each header, the size of its body, and with `keepsBodies` the body. The buffers are valid
+   * only during the call
+   * @param keepsBodies waits for each body instead of skipping it; a whole frame must then fit into 64 KiB
+   */
+  constructor(onResponse, keepsBodies = false) {
     this.onResponse = onResponse;
+    this.keepsBodies = keepsBodies;
   }
 
   /** Whether the body of the last frame is incomplete. */
@@ -55,17 +60,30 @@ export class Heads {
         at += skipped;
         continue;
       }
-      const size = PREFIX_BYTES + (this.#have < PREFIX_BYTES ? 0 : this.#head.readUIntBE(5, 3));
+      const size = this.#have < PREFIX_BYTES ? PREFIX_BYTES : this.#keptBytes();
+      if (size > this.#head.length) throw new Error(`expected at most ${this.#head.length} B, found ${size} B`);
       const copied = bytes.copy(this.#head, this.#have, at, Math.min(bytes.length, at + size - this.#have));
       this.#have += copied;
       at += copied;
-      if (this.#have < PREFIX_BYTES) continue;
-      const whole = PREFIX_BYTES + this.#head.readUIntBE(5, 3);
-      if (this.#have < whole) continue;
+      if (this.#have < PREFIX_BYTES || this.#have < this.#keptBytes()) continue;
+      const headerEnd = this.#headerEnd();
+      const body = this.keepsBodies ? this.#head.subarray(headerEnd, this.#have) : undefined;
+      this.#bodyLeft = this.#frameEnd() - this.#have;
       this.#have = 0;
-      this.#bodyLeft = this.#head.readUInt32BE(0) + 4 - whole;
-      this.onResponse(this.#head.subarray(PREFIX_BYTES, whole), this.#bodyLeft);
+      this.onResponse(this.#head.subarray(PREFIX_BYTES, headerEnd), this.#frameEnd() - headerEnd, body);
     }
+  }
+
+  #headerEnd() {
+    return PREFIX_BYTES + this.#head.readUIntBE(5, 3);
+  }
+
+  #frameEnd() {
+    return 4 + this.#head.readUInt32BE(0);
+  }
+
+  #keptBytes() {
+    return this.keepsBodies ? this.#frameEnd() : this.#headerEnd();
   }
 }
 

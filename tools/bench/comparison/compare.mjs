@@ -8,13 +8,17 @@ import { outageText } from './report/results.mjs';
 import { rateText } from './report/tables.mjs';
 import { CONFIGURATIONS } from './rows.mjs';
 import { Runner } from './runner.mjs';
-import { earlierSide, sidesOf } from './servers/sides.mjs';
+import { sidesOf } from './servers/sides.mjs';
 import { Session } from './session.mjs';
 
 const QUICK_SCALE = 0.1;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export const ROW_IDS = CONFIGURATIONS.flatMap(({ rows }) => rows.map(({ id }) => id));
+
+/** The ids of the rows that these results lack, or in which a side has failed. */
+export const missingRowsOf = ({ rows }) =>
+  ROW_IDS.filter((id) => !rows[id] || Object.values(rows[id].sides).some(({ error }) => error));
 
 function progressOf(summary) {
   const { error, latencyMs, cpuUs, backlogMbPerSecond, lateMs, warmUpSeconds } = summary;
@@ -61,12 +65,12 @@ async function* measureRows(sides, { ids, rounds, trials, minutes, quick }, say)
 
 /**
  * Measures the rows, and saves the results after each. Published rows that are not measured keep their results.
- * @param options against, before, ids of the rows, rounds, trials, minutes, quick
+ * @param options against, ids of the rows, rounds, trials, minutes, quick
  * @returns the ids of the rows that are missing, or in which a side has failed
  */
 export async function compare(options, say) {
-  const { against, before, ids, rounds, quick } = options;
-  const sides = [...(await sidesOf(against, say)), ...(before ? [earlierSide(before, say)] : [])];
+  const { against, ids, rounds, quick } = options;
+  const sides = await sidesOf(against, say);
   const output = against === 'all' && !quick ? PUBLISHED : scratch();
   const { commit, ...machine } = environment();
   const isKept = (id) => ROW_IDS.includes(id) && !ids.includes(id);
@@ -75,6 +79,8 @@ export async function compare(options, say) {
   const results = { environment: machine, rounds, sides: names, rows: Object.fromEntries(kept) };
   const elapsed = () => `${(performance.now() / 60_000).toFixed(1).padStart(4)} min`;
   say(`${elapsed()} measuring ${ids.length} rows`);
+  // Results of an earlier run must not look like progress if this one is interrupted.
+  await writeResults(output.file, results);
   for await (const [id, measured] of measureRows(sides, options, say)) {
     say(`${elapsed()} ${id} (${ids.indexOf(id) + 1} of ${ids.length})`);
     for (const [side, summary] of Object.entries(measured)) {
@@ -82,11 +88,10 @@ export async function compare(options, say) {
       // The rest names paths on this machine.
       summary.error &&= summary.error.split(/[;\n]/)[0];
     }
-    results.rows[id] = { commit, ...(measured.before && { before }), sides: measured };
+    results.rows[id] = { commit, sides: measured };
     await writeResults(output.file, results);
   }
-  await writeResults(output.file, results);
   await report(output);
   say(`${elapsed()} wrote ${join(output.root, 'docs/benchmarks.md')}`);
-  return ids.filter((id) => !results.rows[id] || Object.values(results.rows[id].sides).some(({ error }) => error));
+  return missingRowsOf(results).filter((id) => ids.includes(id));
 }

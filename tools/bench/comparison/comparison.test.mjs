@@ -101,6 +101,16 @@ test('a frame is complete only with the last byte of its body', () => {
   assert.deepEqual(seen, [['{"opaque":7}', 300]]);
 });
 
+test('a kept body is reported once, when it is complete', () => {
+  const frame = Buffer.from(`${frameHead('{}', 3)}abc`, 'latin1');
+  const seen = [];
+  const heads = new Heads((head, _bodyBytes, body) => seen.push(`${head} ${body}`), true);
+  heads.take(frame.subarray(0, -1));
+  assert.deepEqual(seen, []);
+  heads.take(Buffer.concat([frame.subarray(-1), frame]));
+  assert.deepEqual(seen, ['{} abc', '{} abc']);
+});
+
 test('rows have distinct ids, and a warm-up for each code path', () => {
   const rows = CONFIGURATIONS.flatMap((configuration) => configuration.rows);
   assert.equal(new Set(rows.map(({ id }) => id)).size, rows.length);
@@ -187,11 +197,7 @@ test('the tables show losses, spread, an unsteady rate, the main thread, the cei
   ]);
 });
 
-const withRows = (rows, sides = []) => ({
-  ...RESULTS,
-  sides: [...RESULTS.sides, ...sides],
-  rows: { ...RESULTS.rows, ...rows },
-});
+const withRows = (rows) => ({ ...RESULTS, rows: { ...RESULTS.rows, ...rows } });
 
 const FIVE_TRIALS = { sides: { batonmq: outages(3000, 1000, 8500, 2000, 1500), kafka: { error: 'timeout' } } };
 
@@ -241,26 +247,34 @@ test('an offered rate at which the other side has the shorter tail is bold', () 
   assertIncludes(against(3), ['| 1,000 | 2 / 2 | 3 / 3 |']);
 });
 
-test('an earlier commit appears in its own table only', () => {
-  const costly = { ...summary([400]), cpuUs: { all: 2 * batonmq.cpuUs.all } };
-  const row = (id, sides) => ({
-    [id]: { ...RESULTS.rows[id], before: 'abc', sides: { ...RESULTS.rows[id].sides, ...sides } },
-  });
-  const results = withRows(
-    {
-      ...row('three/send', { before: costly }),
-      ...row('three/consume', { before: { error: 'timeout' } }),
-    },
-    [{ id: 'before', name: 'abc', role: 'before' }],
+test('a lost row has the ratio of CPU time, and the cores that each side used', () => {
+  const costing = (rate, all, latency) => ({ ...summary([rate], latency), cpuUs: { all } });
+  const text = tables(
+    withRows({
+      'three/consume': { sides: { batonmq: costing(10_000, 100), rocketmq: costing(20_000, 80) } },
+      'three/end-to-end': { sides: { batonmq: costing(1000, 300, 6), rocketmq: costing(999, 600, 4) } },
+    }),
   );
-  assertIncludes(tables(results), [
-    'Commit abc ("before") and commit def ("after")',
-    '| _three replicas:_ send | messages/s | 400 | 100 ±10 % | 50 | 0.25 | 2 |',
-    `| _three replicas:_ send | CPU, µs | ${costly.cpuUs.all} | ${batonmq.cpuUs.all} |`,
-    '| _three replicas:_ consume a backlog | messages/s | failed | 100 ±10 % | 50 | n/a | 2 |',
+  assertIncludes(text, [
+    'consume a backlog | rocketmq | rate × 0.5 | × 1.25 | 1 / 1.6 |',
+    'end to end at 1,000/s | rocketmq | p99 × 1.5 | × 0.5 | 0.3 / 0.6 |',
   ]);
-  assert.equal(tables(results).replace(/### Before and after[^#]*/, ''), tables(RESULTS));
-  for (const generate of [plot, failoverPlot, opening, readme]) assert.equal(generate(results), generate(RESULTS));
+  assert.doesNotMatch(text, /send through a proxy \| rocketmq/);
+});
+
+test('producers and consumers at once have a latency only at a rate that was sustained', () => {
+  const results = withRows({
+    'three/live-1x16-rate': { sides: { batonmq, rocketmq: summary([200]) } },
+    'three/live-1x16-latency': { sides: { batonmq: summary([1000], 3), rocketmq: summary([800]) } },
+    'three/live-10x16-rate': { sides: { batonmq, rocketmq: { error: 'timeout' } } },
+  });
+  assertIncludes(tables(results), [
+    '| 16 queues, 1 group | 100 ±10 % | **200** | 0.5 | 1 |',
+    '| 16 queues, 1 group | 1,000 | 3 / 3 | reached only 800 |',
+    '| 16 queues, 10 groups | 100 ±10 % | failed | n/a | n/a |',
+  ]);
+  assert.doesNotMatch(opening(results), /at once/);
+  assertIncludes(tables(RESULTS), ['at once\n\nNot measured yet.']);
 });
 
 test('the summary names each loss, and a failed side is no win', () => {

@@ -7,13 +7,14 @@
 //   maxRounds   for long rounds
 //   roundMs     the counted time of a round
 //   isHeadline  it has long rounds, and the report says whether they varied by 10 % or more
-//   compared    the keys of METRICS that the table of before and after shows
+//   live        the shape of producers and consumers at once, which have their own tables; see loads/live.mjs
 //   isSweep     it has a result for each of several offered rates, and a plot instead of a place in the tables
 //   isPaced     the rate is fixed, so only latency and cost are compared
 //   isFailover  it is measured in trials of one round, each on new clusters; only their longest latency is compared
 import { CLIENT, javaClientLoad, ownProducerLoad } from './loads/clients.mjs';
 import { QUEUES } from './loads/closed-loop.mjs';
 import { timerLoad, transactionLoad } from './loads/deferred.mjs';
+import { liveLoad, pacedLiveLoad } from './loads/live.mjs';
 import { sweepLoad } from './loads/open-loop.mjs';
 import { peerReadLoad, peerSendLoad } from './loads/peers.mjs';
 import { popLoad, pullLoad, sendLoad } from './loads/remoting.mjs';
@@ -24,6 +25,7 @@ export const COLD_SECONDS = {
   send: 45,
   batch: 6,
   pull: 12,
+  longPoll: 18,
   pop: 15,
   timer: 9,
   transaction: 12,
@@ -57,17 +59,35 @@ const row = (id, title, paths, open, options = {}) => ({
 });
 
 const headline = (one) => ({ ...one, isHeadline: true, roundMs: 6000 });
-/** Lets the commit of --before take part. */
-const withBefore = (one, compared = ['rate']) => ({ ...one, compared, open: { ...one.open, before: one.open.ours } });
 
 const sends = withShape(sendLoad, CONCURRENT);
 const securedSends = withShape(scenarios.securedLoad, CONCURRENT);
 const send = (open) => row('send', 'send', ['send'], open);
-const PLAIN_SENDS = withBefore(send(allFour(CONCURRENT)), ['rate', 'cpu']);
+const PLAIN_SENDS = send(allFour(CONCURRENT));
 const afterSends = (id, title, open, options = {}) => row(id, title, [], open, { warmedBy: PLAIN_SENDS, ...options });
 
 const catchUp = (id, title, haFlowControlEnable) =>
   afterSends(id, title, both(withShape(scenarios.catchUpLoad, { haFlowControlEnable })), { maxRounds: 1 });
+
+/** Ten groups get a lower fixed rate, because each message then wakes ten pulls. */
+const LIVE_SHAPES = [
+  { title: '16 queues, 1 group', queues: 16, groups: 1, perSecond: 1000 },
+  { title: '100 queues, 1 group', queues: 100, groups: 1, perSecond: 1000 },
+  { title: '16 queues, 10 groups', queues: 16, groups: 10, perSecond: 500 },
+  { title: '100 queues, 10 groups', queues: 100, groups: 10, perSecond: 500 },
+];
+
+/** The highest rate, and then the latency at a fixed rate. */
+function liveRows(live) {
+  const { queues, groups, perSecond } = live;
+  const id = `live-${groups}x${queues}`;
+  const title = `send and consume, ${live.title}`;
+  const options = { live, queues, paths: ['longPoll'], roundMs: 3000 };
+  const fastest = afterSends(`${id}-rate`, title, both(withShape(liveLoad, live)), options);
+  const pacedTitle = `${title}, at ${perSecond.toLocaleString('en')}/s`;
+  const pacedOptions = { ...options, isPaced: true, warmedBy: fastest };
+  return [fastest, afterSends(`${id}-latency`, pacedTitle, both(withShape(pacedLiveLoad, live)), pacedOptions)];
+}
 
 function failover(id, title) {
   const [java, peer] = [
@@ -102,34 +122,22 @@ export const CONFIGURATIONS = [
     afterSends('own-producer', 'send with `@batonmq/client`', { ours: ownProducerLoad }),
     headline(afterSends('batch', 'send batches of 32', allFour(BATCHES), { paths: ['batch'] })),
     afterSends('64kb', 'send 64 KB', allFour({ bytes: 64 * KB, connections: 4, inFlight: 16 })),
-    headline(withBefore(row('consume', 'consume a backlog', ['pull'], { ...both(pullLoad), peer: peerReadLoad }))),
+    headline(row('consume', 'consume a backlog', ['pull'], { ...both(pullLoad), peer: peerReadLoad })),
     headline(afterSends('proxy', 'send through a proxy', both(scenarios.throughProxy(sends)), { paths: ['proxy'] })),
     afterSends('sustained', 'send for a minute', both(withShape(scenarios.sustainedLoad, CONCURRENT)), {
       maxRounds: 1,
     }),
     // A p99 needs at least a thousand requests.
-    withBefore(afterSends('1mb', 'send 1 MB', both(withShape(sendLoad, LARGE)), { roundMs: 3000 }), ['p99', 'cpu']),
-    withBefore(
-      afterSends('cold-read', 'one at a time, beside reads from disk', both(scenarios.coldReadLoad), {
-        paths: ['pull'],
-      }),
-      ['rate', 'backlog'],
-    ),
+    afterSends('1mb', 'send 1 MB', both(withShape(sendLoad, LARGE)), { roundMs: 3000 }),
+    afterSends('cold-read', 'one at a time, beside reads from disk', both(scenarios.coldReadLoad), { paths: ['pull'] }),
     catchUp('catch-up', 'one at a time, beside a catch-up', false),
     catchUp('flow-control', 'one at a time, beside a catch-up with flow control', true),
-    withBefore(
-      afterSends(
-        'end-to-end',
-        'end to end at 1,000/s',
-        both(javaClientLoad('remoting', 'paced', { perSecond: 1000 })),
-        {
-          paths: ['client', 'push'],
-          isPaced: true,
-          roundMs: 3000,
-        },
-      ),
-      ['p99'],
-    ),
+    afterSends('end-to-end', 'end to end at 1,000/s', both(javaClientLoad('remoting', 'paced', { perSecond: 1000 })), {
+      paths: ['client', 'push'],
+      isPaced: true,
+      roundMs: 3000,
+    }),
+    ...LIVE_SHAPES.flatMap(liveRows),
     afterSends('timer', 'send timer messages', both(withShape(timerLoad, CONCURRENT)), {
       paths: ['timer'],
       roundMs: 2000,
@@ -145,7 +153,7 @@ export const CONFIGURATIONS = [
     'recommended',
     'three replicas behind a proxy, TLS and access control',
     { ...THREE, proxy: 'standalone', isSecured: true },
-    [headline(withBefore(row('send', 'send', ['send', 'proxy'], both(securedSends)), ['rate', 'cpu']))],
+    [headline(row('send', 'send', ['send', 'proxy'], both(securedSends)))],
   ),
   configuration('failover', 'failover', { replicas: 3, minInSync: 2, proxy: 'standalone', hasDefaultTimeouts: true }, [
     failover('hang', 'the master hangs'),
@@ -153,15 +161,13 @@ export const CONFIGURATIONS = [
   ]),
   configuration('one', 'one replica with an embedded proxy', { replicas: 1, proxy: 'embedded' }, [
     send(withCeiling(sends)),
-    headline(withBefore(row('grpc-send', 'gRPC: send', ['grpcSend'], withCeiling(javaClientLoad('grpc', 'send'))))),
+    headline(row('grpc-send', 'gRPC: send', ['grpcSend'], withCeiling(javaClientLoad('grpc', 'send')))),
     headline(
-      withBefore(
-        row(
-          'grpc-consume',
-          'gRPC: send and consume',
-          ['grpcSend', 'grpcReceive'],
-          both(javaClientLoad('grpc', 'consume')),
-        ),
+      row(
+        'grpc-consume',
+        'gRPC: send and consume',
+        ['grpcSend', 'grpcReceive'],
+        both(javaClientLoad('grpc', 'consume')),
       ),
     ),
     row('grpc-workers', 'gRPC: send through two proxy workers instead', ['proxy'], { ours: withWorkers }),

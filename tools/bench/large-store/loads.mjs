@@ -62,7 +62,8 @@ export async function besideProducer(address, work) {
   const timer = setInterval(() => sends.push(timedSend()), SEND_EVERY_MS);
   const result = await work().finally(() => clearInterval(timer));
   const times = (await Promise.all(sends)).sort((a, b) => a - b);
-  return { ...result, sendP99Ms: times[Math.floor(times.length * 0.99)], sendMaxMs: times.at(-1), failedSends };
+  const sendP99Ms = times[Math.floor(times.length * 0.99)];
+  return { ...result, sends: times.length, sendP99Ms, sendMaxMs: times.at(-1), failedSends };
 }
 
 /** Reads a topic from its start, with one pull in flight per queue. */
@@ -81,7 +82,7 @@ export async function consume(address, topic) {
       queueOffset = next;
     }
   });
-  return { perSecond: (1000 * count) / (performance.now() - beganMs) };
+  return { messages: count, perSecond: (1000 * count) / (performance.now() - beganMs) };
 }
 
 /** Deletes the oldest commit log file, and waits until a queue has followed. */
@@ -111,5 +112,6 @@ export async function sendTimers(address, topic) {
 
 export async function awaitTimers(address, topic) {
   const end = () => invoke(address, RequestCode.GET_MAX_OFFSET, { topic, queueId: 0 });
-  return { perSecond: TIMERS / (await secondsUntil(async () => Number((await end()).offset) >= TIMERS)) };
+  const seconds = await secondsUntil(async () => Number((await end()).offset) >= TIMERS);
+  return { messages: TIMERS, perSecond: TIMERS / seconds };
 }

@@ -1,5 +1,5 @@
-// Compares the work per message with baseline.json; see "Cost checks" in docs/benchmarks.md. REWRITE=1 records the
-// present costs.
+// Compares the work per message with baseline.json; see "Cost checks" in tools/bench/README.md. REWRITE=1 records
+// the present costs.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Host } from '@batonmq/host';

@@ -12,27 +12,28 @@ export const frameHead = (json, bodyBytes) => int32(4 + json.length + bodyBytes)
 
 /**
  * A remoting connection that costs little CPU time, because it shares the cores with the servers. It sends JSON
- * headers, as RocketMQ's clients do by default. It does not copy request bodies, and skips response bodies.
+ * headers, as RocketMQ's clients do by default. It does not copy request bodies, and skips response bodies
+ * unless it is opened with `keepsBodies`.
  */
 export class Connection {
   #socket;
   #pending = new Map();
   #opaque = 0;
 
-  static async open(address, tls = false) {
-    const connection = new Connection(address, tls);
+  static async open(address, { tls = false, keepsBodies = false } = {}) {
+    const connection = new Connection(address, tls, keepsBodies);
     await once(connection.#socket, tls ? 'secureConnect' : 'connect');
     return connection;
   }
 
-  constructor(address, tls) {
+  constructor(address, tls, keepsBodies) {
     const [host, port] = address.split(':');
-    const heads = new Heads((head) => {
+    const heads = new Heads((head, _bodyBytes, body) => {
       const opaque = numberAt(head, OPAQUE);
       const onResponse = this.#pending.get(opaque);
       this.#pending.delete(opaque);
-      onResponse?.(numberAt(head, CODE), head);
-    });
+      onResponse?.(numberAt(head, CODE), head, body);
+    }, keepsBodies);
     const callback = (size, bytes) => {
       heads.take(bytes.subarray(0, size));
       return true;
@@ -47,7 +48,7 @@ export class Connection {
 
   /**
    * @param fields `extFields` as JSON
-   * @param onResponse gets the code, and the header, which is valid during the call
+   * @param onResponse gets the code, the header and a kept body; the buffers are valid only during the call
    */
   request(code, fields, onResponse, body = NO_BODY) {
     const socket = this.#socket;

@@ -21,7 +21,7 @@ const WITH_SUBSCRIPTION = 4;
 export const jsonOf = (header) => JSON.stringify(header, (key, value) => (key === '' ? value : String(value)));
 
 export const connect = ({ proxy, master }, count, tls = false) =>
-  Promise.all(Array.from({ length: count }, () => Connection.open((proxy ?? master).address, tls)));
+  Promise.all(Array.from({ length: count }, () => Connection.open((proxy ?? master).address, { tls })));
 
 /** @param fields as JSON, sorted by name (remoting.md 17) */
 function signed(fields, body, { accessKey, secretKey }) {
@@ -32,10 +32,11 @@ function signed(fields, body, { accessKey, secretKey }) {
 
 /**
  * Lanes that send to all queues in turn. `inFlight` counts the messages on all connections; a request has `batch` of
- * them. `complete(socket, head, done)` gets the header of each successful response, and ends the operation.
+ * them. `complete(socket, head, done)` gets the header of each successful response, and ends the operation. With
+ * `isNumbered`, the flag of a message is the number of sends that the lanes have started before it.
  */
 export async function sendLanes(cluster, topic, shape) {
-  const { bytes, connections, inFlight, batch = 1, queues = QUEUES, tls, credentials } = shape;
+  const { bytes, connections, inFlight, batch = 1, queues = QUEUES, tls, credentials, isNumbered } = shape;
   const { properties = {}, sysFlag = 0, complete = (_socket, _head, done) => done(undefined, batch) } = shape;
   const more = Object.entries(properties)
     .map(([name, value]) => `${name}\\u0001${value}\\u0002`)
@@ -46,7 +47,8 @@ export async function sendLanes(cluster, topic, shape) {
   const bodyOf = batch === 1 ? () => message : batchEncoder(message, batch, idPrefix);
   const requestCode = batch === 1 ? RequestCode.SEND_MESSAGE_V2 : RequestCode.SEND_BATCH_MESSAGE;
   const fieldsOf = (n) =>
-    `{"a":"bench","b":"${topic}","c":"TBW102","d":"4","e":"${n % queues}","f":"${sysFlag}","g":"${Date.now()}","h":"0",` +
+    `{"a":"bench","b":"${topic}","c":"TBW102","d":"4","e":"${n % queues}","f":"${sysFlag}","g":"${Date.now()}",` +
+    `"h":"${isNumbered ? n : 0}",` +
     `"i":"UNIQ_KEY\\u0001${idPrefix}${1e11 + n}\\u0002WAIT\\u0001true\\u0002${more}","j":"0","k":"false",` +
     `"m":"${batch > 1}","n":"${BROKER_NAME}"}`;
   let sent = 0;

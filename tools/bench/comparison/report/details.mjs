@@ -1,20 +1,17 @@
-// The parts of the report that have their own layout: the spread, the sweep, the timers, and before and after.
+// The parts of the report that have their own layout: the spread, the sweep and the timers.
 import { number, table } from '../../documents.mjs';
 import {
   METRICS,
   OURS,
-  figure,
   isBetter,
   isSustained,
   list,
-  ratioOf,
   rowsOf,
   spreadPercentOf,
   sweepsOf,
   systemsOf,
 } from './results.mjs';
 
-const UNITS = { rate: 'messages/s', p99: 'p99, ms', cpu: 'CPU, µs', backlog: 'backlog, MB/s' };
 const MAX_SPREAD_PERCENT = 10;
 
 /** Names each side of a headline row whose rounds varied too much. */
@@ -65,31 +62,5 @@ export function sweepSection(results) {
           table(['offered per second', ...sides.map(({ name }) => name)], lines, 0),
         ]
       : []),
-  ];
-}
-
-/** Empty unless the run had --before. @param rateText formats the rate of a summary */
-export function beforeSection(results, rateText) {
-  const rows = rowsOf(results).filter(({ sides }) => sides.before);
-  if (rows.length === 0) return [];
-  const reference = results.sides.find(({ role }) => role === 'reference');
-  const cell = (metric, summary) => {
-    if (summary === undefined) return '';
-    if (summary.error) return 'failed';
-    return metric === 'rate' ? rateText(summary) : figure(METRICS[metric].of(summary));
-  };
-  const lineOf = ({ group, title, sides }, metric) => {
-    const summaries = [sides.before, sides[OURS], sides[reference?.id]];
-    const [before, after, theirs] = summaries.map(METRICS[metric].of);
-    const cells = summaries.map((summary) => cell(metric, summary));
-    return [`_${group}:_ ${title}`, UNITS[metric], ...cells, ratioOf(after, before), ratioOf(after, theirs)];
-  };
-  const lines = rows.flatMap((row) => (row.compared ?? []).map((metric) => lineOf(row, metric)));
-  const name = reference?.name ?? 'RocketMQ';
-  const commitsOf = (field) => list([...new Set(rows.map((row) => row[field]))]);
-  return [
-    '### Before and after',
-    `Commit ${commitsOf('before')} ("before") and commit ${commitsOf('commit')} ("after") took turns in the same run. CPU time is per message.`,
-    table(['workload', 'figure', 'before', 'after', name, 'after / before', `after / ${name}`], lines, 2),
   ];
 }

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { PLACE } from '../../../build/old-build.mjs';
 import { ROOT, formatted, withSection } from '../../documents.mjs';
+import { largeStoreSection, readLargeStore } from '../../large-store/report.mjs';
 import { costPerMessage } from './capacity.mjs';
 import { latencyPlot } from './latency-plot.mjs';
 import { failoverPlot, plot } from './plot.mjs';
@@ -14,7 +15,7 @@ export const PUBLISHED = { file: join(import.meta.dirname, '..', 'results.json')
 
 /** The generated sections of each page. */
 const PAGES = {
-  'docs/benchmarks.md': { opening, comparison: tables },
+  'docs/benchmarks.md': { opening, comparison: tables, 'large-store': () => largeStoreSection(readLargeStore()) },
   'docs/capacity.md': { costs: costPerMessage },
   'README.md': { speed: readme, failover: failoverCaption('docs') },
   'README.zh-CN.md': { speed: chineseReadme, failover: chineseFailoverCaption('docs') },

@@ -1,4 +1,4 @@
-// Reads results: { environment, rounds, sides: [{ id, name, role, version }], rows: { [id]: { commit, before, sides } }
+// Reads results: { environment, rounds, sides: [{ id, name, role, version }], rows: { [id]: { commit, sides } }
 // }. A row's `sides` has a summary (see summary.mjs) or { error } for the id of each side that took part. For a
 // failover it has { trials }, a list of summaries, in place of one.
 import { number } from '../../documents.mjs';
@@ -59,7 +59,7 @@ export const spreadPercentOf = ({ rates }) =>
 
 export const isBetter = ({ of, isCost }, one, other) => (isCost ? of(one) < of(other) : of(one) > of(other));
 
-/** The sides without the ceiling and the earlier commit, BatonMQ first. */
+/** The sides without the ceiling, BatonMQ first. */
 export const systemsOf = ({ sides }) =>
   ['ours', 'reference', 'peer'].flatMap((role) => sides.filter((side) => side.role === role));
 

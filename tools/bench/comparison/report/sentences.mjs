@@ -1,4 +1,5 @@
 // The summary in docs/benchmarks.md, and the captions. Every figure, and who wins, comes from the results.
+import { liveSummary } from './live.mjs';
 import {
   METRICS,
   OURS,
@@ -60,14 +61,15 @@ export function opening(results) {
     `- With three replicas and 64 sends of 1 KB in flight, BatonMQ acknowledges ${ours(rate, 'three/send')} messages per second ` +
       `(${theirs(rate, 'three/send').join(', ')}) with a p99 of ${ours(p99, 'three/send')} ms (${theirs(p99, 'three/send').join(', ')}).`,
     `- It has the highest median rate in ${wins} of the ${workloads} workloads that all systems ran${lost.join('')}.`,
+    ...liveSummary(results),
     `- Through the recommended proxy it sends at ${ofDirect} times its direct rate and ${ofReference('three/proxy')} times ` +
       `${reference}'s, and through gRPC at ${ofReference('one/grpc-send')} times ${reference}'s.`,
     ...applications,
     `- When the master hangs, sends through that proxy resume after ${ours(outage, 'failover/hang')} s ` +
       `(${theirs(outage, 'failover/hang', ' s').join(', ')}; ${trialsText(results, 'median')}, default server timeouts), ` +
       'but a directly connected Java client can need [30 s](failover.md#machine-failure).',
-    `- All servers and clients shared ${cores} cores and one disk, and a BatonMQ broker has one event loop where the others have ` +
-      'threads, so do not expect the same ratios on larger machines.',
+    `- All servers and clients shared ${cores} cores and one disk. **RocketMQ uses more cores per broker:** it has threads, ` +
+      'and a BatonMQ broker has one event loop. Expect the ratios to move in its favour on larger machines.',
   ].join('\n');
 }
 

@@ -1,7 +1,9 @@
 // Formats results as Markdown tables.
-import { number, table } from '../../documents.mjs';
+import { folded, number, table } from '../../documents.mjs';
 import { median } from '../../statistics.mjs';
-import { beforeSection, spreadNote, sweepSection, timerNote } from './details.mjs';
+import { spreadNote, sweepSection, timerNote } from './details.mjs';
+import { liveSection } from './live.mjs';
+import { lossSection } from './losses.mjs';
 import {
   METRICS,
   OURS,
@@ -75,12 +77,14 @@ export function tables(results) {
   const columns = (metric, text) =>
     systemsOf(results).map(({ id, name }) => [name, (sides) => cellOf(sides, id, metric, text)]);
   const loads = rows.filter(({ isFailover, isSweep }) => !isFailover && !isSweep);
+  const general = loads.filter(({ live }) => !live);
   const failovers = rows.filter(({ isFailover }) => isFailover);
-  const saturating = loads.filter(({ isPaced }) => !isPaced);
+  const saturating = general.filter(({ isPaced }) => !isPaced);
   const transfers = loads.filter(({ sides }) => Object.values(sides).some(backlog.of));
   const undisturbed = loads.filter((row) => !transfers.includes(row));
   const ceilings = loads.filter(({ sides }) => sides.bare);
   const forMemory = loads.filter(({ id }) => ['three/send', 'three/64kb', 'one/grpc-send', 'one/queues'].includes(id));
+  const cpuColumns = [...columns(cpu), ["BatonMQ's main thread", (sides) => mainThreadText(sides[OURS])]];
   return [
     ...setting(results, rows),
     '### Messages per second',
@@ -90,10 +94,11 @@ export function tables(results) {
     ...timerNote(results),
     'MB per second at which the backlog was read or copied beside those sends:',
     tableOf(transfers, columns(backlog)),
-    ...beforeSection(results, rateText),
+    ...liveSection(results, rateText),
+    ...lossSection(results),
     '### Latency',
     'p50 / p99 of a request in ms, over all rounds, at the rates above. Bold refers to p99. _End to end_ is from the scheduled send to the consumer.',
-    tableOf(loads, columns(p99, latencyText)),
+    folded('Latency of each workload', tableOf(general, columns(p99, latencyText))),
     ...sweepSection(results),
     '### Failover',
     `Seconds without an acknowledged send: ${trialsText(results)}.`,
@@ -101,7 +106,7 @@ export function tables(results) {
     '### CPU and memory',
     "CPU time per message of all brokers and proxies, in µs. The last column is the main thread of BatonMQ's master (+ those of a\n" +
       'standalone proxy). It limits a broker on a larger machine: 20 µs allow 50,000 messages per second.',
-    tableOf(undisturbed, [...columns(cpu), ["BatonMQ's main thread", (sides) => mainThreadText(sides[OURS])]]),
+    folded('CPU time of each workload', tableOf(undisturbed, cpuColumns)),
     "The master's resident memory in MB, without mapped files. A JVM's depends on its heap size.",
     tableOf(forMemory, columns(memory)),
     '### Ceiling',

@@ -1,4 +1,4 @@
-// The systems that are compared. A side has an `id`, a `name`, a `role` (ours, before, reference, peer or ceiling), and
+// The systems that are compared. A side has an `id`, a `name`, a `role` (ours, reference, peer or ceiling), and
 // the class of its `Servers`. For a Cluster, `command(kind, directory, file, proxyFile)` returns the command line of a
 // name server, broker or proxy; with `proxyFile`, the broker has a proxy in its process. `relay` makes a master
 // advertise another HA address. `secured` has, by kind, the `properties` for TLS and access control that the sides do
@@ -130,11 +130,6 @@ function nats() {
   };
 }
 
-const commitSide = (commit, id, role, say) => ({ ...batonmq(builtOf(commit, say).directory), id, name: commit, role });
-
-/** Takes part only in the rows that have a load for the role `before`. */
-export const earlierSide = (commit, say) => commitSide(commit, 'before', 'before', say);
-
 /**
  * @param against `all`, `java`, `kafka`, `nats`, a commit or undefined
  * @returns the sides in the order of their turns
@@ -143,7 +138,12 @@ export async function sidesOf(against, say) {
   const ours = [batonmq(ROOT), { id: 'bare', name: 'bare Node.js', role: 'ceiling', Servers: Ceiling }];
   if (against === undefined) return ours;
   if (against === 'all') return [await rocketmq(), await kafka(), nats(), ...ours];
-  const commit = () => commitSide(against, 'commit', 'reference', say);
+  const commit = () => ({
+    ...batonmq(builtOf(against, say).directory),
+    id: 'commit',
+    name: against,
+    role: 'reference',
+  });
   const other = { java: rocketmq, kafka, nats }[against] ?? commit;
   return [await other(), ...ours];
 }

@@ -16,6 +16,21 @@ it.each<[string, ExtFields, number]>([
   expect(await group.trySend('Orders', properties, { sysFlag })).toMatchObject({ code: ResponseCode.MESSAGE_ILLEGAL });
 });
 
+it.each([{ TIMER_DELAY_MS: '1000' }, { DELAY: '1' }])(
+  'the largest message for an LMQ that is accepted with %j is delivered',
+  async (delay) => {
+    const keys = { mappedFileSizeCommitLog: '262144', enableLmq: 'true', enableMultiDispatch: 'true' };
+    const group = await Group.start(keys, { brokers: 1 });
+    const send = (bytes: number) =>
+      group.trySend('Orders', { ...delay, INNER_MULTI_DISPATCH: '%LMQ%a', P: 'x'.repeat(bytes) });
+    let padding = 32_700;
+    while ((await send(padding)).code !== ResponseCode.SUCCESS) padding -= 8;
+    await group.cluster.world.run(3000);
+    expect(padding).toBeGreaterThan(32_400);
+    expect(group.store.maxOffsetInQueue('%LMQ%a', 0)).toBe(1);
+  },
+);
+
 it('a message whose properties are at the size limit becomes a dead letter', async () => {
   const group = await start();
   const { msgId } = await group.send('Orders', 1, { P: 'x'.repeat(32_680) });

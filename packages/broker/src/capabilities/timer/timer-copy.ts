@@ -42,7 +42,8 @@ export function copyOf(message: StoredMessage, roll: boolean, enqueueMs: string,
 
 /** Like `copyOf` without the times that it adds, or that an earlier roll has added, for a message at the size limit. */
 export function bareCopyOf(message: StoredMessage, roll: boolean): MessageInput {
-  const properties = withoutProperty(withoutProperty(message.properties, 'TIMER_ENQUEUE_MS'), 'TIMER_DEQUEUE_MS');
+  const times = [CLOCK_AT_PUT, 'TIMER_ENQUEUE_MS', 'TIMER_DEQUEUE_MS'];
+  const properties = times.reduce((rest, name) => withoutProperty(rest, name), message.properties);
   return inputOf(message, roll, properties);
 }
 

@@ -1,6 +1,6 @@
 import type { MessageInput } from '@batonmq/broker-store';
-import { SYS_FLAG, numberOf, propertyOf } from '@batonmq/message';
-import { countBatch } from '@batonmq/message/internals';
+import { PROPERTY, SYS_FLAG, numberOf, propertyOf } from '@batonmq/message';
+import { MAX_PROPERTIES_BYTES, countBatch, splitLmqNames } from '@batonmq/message/internals';
 import { ResponseCode, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { INNER_BATCH_FLAGS } from '../../core/records/client-batch';
@@ -11,7 +11,7 @@ import { withSendId } from '../../core/write/send-id';
 import { withoutPopHandles } from './batch-properties';
 import type { Send, Target } from './validate-send';
 
-export type PlaceDeps = Pick<BrokerCore, 'topics' | 'brokerProperties' | 'putHooks'>;
+export type PlaceDeps = Pick<BrokerCore, 'store' | 'topics' | 'brokerProperties' | 'putHooks'>;
 
 /** What to store for a send. */
 export interface Placement {
@@ -30,13 +30,15 @@ export interface Placement {
 
 const COMPRESSED_FLAG = 0x1;
 const MULTI_TAG_FLAG = 0x2;
+/** Room for the name of the property with the LMQ offsets, and for the number of a timer message's rolls. */
+const DELIVERY_BYTES = 64;
 const NO_BODY = Buffer.alloc(0);
 
 const illegal = (remark: string): Response => ({ code: ResponseCode.MESSAGE_ILLEGAL, remark });
 
 /** Lets the put hooks check and redirect a single message. @returns what to store, or the rejection */
 export function placeMessage(
-  { putHooks, brokerProperties }: PlaceDeps,
+  { putHooks, brokerProperties, store }: PlaceDeps,
   send: Send,
   target: Target,
 ): Placement | Response {
@@ -49,7 +51,22 @@ export function placeMessage(
   if ('code' in input) return input;
   // The store gives such a record no queue offset, so it would be acknowledged and never delivered.
   if (isUndecided(input)) return illegal('sysFlag is prepared or rolled back, but the message starts no transaction');
-  return { kind: input === message ? 'plain' : 'redirected', target, input, properties };
+  if (input === message) return { kind: 'plain', target, input, properties };
+  if (!hasRoomForLmqOffsets(store, input)) return illegal('the properties leave no room for the offsets in its LMQs');
+  return { kind: 'redirected', target, input, properties };
+}
+
+/**
+ * A redirected message gets its LMQ offsets as a property only when it is delivered. If they did not fit then, it would
+ * be dropped after its producer has been told that it is stored.
+ */
+function hasRoomForLmqOffsets(store: PlaceDeps['store'], { properties }: MessageInput): boolean {
+  const names = propertyOf(properties, PROPERTY.lmqNames);
+  if (names === undefined) return true;
+  // Each offset is followed by a separator, and may gain a digit until the delivery.
+  const sizes = splitLmqNames(names).map((name) => String(store.maxOffsetInQueue(name, 0)).length + 2);
+  const offsetBytes = sizes.reduce((sum, size) => sum + size, 0);
+  return Buffer.byteLength(properties) + DELIVERY_BYTES + offsetBytes <= MAX_PROPERTIES_BYTES;
 }
 
 /** Lets the put hooks check a batch, which cannot be redirected. @returns what to store, or the rejection */

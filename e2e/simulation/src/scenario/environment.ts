@@ -46,6 +46,8 @@ export class Environment {
   readonly errorLogs = new ErrorLogs(this.disruptions, () => this.cluster.world.now());
   /** Messages sent before this virtual time may have expired. */
   expiredUntilMs = -1;
+  /** For how long the workloads leave work pending that may keep the log from expiring. */
+  pendingForMs = 0;
   private brokerConfig: Broker['core']['config'] | undefined;
   private controllerTimeouts = { scanNotActiveBrokerInterval: 0, jRaftElectionTimeoutMs: 0 };
   /** Clients are silent and no fault is in effect, so checks need not poll as often. */

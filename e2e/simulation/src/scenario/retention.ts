@@ -53,7 +53,8 @@ export async function expireLog(
   environment.history.forgetMessages();
 
   // A clock that was ahead leaves timers that are not due yet. They move to the end of the log once per roll window.
-  const isExcused = disruptions.since(0, 'clock') && skipMs <= ROLL_WINDOW_MS;
+  const timersPendingMs = disruptions.since(0, 'clock') ? ROLL_WINDOW_MS : 0;
+  const isExcused = skipMs <= Math.max(timersPendingMs, environment.pendingForMs);
   const deadlineMs = world.now() + (isExcused ? EXCUSED_LIMIT_MS : DELETION_LIMIT_MS);
   const keeping = (): SimulatedNode<Broker>[] =>
     brokers.filter(({ service }) => (service?.store.log.minOffset() ?? 0) < sealedEnd);

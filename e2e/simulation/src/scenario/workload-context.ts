@@ -73,6 +73,11 @@ export class WorkloadContext {
     this.hooks[event].push(hook);
   }
 
+  /** Declares that the workload leaves work pending for up to `ms`, so that a shorter skip need not expire the log. */
+  keepsLogFor(ms: number): void {
+    this.environment.pendingForMs = Math.max(this.environment.pendingForMs, ms);
+  }
+
   fail(violation: string): void {
     this.environment.fail(`${this.name}: ${violation}`);
   }

@@ -8,6 +8,8 @@ import type { Workload } from './workload';
 const MESSAGES = 5;
 /** Longer than any run, so that only the reset can make a message visible again. */
 const INVISIBLE_MS = 6 * 3_600_000;
+/** How long a broker remembers a FIFO batch after its invisible time. */
+const FIFO_KEEP_MS = 24 * 3_600_000;
 const PREFIX = 'reset';
 const MODES = ['pull', 'pop', 'pull', 'fifo'];
 
@@ -24,13 +26,15 @@ export const offsetResets: Workload = {
   async setUp(context) {
     const { admin, name: topic } = context;
     await expectOk(admin.createTopic(topic));
-    let start = -MESSAGES;
+    let start = (context.cluster.master?.service?.store.maxOffsetInQueue(topic, 0) ?? 0) - MESSAGES;
     const fill = async (): Promise<void> => {
       for (let count = 0; count < MESSAGES; count++) await expectOk(admin.send(topic, 'm'));
       start += MESSAGES;
     };
     await fill();
     context.on('expired', fill);
+    // A group whose reset was not confirmed may still have messages in flight.
+    context.keepsLogFor(INVISIBLE_MS + FIFO_KEEP_MS);
 
     const consume = async (consumerGroup: string): Promise<Reply> => {
       const mode = modeOf(consumerGroup);

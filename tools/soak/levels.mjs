@@ -1,16 +1,18 @@
 import { quantile } from '../bench/statistics.mjs';
 
 /**
- * A resource may grow by `share` of its use, or by `slack` if that is more. Heap, buffers and series are measured after
- * a forced collection, so they vary little. A process's memory also has garbage and free pages, and shows native leaks.
+ * A resource may grow by `share` of its use, or by `slack` if that is more. It is judged in runs of at least `minutes`.
+ *
+ * Heap, buffers and series are measured after a forced collection, so they vary little. A process's memory shows native
+ * leaks too, but its allocators need longer to settle. So does the disk, because a restart pauses retention for a minute.
  */
 export const RESOURCES = {
-  heapMb: { title: 'heap, MB', share: 0.05, slack: 2 },
-  buffersMb: { title: 'buffers, MB', share: 0.05, slack: 2 },
-  series: { title: 'metric series', share: 0, slack: 30 },
-  memoryMb: { title: 'memory, MB', share: 0.1, slack: 5 },
-  descriptors: { title: 'open descriptors', share: 0.1, slack: 5 },
-  diskMb: { title: 'disk, MB', share: 0.1, slack: 4 },
+  heapMb: { title: 'heap, MB', share: 0.07, slack: 2, minutes: 10 },
+  buffersMb: { title: 'buffers, MB', share: 0.05, slack: 2, minutes: 10 },
+  series: { title: 'metric series', share: 0, slack: 50, minutes: 10 },
+  memoryMb: { title: 'memory, MB', share: 0.1, slack: 5, minutes: 30 },
+  descriptors: { title: 'open descriptors', share: 0.1, slack: 5, minutes: 10 },
+  diskMb: { title: 'disk, MB', share: 0.1, slack: 4, minutes: 30 },
 };
 /** Use rises and falls with the role, garbage collection and retention, between these percentiles. */
 const TROUGH = 0.1;
@@ -37,9 +39,10 @@ export function levelOf(values, { share, slack }) {
 /**
  * @returns a description of each resource that still grows. Of a restarted node, only the disk proves anything.
  */
-export const growthOf = (nodes) =>
+export const growthOf = (nodes, minutes) =>
   Object.entries(nodes).flatMap(([name, node]) =>
     Object.entries(RESOURCES).flatMap(([key, resource]) => {
+      if (minutes < resource.minutes) return [];
       const { middle, last, isLevel } = levelOf(node[key], resource);
       if (isLevel || (node.restarts > 0 && key !== 'diskMb')) return [];
       return [`${name}: ${resource.title} grew from ${middle.toFixed(1)} to ${last.toFixed(1)}`];

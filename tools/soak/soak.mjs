@@ -1,9 +1,9 @@
 // Runs a three-replica cluster and its proxy with mixed traffic, retention and failovers, while topics, groups and
 // clients come and go. It uses the image's version of Node.js, which it fetches if necessary, and supervisors:
 //   npm run soak -- [--minutes 30] [--rate 6] [--keep DIR] [--chaos SEED] [--inject-loss] [--report]
-// Exits with 0 only if no acknowledged message was lost, and heap, buffers, metric series, memory, descriptors and
-// disk use have levelled off. A run of less than 10 minutes does not judge the levels. A run of 30 minutes or more that
-// passes rewrites tools/soak/results.json and the section of docs/benchmarks.md. Needs Linux.
+// Exits with 0 only if no acknowledged message was lost. From 10 minutes on, heap, buffers, metric series and
+// descriptors must have levelled off. From 30 minutes on, so must process memory and disk use, and a run that passes
+// rewrites tools/soak/results.json and the section of docs/benchmarks.md. Needs Linux.
 //   --rate         sends per second of each feature
 //   --keep         keeps stores, logs, results and the plot in DIR; a failed run keeps them anyway
 //   --chaos        kills, stops and freezes random nodes every few seconds, two at a time. Only loss is judged, because
@@ -40,8 +40,6 @@ const { Prng } = require('../../packages/simulator/dist/index.js');
 
 const RESULTS = join(import.meta.dirname, 'results.json');
 const FULL_MINUTES = 30;
-/** In a shorter run, caches and retention are still filling in the middle third. */
-const JUDGED_MINUTES = 10;
 const SAMPLES = 60;
 
 const values = optionsOf(import.meta.url, {
@@ -69,7 +67,7 @@ if (values.report) {
 
 continueOnImageNode();
 
-const judgesLevels = minutes >= JUDGED_MINUTES && chaosSeed === undefined;
+const judgesLevels = chaosSeed === undefined;
 const clamp = (value, min, max) => Math.min(Math.max(value, min), max);
 const durationMs = minutes * 60_000;
 const retentionMs = clamp(durationMs / 6, 60_000, 300_000);
@@ -186,7 +184,7 @@ async function soak() {
   if (results.deletedLogFiles === 0 && chaosSeed === undefined) {
     problems.push('a broker has deleted no commit log file');
   }
-  if (judgesLevels) problems.push(...growthOf(results.nodes));
+  if (judgesLevels) problems.push(...growthOf(results.nodes, minutes));
   checkAllRunning();
 }
 

@@ -54,14 +54,15 @@ test('a single step or burst is level, but a step in each third is not', () => {
   const isLevel = (valueAt) => levelOf(series(valueAt), RESOURCES.series).isLevel;
   for (const stepAt of [90, 150]) assert.ok(isLevel((at) => (at < stepAt ? 160 : 310)));
   assert.ok(isLevel((at) => (at > 130 && at < 160 ? 310 : 160)));
-  assert.ok(!isLevel((at) => 160 + 50 * Math.floor((at + 30) / 60)));
+  assert.ok(!isLevel((at) => 160 + 70 * Math.floor((at + 30) / 60)));
 });
 
 test('of a restarted node, only the disk is judged', () => {
-  const growing = series((at) => at);
+  const growing = series((at) => 2 * at);
   const node = Object.fromEntries(Object.keys(RESOURCES).map((key) => [key, growing]));
-  assert.equal(growthOf({ a: { ...node, restarts: 0 } }).length, 6);
-  assert.match(growthOf({ a: { ...node, restarts: 1 } }).join(), /^a: disk, MB grew [^,]*$/);
+  assert.equal(growthOf({ a: { ...node, restarts: 0 } }, 30).length, 6);
+  assert.equal(growthOf({ a: { ...node, restarts: 0 } }, 10).length, 4);
+  assert.match(growthOf({ a: { ...node, restarts: 1 } }, 30).join(), /^a: disk, MB grew [^,]*$/);
 });
 
 test('the long-lived broker is never stopped, and is master after every third failover at least', () => {

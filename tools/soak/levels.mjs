@@ -4,7 +4,7 @@ import { quantile } from '../bench/statistics.mjs';
  * A resource may grow by `share` of its use, or by `slack` if that is more. It is judged in runs of at least `minutes`.
  *
  * Heap, buffers and series are measured after a forced collection, so they vary little. A process's memory shows native
- * leaks too, but its allocators need longer to settle. So does the disk, because a restart pauses retention for a minute.
+ * leaks too, but its allocators need longer to settle. So does the disk, because a restart pauses retention.
  */
 export const RESOURCES = {
   heapMb: { title: 'heap, MB', share: 0.07, slack: 2, minutes: 10 },
@@ -28,12 +28,16 @@ const PEAK = 0.9;
  */
 export function levelOf(values, { share, slack }) {
   const third = Math.floor(values.length / 3);
-  const parts = [values.slice(third, 2 * third), values.slice(2 * third)];
-  const sampled = parts.map((part) => part.filter((value) => value !== null));
-  const peaks = sampled.map((part) => quantile(part, PEAK));
-  const troughs = sampled.map((part) => quantile(part, TROUGH));
-  const isTolerated = ([middle, last]) => last - middle <= Math.max(slack, share * middle);
-  return { middle: peaks[0], last: peaks[1], isLevel: isTolerated(peaks) || isTolerated(troughs) };
+  const middle = rangeOf(values.slice(third, 2 * third));
+  const last = rangeOf(values.slice(2 * third));
+  const isTolerated = (before, after) => after - before <= Math.max(slack, share * before);
+  const isLevel = isTolerated(middle.peak, last.peak) || isTolerated(middle.trough, last.trough);
+  return { middle: middle.peak, last: last.peak, isLevel };
+}
+
+function rangeOf(values) {
+  const samples = values.filter((value) => value !== null);
+  return { trough: quantile(samples, TROUGH), peak: quantile(samples, PEAK) };
 }
 
 /**

@@ -52,13 +52,16 @@ export function placeMessage(
   // The store gives such a record no queue offset, so it would be acknowledged and never delivered.
   if (isUndecided(input)) return illegal('sysFlag is prepared or rolled back, but the message starts no transaction');
   if (input === message) return { kind: 'plain', target, input, properties };
-  if (!hasRoomForLmqOffsets(store, input)) return illegal('the properties leave no room for the offsets in its LMQs');
+  const waits = input.topic !== message.topic;
+  if (waits && !hasRoomForLmqOffsets(store, input)) {
+    return illegal('the properties leave no room for the offsets in its LMQs');
+  }
   return { kind: 'redirected', target, input, properties };
 }
 
 /**
- * A redirected message gets its LMQ offsets as a property only when it is delivered. If they did not fit then, it would
- * be dropped after its producer has been told that it is stored.
+ * A message that waits in a system topic gets its LMQ offsets as a property only when it is delivered. If they did not
+ * fit then, it would be dropped after its producer has been told that it is stored.
  */
 function hasRoomForLmqOffsets(store: PlaceDeps['store'], { properties }: MessageInput): boolean {
   const names = propertyOf(properties, PROPERTY.lmqNames);

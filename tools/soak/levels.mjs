@@ -21,8 +21,9 @@ const PEAK = 0.9;
 /**
  * Compares the last third of a run with the middle third. The first third is left for caches and retention to fill.
  *
- * A leak raises both the peaks and the troughs. A single event raises only one of them: a burst after a stall, a broker
- * that deletes nothing in its first minute, or a controller that exports more series once it has been the leader.
+ * A leak raises both the peaks and the troughs. A burst after a stall, or a broker that deletes nothing in its first
+ * minute, raises only the peaks. A lasting step, as when a controller first leads and exports more series, raises only
+ * one of the two, unless it falls on the border between the thirds.
  * @param values evenly spaced samples; null where the process was down. A third without any sample is not level
  * @returns the peaks of both thirds, and the verdict
  */

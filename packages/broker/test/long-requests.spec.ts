@@ -84,7 +84,7 @@ describe('a request yields to the event loop', () => {
     const dropOldest = jest.fn(async () => {});
     const all = () => [{ topic: 't', hostedQueues: { 0: items, 1: items } }];
     const table = { all, leaderQueue: () => ({ items }), dropOldest };
-    const physical = { min: () => 0, max: () => 0, groups: () => [] };
+    const physical = { minOffset: () => 0, maxOffset: () => 0, consumerGroups: () => [] };
     await dropExpired(table as never, physical as never, {} as never, new Scope(broker.host, 'master'), turn);
     expect(dropOldest.mock.calls).toEqual([['t', [{ items }, { items }]]]);
     expect(turn).toHaveBeenCalledTimes(2);

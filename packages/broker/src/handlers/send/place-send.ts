@@ -54,7 +54,7 @@ export function placeMessage(
   if (input === message) return { kind: 'plain', target, input, properties };
   const waits = input.topic !== message.topic;
   if (waits && !hasRoomForLmqOffsets(store, input)) {
-    return illegal('the properties leave no room for the offsets in its LMQs');
+    return illegal('the properties leave no room for the LMQ offsets; shorten them, or name fewer LMQs');
   }
   return { kind: 'redirected', target, input, properties };
 }

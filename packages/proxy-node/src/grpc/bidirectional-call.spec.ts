@@ -23,7 +23,8 @@ beforeAll(async () => {
 
 afterAll(async () => {
   client.destroy();
-  await once(server.close(), 'close');
+  server.close();
+  await once(server, 'close');
 });
 
 /** A connection whose commands are charged to `budget`. */

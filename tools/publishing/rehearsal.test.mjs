@@ -274,7 +274,7 @@ describe('a release', { skip }, () => {
       objectStoreAccessKey: 'a',
       objectStoreSecretKey: 'b',
     };
-    await assert.rejects(thin.launch('mqcontroller', etcd), /npm install @batonmq\/controller-etcd@99\.0\.0/);
+    await assert.rejects(thin.launch('mqcontroller', etcd), /install @batonmq\/controller-etcd@99\.0\.0/);
     for (const [program, keys] of [
       ['mqnamesrv', etcd],
       ['mqnamesrv', { ...nameServer, metricsExporterType: 'LOG' }],
@@ -284,7 +284,7 @@ describe('a release', { skip }, () => {
         () => assert.fail(`${program} started`),
         (error) => error,
       );
-      const [, spec] = /exited with 1:[^]*run: npm install ([^\s)]+)/.exec(message) ?? assert.fail(message);
+      const [, spec] = /exited with 1:[^]*\(install ([^\s;]+)/.exec(message) ?? assert.fail(message);
       await thin.install(spec);
       await (
         await thin.launch(program, keys)

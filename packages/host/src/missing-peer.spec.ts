@@ -1,10 +1,12 @@
 import { missingPeer } from './missing-peer';
 
-it.each(['MODULE_NOT_FOUND', 'ERR_MODULE_NOT_FOUND'])('names the install command after %s', (code) => {
+it.each(['MODULE_NOT_FOUND', 'ERR_MODULE_NOT_FOUND'])('names the package after %s', (code) => {
   const cause = Object.assign(new Error('not found'), { code });
   expect(missingPeer(cause, 'exporter@1.2.3', 'export=true')).toMatchObject({
     code: 'PACKAGE_MISSING',
-    message: 'export=true needs an optional package that is not installed (run: npm install exporter@1.2.3)',
+    message:
+      'export=true needs an optional package that is not installed ' +
+      '(install exporter@1.2.3; see docs/install.md#optional-packages)',
     cause,
   });
 });

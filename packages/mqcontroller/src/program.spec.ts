@@ -37,7 +37,7 @@ describe('mqcontroller', () => {
     try {
       expect(serversIn(compose(keys).components)).toEqual(['Controller']);
       expect(() => compose(`${keys}\ncontrollerConsensus=etcd\ncontrollerEtcdEndpoints=http://a:2379`)).toThrow(
-        /npm install @batonmq\/controller-etcd@\d/,
+        /install @batonmq\/controller-etcd@\d/,
       );
     } finally {
       jest.dontMock('@batonmq/controller-etcd');

@@ -300,7 +300,7 @@ export class Controller implements Lifecycle {
     const { log } = this.host;
     const table = new RequestTable(server, this.host.clock, this.counters);
     this.hung.register(table);
-    const unclean = (): boolean => this.configuration.current.enableElectUncleanMaster;
+    const allowsUncleanElections = (): boolean => this.configuration.current.enableElectUncleanMaster;
     new BrokerRequests({
       resolveAhead: (address) => resolveAhead(this.host.network, address),
       isBehindNat: (address) => this.fallback.isUsedFor(address),
@@ -311,7 +311,7 @@ export class Controller implements Lifecycle {
       adoption,
       unlisted: this.unlisted,
       client,
-      unclean,
+      allowsUncleanElections,
       isOnlyVoter: () =>
         consensus.externalStore === undefined && consensus.members?.()?.filter(({ learner }) => !learner).length === 1,
       leadership: () => this.leadership?.scope,

@@ -1,4 +1,4 @@
-import { BLANK_UNIT_SIZE, UNIT_BYTES, writeUnit } from '../format/queue-unit';
+import { UNIT_BYTES, blankUnits, writeUnit } from '../format/queue-unit';
 import type { ReadableQueue } from '../queue/readable-queue';
 import type { UnitView } from '../queue/unit-view';
 
@@ -32,8 +32,7 @@ export class LmqFallback implements ReadableQueue {
     queueEnd: number,
   ) {
     this.maxOffset = Math.min(queueEnd, windowStart + MAX_WINDOW_UNITS);
-    this.units = Buffer.alloc((this.maxOffset - windowStart) * UNIT_BYTES);
-    for (let at = 0; at < this.units.length; at += UNIT_BYTES) writeUnit(this.units, at, 0, BLANK_UNIT_SIZE, 0);
+    this.units = blankUnits(this.maxOffset - windowStart);
   }
 
   /** Whether the queue offset is inside the window. */
@@ -42,9 +41,9 @@ export class LmqFallback implements ReadableQueue {
   }
 
   /** Adds a record that the scan found. One outside the window counts only for `minOffset`. */
-  add(offset: number, phy: number, size: number, tagsCode: number): void {
+  add(offset: number, logOffset: number, size: number, tagsCode: number): void {
     this.minOffset = Math.min(this.minOffset, offset);
-    if (this.covers(offset)) writeUnit(this.units, this.positionOf(offset), phy, size, tagsCode);
+    if (this.covers(offset)) writeUnit(this.units, this.positionOf(offset), logOffset, size, tagsCode);
   }
 
   /** Ends the scan. If it found no record before the end of the window, the fallback is an empty queue. */

@@ -82,7 +82,9 @@ export class ElectionHistory {
   ): void {
     const { brokerName } = event;
     if (after === undefined) this.vacancies.delete(brokerName);
-    if (before === undefined || after === undefined || !('live' in command)) return;
+    if (before === undefined || after === undefined) return;
+    // A record needs the time and the brokers' positions, which are in the leader's view of the live brokers.
+    if (!('live' in command)) return;
 
     if (event.kind === 'masterElected') {
       const election = electionRecord(before, event, command, this.vacancies.get(brokerName));
@@ -111,6 +113,7 @@ export class ElectionHistory {
       case 'outage':
         return this.addToVacancy(outageRecord(group, live, vacancy), { isOutage: true });
       case 'masterReturned':
+        // `wouldRecord` accepts this observation only during an outage, so the vacancy exists.
         this.vacancies.set(group.brokerName, { ...(vacancy as Vacancy), isOutage: false });
         return this.endVacancyIfFinal(group, live);
       case 'truncation':

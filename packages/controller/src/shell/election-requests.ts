@@ -20,7 +20,7 @@ export interface ElectionDeps extends ReachabilityDeps {
   readonly adoption: Adoption;
   readonly client: Pick<RemotingClient, 'invoke'>;
   /** enableElectUncleanMaster */
-  readonly unclean: () => boolean;
+  readonly allowsUncleanElections: () => boolean;
   /** The scope of this controller's term as leader; undefined on a follower. */
   readonly leadership: () => Scope | undefined;
   readonly counters: ControllerCounters;
@@ -76,7 +76,8 @@ export class ElectionRequests {
     const staleReplicas = group === undefined ? [] : liveness.staleReplicas(group);
     const live = markStale(liveness.view(brokerName), staleReplicas);
 
-    const command = requestedElection(request, { unclean: this.deps.unclean(), live, ...designation });
+    const unclean = this.deps.allowsUncleanElections();
+    const command = requestedElection(request, { unclean, live, ...designation });
     const outcome = await executor.decide(command);
     counters.elected(brokerName, outcome);
 
@@ -101,6 +102,7 @@ export class ElectionRequests {
       {
         ...key,
         brokerAddr: replica.address,
+        // Only a real heartbeat reports the broker's log. Until then, -1 stands for an unknown value.
         epoch: -1,
         maxOffset: -1,
         confirmOffset: -1,

@@ -42,7 +42,8 @@ export class SyncStateSetRequests {
 
     const isUnchanged = outcome.code === ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED;
     if (!isUnchanged || reachable.length === requested.length) return outcome;
-    // To the master, that code means that the proposal may have been applied, and sends would wait for the new member.
+    // Without the unreachable member, the proposal equals the current set. A master takes the code for "unchanged" as a
+    // sign that its earlier proposal may have been applied, and its sends would keep waiting for that member.
     const remark = `a new member of [${requested}] is unreachable at its registered address`;
     return { ...outcome, code: ResponseCode.CONTROLLER_BROKER_NOT_ALIVE, remark };
   }

@@ -126,8 +126,11 @@ export class PhysicalQueues {
     offset: number,
     charges: Charges,
   ): Promise<void> {
-    const problem = this.deps.groups.get(consumerGroup) === undefined ? groupNameProblem(consumerGroup) : undefined;
-    if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
+    // Only a new name is checked, so that a group that already exists can always commit.
+    if (this.deps.groups.get(consumerGroup) === undefined) {
+      const problem = groupNameProblem(consumerGroup);
+      if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
+    }
     if (this.isLocal(queue)) return this.commitLocally(topic, queue.queueId, consumerGroup, offset, charges);
     const header = Requests.UpdateConsumerOffset.header.encodeSome({ consumerGroup, commitOffset: offset });
     const response = await this.invoke(topic, queue, RequestCode.UPDATE_CONSUMER_OFFSET, header);
@@ -139,6 +142,7 @@ export class PhysicalQueues {
     if (groups.find(consumerGroup, charges) === undefined) {
       throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `the group ${consumerGroup} does not exist`);
     }
+    // The commit must not undo an offset reset that the consumer has not received yet.
     if (offsetChanges.isPending(topic, consumerGroup, queueId)) return;
     charges.offset(topic, consumerGroup, queueId);
     slaveCommits.record(topic, consumerGroup, queueId, offset);

@@ -77,7 +77,7 @@ export class PopSubscriptions {
    * by hand.
    * @param lacksGroup the pop is rejected, because this broker lacks the group
    */
-  requested(topic: string, group: string, lacksGroup: boolean): void {
+  requested(topic: string, group: string, lacksGroup = false): void {
     const reports = this.reports.get(group);
     const subscribed = this.heartbeatTopics(group);
     if (subscribed?.has(topic) === true || (reports === undefined && subscribed === undefined && !lacksGroup)) return;

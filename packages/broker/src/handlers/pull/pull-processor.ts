@@ -77,7 +77,7 @@ export class PullProcessor {
     const { header, request, peer } = incoming;
     return this.deps.loadWaits.readThrough(
       incoming,
-      (isRepeat) => this.pull(header, request, peer, isRepeat ? 'loaded' : 'new'),
+      (isRepeat) => this.attempt(header, request, peer, isRepeat ? 'loaded' : 'new'),
       () => responsesUnread(header.queueOffset),
     );
   };
@@ -90,7 +90,7 @@ export class PullProcessor {
     }
     this.deps.loadWaits.resume(
       pull,
-      () => this.pull(Requests.PullMessage.header.of(request), request, peer, 'resumed'),
+      () => this.attempt(Requests.PullMessage.header.of(request), request, peer, 'resumed'),
       () => responsesUnread(offset),
     );
   }
@@ -100,15 +100,16 @@ export class PullProcessor {
    * @returns undefined if the response is sent later
    * @throws RequestRejected if the pull is invalid or its first message is damaged
    */
-  private pull(pull: Pull, request: RemotingCommand, peer: Peer, stage: Stage): Response | undefined {
+  private attempt(pull: Pull, request: RemotingCommand, peer: Peer, stage: Stage): Response | undefined {
     const { deps } = this;
 
     const group = validatePull(deps, request, pull);
     const filter = filterOf(deps, pull, group);
 
-    // Only on arrival: after a wait, the commit could overwrite an offset reset.
     if (stage === 'new') {
-      deps.popSubscriptions.requested(pull.topic, pull.consumerGroup, false);
+      // The group's lag must count even if its heartbeats do not name the topic.
+      deps.popSubscriptions.requested(pull.topic, pull.consumerGroup);
+      // A pull commits only on arrival. After a wait, the commit could overwrite an offset reset.
       this.commitIfRequested(pull, request);
     }
 
@@ -119,13 +120,10 @@ export class PullProcessor {
     const code = isMissingOnSlave ? ResponseCode.PULL_RETRY_IMMEDIATELY : codeOf(result, pull);
 
     const maySuspend = stage !== 'resumed' && (pull.sysFlag & SUSPEND_FLAG) !== 0;
-    if (maySuspend) {
-      if (isDamaged) return this.suspend(pull, request, peer, filter, REPAIR_WAIT_MS);
-      if (isMissingOnSlave) return this.suspend(pull, request, peer, filter, SLAVE_BACKOFF_MS);
-      if (code === ResponseCode.PULL_NOT_FOUND) return this.suspend(pull, request, peer, filter, Infinity);
-    }
+    const maxWaitMs = maySuspend ? maxWaitMsFor(code, isDamaged, isMissingOnSlave) : undefined;
+    if (maxWaitMs !== undefined) return this.suspend(pull, request, peer, filter, maxWaitMs);
 
-    if (code === ResponseCode.SYSTEM_ERROR) throw new RequestRejected(code, damagedRemark(pull));
+    if (isDamaged && !isMissingOnSlave) throw new RequestRejected(code, damagedRemark(pull));
     if (code === ResponseCode.SUCCESS) {
       this.countTraffic(pull, result);
       deps.consumeHooks.delivering('pull', pull, request, peer, result.chunks);
@@ -225,6 +223,17 @@ export class PullProcessor {
       peer.respond(request, isMaster ? response : againFrom(pull.queueOffset, 'this broker may no longer be master'));
     });
   }
+}
+
+/**
+ * How long a pull may be suspended after this read. A pull that has found no message is limited only by its own
+ * polling time.
+ * @returns undefined if there is nothing to wait for
+ */
+function maxWaitMsFor(code: number, isDamaged: boolean, isMissingOnSlave: boolean): number | undefined {
+  if (isDamaged) return REPAIR_WAIT_MS;
+  if (isMissingOnSlave) return SLAVE_BACKOFF_MS;
+  return code === ResponseCode.PULL_NOT_FOUND ? Infinity : undefined;
 }
 
 const responsesUnread = (offset: number): Response => againFrom(offset, 'earlier responses have not been read yet');

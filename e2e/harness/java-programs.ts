@@ -130,12 +130,11 @@ function sourcesFor(artifacts: JavaArtifacts): string[] {
 /**
  * JVM flags that keep RocketMQ's logs and state in `directory` instead of the home directory, and a small process
  * small.
+ * @param memoryFlags replace the small heap and the serial collector, which would be unfair in a benchmark
  */
-export function javaFlags(directory: string, heap = '256m'): string[] {
+export function javaFlags(directory: string, heap = '256m', memoryFlags?: readonly string[]): string[] {
   return [
-    `-Xms64m`,
-    `-Xmx${heap}`,
-    '-XX:+UseSerialGC',
+    ...(memoryFlags ?? ['-Xms64m', `-Xmx${heap}`, '-XX:+UseSerialGC']),
     '-XX:-UsePerfData',
     // In a suite, the optimizing compiler costs more time than it gains. Benchmarks do not run in Jest, and keep it.
     ...(process.env['JEST_WORKER_ID'] === undefined ? [] : ['-XX:TieredStopAtLevel=1']),

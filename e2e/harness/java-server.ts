@@ -21,6 +21,8 @@ export interface JavaServerOptions {
   /** Arguments appended after the configuration file option. */
   readonly args?: readonly string[];
   readonly heap?: string;
+  /** JVM flags for the heap and its collector, instead of those that keep a test's process small. */
+  readonly memoryFlags?: readonly string[];
   /** System properties, where RocketMQ has its settings for TLS. */
   readonly system?: Readonly<Record<string, string>>;
   /** Default: on loopback. */
@@ -51,7 +53,8 @@ export class JavaServer {
     const file = join(directory, isJson ? 'rmq-proxy.json' : `${kind}.conf`);
     const lines = Object.entries(properties).map(([key, value]) => `${key}=${value}\n`);
     writeFileSync(file, isJson ? JSON.stringify(properties) : lines.join(''));
-    const flags = [...javaFlags(directory, heap ?? '512m'), '-Drocketmq.broker.diskSpaceWarningLevelRatio=0.99'];
+    const flags = javaFlags(directory, heap ?? '512m', this.options.memoryFlags);
+    flags.push('-Drocketmq.broker.diskSpaceWarningLevelRatio=0.99');
     for (const [key, value] of Object.entries(system)) flags.push(`-D${key}=${value}`);
     this.child = place.start(['java', ...flags, '-cp', classPath, MAIN[kind], isJson ? '-pc' : '-c', file, ...args], {
       cwd: directory,

@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { optionsOf } from '../support/options.mjs';
 import { cpuMsOf, processTreeOf, sum } from './capacity/usage.mjs';
+import { BROKER_JVM } from './comparison/servers/sides.mjs';
 import { DOCS, environment, writeResults, writeSection } from './documents.mjs';
 import { evict, fill, slowDiskLibrary } from './large-store/disk.mjs';
 import {
@@ -134,7 +135,7 @@ async function measureJava() {
     classPath,
     directory: join(directory, 'java'),
     properties,
-    heap: '2g',
+    memoryFlags: BROKER_JVM,
   });
   servers.push(broker);
   await measureStart('RocketMQ', 'start', broker, address, () => {

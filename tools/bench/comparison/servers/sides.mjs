@@ -19,7 +19,7 @@ import { JAVA_PROXY_ACCESS, TLS_ONLY } from './properties.mjs';
 
 const RELAY_HOST = '127.0.0.2';
 /** The collector settings of RocketMQ's runbroker.sh. Its heap is 8 GB, and touched at the start. */
-const BROKER_JVM = [
+export const BROKER_JVM = [
   '-Xms1g',
   '-Xmx2g',
   '-XX:+UseG1GC',

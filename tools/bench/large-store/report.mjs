@@ -51,7 +51,9 @@ export function largeStoreSection(results) {
     const ours = sides.BatonMQ[load];
     const theirs = sides.RocketMQ?.[load];
     if (ours === undefined) return [];
-    const cpuRatio = theirs ? number(Math.round((100 * ours.cpuUs) / theirs.cpuUs) / 100) : '';
+    // Expiry lasts until a broker's own cleaner runs, so the two sides' CPU times cover different periods.
+    const isComparable = theirs !== undefined && load !== 'expiry';
+    const cpuRatio = isComparable ? number(Math.round((100 * ours.cpuUs) / theirs.cpuUs) / 100) : '';
     return [[title, ...cellsOf(ours, ours), ...cellsOf(theirs, ours), cpuRatio]];
   });
   return [

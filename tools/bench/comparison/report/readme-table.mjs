@@ -1,6 +1,6 @@
 // The speed table of the READMEs: a few main workloads, and every workload that BatonMQ loses.
 import { table } from '../../documents.mjs';
-import { METRICS, OURS, figure, isBetter, rowsOf, systemsOf } from './results.mjs';
+import { METRICS, OURS, contestedRowsOf, figure, isBetter, systemsOf } from './results.mjs';
 
 /** These rows are shown even if BatonMQ wins them. */
 const MAIN_ROWS = ['three/send', 'three/live-1x16-rate', 'recommended/send', 'three/consume'];
@@ -39,6 +39,17 @@ function liveTitles({ live: { queues, groups, perSecond }, isPaced }) {
   return isPaced ? { en: `${en}, at ${figure(perSecond)}/s`, zh: `${zh}，每秒 ${figure(perSecond)} 条` } : { en, zh };
 }
 
+/** The titles of the sweep's worst step. */
+const sweepTitles = ({ offered }) => ({
+  en: `Send at ${figure(offered)}/s`,
+  zh: `每秒发送 ${figure(offered)} 条`,
+});
+
+function titlesOf(row) {
+  if (row.live) return liveTitles(row);
+  return row.isSweep ? sweepTitles(row) : TITLES[row.id];
+}
+
 const WORDS = {
   en: { workload: 'Workload', latency: (title) => `${title} (p99 latency)` },
   zh: { workload: '负载', latency: (title) => `${title}（p99）` },
@@ -60,15 +71,14 @@ function speedTable(results, language) {
   }
 
   function titleOf(row) {
-    const titles = row.live ? liveTitles(row) : TITLES[row.id];
-    const title = titles?.[language] ?? `${row.title}, ${row.group}`;
+    const title = titlesOf(row)?.[language] ?? `${row.title}, ${row.group}`;
     return row.isPaced ? words.latency(title) : title;
   }
 
-  const measured = rowsOf(results).filter(({ sides }) => OURS in sides);
-  const shown = measured.filter((row) => MAIN_ROWS.includes(row.id) || isBeaten(row, OURS));
-  const won = shown.filter((row) => !isBeaten(row, OURS));
-  const lost = shown.filter((row) => isBeaten(row, OURS));
+  const measured = contestedRowsOf(results).filter(({ sides }) => OURS in sides);
+  const isLost = (row) => row.sides[OURS].error !== undefined || isBeaten(row, OURS);
+  const won = measured.filter((row) => MAIN_ROWS.includes(row.id) && !isLost(row));
+  const lost = measured.filter(isLost);
   return table(
     [words.workload, ...systems.map(({ name }) => name)],
     [...won, ...lost].map((row) => [titleOf(row), ...systems.map(({ id }) => cellOf(row, id))]),
@@ -79,10 +89,11 @@ export const readme = (results) =>
   `The figures are messages per second, with 1 KB messages and three replicas unless a row says otherwise. ` +
   `The best result is bold, and a dash means that there is no result.\n\n${speedTable(results, 'en')}\n\n` +
   `All servers and clients shared ${results.environment.cores} cores, so expect other ratios on a larger machine, where the other ` +
-  `systems use more cores per broker. A difference of less than a third is within the noise. ` +
+  `systems use more cores per broker. A difference of less than a third is within the noise. In most rows, BatonMQ and RocketMQ get raw ` +
+  `frames, which cost less CPU time than the client libraries of Kafka and NATS. ` +
   `The [benchmarks](docs/benchmarks.md) have the method, the latencies and further workloads.`;
 
 export const chineseReadme = (results) =>
   `除另有注明外，表中数字为每秒消息数，消息大小为 1 KB，三副本。粗体为最好的结果，短横线表示没有数据。\n\n${speedTable(results, 'zh')}\n\n` +
   `所有服务端和客户端共用 ${results.environment.cores} 个 CPU 核心。在更大的机器上，其他系统的单个 Broker 能利用更多核心，比例会有所不同。` +
-  `差距不足三分之一时属于测量误差。测试方法、延迟数据和更多负载见[性能测试](docs/benchmarks.md)。`;
+  `差距不足三分之一时属于测量误差。多数负载对 BatonMQ 和 RocketMQ 直接发送协议帧，CPU 开销低于 Kafka 和 NATS 所用的客户端 SDK。测试方法、延迟数据和更多负载见[性能测试](docs/benchmarks.md)。`;

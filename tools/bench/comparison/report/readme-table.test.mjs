@@ -23,3 +23,18 @@ test('the table has the main rows and every lost row, whichever system wins it',
     '| From producer to consumer at 1,000/s (p99 latency) | 9 ms | **7 ms** | – |',
   ]);
 });
+
+test('the table has the worst fixed rate that both sides sustain, and a row in which BatonMQ has failed', () => {
+  const step = (offered, rate, p99) => ({ offered, rate, latencyMs: { p99 } });
+  const batonmq = { steps: [step(100, 100, 3), step(200, 200, 8), step(300, 250, 900)] };
+  const rocketmq = { steps: [step(100, 100, 2), step(200, 200, 2), step(300, 300, 2)] };
+  const rows = {
+    'three/offered': { sides: { batonmq, rocketmq } },
+    'three/pop': { sides: { batonmq: { error: 'timeout' }, rocketmq: result(2) } },
+  };
+  const lines = readme({ environment: { cores: 2 }, sides: SIDES, rows }).split('\n');
+  assert.deepEqual(lines.filter((line) => line.startsWith('|')).slice(2), [
+    '| Send at 200/s (p99 latency) | 8 ms | **2 ms** | – |',
+    '| Pop and acknowledge | – | **2** | – |',
+  ]);
+});

@@ -78,5 +78,28 @@ export function sweepsOf(results) {
 /** The margin allows for the responses that arrive after the end of the schedule. */
 export const isSustained = ({ offered, rate }) => rate >= 0.97 * offered;
 
+/**
+ * The sweep as a row with one fixed rate: the one at which BatonMQ's p99 is highest relative to the reference's, of the
+ * rates that both sustain. It has no CPU time, which is measured only for the whole sweep.
+ * @returns no row unless both sides have sustained a rate
+ */
+function worstStepOf(sweep, reference) {
+  const theirSteps = sweep.sides[reference?.id]?.steps ?? [];
+  const pairs = (sweep.sides[OURS]?.steps ?? []).map((ours, index) => ({ ours, theirs: theirSteps[index] }));
+  const sustained = pairs.filter(({ ours, theirs }) => theirs && isSustained(ours) && isSustained(theirs));
+  if (sustained.length === 0) return [];
+  const p99RatioOf = ({ ours, theirs }) => ours.latencyMs.p99 / theirs.latencyMs.p99;
+  const [{ ours, theirs }] = sustained.sort((one, other) => p99RatioOf(other) - p99RatioOf(one));
+  const title = `send at ${figure(ours.offered)}/s, its worst fixed rate`;
+  return [{ ...sweep, title, offered: ours.offered, sides: { [OURS]: ours, [reference.id]: theirs } }];
+}
+
+/** The rows that a system wins or loses by one figure: its rate, or its p99 if the row `isPaced`. */
+export function contestedRowsOf(results) {
+  const reference = results.sides.find(({ role }) => role === 'reference');
+  const rows = rowsOf(results).filter(({ isFailover }) => !isFailover);
+  return rows.flatMap((row) => (row.isSweep ? worstStepOf(row, reference) : [row]));
+}
+
 /** The rows in which the rates of all four systems are compared. */
 export const commonRowsOf = (results) => rowsOf(results).filter(({ open, isFailover }) => open.peer && !isFailover);

@@ -52,7 +52,7 @@ interopSuite('the web console against RocketMQ', ['chromium', 'jdk', 'maven'], (
         .getByRole('listitem')
         .filter({ hasText: (await masterOf(cluster)).address }),
     );
-    expect(await tab.rows('Controllers')).toEqual([['n0', cluster.controllerAddress, 'Leader', '–', 'Up']]);
+    expect(await tab.rows('Controllers')).toEqual([['n0', cluster.controllerAddress, 'Leader', '–', '–', 'Up']]);
     await tab.sees('Only BatonMQ controllers record elections.');
     await tab.begin('Switch master', { [`Replica ${3 - (group?.masterBrokerId ?? 0)}`]: true });
     await tab.sees('the last acknowledged messages may be lost');

@@ -11,7 +11,7 @@ import { trackTests } from './support/track-tests';
 import { messageTests } from './support/message-tests';
 import { useScene } from './support/scene';
 import { Shop } from './support/shop';
-import { Tab, soon } from './support/tab';
+import { OWN_RELEASE, Tab, soon } from './support/tab';
 import { topicTests } from './support/topic-tests';
 
 const MAX_PROXY_CONNECTIONS = 8;
@@ -51,8 +51,8 @@ interopSuite('the web console in Chromium', ['chromium'], () => {
       await tab.page.goto('/topology');
       await soon('the proxies', async () =>
         expect(await tab.rows('Proxies')).toEqual([
-          [proxy, 'Up'],
-          ['127.0.0.1:1', 'Down'],
+          [proxy, OWN_RELEASE, 'Up'],
+          ['127.0.0.1:1', '–', 'Down'],
         ]),
       );
       await tab.sees('the proxy 127.0.0.1:1 does not respond');

@@ -6,7 +6,7 @@ import { E2E_ROOT } from '../../harness/paths';
 import { mqadminJson } from './mqadmin-json';
 import type { Scene } from './scene';
 import type { Shop } from './shop';
-import { soon } from './tab';
+import { OWN_RELEASE, soon } from './tab';
 
 const PICTURE = join(E2E_ROOT, '../docs/images/console-failover.png');
 
@@ -39,7 +39,7 @@ export function failoverTests(scene: Scene<LocalCluster>, shop: () => Shop): voi
       const { leaderId, leaderAddress, term } = await mqadmin<Record<string, unknown>>('getControllerMetaData');
       const rows = await tab.rows('Controllers');
       expect(rows.filter((row) => row[2] === 'Follower')).toHaveLength(2);
-      expect(rows).toContainEqual([leaderId, leaderAddress, 'Leader', String(term), 'Up']);
+      expect(rows).toContainEqual([leaderId, leaderAddress, 'Leader', String(term), OWN_RELEASE, 'Up']);
     });
     expect(await tab.value('Replica lag')).toMatch(/^[\d.]+ (B|KiB)$/);
   });

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { FORMAT_VERSION, RELEASE } from '@batonmq/host/internals';
 import { source as axeSource, type AxeResults } from 'axe-core';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { TIMEOUT_FACTOR, eventually } from '../../harness/deadline';
@@ -8,6 +9,9 @@ const WIDE = { width: 1360, height: 860 };
 const NARROW = { width: 390, height: 800 };
 /** If set, `check` saves its screenshots there. */
 const SCREENSHOTS = process.env['BATONMQ_E2E_SCREENSHOTS'];
+
+/** How the console shows the release of a server of this build. */
+export const OWN_RELEASE = `${RELEASE}, format ${FORMAT_VERSION}`;
 
 /** Retries assertions until they hold. */
 export const soon = (what: string, assert: () => unknown): Promise<true> =>

@@ -182,9 +182,10 @@ function atBroker(version: '5.4.0' | '4.9.7'): void {
     expect(await admin('consumerProgress', '-g', group, '-s', 'true')).toMatch(
       /^steps +broker-a +\d+ +\d+ +\d+ +\d+\.\d+\.\d+\.\d+ /m,
     );
-    expect(await admin('resetOffsetByTime', '-g', 'readers-of-orders', '-t', 'orders', '-s', '0')).toMatch(
-      /^broker-a +\d+ +0$[^]*exit 0/m,
-    );
+    // RocketMQ 4 resets only a group with an offset in every queue. A push consumer has pulled them all, and so has
+    // committed one, but a pull consumer that no longer receives may not have.
+    const reset = await admin('resetOffsetByTime', '-g', 'readers-of-transactions', '-t', 'transactions', '-s', '0');
+    expect(reset).toMatch(/^broker-a +\d+ +0$[^]*exit 0/m);
     expect(await admin('updateBrokerConfig', '-c', 'DefaultCluster', '-k', 'fileReservedTime', '-v', '71')).toMatch(
       /success[^]*exit 0/,
     );

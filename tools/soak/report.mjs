@@ -8,8 +8,11 @@ const whole = (value) => value.toLocaleString('en');
 
 export function markdown({ minutes, environment, node, load, failovers, features, nodes, deletedLogFiles, problems }) {
   const count = (kind) => failovers.filter((one) => one.kind === kind).length;
-  const others =
-    count('freeze') > 0 ? `${count('freeze')} freezes` : `${count('switch')} planned switches of the master`;
+  const counted = (kind, one, many) => `${count(kind)} ${count(kind) === 1 ? one : many}`;
+  const kills = counted('kill', 'kill', 'kills');
+  const stops = counted('stop', 'graceful stop', 'graceful stops');
+  const switches = counted('switch', 'planned switch', 'planned switches');
+  const others = count('freeze') > 0 ? counted('freeze', 'freeze', 'freezes') : `${switches} of the master`;
   const total = (key) => whole(sum(Object.values(features).map((counts) => counts[key])));
   const levels = Object.entries(nodes).map(([name, usage]) => [
     name,
@@ -25,8 +28,8 @@ export function markdown({ minutes, environment, node, load, failovers, features
   ]);
   return [
     `**${problems.length === 0 ? 'Passed' : `Failed (${problems.join('; ')})`}:** ${total('lost')} of ${total('acknowledged')} ` +
-      `acknowledged messages were lost in ${minutes} minutes, with ${count('kill')} kills, ${count('stop')} graceful ` +
-      `stops and ${others}.\nRetention deleted at least ${deletedLogFiles} commit log ` +
+      `acknowledged messages were lost in ${minutes} minutes, with ${kills}, ${stops} and ${others}.\n` +
+      `Retention deleted at least ${deletedLogFiles} commit log ` +
       `files on each broker. Commit ${environment.commit}, Node.js ${node}, ${environment.cores} cores, mean load average ${number(load)}.`,
     '![The resources that each server uses during the soak test](images/soak.svg)',
     'The 90th percentile in the middle third of the run → in the last third:',

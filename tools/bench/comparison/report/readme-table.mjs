@@ -89,11 +89,13 @@ export const readme = (results) =>
   `The figures are messages per second, with 1 KB messages and three replicas unless a row says otherwise. ` +
   `The best result is bold, and a dash means that there is no result.\n\n${speedTable(results, 'en')}\n\n` +
   `All servers and clients shared ${results.environment.cores} cores, so expect other ratios on a larger machine, where the other ` +
-  `systems use more cores per broker. A difference of less than a third is within the noise. In most rows, BatonMQ and RocketMQ get raw ` +
+  `systems use more cores per broker. The machine's speed varied, so compare figures only within a row. ` +
+  `A difference of less than a third is within the noise. In most rows, BatonMQ and RocketMQ get raw ` +
   `frames, which cost less CPU time than the client libraries of Kafka and NATS. ` +
   `The [benchmarks](docs/benchmarks.md) have the method, the latencies and further workloads.`;
 
 export const chineseReadme = (results) =>
   `除另有注明外，表中数字为每秒消息数，消息大小为 1 KB，三副本。粗体为最好的结果，短横线表示没有数据。\n\n${speedTable(results, 'zh')}\n\n` +
   `所有服务端和客户端共用 ${results.environment.cores} 个 CPU 核心。在更大的机器上，其他系统的单个 Broker 能利用更多核心，比例会有所不同。` +
+  `机器的速度在测试期间有波动，因此只能比较同一行的数字。` +
   `差距不足三分之一时属于测量误差。多数负载对 BatonMQ 和 RocketMQ 直接发送协议帧，CPU 开销低于 Kafka 和 NATS 所用的客户端 SDK。测试方法、延迟数据和更多负载见[性能测试](docs/benchmarks.md)。`;

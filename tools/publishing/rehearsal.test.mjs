@@ -253,7 +253,7 @@ describe('a release', { skip }, () => {
     assert.deepEqual(await withScripts('mqadmin'), ['classic-level']);
   });
 
-  it('has servers without the optional packages, whose errors name a command that installs them', async (t) => {
+  it('has servers without the optional packages, whose errors name the packages to install', async (t) => {
     const thin = emptyDirectory('thin');
     const ofNameServer = await thin.install('@batonmq/mqnamesrv');
     t.diagnostic(`@batonmq/mqnamesrv installs ${ofNameServer.length} third-party packages`);

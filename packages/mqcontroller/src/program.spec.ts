@@ -29,7 +29,7 @@ describe('mqcontroller', () => {
     expect(() => compose(keys)).toThrow(/controllerEtcdEndpoints has no effect/);
   });
 
-  it('needs the etcd package only on etcd, and then names the install command', () => {
+  it('needs the etcd package only on etcd, and then names the package', () => {
     const keys = 'controllerDLegerPeers=n0-a:1\ncontrollerDLegerSelfId=n0';
     jest.doMock('@batonmq/controller-etcd', () => {
       throw Object.assign(new Error('not installed'), { code: 'MODULE_NOT_FOUND' });

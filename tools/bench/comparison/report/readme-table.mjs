@@ -1,4 +1,4 @@
-// The speed table of the READMEs: a few main workloads, and every workload that BatonMQ loses.
+// The speed table of the READMEs: a few main workloads, and every workload whose main figure BatonMQ loses.
 import { table } from '../../documents.mjs';
 import { METRICS, OURS, contestedRowsOf, figure, isBetter, systemsOf } from './results.mjs';
 

@@ -24,10 +24,10 @@ test('the table has the main rows and every lost row, whichever system wins it',
   ]);
 });
 
-test('the table has the worst fixed rate that both sides sustain, and a row in which BatonMQ has failed', () => {
+test('the table has the worst fixed rate that RocketMQ sustains, and a row in which BatonMQ has failed', () => {
   const step = (offered, rate, p99) => ({ offered, rate, latencyMs: { p99 } });
   const batonmq = { steps: [step(100, 100, 3), step(200, 200, 8), step(300, 250, 900)] };
-  const rocketmq = { steps: [step(100, 100, 2), step(200, 200, 2), step(300, 300, 2)] };
+  const rocketmq = { steps: [step(100, 100, 2), step(200, 200, 2), step(300, 250, 2)] };
   const rows = {
     'three/offered': { sides: { batonmq, rocketmq } },
     'three/pop': { sides: { batonmq: { error: 'timeout' }, rocketmq: result(2) } },

@@ -80,13 +80,13 @@ export const isSustained = ({ offered, rate }) => rate >= 0.97 * offered;
 
 /**
  * The sweep as a row with one fixed rate: the one at which BatonMQ's p99 is highest relative to the reference's, of the
- * rates that both sustain. It has no CPU time, which is measured only for the whole sweep.
- * @returns no row unless both sides have sustained a rate
+ * rates that the reference sustains. It has no CPU time, which is measured only for the whole sweep.
+ * @returns no row unless both sides have results, and the reference has sustained a rate
  */
 function worstStepOf(sweep, reference) {
   const theirSteps = sweep.sides[reference?.id]?.steps ?? [];
   const pairs = (sweep.sides[OURS]?.steps ?? []).map((ours, index) => ({ ours, theirs: theirSteps[index] }));
-  const sustained = pairs.filter(({ ours, theirs }) => theirs && isSustained(ours) && isSustained(theirs));
+  const sustained = pairs.filter(({ theirs }) => theirs && isSustained(theirs));
   if (sustained.length === 0) return [];
   const p99RatioOf = ({ ours, theirs }) => ours.latencyMs.p99 / theirs.latencyMs.p99;
   const [{ ours, theirs }] = sustained.sort((one, other) => p99RatioOf(other) - p99RatioOf(one));

@@ -12,7 +12,8 @@ export const everyAction = (brokerId: number, masterEpoch: number) => ({
   deleteGroup: { name: 'billing' },
   resetOffsets: { group: 'billing', topic: 'orders', to: 0 },
   sendMessage: { topic: 'orders', body: 'forged', keys: [], properties: {}, trace: false },
-  redrive: { group: 'refunds', max: 1 },
+  // Without a topic, a redrive ends before it needs a permission, because no member of the group is online.
+  redrive: { group: 'refunds', max: 1, topic: 'payments' },
   createUser: { username: 'new', password: 'new', userType: 'Normal' },
   updateUser: { username: 'admin', userType: 'Normal', userStatus: 'disable' },
   deleteUser: { username: 'admin' },

@@ -9,6 +9,7 @@ import type { ProgramEvent } from '../harness/line-program';
 import { removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
 import { runStore, type StoreImplementation, type StoreRun } from '../harness/store-drivers';
 import { planText, StorePlanBuilder, type PlannedMessage, type StorePlan } from '../harness/store-plan';
+import { eraseTornRecord, tearLastRecord } from '../harness/torn-record';
 import { interopSuite } from '../support/interop-suite';
 
 /** Small files, so that every kind of file is rolled over several times. */
@@ -252,8 +253,28 @@ interopSuite("stores of RocketMQ's and of ours, opened by each other", ['jdk', '
     const killAfter = 700;
     const acks = await write(writer, store, steps, killAfter);
     expect(acks.length).toBeGreaterThanOrEqual(killAfter);
+    // The two recoveries differ on a torn record, which the next test shows.
+    eraseTornRecord(store);
     const seen = await expectSameView(store, java, steps, true);
     expectKept(steps, acks, seen);
+  });
+
+  it('store-5.4.0 was killed within the properties of a record; it keeps that record, and we drop it', async () => {
+    const store = fresh();
+    const steps = new StorePlanBuilder(10).ordinaryIn('golden-torn', 3, 100);
+    await write('store-5.4.0', store, { steps, keys: [] }, 'kill');
+    const queueOffsets = async (make: StoreImplementation) =>
+      messagesOf(await look(make, store, '')).map(({ at }) => at);
+
+    eraseTornRecord(store);
+    expect(await queueOffsets('ours')).toEqual([0, 1, 2]);
+
+    tearLastRecord(store, 10);
+    expect(await queueOffsets('store-5.4.0')).toEqual([0, 1, 2]);
+    expect(await queueOffsets('ours')).toEqual([0, 1]);
+
+    eraseTornRecord(store);
+    expect(await queueOffsets('store-5.4.0')).toEqual([0, 1]);
   });
 
   it('store-5.4.0 wrote extended queue units; we find their tags, write more, and it reads that', async () => {

@@ -122,6 +122,9 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
 
   it('adds a group', async () => {
     await follow('Add a group');
+    // The procedure creates a consumer group, which has no consumers here. Applying the remedy leaves no problem.
+    await until(DOCTOR, /no member of the group billing is online.*: 1 problem\./s);
+    await run('mqadmin deleteSubGroup -c DefaultCluster -g billing -r true');
     expect(await follow('Check health')).toMatch(/2 replica groups.*: 0 problems/);
     sent.push('order-0');
     await until(`${SEND} order-0 -b broker-b -i 0`, /broker-b.*SEND_OK/);

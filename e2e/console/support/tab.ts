@@ -154,11 +154,12 @@ export class Tab {
       nodes.map(({ html, failureSummary }) => `${id}: ${html} ${failureSummary}`),
     );
     const overflow = await this.page.evaluate('document.documentElement.scrollWidth - innerWidth > 0');
-    // A table may scroll sideways, but its lag must be visible without that.
-    const hiddenLag = await this.page.evaluate(`[...document.querySelectorAll('.table th')]
-      .filter((th) => ['Lag', '堆积'].includes(th.textContent))
-      .some((th) => th.getBoundingClientRect().right > th.closest('.table').getBoundingClientRect().right + 1)`);
-    expect({ name, found, overflow, hiddenLag }).toEqual({ name, found: [], overflow: false, hiddenLag: false });
+    // A table may scroll sideways, but a lag and a server's state must be visible without that.
+    const hiddenColumns = await this.page.evaluate(`[...document.querySelectorAll('.table th')]
+      .filter((th) => (th.matches('.end') ? ['State', '状态'] : ['Lag', '堆积']).includes(th.textContent))
+      .filter((th) => th.getBoundingClientRect().right > th.closest('.table').getBoundingClientRect().right + 1)
+      .map((th) => th.textContent)`);
+    expect({ name, found, overflow, hiddenColumns }).toEqual({ name, found: [], overflow: false, hiddenColumns: [] });
   }
 
   private async screenshot(name: string): Promise<void> {

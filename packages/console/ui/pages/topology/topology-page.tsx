@@ -36,9 +36,9 @@ export function TopologyPage() {
                 <Empty title={t('No broker is registered')} />
               </Card>
             )}
+            <Controllers {...topology} />
             <div className="columns">
               <div>
-                <Controllers {...topology} />
                 <Nodes title={t('Name servers')} nodes={topology.nameServers} />
                 <Nodes
                   title={t('Proxies')}
@@ -94,8 +94,8 @@ function Controllers({ controllers }: Topology) {
             cell: ({ role }) =>
               role ? <Badge tone={role === 'leader' ? 'accent' : 'neutral'}>{t(ROLES[role])}</Badge> : '–',
           },
-          { header: t('Term'), cell: ({ term }) => formatNumber(term), className: 'number' },
-          { header: t('Release'), cell: ({ release }) => releaseText(release) },
+          { header: t('Term'), cell: ({ term }) => formatNumber(term), className: 'number', isSecondary: true },
+          { header: t('Release'), cell: ({ release }) => releaseText(release), isSecondary: true },
           { header: t('State'), cell: ({ state }) => <StateBadge state={state} />, className: 'end' },
         ]}
       />
@@ -121,7 +121,7 @@ function Nodes({
         rowKey={({ address }) => address}
         columns={[
           { header: t('Address'), cell: ({ address }) => address, className: 'mono' },
-          { header: t('Release'), cell: ({ release }) => releaseText(release) },
+          { header: t('Release'), cell: ({ release }) => releaseText(release), isSecondary: true },
           { header: t('State'), cell: ({ state }) => <StateBadge state={state} />, className: 'end' },
         ]}
       />

@@ -54,7 +54,7 @@ export class World {
     this.seed = options.seed;
     this.prng = new Prng(options.seed);
     this.random = this.prng.split('world');
-    this.loop = new EventLoop(options.scheduler ?? nodeScheduler);
+    this.loop = new EventLoop(options.scheduler ?? nodeScheduler, options.seed);
     this.wire = new Wire(this.loop, this.prng.split('network'), options.network ?? {});
     this.log = new Trace(
       () => this.loop.now(),
@@ -161,7 +161,7 @@ export class World {
 
   /**
    * Runs events until `until` returns true, checking after each event and its microtasks. Rejects if a timer, an
-   * end-of-tick task or `until` throws.
+   * end-of-tick task or `until` throws, and if a million events run without virtual time advancing.
    * @returns false if `limitMs` of virtual time elapses or no events remain; the clock is then at the limit
    */
   run(limitMs: number, until: () => boolean = () => false): Promise<boolean> {

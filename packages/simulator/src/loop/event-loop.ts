@@ -11,6 +11,12 @@ const TICK_MS = 0.01;
 /** Events between yields to the real event loop, which let the test runner's timeout fire. */
 const EVENTS_PER_YIELD = 8192;
 
+/**
+ * Computation takes no virtual time, so a loop that polls with a delay of 0 keeps every later event from running,
+ * including the one that it waits for. This many events at one instant are taken for such a loop.
+ */
+const MAX_EVENTS_PER_INSTANT = 1_000_000;
+
 interface TickTask {
   readonly owner: SimProcess | undefined;
   readonly task: () => void;
@@ -27,11 +33,16 @@ export class EventLoop {
   /** A running hash of all events and their times, for comparing runs. */
   fingerprint = 0x811c9dc5;
   private time = 0;
+  private eventsAtThisTime = 0;
   private readonly queue = new EventQueue();
   private tickTasks: TickTask[] = [];
   private running = false;
 
-  constructor(private readonly scheduler: Scheduler) {}
+  /** @param seed only for error messages */
+  constructor(
+    private readonly scheduler: Scheduler,
+    private readonly seed: number,
+  ) {}
 
   now(): number {
     return this.time;
@@ -60,7 +71,7 @@ export class EventLoop {
   }
 
   /**
-   * Runs events until `until` returns true, checking before each event. Rejects if a task throws.
+   * Runs events until `until` returns true, checking before each event. Rejects if a task throws or time stands still.
    * @returns false if `limitMs` elapses or no events remain; the clock is then at the limit
    */
   run(limitMs: number, until: () => boolean): Promise<boolean> {
@@ -89,7 +100,7 @@ export class EventLoop {
         if (this.tickTasks.length > 0) this.after(TICK_MS, undefined, () => {});
         if (until()) return finish(true);
         if (!this.runNext(deadline)) {
-          this.time = deadline;
+          this.advanceTo(deadline);
           return finish(false);
         }
         if (this.events % EVENTS_PER_YIELD === 0) this.scheduler.nextIteration(endTick);
@@ -97,6 +108,16 @@ export class EventLoop {
       });
       this.scheduler.afterMicrotasks(endTick);
     });
+  }
+
+  private advanceTo(timeMs: number): void {
+    this.eventsAtThisTime = timeMs > this.time ? 1 : this.eventsAtThisTime + 1;
+    this.time = timeMs;
+    if (this.eventsAtThisTime <= MAX_EVENTS_PER_INSTANT) return;
+    throw new Error(
+      `virtual time stands still with seed ${this.seed}: ${MAX_EVENTS_PER_INSTANT} events ran at ${timeMs} ms. ` +
+        'Look for a loop that polls with a delay of 0 instead of awaiting its condition',
+    );
   }
 
   private runTickTasks(): void {
@@ -123,7 +144,7 @@ export class EventLoop {
       }
       event.task = undefined;
       if (owner !== undefined && !owner.alive) continue;
-      this.time = event.atMs;
+      this.advanceTo(event.atMs);
       this.events++;
       this.note(event.sequence);
       this.note(floor(this.time * 1000) | 0);

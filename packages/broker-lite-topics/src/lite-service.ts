@@ -1,6 +1,7 @@
 import type { LifecycleHooks } from '@batonmq/broker';
 import type { BrokerCore } from '@batonmq/broker/internals';
 import { textOf, type Scope } from '@batonmq/host';
+import { TaskScheduler } from '@batonmq/host/internals';
 import { LITE_PREFIX } from '@batonmq/message/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { CURSOR_TOPIC } from './cursors/group-records';
@@ -140,17 +141,13 @@ export class LiteService implements LifecycleHooks {
   }
 
   private async sweep(state: MasterState, scope: Scope): Promise<void> {
-    const { host, store } = this.core;
+    const { host } = this.core;
     if (this.sweeping === state || !state.isReady) return;
     this.sweeping = state;
     // After an outage, consumers get this long to read what has expired in the meantime.
     const steps = this.expiry.sweep(state, host.clock.monotonicMs() - this.startedMs >= this.settings.minLiteTTl);
     try {
-      while (!state.isClosed && steps.next().done !== true) {
-        // Otherwise the replicas would apply many records in one tick.
-        if (this.deletions.hasPending) await store.whenDispatched(store.log.maxOffset());
-        await scope.sleep(0);
-      }
+      await new TaskScheduler(host.timers).run(steps, () => !state.isClosed);
     } catch (error) {
       if (!scope.hasEnded) host.log.warn({ error: textOf(error) }, 'failed to delete expired lite topics; retrying');
     } finally {

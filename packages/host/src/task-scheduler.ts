@@ -3,7 +3,9 @@ import type { Network, TimeOwner, Timers } from './host';
 /** A long-running task that yields every few milliseconds. */
 export type Steps<T> = Generator<undefined, T, undefined>;
 
-/** Steps that can also wait, with `awaitInSteps`. */
+/**
+ * Steps that can also wait, with `awaitInSteps`. Run them with a {@link TaskScheduler}, which awaits what they yield.
+ */
 export type WaitingSteps<T> = Generator<Promise<void> | undefined, T, undefined>;
 
 interface Task {
@@ -71,11 +73,12 @@ export class TaskScheduler {
   }
 }
 
-/** Runs all steps synchronously and returns the result. None of them may wait. */
+/** Runs all steps synchronously and returns the result. @throws Error if a step waits, which could never end */
 export function runToCompletion<T>(steps: WaitingSteps<T>): T {
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;
+    if (step.value !== undefined) throw new Error('expected steps that do not wait; run these with a TaskScheduler');
   }
 }
 

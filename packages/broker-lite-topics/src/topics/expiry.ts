@@ -2,7 +2,7 @@ import { NotCached } from '@batonmq/broker-store/internals';
 import type { BrokerCore } from '@batonmq/broker/internals';
 import type { LmqInfo } from '@batonmq/broker-store';
 import { LITE_PREFIX, parseLiteQueueName } from '@batonmq/message/internals';
-import type { WaitingSteps } from '@batonmq/host/internals';
+import { awaitInSteps, type WaitingSteps } from '@batonmq/host/internals';
 import { parseCursorQueueName } from '../cursors/group-records';
 import type { MasterState } from '../delivery/master-state';
 import { WILDCARD } from '../delivery/wildcard-scan';
@@ -43,6 +43,7 @@ export class Expiry {
    */
   *sweep(state: MasterState, byAge: boolean): WaitingSteps<void> {
     const { host, store } = this.core;
+    const { deletions } = this;
     let groups: Map<string, BoundGroup[]> | undefined;
     let doomed: string[] = [];
     let examined = 0;
@@ -53,16 +54,20 @@ export class Expiry {
     };
     // Decisions are appended in the tick in which they were made.
     const flush = (): void => {
-      if (doomed.length > 0) this.deletions.append(doomed);
+      if (doomed.length > 0) deletions.append(doomed);
       for (const queue of doomed) this.count(state, queue, groupsOf(queue));
       doomed = [];
       examined = 0;
       lookups = 0;
     };
+    // Without this wait, the replicas would apply many deletion records in one tick.
+    function* awaitDeletions(): WaitingSteps<void> {
+      if (deletions.hasPending) yield* awaitInSteps(store.whenDispatched(store.log.maxOffset()));
+    }
     const nowMs = byAge ? host.clock.wallMs() : -Infinity;
     const isDoomed = (name: string): boolean => {
       const lmq = store.lmqs.get(name);
-      if (lmq === undefined || this.deletions.isPending(name) || !this.isObsolete(state, lmq, nowMs)) return false;
+      if (lmq === undefined || deletions.isPending(name) || !this.isObsolete(state, lmq, nowMs)) return false;
       // `count` reads these cursors after the deletion is appended, when no load may interrupt it.
       store.reads.map(groupsOf(name), (group) => lagOf(state, group, parseLiteQueueName(name)?.liteTopic ?? ''));
       return true;
@@ -73,6 +78,7 @@ export class Expiry {
       } catch (error) {
         if (!(error instanceof NotCached)) throw error;
         flush();
+        yield* awaitDeletions();
         yield* store.reads.inSteps(() => isDoomed(name));
         return isDoomed(name);
       }
@@ -84,6 +90,7 @@ export class Expiry {
       }
       if (++examined < EXAMINED_PER_STEP && doomed.length < DELETED_PER_STEP && lookups < LOOKUPS_PER_STEP) continue;
       flush();
+      yield* awaitDeletions();
       yield;
     }
     flush();

@@ -1,5 +1,5 @@
-import { textOf } from '@batonmq/host';
-import { awaitInSteps, type WaitingSteps } from '@batonmq/host/internals';
+import { Scope, textOf, type Cancel } from '@batonmq/host';
+import { TaskScheduler, awaitInSteps, type Steps, type WaitingSteps } from '@batonmq/host/internals';
 import type { IndexService } from '../index-file/index-service';
 import type { StoreComponents } from '../store/store-components';
 import { RecordFinder } from './record-finder';
@@ -17,7 +17,8 @@ export class IndexRepair {
   private readonly finder: RecordFinder;
   /** The writing or removal of the rebuild's marker. Never rejects. */
   private marking: Promise<unknown> = Promise.resolve();
-  private cancel = (): void => {};
+  private readonly scope: Scope;
+  private readonly scheduler = new TaskScheduler({ after: (_delayMs, step) => this.afterPause(step) });
 
   constructor(
     private readonly deps: StoreComponents,
@@ -25,21 +26,22 @@ export class IndexRepair {
     private readonly isTruncating: () => boolean,
   ) {
     this.finder = new RecordFinder(deps.commitLog, deps.checksums);
+    this.scope = new Scope(deps.host, 'verifying the key index');
   }
 
   start(): void {
-    const steps = this.check();
+    const steps = this.rebuild();
     try {
       // Lookups fail during a rebuild, so a short one is done at once.
       for (let count = 0; count < STEPS_AT_START && this.index.isRebuilding; count++) steps.next();
     } catch (error) {
       this.report(error);
     }
-    this.continueAfter(0, this.check());
+    void this.checkRepeatedly();
   }
 
   async stop(): Promise<void> {
-    this.cancel();
+    this.scope.end();
     await this.marking;
   }
 
@@ -47,18 +49,22 @@ export class IndexRepair {
     this.deps.host.log.error({ error: textOf(error) }, 'failed to verify or rebuild the key index');
   }
 
-  private continueAfter(delayMs: number, steps: WaitingSteps<void>): void {
-    const { host, options } = this.deps;
-    const bytesPerSecond = Math.max(options.scrubBytesPerSecond, STEP_BYTES);
-    this.cancel = host.timers.after(delayMs, () => {
-      try {
-        if (!this.isTruncating() && steps.next().done === true) this.continueAfter(options.scrubInterval, this.check());
-        else this.continueAfter(this.index.isRebuilding ? 1 : Math.ceil((1000 * STEP_BYTES) / bytesPerSecond), steps);
-      } catch (error) {
-        this.report(error);
-        this.continueAfter(RETRY_MS, this.check());
-      }
-    });
+  private async checkRepeatedly(): Promise<void> {
+    let pauseMs = this.deps.options.scrubInterval;
+    try {
+      await this.scheduler.run(this.check());
+    } catch (error) {
+      this.report(error);
+      pauseMs = RETRY_MS;
+    }
+    this.scope.timers.after(pauseMs, () => void this.checkRepeatedly());
+  }
+
+  /** Limits a verification to `scrubBytesPerSecond`. A rebuild is not limited, because lookups fail until it ends. */
+  private afterPause(step: () => void): Cancel {
+    const bytesPerSecond = Math.max(this.deps.options.scrubBytesPerSecond, STEP_BYTES);
+    const pauseMs = this.index.isRebuilding ? 1 : Math.ceil((1000 * STEP_BYTES) / bytesPerSecond);
+    return this.scope.timers.after(pauseMs, () => (this.isTruncating() ? this.afterPause(step) : step()));
   }
 
   /** Deletes the damaged files once the marker is durable. */
@@ -70,11 +76,16 @@ export class IndexRepair {
   }
 
   private *check(): WaitingSteps<void> {
-    const { index, finder } = this;
-    const { commitLog: log, dispatcher, host, options } = this.deps;
+    const { index } = this;
+    const { options } = this.deps;
     const damagedFrom = !index.isRebuilding && options.scrubBytesPerSecond > 0 ? yield* index.verify() : undefined;
     if (damagedFrom !== undefined) yield* this.beginRebuild(damagedFrom);
-    if (!index.isRebuilding) return;
+    if (index.isRebuilding) yield* this.rebuild();
+  }
+
+  private *rebuild(): Steps<void> {
+    const { index, finder } = this;
+    const { commitLog: log, dispatcher, host } = this.deps;
     for (let from = index.rebuildAt; from < dispatcher.position; from = index.rebuildAt) {
       finder.cursor.reset();
       const at = Math.max(from, log.min);

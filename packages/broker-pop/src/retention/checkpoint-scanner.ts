@@ -1,7 +1,9 @@
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
+import { NotCached } from '@batonmq/broker-store/internals';
 import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
 import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { recordsOf } from '../read/pop-accumulator';
+import type { CheckPoint } from '../records/check-point';
 import { decodeReviveRecord } from '../records/revive-message';
 
 const READ_RECORDS = 256;
@@ -12,6 +14,11 @@ export class CheckpointScanner {
   private position = 0;
   /** A sliding minimum: both members ascend, so there is at most one entry per commit log file. */
   private needs: { readonly writtenAt: number; readonly fileStart: number }[] = [];
+  /**
+   * The checkpoints of the last batch whose messages have not been looked up yet. They are kept when a load interrupts
+   * the lookups: a batch that started over each time would never end if the page cache cannot hold all that it needs.
+   */
+  private unresolved: { readonly writtenAt: number; readonly point: CheckPoint }[] = [];
 
   constructor(
     private readonly store: MessageStore,
@@ -29,33 +36,56 @@ export class CheckpointScanner {
   skipTo(logOffset: number): void {
     const { store, topic, queueId } = this;
     this.needs = this.needs.filter(({ writtenAt }) => writtenAt >= logOffset);
+    this.unresolved = this.unresolved.filter(({ writtenAt }) => writtenAt >= logOffset);
     this.position = Math.max(this.position, store.queueOffsetAt(topic, queueId, logOffset));
   }
 
-  /** Reads one batch. @returns whether the end of the queue was reached */
+  /** Reads one batch, or continues an interrupted one. @returns whether the end of the queue was reached */
   read(onlyPoints: MessageFilter | undefined): boolean {
+    const end = this.store.maxOffsetInQueue(this.topic, this.queueId);
+    if (this.unresolved.length === 0 && this.position < end) this.readBatch(onlyPoints);
+    this.resolve();
+    return this.position >= end;
+  }
+
+  private readBatch(onlyPoints: MessageFilter | undefined): void {
     const { store, topic, queueId } = this;
-    const end = store.maxOffsetInQueue(topic, queueId);
-    if (this.position >= end) return true;
     const found = store.scan(topic, queueId, this.position, READ_RECORDS, READ_BYTES, onlyPoints);
     if (found.status === 'DAMAGED') throw new Error(`offset ${this.position} of ${topic} is damaged`);
     const messages = found.chunks.flatMap((bytes) =>
       Array.from(recordsOf(bytes), ({ at }) => decodeMessage(bytes, at)),
     );
-    const logOffsets = store.reads.map(messages, (message) => this.neededBy(message));
-    messages.forEach(({ physicalOffset }, index) => this.add(physicalOffset, logOffsets[index] as number));
+    for (const message of messages) {
+      const point = this.checkpointIn(message);
+      if (point !== undefined) this.unresolved.push({ writtenAt: message.physicalOffset, point });
+    }
     this.position = Math.max(this.position + 1, found.nextBeginOffset);
-    return this.position >= end;
   }
 
-  /** The commit log offset of a checkpoint's first retained message; Infinity for any other record. */
-  private neededBy(message: StoredMessage): number {
-    const { store } = this;
-    if (this.topic === TIMER_TOPIC && propertyOf(message.properties, 'REAL_TOPIC') !== this.reviveTopic) {
-      return Infinity;
+  private checkpointIn(message: StoredMessage): CheckPoint | undefined {
+    const isOtherTimer =
+      this.topic === TIMER_TOPIC && propertyOf(message.properties, 'REAL_TOPIC') !== this.reviveTopic;
+    return isOtherTimer ? undefined : decodeReviveRecord(message).point;
+  }
+
+  private resolve(): void {
+    const { unresolved } = this;
+    try {
+      for (let first = unresolved[0]; first !== undefined; first = unresolved[0]) {
+        this.add(first.writtenAt, this.neededBy(first.point));
+        unresolved.shift();
+      }
+    } catch (error) {
+      if (error instanceof NotCached) {
+        for (const { point } of unresolved.slice(1)) error.addRead(() => this.neededBy(point));
+      }
+      throw error;
     }
-    const { point } = decodeReviveRecord(message);
-    if (point === undefined) return Infinity;
+  }
+
+  /** The commit log offset of a checkpoint's first retained message; Infinity if all have expired. */
+  private neededBy(point: CheckPoint): number {
+    const { store } = this;
     const min = store.minOffsetInQueue(point.topic, point.queueId);
     const first = point.offsets.find((offset) => offset >= min);
     return first === undefined ? Infinity : store.logOffsetOf(point.topic, point.queueId, first);

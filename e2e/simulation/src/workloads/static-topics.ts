@@ -6,8 +6,11 @@ import { MessageModel } from '../model/message-model';
 import { SECOND_GROUP } from '../scenario/settings';
 import type { Workload } from './workload';
 
-/** Where the second segment of the logical queue starts: above anything that the first can reach. */
-const SECOND_SEGMENT = 10_000;
+/**
+ * Where the second segment of the logical queue starts. Like the offset that `mqadmin` chooses, it is above anything
+ * that the first segment can reach, which on an old store begins near 2^32.
+ */
+const SECOND_SEGMENT = 2 ** 33;
 
 /** A logical queue moves to another replica group during the faults, and is read across both segments. */
 export const staticTopics: Workload = {

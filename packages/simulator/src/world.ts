@@ -1,5 +1,6 @@
 import type { Checksums, Compression, Random } from '@batonmq/host';
 import { nodeScheduler, type Scheduler } from '@batonmq/host/internals';
+import { resetBufferPool } from './buffer-pool';
 import { EventLoop } from './loop/event-loop';
 import { SimMachine, type MachineOptions } from './machine';
 import { Wire, type NetworkFaults } from './net/wire';
@@ -33,7 +34,7 @@ const DEFAULT_START = 1_767_225_600_000;
 
 /**
  * A deterministic simulation of machines running production code. The same program and seed produce the same sequence
- * of events. Virtual time advances only during `run`.
+ * of events. Virtual time advances only during `run`. Creating a world sets `Buffer.poolSize` to 64 KiB.
  * @example
  * const world = new World({ seed: 42 });
  * let fired = false;
@@ -51,6 +52,7 @@ export class World {
   private readonly prng: Prng;
 
   constructor(private readonly options: WorldOptions) {
+    resetBufferPool();
     this.seed = options.seed;
     this.prng = new Prng(options.seed);
     this.random = this.prng.split('world');

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import { parseArgs } from 'node:util';
 import simulation from '../dist/index.js';
+import { startStallWatchdog } from './stall-watchdog.mjs';
 
 const { Coverage, deploymentMutants, detect, planReplication, planScenario, runScenario, workloads } = simulation;
 const LONG_RUN = 1000;
@@ -23,7 +24,8 @@ Usage: npm run simulate -- [options]
 
 Workloads: ${NAMES.join(', ')}
 
-The last line of output is JSON. Exit code: 0 passed, 1 failed, 2 bad arguments.`;
+The last line of output is JSON, whose fingerprint is the same for identical runs.
+Exit code: 0 passed, 1 failed, 2 bad arguments. An event that never ends kills the process.`;
 
 function parseOptions() {
   const text = { type: 'string' };
@@ -82,6 +84,8 @@ async function simulate(options) {
   const coverage = new Coverage();
   const totals = { confirmed: 0, faults: 0, lost: 0, operatorActs: 0, outages: 0, virtualMs: 0, events: 0 };
   const failedSeeds = [];
+  let fingerprint = 0;
+  const setStallReport = startStallWatchdog();
   // In production an unhandled rejection ends the process.
   const rejections = [];
   process.on('unhandledRejection', (error) => rejections.push(`unhandled rejection: ${error?.stack ?? error}`));
@@ -89,8 +93,11 @@ async function simulate(options) {
   for (const [index, seed] of seeds.entries()) {
     const plan = planOf(seed, options);
     if (options.seed) console.log(`plan: ${JSON.stringify(plan)}`);
+    const replay = `replay: npm run simulate -- --seed ${seed}${flags} --trace`;
+    setStallReport(`seed ${seed}: virtual time stands still, because one event does not end\n${replay}`);
     const report = await runScenario(plan);
     await new Promise(setImmediate);
+    fingerprint = (fingerprint + report.fingerprint) >>> 0;
     coverage.add(report.encounters);
     for (const key of Object.keys(totals)) totals[key] += Math.round(report[key]);
     if (options.trace) console.log(report.trace.join('\n'));
@@ -98,7 +105,7 @@ async function simulate(options) {
     if (violations.length > 0) {
       failedSeeds.push(seed);
       for (const line of violations.slice(0, 20)) console.log(`seed ${seed}: ${line}`);
-      console.log(`replay: npm run simulate -- --seed ${seed}${flags} --trace`);
+      console.log(replay);
     }
     if ((index + 1) % 50 === 0) console.error(`${index + 1} of ${seeds.length} seeds, ${failedSeeds.length} failed`);
   }
@@ -116,6 +123,7 @@ async function simulate(options) {
       failedSeeds,
       cpuMsPerSeed,
       ...totals,
+      fingerprint,
     }),
   );
   return failedSeeds.length === 0 && neverMet.length === 0;

@@ -54,6 +54,12 @@ export class IndexFile {
   /** A sync of the slots has started, and they have not changed since. */
   private sealing = false;
   private truncations = 0;
+  /**
+   * Whether the last rebuild of the slots met an entry that does not point to its predecessor in its slot. A power loss
+   * causes that in two ways, and both leave a plausible physical offset: a sector returns to the entries that it had
+   * before a truncation, or an entry that spans two sectors loses its hash or its link.
+   */
+  private hasBrokenLink = false;
   private file: OpenFile | undefined;
   private readonly scratch = Buffer.alloc(HEADER_BYTES);
 
@@ -150,6 +156,7 @@ export class IndexFile {
     const bytes = bytesOf(words);
     const message = new LastMessage(this.beginPhy);
     let used = 0;
+    this.hasBrokenLink = false;
     for (let number = 1; number < this.count;) {
       const wanted = Math.min(READ_ENTRIES, this.count - number);
       this.opened().readSync(bytes, 0, wanted * ENTRY_BYTES, this.entryPosition(number));
@@ -168,6 +175,7 @@ export class IndexFile {
           this.headerChanged = true;
           break;
         }
+        if (words[at + 4] !== former) this.hasBrokenLink = true;
         message.note(phy, number, slot, former);
         if (former === 0) used++;
         slots[slot] = number;
@@ -341,6 +349,8 @@ export class IndexFile {
       if (previous === 0) this.usedSlots--;
       this.count--;
     }
+    // The loop has restored the slots from the links of the removed entries, which is right only if those are intact.
+    if (this.hasBrokenLink) this.rebuildSlots(slots.fill(0));
     this.recent.truncateTo(this.count);
     this.truncations++;
     if (this.count < this.sum[0]) this.sum = NO_SUM;

@@ -190,3 +190,21 @@ describe('World', () => {
     expect(got).toBe('before during ');
   });
 });
+
+it('fails with its seed if a loop keeps virtual time from advancing', async () => {
+  const world = new World({ seed: 4711 });
+  const poll = (): void => void world.after(0, poll);
+  world.after(30, poll);
+  await expect(world.run(1000)).rejects.toThrow(/virtual time stands still with seed 4711: .* at 30 ms/);
+});
+
+it('starts with the same buffer pool, whatever its size and use were before', () => {
+  const firstAllocationAfter = (poolSize: number, allocations: number): number[] => {
+    Buffer.poolSize = poolSize;
+    for (let count = 0; count < allocations; count++) Buffer.allocUnsafe(1000);
+    new World({ seed: 1 });
+    const { buffer, byteOffset } = Buffer.allocUnsafe(1);
+    return [buffer.byteLength, byteOffset];
+  };
+  expect(firstAllocationAfter(8192, 100)).toEqual(firstAllocationAfter(65_536, 133));
+});

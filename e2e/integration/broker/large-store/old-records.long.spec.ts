@@ -1,7 +1,9 @@
+import { NotCached } from '@batonmq/broker-store/internals';
 import { pair } from '@batonmq/message';
 import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { ForwardingHeader } from '@batonmq/protocol/internals';
 import { RequestCode } from '@batonmq/remoting';
+import { limitPageCache } from '@batonmq/testing';
 import { switchMaster } from '../../support/raw-client';
 import { ColdGroup, range } from './cold-group';
 
@@ -145,5 +147,40 @@ it('subscriptions to lite topics find their start in the background', async () =
   const change = { action: 'PARTIAL_ADD', clientId: 'one', topic: 'Replies', group: 'gateway', liteTopicSet };
   const body = JSON.stringify({ subscriptionSet: [{ ...change, offsetOption: { type: 'TIMESTAMP', value: 1 } }] });
   expect(await cold.run(cold.invoke(RequestCode.LITE_SUBSCRIPTION_CTL, {}, body))).toMatchObject({ code: 0 });
+  expect(cold.violations).toEqual([]);
+});
+
+it('the expiry of lite topics waits for its background reads', async () => {
+  const cold = await ColdGroup.start(1, { minLiteTTl: '1000', liteTtlCheckInterval: '2000' });
+  await cold.group.createTopic('Replies', '+message.type=LITE,+lite.topic.expiration=1');
+  await cold.run(cold.send('Replies', 0, { __LITE_TOPIC: 'session' }));
+  const { lmqs } = cold.broker.store;
+  // The decision about a lite topic is interrupted until this load has ended.
+  let isLoaded = false;
+  const load = async (): Promise<void> => {
+    await new Promise<void>((resolve) => cold.cluster.world.after(5, resolve));
+    isLoaded = true;
+  };
+  const get = lmqs.get.bind(lmqs);
+  await cold.cluster.until('the lite topic exists', 1000, () => lmqs.count() === 1);
+  jest.spyOn(lmqs, 'get').mockImplementation((name) => {
+    if (!isLoaded) throw new NotCached(load, false);
+    return get(name);
+  });
+  await cold.cluster.until('the lite topic expires', 70_000, () => lmqs.count() === 0);
+  expect(isLoaded).toBe(true);
+});
+
+it('retention finds the popped messages although the page cache cannot hold their queues', async () => {
+  const queues = 100;
+  const cold = await ColdGroup.start(queues);
+  await cold.all(queues, (queueId) => cold.send('Orders', queueId, {}));
+  await cold.all(queues, (queueId) => cold.pop({ queueId }));
+  const { store } = cold.broker;
+  const oldest = Math.min(...range(queues).map((queueId) => store.logOffsetOf('Orders', queueId, 0)));
+  await cold.age();
+  limitPageCache(cold.cluster, 128 << 10, (violation) => cold.violations.push(violation));
+  const holds = await cold.run(store.reads.complete(() => store.retention.below(oldest + 1)));
+  expect(holds.map(({ name }) => name)).toContain('popped messages');
   expect(cold.violations).toEqual([]);
 });

@@ -7,10 +7,14 @@ on:
 permissions:
   contents: read
 jobs:
-  newest-node:
+  verify:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: ['24', '26']
     uses: ./.github/workflows/verify.yml
     with:
-      node: '26'
+      node: ${{ matrix.node }}
   explore:
     runs-on: ubuntu-24.04
     timeout-minutes: 360

@@ -1,3 +1,4 @@
+# .ci/run selects its own versions of Node.js. All other checks run nightly and for a release (verify.yml).
 name: CI
 on:
   pull_request:
@@ -12,10 +13,6 @@ jobs:
   mandatory:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [22, 24, 26]
     steps:
       - uses: actions/checkout@v6
         with:
@@ -24,40 +21,6 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 24
       # Network namespaces need root.
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run
-  verify:
-    uses: ./.github/workflows/verify.yml
-  platforms:
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        os: [windows-2025, macos-15, ubuntu-24.04-arm]
-    steps:
-      - uses: actions/checkout@v6
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@v6
-        with:
-          node-version: 24
-      - run: npm ci
-      - run: npm run demo
-      # The demo and `npm start`, and then topic names on the real file system.
-      - run: npm run test:interop -- quick/failover quick/topic-names
-        shell: bash
-  oldest-node:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 45
-    steps:
-      - uses: actions/checkout@v6
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@v6
-        with:
-          node-version: 20.19.0
-      - run: npm ci && npm run demo
-      - run: npm ci && npm test
-      - run: npm run test:integration

@@ -1,4 +1,5 @@
-# One `npm run verify` of one commit. It has a job for each area, because a job may take at most six hours.
+# One `npm run verify` of one commit, and the demo on other platforms. Each area has a job of its own, because a job
+# may take at most six hours.
 name: Verify
 on:
   workflow_call:
@@ -52,3 +53,22 @@ jobs:
       - run: sudo --preserve-env env "PATH=$PATH" npm run verify -- --area ${{ matrix.area }}
         env:
           BATONMQ_E2E_KUBERNETES: kind
+  platforms:
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-2025, macos-15, ubuntu-24.04-arm]
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ inputs.node }}
+      - run: npm ci
+      - run: npm run demo
+      # The demo and `npm start`, and then topic names on the real file system.
+      - run: npm run test:interop -- quick/failover quick/topic-names
+        shell: bash

@@ -1,41 +1,49 @@
 import { IMAGE_NODE_VERSION } from '../support/image-node.mjs';
+import { OLDEST_NODE_VERSION } from './node-versions.mjs';
 import { listSuites } from './suites.mjs';
 
 /** The packages that use the parts of Node.js that change between its versions: sockets, TLS, HTTP/2 and processes. */
 const PORTABILITY_PROJECTS = ['host', 'remoting', 'config', 'client', 'launcher', 'proxy-node'];
-
-/** Shell commands that install npm packages for one step, and put `node_modules/<bin>` on its PATH. */
-const installTools = (packages, bin) => [
-  `prefix=$(mktemp -d) && trap 'rm -rf "$prefix"' EXIT`,
-  `npm install --prefix "$prefix" --no-save --no-package-lock ${packages}`,
-  `export PATH="$prefix/node_modules/${bin}:$PATH"`,
-];
 
 const packaging = (name, command) => ({ name, area: 'packaging', command, mayRepeat: true });
 
 export const examples = packaging(
   'examples',
   [
-    ...installTools('bun@1.5.0 deno@2.9.6', '.bin'),
+    `prefix=$(mktemp -d) && trap 'rm -rf "$prefix"' EXIT`,
+    'npm install --prefix "$prefix" --no-save --no-package-lock bun@1.5.0 deno@2.9.6',
+    'export PATH="$prefix/node_modules/.bin:$PATH"',
     'bun --version && deno --version',
     'node --test tools/publishing/packed.test.mjs',
   ].join(' && '),
 );
 
-/** Runs the demo and some unit tests on a newer Node.js. Its version is exact, so that a run can be repeated. */
-const newerNode = (version) => ({
-  name: `Node.js ${Number.parseInt(version)}`,
+/** Runs the demo and the given test commands on one version of Node.js. */
+const portability = (node, tests) => ({
+  name: `Node.js ${Number.parseInt(node)}`,
   area: 'runtimes',
+  node,
   command: [
-    ...installTools(`--ignore-scripts node-linux-${process.arch}@${version}`, `node-linux-${process.arch}/bin`),
-    `node --version | grep -Fx v${version}`,
+    `node --version | grep -Fx v${node}`,
     'node packages/batonmq/dist/cli.js demo --failovers 1',
-    ...PORTABILITY_PROJECTS.map((name) => `(cd packages/${name} && npx jest --runInBand)`),
+    ...tests,
   ].join(' && '),
   mayRepeat: true,
 });
 
-export const node24 = newerNode(IMAGE_NODE_VERSION);
+const allPortabilitySpecs = PORTABILITY_PROJECTS.map((name) => `(cd packages/${name} && npx jest --runInBand)`);
+
+/** Has only the short specs, because CI runs the long and the integration tests on this version anyway. */
+export const imageNode = portability(IMAGE_NODE_VERSION, [
+  `npx jest --config jest.short.cjs ${PORTABILITY_PROJECTS.map((name) => `packages/${name}/`).join(' ')}`,
+]);
+
+const onOldestNode = (step) => ({
+  ...step,
+  name: `${step.name} on Node.js ${Number.parseInt(OLDEST_NODE_VERSION)}`,
+  area: 'runtimes',
+  node: OLDEST_NODE_VERSION,
+});
 
 const emulated = (emulator) => ({
   name: `demo under ${emulator}`,
@@ -44,34 +52,40 @@ const emulated = (emulator) => ({
   mayRepeat: true,
 });
 
+const workspace = (name, command) => ({ name, area: 'workspace', command });
+
+export const longTests = workspace('long tests', 'npm run test:long');
+
 /** These need a build, and are independent of each other. Longest first. */
 export const workspaceChecks = [
-  { name: 'long tests', area: 'workspace', command: 'npm run test:long' },
-  { name: 'lint', area: 'workspace', command: 'npm run lint' },
-  { name: 'integration tests', area: 'workspace', command: 'npm run test:integration' },
-  { name: 'types', area: 'workspace', command: 'npm run typecheck' },
+  workspace('integration tests', 'npm run test:integration'),
+  workspace('lint', 'npm run lint'),
+  workspace('types', 'npm run typecheck'),
+  workspace('tests of the tools', 'npm run test:tools'),
+  workspace('lint rules', 'node tools/lint/check-boundaries.mjs'),
+  workspace('same replay', 'node tools/ci/same-replay.mjs'),
 ];
-
-/** Must run alone: it writes source files that violate the rules. */
-export const lintRules = { name: 'lint rules', area: 'workspace', command: 'node tools/lint/check-boundaries.mjs' };
 
 /** The steps of `npm run verify`. @returns {import('./runner.mjs').Step[]} */
 export const listAllSteps = () => [
-  { name: 'tests', area: 'workspace', command: 'npm test' },
-  { name: 'demo', area: 'workspace', command: 'npm run demo' },
+  workspace('tests', 'npm test'),
+  workspace('demo', 'npm run demo'),
+  longTests,
   ...workspaceChecks,
   { name: 'search', area: 'search', command: 'npm run search', hungMinutes: 300 },
   packaging('release', 'node --test tools/publishing/rehearsal.test.mjs'),
   packaging('installation', 'node tools/publishing/alone.test.mjs'),
   examples,
   packaging('site', 'npm run docs:build'),
-  newerNode('22.24.0'),
-  node24,
-  newerNode('26.15.1'),
+  onOldestNode({ name: 'simulation', command: 'cd e2e/simulation && npx jest' }),
+  onOldestNode({ name: 'integration tests', command: 'npm test --workspace @batonmq/integration' }),
+  onOldestNode(listSuites().find(({ name }) => name === 'deployment/controller-mode')),
+  portability('22.24.0', allPortabilitySpecs),
+  imageNode,
+  portability('26.15.1', allPortabilitySpecs),
   emulated('wine'),
   emulated('qemu'),
   ...listSuites(),
-  lintRules,
 ];
 
 export const areasOf = (steps) => [...new Set(steps.map(({ area }) => area))].sort();

@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { areasOf, listAllSteps } from './checks.mjs';
+import { OLDEST_NODE_VERSION } from './node-versions.mjs';
 import { Passes } from './passes.mjs';
 import { stepsForSkipped } from './readme-commands.mjs';
 import { Runner } from './runner.mjs';
@@ -24,9 +25,19 @@ function temporaryFile(t) {
   return join(directory, 'file');
 }
 
-test('pull requests and releases verify every area, and call no other workflow', () => {
+test('a pull request runs .ci/run once, and nothing else', () => {
+  assert.deepEqual(workflow('pull-request').match(/(?<=- run: .* )\S+$/gm), ['.ci/run']);
+  assert.doesNotMatch(workflow('pull-request'), /matrix|workflows\//);
+});
+
+test('the oldest Node.js of the checks is the oldest that the workspace allows', () => {
+  const { engines } = JSON.parse(readFileSync('package.json', 'utf8'));
+  assert.equal(`${engines.node}.0`, `>=${OLDEST_NODE_VERSION}`);
+});
+
+test('nightly runs and releases verify every area, and call no other workflow', () => {
   assert.deepEqual(workflow('verify').match(/(?<=^ {10}- ).+/gm), areasOf(steps));
-  for (const name of ['pull-request', 'release']) {
+  for (const name of ['nightly', 'release']) {
     assert.deepEqual(workflow(name).match(/(?<=workflows\/)\S+/g), ['verify.yml']);
   }
 });

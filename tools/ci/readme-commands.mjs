@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { OLDEST_NODE_VERSION } from './node-versions.mjs';
 
 const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
 
@@ -16,28 +17,42 @@ export function stepsForSkipped(file) {
   });
 }
 
-/**
- * Installs and builds this clone, and runs the README's two commands as an ordinary user. The specs that skipped a test
- * for that user then run in this clone, with all tools.
- * @param {import('./runner.mjs').Runner} runner
- */
-export async function runReadmeCommands(runner) {
-  const commands = readFileSync('README.md', 'utf8').match(/^npm ci && .*/gm) ?? [];
+/** The README's two commands as one command line, which installs only once. */
+function readCommands() {
+  const commands = readFileSync('README.md', 'utf8').match(/(?<=^npm ci && )[^#\n]*/gm) ?? [];
   if (commands.length !== 2) {
     throw new Error(`expected two "npm ci && ..." lines in README.md, found ${commands.length}`);
   }
-  const directory = mkdtempSync(join(tmpdir(), 'readme-commands-'));
-  const cache = quoted(join(directory, 'npm-cache'));
-  const skipped = join(directory, 'skipped.jsonl');
-  writeFileSync(skipped, '');
+  return ['npm ci', ...commands].join(' && ');
+}
 
-  await runner.run({ name: 'build', command: `npm ci --cache ${cache} && npm run build` });
-  const asUser = `node tools/ci/ordinary-user.mjs --cache ${cache} --skipped ${quoted(skipped)}`;
-  for (const command of commands) {
-    await runner.run({ name: command, command: `${asUser} --command ${quoted(command)}` });
+/** The steps that check the README's commands. They share a temporary directory, and run in the order below. */
+export class ReadmeCommands {
+  #directory = mkdtempSync(join(tmpdir(), 'readme-commands-'));
+  #cache = quoted(join(this.#directory, 'npm-cache'));
+  #skipped = join(this.#directory, 'skipped.jsonl');
+
+  /** Installs and builds this clone, and fills the npm cache for the next step. */
+  build = { name: 'build', command: `npm ci --cache ${this.#cache} && npm run build` };
+
+  asUser = {
+    name: 'README commands',
+    node: OLDEST_NODE_VERSION,
+    command:
+      `node tools/ci/ordinary-user.mjs --cache ${this.#cache} --skipped ${quoted(this.#skipped)} ` +
+      `--command ${quoted(readCommands())}`,
+  };
+
+  constructor() {
+    writeFileSync(this.#skipped, '');
   }
-  for (const step of stepsForSkipped(skipped)) await runner.run(step);
-  // These tests do not use Jest, so their skips are not recorded. Some of them need git or bash.
-  await runner.run({ name: 'tests of the tools', command: 'node tools/support/run-tests.mjs' });
-  rmSync(directory, { recursive: true });
+
+  /** The specs that skipped a test for the ordinary user. They run again in this clone, with all tools. */
+  skippedSpecs() {
+    return stepsForSkipped(this.#skipped);
+  }
+
+  cleanUp() {
+    rmSync(this.#directory, { recursive: true });
+  }
 }

@@ -1,11 +1,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { installNode } from './node-versions.mjs';
 import { countTests } from './test-counts.mjs';
 
 /**
  * @typedef {object} Step
  * @property {string} name
  * @property {string} command a command line for bash
+ * @property {string} [node] the exact version of Node.js on the command's PATH; by default, the PATH is unchanged
  * @property {string} [area] selects the step in `npm run verify -- --area`
  * @property {boolean} [mayRepeat] whether a failure is repeated once, because the step uses real processes and networks
  * @property {number} [hungMinutes] an attempt that takes longer is stopped, and has failed
@@ -40,11 +42,11 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
  * Runs a command in bash until it ends or `stop` aborts. Prints the output at the end, so that concurrent steps do not
  * interleave.
  */
-async function attempt({ name, command }, stop) {
-  console.log(`=== ${name}: started`);
+async function attempt({ name, command, node }, stop) {
+  console.log(`=== ${name}: started${node === undefined ? '' : ` on Node.js ${node}`}`);
   const startMs = performance.now();
   const child = spawn('bash', ['-o', 'pipefail', '-c', command], {
-    env,
+    env: node === undefined ? env : { ...env, PATH: `${installNode(node)}:${process.env.PATH}` },
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });

@@ -1,4 +1,4 @@
-// `npm test`: runs its three parts, also after one has failed, and ends with one line of totals.
+// `npm test`: runs the packages' short specs and the smoke tests side by side, and ends with one line of totals.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
@@ -8,28 +8,31 @@ import { countTests } from './test-counts.mjs';
 optionsOf(import.meta.url, {});
 
 const jest = createRequire(import.meta.url).resolve('jest/bin/jest');
-/** The arguments of Node.js. npm names its own script in `npm_execpath`, which needs no shell on Windows. */
-const PARTS = {
-  packages: [jest, '--config', 'jest.short.cjs'],
-  tools: ['tools/support/run-tests.mjs'],
-  'smoke tests': [process.env.npm_execpath, 'test', '--silent', '--workspace', '@batonmq/e2e'],
-};
 
-let output = '';
-const failedParts = [];
-for (const [name, args] of Object.entries(PARTS)) {
+/** Runs Node.js with `args`. @param {(text: string) => void} [onOutput] receives the output as it arrives */
+async function runPart(name, args, onOutput) {
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+  let output = '';
   for (const stream of [child.stdout, child.stderr]) {
     stream.setEncoding('utf8').on('data', (text) => {
       output += text;
-      process.stdout.write(text);
+      onOutput?.(text);
     });
   }
   const [code] = await once(child, 'close');
-  if (code !== 0) failedParts.push(name);
+  return { name, output, ok: code === 0 };
 }
 
-const { passed, failed, skipped } = countTests(output);
+const [packages, smokeTests] = await Promise.all([
+  runPart('packages', [jest, '--config', 'jest.short.cjs'], (text) => process.stdout.write(text)),
+  // npm names its own script in `npm_execpath`, which needs no shell on Windows.
+  runPart('smoke tests', [process.env.npm_execpath, 'test', '--silent', '--workspace', '@batonmq/e2e']),
+]);
+// This output was held back, so that the two reports do not interleave.
+process.stdout.write(`\n${smokeTests.output}`);
+
+const failedParts = [packages, smokeTests].filter(({ ok }) => !ok).map(({ name }) => name);
+const { passed, failed, skipped } = countTests(packages.output + smokeTests.output);
 // A spec that cannot be loaded fails its part without a failed test.
 const verdict = failedParts.length === 0 ? 'OK' : `FAILED (${failedParts.join(', ')})`;
 console.log(

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { areasOf, lintRules, listAllSteps } from './checks.mjs';
+import { areasOf, listAllSteps } from './checks.mjs';
 import { Passes } from './passes.mjs';
 import { Runner, runSteps } from './runner.mjs';
 
@@ -45,9 +45,7 @@ const runner = new Runner();
 async function run(step) {
   if (await runner.run(step)) passes.add(step);
 }
-const concurrent = pending.filter((step) => step !== lintRules);
-await runSteps(concurrent, Number(values.jobs), run);
-if (pending.includes(lintRules)) await run(lintRules);
+await runSteps(pending, Number(values.jobs), run);
 
 console.log(`\n${passes.report(all)}`);
 runner.finish();

@@ -37,7 +37,8 @@ const on: AccessInterceptorOptions = {
 
 function remark(request: RemotingCommand, options: Partial<AccessInterceptorOptions> = {}): string | undefined {
   const response = new AccessInterceptor(host, directory, { ...on, ...options }).check(request, peer) as
-    Response | undefined;
+    | Response
+    | undefined;
   if (response !== undefined) expect(response.code).toBe(16);
   return response?.remark;
 }

@@ -8,7 +8,11 @@ import { BatonError } from '@batonmq/host';
  * - CONFIG_FORBIDDEN: the key cannot be changed at runtime.
  */
 export type ConfigErrorCode =
-  'CONFIG_NOT_FOUND' | 'CONFIG_UNREADABLE' | 'CONFIG_BAD_VALUE' | 'CONFIG_INVALID' | 'CONFIG_FORBIDDEN';
+  | 'CONFIG_NOT_FOUND'
+  | 'CONFIG_UNREADABLE'
+  | 'CONFIG_BAD_VALUE'
+  | 'CONFIG_INVALID'
+  | 'CONFIG_FORBIDDEN';
 
 /** Structured context of a {@link ConfigError}. */
 export interface ConfigErrorDetails {

@@ -8,7 +8,11 @@ import { BatonError } from '@batonmq/host';
  * - PEERS_CHANGED: the list of peers was edited, and no longer names a majority of the stored voters.
  */
 export type ControllerErrorCode =
-  'COMMAND_UNSUPPORTED' | 'SNAPSHOT_UNREADABLE' | 'STORE_DAMAGED' | 'OTHER_HISTORY' | 'PEERS_CHANGED';
+  | 'COMMAND_UNSUPPORTED'
+  | 'SNAPSHOT_UNREADABLE'
+  | 'STORE_DAMAGED'
+  | 'OTHER_HISTORY'
+  | 'PEERS_CHANGED';
 
 /** The error type of this package. Branch on `code`. */
 export class ControllerError extends BatonError<ControllerErrorCode> {}

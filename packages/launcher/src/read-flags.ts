@@ -33,7 +33,8 @@ export interface OwnFlags {
 
 /** The parsed flags, or the exit code after printing help (0) or a usage error (1). */
 export type FlagsOutcome =
-  { readonly kind: 'run'; readonly flags: Flags } | { readonly kind: 'exit'; readonly code: number };
+  | { readonly kind: 'run'; readonly flags: Flags }
+  | { readonly kind: 'exit'; readonly code: number };
 
 /**
  * Parses the command line. Prints help and usage errors, but does not exit.

@@ -35,7 +35,14 @@ import {
  * - `client`: a client, on its connection to a broker. A proxy relays it to the client.
  */
 export type ServedBy =
-  'master' | 'replica' | 'broker' | 'all-brokers' | 'namesrv' | 'controller' | 'container' | 'client';
+  | 'master'
+  | 'replica'
+  | 'broker'
+  | 'all-brokers'
+  | 'namesrv'
+  | 'controller'
+  | 'container'
+  | 'client';
 
 /**
  * Whether a request may be sent again after an attempt with an unknown outcome.

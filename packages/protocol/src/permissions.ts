@@ -30,7 +30,9 @@ export interface RequiredPermission<Source extends string = string> {
 
 /** All of the listed permissions; or `authenticated`: any known user; or `super`: super users only. */
 export type RequiredPermissions<Source extends string = string> =
-  readonly RequiredPermission<Source>[] | 'authenticated' | 'super';
+  | readonly RequiredPermission<Source>[]
+  | 'authenticated'
+  | 'super';
 
 type PathTo<T> = T extends string
   ? ''

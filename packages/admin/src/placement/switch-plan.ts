@@ -9,7 +9,8 @@ import { planDrain, planSpread, type PlacedGroup, type PlacedReplica, type Switc
 
 /** `drain`: no master stays on the machine (a `machineName`, or the host of an address) or in the zone. */
 export type SwitchGoal =
-  { readonly kind: 'drain'; readonly domain: keyof Place; readonly name: string } | { readonly kind: 'spread' };
+  | { readonly kind: 'drain'; readonly domain: keyof Place; readonly name: string }
+  | { readonly kind: 'spread' };
 
 type Apis = Pick<AdminApis, 'brokers' | 'controllers'> & { clusterInfo(): Promise<ClusterInfo> };
 

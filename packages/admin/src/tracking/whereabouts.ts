@@ -1,6 +1,13 @@
 /** Where a message is, for one consumer group. `cancelled`: it will never enter its topic. */
 export type MessageState =
-  'not-due' | 'waiting' | 'consumed' | 'filtered' | 'retried' | 'dead-lettered' | 'cancelled' | 'unknown';
+  | 'not-due'
+  | 'waiting'
+  | 'consumed'
+  | 'filtered'
+  | 'retried'
+  | 'dead-lettered'
+  | 'cancelled'
+  | 'unknown';
 
 /** Each reason, with the state that follows from it and its explanation. */
 const REASONS = {

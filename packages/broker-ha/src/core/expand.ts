@@ -14,7 +14,14 @@ export interface JoinFacts {
 }
 
 export type JoinVerdict =
-  'join' | 'not-connected' | 'learner' | 'late' | 'no-report' | 'old-epoch' | 'behind' | 'tried-just-now';
+  | 'join'
+  | 'not-connected'
+  | 'learner'
+  | 'late'
+  | 'no-report'
+  | 'old-epoch'
+  | 'behind'
+  | 'tried-just-now';
 
 /** Maximum lag of a joining replica; sends wait for its acks as soon as it starts joining. */
 export const JOIN_LAG_MS = 500;

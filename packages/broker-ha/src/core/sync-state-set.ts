@@ -56,7 +56,9 @@ export interface RecordedSet {
  * required until a poll shows a newer set, or still shows the old one after `LOST_PROPOSAL_MS`.
  */
 export type ProposalOutcome =
-  ({ readonly kind: 'accepted' } & RecordedSet) | { readonly kind: 'rejected' } | { readonly kind: 'unknown' };
+  | ({ readonly kind: 'accepted' } & RecordedSet)
+  | { readonly kind: 'rejected' }
+  | { readonly kind: 'unknown' };
 
 /**
  * A joining replica's acks are required immediately. It is proposed on reaching `point`, the confirm offset at that

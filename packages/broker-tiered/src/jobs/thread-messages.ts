@@ -19,7 +19,8 @@ export interface JobRequest {
 
 /** A cloned error would lose its code. */
 export type JobResponse = { readonly id: number } & (
-  { readonly output: Payload } | { readonly error: { readonly code: string | undefined; readonly message: string } }
+  | { readonly output: Payload }
+  | { readonly error: { readonly code: string | undefined; readonly message: string } }
 );
 
 /** The id of the response that tells whether the object store has been opened. */

@@ -40,4 +40,10 @@ export type Effect =
  * - no-quorum: no majority of the resulting voters is reachable.
  */
 export type ChangeRejection =
-  'not-leader' | 'transferring' | 'not-ready' | 'in-progress' | 'not-caught-up' | 'no-voters' | 'no-quorum';
+  | 'not-leader'
+  | 'transferring'
+  | 'not-ready'
+  | 'in-progress'
+  | 'not-caught-up'
+  | 'no-voters'
+  | 'no-quorum';

@@ -38,7 +38,8 @@ export class CompactionCheckpoint {
   private damaged = new Set<string>();
   /** Becomes `synced` once the files are synced and the log is durable up to `logEnd`. */
   private next:
-    { readonly logEnd: number; readonly offsets: Offsets; readonly counts: Offsets; isSynced: boolean } | undefined;
+    | { readonly logEnd: number; readonly offsets: Offsets; readonly counts: Offsets; isSynced: boolean }
+    | undefined;
   private isChanged = false;
   /** Set during `batch`. */
   private batched: { needsWrite: boolean } | undefined;

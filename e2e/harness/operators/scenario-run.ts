@@ -133,11 +133,13 @@ export class ScenarioRun {
     await until(`a response of ${replica}`, () => this.admin.brokers.config(broker.address));
   }
 
+  // oxlint-disable-next-line no-unused-private-class-members -- perform calls it by a computed name
   private async start(replica: Replica): Promise<void> {
     await this.launch(replica);
     await this.untilInSync(replica);
   }
 
+  // oxlint-disable-next-line no-unused-private-class-members -- perform calls it by a computed name
   private async stop(replica: Replica): Promise<void> {
     this.running.delete(replica);
     await this.brokers.get(replica)?.kill('SIGTERM');

@@ -67,7 +67,6 @@ export class Fixture {
   private constructor(
     readonly store: MessageStore,
     readonly root: string,
-    private readonly locks: { release(): Promise<void> }[],
   ) {}
 
   static async open(
@@ -90,7 +89,7 @@ export class Fixture {
       endOfTick: (task) => host.timers.endOfTick(() => !dead && task()),
     };
     const store = new MessageStore({ ...host, files, timers }, testOptions(root, more));
-    const fixture = new Fixture(store, root, locks);
+    const fixture = new Fixture(store, root);
     fixture.kill = async () => {
       dead = true;
       for (const lock of locks) await lock.release();

@@ -67,6 +67,7 @@ export class FakeBroker {
     });
   }
 
+  // oxlint-disable-next-line no-unused-private-class-members -- it is called through atAddress
   private readonly epochCache = () => {
     const { brokerId, brokerName, serves, epoch, maxOffset } = this;
     const epochList = [{ epoch, startOffset: 0, endOffset: maxOffset }];

@@ -16,6 +16,7 @@ const keyOf = <K>(slot: K): K => (slot instanceof Alias ? (slot.key as K) : slot
 class Slots<K> {
   /** Null for a deleted key. */
   private readonly aliases = new Map<K, Alias<K> | null>();
+  // oxlint-disable-next-line no-unused-private-class-members -- a static method reads it
   private deletedCount = 0;
 
   find(key: K): K {

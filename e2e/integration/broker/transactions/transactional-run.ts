@@ -154,7 +154,7 @@ export async function runTransactions(seed: number, end: 'kill' | 'crash' | 'par
     await cluster.until('the group is complete', 60_000, () => cluster.isComplete());
   }
   sending = false;
-  const store = () => (cluster.master?.service as Broker).store;
+  const store = () => (cluster.master!.service as Broker).store;
   const unsettled = (): number => {
     const offsets = cluster.master?.service?.core.offsets;
     return store().maxOffsetInQueue(HALF_TOPIC, 0) - (offsets?.query(HALF_TOPIC, 'CID_RMQ_SYS_TRANS', 0) ?? 0);
@@ -250,7 +250,7 @@ export async function runTooFewReplicas(): Promise<string[]> {
     void transactionProducer.heartbeat();
     await cluster.world.run(500);
   }
-  return bodiesOf((cluster.master?.service as Broker).store);
+  return bodiesOf((cluster.master!.service as Broker).store);
 }
 
 /**

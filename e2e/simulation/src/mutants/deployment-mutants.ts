@@ -34,7 +34,7 @@ interface Snapshots {
   readonly file: { removeBlocking(): void };
 }
 
-const rolesOf = ({ replication }: Broker): Roles => (replication?.['parts'] as unknown as { roles: Roles }).roles;
+const rolesOf = ({ replication }: Broker): Roles => (replication!['parts'] as unknown as { roles: Roles }).roles;
 
 function inMasterships(broker: Broker, mutate: (mastership: Mastership) => void): void {
   const { deps } = rolesOf(broker);

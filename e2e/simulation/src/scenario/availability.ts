@@ -37,7 +37,7 @@ export class Availability {
     const { environment } = this;
     const { cluster } = environment;
     await this.prepare();
-    const { config } = (cluster.master?.service as Broker).core;
+    const { config } = (cluster.master!.service as Broker).core;
     const limitMs = serviceLimitMs(fault, environment.timeouts);
     const epochBefore = cluster.master?.service?.role.epoch;
     inject();

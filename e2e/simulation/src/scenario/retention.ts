@@ -20,7 +20,7 @@ const ATTEMPT_MS = 1000;
  */
 export async function sealLog(environment: Environment, admin: WireClient): Promise<number> {
   const { cluster } = environment;
-  const { log } = (cluster.master?.service as Broker).store;
+  const { log } = (cluster.master!.service as Broker).store;
   await expectOkAfterFaults(() => admin.createTopic(FILLER_TOPIC));
   const end = log.maxOffset();
   const inLastFile = end % log.fileSize;

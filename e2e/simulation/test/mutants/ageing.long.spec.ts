@@ -27,7 +27,7 @@ it('offsets pass 2^31 or 2^32, days go by, and an empty replica takes over', asy
   });
   expect(violations).toEqual([]);
 
-  const { store } = cluster?.master?.service as Broker;
+  const { store } = cluster!.master!.service as Broker;
   const offsets = [store.log.minOffset(), ...['sends', TIMER_TOPIC].map((topic) => store.maxOffsetInQueue(topic, 0))];
   for (const offset of offsets) {
     expect(offset).toBeGreaterThan(2 ** 31);

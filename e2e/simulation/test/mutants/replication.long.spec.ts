@@ -69,7 +69,7 @@ const mutants: readonly Mutant[] = [
     script: underLoad(1200, at(400, { kind: 'impersonate', ms: 300 }), at(650, kill('master'))),
     mutate: inBrokers(({ replication }) => {
       const { authenticator } = (
-        replication?.['parts'] as unknown as { server: { authenticator: ReplicaAuthenticator } }
+        replication!['parts'] as unknown as { server: { authenticator: ReplicaAuthenticator } }
       ).server;
       authenticator.check = async (link) => authenticator.accept(link);
     }),
@@ -87,7 +87,7 @@ const mutants: readonly Mutant[] = [
       cluster: { brokers: 3 },
     },
     mutate: inBrokers(({ replication }) => {
-      const { deps } = (replication?.['parts'] as unknown as { roles: { deps: RoleChangerInternals } }).roles;
+      const { deps } = (replication!['parts'] as unknown as { roles: { deps: RoleChangerInternals } }).roles;
       const { createMastership } = deps;
       deps.createMastership = (scope) => {
         const mastership = createMastership(scope);

@@ -72,7 +72,7 @@ export class NameServerRegistration {
     private readonly client: RemotingClient,
     private readonly options: RegistrationOptions,
     private readonly role: BrokerRole,
-    private readonly topics: TopicTable,
+    topics: TopicTable,
     /** Called on a slave with the master's addresses from the registration response. */
     private readonly onMaster: (haServerAddr: string, masterAddr: string | undefined) => void,
   ) {

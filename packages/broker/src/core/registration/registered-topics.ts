@@ -128,6 +128,7 @@ export class RegisteredTopics {
     return { readQueueNums, writeQueueNums, perm: this.permOf(topic), topicSysFlag };
   }
 
+  // oxlint-disable-next-line no-unused-private-class-members -- a generator function with a bound `this` calls it
   private row(topic: TopicConfig): string {
     return JSON.stringify({ ...topic, perm: this.permOf(topic) });
   }

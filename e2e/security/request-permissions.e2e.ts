@@ -165,19 +165,19 @@ it(
 With \`authenticationEnabled\` and \`authorizationEnabled\`. Every request needs a valid signature. An empty cell means that the
 service does not handle the request. See [the permission definitions](access-control.md#what-each-request-needs).
 
-<!-- prettier-ignore-start -->
+<!-- oxfmt-ignore-start -->
 | ${services.map(([service]) => service).join(' | ')} | requests |
 |${' --- |'.repeat(1 + services.length)}
 ${rows.join('\n')}
-<!-- prettier-ignore-end -->
+<!-- oxfmt-ignore-end -->
 
 ## Calls of 5.x clients
 
-<!-- prettier-ignore-start -->
+<!-- oxfmt-ignore-start -->
 | call | minimum permissions |
 | --- | --- |
 ${calls.join('\n')}
-<!-- prettier-ignore-end -->
+<!-- oxfmt-ignore-end -->
 `;
     if (process.env['REWRITE'] === '1') writeFileSync(PAGE, page);
     expect(readFileSync(PAGE, 'utf8')).toBe(page);

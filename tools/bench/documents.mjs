@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { cpus, totalmem } from 'node:os';
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
+import { formatted } from '../support/formatted.mjs';
 
 export const ROOT = join(import.meta.dirname, '..', '..');
 export const DOCS = join(ROOT, 'docs');
@@ -28,9 +28,6 @@ export function withSection(page, name, text) {
   if (from < 0 || to < from) throw new Error(`expected ${open} and ${close} in the page`);
   return `${page.slice(0, from)}${open}\n\n${text}\n\n${page.slice(to)}`;
 }
-
-export const formatted = async (filepath, text) =>
-  format(text, { ...(await resolveConfig(join(DOCS, 'benchmarks.md'))), filepath });
 
 const writeFormatted = async (path, text) => writeFileSync(path, await formatted(path, text));
 

@@ -6,8 +6,8 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { format, resolveConfig } from 'prettier';
 import { PLACE } from '../build/old-build.mjs';
+import { formatted } from '../support/formatted.mjs';
 import { optionsOf } from '../support/options.mjs';
 import { LiteTopicBench } from './lite-topics/measure.mjs';
 import { plot, tables } from './lite-topics/report.mjs';
@@ -38,7 +38,7 @@ const readResults = () => (existsSync(pathOf(RESULTS)) ? JSON.parse(read(RESULTS
 
 async function writeFormatted(name, text) {
   const filepath = pathOf(name);
-  writeFileSync(filepath, await format(text, { ...(await resolveConfig(filepath)), filepath }));
+  writeFileSync(filepath, await formatted(filepath, text));
 }
 
 mkdirSync(PLACE, { recursive: true });

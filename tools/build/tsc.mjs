@@ -1,6 +1,6 @@
 // Compiles with TypeScript 7: node tools/build/tsc.mjs build|typecheck [project directories...]
-// Without directories it compiles all workspaces in one process. (`tsc` on the PATH is TypeScript 6, which ESLint and
-// Nx need.)
+// Without directories it compiles all workspaces in one process. (`tsc` on the PATH is TypeScript 6, whose API Nx
+// and the lint tools need.)
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { entryPoints, makeExportsPlain } from './plain-exports.mjs';

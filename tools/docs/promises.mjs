@@ -4,7 +4,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { format, resolveConfig } from 'prettier';
+import { formatted } from '../support/formatted.mjs';
 import { sourceFiles } from '../support/source-files.mjs';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
@@ -70,8 +70,7 @@ export async function withTests(path, tests) {
     ROW,
     (_, name, sentence) => `| ${name} | ${sentence} | ${linksTo(tests.get(name) ?? [], path)} |`,
   );
-  const options = await resolveConfig(`${ROOT}/${path}`);
-  return format(page, { ...options, parser: 'markdown' });
+  return formatted(path, page);
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

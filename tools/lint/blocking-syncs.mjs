@@ -52,9 +52,9 @@ export const noBlockingSync = {
     const { sourceCode } = context;
     const file = context.filename.replaceAll('\\', '/').split('/packages/').at(-1);
     const allowed = Object.values(ALLOWED).flatMap((files) => files[file] ?? []);
+    // oxlint gives our rules no types, so a `Files` is recognized by its name.
     const isFilesReplace = (callee) =>
-      callee.property?.name === 'replace' &&
-      /Files$/.test(sourceCode.parserServices.getTypeAtLocation(callee).symbol?.parent?.name ?? '');
+      callee.property?.name === 'replace' && /files!?$/i.test(sourceCode.getText(callee.object));
     return {
       CallExpression(node) {
         const { callee } = node;

@@ -1,21 +1,55 @@
-// ESLint over the workspace, or over the files that are named: node tools/lint/lint.mjs [--fix] [files...]
-// Uses one process, which is four times faster than one per project. The boundary rules read Nx's cached project graph,
-// so it is refreshed first.
-import { spawnSync } from 'node:child_process';
-import { createRequire } from 'node:module';
-import { fileURLToPath } from 'node:url';
+// Lints the workspace, or the files and directories that are named: node tools/lint/lint.mjs [--fix] [paths...]
+// Unused exports, import cycles and the public API depend on other packages, so they are checked only without paths.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join, relative } from 'node:path';
+import { parseArgs } from 'node:util';
 
-const require = createRequire(import.meta.url);
-const root = fileURLToPath(new URL('../..', import.meta.url));
-const node = (args, stdio, variables = {}) => {
-  const env = { NX_DAEMON: 'false', NX_ISOLATE_PLUGINS: 'false', ...process.env, ...variables };
-  return spawnSync(process.execPath, args, { cwd: root, stdio, env }).status ?? 1;
-};
+const ROOT = join(import.meta.dirname, '../..');
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { fix: { type: 'boolean' } } });
+const paths = positionals.map((path) => relative(ROOT, path) || '.');
 
-const graph = node(['tools/build/nx.mjs', 'show', 'projects'], ['ignore', 'ignore', 'inherit']);
-const eslint = require.resolve('eslint/package.json').replace('package.json', 'bin/eslint.js');
-const args = process.argv.slice(2);
-const hasFiles = args.some((arg) => !arg.startsWith('--'));
-// The types of the whole workspace need about 2 GB, which is the default heap limit on a small machine.
-const lintAll = () => node(['--max-old-space-size=3072', eslint, ...args, '.'], 'inherit', { BATONMQ_LINT_ALL: '1' });
-process.exitCode = graph || (hasFiles ? node([eslint, ...args], 'inherit') : lintAll());
+// A command is a list of arguments for Node.js, because the links in node_modules/.bin need a shell on Windows.
+const oxfmt = ['node_modules/oxfmt/bin/oxfmt', ...paths];
+const oxlint = ['node_modules/oxlint/bin/oxlint', '--config=oxlint.config.mjs', '--format=unix', ...paths];
+/** The boundary rule reads Nx's cached project graph, and is skipped without one. In a task of Nx, it is up to date. */
+const refreshGraph = process.env.NX_TASK_TARGET_PROJECT ? [] : [['tools/build/nx.mjs', 'show', 'projects']];
+
+/** Returns the parts, which run concurrently. The commands of one part run in sequence. */
+function selectParts() {
+  // Formatting can make braces necessary, and the braces that a fix adds need formatting.
+  if (values.fix) return { fixes: [oxfmt, ...refreshGraph, [...oxlint, '--fix'], oxfmt] };
+  const local = {
+    rules: [...refreshGraph, oxlint],
+    formatting: [[...oxfmt, '--check']],
+    dependencies: [['tools/lint/dependencies.mjs', ...paths]],
+  };
+  if (paths.length > 0) return local;
+  return {
+    ...local,
+    'unused code and import cycles': [['node_modules/knip/bin/knip.js', '--no-progress']],
+    'public API': [['tools/build/tsc.mjs', 'build'], ['tools/lint/api-report.mjs']],
+  };
+}
+
+/** Collects the output of a command, so that it does not mix with that of other parts. */
+async function run(command) {
+  const child = spawn(process.execPath, command, { cwd: ROOT, stdio: ['ignore', 'pipe', 'pipe'] });
+  const chunks = [];
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => chunks.push(chunk));
+  const [code] = await once(child, 'close');
+  return { code, output: Buffer.concat(chunks).toString() };
+}
+
+async function runPart([name, commands]) {
+  for (const command of commands) {
+    const { code, output } = await run(command);
+    if (code === 0) continue;
+    console.log(`FAILED: ${name}\n${output}`);
+    process.exitCode = 1;
+    return;
+  }
+  console.log(`ok: ${name}`);
+}
+
+await Promise.all(Object.entries(selectParts()).map(runPart));

@@ -1,5 +1,4 @@
-// The lint rules for "one statement, one step". They reject constructs whose only use is to fit more on a line.
-import stylistic from '@stylistic/eslint-plugin';
+// The lint rule for "one statement, one step". It rejects constructs whose only use is to fit more on a line.
 
 /** Whether the value of the expression is discarded: it is a statement, or a step in the header of a `for` loop. */
 function isStep(node) {
@@ -23,7 +22,7 @@ function isSwap({ left, right }, sourceCode) {
   return left.elements.some((target, index) => values.slice(index + 1).some((value) => value.includes(textOf(target))));
 }
 
-const oneStep = {
+export const oneStep = {
   create(context) {
     const report = (node, message) => context.report({ node, message });
     return {
@@ -44,22 +43,5 @@ const oneStep = {
         if (node.parent.type !== 'ForStatement') report(node, 'Use statements instead of the comma operator.');
       },
     };
-  },
-};
-
-/** @type {import('eslint').Linter.Config} */
-export const plainCode = {
-  files: ['**/*.{ts,tsx,mjs}'],
-  ignores: ['**/*.gen.ts'],
-  plugins: { plain: { rules: { 'one-step': oneStep } }, '@stylistic': stylistic },
-  rules: {
-    'plain/one-step': 'error',
-    'one-var': ['error', 'never'],
-    curly: ['error', 'multi-line', 'consistent'],
-    // Prettier wraps code, but neither comments nor literals. A literal cannot always be split.
-    '@stylistic/max-len': [
-      'error',
-      { code: 120, ignoreStrings: true, ignoreTemplateLiterals: true, ignoreRegExpLiterals: true, ignoreUrls: true },
-    ],
   },
 };

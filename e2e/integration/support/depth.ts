@@ -1,2 +1,2 @@
-// eslint-disable-next-line @nx/enforce-module-boundaries -- test code is shared but not published
+// oxlint-disable-next-line @nx/enforce-module-boundaries -- test code is shared but not published
 export * from '../../../packages/testing/test/depth';

@@ -26,7 +26,7 @@ const inChinese = (row: string): string =>
 /** Compares the table at the end of a page with these rows, or replaces it if REWRITE is 1. */
 function checkTable(page: string, head: string, rows: readonly string[]): void {
   const path = join(DOCS, page);
-  const table = `${START}<!-- prettier-ignore-start -->\n${head}\n|${' --- |'.repeat(3)}\n${rows.join('\n')}\n<!-- prettier-ignore-end -->\n`;
+  const table = `${START}<!-- oxfmt-ignore-start -->\n${head}\n|${' --- |'.repeat(3)}\n${rows.join('\n')}\n<!-- oxfmt-ignore-end -->\n`;
   const written = readFileSync(path, 'utf8');
   const current = `${written.slice(0, written.indexOf(START))}${table}`;
   if (process.env['REWRITE'] === '1') writeFileSync(path, current);

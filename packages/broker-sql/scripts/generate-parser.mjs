@@ -8,7 +8,6 @@ const at = (path) => fileURLToPath(new URL(`../${path}`, import.meta.url));
 const grammar = readFileSync(at('src/syntax/sql.peggy'), 'utf8');
 const parser = peggy.generate(grammar, { output: 'source', format: 'es', grammarSource: 'sql.peggy' });
 const text = `// Made from sql.peggy by scripts/generate-parser.mjs (npm run generate). Not for editing.
-/* eslint-disable */
 // @ts-nocheck
 ${parser.replace(/^(\/\/.*\n|\s*\n)+/, '').trim()}
 `;

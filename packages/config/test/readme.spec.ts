@@ -6,8 +6,8 @@ import { configTable } from '../src/config-table';
 import { readBroker } from './readme-example';
 
 const path = join(__dirname, '..', 'README.md');
-const START = '<!-- Tables: written by npm run tables -->\n\n<!-- prettier-ignore-start -->\n';
-const END = '\n<!-- prettier-ignore-end -->\n';
+const START = '<!-- Tables: written by npm run tables -->\n\n<!-- oxfmt-ignore-start -->\n';
+const END = '\n<!-- oxfmt-ignore-end -->\n';
 
 const tables = (
   [

@@ -1,5 +1,5 @@
 /** The BatonMQ release, such as `0.1.0`. All packages have the same version. */
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- the manifest is outside the compiler's root
+// oxlint-disable-next-line typescript/no-require-imports -- the manifest is outside the compiler's root
 export const RELEASE = (require('../package.json') as { version: string }).version;
 
 /**

@@ -48,7 +48,7 @@ function declare(name, one) {
 }
 
 const text = `// Made from messaging.proto and values.proto by scripts/generate-proto.mjs (npm run generate). Not for editing.
-// prettier-ignore
+// oxfmt-ignore
 export const messagingDescriptor = ${JSON.stringify(descriptor)};
 
 /** Decoded as an object; a number is also accepted for encoding. */

@@ -51,9 +51,9 @@ import { EndTransaction } from './transaction/end-transaction';
 import { OrphanedTransactions } from './transaction/orphaned-transactions';
 import { TransactionProducers } from './transaction/transaction-producers';
 
-// eslint-disable-next-line @typescript-eslint/no-explicit-any -- each call has its own request
+// oxlint-disable-next-line typescript/no-explicit-any -- each call has its own request
 type UnaryHandler = (request: any, call: Call) => Promise<object>;
-// eslint-disable-next-line @typescript-eslint/no-explicit-any
+// oxlint-disable-next-line typescript/no-explicit-any
 type StreamingHandler = (request: any, call: Call, write: (element: object) => void) => Promise<void>;
 
 /** Per broker connection. More than all admitted calls can cause together, so that their memory decides. */

@@ -9,7 +9,7 @@ const at = (path) => fileURLToPath(new URL(`../${path}`, import.meta.url));
 const pbjs = createRequire(import.meta.url).resolve('protobufjs-cli/bin/pbjs');
 const json = execFileSync(process.execPath, [pbjs, '-t', 'json', at('src/proto/raft.proto')], { encoding: 'utf8' });
 const text = `// Made from raft.proto by scripts/generate-proto.mjs (npm run generate). Not for editing.
-// prettier-ignore
+// oxfmt-ignore
 export const raftDescriptor = ${json.trim()};
 `;
 writeFileSync(at('src/proto/raft.gen.ts'), text);

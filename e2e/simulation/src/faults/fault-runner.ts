@@ -101,7 +101,7 @@ export class FaultRunner {
     };
     for (const node of this.cluster.brokers) {
       const watch = ({ store }: Broker): void =>
-        // eslint-disable-next-line no-restricted-syntax -- times a fault, and keeps no state
+        // oxlint-disable-next-line batonmq/no-own-recovery -- times a fault, and keeps no state
         void store.onTruncate(() => {
           if (isArmed) this.later(afterMs, () => restart(node));
           isArmed = false;

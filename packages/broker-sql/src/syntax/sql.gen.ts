@@ -1,5 +1,4 @@
 // Made from sql.peggy by scripts/generate-parser.mjs (npm run generate). Not for editing.
-/* eslint-disable */
 // @ts-nocheck
 const chain = (first, rest) => rest.reduce((left, build) => build(left), first);
   const join = (kind, first, rest) => (rest.length === 0 ? first : { kind, at: first.at, parts: [first, ...rest] });

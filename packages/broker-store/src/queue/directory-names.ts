@@ -8,7 +8,7 @@ export interface NameRules {
   readonly hasWindowsNames: boolean;
 }
 
-// eslint-disable-next-line no-control-regex -- Windows forbids control characters
+// oxlint-disable-next-line no-control-regex -- Windows forbids control characters
 const FORBIDDEN = /[<>:"\\|?*\0-\x1f]|[. ]$/g;
 const DEVICE = /^(?:con|prn|aux|nul|com[1-9]|lpt[1-9])(?:\.|$)/i;
 /** As in Cygwin, a forbidden character is moved to this range of private characters, so the name gets no longer. */

@@ -11,6 +11,6 @@ export function lockStore(files: Pick<Files, 'lock'>, path: string): Promise<Fil
 
 /** Loaded by a name that bundlers do not follow, because a simulated store also runs in a browser. */
 function loadLevelDb(name = 'classic-level'): unknown {
-  // eslint-disable-next-line @typescript-eslint/no-require-imports, no-restricted-syntax -- only the Host uses it
+  // oxlint-disable-next-line typescript/no-require-imports, batonmq/no-host-bypass -- only the Host uses it
   return require(name);
 }

@@ -69,7 +69,7 @@ async function open(level: LevelDb, directory: string, path: string): Promise<Da
 
 /** Loaded lazily, and by a name that bundlers do not follow: clients never lock files and need no native module. */
 function loadPeer(name = 'classic-level'): unknown {
-  // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() would start Node's other module loader
+  // oxlint-disable-next-line typescript/no-require-imports -- import() would start Node's other module loader
   return require(name);
 }
 

@@ -43,7 +43,7 @@ export function certificateExpiryMs(pem: string): number | undefined {
  */
 export function selfSigned({ privateKey, publicKey } = newKeyPair(), days = 3650): TlsServerOptions {
   // Loaded lazily: most processes never need the ASN.1 library.
-  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  // oxlint-disable-next-line typescript/no-require-imports
   const { signCertificate } = require('./sign-certificate') as typeof import('./sign-certificate');
   return {
     cert: signCertificate(privateKey, publicKey, days),

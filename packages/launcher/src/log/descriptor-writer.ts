@@ -110,7 +110,7 @@ export class DescriptorWriter {
 function writeWithoutWaiting(descriptor: number, bytes: Buffer): number {
   if (descriptor !== 2 || process.platform === 'win32') return writeSync(descriptor, bytes);
   const { _handle: handle } = process.stderr as { _handle?: { setBlocking?(isBlocking: boolean): void } };
-  // eslint-disable-next-line disk/no-blocking-sync -- sets a flag, and syncs nothing
+  // oxlint-disable-next-line batonmq/no-blocking-sync -- sets a flag, and syncs nothing
   const setWaits = (waits: boolean): void => handle?.setBlocking?.(waits);
   setWaits(false);
   try {

@@ -1,4 +1,4 @@
-/* eslint-disable @typescript-eslint/no-require-imports --
+/* oxlint-disable typescript/no-require-imports --
    subcommands are loaded lazily, and import() would add the startup cost of the ESM loader */
 import type { Subcommand } from './subcommand';
 

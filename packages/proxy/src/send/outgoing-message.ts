@@ -26,7 +26,7 @@ export interface OutgoingMessage {
 const QUOTED = 200;
 const GZIPPED = 1;
 const PREPARED = 4;
-// eslint-disable-next-line no-control-regex
+// oxlint-disable-next-line no-control-regex
 const CONTROL = /[\u0000-\u001f\u007f-\u009f]/;
 
 /**

@@ -1,5 +1,5 @@
 // Made from raft.proto by scripts/generate-proto.mjs (npm run generate). Not for editing.
-// prettier-ignore
+// oxfmt-ignore
 export const raftDescriptor = {
   "nested": {
     "batonmq": {

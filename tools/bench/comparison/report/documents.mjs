@@ -2,7 +2,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { PLACE } from '../../../build/old-build.mjs';
-import { ROOT, formatted, withSection } from '../../documents.mjs';
+import { formatted } from '../../../support/formatted.mjs';
+import { ROOT, withSection } from '../../documents.mjs';
 import { largeStoreSection, readLargeStore } from '../../large-store/report.mjs';
 import { costPerMessage } from './capacity.mjs';
 import { latencyPlot } from './latency-plot.mjs';

@@ -34,7 +34,7 @@ export class DispatchWaits {
     return new Promise((resolve, reject) => {
       const fail = (reason: string): void => reject(busy(`the message at offset ${offset} ${reason}`));
       const cancelTimer = timers.after(TIMEOUT_MS, () => fail(`was not dispatched within ${TIMEOUT_MS} ms`));
-      // eslint-disable-next-line no-restricted-syntax -- another message can take its place; keeps no state
+      // oxlint-disable-next-line batonmq/no-own-recovery -- another message can take its place; keeps no state
       const unsubscribe = store.onTruncate((end) => end <= offset && fail('was truncated'));
       // A failed wait still counts, because the store keeps it until then.
       void store

@@ -33,7 +33,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   ) {
     this.offsetClamp = new OffsetClamp(core);
     core.group.setRoleListener(this);
-    // eslint-disable-next-line no-restricted-syntax -- ends the role, and keeps no state
+    // oxlint-disable-next-line batonmq/no-own-recovery -- ends the role, and keeps no state
     core.store.onTruncate(() => {
       if (core.role.isMaster) void this.restartAsMaster();
     });

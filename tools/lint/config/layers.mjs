@@ -1,0 +1,83 @@
+// What may import what: the layers of CONTRIBUTING.md, and the capabilities inside the broker.
+import { readdirSync } from 'node:fs';
+import { hostOnlyImports } from './host-only.mjs';
+
+/** What every app may import. */
+const libraries = ['ground', 'testkit', 'engine', 'service', 'consensus', 'capability', 'capabilities', 'runtime'].map(
+  (layer) => `type:${layer}`,
+);
+
+const boundaryOptions = (more) => ({
+  // The e2e areas share these folders and dependencies of their parent project.
+  allow: [
+    '../harness/**',
+    '../../harness/**',
+    '../support/**',
+    '../examples/**',
+    'rocketmq-client-nodejs',
+    'playwright-core',
+    'axe-core',
+    '@opentelemetry/api',
+    '@opentelemetry/core',
+    '@opentelemetry/sdk-trace',
+    'yaml',
+  ],
+  // mqbroker and batonmq load these on demand, but others always need them.
+  checkDynamicDependenciesExceptions: ['@batonmq/proxy-node', '@batonmq/console'],
+  banTransitiveDependencies: true,
+  depConstraints: [
+    { sourceTag: 'type:ground', onlyDependOnLibsWithTags: ['type:ground', 'type:testkit'] },
+    { sourceTag: 'type:engine', onlyDependOnLibsWithTags: ['type:ground', 'type:testkit'] },
+    { sourceTag: 'type:service', onlyDependOnLibsWithTags: ['type:ground', 'type:testkit', 'type:engine'] },
+    {
+      sourceTag: 'type:consensus',
+      onlyDependOnLibsWithTags: ['type:ground', 'type:testkit', 'type:engine', 'service:controller'],
+    },
+    {
+      sourceTag: 'type:capability',
+      onlyDependOnLibsWithTags: ['type:ground', 'type:testkit', 'type:engine', 'service:broker', ...more],
+    },
+    {
+      sourceTag: 'type:capabilities',
+      onlyDependOnLibsWithTags: ['type:ground', 'type:engine', 'type:capability', 'service:broker'],
+    },
+    {
+      sourceTag: 'type:runtime',
+      onlyDependOnLibsWithTags: ['type:ground', 'type:testkit', 'type:engine', 'type:service', 'type:runtime', ...more],
+    },
+    { sourceTag: 'type:app', onlyDependOnLibsWithTags: [...libraries, ...more] },
+    // mqbrokercontainer, and mqproxy in local mode, run the program of mqbroker.
+    { sourceTag: 'type:broker-app', onlyDependOnLibsWithTags: [...libraries, 'app:mqbroker', ...more] },
+    {
+      sourceTag: 'type:cluster-app',
+      onlyDependOnLibsWithTags: [...libraries, 'type:app', 'type:broker-app', ...more],
+    },
+    { sourceTag: 'type:testkit', onlyDependOnLibsWithTags: ['type:ground'] },
+    { sourceTag: 'type:world', onlyDependOnLibsWithTags: ['*'] },
+  ],
+});
+
+/** The allowed dependencies between layers. @param more extra tags that tests may import */
+export const moduleBoundaries = (...more) => ({ '@nx/enforce-module-boundaries': ['error', boundaryOptions(more)] });
+
+const brokerCapabilities = readdirSync(new URL('../../../packages/broker/src/capabilities', import.meta.url));
+const restrictedFolders = (folders) =>
+  hostOnlyImports({
+    regex: `^(\\.\\.?/)+(${folders.join('|')})/`,
+    message: 'Do not import capabilities; they register with the core: docs/decisions/0011-capabilities.md.',
+  });
+
+/** Neither the core of `broker` nor another capability may import a capability's folder. */
+export const capabilityOverrides = [
+  {
+    files: ['packages/broker/src/**/*.ts'],
+    // The entry points export the capabilities, and the fallback composes two of them.
+    excludeFiles: ['packages/broker/src/{index,internals,fallback}.ts', '**/*.spec.ts'],
+    rules: restrictedFolders(['capabilities']),
+  },
+  ...brokerCapabilities.map((own) => ({
+    files: [`packages/broker/src/capabilities/${own}/**/*.ts`],
+    excludeFiles: ['**/*.spec.ts'],
+    rules: restrictedFolders(['capabilities', ...brokerCapabilities.filter((other) => other !== own)]),
+  })),
+];

@@ -1,0 +1,223 @@
+// The violations that check-boundaries.mjs plants. They are linted together, so they must not form a package cycle,
+// which would produce a different error.
+import { posix } from 'node:path';
+
+const inSources = [
+  {
+    project: 'raft',
+    rule: '@nx/enforce-module-boundaries',
+    what: 'an engine imports a service',
+    code: `import { NameServer } from '@batonmq/namesrv';\nexport const violation = NameServer;\n`,
+  },
+  {
+    project: 'broker-ha',
+    rule: '@nx/enforce-module-boundaries',
+    what: 'an engine imports another engine',
+    code: `import { MessageStore } from '@batonmq/broker-store';\nexport const violation = MessageStore;\n`,
+  },
+  {
+    project: 'namesrv',
+    rule: '@nx/enforce-module-boundaries',
+    what: 'a service imports another service',
+    code: `import { Broker } from '@batonmq/broker';\nexport const violation = Broker;\n`,
+  },
+  {
+    project: 'console',
+    rule: '@nx/enforce-module-boundaries',
+    what: 'an app imports another app',
+    code: `import { main } from '@batonmq/mqadmin';\nexport const violation = main;\n`,
+  },
+  {
+    project: 'otlp',
+    rule: '@nx/enforce-module-boundaries',
+    what: 'a library imports an app',
+    code: `import { main } from '@batonmq/mqadmin';\nexport const violation = main;\n`,
+  },
+  {
+    project: 'controller',
+    rule: 'no-restricted-imports',
+    what: 'a node: module outside the host',
+    code: `import { readFileSync } from 'node:fs';\nexport const violation = readFileSync;\n`,
+  },
+  {
+    project: 'broker',
+    rule: 'no-restricted-properties',
+    what: 'the wall clock outside the host',
+    code: `export const violation = (): number => Date.now();\n`,
+  },
+  {
+    project: 'client',
+    rule: 'no-restricted-globals',
+    what: 'a timer outside the host',
+    code: `export const violation = (): unknown => setTimeout(() => {}, 1);\n`,
+  },
+  {
+    project: 'remoting',
+    rule: 'batonmq/no-host-bypass',
+    what: 'a way around through globalThis',
+    code: `export const violation = (): unknown => globalThis.queueMicrotask;\n`,
+  },
+  {
+    project: 'broker-pop',
+    rule: 'batonmq/no-own-recovery',
+    what: 'a truncation listener outside the runtime',
+    code: `import type { BrokerCore } from '@batonmq/broker';\nexport const violation = (core: BrokerCore): unknown => core.store.onTruncate(() => {});\n`,
+  },
+  {
+    project: 'broker-pop',
+    folder: 'revive/',
+    rule: 'no-restricted-properties',
+    what: 'a leader reads a clock by itself',
+    code: `import type { Host } from '@batonmq/host';\nexport const violation = (host: Host): number => host.clock.wallMs();\n`,
+  },
+  {
+    project: 'broker-lite-topics',
+    rule: 'batonmq/no-own-recovery',
+    what: 'a retention hold outside the runtime',
+    code: `import type { BrokerCore } from '@batonmq/broker';\nexport const violation = (core: BrokerCore): unknown => core.store.retention.hold({ name: '', offset: () => 0 });\n`,
+  },
+  {
+    project: 'broker',
+    folder: 'capabilities/timer/',
+    rule: 'no-restricted-imports',
+    what: 'a capability imports another one',
+    code: `import { delayHook } from '../delay/delay-hook';\nexport const violation = delayHook;\n`,
+  },
+  {
+    project: 'broker',
+    folder: 'core/',
+    rule: 'no-restricted-imports',
+    what: 'the core of the broker imports a capability',
+    code: `import { timers } from '../capabilities/timer/timers';\nexport const violation = timers;\n`,
+  },
+  {
+    project: 'console',
+    folder: '../ui/',
+    rule: 'no-restricted-imports',
+    what: "the console's UI imports server code",
+    code: `import { queries } from '../src/api/index';\nexport const violation = queries;\n`,
+  },
+  {
+    project: 'console',
+    folder: '../ui/',
+    rule: 'batonmq/no-raw-html',
+    what: "the console's UI renders data as HTML",
+    code: `export const violation = (text: string): string => (document.body.innerHTML = text);\n`,
+  },
+  {
+    project: 'raft',
+    rule: 'typescript/no-floating-promises',
+    what: 'a promise that nothing awaits',
+    code: `export function violation(work: () => Promise<void>): void {\n  work();\n}\n`,
+  },
+  {
+    project: 'raft',
+    rule: 'typescript/no-misused-promises',
+    what: 'an async function where its result is dropped',
+    code: `export const violation = (work: () => Promise<void>): void => [1].forEach(work);\n`,
+  },
+  {
+    project: 'raft',
+    rule: 'typescript/switch-exhaustiveness-check',
+    what: 'a switch that misses a case',
+    code: `export function violation(kind: 'a' | 'b'): void {\n  switch (kind) {\n    case 'a':\n  }\n}\n`,
+  },
+  {
+    project: 'raft',
+    folder: '../test/',
+    rule: 'typescript/no-floating-promises',
+    what: 'a test drops a promise from a package that is not built',
+    code: `import type { Files } from '@batonmq/host';\ndeclare const files: Files;\nfiles.syncDirs([]);\n`,
+  },
+  {
+    project: 'console',
+    folder: '../ui/',
+    rule: 'typescript/no-floating-promises',
+    what: "the console's UI drops a promise",
+    code: `document.exitFullscreen();\n`,
+  },
+  {
+    project: 'raft',
+    rule: 'batonmq/no-host-bypass',
+    what: 'a cache with a real clock',
+    code: 'new LRUCache({ ttl: 1 });',
+  },
+  { project: 'raft', rule: 'batonmq/no-host-bypass', what: 'a dynamic import', code: "void import('./index');" },
+  { project: 'raft', rule: 'batonmq/no-host-bypass', what: 'a call of require', code: "require('./index');" },
+  { project: 'raft', rule: 'batonmq/no-host-bypass', what: 'the current date', code: 'new Date();' },
+  {
+    project: 'raft',
+    rule: 'batonmq/no-raw-header-fields',
+    what: 'an undeclared header field',
+    code: 'use(request.extFields);',
+  },
+  {
+    project: 'raft',
+    rule: 'batonmq/no-turns',
+    what: 'a CPU turn outside a transport',
+    code: 'use(network.timeShares);',
+  },
+  { project: 'raft', rule: 'batonmq/no-blocking-sync', what: 'a sync on the event loop', code: 'file.datasyncSync();' },
+  {
+    project: 'raft',
+    rule: 'batonmq/no-blocking-sync',
+    what: 'a file replaced on the event loop',
+    code: "host.files.replace('a', 'b');",
+  },
+  { project: 'raft', rule: 'batonmq/one-step', what: 'an assignment in an expression', code: 'use((a = 1));' },
+  { project: 'raft', rule: 'batonmq/one-step', what: 'a spread literal', code: 'use(...[1, 2]);' },
+  { project: 'raft', rule: 'batonmq/one-step', what: 'a tuple of declarations', code: 'const [a, b] = [1, 2];' },
+  { project: 'raft', rule: 'batonmq/one-step', what: 'a tuple of assignments', code: '[a, b] = [1, 2];' },
+  { project: 'raft', rule: 'batonmq/one-step', what: 'the comma operator', code: 'use((a(), b()));' },
+  { project: 'raft', rule: 'one-var', what: 'two variables in one declaration', code: 'let a, b;' },
+  { project: 'raft', rule: 'curly', what: 'braces around only one branch', code: 'if (a) { b(); } else c();' },
+  { project: 'raft', rule: '@stylistic/max-len', what: 'a long comment', code: '// comment'.repeat(13) },
+  {
+    project: 'raft',
+    rule: 'regexp/no-super-linear-backtracking',
+    what: 'a pattern with exponential cost',
+    code: 'use(/^(?:a+)+$/);',
+  },
+  { project: 'raft', rule: 'regexp/no-super-linear-move', what: 'a pattern with quadratic cost', code: 'use(/a+b/);' },
+  { project: 'raft', rule: 'no-restricted-imports', what: 'a built-in without its prefix', code: "import 'fs';" },
+  {
+    project: 'raft',
+    rule: 'no-restricted-imports',
+    what: 'a subpath of a built-in',
+    code: "import 'node:fs/promises';",
+  },
+  { project: 'raft', rule: 'typescript/no-explicit-any', what: 'the type any', code: 'export type Violation = any;' },
+];
+
+/** Each `code` breaks its `rule` if it is in that `file`. */
+export const ruleViolations = [
+  ...inSources.map(({ project, folder = '', ...violation }, index) => ({
+    ...violation,
+    file: posix.join('packages', project, 'src', folder, `lint-violation-${index}.ts`),
+  })),
+  {
+    file: 'e2e/harness/lint-violation.ts',
+    rule: 'no-restricted-imports',
+    what: 'a test starts a process by itself',
+    code: "import { spawn } from 'node:child_process';",
+  },
+  {
+    file: 'tools/lint-violation.mjs',
+    rule: 'no-unused-vars',
+    what: 'an unused variable in a tool',
+    code: 'const a = 1;',
+  },
+];
+
+/** Valid but badly formatted text, by file extension. */
+export const unformatted = {
+  ts: 'export const a = "b";\n',
+  tsx: 'export const a = <b   />;\n',
+  mjs: 'export const a = 1\n',
+  cjs: 'exports.a = 1\n',
+  json: '{"a":1}\n',
+  md: '|a|b|\n|-|-|\n',
+  yaml: 'a:    1\n',
+  css: 'a{color:red}\n',
+  html: '<p   >a</p>\n',
+};

@@ -1,5 +1,6 @@
 // Makes the files every package has: node tools/build/new-package.mjs <folder> <type> [@batonmq dependencies...]
-// Existing files are left alone, so it also adds what an older package lacks.
+// Existing files are only formatted, so it also adds what an older package lacks.
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 
 const [folder, type, ...named] = process.argv.slice(2);
@@ -35,10 +36,15 @@ write('package.json', {
   },
   files: ['dist', 'src', '!**/*.spec.ts', '!**/*.tsbuildinfo'],
   engines: { node: '>=20.19' },
-  scripts: { test: 'cross-env BATONMQ_SPECS=short jest --passWithNoTests' },
+  scripts: {
+    build: 'node ../../tools/build/tsc.mjs build .',
+    lint: 'node ../../tools/lint/lint.mjs .',
+    test: 'cross-env BATONMQ_SPECS=short jest --passWithNoTests',
+  },
   dependencies: Object.fromEntries(dependencies.map((name) => [`@batonmq/${name}`, version])),
   publishConfig: { access: 'public' },
-  nx: { tags: [`type:${type}`] },
+  // The script `build` would replace the target that Nx infers, and with it the inputs and outputs for the cache.
+  nx: { tags: [`type:${type}`], includedScripts: ['lint', 'test'] },
 });
 write('tsconfig.json', {
   extends: '../../tsconfig.base.json',
@@ -64,12 +70,14 @@ write(
   `module.exports = { ...require('../../jest.preset.cjs'), displayName: '${folder}', rootDir: __dirname };\n`,
 );
 const name = folder.replace(/-(.)/g, (_, letter) => letter.toUpperCase());
+/** The lint rejects a dependency that nothing imports. */
+const placeholders = (folders) => folders.map((one) => `import type {} from '@batonmq/${one}';\n`).join('');
 if (type === 'capability') {
   write(
     'src/index.ts',
     `import { capability } from '@batonmq/broker';
 import { schema } from '@batonmq/config';
-
+${placeholders(named)}
 /** Configuration keys of this capability. Use \`part\` to select existing RocketMQ keys. */
 const keys = schema('${folder}', {});
 
@@ -89,8 +97,9 @@ export const ${name} = capability(keys, ({ host }) => ({
     `packages/capabilities/README.md; e2e/integration/capabilities/custom-capability.spec.ts takes it through a failover.`,
   );
 } else {
-  write('src/index.ts', `export {};\n`);
+  write('src/index.ts', `${placeholders(named)}\nexport {};\n`);
 }
 write('README.md', `# @batonmq/${folder}\n`);
 write('LICENSE', readFileSync('LICENSE', 'utf8'));
+execFileSync(process.execPath, ['node_modules/oxfmt/bin/oxfmt', root]);
 console.log('Run `npm install`, and `npm run api` to record the API of the package.');

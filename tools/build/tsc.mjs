@@ -3,9 +3,15 @@
 // and the lint tools need.)
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import { entryPoints, makeExportsPlain } from './plain-exports.mjs';
 
-const [mode, ...named] = process.argv.slice(2);
+const ROOT = join(import.meta.dirname, '../..');
+const [mode, ...directories] = process.argv.slice(2);
+const named = directories.map((directory) => relative(ROOT, directory));
+// A package's own script starts in the package's directory.
+process.chdir(ROOT);
+
 const config = { build: 'tsconfig.lib.json', typecheck: 'tsconfig.json' }[mode];
 if (config === undefined) throw new Error(`expected "build" or "typecheck", found "${mode}"`);
 

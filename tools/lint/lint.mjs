@@ -10,6 +10,7 @@ const { values, positionals } = parseArgs({ allowPositionals: true, options: { f
 const paths = positionals.map((path) => relative(ROOT, path) || '.');
 
 // A command is a list of arguments for Node.js, because the links in node_modules/.bin need a shell on Windows.
+const build = ['tools/build/tsc.mjs', 'build'];
 const oxfmt = ['node_modules/oxfmt/bin/oxfmt', ...paths];
 const oxlint = ['node_modules/oxlint/bin/oxlint', '--config=oxlint.config.mjs', '--format=unix', ...paths];
 /** The boundary rule reads Nx's cached project graph, and is skipped without one. In a task of Nx, it is up to date. */
@@ -27,8 +28,9 @@ function selectParts() {
   if (paths.length > 0) return local;
   return {
     ...local,
-    'unused code and import cycles': [['node_modules/knip/bin/knip.js', '--no-progress']],
-    'public API': [['tools/build/tsc.mjs', 'build'], ['tools/lint/api-report.mjs']],
+    // Some scripts import build output, which knip traces to its source only if it exists.
+    'unused code and import cycles': [build, ['node_modules/knip/bin/knip.js', '--no-progress']],
+    'public API': [build, ['tools/lint/api-report.mjs']],
   };
 }
 
@@ -41,9 +43,17 @@ async function run(command) {
   return { code, output: Buffer.concat(chunks).toString() };
 }
 
+let building;
+
+/** Two parts wait for the same build. */
+function buildOnce() {
+  building ??= run(build);
+  return building;
+}
+
 async function runPart([name, commands]) {
   for (const command of commands) {
-    const { code, output } = await run(command);
+    const { code, output } = await (command === build ? buildOnce() : run(command));
     if (code === 0) continue;
     console.log(`FAILED: ${name}\n${output}`);
     process.exitCode = 1;

@@ -79,7 +79,7 @@ export class ReplicaLog {
     this.fileSize = commitLog.fileSize;
     this.scanner = new LogScanner(commitLog, deps.checksums);
     this.appendCheck = new AppendCheck(commitLog, deps.check, deps.format, () => this.endOfWholeRecords(Infinity));
-    this.reads = new VerifiedReads(commitLog, deps.damage);
+    this.reads = new VerifiedReads(commitLog, deps.damage, deps.reads);
   }
 
   /** Start of the oldest file; -1 if there is none. */

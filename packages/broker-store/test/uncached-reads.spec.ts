@@ -113,3 +113,15 @@ it.each([
   expect(store.read('Orders', 0, 0, { filter: REFUNDS }).messages).toMatchObject([{ queueOffset: COUNT - 1 }]);
   expect(logWaits() - earlierWaits).toBe(1);
 });
+
+it('makes replication load a backlog again if it was evicted before it was sent', async () => {
+  const { store, cache, logWaits, run } = await coldStore({ mappedFileSizeCommitLog: 1 << 20 });
+  const { log } = store;
+  await run(log.load(0) as Promise<unknown>);
+  cache.evictAll();
+  let offset = 0;
+  while (offset < log.maxOffset() && log.load(offset) === undefined)
+    offset += (log.read(offset, 4096) as Buffer).length;
+  expect(offset).toBeGreaterThan(0);
+  expect(logWaits()).toBeLessThanOrEqual(10);
+});

@@ -30,8 +30,14 @@ const MAX_LOADS = 512;
 const PARALLEL_ITEMS = 64;
 const SLICE_MS = 2;
 
-/** What a read of pages that were not loaded does: wait, wait only while the budget lasts, or never wait. */
-type Mode = 'blocking' | 'budget' | 'background';
+/**
+ * What a read of pages that were not loaded does:
+ * - `blocking` waits.
+ * - `timed` waits too, but is charged to the budget, which notices evicted pages.
+ * - `budget` waits only while the budget lasts.
+ * - `background` never waits.
+ */
+type Mode = 'blocking' | 'timed' | 'budget' | 'background';
 
 type ReadSync = (file: OpenFile, target: Buffer, targetStart: number, length: number, position: number) => number;
 
@@ -65,12 +71,20 @@ export class BackgroundReads {
 
   /** Runs `read` once. @throws NotCached instead of waiting for the disk */
   attempt<T>(read: () => T): T {
-    return this.mode === 'blocking' ? this.inMode('budget', read) : read();
+    return this.isInterruptible ? read() : this.inMode('budget', read);
   }
 
   /** Runs `work`, which is not safe to repeat, with blocking reads even within an `attempt`. */
   blocking<T>(work: () => T): T {
     return this.inMode('blocking', work);
+  }
+
+  /**
+   * For a reader that asks `loader` before each read, instead of repeating it. If its pages turn out to be evicted, the
+   * loader forgets them, so that the reader loads them again instead of waiting for each one.
+   */
+  timed<T>(read: () => T): T {
+    return this.isInterruptible ? read() : this.inMode('timed', read);
   }
 
   /** Runs `read` now, and again after each load that it needs. @throws StoreError STORE_STOPPED; what `read` throws */
@@ -128,7 +142,7 @@ export class BackgroundReads {
 
   /** Call before a read of data that is known to be old. @throws NotCached within an `attempt` */
   requireLoaded(range: FileRange): void {
-    if (this.mode !== 'blocking' && !this.loader.has(range.file.path, range.position, range.bytes)) {
+    if (this.isInterruptible && !this.loader.has(range.file.path, range.position, range.bytes)) {
       throw this.notCached(range);
     }
   }
@@ -136,6 +150,10 @@ export class BackgroundReads {
   stop(): void {
     this.isStopped = true;
     this.loader.cancel();
+  }
+
+  private get isInterruptible(): boolean {
+    return this.mode === 'budget' || this.mode === 'background';
   }
 
   private begin<T>(mode: Mode, read: () => T, loads = 0): T | Promise<T> {
@@ -166,7 +184,7 @@ export class BackgroundReads {
     const { clock } = this.host;
     const beganMs = clock.monotonicMs();
     const isLoaded = loader.has(file.path, position, length, beganMs);
-    if (!isLoaded && (mode === 'background' || !budget.allows(file.path, beganMs))) {
+    if (!isLoaded && mode !== 'timed' && (mode === 'background' || !budget.allows(file.path, beganMs))) {
       const start = position - (position % BLOCK_BYTES);
       throw this.notCached({ file, position: start, bytes: Math.max(BLOCK_BYTES, position + length - start) });
     }

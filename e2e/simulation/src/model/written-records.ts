@@ -42,10 +42,12 @@ export class WrittenRecords {
   private readonly uncopied = new Map<string, Set<WrittenRecord>>();
   private readonly unsynced = new Map<string, Set<WrittenRecord>>();
 
+  /** @param inspect runs reads of the replicas' logs, without charging them to the replicas */
   constructor(
     private readonly group: string,
     private readonly replicas: readonly SimulatedNode<Broker>[],
     private readonly now: () => number,
+    private readonly inspect: <T>(read: () => T) => T,
   ) {
     for (const node of replicas) {
       for (const records of [this.uncopied, this.unsynced]) records.set(node.name, new Set());
@@ -62,7 +64,7 @@ export class WrittenRecords {
       for (const record of unsynced) {
         if (record.endOffset > flushedOffset) continue;
         unsynced.delete(record);
-        if (has(service.store.log, record)) (record.copies.get(name) as Copy).syncedMs = this.now();
+        if (this.has(service.store.log, record)) (record.copies.get(name) as Copy).syncedMs = this.now();
       }
     }
   }
@@ -80,7 +82,7 @@ export class WrittenRecords {
     const { log } = service.store;
     const discarded: WrittenRecord[] = [];
     for (const record of this.kept.splice(this.compared)) {
-      const isKept = record.message.physicalOffset < log.minOffset() || has(log, record);
+      const isKept = record.message.physicalOffset < log.minOffset() || this.has(log, record);
       (isKept ? this.kept : discarded).push(record);
     }
     for (const record of discarded) for (const uncopied of this.uncopied.values()) uncopied.delete(record);
@@ -105,12 +107,12 @@ export class WrittenRecords {
     log.onAppended((end) => {
       if (role.isMaster) ({ epoch } = role);
       while (next !== undefined && next < end) {
-        const start = read(log, next, 8);
+        const start = this.read(log, next, 8);
         if (start.readInt32BE(4) === MAGIC_BLANK) {
           next += log.fileSize - (next % log.fileSize);
           continue;
         }
-        const bytes = read(log, next, start.readInt32BE(0));
+        const bytes = this.read(log, next, start.readInt32BE(0));
         next += bytes.length;
         const header = bytes.subarray(0, HEADER_BYTES);
         const { group } = this;
@@ -135,19 +137,22 @@ export class WrittenRecords {
   private noteCopies(broker: string, log: Log, end: number): void {
     const uncopied = this.uncopied.get(broker) as Set<WrittenRecord>;
     for (const record of uncopied) {
-      if (record.endOffset > end || !has(log, record)) continue;
+      if (record.endOffset > end || !this.has(log, record)) continue;
       uncopied.delete(record);
       this.unsynced.get(broker)?.add(record);
       record.copies.set(broker, { writtenMs: this.now(), syncedMs: Infinity });
     }
   }
-}
 
-const has = (log: Log, { message, header }: WrittenRecord): boolean =>
-  log.read(message.physicalOffset, HEADER_BYTES)?.equals(header) === true;
+  private has(log: Log, { message, header }: WrittenRecord): boolean {
+    return this.inspect(() => log.read(message.physicalOffset, HEADER_BYTES))?.equals(header) === true;
+  }
 
-function read(log: Log, offset: number, length: number): Buffer {
-  const bytes = Buffer.alloc(length);
-  for (let at = 0; at < length;) at += (log.read(offset + at, length - at) as Buffer).copy(bytes, at);
-  return bytes;
+  private read(log: Log, offset: number, length: number): Buffer {
+    const bytes = Buffer.alloc(length);
+    this.inspect(() => {
+      for (let at = 0; at < length;) at += (log.read(offset + at, length - at) as Buffer).copy(bytes, at);
+    });
+    return bytes;
+  }
 }

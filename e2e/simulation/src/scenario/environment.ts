@@ -90,7 +90,13 @@ export class Environment {
       this.controllerTimeouts = { scanNotActiveBrokerInterval, jRaftElectionTimeoutMs };
     });
     this.logs = [...this.groups].map(
-      ([name, replicas]) => new WrittenRecords(name, replicas, () => this.cluster.world.now()),
+      ([name, replicas]) =>
+        new WrittenRecords(
+          name,
+          replicas,
+          () => this.cluster.world.now(),
+          (read) => inspecting(this.cluster, read),
+        ),
     );
   }
 

@@ -171,8 +171,10 @@ function checkValues(options: ResolvedOptions): void {
 
 /** Applies defaults and validates the options. @throws StoreError BAD_OPTION */
 export function resolveOptions(options: StoreOptions): ResolvedOptions {
+  // A broker passes all its keys, and copying hundreds of them into a literal is slow.
+  const keys = ['storePathRootDir', ...Object.keys(DEFAULTS)] as (keyof StoreOptions)[];
   const given = Object.fromEntries(
-    Object.entries(options).filter(([, value]) => value !== undefined),
+    keys.filter((key) => options[key] !== undefined).map((key) => [key, options[key]]),
   ) as unknown as StoreOptions;
   const storePathCommitLog = options.storePathCommitLog ?? `${options.storePathRootDir}/commitlog`;
   const resolved: ResolvedOptions = { ...DEFAULTS, ...given, storePathCommitLog };

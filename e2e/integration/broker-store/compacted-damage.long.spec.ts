@@ -3,12 +3,11 @@ import { decodeMessages } from '@batonmq/message';
 import { RequestCode } from '@batonmq/remoting';
 import { Prng } from '@batonmq/simulator';
 import { DAMAGES, damageFile } from '@batonmq/simulation';
+import { isDeep } from '../support/depth';
 import { allowErrorLogs } from '../support/error-logs';
 import { settle } from '../support/raw-client';
 import { COMPACTED, Group, type BrokerNode } from '../support/replica-group';
 
-/** A deeper run tries each file with each damage in each situation; otherwise, one combination in eleven. */
-const IS_DEEP = Number(process.env['BATONMQ_DEPTH'] ?? 1) > 1;
 const MESSAGES = 50;
 const RECORDS = '/store/compaction/compactionLog/Prices/0';
 const UNITS = '/store/compaction/compactionCq/Prices/0';
@@ -78,7 +77,8 @@ const CASES = Object.keys(FILES).flatMap((file) =>
   DAMAGES.flatMap((damage) => SITUATIONS.map((situation) => [file, damage, situation] as const)),
 );
 
-it.each(CASES.filter((_, n) => IS_DEEP || n % 11 === 0))(
+// A deeper run tries each file with each damage in each situation; otherwise, one combination in eleven.
+it.each(CASES.filter((_, n) => isDeep || n % 11 === 0))(
   '%s with %s on a %s: that replica serves the whole queue as master',
   async (file, damage, situation) => {
     const group = await filled();

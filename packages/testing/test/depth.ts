@@ -1,5 +1,5 @@
-/** `npm run test:deep` looks at more seeds than `npm test` (CONTRIBUTING.md). */
-const isDeep = Number(process.env['BATONMQ_DEPTH'] ?? 1) > 1;
+/** `npm run test:deep` looks at more seeds and cases than `npm test` (CONTRIBUTING.md). */
+export const isDeep = Number(process.env['BATONMQ_DEPTH'] ?? 1) > 1;
 
 /** 1, 2, ...: `few` of them, or `many`. */
 export const seeds = (few: number, many: number): number[] =>

@@ -4,7 +4,7 @@ import type { Capability } from '@batonmq/broker';
 import { pair } from '@batonmq/message';
 import { stateConformance, type StateSubject } from '@batonmq/testing';
 import { transformSync } from '@swc/core';
-import { send, subjects } from './subjects';
+import { CRASH_STEP, send, subjects } from './subjects';
 
 /** The example is an ES module, and its imports must resolve to the sources that this spec uses. */
 function readExample(): Capability {
@@ -23,5 +23,7 @@ const example: StateSubject = {
 };
 
 describe.each(Object.entries<StateSubject>({ ...subjects, 'the example': example }))('%s', (_feature, subject) => {
-  it.each(Object.entries(stateConformance))('%s', async (_name, check) => expect(await check(subject)).toEqual([]));
+  it.each(Object.entries(stateConformance))('%s', async (_name, check) => {
+    expect(await check({ ...subject, crashStep: CRASH_STEP })).toEqual([]);
+  });
 });

@@ -2,7 +2,7 @@ import { Leadership, LogApplier, Snapshots, TimerLeader } from '@batonmq/broker/
 import { stateConformance, type ConformanceCheck, type StateSubject } from '@batonmq/testing';
 import { planFeatures, runScenario } from '@batonmq/simulation';
 import { allowErrorLogs } from '../../support/error-logs';
-import { subjects } from './subjects';
+import { CRASH_STEP, subjects } from './subjects';
 
 /** A bug that BatonMQ once had in one feature. It would now be in the runtime. */
 interface Mutant {
@@ -69,7 +69,7 @@ afterEach(() => jest.restoreAllMocks());
 
 it.each(mutants)('the conformance suite detects: $name', async ({ subject, check, mutate, detectedBy }) => {
   mutate();
-  const problems = await (stateConformance[check] as ConformanceCheck)(subject);
+  const problems = await (stateConformance[check] as ConformanceCheck)({ ...subject, crashStep: CRASH_STEP });
   expect(problems).toContainEqual(expect.stringMatching(detectedBy));
 });
 

@@ -3,6 +3,10 @@ import { decodeMessages, pair, propertyOf, type StoredMessage } from '@batonmq/m
 import { HALF_TOPIC, TIMER_TOPIC } from '@batonmq/message/internals';
 import { RequestCode, type ExtFields } from '@batonmq/remoting';
 import type { StateSubject, TestBroker } from '@batonmq/testing';
+import { isDeep } from '../../support/depth';
+
+/** Each crash point starts several brokers, so only a sample is tested unless BATONMQ_DEPTH is raised. */
+export const CRASH_STEP = isDeep ? 1 : 5;
 
 const COMMIT = '8';
 

@@ -1,6 +1,7 @@
 import type { Capability } from '@batonmq/broker';
 import { textOf } from '@batonmq/host';
 import type { StoredMessage } from '@batonmq/message';
+import { TestingError } from '../errors';
 import { TestBroker } from './test-broker';
 
 /** A feature whose state is derived from the log, and how to exercise it. */
@@ -22,6 +23,8 @@ export interface StateSubject {
   problems?(broker: TestBroker, log: readonly StoredMessage[]): readonly string[];
   /** Whether an output may be repeated after a failure. Default: false. */
   readonly allowsDuplicates?: boolean;
+  /** Crashes only at every nth file operation. An odd number keeps both kills and power losses. Default: 1. */
+  readonly crashStep?: number;
 }
 
 /** A check resolves with descriptions of what went wrong, at most five. */
@@ -119,12 +122,17 @@ async function copyOf(subject: StateSubject, original: TestBroker, end: number):
 }
 
 async function crashes(subject: StateSubject, isTwice: boolean): Promise<string[]> {
+  const { crashStep = 1 } = subject;
+  // Such a step could select no operation, and the check would then pass without a crash.
+  if (!Number.isInteger(crashStep) || crashStep < 1) {
+    throw new TestingError('BAD_OPTION', `crashStep: expected a whole number of at least 1, found ${crashStep}`);
+  }
   const reference = await started(subject);
   const before = reference.operations;
   await work(subject, reference);
   const counts = Array.from({ length: reference.operations - before }, (_, count) => count);
   return each(
-    counts,
+    counts.filter((count) => count % crashStep === 0),
     (count) => `operation ${count}`,
     async (count) => {
       const broker = await started(subject);

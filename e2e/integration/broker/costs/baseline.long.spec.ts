@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Host } from '@batonmq/host';
+import { isDeep } from '../../support/depth';
 import type { Clients } from './clients';
 import { KIB, countBuiltIns, noCosts, type Costs } from './cost-meter';
 import { WORKLOADS, costsOf, type WorkloadName } from './workloads';
@@ -17,7 +18,7 @@ const TOLERANCE = 0.25;
 /** Almost every change moves the number of function calls, so it is only reported. */
 const functionCalls: string[] = [];
 afterAll(() => {
-  process.stdout.write(`Function calls per message:\n${functionCalls.join('\n')}\n`);
+  if (isDeep) process.stdout.write(`Function calls per message:\n${functionCalls.join('\n')}\n`);
 });
 
 /** A lower cost differs too. Otherwise a gain could be lost again unnoticed, or the meter could miss calls. */

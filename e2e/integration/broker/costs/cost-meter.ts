@@ -2,6 +2,7 @@
 import type { Connection, Files, Host, OpenFile } from '@batonmq/host';
 import { nodeChecksums } from '@batonmq/host/internals';
 import { SimulatedCluster } from '@batonmq/testing';
+import { isDeep } from '../../support/depth';
 import { settle } from '../../support/raw-client';
 import { countFunctionCalls } from './count-function-calls';
 
@@ -11,7 +12,7 @@ export const MIB = 1024 * KIB;
 const LARGE_BYTES = 512;
 
 export const noCosts = () => ({
-  /** Of the packages' own functions. */
+  /** Of the packages' own functions. Only a deep run counts them, because that takes longer than the workload. */
   functionCalls: 0,
   fileWrites: 0,
   fileReads: 0,
@@ -130,11 +131,29 @@ function countCalls(host: Host, costs: Costs): void {
     });
 }
 
+/**
+ * The file of one frame of the caller's stack, counted from 0. Jest would translate a hundred frames through source
+ * maps, which costs far more than the copy that is counted.
+ */
+function fileOfFrame(index: number): string {
+  const { stackTraceLimit, prepareStackTrace } = Error;
+  const trace = { stack: '' };
+  Error.stackTraceLimit = index + 1;
+  Error.prepareStackTrace = (_, frames) => frames[index]?.getFileName() ?? '';
+  try {
+    Error.captureStackTrace(trace, fileOfFrame);
+    return trace.stack;
+  } finally {
+    Object.assign(Error, { stackTraceLimit, prepareStackTrace });
+  }
+}
+
 /** Counts calls of built-in functions. The simulator's copies stand for those of the kernel. */
 export function countBuiltIns(costs: Costs): () => void {
   const add = (name: keyof Costs, bytes: number): void => {
     if (bytes < LARGE_BYTES) return;
-    const caller = new Error().stack?.split('\n')[4] ?? '';
+    // The frames before the caller are this function, the observer and the wrapper of the built-in function.
+    const caller = fileOfFrame(3);
     if (!/packages.(simulator|client).(src|dist)|node:/.test(caller)) costs[name] += bytes;
   };
   const buffer = Buffer.prototype as Buffer;
@@ -210,10 +229,12 @@ export class CostMeter {
     };
     await settle(cluster, repeat(0));
     Object.assign(costs, noCosts());
-    costs.functionCalls = await countFunctionCalls(() => {
+    const work = (): Promise<void> => {
       const restore = countBuiltIns(costs);
       return settle(cluster, repeat(count)).finally(restore);
-    });
+    };
+    if (isDeep) costs.functionCalls = await countFunctionCalls(work);
+    else await work();
     const unitsOf = (name: string): number => count * messagesPerStep * (/Bytes/.test(name) ? bodyBytes : 1);
     return Object.fromEntries(Object.entries(costs).map(([name, total]) => [name, total / unitsOf(name)])) as Costs;
   }

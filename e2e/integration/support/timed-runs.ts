@@ -162,6 +162,12 @@ interface OneBrokerRun {
 /** Longer than flushCommitLogThoroughInterval. */
 const FLUSHED_AFTER_MS = 11_000;
 
+/** Like `world.run`, for a condition that is too costly to evaluate after every event. */
+export async function poll(world: World, limitMs: number, condition: () => boolean): Promise<void> {
+  const endMs = world.now() + limitMs;
+  while (world.now() < endMs && !condition()) await world.run(100);
+}
+
 /** Sends delayed messages to one broker that is restarted five times. */
 export async function runOneBroker(
   seed: number,
@@ -187,7 +193,7 @@ export async function runOneBroker(
     await one.world.run(chance(8_000));
     await one.start();
   }
-  await one.world.run(60_000, () => new Set(bodies(one.messages('T'))).size >= sent.length);
+  await poll(one.world, 60_000, () => new Set(bodies(one.messages('T'))).size >= sent.length);
   await one.world.run(3_000);
   const delivered = bodies(one.messages('T'));
   await one.stop();
@@ -198,6 +204,7 @@ export async function runOneBroker(
 export async function runGroup(seed: number, end: 'kill' | 'crash', delaying: Delaying = 'timer'): Promise<TimedRun> {
   const cluster = new SimulatedCluster({
     seed,
+    controllers: 1,
     brokerProperties: { flushDiskType: 'SYNC_FLUSH', messageDelayLevel },
   });
   const chance = (limit: number): number => Math.floor(cluster.world.random.next() * limit);
@@ -230,7 +237,7 @@ export async function runGroup(seed: number, end: 'kill' | 'crash', delaying: De
     cluster.restart(master);
     await cluster.until('the group is complete', 60_000, () => cluster.isComplete());
   }
-  await cluster.world.run(30_000, () => new Set(delivered()).size >= sent.size);
+  await poll(cluster.world, 30_000, () => new Set(delivered()).size >= sent.size);
   await cluster.world.run(5_000);
   return { sent: [...sent], delivered: delivered() };
 }

@@ -48,12 +48,11 @@ export class Traffic {
   async missing(): Promise<string[]> {
     const { cluster } = this;
     await this.stop();
-    const got = new Set<string>();
+    const missing = new Set(this.acknowledged);
     const options = { host: cluster.client('consumer'), nameServers: cluster.namesrvAddress, group: 'billing' };
-    void new Consumer({ ...options, topic: TOPIC }, ({ body }) => void got.add(body.toString())).start();
-    const left = (): string[] => [...this.acknowledged].filter((text) => !got.has(text));
-    await cluster.until('all is consumed', 60_000, () => left().length === 0).catch(() => {});
-    return left();
+    void new Consumer({ ...options, topic: TOPIC }, ({ body }) => void missing.delete(body.toString())).start();
+    await cluster.until('all is consumed', 60_000, () => missing.size === 0).catch(() => {});
+    return [...missing];
   }
 }
 

@@ -1,4 +1,4 @@
-import { OneBroker, bodies, pair, property, runGroup, runOneBroker, verdict } from '../../support/timed-runs';
+import { OneBroker, bodies, pair, poll, property, runGroup, runOneBroker, verdict } from '../../support/timed-runs';
 import { seeds } from '../../support/depth';
 
 describe('timed messages on one broker', () => {
@@ -7,7 +7,7 @@ describe('timed messages on one broker', () => {
     await one.start();
     const due = [30_000, 1_000, 7_300, 86_400, 7_299].map((delay) => one.wallMs + delay);
     for (const [i, dueMs] of due.entries()) await one.send('T', String(i), pair('TIMER_DELIVER_MS', String(dueMs)));
-    await one.world.run(100_000, () => one.messages('T').length === 5);
+    await poll(one.world, 100_000, () => one.messages('T').length === 5);
     const got = one.messages('T');
     expect(bodies(got)).toEqual(['1', '2', '4', '0', '3']);
     for (const message of got) {
@@ -24,7 +24,7 @@ describe('timed messages on one broker', () => {
     await one.send('T', 'near', pair('TIMER_DELAY_SEC', '35'));
     await one.send('T', 'far', pair('TIMER_DELAY_SEC', '200'));
     const sent = one.wallMs;
-    await one.world.run(300_000, () => one.messages('T').length === 2);
+    await poll(one.world, 300_000, () => one.messages('T').length === 2);
     const got = one.messages('T');
     expect(bodies(got)).toEqual(['near', 'far']);
     const took = got.map((message) => message.storeTimestamp - sent);
@@ -73,7 +73,7 @@ describe('timed messages on one broker', () => {
       else files.remove(path);
     }
     await one.start();
-    await one.world.run(60_000, () => one.messages('T').length >= 60);
+    await poll(one.world, 60_000, () => one.messages('T').length >= 60);
     await one.world.run(3_000);
     const expected = Array.from({ length: 60 }, (_, i) => String(i));
     expect(bodies(one.messages('T')).sort()).toEqual(expected.sort());

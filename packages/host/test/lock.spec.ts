@@ -1,4 +1,4 @@
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,12 +7,21 @@ import { Worker } from 'node:worker_threads';
 import { nodeHost, silentLog } from '../src';
 
 const { files } = nodeHost(silentLog);
-// Running a source file needs the compiler of JDK 11 or later. A JRE has none, and JDK 8 rejects this flag.
+// The Java holder needs a compiler. A JRE has none, and JDK 8 rejects this flag.
 const hasJava = spawnSync('javac', ['--version']).status === 0;
 if (!hasJava) process.stderr.write('there is no JDK 11 or later: the lock is not tested against Java\n');
 let directory = '';
 let path = '';
 const children: ChildProcess[] = [];
+const classes = fs.mkdtempSync(join(tmpdir(), 'lock-classes-'));
+
+// Running the source file would compile it for each holder. Optimizing the compiler costs more than it saves here.
+beforeAll(() => {
+  if (hasJava)
+    execFileSync('javac', ['-J-XX:TieredStopAtLevel=1', '-d', classes, join(__dirname, 'data/HoldLock.java')]);
+});
+
+afterAll(() => fs.rmSync(classes, { recursive: true }));
 
 beforeEach(() => {
   directory = fs.mkdtempSync(join(tmpdir(), 'lock-'));
@@ -26,7 +35,7 @@ afterEach(async () => {
 
 const HOLDERS: Record<string, string[]> = {
   'another process of this package': [process.execPath, join(__dirname, 'data/hold-lock.cjs')],
-  'a Java process': ['java', join(__dirname, 'data/HoldLock.java')],
+  'a Java process': ['java', '-cp', classes, 'HoldLock'],
 };
 
 for (const [who, command] of Object.entries(HOLDERS)) {

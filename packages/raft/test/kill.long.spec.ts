@@ -10,10 +10,10 @@ import { LevelStorage } from '../src/index';
  */
 const child = `
 const { readFileSync } = require('node:fs');
-const ts = require('typescript');
+const { transformSync } = require('@swc/core');
 require.extensions['.ts'] = (module, path) => {
-  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
-  module._compile(ts.transpileModule(readFileSync(path, 'utf8'), { compilerOptions }).outputText, path);
+  const options = { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } };
+  module._compile(transformSync(readFileSync(path, 'utf8'), options).code, path);
 };
 const { LevelStorage } = require(process.argv[1] + '/src/storage/level.ts');
 (async () => {

@@ -11,7 +11,16 @@ const works = (command: string, ...args: string[]): boolean => spawnSync(command
 /** A private mount requires root or unprivileged user namespaces. */
 const MOUNTS = works('unshare', '-Urm', 'sh', '-c', 'mount -t tmpfs none /mnt');
 /** strace makes system calls fail, for one path. */
-const STRACE = works('strace', '-f', '-o', '/dev/null', '-e', 'inject=fdatasync:error=EIO:when=2..3', 'true');
+const STRACE = works(
+  'strace',
+  '-f',
+  '--seccomp-bpf',
+  '-o',
+  '/dev/null',
+  '-e',
+  'inject=fdatasync:error=EIO:when=2..3',
+  'true',
+);
 if (!MOUNTS) process.stderr.write('real-disk: tests on mounts are skipped, `unshare -Urm` does not work here\n');
 if (!STRACE) {
   process.stderr.write('real-disk: tests of failing system calls are skipped, there is no strace that works\n');
@@ -59,7 +68,10 @@ const names = (count: number): string[] => Array.from({ length: count }, (_, n) 
 /** The strace command that injects errors into system calls on the first log file. */
 function failing(root: string, call: string, error: string, when: string): string[] {
   const log = join(root, 'commitlog', '0'.repeat(20));
-  return ['strace', '-f', '-q', '-o', '/dev/null', '-P', log, '-e', `inject=${call}:error=${error}:when=${when}`];
+  // Without this filter, strace stops the process twice for every system call, also while it loads its modules.
+  const filter = ['--seccomp-bpf', '-e', `trace=${call}`];
+  const injection = ['-P', log, '-e', `inject=${call}:error=${error}:when=${when}`];
+  return ['strace', '-f', '-q', '-o', '/dev/null', ...filter, ...injection];
 }
 
 describe('a real file system', () => {

@@ -4,23 +4,28 @@ import { RetryTopics } from '../src/revive/retry-topics';
 import { PopFixture, messagesOf } from './pop-fixture';
 
 const QUEUES = 30;
+/** Only the tests of a limit in bytes need large messages. */
+const LARGE_BYTES = 1_000_000;
 let fixture: PopFixture;
 let reads: jest.SpyInstance;
 
-beforeEach(async () => {
+/** Stores one message in each queue. */
+async function setUp(bodyBytes = 100): Promise<void> {
   fixture = new PopFixture();
   await fixture.start();
   fixture.makeTopic('t', QUEUES);
-  for (let id = 0; id < QUEUES; id++) await fixture.send('t', id, 'x'.repeat(1_000_000));
+  for (let id = 0; id < QUEUES; id++) await fixture.send('t', id, 'x'.repeat(bodyBytes));
   reads = jest.spyOn(fixture.store, 'getMessages');
-});
+}
 
-it('starts a new group without reading the first message of every queue', () => {
+it('starts a new group without reading the first message of every queue', async () => {
+  await setUp();
   expect(fixture.take({ initMode: '1', maxMsgNums: '1' })).toHaveLength(1);
   expect(reads.mock.calls.length).toBe(1);
 });
 
-it('starts a recreated group in a retry queue without reading it', () => {
+it('starts a recreated group in a retry queue without reading it', async () => {
+  await setUp();
   const { store } = fixture;
   const groups = { deletedAt: () => store.logOffsetOf('t', 1, 0) };
   const retryTopics = new RetryTopics({ store, groups } as never, () => ({}) as never);
@@ -28,11 +33,13 @@ it('starts a recreated group in a retry queue without reading it', () => {
   expect(reads.mock.calls.length).toBe(0);
 });
 
-it('reads no further queue for a full response', () => {
+it('reads no further queue for a full response', async () => {
+  await setUp(LARGE_BYTES);
   expect(fixture.take().length).toBe(9);
 });
 
-it('peeks at a limited number of messages', () => {
+it('peeks at a limited number of messages', async () => {
+  await setUp();
   fixture.invoke(
     (request, peer) => fixture.pop.notifications.peek(decodeRequest(Requests.PeekMessage, request, peer)),
     { topic: 't', consumerGroup: 'g', queueId: '0', maxMsgNums: '1000000' },
@@ -41,6 +48,7 @@ it('peeks at a limited number of messages', () => {
 });
 
 it('takes a retry from the log, where a compacted queue could read another message', async () => {
+  await setUp();
   fixture.take({ maxMsgNums: '1' });
   const getMessages = jest.fn();
   fixture.queues.getMessages = getMessages;
@@ -50,7 +58,8 @@ it('takes a retry from the log, where a compacted queue could read another messa
 });
 
 describe('the queues share one budget of skipped bytes', () => {
-  beforeEach(() => {
+  beforeEach(async () => {
+    await setUp(LARGE_BYTES);
     const matchesMessage = (bytes: Buffer, at: number): boolean => bytes.readInt32BE(at) < 1000;
     jest.spyOn(fixture.pop.retryTopics, 'filter').mockReturnValue({ matchesMessage });
   });

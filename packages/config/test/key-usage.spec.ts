@@ -19,13 +19,12 @@ const ELSEWHERE: Readonly<Record<string, RegExp>> = {
   namesrv: /proxy|broker|client|mqadmin|testing|batonmq|raft/,
 };
 
-/** The source of the packages, without comments and without the key definitions. */
-function sourceText(isElsewhere = /^$/): string {
-  const packages = readdirSync(PACKAGES).filter((name) => !isElsewhere.test(name));
-  const sources = packages.map((name) => join(PACKAGES, name, 'src'));
-  const files = sources
-    .filter((one) => existsSync(one))
-    .flatMap((source) => readdirSync(source, { recursive: true }).map((file) => join(source, String(file))))
+/** The source of a package, without comments and without the key definitions. */
+function sourceOf(name: string): string {
+  const source = join(PACKAGES, name, 'src');
+  if (!existsSync(source)) return '';
+  const files = readdirSync(source, { recursive: true })
+    .map((file) => join(source, String(file)))
     .filter((file) => file.endsWith('.ts') && !file.endsWith('.spec.ts') && !/keys[\\/]/.test(file));
   return files.map((file) => readFileSync(file, 'utf8').replace(/\/\*[^]*?\*\/|\/\/.*/g, '')).join('\n');
 }
@@ -42,10 +41,20 @@ function namesRead(text: string): Set<string> {
   return read;
 }
 
+const sources = readdirSync(PACKAGES).map((name) => {
+  const text = sourceOf(name);
+  return { name, text, read: [...namesRead(text)] };
+});
+
+/** The names that are read by the packages that do not match `excluded`. */
+function namesReadOutside(excluded = /^$/): Set<string> {
+  return new Set(sources.filter(({ name }) => !excluded.test(name)).flatMap(({ read }) => read));
+}
+
 // A key has an effect only if some code reads it. A silently unused security key would leave a broker unprotected.
 describe('keys', () => {
-  const text = sourceText();
-  const readSomewhere = namesRead(text);
+  const text = sources.map((source) => source.text).join('\n');
+  const readSomewhere = namesReadOutside();
   const schemas: readonly AnySchema[] = [
     brokerConfig,
     controllerConfig,
@@ -57,7 +66,7 @@ describe('keys', () => {
   it.each(schemas.map((schema) => [schema.name, schema] as const))(
     'of %s are used or marked as having no effect',
     (name, { keys }) => {
-      const read = namesRead(sourceText(ELSEWHERE[name]));
+      const read = namesReadOutside(ELSEWHERE[name]);
       const silent = Object.entries(keys).filter(
         ([key, spec]) => (spec.accepted ?? spec.remedy) === undefined && !read.has(key),
       );
@@ -82,7 +91,7 @@ describe('keys', () => {
     const names = [...members.matchAll(/readonly (\w+):/g)].map(([, name = '']) => name);
     expect(names).toContain('consumeBroadcastEnable');
     // mqadmin prints every setting, which does not give it an effect.
-    const read = namesRead(sourceText(/mqadmin/));
+    const read = namesReadOutside(/mqadmin/);
     expect(names.filter((name) => !read.has(name))).toEqual(['consumeFromMinEnable', 'consumeTimeoutMinute']);
   });
 });

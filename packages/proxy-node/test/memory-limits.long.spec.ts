@@ -8,16 +8,16 @@ import { RawGrpcClient, framed, prefixOf } from './raw-grpc-client';
 import { standaloneProxy } from './standalone-proxy';
 
 const MB = 1024 * 1024;
-/** With a maximum request of 4 MB, the memory budget is 260 MB. */
-const TOO_MANY_MB = 300;
+/** With 512 MB for clients and a maximum request of 4 MB, the memory budget is 68 MB. */
+const TOO_MANY_MB = 108;
 
-async function setUp(which: 'grpc' | 'remoting' = 'grpc') {
+async function setUp(which: 'grpc' | 'remoting' = 'grpc', clientMemoryBytes = 512 * MB) {
   const closed: unknown[] = [];
   const base = nodeHost(silentLog);
   const log = { warn: (fields: object) => void closed.push(/connection of (\S+),/.exec(JSON.stringify(fields))?.[1]) };
   const host = {
     ...base,
-    limits: new Limits({ ...base, log }, 2048 * MB),
+    limits: new Limits({ ...base, log }, clientMemoryBytes),
     network: nodeNetwork(silentLog, { trustedProxies: ['127.0.0.1'] }),
   };
   const port = (await standaloneProxy(host, { grpcMaxInboundMessageSize: 4 * MB }))[which];
@@ -88,7 +88,7 @@ describe('a client that holds too much memory loses its connection, and no other
   });
 
   it('through headers', async () => {
-    const { greedy, closed, repeat } = await setUp();
+    const { greedy, closed, repeat } = await setUp('grpc', 2048 * MB);
     const headers = { padding: 'x'.repeat(MB / 80) };
     // Without their headers, all calls that a connection may have would fit.
     const part = Buffer.concat([prefixOf(10_001), Buffer.alloc(10_000)]);

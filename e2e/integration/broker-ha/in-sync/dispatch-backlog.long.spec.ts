@@ -1,5 +1,8 @@
 import type { Broker } from '@batonmq/broker';
+import { pair } from '@batonmq/message';
+import { RemotingClient, RequestCode } from '@batonmq/remoting';
 import { allowErrorLogs } from '../../support/error-logs';
+import { settle } from '../../support/raw-client';
 import { COMPACTED, Group, type BrokerNode } from '../../support/replica-group';
 
 const MIB = 1 << 20;
@@ -126,7 +129,21 @@ describe('a replica joins once its derived state has caught up', () => {
     };
   }
 
-  const sendTimers = (group: Group, count: number) => group.send('Orders', count, { TIMER_DELAY_SEC: '3600' });
+  /** Sends 100 messages at a time, so that they share their writes and their replication. */
+  async function sendTimerBacklog({ cluster, master }: Group): Promise<void> {
+    const client = new RemotingClient(cluster.client('producer'));
+    const sendTimer = async (key: string): Promise<number> => {
+      const i = pair('UNIQ_KEY', key) + pair('KEYS', key) + pair('TIMER_DELAY_SEC', '3600');
+      const header = { a: 'shop', b: 'Orders', c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0', i };
+      const request = { code: RequestCode.SEND_MESSAGE_V2, header, body: Buffer.from('m') };
+      return (await client.invoke(master.address, request, 10_000)).code;
+    };
+    for (let sent = 0; sent <= 10_000; sent += 100) {
+      const sends = Array.from({ length: 100 }, (_, index) => sendTimer(`timer-${sent + index}`));
+      const codes = await settle(cluster, Promise.all(sends));
+      expect(new Set(codes)).toEqual(new Set([0]));
+    }
+  }
 
   async function expectToJoinAfter(resume: () => void, group: Group, node: BrokerNode): Promise<void> {
     const { cluster } = group;
@@ -140,7 +157,7 @@ describe('a replica joins once its derived state has caught up', () => {
     const group = await start();
     const { cluster, slave } = group;
     const resume = stallTimerReads(slave);
-    for (let sent = 0; sent <= 10_000; sent += 100) await sendTimers(group, 100);
+    await sendTimerBacklog(group);
     await cluster.world.run(4000);
     slave.kill();
     await group.inSync(1);
@@ -151,10 +168,10 @@ describe('a replica joins once its derived state has caught up', () => {
   it('timer wheel, which a truncation has invalidated', async () => {
     const group = await start({ allAckInSyncStateSet: 'false' });
     const { cluster, master, slave } = group;
-    for (let sent = 0; sent <= 10_000; sent += 100) await sendTimers(group, 100);
+    await sendTimerBacklog(group);
     await cluster.world.run(6000);
     cluster.world.partition([master.name], [slave.name, cluster.controllers[0]!.name]);
-    await sendTimers(group, 1);
+    await group.send('Orders', 1, { TIMER_DELAY_SEC: '3600' });
     await cluster.world.run(16_000);
     const resume = stallTimerReads(master);
     cluster.heal();

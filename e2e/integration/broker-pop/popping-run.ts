@@ -127,7 +127,7 @@ export async function runPopping(
   failoverAfterMs?: number,
 ): Promise<PoppingRun> {
   const flushDiskType = end === 'crash' ? 'SYNC_FLUSH' : 'ASYNC_FLUSH';
-  const cluster = new SimulatedCluster({ seed, brokerProperties: { flushDiskType, ...more } });
+  const cluster = new SimulatedCluster({ seed, controllers: 1, brokerProperties: { flushDiskType, ...more } });
   const { world } = cluster;
   const chance = (limit: number): number => Math.floor(world.random.next() * limit);
   await cluster.start();

@@ -1,10 +1,13 @@
 import { GOOD, runPopping, verdictOf } from './popping-run';
 import { kinds } from '../support/depth';
+import { SEGMENT_TRUNCATED, allowErrorLogs } from '../support/error-logs';
 
 describe('messages popped from a group that loses its masters', () => {
   it.each(kinds(1, ['crash', 'kill', 'partition'] as const))(
     'are all acknowledged or redelivered (%s)',
     async (end) => {
+      // A partitioned master keeps appending, so the tail that it later truncates can span log files.
+      if (end === 'partition') allowErrorLogs(SEGMENT_TRUNCATED);
       const run = await runPopping(1, end);
       expect(run.sent.length).toBeGreaterThan(100);
       expect(verdictOf(run)).toEqual(GOOD);

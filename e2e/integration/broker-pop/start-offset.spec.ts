@@ -8,6 +8,7 @@ it.each([1, 2])(
     const cluster = new SimulatedCluster({
       seed: 1,
       brokers,
+      controllers: 1,
       brokerProperties: { initPopOffsetByCheckMsgInMem: 'false' },
     });
     await cluster.start();

@@ -25,7 +25,7 @@ export interface FilteringRun {
 /** Runs three groups with SQL filters while brokers are killed. */
 export async function runFiltering(seed: number, mutate?: (broker: Broker) => void): Promise<FilteringRun> {
   const brokerProperties = { enablePropertyFilter: 'true' };
-  const cluster = new SimulatedCluster({ seed, brokerProperties });
+  const cluster = new SimulatedCluster({ seed, controllers: 1, brokerProperties });
   if (mutate !== undefined) for (const node of cluster.brokers) node.onCreated(mutate);
   const { world } = cluster;
   await cluster.start();

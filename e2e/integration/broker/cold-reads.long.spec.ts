@@ -25,7 +25,11 @@ class Reading {
   private readonly client: RemotingClient;
 
   constructor(more: Readonly<Record<string, string>> = {}) {
-    this.cluster = new SimulatedCluster({ seed: 11, brokerProperties: { ...brokerProperties, ...more } });
+    this.cluster = new SimulatedCluster({
+      seed: 11,
+      controllers: 1,
+      brokerProperties: { ...brokerProperties, ...more },
+    });
     this.client = new RemotingClient(this.cluster.client('reader'));
   }
 

@@ -37,7 +37,11 @@ function readExample(): Example {
 }
 
 it('the README capability holds messages across a failover and releases them on the new master', async () => {
-  const cluster = new SimulatedCluster({ seed: 3, capabilities: [readExample().holds, ...capabilities] });
+  const cluster = new SimulatedCluster({
+    seed: 3,
+    controllers: 1,
+    capabilities: [readExample().holds, ...capabilities],
+  });
   await cluster.start();
   await cluster.createTopic('Orders', 1);
   const client = new RemotingClient(cluster.client('shop'));
@@ -99,6 +103,7 @@ it('its request, key and permission work through a proxy, a slave and a failover
   const inner = JSON.stringify({ accessKey: 'cluster', secretKey: 'secret' });
   const cluster = new SimulatedCluster({
     seed: 3,
+    controllers: 1,
     capabilities: list,
     brokerProperties: {
       authenticationEnabled: 'true',

@@ -3,7 +3,7 @@ import { SimulatedCluster } from '@batonmq/testing';
 import { settle } from '../support/traffic';
 
 it('an idle producer registers with the new master, so it can receive transaction checks', async () => {
-  const cluster = new SimulatedCluster({ seed: 41 });
+  const cluster = new SimulatedCluster({ seed: 41, controllers: 1 });
   await cluster.start();
   await cluster.createTopic('orders', 1);
   const options = { host: cluster.client('shop'), nameServers: cluster.namesrvAddress, group: 'shop' };

@@ -4,7 +4,7 @@ import { SimulatedCluster } from '@batonmq/testing';
 const TOPIC = 'orders';
 
 it('read-uncommitted: a message is not readable until all SyncStateSet members have it', async () => {
-  const cluster = new SimulatedCluster({ seed: 3 });
+  const cluster = new SimulatedCluster({ seed: 3, controllers: 1 });
   await cluster.start();
   await cluster.createTopic(TOPIC, 1);
   const { master } = cluster;

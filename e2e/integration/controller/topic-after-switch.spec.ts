@@ -32,7 +32,7 @@ const cases: readonly Case[] = [
 /** The master is killed right after it responds, so unreplicated metadata is lost. */
 describe('topic-after-switch: acknowledged metadata survives a failover despite network latency', () => {
   it.each(cases)('$what', async ({ create, names }) => {
-    const cluster = new SimulatedCluster({ seed: 12 });
+    const cluster = new SimulatedCluster({ seed: 12, controllers: 1 });
     await cluster.start();
     const former = cluster.master;
     if (former === undefined) throw new Error('no master');

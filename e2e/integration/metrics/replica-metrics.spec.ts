@@ -3,7 +3,7 @@ import { prometheusText } from '@batonmq/metrics';
 import { SimulatedCluster } from '@batonmq/testing';
 
 it('a master reports the lag of each replica in bytes and in time', async () => {
-  const cluster = new SimulatedCluster({ seed: 5, brokers: 2 });
+  const cluster = new SimulatedCluster({ seed: 5, brokers: 2, controllers: 1 });
   await cluster.start();
   await cluster.createTopic('orders', 1);
   await cluster.until('both are in sync', 60_000, () => cluster.isComplete());

@@ -34,7 +34,12 @@ describe('a 5.x client', () => {
     Number((await invoke<Offset>('QueryOffset', { messageQueue: queueOf(topic), queryOffsetPolicy })).offset);
 
   beforeAll(async () => {
-    cluster = new SimulatedCluster({ seed: 5, brokers: 2, brokerProperties: { recallMessageEnable: 'true' } });
+    cluster = new SimulatedCluster({
+      seed: 5,
+      brokers: 2,
+      controllers: 1,
+      brokerProperties: { recallMessageEnable: 'true' },
+    });
     await cluster.start();
     await cluster.createTopic(TOPIC.name, 1);
     const header = Requests.UpdateAndCreateTopic.header.encode({

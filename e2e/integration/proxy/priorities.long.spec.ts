@@ -8,7 +8,7 @@ type Received = NonNullable<GrpcResponse['message']>['systemProperties'];
 
 /** A topic of four levels. */
 async function setUp(brokerProperties: Record<string, string> = {}) {
-  const cluster = new SimulatedCluster({ seed: 3, brokers: 2, brokerProperties });
+  const cluster = new SimulatedCluster({ seed: 3, brokers: 2, controllers: 1, brokerProperties });
   await cluster.start();
   await cluster.createTopic(TOPIC.name, 4);
   const done = <T>(work: Promise<T>): Promise<T> => settle(cluster, work);

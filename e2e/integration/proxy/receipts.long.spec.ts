@@ -13,7 +13,7 @@ describe('a message received through one proxy', () => {
   let second: SimulatedClient;
 
   beforeAll(async () => {
-    cluster = new SimulatedCluster({ seed: 4, brokers: 2 });
+    cluster = new SimulatedCluster({ seed: 4, brokers: 2, controllers: 1, pace: 'default' });
     await cluster.start();
     await cluster.createTopic(TOPIC.name, 1);
     first = createProxy(cluster, 'proxy-1').client('worker');

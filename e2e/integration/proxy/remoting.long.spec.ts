@@ -10,7 +10,7 @@ describe('clients that speak the remoting protocol, behind a proxy', () => {
   let proxy: ReturnType<typeof createProxy>;
 
   beforeAll(async () => {
-    cluster = new SimulatedCluster({ seed: 6, brokers: 2 });
+    cluster = new SimulatedCluster({ seed: 6, brokers: 2, controllers: 1 });
     await cluster.start();
     await cluster.createTopic(TOPIC.name, 2);
     proxy = createProxy(cluster);

@@ -162,7 +162,7 @@ export type End = keyof typeof ENDS;
 
 /** One producer and two consumers that acknowledge everything, while the group loses its masters. */
 export async function runProxied(seed: number, failovers: number, end: End = 'kill'): Promise<ProxiedRun> {
-  const cluster = new SimulatedCluster({ seed });
+  const cluster = new SimulatedCluster({ seed, controllers: 1 });
   const { world } = cluster;
   await cluster.start();
   await cluster.createTopic(TOPIC.name, 4);

@@ -11,7 +11,7 @@ export const bodiesOf = ({ body }: RemotingCommand): string[] =>
 /** A simulated replica group with a topic `Orders` of one queue. */
 export async function startOrders(more: Record<string, string> = {}): Promise<SimulatedCluster> {
   const brokerProperties = { allAckInSyncStateSet: 'true', recallMessageEnable: 'true', ...more };
-  const cluster = new SimulatedCluster({ seed: 3, brokerProperties });
+  const cluster = new SimulatedCluster({ seed: 3, controllers: 1, brokerProperties });
   await cluster.start();
   await cluster.createTopic('Orders', 1);
   return cluster;

@@ -10,7 +10,7 @@ const brokerProperties = {
 };
 
 it('a compacted topic has the last message of each key: without its log, after restarts, on a new replica', async () => {
-  const cluster = new SimulatedCluster({ seed: 5, brokers: 2, brokerProperties });
+  const cluster = new SimulatedCluster({ seed: 5, brokers: 2, controllers: 1, brokerProperties });
   await cluster.start();
   const topic = new KeyedTopic(cluster);
   await topic.create();
@@ -54,6 +54,7 @@ it('a former master restores the values that its truncated messages had supersed
   const cluster = new SimulatedCluster({
     seed: 5,
     brokers: 2,
+    controllers: 1,
     controllerProperties: { enableElectUncleanMaster: 'true' },
     brokerProperties: { ...brokerProperties, haTruncateBelowConfirm: 'true' },
   });

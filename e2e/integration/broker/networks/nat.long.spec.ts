@@ -13,6 +13,7 @@ async function start(): Promise<SimulatedCluster> {
   const cluster = new SimulatedCluster({
     seed: 4,
     brokers: 2,
+    controllers: 1,
     pace: 'default',
     brokerPropertiesAt: (ip) => ({ brokerIP1: outside(ip) }),
   });

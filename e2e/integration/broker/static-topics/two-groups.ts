@@ -28,7 +28,7 @@ export class TwoGroups {
   constructor(seed: number, more: Readonly<Record<string, string>> = {}, capabilities?: readonly Capability[]) {
     Object.assign(this.properties, more);
     const own = capabilities === undefined ? {} : { capabilities };
-    this.cluster = new SimulatedCluster({ seed, brokerProperties: this.properties, ...own });
+    this.cluster = new SimulatedCluster({ seed, controllers: 1, brokerProperties: this.properties, ...own });
     this.client = new RemotingClient(this.cluster.client('tool'));
   }
 

@@ -123,7 +123,12 @@ it('timers are not early after the clock was half a minute ahead', async () => {
 
 it('a clock that steps back skips no overdue timer', async () => {
   allowErrorLogs(/clock stepped back/);
-  const cluster = new SimulatedCluster({ seed: 1, brokers: 2, brokerProperties: { minInSyncReplicas: '2' } });
+  const cluster = new SimulatedCluster({
+    seed: 1,
+    brokers: 2,
+    controllers: 1,
+    brokerProperties: { minInSyncReplicas: '2' },
+  });
   await cluster.start();
   await cluster.createTopic('Orders', 1);
   const client = new RawClient(cluster);

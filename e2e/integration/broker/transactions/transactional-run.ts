@@ -106,6 +106,7 @@ class TransactionProducer {
 export async function runTransactions(seed: number, end: 'kill' | 'crash' | 'partition'): Promise<TransactionalRun> {
   const cluster = new SimulatedCluster({
     seed,
+    controllers: 1,
     brokerProperties: {
       flushDiskType: end === 'crash' ? 'SYNC_FLUSH' : 'ASYNC_FLUSH',
       transactionTimeOut: '400',
@@ -227,7 +228,7 @@ export async function runLargeChecks(count: number, bytes: number): Promise<numb
 export async function runTooFewReplicas(): Promise<string[]> {
   const checks = { transactionTimeOut: '400', transactionCheckInterval: '700', transactionCheckMax: '2' };
   const brokerProperties = { ...checks, minInSyncReplicas: '2', haMaxTimeSlaveNotCatchup: '2000' };
-  const cluster = new SimulatedCluster({ seed: 1, brokers: 2, brokerProperties });
+  const cluster = new SimulatedCluster({ seed: 1, brokers: 2, controllers: 1, brokerProperties });
   await cluster.start();
   await cluster.createTopic(TOPIC, 1);
   const forgets = (limit: number): number => (limit === 3 ? 1 : 0);

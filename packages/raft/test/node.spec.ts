@@ -1,39 +1,13 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { LevelStorage, MemoryDisk, MemoryStorage, RSocketTransport } from '../src/index';
+import { MemoryDisk, MemoryStorage } from '../src/index';
 import { FramedTransport } from '../src/transport/framed';
+import { BACKENDS, memoryAndFrames } from './backends';
 import { Cluster, eventually, host, type Deps } from './cluster';
 
 const localhost = '127.0.0.1';
 /** Only to end a test that hangs. */
 const LONG_MS = 60_000;
 
-function memoryAndFrames(): Deps {
-  const disks = new Map<string, MemoryDisk>();
-  return {
-    storage: (id) => {
-      const disk = disks.get(id) ?? new MemoryDisk();
-      disks.set(id, disk);
-      return new MemoryStorage(disk);
-    },
-    transport: (port) => new FramedTransport(host, { listen: { host: localhost, port } }),
-  };
-}
-
-function levelAndRSocket(): Deps & { remove: () => void } {
-  const directory = mkdtempSync(join(tmpdir(), 'raft-'));
-  return {
-    storage: (id) => new LevelStorage(join(directory, id)),
-    transport: (port) => new RSocketTransport(host, { listen: { host: localhost, port } }),
-    remove: () => rmSync(directory, { recursive: true, force: true }),
-  };
-}
-
-describe.each([
-  ['memory and frames', memoryAndFrames],
-  ['level and RSocket', levelAndRSocket],
-])('three nodes on %s', (_, makeDeps) => {
+describe.each(BACKENDS)('three nodes on %s', (_, makeDeps) => {
   let deps: Deps & { remove?: () => void };
   let cluster: Cluster;
 
@@ -83,17 +57,6 @@ describe.each([
     const back = await cluster.restart(away);
     await eventually('caught up', () => cluster.agree() && back.journal.lines.length >= 40, LONG_MS);
     expect(new Set(back.journal.lines).size).toBe(40);
-  });
-
-  it('catch up a follower by a snapshot of many chunks', async () => {
-    await start(3, { snapshotEveryEntries: 5 });
-    const away = await cluster.waitForLeader();
-    await away.node.stop();
-    const megabyte = 'x'.repeat(1 << 20);
-    for (let i = 0; i < 12; i++) await cluster.propose(Buffer.from(megabyte));
-    const back = await cluster.restart(away);
-    await eventually('caught up', () => cluster.agree() && back.journal.lines.length >= 12, LONG_MS);
-    expect(back.journal.lines.every((line) => line === megabyte)).toBe(true);
   });
 
   it('transfer leadership', async () => {

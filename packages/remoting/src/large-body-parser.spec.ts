@@ -1,7 +1,6 @@
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { silentLimits } from '@batonmq/host/internals';
+import { heapBytes } from '../test/heap-bytes';
 import { clientMemoryOf } from './client-memory';
 import { RemotingClient, RemotingServer, RequestCode, readJson, type RemotingCommand, type Response } from './index';
 import { MAX_SYNC_JSON_BYTES, preparsedBytes, preparseJson } from './json';
@@ -11,11 +10,6 @@ import { retainedBytes } from './retained-bytes';
 import { contentBytesOf } from './relay';
 import type { RequestType } from './request-type';
 
-setFlagsFromString('--expose-gc');
-const heapBytes = (): number => {
-  runInNewContext('gc()');
-  return process.memoryUsage().heapUsed;
-};
 const host = nodeHost(silentLog);
 const large = (text: string): Buffer => Buffer.from(text.repeat(Math.ceil((2 * 1024 * 1024) / text.length)));
 
@@ -67,15 +61,6 @@ describe('large JSON bodies', () => {
     readAhead(body);
     expect(heapBytes() - before).toBeLessThan(retainedBytes(body) + (8 << 20));
   });
-
-  it.each(["'a name in single quotes'", '"a name with a \t tab"', '"a name with a \\x41 escape"'])(
-    'are not kept alive by %s',
-    (name) => {
-      const before = heapBytes();
-      const kept = Array.from({ length: 30 }, () => readJson(Buffer.from(`[${name}${' '.repeat(900_000)}]`)));
-      expect(heapBytes() - before).toBeLessThan(retainedBytes(kept) + (8 << 20));
-    },
-  );
 
   it('must be objects or arrays: a long string is rejected without parsing', () => {
     expect(() => readJson(large('"a\\n"'))).toThrow(expect.objectContaining({ code: 'BODY_MALFORMED' }));

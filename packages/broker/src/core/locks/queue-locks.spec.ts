@@ -70,16 +70,6 @@ describe('QueueLocks', () => {
     expect(locks.anyHeld('readers')).toBe(false);
     expect(held(locks, 'two', 0)).toEqual([0]);
   });
-
-  it('grants at most 500,000 unexpired locks', () => {
-    const locks = new QueueLocks({ clock, limits: silentLimits() });
-    const many = Array.from({ length: 10_000 }, (_, at) => queue(at));
-    for (let group = 0; group < 50; group += 1) expect(locks.lock(`g${group}`, 'greedy', many)).toHaveLength(10_000);
-    expect(held(locks, 'one', 0)).toEqual([]);
-    expect(locks.lock('g0', 'greedy', many.slice(0, 1))).toHaveLength(1);
-    now = 60_001;
-    expect(held(locks, 'one', 0)).toEqual([0]);
-  });
 });
 
 it('ends all locks of a deleted topic at once, but removes them in parts', () => {

@@ -79,7 +79,7 @@ export class ReplicaLog {
     this.fileSize = commitLog.fileSize;
     this.scanner = new LogScanner(commitLog, deps.checksums);
     this.appendCheck = new AppendCheck(commitLog, deps.check, deps.format, () => this.endOfWholeRecords(Infinity));
-    this.reads = new VerifiedReads(commitLog, deps.damage, deps.reads);
+    this.reads = new VerifiedReads(commitLog, deps.damage);
   }
 
   /** Start of the oldest file; -1 if there is none. */
@@ -161,12 +161,12 @@ export class ReplicaLog {
    * @returns a buffer that the caller may retain; undefined if `offset` is outside the written log, or is damaged
    */
   read(offset: number, maxBytes: number): Buffer | undefined {
-    return this.borrow(offset, maxBytes)?.bytes;
+    return this.reads.borrow(offset, maxBytes)?.bytes;
   }
 
   /** Like `read`, but releasing the result lets the tail cache reuse its memory. For sending the log to slaves. */
   borrow(offset: number, maxBytes: number): BorrowedBytes | undefined {
-    return this.reads.borrow(offset, maxBytes);
+    return this.deps.reads.timed(() => this.reads.borrow(offset, maxBytes));
   }
 
   /**

@@ -120,8 +120,7 @@ it('makes replication load a backlog again if it was evicted before it was sent'
   await run(log.load(0) as Promise<unknown>);
   cache.evictAll();
   let offset = 0;
-  while (offset < log.maxOffset() && log.load(offset) === undefined)
-    offset += (log.read(offset, 4096) as Buffer).length;
+  while (offset < log.maxOffset() && log.load(offset) === undefined) offset += log.borrow(offset, 4096)!.bytes.length;
   expect(offset).toBeGreaterThan(0);
   expect(logWaits()).toBeLessThanOrEqual(10);
 });

@@ -1,6 +1,5 @@
 import { FOUND } from '@batonmq/message/internals';
 import { LRUCache } from 'lru-cache';
-import type { BackgroundReads } from '../loading/background-reads';
 import type { BorrowedBytes, CommitLog } from '../log/commit-log';
 import type { LogDamage } from './log-damage';
 
@@ -21,7 +20,6 @@ export class VerifiedReads {
   constructor(
     private readonly log: CommitLog,
     private readonly damage: LogDamage,
-    private readonly reads: Pick<BackgroundReads, 'timed'>,
   ) {}
 
   /** See `CommitLog.borrow`. @returns undefined also at a damaged record @throws HostError */
@@ -30,7 +28,7 @@ export class VerifiedReads {
     const isOnDisk = offset < log.writtenEnd && log.hasFile(offset) && log.cached(offset) === undefined;
     if (!isOnDisk) return log.borrow(offset, maxBytes);
     const end = Math.min(offset + maxBytes, log.writtenEnd, log.series.startOf(offset) + log.fileSize);
-    const valid = this.reads.timed(() => this.verify(offset, end));
+    const valid = this.verify(offset, end);
     verifiedTo.delete(offset);
     if (valid >= end) verifiedTo.set(end, valid);
     return log.borrow(offset, Math.min(end, valid) - offset);

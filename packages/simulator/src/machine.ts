@@ -190,9 +190,15 @@ export class SimMachine implements NetworkNode {
    */
   private readClock(): number {
     const { loop, clockStepMs } = this.world;
-    const blockedUntilMs = this.disk.pageCache?.blockedUntilMs ?? 0;
+    const { pageCache } = this.disk;
+    const blockedUntilMs = pageCache?.blockedUntilMs ?? 0;
     const now = blockedUntilMs > loop.now() ? blockedUntilMs : loop.now();
     if (clockStepMs === 0) return now;
+    if (pageCache !== undefined) {
+      // A wait adds to the lead. Otherwise a read from the disk would seem to take no time after many readings.
+      this.lastReadingMs += pageCache.unobservedWaitMs;
+      pageCache.unobservedWaitMs = 0;
+    }
     if (this.lastReadingMs < now) this.lastReadingMs = now;
     this.lastReadingMs += this.prng.next() * clockStepMs;
     return this.lastReadingMs;

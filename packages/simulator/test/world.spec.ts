@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { World } from '../src';
+import { PageCache, World } from '../src';
 import { settle } from './settle';
 
 /** Timers, files, sockets and promises on three machines, with faults. */
@@ -207,4 +207,15 @@ it('starts with the same buffer pool, whatever its size and use were before', ()
     return [buffer.byteLength, byteOffset];
   };
   expect(firstAllocationAfter(8192, 100)).toEqual(firstAllocationAfter(65_536, 133));
+});
+
+it('shows the wait of an uncached read on a clock that many readings have put ahead', () => {
+  const machine = new World({ seed: 1, clockStepMs: 0.02 }).machine('a');
+  const { files, clock } = machine.boot();
+  files.replace('/old', 'data');
+  machine.disk.pageCache = new PageCache(1 << 20);
+  for (let count = 0; count < 1000; count++) clock.monotonicMs();
+  const beganMs = clock.monotonicMs();
+  files.open('/old', 'read').readSync(Buffer.alloc(4), 0, 4, 0);
+  expect(clock.monotonicMs() - beganMs).toBeCloseTo(1, 1);
 });

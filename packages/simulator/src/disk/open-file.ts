@@ -124,6 +124,7 @@ export class SimOpenFile implements OpenFile {
     if (!pageCache.has(this.node.content, position, length)) {
       process.block(loop.now(), UNCACHED_READ_MS);
       pageCache.blockedUntilMs = max(pageCache.blockedUntilMs, loop.now()) + UNCACHED_READ_MS;
+      pageCache.unobservedWaitMs += UNCACHED_READ_MS;
       pageCache.onBlockingRead?.(this.path);
     }
     pageCache.add(this.node.content, position, length);

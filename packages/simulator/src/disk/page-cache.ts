@@ -18,6 +18,8 @@ export class PageCache {
   onBlockingRead: ((path: string) => void) | undefined;
   /** The virtual time at which the last such read returns. @internal */
   blockedUntilMs = 0;
+  /** How long such reads have waited since the machine's clock was last read. @internal */
+  unobservedWaitMs = 0;
   /** Least recently used first. */
   private readonly pages = new Set<Page>();
   private byFile = new WeakMap<Content, Map<number, Page>>();

@@ -51,9 +51,12 @@ async function simultaneousStops({ environment, runner, random, master, slaves }
   const stopping = [master, ...slaves.filter((node) => node !== staying)];
   const spreadMs = random.pick([0, 10, 100]);
   const stop: Fault = { kind: 'stop', target: 'replica', downMs: Infinity };
-  for (const node of stopping) {
-    environment.cluster.world.after(random.next() * spreadMs, () => runner.injectNow(stop, node));
-  }
+  const stopSoon = async (node: SimulatedNode): Promise<void> => {
+    await environment.sleep(random.next() * spreadMs);
+    runner.injectNow(stop, node);
+  };
+  // The handover can be over before the last stop begins. Nothing would restart a replica that stops after the round.
+  await Promise.all(stopping.map(stopSoon));
   await environment.until('the replica that stays is master', () => environment.cluster.master === staying);
 }
 

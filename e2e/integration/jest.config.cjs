@@ -6,4 +6,6 @@ module.exports = {
   setupFilesAfterEnv: ['<rootDir>/support/error-logs.ts'],
   // Jest leaves one core of two idle otherwise.
   maxWorkers: 2,
+  // A worker does not free all the memory of the specs that it has run, and slows down as it grows.
+  workerIdleMemoryLimit: '512MB',
 };

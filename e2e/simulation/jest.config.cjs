@@ -5,4 +5,6 @@ module.exports = {
   setupFilesAfterEnv: ['<rootDir>/test/error-logs.ts'],
   // Jest leaves one core of two idle otherwise; the seeds are split for two.
   maxWorkers: 2,
+  // A worker does not free all the memory of the specs that it has run, and slows down as it grows.
+  workerIdleMemoryLimit: '512MB',
 };

@@ -72,6 +72,7 @@ export const listAllSteps = () => [
   workspace('demo', 'npm run demo'),
   longTests,
   ...workspaceChecks,
+  workspace('all crash points', 'cd e2e/integration && BATONMQ_DEPTH=2 npx jest broker/state/conformance'),
   { name: 'search', area: 'search', command: 'npm run search', hungMinutes: 300 },
   packaging('release', 'node --test tools/publishing/rehearsal.test.mjs'),
   packaging('installation', 'node tools/publishing/alone.test.mjs'),

@@ -17,8 +17,9 @@ const classes = fs.mkdtempSync(join(tmpdir(), 'lock-classes-'));
 
 // Running the source file would compile it for each holder. Optimizing the compiler costs more than it saves here.
 beforeAll(() => {
-  if (hasJava)
+  if (hasJava) {
     execFileSync('javac', ['-J-XX:TieredStopAtLevel=1', '-d', classes, join(__dirname, 'data/HoldLock.java')]);
+  }
 });
 
 afterAll(() => fs.rmSync(classes, { recursive: true }));

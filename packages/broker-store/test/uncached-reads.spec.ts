@@ -124,3 +124,34 @@ it('makes replication load a backlog again if it was evicted before it was sent'
   expect(offset).toBeGreaterThan(0);
   expect(logWaits()).toBeLessThanOrEqual(10);
 });
+
+it('ends a repeated attempt that needs more pages than the page cache can keep', async () => {
+  const { store, run, waits } = await coldStore({ cacheBytes: 64 << 10 });
+  const file = store.reads.files.open(`/store/commitlog/${'0'.repeat(20)}`, 'read');
+  /** Like a lookup by key, this reader starts over after each load. @returns the number of loads that it needed */
+  const lookUp = async (): Promise<number> => {
+    const readPages = (): void => {
+      for (let page = 0; page < 50; page++) file.readSync(Buffer.alloc(1), 0, 1, page * 4096);
+    };
+    for (let loads = 0; loads < 1000; loads++) {
+      try {
+        store.reads.attempt(readPages);
+        return loads;
+      } catch (error) {
+        await run((error as NotCached).loaded);
+      }
+    }
+    return Infinity;
+  };
+  expect(await lookUp()).toBeLessThan(100);
+
+  // Another reader is still interrupted early.
+  store.reads.loader.forgetAll();
+  await run(store.reads.loader.load([{ file, position: 0, bytes: 50 * 4096 }]) as Promise<void>);
+  waits.length = 0;
+  const readOthers = (): void => {
+    for (let page = 1; page < 50; page++) file.readSync(Buffer.alloc(1), 0, 1, page * 4096 + 1);
+  };
+  expect(() => store.reads.attempt(readOthers)).toThrow(NotCached);
+  expect(waits).toHaveLength(8);
+});

@@ -59,7 +59,7 @@ export class BackgroundReads {
   /** The host's files, whose reads follow the rule above. */
   readonly files: Files;
   readonly loader: PageLoader;
-  private readonly budget: WaitBudget;
+  readonly budget: WaitBudget;
   private mode: Mode = 'blocking';
   private isStopped = false;
 
@@ -189,7 +189,7 @@ export class BackgroundReads {
       throw this.notCached({ file, position: start, bytes: Math.max(BLOCK_BYTES, position + length - start) });
     }
     const count = file.readSync(target, targetStart, length, position);
-    budget.charge(file.path, length, beganMs, clock.monotonicMs(), isLoaded);
+    budget.charge({ path: file.path, position, bytes: length }, beganMs, clock.monotonicMs(), isLoaded);
     if (budget.isThrashing) loader.forgetAll();
     return count;
   };

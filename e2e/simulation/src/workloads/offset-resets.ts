@@ -81,9 +81,14 @@ export const offsetResets: Workload = {
         if (mode === 'pull') {
           return `pull from ${(await admin.call(RequestCode.QUERY_CONSUMER_OFFSET, { topic, consumerGroup, queueId: 0 })).fields['offset']}`;
         }
-        const popped = await popMessages(admin, topic, consumerGroup, { order: mode === 'fifo' });
-        for (const { receipt } of popped) await admin.call(RequestCode.ACK_MESSAGE, receipt);
-        return `${mode} from ${popped.find(({ receipt }) => receipt['topic'] === topic)?.receipt['offset']}`;
+        // A clock jump makes the messages below the reset return as retries. A pop that has found some of them does
+        // not wait for the topic's own messages to be loaded from the disk.
+        for (;;) {
+          const popped = await popMessages(admin, topic, consumerGroup, { order: mode === 'fifo' });
+          for (const { receipt } of popped) await admin.call(RequestCode.ACK_MESSAGE, receipt);
+          const first = popped.find(({ receipt }) => receipt['topic'] === topic);
+          if (first !== undefined || popped.length === 0) return `${mode} from ${first?.receipt['offset']}`;
+        }
       },
     });
   },

@@ -2,6 +2,7 @@ module.exports = {
   ...require('../../jest.preset.cjs'),
   displayName: 'simulation',
   rootDir: __dirname,
+  testEnvironment: '<rootDir>/test/environment.cjs',
   setupFilesAfterEnv: ['<rootDir>/test/error-logs.ts'],
   // Jest leaves one core of two idle otherwise; the seeds are split for two.
   maxWorkers: 2,

@@ -27,6 +27,9 @@ Workloads: ${NAMES.join(', ')}
 The last line of output is JSON, whose fingerprint is the same for identical runs.
 Exit code: 0 passed, 1 failed, 2 bad arguments. An event that never ends kills the process.`;
 
+const setStallReport = startStallWatchdog();
+const watch = (seed) => setStallReport(`seed ${seed}: virtual time stands still, because one event does not end`);
+
 function parseOptions() {
   const text = { type: 'string' };
   const flag = { type: 'boolean' };
@@ -85,7 +88,6 @@ async function simulate(options) {
   const totals = { confirmed: 0, faults: 0, lost: 0, operatorActs: 0, outages: 0, virtualMs: 0, events: 0 };
   const failedSeeds = [];
   let fingerprint = 0;
-  const setStallReport = startStallWatchdog();
   // In production an unhandled rejection ends the process.
   const rejections = [];
   process.on('unhandledRejection', (error) => rejections.push(`unhandled rejection: ${error?.stack ?? error}`));
@@ -93,8 +95,7 @@ async function simulate(options) {
   for (const [index, seed] of seeds.entries()) {
     const plan = planOf(seed, options);
     if (options.seed) console.log(`plan: ${JSON.stringify(plan)}`);
-    const replay = `replay: npm run simulate -- --seed ${seed}${flags} --trace`;
-    setStallReport(`seed ${seed}: virtual time stands still, because one event does not end\n${replay}`);
+    watch(seed);
     const report = await runScenario(plan);
     await new Promise(setImmediate);
     fingerprint = (fingerprint + report.fingerprint) >>> 0;
@@ -105,7 +106,7 @@ async function simulate(options) {
     if (violations.length > 0) {
       failedSeeds.push(seed);
       for (const line of violations.slice(0, 20)) console.log(`seed ${seed}: ${line}`);
-      console.log(replay);
+      console.log(`replay: npm run simulate -- --seed ${seed}${flags} --trace`);
     }
     if ((index + 1) % 50 === 0) console.error(`${index + 1} of ${seeds.length} seeds, ${failedSeeds.length} failed`);
   }
@@ -129,11 +130,18 @@ async function simulate(options) {
   return failedSeeds.length === 0 && neverMet.length === 0;
 }
 
+function* watched(seeds) {
+  for (const seed of seeds) {
+    watch(seed);
+    yield seed;
+  }
+}
+
 /** @returns whether every mutant was detected */
 async function detectMutants({ seeds }) {
   const detectedAt = [];
   for (const mutant of deploymentMutants) {
-    const found = await detect(mutant, seeds);
+    const found = await detect(mutant, watched(seeds));
     detectedAt.push(found?.seed ?? null);
     const result =
       found && `seed ${found.seed} (${seeds.indexOf(found.seed) + 1} of ${seeds.length}): ${found.violation}`;

@@ -62,6 +62,7 @@ export class FaultRunner {
 
   /** Injects a fault that the caller knows to be within the fault model. */
   injectNow(fault: Fault, node: SimulatedNode): void {
+    if (this.over) throw new Error(`the round has ended, so nothing would heal the fault "${fault.kind}"`);
     this.cluster.world.note(`fault: ${JSON.stringify(fault)} ${node.name}`);
     if (fault.kind !== 'heal') this.onFault(fault, node);
     this.isDisturbed ||= fault.kind !== 'heal' && fault.kind !== 'clock' && node.kind !== 'namesrv';

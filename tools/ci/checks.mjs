@@ -81,6 +81,7 @@ export const listAllSteps = () => [
   onOldestNode({ name: 'simulation', command: 'cd e2e/simulation && npx jest' }),
   onOldestNode({ name: 'integration tests', command: 'npm test --workspace @batonmq/integration' }),
   onOldestNode(listSuites().find(({ name }) => name === 'deployment/controller-mode')),
+  portability(OLDEST_NODE_VERSION, allPortabilitySpecs),
   portability('22.24.0', allPortabilitySpecs),
   imageNode,
   portability('26.15.1', allPortabilitySpecs),

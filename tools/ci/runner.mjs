@@ -45,8 +45,15 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
 async function attempt({ name, command, node }, stop) {
   console.log(`=== ${name}: started${node === undefined ? '' : ` on Node.js ${node}`}`);
   const startMs = performance.now();
+  let { PATH } = process.env;
+  try {
+    if (node !== undefined) PATH = `${installNode(node)}:${PATH}`;
+  } catch (error) {
+    console.log(`${error.message}\n=== ${name}: failed to install Node.js ${node}`);
+    return { ok: false, passed: 0, failed: 0 };
+  }
   const child = spawn('bash', ['-o', 'pipefail', '-c', command], {
-    env: node === undefined ? env : { ...env, PATH: `${installNode(node)}:${process.env.PATH}` },
+    env: { ...env, PATH },
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });

@@ -1,8 +1,8 @@
 const preset = require('../jest.preset.cjs');
 
 /**
- * Suites import the built packages, as a user would: no `@batonmq/source` condition here. One at a time: each needs
- * both cores.
+ * Suites import the built packages, as a user would: no `@batonmq/source` condition here. One Jest runs one suite at a
+ * time, because many suites need two cores.
  */
 module.exports = {
   ...preset,

@@ -24,3 +24,4 @@ export { Trash } from './store/trash';
 export { dispatchTicks } from './dispatch/dispatch-cost';
 export { BackgroundReads } from './loading/background-reads';
 export { NotCached, NotLoaded } from './loading/not-loaded';
+export { ProgressGuard } from './loading/progress-guard';

@@ -2,7 +2,7 @@ import { pair } from '@batonmq/message';
 import { javaHash } from '@batonmq/message/internals';
 import { PageCache, World } from '@batonmq/simulator';
 import { MessageStore, type StoreOptions } from '../src/index';
-import { NotCached } from '../src/internals';
+import { NotCached, ProgressGuard } from '../src/internals';
 import { message, testOptions } from './store-fixture';
 
 const COUNT = 40;
@@ -125,33 +125,49 @@ it('makes replication load a backlog again if it was evicted before it was sent'
   expect(logWaits()).toBeLessThanOrEqual(10);
 });
 
-it('ends a repeated attempt that needs more pages than the page cache can keep', async () => {
-  const { store, run, waits } = await coldStore({ cacheBytes: 64 << 10 });
-  const file = store.reads.files.open(`/store/commitlog/${'0'.repeat(20)}`, 'read');
-  /** Like a lookup by key, this reader starts over after each load. @returns the number of loads that it needed */
-  const lookUp = async (): Promise<number> => {
-    const readPages = (): void => {
-      for (let page = 0; page < 50; page++) file.readSync(Buffer.alloc(1), 0, 1, page * 4096);
-    };
-    for (let loads = 0; loads < 1000; loads++) {
-      try {
-        store.reads.attempt(readPages);
-        return loads;
-      } catch (error) {
-        await run((error as NotCached).loaded);
-      }
-    }
-    return Infinity;
-  };
-  expect(await lookUp()).toBeLessThan(100);
+describe('a guarded lookup that starts over after each load', () => {
+  const MAX_STEPS = 1500;
 
-  // Another reader is still interrupted early.
-  store.reads.loader.forgetAll();
-  await run(store.reads.loader.load([{ file, position: 0, bytes: 50 * 4096 }]) as Promise<void>);
-  waits.length = 0;
-  const readOthers = (): void => {
-    for (let page = 1; page < 50; page++) file.readSync(Buffer.alloc(1), 0, 1, page * 4096 + 1);
-  };
-  expect(() => store.reads.attempt(readOthers)).toThrow(NotCached);
-  expect(waits).toHaveLength(8);
+  /** Repeats a lookup of `pages` distant pages until it ends. Beside it, a consumer may read the backlog. */
+  async function lookUp({ pages = 40, cacheBytes = 64 << 10, hasConsumer = false, makesProgress = false }) {
+    const { store, run, read, waits } = await coldStore({ cacheBytes, mappedFileSizeCommitLog: 1 << 20 });
+    const { reads } = store;
+    const file = reads.files.open(`/store/commitlog/${'0'.repeat(20)}`, 'read');
+    let position = 0;
+    const guard = new ProgressGuard(reads, () => position);
+    const readPages = (): void => {
+      if (makesProgress) position++;
+      for (let page = 0; page < pages; page++) file.readSync(Buffer.alloc(1), 0, 1, (page % 40) * (16 << 10));
+    };
+    let mostWaits = 0;
+    for (let step = 0; step < MAX_STEPS; step++) {
+      let load: Promise<unknown> | undefined;
+      waits.length = 0;
+      try {
+        guard.run(() => reads.attempt(readPages));
+      } catch (error) {
+        if (!(error instanceof NotCached)) throw error;
+        load = error.loaded;
+      }
+      mostWaits = Math.max(mostWaits, waits.length);
+      if (load === undefined) return { hasEnded: true, mostWaits };
+      await run(load);
+      if (hasConsumer) await run(reads.complete(read));
+    }
+    return { hasEnded: false, mostWaits };
+  }
+
+  it.each([false, true])('ends although its pages do not fit the page cache; consumer: %s', async (hasConsumer) => {
+    expect(await lookUp({ hasConsumer })).toMatchObject({ hasEnded: true });
+  });
+
+  it.each([{ cacheBytes: 8 << 20 }, { makesProgress: true }])('waits for few reads with %j', async (options) => {
+    expect((await lookUp(options)).mostWaits).toBeLessThanOrEqual(10);
+  });
+
+  it('waits for about 200 ms at most', async () => {
+    const { mostWaits } = await lookUp({ pages: 1000, hasConsumer: true });
+    expect(mostWaits).toBeGreaterThanOrEqual(200);
+    expect(mostWaits).toBeLessThanOrEqual(210);
+  });
 });

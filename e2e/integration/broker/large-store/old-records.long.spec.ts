@@ -180,7 +180,26 @@ it('retention finds the popped messages although the page cache cannot hold thei
   const oldest = Math.min(...range(queues).map((queueId) => store.logOffsetOf('Orders', queueId, 0)));
   await cold.age();
   limitPageCache(cold.cluster, 128 << 10, (violation) => cold.violations.push(violation));
+  const insist = jest.spyOn(store.reads, 'insist');
   const holds = await cold.run(store.reads.complete(() => store.retention.below(oldest + 1)));
   expect(holds.map(({ name }) => name)).toContain('popped messages');
+  expect(insist).not.toHaveBeenCalled();
+  expect(cold.violations).toEqual([]);
+});
+
+it('a timer message is delivered although that needs more pages than the page cache can keep', async () => {
+  const cold = await ColdGroup.start(1);
+  await cold.run(cold.send('Orders', 0, { TIMER_DELAY_SEC: 15 }));
+  await cold.age();
+  limitPageCache(cold.cluster, 64 << 10, (violation) => cold.violations.push(violation));
+  const { store } = cold.broker;
+  const file = store.reads.files.open(`/store/commitlog/${'0'.repeat(20)}`, 'read');
+  const readRecord = store.recordAtTrustedOffset.bind(store);
+  // These reads stand for a lookup by key in many index files.
+  jest.spyOn(store, 'recordAtTrustedOffset').mockImplementation((offset) => {
+    for (let page = 0; page < 50; page++) file.readSync(Buffer.alloc(1), 0, 1, page * (16 << 10));
+    return readRecord(offset);
+  });
+  await cold.cluster.until('the delivery', 15_000, () => store.maxOffsetInQueue('Orders', 0) === 1);
   expect(cold.violations).toEqual([]);
 });

@@ -27,6 +27,8 @@ import { WaitBudget } from './wait-budget';
 const BLOCK_BYTES = 16 << 10;
 /** A search by time needs about 60 loads. After this many, the page cache cannot keep them, and the read blocks. */
 const MAX_LOADS = 512;
+/** How long `insist` may wait for the disk. A master that is silent for a second is replaced. */
+const INSIST_MS = 200;
 const PARALLEL_ITEMS = 64;
 const SLICE_MS = 2;
 
@@ -59,7 +61,12 @@ export class BackgroundReads {
   /** The host's files, whose reads follow the rule above. */
   readonly files: Files;
   readonly loader: PageLoader;
-  readonly budget: WaitBudget;
+  /** How often a read has thrown NotCached. */
+  interruptions = 0;
+  /** How often all loaded pages were forgotten, because some had been evicted before their use. */
+  evictions = 0;
+  private insistUntilMs: number | undefined;
+  private readonly budget: WaitBudget;
   private mode: Mode = 'blocking';
   private isStopped = false;
 
@@ -85,6 +92,20 @@ export class BackgroundReads {
    */
   timed<T>(read: () => T): T {
     return this.isInterruptible ? read() : this.inMode('timed', read);
+  }
+
+  /** For a stuck reader: runs `work`, whose reads wait for the disk during its first 200 ms, also within attempts. */
+  insist<T>(work: () => T): T {
+    this.insistUntilMs = this.host.clock.monotonicMs() + INSIST_MS;
+    try {
+      return work();
+    } finally {
+      this.insistUntilMs = undefined;
+    }
+  }
+
+  get isInsisting(): boolean {
+    return this.insistUntilMs !== undefined && this.host.clock.monotonicMs() < this.insistUntilMs;
   }
 
   /** Runs `read` now, and again after each load that it needs. @throws StoreError STORE_STOPPED; what `read` throws */
@@ -142,7 +163,7 @@ export class BackgroundReads {
 
   /** Call before a read of data that is known to be old. @throws NotCached within an `attempt` */
   requireLoaded(range: FileRange): void {
-    if (this.isInterruptible && !this.loader.has(range.file.path, range.position, range.bytes)) {
+    if (this.isInterruptible && !this.isInsisting && !this.loader.has(range.file.path, range.position, range.bytes)) {
       throw this.notCached(range);
     }
   }
@@ -158,7 +179,7 @@ export class BackgroundReads {
 
   private begin<T>(mode: Mode, read: () => T, loads = 0): T | Promise<T> {
     try {
-      return this.inMode(loads < MAX_LOADS ? mode : 'blocking', read);
+      return loads < MAX_LOADS ? this.inMode(mode, read) : this.insist(() => this.blocking(read));
     } catch (error) {
       if (!(error instanceof NotCached)) throw error;
       return error.loaded.then(() => {
@@ -180,7 +201,7 @@ export class BackgroundReads {
 
   private readonly readOrThrow: ReadSync = (file, target, targetStart, length, position) => {
     const { mode, budget, loader } = this;
-    if (mode === 'blocking') return file.readSync(target, targetStart, length, position);
+    if (mode === 'blocking' || this.isInsisting) return file.readSync(target, targetStart, length, position);
     const { clock } = this.host;
     const beganMs = clock.monotonicMs();
     const isLoaded = loader.has(file.path, position, length, beganMs);
@@ -189,12 +210,16 @@ export class BackgroundReads {
       throw this.notCached({ file, position: start, bytes: Math.max(BLOCK_BYTES, position + length - start) });
     }
     const count = file.readSync(target, targetStart, length, position);
-    budget.charge({ path: file.path, position, bytes: length }, beganMs, clock.monotonicMs(), isLoaded);
-    if (budget.isThrashing) loader.forgetAll();
+    budget.charge(file.path, length, beganMs, clock.monotonicMs(), isLoaded);
+    if (budget.isThrashing) {
+      this.evictions++;
+      loader.forgetAll();
+    }
     return count;
   };
 
   private notCached(range: FileRange): NotCached {
+    this.interruptions++;
     const error = new NotCached((ranges) => this.loader.load(ranges), this.budget.isThrashing);
     error.add(range);
     return error;

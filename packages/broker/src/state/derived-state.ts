@@ -1,4 +1,4 @@
-import { NotCached } from '@batonmq/broker-store/internals';
+import { NotCached, ProgressGuard } from '@batonmq/broker-store/internals';
 import { codeOf, textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { Leadership, type LeadershipDeps } from './leadership';
 import { LogApplier } from './log-applier';
@@ -47,6 +47,7 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
   readonly replay: ReplayProgress;
   private readonly applier: LogApplier<Progress, Snapshot>;
   private readonly snapshots: Snapshots<Progress, Snapshot>;
+  private readonly progressGuard: ProgressGuard;
   private readonly pace: WorkPace;
   private role: { readonly scope: Scope; leadership?: Leadership<Progress, Snapshot, L> | undefined } | undefined;
   /** False before the first load, and while the state in memory reflects truncated records or damaged files. */
@@ -67,6 +68,7 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
     private readonly deps: DerivedStateDeps,
     readonly machine: StateMachine<Progress, Snapshot, L>,
   ) {
+    this.progressGuard = new ProgressGuard(deps.store.reads, () => deps.store.log.maxOffset());
     this.applier = new LogApplier(deps, machine, (offset) => this.snapshots.beforeChange(offset));
     this.snapshots = new Snapshots(deps, machine, this.applier);
     this.replay = new ReplayProgress(deps.host, machine.name);
@@ -266,7 +268,7 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
     if (leadership === undefined) return Infinity;
     if (leadership.leader === undefined) return RETRY_MS;
     const nowMs = this.deps.host.clock.monotonicMs();
-    if (nowMs >= this.stepAtMs) this.stepAtMs = nowMs + leadership.step();
+    if (nowMs >= this.stepAtMs) this.stepAtMs = nowMs + this.progressGuard.run(() => leadership.step());
     return Math.ceil(this.stepAtMs - nowMs);
   }
 

@@ -8,8 +8,8 @@ const REPAIR_FRAME = /\bat (\w+Repair|\w+Damage)\./;
 
 /**
  * Gives each broker a page cache of `bytes`, and checks that a serving broker waits for at most 32 uncached reads in
- * one tick of its event loop. Starts, truncations and repairs are exempt, and a lookup that the cache is too small for
- * gets the further reads without which it would never end.
+ * one tick of its event loop. Starts, truncations and repairs are exempt, and so is the one step in which a stuck
+ * reader waits for the disk because the cache has not kept its loads.
  * @param fail receives each violation, with the stack of the read that exceeded the limit
  * @example
  * limitPageCache(cluster, 1 << 20, (violation) => violations.push(violation));
@@ -24,11 +24,12 @@ export function limitPageCache(cluster: SimulatedCluster, bytes: number, fail: (
     cache.onBlockingRead = (path) => {
       const broker = node.service;
       if (broker === undefined || broker.role.current === 'none' || broker.store.isTruncating) return;
+      if (broker.store.reads.isInsisting) return;
       const stack = currentStack();
       if (REPAIR_FRAME.test(stack)) return;
       reads = tick === cluster.world.events ? reads + 1 : 1;
       tick = cluster.world.events;
-      if (reads !== MAX_BLOCKING_READS_PER_TICK + broker.store.reads.budget.extraReads + 1) return;
+      if (reads !== MAX_BLOCKING_READS_PER_TICK + 1) return;
       fail(`${node.name} waited for ${reads} uncached reads in one tick, the last of ${path}\n${stack}`);
     };
   }

@@ -41,6 +41,8 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
 /**
  * Runs a command in bash until it ends or `stop` aborts. Prints the output at the end, so that concurrent steps do not
  * interleave.
+ * @param {Step} step
+ * @param {AbortSignal} stop
  */
 async function attempt({ name, command, node }, stop) {
   console.log(`=== ${name}: started${node === undefined ? '' : ` on Node.js ${node}`}`);

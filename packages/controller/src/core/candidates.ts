@@ -5,7 +5,6 @@
 // restarted, or is cut off, has no reliable knowledge of that.
 import { candidatesOf, lastSyncStateSet, type ReplicaGroupState } from './replica-group-state';
 import { compareLogs, preferredOf } from './compare-logs';
-import { fittestOf } from './fitness';
 import { electable, liveBrokers, type LiveBroker, type LiveView } from './live-view';
 
 /**
@@ -73,71 +72,6 @@ export function finalReports(group: ReplicaGroupState, live: LiveView): LiveBrok
     ({ brokerId, assignedEpoch = -1 }) =>
       assignedEpoch >= group.masterEpoch || group.replicas.get(brokerId)?.acceptsElections !== true,
   );
-}
-
-/**
- * Chooses the broker for a provisional election, by the latest heartbeats. The choice is checked against final reports
- * when that broker accepts.
- */
-export function chooseMaster(group: ReplicaGroupState, live: LiveView): Choice {
-  const choice = chooseByReports(group, live, liveBrokers(live, group));
-  if (choice.kind === 'wait') return choice;
-  const best = electable(live, group, choice.brokerId) as LiveBroker;
-  const chosen = best.isDamaged === true || best.isStopping === true ? substituteFor(group, live, best) : best;
-  const asSafe = [...group.replicas.keys()]
-    .flatMap((id) => electable(live, group, id) ?? [])
-    .filter((one) => one === chosen || isAsSafe(group, live, one, chosen) || mayProveAsSafe(group, live, one, chosen));
-  const fittest = fittestOf(asSafe);
-  const builtIn = fittest.includes(chosen) ? chosen : (preferredOf(fittest) as LiveBroker);
-  const wanted = fittest.find((one) => one.brokerId === live.policyChoice && isAsSafe(group, live, one, chosen));
-  return { ...choice, brokerId: (wanted ?? builtIn).brokerId };
-}
-
-/**
- * The replica to try first if the one with the best log is damaged or stopping. Heartbeats are up to a second old, so
- * that log may only seem longer. If it is longer, the acceptance shows that.
- */
-function substituteFor(group: ReplicaGroupState, live: LiveView, best: LiveBroker): LiveBroker {
-  const others = candidatesOf(group)
-    .filter((id) => !passedOverIn(group).includes(id))
-    .flatMap((id) => electable(live, group, id) ?? [])
-    .filter((one) => isCheckedLater(group, one) || groundOf(group, one, live, liveBrokers(live, group)) === 'complete');
-  const all = [best, ...others];
-  return preferredOf(all.filter(({ isStopping }) => isStopping !== true)) ?? (preferredOf(all) as LiveBroker);
-}
-
-/** Whether this member may be elected provisionally without a ground, because its acceptance will need one. */
-function isCheckedLater(group: ReplicaGroupState, { brokerId }: LiveBroker): boolean {
-  return lastSyncStateSet(group).includes(brokerId) && group.replicas.get(brokerId)?.acceptsElections === true;
-}
-
-/**
- * Whether fitness or an election policy may replace the choice `chosen` by `wanted`. Both must be electable on the same
- * ground, and `wanted` must be no worse in any other respect that affects messages or the length of the failover.
- *
- * A shorter log is acceptable, because a ground that admits it proves that the difference was never confirmed. A group
- * with a Java broker is the exception: its acknowledgement rule is unknown, so every byte may have been acknowledged.
- */
-function isAsSafe(group: ReplicaGroupState, live: LiveView, wanted: LiveBroker, chosen: LiveBroker): boolean {
-  const ground = (one: LiveBroker) => groundOf(group, one, live, liveBrokers(live, group));
-  const failure = ({ brokerId }: LiveBroker) => passedOverIn(group).indexOf(brokerId);
-  if (ground(wanted) !== ground(chosen) || failure(wanted) !== failure(chosen) || wanted.epoch !== chosen.epoch) {
-    return false;
-  }
-  if (ground(wanted) === undefined && !isCheckedLater(group, wanted)) return false;
-  if (wanted.isDamaged === true || wanted.isStopping === true) return false;
-  if (wanted.hasLostTail === true && chosen.hasLostTail !== true) return false;
-  return wanted.maxOffset >= chosen.maxOffset || (ground(wanted) === 'complete' && allSendReports(group));
-}
-
-/**
- * Whether a member is as safe as `chosen`, except that its log seems shorter. Under traffic, that is so for whichever
- * sent its heartbeat earlier. Such a member can be tried first: if its log is really shorter, its acceptance elects the
- * longer one.
- */
-function mayProveAsSafe(group: ReplicaGroupState, live: LiveView, wanted: LiveBroker, chosen: LiveBroker): boolean {
-  if (!allSendReports(group) || !isCheckedLater(group, wanted) || wanted.sinceRestartMs !== undefined) return false;
-  return isAsSafe(group, live, { ...wanted, maxOffset: chosen.maxOffset }, chosen);
 }
 
 /**
@@ -252,5 +186,6 @@ export function awaitsRestart(group: ReplicaGroupState, live: LiveView, candidat
   return running.every(({ sinceRestartMs = Infinity }) => sinceRestartMs < RESTART_WAIT_MS);
 }
 
-const passedOverIn = ({ phase }: ReplicaGroupState): readonly number[] =>
+/** The brokers that have failed to take over in the present election, in the order of their failures. */
+export const passedOverIn = ({ phase }: ReplicaGroupState): readonly number[] =>
   phase.kind === 'provisional' ? phase.passedOver : [];

@@ -1,6 +1,7 @@
 import { ResponseCode } from '@batonmq/remoting';
 import { candidatesOf, type ReplicaGroupState } from './replica-group-state';
-import { ackReplicasOf, groundOf, chooseMaster } from './candidates';
+import { ackReplicasOf, groundOf } from './candidates';
+import { chooseMaster } from './choose-master';
 import type { DesignateMasterCommand, ElectionCommand, ElectMasterCommand, PassOverMasterCommand } from './command';
 import { reject, type Decision } from './decision';
 import { elect, electionEvent, forcedElection, keepMaster, noMasterEvent } from './election-events';

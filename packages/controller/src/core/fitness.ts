@@ -1,5 +1,4 @@
-// Preferences among replicas that are equally safe to elect (docs/replication.md, "Who is elected"). Nothing here
-// decides whether a replica may be elected.
+// Compares how well two replicas would serve as master (docs/replication.md, "Reports").
 import type { FitnessReport } from './live-view';
 
 /**
@@ -8,13 +7,6 @@ import type { FitnessReport } from './live-view';
  */
 export function lacksFilesOf(replica: FitnessReport, other: FitnessReport): boolean {
   return (replica.logStart ?? -Infinity) > (other.unexpiredStart ?? Infinity);
-}
-
-/** The replicas that would serve best. The result is empty only if `replicas` is. */
-export function fittestOf<T extends FitnessReport>(replicas: readonly T[]): readonly T[] {
-  const fit = preferring(replicas, ({ unfit }) => unfit === undefined);
-  const withBacklog = preferring(fit, (one) => !fit.some((other) => lacksFilesOf(one, other)));
-  return preferring(withBacklog, ({ wasUnreachable }) => wasUnreachable !== true);
 }
 
 /** Whether it would help if the unfit `master` gave its role to `replica`. False if the master is fit. */
@@ -30,9 +22,4 @@ export function canDoBetter(replica: FitnessReport, master: FitnessReport): bool
       // The master's disk is known to reject sends, while the network of a former master may have been repaired.
       return replica.unfit === undefined || replica.unfit === 'unreachable';
   }
-}
-
-function preferring<T>(all: readonly T[], isPreferred: (one: T) => boolean): readonly T[] {
-  const preferred = all.filter(isPreferred);
-  return preferred.length > 0 ? preferred : all;
 }

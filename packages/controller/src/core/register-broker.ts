@@ -1,7 +1,7 @@
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { masterAddressOf, type ReplicaGroupState, type RegisteredReplica } from './replica-group-state';
-import { chooseMaster } from './candidates';
+import { chooseMaster } from './choose-master';
 import type { RegisterBrokerCommand } from './command';
 import { succeed, reject, syncStateSetBody, type Decision } from './decision';
 import { electionEvent, noMasterEvent } from './election-events';

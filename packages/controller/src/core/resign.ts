@@ -4,12 +4,13 @@
 // so the choice assumes that they all have the master's position. The election is provisional like any other, and its
 // acceptance checks the assumption against final reports.
 import { ResponseCode } from '@batonmq/remoting';
-import { allSendReports, chooseMaster, groundOf } from './candidates';
+import { allSendReports, groundOf } from './candidates';
+import { chooseMaster } from './choose-master';
 import type { ResignMasterCommand } from './command';
-import { preferredOf } from './compare-logs';
 import { reject, type Decision } from './decision';
 import { elect, electionEvent } from './election-events';
-import { canDoBetter, fittestOf } from './fitness';
+import { mostPreferred } from './election-preferences';
+import { canDoBetter } from './fitness';
 import { electable, liveBroker, liveBrokers, type LiveBroker, type LiveView } from './live-view';
 import { candidatesOf, hasFinalMaster, type ReplicaGroupState } from './replica-group-state';
 
@@ -43,9 +44,8 @@ export function successorOfUnfit(group: ReplicaGroupState, live: LiveView): numb
     .flatMap((id) => electable(view, group, id) ?? [])
     .filter((one) => one.isStopping !== true && one.isDamaged !== true && canDoBetter(one, master))
     .filter((one) => groundOf(group, one, view, liveBrokers(view, group)) === 'complete');
-  const fittest = fittestOf(successors);
-  const wanted = fittest.find(({ brokerId }) => brokerId === live.policyChoice);
-  return (wanted ?? preferredOf(fittest))?.brokerId;
+  const options = successors.map((replica) => ({ replica, baseline: master, isProven: true }));
+  return mostPreferred(options, live)?.brokerId;
 }
 
 function servingMaster(group: ReplicaGroupState, live: LiveView): LiveBroker | undefined {

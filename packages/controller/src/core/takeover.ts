@@ -2,7 +2,8 @@
 // (docs/replication.md, "An election").
 import { ResponseCode } from '@batonmq/remoting';
 import { candidatesOf, lastSyncStateSet, type ReplicaGroupState, type EligibleReplicas } from './replica-group-state';
-import { ackReplicasOf, groundOf, chooseByReports, chooseMaster, finalReports, lacksSyncedLog } from './candidates';
+import { ackReplicasOf, groundOf, chooseByReports, finalReports, lacksSyncedLog } from './candidates';
+import { chooseMaster } from './choose-master';
 import type { AcceptElectionCommand, DeclineElectionCommand, PassOverMasterCommand } from './command';
 import { compareLogs } from './compare-logs';
 import { reject, type Decision } from './decision';

@@ -28,7 +28,7 @@ export class ReplicaRequests {
     if (role !== 'master' || epoch !== masterEpoch || this.parts.mastership === undefined) {
       return { code: ResponseCode.CONTROLLER_INVALID_MASTER, remark: `this broker is ${role} in epoch ${epoch}` };
     }
-    const rejection = await this.parts.mastership.prepareTransfer(successorId);
+    const rejection = await this.parts.transfer.prepare(this.parts.mastership, successorId);
     return rejection === undefined
       ? { code: ResponseCode.SUCCESS }
       : { code: ResponseCode.SYSTEM_BUSY, remark: rejection };

@@ -21,6 +21,8 @@ import { DiskWatch } from './role/disk-watch';
 import { FitnessMonitor } from './role/fitness-monitor';
 import { Handover } from './role/handover';
 import { Mastership } from './role/mastership';
+import { PlannedStop } from './role/planned-stop';
+import { RequestedTransfer } from './role/requested-transfer';
 import { RoleChanger } from './role/role-changer';
 import { isBehindNat } from './replication/nat';
 import { fetchChecksum, fetchHaInfo } from './replication/master-queries';
@@ -45,6 +47,8 @@ export class ReplicationParts {
   readonly disk: DiskWatch;
   readonly fitness: FitnessMonitor;
   readonly handover: Handover;
+  readonly plannedStop: PlannedStop;
+  readonly transfer: RequestedTransfer;
   private readonly addressPusher: HaAddressPusher;
   readonly logReporter: LogReporter;
   readonly truncations: TruncationReport;
@@ -84,8 +88,10 @@ export class ReplicationParts {
     this.session = this.makeSession();
     this.roles = this.makeRoleChanger();
     this.disk = new DiskWatch(host.clock, log);
+    this.handover = new Handover(host, log, this.session);
+    this.plannedStop = new PlannedStop(host, this);
+    this.transfer = new RequestedTransfer(host.clock, this.handover);
     this.fitness = new FitnessMonitor(host, this);
-    this.handover = new Handover(host, this);
     remoting.onConnected((address) => this.client.connectedTo(address));
   }
 
@@ -106,7 +112,8 @@ export class ReplicationParts {
       fetchHaInfo: (address) => fetchHaInfo(remoting, address),
       fetchChecksum: (address, offset) => fetchChecksum(remoting, address, offset),
       securityFor: (haAddress, address) => this.plaintextPolicy.securityFor(haAddress, address),
-      isComplete: (uncopiedBytes) => !this.handover.hasResigned && (this.listener?.isComplete?.(uncopiedBytes) ?? true),
+      isComplete: (uncopiedBytes) =>
+        !this.plannedStop.hasResigned && (this.listener?.isComplete?.(uncopiedBytes) ?? true),
       guaranteedEnd: () => this.declined.offsetIn(this.epochs.lastEpoch()) ?? log.confirmedEnd(),
       elections: () => this.session.extensions ?? { comparesLogs: true },
       refreshElections: () => this.session.refreshExtensions(),

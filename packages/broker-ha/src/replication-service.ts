@@ -135,11 +135,11 @@ export class ReplicationService implements ReplicaGroup {
   }
 
   stepDown(limitMs: number): Promise<boolean> {
-    return this.parts.handover.stepDown(limitMs);
+    return this.parts.plannedStop.stepDown(limitMs);
   }
 
   retire(limitMs: number): Promise<void> {
-    return this.parts.handover.retire(limitMs);
+    return this.parts.plannedStop.retire(limitMs);
   }
 
   /** Port of the HA server. */

@@ -1,14 +1,6 @@
 import type { Clock } from '@batonmq/host';
+import type { Problem } from '../core/fitness-rule';
 import type { ReplicaLog } from '../replica-log';
-
-/** Why a broker is unfit (docs/replication.md, "An unfit master"). */
-export interface Problem {
-  readonly kind: 'disk-failed' | 'disk-hung' | 'disk-full' | 'cannot-write' | 'unreachable' | 'deleting';
-  /** For the log. */
-  readonly reason: string;
-  /** It was seen a moment ago, but not now. It is still reported, but is no reason to hand over. */
-  readonly mayBeOver?: boolean;
-}
 
 /** How long sends may wait for the disk, in ms. */
 export interface WaitLimits {
@@ -21,7 +13,7 @@ export interface WaitLimits {
 /** A store retries a failed write every second, and may seem to be healthy in between. */
 const WRITE_ERROR_MEMORY_MS = 1500;
 
-/** Finds the problems of a replica's disk. `FitnessMonitor` decides what follows from them. */
+/** Finds the problems of a replica's disk. `decideFitness` decides what follows from them. */
 export class DiskWatch {
   /** The syncs in progress that acknowledgements wait for, oldest first. They outlive the master role. */
   private readonly syncs = new Set<{ readonly sinceMs: number }>();

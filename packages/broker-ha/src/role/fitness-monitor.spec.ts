@@ -16,7 +16,8 @@ it('waits longer for the disk after each step-down, and less again after a perio
       disk: new DiskWatch(clock, { failure: () => undefined, diskWaitMs }),
       mastership: { hasHealthySuccessor: true, set: { enough: () => true } } as Mastership,
       replicas: { standby: jest.fn() },
-      handover: { resignAsUnfit: jest.fn() },
+      handover: { run: jest.fn() },
+      plannedStop: { hasBegun: false },
       session: {
         heartbeat: () => {},
         suspendHeartbeats: () => {

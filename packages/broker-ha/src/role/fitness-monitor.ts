@@ -3,9 +3,11 @@ import { Backoff } from '@batonmq/host/internals';
 import type { ControllerSession } from '../controller/controller-session';
 import type { ReplicaAddresses } from '../controller/replica-addresses';
 import type { FitnessReport } from '../controller/requests';
+import { decideFitness, type FitnessDecision, type FitnessFacts, type Problem } from '../core/fitness-rule';
+import { UNFIT_PLAN } from '../core/handover-machine';
 import { Reachability } from '../core/reachability';
 import { OncePerMinute } from '../replication/once-per-minute';
-import type { DiskWatch, Problem } from './disk-watch';
+import type { DiskWatch } from './disk-watch';
 import type { Handover } from './handover';
 import type { Mastership } from './mastership';
 
@@ -14,7 +16,8 @@ export interface FitnessDeps {
   readonly mastership: Mastership | undefined;
   readonly session: Pick<ControllerSession, 'heartbeat' | 'suspendHeartbeats' | 'resumeHeartbeats'>;
   readonly replicas: Pick<ReplicaAddresses, 'standby'>;
-  readonly handover: Pick<Handover, 'resignAsUnfit'>;
+  readonly handover: Pick<Handover, 'run'>;
+  readonly plannedStop: { readonly hasBegun: boolean };
 }
 
 const CHECK_INTERVAL_MS = 200;
@@ -38,13 +41,7 @@ const UNREACHABLE: Problem = {
 };
 const DELETING: Problem = { kind: 'deleting', reason: 'the disk is so full that unexpired files must be deleted' };
 
-/**
- * The rule for an unfit master (docs/replication.md, "An unfit master"): it gives its role to a replica that can do
- * better. Without one it keeps the role, since it can still serve reads. Slaves only report their problems.
- *
- * A failed or hung disk cannot take part in a handover, so its broker steps down by suspending its heartbeats
- * (`disk-dead-master`). For every other problem, the master resigns once its members have caught up.
- */
+/** Finds a broker's problems, and does what `decideFitness` says (docs/replication.md, "An unfit master"). */
 export class FitnessMonitor {
   private problem: Problem | undefined;
   private hasSteppedDown = false;
@@ -115,15 +112,46 @@ export class FitnessMonitor {
       this.lastStallMs = nowMs;
       return;
     }
+
     const { disk, mastership } = this.deps;
-    const isHandingOver = mastership?.isPaused === true;
-    if (!isHandingOver) this.watchSlaves(nowMs);
+    if (mastership?.isPaused !== true) this.watchSlaves(nowMs);
     const deadDisk = disk.failure() ?? this.findHungDisk(nowMs);
-    this.stepDownFor(deadDisk, nowMs);
     this.setProblem(deadDisk ?? disk.rejection() ?? this.findOtherProblem(nowMs), nowMs);
-    if (mastership === undefined || isHandingOver || this.hasSteppedDown || nowMs < this.nextQueryMs) return;
-    if (this.isHandoverDue() || this.problem === DELETING || mastership.set.isHeld) {
-      void this.consultController(mastership);
+    void this.perform(decideFitness(this.facts(deadDisk !== undefined)));
+  }
+
+  private facts(isDiskDead: boolean): FitnessFacts {
+    const { mastership, plannedStop } = this.deps;
+    const role = mastership?.isPaused === true || plannedStop.hasBegun ? 'handing-over' : 'master';
+    return {
+      state: this.hasSteppedDown ? 'stepped-down' : mastership === undefined ? 'slave' : role,
+      problem: this.problem,
+      isDiskDead,
+      isDue: this.now() >= this.handOverAtMs,
+      slaves: slavesOf(mastership),
+      awaitsSlaves: mastership?.set.isHeld === true,
+    };
+  }
+
+  /** Never rejects. */
+  private async perform(decision: FitnessDecision): Promise<void> {
+    switch (decision) {
+      case 'nothing':
+        return;
+      case 'step-down':
+        return this.stepDown();
+      case 'wait-for-disk':
+        return this.waitForDisk();
+      case 'resume-heartbeats':
+        return this.resumeHeartbeats();
+      case 'ask-controller':
+        return this.askController();
+      case 'hand-over':
+        return this.handOver();
+      case 'keep-role':
+        return this.keepRole();
+      default:
+        return decision satisfies never;
     }
   }
 
@@ -154,35 +182,6 @@ export class FitnessMonitor {
     return this.allowDeletion && DELETING;
   }
 
-  /** Suspends the heartbeats for as long as the disk is failed or hung, once the others can do without this broker. */
-  private stepDownFor(deadDisk: Problem | undefined, nowMs: number): void {
-    const { session } = this.deps;
-    if (deadDisk === undefined && this.hasSteppedDown) {
-      this.hasSteppedDown = false;
-      this.host.log.info({}, 'commit log writable again; resuming heartbeats');
-      session.resumeHeartbeats();
-    }
-    if (deadDisk === undefined || this.hasSteppedDown || !this.mayStepDown(deadDisk)) return;
-    this.hasSteppedDown = true;
-    if (deadDisk.kind === 'disk-hung') this.diskPatienceMs.raise(nowMs);
-    this.host.log.error(
-      { reason: deadDisk.reason },
-      'commit log not writable; stepping down and suspending heartbeats',
-    );
-    session.suspendHeartbeats('disk');
-  }
-
-  private mayStepDown({ kind, reason }: Problem): boolean {
-    const { mastership } = this.deps;
-    if (kind === 'disk-failed') return mastership === undefined || mastership.set.ids.length > 1;
-    if (mastership === undefined) return false;
-    if (mastership.hasHealthySuccessor) return true;
-    if (this.logLimiter.due('no healthy member')) {
-      this.host.log.warn({ reason }, 'sends wait for a sync of the commit log, and no healthy member can take over');
-    }
-    return false;
-  }
-
   private setProblem(problem: Problem | undefined, nowMs: number): void {
     const before = this.problem;
     this.problem = problem;
@@ -202,37 +201,55 @@ export class FitnessMonitor {
     return this.problem === DELETING ? PATIENCE_MS.min : this.patienceMs.valueAt(nowMs);
   }
 
-  /** A handover waits for the sends in progress, which a hung disk does not complete. */
-  private isHandoverDue(): boolean {
-    const { problem } = this;
-    if (problem === undefined || problem.mayBeOver === true) return false;
-    return problem.kind !== 'disk-hung' && this.now() >= this.handOverAtMs;
+  /** A dead disk cannot take part in a handover (`disk-dead-master`). */
+  private stepDown(): void {
+    const { kind, reason } = this.problem as Problem;
+    this.hasSteppedDown = true;
+    if (kind === 'disk-hung') this.diskPatienceMs.raise(this.now());
+    this.host.log.error({ reason }, 'commit log not writable; stepping down and suspending heartbeats');
+    this.deps.session.suspendHeartbeats('disk');
   }
 
-  /** Asks which replicas stand by, and hands over if that is due. Never rejects. */
-  private async consultController(mastership: Mastership): Promise<void> {
-    const { problem } = this;
+  private waitForDisk(): void {
+    if (!this.logLimiter.due('no healthy member')) return;
+    const { reason } = this.problem as Problem;
+    this.host.log.warn({ reason }, 'sends wait for a sync of the commit log, and no healthy member can take over');
+  }
+
+  private resumeHeartbeats(): void {
+    this.hasSteppedDown = false;
+    this.host.log.info({}, 'commit log writable again; resuming heartbeats');
+    this.deps.session.resumeHeartbeats();
+  }
+
+  private async askController(): Promise<void> {
+    if (this.now() < this.nextQueryMs) return;
+    const { mastership, session, replicas } = this.deps;
+    const reported = this.problem?.kind;
     this.nextQueryMs = Infinity;
     // Sent first on the same connection, because the response depends on this broker's report.
-    this.deps.session.heartbeat();
-    const standby = await this.deps.replicas.standby();
+    session.heartbeat();
+    const standby = await replicas.standby();
     this.hasEligibleReplica = standby?.hasEligibleReplica === true;
-    if (standby !== undefined && problem !== undefined && !mastership.scope.hasEnded) {
-      if (!standby.hasSuccessor) this.keepRole(problem);
-      else if (this.isHandoverDue()) await this.handOver(mastership, problem);
+
+    const isCurrent = mastership === this.deps.mastership && reported === this.problem?.kind && !this.hasSteppedDown;
+    if (standby !== undefined && isCurrent) {
+      await this.perform(decideFitness({ ...this.facts(false), hasSuccessor: standby.hasSuccessor }));
     }
     this.nextQueryMs = this.now() + QUERY_INTERVAL_MS;
   }
 
-  private keepRole({ reason }: Problem): void {
+  private keepRole(): void {
+    const { reason } = this.problem as Problem;
     this.allowDeletion?.();
     if (!this.logLimiter.due('no successor')) return;
     this.host.log.warn({ reason }, 'keeping the master role, because no complete replica can do better');
   }
 
-  private async handOver(mastership: Mastership, { reason }: Problem): Promise<void> {
-    this.host.log.warn({ reason }, 'handing the master role to another replica');
-    await this.deps.handover.resignAsUnfit(mastership);
+  private async handOver(): Promise<void> {
+    const { handover, mastership } = this.deps;
+    this.host.log.warn({ reason: this.problem?.reason }, 'handing the master role to another replica');
+    await handover.run(mastership as Mastership, UNFIT_PLAN);
     const nowMs = this.now();
     this.patienceMs.raise(nowMs);
     this.handOverAtMs = nowMs + this.patienceMs.valueAt(nowMs);
@@ -241,4 +258,10 @@ export class FitnessMonitor {
   private now(): number {
     return this.host.clock.monotonicMs();
   }
+}
+
+function slavesOf(mastership: Mastership | undefined): FitnessFacts['slaves'] {
+  if (mastership === undefined) return 'none';
+  if (mastership.hasHealthySuccessor) return 'healthy';
+  return mastership.set.ids.length > 1 ? 'impaired' : 'none';
 }

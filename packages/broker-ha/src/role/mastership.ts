@@ -1,4 +1,4 @@
-import { textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
+import { textOf, type Host, type Scope } from '@batonmq/host';
 import { requiredMembers } from '../core/ack-rule';
 import { ConfirmBarriers } from '../core/confirm-barriers';
 import { confirmLimit, waitsForDisk } from '../core/confirm-limit';
@@ -43,15 +43,7 @@ export type Acceptance = 'ok' | 'not-master' | 'not-enough-in-sync';
 /** Interval of the periodic SyncStateSet check. */
 const CHECK_INTERVAL_MS = 200;
 const MAX_WAITING = 1 << 20;
-/** How long sends pause for a successor to catch up. */
-const TRANSFER_TIMEOUT_MS = 500;
-/** How long to wait for the election that follows. */
-const ELECTION_MS = 3000;
-/** Cooldown after a failed transfer, so that repeated requests cannot block sends. */
-const TRANSFER_COOLDOWN_MS = 30_000;
 const DEFAULT_STALLED_MS = 600;
-/** A successor that lags more cannot catch up within the transfer timeout. */
-const MAX_TRANSFER_LAG_BYTES = 16 << 20;
 
 /**
  * One period as master: tracks slaves, proposes SyncStateSet changes, advances the confirm offset and completes sends.
@@ -59,8 +51,7 @@ const MAX_TRANSFER_LAG_BYTES = 16 << 20;
  */
 export class Mastership implements SlaveListener {
   readonly set: SyncStateSet;
-  /** Set while this master hands over. It then accepts no sends, but completes those in progress. */
-  isPaused = false;
+  private readonly pauses = new Set<Scope>();
   private readonly waiters = new ReplicationWaiters();
   private readonly barriers = new ConfirmBarriers();
   private accepting = false;
@@ -69,10 +60,6 @@ export class Mastership implements SlaveListener {
   /** Offset covered by the last sync that this class requested. */
   private durable = -1;
   private syncing = false;
-  /** Target of the transfer in progress; sends are paused while it is set. */
-  private successor: { readonly id: number; settle: (caughtUp: boolean) => void } | undefined;
-  private cancelTransferTimer: Cancel = () => {};
-  private nextTransferMs = Number.NEGATIVE_INFINITY;
   private isDeadlineArmed = false;
   private readonly lease: Lease;
   private lastCutOffReason: string | undefined;
@@ -102,6 +89,15 @@ export class Mastership implements SlaveListener {
 
   get waiting(): number {
     return this.waiters.size;
+  }
+
+  /** Whether it has begun to accept sends, and has not been fenced. A pause does not change this. */
+  get isActive(): boolean {
+    return this.accepting;
+  }
+
+  get isPaused(): boolean {
+    return this.pauses.size > 0;
   }
 
   /** During a renewal, the controller may already have made this broker the only member. */
@@ -134,8 +130,7 @@ export class Mastership implements SlaveListener {
   /** Starts a new epoch without interrupting sends. */
   renew(start: Omit<MastershipStart, 'nowMs'>): void {
     this.renewing = false;
-    this.endTransfer();
-    this.isPaused = false;
+    for (const pause of this.pauses) pause.end();
     this.set.begin({ ...start, nowMs: this.now() }, true);
     this.settle();
     this.check();
@@ -147,59 +142,25 @@ export class Mastership implements SlaveListener {
   }
 
   /**
-   * Pauses sends and resolves when the successor has caught up. Sends resume on timeout, or if no new epoch follows.
-   * @returns the reason for failure; undefined on success
+   * Accepts no further sends until the result has ended, but completes those in progress. The pause also ends with this
+   * mastership, or when it is renewed.
    */
-  async prepareTransfer(id: number): Promise<string | undefined> {
-    if (!this.accepting || this.successor !== undefined) return 'not an active master, or a transfer is in progress';
-    if (this.now() < this.nextTransferMs) return 'a recent master transfer failed; retry later';
-    if (!this.set.ids.includes(id)) return `broker ${id} is not in the SyncStateSet`;
-    const lagBytes = this.set.written - this.set.ackOf(id);
-    if (lagBytes > MAX_TRANSFER_LAG_BYTES) return `broker ${id} lacks ${lagBytes} B`;
-    const { timers } = this.scope;
-    const caughtUp = await new Promise<boolean>((resolve) => {
-      this.successor = { id, settle: resolve };
-      this.cancelTransferTimer = timers.after(TRANSFER_TIMEOUT_MS, () => resolve(false));
-      this.checkSuccessorCaughtUp();
-    });
-    this.cancelTransferTimer();
-    if (!caughtUp || this.successor === undefined) {
-      this.abortTransfer();
-      return `broker ${id} did not catch up within ${TRANSFER_TIMEOUT_MS} ms`;
-    }
-    this.cancelTransferTimer = timers.after(ELECTION_MS, () => {
-      this.host.log.warn({ successor: id }, 'no election followed the master transfer; resuming as master');
-      this.abortTransfer();
-    });
-    return undefined;
-  }
-
-  private checkSuccessorCaughtUp(): void {
-    const { successor, set } = this;
-    if (successor !== undefined && set.ackOf(successor.id) >= set.written) successor.settle(true);
-  }
-
-  private endTransfer(): void {
-    this.successor?.settle(false);
-    this.successor = undefined;
-    this.cancelTransferTimer();
-  }
-
-  private abortTransfer(): void {
-    this.endTransfer();
-    this.nextTransferMs = this.now() + TRANSFER_COOLDOWN_MS;
+  pause(): Scope {
+    const pause = this.scope.child('handing over');
+    this.pauses.add(pause);
+    pause.onEnd(() => this.pauses.delete(pause));
+    return pause;
   }
 
   /** Immediately stops accepting and acknowledging sends. Slaves are still tracked. */
   fence(): void {
     this.accepting = false;
-    this.endTransfer();
     this.barriers.fail();
     this.waiters.failAll('not-master');
   }
 
   canAccept(): Acceptance {
-    if (!this.accepting || this.isPaused || this.successor !== undefined || this.isCutOff()) return 'not-master';
+    if (!this.accepting || this.isPaused || this.isCutOff()) return 'not-master';
     return this.set.enough() ? 'ok' : 'not-enough-in-sync';
   }
 
@@ -266,7 +227,6 @@ export class Mastership implements SlaveListener {
   reported(slaveId: number, link: number, offset: number): boolean {
     if (!this.set.report(slaveId, link, offset, this.now())) return false;
     this.settle();
-    this.checkSuccessorCaughtUp();
     if (this.set.hasJoiningReplicas) this.check();
     return true;
   }

@@ -6,6 +6,7 @@ import { decodeHello, encodeBatch, encodeHello, type Hello } from '../proto/code
 import { checkTransportOptions } from '../validation';
 import { FrameSlicer, MAX_FRAME_BYTES, frameHeader } from './frames';
 import { Admission } from './admission';
+import { DEFAULT_TIMING } from './default-timing';
 import { helloTo, validateHello } from './handshake';
 import type { Channel, PeerLink } from './peer-link';
 import { Peers } from './peers';
@@ -27,12 +28,13 @@ interface FramedTransportOptions {
   readonly connectTimeoutMs?: number;
 }
 
-const CONNECT_TIMEOUT_MS = 1000;
+const KEEPALIVE = Buffer.alloc(0);
 const MAX_BUFFERED_BYTES = 8 << 20;
 
 /**
  * Length-prefixed protobuf (| length u32 | body |) over plain TCP on a dedicated port. Both sides send a Hello, then
- * the connecting side sends Batches. Used in simulations.
+ * the connecting side sends Batches, and empty frames as keepalives, which the other side echoes. Used in
+ * simulations.
  */
 export class FramedTransport implements RaftTransport {
   private readonly peers: Peers;
@@ -110,14 +112,23 @@ export class FramedTransport implements RaftTransport {
     on: { readonly drain: () => void; readonly close: (reason: string) => void },
   ): Promise<{ readonly connection: Connection; readonly response: Hello }> {
     const { host, port } = addressOf(peer);
-    const timeoutMs = this.options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS;
+    const timeoutMs = this.options.connectTimeoutMs ?? DEFAULT_TIMING.connectTimeoutMs;
     const connection = await this.host.network.connect({ host, port, timeoutMs });
     writeFrame(connection, encodeHello(hello));
     return new Promise((resolve, reject) => {
-      const cancel = this.host.timers.after(timeoutMs, () => connection.destroy(new Error('no response to hello')));
+      let cancel = this.host.timers.after(timeoutMs, () => connection.destroy(new Error('no response to hello')));
+      let silentMs = 0;
+      const keepAlive = (): void => {
+        silentMs += DEFAULT_TIMING.keepAliveMs;
+        if (silentMs > DEFAULT_TIMING.lifetimeMs) connection.destroy(new Error('no response to keepalives'));
+        else writeFrame(connection, KEEPALIVE);
+      };
       const slicer = new FrameSlicer(4, MAX_FRAME_BYTES, (frame) => {
+        silentMs = 0;
+        if (frame.length === 0) return;
         const response = decodeHello(frame);
         cancel();
+        cancel = this.host.timers.every(DEFAULT_TIMING.keepAliveMs, keepAlive);
         resolve({ connection, response });
       });
       connection.receive({
@@ -136,12 +147,13 @@ export class FramedTransport implements RaftTransport {
   private accept(connection: Connection): void {
     if (!this.peers.running) return connection.destroy();
     this.incoming.add(connection);
-    const timeoutMs = this.options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS;
+    const timeoutMs = this.options.connectTimeoutMs ?? DEFAULT_TIMING.connectTimeoutMs;
     let peer: NodeId | undefined;
     let greeted = false;
     const input = new UntrustedInput(this.host, connection, timeoutMs);
     const slicer = new FrameSlicer(4, MAX_FRAME_BYTES, (frame) => {
-      if (peer !== undefined) return this.peers.take(peer, frame);
+      if (peer !== undefined)
+        return frame.length === 0 ? writeFrame(connection, KEEPALIVE) : this.peers.take(peer, frame);
       if (greeted) throw new RaftError('PROTOCOL', 'frame received before the handshake completed');
       greeted = true;
       this.acceptHello(connection, decodeHello(frame)).then(

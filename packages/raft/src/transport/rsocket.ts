@@ -13,6 +13,7 @@ import { RaftError } from '../errors';
 import { decodeHello, encodeHello, type Hello } from '../proto/codec';
 import { checkTransportOptions } from '../validation';
 import { Admission } from './admission';
+import { DEFAULT_TIMING } from './default-timing';
 import { helloTo, validateHello } from './handshake';
 import type { Channel, PeerLink } from './peer-link';
 import { Peers } from './peers';
@@ -36,7 +37,6 @@ export interface RSocketTransportOptions {
   readonly lifetimeMs?: number;
 }
 
-const DEFAULTS = { connectTimeoutMs: 1000, keepAliveMs: 500, lifetimeMs: 5000 };
 const NOTHING = Buffer.alloc(0);
 const MIME = 'application/x-protobuf';
 
@@ -55,7 +55,7 @@ export class RSocketTransport implements RaftTransport {
   /** By the data of the SETUP frame, which is all that RSocketServer tells its acceptor about the connection. */
   private readonly inputs = new WeakMap<Buffer, UntrustedInput>();
   private readonly incoming = new Set<RSocketConnection>();
-  private readonly options: typeof DEFAULTS & RSocketTransportOptions;
+  private readonly options: typeof DEFAULT_TIMING & RSocketTransportOptions;
   private acceptor: Acceptor | undefined;
   private listener: Listener | undefined;
   private readonly admission: Admission;
@@ -64,10 +64,10 @@ export class RSocketTransport implements RaftTransport {
     private readonly host: Pick<Host, 'network' | 'timers' | 'random' | 'checksums' | 'log'>,
     options: RSocketTransportOptions = {},
   ) {
-    checkTransportOptions(host, options, ['tls', ...Object.keys(DEFAULTS)]);
+    checkTransportOptions(host, options, ['tls', ...Object.keys(DEFAULT_TIMING)]);
     this.peers = new Peers(host, (peer, link) => this.connect(peer, link));
     this.admission = new Admission(host, (peer, request) => this.query(peer, request));
-    this.options = { ...DEFAULTS, ...options };
+    this.options = { ...DEFAULT_TIMING, ...options };
   }
 
   /** Starts accepting peers; opens its own port only if `options.listen` is set. @throws HostError ADDRESS_IN_USE */

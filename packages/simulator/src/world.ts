@@ -141,6 +141,12 @@ export class World {
     this.wire.closePort(machine, port);
   }
 
+  /** Like `closePort`, but also drops what the open connections send to that port. */
+  blockPort(machine: string, port: number): void {
+    this.log.add('-', `block ${machine}:${port}`);
+    this.wire.blockPort(machine, port);
+  }
+
   /** Ends all partitions and slow links, and opens all ports. */
   heal(): void {
     this.log.add('-', 'heal');

@@ -21,6 +21,15 @@ function closeReplicationPorts(site: ThreeMachines, ...machines: number[]): void
   for (const machine of [2, 3]) site.broker(machine).start();
 }
 
+/** Broker 1 hands over for a full disk, and gets the role back for the same reason. */
+async function handOverAndBack(site: ThreeMachines): Promise<void> {
+  for (const full of [[1], [2, 3], []]) {
+    for (const machine of [1, 2, 3]) site.occupy(machine, full.includes(machine) ? 0.93 : 0);
+    await site.pass(8000);
+    expect(masterOf(site) === 'broker-1').toBe(!full.includes(1));
+  }
+}
+
 describe('a full disk', () => {
   it.each([{}, ONE_COPY, TWO_COPIES])('moves the role without a loss, with %j', async (brokerProperties) => {
     const site = await ThreeMachines.start({ brokerProperties });
@@ -110,6 +119,27 @@ describe('a set that is too small', () => {
     expect(await site.longestPauseIn(20_000)).toBeLessThan(15_000);
     expect([site.epoch, site.members]).toEqual([3, [1, 2, 3]]);
     await expectWholeBacklog(site);
+  });
+
+  it.each([0, 2])(
+    'moves it within 18 s if a firewall blocks the port, after %i earlier handovers',
+    async (handovers) => {
+      const site = await ThreeMachines.start();
+      for (let count = 0; count < handovers; count++) await handOverAndBack(site);
+      site.cluster.world.blockPort('broker-1', HA_PORT);
+      const pauseMs = await site.longestPauseIn(25_000);
+      expect(pauseMs).toBeGreaterThan(14_500);
+      expect(pauseMs).toBeLessThan(18_000);
+      expect(masterOf(site)).not.toBe('broker-1');
+      await expectWholeBacklog(site);
+    },
+  );
+
+  it.each([8000, 14_000, 16_000])('does not move it for slaves that freeze for %i ms', async (ms) => {
+    const site = await ThreeMachines.start();
+    for (const machine of [2, 3]) site.broker(machine).machine.freeze(ms);
+    await site.pass(ms + 15_000);
+    expect([site.epoch, site.members]).toEqual([1, [1, 2, 3]]);
   });
 
   it.each(['killed', 'frozen'])('does not move it when slaves return that were %s', async (how) => {

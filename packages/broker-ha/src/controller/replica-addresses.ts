@@ -59,16 +59,17 @@ export class ReplicaAddresses {
   }
 
   /**
-   * Asks a controller whether a fit eligible replica runs, and whether a replica would succeed this unfit master;
-   * undefined if none responds. RocketMQ's controller knows of neither.
+   * Asks a controller which members and eligible replicas run and are fit, and whether a replica would succeed this
+   * unfit master; undefined if none responds. RocketMQ's controller knows no eligible replicas and no successors.
    */
-  async standby(): Promise<{ hasEligibleReplica: boolean; hasSuccessor: boolean } | undefined> {
+  async standby(): Promise<{ candidateIds: number[]; hasSuccessor: boolean } | undefined> {
     const group = await this.fetch().catch(() => undefined);
     if (group === undefined) return undefined;
-    const all = [...group.inSyncReplicas, ...group.notInSyncReplicas];
+    const candidates = [...group.inSyncReplicas, ...group.notInSyncReplicas.filter(({ eligible }) => eligible)];
+    const running = candidates.filter(({ alive, stopping, unfit }) => alive && !stopping && !unfit);
     return {
-      hasEligibleReplica: all.some(({ eligible, alive, stopping, unfit }) => eligible && alive && !stopping && !unfit),
-      hasSuccessor: all.some(({ successor }) => successor),
+      candidateIds: running.map(({ brokerId }) => brokerId),
+      hasSuccessor: [...group.inSyncReplicas, ...group.notInSyncReplicas].some(({ successor }) => successor),
     };
   }
 

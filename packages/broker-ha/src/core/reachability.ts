@@ -1,10 +1,15 @@
 import { Backoff } from '@batonmq/host/internals';
 
-/** What a master whose set is below `minInSyncReplicas` sees of the other replicas. */
+/**
+ * What a master sees of the other replicas while fewer than `minInSyncReplicas` members acknowledge. The **awaited**
+ * replicas are its silent members and the replicas outside its set.
+ */
 export interface Shortage {
-  /** A controller has just said that a fit eligible replica runs. */
-  readonly hasEligibleReplica: boolean;
-  /** The last ack of each connected slave outside the set, by broker id; -1 before its first one. */
+  /** A controller has just said that an awaited replica runs, is fit, and is a member or eligible. */
+  readonly hasRunningCandidate: boolean;
+  /** The set has fallen below `minInSyncReplicas`. */
+  readonly hasShrunk: boolean;
+  /** The last ack of each awaited replica that is connected, by broker id; -1 before its first one. */
   readonly acks: ReadonlyMap<number, number>;
   /** The end of the master's written log. */
   readonly written: number;
@@ -12,33 +17,40 @@ export interface Shortage {
 
 /** How long a master that was unreachable stays unfit after it has lost its role. */
 const PENALTY_MS = { min: 300_000, max: 3_600_000, halfLifeMs: 7_200_000 };
-/** A connected slave may be truncating its log or copying the tables, so it gets this many times as long. */
-const CONNECTED_FACTOR = 2;
+/** How long a running slave may take to connect. */
+const CONNECT_LIMIT_MS = 5000;
+/** A connected slave may be truncating its log or copying the tables, so it gets longer. */
+const PROGRESS_LIMIT_MS = 10_000;
 
 /**
  * Decides whether a master's slaves cannot reach it (docs/replication.md, "An unfit master"). Performs no I/O; times
  * are monotonic ms.
  *
- * A small set alone proves nothing, because the slaves may be down or catching up. So the time counts only while an
- * eligible replica runs, and it starts again whenever any slave outside the set makes progress.
+ * A shortage alone proves nothing, because the slaves may be down, cut off or catching up. So the time counts only
+ * while a controller confirms that one of them runs, and it starts again whenever one makes progress. It already counts
+ * while the silent slaves are still members, so this wait and the one before the set shrinks overlap.
  */
 export class Reachability {
   /** Whether this broker was unreachable when it was last master. */
   wasUnreachable = false;
-  /** The period in which a slave should have joined. The acks outlast reconnections, which are no progress. */
+  /** The period without progress. The acks outlast reconnections, which are no progress. */
   private wait: { sinceMs: number; readonly highestAcks: Map<number, number> } | undefined;
   private isOverdue = false;
   private readonly penaltyMs = new Backoff(PENALTY_MS);
   private unfitUntilMs = -Infinity;
 
+  /** @param heartbeatTimeoutMs for how long the controllers still report a frozen slave as running */
+  constructor(private readonly heartbeatTimeoutMs: number) {}
+
   isUnreachable(nowMs: number): boolean {
     return this.isOverdue || nowMs < this.unfitUntilMs;
   }
 
-  /** Call periodically on a master whose set is too small. */
-  observeShortage({ hasEligibleReplica, acks, written }: Shortage, limitMs: number, nowMs: number): void {
+  /** Call periodically on a master that is short of members. */
+  observeShortage({ hasRunningCandidate, hasShrunk, acks, written }: Shortage, nowMs: number): void {
     this.unfitUntilMs = -Infinity;
-    if (!hasEligibleReplica) return this.restart();
+    if (!hasRunningCandidate) return this.restart();
+
     this.wait ??= { sinceMs: nowMs, highestAcks: new Map() };
     const { wait } = this;
     for (const [id, ack] of acks) {
@@ -46,7 +58,14 @@ export class Reachability {
       if (ack > highest || ack >= written) wait.sinceMs = nowMs;
       wait.highestAcks.set(id, Math.max(ack, highest));
     }
-    this.isOverdue = nowMs - wait.sinceMs >= limitMs * (wait.highestAcks.size > 0 ? CONNECTED_FACTOR : 1);
+
+    const limitMs = wait.highestAcks.size > 0 ? Math.max(PROGRESS_LIMIT_MS, this.heartbeatTimeoutMs) : CONNECT_LIMIT_MS;
+    this.isOverdue = hasShrunk && nowMs - wait.sinceMs >= limitMs;
+  }
+
+  /** Call when this process has not run for `ms`. It could not accept its slaves' connections in that time. */
+  observeStall(ms: number): void {
+    if (this.wait !== undefined) this.wait.sinceMs += ms;
   }
 
   /** Call on a master that has enough members. */

@@ -219,10 +219,15 @@ export class SyncStateSet {
     return this.replicas.get(id)?.ack ?? -1;
   }
 
-  /** `ackOf` each connected slave outside the adopted set, by broker id. */
-  acksOutside(): Map<number, number> {
-    const outside = [...this.replicas.values()].filter((one) => one.connection >= 0 && !this.localIds.includes(one.id));
-    return new Map(outside.map(({ id, ack }) => [id, ack]));
+  /** `ackOf` each connected slave that is not among `ids`, by broker id. */
+  acksExcept(ids: readonly number[]): Map<number, number> {
+    const others = [...this.replicas.values()].filter((one) => one.connection >= 0 && !ids.includes(one.id));
+    return new Map(others.map(({ id, ack }) => [id, ack]));
+  }
+
+  /** The master, and the members that are connected and have not left data unacknowledged for more than `limitMs`. */
+  acknowledgingIds(nowMs: number, limitMs: number): number[] {
+    return this.localIds.filter((id) => id === this.start.selfId || !this.isSilent(id, nowMs, limitMs));
   }
 
   /**
@@ -258,8 +263,8 @@ export class SyncStateSet {
   /** Whether enough members are connected and acknowledging for one of them to be elected without this master. */
   hasHealthySuccessor(nowMs: number): boolean {
     const { localIds, options } = this;
-    const healthy = localIds.filter((id) => id !== this.start.selfId && !this.isSilent(id, nowMs, options.stalledMs));
-    return healthy.length >= electionQuorum(options, localIds.length);
+    const healthySlaves = this.acknowledgingIds(nowMs, options.stalledMs).length - 1;
+    return healthySlaves >= electionQuorum(options, localIds.length);
   }
 
   /** Whether any slave is connected, be it a member or not. */

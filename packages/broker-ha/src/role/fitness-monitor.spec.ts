@@ -14,7 +14,16 @@ it('waits longer for the disk after each step-down, and less again after a perio
     { clock, timers, log: silentLog },
     {
       disk: new DiskWatch(clock, { failure: () => undefined, diskWaitMs }),
-      mastership: { hasHealthySuccessor: true, set: { enough: () => true } } as Mastership,
+      mastership: {
+        hasHealthySuccessor: true,
+        set: { enough: () => true, acknowledgingIds: () => [1, 2] },
+      } as unknown as Mastership,
+      options: {
+        allAckInSyncStateSet: true,
+        inSyncReplicas: 1,
+        minInSyncReplicas: 2,
+        controllerHeartBeatTimeoutMills: 10_000,
+      },
       replicas: { standby: jest.fn() },
       handover: { run: jest.fn() },
       plannedStop: { hasBegun: false },

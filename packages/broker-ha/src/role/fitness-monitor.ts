@@ -3,6 +3,7 @@ import { Backoff } from '@batonmq/host/internals';
 import type { ControllerSession } from '../controller/controller-session';
 import type { ReplicaAddresses } from '../controller/replica-addresses';
 import type { FitnessReport } from '../controller/requests';
+import { mayHoldConfirmOffset, type AckRule } from '../core/ack-rule';
 import { decideFitness, type FitnessDecision, type FitnessFacts, type Problem } from '../core/fitness-rule';
 import { UNFIT_PLAN } from '../core/handover-machine';
 import { Reachability } from '../core/reachability';
@@ -12,6 +13,7 @@ import type { Handover } from './handover';
 import type { Mastership } from './mastership';
 
 export interface FitnessDeps {
+  readonly options: AckRule & { readonly controllerHeartBeatTimeoutMills: number };
   readonly disk: DiskWatch;
   readonly mastership: Mastership | undefined;
   readonly session: Pick<ControllerSession, 'heartbeat' | 'suspendHeartbeats' | 'resumeHeartbeats'>;
@@ -25,10 +27,12 @@ const CHECK_INTERVAL_MS = 200;
 const STALL_MS = 200;
 /** How long a master bears a problem. It doubles with each attempt, because the successors may be no better. */
 const PATIENCE_MS = { min: 1000, max: 60_000, halfLifeMs: 600_000 };
-/** An occasional sync and the return of a slave may take this many times as long. */
+/** An occasional sync may take this many times as long. */
 const SLOW_FACTOR = 5;
 /** How often a master that is unfit or short of members asks the controller about the other replicas. */
 const QUERY_INTERVAL_MS = 1000;
+/** A member that leaves data unacknowledged for longer is awaited. This does not shrink the set. */
+const SILENT_MEMBER_MS = 1000;
 const DELETION_DELAY_MS = 10_000;
 /** After a deletion was delayed in vain, the following ones are not, or they could fall behind the producers. */
 const DELETION_RETRY_MS = 60_000;
@@ -48,15 +52,15 @@ export class FitnessMonitor {
   private readonly patienceMs = new Backoff(PATIENCE_MS);
   /** Apart from that for handovers, which say nothing about how fast the successors' disks are. */
   private readonly diskPatienceMs = new Backoff(PATIENCE_MS);
-  private readonly reachability = new Reachability();
+  private readonly reachability: Reachability;
   private lastCheckMs = Infinity;
   private lastStallMs = -Infinity;
   /** The earliest time of the next handover for `problem`. */
   private handOverAtMs = 0;
   /** The earliest time of the next query. Infinity during a query, and during the handover that follows it. */
   private nextQueryMs = 0;
-  /** The result of the last query in the present shortage of members. */
-  private hasEligibleReplica = false;
+  /** The running candidates, by the last query in the present shortage of members. */
+  private candidateIds: readonly number[] = [];
   /** Set while a cleaning pass waits. It lets that pass continue. */
   private allowDeletion: (() => void) | undefined;
   private delaysDeletionsFromMs = 0;
@@ -67,6 +71,7 @@ export class FitnessMonitor {
     private readonly host: Pick<Host, 'clock' | 'timers' | 'log'>,
     private readonly deps: FitnessDeps,
   ) {
+    this.reachability = new Reachability(deps.options.controllerHeartBeatTimeoutMills);
     this.logLimiter = new OncePerMinute(host.clock);
   }
 
@@ -106,10 +111,11 @@ export class FitnessMonitor {
 
   private check(): void {
     const nowMs = this.now();
-    const wasStalled = nowMs - this.lastCheckMs > CHECK_INTERVAL_MS + STALL_MS;
+    const lateMs = nowMs - this.lastCheckMs - CHECK_INTERVAL_MS;
     this.lastCheckMs = nowMs;
-    if (wasStalled) {
+    if (lateMs > STALL_MS) {
       this.lastStallMs = nowMs;
+      this.reachability.observeStall(lateMs);
       return;
     }
 
@@ -129,7 +135,7 @@ export class FitnessMonitor {
       isDiskDead,
       isDue: this.now() >= this.handOverAtMs,
       slaves: slavesOf(mastership),
-      awaitsSlaves: mastership?.set.isHeld === true,
+      awaitsSlaves: this.awaitsSlaves(),
     };
   }
 
@@ -158,13 +164,27 @@ export class FitnessMonitor {
   private watchSlaves(nowMs: number): void {
     const { reachability } = this;
     const set = this.deps.mastership?.set;
-    this.hasEligibleReplica &&= set?.isHeld === true;
+    const awaitsSlaves = this.awaitsSlaves();
+    if (!awaitsSlaves) this.candidateIds = [];
     if (set === undefined) return reachability.observeOtherRole(nowMs);
-    if (set.enough()) return reachability.observeEnough();
-    // After a stall, the slaves' connections may still be waiting to be accepted.
-    const hasEligibleReplica = this.hasEligibleReplica && nowMs - this.lastStallMs > QUERY_INTERVAL_MS;
-    const shortage = { hasEligibleReplica, acks: set.acksOutside(), written: set.written };
-    reachability.observeShortage(shortage, slowLimitOf(this.patienceMs.valueAt(nowMs)), nowMs);
+    if (set.enough() && !awaitsSlaves) return reachability.observeEnough();
+
+    const acknowledging = set.acknowledgingIds(nowMs, SILENT_MEMBER_MS);
+    const shortage = {
+      hasRunningCandidate: this.candidateIds.some((id) => !acknowledging.includes(id)),
+      hasShrunk: !set.enough(),
+      acks: set.acksExcept(acknowledging),
+      written: set.written,
+    };
+    reachability.observeShortage(shortage, nowMs);
+  }
+
+  /** Whether this master has eligible replicas, or will have them when its silent members leave the set. */
+  private awaitsSlaves(): boolean {
+    const set = this.deps.mastership?.set;
+    if (set === undefined) return false;
+    if (!set.enough()) return set.isHeld;
+    return mayHoldConfirmOffset(this.deps.options, set.acknowledgingIds(this.now(), SILENT_MEMBER_MS).length);
   }
 
   private findHungDisk(nowMs: number): Problem | undefined {
@@ -187,6 +207,8 @@ export class FitnessMonitor {
     this.problem = problem;
     if (problem?.kind === before?.kind) return;
     this.handOverAtMs = nowMs + this.firstWaitMs(nowMs);
+    // The last response was about another problem.
+    if (this.nextQueryMs !== Infinity) this.nextQueryMs = nowMs;
     this.deps.session.heartbeat();
     if (problem !== undefined && problem !== DELETING && this.logLimiter.due(problem.kind)) {
       this.host.log.warn({ reason: problem.reason }, 'this broker is unfit to be master');
@@ -230,7 +252,7 @@ export class FitnessMonitor {
     // Sent first on the same connection, because the response depends on this broker's report.
     session.heartbeat();
     const standby = await replicas.standby();
-    this.hasEligibleReplica = standby?.hasEligibleReplica === true;
+    this.candidateIds = standby?.candidateIds ?? [];
 
     const isCurrent = mastership === this.deps.mastership && reported === this.problem?.kind && !this.hasSteppedDown;
     if (standby !== undefined && isCurrent) {

@@ -64,7 +64,7 @@ export class ConnectAttempt {
 
   private establish(target: NetworkNode, listener: SimListener): void {
     const { own, process } = this.network;
-    const there = new Pipe(this.wire, own, target);
+    const there = new Pipe(this.wire, own, target, listener.port);
     const back = new Pipe(this.wire, target, own);
     const isLocal = own === target && this.address.host !== own.address && this.address.host !== own.name;
     const local = `${isLocal ? '127.0.0.1' : own.address}:${this.network.freePort()}`;

@@ -50,6 +50,7 @@ export class Pipe implements Stalled {
     private readonly wire: Wire,
     readonly from: Endpoint,
     readonly to: Endpoint,
+    readonly port?: number,
   ) {
     this.acknowledgements = { from: to, to: from, resumed: () => this.release() };
   }
@@ -111,7 +112,7 @@ export class Pipe implements Stalled {
     if (now < this.notBeforeMs) return;
     for (let next = this.segments[this.head]; next !== undefined; next = this.segments[this.head]) {
       if (next.atMs > now) break;
-      if (this.wire.isBlocked(this.from, this.to)) return this.stall();
+      if (this.wire.isBlocked(this.from, this.to, this.port)) return this.stall();
       this.head++;
       this.deliver(next.what);
     }

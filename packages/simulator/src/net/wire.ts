@@ -20,8 +20,8 @@ export interface NetworkFaults {
   /** Timeout for unacknowledged data (tcp_retries2 on Linux, about 15 minutes). */
   ackTimeoutMs: number;
   /**
-   * After a partition, a connection stays stalled for as long again, but at most for this time. That is the worst case
-   * of TCP's retransmission backoff, which Linux limits to 120 s. Default: 0.
+   * After a partition, each direction of a connection stays stalled for as long again as its own data has waited, but at
+   * most for this time. That is the worst case of TCP's retransmission backoff, which Linux limits to 120 s. Default: 0.
    */
   maxBackoffMs: number;
 }
@@ -49,6 +49,8 @@ export interface Endpoint {
 export interface Stalled {
   readonly from: Endpoint;
   readonly to: Endpoint;
+  /** The listening port to which the packets go; undefined for packets to a client. */
+  readonly port?: number | undefined;
   /** Called when the direction reopens; delivery resumes after `delayMs`. */
   resumed(delayMs: number): void;
 }
@@ -58,6 +60,7 @@ export class Wire {
   faults: NetworkFaults;
   private readonly blocked = new Set<string>();
   private readonly closedPorts = new Set<string>();
+  private readonly blockedPorts = new Set<string>();
   private readonly slow = new Map<string, number>();
   private waiting = new Set<Stalled>();
 
@@ -69,7 +72,8 @@ export class Wire {
     this.faults = { ...DEFAULT_FAULTS, ...faults };
   }
 
-  isBlocked(from: Endpoint, to: Endpoint): boolean {
+  isBlocked(from: Endpoint, to: Endpoint, port?: number): boolean {
+    if (this.blockedPorts.size > 0 && this.blockedPorts.has(`${to.name}:${port}`)) return true;
     return !to.powered || (this.blocked.size > 0 && this.blocked.has(direction(from, to)));
   }
 
@@ -91,6 +95,11 @@ export class Wire {
     this.closedPorts.add(`${machine}:${port}`);
   }
 
+  blockPort(machine: string, port: number): void {
+    this.closePort(machine, port);
+    this.blockedPorts.add(`${machine}:${port}`);
+  }
+
   isPortClosed({ name }: Endpoint, port: number): boolean {
     return this.closedPorts.has(`${name}:${port}`);
   }
@@ -108,6 +117,7 @@ export class Wire {
   heal(): void {
     this.blocked.clear();
     this.closedPorts.clear();
+    this.blockedPorts.clear();
     this.slow.clear();
     this.wake();
   }
@@ -125,7 +135,7 @@ export class Wire {
     const before = this.waiting;
     this.waiting = new Set();
     for (const one of before) {
-      if (this.isBlocked(one.from, one.to)) this.waiting.add(one);
+      if (this.isBlocked(one.from, one.to, one.port)) this.waiting.add(one);
       else one.resumed(this.prng.between(0, this.faults.lossDelayMs) + this.delay(one.from, one.to));
     }
   }

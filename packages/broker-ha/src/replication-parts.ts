@@ -1,5 +1,4 @@
 import { textOf, type Host, type Scope } from '@batonmq/host';
-import type { RemotingClient } from '@batonmq/remoting';
 import type { ControllerRemoting } from './controller/controller-client';
 import { ControllerSession } from './controller/controller-session';
 import { LogReporter } from './controller/log-reporter';
@@ -31,7 +30,7 @@ export type HaHost = Pick<
   Host,
   'clock' | 'timers' | 'random' | 'files' | 'network' | 'checksums' | 'log' | 'halt' | 'watchdog'
 >;
-export type HaRemoting = ControllerRemoting & Pick<RemotingClient, 'closeIfIdle'>;
+export type HaRemoting = ControllerRemoting;
 
 /** Creates the components of controller mode and connects their ports. `ReplicationService` starts and stops them. */
 export class ReplicationParts {

@@ -10,7 +10,7 @@ import { RemotingPeer, type Peer, type PeerOptions } from './peer';
 import { RequestCode } from './request-code';
 import { RequestRouter, type RequestHandler } from './router';
 import type { Sign } from './signature';
-import type { SilentConnections } from './silent-connections';
+import { SilentConnections } from './silent-connections';
 
 const HANDSHAKES_PER_TURN = 8;
 
@@ -31,14 +31,14 @@ export interface RemotingClientOptions extends PeerOptions {
    * @internal
    */
   readonly handshakes?: HandshakeQueue | undefined;
-  /** Replaces connections that a network fault has left silent. @internal */
+  /** Lets the clients of a process share their probes. Default: an instance of its own. @internal */
   readonly silence?: SilentConnections | undefined;
 }
 
 /** How long `stop` lets buffered requests drain. */
 const DRAIN_TIMEOUT_MS = 1000;
 /** Without a body, this request changes nothing. Any response to it shows that a server answers. */
-const PROBE: OutgoingRequest = { code: RequestCode.CHECK_CLIENT_CONFIG };
+export const NO_OP_REQUEST: OutgoingRequest = { code: RequestCode.CHECK_CLIENT_CONFIG };
 const PROBE_TIMEOUT_MS = 3000;
 
 type ClientHost = Pick<Host, 'network' | 'clock' | 'timers' | 'log' | 'limits'>;
@@ -47,7 +47,7 @@ type OpenPeer = Peer & { readonly lastActiveMs: number };
 
 /**
  * Sends requests to any number of servers. Keeps one connection per address, opened on first use and reopened on
- * demand.
+ * demand. A connection that a network fault has left silent is reset when the fault has ended.
  * @example
  * const client = new RemotingClient(host);
  * const response = await client.invoke('127.0.0.1:9876', { code: RequestCode.GET_BROKER_CLUSTER_INFO }, 3000);
@@ -64,6 +64,8 @@ export class RemotingClient {
   private readonly lostListeners: ((address: string) => void)[] = [];
   private readonly connectedListeners: ((address: string) => void)[] = [];
   private sign: RemotingClientOptions['sign'];
+  private readonly silence: SilentConnections;
+  private readonly keptWhenSilent: ((address: string) => boolean)[] = [];
   private stopped = false;
 
   constructor(
@@ -71,6 +73,7 @@ export class RemotingClient {
     private readonly options: RemotingClientOptions = {},
   ) {
     this.sign = options.sign;
+    this.silence = options.silence ?? new SilentConnections(host);
   }
 
   /** Replaces the `sign` option for all later requests. */
@@ -84,13 +87,14 @@ export class RemotingClient {
    * out. It has this client's options and handlers, but not its listeners, and stops with it.
    * @internal
    */
-  forUser(user: string | undefined): Pick<RemotingClient, 'invoke' | 'closeIfIdle'> {
+  forUser(user: string | undefined): Pick<RemotingClient, 'invoke'> {
     if (user === undefined || this.stopped) return this;
     let client = this.byUser.get(user);
     if (client === undefined) {
       client = new RemotingClient(this.host, {
         ...this.options,
         user,
+        silence: this.silence,
         sign: (request, address) => this.signed(request, address),
       });
       client.router = this.router;
@@ -111,6 +115,14 @@ export class RemotingClient {
   /** Registers a listener that is called when an established connection closes. */
   onConnectionLost(listener: (address: string) => void): void {
     this.lostListeners.push(listener);
+  }
+
+  /**
+   * Exempts addresses from the reset of silent connections. This is for servers to which a closed connection means
+   * something: a controller takes it for the end of a broker.
+   */
+  keepWhenSilent(isKept: (address: string) => boolean): void {
+    this.keptWhenSilent.push(isKept);
   }
 
   /**
@@ -142,20 +154,28 @@ export class RemotingClient {
 
   private timedOut(address: string, peer: RemotingPeer): void {
     void this.closeIfMoved(peer);
-    this.options.silence?.timedOut(peer, () => this.answersNewConnection(address));
+    if (this.keptWhenSilent.some((isKept) => isKept(address))) return;
+    this.silence.timedOut(peer, {
+      onThisConnection: (timeoutMs) => this.answers(address, peer, timeoutMs),
+      onNewConnection: () => this.answersNewConnection(address),
+    });
   }
 
-  private async answersNewConnection(address: string): Promise<boolean> {
-    let peer: Peer | undefined;
+  private async answers(address: string, peer: Peer, timeoutMs: number): Promise<boolean> {
     try {
-      peer = await this.dial(address, PROBE_TIMEOUT_MS, () => {});
-      await this.invokeOn(address, peer, PROBE, PROBE_TIMEOUT_MS);
+      await this.invokeOn(address, peer, NO_OP_REQUEST, timeoutMs);
       return true;
     } catch {
       return false;
-    } finally {
-      peer?.close(new RemotingError('CONNECTION_CLOSED', 'the probe is over'));
     }
+  }
+
+  private async answersNewConnection(address: string): Promise<boolean> {
+    const peer = await this.dial(address, PROBE_TIMEOUT_MS, () => {}).catch(() => undefined);
+    if (peer === undefined) return false;
+    const hasAnswered = await this.answers(address, peer, PROBE_TIMEOUT_MS);
+    peer.close(new RemotingError('CONNECTION_CLOSED', 'the probe is over'));
+    return hasAnswered;
   }
 
   /** A replaced machine does not reset its connections, and TCP takes minutes to give up on them. */
@@ -206,7 +226,10 @@ export class RemotingClient {
     peer.close();
   }
 
-  /** Closes the connection if it has been idle for `ms`: the remote machine may have crashed or rebooted. */
+  /**
+   * Closes the connection if it has been idle for `ms`. Call it before a request that is not repeated, if the remote
+   * machine may have rebooted since the last one. It is no remedy for timeouts, because writes count as activity.
+   */
   closeIfIdle(address: string, ms: number): void {
     for (const client of this.byUser.values()) client.closeIfIdle(address, ms);
     const peer = this.opened.get(address);

@@ -210,6 +210,10 @@ export class RemotingPeer implements Peer, FrameReceiver {
     });
   }
 
+  get local(): string {
+    return this.connection.local;
+  }
+
   get remote(): string {
     return this.connection.remote;
   }

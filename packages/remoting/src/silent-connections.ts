@@ -2,19 +2,22 @@ import { parseAddress, type Host } from '@batonmq/host';
 import { RemotingError } from './errors';
 import type { RemotingPeer } from './peer';
 
-type WatchedPeer = Pick<RemotingPeer, 'remote' | 'closed' | 'lastReceivedMs' | 'discard'>;
+type WatchedPeer = Pick<RemotingPeer, 'local' | 'remote' | 'closed' | 'lastReceivedMs' | 'discard'>;
+
+/** Each sends a request without an effect, and resolves with whether the server has responded. Neither rejects. */
+interface RoundTrips {
+  onThisConnection(timeoutMs: number): Promise<boolean>;
+  onNewConnection(): Promise<boolean>;
+}
 
 /** A connection on which a request has timed out. */
 interface Suspect {
-  /** `lastReceivedMs` at that time. Any later byte ends the suspicion. */
-  readonly silentSinceMs: number;
-  /** How many new connections have failed since. */
+  /** How many probes have failed since. */
   failedProbes: number;
-  /** Whether the server answers a request on a new connection. Never rejects. */
-  readonly isAnswered: () => Promise<boolean>;
+  readonly roundTrips: RoundTrips;
 }
+type Suspects = Map<WatchedPeer, Suspect>;
 
-const MIN_SILENCE_MS = 1000;
 const PROBE_INTERVAL_MS = 1000;
 /** One failure can be a lost packet, or a stall of this process. */
 const MIN_FAILED_PROBES = 2;
@@ -22,74 +25,92 @@ const MIN_FAILED_PROBES = 2;
 const MAX_FAILED_PROBES = 1000;
 /** A server that was frozen answers on its old connections too, but not necessarily first. */
 const GRACE_MS = 250;
+/** Such a server may first work off older requests, so the grace lasts while responses arrive, up to this limit. */
+const MAX_GRACE_MS = 2000;
 
 /**
- * Replaces connections that a network fault has left silent. TCP doubles its retransmission delay during a fault, so
- * such a connection would stay silent for up to as long again, and would then deliver sends that have long timed out.
+ * Resets connections that a network fault has left silent (docs/replication.md, "Silent connections"). TCP doubles its
+ * retransmission delay during a fault, so such a connection would stay silent for up to as long again, and would then
+ * deliver sends that have long timed out.
  *
- * Silence alone proves nothing: long polls, a slow server and backpressure look the same. But their server's kernel
- * still accepts connections. So a connection is reset only if new ones have failed during its silence, and one now gets
- * an answer. The clients of a process can share an instance, which probes each server once a second for all of them.
+ * A timeout alone proves nothing: long polls, a slow server and backpressure look the same. But their server's kernel
+ * still accepts connections. So a timeout starts one **probe** a second, which is an attempt to connect, and the
+ * connection is reset only if all of this holds:
  *
- * Not for connections to controllers or between replicas, because their end starts an election.
+ * 1. The first two probes have failed.
+ * 2. The server now answers a request on a new connection.
+ * 3. It has not answered the request that was sent on the old connection after the first failed probe. Other bytes do
+ *    not count, because each direction backs off separately: a long poll can be answered while sending is still stalled.
+ *
+ * The clients of a process can share an instance, which probes each server once for all of them.
  */
 export class SilentConnections {
-  /** By the server's `ip:port`. An entry exists for as long as `probe` runs for it. */
-  private readonly suspects = new Map<string, Map<WatchedPeer, Suspect>>();
+  /** By the server's `ip:port`. An entry exists for as long as `watch` runs for it. */
+  private readonly suspects = new Map<string, Suspects>();
 
   constructor(private readonly host: Pick<Host, 'network' | 'clock' | 'timers' | 'log'>) {}
 
   /** Call when a request on `peer` has timed out. */
-  timedOut(peer: WatchedPeer, isAnswered: Suspect['isAnswered']): void {
-    const { remote, lastReceivedMs } = peer;
-    const known = this.suspects.get(remote);
-    if (known?.has(peer) || this.host.clock.monotonicMs() - lastReceivedMs < MIN_SILENCE_MS) return;
-    const suspects = known ?? new Map<WatchedPeer, Suspect>();
-    suspects.set(peer, { silentSinceMs: lastReceivedMs, failedProbes: 0, isAnswered });
-    if (known === undefined) void this.probe(remote, suspects);
+  timedOut(peer: WatchedPeer, roundTrips: RoundTrips): void {
+    const known = this.suspects.get(peer.remote);
+    if (known?.has(peer) === true) return;
+    const suspects: Suspects = known ?? new Map();
+    suspects.set(peer, { failedProbes: 0, roundTrips });
+    if (known === undefined) void this.watch(peer.remote, suspects);
   }
 
-  private async probe(remote: string, suspects: Map<WatchedPeer, Suspect>): Promise<void> {
+  private async watch(remote: string, suspects: Suspects): Promise<void> {
     this.suspects.set(remote, suspects);
     while (suspects.size > 0) {
       const interval = this.sleep(PROBE_INTERVAL_MS);
-      if (await this.acceptsConnections(remote)) await this.replaceCutOff(remote, suspects);
-      else for (const suspect of suspects.values()) suspect.failedProbes++;
+      const sourceIp = await this.probe(remote);
+      for (const peer of suspects.keys()) recordProbe(suspects, peer, sourceIp);
+      if (sourceIp !== undefined) await this.resetSilent(remote, suspects);
       await interval;
-      dropResolved(suspects);
+      for (const peer of suspects.keys()) if (peer.closed) suspects.delete(peer);
     }
     this.suspects.delete(remote);
   }
 
-  /** Without TLS, whose handshake would also fail if the server were only slow. */
-  private async acceptsConnections(remote: string): Promise<boolean> {
+  /**
+   * Connects without TLS, whose handshake would also fail if the server were only slow.
+   * @returns this machine's IP address on the new connection; undefined if the attempt has failed
+   */
+  private async probe(remote: string): Promise<string | undefined> {
     const target = parseAddress(remote);
-    if (target === undefined) return true;
+    if (target === undefined) return undefined;
     try {
       const connection = await this.host.network.connect({ ...target, timeoutMs: PROBE_INTERVAL_MS });
+      const sourceIp = ipOf(connection.local);
       connection.destroy();
-      return true;
+      return sourceIp;
     } catch {
-      return false;
+      return undefined;
     }
   }
 
-  private async replaceCutOff(remote: string, suspects: Map<WatchedPeer, Suspect>): Promise<void> {
-    for (const [peer, { failedProbes }] of suspects) if (failedProbes < MIN_FAILED_PROBES) suspects.delete(peer);
-    dropResolved(suspects);
-    const cutOff = [...suspects.keys()];
-    const [first] = suspects.values();
-    if (first === undefined || !(await first.isAnswered())) return;
-    await this.sleep(GRACE_MS);
-    dropResolved(suspects);
-    const silent = cutOff.filter((peer) => suspects.has(peer));
-    if (silent.length === 0) return;
-    this.host.log.warn(
-      { remote, connections: silent.length },
-      'replacing connections that a network fault left silent',
+  private async resetSilent(remote: string, suspects: Suspects): Promise<void> {
+    const cutOff = [...suspects].filter(
+      ([peer, { failedProbes }]) => !peer.closed && failedProbes >= MIN_FAILED_PROBES,
     );
-    const reason = new RemotingError('CONNECTION_CLOSED', `${remote} answers only on new connections`);
-    for (const peer of silent) peer.discard(reason);
+    const [first] = cutOff;
+    if (first === undefined || !(await first[1].roundTrips.onNewConnection())) return;
+
+    const resets = cutOff.map(([peer, suspect]) => this.resetAfterGrace(peer, () => suspects.get(peer) === suspect));
+    const connections = (await Promise.all(resets)).filter((wasReset) => wasReset).length;
+    if (connections > 0)
+      this.host.log.warn({ remote, connections }, 'replacing connections that a network fault left silent');
+  }
+
+  private async resetAfterGrace(peer: WatchedPeer, isSuspect: () => boolean): Promise<boolean> {
+    for (let waitedMs = 0; waitedMs < MAX_GRACE_MS; waitedMs += GRACE_MS) {
+      const { lastReceivedMs } = peer;
+      await this.sleep(GRACE_MS);
+      if (peer.closed || !isSuspect()) return false;
+      if (peer.lastReceivedMs === lastReceivedMs) break;
+    }
+    peer.discard(new RemotingError('CONNECTION_CLOSED', `${peer.remote} answers only on new connections`));
+    return true;
   }
 
   private sleep(ms: number): Promise<void> {
@@ -97,8 +118,23 @@ export class SilentConnections {
   }
 }
 
-function dropResolved(suspects: Map<WatchedPeer, Suspect>): void {
-  for (const [peer, { silentSinceMs, failedProbes }] of suspects) {
-    if (peer.closed || peer.lastReceivedMs !== silentSinceMs || failedProbes > MAX_FAILED_PROBES) suspects.delete(peer);
+/**
+ * A probe from another source address counts as failed, because the path of the old connection no longer exists. That
+ * happens when this machine has held the server's floating IP address for a while, and has connected to itself.
+ */
+function recordProbe(suspects: Suspects, peer: WatchedPeer, sourceIp: string | undefined): void {
+  const suspect = suspects.get(peer) as Suspect;
+  if (sourceIp === ipOf(peer.local)) {
+    if (suspect.failedProbes < MIN_FAILED_PROBES) suspects.delete(peer);
+    return;
   }
+
+  suspect.failedProbes += 1;
+  if (suspect.failedProbes > MAX_FAILED_PROBES) suspects.delete(peer);
+  if (suspect.failedProbes > 1) return;
+  void suspect.roundTrips.onThisConnection(MAX_FAILED_PROBES * PROBE_INTERVAL_MS).then((hasResponded) => {
+    if (hasResponded && suspects.get(peer) === suspect) suspects.delete(peer);
+  });
 }
+
+const ipOf = (address: string): string => parseAddress(address)?.host ?? '';

@@ -9,6 +9,7 @@ describe('heartbeat-blocked: a blocked controller does not delay the others', ()
     const remoting = {
       onConnected: () => {},
       onConnectionLost: () => {},
+      keepWhenSilent: () => {},
       oneway: (address: string) => {
         sent.push(address);
         return address === 'hangs:1' ? new Promise<void>((resolve) => ends.push(resolve)) : Promise.resolve();
@@ -38,6 +39,7 @@ it.each([
   const remoting = {
     onConnected: jest.fn<void, [(address: string) => void]>(),
     onConnectionLost: () => {},
+    keepWhenSilent: () => {},
     invoke: () => Promise.reject(new Error('timeout')),
     closeAddress: jest.fn(),
   };
@@ -49,4 +51,13 @@ it.each([
   if (hasReconnected) remoting.onConnected.mock.calls[0]?.[0]('only:1');
   await client.findLeader();
   expect(remoting.closeAddress).toHaveBeenCalledTimes(closes);
+});
+
+it('exempts only the controllers from the reset of silent connections', () => {
+  const keepWhenSilent = jest.fn<void, [(address: string) => boolean]>();
+  const remoting = { onConnected: () => {}, onConnectionLost: () => {}, keepWhenSilent };
+  const options = { controllerAddr: 'one:9878;two:9878', silenceMs: 1000 };
+  const client = new ControllerClient({} as Host, remoting as unknown as ControllerRemoting, options, () => {});
+  const isKept = keepWhenSilent.mock.calls[0]![0];
+  expect([...client.addresses, 'one:9876'].map(isKept)).toEqual([true, true, false]);
 });

@@ -7,7 +7,7 @@ import { ControllerAddresses } from './controller-addresses';
 
 export type ControllerRemoting = Pick<
   RemotingClient,
-  'invoke' | 'oneway' | 'closeAddress' | 'onConnected' | 'onConnectionLost' | 'frameOf'
+  'invoke' | 'oneway' | 'closeAddress' | 'onConnected' | 'onConnectionLost' | 'frameOf' | 'keepWhenSilent'
 >;
 
 export interface ControllerClientOptions {
@@ -49,6 +49,8 @@ export class ControllerClient {
     onLeaderLost: () => void,
   ) {
     this.known = new ControllerAddresses(options.controllerAddr);
+    // The end of a connection starts an election, so only `silenceMs` may cause it.
+    remoting.keepWhenSilent((address) => this.allAddresses().has(address));
     // The silence of an earlier connection says nothing about a new one. Closing that for it would make a controller
     // that has just returned replace a healthy master.
     remoting.onConnected((address) => this.pendingSinceMs.delete(address));
@@ -144,9 +146,11 @@ export class ControllerClient {
 
   /** The next request reconnects. @param last sent first on each open connection */
   closeConnections(last?: OutgoingRequest): void {
-    for (const address of new Set([...this.heartbeatTargets(), ...this.known.candidates])) {
-      this.remoting.closeAddress(address, last);
-    }
+    for (const address of this.allAddresses()) this.remoting.closeAddress(address, last);
+  }
+
+  private allAddresses(): Set<string> {
+    return new Set([...this.heartbeatTargets(), ...this.known.candidates]);
   }
 
   private heartbeatTargets(): readonly string[] {

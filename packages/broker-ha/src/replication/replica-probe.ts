@@ -17,7 +17,7 @@ const TEMPORARY_CODES: readonly number[] = [ResponseCode.SERVICE_NOT_AVAILABLE, 
 /** Checks with a broker, at its registered address, whether it owns an HA connection. */
 export class ReplicaProbe {
   constructor(
-    private readonly remoting: Pick<RemotingClient, 'invoke' | 'closeIfIdle'>,
+    private readonly remoting: Pick<RemotingClient, 'invoke' | 'closeAddress'>,
     private readonly replicaAddresses: Pick<ReplicaAddresses, 'addressOf' | 'refresh'>,
     private readonly ownId: () => number,
     /** Whether even a healthy broker could not be reached at this address. */
@@ -45,7 +45,7 @@ export class ReplicaProbe {
     try {
       const response = await this.remoting.invoke(address, request, REQUEST_TIMEOUT_MS);
       // The supervisor keeps its connections for some seconds after the broker is back.
-      if (response.code === ResponseCode.SERVICE_NOT_AVAILABLE) this.remoting.closeIfIdle(address, 0);
+      if (response.code === ResponseCode.SERVICE_NOT_AVAILABLE) this.remoting.closeAddress(address);
       if (TEMPORARY_CODES.includes(response.code)) return 'silent';
       if (response.code !== ResponseCode.SUCCESS) return 'mute';
       const { linkProven, provenBrokerId } = Requests.ExchangeBrokerHaInfo.response.header.of(response);
@@ -53,8 +53,6 @@ export class ReplicaProbe {
       if (linkProven) return 'shown';
       return provenBrokerId === undefined || provenBrokerId === id ? 'denied' : 'moved';
     } catch (error) {
-      // If this machine held the address temporarily, a stale connection to itself remains and never closes.
-      if (codeOf(error) === 'REQUEST_TIMEOUT') this.remoting.closeIfIdle(address, REQUEST_TIMEOUT_MS);
       return codeOf(error) === 'CONNECT_FAILED' && (await this.isUnroutable?.(address)) ? 'mute' : 'silent';
     }
   }

@@ -13,7 +13,7 @@ import {
   type RequestBody,
   type RequestHeader,
 } from '@batonmq/remoting';
-import { SilentConnections, RequestSigner } from '@batonmq/remoting/internals';
+import { RequestSigner } from '@batonmq/remoting/internals';
 import * as v from 'valibot';
 import { ClientError, abortedError, checkAborted, succeeded } from '../errors';
 import { validate } from '../validation';
@@ -60,7 +60,6 @@ export class Session {
     this.sign = (request) => (credentials === undefined ? request : signer.sign(credentialsOf(credentials), request));
     this.remoting = new RemotingClient(this.host, {
       sign: this.sign,
-      silence: new SilentConnections(this.host),
       ...(tls === undefined ? {} : { tls }),
     });
     this.nameServers = new NameServers(this, options.nameServers ?? [], {

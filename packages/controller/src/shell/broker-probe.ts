@@ -51,7 +51,7 @@ export class BrokerProbe {
   /** Concurrent probes of an address share one request. */
   private readonly inFlight = new Map<string, Promise<ProbeResult | undefined>>();
 
-  constructor(private readonly client: Pick<RemotingClient, 'invoke' | 'closeIfIdle'>) {}
+  constructor(private readonly client: Pick<RemotingClient, 'invoke'>) {}
 
   async statusOf(address: string, brokerName: string, brokerId: number): Promise<ProbeStatus> {
     const result = await this.inspect(address, brokerId);
@@ -75,7 +75,7 @@ export class BrokerProbe {
 
   private async probeOnce(address: string): Promise<ProbeResult | undefined> {
     try {
-      return parseProbeResult(await this.invoke(address, Requests.GetBrokerEpochCache.request({}), TIMEOUT_MS));
+      return parseProbeResult(await this.client.invoke(address, Requests.GetBrokerEpochCache.request({}), TIMEOUT_MS));
     } catch {
       return undefined;
     }
@@ -132,17 +132,7 @@ export class BrokerProbe {
     header: RequestHeader<T>,
     timeoutMs: number,
   ): Promise<Reply<T>['body']> {
-    return decodeReply(type, await this.invoke(address, type.request(header), timeoutMs)).body;
-  }
-
-  private async invoke(address: string, request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand> {
-    try {
-      return await this.client.invoke(address, request, timeoutMs);
-    } catch (error) {
-      // If this machine held the address temporarily, a stale connection to itself remains and never closes.
-      if (codeOf(error) === 'REQUEST_TIMEOUT') this.client.closeIfIdle(address, timeoutMs);
-      throw error;
-    }
+    return decodeReply(type, await this.client.invoke(address, type.request(header), timeoutMs)).body;
   }
 }
 

@@ -46,7 +46,6 @@ class Group implements MasterWatch {
           if (response instanceof Error) throw response;
           return response;
         },
-        closeIfIdle: (address) => void this.closed.push(address),
       }),
       closeIfIdle: (address) => void this.closed.push(address),
     },
@@ -193,12 +192,12 @@ describe('Forwarder', () => {
     expect(group.asked).toHaveLength(3);
   });
 
-  it('reconnects after a timeout, because the master may have rebooted', async () => {
+  it('repeats a query after a timeout, on a connection that long polls may share', async () => {
     group.now = b;
     group.responses = [new RemotingError('REQUEST_TIMEOUT', 'no response'), responseOf(0)];
     expect(await group.forwarder.forward(request(QUERY))).toMatchObject({ code: 0 });
-    // Before the first request, and after the timeout.
-    expect(group.closed).toEqual(['b:1', 'b:1']);
+    // Only before the first request.
+    expect(group.closed).toEqual(['b:1']);
   });
 
   it.each([

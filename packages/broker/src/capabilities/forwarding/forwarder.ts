@@ -84,7 +84,7 @@ const RELEASE_BYTES = 32 * REQUEST_BYTES;
 const MAX_POLL_MS = 60_000;
 /** Retry delay if the target was unreachable or not yet master. */
 const RETRY_MS = 20;
-/** A suspect connection is closed if it has been idle for this long. */
+/** The connection to a new master is replaced if it has been idle for this long. */
 const IDLE_MS = 1000;
 
 const unavailable = (reason: string): Response => ({
@@ -280,20 +280,13 @@ export class Forwarder {
     return { brokerName: this.options.brokerName, address: master.address, epoch: master.epoch };
   }
 
-  private async invoke(
+  private invoke(
     address: string,
     request: OutgoingRequest,
     timeoutMs: number,
     { user }: Origin,
   ): Promise<RemotingCommand> {
-    const client = this.client.forUser(user);
-    try {
-      return await client.invoke(address, request, timeoutMs);
-    } catch (error) {
-      // TCP can take a minute to detect a connection that is half-open after the peer rebooted.
-      if (codeOf(error) === 'REQUEST_TIMEOUT') client.closeIfIdle(address, IDLE_MS);
-      throw error;
-    }
+    return this.client.forUser(user).invoke(address, request, timeoutMs);
   }
 
   /** Resolves when the master may have changed, or after `limitMs`. */

@@ -42,7 +42,8 @@ const keysOf = (all: readonly Manifest[], id: string): object =>
   Object.fromEntries(parseProperties(find(all, 'Secret', id).stringData!['server.conf']!));
 
 it('gives HAProxy the same settings on machines, in Compose and in the chart', () => {
-  const settingsOf = (file: string) => /^global[^]*default-server.*/m.exec(readFileSync(join(CHART, file), 'utf8'))![0];
+  const SECTIONS = /^(?:global|backend)[^]*?default-server.*/gm;
+  const settingsOf = (file: string) => readFileSync(join(CHART, file), 'utf8').match(SECTIONS)!.join('\n');
   expect(settingsOf('files/haproxy.cfg')).toBe(settingsOf('../../haproxy/haproxy.cfg'));
   expect(settingsOf('../../compose/conf/haproxy.cfg')).toBe(settingsOf('../../haproxy/haproxy.cfg'));
 });
@@ -66,6 +67,19 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     }
     expect(new Set(all.map(({ kind, metadata }) => `${kind} ${metadata.name}`)).size).toBe(all.length);
     expect(find(all, 'PodMonitor', 'metrics').metadata.labels['release']).toBe('prometheus');
+  });
+
+  it.each([true, false])('keeps live proxies in their Services while none is ready (balancer: %s)', async (enabled) => {
+    const all = await renderChart({ balancer: { enabled } });
+    const [proxy] = podsIn([find(all, 'Deployment', 'proxy')]);
+    expect(proxy?.containers[0]).toMatchObject({
+      startupProbe: { httpGet: { path: '/readyz' } },
+      livenessProbe: { httpGet: { path: '/healthz' } },
+      readinessProbe: { httpGet: { path: '/healthz' } },
+    });
+    for (const { containers } of podsIn(all.filter(({ kind }) => kind === 'StatefulSet'))) {
+      expect(containers[0]).toMatchObject({ readinessProbe: { httpGet: { path: '/readyz' } } });
+    }
   });
 
   it('passes values on unchanged', async () => {

@@ -19,7 +19,7 @@ import { Telemetry } from './clients/telemetry';
 import { Brokers } from './cluster/brokers';
 import { MetadataCache } from './cluster/metadata-cache';
 import { OwnCluster } from './cluster/own-cluster';
-import { notReady } from './cluster/readiness';
+import { Readiness } from './cluster/readiness';
 import { Routes } from './cluster/routes';
 import { AckBatcher } from './consume/ack-batcher';
 import { AckMessage } from './consume/ack-message';
@@ -73,8 +73,7 @@ export class Messaging implements Lifecycle {
   private readonly client: RemotingClient;
   private readonly lookupClient: RemotingClient;
   private readonly brokers: Brokers;
-  /** Undefined without access control, when the proxy serves all clusters. */
-  private readonly onlyCluster: string | undefined;
+  private readonly readiness: Readiness;
   private readonly sessions: Sessions;
   private readonly renewals: Renewals;
   private readonly transactions: TransactionProducers;
@@ -114,7 +113,7 @@ export class Messaging implements Lifecycle {
     const lookups = nameServersVia(this.lookupClient);
     const brokers = new Brokers(host, this.client, lookups, own, catalog);
     this.brokers = brokers;
-    this.onlyCluster = own && config.rocketMQClusterName;
+    this.readiness = new Readiness(host, brokers, own && config.rocketMQClusterName);
     const access = own && new ProxyAccess(host, config, brokers, catalog);
     this.access = access;
     this.identity = access?.identity;
@@ -203,7 +202,7 @@ export class Messaging implements Lifecycle {
 
   /** Returns the reason why the proxy is not ready, or undefined if it is. */
   notReady(): Promise<string | undefined> {
-    return notReady(this.brokers, this.onlyCluster);
+    return this.readiness.notReady();
   }
 
   /** Number of client sessions. */
@@ -230,6 +229,7 @@ export class Messaging implements Lifecycle {
   /** Ends long polls, stops the background tasks and closes the connections to brokers. */
   async stop(): Promise<void> {
     this.endLongPolls();
+    this.readiness.stop();
     await this.renewals.stop();
     this.transactions.stop();
     this.subscriptions.stop();

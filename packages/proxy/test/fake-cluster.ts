@@ -10,6 +10,8 @@ export class FakeCluster {
   readonly proxyHost: Host;
   /** Machine that the name server calls master of `broker-a`. */
   master: string | undefined;
+  /** The same for `broker-b`, which exists only while this is set. */
+  secondMaster: string | undefined;
 
   constructor(seed: number, brokers: Record<string, RequestHandler>) {
     this.world = new World({ seed });
@@ -30,8 +32,14 @@ export class FakeCluster {
   }
 
   private clusterInfo(): Buffer {
-    const brokerAddrs = this.master === undefined ? { 2: 'elsewhere:1' } : { 0: `${this.master}:${PORT}` };
-    const brokerAddrTable = { 'broker-a': { cluster: 'DefaultCluster', brokerName: 'broker-a', brokerAddrs } };
-    return Buffer.from(JSON.stringify({ brokerAddrTable, clusterAddrTable: { DefaultCluster: ['broker-a'] } }));
+    const groupOf = (brokerName: string, master: string | undefined) => ({
+      cluster: 'DefaultCluster',
+      brokerName,
+      brokerAddrs: master === undefined ? { 2: 'elsewhere:1' } : { 0: `${master}:${PORT}` },
+    });
+    const brokerAddrTable: Record<string, object> = { 'broker-a': groupOf('broker-a', this.master) };
+    if (this.secondMaster !== undefined) brokerAddrTable['broker-b'] = groupOf('broker-b', this.secondMaster);
+    const clusterAddrTable = { DefaultCluster: Object.keys(brokerAddrTable) };
+    return Buffer.from(JSON.stringify({ brokerAddrTable, clusterAddrTable }));
   }
 }

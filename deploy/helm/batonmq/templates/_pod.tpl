@@ -95,10 +95,15 @@ env:
   {{- if include "batonmq.toolsTls" .root }}
   - { name: MQADMIN_TLS_CONFIG, value: /conf-tools/tls.properties }
   {{- end }}
+{{- /*
+A proxy joins its Services once a master has answered it, and stays in them for as long as it is alive. All proxies are
+unready while no group has a master, and clients must still reach them then. The balancer checks /readyz itself.
+*/}}
+{{- $isProxy := eq .component "proxy" }}
 # Liveness never depends on other nodes. The hour is for the recovery of a large store.
-startupProbe: { httpGet: { path: /healthz, port: operator }, failureThreshold: 720, periodSeconds: 5, timeoutSeconds: 5 }
+startupProbe: { httpGet: { path: {{ ternary "/readyz" "/healthz" $isProxy }}, port: operator }, failureThreshold: 720, periodSeconds: 5, timeoutSeconds: 5 }
 livenessProbe: { httpGet: { path: /healthz, port: operator }, failureThreshold: 6, timeoutSeconds: 5 }
-readinessProbe: { httpGet: { path: /readyz, port: operator }, periodSeconds: 5, timeoutSeconds: 5 }
+readinessProbe: { httpGet: { path: {{ ternary "/healthz" "/readyz" $isProxy }}, port: operator }, periodSeconds: 5, timeoutSeconds: 5 }
 {{- end }}
 {{- end -}}
 

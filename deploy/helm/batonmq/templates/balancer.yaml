@@ -6,7 +6,7 @@
 {{- $part := dict "root" . "id" "balancer" "component" "balancer" "values" .Values.balancer "container" "haproxy" "image" .Values.balancer.image "checksumOf" $file }}
 {{- $proxies := dict "root" . "id" "proxy" "component" "proxy" "values" .Values.balancer }}
 {{- $port := dict "name" "clients" "port" 8080 }}
-# Lists only proxies that know a master. HAProxy's own check shows no more than that the process responds.
+# Lists the live proxies that have reached a master since their start. HAProxy prefers those that still do.
 {{ include "batonmq.service" (list (set $proxies "name" "proxies") (dict "clusterIP" "None" "publishNotReadyAddresses" false) $port) }}
 ---
 # The same proxies behind an address that never changes, for when the DNS is out of date.

@@ -17,6 +17,8 @@ const noMaster = (brokerName: string): StatusError =>
 
 /** Sends requests to the current master of a replica group, with the credentials and deadline of a client's call. */
 export class Brokers extends MasterTable {
+  /** When any master last responded to `invoke`, with whatever code. Monotonic ms. */
+  lastAnswerMs = -Infinity;
   private readonly caller: MasterCaller;
   private readonly signer: RequestSigner;
   private readonly masterlessSinceMs = new Map<string, number>();
@@ -73,6 +75,8 @@ export class Brokers extends MasterTable {
         isAbandoned: () => context.isAbandoned?.() === true,
         onLateResponse: (sent, late) => this.release(brokerName, sent, late, context),
       });
+      // A master that is cut off still answers its long polls after it has left the routes.
+      if (this.hasMaster(brokerName)) this.lastAnswerMs = this.host.clock.monotonicMs();
       return response;
     } catch (error) {
       throw codeOf(error) === 'NO_ROUTE' ? noMaster(brokerName) : error;

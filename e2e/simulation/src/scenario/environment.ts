@@ -11,7 +11,7 @@ import { inspecting, useColdStores } from './cold-store';
 import { ErrorLogs, awaitsFailedMember } from './error-logs';
 import type { ScenarioPlan } from './scenario-plan';
 import { CLUSTER_USER, RETENTION_HOURS, SECOND_GROUP, type Setting } from './settings';
-import { LATE_SLAVE_RETURNS_MS, recoveryLimitMs, type Timeouts } from './time-limits';
+import { LATE_SLAVE_RETURNS_MS, recoveryLimitMs, type Timeouts, MAX_BACKOFF_MS } from './time-limits';
 
 const POLL_MS = 50;
 
@@ -60,6 +60,7 @@ export class Environment {
     this.cluster = new SimulatedCluster({
       traceLevel: 'none',
       ...plan.cluster,
+      network: { maxBackoffMs: MAX_BACKOFF_MS, ...plan.cluster.network },
       capabilities: [
         ...(plan.cluster.capabilities ?? capabilities),
         ...workloads.flatMap(({ extraCapabilities }) => extraCapabilities?.(() => this.cluster.world) ?? []),

@@ -14,6 +14,8 @@ export type Timeouts = Readonly<
   >
 >;
 
+/** Linux's limit on the retransmission delay. No time limit here allows for it: silent connections must be replaced. */
+export const MAX_BACKOFF_MS = 120_000;
 /** For the round trips of an election and of a request, on the slowest network that a seed draws. */
 export const ROUND_TRIPS_MS = 1500;
 /** A request whose response is lost is repeated after this time. No key changes it. */

@@ -1,3 +1,4 @@
+import { allowErrorLogs } from '../error-logs';
 import { ThreeMachines } from './three-machines';
 
 it('clients leave a name server that has lost the master', async () => {
@@ -21,4 +22,34 @@ it('an outage ends with the network fault, and no stale send arrives afterwards'
   const { putCount } = store.status();
   await site.pass(40_000);
   expect(store.status().putCount).toBe(putCount);
+});
+
+it('the proxy stays ready through a failover and an outage of all name servers', async () => {
+  const site = await ThreeMachines.start();
+  const { nameServers, controllers } = site.cluster;
+  for (const node of [site.broker(1), controllers[0]!]) node.kill();
+  await site.pass(15_000);
+  for (const node of nameServers) node.kill();
+  await site.pass(45_000);
+  for (const node of nameServers) node.start();
+  await site.pass(25_000);
+  expect(site.unreadyReasons).toEqual([]);
+});
+
+it.each([
+  ['a slave', 3, 22_000],
+  // A master that is cut off answers until it leaves the routes, after 15 s.
+  ['the master', 1, 38_000],
+])('the proxy is unready while it is cut off together with %s', async (_, machine, limitMs) => {
+  allowErrorLogs(/moved a segment past the log end/);
+  const site = await ThreeMachines.start();
+  const others = [1, 2, 3].filter((one) => one !== machine);
+  site.cluster.partition([...site.serversOn(machine), 'proxy'], site.serversOn(...others));
+  await site.until('the proxy is unready', limitMs, () => site.unreadyReasons.length > 0);
+
+  site.cluster.heal();
+  await site.pass(5000);
+  site.unreadyReasons.length = 0;
+  await site.pass(3000);
+  expect(site.unreadyReasons).toEqual([]);
 });

@@ -7,6 +7,7 @@ import { Messaging, RemotingPort } from '@batonmq/proxy/internals';
 import { SimulatedCluster, type SimulatedClusterOptions, type SimulatedNode } from '@batonmq/testing';
 import { checkSyncStateSets } from '../../src/checks/sync-state-set-invariants';
 import { GRPC_OK, callProxy } from '../../src/clients/grpc-client';
+import { MAX_BACKOFF_MS } from '../../src/scenario/time-limits';
 
 export type BrokerNode = SimulatedNode<Broker>;
 type Path = 'direct' | 'remoting' | 'grpc';
@@ -30,10 +31,12 @@ export class ThreeMachines {
   private readonly consumed = new Set<string>();
   private sent = 0;
   private proxyAddress = '';
+  /** Each reason for which the proxy was not ready, as a balancer that asks every second has seen them. */
+  readonly unreadyReasons: string[] = [];
 
   private constructor(options: Partial<SimulatedClusterOptions>) {
     const brokerProperties = { allAckInSyncStateSet: 'true', minInSyncReplicas: '2', ...options.brokerProperties };
-    const network = { maxBackoffMs: 120_000 };
+    const network = { maxBackoffMs: MAX_BACKOFF_MS };
     this.cluster = new SimulatedCluster({
       seed: 1,
       pace: 'default',
@@ -148,6 +151,9 @@ export class ThreeMachines {
     void messaging.start();
     void new RemotingPort(host, settings, messaging.remoting, (connection) => connection.destroy()).start();
     this.proxyAddress = `${host.machine.address}:${settings.remotingListenPort}`;
+    host.timers.every(1000, () => {
+      void messaging.notReady().then((reason) => reason !== undefined && this.unreadyReasons.push(reason));
+    });
     this.startProducer('direct', cluster.namesrvAddress);
     this.startProducer('remoting', this.proxyAddress);
     this.keepSending('grpc', host, async (body) => {

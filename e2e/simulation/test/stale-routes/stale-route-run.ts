@@ -10,6 +10,7 @@ import { History, numberOf } from '../../src/history';
 import { observeBrokerAcks } from '../../src/checks/observe-broker-acks';
 import { checkStaleRoutes, type ForwardedRequest } from './stale-route-checks';
 import { StaleRouteSender } from '../../src/clients/stale-route-sender';
+import { MAX_BACKOFF_MS } from '../../src/scenario/time-limits';
 
 const TOPIC = 'orders';
 const QUEUES = 4;
@@ -31,7 +32,8 @@ export interface StaleRouteRun {
  * with the responses that the clients received.
  */
 export async function runStaleRoutes(plan: ScenarioPlan): Promise<StaleRouteRun> {
-  const cluster = new SimulatedCluster(plan.cluster);
+  const network = { maxBackoffMs: MAX_BACKOFF_MS, ...plan.cluster.network };
+  const cluster = new SimulatedCluster({ ...plan.cluster, network });
   const history = new History();
   observeBrokerAcks(cluster, history);
   watchControllers(cluster, history);

@@ -40,7 +40,7 @@ const MAX_GRACE_MS = 2000;
  * 1. The first two probes have failed.
  * 2. The server now answers a request on a new connection.
  * 3. It has not answered the request that was sent on the old connection after the first failed probe. Other bytes do
- *    not count, because each direction backs off separately: a long poll can be answered while sending is still stalled.
+ *    not count, because each direction backs off separately: a long poll can be answered while sending is stalled.
  *
  * The clients of a process can share an instance, which probes each server once for all of them.
  */
@@ -98,8 +98,8 @@ export class SilentConnections {
 
     const resets = cutOff.map(([peer, suspect]) => this.resetAfterGrace(peer, () => suspects.get(peer) === suspect));
     const connections = (await Promise.all(resets)).filter((wasReset) => wasReset).length;
-    if (connections > 0)
-      this.host.log.warn({ remote, connections }, 'replacing connections that a network fault left silent');
+    if (connections === 0) return;
+    this.host.log.warn({ remote, connections }, 'replacing connections that a network fault left silent');
   }
 
   private async resetAfterGrace(peer: WatchedPeer, isSuspect: () => boolean): Promise<boolean> {

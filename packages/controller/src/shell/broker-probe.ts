@@ -1,10 +1,8 @@
 import { parseProperties } from '@batonmq/config';
-import { codeOf } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import {
   decodeReply,
-  type OutgoingRequest,
   type RemotingClient,
   type RemotingCommand,
   type Reply,

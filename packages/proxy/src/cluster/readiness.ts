@@ -4,7 +4,7 @@ import type { Brokers } from './brokers';
 
 /** Longer than an ordinary failover takes, also if a new controller leader must first wait for the brokers. */
 const MAX_SILENCE_MS = 20_000;
-/** Short, so that proxies which lose their last master together also become unready together. Balancers rely on that. */
+/** Short, so that proxies which lose their last master together become unready together. Balancers rely on that. */
 const ASK_INTERVAL_MS = 1000;
 const REQUEST_TIMEOUT_MS = 3000;
 

@@ -152,8 +152,8 @@ export class FramedTransport implements RaftTransport {
     let greeted = false;
     const input = new UntrustedInput(this.host, connection, timeoutMs);
     const slicer = new FrameSlicer(4, MAX_FRAME_BYTES, (frame) => {
-      if (peer !== undefined)
-        return frame.length === 0 ? writeFrame(connection, KEEPALIVE) : this.peers.take(peer, frame);
+      if (peer !== undefined && frame.length === 0) return writeFrame(connection, KEEPALIVE);
+      if (peer !== undefined) return this.peers.take(peer, frame);
       if (greeted) throw new RaftError('PROTOCOL', 'frame received before the handshake completed');
       greeted = true;
       this.acceptHello(connection, decodeHello(frame)).then(

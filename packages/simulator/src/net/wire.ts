@@ -20,8 +20,9 @@ export interface NetworkFaults {
   /** Timeout for unacknowledged data (tcp_retries2 on Linux, about 15 minutes). */
   ackTimeoutMs: number;
   /**
-   * After a partition, each direction of a connection stays stalled for as long again as its own data has waited, but at
-   * most for this time. That is the worst case of TCP's retransmission backoff, which Linux limits to 120 s. Default: 0.
+   * After a partition, each direction of a connection stays stalled for as long again as its own data has waited, but
+   * at most for this time. That is the worst case of TCP's retransmission backoff, which Linux limits to 120 s.
+   * Default: 0.
    */
   maxBackoffMs: number;
 }

@@ -47,3 +47,4 @@ export { PROPERTY_CRC, propertyCrcBefore } from './record/property-crc';
 export { readdressed } from './record/readdress';
 export { RecordCheck } from './record/record-check';
 export { lmqOffsetOf, splitRecord, withEditedProperties } from './record/split-record';
+export { splitTopicGroup } from './topic-group-key';

@@ -1,7 +1,7 @@
 import type { Now } from '@batonmq/broker';
 import { LockJournal, type BrokerCore } from '@batonmq/broker/internals';
 import { ChurnMap } from '@batonmq/host/internals';
-import { SYSTEM_PREFIX } from '@batonmq/message/internals';
+import { SYSTEM_PREFIX, splitTopicGroup } from '@batonmq/message/internals';
 import { generationOf, type GroupQueue, type History } from '../history';
 import { keyOf, type GroupOffsets } from '../in-flight/in-flight-batches';
 import { OrderedBatch, type OrderedBatchJson } from './ordered-batch';
@@ -173,7 +173,7 @@ function tableOf(rows: Iterable<readonly [string, Row]>): OrderInfoTable {
 }
 
 function queueOf(key: string): GroupQueue {
-  const parts = key.split('@');
-  const [group = '', queueId] = parts.splice(-2);
-  return { topic: parts.join('@'), group, queueId: Number(queueId) };
+  const beforeQueueId = key.lastIndexOf('@');
+  const { topic, group } = splitTopicGroup(key.slice(0, beforeQueueId));
+  return { topic, group, queueId: Number(key.slice(beforeQueueId + 1)) };
 }

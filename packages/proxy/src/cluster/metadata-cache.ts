@@ -1,6 +1,7 @@
 import { masterOf } from '@batonmq/cluster-client';
 import { RefreshingCache, type RefreshingCacheOptions } from '@batonmq/cluster-client/internals';
 import type { Host } from '@batonmq/host';
+import { splitTopicGroup } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import { StatusError, brokerError } from '../errors';
@@ -69,13 +70,13 @@ export class MetadataCache {
    * @throws StatusError TOPIC_NOT_FOUND
    */
   async group(name: string, topic = ''): Promise<GroupSettings> {
-    const key = `${name}@${topic}`;
+    const key = `${topic}@${name}`;
     return (this.groups.cached(key) ?? (await this.groups.refresh(key))).settings;
   }
 
   /** Like `group`, but always asks the brokers. */
   async currentGroup(name: string, topic = ''): Promise<GroupSettings> {
-    return (await this.groups.refresh(`${name}@${topic}`)).settings;
+    return (await this.groups.refresh(`${topic}@${name}`)).settings;
   }
 
   private async fetchTopic(topic: string): Promise<readonly number[]> {
@@ -88,7 +89,7 @@ export class MetadataCache {
   }
 
   private async fetchGroup(key: string): Promise<KnownGroup> {
-    const [group = '', topic = ''] = key.split('@');
+    const { topic, group } = splitTopicGroup(key);
     const route = topic === '' ? undefined : await this.routes.of(topic);
     const all = route?.queues.map(({ brokerName }) => brokerName) ?? (await this.brokers.names());
     if (all.length === 0) throw new StatusError('HA_NOT_AVAILABLE', `no broker can return the settings of ${group}`);

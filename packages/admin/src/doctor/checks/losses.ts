@@ -1,4 +1,4 @@
-import { TRANS_CHECK_MAX_TIME_TOPIC } from '@batonmq/message/internals';
+import { TRANS_CHECK_MAX_TIME_TOPIC, splitTopicGroup } from '@batonmq/message/internals';
 import type { AdminApis } from '../../admin-apis';
 import { mapLimited } from '../../concurrency';
 import type { TopicStatus } from '../../topics';
@@ -58,9 +58,9 @@ interface Expiry {
 function expiriesOf({ brokers }: Snapshot): Map<string, Expiry[]> {
   const reported = brokers.flatMap(({ brokerName, status = new Map<string, string>() }) =>
     [...status].flatMap(([key, value]) => {
-      const [, topic, group] = /^expiredUnread_(.+)@(.+)/.exec(key) ?? [];
+      const [, pair] = /^expiredUnread_(.+)/.exec(key) ?? [];
       const [count = 0, agoMs = 0] = value.split(' ').map(Number);
-      return topic === undefined || group === undefined ? [] : { brokerName, topic, group, count, agoMs };
+      return pair === undefined ? [] : { brokerName, ...splitTopicGroup(pair), count, agoMs };
     }),
   );
   const byGroup = new Map<string, Expiry[]>();

@@ -28,7 +28,14 @@ import { isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
 import { ChurnMap, ChurnSet, copyString } from '@batonmq/host/internals';
 import type { JsonContent } from '@batonmq/remoting/internals';
-import { type DataVersion, LITE_PREFIX, nextVersion, NO_VERSION, toVersion } from '@batonmq/message/internals';
+import {
+  type DataVersion,
+  LITE_PREFIX,
+  nextVersion,
+  NO_VERSION,
+  toVersion,
+  splitTopicGroup,
+} from '@batonmq/message/internals';
 import { LRUCache } from 'lru-cache';
 import type { Pages } from '../metadata/change-log';
 import { tableOf } from '../metadata/patch';
@@ -206,7 +213,7 @@ export class ConsumerOffsets {
   }
 
   private count(key: string, more: number): void {
-    const group = key.slice(key.lastIndexOf('@') + 1);
+    const { group } = splitTopicGroup(key);
     const keys = (this.groups.get(group) ?? 0) + more;
     if (keys > 0) this.groups.set(group, keys);
     else this.groups.delete(group);
@@ -229,16 +236,16 @@ export class ConsumerOffsets {
     let lmqPairs = 0;
     for (const key of this.table.keys()) {
       if (isLmqTopic(key) && ++lmqPairs > maxLmqPairs) continue;
-      const at = key.lastIndexOf('@');
-      yield { topic: key.slice(0, at), group: key.slice(at + 1), queues: this.table.queues(key) };
+      const { topic, group } = splitTopicGroup(key);
+      yield { topic, group, queues: this.table.queues(key) };
     }
   }
 
   /** Topics a group has offsets for. */
   topicsOf(group: string): string[] {
     if (!this.groups.has(group)) return [];
-    const suffix = `@${group}`;
-    return [...this.table.keys()].filter((key) => key.endsWith(suffix)).map((key) => key.slice(0, -suffix.length));
+    const candidates = [...this.table.keys()].filter((key) => key.endsWith(group)).map(splitTopicGroup);
+    return candidates.filter((one) => one.group === group).map(({ topic }) => topic);
   }
 
   groupsOf(topic: string): string[] {
@@ -268,8 +275,8 @@ export class ConsumerOffsets {
     else if (!isCopied) return;
     if (!isCopied) this.confirmed.add(key);
     this.share.changed(key, false, isCopied);
-    const at = key.lastIndexOf('@');
-    for (const listener of this.removalListeners) listener(key.slice(0, at), key.slice(at + 1));
+    const { topic, group } = splitTopicGroup(key);
+    for (const listener of this.removalListeners) listener(topic, group);
   }
 
   page(keys: readonly string[]): Record<string, unknown> {
@@ -281,7 +288,7 @@ export class ConsumerOffsets {
     const rows = Object.entries((body['offsetTable'] ?? {}) as Record<string, Row | null>);
     for (const [key, row] of rows) {
       if (row === null) this.remove(key, true);
-      else if (key.lastIndexOf('@') > 0) this.takeRow(key, row);
+      else if (splitTopicGroup(key).topic !== '') this.takeRow(key, row);
     }
     return rows.map(([key]) => key);
   }
@@ -380,7 +387,7 @@ export class ConsumerOffsets {
     const { version, table, nonLmqFile } = this;
     /** The single offset of an LMQ group; undefined for other groups. */
     const lmqOffset = (key: string): number | undefined => {
-      if (nonLmqFile === undefined || !isLmqTopic(key.slice(key.lastIndexOf('@') + 1))) return undefined;
+      if (nonLmqFile === undefined || !isLmqTopic(splitTopicGroup(key).group)) return undefined;
       const [first, second] = table.queues(key);
       return second === undefined && first?.[0] === 0 ? first[1] : undefined;
     };

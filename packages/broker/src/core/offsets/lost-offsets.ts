@@ -2,6 +2,7 @@ import type { ReplicationService } from '@batonmq/broker-ha';
 import type { MessageStore } from '@batonmq/broker-store';
 import { textOf, type Scope, type Host } from '@batonmq/host';
 import { Backoff, replaceFile } from '@batonmq/host/internals';
+import { splitTopicGroup } from '@batonmq/message/internals';
 import { RequestCode, RequestRejected, ResponseCode, type RemotingClient } from '@batonmq/remoting';
 import type { BrokerSettings } from '../settings';
 import type { Tables } from '../metadata/tables';
@@ -228,9 +229,7 @@ export class LostOffsets {
 
   /** @param position the replica knows the resets and deletions below this commit log offset */
   private take(key: string, row: object, position: number, isAfterLoss: boolean): number {
-    const at = key.lastIndexOf('@');
-    const topic = key.slice(0, at);
-    const group = key.slice(at + 1);
+    const { topic, group } = splitTopicGroup(key);
     let count = 0;
     for (const [id, offset] of Object.entries(row)) {
       if (typeof offset !== 'number') continue;

@@ -1,3 +1,4 @@
+import { splitTopicGroup } from '@batonmq/message/internals';
 import type { ChangeLog } from '../metadata/change-log';
 import type { OffsetTable } from './offset-table';
 
@@ -57,7 +58,7 @@ export class OffsetCheck {
 
   private aboveIn(key: string, maxOffsetOf: MaxOffset): [string, number, number][] {
     const found: [string, number, number][] = [];
-    const topic = key.slice(0, key.lastIndexOf('@'));
+    const { topic } = splitTopicGroup(key);
     for (const [queueId, offset] of this.table.queues(key)) {
       const max = maxOffsetOf(topic, queueId);
       if (max !== undefined && offset > max) found.push([key, queueId, max]);

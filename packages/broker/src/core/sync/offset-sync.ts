@@ -1,3 +1,4 @@
+import { splitTopicGroup } from '@batonmq/message/internals';
 import { RequestCode, ResponseCode, type Response } from '@batonmq/remoting';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets';
 import { bodyOf, rowsOf } from './replicated-table';
@@ -76,9 +77,7 @@ export async function copyOffsets(
 
 function dropChanged(page: Record<string, unknown>, position: number, changes: AppliedChanges): void {
   for (const [key, row] of rowsOf(page, 'offsetTable')) {
-    const at = key.lastIndexOf('@');
-    const topic = key.slice(0, at);
-    const group = key.slice(at + 1);
+    const { topic, group } = splitTopicGroup(key);
     for (const queueId of Object.keys(row ?? {})) {
       if (changes.isChangedSince(position, topic, group, Number(queueId))) {
         Reflect.deleteProperty(row as object, queueId);

@@ -1,3 +1,4 @@
+import { splitTopicGroup } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
@@ -14,8 +15,7 @@ const ofTopic = ({ produced }: Traffic, topic: string): Count | undefined => pro
 const ofPair =
   (pairs: 'given' | 'sentBack') =>
   (traffic: Traffic, key: string): Count | undefined => {
-    // Topic and group names cannot contain @.
-    const [topic = '', group = ''] = key.split('@');
+    const { topic, group } = splitTopicGroup(key);
     return traffic[pairs].get(topic, group);
   };
 

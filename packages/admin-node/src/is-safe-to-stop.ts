@@ -29,13 +29,12 @@ export function isSafeToStop(host: Host, node: StoppedNode): () => Promise<strin
 }
 
 async function risksOf(host: Host, node: StoppedNode): Promise<string | undefined> {
-  const [{ Admin }, { readAuthSettings }] = await Promise.all([import('@batonmq/admin'), import('@batonmq/auth')]);
-  const credentials = readAuthSettings(node.access).inner;
+  const [{ Admin }, { nodeSigner }] = await Promise.all([import('@batonmq/admin'), import('@batonmq/auth/internals')]);
   const admin = new Admin({
     host,
     nameServers: node.nameServers ?? '',
     controllers: node.controllers || (node.addresses[0] ?? ''),
-    ...(credentials && { credentials }),
+    sign: nodeSigner(host, node.access),
   });
   try {
     const risks = await Promise.all(node.addresses.map((address) => admin.stopRisks(address)));

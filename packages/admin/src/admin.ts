@@ -1,6 +1,6 @@
 import { Session, type ClientOptions, type Delivery } from '@batonmq/client/internals';
 import { Requests } from '@batonmq/protocol';
-import { ResponseCode } from '@batonmq/remoting';
+import { ResponseCode, type Sign } from '@batonmq/remoting';
 import { AccessAdmin } from './access';
 import { BrokerAdmin } from './brokers';
 import { AdminRpc } from './admin-rpc';
@@ -37,6 +37,8 @@ const PREVIEW_BYTES = 256;
 export interface AdminOptions extends ClientOptions {
   /** Controller addresses, `host:port;host:port`. Default: discovered from the brokers' configuration. */
   readonly controllers?: string;
+  /** Replaces `credentials` in a server, whose signatures must not be reusable. @internal */
+  readonly sign?: Sign | undefined;
 }
 
 /**
@@ -73,6 +75,7 @@ export class Admin {
   /** @throws ClientError NO_NAME_SERVER when neither name servers nor controllers are given */
   constructor(options: AdminOptions) {
     this.session = new Session(options, !options?.controllers);
+    if (options.sign !== undefined) this.session.remoting.signWith(options.sign);
     this.rpc = new AdminRpc(this.session);
     this.topics = new TopicAdmin(this.rpc);
     this.staticTopics = new StaticTopicAdmin(this.rpc, this.topics);

@@ -11,3 +11,4 @@ export { NodeAccess } from './node-access';
 export type { AuthKeys } from './settings';
 export { lmqNamesOf } from './lmq-names';
 export { Audit } from './audit';
+export { nodeSigner } from './node-signer';

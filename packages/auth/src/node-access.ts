@@ -1,11 +1,11 @@
 import type { Host } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
 import type { RequestInterceptor, Sign } from '@batonmq/remoting';
-import { signAsNode } from '@batonmq/remoting/internals';
 import { AclFiles } from './acl-files';
 import { accountsOf, byName, superAccount, type Accounts } from './directory';
 import { AuthError } from './errors';
 import { AccessInterceptor, type AccessInterceptorOptions, type Publishers } from './access-interceptor';
+import { nodeSigner } from './node-signer';
 import { readAuthSettings, type AuthKeys, type AuthSettings } from './settings';
 
 /** The node-specific inputs of `NodeAccess`. */
@@ -90,7 +90,7 @@ export class NodeAccess {
     this.interceptor = Object.assign(interceptor.check, { identify: interceptor.identify });
     this.publishers = interceptor;
     this.isSuper = (request) => interceptor.isSuper(request);
-    this.sign = inner && signAsNode(host.checksums, inner);
+    this.sign = nodeSigner(host, keys);
     if (settings.isOn && inner === undefined) {
       host.log.warn({}, 'access control is on, but this node cannot sign: set innerClientAuthenticationCredentials');
     }

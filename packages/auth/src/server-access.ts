@@ -7,6 +7,7 @@ import { ClusterUsers } from './cluster-users';
 import { ControllerUsers, type GuardedController } from './controller-users';
 import { superAccount, type Accounts } from './directory';
 import { NodeAccess, type NodeAccessOptions } from './node-access';
+import { nodeSigner } from './node-signer';
 
 /**
  * RocketMQ's keys for access control, which is off without any. `aclEnable` reads `<rocketmqHome>/conf/plain_acl.yml`.
@@ -34,11 +35,11 @@ export interface ServerAccess extends Lifecycle {
  */
 export function controllerAccess(host: Host, keys: ServerAccessKeys): ServerAccess {
   let users: Accounts & Partial<Pick<ControllerUsers, 'changedClusters'>>;
-  const access = accessOf(host, keys, {
+  const { access, sign } = accessOf(host, keys, {
     users: { account: (name) => users.account(name), refresh: () => users.refresh?.() },
     changedClusters: (request) => users.changedClusters?.(request) ?? [],
   });
-  if (access === undefined) return { interceptor: undefined, sign: undefined, ...lifecycleOf(host, []) };
+  if (access === undefined) return { interceptor: undefined, sign, ...lifecycleOf(host, []) };
   const { firstUser } = access.settings;
   const first = firstUser && superAccount(firstUser.username, firstUser.password);
   users = { account: (name) => (name === firstUser?.username ? first : undefined) };
@@ -47,7 +48,7 @@ export function controllerAccess(host: Host, keys: ServerAccessKeys): ServerAcce
     users = tracked;
     return tracked;
   };
-  return { interceptor: access.interceptor, sign: access.sign, trackUsers, ...lifecycleOf(host, [access]) };
+  return { interceptor: access.interceptor, sign, trackUsers, ...lifecycleOf(host, [access]) };
 }
 
 /**
@@ -60,14 +61,17 @@ export function controllerAccess(host: Host, keys: ServerAccessKeys): ServerAcce
  * const server: NameServer = new NameServer(host, {}, access);
  */
 export function nameServerAccess(host: Host, keys: ServerAccessKeys, server: () => GuardedNameServer): ServerAccess {
-  const client = new RemotingClient(host, { sign: (request, address) => access?.sign?.(request, address) ?? request });
+  const client = new RemotingClient(host, { sign: (request, address) => sign?.(request, address) ?? request });
   const source = brokerUsers(
     (...args) => client.invoke(...args),
     () => server().groups(),
   );
   const users = new ClusterUsers(host, source);
-  const access = accessOf(host, keys, { users, changedClusters: (request) => changedAtNameServer(request, server()) });
-  if (access === undefined) return { interceptor: undefined, sign: undefined, ...lifecycleOf(host, []) };
+  const { access, sign } = accessOf(host, keys, {
+    users,
+    changedClusters: (request) => changedAtNameServer(request, server()),
+  });
+  if (access === undefined) return { interceptor: undefined, sign, ...lifecycleOf(host, []) };
   const check: RequestInterceptor = (request, peer) => {
     // Brokers register immediately when their users change.
     if (request.code === RequestCode.REGISTER_BROKER) void users.refresh();
@@ -75,13 +79,18 @@ export function nameServerAccess(host: Host, keys: ServerAccessKeys, server: () 
   };
   const interceptor = Object.assign(check, access.interceptor);
   const connections: Lifecycle = { start: async () => {}, stop: () => client.stop() };
-  return { interceptor, sign: access.sign, ...lifecycleOf(host, [access, connections, users]) };
+  return { interceptor, sign, ...lifecycleOf(host, [access, connections, users]) };
 }
 
-function accessOf(host: Host, given: ServerAccessKeys, options: NodeAccessOptions): NodeAccess | undefined {
+function accessOf(
+  host: Host,
+  given: ServerAccessKeys,
+  options: NodeAccessOptions,
+): { access: NodeAccess | undefined; sign: Sign | undefined } {
   const schemas = [accessConfig, part(namesrvConfig, 'home', ['rocketmqHome'])] as const;
   const keys = readOptions(schemas, given, 'the keys of access control', host.machine);
-  return NodeAccess.of(host, keys, { ...options, rocketmqHome: keys.rocketmqHome });
+  const access = NodeAccess.of(host, keys, { ...options, rocketmqHome: keys.rocketmqHome });
+  return { access, sign: nodeSigner(host, keys) };
 }
 
 function lifecycleOf(host: Host, components: readonly Lifecycle[]): Lifecycle {

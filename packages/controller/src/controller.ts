@@ -328,6 +328,7 @@ export class Controller implements Lifecycle {
       this.unlisted,
       new StateReport(this.host, machine, consensus),
       this.host,
+      this.options.sign !== undefined,
     ).register(table);
     const { controllers } = this;
     const { clock } = this.host;

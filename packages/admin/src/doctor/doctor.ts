@@ -5,6 +5,7 @@ import { joinCauses } from './causes';
 import { reachable, readable, clocks, corruption, disk, unreadableQueues } from './checks/brokers';
 import { classicSlaves } from './checks/classic-slaves';
 import { consumerGroups, deadLetters, waitingQueues } from './checks/consumers';
+import { deniedControllers, possiblyDeniedControllers } from './checks/controller-credentials';
 import { appliedCommands, equalStates } from './checks/controller-states';
 import { etcd, oneHistory, oneLeader, quorum, votes } from './checks/controllers';
 import { formerlyUnreachable, unfitReplicas } from './checks/fitness';
@@ -51,6 +52,7 @@ const CHECKS: readonly Check[] = [
   equalStates,
   appliedCommands,
   votes,
+  deniedControllers,
   staleReplicas,
   unlistedBrokers,
   registeredGroups,
@@ -91,6 +93,7 @@ const CHECKS: readonly Check[] = [
 const WARNINGS: readonly Check[] = [
   replicaPlacement,
   controllerPlacement,
+  possiblyDeniedControllers,
   reachedLimits,
   reachedProxyLimits,
   mixedReleases,

@@ -42,6 +42,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     'Controller 组能容忍的故障变少',
     '启动其他 Controller，它会从中复制存储；如果它是新增的，运行 mqadmin addControllerPeer；如果多数存储已丢失，见 docs/operations.md 中的 “Lost controller quorum”',
   ],
+  'controller-unsigned': [
+    'Broker 启用了访问控制，但以下 Controller 不对请求签名：{controllers}',
+    '除非白名单放行，否则 electMaster 等计划内切换会失败',
+    '为它们配置与 Broker 相同的 innerClientAuthenticationCredentials，然后逐个重启',
+  ],
   'other-history': [
     '{controllers} 的存储与 {others} 的存储属于不同的 Raft 组',
     '两个组永远不会合并，并且可能选出不同的主节点',

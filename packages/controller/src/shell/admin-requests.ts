@@ -27,6 +27,7 @@ export class AdminRequests {
     private readonly unlisted: UnlistedBrokers,
     private readonly stateReport: StateReport,
     private readonly host: Pick<Host, 'clock' | 'network'>,
+    private readonly canSign: boolean,
   ) {}
 
   register(table: RequestTable): void {
@@ -64,6 +65,7 @@ export class AdminRequests {
       learners: learners.length === 0 ? undefined : learners.join(';'),
       consensus: this.consensus.externalStore,
       consensusProblem: problem,
+      lacksCredentials: this.canSign ? undefined : true,
     });
     return { code: ResponseCode.SUCCESS, header };
   }

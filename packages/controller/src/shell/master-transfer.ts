@@ -14,6 +14,10 @@ export type TransferResult =
 /** Longer than a master waits for its successor. */
 const TIMEOUT_MS = 1000;
 
+/** Replaces the broker's remark, which would make operators doubt their own credentials. */
+const DENIED =
+  "the master denied the controller's request: give the controllers the brokers' innerClientAuthenticationCredentials, and restart them";
+
 /** Asks a live master to prepare a transfer, so that a planned election is fast and loses no messages. */
 export async function requestMasterTransfer(
   client: Pick<RemotingClient, 'invoke'>,
@@ -27,6 +31,7 @@ export async function requestMasterTransfer(
   try {
     const response = await client.invoke(address, request, TIMEOUT_MS);
     if (response.code === ResponseCode.SUCCESS) return { kind: 'ready' };
+    if (response.code === ResponseCode.NO_PERMISSION) return { kind: 'rejected', because: DENIED };
     const why = response.remark ?? `code ${response.code}`;
     if (response.code === ResponseCode.REQUEST_CODE_NOT_SUPPORTED) return withoutTransfer(group, why);
     return { kind: 'rejected', because: `the master rejected the transfer: ${why}` };

@@ -254,6 +254,8 @@ export const ControllerGetMetadataInfo = defineRequest({
       consensus: optional(text()),
       /** BatonMQ extension: why the responding controller cannot use etcd or its Raft store. */
       consensusProblem: optional(text()),
+      /** BatonMQ extension: the responding controller has no cluster credentials, so its requests are unsigned. */
+      lacksCredentials: optional(flag(false)),
     },
   },
   servedBy: 'controller',

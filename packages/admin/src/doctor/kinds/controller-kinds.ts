@@ -45,6 +45,13 @@ export const CONTROLLER_KINDS = {
     remedy:
       'start the other controllers, from which it copies the store; if it is new, run mqadmin addControllerPeer; if most stores are lost, see "Lost controller quorum" in docs/operations.md',
   },
+  'controller-unsigned': {
+    severity: 'major',
+    section: 'other-findings',
+    what: 'the brokers have access control, but these controllers do not sign their requests: {controllers}',
+    why: 'unless a whitelist admits them, planned switches such as electMaster fail',
+    remedy: 'give them the same innerClientAuthenticationCredentials as the brokers, and restart them one at a time',
+  },
   'other-history': {
     severity: 'critical',
     section: 'no-failover',

@@ -3,6 +3,7 @@ export { abortedError, checkAborted } from './errors';
 export { LiteSubscriptions, type InvokeBroker } from './lite-subscriptions';
 export { LiteTopicSelector } from './lite-topic-selector';
 export { NameServerChoice } from './name-server-choice';
+export { OwnCluster } from './own-cluster';
 export { queueOfHash } from './queue-of-hash';
 export { RefreshingCache, type RefreshingCacheOptions } from './refreshing-cache';
 export { isNotMaster } from './retry-rules';

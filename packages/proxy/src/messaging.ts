@@ -1,5 +1,5 @@
 import { NameServers } from '@batonmq/cluster-client';
-import { NameServerChoice } from '@batonmq/cluster-client/internals';
+import { NameServerChoice, OwnCluster } from '@batonmq/cluster-client/internals';
 import type { Host, Lifecycle } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
 import { Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
@@ -18,7 +18,6 @@ import { SubscriptionReporter } from './clients/subscription-reporter';
 import { Telemetry } from './clients/telemetry';
 import { Brokers } from './cluster/brokers';
 import { MetadataCache } from './cluster/metadata-cache';
-import { OwnCluster } from './cluster/own-cluster';
 import { Readiness } from './cluster/readiness';
 import { Routes } from './cluster/routes';
 import { AckBatcher } from './consume/ack-batcher';
@@ -104,7 +103,7 @@ export class Messaging implements Lifecycle {
     // Without another name server to try, a short timeout only turns a pause of either process into an error.
     const timeoutMs = splitAddresses(addresses() ?? '').length > 1 ? 1000 : 3000;
     const choice = new NameServerChoice(host);
-    const ownCluster = own && new OwnCluster(host.log, config.rocketMQClusterName);
+    const ownCluster = own && ownClusterOf(host, config);
     const nameServersVia = (client: RemotingClient): NameServers =>
       new NameServers(ownCluster?.filter(client) ?? client, addresses, { sign, timeoutMs, choice });
     const nameServers = nameServersVia(this.client);
@@ -239,4 +238,14 @@ export class Messaging implements Lifecycle {
     await this.lookupClient.stop();
     await this.client.stop();
   }
+}
+
+/** A proxy with access control has the users of one cluster, and signs for them with credentials that others accept. */
+function ownClusterOf({ log }: Host, { rocketMQClusterName }: ProxySettings): OwnCluster {
+  return new OwnCluster(rocketMQClusterName, (cluster) =>
+    log.warn(
+      { cluster, rocketMQClusterName },
+      'ignoring a cluster: with access control, a proxy serves only the one that rocketMQClusterName names',
+    ),
+  );
 }

@@ -1,27 +1,27 @@
-import { formatOrderList, parseOrderList } from '@batonmq/cluster-client/internals';
-import type { Logger } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { BrokerData } from '@batonmq/protocol/internals';
 import { ResponseCode, writeJson, type RemotingClient, type RemotingCommand } from '@batonmq/remoting';
+import { formatOrderList, parseOrderList } from './order-list';
 
 type NameServerClient = Pick<RemotingClient, 'invoke' | 'resolveAhead'>;
 
 const MAX_REMEMBERED_GROUPS = 10_000;
 
 /**
- * Removes other clusters from the responses of the name servers. A proxy with access control has the users of one
- * cluster, and signs some of their requests with the cluster credentials, which other clusters may accept too. Every
- * broker address comes from a name server, so with this filter no request can reach a cluster that did not permit it.
+ * Removes other clusters from the responses of the name servers. Each cluster has its own users, but several may
+ * accept the same credentials. Every broker address comes from a name server, so with this filter no request of a proxy
+ * or tool reaches a cluster for which it was not meant.
  */
 export class OwnCluster {
-  /** The other clusters that have been logged. */
+  /** The other clusters that have been reported. */
   private readonly reported = new Set<string | undefined>();
   /** By broker name. Name servers forget a replica group while it is down, but order lists still name it. */
   private readonly isOwn = new Map<string, boolean>();
 
+  /** @param onIgnored called once for each other cluster */
   constructor(
-    private readonly log: Logger,
     private readonly name: string,
+    private readonly onIgnored?: (cluster: string | undefined) => void,
   ) {}
 
   /** Returns a client for `NameServers` that sees only this cluster. */
@@ -43,7 +43,7 @@ export class OwnCluster {
     const orderTopicConf = this.ownOrderList(route.orderTopicConf);
     if (brokerDatas.length === route.brokerDatas.length && orderTopicConf === route.orderTopicConf) return response;
     if (brokerDatas.length === 0) {
-      const remark = `the topic is not in the cluster ${this.name}, which this proxy serves`;
+      const remark = `the topic is not in the cluster ${this.name}, the only one that is served here`;
       return { ...response, code: ResponseCode.TOPIC_NOT_EXIST, remark, body: undefined };
     }
     const names = new Set(brokerDatas.map(({ brokerName }) => brokerName));
@@ -76,10 +76,7 @@ export class OwnCluster {
       this.isOwn.set(brokerName, cluster === this.name);
       if (cluster === this.name || this.reported.has(cluster)) continue;
       this.reported.add(cluster);
-      this.log.warn(
-        { cluster, rocketMQClusterName: this.name },
-        'ignoring a cluster: with access control, a proxy serves only the one that rocketMQClusterName names',
-      );
+      this.onIgnored?.(cluster);
     }
     return groups.filter(({ cluster }) => cluster === this.name);
   }

@@ -18,7 +18,7 @@ async function listSeenBy(own: OwnCluster, orderTopicConf: string, ...registered
   return Requests.GetRouteInfoByTopic.response.body.of(response).orderTopicConf;
 }
 
-const shop = () => new OwnCluster({ warn: jest.fn() } as never, 'shop');
+const shop = () => new OwnCluster('shop');
 
 it("drops another cluster's groups from an order list, also while they are down, and keeps its own", async () => {
   const own = shop();

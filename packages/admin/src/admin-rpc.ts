@@ -19,7 +19,11 @@ const TIMEOUT_MS = 5000;
 
 /** Sends admin requests and names the failed operation in errors. */
 export class AdminRpc {
-  constructor(readonly session: Session) {}
+  /** @param cluster the one to which the session is limited, if any */
+  constructor(
+    readonly session: Session,
+    readonly cluster?: string,
+  ) {}
 
   /**
    * @param what the operation, for the error message

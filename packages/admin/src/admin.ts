@@ -10,6 +10,7 @@ import { ControllerAdmin, type ReplicaGroup } from './controller-admin';
 import { coverageOf, type ClusterCoverage } from './cluster-coverage';
 import { DeadLetterAdmin } from './dead-letters';
 import { diagnose, type DoctorOptions, type DoctorReport } from './doctor/doctor';
+import { diagnoseEach, type ClusterReport } from './doctor/each-cluster';
 import { electionImpact, type ElectionImpact } from './election-impact';
 import { GroupAdmin } from './groups';
 import { LagAdmin } from './lag';
@@ -30,6 +31,7 @@ import type { MessageTrack } from './tracking/whereabouts';
 import { ClusterViews } from './views/cluster-views';
 import { MessageSearch } from './views/message-search';
 import { Reachability } from './views/reachability';
+import { registeredClusters } from './views/registered-clusters';
 
 const PREVIEW_BYTES = 256;
 
@@ -37,6 +39,11 @@ const PREVIEW_BYTES = 256;
 export interface AdminOptions extends ClientOptions {
   /** Controller addresses, `host:port;host:port`. Default: discovered from the brokers' configuration. */
   readonly controllers?: string;
+  /**
+   * Hides the brokers, routes and replica groups of the other clusters that share the name servers or controllers.
+   * Default: all clusters are visible.
+   */
+  readonly cluster?: string | undefined;
   /** Replaces `credentials` in a server, whose signatures must not be reusable. @internal */
   readonly sign?: Sign | undefined;
 }
@@ -73,10 +80,11 @@ export class Admin {
   private readonly rpc: AdminRpc;
 
   /** @throws ClientError NO_NAME_SERVER when neither name servers nor controllers are given */
-  constructor(options: AdminOptions) {
+  constructor(private readonly options: AdminOptions) {
     this.session = new Session(options, !options?.controllers);
     if (options.sign !== undefined) this.session.remoting.signWith(options.sign);
-    this.rpc = new AdminRpc(this.session);
+    if (options.cluster !== undefined) this.session.limitTo(options.cluster);
+    this.rpc = new AdminRpc(this.session, options.cluster);
     this.topics = new TopicAdmin(this.rpc);
     this.staticTopics = new StaticTopicAdmin(this.rpc, this.topics);
     this.liteTopics = new LiteTopicAdmin(this.rpc);
@@ -152,7 +160,25 @@ export class Admin {
     return coverageOf(this.rpc, cluster);
   }
 
-  /** Checks the cluster's health. Unreachable nodes, and checks that could not run, are findings instead of errors. */
+  /** The broker names of each cluster, according to all name servers that respond. @internal */
+  registeredClusters(): Promise<Map<string, Set<string>>> {
+    return registeredClusters(this, new Reachability(this, this.session.host));
+  }
+
+  /**
+   * Runs `doctor` for each cluster in turn, with its own controllers and proxies.
+   * @returns one report without a name, unless there are several clusters
+   * @throws ClientError BAD_OPTION if there are several, and none of them uses the given `controllers`
+   */
+  doctorByCluster(options: DoctorOptions = {}): Promise<ClusterReport[]> {
+    const open = (scope: Partial<AdminOptions>): Admin => new Admin({ ...this.options, ...scope });
+    return diagnoseEach({ admin: this, controllers: this.options.controllers, open }, options);
+  }
+
+  /**
+   * Checks the health of one cluster: if there are several, set the option `cluster`, or call `doctorByCluster`.
+   * Unreachable nodes, and checks that could not run, are findings instead of errors.
+   */
   doctor(options: DoctorOptions = {}): Promise<DoctorReport> {
     // In a total outage, no open connection keeps the process alive between snapshots.
     const release = this.session.host.keepAlive?.();

@@ -88,7 +88,10 @@ export async function findBrokers(
     return [{ cluster: cluster ?? '', brokerName: brokerName ?? '', brokerId: 0, address }];
   }
   if (brokers.size === 0) {
-    throw new ClientError('NOT_FOUND', 'no broker is registered with the name server', { hint: 'run mqadmin doctor' });
+    const which = rpc.cluster ? `broker of the cluster ${rpc.cluster}` : 'broker';
+    throw new ClientError('NOT_FOUND', `no ${which} is registered with the name server`, {
+      hint: 'run mqadmin doctor',
+    });
   }
   if (selected.length === 0) {
     const wanted = brokerName === undefined ? `cluster ${cluster ?? ''}` : `broker ${brokerName}`;

@@ -141,8 +141,12 @@ export class ControllerAdmin {
       { allGroups },
       { body: brokerNames, timeoutMs: TIMEOUT_MS },
     );
+    const { cluster } = this.rpc;
+    // RocketMQ's controllers name no clusters, but they return only the groups that were asked for.
+    const isVisible = (its: string | undefined): boolean => !cluster || its === undefined || its === cluster;
+    const visible = Object.entries(replicasInfoTable).filter(([name]) => isVisible(clusterNames?.[name]));
     const groups = new Map(
-      Object.entries(replicasInfoTable).map(([name, group]) => [
+      visible.map(([name, group]) => [
         name,
         {
           masterBrokerId: group.masterBrokerId,
@@ -154,7 +158,20 @@ export class ControllerAdmin {
         },
       ]),
     );
-    return { groups, clusters: clusterNames && new Map(Object.entries(clusterNames)), unlisted };
+    return {
+      groups,
+      clusters: clusterNames && new Map(Object.entries(clusterNames).filter(([, its]) => isVisible(its))),
+      unlisted: unlisted?.filter(({ clusterName }) => isVisible(clusterName)),
+    };
+  }
+
+  /** Controllers find a group by its name alone, in any of their clusters. @throws ClientError NOT_FOUND */
+  private async checkIsVisible(brokerName: string): Promise<void> {
+    const { cluster } = this.rpc;
+    if (!cluster) return;
+    const { clusters } = await this.inventory([brokerName]);
+    if (clusters?.has(brokerName) || (await clusterInfo(this.rpc)).brokers.has(brokerName)) return;
+    throw new ClientError('NOT_FOUND', `the cluster ${cluster} has no replica group ${brokerName}`);
   }
 
   /**
@@ -165,6 +182,7 @@ export class ControllerAdmin {
    * gives the reason and the remedy
    */
   async elect(clusterName: string, brokerName: string, brokerId: number, unclean = false): Promise<void> {
+    await this.checkIsVisible(brokerName);
     const request = Requests.ControllerElectMaster.request({
       clusterName,
       brokerName,
@@ -180,7 +198,7 @@ export class ControllerAdmin {
    * needs BatonMQ controllers.
    */
   async history(brokerName?: string, clusterName?: string, count = 100): Promise<History> {
-    const header = { clusterName, brokerName, count };
+    const header = { clusterName: this.rpc.cluster || clusterName, brokerName, count };
     const { elections, syncStateChanges } = await this.rpc.json(
       await this.leader(),
       'the elections',
@@ -193,6 +211,7 @@ export class ControllerAdmin {
 
   /** Lists the candidates of an election without holding it. */
   async previewElection(brokerName: string): Promise<ElectionPreview> {
+    await this.checkIsVisible(brokerName);
     const header = { brokerName };
     return this.rpc.json(
       await this.leader(),
@@ -258,6 +277,7 @@ export class ControllerAdmin {
     ids: readonly number[],
     includeAlive: boolean,
   ): Promise<void> {
+    await this.checkIsVisible(brokerName);
     const request = Requests.CleanBrokerData.request({
       clusterName,
       brokerName,

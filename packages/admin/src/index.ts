@@ -26,3 +26,4 @@ export type { MessageState, MessageTrack, Whereabouts } from './tracking/whereab
 export type { DelayedCount } from './delayed-count';
 export type { Release } from './release';
 export type { ReleaseUse } from './doctor/checks/releases';
+export type { ClusterReport } from './doctor/each-cluster';

@@ -3,7 +3,7 @@ import { ClientError, responseCodeOf, type TopicRoute } from '@batonmq/cluster-c
 import { Requests, type TopicConfig } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { DEFAULT_TOPIC } from '@batonmq/message/internals';
-import type { AdminRpc } from './admin-rpc';
+import { readProperties, type AdminRpc } from './admin-rpc';
 import { clusterInfo, mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';
 import { countDelayed, sumOfDelayed, type DelayedCount } from './delayed-count';
 import { changeEach } from './change-each';
@@ -198,16 +198,26 @@ export class TopicAdmin {
   async delete(topic: string, selector: BrokerSelector): Promise<string[]> {
     const locations = await mastersOf(this.rpc, selector);
     const masters = locations.map(({ address }) => address);
+    const clusters = new Set(await Promise.all(locations.map((location) => this.clusterOf(location))));
     const request = Requests.DeleteTopicInBroker.request({ topic });
     await changeEach(locations, ({ address }) => this.rpc.invoke(address, `deleting the topic ${topic}`, request));
-    await this.rpc.invokeAllNameServers(
-      `deleting the route of ${topic}`,
-      Requests.DeleteTopicInNamesrv.request({ topic, clusterName: selector.cluster }),
-      masters,
-    );
+    for (const cluster of clusters) await this.deleteRoute(topic, cluster, masters);
     const deleted = new Map(locations.map(({ brokerName }) => [brokerName, undefined]));
     await new NameServerAdmin(this.rpc).resizeOrder(topic, deleted);
     return masters;
+  }
+
+  /** The cluster of a broker, also if it was selected by an address that no name server knows. @internal */
+  async clusterOf({ cluster, address }: BrokerLocation): Promise<string> {
+    if (cluster !== '') return cluster;
+    const { body } = await this.rpc.invoke(address, 'the configuration', Requests.GetBrokerConfig.request({}));
+    return readProperties(body).get('brokerClusterName') ?? '';
+  }
+
+  /** Without a cluster's name, a name server would delete the routes of all clusters. */
+  private async deleteRoute(topic: string, clusterName: string, doneBefore: readonly string[]): Promise<void> {
+    const request = Requests.DeleteTopicInNamesrv.request({ topic, clusterName });
+    await this.rpc.invokeAllNameServers(`deleting the route of ${topic}`, request, doneBefore);
   }
 
   /** Calls each master of the topic, or a slave where there is no master. */

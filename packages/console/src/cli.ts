@@ -13,6 +13,7 @@ import { startConsole } from './start-console';
 
 interface Flags extends AccessFlags {
   readonly namesrvAddr: string;
+  readonly cluster?: string;
   readonly controllerAddress?: string;
   readonly proxyAddress?: string;
   readonly host: string;
@@ -45,6 +46,7 @@ async function run(flags: Flags): Promise<void> {
   reportOnQuit(log);
   const running = await startConsole({
     nameServers,
+    cluster: flags.cluster,
     controllers,
     host,
     port,
@@ -79,6 +81,7 @@ new Command('mqconsole')
       .env('NAMESRV_ADDR')
       .makeOptionMandatory(),
   )
+  .option('-c, --cluster <name>', 'the cluster to manage; required if the name servers have several')
   .option('-a, --controllerAddress <list>', 'controllers (default: from the broker configuration)')
   .option('--proxyAddress <list>', 'remoting ports of the proxies to show, host:port;host:port')
   .option('--host <address>', 'address to listen on; other than loopback only with --login', '127.0.0.1')

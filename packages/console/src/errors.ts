@@ -16,6 +16,8 @@ const STATUS_CODES = {
   NOT_FOUND: 404,
   /** The name is taken, or the cluster has changed since the preview. */
   CONFLICT: 409,
+  /** The name servers have several clusters, and the option `cluster` is not set. */
+  CLUSTER_REQUIRED: 409,
   TOO_MANY_REQUESTS: 429,
   INTERNAL: 500,
   /** A node is unreachable or returned an error. */

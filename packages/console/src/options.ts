@@ -5,7 +5,7 @@ import type { Logger } from '@batonmq/host';
 export const CONSOLE_PORT = 8088;
 
 /** How the console reaches the cluster. */
-export type ClusterAccess = Pick<AdminOptions, 'nameServers' | 'controllers' | 'credentials' | 'tls'>;
+export type ClusterAccess = Pick<AdminOptions, 'nameServers' | 'controllers' | 'cluster' | 'credentials' | 'tls'>;
 
 /** Options of `startConsole`. */
 export interface ConsoleOptions extends ClusterAccess {

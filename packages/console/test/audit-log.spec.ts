@@ -27,7 +27,7 @@ async function logOfDeletions(deleteUser: () => Promise<void>): Promise<object[]
   jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrotask', 'setImmediate'] });
   try {
     const log = pinoLog('mqconsole', false, descriptor);
-    apiRoutes(api, () => ({ user: 'root', value: workspace }), { nameServers: 'names:1' }, log);
+    apiRoutes(api, async () => ({ user: 'root', value: workspace }), { nameServers: 'names:1' }, log);
     for (const username of NAMES) await api.inject().post('/deleteUser').body({ username });
     const lines = readFileSync(file, 'utf8').trim().split('\n');
     return lines.map((line) => JSON.parse(line));

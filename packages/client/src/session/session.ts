@@ -1,5 +1,5 @@
 import { MasterCaller, NameServers, Routes, masterOf, type MasterCall, type TopicRoute } from '@batonmq/cluster-client';
-import { NameServerChoice } from '@batonmq/cluster-client/internals';
+import { NameServerChoice, OwnCluster } from '@batonmq/cluster-client/internals';
 import { codeOf, type Host } from '@batonmq/host';
 import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import {
@@ -45,6 +45,7 @@ export class Session {
   timedOutHandlers = 0;
   private readonly sign: (request: OutgoingRequest) => OutgoingRequest;
   private readonly waits = new Set<() => void>();
+  private invoker: Pick<RemotingClient, 'invoke'>;
   private isStopped = false;
 
   /** @throws ClientError BAD_OPTION; NO_NAME_SERVER if one is needed and none is configured */
@@ -62,6 +63,7 @@ export class Session {
       sign: this.sign,
       ...(tls === undefined ? {} : { tls }),
     });
+    this.invoker = this.remoting;
     this.nameServers = new NameServers(this, options.nameServers ?? [], {
       timeoutMs: 2000,
       choice: new NameServerChoice(this.host),
@@ -83,9 +85,14 @@ export class Session {
     return this.isStopped;
   }
 
+  /** Hides the brokers of all other clusters. Call it before the first request. */
+  limitTo(cluster: string): void {
+    this.invoker = new OwnCluster(cluster).filter(this.remoting);
+  }
+
   /** @throws RemotingError CONNECT_FAILED, REQUEST_TIMEOUT, CONNECTION_CLOSED, BAD_ADDRESS */
   invoke(address: string, request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand> {
-    return this.remoting.invoke(address, request, timeoutMs);
+    return this.invoker.invoke(address, request, timeoutMs);
   }
 
   /** Sends a request once and decodes the response. @throws ClientError REQUEST_FAILED, RemotingError */

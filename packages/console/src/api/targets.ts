@@ -5,7 +5,8 @@ import { ConsoleError } from '../errors';
 import type { Workspace } from '../workspace/workspace';
 
 /**
- * The masters of a cluster, or of all clusters.
+ * The masters of the console's cluster.
+ * @param cluster the cluster that the request names; any other than the console's is not found
  * @throws ConsoleError CLUSTER_ERROR if a replica group has none, because it would miss the change
  */
 export async function allMasters({ admin, topology }: Workspace, cluster?: string): Promise<BrokerLocation[]> {

@@ -23,25 +23,27 @@ export function apiRoutes(
     api.get(`/${name}`, async (request, reply) => {
       const closed = new AbortController();
       reply.raw.once('close', () => closed.abort(new ConsoleError('BAD_REQUEST', 'the request was cancelled')));
-      return query.run(authenticate(request).value, inputOf(request), closed.signal);
+      const { value: workspace } = await authenticate(request);
+      return query.run(workspace, inputOf(request), closed.signal);
     });
   }
 
   // For HEAD, Fastify would read the whole queue and discard it, even after the client has left.
   api.get('/exportDeadLetters', { exposeHeadRoute: false }, async (request, reply) => {
-    const lines = await exportDeadLetters.run(authenticate(request).value, inputOf(request));
+    const { value: workspace } = await authenticate(request);
+    const lines = await exportDeadLetters.run(workspace, inputOf(request));
     reply.type('application/x-ndjson').header('content-disposition', 'attachment; filename="dead-letters.ndjson"');
     return reply.send(Readable.from(lines, { objectMode: false }));
   });
 
   // Before the body is read.
   const onRequest = async (request: FastifyRequest): Promise<void> => {
-    authenticate(request);
+    await authenticate(request);
     if (readOnly) throw new ConsoleError('READ_ONLY', 'this console is read-only');
   };
   for (const [name, action] of Object.entries(actions)) {
     api.post(`/${name}`, { onRequest, bodyLimit: MAX_ACTION_BYTES }, async (request) => {
-      const { user, value: workspace } = authenticate(request);
+      const { user, value: workspace } = await authenticate(request);
       const subject = Object.entries(request.body ?? {}).filter(([key]) => LOGGED_FIELDS.includes(key));
       const input = subject.map(([key, value]) => `${key}=${JSON.stringify(value).slice(0, 256)}`).join(' ');
       const fields = { action: name, user, from: request.ip, input };

@@ -11,10 +11,12 @@ import type { ClusterAccess, ConsoleOptions } from '../options';
 import { clusterProbe } from '../security/cluster-probe';
 import { Sessions } from '../security/sessions';
 import { verifyLogin } from '../security/verify-login';
+import { ClusterChoice } from '../workspace/cluster-choice';
+import { SharedWorkspace } from '../workspace/shared-workspace';
 import { Workspace } from '../workspace/workspace';
 
-/** @throws ConsoleError LOGIN_REQUIRED */
-export type Authenticate = (request: FastifyRequest) => { readonly user?: string; readonly value: Workspace };
+/** @throws ConsoleError LOGIN_REQUIRED, CLUSTER_REQUIRED */
+export type Authenticate = (request: FastifyRequest) => Promise<{ readonly user?: string; readonly value: Workspace }>;
 
 const COOKIE = 'batonmq_session';
 const LOGIN_RATE = { max: 10, timeWindow: 60_000 };
@@ -24,14 +26,15 @@ const loginInput = v.object({ username: field, password: field });
 /** Adds `session`, and with login also `login` and `logout`. */
 export async function sessionRoutes(api: FastifyInstance, options: ConsoleOptions, log: Logger): Promise<Authenticate> {
   const { nameServers, controllers, credentials, tls, login = false, readOnly = false } = options;
-  const cluster: ClusterAccess = { nameServers, controllers, tls };
+  const cluster: ClusterAccess = { nameServers, controllers, cluster: options.cluster, tls };
+  const choice = new ClusterChoice(cluster);
   const info = { login, readOnly, version: version() };
 
   if (!login) {
-    const shared = new Workspace({ ...cluster, credentials }, options.proxies);
+    const shared = new SharedWorkspace(choice, { ...cluster, credentials }, options.proxies);
     api.addHook('onClose', () => shared.stop());
     api.get('/session', (): SessionInfo => info);
-    return () => ({ value: shared });
+    return async () => ({ value: await shared.get() });
   }
 
   const sessions = new Sessions<Workspace>();
@@ -47,12 +50,15 @@ export async function sessionRoutes(api: FastifyInstance, options: ConsoleOption
   api.post('/login', { config: { rateLimit: LOGIN_RATE } }, async (request, reply): Promise<SessionInfo> => {
     const { username: user, password } = parseInput(loginInput, request.body);
     const credentials = { accessKey: user, secretKey: password };
-    await verifyLogin(clusterProbe(cluster), credentials).catch((error: unknown) => {
+    await verifyLogin(clusterProbe(choice), credentials).catch((error: unknown) => {
       log.warn({ user, from: request.ip, error: textOf(error) }, 'login failed');
       throw error;
     });
     sessions.close(request.cookies[COOKIE]);
-    const token = sessions.open(user, () => new Workspace({ ...cluster, credentials }, options.proxies));
+    const token = sessions.open(
+      user,
+      () => new Workspace({ ...cluster, cluster: choice.name, credentials }, options.proxies),
+    );
     log.info({ audit: 'login', user, from: request.ip }, 'logged in');
     // The origin tells the scheme that the browser sees, also behind a proxy.
     const secure = request.protocol === 'https' || request.headers.origin?.startsWith('https:') === true;
@@ -65,7 +71,7 @@ export async function sessionRoutes(api: FastifyInstance, options: ConsoleOption
     return info;
   });
 
-  return (request) => {
+  return async (request) => {
     const session = sessions.find(request.cookies[COOKIE]);
     if (session === undefined) throw new ConsoleError('LOGIN_REQUIRED', 'log in first');
     return session;

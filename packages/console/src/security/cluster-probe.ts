@@ -1,13 +1,13 @@
 import { Admin, isDenied, responseCodeOf } from '@batonmq/admin';
 import { silentLog, textOf } from '@batonmq/host';
 import { ConsoleError } from '../errors';
-import type { ClusterAccess } from '../options';
+import type { ClusterChoice } from '../workspace/cluster-choice';
 import type { Credentials, LoginProbe } from './verify-login';
 
 /** Asks brokers, because RocketMQ's name servers check no signatures. */
-export function clusterProbe(cluster: ClusterAccess): LoginProbe {
+export function clusterProbe(choice: ClusterChoice): LoginProbe {
   const signedBy = async <T>(credentials: Credentials, use: (admin: Admin) => Promise<T>): Promise<T> => {
-    const admin = new Admin({ ...cluster, credentials, log: silentLog });
+    const admin = new Admin({ ...(await choice.accessAs(credentials)), log: silentLog });
     return use(admin).finally(() => admin.stop());
   };
   return {

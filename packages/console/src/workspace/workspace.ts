@@ -1,10 +1,11 @@
 import { Admin, type DoctorReport, type Topology } from '@batonmq/admin';
 import type { GroupDetail } from '@batonmq/admin/internals';
-import { Producer, type Message, type SendReceipt } from '@batonmq/client';
+import type { Message, SendReceipt } from '@batonmq/client';
 import { silentLog } from '@batonmq/host';
 import { LRUCache } from 'lru-cache';
 import type { ClusterAccess } from '../options';
 import { Cached } from './cached';
+import { ClusterProducer } from './cluster-producer';
 import { CommitRates } from './commit-rates';
 import { MAX_SAMPLES, SAMPLE_INTERVAL_MS, sampleOf, type Sample } from './history';
 import { TopicWatch, type TopicReading, type TopicSample } from './topic-watch';
@@ -74,8 +75,14 @@ export class Workspace {
   }
 
   async send(message: Message, trace: boolean): Promise<SendReceipt> {
-    const { controllers: _unused, ...cluster } = this.cluster;
-    const producer = new Producer({ ...cluster, group: 'TOOLS_PRODUCER', trace, sendTimeoutMs: 5000, log: silentLog });
+    const { controllers: _unused, cluster, ...access } = this.cluster;
+    const producer = new ClusterProducer(cluster, {
+      ...access,
+      group: 'TOOLS_PRODUCER',
+      trace,
+      sendTimeoutMs: 5000,
+      log: silentLog,
+    });
     return producer.send(message).finally(() => producer.stop());
   }
 

@@ -26,6 +26,7 @@ const ERROR_TITLES: Partial<Record<ApiError['code'], Text>> = {
   READ_ONLY: 'Permission denied',
   NOT_FOUND: 'Not found',
   LOGIN_FAILED: 'Login failed',
+  CLUSTER_REQUIRED: 'Choose a cluster',
   TOO_MANY_REQUESTS: 'Too many attempts',
   CLUSTER_ERROR: 'The cluster could not serve the request',
 };

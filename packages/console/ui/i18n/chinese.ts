@@ -45,6 +45,7 @@ export const chinese = {
   'Permission denied': '没有权限',
   'Not found': '未找到',
   'Login failed': '登录失败',
+  'Choose a cluster': '请选择集群',
   'Too many attempts': '尝试次数过多',
   'The cluster could not serve the request': '集群无法处理该请求',
   'The request failed': '请求失败',

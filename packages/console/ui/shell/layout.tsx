@@ -1,8 +1,9 @@
 import { LogOut, Menu } from 'lucide-react';
 import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { Link, useLocation } from 'wouter';
-import { logOut, useSession } from '../api';
+import { ApiError, logOut, useApi, useSession } from '../api';
 import { Badge } from '../components/page';
+import { ErrorNotice } from '../components/states';
 import { Toast } from '../components/toast';
 import { t } from '../i18n';
 import { ErrorBoundary } from './error-boundary';
@@ -14,6 +15,9 @@ import { Shortcuts } from './shortcuts';
 export function Layout({ children }: { children: ReactNode }) {
   const [path] = useLocation();
   const session = useSession().data;
+  const { data: topology, error } = useApi('topology', {});
+  const cluster = topology?.groups[0]?.cluster;
+  const needsCluster = error instanceof ApiError && error.code === 'CLUSTER_REQUIRED';
   const [isMenuOpen, setMenuOpen] = useState(false);
   const main = useRef<HTMLElement>(null);
   const shownPath = useRef(path);
@@ -52,6 +56,7 @@ export function Layout({ children }: { children: ReactNode }) {
           ))}
         </nav>
         <div className="sidebar-bottom">
+          {cluster && <small>{`${t('Cluster')}: ${cluster}`}</small>}
           {session?.readOnly && <Badge tone="warning">{t('Read-only')}</Badge>}
           {session?.user !== undefined && (
             <div className="user">
@@ -76,7 +81,7 @@ export function Layout({ children }: { children: ReactNode }) {
       </header>
       <main id="main" ref={main} tabIndex={-1}>
         <OutageNotice />
-        <ErrorBoundary key={path}>{children}</ErrorBoundary>
+        {needsCluster ? <ErrorNotice error={error} /> : <ErrorBoundary key={path}>{children}</ErrorBoundary>}
         <Toast />
       </main>
     </div>

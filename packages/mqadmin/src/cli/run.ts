@@ -105,8 +105,10 @@ const plain = (_key: string, value: unknown): unknown => {
 
 function openAdmin(options: Record<string, unknown>, nameServers: string, access: Access): Admin {
   const controllers = options['controllerAddress'];
+  const cluster = options['onlyCluster'];
   return new Admin({
     nameServers,
+    ...(typeof cluster === 'string' ? { cluster } : {}),
     ...(typeof controllers === 'string' ? { controllers } : {}),
     ...access,
   });

@@ -20,8 +20,8 @@ export interface Context {
 }
 
 /**
- * A subcommand. Two option names are special: `controllerAddress` configures the Admin, and `interval` repeats the
- * command.
+ * A subcommand. Three option names are special: `controllerAddress` and `onlyCluster` configure the Admin, and
+ * `interval` repeats the command.
  */
 export interface Subcommand<F extends Flags = Flags> {
   readonly flags: F;

@@ -1,10 +1,11 @@
-import type { DoctorReport, Finding, ReleaseUse } from '@batonmq/admin';
+import type { ClusterReport, DoctorReport, Finding, ReleaseUse } from '@batonmq/admin';
 import { text, integerOr, flag } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import type { View } from '../output/view';
 
 export const doctor = subcommand({
   flags: {
+    onlyCluster: text('-c, --cluster <name>', 'the cluster to check (default: each in turn)'),
     brokerNames: text('-b, --brokerNames <list>', 'replica groups that must exist, comma-separated'),
     controllerAddress: text('-a, --controllerAddress <list>', 'controllers (default: from the broker configuration)'),
     proxyAddress: text('--proxyAddress <list>', 'remoting ports of the proxies to check, host:port;host:port'),
@@ -15,42 +16,52 @@ export const doctor = subcommand({
       'ignore problems that clear within this time, such as a failover',
     ),
   },
-  async run({ admin }, { brokerNames, proxyAddress, probe, gracePeriod }): Promise<View> {
-    const report = await admin.doctor({
+  async run({ admin, printNote }, { onlyCluster, brokerNames, proxyAddress, probe, gracePeriod }): Promise<View> {
+    const reports = await admin.doctorByCluster({
       gracePeriodMs: gracePeriod * 1000,
       brokerNames: listOf(brokerNames),
       proxies: listOf(proxyAddress),
       probe,
     });
-    const { findings, warnings, notChecked } = report;
+    if (onlyCluster !== undefined && reports[0]?.checked.replicaGroups === 0) {
+      printNote(`mqadmin: found no broker of the cluster ${onlyCluster} (mqadmin clusterList shows the clusters)`);
+    }
     return {
-      json: [
-        ...findings.map(({ kind, what, why, remedy, commands, severity }) => ({
-          kind,
-          what,
-          why,
-          remedy,
-          commands,
-          severity,
-        })),
-        ...warnings.map(({ what, why, remedy }) => ({ what, why, remedy, isWarning: true })),
-        ...notChecked.map(({ what, why, remedy }) => ({ what, why, remedy, isWarning: true, isNotChecked: true })),
-      ],
-      lines: [
-        ...findings.flatMap(linesOf('✗')),
-        ...warnings.flatMap(linesOf('Warning:')),
-        ...report.learners.map(
-          ({ brokerName, brokerId, brokerAddress, lagBytes }) =>
-            `Learner ${brokerId} of ${brokerName} at ${brokerAddress}: ${lagBytes === undefined ? 'lag unknown' : `${lagBytes} B behind its master`}.`,
-        ),
-        ...notChecked.map(({ what, why, remedy }) => `Not checked: ${what} (${why}; ${remedy}).`),
-        ...report.releases.map(releaseLine),
-        summaryOf(report),
-      ],
-      failed: findings.length > 0,
+      json: reports.flatMap((report) => entriesOf(report).map((entry) => ({ cluster: report.cluster, ...entry }))),
+      lines: reports.flatMap((report, at) => (at === 0 ? reportLines(report) : ['', ...reportLines(report)])),
+      failed: reports.some(({ findings }) => findings.length > 0),
     };
   },
 });
+
+const entriesOf = ({ findings, warnings, notChecked }: DoctorReport): object[] => [
+  ...findings.map(({ kind, what, why, remedy, commands, severity }) => ({
+    kind,
+    what,
+    why,
+    remedy,
+    commands,
+    severity,
+  })),
+  ...warnings.map(({ what, why, remedy }) => ({ what, why, remedy, isWarning: true })),
+  ...notChecked.map(({ what, why, remedy }) => ({ what, why, remedy, isWarning: true, isNotChecked: true })),
+];
+
+function reportLines(report: ClusterReport): string[] {
+  const { cluster, findings, warnings, notChecked } = report;
+  return [
+    ...(cluster === undefined ? [] : [`Cluster ${cluster}:`]),
+    ...findings.flatMap(linesOf('✗')),
+    ...warnings.flatMap(linesOf('Warning:')),
+    ...report.learners.map(
+      ({ brokerName, brokerId, brokerAddress, lagBytes }) =>
+        `Learner ${brokerId} of ${brokerName} at ${brokerAddress}: ${lagBytes === undefined ? 'lag unknown' : `${lagBytes} B behind its master`}.`,
+    ),
+    ...notChecked.map(({ what, why, remedy }) => `Not checked: ${what} (${why}; ${remedy}).`),
+    ...report.releases.map(releaseLine),
+    summaryOf(report),
+  ];
+}
 
 const listOf = (list = ''): string[] => list.split(/[;,\s]/).filter(Boolean);
 

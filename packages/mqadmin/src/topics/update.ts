@@ -128,8 +128,11 @@ export const deleteTopic = clusterChange({
     if (there.length === 0 && !(await admin.topics.isRouted(topic, clusterName))) {
       throw new ClientError('NOT_FOUND', `no broker of ${clusterName} has the topic ${topic}`);
     }
-    const status = await admin.topics.status(topic).catch(() => undefined);
-    const count = status?.queues.reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0) ?? 0;
+    const statuses = await Promise.all(
+      there.map(({ address }) => admin.topics.statusAt(address, topic).catch(() => undefined)),
+    );
+    const queues = statuses.flatMap((status) => status?.queues ?? []);
+    const count = queues.reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0);
     await confirmAction(
       `delete the topic ${topic} with ${count} messages from ${there.map(({ address }) => address).join(', ') || 'the name servers'}`,
     );

@@ -39,7 +39,7 @@ const TYPES: Readonly<Record<string, readonly number[]>> = {
 /** Caches broker metadata: message types of topics, and retry and ordering settings of groups. */
 export class MetadataCache {
   private readonly topics: RefreshingCache<readonly number[]>;
-  /** By `group@topic`, where the topic can be empty. */
+  /** By `topic@group`, where the topic can be empty. */
   private readonly groups: RefreshingCache<KnownGroup>;
 
   constructor(

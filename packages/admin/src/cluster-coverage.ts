@@ -1,8 +1,9 @@
-import { textOf } from '@batonmq/host';
+import { codeOf, textOf } from '@batonmq/host';
 import type { AdminRpc } from './admin-rpc';
 import { BrokerAdmin } from './brokers';
-import { findBrokers, clusterInfo, locationsOf } from './cluster';
+import { findBrokers } from './cluster';
 import { ControllerAdmin } from './controller-admin';
+import { isDenied } from './errors';
 
 /** So many brokers are asked for their controllers at once, in case some of them hang. */
 const ASKED_BROKERS = 4;
@@ -23,7 +24,11 @@ export async function coverageOf(rpc: AdminRpc, cluster: string): Promise<Cluste
     return [];
   });
   // The masters are read last, so that the result is as recent as possible when the change begins.
-  const brokers = locationsOf(await clusterInfo(rpc)).filter((one) => one.cluster === cluster);
+  const brokers = await findBrokers(rpc, { cluster }).catch((error: unknown) => {
+    // The change itself reports an unknown cluster, and may need fewer rights.
+    if (codeOf(error) !== 'NOT_FOUND' && !isDenied(error)) throw error;
+    return [];
+  });
   const missed = new Set([...recorded, ...brokers.map(({ brokerName }) => brokerName)]);
   for (const { brokerName, brokerId } of brokers) if (brokerId === 0) missed.delete(brokerName);
   return { missed: [...missed].sort(), problem };

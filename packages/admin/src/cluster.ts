@@ -1,6 +1,9 @@
-import { ClientError } from '@batonmq/cluster-client';
+import { ClientError, succeeded } from '@batonmq/cluster-client';
+import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
+import { ResponseCode } from '@batonmq/remoting';
 import type { AdminRpc } from './admin-rpc';
+import { isDenied } from './errors';
 import { releaseOf, type Release } from './release';
 
 /** The brokers and clusters registered with a name server. */
@@ -68,16 +71,46 @@ export function locationsOf({ clusters, brokers }: ClusterInfo): BrokerLocation[
   );
 }
 
+/** The brokers in a topic's route; none if it has no route. @throws ClientError REQUEST_FAILED, NO_NAME_SERVER */
+export async function routedBrokers(rpc: AdminRpc, topic: string): Promise<BrokerLocation[]> {
+  const { response, route } = await rpc.session.nameServers.routeResponse({ topic });
+  if (response.code !== ResponseCode.TOPIC_NOT_EXIST) succeeded(response, `the route of ${topic}`);
+  return (route?.brokerDatas ?? []).flatMap(({ cluster = '', brokerName, brokerAddrs }) =>
+    Object.entries(brokerAddrs).map(([id, address]) => ({ cluster, brokerName, brokerId: Number(id), address })),
+  );
+}
+
+/**
+ * A user with rights only on some topics or groups may not list the brokers, but finds them in routes. Each broker has
+ * a topic with its cluster's name, and by default the template topic, whose route every user may read.
+ */
+async function visibleBrokers(
+  rpc: AdminRpc,
+  selector: BrokerSelector,
+  topic: string | undefined,
+): Promise<BrokerLocation[]> {
+  try {
+    return locationsOf(await clusterInfo(rpc));
+  } catch (error) {
+    if (!isDenied(error)) throw error;
+    for (const name of [topic, selector.cluster, DEFAULT_TOPIC].filter((one) => one !== undefined)) {
+      const routed = await routedBrokers(rpc, name).catch(() => []);
+      if (routed.length > 0) return routed;
+    }
+    if (selector.address !== undefined) return [];
+    throw error;
+  }
+}
+
 /**
  * Lists the matching brokers, sorted by name and id.
+ * @param topic the result may be limited to the brokers that have this topic
  * @throws ClientError NOT_FOUND, listing the known names
  */
-export async function findBrokers(
-  rpc: AdminRpc,
-  { address, cluster, brokerName }: BrokerSelector,
-): Promise<BrokerLocation[]> {
-  const { clusters, brokers } = await clusterInfo(rpc);
-  const selected = locationsOf({ clusters, brokers }).filter(
+export async function findBrokers(rpc: AdminRpc, selector: BrokerSelector, topic?: string): Promise<BrokerLocation[]> {
+  const { address, cluster, brokerName } = selector;
+  const brokers = await visibleBrokers(rpc, selector, topic);
+  const selected = brokers.filter(
     (one) =>
       (address === undefined || one.address === address) &&
       (cluster === undefined || one.cluster === cluster) &&
@@ -87,7 +120,7 @@ export async function findBrokers(
   if (selected.length === 0 && address !== undefined) {
     return [{ cluster: cluster ?? '', brokerName: brokerName ?? '', brokerId: 0, address }];
   }
-  if (brokers.size === 0) {
+  if (brokers.length === 0) {
     const which = rpc.cluster ? `broker of the cluster ${rpc.cluster}` : 'broker';
     throw new ClientError('NOT_FOUND', `no ${which} is registered with the name server`, {
       hint: 'run mqadmin doctor',
@@ -95,18 +128,19 @@ export async function findBrokers(
   }
   if (selected.length === 0) {
     const wanted = brokerName === undefined ? `cluster ${cluster ?? ''}` : `broker ${brokerName}`;
-    const known = brokerName === undefined ? [...clusters.keys()] : [...brokers.keys()];
-    throw new ClientError('NOT_FOUND', `there is no ${wanted} with a broker; there are: ${known.join(', ') || 'none'}`);
+    const known = new Set(brokers.map((one) => (brokerName === undefined ? one.cluster : one.brokerName)));
+    throw new ClientError('NOT_FOUND', `there is no ${wanted} with a broker; there are: ${[...known].join(', ')}`);
   }
   return selected.sort((a, b) => compare(a.brokerName, b.brokerName) || a.brokerId - b.brokerId);
 }
 
 /**
  * Lists the matching masters; a broker selected by address may have any role.
+ * @param topic as for `findBrokers`
  * @throws ClientError NOT_FOUND
  */
-export async function mastersOf(rpc: AdminRpc, selector: BrokerSelector): Promise<BrokerLocation[]> {
-  const locations = await findBrokers(rpc, selector);
+export async function mastersOf(rpc: AdminRpc, selector: BrokerSelector, topic?: string): Promise<BrokerLocation[]> {
+  const locations = await findBrokers(rpc, selector, topic);
   if (selector.address !== undefined) return locations;
   const masters = locations.filter(({ brokerId }) => brokerId === 0);
   if (masters.length > 0) return masters;

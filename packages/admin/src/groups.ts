@@ -70,6 +70,39 @@ export class GroupAdmin {
     return Object.values(subscriptionGroupTable);
   }
 
+  /** A group's settings at one broker; undefined if it has none. Needs rights only on that group. @internal */
+  findConfig(address: string, group: string): Promise<GroupConfig | undefined> {
+    return this.configFinder(address)(group);
+  }
+
+  /**
+   * Like `findConfig`, for many groups. The list of all groups is tried first, once, because a Java broker creates a
+   * missing group that it is asked for by name.
+   * @internal
+   */
+  configFinder(address: string): (group: string) => Promise<GroupConfig | undefined> {
+    let listing: Promise<GroupConfig[]> | undefined;
+    return async (group) => {
+      listing ??= this.configs(address);
+      try {
+        return (await listing).find(({ groupName }) => groupName === group);
+      } catch (error) {
+        if (!isDenied(error)) throw error;
+        return this.configByName(address, group);
+      }
+    };
+  }
+
+  private async configByName(address: string, group: string): Promise<GroupConfig | undefined> {
+    const header = { group, existingOnly: true };
+    try {
+      return await this.rpc.json(address, `the settings of ${group}`, Requests.GetSubscriptionGroupConfig, header);
+    } catch (error) {
+      if (responseCodeOf(error) === ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST) return undefined;
+      throw error;
+    }
+  }
+
   /** Lists the groups of the selected masters, including built-in ones. */
   async list(selector: BrokerSelector = {}): Promise<string[]> {
     const configs = await mapLimited(await mastersOf(this.rpc, selector), ({ address }) => this.configs(address));
@@ -96,11 +129,20 @@ export class GroupAdmin {
     await this.rpc.invoke(address, `deleting the group ${groupName}`, request);
   }
 
-  /** Deletes a group's retry and dead-letter topics from the selected masters, if they have them. */
-  async deleteTopics(group: string, selector: BrokerSelector): Promise<void> {
+  /**
+   * Deletes a group's retry and dead-letter topics from the selected masters, if they have them.
+   * @param onDenied called instead of rejecting if the user may not look for a topic. Rights on a group do not cover
+   * its dead-letter topic
+   */
+  async deleteTopics(group: string, selector: BrokerSelector, onDenied?: (topic: string) => void): Promise<void> {
     const topics = new TopicAdmin(this.rpc);
     for (const topic of [DLQ_PREFIX + group, RETRY_PREFIX + group]) {
-      if ((await topics.configsOf(topic, selector)).length > 0) await topics.delete(topic, selector);
+      const found = await topics.configsOf(topic, selector).catch((error: unknown) => {
+        if (onDenied === undefined || !isDenied(error)) throw error;
+        onDenied(topic);
+        return [];
+      });
+      if (found.length > 0) await topics.delete(topic, selector);
     }
   }
 
@@ -131,7 +173,7 @@ export class GroupAdmin {
    * online members have dropped
    */
   async progress(group: string, topic?: string, selector: BrokerSelector = {}): Promise<ConsumeProgress> {
-    return this.progressAmong(await mastersOf(this.rpc, selector), { consumerGroup: group, topic });
+    return this.progressAmong(await mastersOf(this.rpc, selector, topic), { consumerGroup: group, topic });
   }
 
   /** Like `progress`, at the given masters. @internal */
@@ -163,9 +205,11 @@ export class GroupAdmin {
   }
 
   /** Like `progress`, whether or not the online members subscribe to the topic. @internal */
-  async offsetsIn(consumerGroup: string, topic: string): Promise<ConsumeProgress> {
+  async offsetsIn(consumerGroup: string, topic: string, selector: BrokerSelector = {}): Promise<ConsumeProgress> {
     return merged(
-      await mapLimited(await mastersOf(this.rpc, {}), ({ address }) => this.offsetsAt(address, consumerGroup, topic)),
+      await mapLimited(await mastersOf(this.rpc, selector, topic), ({ address }) =>
+        this.offsetsAt(address, consumerGroup, topic),
+      ),
     );
   }
 

@@ -46,7 +46,7 @@ export class OffsetAdmin {
   ): Promise<ResetPlan<(MessageQueue & { offset: number })[]>> {
     const { groups, topics } = this.admin;
     const masters = await topics.masters(topic, selector);
-    const { queues } = await groups.offsetsIn(group, topic);
+    const { queues } = await groups.offsetsIn(group, topic, selector);
     return planOf(queues, async () =>
       (await changeEach(masters, ({ address }) => groups.reset(address, group, topic, to))).flat(),
     );

@@ -4,7 +4,7 @@ import { Requests, type TopicConfig } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import { readProperties, type AdminRpc } from './admin-rpc';
-import { clusterInfo, mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';
+import { mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';
 import { countDelayed, sumOfDelayed, type DelayedCount } from './delayed-count';
 import { changeEach } from './change-each';
 import { NameServerAdmin } from './name-server-admin';
@@ -63,7 +63,7 @@ export class TopicAdmin {
    */
   async masters(topic: string, selector: BrokerSelector = {}): Promise<BrokerLocation[]> {
     const route = await this.route(topic);
-    const brokers = await findBrokers(this.rpc, selector);
+    const brokers = await findBrokers(this.rpc, selector, topic);
     if (selector.address !== undefined) return brokers;
     const replicas = brokers.filter(({ brokerName }) => route.brokers.has(brokerName));
     if (replicas.length === 0) throw new ClientError('NOT_FOUND', `none of these brokers has the topic ${topic}`);
@@ -75,8 +75,9 @@ export class TopicAdmin {
 
   /** Clusters that have the topic. */
   async clustersOf(topic: string): Promise<string[]> {
-    const [route, { clusters }] = await Promise.all([this.route(topic), clusterInfo(this.rpc)]);
-    return [...clusters].filter(([, names]) => names.some((name) => route.brokers.has(name))).map(([name]) => name);
+    const route = await this.route(topic);
+    const brokers = await findBrokers(this.rpc, {}, topic);
+    return [...new Set(brokers.filter(({ brokerName }) => route.brokers.has(brokerName)).map((one) => one.cluster))];
   }
 
   /** Whether any name server routes the topic to the cluster, as one does that has missed its deletion. @internal */

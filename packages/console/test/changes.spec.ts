@@ -28,8 +28,7 @@ function cluster(registered = ['a', 'b'], brokerIdOfB = 0) {
       delete: change,
     },
     groups: {
-      configs: async (address: string) =>
-        address === 'a' ? ['billing', 'TOOLS_CONSUMER'].map((groupName) => ({ groupName, ...GROUP })) : [],
+      findConfig: async (address: string, groupName: string) => (address === 'a' ? { groupName, ...GROUP } : undefined),
       save: change,
       delete: change,
       deleteTopics: change,

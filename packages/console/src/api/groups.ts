@@ -21,7 +21,7 @@ async function placementsOf(workspace: Workspace, group: string, cluster?: strin
   return Promise.all(
     (await allMasters(workspace, cluster)).map(async (master) => ({
       ...master,
-      config: (await workspace.admin.groups.configs(master.address)).find(({ groupName }) => groupName === group),
+      config: await workspace.admin.groups.findConfig(master.address, group),
     })),
   );
 }

@@ -1,4 +1,5 @@
 import { ClientError } from '@batonmq/admin';
+import { clusterChange } from '../cli/cluster-change';
 import { requiredText, requiredInteger, text } from '../cli/flags';
 import { subcommand, type Context, type Subcommand } from '../cli/subcommand';
 import { forEachBroker } from './for-each-broker';
@@ -9,13 +10,16 @@ const where = {
   cluster: text('-c, --cluster <name>', 'the brokers of a cluster (default: of all)'),
 };
 
+const allClusters = async ({ admin }: Context): Promise<string[]> => [...(await admin.clusterInfo()).clusters.keys()];
+
 const cleaning = (
   what: string,
   act: (admin: Context['admin'], address: string) => Promise<void>,
 ): Subcommand<typeof where> =>
-  subcommand({
+  clusterChange({
     destructive: true,
     flags: where,
+    defaultClusters: allClusters,
     async run({ admin, confirmAction }, { brokerAddr, cluster }) {
       const locations = await admin.brokers.find({ address: brokerAddr, cluster });
       await confirmAction(`${what} at ${locations.map(({ address }) => address).join(', ')}`);
@@ -50,7 +54,8 @@ export const resetMasterFlushOffset = subcommand({
   },
 });
 
-export const setCommitLogReadAheadMode = subcommand({
+export const setCommitLogReadAheadMode = clusterChange({
+  defaultClusters: allClusters,
   flags: {
     brokerAddr: where.brokerAddr,
     cluster: text('-c, --clusterName <name>', 'the brokers of a cluster'),

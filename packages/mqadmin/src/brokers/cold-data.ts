@@ -1,3 +1,4 @@
+import { clusterChange } from '../cli/cluster-change';
 import { brokerOrCluster, requiredText, brokerSelectorOf } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { forEachBroker } from './for-each-broker';
@@ -19,7 +20,7 @@ export const getColdDataFlowCtrInfo = subcommand({
   },
 });
 
-export const updateColdDataFlowCtrGroupConfig = subcommand({
+export const updateColdDataFlowCtrGroupConfig = clusterChange({
   flags: {
     ...brokerOrCluster,
     group,
@@ -34,7 +35,7 @@ export const updateColdDataFlowCtrGroupConfig = subcommand({
   },
 });
 
-export const removeColdDataFlowCtrGroupConfig = subcommand({
+export const removeColdDataFlowCtrGroupConfig = clusterChange({
   flags: { ...brokerOrCluster, group },
   async run({ admin }, { group: name, ...where }) {
     return forEachBroker(

@@ -1,4 +1,5 @@
 import { ClientError } from '@batonmq/admin';
+import { clusterChange } from '../cli/cluster-change';
 import { brokerOrCluster, requiredText, brokerSelectorOf, trueOrFalse } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { properties, type View } from '../output/view';
@@ -40,7 +41,7 @@ export const getBrokerConfig = subcommand({
   },
 });
 
-export const updateBrokerConfig = subcommand({
+export const updateBrokerConfig = clusterChange({
   flags: {
     ...brokerOrCluster,
     all: trueOrFalse(

@@ -1,5 +1,6 @@
 import { done } from '../output/view';
 import { clusterChange } from './cluster-change';
+import { allEntries } from './command-registry';
 import { brokerOrCluster } from './flags';
 
 const CLUSTER = { clusterName: 'Shop', brokerAddr: undefined };
@@ -18,3 +19,23 @@ it.each([
   expect([lines, failed]).toEqual([['changed'], fails]);
   expect(notes.join()).toMatch(expectedNotes);
 });
+
+const READERS = /^(get|list|export|query|preview)|(Status|List|Progress|History|RT)$|^doctor$/;
+/** Their `-c` only says where one replica group is. */
+const FOR_ONE_GROUP = ['electMaster', 'cleanBrokerMetadata'];
+
+it('is used by every command that can change a cluster', async () => {
+  const changes = allEntries().filter(({ name }) => name.startsWith('update') || !READERS.test(name));
+  const silent: string[] = [];
+  for (const entry of changes) {
+    const command = entry.load();
+    const [option] = Object.entries(command.flags).find(([, { definition }]) => definition.includes('--cluster')) ?? [];
+    if (option === undefined) continue;
+    const printNote = jest.fn();
+    const context = { admin: { coverageOf: async () => ({ missed: ['broker-b'] }) }, printNote };
+    // The change itself fails, because this client has no other methods.
+    await command.run(context as never, { [option]: 'Shop' }).catch(() => {});
+    if (!printNote.mock.calls.join().includes('not applied to broker-b')) silent.push(entry.name);
+  }
+  expect(silent.sort()).toEqual(FOR_ONE_GROUP.toSorted());
+}, 120_000);

@@ -1,7 +1,7 @@
 import { ClientError, type BrokerSelector, type MessageQueue } from '@batonmq/admin';
 import { clusterChange } from '../cli/cluster-change';
 import { flag, requiredText, requiredTime, text, integer, trueOrFalse } from '../cli/flags';
-import { subcommand, type Context } from '../cli/subcommand';
+import type { Context } from '../cli/subcommand';
 import { done, table, timeText, type View } from '../output/view';
 
 const groupAndTopic = {
@@ -13,6 +13,8 @@ const force = trueOrFalse(
   'ignored (RocketMQ compatibility): offsets move forward and back',
 );
 const cluster = text('-c, --cluster <name>', 'only the brokers of this cluster');
+
+const clustersOfTopic = ({ admin }: Context, { topic }: { topic: string }) => admin.topics.clustersOf(topic);
 
 const offsetTable = (moved: readonly (MessageQueue & { offset: number })[]): View =>
   table(moved, {
@@ -48,6 +50,7 @@ export const resetOffsetByTime = clusterChange({
     offset: integer('-o, --offset <offset>', 'with -q: target offset, instead of a time'),
     cluster: text('-c, --cluster <name>', 'only the brokers of this cluster'),
   },
+  defaultClusters: clustersOfTopic,
   async run(context, { group, topic, timestamp, broker, queueId, offset, cluster: name }) {
     if (queueId === undefined) {
       return resetAll(context, { cluster: name, address: broker }, group, topic, timestamp < 0 ? 'end' : timestamp);
@@ -67,6 +70,7 @@ export const resetOffsetByTime = clusterChange({
 export const skipAccumulatedMessage = clusterChange({
   destructive: true,
   flags: { ...groupAndTopic, force, cluster },
+  defaultClusters: clustersOfTopic,
   async run(context, { group, topic, cluster: name }) {
     return resetAll(context, { cluster: name }, group, topic, 'end');
   },
@@ -81,6 +85,7 @@ export const resetOffsetByTimeOld = clusterChange({
     force,
     cluster,
   },
+  defaultClusters: clustersOfTopic,
   async run({ admin, confirmAction }, { group, topic, timestamp, cluster: name }) {
     const plan = await admin.offsets.planOfflineReset(group, topic, timestamp, { cluster: name });
     await confirmAction(
@@ -96,7 +101,7 @@ export const resetOffsetByTimeOld = clusterChange({
   },
 });
 
-export const cloneGroupOffset = subcommand({
+export const cloneGroupOffset = clusterChange({
   destructive: true,
   flags: {
     from: requiredText('-s, --srcGroup <name>', 'group to copy from'),
@@ -104,6 +109,7 @@ export const cloneGroupOffset = subcommand({
     topic: requiredText('-t, --topic <name>', 'topic'),
     offline: trueOrFalse('-o, --offline <true|false>', 'ignored (RocketMQ compatibility)'),
   },
+  defaultClusters: clustersOfTopic,
   async run({ admin, confirmAction }, { from, to, topic }) {
     const plan = await admin.offsets.planClone(from, to, topic);
     await confirmAction(`overwrite the offsets of the group ${to} in ${topic} with those of ${from}`);

@@ -42,8 +42,7 @@ export const updateSubGroup = clusterChange({
   async run({ admin }, { group, brokerAddr, clusterName, groupRetryPolicy, attributes, ...settings }) {
     const masters = await admin.brokers.masters(brokerSelectorOf({ brokerAddr, clusterName }));
     const given = Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined));
-    const configAt = async (address: string) =>
-      (await admin.groups.configs(address)).find(({ groupName }) => groupName === group);
+    const configAt = (address: string) => admin.groups.findConfig(address, group);
     const written = await changeEach(masters, async ({ address }): Promise<GroupConfig> => {
       const { attributes: _kept, ...now } = (await configAt(address)) ?? { groupName: group };
       const config = {
@@ -104,7 +103,7 @@ export const getConsumerConfig = subcommand({
   async run({ admin }, { group }): Promise<View> {
     const found = await Promise.all(
       (await admin.brokers.masters()).map(async ({ address, cluster, brokerName }) => {
-        const config = (await admin.groups.configs(address)).find(({ groupName }) => groupName === group);
+        const config = await admin.groups.findConfig(address, group);
         return config === undefined
           ? []
           : [{ cluster, brokerName, groupRetryPolicy: { type: 'CUSTOMIZED' }, ...config }];
@@ -129,10 +128,10 @@ export const deleteSubGroup = clusterChange({
     ...brokerOrCluster,
     removeOffset: trueOrFalse('-r, --removeOffset <true|false>', 'also delete its offsets (default: false)'),
   },
-  async run({ admin, confirmAction }, { group, removeOffset = false, ...where }) {
+  async run({ admin, confirmAction, printNote }, { group, removeOffset = false, ...where }) {
     const which = brokerSelectorOf(where);
-    const masters = await mayHave(await admin.brokers.masters(which), async (address) =>
-      (await admin.groups.configs(address)).find(({ groupName }) => groupName === group),
+    const masters = await mayHave(await admin.brokers.masters(which), (address) =>
+      admin.groups.findConfig(address, group),
     );
     const there = masters.map(({ address }) => address);
     if (there.length === 0) throw new ClientError('NOT_FOUND', `none of these brokers has the group ${group}`);
@@ -141,7 +140,9 @@ export const deleteSubGroup = clusterChange({
       `delete the consumer group ${group} from ${there.join(', ')}${offsets}, with its retry and dead-letter topics`,
     );
     await changeEach(masters, ({ address }) => admin.groups.delete(address, group, removeOffset));
-    await admin.groups.deleteTopics(group, which);
+    await admin.groups.deleteTopics(group, which, (topic) =>
+      printNote(`warning: if the topic ${topic} exists, it remains, because you have no rights on it`),
+    );
     return done(there.map((address) => `delete subscription group [${group}] from broker [${address}] success.`));
   },
 });

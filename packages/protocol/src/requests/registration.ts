@@ -7,7 +7,7 @@ import { maybe } from '../bodies/schemas';
 import { keyValues } from '../bodies/stats';
 import { defineRequest } from '../define-request';
 import { manualChange } from '../manual-change';
-import { readCluster, updateCluster } from '../permissions';
+import { onTopic, readCluster, updateCluster } from '../permissions';
 
 // Requests that change a name server's routes (namesrv.md 2).
 
@@ -104,7 +104,7 @@ export const DeleteTopicInNamesrv = defineRequest({
   header: { topic: text(), clusterName: optional(text()) },
   servedBy: 'namesrv',
   retry: 'never',
-  permissions: [updateCluster],
+  permissions: [onTopic('topic', 'Delete')],
   audit: ({ topic, ...details }) => ({ resource: `Topic:${topic}`, details }),
 });
 

@@ -38,15 +38,14 @@ interface TrafficEvent {
 const block = (heading: string, index = 0): string => BLOCKS.get(heading)![index]!;
 const forEachTopic = (commands: string): string[] => TOPICS.map((topic) => commands.replaceAll('Orders', topic));
 
-/** The manual's commands for `billing` and `Orders`, repeated for each reader with its options. */
-function forEachReader(commands: string): string {
-  const withFifo = commands
-    .replace(/updateSubGroup.*/, '$& -o true')
-    .replace(/updateTopic.*/, '$& -a +message.type=FIFO');
-  return READERS.map(({ group, topic, isFifo }) =>
-    (isFifo ? withFifo : commands).replaceAll('billing', group).replaceAll('Orders', topic),
-  ).join('');
-}
+/** The manual's commands for `billing` and `Orders`, repeated for each reader. */
+const forEachReader = (commands: string): string =>
+  READERS.map(({ group, topic }) => commands.replaceAll('billing', group).replaceAll('Orders', topic)).join('');
+
+const createReader = ({ group, topic, isFifo }: (typeof READERS)[number]): string => `
+  mqadmin updateSubGroup -c DefaultCluster -g ${group} -o ${isFifo}
+  mqadmin updateTopic -c DefaultCluster -t ${topic} ${isFifo ? '-a +message.type=FIFO' : ''}
+  mqadmin resetOffsetByTime -g ${group} -t ${topic} -s 0`;
 
 /** Follows the manual in one cluster with access control, a proxy and traffic. Each test continues from the last. */
 export function proceduresUnderTraffic(): void {
@@ -142,7 +141,7 @@ export function proceduresUnderTraffic(): void {
     const resources = [...TOPICS.map((topic) => `Topic:${topic}`), ...READERS.map(({ group }) => `Group:${group}`)];
     await run('mqadmin createUser -c DefaultCluster -u shop -p shop-secret');
     await run(`mqadmin createAcl -c DefaultCluster -s User:shop -r ${resources.join()} -a Pub,Sub -d Allow`);
-    await run(forEachReader(block('Add a group', 2).replaceAll('31911', '30911').replace('-p 4', '')));
+    await run(READERS.map(createReader).join(''));
     await run('mqadmin updateTopic -c DefaultCluster -t Strict -o true');
     await run("until grep -q 'startup successfully' proxy.out; do sleep 1; done");
     traffic = sandbox.start(`node '${join(E2E_ROOT, 'programs/node/mixed-traffic.mjs')}'`);
@@ -156,8 +155,7 @@ export function proceduresUnderTraffic(): void {
   it('adds a group while a consumer group is paused', async () => {
     await run('touch audit.paused');
     await run(block('Add a group', 0) + block('Add a group', 1));
-    await run(forEachReader(block('Add a group', 2)));
-    await run(forEachTopic(block('Add a group', 3)).join('').replace('Strict', 'Strict -o true'));
+    await run(forEachTopic(block('Add a group', 2)).join('').replace('Strict', 'Strict -o true'));
     expect(await run('mqadmin updateOrderConf -m get -t Strict')).toContain('[broker-a:8;broker-b:8]');
     await expectShare(({ brokerName }) => brokerName === 'broker-b', 1 / 2);
     await expectNoLoss();

@@ -121,8 +121,11 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
   });
 
   it('adds a group', async () => {
+    await run('mqadmin updateSubGroup -c DefaultCluster -g billing');
+    await run('mqadmin resetOffsetByTime -g billing -t Orders -s 0');
     await follow('Add a group');
-    // The procedure creates a consumer group, which has no consumers here. Applying the remedy leaves no problem.
+    expect(await run('mqadmin getConsumerConfig -g billing')).toContain('DefaultCluster:broker-b');
+    // The group has no consumers here. Applying the remedy leaves no problem.
     await until(DOCTOR, /no member of the group billing is online.*: 1 problem\./s);
     await run('mqadmin deleteSubGroup -c DefaultCluster -g billing -r true');
     expect(await follow('Check health')).toMatch(/2 replica groups.*: 0 problems/);

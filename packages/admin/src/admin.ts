@@ -12,6 +12,7 @@ import { DeadLetterAdmin } from './dead-letters';
 import { diagnose, type DoctorOptions, type DoctorReport } from './doctor/doctor';
 import { diagnoseEach, type ClusterReport } from './doctor/each-cluster';
 import { electionImpact, type ElectionImpact } from './election-impact';
+import { TopicExpansion } from './expansion/topic-expansion';
 import { GroupAdmin } from './groups';
 import { LagAdmin } from './lag';
 import { LiteTopicAdmin } from './lite-topics';
@@ -153,6 +154,11 @@ export class Admin {
   stopRisks(address: string): Promise<StopRisk[]> {
     const release = this.session.host.keepAlive?.();
     return this.stopping.risks(address).finally(release);
+  }
+
+  /** Begins a change of topics that keeps their consumer groups from skipping messages at new brokers. @internal */
+  topicExpansion(): TopicExpansion {
+    return new TopicExpansion(this, this.rpc);
   }
 
   /** Finds the replica groups that a change of a whole cluster would miss now. @internal */

@@ -14,6 +14,7 @@ export { changeEach } from './change-each';
 export type { Candidate } from './controller-admin';
 export type { LearnerStatus } from './doctor/checks/replicas';
 export { REMEDY_COMMANDS } from './doctor/remedy-commands';
+export type { TopicExpansion } from './expansion/topic-expansion';
 export { isHeldFor } from './held-messages';
 export { incidentsOf } from './incidents';
 export type { RoutedQueue } from './messages';

@@ -17,6 +17,11 @@ function cluster(registered = ['a', 'b'], brokerIdOfB = 0) {
   const resizeOrder = jest.fn(async (..._: unknown[]) => {});
   const admin = {
     nameServers: { addresses: ['names:1'], resizeOrder },
+    topicExpansion: () => ({
+      remaining: [],
+      warnings: [],
+      apply: (_: unknown, topics: object[], save: (topics: object[]) => unknown) => save(topics),
+    }),
     brokers: { find: async () => brokers },
     views: { sources: async () => ({ brokers, unreachable: [] }) },
     topics: {

@@ -2,6 +2,7 @@ import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../core/core';
+import type { StartOffset } from '../core/offsets/consumer-offsets';
 import { offsetsSince } from '../core/sync/offset-sync';
 import { PageRequest } from '../core/sync/sync-headers';
 import { fullTableResponse } from '../core/sync/replicated-table';
@@ -37,6 +38,16 @@ const offsetResponse = (offset: number): Response => ({
   code: ResponseCode.SUCCESS,
   header: Requests.QueryConsumerOffset.response.header.encode({ offset }),
 });
+
+/** It applies when its record is confirmed, and so before any later change or message. @throws RequestRejected */
+function startAt({ offsets, offsetChanges }: OffsetRequestDeps, start: StartOffset): Response {
+  const hasOffset = offsets.query(start.topic, start.group, start.queueId) !== undefined;
+  if (hasOffset || offsetChanges.start([start])) return { code: ResponseCode.SUCCESS };
+  throw new RequestRejected(
+    ResponseCode.SYSTEM_ERROR,
+    `the start offset of ${start.group} could not be written; retry`,
+  );
+}
 
 /**
  * Registers the handlers for consumer offsets and queue offsets (broker.md 7).
@@ -97,6 +108,7 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
       );
     }
     charges.offset(topic, consumerGroup, queueId);
+    if (header.isStart) return startAt(deps, { topic, group: consumerGroup, queueId, offset: commitOffset });
     slaveCommits.record(topic, consumerGroup, queueId, commitOffset);
     offsets.commit(topic, consumerGroup, queueId, commitOffset);
     return { code: ResponseCode.SUCCESS };

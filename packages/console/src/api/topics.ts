@@ -1,3 +1,4 @@
+import { textOf } from '@batonmq/host';
 import * as v from 'valibot';
 import { ConsoleError } from '../errors';
 import { count, endpoint, name, text } from './endpoint';
@@ -56,9 +57,15 @@ export const topicActions = {
       );
       if (missing.length === 0 || !isSame) throw new ConsoleError('CONFLICT', `the topic ${name} exists already`);
       const attributes = messageType === 'UNSPECIFIED' ? {} : { attributes: `+message.type=${messageType}` };
-      await applyToEach(missing, ({ address }) =>
-        admin.topics.save(address, { topicName: name, ...config, ...attributes }),
-      );
+      const wanted = { topicName: name, ...config, ...attributes };
+      const expansion = admin.topicExpansion();
+      const steps = (): string => [...expansion.remaining, ...expansion.warnings].join('; ');
+      await applyToEach(missing, (master) =>
+        expansion.apply(master, [wanted], ([topic = wanted]) => admin.topics.save(master.address, topic)),
+      ).catch((cause: unknown) => {
+        throw steps() === '' ? cause : new ConsoleError('CLUSTER_ERROR', `${textOf(cause)}; ${steps()}`, { cause });
+      });
+      if (steps() !== '') throw new ConsoleError('CLUSTER_ERROR', `created ${name}, but ${steps()}`);
     },
   ),
 

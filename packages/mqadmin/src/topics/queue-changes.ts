@@ -1,9 +1,15 @@
 import type { Admin, BrokerLocation, TopicConfig } from '@batonmq/admin';
-import { lagOf } from '@batonmq/admin/internals';
+import { lagOf, type TopicExpansion } from '@batonmq/admin/internals';
 import { textOf } from '@batonmq/host';
 import type { Context } from '../cli/subcommand';
 
 type Queues = Pick<TopicConfig, 'topicName' | 'readQueueNums'>;
+
+/** Says what the operator must still do, so that consumer groups read a topic's new queues from their start. */
+export function printRemainingSteps({ printNote }: Context, { remaining, warnings }: TopicExpansion): void {
+  for (const step of new Set(warnings)) printNote(`warning: ${step}`);
+  for (const step of remaining) printNote(`mqadmin: a step remains: ${step}`);
+}
 
 /** Warns of the messages that a change would leave in queues that consumers no longer read. */
 export async function warnOfStrandedBacklog(

@@ -4,6 +4,12 @@ it('resizes the order list for the masters that have changed, although another o
   const resizeOrder = jest.fn();
   const admin = {
     coverageOf: async () => ({ missed: [] }),
+    topicExpansion: () => ({
+      remaining: [],
+      messageTypeOf: async () => undefined,
+      warnings: [],
+      apply: (_: unknown, topics: object[], save: (topics: object[]) => unknown) => save(topics),
+    }),
     brokers: { masters: async () => ['a', 'b'].map((name) => ({ address: name, brokerName: name })) },
     topics: {
       findConfig: async () => undefined,

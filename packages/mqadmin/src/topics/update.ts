@@ -15,7 +15,7 @@ import { clusterChange } from '../cli/cluster-change';
 import { subcommand } from '../cli/subcommand';
 import { done } from '../output/view';
 import { topicLine } from '../output/settings-lines';
-import { addToOrderList, warnOfStrandedBacklog } from './queue-changes';
+import { addToOrderList, printRemainingSteps, warnOfStrandedBacklog } from './queue-changes';
 
 const UNIT = 1;
 const UNIT_SUBSCRIPTION = 2;
@@ -36,10 +36,12 @@ export const updateTopic = clusterChange({
     const { admin } = context;
     const masters = await admin.brokers.masters(brokerSelectorOf(where));
     const resized = new Map<string, Omit<TopicConfig, 'attributes'>>();
+    const expansion = admin.topicExpansion();
     // The order list follows the masters that have changed, even if others fail.
     const saved = await changeEach(masters, async (master) => {
       const { address, brokerName } = master;
       const now = await admin.topics.findConfig(address, topic);
+      const type = now === undefined ? await expansion.messageTypeOf(master, topic) : undefined;
       const flags = now?.topicSysFlag ?? 0;
       const config = {
         topicName: topic,
@@ -48,22 +50,31 @@ export const updateTopic = clusterChange({
         perm: perm ?? now?.perm ?? 6,
         order: order ?? now?.order ?? false,
         topicSysFlag: bit(bit(flags, UNIT, unit), UNIT_SUBSCRIPTION, unitSub),
-        ...(attributes === undefined ? {} : { attributes }),
+        attributes: withMessageType(attributes, type),
       };
       await warnOfStrandedBacklog(context, master, now, config);
-      await admin.topics.save(address, config);
+      await expansion.apply(master, [config], ([settings = config]) => admin.topics.save(address, settings));
       if (writeQueues !== undefined) resized.set(brokerName, config);
       return { brokerName, config };
-    }).finally(() => admin.nameServers.resizeOrder(topic, resized));
+    }).finally(() => {
+      printRemainingSteps(context, expansion);
+      return admin.nameServers.resizeOrder(topic, resized);
+    });
     if (order === true) {
       const counts = new Map(saved.map(({ brokerName, config }) => [brokerName, config.writeQueueNums]));
       await addToOrderList(admin, topic, counts, where.brokerAddr === undefined ? missed : undefined);
     }
     const settingsLines = saved.map(({ config }) => topicLine(config, attributes));
     const view = done(masters.map(({ address }) => `create topic to ${address} success.`));
-    return { ...view, lines: [...view.lines, ...new Set(settingsLines)] };
+    return { ...view, lines: [...view.lines, ...new Set(settingsLines)], failed: expansion.remaining.length > 0 };
   },
 });
+
+/** Adds the type to a list of attribute changes, unless that has its own. */
+function withMessageType(changes: string | undefined, type: string | undefined): string | undefined {
+  if (type === undefined || changes?.includes('message.type')) return changes;
+  return changes ? `${changes},+message.type=${type}` : `+message.type=${type}`;
+}
 
 const bit = (flags: number, one: number, isSet: boolean | undefined): number =>
   isSet === undefined ? flags : isSet ? flags | one : flags & ~one;
@@ -81,19 +92,22 @@ export const updateTopicList = clusterChange({
     const topics = readList<TopicConfig>(file, 'topicName');
     const masters = await admin.brokers.masters(brokerSelectorOf(where));
     const changed: string[] = [];
+    const expansion = admin.topicExpansion();
     await changeEach(masters, async (master) => {
       // A user may be allowed to change these topics, but not to list all.
       const existing = await admin.topics.configs(master.address).catch(() => []);
       const before = new Map(existing.map((one) => [one.topicName, one]));
       for (const topic of topics) await warnOfStrandedBacklog(context, master, before.get(topic.topicName), topic);
-      await admin.topics.saveAll(master.address, topics);
+      await expansion.apply(master, topics, (settings) => admin.topics.saveAll(master.address, settings));
       changed.push(master.brokerName);
     }).finally(async () => {
+      printRemainingSteps(context, expansion);
       for (const topic of topics.filter(({ writeQueueNums }) => writeQueueNums >= 0)) {
         await admin.nameServers.resizeOrder(topic.topicName, new Map(changed.map((name) => [name, topic])));
       }
     });
-    return done(masters.map(({ address }) => `created ${topics.length} topics at ${address}`));
+    const view = done(masters.map(({ address }) => `created ${topics.length} topics at ${address}`));
+    return { ...view, failed: expansion.remaining.length > 0 };
   },
 });
 

@@ -33,6 +33,8 @@ export const UpdateConsumerOffset = defineRequest({
     topic: text(),
     queueId: int32(),
     commitOffset: int64(),
+    /** BatonMQ extension: applies only if the group has no offset, and goes through the log. RocketMQ ignores it. */
+    isStart: optional(flag(false)),
   },
   servedBy: 'master',
   classicSlaveFallback: true,

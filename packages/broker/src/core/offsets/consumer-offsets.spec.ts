@@ -34,6 +34,14 @@ describe('ConsumerOffsets', () => {
     writes = 0;
   });
 
+  it('keeps a group whose name has an @ apart from one whose name is its end', () => {
+    const offsets = make();
+    offsets.commit('%LMQ%iot', '%LMQ%GID_x@@@device', 0, 20);
+    offsets.commit('Orders', 'device', 0, 1);
+    expect(offsets.groupsOf('%LMQ%iot')).toEqual(['%LMQ%GID_x@@@device']);
+    expect(offsets.topicsOf('device')).toEqual(['Orders']);
+  });
+
   it('accepts any commit, including a lower offset', () => {
     const offsets = make();
     offsets.commit('Orders', 'readers', 0, 9);

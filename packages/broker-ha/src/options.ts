@@ -72,6 +72,11 @@ export interface HaOptions {
 
 /** Callbacks for role changes. A failed call is retried. A newer role does not wait for a pending `becomeMaster`. */
 export interface RoleListener {
+  /**
+   * Controller mode: says why this replica, which has no id yet, must not be the first master of its group, and what
+   * the operator should do. It then waits until the group has had a master. Asked again every second meanwhile.
+   */
+  objectionToFounding?(): Promise<string | undefined>;
   /** Called with this replica's id before the first role, and after registering again. */
   identified?(brokerControllerId: number): void;
   /**

@@ -194,6 +194,7 @@ export class ReplicationParts {
         this.logReporter.registered();
         this.roles.registered(id);
       },
+      objectionToFounding: async () => this.listener?.objectionToFounding?.(),
       unreachable: (id) => this.followLastMaster(id),
       assignment: (assignment, readSentMs) => {
         this.mayBeMember = assignment.set?.includes(this.session.brokerId) ?? true;

@@ -10,6 +10,7 @@ import type { HaOptions } from '../options';
 import { OncePerMinute } from '../replication/once-per-minute';
 import { InterruptibleSleep } from '../replication/interruptible-sleep';
 import { ControllerClient, type ControllerRemoting } from './controller-client';
+import { FoundingGate } from './founding-gate';
 import { WatchdogHeartbeat } from './watchdog-heartbeat';
 import { Registration } from './registration';
 import {
@@ -43,12 +44,15 @@ export interface SessionPorts {
   isMaster(): boolean;
   /** No controller has responded since the start, so this broker cannot register for now. */
   unreachable(id: number): void;
+  /** See `RoleListener.objectionToFounding`. */
+  objectionToFounding?(): Promise<string | undefined>;
 }
 
 /** Poll interval and duration after an event that suggests a master change. */
 const FAST_POLL_PERIOD_MS = 150;
 const FAST_POLL_DURATION_MS = 4000;
 const ROLELESS_PERIOD_MS = 500;
+const FOUNDING_PERIOD_MS = 1000;
 const SHORT_LEASE_PERIOD_MS = 250;
 const REQUEST_TIMEOUT_MS = 1000;
 /** Longer than a reachable controller takes to be found, and shorter than a send waits for a restarted slave. */
@@ -234,8 +238,10 @@ export class ControllerSession implements Contact {
   }
 
   private async run(): Promise<void> {
+    const gate = new FoundingGate(this.host, this.options, this.controller);
     await this.retryUntilDone('get a broker id', async () => {
-      this.id = await this.registration.obtainId();
+      if (!this.registration.hasIdentity()) await this.waitAt(gate);
+      if (!this.stopped) this.id = await this.registration.obtainId();
     });
     if (this.stopped) return;
     const cancelWait = this.host.timers.every(UNREACHABLE_AFTER_MS, () => {
@@ -255,6 +261,12 @@ export class ControllerSession implements Contact {
     while (!this.stopped) {
       await this.read().catch((error: unknown) => this.logFailure(codeOf(error) ?? 'read', textOf(error)));
       if (!this.stopped) await this.pause.wait(this.periodMs());
+    }
+  }
+
+  private async waitAt(gate: FoundingGate): Promise<void> {
+    while (!this.stopped && (await gate.mustWait(await this.ports.objectionToFounding?.()))) {
+      if (!this.stopped) await this.pause.wait(FOUNDING_PERIOD_MS);
     }
   }
 

@@ -29,6 +29,11 @@ export class Registration {
     if (granted === undefined) this.host.files.checkWritable?.(parentDirectory(this.options.storePathBrokerIdentity));
   }
 
+  /** Whether an id has been granted. @throws HaError HA_IDENTITY_MISMATCH */
+  hasIdentity(): boolean {
+    return this.file.read() !== undefined;
+  }
+
   /**
    * Reads the id from the identity file, or applies for one. If the response is lost, the temporary file is kept so
    * that the retry uses the same check code (RocketMQ deletes it and wastes the id).

@@ -62,6 +62,13 @@ export function nextIdRequest({ brokerClusterName: clusterName, brokerName }: Na
   return Requests.ControllerGetNextBrokerId.request({ clusterName, brokerName });
 }
 
+/** A registration without an id, which every controller rejects. BatonMQ's then list the broker with `waitReason`. */
+export function waitingRequest(options: HaOptions, waitReason: string, invokeTime: number): OutgoingRequest {
+  const { brokerClusterName: clusterName, brokerName, brokerAddr: brokerAddress } = options;
+  const values = { clusterName, brokerName, brokerId: -1, brokerAddress, invokeTime, waitReason };
+  return Requests.ControllerRegisterBroker.request(values);
+}
+
 export function applyIdRequest(names: Names, appliedBrokerId: number, registerCheckCode: string): OutgoingRequest {
   const { brokerClusterName: clusterName, brokerName } = names;
   const values = { clusterName, brokerName, appliedBrokerId, registerCheckCode };

@@ -56,6 +56,9 @@ export class RegistrationRequests {
   private async decideRegistration(header: Registration, peer: Peer): Promise<Outcome> {
     const { adoption, machine, executor, liveness } = this.deps;
     const { clusterName = '', brokerName, brokerId, brokerAddress: address } = header;
+    if (header.waitReason !== undefined) {
+      return { code: ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED, remark: header.waitReason };
+    }
 
     // The broker may have its id from other controllers, and be unknown here until it is adopted.
     await adoption.consider({ clusterName, brokerName, brokerId, address });

@@ -164,6 +164,8 @@ export const ControllerRegisterBroker = defineRequest({
     ackReplicas: optional(int32()),
     /** BatonMQ extension: the broker's asyncLearner. */
     learner: optional(flag(false)),
+    /** BatonMQ extension: the broker has no id, and only reports why it does not apply for one yet. */
+    waitReason: optional(text()),
   },
   response: {
     header: {

@@ -133,6 +133,12 @@ export class NameServerRegistration {
     else this.replaceServers(splitAddresses(namesrvAddr), false);
   }
 
+  /** The addresses of the name servers, also before the first registration. Never throws. */
+  async nameServers(): Promise<string[]> {
+    if (this.options.fetchNameSrvAddrByDnsLookup === true) return this.lookup.addresses();
+    return this.servers.map(({ address }) => address);
+  }
+
   registerNow(): void {
     for (const server of this.servers) server.needsAll = true;
     this.topicsChanged();

@@ -5,6 +5,7 @@ import { generateKey } from '../metadata/metadata-key';
 import { OffsetClamp } from '../offsets/offset-clamp';
 import { recoverTopics } from '../topics/recover-topics';
 import type { BrokerCore } from '../core';
+import { ClassicMasterWatch } from './classic-master-watch';
 import type { RoleEvents } from './role-events';
 
 /**
@@ -23,6 +24,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   /** The replica group's scope of the master role. */
   private mastership: Scope | undefined;
   private readonly offsetClamp: OffsetClamp;
+  private readonly classicMaster: ClassicMasterWatch;
   private isStopping = false;
 
   constructor(
@@ -32,6 +34,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     private readonly events: RoleEvents,
   ) {
     this.offsetClamp = new OffsetClamp(core);
+    this.classicMaster = new ClassicMasterWatch(core);
     core.group.setRoleListener(this);
     // oxlint-disable-next-line batonmq/no-own-recovery -- ends the role, and keeps no state
     core.store.onTruncate(() => {
@@ -68,7 +71,13 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     return role.isMaster && this.core.damagedQueues.list().length > 0 ? undefined : metadata.historyId;
   }
 
+  objectionToFounding(): Promise<string | undefined> {
+    return this.classicMaster.objection();
+  }
+
   identified(id: number): void {
+    // Also after a return to classic mode: this broker may itself be the master at the next upgrade.
+    this.classicMaster.forget();
     this.core.role.replicaId = id;
   }
 

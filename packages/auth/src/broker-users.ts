@@ -1,4 +1,5 @@
 import { Requests } from '@batonmq/protocol';
+import { listedAccounts } from '@batonmq/protocol/internals';
 import { decodeReply, type OutgoingRequest, type RemotingCommand, type RequestType } from '@batonmq/remoting';
 import type { UserSource } from './cluster-users';
 import { readAccount } from './directory';
@@ -29,8 +30,7 @@ export function brokerUsers(invoke: Invoke, groups: UserSource['groups'], withPo
         list(address, Requests.AuthListUser),
         withPolicies ? list(address, Requests.AuthListAcl) : [],
       ]);
-      const policies = new Map(acls.map((acl) => [acl.subject, acl.policies]));
-      return () => users.map((user) => readAccount({ ...user, policies: policies.get(`User:${user.username}`) }));
+      return () => listedAccounts(users, acls).map(readAccount);
     },
   };
 }

@@ -42,3 +42,13 @@ export { isFromApplication } from './is-from-application';
 export type { QueueBacklog } from './bodies/stats';
 export { isInternalGroup } from './internal-groups';
 export { OWN_RELEASE } from './own-release';
+export {
+  USER_FIELDS,
+  differingEntries,
+  entriesOf,
+  javaUserStores,
+  listedAccounts,
+  policiesOf,
+  type AccountEntries,
+  type ListedAccount,
+} from './user-entries';

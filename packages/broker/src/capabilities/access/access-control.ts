@@ -1,10 +1,11 @@
 import { userRequests, type PlainAcl } from '@batonmq/auth';
 import { NodeAccess, readAclFiles, trustedAddresses } from '@batonmq/auth/internals';
-import { brokerAddresses, brokerConfig, part } from '@batonmq/config';
+import { brokerAddresses, brokerConfig, part, storePaths } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
+import { JavaUsers } from './java-users';
 import { UserChanges, userChanges, userQueries } from './user-changes';
 import { UserTable } from './user-table';
 
@@ -38,6 +39,8 @@ type Core = Pick<
   | 'role'
   | 'metadata'
   | 'metadataLog'
+  | 'metadataSync'
+  | 'replication'
   | 'snapshots'
   | 'topics'
   | 'groups'
@@ -97,6 +100,33 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
   // Without credentials, slaves cannot sign. Any client can then create a Super user, so there is nothing to protect.
   if (isOn || inner !== undefined) core.snapshots.access = { isRestricted: isOn, allows: access.isSuper };
 
+  const javaUsers = new JavaUsers(core, table);
+  core.metadataSync.pollJavaTable((session, logEnd) => javaUsers.poll(session, logEnd));
+  core.runtimeInfo.add(() => ({ ...(core.metadataSync.followsJava && { userCopyProblem: javaUsers.problem }) }));
+
+  const warnOfJavaDatabase = (): void => {
+    const database = `${storePaths(core.config).config}/users`;
+    if (!isOn || host.files.stat(database)?.kind !== 'directory') return;
+    const initial = [access.settings.firstUser?.username, inner?.accessKey];
+    const isInitial = (name: string): boolean => initial.includes(name) || migrated?.account(name) !== undefined;
+    if (!users.list().every(({ user }) => isInitial(user.username))) return;
+    host.log.warn(
+      { path: database },
+      "RocketMQ's user database cannot be read, and this broker has no users but the initial ones: a slave copies " +
+        'them from its master; a master needs mqadmin importUsers (see "Move the users" in docs/operations.md)',
+    );
+  };
+
+  const readPlainAcl = (): void => {
+    const { rocketmqHome } = settings;
+    migrated = rocketmqHome === undefined ? undefined : readAclFiles(host.files, `${rocketmqHome}/conf`);
+    if (migrated !== undefined && migrated.size > 0) return;
+    host.log.warn(
+      { rocketmqHome },
+      'no accounts in conf/plain_acl.yml or conf/acl: check rocketmqHome, or remove migrateAuthFromV1Enabled',
+    );
+  };
+
   const createInitialUsers = (): void => {
     const { firstUser } = access.settings;
     if (firstUser !== undefined && users.account(firstUser.username) === undefined) {
@@ -112,14 +142,8 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
         host.files.checkWritable?.(path);
       }
       await access.start();
-      if (!settings.migrateAuthFromV1Enabled) return;
-      const { rocketmqHome } = settings;
-      migrated = rocketmqHome === undefined ? undefined : readAclFiles(host.files, `${rocketmqHome}/conf`);
-      if (migrated !== undefined && migrated.size > 0) return;
-      host.log.warn(
-        { rocketmqHome },
-        'no accounts in conf/plain_acl.yml or conf/acl: check rocketmqHome, or remove migrateAuthFromV1Enabled',
-      );
+      if (settings.migrateAuthFromV1Enabled) readPlainAcl();
+      warnOfJavaDatabase();
     },
     lead: () => {
       if (!metadataLog.append(table.stage(createInitialUsers).changes)) {

@@ -6,6 +6,7 @@ import type { OffsetChanges } from '../offsets/offset-changes';
 import { bodyOf } from './replicated-table';
 import { copyOffsets, type AppliedChanges } from './offset-sync';
 import { SyncSession } from './sync-session';
+import type { CustomPoll } from './table-poller';
 import { TableSync, type TableSyncDeps } from './table-sync';
 
 /** Consumer offsets change constantly, so they are polled. So is the progress of a Java master. */
@@ -31,6 +32,7 @@ export class MetadataSync {
   /** Whether this process has had all progress, as master or from a master. */
   hasProgress = false;
   private readonly javaPolls: { readonly code: number | undefined; readonly take: TakeProgress }[] = [];
+  private readonly javaTablePolls: CustomPoll[] = [];
   private readonly offsetListeners: (() => void)[] = [];
   private following: { readonly session: SyncSession; readonly tables: TableSync } | undefined;
 
@@ -42,6 +44,11 @@ export class MetadataSync {
    */
   pollJavaMaster(code: number | undefined, take: TakeProgress): void {
     this.javaPolls.push({ code, take });
+  }
+
+  /** Registers a table that is fetched from a Java master with the other tables, and saved with them. */
+  pollJavaTable(poll: CustomPoll): void {
+    this.javaTablePolls.push(poll);
   }
 
   /** Calls `listener` after each complete copy of the consumer offsets. */
@@ -71,7 +78,7 @@ export class MetadataSync {
    */
   follow(master: string, accepted?: Scope): Promise<void> {
     const { deps, following } = this;
-    const tables = following?.session.master === master ? following.tables : new TableSync(deps);
+    const tables = following?.session.master === master ? following.tables : new TableSync(deps, this.javaTablePolls);
     this.stop();
     const session = new SyncSession(deps.host, deps.remoting, master);
     this.following = { session, tables };

@@ -4,6 +4,9 @@ import type { Metadata } from '../metadata/metadata';
 import { bodyOf } from './replicated-table';
 import type { SyncSession } from './sync-session';
 
+/** Copies a table that cannot simply be replaced. @param logEnd the local log end before the poll */
+export type CustomPoll = (session: SyncSession, logEnd: number) => Promise<void>;
+
 /**
  * Copies whole tables from a Java master, which writes no metadata records.
  * @source SlaveSynchronize
@@ -15,6 +18,7 @@ export class TablePoller {
   constructor(
     private readonly checksums: Checksums,
     private readonly metadata: Metadata,
+    private readonly customPolls: readonly CustomPoll[],
   ) {}
 
   /**
@@ -41,6 +45,7 @@ export class TablePoller {
       await session.run(metadata.replace(new Map(contents), logEnd));
       this.applied.set(code, checksum);
     }
+    for (const poll of this.customPolls) await poll(session, logEnd);
     metadata.position = logEnd;
     await metadata.flush();
     session.checkOpen();

@@ -9,7 +9,7 @@ import { parseKey } from '../metadata/metadata-key';
 import { compareStatus, statusOf, type MetadataStatus } from '../metadata/metadata-status';
 import { type SnapshotPage } from '../metadata/snapshot-server';
 import type { SyncSession } from './sync-session';
-import { TablePoller } from './table-poller';
+import { TablePoller, type CustomPoll } from './table-poller';
 
 const Topics = Requests.GetAllTopicConfig;
 
@@ -35,8 +35,11 @@ export class TableSync {
   /** Whether this master has sent a snapshot. */
   private hasSnapshot = false;
 
-  constructor(private readonly deps: TableSyncDeps) {
-    this.poller = new TablePoller(deps.host.checksums, deps.metadata);
+  constructor(
+    private readonly deps: TableSyncDeps,
+    customPolls: readonly CustomPoll[],
+  ) {
+    this.poller = new TablePoller(deps.host.checksums, deps.metadata, customPolls);
   }
 
   /**

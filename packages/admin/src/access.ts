@@ -93,8 +93,9 @@ export class AccessAdmin {
     await this.rpc.invoke(address, `changing the ACL of ${subject}`, request);
   }
 
-  async deleteAcl(address: string, subject: string, resource?: string): Promise<void> {
-    const request = Requests.AuthDeleteAcl.request({ subject, resource });
+  /** @param policyType of the entry for `resource`: `Custom` (the default) or `Default` */
+  async deleteAcl(address: string, subject: string, resource?: string, policyType?: string): Promise<void> {
+    const request = Requests.AuthDeleteAcl.request({ subject, resource, policyType });
     await this.rpc.invoke(address, `deleting the ACL of ${subject}`, request);
   }
 

@@ -18,6 +18,8 @@ export interface ClusterInfo {
   readonly limitReachedAgoMs?: Readonly<Record<string, number>>;
   /** Only from a BatonMQ server: when one of its certificates expires, in epoch ms, if that is within two weeks. */
   readonly certificateExpiresMs?: number;
+  /** Only from a BatonMQ name server: by broker name, a classic master whose route an elected master has taken. */
+  readonly displacedMasters?: Readonly<Record<string, string>>;
 }
 
 /** A registered broker. `address` is `host:port`. */
@@ -46,13 +48,14 @@ export async function clusterInfo(rpc: AdminRpc, nameServer?: string): Promise<C
     name,
     new Map(Object.entries(data.brokerAddrs).map(([id, address]) => [Number(id), address])),
   ]);
-  const { clusterAddrTable, limitReachedAgoMs, certificateExpiresMs } = body;
+  const { clusterAddrTable, limitReachedAgoMs, certificateExpiresMs, displacedMasters } = body;
   const clusters = new Map(Object.entries(clusterAddrTable));
   const release = releaseOf(body);
   return {
     brokers: new Map(brokers),
     clusters,
     ...(release && { release }),
+    ...(displacedMasters && { displacedMasters }),
     ...(limitReachedAgoMs && { limitReachedAgoMs }),
     ...(certificateExpiresMs !== undefined && { certificateExpiresMs }),
   };

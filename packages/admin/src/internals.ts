@@ -31,3 +31,4 @@ export type { ControllerView, ServerView, ReplicaGroupView, ReplicaView } from '
 export type { TopicGroup } from './views/topic-groups';
 export { lagOf } from './lag';
 export { isSecretKey } from './secret-keys';
+export { exportUsers, importUsers, type UserExport } from './user-tables/move-users';

@@ -3,6 +3,7 @@ import { codeOf, textOf } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { controllerMembers } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
+import { AccessAdmin } from './access';
 import { BrokerAdmin } from './brokers';
 import type { AdminRpc } from './admin-rpc';
 import { compareControllers, type StateComparison } from './compare-controllers';
@@ -10,8 +11,13 @@ import { ControllerAdmin, type ControllerMetadata, type ReplicaGroup } from './c
 import { discoverAddresses } from './address-discovery';
 import { isDenied } from './errors';
 import { classicRisks, quorumRisks, replicaRisks, routeRisks, stateRisks, type StopRisk } from './stop-risks';
+import { usesUsers } from './user-tables/compare-replica-users';
+import { userRisks } from './user-tables/user-risks';
 
 type Keys = ReadonlyMap<string, string>;
+
+/** The address that a caller has given may differ from this one. */
+const registeredAddress = (keys: Keys): string => `${keys.get('brokerIP1') ?? ''}:${keys.get('listenPort') ?? ''}`;
 
 /** A node that denies the request is running, so it must not be counted as down. */
 function falseUnlessDenied(error: unknown): false {
@@ -66,7 +72,9 @@ export class StopAdmin {
 
   private async ofBroker(asked: string, keys: Keys): Promise<StopRisk[]> {
     const name = keys.get('brokerName') ?? asked;
-    if (keys.get('enableControllerMode') !== 'true') return this.ofClassicBroker(name, asked, keys);
+    if (keys.get('enableControllerMode') !== 'true') {
+      return [...(await this.ofClassicBroker(name, asked, keys)), ...(await this.ofClassicUsers(name, asked, keys))];
+    }
     const named = keys.get('controllerAddr') ?? '';
     const controllers = named === '' ? this.controllers : new ControllerAdmin(this.rpc, named);
     let group: ReplicaGroup | undefined;
@@ -77,14 +85,32 @@ export class StopAdmin {
       return [{ kind: 'quorum', text: `${name} could not fail over: ${textOf(error)}` }];
     }
     if (group === undefined) throw new ClientError('NOT_FOUND', `the controllers do not know ${name}`);
-    // The given address may differ from the registered one.
-    const address = `${keys.get('brokerIP1') ?? ''}:${keys.get('listenPort') ?? ''}`;
     const rule = {
       allAckInSyncStateSet: keys.get('allAckInSyncStateSet') === 'true',
       inSyncReplicas: Number(keys.get('inSyncReplicas') ?? 1),
       minInSyncReplicas: Number(keys.get('minInSyncReplicas') ?? 1),
     };
-    return replicaRisks(name, address, group, rule);
+    const risks = replicaRisks(name, registeredAddress(keys), group, rule);
+    if (!usesUsers(keys) || group.masterAddress === undefined) return risks;
+    const members = group.inSync.filter(({ alive }) => alive).map(({ brokerAddress }) => brokerAddress);
+    return [...risks, ...(await this.ofUsers(asked, keys, group.masterAddress, members))];
+  }
+
+  private async ofClassicUsers(name: string, asked: string, keys: Keys): Promise<StopRisk[]> {
+    if (!usesUsers(keys)) return [];
+    const members = await this.brokers.find({ brokerName: name });
+    const master = members.find(({ brokerId }) => brokerId === 0)?.address;
+    const addresses = members.map(({ address }) => address);
+    return master === undefined ? [] : this.ofUsers(asked, keys, master, addresses);
+  }
+
+  private ofUsers(asked: string, keys: Keys, master: string, members: readonly string[]): Promise<StopRisk[]> {
+    const own = registeredAddress(keys);
+    return userRisks({ brokers: this.brokers, access: new AccessAdmin(this.rpc) }, asked, {
+      name: keys.get('brokerName') ?? asked,
+      master: master === own ? undefined : master,
+      slaves: members.filter((address) => address !== own && address !== master),
+    });
   }
 
   private async ofClassicBroker(name: string, asked: string, keys: Keys): Promise<StopRisk[]> {

@@ -9,8 +9,9 @@ export interface StopRisk {
    * - `last-in-sync`: no other replica has all acknowledged messages
    * - `sends`: the group could not accept messages
    * - `routes`: no name server would be left
+   * - `users`: a group with Java brokers would lose users or policies
    */
-  readonly kind: 'quorum' | 'state' | 'last-in-sync' | 'sends' | 'routes';
+  readonly kind: 'quorum' | 'state' | 'last-in-sync' | 'sends' | 'routes' | 'users';
   readonly text: string;
 }
 

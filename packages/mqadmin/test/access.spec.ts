@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Producer } from '@batonmq/client';
 import { startCluster, type LiveCluster } from '@batonmq/testing';
 import { mqadmin } from './command-line';
@@ -47,6 +50,33 @@ describe('mqadmin and the client with access control', () => {
     expect((await run('deleteQuota', ...everywhere, '-u', '*')).code).toBe(0);
     expect((await run('listQuota', ...everywhere)).out).not.toContain('*');
   }, 120_000);
+
+  it(
+    'exports the users to a private file, and imports only such a file',
+    async () => {
+      const directory = mkdtempSync(join(tmpdir(), 'users-'));
+      const file = join(directory, 'users.json');
+      const master = (await mq.admin.replicaGroup('broker-a'))?.masterAddress as string;
+      const move = (...command: string[]) => run(...command, '-b', master, '-f', file);
+      try {
+        for (const text of ['{"users":[]}', '{"password":sesame}', 'null']) {
+          writeFileSync(file, text);
+          expect((await move('importUsers')).error).toContain('is not a complete file');
+        }
+        await run('createUser', '-b', master, '-u', 'kept', '-p', 'sesame');
+        expect((await move('exportUsers')).code).toBe(0);
+        expect(statSync(file).mode & 0o777).toBe(0o600);
+        await run('deleteUser', '-b', master, '-u', 'kept');
+        await run('createUser', '-b', master, '-u', 'surplus', '-p', 'sesame');
+        expect((await move('importUsers', '--dry-run')).out).toContain('write kept and delete surplus');
+        expect((await move('importUsers')).out).toContain('wrote kept and deleted surplus');
+        expect((await move('importUsers')).out).toContain('wrote no user and deleted no user');
+      } finally {
+        rmSync(directory, { recursive: true });
+      }
+    },
+    LIMIT_MS,
+  );
 
   it(
     'grants, shows and revokes the send permission of a user',

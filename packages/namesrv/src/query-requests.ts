@@ -3,6 +3,7 @@ import { expiringCertificateMs } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { OWN_RELEASE } from '@batonmq/protocol/internals';
 import { ResponseCode, type RequestRouter, type Response, type RequestHeader } from '@batonmq/remoting';
+import { displacedMasters } from './displaced-masters';
 import { ORDER_TOPIC_CONFIG, type KvConfig } from './kv-config';
 import { routeBody, zoneKey, type RouteView } from './route-responses';
 import type { RouteCache } from './route-cache';
@@ -47,6 +48,7 @@ export function handleQueryRequests(router: RequestRouter, deps: QueryRequestDep
         ...clusterInfo(table),
         ...(header.withInternalAddresses && { internalAddresses: internalAddresses(table) }),
         ...(header.withRelease && OWN_RELEASE),
+        displacedMasters: displacedMasters(table, deps.host.clock.monotonicMs()),
         certificateExpiresMs: expiringCertificateMs(deps.host),
       },
     ),

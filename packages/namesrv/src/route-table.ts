@@ -86,6 +86,10 @@ export class RouteTable {
     const previous = this.brokers.get(keyOf(from.clusterName, from.brokerAddr));
     const why = rejectionReason(known, previous, from, caller);
     if (why !== undefined) return { outcome: 'untrusted', why };
+    const group = known ?? new BrokerGroup(from.brokerName, from.clusterName);
+    if (from.brokerId === MASTER_ID && from.table.version.stateVersion === 0 && from.clusterName === group.cluster) {
+      group.classicMaster = { address: from.brokerAddr, heardMs: nowMs };
+    }
     if (known !== undefined && this.isOutdated(known, from, nowMs)) {
       if (previous !== undefined) this.remove(previous, nowMs);
       return { outcome: 'outdated' };
@@ -93,7 +97,6 @@ export class RouteTable {
     if (from.delta === undefined && from.table.topics.length === 1 && known?.members.has(from.brokerId) !== true) {
       return { outcome: 'single-topic' };
     }
-    const group = known ?? new BrokerGroup(from.brokerName, from.clusterName);
     const holder = group.members.get(from.brokerId)?.address;
     const isFirst = holder === undefined;
     const isNew = isFirst || previous === undefined || !sameVersion(previous.version, from.table.version);

@@ -14,6 +14,7 @@ import { groupSettings } from './checks/group-settings';
 import { completeness, registeredGroups } from './checks/inventory';
 import { reachedLimits, reachedProxyLimits } from './checks/limits';
 import { olderDiscards, pastLossesIn, recentLosses } from './checks/losses';
+import { mixedModes } from './checks/mixed-modes';
 import { nameServersAgree } from './checks/name-servers';
 import { controllerPlacement, replicaPlacement } from './checks/placement';
 import { mixedReleases, releasesOf, unknownFormats, type ReleaseUse } from './checks/releases';
@@ -27,6 +28,7 @@ import {
   learnersOf,
   type LearnerStatus,
 } from './checks/replicas';
+import { replicaUsers } from './checks/replica-users';
 import { closedReplicationPorts, unknownReplicationPorts } from './checks/replication-ports';
 import { configurations, otherSettings } from './checks/settings';
 import { staleReplicas } from './checks/stale-replicas';
@@ -54,6 +56,7 @@ const CHECKS: readonly Check[] = [
   votes,
   deniedControllers,
   staleReplicas,
+  mixedModes,
   unlistedBrokers,
   registeredGroups,
   masters,
@@ -70,6 +73,7 @@ const CHECKS: readonly Check[] = [
   unknownFormats,
   inSync,
   classicSlaves,
+  replicaUsers,
   registeredReplicas,
   epochs,
   replicationLag,

@@ -2,6 +2,7 @@ import { BROKER_KINDS } from './kinds/broker-kinds';
 import { CONSUMER_KINDS } from './kinds/consumer-kinds';
 import { CONTROLLER_KINDS } from './kinds/controller-kinds';
 import { GAP_KINDS } from './kinds/gap-kinds';
+import { MIGRATION_KINDS } from './kinds/migration-kinds';
 import { RELEASE_KINDS } from './kinds/release-kinds';
 import { REPLICA_KINDS } from './kinds/replica-kinds';
 import { SYMPTOM_KINDS } from './kinds/symptom-kinds';
@@ -18,6 +19,7 @@ export const FINDING_KINDS = {
   ...REPLICA_KINDS,
   ...BROKER_KINDS,
   ...RELEASE_KINDS,
+  ...MIGRATION_KINDS,
   ...CONSUMER_KINDS,
   ...USER_KINDS,
   ...SYMPTOM_KINDS,

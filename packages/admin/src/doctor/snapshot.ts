@@ -5,6 +5,7 @@ import type { StateComparison } from '../compare-controllers';
 import type { ControllerMetadata, ReplicaGroup } from '../controller-admin';
 import type { QueueProgress } from '../groups';
 import type { GroupDetail, GroupMember } from '../views/group-detail';
+import type { Finding } from './finding';
 
 export type Values = ReadonlyMap<string, string>;
 
@@ -116,6 +117,10 @@ export interface Snapshot {
   readonly groups: readonly GroupSnapshot[];
   readonly userDifferences?: readonly UserDifference[] | undefined;
   readonly discardedTransactions?: readonly DiscardedTransactions[] | undefined;
+  /** Running masters that an elected one has replaced in the routes. */
+  readonly displacedMasters?: readonly BrokerSnapshot[];
+  /** About slaves that lack their master's users. */
+  readonly replicaUserFindings?: readonly Finding[];
   readonly replicationPorts?: readonly ReplicationPort[];
   /** Dead-letter message count, by group. */
   readonly deadLetters: ReadonlyMap<string, number>;

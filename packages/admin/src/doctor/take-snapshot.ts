@@ -7,6 +7,8 @@ import { compareControllers } from '../compare-controllers';
 import { mapLimited } from '../concurrency';
 import { isDenied, isUnsupported } from '../errors';
 import { findDiscardedTransactions } from './checks/losses';
+import { inspectDisplacedMasters } from './checks/mixed-modes';
+import { inspectReplicaUsers } from './checks/replica-users';
 import { tryReplicationPorts } from './checks/replication-ports';
 import { compareUsers } from './checks/users';
 import { findRevokedWrites } from './checks/write-permissions';
@@ -101,6 +103,8 @@ export async function takeSnapshot(
     groups,
     userDifferences,
     discardedTransactions,
+    displacedMasters: await inspectDisplacedMasters(admin, nameServers, masters),
+    replicaUserFindings: await inspectReplicaUsers(admin, brokers),
     replicationPorts,
     deadLetters: new Map(deadLetters),
   };

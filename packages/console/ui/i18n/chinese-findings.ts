@@ -352,6 +352,21 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '消费者无法读取该日志中的消息',
     '保留 {address} 的存储，并按 docs/operations.md 中的 “An empty broker has taken over” 操作',
   ],
+  'modes-mixed': [
+    '{name} 中既有 Controller 模式的 Broker（{controlled}），也有未启用该模式的 Broker（{classic}）',
+    '两种模式之间不会复制，也无法故障切换',
+    '以 Controller 模式重启 {classic}，先重启主节点；如果该组有两个主节点，请先停止它的生产者',
+  ],
+  'replica-users-differ': [
+    '{users} 的账号或策略在 {name} 的主节点 {master} 与从节点 {address} 上不一致',
+    '故障切换会拒绝合法用户，或恢复已撤销的权限',
+    '在内容正确的 Broker 上执行 mqadmin exportUsers，再在另一个上执行 mqadmin importUsers；参见 docs/operations.md 的“Move the users”',
+  ],
+  'replica-users-uncopied': [
+    '无法确认 {name} 的从节点 {address} 已有主节点 {master} 的用户：{problem}',
+    '故障切换可能拒绝合法用户，或恢复已撤销的权限',
+    '排除该原因，并为两个 Broker 配置相同的 innerClientAuthenticationCredentials；参见 docs/operations.md 的“Move the users”',
+  ],
   'broker-unlisted': [
     'Broker {address} 正在运行，但不是 {name} 的副本：{problem}',
     '它不能成为主节点，也不算作一份副本',

@@ -193,6 +193,10 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
       listAcl: 'list ACLs',
       copyAcl: 'copy ACLs to another broker',
     }),
+    ...from(() => require('../access/move-users'), {
+      exportUsers: 'save the users and ACLs of a broker to a file',
+      importUsers: 'replace the users and ACLs of a broker with those in a file',
+    }),
     ...from(() => require('../access/quotas'), {
       updateQuota: 'limit the rates of a user, or of every user',
       deleteQuota: 'remove the quota of a user',

@@ -1,4 +1,4 @@
-import type { Acl } from '../../access';
+import { USER_FIELDS, entriesOf, listedAccounts, type AccountEntries } from '@batonmq/protocol/internals';
 import type { AdminApis } from '../../admin-apis';
 import { mapLimited } from '../../concurrency';
 import { finding, type Check } from '../finding';
@@ -52,21 +52,15 @@ function differencesOf(one: Accounts, other: Accounts) {
 
 async function accountsAt({ access }: AdminApis, address: string, withPolicies: boolean): Promise<Accounts> {
   const [users, acls] = await Promise.all([access.users(address), withPolicies ? access.acls(address) : []]);
-  const rules = new Map(acls.map((acl) => [acl.subject, rulesOf(acl)]));
-  return new Map(
-    users.map(({ username, password, userType = 'Normal', userStatus = 'enable' }) => [
-      username,
-      { users: `${userType} ${userStatus}`, passwords: password, policies: rules.get(`User:${username}`) ?? '' },
-    ]),
-  );
+  return new Map(listedAccounts(users, acls).map((account) => [account.username, aspectsOf(entriesOf(account))]));
 }
 
-/** The order in which rules were added has no effect. */
-function rulesOf({ policies = [] }: Acl): string {
-  const rules = policies.flatMap(({ policyType, entries = [] }) =>
-    entries.map(({ resource, actions = [], sourceIps = [], decision }) =>
-      JSON.stringify([policyType, resource, actions.toSorted(), sourceIps.toSorted(), decision]),
-    ),
-  );
-  return rules.sort().join();
+function aspectsOf(entries: AccountEntries) {
+  const rules = [...entries].filter(([name]) => !USER_FIELDS.includes(name)).map(([, text]) => text);
+  return {
+    users: `${entries.get('userType')} ${entries.get('userStatus')}`,
+    passwords: entries.get('password'),
+    // The order in which rules were added has no effect.
+    policies: rules.sort().join(),
+  };
 }

@@ -1,0 +1,58 @@
+import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { ClientError } from '@batonmq/admin';
+import { exportUsers as readUsers, importUsers as writeUsers, type UserExport } from '@batonmq/admin/internals';
+import { requiredText } from '../cli/flags';
+import { subcommand } from '../cli/subcommand';
+import { done } from '../output/view';
+
+const OWNER_ONLY = 0o600;
+
+const flags = {
+  address: requiredText('-b, --brokerAddr <address>', 'broker, host:port'),
+  file: requiredText('-f, --file <path>', 'file with the users, their passwords and their policies'),
+};
+
+const listOf = (names: readonly string[]): string => names.join(', ') || 'no user';
+
+export const exportUsers = subcommand({
+  flags,
+  async run({ admin }, { address, file }) {
+    const content = await readUsers(admin, address);
+    // An existing file would keep its permissions.
+    if (statSync(file, { throwIfNoEntry: false })?.isFile()) chmodSync(file, OWNER_ONLY);
+    writeFileSync(file, `${JSON.stringify(content, undefined, 2)}\n`, { mode: OWNER_ONLY });
+    const count = content.users.length;
+    return done([`saved ${count} users of ${address} to ${file}, with their passwords`], { file, count });
+  },
+});
+
+export const importUsers = subcommand({
+  destructive: true,
+  flags,
+  async run({ admin, confirmAction }, { address, file }) {
+    const result = await writeUsers(admin, address, readExport(file), ({ written, deleted }) =>
+      confirmAction(`write ${listOf(written)} and delete ${listOf(deleted)} at ${address}`),
+    );
+    return done([`wrote ${listOf(result.written)} and deleted ${listOf(result.deleted)} at ${address}`], result);
+  },
+});
+
+/** Any other file must be rejected, because an import deletes the users that it does not find there. */
+function readExport(file: string): UserExport {
+  let content: Partial<UserExport> | null = null;
+  try {
+    content = JSON.parse(readFileSync(file, 'utf8')) as Partial<UserExport> | null;
+  } catch (cause) {
+    // The text of a syntax error quotes the file, and so could show a password.
+    if (!(cause instanceof SyntaxError)) {
+      throw new ClientError('BAD_OPTION', `${file} cannot be read: ${(cause as Error).message}`, { cause });
+    }
+  }
+  const { users, hasPolicies } = content ?? {};
+  if (Array.isArray(users) && users.every(isComplete) && typeof hasPolicies === 'boolean')
+    return { users, hasPolicies };
+  throw new ClientError('BAD_OPTION', `${file} is not a complete file of mqadmin exportUsers`);
+}
+
+const isComplete = (user: Partial<UserExport['users'][number]> | null): boolean =>
+  typeof user?.username === 'string' && typeof user.password === 'string' && Array.isArray(user.policies);

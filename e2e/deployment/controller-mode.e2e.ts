@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '../harness/deadline';
+import { CLUSTER_CREDENTIALS, JAVA_ACL_KEYS } from '../harness/java-acl';
 import { javaClassPath, javaFlags } from '../harness/java-programs';
 import { E2E_ROOT, removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
 import { mustRun } from '../harness/run-command';
@@ -34,6 +35,8 @@ it('covers every section of the page that has commands', () => {
 class Machines {
   /** The machine of the master, or of the former one once it has been stopped. */
   master = 1;
+  /** Commands that each shell runs first. */
+  profile = '';
 
   /** @param directory has the distribution, and the machines' home directories */
   constructor(
@@ -46,7 +49,7 @@ class Machines {
       .replace(/^ID=.*/m, `ID=n${machine} IP=10.0.0.${machine}`)
       .replace('/opt', this.directory);
     const home = join(this.directory, `machines/${machine}`);
-    const script = quoted(`set -e; export HOME=${quoted(home)}\n${prepare}${commands}`);
+    const script = quoted(`set -e; export HOME=${quoted(home)}\n${this.profile}\n${prepare}${commands}`);
     const { code, stdout, stderr } = await this.sandbox.run(
       `nsenter -t $(cat machines/${machine}/init) -n -p -m sh -c ${script}`,
     );
@@ -159,7 +162,7 @@ interopSuite('upgrades to controller mode', ['namespaces', 'jdk', 'maven'], () =
   async function startJava(machine: number, keys: string): Promise<void> {
     await current().run(
       machine,
-      `{ grep -E '^(broker|namesrv|store)' broker.conf; printf '%s\\n' ${keys}; } >old.conf
+      `{ grep -E '^(broker|namesrv|store|auth|inner)' broker.conf; printf '%s\\n' ${keys}; } >old.conf
       export ROCKETMQ_HOME=$PWD CLASSPATH='${await javaClassPath('server-5.5.0')}'
       java ${javaFlags('$PWD', '512m').join(' ')} org.apache.rocketmq.broker.BrokerStartup -c old.conf >old.out 2>&1 &`,
     );
@@ -168,6 +171,8 @@ interopSuite('upgrades to controller mode', ['namespaces', 'jdk', 'maven'], () =
   async function fill(): Promise<void> {
     await current().until('mqadmin updateTopic -c DefaultCluster -t Orders -r 5 -w 5', /success/);
     await current().run(3, 'mqadmin updateSubGroup -c DefaultCluster -g billing');
+    await current().run(3, 'mqadmin createUser -b 10.0.0.1:10911 -u shop -p shop-secret');
+    await current().run(3, 'mqadmin createAcl -b 10.0.0.1:10911 -s User:shop -r Topic:Orders -a Pub -d Allow');
     await current().until('mqadmin sendMessage -t Orders -p old', /SEND_OK/);
   }
 
@@ -185,12 +190,17 @@ interopSuite('upgrades to controller mode', ['namespaces', 'jdk', 'maven'], () =
     machines.expectSwitched(output, 'master-stopped');
     expect(await machines.run(3, 'mqadmin topicRoute -t Orders')).toMatch(/"writeQueueNums": ?5/);
     expect(await machines.run(3, 'mqadmin getConsumerConfig -g billing')).toMatch(/groupName.*billing/);
+    await machines.until('mqadmin sendMessage -t Orders -p own --accessKey shop --secretKey shop-secret', /SEND_OK/);
     return output;
   }
 
-  beforeEach(() => current().follow('Start embedded controllers'));
+  beforeEach(async () => {
+    current().profile = CLUSTER_CREDENTIALS;
+    for (const machine of MACHINES) await current().run(machine, `echo '${JAVA_ACL_KEYS}' >>broker.conf`);
+    await current().follow('Start embedded controllers');
+  });
 
-  it('from a Java master and slave: messages are kept', async () => {
+  it('from a Java master and slave: messages and users are kept', async () => {
     await startJava(1, 'brokerId=0 brokerRole=ASYNC_MASTER');
     await startJava(2, 'brokerId=1 brokerRole=SLAVE');
     await fill();
@@ -202,7 +212,7 @@ interopSuite('upgrades to controller mode', ['namespaces', 'jdk', 'maven'], () =
     expect(await afterSwitch()).toContain('BODY: old');
   });
 
-  it('from DLedger: topics and groups are kept', async () => {
+  it('from DLedger: topics, groups and users are kept', async () => {
     await startJava(1, 'enableDLegerCommitLog=true dLegerGroup=a dLegerPeers=n0-10.0.0.1:40911 dLegerSelfId=n0');
     for (const machine of [2, 3]) await current().run(machine, 'mkdir store');
     await fill();

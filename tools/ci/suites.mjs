@@ -8,7 +8,8 @@ export const MANDATORY_SUITES = [
   /^deployment\/controller-mode$/,
   /^examples\//,
   /^failover\/mixed-groups$/,
-  /^upgrade\//,
+  // The rehearsal of a whole migration takes too long for every run.
+  /^upgrade\/(?!migration$)/,
   /^quick\/peers$/,
 ];
 

@@ -72,7 +72,8 @@ await push('ledger', 'Steps');
 await push('journal', 'Strict');
 
 const remotingProducer = new Producer(byRemoting);
-const grpcProducer = new grpc.Producer({ ...byGrpc, topics: ['Orders', 'Steps', 'Strict'] });
+// With several topics, this client can miss the settings of RocketMQ's proxy, and then never starts.
+const grpcProducer = new grpc.Producer({ ...byGrpc, topics: ['Orders'] });
 await grpcProducer.startup();
 const sendInOrder = (message, messageGroup) => grpcProducer.send({ ...message, messageGroup });
 await Promise.all([

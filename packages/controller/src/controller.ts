@@ -156,6 +156,7 @@ export class Controller implements Lifecycle {
     this.unlisted = new UnlistedBrokers(host.clock, this.machine, this.liveness);
     this.hung = new HungMasterDetector(host, {
       ...this.shared(),
+      consensus: this.consensus,
       leadership: () => this.leadership?.scope,
       timeoutMs: () => this.configuration.current.hungMasterTimeoutMills,
     });

@@ -43,6 +43,7 @@ describe.each([
     expect(site.members).toEqual([1, 2, 3]);
     expect(await site.longestPauseIn(10_000)).toBeLessThan(2000);
 
+    expect(site.epoch).toBe(name === "the master's machine" ? 2 : 1);
     const warnings = world.trace.join('\n');
     expect(warnings).toContain('a network fault left silent');
     expect(warnings).not.toContain('unfit to be master');

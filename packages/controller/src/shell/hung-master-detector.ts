@@ -1,6 +1,7 @@
 import type { Cancel, Host, Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient, type RequestHeader } from '@batonmq/remoting';
+import type { Consensus } from '../consensus';
 import { masterAddressOf, type ReplicaGroupState } from '../core/replica-group-state';
 import type { Outcome } from '../core/decision';
 import type { BrokerKey } from '../core/liveness-table';
@@ -12,6 +13,7 @@ import type { RequestTable } from './request-table';
 
 export interface HungMasterDetectorDeps {
   readonly machine: ControllerStateMachine;
+  readonly consensus: Pick<Consensus, 'readIndex'>;
   readonly liveness: BrokerLiveness;
   /** The scope of this controller's term as leader; undefined on a follower. */
   readonly leadership: () => Scope | undefined;
@@ -25,6 +27,7 @@ const CHECK_INTERVAL_MS = 100;
 const MAX_CHECK_GAP_MS = 150;
 /** Timeout of the final probe. */
 const PROBE_TIMEOUT_MS = 200;
+const QUORUM_TIMEOUT_MS = 3000;
 /** Pause after a probe, whatever its result. */
 const PROBE_COOLDOWN_MS = 1000;
 
@@ -100,18 +103,31 @@ export class HungMasterDetector {
     return Math.min(this.activeMs - lastBeatMs, heartbeatMs);
   }
 
+  /**
+   * A leader that is itself cut off sees the same silence. Its election would wait in its log, and would depose a
+   * healthy master once the network has been repaired. This runs beside the probe, so it delays no failover.
+   */
+  private confirmQuorum(): Promise<boolean> {
+    return this.deps.consensus.readIndex(QUORUM_TIMEOUT_MS).then(
+      () => true,
+      () => false,
+    );
+  }
+
   /** Probes the master before deposing it, so that forged requests cannot trigger a failover. */
   private async probe(group: ReplicaGroupState, scope: Scope): Promise<void> {
     const { client, liveness } = this.deps;
     const { clusterName, brokerName, masterBrokerId, masterEpoch } = group;
     const key: BrokerKey = { clusterName, brokerName, brokerId: masterBrokerId as number };
     this.probing.add(brokerName);
+    const hasQuorum = this.confirmQuorum();
     try {
       const request = Requests.GetBrokerEpochCache.request({});
       const response = await client.invoke(masterAddressOf(group) as string, request, PROBE_TIMEOUT_MS);
       // The address has moved to another replica's machine.
       if (isAnother(parseProbeResult(response), key.brokerId)) throw new Error('another replica responded');
     } catch {
+      if (!(await hasQuorum)) return;
       const isSilent = (liveness.silenceOf(key) ?? 0) > PROBE_TIMEOUT_MS;
       const isSame = this.deps.machine.groups.get(brokerName)?.masterEpoch === masterEpoch;
       if (!isSilent || !isSame || scope.hasEnded) return;

@@ -6,7 +6,7 @@ import type { AckRule } from './state';
  * not tell them apart.
  */
 const TIMING_FIELDS = new Set(
-  'options lateness stallFactor lastDelay markEnd markMs markSentMs sentMs evictedMs lastProgressMs notBeforeMs nextProposalMs rejections sent'.split(
+  'options lateness stallFactor lastDelay markEnd markMs markSentMs sentMs evictedMs lastProgressMs lastAckMs notBeforeMs nextProposalMs rejections sent'.split(
     ' ',
   ),
 );

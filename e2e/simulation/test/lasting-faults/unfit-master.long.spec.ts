@@ -135,6 +135,16 @@ describe('a set that is too small', () => {
     },
   );
 
+  it('moves it as soon in an idle group, and only for the firewall', async () => {
+    const site = await ThreeMachines.start();
+    const { world } = site.cluster;
+    for (const name of ['direct', 'remoting', 'proxy']) world.machine(name).freeze(FOREVER_MS);
+    await site.pass(40_000);
+    expect(site.epoch).toBe(1);
+    world.blockPort('broker-1', HA_PORT);
+    await site.until('another replica is master', 18_000, () => site.epoch === 2);
+  });
+
   it.each([8000, 14_000, 16_000])('does not move it for slaves that freeze for %i ms', async (ms) => {
     const site = await ThreeMachines.start();
     for (const machine of [2, 3]) site.broker(machine).machine.freeze(ms);

@@ -6,7 +6,7 @@ function unreachableAt(ackAt: (second: number) => number | undefined, runsFrom =
     const ack = ackAt(second);
     const acks = new Map(ack === undefined ? [] : [[2, ack]]);
     watch.observeShortage(
-      { hasRunningCandidate: second >= runsFrom, hasShrunk: true, acks, written: 100 },
+      { hasRunningCandidate: second >= runsFrom, canHandOver: true, acks, written: 100 },
       second * 1000,
     );
     if (watch.isUnreachable(second * 1000)) return second;
@@ -44,7 +44,7 @@ describe('a member that falls silent, and leaves the set after 15 s', () => {
   function verdictAt(isReportedAt: (second: number) => boolean, watch = new Reachability(10_000), stallMs = 0) {
     for (let second = 0; second < 60; second++) {
       if (second === 12) watch.observeStall(stallMs);
-      const known = { hasRunningCandidate: isReportedAt(second), hasShrunk: second >= 15 };
+      const known = { hasRunningCandidate: isReportedAt(second), canHandOver: second >= 15 };
       watch.observeShortage({ ...known, acks: new Map([[2, 50]]), written: 100 }, second * 1000);
       if (watch.isUnreachable(second * 1000)) return second;
     }

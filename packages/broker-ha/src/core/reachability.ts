@@ -7,9 +7,9 @@ import { Backoff } from '@batonmq/host/internals';
 export interface Shortage {
   /** A controller has just said that an awaited replica runs, is fit, and is a member or eligible. */
   readonly hasRunningCandidate: boolean;
-  /** The set has fallen below `minInSyncReplicas`. */
-  readonly hasShrunk: boolean;
-  /** The last ack of each awaited replica that is connected, by broker id; -1 before its first one. */
+  /** The silent members have left the set, or have the whole log because nothing was sent. */
+  readonly canHandOver: boolean;
+  /** The last ack of each awaited replica that is connected, by broker id; -1 without a recent one. */
   readonly acks: ReadonlyMap<number, number>;
   /** The end of the master's written log. */
   readonly written: number;
@@ -47,7 +47,7 @@ export class Reachability {
   }
 
   /** Call periodically on a master that is short of members. */
-  observeShortage({ hasRunningCandidate, hasShrunk, acks, written }: Shortage, nowMs: number): void {
+  observeShortage({ hasRunningCandidate, canHandOver, acks, written }: Shortage, nowMs: number): void {
     this.unfitUntilMs = -Infinity;
     if (!hasRunningCandidate) return this.restart();
 
@@ -60,7 +60,7 @@ export class Reachability {
     }
 
     const limitMs = wait.highestAcks.size > 0 ? Math.max(PROGRESS_LIMIT_MS, this.heartbeatTimeoutMs) : CONNECT_LIMIT_MS;
-    this.isOverdue = hasShrunk && nowMs - wait.sinceMs >= limitMs;
+    this.isOverdue = canHandOver && nowMs - wait.sinceMs >= limitMs;
   }
 
   /** Call when this process has not run for `ms`. It could not accept its slaves' connections in that time. */

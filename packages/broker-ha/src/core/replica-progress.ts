@@ -26,6 +26,8 @@ export class ReplicaProgress {
   private markSentMs = 0;
   /** Last time an ack grew, or there was nothing to wait for. */
   lastProgressMs: number;
+  /** Time of the last ack. An idle slave repeats its ack as a heartbeat. */
+  lastAckMs = -Infinity;
   /** Multiplier of the stall timeout; grows when the slave returns right after an eviction. */
   readonly stallFactor = new Backoff(STALL_FACTOR);
   private evictedMs = -Infinity;
@@ -80,6 +82,7 @@ export class ReplicaProgress {
       this.evictedMs = -Infinity;
     }
     this.ack = offset;
+    this.lastAckMs = nowMs;
     if (offset >= logEnd) this.caughtUpMs = nowMs;
     else if (this.markEnd >= 0 && offset >= this.markEnd) this.caughtUpMs = Math.max(this.caughtUpMs, this.markMs);
     if (this.markEnd >= 0 && offset >= this.markEnd) {

@@ -219,15 +219,20 @@ export class SyncStateSet {
     return this.replicas.get(id)?.ack ?? -1;
   }
 
-  /** `ackOf` each connected slave that is not among `ids`, by broker id. */
-  acksExcept(ids: readonly number[]): Map<number, number> {
+  /** `ackOf` each connected slave that is not among `ids`, by broker id; -1 if it has sent none since `sinceMs`. */
+  acksExcept(ids: readonly number[], sinceMs: number): Map<number, number> {
     const others = [...this.replicas.values()].filter((one) => one.connection >= 0 && !ids.includes(one.id));
-    return new Map(others.map(({ id, ack }) => [id, ack]));
+    return new Map(others.map(({ id, ack, lastAckMs }) => [id, lastAckMs >= sinceMs ? ack : -1]));
   }
 
-  /** The master, and the members that are connected and have not left data unacknowledged for more than `limitMs`. */
-  acknowledgingIds(nowMs: number, limitMs: number): number[] {
-    return this.localIds.filter((id) => id === this.start.selfId || !this.isSilent(id, nowMs, limitMs));
+  /**
+   * The master, and the members that are connected and have not left data unacknowledged for more than `limitMs`.
+   * @param sinceMs they must also have sent an ack since then, even if the log has not grown
+   */
+  acknowledgingIds(nowMs: number, limitMs: number, sinceMs = -Infinity): number[] {
+    const acknowledges = (id: number): boolean =>
+      !this.isSilent(id, nowMs, limitMs) && this.replicaOf(id, nowMs).lastAckMs >= sinceMs;
+    return this.localIds.filter((id) => id === this.start.selfId || acknowledges(id));
   }
 
   /**

@@ -23,6 +23,7 @@ it('waits longer for the disk after each step-down, and less again after a perio
         inSyncReplicas: 1,
         minInSyncReplicas: 2,
         controllerHeartBeatTimeoutMills: 10_000,
+        haSendHeartbeatInterval: 5000,
       },
       replicas: { standby: jest.fn() },
       handover: { run: jest.fn() },

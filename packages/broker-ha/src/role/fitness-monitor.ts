@@ -7,13 +7,14 @@ import { mayHoldConfirmOffset, type AckRule } from '../core/ack-rule';
 import { decideFitness, type FitnessDecision, type FitnessFacts, type Problem } from '../core/fitness-rule';
 import { UNFIT_PLAN } from '../core/handover-machine';
 import { Reachability } from '../core/reachability';
+import type { HaOptions } from '../options';
 import { OncePerMinute } from '../replication/once-per-minute';
 import type { DiskWatch } from './disk-watch';
 import type { Handover } from './handover';
 import type { Mastership } from './mastership';
 
 export interface FitnessDeps {
-  readonly options: AckRule & { readonly controllerHeartBeatTimeoutMills: number };
+  readonly options: AckRule & Pick<HaOptions, 'controllerHeartBeatTimeoutMills' | 'haSendHeartbeatInterval'>;
   readonly disk: DiskWatch;
   readonly mastership: Mastership | undefined;
   readonly session: Pick<ControllerSession, 'heartbeat' | 'suspendHeartbeats' | 'resumeHeartbeats'>;
@@ -169,11 +170,11 @@ export class FitnessMonitor {
     if (set === undefined) return reachability.observeOtherRole(nowMs);
     if (set.enough() && !awaitsSlaves) return reachability.observeEnough();
 
-    const acknowledging = set.acknowledgingIds(nowMs, SILENT_MEMBER_MS);
+    const acknowledging = set.acknowledgingIds(nowMs, SILENT_MEMBER_MS, this.heartbeatDueMs());
     const shortage = {
       hasRunningCandidate: this.candidateIds.some((id) => !acknowledging.includes(id)),
-      hasShrunk: !set.enough(),
-      acks: set.acksExcept(acknowledging),
+      canHandOver: !set.enough() || set.replicatedToAll() >= set.written,
+      acks: set.acksExcept(acknowledging, this.heartbeatDueMs()),
       written: set.written,
     };
     reachability.observeShortage(shortage, nowMs);
@@ -184,7 +185,13 @@ export class FitnessMonitor {
     const set = this.deps.mastership?.set;
     if (set === undefined) return false;
     if (!set.enough()) return set.isHeld;
-    return mayHoldConfirmOffset(this.deps.options, set.acknowledgingIds(this.now(), SILENT_MEMBER_MS).length);
+    const acknowledging = set.acknowledgingIds(this.now(), SILENT_MEMBER_MS, this.heartbeatDueMs());
+    return mayHoldConfirmOffset(this.deps.options, acknowledging.length);
+  }
+
+  /** Even an idle slave has sent an ack since this time, if its connection works. */
+  private heartbeatDueMs(): number {
+    return this.now() - this.deps.options.haSendHeartbeatInterval;
   }
 
   private findHungDisk(nowMs: number): Problem | undefined {

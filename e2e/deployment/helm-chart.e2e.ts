@@ -69,8 +69,8 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     expect(find(all, 'PodMonitor', 'metrics').metadata.labels['release']).toBe('prometheus');
   });
 
-  it.each([true, false])('keeps live proxies in their Services while none is ready (balancer: %s)', async (enabled) => {
-    const all = await renderChart({ balancer: { enabled } });
+  it('keeps live proxies in the Service while none is ready, also without a balancer', async () => {
+    const all = await renderChart({ balancer: { enabled: false } });
     const [proxy] = podsIn([find(all, 'Deployment', 'proxy')]);
     expect(proxy?.containers[0]).toMatchObject({
       startupProbe: { httpGet: { path: '/readyz' } },
@@ -287,9 +287,10 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     expect(keysOf(await renderChart({}), 'proxy')).toMatchObject(times);
   });
 
-  it('balances over ready proxies only, and restarts a balancer that hangs', async () => {
+  it('gives the balancer the unready proxies too, and restarts a balancer that hangs', async () => {
     const all = await renderChart({});
-    expect(find(all, 'Service', 'proxies').spec).toMatchObject({ publishNotReadyAddresses: false });
+    expect(find(all, 'Service', 'proxies').spec).toMatchObject({ publishNotReadyAddresses: true });
+    expect(find(all, 'Service', 'any-proxy').spec).toMatchObject({ publishNotReadyAddresses: true });
     expect(find(all, 'Service', 'broker-a').spec).toMatchObject({ publishNotReadyAddresses: true });
     expect(find(all, 'DaemonSet', 'balancer').spec.template!.spec.containers[0]).toMatchObject({
       livenessProbe: { httpGet: { port: 'health' } },

@@ -12,9 +12,10 @@ import { interopSuite } from '../support/interop-suite';
 
 const FILE = join(__dirname, '../../deploy/haproxy/haproxy.cfg');
 const LIMIT_MS = 15_000;
-const CUT_OFF = 'no master has answered for 20 s';
-/** Each of the file's three sections checks a proxy once a round. */
-const CHECKS_PER_ROUND = 3;
+const UNREADY = 'no master has answered for 20 s';
+const CUT_OFF = 'cut off: no master has answered for 25 s';
+/** Each of the file's two sections checks a proxy once a round. */
+const CHECKS_PER_ROUND = 2;
 /** More than the five rounds in which HAProxy counts a change, and the two in which it then acts. */
 const SETTLING_ROUNDS = 9;
 
@@ -81,7 +82,13 @@ interopSuite('HAProxy with our file', ['haproxy'], () => {
       proxy.unreadyReason = reason;
       await passRounds(1);
     }
-    await passRounds(SETTLING_ROUNDS);
+  }
+
+  async function cutOffAll(): Promise<void> {
+    await changeInTurn(UNREADY);
+    await passRounds(2);
+    await changeInTurn(CUT_OFF);
+    await passRounds(2);
   }
 
   beforeEach(async () => {
@@ -119,24 +126,36 @@ interopSuite('HAProxy with our file', ['haproxy'], () => {
   });
 
   it('disconnects no client when all proxies lose and find their masters, and accepts new ones', async () => {
-    await changeInTurn(CUT_OFF);
+    await cutOffAll();
     for (let count = 0; count < 3; count++) addClient();
     await clientsAre(3, 3, 3);
     await changeInTurn(undefined);
+    await passRounds(SETTLING_ROUNDS);
     expect(disconnections).toBe(0);
   });
 
   it('leaves a frozen proxy while none is ready, and an unready one when another recovers', async () => {
-    await changeInTurn(CUT_OFF);
+    await cutOffAll();
     proxies[0].isFrozen = true;
     await clientsAre(0, 3, 3);
     proxies[2].unreadyReason = undefined;
     await clientsAre(0, 0, 6);
   });
 
-  it('lets a stopping proxy drain its connections', async () => {
+  it('does not move clients a second time when the last ready proxy is cut off too', async () => {
+    proxies[0].unreadyReason = CUT_OFF;
+    await clientsAre(0, 3, 3);
+    for (const reason of [UNREADY, CUT_OFF]) {
+      for (const proxy of proxies.slice(1)) proxy.unreadyReason = reason;
+      await passRounds(4);
+    }
+    expect(disconnections).toBe(2);
+  });
+
+  it('lets a stopping proxy drain its connections, also while another is cut off', async () => {
     proxies[0].unreadyReason = 'starting';
+    proxies[1].unreadyReason = CUT_OFF;
     await passRounds(SETTLING_ROUNDS);
-    expect(disconnections).toBe(0);
+    expect(disconnections).toBe(2);
   });
 });

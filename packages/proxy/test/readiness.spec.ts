@@ -23,8 +23,12 @@ function setUp(code = 0) {
   return { cluster, world: cluster.world, failuresIn };
 }
 
-it('is ready at the first check, whatever the master responds', async () => {
+it('is ready at the first check, also if the master denies access', async () => {
   expect(await setUp(ResponseCode.NO_PERMISSION).failuresIn(30)).toEqual([]);
+});
+
+it('is not ready if the listed master says that it does not serve', async () => {
+  expect(await setUp(ResponseCode.SERVICE_NOT_AVAILABLE).failuresIn(3)).toHaveLength(3);
 });
 
 it('is not ready before a master has answered', async () => {
@@ -44,7 +48,9 @@ it('is not ready 20 s after it has been cut off from the master that its name se
   world.partition(['proxy'], ['one']);
   expect(await failuresIn(19)).toEqual([]);
   await failuresIn(2);
-  expect(await failuresIn(1)).toEqual([expect.stringMatching(/no master has answered for 2\d s/)]);
+  expect(await failuresIn(1)).toEqual([expect.stringMatching(/^no master has answered for 2\d s/)]);
+  await failuresIn(4);
+  expect(await failuresIn(1)).toEqual([expect.stringMatching(/^cut off/)]);
 
   world.heal();
   await failuresIn(3);

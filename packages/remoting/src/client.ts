@@ -38,7 +38,7 @@ export interface RemotingClientOptions extends PeerOptions {
 /** How long `stop` lets buffered requests drain. */
 const DRAIN_TIMEOUT_MS = 1000;
 /** Without a body, this request changes nothing. Any response to it shows that a server answers. */
-export const NO_OP_REQUEST: OutgoingRequest = { code: RequestCode.CHECK_CLIENT_CONFIG };
+const NO_OP_REQUEST: OutgoingRequest = { code: RequestCode.CHECK_CLIENT_CONFIG };
 const PROBE_TIMEOUT_MS = 3000;
 
 type ClientHost = Pick<Host, 'network' | 'clock' | 'timers' | 'log' | 'limits'>;

@@ -37,5 +37,4 @@ export {
 export { HELD } from './router';
 export { LargeBodyParser } from './large-body-parser';
 export { MAX_KEY_LENGTH, isLargeIndex, isTooDeep } from './long-keys';
-export { NO_OP_REQUEST } from './client';
 export { SilentConnections } from './silent-connections';

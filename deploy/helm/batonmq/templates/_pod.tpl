@@ -96,14 +96,14 @@ env:
   - { name: MQADMIN_TLS_CONFIG, value: /conf-tools/tls.properties }
   {{- end }}
 {{- /*
-A proxy joins its Services once a master has answered it, and stays in them for as long as it is alive. All proxies are
-unready while no group has a master, and clients must still reach them then. The balancer checks /readyz itself.
+All proxies are unready while no group has a master, and clients must still reach them then. The balancer gets all
+proxies and checks them itself. Without it, a proxy joins the Service once a master has answered, and stays while it lives.
 */}}
-{{- $isProxy := eq .component "proxy" }}
+{{- $staysReady := and (eq .component "proxy") (not .root.Values.balancer.enabled) }}
 # Liveness never depends on other nodes. The hour is for the recovery of a large store.
-startupProbe: { httpGet: { path: {{ ternary "/readyz" "/healthz" $isProxy }}, port: operator }, failureThreshold: 720, periodSeconds: 5, timeoutSeconds: 5 }
+startupProbe: { httpGet: { path: {{ ternary "/readyz" "/healthz" $staysReady }}, port: operator }, failureThreshold: 720, periodSeconds: 5, timeoutSeconds: 5 }
 livenessProbe: { httpGet: { path: /healthz, port: operator }, failureThreshold: 6, timeoutSeconds: 5 }
-readinessProbe: { httpGet: { path: {{ ternary "/healthz" "/readyz" $isProxy }}, port: operator }, periodSeconds: 5, timeoutSeconds: 5 }
+readinessProbe: { httpGet: { path: {{ ternary "/healthz" "/readyz" $staysReady }}, port: operator }, periodSeconds: 5, timeoutSeconds: 5 }
 {{- end }}
 {{- end -}}
 

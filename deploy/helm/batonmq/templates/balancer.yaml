@@ -6,11 +6,11 @@
 {{- $part := dict "root" . "id" "balancer" "component" "balancer" "values" .Values.balancer "container" "haproxy" "image" .Values.balancer.image "checksumOf" $file }}
 {{- $proxies := dict "root" . "id" "proxy" "component" "proxy" "values" .Values.balancer }}
 {{- $port := dict "name" "clients" "port" 8080 }}
-# Lists the live proxies that have reached a master since their start. HAProxy prefers those that still do.
-{{ include "batonmq.service" (list (set $proxies "name" "proxies") (dict "clusterIP" "None" "publishNotReadyAddresses" false) $port) }}
+# Lists unready proxies too. HAProxy prefers the ready ones, and needs the others while there is none.
+{{ include "batonmq.service" (list (set $proxies "name" "proxies") (dict "clusterIP" "None" "publishNotReadyAddresses" true) $port) }}
 ---
 # The same proxies behind an address that never changes, for when the DNS is out of date.
-{{ include "batonmq.service" (list (set $proxies "name" "any-proxy") dict $port) }}
+{{ include "batonmq.service" (list (set $proxies "name" "any-proxy") (dict "publishNotReadyAddresses" true) $port) }}
 ---
 apiVersion: v1
 kind: ConfigMap

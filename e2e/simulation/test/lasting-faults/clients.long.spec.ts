@@ -37,14 +37,15 @@ it('the proxy stays ready through a failover and an outage of all name servers',
 });
 
 it.each([
-  ['a slave', 3, 22_000],
-  // A master that is cut off answers until it leaves the routes, after 15 s.
-  ['the master', 1, 38_000],
-])('the proxy is unready while it is cut off together with %s', async (_, machine, limitMs) => {
+  [['broker-3', 'namesrv-3', 'controller-3'], 22_000],
+  // A master notices after 10 s that it is cut off.
+  [['broker-1', 'namesrv-1', 'controller-1'], 32_000],
+  [['broker-1'], 32_000],
+])('the proxy is unready while it is cut off together with %j', async (neighbors, limitMs) => {
   allowErrorLogs(/moved a segment past the log end/);
   const site = await ThreeMachines.start();
-  const others = [1, 2, 3].filter((one) => one !== machine);
-  site.cluster.partition([...site.serversOn(machine), 'proxy'], site.serversOn(...others));
+  const others = site.serversOn(1, 2, 3).filter((name) => !neighbors.includes(name));
+  site.cluster.partition([...neighbors, 'proxy'], others);
   await site.until('the proxy is unready', limitMs, () => site.unreadyReasons.length > 0);
 
   site.cluster.heal();

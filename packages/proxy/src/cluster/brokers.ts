@@ -1,8 +1,14 @@
 import { MasterCaller, MasterTable, type NameServers } from '@batonmq/cluster-client';
 import { codeOf, type Host } from '@batonmq/host';
-import type { RequestCatalog } from '@batonmq/protocol';
+import { standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import { ForwardingHeader, releasePopped } from '@batonmq/protocol/internals';
-import type { Credentials, OutgoingRequest, RemotingClient, RemotingCommand } from '@batonmq/remoting';
+import {
+  ResponseCode,
+  type Credentials,
+  type OutgoingRequest,
+  type RemotingClient,
+  type RemotingCommand,
+} from '@batonmq/remoting';
 import { REQUEST_BYTES, RequestSigner, clientMemoryOf } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
 import { userOf } from '../call';
@@ -17,8 +23,8 @@ const noMaster = (brokerName: string): StatusError =>
 
 /** Sends requests to the current master of a replica group, with the credentials and deadline of a client's call. */
 export class Brokers extends MasterTable {
-  /** When any master last responded to `invoke`, with whatever code. Monotonic ms. */
-  lastAnswerMs = -Infinity;
+  /** When any master last acknowledged a send. Monotonic ms. */
+  lastStoredMs = -Infinity;
   private readonly caller: MasterCaller;
   private readonly signer: RequestSigner;
   private readonly masterlessSinceMs = new Map<string, number>();
@@ -28,7 +34,7 @@ export class Brokers extends MasterTable {
     private readonly client: RemotingClient,
     nameServers: NameServers,
     private readonly own?: Credentials,
-    catalog?: RequestCatalog,
+    private readonly catalog: RequestCatalog = standardRequests,
   ) {
     super(host.log, nameServers);
     this.signer = new RequestSigner(host.checksums);
@@ -75,8 +81,9 @@ export class Brokers extends MasterTable {
         isAbandoned: () => context.isAbandoned?.() === true,
         onLateResponse: (sent, late) => this.release(brokerName, sent, late, context),
       });
-      // A master that is cut off still answers its long polls after it has left the routes.
-      if (this.hasMaster(brokerName)) this.lastAnswerMs = this.host.clock.monotonicMs();
+      if (response.code === ResponseCode.SUCCESS && this.catalog.get(request.code)?.kind === 'send') {
+        this.lastStoredMs = this.host.clock.monotonicMs();
+      }
       return response;
     } catch (error) {
       throw codeOf(error) === 'NO_ROUTE' ? noMaster(brokerName) : error;

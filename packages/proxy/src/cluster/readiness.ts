@@ -1,12 +1,26 @@
 import { Scope, textOf, type Host } from '@batonmq/host';
-import { NO_OP_REQUEST } from '@batonmq/remoting/internals';
+import { Requests } from '@batonmq/protocol';
+import { ResponseCode } from '@batonmq/remoting';
+import { StatusError } from '../errors';
 import type { Brokers } from './brokers';
 
 /** Longer than an ordinary failover takes, also if a new controller leader must first wait for the brokers. */
 const MAX_SILENCE_MS = 20_000;
-/** Short, so that proxies which lose their last master together become unready together. Balancers rely on that. */
+/**
+ * From then on the reason begins with "cut off", at which our HAProxy files move the clients to a ready proxy. In the
+ * 5 s before, the other proxies that have lost the same masters become unready too, so no client is moved in vain.
+ */
+const CUT_OFF_MS = 25_000;
 const ASK_INTERVAL_MS = 1000;
 const REQUEST_TIMEOUT_MS = 3000;
+/**
+ * Unlocks no queue. Like a send, it needs a master that serves: a former master forwards it, and one that is cut off
+ * rejects it although it still serves reads.
+ */
+const QUESTION = Requests.UnlockBatchMq.request(
+  {},
+  { consumerGroup: 'TOOLS_CONSUMER', clientId: 'readiness', mqSet: [] },
+);
 
 /**
  * Decides whether a balancer should use this proxy. It is ready while any master has answered it in the last 20 s.
@@ -18,12 +32,13 @@ export class Readiness {
   private isAsking = false;
   /** The group that answered last. It is asked first, so that an idle proxy does not connect to every master. */
   private lastGroup: string | undefined;
+  private lastAnswerMs = -Infinity;
   private lastFailure = 'none has been asked yet';
 
   /** @param onlyCluster the cluster to which the proxy is limited, if any; only for the reason */
   constructor(
     private readonly host: Pick<Host, 'clock' | 'timers' | 'log'>,
-    private readonly brokers: Pick<Brokers, 'names' | 'refresh' | 'invoke' | 'lastAnswerMs'>,
+    private readonly brokers: Pick<Brokers, 'names' | 'refresh' | 'invoke' | 'lastStoredMs'>,
     private readonly onlyCluster?: string,
   ) {
     this.scope = new Scope(host, 'watching the masters');
@@ -41,9 +56,9 @@ export class Readiness {
     }
     const silentMs = this.silentMs();
     if (silentMs < MAX_SILENCE_MS) return undefined;
-    // The HAProxy files look for the words "no master".
     const period = silentMs === Infinity ? 'yet' : `for ${Math.round(silentMs / 1000)} s`;
-    return `no master has answered ${period}: ${this.lastFailure}`;
+    const reason = `no master has answered ${period}: ${this.lastFailure}`;
+    return silentMs < CUT_OFF_MS ? reason : `cut off: ${reason}`;
   }
 
   stop(): void {
@@ -77,7 +92,10 @@ export class Readiness {
   private async askMasterOf(brokerName: string): Promise<string> {
     const deadlineMs = this.host.clock.monotonicMs() + REQUEST_TIMEOUT_MS;
     try {
-      await this.brokers.invoke(brokerName, NO_OP_REQUEST, { deadlineMs, mayRetry: () => false });
+      const { code, remark } = await this.brokers.invoke(brokerName, QUESTION, { deadlineMs, mayRetry: () => false });
+      if (code === ResponseCode.SERVICE_NOT_AVAILABLE)
+        throw new StatusError('HA_NOT_AVAILABLE', `${brokerName}: ${remark}`);
+      this.lastAnswerMs = this.host.clock.monotonicMs();
       return brokerName;
     } catch (error) {
       this.lastFailure = textOf(error);
@@ -86,6 +104,6 @@ export class Readiness {
   }
 
   private silentMs(): number {
-    return this.host.clock.monotonicMs() - this.brokers.lastAnswerMs;
+    return this.host.clock.monotonicMs() - Math.max(this.lastAnswerMs, this.brokers.lastStoredMs);
   }
 }

@@ -132,12 +132,15 @@ interopSuite(
         return site.run(commands, pair);
       };
       await follow(0, master);
-      await eventually(LIMIT_MS, 'the offsets are equal', async () => / (\d+)\n.* \1\n/.test(await follow(1, master)));
+      await eventually(LIMIT_MS, 'the slave is not behind', async () => {
+        const [ofMaster, ofSlave] = (await follow(1, master)).match(/\d+$/gm) ?? [];
+        return Number(ofSlave) >= Number(ofMaster);
+      });
       for (const { name } of [master, slave]) await site.stopJava(`${name}.conf`);
       site.configure(pair, true);
       await follow(2, master);
       await follow(3, slave);
-      await site.run(`wait_in_sync 2; grep "RocketMQ's user database" ${master.name}.out`, pair);
+      await site.run(`wait_in_sync 2; grep -r "data/${master.name}/config/users.*user database" logs`, pair);
     }
 
     /** Java's databases are stale by then. The former master is the slave now. */

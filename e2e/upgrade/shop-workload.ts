@@ -6,7 +6,7 @@ import type { JavaInstallation } from './java-installation';
 
 const LIMIT_MS = 30_000;
 
-/** What programs/node/mixed-traffic.mjs and pending-work.mjs use: the message type and consumer groups of each topic. */
+/** What programs/node/mixed-traffic.mjs and pending-work.mjs use: the message type and groups of each topic. */
 export const TOPICS = [
   { topic: 'Orders', type: 'NORMAL', groups: ['billing', 'audit'] },
   { topic: 'Steps', type: 'FIFO', groups: ['ledger'] },

@@ -1,4 +1,4 @@
-// Keeps timers, retries and transactions pending, beside mixed-traffic.mjs and with the same output. A message of `Jobs`
+// Keeps timers, retries and transactions pending, beside mixed-traffic.mjs, with the same output. A message of `Jobs`
 // counts as delivered only at its second attempt. The transactions stay open until the file `commit` exists.
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';

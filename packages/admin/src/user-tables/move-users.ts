@@ -62,8 +62,9 @@ export async function importUsers(
 
   for (const account of users) {
     const names = differences.get(account.username);
-    if (names !== undefined)
+    if (names !== undefined) {
       await write(apis, address, account, present.accounts.get(account.username), new Set(names));
+    }
   }
   for (const username of deleted) await apis.access.deleteUser(address, username);
 

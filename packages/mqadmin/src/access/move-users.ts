@@ -49,8 +49,9 @@ function readExport(file: string): UserExport {
     }
   }
   const { users, hasPolicies } = content ?? {};
-  if (Array.isArray(users) && users.every(isComplete) && typeof hasPolicies === 'boolean')
+  if (Array.isArray(users) && users.every(isComplete) && typeof hasPolicies === 'boolean') {
     return { users, hasPolicies };
+  }
   throw new ClientError('BAD_OPTION', `${file} is not a complete file of mqadmin exportUsers`);
 }
 

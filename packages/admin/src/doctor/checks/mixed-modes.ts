@@ -20,7 +20,9 @@ export const mixedModes: Check = ({ brokers, unlisted, replicaGroups, clusters, 
     // A name server lists one master of a name, so an elected one may be known only to the controllers.
     const group = (clusters?.get(name) ?? cluster) === cluster ? replicaGroups?.get(name) : undefined;
     const members = (group?.inSync ?? []).filter(({ alive }) => alive).map(({ brokerAddress }) => brokerAddress);
-    const controlled = [...new Set([...addressesOf(others.filter(isMember)), ...members])];
+    const controlled = [...new Set([...addressesOf(others.filter(isMember)), ...members])].filter(
+      (address) => !classic.includes(address),
+    );
     if (controlled.length === 0) return [];
     const values = { name, classic: shortList(classic), controlled: shortList(controlled) };
     const explains = [...classic, ...controlled].map((address) => `membership of ${address}`);

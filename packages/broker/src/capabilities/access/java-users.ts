@@ -24,7 +24,7 @@ export class JavaUsers {
     private readonly table: UserTable,
   ) {}
 
-  /** A failure changes nothing. It is reported instead of thrown, because the messages must be replicated regardless. */
+  /** A failure changes nothing. It is reported instead of thrown, because messages must be replicated regardless. */
   async poll(session: SyncSession, logEnd: number): Promise<void> {
     try {
       await this.copy(session, logEnd);

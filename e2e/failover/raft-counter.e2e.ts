@@ -17,7 +17,7 @@ function run(...args: readonly string[]): Promise<{ readonly code: number; reado
 
 describe('a counter on three processes of @batonmq/raft', () => {
   it('has a checker that detects invalid histories', async () => {
-    const { code, stdout } = await run('--test', join(programs, 'history.test.mjs'));
+    const { code, stdout } = await run('--test', '--test-reporter=tap', join(programs, 'history.test.mjs'));
     expect(stdout).toMatch(/# pass 8/);
     expect(code).toBe(0);
   });

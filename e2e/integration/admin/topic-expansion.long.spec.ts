@@ -81,6 +81,14 @@ it('completes a topic whose creation was not acknowledged', async () => {
   expect(await run(admin.topics.config(a, topic))).toMatchObject(SETTINGS);
 });
 
+it('completes a topic that an interrupted change has left closed', async () => {
+  const { admin, run, a, expand, offsetsAt } = await start();
+  await run(admin.topics.save(a, { ...SETTINGS, perm: 4 }));
+  expect(await expand()).toEqual([]);
+  expect(await offsetsAt(A)).toEqual([0, 0]);
+  expect(await run(admin.topics.config(a, topic))).toMatchObject(SETTINGS);
+});
+
 it('says what remains if the group that has the topic is stopped', async () => {
   const { cluster, expand } = await start();
   cluster.kill('broker-b-1');

@@ -30,10 +30,11 @@ export class BrokerAdmin {
 
   /**
    * Lists the matching masters.
+   * @param topic a user who may not list the brokers gets those in this topic's route
    * @throws ClientError NOT_FOUND if none is registered
    */
-  masters(selector: BrokerSelector = {}): Promise<BrokerLocation[]> {
-    return mastersOf(this.rpc, selector);
+  masters(selector: BrokerSelector = {}, topic?: string): Promise<BrokerLocation[]> {
+    return mastersOf(this.rpc, selector, topic);
   }
 
   /** Like `find`, with each broker's state. An unreachable broker does not fail the call. */

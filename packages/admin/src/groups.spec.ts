@@ -6,5 +6,7 @@ it.each([
   ['CID_ONS-HTTP-PROXY', true],
   ['TOOLS_CONSUMER', true],
   ['CID_billing', false],
+  ['DEFAULT_CONSUMER_GROUP', false],
+  ['TOOLS_orders', false],
   ['billing', false],
 ])('isBuiltInGroup(%s) is %s', (group, expected) => expect(isBuiltInGroup(group)).toBe(expected));

@@ -44,11 +44,22 @@ export interface ConsumeProgress {
 /** An online consumer with its running info, or the error from querying it. */
 export type ConsumerState = ClientConnection & ({ readonly info: ConsumerRunningInfo } | { readonly problem: string });
 
-/** Whether brokers create the group for their own use, or for tools. Applications also use the prefix `CID_`. */
+const BUILT_IN_PREFIXES = ['CID_RMQ_SYS_', 'CID_SYS_RMQ_', 'CID_ONSAPI_'];
+const BUILT_IN_GROUPS = new Set([
+  'CID_ONS-HTTP-PROXY',
+  'CID_DefaultHeartBeatSyncerTopic',
+  'TOOLS_CONSUMER',
+  'TOOLS_PRODUCER',
+  'FILTERSRV_CONSUMER',
+  'SELF_TEST_C_GROUP',
+  'SELF_TEST_P_GROUP',
+  'SCHEDULE_CONSUMER',
+  'DEFAULT_CONSUMER',
+]);
+
+/** Whether brokers create the group for their own use, or for tools. Applications use similar names. */
 export const isBuiltInGroup = (group: string): boolean =>
-  /^(CID_(RMQ_SYS_|SYS_RMQ_|ONSAPI_|ONS-HTTP-PROXY$|DefaultHeartBeatSyncerTopic$)|TOOLS_|FILTERSRV_|SELF_TEST_|SCHEDULE_CONSUMER|DEFAULT_CONSUMER)/.test(
-    group,
-  );
+  BUILT_IN_GROUPS.has(group) || BUILT_IN_PREFIXES.some((prefix) => group.startsWith(prefix));
 
 const merged = (responses: readonly ConsumeProgress[]): ConsumeProgress => ({
   queues: responses.flatMap(({ queues }) => queues),

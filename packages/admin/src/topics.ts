@@ -197,7 +197,7 @@ export class TopicAdmin {
    * @throws BatonError PARTLY_DONE if only some servers have deleted it
    */
   async delete(topic: string, selector: BrokerSelector): Promise<string[]> {
-    const locations = await mastersOf(this.rpc, selector);
+    const locations = await mastersOf(this.rpc, selector, topic);
     const masters = locations.map(({ address }) => address);
     const clusters = new Set(await Promise.all(locations.map((location) => this.clusterOf(location))));
     const request = Requests.DeleteTopicInBroker.request({ topic });

@@ -12,3 +12,4 @@ export type { AuthKeys } from './settings';
 export { lmqNamesOf } from './lmq-names';
 export { Audit } from './audit';
 export { nodeSigner } from './node-signer';
+export { checkListedAccount } from './check-listed-account';

@@ -63,6 +63,12 @@ describe('mqadmin and the client with access control', () => {
           writeFileSync(file, text);
           expect((await move('importUsers')).error).toContain('is not a complete file');
         }
+        const policies = [{ entries: [{ resource: 'Topic:*_log', actions: ['Sub'], decision: 'Allow' }] }];
+        writeFileSync(
+          file,
+          JSON.stringify({ users: [{ username: 'audit', password: 'p', policies }], hasPolicies: true }),
+        );
+        expect((await move('importUsers', '--dry-run')).error).toContain('the user audit is invalid');
         await run('createUser', '-b', master, '-u', 'kept', '-p', 'sesame');
         expect((await move('exportUsers')).code).toBe(0);
         expect(statSync(file).mode & 0o777).toBe(0o600);

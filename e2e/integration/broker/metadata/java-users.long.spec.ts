@@ -24,8 +24,8 @@ const allowing = (resource: string) => [{ entries: [{ resource, actions: ['Pub']
 const listing = (json: unknown) => ({ code: 0, body: writeJson(json) });
 
 /** A Java master with the users `shop` and `temp`, and a BatonMQ slave. */
-async function mixedGroup(prepare: (disguise: JavaDisguise) => void = () => {}) {
-  const cluster = new SimulatedCluster({ seed: 1, brokers: 2, controllers: 1, brokerProperties: ACCESS });
+async function mixedGroup(prepare: (disguise: JavaDisguise) => void = () => {}, brokers = 2) {
+  const cluster = new SimulatedCluster({ seed: 1, brokers, controllers: 1, brokerProperties: ACCESS });
   const [java, ours] = cluster.brokers as [Node, Node];
   const disguise = new JavaDisguise(java);
   const policies = allowing('Topic:A');
@@ -152,6 +152,34 @@ it("keeps our master's changes under a stale Java master, and refuses to lose th
   await cluster.world.run(POLL_MS);
   expect(await group.ourUsers()).toEqual(changed);
   expect([await group.findings(), await group.risks(java), await group.risks(ours)]).toEqual([[], [], []]);
+});
+
+it('refuses to stop the Java slave of a master that has never got its users', async () => {
+  const group = await mixedGroup(({ responses }) => responses.set(AUTH_LIST_ACL, FAILED));
+  await group.failOver(group.java);
+  group.disguise.responses.clear();
+  expect(await group.risks(group.java)).toEqual(refusal(/shop, temp/));
+});
+
+it('refuses to stop the only one of our slaves that knows of a change', async () => {
+  const group = await mixedGroup(undefined, 3);
+  const { cluster, java, ours, admin, wait } = group;
+  const absent = cluster.brokers[2] as Node;
+  const untilMembers = (count: number) =>
+    cluster.until(`${count} members`, 60_000, () => cluster.groupState()?.syncStateSet.length === count);
+  absent.kill();
+  await untilMembers(2);
+  java.kill();
+  await cluster.until('ours leads', 30_000, () => cluster.master === ours);
+  await wait(admin.access.deleteUser(ours.address, 'temp'));
+  java.start();
+  await untilMembers(2);
+  await cluster.world.run(POLL_MS);
+
+  await group.failOver(ours);
+  expect(await group.risks(ours)).toEqual(refusal(/temp/));
+  expect(await group.risks(java)).toEqual(refusal(/temp/));
+  expect(await group.risks(absent)).toEqual([]);
 });
 
 it.each([

@@ -63,7 +63,7 @@ export class TopicExpansion {
         prepared.map(({ wanted, perm, groups }) => (groups.length > 0 ? { ...wanted, perm: perm & ~WRITE } : wanted)),
       );
     } finally {
-      // Topics may exist even after a failure, and a repetition of the change would leave them as they are.
+      // Topics may exist even after a failure, and must not stay closed.
       await mapLimited(expanding, ({ to, groups, perm }) => this.complete(to, groups, perm));
     }
   }
@@ -103,12 +103,12 @@ export class TopicExpansion {
     return groups.flat();
   }
 
-  /** The topic's groups in the rest of the cluster; none if the master has the topic already. */
+  /** The topic's groups in the rest of the cluster; none if the master uses the topic already. */
   private async newReaders(master: BrokerLocation, to: Destination): Promise<readonly Reader[]> {
     const { admin, rpc } = this;
-    const { topic, address } = to;
+    const { topic } = to;
     // Retry topics are read from their start anyway.
-    if (topic.startsWith(RETRY_PREFIX) || (await admin.topics.findConfig(address, topic)) !== undefined) return [];
+    if (topic.startsWith(RETRY_PREFIX) || (await this.isInUse(to))) return [];
     const { cluster, holders } = await this.holdersOf(master, topic);
     if (cluster === undefined) return [];
     const stopped = await once(this.stopped, cluster, async () => (await coverageOf(rpc, cluster)).missed);
@@ -122,6 +122,15 @@ export class TopicExpansion {
     for (const error of found.failures) this.remaining.push(remainingStep.unknownGroups(to, error));
     for (const [group, error] of found.unreadable) this.remaining.push(remainingStep.group(to, group, error));
     return found.readers;
+  }
+
+  /** A topic that is closed to producers and has never had a message may be left from an interrupted change. */
+  private async isInUse({ address, topic }: Destination): Promise<boolean> {
+    const config = await this.admin.topics.findConfig(address, topic);
+    if (config === undefined) return false;
+    if ((config.perm & WRITE) !== 0) return true;
+    const { queues } = await this.admin.topics.statusAt(address, topic);
+    return queues.some(({ maxOffset }) => maxOffset > 0);
   }
 
   /** The brokers of the master's cluster that have the topic. The cluster may stay unknown only if no broker has it. */
@@ -155,6 +164,7 @@ export class TopicExpansion {
         startOffsets(this.rpc, to.address, group, config).catch((error: unknown) => unstarted.set(group, error)),
       );
       await topics.save(to.address, { ...config, attributes: undefined, perm });
+      if ((perm & WRITE) === 0) this.warnings.push(remainingStep.open(to, READ_WRITE, `its permission is ${perm}`));
       for (const [group, error] of unstarted) this.remaining.push(remainingStep.offsets(to, group, error));
     } catch (error) {
       for (const group of groups) this.remaining.push(remainingStep.offsets(to, group, error));

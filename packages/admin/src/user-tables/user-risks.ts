@@ -2,8 +2,15 @@ import { textOf } from '@batonmq/host';
 import { finding, type Finding } from '../doctor/finding';
 import { isDenied } from '../errors';
 import type { StopRisk } from '../stop-risks';
-import { compareReplicaUsers } from './compare-replica-users';
-import { describeBroker, isJava, type DescribedBroker, type UserApis } from './read-user-table';
+import { compareReplicaUsers, usesUsers } from './compare-replica-users';
+import {
+  describeBroker,
+  differencesOf,
+  isJava,
+  readUserTable,
+  type DescribedBroker,
+  type UserApis,
+} from './read-user-table';
 
 /** The running replicas of a group, other than the one to stop. */
 interface Remaining {
@@ -38,19 +45,38 @@ async function ofMaster(apis: UserApis, master: DescribedBroker, { name, slaves 
   return (await Promise.all(slaves.map(check))).flat();
 }
 
-/**
- * The last BatonMQ broker of a group may have the only copy of the changes that were made while it was master. A slave
- * that cannot copy may stop, because correcting its configuration needs a restart.
- */
+/** A slave may stop although it differs from its master, unless it has the only copy of something. */
 async function ofSlave(
   apis: UserApis,
   slave: DescribedBroker,
   masterAddress: string,
   { name, slaves }: Remaining,
 ): Promise<Finding[]> {
-  const hasCopiedFromJava = slave.status.get('userCopyProblem') === '';
-  if (!hasCopiedFromJava) return [];
-  const others = await Promise.all(slaves.map((address) => describeBroker(apis, address)));
-  if (!others.every(isJava)) return [];
-  return compareReplicaUsers(apis, name, await describeBroker(apis, masterAddress), slave);
+  // A BatonMQ slave that cannot copy may stop, because correcting its configuration needs a restart.
+  const hasOwnTable = isJava(slave) ? usesUsers(slave.config) : slave.status.get('userCopyProblem') === '';
+  if (!hasOwnTable) return [];
+  const master = await describeBroker(apis, masterAddress);
+  if (isJava(slave) && !(await hasNeverCopied(apis, master, slave))) return [];
+
+  const findings = await compareReplicaUsers(apis, name, master, slave);
+  return findings.length === 0 || (await hasTwin(apis, slave, slaves)) ? [] : findings;
+}
+
+/** A Java slave's surplus users are normally deleted ones. That does not explain a master that has none of them. */
+async function hasNeverCopied(apis: UserApis, master: DescribedBroker, slave: DescribedBroker): Promise<boolean> {
+  if (isJava(master)) return false;
+  const [ofOurs, ofJava] = await Promise.all([readUserTable(apis, master), readUserTable(apis, slave)]);
+  // The initial users are Super users, which each broker creates by itself.
+  const ordinary = [...(ofJava?.accounts.values() ?? [])].filter(({ userType }) => userType?.toLowerCase() !== 'super');
+  return ordinary.length > 0 && !ordinary.some(({ username }) => ofOurs?.accounts.has(username));
+}
+
+/** Whether another slave has the same users. One that was down while a BatonMQ master changed them does not. */
+async function hasTwin(apis: UserApis, slave: DescribedBroker, others: readonly string[]): Promise<boolean> {
+  const own = await readUserTable(apis, slave);
+  for (const address of others) {
+    const other = await readUserTable(apis, await describeBroker(apis, address));
+    if (own?.hasPasswords === true && other !== undefined && differencesOf(own, other).size === 0) return true;
+  }
+  return false;
 }

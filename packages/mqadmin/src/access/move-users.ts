@@ -1,6 +1,7 @@
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { ClientError } from '@batonmq/admin';
 import { exportUsers as readUsers, importUsers as writeUsers, type UserExport } from '@batonmq/admin/internals';
+import { checkListedAccount } from '@batonmq/auth/internals';
 import { requiredText } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { done } from '../output/view';
@@ -18,6 +19,8 @@ export const exportUsers = subcommand({
   flags,
   async run({ admin }, { address, file }) {
     const content = await readUsers(admin, address);
+    // The import follows the stop of the old brokers, so an error there would be an outage.
+    for (const user of content.users) checkListedAccount(user);
     // An existing file would keep its permissions.
     if (statSync(file, { throwIfNoEntry: false })?.isFile()) chmodSync(file, OWNER_ONLY);
     writeFileSync(file, `${JSON.stringify(content, undefined, 2)}\n`, { mode: OWNER_ONLY });
@@ -50,6 +53,7 @@ function readExport(file: string): UserExport {
   }
   const { users, hasPolicies } = content ?? {};
   if (Array.isArray(users) && users.every(isComplete) && typeof hasPolicies === 'boolean') {
+    for (const user of users) checkListedAccount(user);
     return { users, hasPolicies };
   }
   throw new ClientError('BAD_OPTION', `${file} is not a complete file of mqadmin exportUsers`);

@@ -137,7 +137,7 @@ export const deleteTopic = clusterChange({
     clusterName: requiredText('-c, --clusterName <name>', 'the cluster to delete it from'),
   },
   async run({ admin, confirmAction }, { topic, clusterName }) {
-    const masters = await admin.brokers.masters({ cluster: clusterName });
+    const masters = await admin.brokers.masters({ cluster: clusterName }, topic);
     const there = await mayHave(masters, (address) => admin.topics.findConfig(address, topic));
     if (there.length === 0 && !(await admin.topics.isRouted(topic, clusterName))) {
       throw new ClientError('NOT_FOUND', `no broker of ${clusterName} has the topic ${topic}`);
@@ -165,7 +165,7 @@ export const updateTopicPerm = clusterChange({
     ...brokerOrCluster,
   },
   async run({ admin }, { topic, perm, ...where }) {
-    const masters = await admin.brokers.masters(brokerSelectorOf(where));
+    const masters = await admin.brokers.masters(brokerSelectorOf(where), topic);
     const there = await mayHave(masters, (address) => admin.topics.findConfig(address, topic));
     if (there.length === 0) throw new ClientError('NOT_FOUND', `none of these brokers has the topic ${topic}`);
     const lines = await changeEach(there, async ({ address }) => {

@@ -1,5 +1,5 @@
 import { AuthError } from '@batonmq/auth';
-import { readAccount } from '@batonmq/auth/internals';
+import { checkListedAccount } from '@batonmq/auth/internals';
 import { parseProperties } from '@batonmq/config';
 import { textOf } from '@batonmq/host';
 import type { Steps } from '@batonmq/host/internals';
@@ -60,7 +60,7 @@ export class JavaUsers {
     const usernames = new Set([...this.table.trackedNames(), ...listed.keys()]);
     for (const [index, username] of [...usernames].entries()) {
       const account = listed.get(username);
-      if (account !== undefined) validate(account);
+      if (account !== undefined) checkListedAccount(account);
       const before = this.table.tracked(username);
       const after = afterListing(before, { broker, hasPolicies, entries: entriesOf(account) }, hash);
       if (contentOf(after) !== contentOf(before)) changed.set(username, after);
@@ -74,13 +74,4 @@ const contentOf = ({ entries, origins }: TrackedAccount): string => JSON.stringi
 
 async function read<T extends RequestType>(session: SyncSession, type: T): Promise<Reply<T>['body']> {
   return decodeReply(type, await session.fetch(type.code)).body;
-}
-
-/** Java accepts some rules that BatonMQ rejects. Leaving one out could grant what it was meant to deny. */
-function validate(account: ListedAccount): void {
-  try {
-    readAccount({ ...account, policies: account.policies.filter(({ entries }) => entries.length > 0) });
-  } catch (cause) {
-    throw new AuthError('BAD_USER', `the master's user ${account.username} is invalid: ${textOf(cause)}`, { cause });
-  }
 }

@@ -96,11 +96,10 @@ async function visibleBrokers(
     return locationsOf(await clusterInfo(rpc));
   } catch (error) {
     if (!isDenied(error)) throw error;
-    for (const name of [topic, selector.cluster, DEFAULT_TOPIC].filter((one) => one !== undefined)) {
-      const routed = await routedBrokers(rpc, name).catch(() => []);
-      if (routed.length > 0) return routed;
-    }
-    if (selector.address !== undefined) return [];
+    const names = [topic, selector.cluster, DEFAULT_TOPIC].filter((one) => one !== undefined);
+    const routes = await Promise.all(names.map((name) => routedBrokers(rpc, name).catch(() => [])));
+    const routed = new Map(routes.flat().map((one) => [one.address, one]));
+    if (routed.size > 0 || selector.address !== undefined) return [...routed.values()];
     throw error;
   }
 }

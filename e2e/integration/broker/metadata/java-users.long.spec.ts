@@ -136,9 +136,11 @@ it("keeps our master's changes under a stale Java master, and refuses to lose th
   await wait(admin.access.updateUser(ours.address, { username: 'shop', password: 'new' }));
   await wait(admin.access.createAcl(ours.address, { subject: 'User:shop', policies: allowing('Topic:B') }));
   await wait(admin.access.deleteAcl(ours.address, 'User:shop', 'Topic:A'));
+  expect(await group.risks(java)).toEqual([]);
   await wait(admin.access.deleteUser(ours.address, 'temp'));
   expect(await group.risks(ours)).toEqual(refusal(/added, shop, temp.*exportUsers.*importUsers/));
-  expect(await group.risks(java)).toEqual([]);
+  // A tool cannot tell a deleted user from one that was never copied.
+  expect(await group.risks(java)).toEqual(refusal(/temp.*importUsers/));
 
   await group.failOver(ours);
   expect(await group.ourUsers()).toEqual(changed);
@@ -154,10 +156,12 @@ it("keeps our master's changes under a stale Java master, and refuses to lose th
   expect([await group.findings(), await group.risks(java), await group.risks(ours)]).toEqual([[], [], []]);
 });
 
-it('refuses to stop the Java slave of a master that has never got its users', async () => {
+it('refuses to stop the Java slave of a master that has never got its users, unless it cannot list them', async () => {
   const group = await mixedGroup(({ responses }) => responses.set(AUTH_LIST_ACL, FAILED));
   await group.failOver(group.java);
+  expect(await group.risks(group.java)).toEqual([]);
   group.disguise.responses.clear();
+  await group.wait(group.admin.access.createUser(group.ours.address, { username: 'shop', password: 'old' }));
   expect(await group.risks(group.java)).toEqual(refusal(/shop, temp/));
 });
 

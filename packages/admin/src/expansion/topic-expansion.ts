@@ -55,7 +55,8 @@ export class TopicExpansion {
     const { address } = master;
     const prepared = await mapLimited(topics, async (wanted) => {
       const to = { topic: wanted.topicName, address };
-      return { to, wanted, perm: wanted.perm ?? READ_WRITE, groups: await this.prepare(master, to) };
+      const perm = wanted.perm ?? READ_WRITE;
+      return { to, wanted, perm, groups: await this.prepare(master, to, perm) };
     });
     const expanding = prepared.filter(({ groups }) => groups.length > 0);
     try {
@@ -83,8 +84,8 @@ export class TopicExpansion {
   }
 
   /** Step 1. @returns the groups that need start offsets */
-  private async prepare(master: BrokerLocation, to: Destination): Promise<string[]> {
-    const readers = await this.newReaders(master, to).catch((error: unknown) => {
+  private async prepare(master: BrokerLocation, to: Destination, perm: number): Promise<string[]> {
+    const readers = await this.newReaders(master, to, perm).catch((error: unknown) => {
       // Nothing has changed yet, so after any other failure the change can simply be repeated.
       if (!isDenied(error)) throw error;
       this.warnings.push(remainingStep.unknownGroups(to, error));
@@ -104,11 +105,14 @@ export class TopicExpansion {
   }
 
   /** The topic's groups in the rest of the cluster; none if the master uses the topic already. */
-  private async newReaders(master: BrokerLocation, to: Destination): Promise<readonly Reader[]> {
+  private async newReaders(master: BrokerLocation, to: Destination, perm: number): Promise<readonly Reader[]> {
     const { admin, rpc } = this;
-    const { topic } = to;
+    const { topic, address } = to;
     // Retry topics are read from their start anyway.
-    if (topic.startsWith(RETRY_PREFIX) || (await this.isInUse(to))) return [];
+    if (topic.startsWith(RETRY_PREFIX)) return [];
+    const existing = await admin.topics.findConfig(address, topic);
+    if (existing !== undefined && (await this.isInUse(to, existing))) return [];
+
     const { cluster, holders } = await this.holdersOf(master, topic);
     if (cluster === undefined) return [];
     const stopped = await once(this.stopped, cluster, async () => (await coverageOf(rpc, cluster)).missed);
@@ -120,14 +124,19 @@ export class TopicExpansion {
       readersOf(admin, this.findGroup, topic, holders),
     );
     for (const error of found.failures) this.remaining.push(remainingStep.unknownGroups(to, error));
-    for (const [group, error] of found.unreadable) this.remaining.push(remainingStep.group(to, group, error));
-    return found.readers;
+
+    const started = existing === undefined ? [] : await admin.topics.groupsAt(address, topic);
+    const unreadable = [...found.unreadable].filter(([group]) => !started.includes(group));
+    for (const [group, error] of unreadable) this.remaining.push(remainingStep.group(to, group, error));
+    const readers = found.readers.filter(({ config }) => !started.includes(config.groupName));
+    if (existing !== undefined && readers.length > 0 && (perm & WRITE) === 0) {
+      this.warnings.push(remainingStep.open(to, READ_WRITE, 'if an earlier change was interrupted'));
+    }
+    return readers;
   }
 
   /** A topic that is closed to producers and has never had a message may be left from an interrupted change. */
-  private async isInUse({ address, topic }: Destination): Promise<boolean> {
-    const config = await this.admin.topics.findConfig(address, topic);
-    if (config === undefined) return false;
+  private async isInUse({ address, topic }: Destination, config: TopicConfig): Promise<boolean> {
     if ((config.perm & WRITE) !== 0) return true;
     const { queues } = await this.admin.topics.statusAt(address, topic);
     return queues.some(({ maxOffset }) => maxOffset > 0);
@@ -164,7 +173,6 @@ export class TopicExpansion {
         startOffsets(this.rpc, to.address, group, config).catch((error: unknown) => unstarted.set(group, error)),
       );
       await topics.save(to.address, { ...config, attributes: undefined, perm });
-      if ((perm & WRITE) === 0) this.warnings.push(remainingStep.open(to, READ_WRITE, `its permission is ${perm}`));
       for (const [group, error] of unstarted) this.remaining.push(remainingStep.offsets(to, group, error));
     } catch (error) {
       for (const group of groups) this.remaining.push(remainingStep.offsets(to, group, error));

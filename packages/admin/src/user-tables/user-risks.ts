@@ -56,19 +56,22 @@ async function ofSlave(
   const hasOwnTable = isJava(slave) ? usesUsers(slave.config) : slave.status.get('userCopyProblem') === '';
   if (!hasOwnTable) return [];
   const master = await describeBroker(apis, masterAddress);
-  if (isJava(slave) && !(await hasNeverCopied(apis, master, slave))) return [];
+  if (isJava(slave) && !(await hasFurtherUsers(apis, master, slave))) return [];
 
   const findings = await compareReplicaUsers(apis, name, master, slave);
   return findings.length === 0 || (await hasTwin(apis, slave, slaves)) ? [] : findings;
 }
 
-/** A Java slave's surplus users are normally deleted ones. That does not explain a master that has none of them. */
-async function hasNeverCopied(apis: UserApis, master: DescribedBroker, slave: DescribedBroker): Promise<boolean> {
+/**
+ * Whether a Java slave has users that its BatonMQ master lacks. They may have been deleted at the master, but they may
+ * also never have been copied. A slave that cannot list its users may stop, because it may need that restart.
+ */
+async function hasFurtherUsers(apis: UserApis, master: DescribedBroker, slave: DescribedBroker): Promise<boolean> {
   if (isJava(master)) return false;
-  const [ofOurs, ofJava] = await Promise.all([readUserTable(apis, master), readUserTable(apis, slave)]);
-  // The initial users are Super users, which each broker creates by itself.
-  const ordinary = [...(ofJava?.accounts.values() ?? [])].filter(({ userType }) => userType?.toLowerCase() !== 'super');
-  return ordinary.length > 0 && !ordinary.some(({ username }) => ofOurs?.accounts.has(username));
+  const ofJava = await readUserTable(apis, slave).catch(() => undefined);
+  if (ofJava === undefined) return false;
+  const ofOurs = await readUserTable(apis, master);
+  return [...ofJava.accounts.keys()].some((name) => name !== ofJava.clusterUser && !ofOurs?.accounts.has(name));
 }
 
 /** Whether another slave has the same users. One that was down while a BatonMQ master changed them does not. */

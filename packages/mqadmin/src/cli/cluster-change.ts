@@ -37,7 +37,7 @@ export const clusterChange = <F extends Flags>(command: ClusterChange<F>): Subco
       const view = await command.run(context, options, missed);
       if (problem !== undefined) {
         context.printNote(
-          `warning: a stopped replica group may have been missed, because the controllers could not be asked: ${problem}`,
+          `warning: a replica group may have been missed, because the controllers could not be asked: ${problem}`,
         );
       }
       return missed.length === 0 ? view : { ...view, failed: true };

@@ -34,7 +34,7 @@ export const updateTopic = clusterChange({
   },
   async run(context, { topic, readQueues, writeQueues, perm, order, unit, unitSub, attributes, ...where }, missed) {
     const { admin } = context;
-    const masters = await admin.brokers.masters(brokerSelectorOf(where));
+    const masters = await admin.brokers.masters(brokerSelectorOf(where), topic);
     const resized = new Map<string, Omit<TopicConfig, 'attributes'>>();
     const expansion = admin.topicExpansion();
     // The order list follows the masters that have changed, even if others fail.

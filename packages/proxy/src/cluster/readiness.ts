@@ -93,8 +93,9 @@ export class Readiness {
     const deadlineMs = this.host.clock.monotonicMs() + REQUEST_TIMEOUT_MS;
     try {
       const { code, remark } = await this.brokers.invoke(brokerName, QUESTION, { deadlineMs, mayRetry: () => false });
-      if (code === ResponseCode.SERVICE_NOT_AVAILABLE)
+      if (code === ResponseCode.SERVICE_NOT_AVAILABLE) {
         throw new StatusError('HA_NOT_AVAILABLE', `${brokerName}: ${remark}`);
+      }
       this.lastAnswerMs = this.host.clock.monotonicMs();
       return brokerName;
     } catch (error) {

@@ -98,7 +98,10 @@ async function visibleBrokers(
     if (!isDenied(error)) throw error;
     const names = [topic, selector.cluster, DEFAULT_TOPIC].filter((one) => one !== undefined);
     const routes = await Promise.all(names.map((name) => routedBrokers(rpc, name).catch(() => [])));
-    const routed = new Map(routes.flat().map((one) => [one.address, one]));
+    // Without a selection, the template topic's route would add other clusters, which do not know this user.
+    const isSelective = selector.cluster !== undefined || selector.address !== undefined;
+    const listed = isSelective ? routes.flat() : (routes.find((route) => route.length > 0) ?? []);
+    const routed = new Map(listed.map((one) => [one.address, one]));
     if (routed.size > 0 || selector.address !== undefined) return [...routed.values()];
     throw error;
   }

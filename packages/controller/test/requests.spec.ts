@@ -124,6 +124,7 @@ describe('16.18 responses by role', () => {
     expect((await cluster.invoke(1005)).extFields).toEqual({
       group: 'g',
       isLeader: 'false',
+      lacksCredentials: 'true',
       peers,
       batonmqRelease: RELEASE,
       batonmqFormatVersion: String(FORMAT_VERSION),

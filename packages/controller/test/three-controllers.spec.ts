@@ -76,6 +76,7 @@ describe('three controllers in one process', () => {
       if (fields['isLeader'] === 'true') expect(historyId).toMatch(/^[0-9a-f]{13}$/);
       expect(fields).toEqual({
         group: 'group1',
+        lacksCredentials: 'true',
         controllerLeaderId: selfId,
         controllerLeaderAddress: `127.0.0.1:${controllers.get(selfId)?.port}`,
         isLeader: String(id === selfId),

@@ -103,12 +103,19 @@ export class PlannedStop {
   }
 
   private async reportUntilReplaced(masterEpoch: number): Promise<void> {
-    const { roles, replicas } = this.deps;
+    const { roles } = this.deps;
     const isOver = (): boolean => this.hasSuccessor || (roles.electedEpoch ?? 0) > masterEpoch;
     const endMs = this.now() + ELECTION_WAIT_MS;
     do {
       await waitUntil(this.host, isOver, REQUEST_INTERVAL_MS);
-    } while (!isOver() && this.now() < endMs && (await replicas.staying())?.length !== 0);
+    } while (!isOver() && this.now() < endMs && (await this.mayBeReplaced()));
+  }
+
+  /** If no controller responds and the slaves have gone too, the whole group is being stopped. */
+  private async mayBeReplaced(): Promise<boolean> {
+    const { roles, replicas } = this.deps;
+    const staying = await replicas.staying();
+    return staying === undefined ? roles.mastership?.set.hasConnectedSlave !== false : staying.length > 0;
   }
 
   /** A broker tells its HA address only once its election is final. */

@@ -1,6 +1,6 @@
 import type { Broker } from '@batonmq/broker';
 import type { PlannedFault } from '../../src';
-import { at, isolate, kill, round, type Script } from '../../src/mutants/script';
+import { at, isolate, kill, repeat, round, type Script } from '../../src/mutants/script';
 import { inBrokers, itDetects, type Mutant } from './it-detects';
 
 const underLoad = (durationMs: number, ...faults: PlannedFault[]): Script => ({
@@ -17,7 +17,9 @@ const masterDiesAhead: Script = {
 /** The slave loses power with unsynced messages and restarts at once. The master dies before it has caught up. */
 const slaveLosesItsTail: Script = {
   settings: ['default-timeouts'],
-  rounds: [
+  // A power loss can happen to keep all that was written, so there are several.
+  rounds: repeat(
+    3,
     // The election waits for the master for 10 s.
     round(
       16_000,
@@ -27,7 +29,7 @@ const slaveLosesItsTail: Script = {
       at(1501, isolate('master', 'brokers')),
       at(1800, kill('master')),
     ),
-  ],
+  ),
 };
 
 type Replication = NonNullable<Broker['replication']>;

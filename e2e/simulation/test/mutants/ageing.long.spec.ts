@@ -63,16 +63,18 @@ itDetects({
   detectedBy: /the group is complete/,
 });
 
+/** During a slip, new long polls have expired on arrival. So few pops meet any one slip, and there are ten. */
+const SLIPS = Array.from({ length: 10 }, (_, index) =>
+  at(500 * (index + 1), { kind: 'clock', target: 'master', aheadMs: 365 * DAY_MS, ms: 250 }),
+);
+
 itDetects({
   name: 'a pop during a slip of the clock holds the log for a year',
   script: {
     cluster: { brokerProperties: FILE_SIZES },
     settings: ['days', 'retention'],
     workloads: ['pop'],
-    rounds: [
-      round(2500, at(500, { kind: 'clock', target: 'master', aheadMs: 365 * DAY_MS, ms: 1500 })),
-      { ...round(300), skipMs: 3 * DAY_MS },
-    ],
+    rounds: [round(5500, ...SLIPS), { ...round(300), skipMs: 3 * DAY_MS }],
   },
   mutate: () => void jest.spyOn(DistantSlots.prototype, 'begin').mockReturnValue(undefined),
   detectedBy: /^expired files are deleted: .* held by .*timer messages/,

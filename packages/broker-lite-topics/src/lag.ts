@@ -1,6 +1,6 @@
 import type { BrokerCore } from '@batonmq/broker/internals';
 import { textOf } from '@batonmq/host';
-import { TaskScheduler, runToCompletion, type WaitingSteps } from '@batonmq/host/internals';
+import { awaitInSteps, TaskScheduler, runToCompletion, type WaitingSteps } from '@batonmq/host/internals';
 import { liteQueueName } from '@batonmq/message/internals';
 import { committedOf } from './cursors/cursor';
 import type { MasterState } from './delivery/master-state';
@@ -139,7 +139,9 @@ export class LagMeter {
       oldest = oldest.sort((a, b) => a.earliestUnconsumedTimestamp - b.earliestUnconsumedTimestamp).slice(0, topK);
     };
     for (const { name } of store.lmqs.list(prefix)) {
-      const lag = isInBackground ? yield* store.reads.inSteps(() => this.lagIn(group, name)) : this.lagIn(group, name);
+      const lag = isInBackground
+        ? yield* awaitInSteps(store.reads.complete(() => this.lagIn(group, name)))
+        : this.lagIn(group, name);
       if (lag !== undefined) {
         totalLagCount += lag.lagCount;
         largest.push(lag);

@@ -56,6 +56,7 @@ export interface StorageCondition {
 /** A packet for a slave, and what its verification reads beyond it. */
 const NEXT_READ_BYTES = 128 << 10;
 const LOAD_BYTES = 2 << 20;
+const REPLICATION = Symbol('replication');
 
 /** The commit log interface for replication, available as `MessageStore.log`. Offsets are physical, in bytes. */
 export class ReplicaLog {
@@ -166,7 +167,7 @@ export class ReplicaLog {
 
   /** Like `read`, but releasing the result lets the tail cache reuse its memory. For sending the log to slaves. */
   borrow(offset: number, maxBytes: number): BorrowedBytes | undefined {
-    return this.deps.reads.timed(() => this.reads.borrow(offset, maxBytes));
+    return this.deps.reads.blocking(() => this.reads.borrow(offset, maxBytes));
   }
 
   /**
@@ -181,7 +182,7 @@ export class ReplicaLog {
     const next = commitLog.rangeOf(offset, NEXT_READ_BYTES);
     if (next === undefined || reads.loader.has(next.file.path, next.position, next.bytes)) return undefined;
     const ranges = [commitLog.rangeOf(offset, LOAD_BYTES), checksums.rangeOf(offset, LOAD_BYTES)];
-    return reads.loader.load(ranges.filter((range) => range !== undefined));
+    return reads.load(ranges, REPLICATION);
   }
 
   /** Like `load`, for what `heldOffset` reads. Call it again when the promise has resolved. */

@@ -1,4 +1,4 @@
-import { decodeMessages, SYS_FLAG } from '@batonmq/message';
+import { decodeMessages, pair, SYS_FLAG } from '@batonmq/message';
 import { javaHash } from '@batonmq/message/internals';
 import type { MessageStore } from '../src/index';
 import { EdgeWorld, numbered } from './edges/edge-world';
@@ -29,8 +29,10 @@ function change({ disk }: EdgeWorld, path: string, edit: (bytes: Buffer) => unkn
 
 function consume(store: MessageStore, topic: string, tag?: string): string[] {
   const filter = tag === undefined ? undefined : { matchesTags: (code: number) => code === javaHash(tag) };
-  const { chunks } = store.getMessages(topic, 0, 0, 32, 1 << 20, filter);
-  return chunks.flatMap(decodeMessages).map(({ body }) => String(body));
+  const first = store.read(topic, 0, 0, { ...(filter && { filter }) });
+  // A damaged size can make the response seem full.
+  const second = store.read(topic, 0, first.nextBeginOffset, { ...(filter && { filter }) });
+  return [...first.messages, ...second.messages].map(({ body }) => String(body));
 }
 
 it('a flipped bit in a tags code hides no message from a filter', async () => {
@@ -42,6 +44,47 @@ it('a flipped bit in a tags code hides no message from a filter', async () => {
   expect(consume(store, 'T', 'red')).toEqual(ALL);
   expect(consume(store, 'T', 'blue')).toEqual([]);
   await world.leave('stop');
+});
+
+describe.each([
+  { topic: 'T', path: `/store/consumequeue/T/0/${FIRST}`, unitBytes: 20 },
+  { topic: 'B', path: `/store/batchconsumequeue/B/0/${FIRST}`, unitBytes: 46 },
+])('with two tags in the queue of $topic', ({ topic, path, unitBytes }) => {
+  const RED = ALL.filter((_, index) => index % 2 === 1);
+
+  async function withTwoTags(): Promise<EdgeWorld> {
+    const world = new EdgeWorld(OPTIONS);
+    const fixture = await world.open();
+    for (const body of ALL) {
+      await fixture.put(message(topic, 0, body, { properties: pair('TAGS', RED.includes(body) ? 'red' : 'blue') }));
+    }
+    await world.leave('stop');
+    return world;
+  }
+
+  it('the scrubber repairs a code that has turned into the other one', async () => {
+    const world = await withTwoTags();
+    change(world, path, (bytes) => bytes.writeBigInt64BE(BigInt(javaHash('blue')), 5 * unitBytes + 12));
+    const { store } = await world.open();
+    expect(consume(store, topic, 'red')).not.toContain(ALL[5]);
+
+    await store['services'].scrubber.step(1 << 20);
+    expect(consume(store, topic, 'red')).toEqual(RED);
+    expect(store.status().rebuiltUnits).toBe(1);
+    await world.leave('stop');
+  });
+
+  it('a flipped bit in a skipped unit hides no other message', async () => {
+    for (let at = 0; at < unitBytes; at++) {
+      const world = await withTwoTags();
+      change(world, path, (bytes) => {
+        bytes[4 * unitBytes + at]! ^= 2;
+      });
+      const { store } = await world.open();
+      expect({ at, got: consume(store, topic, 'red') }).toEqual({ at, got: RED });
+      await world.leave('stop');
+    }
+  });
 });
 
 it.each([5, 11])('a flipped bit anywhere in batch unit %i changes no message or offset', async (index) => {

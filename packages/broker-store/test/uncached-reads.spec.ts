@@ -14,12 +14,13 @@ const REFUNDS = { matchesTags: (tagsCode: number) => tagsCode === javaHash('refu
 async function coldStore({
   cacheBytes = 8 << 20,
   hasChecksums = true,
+  tagOf = () => 'order',
   ...more
-}: Partial<StoreOptions> & { cacheBytes?: number; hasChecksums?: boolean } = {}) {
+}: Partial<StoreOptions> & { cacheBytes?: number; hasChecksums?: boolean; tagOf?: (index: number) => string } = {}) {
   const world = new World({ seed: 1 });
   const machine = world.machine('broker');
   const host = machine.boot();
-  const run = async <T>(work: Promise<T>): Promise<T> => {
+  const run = async <T>(work: T | Promise<T>): Promise<T> => {
     let isSettled = false;
     void Promise.allSettled([work]).then(() => {
       isSettled = true;
@@ -34,7 +35,7 @@ async function coldStore({
   };
   const first = await open();
   for (let index = 1; index <= COUNT; index++) {
-    first.put(message('Orders', 0, BODY, { properties: pair('TAGS', index === COUNT ? 'refund' : 'order') }));
+    first.put(message('Orders', 0, BODY, { properties: pair('TAGS', index === COUNT ? 'refund' : tagOf(index)) }));
   }
   await run(first.stop());
   if (!hasChecksums) host.files.removeTree('/store/checksums');
@@ -111,7 +112,31 @@ it.each([
   const earlierWaits = logWaits();
   cache.evictAll();
   expect(store.read('Orders', 0, 0, { filter: REFUNDS }).messages).toMatchObject([{ queueOffset: COUNT - 1 }]);
-  expect(logWaits() - earlierWaits).toBe(1);
+  // One record confirms the rejected code.
+  expect(logWaits() - earlierWaits).toBe(2);
+});
+
+it.each([
+  ['consume queue', false],
+  ['batch queue', true],
+])('reads neither records nor checksums for the tags that it skips in a %s', async (_, isBatch) => {
+  const { store, waits } = await coldStore({ isBatchTopic: () => isBatch, mappedFileSizeCommitLog: 32 << 10 });
+  expect(store.read('Orders', 0, 0, { filter: REFUNDS }).messages).toMatchObject([{ queueOffset: COUNT - 1 }]);
+  expect(waits.filter((path) => /commitlog|checksums/.test(path)).length).toBeLessThanOrEqual(4);
+});
+
+it('confirms only 32 tags of a topic in which each message has its own', async () => {
+  const { store, logWaits } = await coldStore({ tagOf: (index) => `order-${index}` });
+  expect(store.read('Orders', 0, 0, { filter: REFUNDS }).messages).toHaveLength(1);
+  expect(logWaits()).toBe(32 + 1);
+});
+
+it('loads no more records than the response takes', async () => {
+  const { store, run } = await coldStore({ accessMessageInMemoryMaxRatio: 0 });
+  const pull = (offset: number, maxCount: number) => () => store.getMessages('Orders', 0, offset, maxCount, 1 << 20);
+  // By default, a response has 64 KiB of old messages.
+  expect(await run(store.reads.complete(pull(0, 32)))).toMatchObject({ count: 3 });
+  expect(() => store.reads.attempt(pull(3, 1))).toThrow(NotCached);
 });
 
 it('makes replication load a backlog again if it was evicted before it was sent', async () => {

@@ -86,8 +86,9 @@ export function runToCompletion<T>(steps: WaitingSteps<T>): T {
 export const yieldToEventLoop = (timers: Pick<Timers, 'endOfTick'>): Promise<void> =>
   new Promise((resolve) => timers.endOfTick(resolve));
 
-/** Waits for a promise within a task, by yielding until it has settled. @throws what it rejects with */
-export function* awaitInSteps<T>(promise: Promise<T>): WaitingSteps<T> {
+/** Like `await`, within a task: yields until a promise has settled, and not for a value. @throws its reason */
+export function* awaitInSteps<T>(promise: T | Promise<T>): WaitingSteps<T> {
+  if (typeof (promise as Promise<T> | undefined)?.then !== 'function') return promise as T;
   let outcome: PromiseSettledResult<T> | undefined;
   const ended = Promise.allSettled([promise]).then(([settled]) => {
     outcome = settled;

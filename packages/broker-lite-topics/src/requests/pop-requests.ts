@@ -167,6 +167,7 @@ export class PopRequests {
     reservation: Reservation,
   ): void {
     const { request, peer } = poll;
+    const { reads } = this.service.core.store;
     const key = attemptId ?? request;
     let isOver = false;
     /** @returns false if it was over already */
@@ -184,7 +185,8 @@ export class PopRequests {
       try {
         const call = isOver || peer.closed ? undefined : poll.call();
         // Validation may have closed the session, and so have ended this request.
-        if (call !== undefined && !isOver && !poll.attempt(call)) return false;
+        const isWanted = call !== undefined && !isOver;
+        if (isWanted && !reads.onBehalfOf(call.session.group.name, () => poll.attempt(call))) return false;
         finish();
       } catch (error) {
         if (error instanceof NotCached) {

@@ -79,7 +79,7 @@ export class Expiry {
         if (!(error instanceof NotCached)) throw error;
         flush();
         yield* awaitDeletions();
-        yield* store.reads.inSteps(() => isDoomed(name));
+        yield* awaitInSteps(store.reads.complete(() => isDoomed(name)));
         return isDoomed(name);
       }
     }

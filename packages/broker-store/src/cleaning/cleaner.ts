@@ -135,8 +135,7 @@ export class Cleaner {
   private async updateUnexpiredStart(expiryMs: number): Promise<void> {
     if (this.isStopped) return;
     try {
-      // This often follows a deletion, when the disk is busy freeing a whole file.
-      this.expiredBelow = (await this.reads.completeInBackground(() => findUnexpiredStart(this.log, expiryMs))) ?? 0;
+      this.expiredBelow = (await findUnexpiredStart(this.log, expiryMs, () => this.isStopped)) ?? 0;
     } catch (error) {
       if (!this.isStopped) this.host.log.warn({ error: textOf(error) }, 'cannot read the age of the commit log files');
     }

@@ -8,18 +8,26 @@ const HEAD_BYTES = 76;
 /**
  * Finds the first log file with a record that was stored after `expiryMs`, or else the last file.
  *
- * Replicas compare the result, so it does not depend on modification times, which are recent for all files that a new
- * replica has copied. A file was completed when the first record of the next one was stored.
+ * Replicas compare the result, so it does not depend on modification times, which differ among them. A
+ * file was completed when the first record of the next one was stored.
  * @returns the offset at which that file begins; undefined for an empty log
- * @throws NotCached; HostError
+ * @throws HostError
  */
-export function findUnexpiredStart(log: CommitLog, expiryMs: number): number | undefined {
-  const { starts } = log.series;
+export async function findUnexpiredStart(
+  log: CommitLog,
+  expiryMs: number,
+  isStopped: () => boolean,
+): Promise<number | undefined> {
+  const starts = [...log.series.starts];
   let low = 0;
   let high = starts.length - 1;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (storeTimeAt(log, starts[middle + 1] as number) <= expiryMs) low = middle + 1;
+    const next = starts[middle + 1] as number;
+    // This often follows a deletion, when the disk is so busy that a single read can take 100 ms.
+    await log.load(next, HEAD_BYTES);
+    if (isStopped()) return undefined;
+    if (storeTimeAt(log, next) <= expiryMs) low = middle + 1;
     else high = middle;
   }
   return starts[low];

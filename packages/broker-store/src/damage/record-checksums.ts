@@ -7,13 +7,11 @@ import { OpenFiles } from '../open-files';
 
 /** The size of the smallest record, so that no two records start within one slot's range. */
 const LOG_BYTES_PER_SLOT = 91;
-const SLOT_BYTES = 5;
-const TAGS_AT = 4;
-const SECTOR_BYTES = 512;
-/** A whole number of sectors. */
+/** No slot spans two sectors, so a power loss cannot tear one. */
+const SLOT_BYTES = 4;
 const PAGE_SLOTS = 2048;
 const PAGE_LOG_BYTES = PAGE_SLOTS * LOG_BYTES_PER_SLOT;
-/** 1.25 MiB in total. */
+/** 1 MiB in total. */
 const MAX_PAGES = 128;
 const MAX_OPEN_FILES = 8;
 
@@ -29,16 +27,14 @@ interface Page {
  * `<root>/checksums/`: a checksum of each dispatched record, because RocketMQ's covers only the body. Each commit log
  * file has a file of the same name, in which the record at position p has the slot ⌊p / 91⌋.
  *
- *     0                              3                                  4                                       5
- *     | low 24 bits of `recordCrc`   | XOR of these bytes and of 0xa5   | XOR of the bytes of the tags code, too  |
+ *     0                              3                                  4
+ *     | low 24 bits of `recordCrc`   | XOR of these bytes and of 0xa5   |
  *
  * A slot that fails its own check, such as a zeroed one, is unknown: the record then gets RocketMQ's checks, and the
  * scrubber fills the slot. The files therefore need no syncs, except for truncations, and their I/O errors fail no
  * read.
  */
 export class RecordChecksums extends RecordCheck {
-  /** The number of pages read from files. */
-  loads = 0;
   /** By `from`, least recently used first. */
   private readonly pages = new Map<number, Page>();
   private last: Page | undefined;
@@ -92,23 +88,6 @@ export class RecordChecksums extends RecordCheck {
    */
   add(header: RecordHeader, buffer: Buffer, at: number): void {
     if (!this.has(header.physicalOffset)) this.set(header, buffer, at);
-  }
-
-  /**
-   * Whether the record at `offset` can have a unit's tags code. If not, only the record can tell which is wrong. Where
-   * the checksum is unknown, as in a store of RocketMQ, the unit is trusted: a filter would otherwise read every
-   * message that it skips.
-   */
-  allowsTagsCode(offset: number, tagsCode: number): boolean {
-    if ((tagsCode | 0) !== tagsCode) return false;
-    const page = this.pageOf(offset);
-    return page.slots[positionIn(page, offset) + TAGS_AT] === tagsByteOf(tagsCode) || !this.has(offset);
-  }
-
-  setTagsCode(offset: number, tagsCode: number): void {
-    const page = this.pageOf(offset);
-    page.slots[positionIn(page, offset) + TAGS_AT] = tagsByteOf(tagsCode);
-    page.isDirty = true;
   }
 
   /** What is read to verify the records that start within `bytes` from `offset`; undefined if there is no file. */
@@ -175,17 +154,9 @@ export class RecordChecksums extends RecordCheck {
     }
   }
 
-  /**
-   * Reads the slot for `offset`; 0 if it may be torn. A power loss can keep one part of a slot that spans two sectors,
-   * and leave zeros in the other part. One such slot in 256 passes its own check, and would make an intact record look
-   * damaged.
-   */
   private slotAt(offset: number): number {
     const page = this.pageOf(offset);
-    const position = positionIn(page, offset);
-    const slot = page.slots.readInt32BE(position);
-    const spansSectors = (position % SECTOR_BYTES) + TAGS_AT > SECTOR_BYTES;
-    return spansSectors && (slot >>> 24 === 0 || (slot & 0xff) === 0) ? 0 : slot;
+    return page.slots.readInt32BE(positionIn(page, offset));
   }
 
   private pageOf(offset: number): Page {
@@ -202,11 +173,10 @@ export class RecordChecksums extends RecordCheck {
   private load(from: number): Page {
     const start = from - (from % this.logFileSize);
     const to = Math.min(from + PAGE_LOG_BYTES, start + this.logFileSize);
-    this.loads++;
     const slots = this.evict()?.fill(0) ?? Buffer.alloc(PAGE_SLOTS * SLOT_BYTES);
     try {
       const bytes = this.open.find(this.pathOf(start))?.readSync(slots, 0, slots.length, this.filePosition(from)) ?? 0;
-      // After a power loss the file can end within a slot, and the part that is left may pass the slot's own check.
+      // A damaged file can end within a slot, and the part that is left may pass the slot's own check.
       slots.fill(0, bytes - (bytes % SLOT_BYTES));
     } catch (error) {
       if (error instanceof NotCached) throw error;
@@ -270,10 +240,6 @@ function slotOfCrc(crc: number): number {
 
 function checkByteOf(slot: number): number {
   return ((slot >>> 24) ^ (slot >>> 16) ^ (slot >>> 8) ^ 0xa5) & 0xff;
-}
-
-function tagsByteOf(tagsCode: number): number {
-  return checkByteOf(tagsCode) ^ (tagsCode & 0xff);
 }
 
 function isKnown(slot: number): boolean {

@@ -2,6 +2,7 @@ import { type OpenFile, codeOf, textOf } from '@batonmq/host';
 import { RecordHeader } from '@batonmq/message';
 import { FOUND, MAGIC_V1, MAGIC_V2 } from '@batonmq/message/internals';
 import type { StoreComponents } from '../store/store-components';
+import type { TagsScrub } from './tags-scrub';
 
 /** Bytes read at a time; a longer record gets a longer window. */
 const WINDOW_BYTES = 1 << 20;
@@ -11,7 +12,7 @@ const FIRST_MS = 60_000;
 
 /**
  * Periodically reads the synced log at a limited rate and verifies each record's framing, offset and checksum. Reports
- * each corrupt range once per pass, and adds missing checksums. Uses the thread pool.
+ * each corrupt range once per pass, adds missing checksums and has tags codes compared. Uses the thread pool.
  *
  * A pass goes from the oldest file to the newest, and resumes in the same file after a restart. If the log grows faster
  * than it is scrubbed, that pass only ever sees files that are about to expire. So while a pass is in older files, up
@@ -42,6 +43,7 @@ export class Scrubber {
   /** @param syncedEnd returns the offset at which a pass ends */
   constructor(
     private readonly deps: StoreComponents,
+    private readonly tags: TagsScrub,
     private readonly syncedEnd: () => number,
   ) {}
 
@@ -66,9 +68,9 @@ export class Scrubber {
     const bytes = Math.ceil(this.deps.options.scrubBytesPerSecond / TICKS_PER_SECOND);
     this.isRecentTurn = !this.isRecentTurn && this.hasRecent(bytes);
     this.running = (this.isRecentTurn ? this.stepRecent(bytes) : this.step(bytes))
-      .catch((error: unknown) =>
-        this.deps.host.log.warn({ error: textOf(error) }, 'scrubber failed to read the commit log'),
-      )
+      .catch((error: unknown) => {
+        if (!this.stopped) this.deps.host.log.warn({ error: textOf(error) }, 'scrubber failed to read the store');
+      })
       .finally(() => {
         this.running = undefined;
       });
@@ -85,8 +87,12 @@ export class Scrubber {
       this.passAt = log.series.has(scrubbedTo) ? scrubbedTo : log.min;
     }
     this.passAt = await this.verify(this.passAt, bytes);
+    const resumeAt = log.series.startOf(Math.max(0, this.passAt));
+    const isFileDone = this.passAt < 0 || resumeAt !== checkpoint.scrubbedTo;
+    if (this.stopped) return;
+    if (isFileDone || this.tags.isFull) await this.tags.compare();
     if (this.passAt < 0) this.rounds++;
-    checkpoint.scrubbedTo = log.series.startOf(Math.max(0, this.passAt));
+    checkpoint.scrubbedTo = resumeAt;
   }
 
   /** Whether `bytes` of recent data are waiting in a file that the pass has not reached. */
@@ -190,14 +196,14 @@ export class Scrubber {
       : found;
   }
 
-  /** Adds the checksum of the valid record at `window[at]`, if it is missing. */
+  /** Adds the checksum of the valid record at `window[at]`, if it is missing, and notes its tags code. */
   private accept(at: number): void {
     const { header } = this;
     const { checksums, dispatcher } = this.deps;
     const offset = header.physicalOffset;
-    if (!this.isCurrent || offset >= dispatcher.position || checksums.has(offset)) return;
-    checksums.set(header, this.window, at);
-    checksums.setTagsCode(offset, dispatcher.tagsCodeOf(this.window, header));
+    if (!this.isCurrent || offset >= dispatcher.position) return;
+    checksums.add(header, this.window, at);
+    this.tags.add(this.window, header);
   }
 
   private get isCurrent(): boolean {

@@ -110,19 +110,31 @@ export class UnitRepair {
    * The tags code of the record that `reader` has found for a queue offset. Corrects the unit if it has another.
    * @throws HostError
    */
-  tagsCodeOf(queue: ReadableQueue, offset: number, { bytes, header }: RecordReader, inUnit: number): number {
-    const { dispatcher, checksums, table } = this.deps;
+  tagsCodeOf(
+    queue: ReadableQueue,
+    offset: number,
+    { bytes, header }: Pick<RecordReader, 'bytes' | 'header'>,
+    inUnit: number,
+  ): number {
+    const { dispatcher, table } = this.deps;
     // In this topic the tags code is a delivery time. It depends on the configured delay levels, so a different value
     // is no sign of damage.
     if (queue.topic === SCHEDULE_TOPIC) return inUnit;
     const tagsCode = dispatcher.tagsCodeOf(bytes, header);
-    checksums.setTagsCode(header.physicalOffset, tagsCode);
     if (tagsCode !== inUnit && queue instanceof ConsumeQueue && this.mayWrite()) {
       queue.rewrite(offset, header.physicalOffset, header.size, tagsCode);
       table.touch(queue);
       this.report(queue, offset, offset + 1, 1);
     }
     return tagsCode;
+  }
+
+  /** Repairs a unit whose tags code is in doubt, if its record shows that it is wrong. @throws NotCached; HostError */
+  check(queue: ConsumeQueue, offset: number, inUnit: number): void {
+    const { cursor, header } = this.finder;
+    cursor.reset();
+    if (this.intactAt(queue, offset) === undefined) this.judge(queue, offset);
+    else this.tagsCodeOf(queue, offset, { bytes: cursor.buffer, header }, inUnit);
   }
 
   /** Runs the first step at once, and the others in the background. @returns whether there was only one */

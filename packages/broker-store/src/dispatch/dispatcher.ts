@@ -195,7 +195,6 @@ export class Dispatcher {
     if (physicalOffset < topic.ignoreBelow || this.queues.lmq.owns(topic.name, queueId)) return;
     if (!this.isQueueable(topic, header)) return;
     const tagsCode = this.tagsCode(topic, bytes, header);
-    this.checksums.setTagsCode(physicalOffset, tagsCode);
     const isBatch = this.queues.isBatch(topic, isInnerBatch(header));
     if (isBatch) {
       this.addBatchUnit(topic, bytes, header, tagsCode);

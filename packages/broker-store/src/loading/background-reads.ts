@@ -16,11 +16,12 @@
  * Outside `attempt`, reads block. Starts, truncations and repairs rely on that.
  */
 import type { Files, Host, OpenFile } from '@batonmq/host';
-import { awaitInSteps, yieldToEventLoop, type WaitingSteps } from '@batonmq/host/internals';
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import { StoreError } from '../errors';
 import { WrappedFile, wrapFiles } from '../wrapped-files';
 import { NotCached, type FileRange } from './not-loaded';
 import { PageLoader } from './page-loader';
+import type { LoadOwner } from './turns';
 import { WaitBudget } from './wait-budget';
 
 /** Searches and scans usually continue nearby, and a disk takes no longer for this much than for one page. */
@@ -31,15 +32,21 @@ const MAX_LOADS = 512;
 const INSIST_MS = 200;
 const PARALLEL_ITEMS = 64;
 const SLICE_MS = 2;
+const INSIST_LOG_INTERVAL_MS = 60_000;
+
+/** The owners of loads, unless the reader names one. A search has many small loads, which must not wait for a scan. */
+const BACKGROUND_WORK = Symbol('background work');
+const SEARCHES = Symbol('searches');
+const SCANS = Symbol('scans');
 
 /**
  * What a read of pages that were not loaded does:
- * - `blocking` waits.
- * - `timed` waits too, but is charged to the budget, which notices evicted pages.
+ * - `plain` waits.
+ * - `blocking` waits too, but is charged to the budget, which notices evicted pages.
  * - `budget` waits only while the budget lasts.
  * - `background` never waits.
  */
-type Mode = 'blocking' | 'timed' | 'budget' | 'background';
+type Mode = 'plain' | 'blocking' | 'budget' | 'background';
 
 type ReadSync = (file: OpenFile, target: Buffer, targetStart: number, length: number, position: number) => number;
 
@@ -65,12 +72,16 @@ export class BackgroundReads {
   interruptions = 0;
   /** How often all loaded pages were forgotten, because some had been evicted before their use. */
   evictions = 0;
+  /** How often a reader was stuck, and has waited for the disk. */
+  stuckReads = 0;
   private insistUntilMs: number | undefined;
   private readonly budget: WaitBudget;
-  private mode: Mode = 'blocking';
+  private mode: Mode = 'plain';
+  private owner: LoadOwner = BACKGROUND_WORK;
+  private insistLoggedMs = -Infinity;
   private isStopped = false;
 
-  constructor(private readonly host: Pick<Host, 'files' | 'clock' | 'timers'>) {
+  constructor(private readonly host: Pick<Host, 'files' | 'clock' | 'timers' | 'log'>) {
     this.files = wrapFiles(host.files, (file) => new InterruptibleFile(file, this.readOrThrow));
     this.loader = new PageLoader(host.files, host.clock);
     this.budget = new WaitBudget(host.timers);
@@ -81,22 +92,42 @@ export class BackgroundReads {
     return this.isInterruptible ? read() : this.inMode('budget', read);
   }
 
-  /** Runs `work`, which is not safe to repeat, with blocking reads even within an `attempt`. */
+  /**
+   * Runs `work`, which is not safe to repeat, with blocking reads even within an `attempt`. It may `load` its pages
+   * first. If those turn out to be evicted, the loader forgets them, so that the next `load` reads them again.
+   */
   blocking<T>(work: () => T): T {
-    return this.inMode('blocking', work);
+    return this.onBehalfOf(BACKGROUND_WORK, () => this.inMode('blocking', work));
   }
 
-  /**
-   * For a reader that asks `loader` before each read, instead of repeating it. If its pages turn out to be evicted, the
-   * loader forgets them, so that the reader loads them again instead of waiting for each one.
-   */
-  timed<T>(read: () => T): T {
-    return this.isInterruptible ? read() : this.inMode('timed', read);
+  /** Runs `work`, whose loads take the turns of `owner`. */
+  onBehalfOf<T>(owner: LoadOwner, work: () => T): T {
+    const outer = this.owner;
+    this.owner = owner;
+    try {
+      return work();
+    } finally {
+      this.owner = outer;
+    }
+  }
+
+  /** Loads ranges ahead of their use. @returns a promise that never rejects; undefined if they were loaded recently */
+  load(ranges: readonly (FileRange | undefined)[], owner = this.owner): Promise<void> | undefined {
+    const existing = ranges.filter((range) => range !== undefined);
+    return this.loader.load(existing, owner);
   }
 
   /** For a stuck reader: runs `work`, whose reads wait for the disk during its first 200 ms, also within attempts. */
   insist<T>(work: () => T): T {
-    this.insistUntilMs = this.host.clock.monotonicMs() + INSIST_MS;
+    const nowMs = this.host.clock.monotonicMs();
+    this.stuckReads++;
+    if (nowMs - this.insistLoggedMs >= INSIST_LOG_INTERVAL_MS) {
+      this.insistLoggedMs = nowMs;
+      const fields = { count: this.stuckReads, hint: 'leave more memory to the page cache' };
+      this.host.log.warn(fields, 'loaded pages are evicted before their use; waiting for the disk');
+    }
+
+    this.insistUntilMs = nowMs + INSIST_MS;
     try {
       return work();
     } finally {
@@ -108,17 +139,13 @@ export class BackgroundReads {
     return this.insistUntilMs !== undefined && this.host.clock.monotonicMs() < this.insistUntilMs;
   }
 
-  /** Runs `read` now, and again after each load that it needs. @throws StoreError STORE_STOPPED; what `read` throws */
-  async complete<T>(read: () => T): Promise<T> {
-    return this.begin('budget', read);
-  }
-
   /**
-   * Like `complete`, but no read waits for the disk, even if the budget would allow it. Use it for work that no client
-   * waits for: the budget notices a slow read only afterwards, and one read from a busy disk can take 100 ms.
+   * Runs `read` now, and again after each load that it needs.
+   * @returns a promise only if there is a load
+   * @throws StoreError STORE_STOPPED; what `read` throws
    */
-  async completeInBackground<T>(read: () => T): Promise<T> {
-    return this.begin('background', read);
+  complete<T>(read: () => T): T | Promise<T> {
+    return this.begin('budget', SEARCHES, read);
   }
 
   /** Like `complete` for each item, in time slices and with parallel loads. The visits can end in any order. */
@@ -127,7 +154,7 @@ export class BackgroundReads {
     const waiting: Promise<void>[] = [];
     let pauseAtMs = clock.monotonicMs() + SLICE_MS;
     for (const item of items) {
-      const visited = this.begin(waiting.length > 0 ? 'background' : 'budget', () => visit(item));
+      const visited = this.begin(waiting.length > 0 ? 'background' : 'budget', SCANS, () => visit(item));
       if (visited instanceof Promise) {
         // If a later visit throws at once, this one is never awaited.
         visited.catch(() => {});
@@ -139,12 +166,6 @@ export class BackgroundReads {
       pauseAtMs = clock.monotonicMs() + SLICE_MS;
     }
     await Promise.all(waiting);
-  }
-
-  /** Like `complete`, for a task of a `TaskScheduler`. */
-  *inSteps<T>(read: () => T): WaitingSteps<T> {
-    const result = this.begin('budget', read);
-    return result instanceof Promise ? yield* awaitInSteps(result) : result;
   }
 
   /** Like `items.map(read)`. If that throws NotCached, the load also covers what the remaining items lack. */
@@ -177,14 +198,15 @@ export class BackgroundReads {
     return this.mode === 'budget' || this.mode === 'background';
   }
 
-  private begin<T>(mode: Mode, read: () => T, loads = 0): T | Promise<T> {
+  private begin<T>(mode: Mode, owner: LoadOwner, read: () => T, loads = 0): T | Promise<T> {
     try {
-      return loads < MAX_LOADS ? this.inMode(mode, read) : this.insist(() => this.blocking(read));
+      if (loads >= MAX_LOADS) return this.insist(() => this.blocking(read));
+      return this.onBehalfOf(owner, () => this.inMode(mode, read));
     } catch (error) {
       if (!(error instanceof NotCached)) throw error;
       return error.loaded.then(() => {
         this.requireRunning();
-        return this.begin('background', read, loads + 1);
+        return this.begin('background', owner, read, loads + 1);
       });
     }
   }
@@ -201,11 +223,11 @@ export class BackgroundReads {
 
   private readonly readOrThrow: ReadSync = (file, target, targetStart, length, position) => {
     const { mode, budget, loader } = this;
-    if (mode === 'blocking' || this.isInsisting) return file.readSync(target, targetStart, length, position);
+    if (mode === 'plain' || this.isInsisting) return file.readSync(target, targetStart, length, position);
     const { clock } = this.host;
     const beganMs = clock.monotonicMs();
     const isLoaded = loader.has(file.path, position, length, beganMs);
-    if (!isLoaded && mode !== 'timed' && (mode === 'background' || !budget.allows(file.path, beganMs))) {
+    if (!isLoaded && mode !== 'blocking' && (mode === 'background' || !budget.allows(file.path, beganMs))) {
       const start = position - (position % BLOCK_BYTES);
       throw this.notCached({ file, position: start, bytes: Math.max(BLOCK_BYTES, position + length - start) });
     }
@@ -220,7 +242,8 @@ export class BackgroundReads {
 
   private notCached(range: FileRange): NotCached {
     this.interruptions++;
-    const error = new NotCached((ranges) => this.loader.load(ranges), this.budget.isThrashing);
+    const { owner } = this;
+    const error = new NotCached((ranges) => this.loader.load(ranges, owner), this.budget.isThrashing);
     error.add(range);
     return error;
   }

@@ -14,7 +14,7 @@ export interface FileRange {
 
 /** Thrown by a synchronous read whose data is not in memory yet. Repeat the read when `loaded` resolves. */
 export class NotLoaded extends BatonError<'NOT_LOADED'> {
-  /** Whose share the load takes. It starts in a microtask, so that the catcher can set this. */
+  /** Whose share of the archive the load takes. It starts in a microtask, so that the catcher can set this. */
   user: string | undefined;
   readonly loaded: Promise<unknown>;
 

@@ -1,25 +1,28 @@
 import type { Clock, Files, OpenFile } from '@batonmq/host';
 import { LoadedPages } from './loaded-pages';
 import { PAGE_BYTES, type FileRange } from './not-loaded';
+import { Turns, type LoadOwner, type Waiting } from './turns';
 
 /** Enough for the 16,000 IOPS of a large cloud disk. The host may allow fewer. */
 const PARALLEL_READS = 16;
 /** Ranges that are at most 16 KiB apart share a read, of up to 2 MiB. */
 const MAX_GAP_PAGES = 4;
 const MAX_READ_PAGES = 512;
-/** While 256 MiB are waiting, a load gets only the range that its reader needs first. */
+/** While 256 MiB are waiting, a consumer group's load gets only the range that its reader needs first. */
 const MAX_WAITING_PAGES = 65_536;
-/** A record and its checksum. */
-const SMALL_LOAD_READS = 2;
+/** A cloud disk transfers this much in the time of one small read, so a larger read takes several turns. */
+const PAGES_PER_TURN = 10;
 const SCRATCH_BYTES = 256 << 10;
 
 /** Consecutive pages of a file, which are read with one call. */
-interface Read {
+interface Read extends Waiting {
   readonly file: OpenFile;
   readonly first: number;
   last: number;
   /** One for each load that needs these pages. */
   readonly waiters: (() => void)[];
+  /** The owner of the last such load. */
+  owner?: LoadOwner;
 }
 
 const firstPage = (position: number): number => Math.floor(position / PAGE_BYTES);
@@ -34,13 +37,7 @@ export class PageLoader {
   /** The unfinished read of each page, by path. */
   private readonly unfinished = new Map<string, Map<number, Read>>();
   private unfinishedPages = 0;
-  /**
-   * The two queues take turns. A search makes many small loads, one after another, and would take minutes if each of
-   * them waited behind the backlogs of all consumers.
-   */
-  private readonly small: Read[] = [];
-  private readonly large: Read[] = [];
-  private turns = 0;
+  private readonly turns = new Turns<Read>();
   private running = 0;
   private scratch: Buffer | undefined;
 
@@ -63,12 +60,18 @@ export class PageLoader {
   }
 
   /** @returns a promise that never rejects; undefined if everything is loaded already */
-  load(wanted: readonly FileRange[]): Promise<void> | undefined {
-    const ranges = this.unfinishedPages < MAX_WAITING_PAGES ? wanted : wanted.slice(0, 1);
+  load(wanted: readonly FileRange[], owner: LoadOwner): Promise<void> | undefined {
+    const isLimited = typeof owner === 'string' && this.unfinishedPages >= MAX_WAITING_PAGES;
+    const ranges = isLimited ? wanted.slice(0, 1) : wanted;
     const needed = this.readsFor(ranges);
     if (needed.length === 0) return undefined;
-    const added = needed.filter(({ waiters }) => waiters.length === 0);
-    (added.length <= SMALL_LOAD_READS ? this.small : this.large).push(...added);
+
+    // A read that another owner has asked for is added too, because that owner's turn may be far away.
+    for (const read of needed) {
+      if (read.owner !== owner) this.turns.add(owner, read);
+      read.owner = owner;
+    }
+
     return new Promise((resolve) => {
       let left = needed.length;
       const onRead = (): void => {
@@ -86,7 +89,7 @@ export class PageLoader {
 
   /** Ends the loads without the reads that have not begun. */
   cancel(): void {
-    for (const read of [...this.small.splice(0), ...this.large.splice(0)]) this.finish(read);
+    for (let read = this.turns.take(); read !== undefined; read = this.turns.take()) this.finish(read);
   }
 
   /** The reads that cover the missing pages: those of other loads, and new ones. */
@@ -101,7 +104,7 @@ export class PageLoader {
         if (this.loaded.has(path, page, page)) continue;
         let read = unfinished.get(page);
         if (read === undefined) {
-          read = extended(newest.get(path), page) ?? { file, first: page, last: page, waiters: [] };
+          read = extended(newest.get(path), page) ?? { file, first: page, last: page, turnsLeft: 1, waiters: [] };
           newest.set(path, read);
           unfinished.set(page, read);
           this.unfinishedPages++;
@@ -114,9 +117,10 @@ export class PageLoader {
   }
 
   private startReads(): void {
-    while (this.running < PARALLEL_READS && this.small.length + this.large.length > 0) {
-      const preferred = this.turns++ % 2 === 0 ? this.small : this.large;
-      void this.run((preferred.shift() ?? this.small.shift() ?? this.large.shift()) as Read);
+    while (this.running < PARALLEL_READS) {
+      const read = this.turns.take();
+      if (read === undefined) return;
+      void this.run(read);
     }
   }
 
@@ -163,5 +167,6 @@ function extended(read: Read | undefined, page: number): Read | undefined {
     return undefined;
   }
   read.last = page;
+  read.turnsLeft = Math.ceil((page - read.first + 1) / PAGES_PER_TURN);
   return read;
 }

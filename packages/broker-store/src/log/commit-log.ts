@@ -309,8 +309,7 @@ export class CommitLog {
 
   /** Brings bytes of one file into the page cache. @returns undefined if they were loaded recently @throws HostError */
   load(offset: number, length: number): Promise<void> | undefined {
-    const range = this.rangeOf(offset, length);
-    return range && this.reads.loader.load([range]);
+    return this.reads.load([this.rangeOf(offset, length)]);
   }
 
   /** Reads asynchronously into several buffers. The range must be written and within one file. @throws HostError */

@@ -1,8 +1,10 @@
 import type { Files } from '@batonmq/host';
-import { extUnitSize } from '../format/ext-unit';
+import { extTagsCode, extUnitSize } from '../format/ext-unit';
 import { fileName } from '../format/file-name';
+import { unitExtPosition, unitTagsCode } from '../format/queue-unit';
 import { OpenFiles } from '../open-files';
 import type { Trash } from '../store/trash';
+import type { ReadableQueue } from './readable-queue';
 
 const MAX_OPEN_FILES = 16;
 const WINDOW_BYTES = 16 << 10;
@@ -17,9 +19,8 @@ const NOTHING = Buffer.alloc(0);
  */
 export class ExtUnits {
   private readonly open: OpenFiles;
-  /** After a successful `find`, the unit starts at `bytes[at]`. */
-  bytes: Buffer = NOTHING;
-  at = 0;
+  /** After a successful `find`, the unit starts at `window[at]`. */
+  private at = 0;
   /** Read cache starting at `windowStart`. Units are immutable. */
   private window: Buffer = NOTHING;
   private windowTopic = '';
@@ -35,8 +36,14 @@ export class ExtUnits {
     this.open = new OpenFiles(files, MAX_OPEN_FILES);
   }
 
-  /** Looks up the unit at `position`. @returns false if it is missing, so the message cannot be filtered */
-  find(topic: string, queueId: number, position: number): boolean {
+  /** The tags code of the queue's unit at `units[at]`; undefined if it refers to an ext unit that is missing. */
+  tagsCodeOf({ topic, queueId }: ReadableQueue, units: Buffer, at: number): number | undefined {
+    const position = unitExtPosition(units, at);
+    if (position < 0) return unitTagsCode(units, at);
+    return this.find(topic, queueId, position) ? extTagsCode(this.window, this.at) : undefined;
+  }
+
+  private find(topic: string, queueId: number, position: number): boolean {
     // Avoid building the path: this runs for every filtered message.
     if (this.windowQueue === queueId && this.windowTopic === topic && this.isInWindow(position)) return true;
     const at = position % this.fileSize;
@@ -53,7 +60,6 @@ export class ExtUnits {
   }
 
   private isInWindow(position: number): boolean {
-    this.bytes = this.window;
     this.at = position - this.windowStart;
     const size = this.at < 0 ? 0 : extUnitSize(this.window, this.at);
     return size > 0 && this.at + size <= this.window.length;

@@ -12,6 +12,7 @@ import type { ReadableQueue } from './readable-queue';
 import { syncQueueFiles } from './sync-queues';
 import { isUsableTopic } from './topic-name';
 import { UnitView } from './unit-view';
+import { KnownTagsCodes } from '../damage/known-tags-codes';
 import type { Trash } from '../store/trash';
 import { UnsyncedDeletions } from './unsynced-deletions';
 
@@ -35,6 +36,7 @@ export class Topic {
   /** Whether the name is a valid directory name. */
   readonly usable: boolean;
   readonly queues = new Map<number, ConsumeQueue>();
+  readonly tagsCodes = new KnownTagsCodes();
   /** Records below this physical offset belong to a deleted topic of the same name. */
   ignoreBelow = 0;
 

@@ -1,5 +1,5 @@
 import type { UnitRepair } from '../damage/unit-repair';
-import type { BatchUnit } from '../format/batch-unit';
+import { BATCH_UNIT_BYTES, type BatchUnit } from '../format/batch-unit';
 import { messagesIn } from '../format/message-count';
 import type { NotCached } from '../loading/not-loaded';
 import type { BatchQueue } from '../queue/batch-queue';
@@ -19,7 +19,7 @@ const MAX_UNITS = 800;
  * @source DefaultMessageStore.getMessage, BatchConsumeQueue
  */
 export function getBatches(
-  { commitLog: log, dispatcher }: Pick<StoreComponents, 'commitLog' | 'dispatcher'>,
+  { commitLog: log, dispatcher, table }: Pick<StoreComponents, 'commitLog' | 'dispatcher' | 'table'>,
   reader: RecordReader,
   repair: UnitRepair,
   limits: TransferLimits,
@@ -47,8 +47,16 @@ export function getBatches(
     const byteLimit = Math.max(LEAST_BYTES, maxBytes);
     let isFull = false;
     const isSpent = filterBudget(filter);
+    const { tagsCodes } = table.topic(queue.topic);
+    /**
+     * Where a unit ends that was skipped unread. Its count may be damaged, so the read continues there only if the next
+     * unit begins there. For the same reason, the last unit of the queue is always read.
+     */
+    let skippedTo: number | undefined;
     /** @param isChecked the unit is known to be intact @returns false if the read is full, or the unit is in doubt */
     const take = (unit: BatchUnit, isChecked: boolean): boolean => {
+      if (unit.base === skippedTo) next = skippedTo;
+      skippedTo = undefined;
       const near = log.writtenEnd - unit.phy <= limits.memoryBytes;
       const most = near ? limits.maxTransferBytesOnMessageInMemory : limits.maxTransferBytesOnMessageInDisk;
       isFull = count > 0 && (count + unit.count > maxCount || bytes + unit.size > Math.min(byteLimit, most));
@@ -56,9 +64,16 @@ export function getBatches(
       if (isFull) return false;
       const follows = next === offset ? unit.base <= next && next < unit.base + unit.count : unit.base === next;
       if (!follows && !(isChecked && unit.base > next)) return false;
-      // Even a unit that the filter rejects is checked, because its count decides where the read continues.
+      const isRejected = filter?.matchesTags?.(unit.tagsCode) === false && tagsCodes.trusts(unit.tagsCode);
+      if (isRejected && !isChecked && unit.base + unit.count < maxOffset) {
+        skippedTo = unit.base + unit.count;
+        skippedBytes += BATCH_UNIT_BYTES;
+        return true;
+      }
       if (!reader.seekRecord(unit.phy, unit.size) || !describes(unit, reader)) return false;
-      const isMatch = filter?.matchesTags?.(dispatcher.tagsCodeOf(reader.bytes, reader.header)) !== false;
+      const tagsCode = filter?.matchesTags && dispatcher.tagsCodeOf(reader.bytes, reader.header);
+      if (tagsCode !== undefined) tagsCodes.confirm(tagsCode);
+      const isMatch = tagsCode === undefined || filter?.matchesTags?.(tagsCode);
       if (isMatch && filter?.matchesMessage?.(reader.bytes, reader.start) !== false) {
         reader.take(unit.size);
         count += unit.count;
@@ -107,17 +122,28 @@ export function getBatches(
   };
 }
 
-/** Adds to a load the records of the next `maxCount` messages, so that they are read in parallel. @throws NotCached */
+/** Adds to a load the records that fit into `room`, so that they are read in parallel. @throws NotCached */
 export function addBatchesToLoad(
   load: NotCached,
   reader: RecordReader,
   queue: BatchQueue,
   offset: number,
-  maxCount: number,
+  room: { readonly count: number; readonly bytes: number },
+  filter: MessageFilter | undefined,
 ): void {
+  let count = 0;
+  let bytes = 0;
+  let units = 0;
   queue.from(queue.indexOf(offset), (unit) => {
-    reader.addToLoad(load, unit.phy, unit.size);
-    return !load.isFull && unit.base + unit.count < offset + Math.min(maxCount, MAX_UNITS);
+    if (filter?.matchesTags?.(unit.tagsCode) !== false) {
+      reader.addToLoad(load, unit.phy, unit.size);
+      count += unit.count;
+      bytes += unit.size;
+    }
+    units++;
+    // A filter of the content may reject any of these records.
+    const hasRoom = filter?.matchesMessage !== undefined || (count < room.count && bytes < room.bytes);
+    return hasRoom && !load.isFull && units < MAX_UNITS;
   });
 }
 

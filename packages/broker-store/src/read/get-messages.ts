@@ -1,12 +1,10 @@
 import { takesQueueOffset } from '@batonmq/message/internals';
 import type { UnitRepair, Verdict } from '../damage/unit-repair';
-import type { RecordChecksums } from '../damage/record-checksums';
-import { extTagsCode } from '../format/ext-unit';
 import { BLANK_UNIT_SIZE, UNIT_BYTES, unitExtPosition, unitPhy, unitSize, unitTagsCode } from '../format/queue-unit';
 import { NotCached } from '../loading/not-loaded';
 import type { CommitLog } from '../log/commit-log';
 import type { ReadableQueue } from '../queue/readable-queue';
-import { sameBytes } from '../queue/queue-table';
+import { sameBytes, type Topic } from '../queue/queue-table';
 import type { ExtUnits } from '../queue/ext-units';
 import { filterBudget, skipCost } from './filter-budget';
 import type { GetResult, GetStatus, MessageFilter } from './get-result';
@@ -40,10 +38,6 @@ export const NO_TRANSFER_LIMITS: TransferLimits = {
 type Step = 'more' | 'full' | Extract<Verdict, 'retry' | 'wait'>;
 
 const MAX_BYTES = 128 << 20;
-/** Bounds the disk reads of a filter that skips units of scattered records. */
-const MAX_CHECKSUM_PAGES = 64;
-/** In skipped bytes. */
-const CHECKSUM_PAGE_COST = 16 << 10;
 const LEAST_BYTES = 100;
 /**
  * A read that needs a load is repeated from its start, so that the page cache does not decide the size of a batch.
@@ -68,26 +62,26 @@ export class MessageGetter {
   private viewTo = 0;
   private skipped: GetStatus = 'NO_MATCHED_MESSAGE';
   private hasGap = false;
-  private lastLoad = 0;
+  /** The records that were read, and then rejected by `matchesMessage`. */
+  private rejectedCount = 0;
   private isSpent = filterBudget(undefined);
   /** The tags code of the current unit, if the filter rejects it but its record must confirm that. */
   private doubtedTagsCode: number | undefined;
   private limits = NO_TRANSFER_LIMITS;
-  /** The name of the topic that the records must have; undefined for an LMQ. */
-  private topic: Buffer | undefined;
+  /** The topic that the records must have; undefined for an LMQ. */
+  private topic: Topic | undefined;
 
   constructor(
     private readonly log: CommitLog,
     private readonly reader: RecordReader,
     private readonly extUnits: ExtUnits,
     private readonly unitRepair: UnitRepair,
-    private readonly checksums: RecordChecksums,
   ) {}
 
   get(
     limits: TransferLimits,
     queue: ReadableQueue | undefined,
-    topic: Buffer | undefined,
+    topic: Topic | undefined,
     offset: number,
     maxCount: number,
     maxBytes: number,
@@ -102,7 +96,7 @@ export class MessageGetter {
     this.lastPhy = 0;
     this.hasGap = false;
     this.doubtedTagsCode = undefined;
-    this.lastLoad = this.checksums.loads + MAX_CHECKSUM_PAGES;
+    this.rejectedCount = 0;
     if (queue === undefined) return this.result('NO_MATCHED_LOGIC_QUEUE', 0, 0, 0);
     const { minOffset, maxOffset } = queue;
     if (maxOffset === 0) return this.result('NO_MESSAGE_IN_QUEUE', 0, minOffset, maxOffset);
@@ -144,25 +138,34 @@ export class MessageGetter {
     } catch (error) {
       if (!(error instanceof NotCached)) throw error;
       const examined = this.next - offset;
-      // The more units a filter has skipped, the more it is likely to skip.
-      this.addToLoad(error, Math.max(maxCount - this.count, 2 * (examined - this.count)), filter);
+      this.addToLoad(error, maxCount, byteLimit, filter);
       if (examined < (error.isThrashing ? 1 : MAX_REPEATED_UNITS)) throw error;
     }
     return this.result(this.count > 0 ? 'FOUND' : this.skipped, this.next, minOffset, maxOffset);
   }
 
-  /** Adds to a load what the next `count` units of the current view need, so that it is read in parallel. */
-  private addToLoad(load: NotCached, count: number, filter: MessageFilter | undefined): void {
+  /** Adds to a load the records of the current view that the response can still take, to read them in parallel. */
+  private addToLoad(load: NotCached, maxCount: number, byteLimit: number, filter: MessageFilter | undefined): void {
     const { units, at: first } = this.view;
-    const end = Math.min(this.viewTo, this.next + Math.min(count, MAX_REPEATED_UNITS));
-    for (let offset = this.next; offset < end && !load.isFull; offset++) {
+    let { count, bytes } = this;
+    // The more records a filter has rejected for their content, the more it is likely to reject.
+    let spareCount = 2 * this.rejectedCount;
+    let addedCount = 0;
+    for (let offset = this.next; offset < this.viewTo && addedCount < MAX_REPEATED_UNITS && !load.isFull; offset++) {
       const at = first + (offset - this.viewFrom) * UNIT_BYTES;
       const phy = unitPhy(units, at);
       const size = unitSize(units, at);
-      if (size === BLANK_UNIT_SIZE || !this.log.hasFile(phy)) continue;
       const isRejected = unitExtPosition(units, at) < 0 && filter?.matchesTags?.(unitTagsCode(units, at)) === false;
-      if (isRejected) load.add(this.checksums.rangeOf(phy));
-      else this.reader.addToLoad(load, phy, size);
+      if (size === BLANK_UNIT_SIZE || !this.log.hasFile(phy) || (isRejected && offset > this.next)) continue;
+
+      if (this.exceedsLimits(count + 1, bytes + size, phy, maxCount, byteLimit)) {
+        if (spareCount === 0) return;
+        spareCount--;
+      }
+      this.reader.addToLoad(load, phy, size);
+      addedCount++;
+      count++;
+      bytes += size;
     }
   }
 
@@ -171,23 +174,20 @@ export class MessageGetter {
     const { units, at: first } = this.view;
     this.viewFrom = this.next;
     this.viewTo = this.next + count;
-    this.reader.expectGap(gapBetween(units, first, Math.min(count, maxCount)));
+    this.reader.expectGap(gapBetween(units, first, Math.min(count, maxCount), filter));
     for (let i = 0; i < count; i++, this.next++) {
       const at = first + i * UNIT_BYTES;
       const phy = unitPhy(units, at);
       const size = unitSize(units, at);
-      if (this.count > 0 && this.isFull(phy, size, maxCount, byteLimit)) return 'full';
+      if (this.exceedsLimits(this.count + 1, this.bytes + size, phy, maxCount, byteLimit)) return 'full';
       if (filter !== undefined && this.isSpent(this.skippedBytes)) return 'full';
       const distance = phy - this.lastPhy;
-      const { loads } = this.checksums;
       this.lastPhy = phy;
       const isUnit = size > 0 && size !== BLANK_UNIT_SIZE;
       if (isUnit && filter !== undefined && this.rejectsUnit(queue, units, at, filter)) {
         this.skipped = 'NO_MATCHED_MESSAGE';
-        this.skippedBytes += UNIT_BYTES + (this.checksums.loads - loads) * CHECKSUM_PAGE_COST;
-        if (this.checksums.loads <= this.lastLoad) continue;
-        this.next++;
-        return 'full';
+        this.skippedBytes += UNIT_BYTES;
+        continue;
       }
       const isRecord = isUnit && this.reader.seekRecord(phy, size);
       const verdict = isRecord && this.isOwn(queue) ? 'serve' : this.unitRepair.judge(queue, this.next);
@@ -226,43 +226,42 @@ export class MessageGetter {
     if (!takesQueueOffset(header.sysFlag)) return false;
     if (this.topic === undefined) return true;
     if (header.queueOffset !== this.next || header.queueId !== queueId) return false;
-    return sameBytes(this.topic, bytes, header.topicStart, header.topicEnd);
+    return sameBytes(this.topic.bytes, bytes, header.topicStart, header.topicEnd);
   }
 
   /** Whether the filter rejects the unit by a tags code that can be trusted. Otherwise its record decides. */
   private rejectsUnit(queue: ReadableQueue, units: Buffer, at: number, filter: MessageFilter): boolean {
-    const { extUnits } = this;
     this.doubtedTagsCode = undefined;
     if (filter.matchesTags === undefined) return false;
-    const position = unitExtPosition(units, at);
-    if (position >= 0 && !extUnits.find(queue.topic, queue.queueId, position)) return false;
-    const tagsCode = position < 0 ? unitTagsCode(units, at) : extTagsCode(extUnits.bytes, extUnits.at);
-    if (filter.matchesTags(tagsCode)) return false;
-    const phy = unitPhy(units, at);
-    if (this.topic === undefined || (this.log.hasFile(phy) && this.checksums.allowsTagsCode(phy, tagsCode))) {
-      return true;
-    }
+    const tagsCode = this.extUnits.tagsCodeOf(queue, units, at);
+    if (tagsCode === undefined || filter.matchesTags(tagsCode)) return false;
+    // The units of an LMQ have checksums of their own.
+    if (this.topic === undefined) return true;
+    if (this.topic.tagsCodes.trusts(tagsCode) && this.log.hasFile(unitPhy(units, at))) return true;
     this.doubtedTagsCode = tagsCode;
     return false;
   }
 
-  private isFull(phy: number, size: number, maxCount: number, byteLimit: number): boolean {
+  /** Whether a response is too large with `count` records of `bytes`, the last at `phy`. One record always fits. */
+  private exceedsLimits(count: number, bytes: number, phy: number, maxCount: number, byteLimit: number): boolean {
     const { limits } = this;
-    const bytes = this.bytes + size;
-    if (this.count + 1 > maxCount || bytes > byteLimit) return true;
+    if (count === 1) return false;
+    if (count > maxCount || bytes > byteLimit) return true;
     if (this.log.writtenEnd - phy <= limits.memoryBytes) {
-      return bytes > limits.maxTransferBytesOnMessageInMemory || this.count >= limits.maxTransferCountOnMessageInMemory;
+      return bytes > limits.maxTransferBytesOnMessageInMemory || count > limits.maxTransferCountOnMessageInMemory;
     }
-    return bytes > limits.maxTransferBytesOnMessageInDisk || this.count >= limits.maxTransferCountOnMessageInDisk;
+    return bytes > limits.maxTransferBytesOnMessageInDisk || count > limits.maxTransferCountOnMessageInDisk;
   }
 
   private add(queue: ReadableQueue, size: number, distance: number, filter?: MessageFilter): void {
     const { reader, doubtedTagsCode } = this;
     const tagsCode =
       doubtedTagsCode === undefined ? undefined : this.unitRepair.tagsCodeOf(queue, this.next, reader, doubtedTagsCode);
+    if (tagsCode !== undefined) this.topic?.tagsCodes.confirm(tagsCode);
     const isRejected = tagsCode !== undefined && filter?.matchesTags?.(tagsCode) === false;
     if (isRejected || filter?.matchesMessage?.(reader.bytes, reader.start) === false) {
       this.skipped = 'NO_MATCHED_MESSAGE';
+      if (!isRejected) this.rejectedCount++;
       this.skippedBytes += skipCost(reader.bytesReadFor(size, distance));
       return;
     }
@@ -292,8 +291,14 @@ export class MessageGetter {
   }
 }
 
-/** Average distance in bytes between the records; Infinity for fewer than two. */
-function gapBetween(units: Buffer, at: number, count: number): number {
-  if (count < 2) return Infinity;
-  return (unitPhy(units, at + (count - 1) * UNIT_BYTES) - unitPhy(units, at)) / (count - 1);
+/** Average distance in bytes between the records that the filter's tags select; Infinity for fewer than two. */
+function gapBetween(units: Buffer, first: number, count: number, filter: MessageFilter | undefined): number {
+  const last = first + (count - 1) * UNIT_BYTES;
+  let selected = count;
+  if (filter?.matchesTags !== undefined) {
+    for (let at = first; at <= last; at += UNIT_BYTES) {
+      if (unitExtPosition(units, at) < 0 && !filter.matchesTags(unitTagsCode(units, at))) selected--;
+    }
+  }
+  return selected < 2 ? Infinity : (unitPhy(units, last) - unitPhy(units, first)) / (selected - 1);
 }

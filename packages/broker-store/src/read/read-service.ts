@@ -50,7 +50,7 @@ export class ReadService {
     this.lmqRepair = new LmqRepair(deps, isRunning);
     this.limits = limitsOf(deps);
     commitLog.memoryBytes = this.limits.memoryBytes;
-    this.getter = new MessageGetter(commitLog, this.reader, deps.extUnits, this.unitRepair, deps.checksums);
+    this.getter = new MessageGetter(commitLog, this.reader, deps.extUnits, this.unitRepair);
     this.timeSearch = new TimeSearch(commitLog);
     this.unindexedKeys = new UnindexedKeys(commitLog, deps.host.checksums);
   }
@@ -76,18 +76,19 @@ export class ReadService {
   ): GetResult {
     const { table } = this.deps;
     const queue = table.readable(topic, queueId);
-    const name = queue instanceof ConsumeQueue ? table.topic(topic).bytes : undefined;
+    const owner = queue instanceof ConsumeQueue ? table.topic(topic) : undefined;
     const batch = queue === undefined ? table.batch.find(topic, queueId) : undefined;
     let result: GetResult;
     try {
       result =
         batch === undefined
-          ? this.getter.get(limits, queue, name, offset, maxCount, maxBytes, filter)
+          ? this.getter.get(limits, queue, owner, offset, maxCount, maxBytes, filter)
           : getBatches(this.deps, this.reader, this.unitRepair, limits, batch, offset, maxCount, maxBytes, filter);
     } catch (error) {
       this.reader.abandon();
       if (error instanceof NotCached && batch !== undefined) {
-        error.addRead(() => addBatchesToLoad(error, this.reader, batch, offset, filter ? Infinity : maxCount));
+        const bytes = Math.min(maxBytes, limits.maxTransferBytesOnMessageInDisk);
+        error.addRead(() => addBatchesToLoad(error, this.reader, batch, offset, { count: maxCount, bytes }, filter));
       }
       if (codeOf(error) !== 'STORE_CORRUPT' || !(queue instanceof LmqQueue)) throw error;
       const fallback = this.deps.reads.blocking(() => this.lmqRepair.fallbackAt(queue, offset));

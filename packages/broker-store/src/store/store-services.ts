@@ -2,6 +2,7 @@ import type { Host } from '@batonmq/host';
 import { IndexRepair } from '../damage/index-repair';
 import { Scrubber } from '../damage/scrubber';
 import { StoreDamage } from '../damage/store-damage';
+import { TagsScrub } from '../damage/tags-scrub';
 import { DispatchService } from '../dispatch/dispatch-service';
 import { Listeners } from '../dispatch/dispatcher';
 import { StoreError } from '../errors';
@@ -86,7 +87,8 @@ export class StoreServices {
       },
       runTruncation: (work, offset) => this.runTruncation(work, offset),
     });
-    this.scrubber = new Scrubber(deps, () => this.putService.flusher.flushed);
+    const tagsScrub = new TagsScrub(deps, this.readService.unitRepair);
+    this.scrubber = new Scrubber(deps, tagsScrub, () => this.putService.flusher.flushed);
     this.damage = new StoreDamage(deps, state, tickScheduler, this.readService, this.log, this.housekeeping);
     this.failureRecovery = new WriteFailureRecovery(deps, state, tickScheduler, this.putService, this.log, (end) =>
       this.truncateListeners.call(end),

@@ -200,7 +200,7 @@ export class BrokerCore implements Lifecycle {
     this.budgets = new Budgets(host, this.tenants, catalog);
     this.sendHooks = new SendHooks(host, this.tenants, sendHooks);
     this.consumeHooks = new ConsumeHooks(host, this.tenants, consumeHooks);
-    this.loadWaits = new LoadWaits(host, (request) => this.budgets.holderOf(request));
+    this.loadWaits = new LoadWaits(host, this.store.reads, (request) => this.budgets.holderOf(request));
     this.queues = new Queues(
       host.timers,
       this.store,

@@ -149,8 +149,8 @@ export class MemoryDisk {
             ? 0
             : file.now.copy(target, start, position, Math.min(position + length, file.now.length));
         },
-        read: async () => {
-          throw new Error('not used');
+        async read(targets, position) {
+          return targets.reduce((done, target) => done + this.readSync(target, 0, target.length, position + done), 0);
         },
         writeSync: (source, start, length, position) => {
           writing();

@@ -63,7 +63,7 @@ export function serveCompacted(
   core: Core,
   copier: QueueCopier,
   request: RemotingCommand,
-): Promise<Response> | undefined {
+): Response | Promise<Response> | undefined {
   const { topics, snapshots, store } = core;
   const { code, header } = Requests.PullMessage;
   if (request.code !== code || header.field(request, 'consumerGroup') !== GROUP) return undefined;

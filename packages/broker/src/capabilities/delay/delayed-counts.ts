@@ -36,7 +36,7 @@ export class DelayedCounts {
     let count = 0;
     let isComplete = true;
     for (const { queueId, end } of levels) {
-      const readMore = (): Promise<boolean> => store.reads.complete(() => this.readMore(queueId, end));
+      const readMore = async (): Promise<boolean> => store.reads.complete(() => this.readMore(queueId, end));
       for (; reads < MAX_READS && (await readMore()); reads++) await yieldToEventLoop(host.timers);
       // The messages of a deleted topic with this name will be dropped.
       const first = await store.reads.complete(() =>

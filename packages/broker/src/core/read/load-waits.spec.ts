@@ -19,7 +19,11 @@ function fixture() {
       },
     };
   };
-  const waits = new LoadWaits(world.machine('broker').boot(), () => ({ reserve }) as Payer);
+  const waits = new LoadWaits(
+    world.machine('broker').boot(),
+    { onBehalfOf: (_owner, work) => work() },
+    () => ({ reserve }) as Payer,
+  );
   const peer = {
     user: 'alice',
     busy: false,

@@ -1,6 +1,7 @@
-import { NotCached, NotLoaded } from '@batonmq/broker-store/internals';
+import { type BackgroundReads, NotCached, NotLoaded } from '@batonmq/broker-store/internals';
 import type { Clock, Timers } from '@batonmq/host';
 import { yieldToEventLoop } from '@batonmq/host/internals';
+import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { entryBytes, type Payer } from '@batonmq/remoting/internals';
 
@@ -13,6 +14,9 @@ const MAX_LOADS = 4096;
 /** How long a loaded request waits for its client to read earlier responses, and how often that is checked. */
 const BUSY_PEER_MS = 10_000;
 const POLL_MS = 5;
+
+/** The owner of the loads for requests without a consumer group, such as commits of transactions and queries. */
+export const OTHER_REQUESTS = Symbol('requests without a consumer group');
 
 type Outcome = Response | undefined | Promise<Response>;
 
@@ -53,6 +57,7 @@ export class LoadWaits {
       readonly clock: Pick<Clock, 'monotonicMs'>;
       readonly timers: Pick<Timers, 'after' | 'endOfTick'>;
     },
+    private readonly reads: Pick<BackgroundReads, 'onBehalfOf'>,
     private readonly holderOf: (request: RemotingCommand) => Payer,
   ) {}
 
@@ -86,11 +91,13 @@ export class LoadWaits {
     schedule: (repeat: (giveUp?: () => Response) => void) => void,
   ): Outcome {
     const { peer, request } = read;
+    // Pulls, pops and peeks name their group in the same field.
+    const owner = Requests.PullMessage.header.field(request, 'consumerGroup') ?? OTHER_REQUESTS;
     let loads = 0;
     let archiveLoads = 0;
     const attempt = (): Outcome => {
       try {
-        return handle(loads > 0);
+        return this.reads.onBehalfOf(owner, () => handle(loads > 0));
       } catch (error) {
         if (!(error instanceof NotLoaded)) throw error;
         error.user = peer.user;

@@ -9,6 +9,7 @@ import { entryBytes, type Payer } from '@batonmq/remoting/internals';
 import { BrokerError } from '../../errors';
 import type { Archive, ArchivedQueue, KeyQuery } from './archive';
 import { DispatchWaits } from './dispatch-waits';
+import { OTHER_REQUESTS } from './load-waits';
 import { withoutForeignRetries } from './retry-owner';
 
 /** A queue that is not read from the commit log. */
@@ -219,7 +220,8 @@ export class Queues {
 
   private attemptStep(step: () => KeyQueryResult): KeyQueryResult | NotCached {
     try {
-      return this.store.reads.attempt(step);
+      const { reads } = this.store;
+      return reads.onBehalfOf(OTHER_REQUESTS, () => reads.attempt(step));
     } catch (error) {
       if (error instanceof NotCached) return error;
       throw error;

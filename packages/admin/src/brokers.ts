@@ -1,3 +1,4 @@
+import { ClientError } from '@batonmq/cluster-client';
 import { Requests } from '@batonmq/protocol';
 import type { Damage, EpochCache, HaStatus } from '@batonmq/protocol/internals';
 import { decodeReply, type Reply } from '@batonmq/remoting';
@@ -109,12 +110,14 @@ export class BrokerAdmin {
     await this.rpc.invoke(address, 'cleaning topics', { ...Requests.CleanUnusedTopic.request({}), timeoutMs: 30_000 });
   }
 
-  /** Deletes commit log files older than `fileReservedTime`, regardless of `deleteWhen`. */
+  /**
+   * Deletes commit log files older than `fileReservedTime`, regardless of `deleteWhen`.
+   * @throws ClientError REQUEST_FAILED, with the reason, if a BatonMQ broker has to keep such a file
+   */
   async deleteExpiredCommitLog(address: string): Promise<void> {
-    await this.rpc.invoke(address, 'deleting old logs', {
-      ...Requests.DeleteExpiredCommitLog.request({}),
-      timeoutMs: 30_000,
-    });
+    const request = { ...Requests.DeleteExpiredCommitLog.request({}), timeoutMs: 300_000 };
+    const { remark } = await this.rpc.invoke(address, 'deleting old logs', request);
+    if (remark) throw new ClientError('REQUEST_FAILED', `deleting old logs at ${address}: ${remark}`);
   }
 
   /** The corrupt ranges that a BatonMQ broker knows in its commit log, and their messages. */

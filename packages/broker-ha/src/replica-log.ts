@@ -115,6 +115,11 @@ export interface ReplicaLogExtensions {
    * later.
    */
   heldOffset(): number;
+  /**
+   * Called after each `append` at `offset` whose bytes the group has long had, so that retention can keep up.
+   * @returns a promise, which must resolve within seconds, to pause the copy
+   */
+  copiedBacklog(offset: number): Promise<void> | undefined;
   /** Like `load`, for what `heldOffset` reads. */
   loadHeldOffset(): Promise<unknown> | undefined;
   /**

@@ -186,8 +186,7 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   core.topics.reserve({ topicName: reviveTopic, queues: settings.reviveQueueNum, closed: true });
   core.metadataSync.onOffsetsCopied(() => service.recent.copied());
   core.store.onArrival((topic, queueId, maxOffset, tagsCode) => service.arrived(topic, queueId, maxOffset, tagsCode));
-  const retention = new PoppedRetention(deps, service, core, core.config.cleanResourceInterval);
-  core.state.addLongLived(retention);
+  core.state.addLongLived(new PoppedRetention(deps, service, core));
   core.topics.addDependents((topic) => service.retryTopics.dependentsOf(topic));
   core.topics.onDeleted((topic) => service.topicDeleted(topic));
   core.groups.onDeleted((group) => service.groupDeleted(group));
@@ -200,7 +199,6 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   return {
     lead: (_epoch, scope) => service.lead(scope),
     follow: () => service.follow(),
-    stop: () => retention.rewind(),
   };
 });
 

@@ -9,6 +9,7 @@ export type { StoreStatus } from './store/status';
 export type { BorrowedBytes } from './log/commit-log';
 export type { KeyKind, KeyQueryResult } from './read/query-by-key';
 
+export type { CleaningResult } from './cleaning/cleaner';
 export type { RetentionHold, RetentionHolds } from './cleaning/retention-holds';
 export type { DamagedRange, DamageListener } from './damage/log-damage';
 export type { RecordSource } from './damage/range-repair';

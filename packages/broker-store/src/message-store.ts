@@ -1,4 +1,5 @@
 import type { Host, Lifecycle } from '@batonmq/host';
+import type { CleaningResult } from './cleaning/cleaner';
 import type { RetentionHolds } from './cleaning/retention-holds';
 import type { StoreDamage } from './damage/store-damage';
 import type { ArrivalListener } from './dispatch/dispatcher';
@@ -321,9 +322,9 @@ export class MessageStore extends StoreReader implements Lifecycle {
     return !topics.has(name);
   }
 
-  /** Deletes up to `deleteFileBatchMax` expired log files and their queue and index files, ignoring `deleteWhen`. */
-  deleteExpired(): Promise<void> {
-    return this.services.housekeeping.clean(true);
+  /** Deletes the expired log files and their queue and index files, ignoring `deleteWhen`. A hold ends the deletion. */
+  deleteExpired(): Promise<CleaningResult> {
+    return this.services.housekeeping.clean('operator');
   }
 
   /** A snapshot of the store's offsets and counters; see {@link StoreStatus} for units. */

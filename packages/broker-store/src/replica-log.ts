@@ -18,6 +18,7 @@ export interface ReplicaLogHooks {
   setConfirmOffset(offset: number): void;
   /** Called after an append, to schedule the end-of-tick work. */
   appended(): void;
+  copiedBacklog(offset: number): Promise<void> | undefined;
   onAppended(listener: (maxOffset: number) => void): () => void;
   durableOffset(): number;
   onDurable(listener: () => void): () => void;
@@ -226,6 +227,15 @@ export class ReplicaLog {
     }
     this.commitLog.appendRaw(offset, bytes, () => this.appendCheck.verify(offset, bytes));
     this.hooks.appended();
+  }
+
+  /**
+   * Call after an `append` at `offset` that is part of a catch-up. Completed files then expire with their originals,
+   * and expired files are deleted before the copy fills the disk.
+   * @returns a promise, which resolves within 5 s, if the copy should wait for a deletion
+   */
+  copiedBacklog(offset: number): Promise<void> | undefined {
+    return this.hooks.copiedBacklog(offset);
   }
 
   /** Makes everything that has been put and appended durable. @throws StoreError STORE_FAILED */

@@ -197,9 +197,9 @@ export class StoreReader {
 
   /**
    * Finds the latest `maxNum` (at most `maxMsgsNumBatch`) visible records with this topic and key, stored in [begin,
-   * end] at one-second resolution. Returns them oldest first, without hash collisions. Check `isTruncated` before
-   * concluding that a message does not exist.
-   * @throws StoreError RECORD_DAMAGED while the index is being rebuilt
+   * end] at one-second resolution. Returns them oldest first, without hash collisions. Check `isTruncated` and
+   * `isIndexIncomplete` before concluding that a message does not exist.
+   * @throws StoreError RECORD_DAMAGED if a matching record is damaged
    */
   queryByKey(topic: string, key: string, maxNum: number, begin: number, end: number, kind?: KeyKind): KeyQueryResult {
     return this.keyQuery(topic, key, maxNum, begin, end, kind)();

@@ -13,6 +13,7 @@ export function wrapFiles(files: Files, wrap: (file: OpenFile) => OpenFile): Fil
     remove: (path) => files.remove(path),
     removeTree: (path) => files.removeTree(path),
     rename: (from, to) => files.rename(from, to),
+    setModified: (path, modifiedMs) => files.setModified(path, modifiedMs),
     syncDir: (path) => files.syncDir(path),
     syncDirs: (paths) => files.syncDirs(paths),
     replace: (path, content, options) => files.replace(path, content, options),

@@ -1,4 +1,4 @@
-import { decodeMessages, pair, SYS_FLAG } from '@batonmq/message';
+import { pair, SYS_FLAG } from '@batonmq/message';
 import { javaHash } from '@batonmq/message/internals';
 import type { MessageStore } from '../src/index';
 import { EdgeWorld, numbered } from './edges/edge-world';

@@ -173,6 +173,8 @@ export interface Files {
   /** Removes a directory recursively if it exists. */
   removeTree(path: string): void;
   rename(from: string, to: string): void;
+  /** Sets a file's modification time, in epoch ms, without syncing it. @throws HostError FILE_NOT_FOUND, FILE_IO */
+  setModified(path: string, modifiedMs: number): void;
   /** Makes creations, renames and removals in this directory durable. Blocks until the disk responds. */
   syncDir(path: string): void;
   /** Asynchronous `syncDir` for many directories. Skips those that do not exist. */

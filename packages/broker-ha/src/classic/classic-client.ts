@@ -2,12 +2,16 @@ import { codeOf, parseAddress, textOf, type Cancel, type Connection, type Host }
 import { Backoff } from '@batonmq/host/internals';
 import { HaError } from '../errors';
 import type { ReplicaLog } from '../replica-log';
+import { appendBacklog } from '../replication/append-backlog';
 import { connectToMaster } from '../replication/connect-to-master';
 import { OncePerMinute } from '../replication/once-per-minute';
 import { InterruptibleSleep } from '../replication/interruptible-sleep';
 import type { LinkSecurity } from '../replication/plaintext-policy';
 import { Rate } from '../replication/rate';
 import { ClassicPacketReader, encodeClassicReport } from './packets';
+
+/** The default `haTransferBatchSize`. */
+const FULL_PACKET_BYTES = 32 << 10;
 
 export interface ClassicClientOptions {
   readonly haSendHeartbeatInterval: number;
@@ -107,10 +111,17 @@ export class ClassicClient {
       this.lastWriteMs = host.clock.monotonicMs();
       connection.write(encodeClassicReport(written));
     };
+    // This protocol does not say where the master's log ends, but a packet is short only there and at a file's end.
+    let isCatchingUp = true;
     const reader = new ClassicPacketReader({
-      packet: (offset) => this.check(offset),
+      packet: (offset, bodyBytes) => {
+        this.check(offset);
+        const endsFile = bodyBytes > 0 && (offset + bodyBytes) % log.fileSize === 0;
+        isCatchingUp &&= bodyBytes >= FULL_PACKET_BYTES || endsFile;
+      },
       body: (offset, bytes) => {
-        log.append(offset, bytes);
+        if (isCatchingUp) appendBacklog(log, connection, offset, bytes);
+        else log.append(offset, bytes);
         this.rate.add(bytes.length);
       },
     });

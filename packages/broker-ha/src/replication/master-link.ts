@@ -11,6 +11,7 @@ import {
   type PacketHeader,
 } from '../wire/ha-codec';
 import { MasterMessageReader } from '../wire/master-message-reader';
+import { appendBacklog } from './append-backlog';
 import { Rate } from './rate';
 
 export interface MasterLinkOptions {
@@ -57,6 +58,11 @@ export class MasterLink {
   /** The master's log end at the handshake; Infinity once it has been reached. */
   private catchUpEnd = Infinity;
   private masterConfirm = -1;
+  /**
+   * Below this offset, the slave is catching up: the master had confirmed those bytes when the transfer began, or is
+   * now a whole file further. Neither can happen to a member of the SyncStateSet, which every confirmation waits for.
+   */
+  private backlogEnd: number | undefined;
   private learnedEpoch = -1;
   private readonly reader: MasterMessageReader;
   private settle: (reason: Error | undefined) => void = () => {};
@@ -185,6 +191,7 @@ export class MasterLink {
     if (header.epoch !== this.learnedEpoch) this.recordEpoch(header, empty ? Math.max(header.offset, 0) : end);
     this.options.onPacket(header);
     this.masterConfirm = header.confirmOffset;
+    this.backlogEnd = Math.max(this.backlogEnd ?? header.confirmOffset, header.confirmOffset - this.log.fileSize);
     if (header.bodyBytes === 0) this.raiseConfirm();
   }
 
@@ -201,7 +208,8 @@ export class MasterLink {
   }
 
   private onBody(offset: number, bytes: Buffer, _header: PacketHeader): void {
-    this.log.append(offset, bytes);
+    if (offset < (this.backlogEnd ?? 0)) appendBacklog(this.log, this.connection, offset, bytes);
+    else this.log.append(offset, bytes);
     this.rate.add(bytes.length);
   }
 

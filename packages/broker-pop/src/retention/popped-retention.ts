@@ -1,15 +1,13 @@
 import { NotCached } from '@batonmq/broker-store/internals';
 import type { BrokerCore, LongLivedState } from '@batonmq/broker/internals';
-import { textOf, type Cancel } from '@batonmq/host';
+import { textOf } from '@batonmq/host';
 import { TIMER_TOPIC } from '@batonmq/message/internals';
 import type { PopDeps, PopService } from '../pop-service';
 import { POINT_TAG } from '../records/revive-message';
 import { CheckpointScanner } from './checkpoint-scanner';
 
-/** Batches per queue that `neededFrom` reads before it leaves the rest to the background. */
-const SYNC_READS = 8;
-const POLL_MS = 50;
-const LOAD_MS = 5;
+/** Batches per queue that are read in one tick. */
+const BATCHES_PER_TICK = 8;
 
 /**
  * Keeps popped messages in the commit log until their checkpoint is processed or their FIFO lock is released.
@@ -27,26 +25,30 @@ export class PoppedRetention implements LongLivedState {
   readonly yieldsToForcedCleaning = true;
   private timed: CheckpointScanner | undefined;
   private delivered: CheckpointScanner[] = [];
-  private cancel: Cancel = () => {};
 
   constructor(
     private readonly deps: Pick<PopDeps, 'host' | 'store' | 'topics' | 'compile'>,
     private readonly service: PopService,
     private readonly core: Pick<BrokerCore, 'pendingTimers'>,
-    private readonly cleanIntervalMs: number,
   ) {}
 
+  readonly refresh = (): boolean => {
+    try {
+      return !this.readSome(this.pendingScanners());
+    } catch (error) {
+      if (error instanceof NotCached) throw error;
+      // `neededFrom` meets the same error, and reports it.
+      return false;
+    }
+  };
+
+  /** Claims the whole log while more checkpoints are unread than one tick can take. */
   neededFrom(): number {
     const { store, host } = this.deps;
     const { orderInfo, inFlightBatches } = this.service;
-    this.cancel();
     try {
       const scanners = this.pendingScanners();
-      for (let reads = 1; !this.read(scanners); reads++) {
-        if (reads < SYNC_READS) continue;
-        this.readLater(scanners, 0, host.clock.monotonicMs() + 2 * this.cleanIntervalMs);
-        return 0;
-      }
+      if (!this.readSome(scanners)) return 0;
       const lowest = Math.min(orderInfo.lowestLogOffset(), ...scanners.map(({ needed }) => needed));
       // These checkpoints are still buffered, or not dispatched yet.
       const uncommitted = store.reads.map([...inFlightBatches.uncommitted()], ({ topic, queueId, committed = 0 }) =>
@@ -55,14 +57,12 @@ export class PoppedRetention implements LongLivedState {
       return uncommitted.reduce((a, b) => Math.min(a, b), lowest);
     } catch (error) {
       if (error instanceof NotCached) throw error;
-      this.logFailure(error);
+      host.log.error({ error: textOf(error) }, 'failed to read pop checkpoints; keeping expired log files');
       return 0;
     }
   }
 
-  /** Also call it on shutdown, to stop the background reads. */
   rewind(): void {
-    this.cancel();
     this.timed = undefined;
     this.delivered = [];
   }
@@ -81,27 +81,12 @@ export class PoppedRetention implements LongLivedState {
     return [this.timed, ...this.delivered];
   }
 
-  private read(scanners: readonly CheckpointScanner[]): boolean {
+  /** @returns whether all scanners have reached their ends */
+  private readSome(scanners: readonly CheckpointScanner[]): boolean {
     const onlyPoints = this.deps.compile('TAG', POINT_TAG);
-    return scanners.map((scanner) => scanner.read(onlyPoints)).every(Boolean);
-  }
-
-  /** Keeps up with new checkpoints, so that the next cleaning pass has a result even on a busy broker. */
-  private readLater(scanners: readonly CheckpointScanner[], delayMs: number, untilMs: number): void {
-    const { timers, clock } = this.deps.host;
-    if (clock.monotonicMs() > untilMs) return;
-    this.cancel = timers.after(delayMs, () => {
-      try {
-        const isAtEnd = this.deps.store.reads.attempt(() => this.read(scanners));
-        this.readLater(scanners, isAtEnd ? POLL_MS : 0, untilMs);
-      } catch (error) {
-        if (error instanceof NotCached) this.readLater(scanners, LOAD_MS, untilMs);
-        else this.logFailure(error);
-      }
-    });
-  }
-
-  private logFailure(error: unknown): void {
-    this.deps.host.log.error({ error: textOf(error) }, 'failed to read pop checkpoints; keeping expired log files');
+    for (let batch = 0; batch < BATCHES_PER_TICK; batch++) {
+      if (scanners.map((scanner) => scanner.read(onlyPoints)).every(Boolean)) return true;
+    }
+    return false;
   }
 }

@@ -21,12 +21,27 @@ const FUTURE_FILE_MS = 60_000;
 /** An operator needs time to notice a loss, however short `fileReservedTime` is. */
 const MIN_BACKUP_HOURS = 72;
 
+export const STOPPED = 'the store is not running';
+
 /** The store keeps running while a pass waits for the disk, so the pass asks again after each wait. */
 export interface CleaningPorts {
   /** The log is retained from this offset: it is the only durable record of the queue offsets there. */
   neededFrom(): number;
   /** Called in the same tick as the deletion of a log file. */
   removed(): void;
+}
+
+/**
+ * Why a pass runs. A `periodic` one is skipped while another is deleting files. An `operator` wants all expired files
+ * deleted now, whatever `deleteWhen` and `deleteFileBatchMax` say, and trusts the wall clock.
+ */
+export type CleaningCause = 'periodic' | 'copy' | 'operator';
+
+/** What a cleaning pass has done to the commit log. */
+export interface CleaningResult {
+  readonly deletedFiles: number;
+  /** Why the oldest file is still there although it was due; undefined if nothing was left undone. */
+  readonly obstacle?: string | undefined;
 }
 
 /**
@@ -45,7 +60,7 @@ export class Cleaner {
   unexpiredFilesDeleted = 0;
   /** Awaited once by a pass that is about to delete unexpired files. */
   beforeForcedDeletion: (() => Promise<void>) | undefined;
-  readonly holds = new RetentionHolds();
+  readonly holds: RetentionHolds;
   private readonly gauge: DiskGauge;
   /** The last result of `findUnexpiredStart`. */
   private expiredBelow = 0;
@@ -56,14 +71,14 @@ export class Cleaner {
   private durableMin = 0;
   private isStopped = false;
   /** The deletion of log files that is in progress. */
-  private removing: Promise<number> | undefined;
+  private removing: Promise<CleaningResult> | undefined;
   /** Apart from `removing`, so that the files of many queues do not delay the next log file. */
   private readonly dependents = new SharedTask(() => this.removeDependents());
   /** Start of the last file that was reported as held, so that each is reported once. */
   private reportedHeld = -1;
 
   constructor(
-    private readonly host: Pick<Host, 'files' | 'clock' | 'log'>,
+    private readonly host: Pick<Host, 'files' | 'clock' | 'timers' | 'log'>,
     private readonly options: ResolvedOptions,
     private readonly log: CommitLog,
     private readonly queues: QueueTable,
@@ -71,6 +86,7 @@ export class Cleaner {
     private readonly checkpoint: Checkpoint,
     private readonly reads: BackgroundReads,
   ) {
+    this.holds = new RetentionHolds(host.timers, reads);
     this.gauge = new DiskGauge(host, options);
     this.expiryClock = new ExpiryClock(host.clock);
   }
@@ -86,31 +102,41 @@ export class Cleaner {
     return { isFull: diskFull || this.diskFull, isLow: atAnyHour || immediately };
   }
 
-  /**
-   * Runs one cleaning pass.
-   * @param atAnyHour for an operator's request: ignore `deleteWhen`, and trust the wall clock
-   */
-  async run(ports: CleaningPorts, atAnyHour: boolean): Promise<void> {
-    while (atAnyHour && this.removing !== undefined) await this.removing;
-    const decision = this.decide();
-    if (this.removing !== undefined || this.isStopped) return this.setDiskFull(decision.diskFull);
-    const nowMs = atAnyHour ? this.host.clock.wallMs() : this.expiryClock.nowMs();
-    const hour = new Date(nowMs).getHours();
-    const isTime = atAnyHour || isDeleteHour(this.options.deleteWhen, hour);
-    const wanted = isTime || decision.atAnyHour || decision.immediately;
-    let removed = 0;
-    if (wanted || this.log.min < this.emptyBelow) {
-      const expiryMs = wanted ? nowMs - this.options.fileReservedTime * HOUR_MS : -Infinity;
-      this.removing = this.removeFiles(ports, nowMs, expiryMs).finally(() => {
-        this.removing = undefined;
-      });
-      removed = await this.removing;
+  /** Like `space().isLow`, but measured now. */
+  needsSpace(): boolean {
+    const { atAnyHour, immediately } = this.decide();
+    return atAnyHour || immediately;
+  }
+
+  /** Runs one cleaning pass. */
+  async run(ports: CleaningPorts, cause: CleaningCause): Promise<CleaningResult> {
+    while (cause !== 'periodic' && this.removing !== undefined) await this.removing;
+    if (this.removing !== undefined || this.isStopped) {
+      this.setDiskFull(this.decide().diskFull);
+      return { deletedFiles: 0, obstacle: this.isStopped ? STOPPED : undefined };
     }
+
+    const nowMs = cause === 'operator' ? this.host.clock.wallMs() : this.expiryClock.nowMs();
+    const expiryMs = nowMs - this.options.fileReservedTime * HOUR_MS;
+    const isTime = cause === 'operator' || isDeleteHour(this.options.deleteWhen, new Date(nowMs).getHours());
+    const isWanted = isTime || this.needsSpace();
+    let result: CleaningResult = { deletedFiles: 0 };
+    if (isWanted || this.log.min < this.emptyBelow) {
+      // Backups go first, so that they never cost a file of the log.
+      this.removing = this.removeBackups(nowMs)
+        .then(() => this.removeLogFiles(ports, isWanted ? expiryMs : -Infinity, cause))
+        .finally(() => {
+          this.removing = undefined;
+        });
+      result = await this.removing;
+    }
+
     // Writes are rejected only if the deletions have not made room.
-    this.setDiskFull((removed > 0 ? this.decide() : decision).diskFull);
+    this.setDiskFull(this.decide().diskFull);
     this.durableMin = this.log.min;
     await this.dependents.run();
-    await this.updateUnexpiredStart(nowMs - this.options.fileReservedTime * HOUR_MS);
+    await this.updateUnexpiredStart(expiryMs);
+    return result;
   }
 
   /** Ends the pass in progress as soon as its last deletion is durable. */
@@ -150,19 +176,11 @@ export class Cleaner {
     );
   }
 
-  /** Backups go first, so that they never cost a file of the log. @returns the number of deletions */
-  private async removeFiles(ports: CleaningPorts, nowMs: number, expiryMs: number): Promise<number> {
-    const backups = await this.removeBackups(nowMs);
-    const isForced = this.options.cleanFileForciblyEnable && this.decide().immediately;
-    return backups + (await this.removeLogFiles(ports, expiryMs, isForced));
-  }
-
   /** Deletes what a slave set aside when it started over, once that is old or its volume needs the space. */
-  private async removeBackups(nowMs: number): Promise<number> {
+  private async removeBackups(nowMs: number): Promise<void> {
     const { options } = this;
     const { files, log } = this.host;
     const expiryMs = nowMs - Math.max(MIN_BACKUP_HOURS, options.fileReservedTime) * HOUR_MS;
-    let count = 0;
     try {
       for (const directory of [
         ...logDirectories(options.storePathCommitLog),
@@ -175,31 +193,31 @@ export class Cleaner {
         for (let path = next(); path !== undefined; path = next()) {
           files.removeTree(path);
           log.warn({ path }, 'deleted a backup from before this replica started over');
-          count++;
           await files.syncDirs([parentDirectory(path)]);
         }
       }
     } catch (error) {
       log.warn({ error: textOf(error) }, 'removing backups failed');
     }
-    return count;
   }
 
   /** Deletes files oldest first, stopping at the first one to retain. The newest file is always retained. */
-  private async removeLogFiles(ports: CleaningPorts, expiryMs: number, immediately: boolean): Promise<number> {
+  private async removeLogFiles(ports: CleaningPorts, expiryMs: number, cause: CleaningCause): Promise<CleaningResult> {
     const { log, options } = this;
-    let count = 0;
+    const isForced = options.cleanFileForciblyEnable && this.decide().immediately;
+    let deletedFiles = 0;
     let announce = this.beforeForcedDeletion;
     try {
-      while (count < options.deleteFileBatchMax && log.series.starts.length > 1) {
-        const first = log.series.first as number;
-        if (this.isStopped) break;
-        const path = log.series.path(first);
-        const end = first + log.fileSize;
-        const hasContent = first >= this.emptyBelow;
-        if (hasContent && end > ports.neededFrom()) break;
+      while (log.series.starts.length > 1) {
+        if (this.isStopped) return { deletedFiles, obstacle: STOPPED };
+        const hasContent = log.min >= this.emptyBelow;
         const isUnexpired = hasContent && this.oldestFileMs() > expiryMs;
-        if (isUnexpired && !immediately) break;
+        if (isUnexpired && !isForced) break;
+        if (deletedFiles >= options.deleteFileBatchMax && (isUnexpired || cause !== 'operator')) break;
+        if (hasContent && log.min + log.fileSize > ports.neededFrom()) {
+          return { deletedFiles, obstacle: 'its messages are not in synced consume queues yet' };
+        }
+
         if (isUnexpired && announce !== undefined) {
           // The expired files may have made enough room, and then no replica has to give up its role.
           if (this.decide().immediately) await announce();
@@ -207,16 +225,38 @@ export class Cleaner {
           announce = undefined;
           continue;
         }
-        const holds = await this.reads.complete(() => this.holds.below(end, immediately));
-        if (first >= this.emptyBelow && this.isHeld(first, holds, immediately)) break;
-        if (!(await this.removeOldest(ports, end, holds, immediately))) break;
-        this.reportRemoval(path, isUnexpired);
-        count++;
+
+        const obstacle = await this.removeUnlessHeld(ports, isUnexpired, isForced);
+        if (obstacle !== undefined) return { deletedFiles, obstacle };
+        deletedFiles++;
       }
+      return { deletedFiles };
     } catch (error) {
       if (!this.isStopped) this.host.log.error({ error: textOf(error) }, 'removing commit log files failed');
+      return { deletedFiles, obstacle: textOf(error) };
     }
-    return count;
+  }
+
+  /** @returns why the oldest file was kept @throws HostError, StoreError */
+  private async removeUnlessHeld(
+    ports: CleaningPorts,
+    isUnexpired: boolean,
+    wasForced: boolean,
+  ): Promise<string | undefined> {
+    const { log, options } = this;
+    const start = log.min;
+    const end = start + log.fileSize;
+    const path = log.series.path(start);
+    const isForced = (): boolean =>
+      wasForced || (options.cleanFileForciblyEnable && decideByUse(this.gauge.recent(), options, false).immediately);
+
+    const holds = await this.holds.findBelow(end, isForced);
+    if (start >= this.emptyBelow && this.isHeld(start, holds, isForced())) {
+      return `it is still needed for ${holds.map(({ name }) => name).join(', ')}`;
+    }
+    if (!(await this.removeOldest(ports, end, holds, isForced))) return 'it came into use meanwhile; try again';
+    this.reportRemoval(path, isUnexpired);
+    return undefined;
   }
 
   /**
@@ -254,17 +294,17 @@ export class Cleaner {
     ports: CleaningPorts,
     end: number,
     overridden: readonly RetentionHold[],
-    isForced: boolean,
+    isForced: () => boolean,
   ): Promise<boolean> {
     const { log, holds } = this;
     await this.findQueueStarts(end);
     if (log.min + log.fileSize !== end || this.isStopped) return false;
     // The holds are asked again below, where they must not be interrupted.
-    await this.reads.complete(() => holds.below(end, isForced));
+    await holds.findBelow(end, isForced);
     // The next file must be durable first, or a power loss could leave no log at all.
     await Promise.all([this.recordExpiry(end), log.series.syncDirectories().catch(() => {})]);
     if (log.min + log.fileSize !== end || log.series.starts.length < 2 || log.series.hasProvisional) return false;
-    const isNeeded = end > ports.neededFrom() || holds.below(end, isForced).length > overridden.length;
+    const isNeeded = end > ports.neededFrom() || holds.below(end, isForced()).length > overridden.length;
     if (isNeeded && log.min >= this.emptyBelow) return false;
     const durable = log.removeOldestFile();
     try {

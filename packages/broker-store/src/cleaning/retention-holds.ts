@@ -1,3 +1,7 @@
+import type { Timers } from '@batonmq/host';
+import { yieldToEventLoop } from '@batonmq/host/internals';
+import type { BackgroundReads } from '../loading/background-reads';
+
 /** Keeps commit log files from being deleted while a component still needs their records. */
 export interface RetentionHold {
   /** Identifies the component in log messages. */
@@ -7,6 +11,12 @@ export interface RetentionHold {
    * that it must pass on the error NOT_LOADED from a read of the store. It is then called again.
    */
   offset(): number;
+  /**
+   * For a hold whose `offset` is too low until some work is done, such as a scan: does a bounded part of that work.
+   * Called before the log below `logOffset` is deleted. It passes on NOT_LOADED too, and must not fail otherwise.
+   * @returns whether it must be called again
+   */
+  readonly refresh?: ((logOffset: number) => boolean | Promise<boolean>) | undefined;
   /**
    * Whether forced cleaning overrides the hold just before a full disk would reject writes. Set it if releasing the
    * hold takes a write to the log: a full disk rejects that write, so the broker could never recover. Default: false.
@@ -25,6 +35,12 @@ export interface RetentionHold {
 export class RetentionHolds {
   private readonly holds = new Set<RetentionHold>();
 
+  /** @internal */
+  constructor(
+    private readonly timers: Pick<Timers, 'endOfTick'>,
+    private readonly reads: BackgroundReads,
+  ) {}
+
   /** @returns a function that releases the hold */
   hold(hold: RetentionHold): () => void {
     this.holds.add(hold);
@@ -38,6 +54,23 @@ export class RetentionHolds {
 
   /** The holds that need records below a commit log offset. */
   below(offset: number, isForced = false): RetentionHold[] {
-    return [...this.holds].filter((hold) => !(isForced && hold.yieldsToForcedCleaning) && hold.offset() < offset);
+    return [...this.holds].filter((hold) => applies(hold, isForced) && hold.offset() < offset);
+  }
+
+  /**
+   * Like `below`, after the holds have been refreshed, and without waiting for the disk in the event loop.
+   * @param isForced is asked again after each wait, because the disk may fill up during a long scan
+   * @throws StoreError STORE_STOPPED
+   */
+  async findBelow(offset: number, isForced = (): boolean => false): Promise<RetentionHold[]> {
+    const { reads, timers } = this;
+    for (const hold of this.holds) {
+      const refresh = (): boolean | Promise<boolean> =>
+        hold.refresh !== undefined && applies(hold, isForced()) && hold.refresh(offset);
+      while (await reads.complete(refresh)) await yieldToEventLoop(timers);
+    }
+    return reads.complete(() => this.below(offset, isForced()));
   }
 }
+
+const applies = (hold: RetentionHold, isForced: boolean): boolean => !(isForced && hold.yieldsToForcedCleaning);

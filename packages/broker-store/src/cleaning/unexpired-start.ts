@@ -33,8 +33,8 @@ export async function findUnexpiredStart(
   return starts[low];
 }
 
-/** Infinity if the record has not been written yet. It is not verified, because only a preference depends on it. */
-function storeTimeAt(log: CommitLog, offset: number): number {
+/** The time of the record at `offset`, which is not verified; Infinity if it has not been written yet. */
+export function storeTimeAt(log: CommitLog, offset: number): number {
   const head = Buffer.alloc(HEAD_BYTES);
   if (log.readInto(head, 0, HEAD_BYTES, offset) < HEAD_BYTES) return Infinity;
   return Number(head.readBigInt64BE(storeTimestampPosition(head.readInt32BE(SYS_FLAG_POSITION))));

@@ -1,5 +1,5 @@
 import { Scope, textOf, type Cancel } from '@batonmq/host';
-import { TaskScheduler, awaitInSteps, type Steps, type WaitingSteps } from '@batonmq/host/internals';
+import { TaskScheduler, awaitInSteps, type WaitingSteps } from '@batonmq/host/internals';
 import type { IndexService } from '../index-file/index-service';
 import type { StoreComponents } from '../store/store-components';
 import { RecordFinder } from './record-finder';
@@ -7,16 +7,21 @@ import { RecordFinder } from './record-finder';
 /** A step reads about this much. */
 const STEP_BYTES = 160 << 10;
 const STEPS_AT_START = 64;
-const RETRY_MS = 1000;
+const POLL_MS = 1000;
+/** More than one step of a rebuild reads. */
+const LOAD_BYTES = 2 << 20;
+const REBUILD = Symbol('rebuild of the key index');
 
 /**
  * Verifies the key index in the background, after each start and once per `scrubInterval`, and rebuilds it from the log
- * from its first damaged file on.
+ * from its first damaged file on. It also rebuilds what a failed write has left out, as soon as the disk allows.
  */
 export class IndexRepair {
   private readonly finder: RecordFinder;
   /** The writing or removal of the rebuild's marker. Never rejects. */
   private marking: Promise<unknown> = Promise.resolve();
+  /** The monotonic time of the next verification. */
+  private verifyAtMs = 0;
   private readonly scope: Scope;
   private readonly scheduler = new TaskScheduler({ after: (_delayMs, step) => this.afterPause(step) });
 
@@ -30,10 +35,9 @@ export class IndexRepair {
   }
 
   start(): void {
-    const steps = this.rebuild();
     try {
-      // Lookups fail during a rebuild, so a short one is done at once.
-      for (let count = 0; count < STEPS_AT_START && this.index.isRebuilding; count++) steps.next();
+      // Lookups are incomplete during a rebuild, so a short one is done at once.
+      for (let count = 0; count < STEPS_AT_START && this.canRebuild; count++) this.rebuildSome();
     } catch (error) {
       this.report(error);
     }
@@ -50,20 +54,19 @@ export class IndexRepair {
   }
 
   private async checkRepeatedly(): Promise<void> {
-    let pauseMs = this.deps.options.scrubInterval;
+    const isDue = !this.index.isComplete || this.deps.host.clock.monotonicMs() >= this.verifyAtMs;
     try {
-      await this.scheduler.run(this.check());
+      if (isDue) await this.scheduler.run(this.check());
     } catch (error) {
       this.report(error);
-      pauseMs = RETRY_MS;
     }
-    this.scope.timers.after(pauseMs, () => void this.checkRepeatedly());
+    this.scope.timers.after(POLL_MS, () => void this.checkRepeatedly());
   }
 
-  /** Limits a verification to `scrubBytesPerSecond`. A rebuild is not limited, because lookups fail until it ends. */
+  /** Limits a verification to `scrubBytesPerSecond`. A rebuild is not limited, because queries fail until it ends. */
   private afterPause(step: () => void): Cancel {
     const bytesPerSecond = Math.max(this.deps.options.scrubBytesPerSecond, STEP_BYTES);
-    const pauseMs = this.index.isRebuilding ? 1 : Math.ceil((1000 * STEP_BYTES) / bytesPerSecond);
+    const pauseMs = this.index.isComplete ? Math.ceil((1000 * STEP_BYTES) / bytesPerSecond) : 1;
     return this.scope.timers.after(pauseMs, () => (this.isTruncating() ? this.afterPause(step) : step()));
   }
 
@@ -77,27 +80,48 @@ export class IndexRepair {
 
   private *check(): WaitingSteps<void> {
     const { index } = this;
-    const { options } = this.deps;
-    const damagedFrom = !index.isRebuilding && options.scrubBytesPerSecond > 0 ? yield* index.verify() : undefined;
-    if (damagedFrom !== undefined) yield* this.beginRebuild(damagedFrom);
-    if (index.isRebuilding) yield* this.rebuild();
+    const { commitLog: log, checksums, reads } = this.deps;
+    const from = index.isComplete ? yield* this.verify() : index.failedFrom;
+    if (from !== undefined) yield* this.beginRebuild(from);
+
+    while (this.canRebuild) {
+      const at = Math.max(index.rebuildAt, log.min);
+      const ranges = log.cached(at) ? [] : [log.rangeOf(at, LOAD_BYTES), checksums.rangeOf(at, LOAD_BYTES)];
+      yield* awaitInSteps(reads.load(ranges, REBUILD));
+      if (this.canRebuild) this.rebuildSome();
+      yield;
+    }
   }
 
-  private *rebuild(): Steps<void> {
+  /** @returns where a damaged file begins in the commit log */
+  private *verify(): WaitingSteps<number | undefined> {
+    const { host, options } = this.deps;
+    const damagedFrom = options.scrubBytesPerSecond > 0 ? yield* this.index.verify() : undefined;
+    const isIntact = damagedFrom === undefined && this.index.isComplete;
+    if (isIntact) this.verifyAtMs = host.clock.monotonicMs() + options.scrubInterval;
+    return damagedFrom;
+  }
+
+  private get canRebuild(): boolean {
+    return this.index.isRebuilding && this.index.failedFrom === undefined;
+  }
+
+  private rebuildSome(): void {
     const { index, finder } = this;
     const { commitLog: log, dispatcher, host } = this.deps;
-    for (let from = index.rebuildAt; from < dispatcher.position; from = index.rebuildAt) {
-      finder.cursor.reset();
-      const at = Math.max(from, log.min);
-      // Stops at a damaged record until that is repaired.
-      index.rebuildAt = finder.run(at, dispatcher.position, (bytes, header) => {
-        index.rebuildAt = header.physicalOffset;
-        dispatcher.reindex(bytes, header);
-      });
+    const at = Math.max(index.rebuildAt, log.min);
+    finder.cursor.reset();
+    index.rebuildAt = finder.run(at, dispatcher.position, (bytes, header) => {
+      index.rebuildAt = header.physicalOffset;
+      dispatcher.reindex(bytes, header);
+    });
+
+    if (index.rebuildAt < dispatcher.position) {
+      // The rebuild waits at a damaged record until that is repaired.
       if (index.rebuildAt === at) this.deps.damage.checkRecord(at);
-      if (index.rebuildAt < dispatcher.position) yield;
+    } else if (this.canRebuild) {
+      host.log.warn({}, 'the key index was rebuilt from the log');
+      this.marking = index.finishRebuild().catch((error: unknown) => this.report(error));
     }
-    host.log.warn({}, 'the key index was rebuilt from the log');
-    this.marking = index.finishRebuild().catch((error: unknown) => this.report(error));
   }
 }

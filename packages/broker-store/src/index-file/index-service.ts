@@ -1,4 +1,4 @@
-import { type Host, textOf } from '@batonmq/host';
+import { type Host, codeOf, textOf } from '@batonmq/host';
 import { CheckedFile, parentDirectory, replaceFile, type Steps } from '@batonmq/host/internals';
 import { type RecordHeader, SYS_FLAG } from '@batonmq/message';
 import { javaHashOfBytes, type PropertyOffsets } from '@batonmq/message/internals';
@@ -20,7 +20,7 @@ export type IndexRow = readonly [beginPhy: number, endPhy: number, beginMs: numb
 
 /**
  * Manages the index files, oldest first; the last one is active. An index write error does not affect the rest of the
- * store: it is logged, and indexing is disabled until restart.
+ * store: indexing pauses until `IndexRepair` can begin a rebuild.
  * @source IndexService
  */
 export class IndexService implements RecordIndexer {
@@ -28,11 +28,12 @@ export class IndexService implements RecordIndexer {
   savedTimestamp = 0;
   /** During a rebuild, the commit log offset of the next record to index. Later ones are ignored. */
   rebuildAt = Infinity;
+  /** After an I/O error: the commit log offset from which a rebuild must begin. Nothing is written until then. */
+  failedFrom: number | undefined;
   private readonly list: IndexFile[] = [];
-  /** Files that could not be loaded. A rebuild deletes them. */
+  /** Files that could not be loaded or created. A rebuild deletes them. */
   private readonly ignored: string[] = [];
   private trusted = true;
-  private broken = false;
   /** Settles when the full files are synced. */
   private sealing: Promise<unknown> = Promise.resolve();
 
@@ -86,7 +87,8 @@ export class IndexService implements RecordIndexer {
       this.repairUnsaved();
       this.list.at(-1)?.prepare(false);
     } catch (error) {
-      this.fail(error);
+      const unsaved = this.list.find(({ endTimestamp }) => endTimestamp > this.savedTimestamp) ?? this.list.at(-1);
+      this.fail(error, unsaved?.beginPhy ?? 0);
     }
   }
 
@@ -135,10 +137,11 @@ export class IndexService implements RecordIndexer {
   /** Reads all files, newest first. @returns where a damaged one begins in the commit log @throws HostError */
   *verify(): Steps<number | undefined> {
     for (const file of this.list.toReversed()) {
+      if (this.hasFailed) break;
       if (this.list.includes(file) && this.host.files.stat(file.path)?.bytes !== file.bytes) return file.beginPhy;
       const steps = file.verify();
       let step: IteratorResult<undefined, boolean | undefined> | undefined;
-      while (this.list.includes(file) && !this.broken) {
+      while (this.list.includes(file) && !this.hasFailed) {
         step = steps.next();
         if (step.done === true) break;
         yield;
@@ -165,11 +168,12 @@ export class IndexService implements RecordIndexer {
 
   /** Call after `markRebuild`. @param from where the first damaged file begins in the commit log @throws HostError */
   beginRebuild(from: number): void {
-    this.host.log.error({ from }, 'the key index is corrupt; rebuilding it from the log');
+    if (!this.hasFailed) this.host.log.error({ from }, 'the key index is corrupt; rebuilding it from the log');
     while (this.list.some(({ endPhy }) => endPhy > from) || this.list.at(-1)?.beginPhy === from) {
       this.remove(this.list.length - 1);
     }
     for (const path of this.ignored.splice(0)) this.host.files.remove(path);
+    if (from <= (this.failedFrom ?? 0)) this.failedFrom = undefined;
     // The keys of one message can span two files.
     this.truncateAbove(from);
     this.savedTimestamp = Math.min(this.savedTimestamp, this.lastTimestamp);
@@ -180,7 +184,7 @@ export class IndexService implements RecordIndexer {
   async finishRebuild(): Promise<void> {
     this.rebuildAt = Infinity;
     await this.sync();
-    if (!this.broken && !this.isRebuilding) this.host.files.remove(this.marker.path);
+    if (this.isComplete) this.host.files.remove(this.marker.path);
   }
 
   get lastTimestamp(): number {
@@ -193,7 +197,7 @@ export class IndexService implements RecordIndexer {
 
   /** Indexes UNIQ_KEY, each key in KEYS, and the entire TAGS value, in that order. Skips rolled-back messages. */
   add(topic: Topic, bytes: Buffer, header: RecordHeader, properties: PropertyOffsets): void {
-    if (this.broken || (header.sysFlag & SYS_FLAG.transactionMask) === SYS_FLAG.transactionRollback) return;
+    if (this.hasFailed || (header.sysFlag & SYS_FLAG.transactionMask) === SYS_FLAG.transactionRollback) return;
     const { uniqueKeyStart, uniqueKeyEnd, keysStart, keysEnd, tagsStart, tagsEnd } = properties;
     if (uniqueKeyStart === 0 && keysStart === 0 && tagsStart === 0) return;
     if (header.physicalOffset > this.rebuildAt || this.isIndexed(header.physicalOffset)) return;
@@ -207,7 +211,7 @@ export class IndexService implements RecordIndexer {
       }
       if (tagsStart > 0) this.put(topic.tagHash, bytes, tagsStart, tagsEnd, header);
     } catch (error) {
-      this.fail(error);
+      this.failWrite(error);
     }
   }
 
@@ -238,7 +242,13 @@ export class IndexService implements RecordIndexer {
     const lastName = last?.path.slice(this.directory.length + 1);
     const path = `${this.directory}/${nextIndexName(clock.wallMs(), lastName)}`;
     const file = new IndexFile(this.host, path, this.slotCount, this.maxEntries);
-    file.create(last?.endTimestamp ?? 0, last?.endPhy ?? 0);
+    try {
+      file.create(last?.endTimestamp ?? 0, last?.endPhy ?? 0);
+    } catch (error) {
+      file.close();
+      this.ignored.push(path);
+      throw error;
+    }
     this.list.push(file);
     return file;
   }
@@ -248,43 +258,53 @@ export class IndexService implements RecordIndexer {
       (isWhole) => {
         if (isWhole) this.savedTimestamp = Math.max(this.savedTimestamp, file.endTimestamp);
       },
-      (error: unknown) => this.fail(error),
+      (error: unknown) => this.fail(error, file.beginPhy),
     );
     this.sealing = Promise.all([this.sealing, sealed]).then(() => {});
   }
 
-  private fail(error: unknown): void {
-    this.broken = true;
-    this.host.log.error(
-      { error: textOf(error) },
-      'index write failed; queries by key will miss new messages until restart',
-    );
+  /**
+   * A full disk rejects a write, but leaves what was written before, and the entries stay buffered. So only the last
+   * record, whose keys may be incomplete, must be indexed again. After other errors, the whole file is in doubt.
+   */
+  private failWrite(error: unknown, from = this.lastPhyOffset): void {
+    this.fail(error, codeOf(error) === 'DISK_FULL' ? from : Math.min(from, this.list.at(-1)?.beginPhy ?? 0));
   }
 
-  /** Whether indexing has failed, so that entries may be missing. */
-  get isBroken(): boolean {
-    return this.broken;
+  private fail(error: unknown, from: number): void {
+    this.failedFrom = Math.min(this.failedFrom ?? Infinity, from);
+    this.host.log.error({ from, error: textOf(error) }, 'writing the key index failed; it will be rebuilt');
+  }
+
+  private get hasFailed(): boolean {
+    return this.failedFrom !== undefined;
+  }
+
+  /** Whether it has the keys of all dispatched records. */
+  get isComplete(): boolean {
+    return !this.hasFailed && !this.isRebuilding;
   }
 
   /** Writes the buffered entries and the header. A restart ignores entries that the header does not count. */
   tick(): void {
-    if (this.broken) return;
+    if (this.hasFailed) return;
     try {
       this.list.at(-1)?.writeHeader();
     } catch (error) {
-      this.fail(error);
+      this.failWrite(error);
     }
   }
 
   /** Makes all entries durable. Called with the queues' sync, so that recovery can replay both from one offset. */
   async sync(): Promise<void> {
+    this.tick();
     const last = this.list.at(-1);
-    if (last === undefined || this.broken) return;
+    if (last === undefined || this.hasFailed) return;
     try {
       await Promise.all([last.sync(), this.sealing]);
       await this.syncDirectories();
     } catch (error) {
-      this.fail(error);
+      this.fail(error, last.beginPhy);
     }
   }
 
@@ -334,7 +354,7 @@ export class IndexService implements RecordIndexer {
         this.remove(this.list.length - 1);
       }
     } catch (error) {
-      this.fail(error);
+      this.failWrite(error, phy);
     }
   }
 
@@ -357,7 +377,7 @@ export class IndexService implements RecordIndexer {
   /** Writes and syncs the active file on clean shutdown, so that the next start needs no rebuild. */
   async close(): Promise<void> {
     const last = this.list.at(-1);
-    if (last === undefined || this.broken) return;
+    if (last === undefined || this.hasFailed) return;
     await Promise.all([last.seal(), this.sealing]);
     await this.syncDirectories();
     this.savedTimestamp = Math.max(this.savedTimestamp, last.endTimestamp);

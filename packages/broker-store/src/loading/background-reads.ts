@@ -145,6 +145,7 @@ export class BackgroundReads {
    * @throws StoreError STORE_STOPPED; what `read` throws
    */
   complete<T>(read: () => T): T | Promise<T> {
+    this.requireRunning();
     return this.begin('budget', SEARCHES, read);
   }
 

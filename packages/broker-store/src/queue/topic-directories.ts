@@ -45,6 +45,7 @@ export class TopicDirectories {
       replace: (path, content, options) => files.replace(real(path), content, options),
       stage: (path, content, options) => files.stage(real(path), content, options),
       lock: (path, loadLevelDb) => files.lock(path, loadLevelDb),
+      setModified: (path, modifiedMs) => files.setModified(real(path), modifiedMs),
       diskUsage: (path) => files.diskUsage(real(path)),
     };
   }

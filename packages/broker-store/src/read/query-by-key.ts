@@ -23,6 +23,8 @@ export interface KeyQueryResult {
   readonly records: Buffer[];
   /** The search reached a limit other than `maxNum`, so older matches may exist even if `records` is empty. */
   readonly isTruncated: boolean;
+  /** The index is being rebuilt, after damage or a full disk, so any match may be missing. */
+  readonly isIndexIncomplete: boolean;
   /** Set if the search stopped only to keep this step short. It takes the next step, and returns all matches so far. */
   readonly resume?: (() => KeyQueryResult) | undefined;
   readonly indexLastUpdateTimestamp: number;
@@ -87,13 +89,16 @@ export function keyQuery(
     return records.length < maxNum && !budget.isSpent;
   };
   const walk: ChainWalk = { stepsLeft: 0 };
+  let isIndexIncomplete = false;
   const step = (): KeyQueryResult => {
+    isIndexIncomplete ||= index?.isComplete === false;
     walk.stepsLeft = MAX_STEPS;
     if (maxNum > 0) index?.query(hash, begin, end, visit, walk);
     const isUnfinished = walk.stepsLeft < 0;
     return {
       records: [...records].reverse(),
       isTruncated: records.length < maxNum && (budget.isSpent || isUnfinished),
+      isIndexIncomplete,
       resume: isUnfinished ? step : undefined,
       indexLastUpdateTimestamp: index?.lastTimestamp ?? 0,
       indexLastUpdatePhyoffset: index?.lastPhyOffset ?? 0,

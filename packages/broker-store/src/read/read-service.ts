@@ -229,11 +229,6 @@ export class ReadService {
   ): () => KeyQueryResult {
     const { index, options, dispatcher } = this.deps;
     const limit = Math.min(maxNum, options.maxMsgsNumBatch);
-    if (index?.isRebuilding === true) {
-      throw new StoreError('RECORD_DAMAGED', `the key index is being rebuilt, and has reached ${index.rebuildAt}`, {
-        hint: 'try again later, or ask another replica',
-      });
-    }
     return keyQuery(
       index,
       {
@@ -277,7 +272,7 @@ export class ReadService {
 
   private unindexedFrom(): number {
     const { index, dispatcher, commitLog, damage } = this.deps;
-    if (index?.isBroken === false) return dispatcher.position;
+    if (index?.isComplete === true) return dispatcher.position;
     const from = dispatcher.position - RECENT_BYTES;
     return from <= commitLog.min ? Math.max(0, commitLog.min) : damage.finder.startBefore(from);
   }

@@ -1,4 +1,5 @@
 import { type Cancel, textOf } from '@batonmq/host';
+import { STOPPED, type CleaningCause, type CleaningResult } from '../cleaning/cleaner';
 import type { DispatchService } from '../dispatch/dispatch-service';
 import { CLOCK_TOLERANCE_MS } from '../format/put-time';
 import type { ReadService } from '../read/read-service';
@@ -8,6 +9,7 @@ import type { StoreState } from './store-state';
 const CHECKPOINT_MS = 1000;
 const RETRY_DISPATCH_MS = 1000;
 const RECOVERY_RETRY_MS = 1000;
+/** Leaves time for the clock to be set, and for slaves to say what they need. See also `BacklogCopy`. */
 const FIRST_CLEAN_MS = 60_000;
 /** Time budget per event-loop tick for writing queues, which blocks message handling. */
 const FLUSH_SLICE_MS = 1;
@@ -51,6 +53,11 @@ export class Housekeeping {
   /** A queue sync failed. The checkpoint stops advancing, so the next start rebuilds the affected units. */
   get queuesLost(): boolean {
     return this.deps.table.syncFailures > 0;
+  }
+
+  /** False while the queues or the key index may lack dispatched records, which the next start must then replay. */
+  get isDispatchDurable(): boolean {
+    return !this.queuesLost && this.deps.index?.failedFrom === undefined;
   }
 
   /** Sets the log offset up to which queues are synced after recovery. */
@@ -140,11 +147,11 @@ export class Housekeeping {
 
   /** Records that queues and index are written up to log offset `position`. */
   advanceWrittenMark(position: number): void {
-    const { commitLog, checksums, index, host } = this.deps;
+    const { commitLog, checksums, host } = this.deps;
     if (commitLog.failed !== undefined) return;
     checksums.flush();
     try {
-      this.ports.setWrittenMark(this.queuesLost || index?.isBroken === true ? -1 : position);
+      this.ports.setWrittenMark(this.isDispatchDurable ? position : -1);
     } catch (error) {
       host.log.debug({ error: textOf(error) }, 'failed to update the written mark');
     }
@@ -167,7 +174,7 @@ export class Housekeeping {
       await table.sync();
       await index?.sync();
       if (this.queuesLost) return;
-      checkpoint.queuesTimestamp = timestamp;
+      if (this.isDispatchDurable) checkpoint.queuesTimestamp = timestamp;
       this.queuesSyncedTo = position;
       await this.saveManifest();
     } catch (error) {
@@ -235,7 +242,7 @@ export class Housekeeping {
     const { checkpoint, commitLog, index, dispatcher } = this.deps;
     if (commitLog.failed === undefined) checkpoint.logTimestamp = lastTimestamp(this.deps);
     // Use the dispatcher's timestamp: records above the confirm offset are not in any queue.
-    if (commitLog.failed === undefined && !this.queuesLost) {
+    if (commitLog.failed === undefined && this.isDispatchDurable) {
       checkpoint.queuesTimestamp = Math.max(checkpoint.queuesTimestamp, dispatcher.lastTimestamp);
     }
     if (index !== undefined) checkpoint.indexTimestamp = index.savedTimestamp;
@@ -248,14 +255,15 @@ export class Housekeeping {
   /**
    * Runs one cleaning pass. Syncs the queues first, because the log files to be deleted may be the only durable record
    * of their offsets (`quiet-topic-restarts-at-0`).
-   * @param atAnyHour ignore `deleteWhen`
    */
-  async clean(atAnyHour = false): Promise<void> {
+  async clean(cause: CleaningCause = 'periodic'): Promise<CleaningResult> {
     const { cleaner, commitLog } = this.deps;
     const { starts } = commitLog.series;
-    if (starts.length > 1 && (starts[0] as number) + commitLog.fileSize > this.neededFrom()) await this.syncAllQueues();
-    if (this.state.phase !== 'started') return;
-    await cleaner.run({ neededFrom: () => this.neededFrom(), removed: () => this.logFileRemoved() }, atAnyHour);
+    // Other passes leave the later files to the next one, because syncing many queues takes seconds.
+    const wantedEnd = cause === 'operator' ? starts.at(-1) : starts[1];
+    if (starts.length > 1 && (wantedEnd as number) > this.neededFrom()) await this.syncAllQueues();
+    if (this.state.phase !== 'started') return { deletedFiles: 0, obstacle: STOPPED };
+    return cleaner.run({ neededFrom: () => this.neededFrom(), removed: () => this.logFileRemoved() }, cause);
   }
 
   private logFileRemoved(): void {

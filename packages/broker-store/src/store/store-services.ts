@@ -1,4 +1,5 @@
 import type { Host } from '@batonmq/host';
+import { BacklogCopy } from '../cleaning/backlog-copy';
 import { IndexRepair } from '../damage/index-repair';
 import { Scrubber } from '../damage/scrubber';
 import { StoreDamage } from '../damage/store-damage';
@@ -62,7 +63,9 @@ export class StoreServices {
       syncedEnd: () => this.putService.flusher.flushed,
       logStartMoved: () => this.expiryListeners.call(),
     });
+    const backlogCopy = new BacklogCopy(deps, () => this.housekeeping.clean('copy'));
     this.log = new ReplicaLog(deps, {
+      copiedBacklog: (offset) => backlogCopy.appended(offset),
       confirmOffset: () => this.dispatchService.confirmOffset(),
       setConfirmOffset: (offset) => this.dispatchService.setConfirm(offset),
       appended: () => tickScheduler.schedule(),
@@ -125,7 +128,7 @@ export class StoreServices {
       await table.sync();
       await index?.close();
       await housekeeping.saveFinalCheckpoint();
-      if (commitLog.failed === undefined && !housekeeping.queuesLost) {
+      if (commitLog.failed === undefined && housekeeping.isDispatchDurable) {
         await housekeeping.saveManifest();
         this.directoryLock.markClean(this.deps.options.enableControllerMode);
       }

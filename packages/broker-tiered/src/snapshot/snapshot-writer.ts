@@ -36,6 +36,8 @@ export class SnapshotWriter {
     const { core, bucket, catalog, settings } = this.deps;
     const { host, store } = core;
     // The hold of tiered storage keeps this below the log end, where later pending messages will be.
+    // This completes the scans of the holds, which would otherwise claim the whole log.
+    await store.retention.findBelow(0);
     const heldFrom = await store.reads.complete(() => Math.max(store.log.minOffset(), store.retention.lowestOffset()));
     this.session.check();
     const lines: Buffer[] = [];

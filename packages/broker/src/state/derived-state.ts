@@ -105,11 +105,23 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
   }
 
   neededFrom(): number {
-    const { machine, applier, snapshots } = this;
+    return Math.min(this.pendingFrom(), this.snapshots.neededFrom);
+  }
+
+  /** See `RetentionHold.refresh`. Saves the state if only its last snapshot still needs the log below `logOffset`. */
+  releaseBelow(logOffset: number): boolean | Promise<boolean> {
+    if (this.snapshots.neededFrom >= logOffset || this.pendingFrom() < logOffset) return false;
+    return this.saveNow()
+      .catch((error: unknown) => this.report(error))
+      .then(() => false);
+  }
+
+  /** The commit log offset from which the state in memory needs the log. */
+  private pendingFrom(): number {
+    const { machine, applier } = this;
     if (!this.isCurrent) return 0;
     try {
-      const outstanding = machine.neededFrom?.(applier.progress) ?? Infinity;
-      return Math.min(outstanding, applier.reader.nextOffset, snapshots.neededFrom);
+      return Math.min(machine.neededFrom?.(applier.progress) ?? Infinity, applier.reader.nextOffset);
     } catch (error) {
       if (error instanceof NotCached) throw error;
       this.report(error);
@@ -148,8 +160,11 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
 
   /** Call every five seconds. @throws HostError */
   async save(): Promise<void> {
+    if (this.isCurrent && this.snapshots.isDue()) await this.saveNow();
+  }
+
+  private async saveNow(): Promise<void> {
     try {
-      if (!this.isCurrent || !this.snapshots.isDue()) return;
       await this.loadForDigest();
       if (this.isCurrent) await this.snapshots.save();
     } catch (error) {

@@ -9,7 +9,7 @@ import { LogReader, endOf } from './log-reader';
  * The log cannot rebuild such state. Unlike a `StateMachine`, it therefore keeps its own files, and must undo truncated
  * records itself.
  */
-export interface LongLivedState extends Pick<RetentionHold, 'yieldsToFullDisk' | 'yieldsToForcedCleaning'> {
+export interface LongLivedState extends Pick<RetentionHold, 'refresh' | 'yieldsToFullDisk' | 'yieldsToForcedCleaning'> {
   /** In kebab case. */
   readonly name: string;
   readonly input?: OrderedInput;

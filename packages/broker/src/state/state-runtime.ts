@@ -94,7 +94,12 @@ export class StateRuntime implements Lifecycle {
     this.states.set(name, state as unknown as AnyState);
     for (const topic of state.topics) this.listen(topic, () => state.arrived(topic));
     for (const topicName of state.systemTopics) topics.reserve({ topicName, closed: true });
-    store.retention.hold({ name: name.replaceAll('-', ' '), offset: () => state.neededFrom(), yieldsToFullDisk: true });
+    store.retention.hold({
+      name: name.replaceAll('-', ' '),
+      offset: () => state.neededFrom(),
+      refresh: (logOffset) => state.releaseBelow(logOffset),
+      yieldsToFullDisk: true,
+    });
     admission.addReader(name.replaceAll('-', ' '), () => state.isBehind());
     checkpointer.add(() => state.save());
     if (java?.importPolled !== undefined) {
@@ -138,7 +143,7 @@ export class StateRuntime implements Lifecycle {
         return 0;
       }
     };
-    store.retention.hold({ name, offset, yieldsToFullDisk, yieldsToForcedCleaning });
+    store.retention.hold({ name, offset, refresh: state.refresh, yieldsToFullDisk, yieldsToForcedCleaning });
     if (state.isBehind !== undefined) admission.addReader(name, () => state.isBehind?.() === true);
     return reader;
   }

@@ -212,6 +212,11 @@ export class NodeFiles implements Files {
     attempt('rename', from, () => retryWhileBusy(() => fs.renameSync(from, to)));
   }
 
+  setModified(path: string, modifiedMs: number): void {
+    const time = new Date(modifiedMs);
+    attempt('set the time of', path, () => fs.utimesSync(path, time, time));
+  }
+
   syncDir(path: string): void {
     const fd = attempt('open', path, () => fs.openSync(path, fs.constants.O_RDONLY));
     try {

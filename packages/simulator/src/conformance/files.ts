@@ -19,6 +19,14 @@ export function filesConformance(it: It, makeHost: MakeHost): void {
     fails('FILE_NOT_FOUND', 'rename', () => files.rename(path, `${directory}/other`));
   });
 
+  test('sets the modification time of a file', async ({ host: { files }, directory }) => {
+    const path = `${directory}/f`;
+    fails('FILE_NOT_FOUND', 'a missing file', () => files.setModified(path, 1_700_000_000_000));
+    files.replace(path, 'x');
+    files.setModified(path, 1_700_000_000_000);
+    same(files.stat(path)?.modifiedMs, 1_700_000_000_000, 'modifiedMs');
+  });
+
   test('reads back written data, reads holes as zeros and stops at EOF', async ({ host: { files }, directory }) => {
     const file = files.open(`${directory}/f`, 'create');
     same(file.bytes(), 0, 'length of a new file');

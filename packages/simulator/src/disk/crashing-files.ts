@@ -32,6 +32,11 @@ export class CrashingFiles implements Files {
     this.files.rename(from, to);
   }
 
+  setModified(path: string, modifiedMs: number): void {
+    this.strike();
+    this.files.setModified(path, modifiedMs);
+  }
+
   syncDir(path: string): void {
     this.strike();
     this.files.syncDir(path);

@@ -64,6 +64,13 @@ export class SimFiles implements Files {
     if (this.tree.find(path) !== undefined) this.unlink(path);
   }
 
+  setModified(path: string, modifiedMs: number): void {
+    this.check('set the time of', path);
+    const node = this.tree.find(path);
+    if (!(node instanceof FileNode)) throw missing('set the time of', path);
+    node.modifiedMs = modifiedMs;
+  }
+
   rename(from: string, to: string): void {
     this.check('rename', from);
     const node = this.tree.find(from);

@@ -215,6 +215,10 @@ export class MemoryDisk {
         this.files.delete(from);
         this.files.set(to, content);
       },
+      setModified: (path, modifiedMs) => {
+        alive();
+        (this.files.get(path) as Content).modifiedMs = modifiedMs;
+      },
       syncDir: (path) => {
         alive();
         for (const each of below(path)) {

@@ -8,11 +8,14 @@ const done = (): Response => ({ code: ResponseCode.SUCCESS });
 /** Handlers that free disk space (broker.md 11). */
 export function cleaning(
   router: RequestRouter,
-  { store, topics, role }: Pick<BrokerCore, 'store' | 'topics' | 'role'>,
+  { host, store, topics, role }: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'role'>,
 ): void {
   router.handle(Requests.DeleteExpiredCommitLog, async () => {
-    await store.deleteExpired();
-    return done();
+    const { deletedFiles, obstacle } = await store.deleteExpired();
+    if (obstacle === undefined) return done();
+    host.log.warn({ deletedFiles, obstacle }, 'deleteExpiredCommitLog has kept a file that is due for deletion');
+    // RocketMQ's tool stops at the first error, and would not clean the remaining brokers. Ours fails on the remark.
+    return { ...done(), remark: `the oldest file was kept, because ${obstacle} (files deleted: ${deletedFiles})` };
   });
   // No-op: consume queues are cleaned together with the commit log.
   router.handle(Requests.CleanExpiredConsumeQueue, done);

@@ -31,6 +31,13 @@ export function routeQueryRequests(
     const responseOf = (found: KeyQueryResult): Response => {
       const { indexLastUpdateTimestamp, indexLastUpdatePhyoffset } = found;
       const response = reply({ indexLastUpdateTimestamp, indexLastUpdatePhyoffset });
+      // No client shows the remark of a successful response, so only an error can say that matches may be missing.
+      if (found.isIndexIncomplete && !(query.isUnique && found.records.length > 0)) {
+        throw new RequestRejected(
+          ResponseCode.SYSTEM_ERROR,
+          'the key index is being rebuilt, so the result may be incomplete; try again later, or ask another replica',
+        );
+      }
       if (found.records.length > 0) return { ...response, body: found.records };
       if (found.isTruncated) {
         throw new RequestRejected(

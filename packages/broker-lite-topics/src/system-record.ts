@@ -19,7 +19,7 @@ export function appendRecord(
   target: { readonly topic: string; readonly lmq?: string },
   value: unknown,
 ): number {
-  const put = store.put({ ...systemRecord(target.topic, value, clock.wallMs()), ...target });
+  const put = store.putDerived({ ...systemRecord(target.topic, value, clock.wallMs()), ...target });
   if (put.status !== 'PUT_OK') throw busy(put.reason);
   return put.endOffset;
 }

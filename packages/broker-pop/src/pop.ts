@@ -254,7 +254,7 @@ function partsOf(core: Core): PopDeps {
     put: (message) => {
       const placed = acks.rejection() ?? putHooks.place(message);
       if ('code' in placed) return placed.remark ?? `code ${placed.code}`;
-      const put = store.put(placed);
+      const put = store.putDerived(placed);
       return put.status === 'PUT_OK' ? put.endOffset : put.reason;
     },
     // An ack that is stored but not yet replicated still succeeds: at worst the message is redelivered.

@@ -165,10 +165,19 @@ export class MessageStore extends StoreReader implements Lifecycle {
    */
   put(message: MessageInput): PutResult {
     this.refreshQueueOffsets();
-    return this.services.putService.put(message);
+    return this.services.putService.put(message, this.options.maxMessageSize);
   }
 
-  /** Like `put`, but may use the disk space above `diskSpaceWarningLevelRatio`. For small administrative records. */
+  /**
+   * Like `put`, for a record that derives from stored messages, such as a retry, a due timer message or a checkpoint.
+   * `maxMessageSize` does not apply, because it may have been lowered since those messages were accepted.
+   */
+  putDerived(message: MessageInput): PutResult {
+    this.refreshQueueOffsets();
+    return this.services.putService.put(message, Infinity);
+  }
+
+  /** Like `putDerived`, but may use the space above `diskSpaceWarningLevelRatio`. For small administrative records. */
   putReserved(message: MessageInput): PutResult {
     return this.services.putService.putReserved(message);
   }

@@ -16,7 +16,7 @@ import type { RetryTopicDeps, RetryTopics } from './retry-topics';
 
 export interface RedeliveryDeps extends Pick<RetryTopicDeps, 'topics' | 'groups'> {
   readonly host: Pick<Host, 'log'>;
-  readonly store: Pick<MessageStore, 'put' | 'reads'>;
+  readonly store: Pick<MessageStore, 'putDerived' | 'reads'>;
   /**
    * The sources of messages, tried in order. Both are needed: the log still has messages that compaction has removed,
    * and a compacted queue still has messages that retention has deleted from the log.
@@ -209,9 +209,9 @@ export class Redelivery {
     }
     const properties = withoutProperty(message.properties, 'POP_CK');
     const retry = toRetryMessage({ ...message, properties }, retryTopic, retryQueueId, point);
-    let result = store.put(retry);
+    let result = store.putDerived(retry);
     if (result.status === 'PROPERTIES_SIZE_EXCEEDED') {
-      result = store.put({ ...retry, properties: withoutProperty(retry.properties, '1ST_POP_TIME') });
+      result = store.putDerived({ ...retry, properties: withoutProperty(retry.properties, '1ST_POP_TIME') });
     }
     const { status } = result;
     if (status === 'MESSAGE_ILLEGAL' || status === 'PROPERTIES_SIZE_EXCEEDED') return result.reason;

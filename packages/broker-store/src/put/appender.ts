@@ -34,8 +34,6 @@ import { AcceptedPut, type BatchInput, type MessageInput, type PutResult, Reject
 
 const MAX_TOPIC_BYTES = 127;
 const MAX_RETRY_TOPIC_BYTES = 255;
-/** A record may be this much larger than the largest body. */
-const RECORD_EXTRA_BYTES = 64 << 10;
 const MAX_KNOWN_HOSTS = 1024;
 
 /** The validated parameters of a put. */
@@ -91,13 +89,13 @@ export class Appender {
     this.maxBatchMessages = Math.floor(MAX_IDS_LENGTH / (this.idPrefix.length + 17));
   }
 
-  put(message: MessageInput): PutResult {
+  put(message: MessageInput, maxBodyBytes: number): PutResult {
     const plan = this.plan(message);
     if (plan instanceof RejectedPut) return plan;
     const { encoder } = this;
     const { body } = message;
-    if (body.length > this.options.maxMessageSize) {
-      return putFailure('MESSAGE_ILLEGAL', `body of ${body.length} B, limit ${this.options.maxMessageSize} B`);
+    if (body.length > maxBodyBytes) {
+      return putFailure('MESSAGE_ILLEGAL', `body of ${body.length} B, limit ${maxBodyBytes} B`);
     }
     // The stored property is a list, so a comma would name further LMQs.
     if (message.lmq?.includes(',')) return putFailure('MESSAGE_ILLEGAL', 'the name of an LMQ cannot have a comma');
@@ -285,7 +283,7 @@ export class Appender {
         `properties of ${encoder.propertiesBytes} B, limit ${MAX_PROPERTIES_BYTES} B`,
       );
     }
-    const limit = Math.min(this.options.maxMessageSize + RECORD_EXTRA_BYTES, log.fileSize - BLANK_BYTES);
+    const limit = log.fileSize - BLANK_BYTES;
     if (encoder.size > limit) return putFailure('MESSAGE_ILLEGAL', `record of ${encoder.size} B, limit ${limit} B`);
     return undefined;
   }

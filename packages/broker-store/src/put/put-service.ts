@@ -43,10 +43,10 @@ export class PutService {
     );
   }
 
-  put(message: MessageInput): PutResult {
+  put(message: MessageInput, maxBodyBytes: number): PutResult {
     const unavailable = this.state.notWritableReason();
     return this.counted(
-      unavailable === undefined ? this.append(message) : putFailure('SERVICE_NOT_AVAILABLE', unavailable),
+      unavailable === undefined ? this.append(message, maxBodyBytes) : putFailure('SERVICE_NOT_AVAILABLE', unavailable),
     );
   }
 
@@ -55,7 +55,7 @@ export class PutService {
     const unavailable = this.state.notWritableReason(true);
     if (unavailable !== undefined) return putFailure('SERVICE_NOT_AVAILABLE', unavailable);
     if (!this.tickScheduler.pending) this.tickScheduler.schedule();
-    return this.append(message);
+    return this.append(message, Infinity);
   }
 
   putBatch(batch: BatchInput): PutResult {
@@ -65,14 +65,14 @@ export class PutService {
     );
   }
 
-  private append(message: MessageInput): PutResult {
+  private append(message: MessageInput, maxBodyBytes: number): PutResult {
     const { format, appender } = this.deps;
     try {
       format.raiseTo(formatOfMark(message.preparedTransactionOffset));
     } catch (error) {
       return putFailure('SERVICE_NOT_AVAILABLE', `cannot record the store's new format: ${textOf(error)}`);
     }
-    return appender.put(message);
+    return appender.put(message, maxBodyBytes);
   }
 
   private counted(result: PutResult): PutResult {

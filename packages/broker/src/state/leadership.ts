@@ -127,7 +127,7 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
   put(output: MessageInput): PutOutcome {
     const { store, acks } = this.deps;
     if (acks.rejection() !== undefined) return 'rejected';
-    const status = this.isInherited(output) ? 'PUT_OK' : store.put(output).status;
+    const status = this.isInherited(output) ? 'PUT_OK' : store.putDerived(output).status;
     this.outputs++;
     this.bytes += output.body.length + output.properties.length;
     return outcomeOf(status);

@@ -31,7 +31,7 @@ const sizeKeys = {
   mapperFileSizeBatchConsumeQueue: int(13800000, { min: 46, unit: 'B', doc: 'size of a batch consume queue file' }),
   maxHashSlotNum: int(5000000, { min: 1, unit: 'slots', doc: 'hash slots of an index file' }),
   maxIndexNum: int(20000000, { min: 2, unit: 'entries', doc: 'entries of an index file' }),
-  maxMessageSize: int(4 * 1024 ** 2, { min: 1, unit: 'B', doc: 'maximum message body size' }),
+  maxMessageSize: int(4 * 1024 ** 2, { min: 1, unit: 'B', doc: 'maximum body size of a message that a client sends' }),
   maxTopicLength: int(127, { ...unusedInRocketMq, doc: 'maximum topic name' }),
   autoMessageVersionOnTopicLen: flag(true, { doc: 'records with a two-byte topic length for long topics' }),
   enabledAppendPropCRC: flag(false, { doc: 'puts the CRC of each record into its properties' }),

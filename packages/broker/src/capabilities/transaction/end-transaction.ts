@@ -149,7 +149,7 @@ export class EndTransaction {
       const placed = putHooks.place(toReal(message));
       if ('code' in placed) return this.deferEnd(leader, half, placed);
       if (!store.reads.attempt(() => this.isCommitted(leader, message, placed))) {
-        const result = store.put(placed);
+        const result = store.putDerived(placed);
         if (result.status !== 'PUT_OK') return this.deferEnd(leader, half, rejectionOf(result.status, result.reason));
         end = result.endOffset;
       }

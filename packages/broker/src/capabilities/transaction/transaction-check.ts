@@ -252,7 +252,7 @@ export class TransactionCheck {
   private discard(half: Half, message: StoredMessage): void {
     const { store, topics, host } = this.deps;
     ensureTopic(topics, TRANS_CHECK_MAX_TIME_TOPIC, 1);
-    const put = store.put(toDiscarded(message));
+    const put = store.putDerived(toDiscarded(message));
     const { status } = put;
     if (status === 'MESSAGE_ILLEGAL' || status === 'PROPERTIES_SIZE_EXCEEDED') {
       host.log.error({ offset: half.offset, status }, 'dropping illegal half message');

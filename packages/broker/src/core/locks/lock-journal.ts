@@ -103,7 +103,7 @@ export class LockJournal<Row> {
   /** @returns the log end offset of the record, or why it was not stored */
   append(key: string, row: Row | null): number | string {
     const { store, host } = this.core;
-    const put = store.put(systemRecord(this.topic, [key, row], host.clock.wallMs()));
+    const put = store.putDerived(systemRecord(this.topic, [key, row], host.clock.wallMs()));
     return put.status === 'PUT_OK' ? put.endOffset : put.reason;
   }
 }

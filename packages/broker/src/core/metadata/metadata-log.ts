@@ -151,6 +151,8 @@ export class MetadataLog {
     const maxBytes = this.maxRecordBytes;
     for (const changes of batchesOf(all, maxBytes)) {
       const body = encodeRecord(host, key, { at: store.log.maxOffset(), changes });
+      const { maxMessageSize } = store.options;
+      if (body.length > maxMessageSize) return `body of ${body.length} B, limit ${maxMessageSize} B`;
       const preparedTransactionOffset = systemMarkOf(formatOfRecord(body));
       const bornTimestamp = host.clock.wallMs();
       const result = store.putReserved({ ...MESSAGE, preparedTransactionOffset, bornTimestamp, body });

@@ -7,7 +7,7 @@ import type { BrokerProperties } from './broker-properties';
 import { rejectionOf } from './put-rejection';
 
 export interface InternalProducerDeps {
-  readonly store: Pick<MessageStore, 'put'>;
+  readonly store: Pick<MessageStore, 'put' | 'putDerived'>;
   readonly acks: AckWaiter;
   readonly putHooks: PutHooks;
   readonly brokerProperties: BrokerProperties;
@@ -27,20 +27,29 @@ interface Redirection {
 export class InternalProducer {
   constructor(private readonly deps: InternalProducerDeps) {}
 
+  /** Stores a new message from a client. @throws RequestRejected as `PutMessageHook.charge` */
   send(message: MessageInput, redirection?: Redirection): Promise<Response> {
-    return this.put({ ...message, properties: this.deps.brokerProperties.add(message.properties) }, redirection);
+    const { store, brokerProperties } = this.deps;
+    const properties = brokerProperties.add(message.properties);
+    return this.store({ ...message, properties }, redirection, (placed) => store.put(placed));
   }
 
-  /** Like `send`, without adding the broker's properties. @throws RequestRejected as `PutMessageHook.charge` */
+  /** Like `send`, for a copy of a stored message. It has the broker's properties, and may exceed `maxMessageSize`. */
   put(message: MessageInput, redirection?: Redirection): Promise<Response> {
-    const { acks, putHooks, store } = this.deps;
+    return this.store(message, redirection, (placed) => this.deps.store.putDerived(placed));
+  }
+
+  private store(
+    message: MessageInput,
+    redirection: Redirection | undefined,
+    put: MessageStore['put'],
+  ): Promise<Response> {
+    const { acks, putHooks } = this.deps;
     const unready = acks.rejection();
     if (unready !== undefined) return Promise.resolve(unready);
     const placed = redirection ? putHooks.place(message, redirection.by) : message;
     if ('code' in placed) return Promise.resolve(placed);
-    const result = redirection
-      ? putHooks.storeCharged(placed, redirection.payer, (one) => store.put(one))
-      : store.put(placed);
+    const result = redirection ? putHooks.storeCharged(placed, redirection.payer, put) : put(placed);
     if (result.status !== 'PUT_OK') return Promise.resolve(rejectionOf(result.status, result.reason));
     return new Promise((resolve) => acks.whenSafe(result.endOffset, true, resolve));
   }

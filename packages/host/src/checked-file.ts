@@ -1,4 +1,5 @@
-import type { Host, OpenFile } from './host';
+import type { Host } from './host';
+import { jsonSlices } from './json-slices';
 import { parentDirectory } from './path';
 
 /** A disk writes one sector entirely or not at all. */
@@ -48,46 +49,70 @@ export class CheckedFile<T extends object | number> {
    * Writes one sector in place and syncs it, so that an update needs neither new space nor a sync of the directory.
    * The owner syncs the directory if the file is new. Calls must not overlap.
    */
-  overwrite(value: T): Promise<void> {
+  async overwrite(value: T): Promise<void> {
     const bytes = this.encodeSector(value);
-    return this.withSync(this.path, (file) => {
+    const file = this.host.files.open(this.path, 'create');
+    try {
       file.writeSync(bytes, 0, bytes.length, 0);
       if (file.bytes() > bytes.length) file.truncateSync(bytes.length);
-    });
-  }
-
-  /**
-   * Writes and syncs a new version beside the file, without replacing it yet. Calls must not overlap.
-   * @returns its size, and `commit`, which replaces the file at once and resolves when that is durable
-   */
-  async stage(value: T): Promise<{ readonly bytes: number; readonly commit: () => Promise<void> }> {
-    const { files } = this.host;
-    const staged = `${this.path}.new`;
-    const bytes = this.encode(value);
-    await this.withSync(staged, (file) => {
-      file.truncateSync(0);
-      file.writeSync(bytes, 0, bytes.length, 0);
-    });
-    const commit = (): Promise<void> => {
-      files.rename(staged, this.path);
-      return files.syncDirs([parentDirectory(this.path)]);
-    };
-    return { bytes: bytes.length, commit };
-  }
-
-  private async withSync(path: string, write: (file: OpenFile) => void): Promise<void> {
-    const file = this.host.files.open(path, 'create');
-    try {
-      write(file);
       await file.datasync();
     } finally {
       file.close();
     }
   }
 
+  /**
+   * Writes and syncs a new version beside the file, without replacing it yet. Calls must not overlap.
+   * @param pause is awaited between the slices of a large value, which must not change meanwhile
+   * @returns its size, and `commit`, which replaces the file at once and resolves when that is durable
+   */
+  async stage(
+    value: T,
+    pause?: () => Promise<void>,
+  ): Promise<{ readonly bytes: number; readonly commit: () => Promise<void> }> {
+    const { files } = this.host;
+    const staged = `${this.path}.new`;
+    const slices = pause === undefined ? [this.encode(value)] : await this.encodeInSlices(value, pause);
+    const file = files.open(staged, 'create');
+    let bytes = 0;
+    try {
+      file.truncateSync(0);
+      for (const slice of slices) {
+        if (bytes > 0) await pause?.();
+        file.writeSync(slice, 0, slice.length, bytes);
+        bytes += slice.length;
+      }
+      await file.datasync();
+    } finally {
+      file.close();
+    }
+
+    const commit = (): Promise<void> => {
+      files.rename(staged, this.path);
+      return files.syncDirs([parentDirectory(this.path)]);
+    };
+    return { bytes, commit };
+  }
+
+  private async encodeInSlices(value: T, pause: () => Promise<void>): Promise<Buffer[]> {
+    const slices: Buffer[] = [];
+    let crc = this.crcOfKind();
+    for (const slice of jsonSlices(value)) {
+      if (slices.length > 0) await pause();
+      crc = this.host.checksums.crc32(slice, crc);
+      slices.push(slice);
+    }
+    slices.unshift(Buffer.concat([Buffer.from(`[${crc},`), slices.shift() as Buffer]));
+    slices.push(Buffer.concat([slices.pop() as Buffer, Buffer.from(']\n')]));
+    return slices;
+  }
+
   private prefixOf(json: Buffer): string {
-    const { checksums } = this.host;
-    this.kindCrc ??= checksums.crc32(Buffer.from(this.kind));
-    return `[${checksums.crc32(json, this.kindCrc)},`;
+    return `[${this.host.checksums.crc32(json, this.crcOfKind())},`;
+  }
+
+  private crcOfKind(): number {
+    this.kindCrc ??= this.host.checksums.crc32(Buffer.from(this.kind));
+    return this.kindCrc;
   }
 }

@@ -42,6 +42,7 @@ export { SyncQueue, replaceFile, replacing, type SyncSteps } from './sync-queue'
 export {
   TaskScheduler,
   awaitInSteps,
+  runInTicks,
   runToCompletion,
   yieldToEventLoop,
   type Steps,
@@ -51,3 +52,4 @@ export { unshared } from './unshared';
 export { diskProbe } from './watchdog/disk-probe';
 export { WatchdogLoop, TICK_MS } from './watchdog/watchdog-loop';
 export { identifyNode } from './identify-node';
+export { jsonSlices } from './json-slices';

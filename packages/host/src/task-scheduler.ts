@@ -86,6 +86,14 @@ export function runToCompletion<T>(steps: WaitingSteps<T>): T {
 export const yieldToEventLoop = (timers: Pick<Timers, 'endOfTick'>): Promise<void> =>
   new Promise((resolve) => timers.endOfTick(resolve));
 
+/** Runs the first step at once, and each further one in a tick of its own. */
+export async function runInTicks<T>(timers: Pick<Timers, 'endOfTick'>, steps: Steps<T>): Promise<T> {
+  for (let step = steps.next(); ; step = steps.next()) {
+    if (step.done === true) return step.value;
+    await yieldToEventLoop(timers);
+  }
+}
+
 /** Like `await`, within a task: yields until a promise has settled, and not for a value. @throws its reason */
 export function* awaitInSteps<T>(promise: T | Promise<T>): WaitingSteps<T> {
   if (typeof (promise as Promise<T> | undefined)?.then !== 'function') return promise as T;

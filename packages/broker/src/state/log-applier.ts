@@ -1,5 +1,6 @@
 import { StoreError, type MessageStore } from '@batonmq/broker-store';
 import { HostError, textOf, type Host } from '@batonmq/host';
+import { jsonSlices, runToCompletion, type Steps } from '@batonmq/host/internals';
 import type { StoredMessage } from '@batonmq/message';
 import { SYSTEM_PREFIX } from '@batonmq/message/internals';
 import { isSystemRecord } from '../core/records/record-marks';
@@ -127,9 +128,23 @@ export class LogApplier<Progress, Snapshot> implements Position<Progress> {
   }
 
   /** Equal on replicas that have applied the same log. @throws HostError */
-  digest(snapshot: unknown = this.machine.snapshot?.()): number {
-    const state = this.machine.files?.digest(this.progress) ?? snapshot;
-    return this.deps.host.checksums.crc32(Buffer.from(JSON.stringify([this.progress, state])));
+  digest(snapshot?: unknown): number {
+    return runToCompletion(this.digestInSteps(snapshot));
+  }
+
+  /** Like `digest`. It is of the state at the time of the call, whenever the steps run. */
+  digestInSteps(snapshot?: unknown): Steps<number> {
+    const state = this.machine.files?.digest(this.progress) ?? snapshot ?? this.machine.snapshot?.();
+    return this.crcOf([this.progress, state]);
+  }
+
+  private *crcOf(value: object): Steps<number> {
+    let crc: number | undefined;
+    for (const slice of jsonSlices(value)) {
+      if (crc !== undefined) yield;
+      crc = this.deps.host.checksums.crc32(slice, crc);
+    }
+    return crc ?? 0;
   }
 
   private startAt(appliedTo: number, lastRecord: number | undefined): void {

@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { CheckedFile, parentDirectory } from '@batonmq/host/internals';
+import { CheckedFile, parentDirectory, yieldToEventLoop } from '@batonmq/host/internals';
 
 /** Identifies a record, and with it the log before it. */
 export interface LogPoint {
@@ -39,7 +39,7 @@ export class SnapshotFile<Progress, Snapshot> {
   private isDurablyRemoved = false;
 
   constructor(
-    private readonly host: Pick<Host, 'files' | 'checksums'>,
+    private readonly host: Pick<Host, 'files' | 'checksums' | 'timers'>,
     readonly path: string,
   ) {
     this.file = new CheckedFile(host, path, 'snapshot');
@@ -55,7 +55,7 @@ export class SnapshotFile<Progress, Snapshot> {
    */
   async stage(state: SavedState<Progress, Snapshot>): Promise<() => Promise<void>> {
     this.host.files.makeDirs(parentDirectory(this.path));
-    const { bytes, commit } = await this.file.stage(state);
+    const { bytes, commit } = await this.file.stage(state, () => yieldToEventLoop(this.host.timers));
     this.bytes = bytes;
     return () => {
       this.isDurablyRemoved = false;

@@ -1,5 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import { textOf, type Host } from '@batonmq/host';
+import { runInTicks } from '@batonmq/host/internals';
 import type { LogApplier } from './log-applier';
 import { SnapshotFile, type LogPoint, type SavedState } from './snapshot-file';
 import type { StateMachine } from './state-machine';
@@ -10,7 +11,7 @@ const MAX_REPLAYED_RECORDS = 40_000;
 const MAX_REPLAYED_BYTES = 512 << 20;
 
 export interface SnapshotsDeps {
-  readonly host: Pick<Host, 'files' | 'checksums' | 'log'>;
+  readonly host: Pick<Host, 'files' | 'checksums' | 'timers' | 'log'>;
   readonly store: MessageStore;
   /** Where snapshots are kept. */
   readonly directory: string;
@@ -147,11 +148,14 @@ export class Snapshots<Progress, Snapshot> {
     const { appliedTo, progress, progressAt, isImported, lastRecord, dependsOn } = applier;
     const snapshot = machine.snapshot?.();
     const point = lastRecord === undefined ? undefined : this.pointAt(lastRecord);
-    const state = { point, appliedTo, progress, progressAt, isImported, digest: applier.digest(snapshot), snapshot };
+    const digestSteps = applier.digestInSteps(snapshot);
     const exportToJava = machine.java?.prepareExport(progress, applier.appliedOffset);
+
+    // Only the copies above must be made in one tick. Their encoding takes much longer, and is done in slices.
     await machine.files?.sync();
     await this.syncLog(dependsOn);
-    const replace = await this.file.stage(state);
+    const digest = await runInTicks(this.deps.host.timers, digestSteps);
+    const replace = await this.file.stage({ point, appliedTo, progress, progressAt, isImported, digest, snapshot });
     if (generation !== this.generation) return;
     // Raise the bound before the rename. Until the rename is durable, a restart may find either version, so a
     // truncation that affects either one must remove the file.

@@ -2,6 +2,7 @@ import { HostError, type OpenFile, type OpenMode } from '@batonmq/host';
 import type { SimProcess } from '../process';
 import type { FileNode } from './directory';
 import { BAD_PAGE_BYTES, type SimDisk } from './disk';
+import { PAGE_BYTES } from './content';
 import { UNCACHED_READ_MS } from './page-cache';
 
 // Cached because a global lookup costs about a microsecond inside the Jest sandbox.
@@ -74,6 +75,7 @@ export class SimOpenFile implements OpenFile {
     if (disk.prng.chance(disk.writeBackRate)) content.writeBack(disk.prng);
     const failure = disk.failingWrite(this.path, length);
     const count = failure === undefined ? length : failure.written;
+    if (count > 0) this.blockForPartialPages(position, position + count);
     if (count > 0) content.write(source, sourceStart, count, position);
     disk.pageCache?.add(content, position, count);
     this.node.modifiedMs = this.user.wallMs();
@@ -115,6 +117,12 @@ export class SimOpenFile implements OpenFile {
 
   close(): void {
     this.closed = true;
+  }
+
+  /** A kernel reads a page before a write changes it, unless the write covers all that the file has of that page. */
+  private blockForPartialPages(start: number, end: number): void {
+    if (start % PAGE_BYTES !== 0) this.blockIfUncached(start - 1, 1);
+    if (end % PAGE_BYTES !== 0 && end < this.node.content.size) this.blockIfUncached(end, 1);
   }
 
   private blockIfUncached(position: number, length: number): void {

@@ -14,7 +14,7 @@ interface Page {
  * takes, and never what the read returns. Unlike a kernel, it does not read ahead.
  */
 export class PageCache {
-  /** Called within each synchronous read that has to wait for the disk. */
+  /** Called within each synchronous read that has to wait for the disk, and each write to part of an uncached page. */
   onBlockingRead: ((path: string) => void) | undefined;
   /** The virtual time at which the last such read returns. @internal */
   blockedUntilMs = 0;

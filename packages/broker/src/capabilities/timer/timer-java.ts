@@ -1,5 +1,6 @@
 import { StoreError, type MessageStore } from '@batonmq/broker-store';
 import { textOf, type Host } from '@batonmq/host';
+import { runInTicks } from '@batonmq/host/internals';
 import { decodeMessage } from '@batonmq/message';
 import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { RequestCode } from '@batonmq/remoting';
@@ -20,7 +21,7 @@ const CHECKPOINT_LEAD_MS = 10_000;
 const RECORDS_PER_LOG_LINE = 5_000_000;
 
 export interface TimerJavaDeps {
-  readonly host: Pick<Host, 'files' | 'clock' | 'log'>;
+  readonly host: Pick<Host, 'files' | 'clock' | 'timers' | 'log'>;
   readonly store: MessageStore;
   readonly role: BrokerRole;
   readonly timers: TimerStore;
@@ -41,7 +42,7 @@ export class TimerJava implements JavaAdapter<TimerProgress> {
   ) {
     const { files } = deps.host;
     this.checkFile = new TimerCheckpointFile(files, `${root}/config/timercheck`);
-    this.wheelFile = new WheelFile(files, `${root}/timerwheel`, deps.timers.wheel.fileBytes);
+    this.wheelFile = new WheelFile(deps.host, `${root}/timerwheel`, deps.timers.wheel.fileBytes);
   }
 
   importPolled(body: Buffer | undefined, current: TimerProgress | undefined): TimerProgress | undefined {
@@ -105,13 +106,17 @@ export class TimerJava implements JavaAdapter<TimerProgress> {
   }
 
   prepareExport(_progress: TimerProgress | undefined, appliedOffset: number): () => Promise<void> {
-    const { timers, metrics } = this.deps;
+    const { host, timers, metrics } = this.deps;
+    const { wheelFile } = this;
+    const { removals } = wheelFile;
     this.counter++;
     const check = this.checkpoint(appliedOffset);
-    const isComplete = !this.wheelFile.exists;
-    const runs = timers.wheel.takeChanged(isComplete);
+    const isComplete = !wheelFile.exists;
+    const encoding = timers.wheel.takeChanged(isComplete);
     return async () => {
-      if (runs.length > 0) await this.wheelFile.write(runs, isComplete);
+      const pages = await runInTicks(host.timers, encoding);
+      if (pages.length > 0 && removals === wheelFile.removals) await wheelFile.write(pages, isComplete);
+      if (removals !== wheelFile.removals) return;
       timers.wheel.markSaved();
       await this.checkFile.save(check);
       await metrics.save();

@@ -1,3 +1,4 @@
+import type { Steps } from '@batonmq/host/internals';
 import { writeInt64 } from '@batonmq/message/internals';
 import type { WheelShape } from './slot-assignment';
 import { changeOf, hashOf, sumOf, type TimerNode } from './timer-node';
@@ -27,11 +28,13 @@ export interface Slot {
   hash: number;
 }
 
-const PACKED = ['timeMs', 'first', 'last', 'firstPhy', 'lastPhy', 'count', 'hash'] as const;
-const PACKED_BYTES = 8 * PACKED.length;
+const PACKED_BYTES = 56;
+/** The kernel must read an uncached page before it can change a part of it, so only whole pages are written. */
+const PAGE_BYTES = 4096;
+const SLOTS_PER_STEP = 4096;
 
-/** Bytes for a position in the wheel file. */
-export interface SlotRun {
+/** A page of the wheel file, and its position. */
+export interface WheelPage {
   readonly at: number;
   readonly bytes: Buffer;
 }
@@ -42,7 +45,7 @@ export class TimerWheel {
   private readonly live = new Map<number, Slot>();
   /** In the order of `timeMs`. */
   private byTime: Slot[] = [];
-  /** The times of the slots that the wheel file may lack. */
+  /** The numbers of the pages that the wheel file may lack. */
   private readonly changed = new Set<number>();
   private readonly saving = new Set<number>();
 
@@ -94,7 +97,7 @@ export class TimerWheel {
     slot.lastPhy = phy;
     slot.count += changeOf(node);
     slot.hash = sumOf(slot.hash, hashOf(node));
-    this.changed.add(timeMs);
+    this.changed.add(this.pageOf(timeMs));
   }
 
   drop({ timeMs }: Slot): void {
@@ -111,40 +114,57 @@ export class TimerWheel {
   /** All slots as little-endian doubles; there can be 172,800 of them. */
   pack(): Buffer {
     const bytes = Buffer.allocUnsafe(this.live.size * PACKED_BYTES);
+    const view = viewOf(bytes);
     let at = 0;
-    for (const slot of this.live.values()) for (const field of PACKED) at = bytes.writeDoubleLE(slot[field], at);
+    for (const slot of this.live.values()) {
+      packSlot(view, at, slot);
+      at += PACKED_BYTES;
+    }
     return bytes;
   }
 
   /** Fills an empty wheel with the result of `pack`. */
   unpack(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; at += PACKED_BYTES) {
-      const fields = PACKED.map((field, i) => [field, bytes.readDoubleLE(at + 8 * i)]);
-      const slot = Object.fromEntries(fields) as Slot;
+    for (const slot of unpackSlots(bytes)) {
       this.live.set(slot.timeMs, slot);
-      this.changed.add(slot.timeMs);
+      this.changed.add(this.pageOf(slot.timeMs));
     }
     this.byTime = [...this.live.values()].sort((a, b) => a.timeMs - b.timeMs);
   }
 
-  /** The slots that have changed since the last `markSaved`, or all of them, ordered by file position. */
-  takeChanged(all = false): SlotRun[] {
-    const { precisionMs, slots: half } = this.shape;
-    for (const timeMs of all ? this.live.keys() : this.changed) this.saving.add(timeMs);
+  /**
+   * The pages with slots that have changed since the last `markSaved`, or with any slot. They show the wheel at the
+   * time of the call, whenever the steps run.
+   */
+  takeChanged(all = false): Steps<WheelPage[]> {
+    for (const page of this.changed) this.saving.add(page);
     this.changed.clear();
-    const indexOf = ({ timeMs }: Slot): number => Math.floor(timeMs / precisionMs) % (half * 2);
-    const slots = [...this.saving].flatMap((timeMs) => this.live.get(timeMs) ?? []);
-    const runs: Slot[][] = [];
-    for (const slot of slots.sort((a, b) => indexOf(a) - indexOf(b))) {
-      const run = runs.at(-1);
-      if (run !== undefined && indexOf(run[0] as Slot) + run.length === indexOf(slot)) run.push(slot);
-      else runs.push([slot]);
+    const wanted = new Set(this.saving);
+    const packed = all || wanted.size > 0 ? this.pack() : Buffer.alloc(0);
+    return this.encodePages(packed, (page) => all || wanted.has(page));
+  }
+
+  private *encodePages(packed: Buffer, isWanted: (page: number) => boolean): Steps<WheelPage[]> {
+    const pages = new Map<number, Buffer>();
+    let count = 0;
+    for (const slot of unpackSlots(packed)) {
+      if (++count % SLOTS_PER_STEP === 0) yield;
+      const page = this.pageOf(slot.timeMs);
+      if (!isWanted(page)) continue;
+      const bytes = pages.get(page) ?? Buffer.alloc(Math.min(PAGE_BYTES, this.fileBytes - page * PAGE_BYTES));
+      writeSlot(bytes, this.positionOf(slot.timeMs) % PAGE_BYTES, slot, this.shape.precisionMs);
+      pages.set(page, bytes);
     }
-    return runs.map((run) => {
-      const bytes = Buffer.alloc(run.length * SLOT_BYTES);
-      for (const [i, slot] of run.entries()) writeSlot(bytes, i * SLOT_BYTES, slot, precisionMs);
-      return { at: indexOf(run[0] as Slot) * SLOT_BYTES, bytes };
-    });
+    return Array.from(pages, ([page, bytes]) => ({ at: page * PAGE_BYTES, bytes }));
+  }
+
+  private positionOf(timeMs: number): number {
+    const { precisionMs, slots } = this.shape;
+    return (Math.floor(timeMs / precisionMs) % (slots * 2)) * SLOT_BYTES;
+  }
+
+  private pageOf(timeMs: number): number {
+    return Math.floor(this.positionOf(timeMs) / PAGE_BYTES);
   }
 
   /** Call when the result of the last `takeChanged` is synced. */
@@ -162,6 +182,34 @@ export class TimerWheel {
       else high = middle;
     }
     return low;
+  }
+}
+
+const viewOf = (bytes: Buffer): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+
+/** All slots are packed in one tick, and a loop over the names of the fields is much slower. */
+function packSlot(view: DataView, at: number, slot: Slot): void {
+  view.setFloat64(at, slot.timeMs, true);
+  view.setFloat64(at + 8, slot.first, true);
+  view.setFloat64(at + 16, slot.last, true);
+  view.setFloat64(at + 24, slot.firstPhy, true);
+  view.setFloat64(at + 32, slot.lastPhy, true);
+  view.setFloat64(at + 40, slot.count, true);
+  view.setFloat64(at + 48, slot.hash, true);
+}
+
+function* unpackSlots(bytes: Buffer): Generator<Slot> {
+  const view = viewOf(bytes);
+  for (let at = 0; at < bytes.length; at += PACKED_BYTES) {
+    yield {
+      timeMs: view.getFloat64(at, true),
+      first: view.getFloat64(at + 8, true),
+      last: view.getFloat64(at + 16, true),
+      firstPhy: view.getFloat64(at + 24, true),
+      lastPhy: view.getFloat64(at + 32, true),
+      count: view.getFloat64(at + 40, true),
+      hash: view.getFloat64(at + 48, true),
+    };
   }
 }
 

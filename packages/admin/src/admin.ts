@@ -23,7 +23,7 @@ import { OffsetAdmin } from './offsets';
 import type { SwitchPlan } from './placement/plan-switches';
 import { switchPlan, type SwitchGoal } from './placement/switch-plan';
 import { StopAdmin } from './stop-admin';
-import type { StopRisk } from './stop-risks';
+import type { StopOptions, StopRisk } from './stop-risks';
 import { StaticTopicAdmin } from './static-topics/static-topics';
 import { TopicAdmin } from './topics';
 import { trafficOf, type TopicTraffic, type TrafficOptions } from './traffic';
@@ -151,9 +151,9 @@ export class Admin {
    * Lists the risks of stopping a broker, controller or name server now. An empty list means that it is safe.
    * @throws ClientError, RemotingError if a node needed for the check is unreachable
    */
-  stopRisks(address: string): Promise<StopRisk[]> {
+  stopRisks(address: string, options?: StopOptions): Promise<StopRisk[]> {
     const release = this.session.host.keepAlive?.();
-    return this.stopping.risks(address).finally(release);
+    return this.stopping.risks(address, options).finally(release);
   }
 
   /** Begins a change of topics that keeps their consumer groups from skipping messages at new brokers. @internal */

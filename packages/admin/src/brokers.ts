@@ -1,11 +1,12 @@
 import { ClientError } from '@batonmq/cluster-client';
 import { Requests } from '@batonmq/protocol';
-import type { Damage, EpochCache, HaStatus } from '@batonmq/protocol/internals';
+import type { Damage, EpochCache, HaStatus, MissingFiles } from '@batonmq/protocol/internals';
 import { decodeReply, type Reply } from '@batonmq/remoting';
 import { readProperties, type AdminRpc } from './admin-rpc';
 import { mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';
 import { summarize, type BrokerOverview } from './broker-status';
 import { mapLimited } from './concurrency';
+import { isUnsupported } from './errors';
 
 /**
  * Statistics for one period: total, rate per second, and average per call.
@@ -118,6 +119,17 @@ export class BrokerAdmin {
     const request = { ...Requests.DeleteExpiredCommitLog.request({}), timeoutMs: 300_000 };
     const { remark } = await this.rpc.invoke(address, 'deleting old logs', request);
     if (remark) throw new ClientError('REQUEST_FAILED', `deleting old logs at ${address}: ${remark}`);
+  }
+
+  /** What a replica lacks of this broker's log, if its own begins at `logStart`. Java reports nothing. @internal */
+  async missingFiles(address: string, logStart: number, withMessages: boolean): Promise<MissingFiles> {
+    const header = { logStart, withMessages };
+    try {
+      return await this.rpc.json(address, 'the oldest files', Requests.GetMissingFiles, header, { timeoutMs: 30_000 });
+    } catch (error) {
+      if (isUnsupported(error)) return { unexpiredFiles: 0, messages: [] };
+      throw error;
+    }
   }
 
   /** The corrupt ranges that a BatonMQ broker knows in its commit log, and their messages. */

@@ -178,10 +178,17 @@ export class ControllerAdmin {
    * Makes the given replica master (a planned switchover).
    * @param unclean accept the loss of acknowledged messages: allows electing a replica that lacks some, or replacing a
    * live RocketMQ master, which cannot transfer its role. RocketMQ controllers ignore this flag
+   * @param options `allowMissingFiles` accepts only that the replica lacks old files with pending or unread messages
    * @throws ClientError REQUEST_FAILED with CONTROLLER_ELECT_MASTER_FAILED if the master is unchanged; the message
    * gives the reason and the remedy
    */
-  async elect(clusterName: string, brokerName: string, brokerId: number, unclean = false): Promise<void> {
+  async elect(
+    clusterName: string,
+    brokerName: string,
+    brokerId: number,
+    unclean = false,
+    { allowMissingFiles = false } = {},
+  ): Promise<void> {
     await this.checkIsVisible(brokerName);
     const request = Requests.ControllerElectMaster.request({
       clusterName,
@@ -189,6 +196,7 @@ export class ControllerAdmin {
       brokerId,
       designateElect: true,
       ...(unclean ? { unclean } : {}),
+      ...(allowMissingFiles ? { allowMissingFiles } : {}),
     });
     await this.rpc.invoke(await this.leader(), `electing ${brokerId} in ${brokerName}`, request);
   }

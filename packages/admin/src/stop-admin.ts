@@ -10,7 +10,16 @@ import { compareControllers, type StateComparison } from './compare-controllers'
 import { ControllerAdmin, type ControllerMetadata, type ReplicaGroup } from './controller-admin';
 import { discoverAddresses } from './address-discovery';
 import { isDenied } from './errors';
-import { classicRisks, quorumRisks, replicaRisks, routeRisks, stateRisks, type StopRisk } from './stop-risks';
+import { missingFileRisks } from './missing-files';
+import {
+  classicRisks,
+  quorumRisks,
+  replicaRisks,
+  routeRisks,
+  stateRisks,
+  type StopOptions,
+  type StopRisk,
+} from './stop-risks';
 import { usesUsers } from './user-tables/compare-replica-users';
 import { userRisks } from './user-tables/user-risks';
 
@@ -53,9 +62,9 @@ export class StopAdmin {
    * @returns the risks of stopping it now; empty if it is safe
    * @throws ClientError, RemotingError if a node needed for the check is unreachable
    */
-  async risks(address: string): Promise<StopRisk[]> {
+  async risks(address: string, options: StopOptions = {}): Promise<StopRisk[]> {
     const broker = await this.unlessUnsupported(this.brokers.config(address));
-    if (broker !== undefined) return this.ofBroker(address, broker);
+    if (broker !== undefined) return this.ofBroker(address, broker, options);
     const metadata = await this.unlessUnsupported(this.controllers.metadata(address));
     return metadata !== undefined ? this.ofController(address) : this.ofNameServer();
   }
@@ -70,7 +79,7 @@ export class StopAdmin {
     }
   }
 
-  private async ofBroker(asked: string, keys: Keys): Promise<StopRisk[]> {
+  private async ofBroker(asked: string, keys: Keys, { allowMissingFiles }: StopOptions): Promise<StopRisk[]> {
     const name = keys.get('brokerName') ?? asked;
     if (keys.get('enableControllerMode') !== 'true') {
       return [...(await this.ofClassicBroker(name, asked, keys)), ...(await this.ofClassicUsers(name, asked, keys))];
@@ -91,9 +100,13 @@ export class StopAdmin {
       minInSyncReplicas: Number(keys.get('minInSyncReplicas') ?? 1),
     };
     const risks = replicaRisks(name, registeredAddress(keys), group, rule);
-    if (!usesUsers(keys) || group.masterAddress === undefined) return risks;
+    if (group.masterAddress === undefined) return risks;
+
     const members = group.inSync.filter(({ alive }) => alive).map(({ brokerAddress }) => brokerAddress);
-    return [...risks, ...(await this.ofUsers(asked, keys, group.masterAddress, members))];
+    const others = members.filter((address) => address !== registeredAddress(keys));
+    if (!allowMissingFiles) risks.push(...(await missingFileRisks(this.brokers, asked, others)));
+    if (usesUsers(keys)) risks.push(...(await this.ofUsers(asked, keys, group.masterAddress, members)));
+    return risks;
   }
 
   private async ofClassicUsers(name: string, asked: string, keys: Keys): Promise<StopRisk[]> {

@@ -7,12 +7,19 @@ export interface StopRisk {
    * - `quorum`: too few controllers would be left to elect a master
    * - `state`: the controllers' states differ, and one with the wrong state could become the leader
    * - `last-in-sync`: no other replica has all acknowledged messages
+   * - `files`: no other replica has old commit log files with pending or unread messages
    * - `sends`: the group could not accept messages
    * - `routes`: no name server would be left
    * - `users`: a group with Java brokers would lose users or policies
    */
-  readonly kind: 'quorum' | 'state' | 'last-in-sync' | 'sends' | 'routes' | 'users';
+  readonly kind: 'quorum' | 'state' | 'last-in-sync' | 'files' | 'sends' | 'routes' | 'users';
   readonly text: string;
+}
+
+/** Options of `admin.stopRisks`. */
+export interface StopOptions {
+  /** Omits the risk `files`. Default: false. */
+  readonly allowMissingFiles?: boolean | undefined;
 }
 
 export interface Voter {

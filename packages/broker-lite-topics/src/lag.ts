@@ -1,4 +1,4 @@
-import type { BrokerCore } from '@batonmq/broker/internals';
+import type { BrokerCore, ReaderPosition } from '@batonmq/broker/internals';
 import { textOf } from '@batonmq/host';
 import { awaitInSteps, TaskScheduler, runToCompletion, type WaitingSteps } from '@batonmq/host/internals';
 import { liteQueueName } from '@batonmq/message/internals';
@@ -91,6 +91,17 @@ export class LagMeter {
     for (const group of groups) {
       yield [group, left > 0 ? this.of(group) : this.inBackground(group)];
       left -= Math.min(this.state.catalog.count(group.parent), MAX_MEASURED_ON_REQUEST);
+    }
+  }
+
+  /** Yields the position of each group in each lite topic of its parent. */
+  *positions(groups: readonly BoundGroup[]): Generator<ReaderPosition> {
+    for (const group of groups) {
+      const prefix = liteQueueName(group.parent, '');
+      for (const { name } of this.core.store.lmqs.list(prefix)) {
+        const offset = (): number | undefined => lagOf(this.state, group, name.slice(prefix.length))?.from;
+        yield { group: group.name, topic: group.parent, queueName: name, queueId: 0, offset };
+      }
     }
   }
 

@@ -29,6 +29,7 @@ export type Core = Pick<
   | 'topics'
   | 'groups'
   | 'offsets'
+  | 'lag'
   | 'tenants'
   | 'budgets'
   | 'remoting'

@@ -133,7 +133,7 @@ export class PopFixture {
         host,
         store,
         queues: this.queues,
-        loadWaits: new LoadWaits(host, () => clientMemoryOf(host).requests.payer(undefined)),
+        loadWaits: new LoadWaits(host, store.reads, () => clientMemoryOf(host).requests.payer(undefined)),
         role,
         state: this.state,
         orderFile: { read: () => undefined, save: () => Promise.resolve() },

@@ -336,6 +336,16 @@ export class MessageStore extends StoreReader implements Lifecycle {
     return this.services.housekeeping.clean('operator');
   }
 
+  /**
+   * Compares this log with that of a replica, which begins at `logStart`.
+   * @returns where the unexpired files begin that the replica lacks; `logStart` if it lacks only expired ones;
+   * undefined if it lacks none, or only the few by which replicas differ that all delete for space
+   * @internal
+   */
+  findMissingFiles(logStart: number): Promise<number | undefined> {
+    return this.services.deps.cleaner.findMissingFiles(logStart);
+  }
+
   /** A snapshot of the store's offsets and counters; see {@link StoreStatus} for units. */
   status(): StoreStatus {
     return statusOf(this.services.deps, this.bootTimestamp, this.services.putService, this.services.readService);

@@ -12,6 +12,7 @@ import { brokerMetrics } from './core/metrics/broker-metrics';
 import { routeConfigRequests } from './handlers/admin/config-requests';
 import { routeDamageRequests } from './handlers/admin/damage-requests';
 import { routeDeliveryFacts } from './handlers/admin/delivery-facts';
+import { routeMissingFilesRequest } from './handlers/admin/missing-files-request';
 import { routeQueryRequests } from './handlers/admin/query-requests';
 import { routeRateRequests } from './handlers/admin/rate-requests';
 import { routeReplicationRequests } from './handlers/admin/replication-requests';
@@ -141,6 +142,7 @@ const operators: Basic = {
     core.metrics.add(...brokerMetrics(core));
     routeQueryRequests(requests, core);
     routeDamageRequests(requests, core);
+    routeMissingFilesRequest(core);
     routeStatsRequests(requests, core);
     routeRateRequests(core);
     routeConfigRequests(core);

@@ -33,3 +33,4 @@ export type { GroupMessage, PopState } from './core/read/pop-lookup';
 export { LogReader, tryReadQueue } from './state/log-reader';
 export { LoadWaits } from './core/read/load-waits';
 export { ConsumerLag } from './core/offsets/consumer-lag';
+export type { ReaderPosition } from './core/offsets/consumer-lag';

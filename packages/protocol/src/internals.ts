@@ -10,6 +10,7 @@ export { LITE_POLICY, type LiteOffsetOption, type LiteSubscriptionChange } from 
 export type { AclInfo, UserInfo } from './bodies/metadata';
 export type {
   Damage,
+  MissingFiles,
   Election,
   ElectionPreview,
   EpochCache,

@@ -169,6 +169,8 @@ export const RequestCode = {
   AUTH_GET_TABLE: 30020,
   /** Between replicas: the end offsets of the queues that have no record in the sender's log. */
   GET_QUEUE_ENDS: 30030,
+  /** BatonMQ extension: what a replica lacks whose commit log begins later. */
+  GET_MISSING_FILES: 30031,
   /** The corrupt ranges of a broker's commit log. */
   GET_DAMAGE: 30040,
   GIVE_UP_DAMAGE: 30041,

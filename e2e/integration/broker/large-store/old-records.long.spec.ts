@@ -52,10 +52,10 @@ describe('a group with 12,000 timer messages', () => {
     await takeOverFromJava(cold);
     const { loader } = group.slave.service!.store.reads;
     const load = loader.load.bind(loader);
-    const slowDisk = jest.spyOn(loader, 'load').mockImplementation(async (ranges) => {
+    const slowDisk = jest.spyOn(loader, 'load').mockImplementation(async (ranges, owner) => {
       // The replay reads whole windows of the log, while doctor's requests read single records.
       const isReplay = ranges.some(({ bytes }) => bytes > 64 << 10);
-      await (isReplay ? new Promise<void>((resolve) => cluster.world.after(1000, resolve)) : load(ranges));
+      await (isReplay ? new Promise<void>((resolve) => cluster.world.after(1000, resolve)) : load(ranges, owner));
     });
     await cluster.world.run(15_000);
     expect(await replays()).toMatchObject([{ values: { state: 'timer-messages' } }]);
@@ -97,7 +97,7 @@ it('a commit and a recall search only the index files since their messages', asy
   const recall = { topic: 'Orders', recallHandle: timer.extFields['recallHandle'] };
   expect(await cold.run(cold.invoke(RequestCode.END_TRANSACTION, commit))).toMatchObject({ code: 0 });
   expect(await cold.run(cold.invoke(RequestCode.RECALL_MESSAGE, recall))).toMatchObject({ code: 0 });
-  const paths = load.mock.calls.flat(2).map(({ file }) => file.path);
+  const paths = load.mock.calls.flatMap(([ranges]) => ranges).map(({ file }) => file.path);
   expect(new Set(paths.filter((path) => path.includes('/index/'))).size).toBeLessThanOrEqual(1);
   expect(cold.violations).toEqual([]);
 });
@@ -181,7 +181,7 @@ it('retention finds the popped messages although the page cache cannot hold thei
   await cold.age();
   limitPageCache(cold.cluster, 128 << 10, (violation) => cold.violations.push(violation));
   const insist = jest.spyOn(store.reads, 'insist');
-  const holds = await cold.run(store.reads.complete(() => store.retention.below(oldest + 1)));
+  const holds = await cold.run(store.retention.findBelow(oldest + 1));
   expect(holds.map(({ name }) => name)).toContain('popped messages');
   expect(insist).not.toHaveBeenCalled();
   expect(cold.violations).toEqual([]);

@@ -14,6 +14,7 @@ import { groupSettings } from './checks/group-settings';
 import { completeness, registeredGroups } from './checks/inventory';
 import { reachedLimits, reachedProxyLimits } from './checks/limits';
 import { olderDiscards, pastLossesIn, recentLosses } from './checks/losses';
+import { missingFiles } from './checks/missing-files';
 import { mixedModes } from './checks/mixed-modes';
 import { nameServersAgree } from './checks/name-servers';
 import { controllerPlacement, replicaPlacement } from './checks/placement';
@@ -103,6 +104,7 @@ const WARNINGS: readonly Check[] = [
   mixedReleases,
   frozenStoreTimes,
   formerlyUnreachable,
+  missingFiles,
   otherSettings,
   unwritableTopics,
   duplicateClientIds,

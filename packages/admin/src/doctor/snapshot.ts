@@ -85,6 +85,14 @@ export interface ReplicationPort extends NodeSnapshot {
   readonly haAddress: string;
 }
 
+/** A replica that lacks unexpired commit log files which the replica at `source` has. */
+export interface IncompleteReplica {
+  readonly address: string;
+  readonly brokerName: string;
+  readonly source: string;
+  readonly unexpiredFiles: number;
+}
+
 /** The state of all reachable nodes at one time. */
 export interface Snapshot {
   readonly atMs: number;
@@ -122,6 +130,7 @@ export interface Snapshot {
   /** About slaves that lack their master's users. */
   readonly replicaUserFindings?: readonly Finding[];
   readonly replicationPorts?: readonly ReplicationPort[];
+  readonly incompleteReplicas?: readonly IncompleteReplica[] | undefined;
   /** Dead-letter message count, by group. */
   readonly deadLetters: ReadonlyMap<string, number>;
 }

@@ -15,6 +15,7 @@ import { findRevokedWrites } from './checks/write-permissions';
 import type { Inventory } from '../controller-admin';
 import { stateAfter, type Reachability } from '../views/reachability';
 import { inspectGroups } from './inspect-groups';
+import { findIncompleteReplicas } from './checks/missing-files';
 import type {
   BrokerSnapshot,
   ControllerSnapshot,
@@ -106,6 +107,7 @@ export async function takeSnapshot(
     displacedMasters: await inspectDisplacedMasters(admin, nameServers, masters),
     replicaUserFindings: await inspectReplicaUsers(admin, brokers),
     replicationPorts,
+    incompleteReplicas: await attempt('the oldest files', findIncompleteReplicas(admin.brokers, brokers)),
     deadLetters: new Map(deadLetters),
   };
 }

@@ -13,13 +13,15 @@ import { nextDiscarded } from './discarded-files';
 import { DiskGauge } from './disk-gauge';
 import { ExpiryClock } from './expiry-clock';
 import { RetentionHolds, type RetentionHold } from './retention-holds';
-import { findUnexpiredStart } from './unexpired-start';
+import { findUnexpiredStart, storeTimeAt } from './unexpired-start';
 
 const HOUR_MS = 3_600_000;
 /** A modification time further ahead than this comes from a wrong clock. */
 const FUTURE_FILE_MS = 60_000;
 /** An operator needs time to notice a loss, however short `fileReservedTime` is. */
 const MIN_BACKUP_HOURS = 72;
+/** By how many files the logs of replicas differ that delete for space, each at a time of its own. */
+const USUAL_DIFFERENCE_FILES = 2;
 
 export const STOPPED = 'the store is not running';
 
@@ -106,6 +108,22 @@ export class Cleaner {
   needsSpace(): boolean {
     const { atAnyHour, immediately } = this.decide();
     return atAnyHour || immediately;
+  }
+
+  /** See `MessageStore.findMissingFiles`. */
+  async findMissingFiles(logStart: number): Promise<number | undefined> {
+    const { log, options, reads } = this;
+    if (log.min < 0 || logStart <= log.min) return undefined;
+    const expiryMs = this.expiryClock.nowMs() - options.fileReservedTime * HOUR_MS;
+
+    // The file before the first one would not have expired yet, so this log has lost files for space too. While space
+    // is low, the other replica may be a whole pass ahead.
+    const isShortened = log.min > 0 && (await reads.complete(() => storeTimeAt(log, log.min))) > expiryMs;
+    const toleratedFiles = Math.max(USUAL_DIFFERENCE_FILES, this.needsSpace() ? options.deleteFileBatchMax : 0);
+    if (isShortened && logStart - log.min <= toleratedFiles * log.fileSize) return undefined;
+
+    const unexpiredStart = await findUnexpiredStart(log, expiryMs, () => this.isStopped);
+    return Math.min(unexpiredStart ?? log.min, logStart);
   }
 
   /** Runs one cleaning pass. */

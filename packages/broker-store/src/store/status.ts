@@ -34,6 +34,8 @@ export interface StoreStatus {
   readonly repairedRanges: number;
   /** Corrupt queue units rebuilt since startup. */
   readonly rebuiltUnits: number;
+  /** How often a reader has blocked the event loop, because the page cache did not keep what it had loaded. */
+  readonly stuckReads: number;
 }
 
 export function statusOf(
@@ -67,5 +69,6 @@ export function statusOf(
     damagedRanges: deps.damage.ranges.length,
     repairedRanges: deps.damage.repairedCount,
     rebuiltUnits: readService.unitRepair.rebuiltCount,
+    stuckReads: deps.reads.stuckReads,
   };
 }

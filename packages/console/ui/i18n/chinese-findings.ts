@@ -482,6 +482,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '它担任主节点时，从节点无法从它复制，需要从节点的发送会失败',
     '检查它的 brokerIP2、haListenPort 和防火墙',
   ],
+  'missing-files': [
+    '{name} 的 {address} 缺少 {source} 上的 {count} 个尚未过期的 CommitLog 文件',
+    '它担任主节点期间，消费者会跳过其中的消息，尚未投递的定时消息会丢失',
+    '在 {source} 担任主节点时补全它：停止它，用 mqadmin cleanBrokerMetadata 将其移除，再以空存储和 syncFromLastFile=false 启动；或者等这些文件过期',
+  ],
   'replica-unfit': [
     '{name} 的 {address} 报告自己不适合担任主节点：{reason}',
     '选举会避开它；作为主节点，只有存在合适的副本时它才会移交',

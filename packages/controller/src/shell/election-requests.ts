@@ -14,6 +14,7 @@ import type { BrokerLiveness } from './broker-liveness';
 import type { ControllerCounters } from './counters';
 import { isUnreachable, type ReachabilityDeps } from './is-unreachable';
 import { requestMasterTransfer, type TransferResult } from './master-transfer';
+import { objectionToMissingFiles } from './missing-files';
 
 export interface ElectionDeps extends ReachabilityDeps {
   readonly liveness: BrokerLiveness;
@@ -60,7 +61,7 @@ export class ElectionRequests {
     const ifMasterEpoch = this.deps.machine.groups.get(brokerName)?.masterEpoch;
     if (request.unclean === true) return this.proposeElection(request, { ifMasterEpoch });
 
-    const transfer = await this.prepareTransfer(brokerName, brokerId);
+    const transfer = await this.prepareTransfer(request);
     if (transfer?.kind === 'rejected') return electionFailed(transfer.because);
     return this.proposeElection(request, { ifMasterEpoch, isTransferred: transfer?.kind === 'ready' });
   }
@@ -150,11 +151,17 @@ export class ElectionRequests {
    * Asks the master to pause sends until its successor has caught up.
    * @returns undefined if there is no live master, or this controller is not the leader
    */
-  private async prepareTransfer(brokerName: string, successorId: number): Promise<TransferResult | undefined> {
+  private async prepareTransfer(request: ElectRequest): Promise<TransferResult | undefined> {
+    const { brokerName, brokerId: successorId, allowMissingFiles } = request;
     const { machine, executor, liveness, client } = this.deps;
     const group = machine.groups.get(brokerName);
     if (!executor.isLeader || group?.masterBrokerId === undefined) return undefined;
     if (!mayBeAlive(liveness.view(brokerName), group, group.masterBrokerId)) return undefined;
+
+    if (allowMissingFiles !== true) {
+      const because = await objectionToMissingFiles(client, liveness.view(brokerName), group, successorId);
+      if (because !== undefined) return { kind: 'rejected', because };
+    }
     return requestMasterTransfer(client, group, successorId);
   }
 }

@@ -65,6 +65,12 @@ export const getSyncStateSet = subcommand({
   },
 });
 
+/** Shared with `isSafeToStop`. */
+export const allowMissingFiles = flag(
+  '--allowMissingFiles',
+  'accept losing the pending and unread messages in old commit log files that the next master lacks',
+);
+
 export const electMaster = subcommand({
   destructive: true,
   flags: {
@@ -76,9 +82,11 @@ export const electMaster = subcommand({
       '--unclean',
       'accept losing acknowledged messages: elect a lagging replica, or replace a live RocketMQ master',
     ),
+    allowMissingFiles,
     preview: flag('--preview', 'only list the candidates and the messages each would lose'),
   },
-  async run({ admin, confirmAction }, { brokerId, brokerName, cluster, unclean, preview }) {
+  async run({ admin, confirmAction }, flags) {
+    const { brokerId, brokerName, cluster, unclean, preview } = flags;
     if (preview) return previewOf(admin, brokerName);
     if (brokerId === undefined || cluster === undefined) {
       throw new ClientError('BAD_OPTION', '-b, --brokerId and -c, --clusterName are required, except with --preview');
@@ -91,7 +99,9 @@ export const electMaster = subcommand({
         ? 'messages that only other replicas have are lost'
         : lossOf(await admin.controllers.previewElection(brokerName), brokerId);
     await confirmAction(`${what}${unclean ? `; ${await cost()}` : ''}`);
-    await admin.controllers.elect(cluster, brokerName, brokerId, unclean);
+    await admin.controllers.elect(cluster, brokerName, brokerId, unclean, {
+      allowMissingFiles: flags.allowMissingFiles,
+    });
     const group = await admin.replicaGroup(brokerName);
     const members = [...(group?.inSync ?? []), ...(group?.notInSync ?? [])].sort((a, b) => a.brokerId - b.brokerId);
     return {

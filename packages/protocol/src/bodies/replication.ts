@@ -203,3 +203,12 @@ export const unlistedBroker = object({
 });
 /** BatonMQ extension: a running broker that the controllers do not list in its replica group, and why. */
 export type UnlistedBroker = Decoded<typeof unlistedBroker>;
+
+export const missingFiles = object({
+  /** How many of the files have neither expired nor been archived. */
+  unexpiredFiles: number,
+  /** The pending and unread messages in them, as phrases for an operator, such as `pending timer messages`. */
+  messages: list(string),
+});
+
+export type MissingFiles = Decoded<typeof missingFiles>;

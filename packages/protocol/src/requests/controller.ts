@@ -113,6 +113,8 @@ export const ControllerElectMaster = defineRequest({
     invokeTime: optional(int64()),
     /** BatonMQ extension, with designateElect: allow a broker that lacks acknowledged messages. */
     unclean: optional(flag(false)),
+    /** BatonMQ extension, with designateElect: allow a broker that lacks old files with pending or unread messages. */
+    allowMissingFiles: optional(flag(false)),
     /** BatonMQ extension: `brokerId` was elected in this master epoch, has synced its log, and is about to serve. */
     acceptedEpoch: optional(int32()),
     /**

@@ -1,6 +1,6 @@
 import { RequestCode, flag, int32, int64, optional, text } from '@batonmq/remoting';
 import { jsonBody } from '../bodies/codecs';
-import { damage, epochCache, haStatus, queueEnds, syncStateSet } from '../bodies/replication';
+import { damage, epochCache, haStatus, missingFiles, queueEnds, syncStateSet } from '../bodies/replication';
 import { defineRequest } from '../define-request';
 import { manualChange } from '../manual-change';
 import { readCluster, updateCluster } from '../permissions';
@@ -94,6 +94,17 @@ export const GetQueueEnds = defineRequest({
   retry: 'never',
   permissions: [readCluster],
   nodesOnly: true,
+});
+
+/** BatonMQ extension: the files of this broker's commit log that a replica lacks whose log begins at `logStart`. */
+export const GetMissingFiles = defineRequest({
+  code: RequestCode.GET_MISSING_FILES,
+  /** `withMessages` makes the broker examine every backlog. */
+  header: { logStart: int64(), withMessages: flag(false) },
+  response: { body: jsonBody(missingFiles) },
+  servedBy: 'broker',
+  retry: 'idempotent',
+  permissions: [readCluster],
 });
 
 /**

@@ -57,6 +57,14 @@ export const TRAP_KINDS = {
     why: 'while it is master, no slave can copy from it, and sends that need a slave fail',
     remedy: 'check its brokerIP2 and haListenPort, and the firewall',
   },
+  'missing-files': {
+    severity: 'minor',
+    section: 'a-replica-lacks-old-files',
+    what: '{address} of {name} lacks {count} of the unexpired commit log files that {source} has',
+    why: 'while it is master, consumers skip the messages in them, and pending timer messages are lost',
+    remedy:
+      'refill it while {source} is master: stop it, remove it with mqadmin cleanBrokerMetadata, and start it with an empty store and syncFromLastFile=false; or wait until those files expire',
+  },
   'replica-unfit': {
     severity: 'major',
     section: 'losses-and-traps',

@@ -64,6 +64,12 @@ export function storeMetrics(core: BrokerCore): Metric[] {
       help: 'commit log files that a full disk deleted before they expired',
       read: () => [{ labels: LOCAL, value: store.status().unexpiredFilesDeleted }],
     },
+    {
+      name: 'batonmq_storage_stuck_reads_total',
+      kind: 'counter',
+      help: 'reads that blocked the broker, because the page cache did not keep what they had loaded',
+      read: () => [{ labels: LOCAL, value: store.status().stuckReads }],
+    },
     one('rocketmq_storage_dispatch_behind_bytes', 'bytes not yet dispatched to consume queues', () =>
       Math.max(0, store.log.confirmOffset() - store.dispatchedOffset()),
     ),

@@ -18,6 +18,14 @@ interface GroupQueue {
   readonly queueId: number;
 }
 
+/** How far a group has read one queue of the store. */
+export interface ReaderPosition extends GroupQueue {
+  /** The topic, or an LMQ that belongs to it. */
+  readonly queueName: string;
+  /** The first unread queue offset; undefined if the group does not read this queue. @throws NotCached */
+  readonly offset: () => number | undefined;
+}
+
 /** What consumer offsets do not show about unordered pops, which move them at the delivery. Only a master knows it. */
 interface PopProgress {
   /** Where the next pop reads; undefined if the group has no offset. */
@@ -37,6 +45,8 @@ interface PopProgress {
 export class ConsumerLag {
   /** Set by the pop capability. */
   pops: PopProgress | undefined;
+  /** For capabilities whose groups have no consumer offsets, so that `Backlogs` does not know them. */
+  readonly otherReaders: (() => Iterable<ReaderPosition>)[] = [];
 
   constructor(private readonly core: ConsumerLagDeps) {}
 

@@ -51,6 +51,15 @@ export class Queues {
     return Math.min(this.store.log.minOffset(), this.archive?.minLogOffset ?? Infinity);
   }
 
+  get hasArchive(): boolean {
+    return this.archive !== undefined;
+  }
+
+  /** Whether a queue is read from a `QueueSource`. */
+  hasSource(topic: string, queueId: number): boolean {
+    return this.find(topic, queueId) !== undefined;
+  }
+
   /** @throws BrokerError BAD_CONFIG if there is one already */
   setArchive(archive: Archive): void {
     if (this.archive !== undefined) throw new BrokerError('BAD_CONFIG', 'two capabilities provide an archive');

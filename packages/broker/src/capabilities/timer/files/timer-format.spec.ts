@@ -1,3 +1,4 @@
+import { runToCompletion } from '@batonmq/host/internals';
 import { javaHash } from '@batonmq/message/internals';
 import { decodeTimerCheckpoint, encodeTimerCheckpoint } from './timer-checkpoint';
 import { NODE_BIT, NodeView, blankNode, lastNodePosition, writeNode } from './timer-node';
@@ -80,17 +81,27 @@ describe('the wheel', () => {
     wheel.link(nodeAt(1_700_000_010_000), 52);
     wheel.link(nodeAt(1_700_000_010_000), 156);
     wheel.link(nodeAt(1_700_000_011_000, NODE_BIT.remove), 208);
-    const index = 1_700_000_010 % (2 * WHEEL_SLOTS);
-    expect(wheel.takeChanged()).toEqual([
-      {
-        at: index * SLOT_BYTES,
-        bytes: hex(`000000006553f10a 0000000000000034 000000000000009c 00000002 00000000
-                    000000006553f10b 00000000000000d0 00000000000000d0 ffffffff 00000000`),
-      },
-    ]);
-    expect(wheel.takeChanged()).not.toEqual([]);
+    const position = (1_700_000_010 % (2 * WHEEL_SLOTS)) * SLOT_BYTES;
+    const page = Buffer.alloc(4096);
+    hex(`000000006553f10a 0000000000000034 000000000000009c 00000002 00000000
+         000000006553f10b 00000000000000d0 00000000000000d0 ffffffff 00000000`).copy(page, position % 4096);
+    expect(runToCompletion(wheel.takeChanged())).toEqual([{ at: position - (position % 4096), bytes: page }]);
+    expect(runToCompletion(wheel.takeChanged())).not.toEqual([]);
     wheel.markSaved();
-    expect(wheel.takeChanged()).toEqual([]);
+    expect(runToCompletion(wheel.takeChanged())).toEqual([]);
+  });
+
+  it('writes a changed page with its unchanged slots, as they were at the time of the snapshot', () => {
+    const wheel = new TimerWheel(shape);
+    wheel.link(nodeAt(1_700_000_010_000), 52);
+    wheel.takeChanged();
+    wheel.markSaved();
+    wheel.link(nodeAt(1_700_000_011_000), 104);
+    const changed = wheel.takeChanged();
+    const all = runToCompletion(wheel.takeChanged(true));
+
+    wheel.link(nodeAt(1_700_000_011_000), 156);
+    expect(runToCompletion(changed)).toEqual(all);
   });
 });
 

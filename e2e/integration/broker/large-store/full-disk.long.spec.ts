@@ -1,0 +1,174 @@
+import type { Broker } from '@batonmq/broker';
+import { RequestCode, ResponseCode } from '@batonmq/remoting';
+import type { SimulatedNode } from '@batonmq/testing';
+import { allowErrorLogs } from '../../support/error-logs';
+import { ColdGroup, messagesOf } from './cold-group';
+
+const HOUR_MS = 3_600_000;
+const FILE_BYTES = 64 << 10;
+const KEYS = { mappedFileSizeCommitLog: String(FILE_BYTES), fileReservedTime: '72' };
+
+const storeOf = (node: SimulatedNode<Broker>) => node.service!.store;
+const firstFileOf = (node: SimulatedNode<Broker>): number => storeOf(node).log.minOffset() / FILE_BYTES;
+
+/** Sends one message per commit log file. */
+async function fill(cold: ColdGroup, files: number): Promise<void> {
+  for (let file = 0; file < files; file++) await cold.run(cold.send('Orders', 0, {}, 0, 'x'.repeat(50_000)));
+}
+
+async function stop(cold: ColdGroup, node: SimulatedNode<Broker>): Promise<void> {
+  void node.stop();
+  await cold.cluster.until('the stop', 60_000, () => !node.machine.running);
+  await cold.group.inSync(1);
+}
+
+/** Another program fills a disk until the broker has deleted its oldest files. */
+async function loseFiles(cold: ColdGroup, node: SimulatedNode<Broker>, count: number): Promise<void> {
+  const { disk } = node.machine;
+  const release = storeOf(node).retention.hold({ name: 'test', offset: () => count * FILE_BYTES });
+  await cold.cluster.world.run(6000);
+  disk.foreignBytes = 0.9 * disk.capacityBytes - 1e9;
+  await cold.run(storeOf(node).deleteExpired());
+  disk.foreignBytes = 0;
+  release();
+  await cold.cluster.world.run(2000);
+  expect(firstFileOf(node)).toBe(count);
+}
+
+describe('a slave that has deleted unexpired files', () => {
+  let cold: ColdGroup;
+  const commit = (commitOffset: number) => {
+    const header = { consumerGroup: 'billing', topic: 'Orders', queueId: 0, commitOffset };
+    return cold.run(cold.invoke(RequestCode.UPDATE_CONSUMER_OFFSET, header));
+  };
+  const electSlave = (allowMissingFiles = false) => {
+    const { brokerClusterName, brokerName } = cold.broker.core.config;
+    const id = cold.cluster.brokerIdOf(cold.group.slave.name)!;
+    return cold.run(cold.admin.controllers.elect(brokerClusterName, brokerName, id, false, { allowMissingFiles }));
+  };
+  const stopRisks = ({ address } = cold.group.master, allowMissingFiles = false) =>
+    cold.run(cold.admin.stopRisks(address, { allowMissingFiles }));
+  const warnings = async () =>
+    (await cold.run(cold.admin.doctor({ gracePeriodMs: 0 }))).warnings.filter(({ kind }) => kind === 'missing-files');
+
+  beforeEach(async () => {
+    cold = await ColdGroup.start(1, KEYS);
+    await commit(0);
+  });
+
+  it('replaces a master with pending and unread messages in them only with the flag', async () => {
+    allowErrorLogs(/deleting a commit log file with pending messages/);
+    await cold.run(cold.send('Orders', 0, { TIMER_DELAY_SEC: 3600 }));
+    await fill(cold, 6);
+    await loseFiles(cold, cold.group.slave, 2);
+    const named = 'with pending timer messages, 2 unread messages of group billing in Orders;';
+
+    expect(await warnings()).toMatchObject([{ values: { address: cold.group.slave.address, count: 2 } }]);
+    await expect(electSlave()).rejects.toThrow(named);
+    expect(await stopRisks()).toEqual([{ kind: 'files', text: expect.stringContaining(named) }]);
+    expect(await stopRisks(cold.group.slave)).toEqual([]);
+    expect(await stopRisks(cold.group.master, true)).toEqual([]);
+    await electSlave(true);
+  });
+
+  it('is refused for the unread messages of a lite group', async () => {
+    await cold.group.createTopic('Replies', '+message.type=LITE');
+    const attributes = { '+lite.bind.topic': 'Replies', '+lite.sub.wildcard': 'true' };
+    await cold.run(cold.admin.groups.save(cold.group.master.address, { groupName: 'gateway', attributes }));
+    await cold.run(cold.send('Replies', 0, { __LITE_TOPIC: 'session' }));
+    await fill(cold, 3);
+    await loseFiles(cold, cold.group.slave, 1);
+    await expect(electSlave()).rejects.toThrow('1 unread message of group gateway in Replies');
+  });
+
+  it('is only reported once those files are consumed', async () => {
+    await fill(cold, 6);
+    await loseFiles(cold, cold.group.slave, 4);
+    await commit(4);
+    expect(await warnings()).toHaveLength(1);
+    expect(await stopRisks()).toEqual([]);
+    await electSlave();
+  });
+
+  it.each<[string, () => Promise<unknown>]>([
+    ['the master deletes for space too', () => loseFiles(cold, cold.group.master, 2)],
+    ['it has been refilled', () => cold.group.replaceDisk().then(() => cold.group.inSync(2))],
+    ['the files have expired', async () => cold.broker.store.reconfigure({ fileReservedTime: 0 })],
+  ])('meets no objection if %s', async (_, change) => {
+    await fill(cold, 6);
+    await loseFiles(cold, cold.group.slave, 4);
+    await change();
+    expect(await warnings()).toEqual([]);
+    expect(await stopRisks()).toEqual([]);
+    await electSlave();
+  });
+});
+
+describe('the files that a slave copies', () => {
+  const shiftClocks = (cold: ColdGroup, hours: number): void => {
+    for (const { machine } of cold.cluster.brokers) machine.shiftWallClock(hours * HOUR_MS);
+  };
+
+  it('expire with their originals after a catch-up', async () => {
+    const cold = await ColdGroup.start(1, KEYS);
+    await fill(cold, 4);
+    shiftClocks(cold, 70);
+    await fill(cold, 2);
+    await cold.group.replaceDisk();
+    await cold.group.inSync(2);
+    await cold.cluster.world.run(6000);
+
+    shiftClocks(cold, 3);
+    for (const node of cold.cluster.brokers) await cold.run(storeOf(node).deleteExpired());
+    expect(cold.cluster.brokers.map(firstFileOf)).toEqual([3, 3]);
+  });
+
+  it("are not aged by the master's clock while it is in sync", async () => {
+    const cold = await ColdGroup.start(1, KEYS);
+    const { slave } = cold.group;
+    slave.machine.shiftWallClock(100 * HOUR_MS);
+    await fill(cold, 4);
+    expect(await cold.run(storeOf(slave).deleteExpired())).toEqual({ deletedFiles: 0 });
+  });
+
+  it('do not fill the disk of a returning slave that has expired files', async () => {
+    const cold = await ColdGroup.start(1, KEYS);
+    const { slave } = cold.group;
+    const { disk } = slave.machine;
+    await cold.run(cold.send('Orders', 0, { TIMER_DELAY_SEC: 1 }));
+    await fill(cold, 60);
+    await cold.cluster.world.run(3000);
+    await stop(cold, slave);
+    shiftClocks(cold, 73);
+    await fill(cold, 30);
+    disk.capacityBytes = disk.usedBytes() / 0.7;
+
+    slave.start();
+    let mostBytes = 0;
+    await cold.cluster.until('the slave rejoins', 30_000, () => {
+      mostBytes = Math.max(mostBytes, disk.usedBytes());
+      return cold.cluster.groupState()?.syncStateSet.length === 2;
+    });
+    expect(mostBytes / disk.capacityBytes).toBeLessThan(0.85);
+    expect(storeOf(slave).status().unexpiredFilesDeleted).toBe(0);
+  });
+});
+
+it('a query by key says that the index is incomplete, until the disk has room again', async () => {
+  const cold = await ColdGroup.start(1, KEYS);
+  const { disk } = cold.group.master.machine;
+  const header = { topic: 'Orders', key: 'order', maxNum: 32, beginTimestamp: 0, endTimestamp: 2 ** 50 };
+  const query = () => cold.run(cold.invoke(RequestCode.QUERY_MESSAGE, header));
+  await cold.run(cold.send('Orders', 0, { KEYS: 'order' }));
+  disk.failWrites('DISK_FULL', (path) => path.includes('/index'));
+  await cold.cluster.world.run(2000);
+  await cold.run(cold.send('Orders', 0, { KEYS: 'order' }));
+  expect(await query()).toMatchObject({
+    code: ResponseCode.SYSTEM_ERROR,
+    remark: expect.stringContaining('may be incomplete'),
+  });
+
+  disk.heal();
+  await cold.cluster.world.run(2000);
+  expect(messagesOf(await query())).toHaveLength(2);
+});

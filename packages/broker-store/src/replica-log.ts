@@ -6,7 +6,6 @@ import { VerifiedReads } from './damage/verified-reads';
 import type { Dispatcher } from './dispatch/dispatcher';
 import { StoreError } from './errors';
 import { messagesIn } from './format/message-count';
-import { NotCached } from './loading/not-loaded';
 import type { BorrowedBytes, CommitLog } from './log/commit-log';
 import type { QueueTable } from './queue/queue-table';
 import { LogScanner } from './recovery/scan-log';
@@ -188,13 +187,7 @@ export class ReplicaLog {
 
   /** Like `load`, for what `heldOffset` reads. Call it again when the promise has resolved. */
   loadHeldOffset(): Promise<unknown> | undefined {
-    try {
-      this.deps.reads.attempt(() => this.heldOffset());
-      return undefined;
-    } catch (error) {
-      if (error instanceof NotCached) return error.loaded;
-      throw error;
-    }
+    return this.deps.cleaner.holds.prepareLowestOffset();
   }
 
   /**

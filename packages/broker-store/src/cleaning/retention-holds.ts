@@ -1,6 +1,7 @@
 import type { Timers } from '@batonmq/host';
 import { yieldToEventLoop } from '@batonmq/host/internals';
 import type { BackgroundReads } from '../loading/background-reads';
+import { NotCached } from '../loading/not-loaded';
 
 /** Keeps commit log files from being deleted while a component still needs their records. */
 export interface RetentionHold {
@@ -50,6 +51,20 @@ export class RetentionHolds {
   /** Lowest commit log offset that is held for pending work; Infinity if none is. */
   lowestOffset(): number {
     return Math.min(...[...this.holds].filter((hold) => !hold.isForCopy).map((hold) => hold.offset()));
+  }
+
+  /** Does a part of the work that `lowestOffset` needs. @returns a promise if more remains @internal */
+  prepareLowestOffset(): Promise<unknown> | undefined {
+    const { reads, timers } = this;
+    try {
+      const hasMore = reads.attempt(() => [...this.holds].some((hold) => hold.refresh?.(0) === true));
+      if (hasMore) return yieldToEventLoop(timers);
+      reads.attempt(() => this.lowestOffset());
+      return undefined;
+    } catch (error) {
+      if (error instanceof NotCached) return error.loaded;
+      throw error;
+    }
   }
 
   /** The holds that need records below a commit log offset. */

@@ -1,5 +1,5 @@
 import type { MessageFilter } from '@batonmq/broker-store';
-import type { GetResult } from '@batonmq/broker-store/internals';
+import { NotLoaded, type GetResult } from '@batonmq/broker-store/internals';
 import { Requests } from '@batonmq/protocol';
 import {
   RequestRejected,
@@ -12,6 +12,7 @@ import {
 import { entryBytes } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
 import type { SubscriptionGroup } from '../../core/groups/subscription-groups';
+import { ColdPulls } from './cold-pulls';
 import { againFrom, codeOf, damagedRemark, isOutsideLog } from './pull-response';
 import { SuspendedPulls, type SuspendedPull } from './suspended-pulls';
 import { suggestedBroker } from './suggested-broker';
@@ -65,8 +66,10 @@ type Stage = 'new' | 'loaded' | 'resumed';
  */
 export class PullProcessor {
   readonly suspended: SuspendedPulls;
+  private readonly coldPulls: ColdPulls;
 
   constructor(private readonly deps: PullDeps) {
+    this.coldPulls = new ColdPulls(deps.host);
     this.suspended = new SuspendedPulls(deps.host, (pull) => this.resume(pull));
     deps.store.onArrival((topic, queueId, maxOffset, tagsCode) =>
       this.suspended.arrived(topic, queueId, maxOffset, tagsCode),
@@ -111,6 +114,7 @@ export class PullProcessor {
       deps.popSubscriptions.requested(pull.topic, pull.consumerGroup);
       // A pull commits only on arrival. After a wait, the commit could overwrite an offset reset.
       this.commitIfRequested(pull, request);
+      if (this.coldPulls.isBusy && this.isCold(pull)) throw new NotLoaded(() => this.coldPulls.turn());
     }
 
     const result = this.read(pull, filter);
@@ -150,7 +154,17 @@ export class PullProcessor {
     const { consumerGroup, topic, queueId, queueOffset } = pull;
     // Go's pull consumer requests 0 messages, for which RocketMQ returns one.
     const maxCount = Math.max(1, pull.maxMsgNums);
-    return this.deps.queues.read(consumerGroup, topic, queueId, queueOffset, maxCount, MAX_RESPONSE_BYTES, filter);
+    const { queues, host } = this.deps;
+    const beganMs = host.clock.monotonicMs();
+    const result = queues.read(consumerGroup, topic, queueId, queueOffset, maxCount, MAX_RESPONSE_BYTES, filter);
+    if (result.suggestPullingFromSlave) this.coldPulls.onRead(beganMs);
+    return result;
+  }
+
+  /** @throws NotCached */
+  private isCold({ topic, queueId, queueOffset }: Pull): boolean {
+    const { store, queues } = this.deps;
+    return store.reads.attempt(() => queues.isCold(topic, queueId, queueOffset));
   }
 
   /** Resumes the pull when a message arrives, or after its polling time or `maxWaitMs`, whichever is shorter. */

@@ -122,12 +122,12 @@ export class BrokerAdmin {
   }
 
   /** What a replica lacks of this broker's log, if its own begins at `logStart`. Java reports nothing. @internal */
-  async missingFiles(address: string, logStart: number, withMessages: boolean): Promise<MissingFiles> {
-    const header = { logStart, withMessages };
+  async missingFiles(address: string, logStart: number, withUnread: boolean): Promise<MissingFiles> {
+    const header = { logStart, withUnread };
     try {
       return await this.rpc.json(address, 'the oldest files', Requests.GetMissingFiles, header, { timeoutMs: 30_000 });
     } catch (error) {
-      if (isUnsupported(error)) return { unexpiredFiles: 0, messages: [] };
+      if (isUnsupported(error)) return { unexpiredFiles: 0, neededFiles: 0, messages: [] };
       throw error;
     }
   }

@@ -8,23 +8,34 @@ export const logStartIn = (status: ReadonlyMap<string, string> | undefined): num
   Number(status?.get('commitLogMinOffset'));
 
 /**
- * Objects if only the broker at `address` has commit log files with pending or unread messages.
- * @param successors the other live members of the SyncStateSet. A replica that is still copying cannot take over
+ * Objects if the stop of a member of the SyncStateSet would take away commit log files with pending or unread messages.
+ * @param others the other live members. A replica that is still copying cannot take over
  */
 export async function missingFileRisks(
   brokers: Pick<BrokerAdmin, 'status' | 'missingFiles'>,
-  address: string,
-  successors: readonly string[],
+  stopped: { readonly address: string; readonly isMaster: boolean },
+  others: readonly string[],
 ): Promise<StopRisk[]> {
-  const statuses = await mapLimited(successors, (successor) =>
-    brokers.status(successor).catch((error: unknown) => (isDenied(error) ? Promise.reject(error) : undefined)),
-  );
-  const logStart = Math.min(...statuses.map(logStartIn).filter(Number.isFinite));
-  if (logStart <= 0 || logStart === Infinity) return [];
+  const compared = await mapLimited(others, async (address) => {
+    const logStart = logStartIn(await brokers.status(address).catch(undefinedUnlessDenied));
+    if (Number.isNaN(logStart)) return [];
+    const missing = logStart > 0 ? await brokers.missingFiles(stopped.address, logStart, true) : undefined;
+    return [{ address, logStart, unexpiredFiles: missing?.unexpiredFiles ?? 0, messages: missing?.messages ?? [] }];
+  });
+  const members = compared.flat().sort((a, b) => a.logStart - b.logStart);
 
-  const { messages } = await brokers.missingFiles(address, logStart, true);
-  if (messages.length === 0) return [];
-  const found = `no other replica in sync has the commit log below offset ${logStart}, with ${messages.join(', ')}`;
-  const refill = `while this broker is master, refill ${successors.join(' or ')} by replacing it with an empty replica`;
+  // An election prefers the member with the most unexpired files, but ignores expired ones that pending messages keep.
+  const [best] = members;
+  const worstSuccessor = members.findLast(({ unexpiredFiles }) => unexpiredFiles === best?.unexpiredFiles);
+  const remaining = stopped.isMaster ? worstSuccessor : best;
+  if (remaining === undefined || remaining.messages.length === 0) return [];
+
+  const { address, logStart, messages } = remaining;
+  const found = `${address} lacks this broker's commit log below offset ${logStart}, with ${messages.join(', ')}`;
+  const refill = `while this broker is master, refill ${address} by replacing it with an empty replica`;
   return [{ kind: 'files', text: `${found}; ${refill}; or accept the loss with --allowMissingFiles` }];
+}
+
+function undefinedUnlessDenied(error: unknown): undefined {
+  if (isDenied(error)) throw error;
 }

@@ -103,8 +103,13 @@ export class StopAdmin {
     if (group.masterAddress === undefined) return risks;
 
     const members = group.inSync.filter(({ alive }) => alive).map(({ brokerAddress }) => brokerAddress);
-    const others = members.filter((address) => address !== registeredAddress(keys));
-    if (!allowMissingFiles) risks.push(...(await missingFileRisks(this.brokers, asked, others)));
+    const own = registeredAddress(keys);
+    // Outside the SyncStateSet, a replica does not know which of its old messages have been delivered since.
+    if (members.includes(own) && !allowMissingFiles) {
+      const others = members.filter((address) => address !== own);
+      const stopped = { address: asked, isMaster: own === group.masterAddress };
+      risks.push(...(await missingFileRisks(this.brokers, stopped, others)));
+    }
     if (usesUsers(keys)) risks.push(...(await this.ofUsers(asked, keys, group.masterAddress, members)));
     return risks;
   }

@@ -117,9 +117,10 @@ export interface ReplicaLogExtensions {
   heldOffset(): number;
   /**
    * Called after each `append` at `offset` whose bytes the group has long had, so that retention can keep up.
+   * @param masterStart where the master's log begins; 0 if that is unknown
    * @returns a promise, which must resolve within seconds, to pause the copy
    */
-  copiedBacklog(offset: number): Promise<void> | undefined;
+  copiedBacklog(offset: number, masterStart: number): Promise<void> | undefined;
   /** Like `load`, for what `heldOffset` reads. */
   loadHeldOffset(): Promise<unknown> | undefined;
   /**

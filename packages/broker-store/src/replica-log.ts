@@ -17,7 +17,7 @@ export interface ReplicaLogHooks {
   setConfirmOffset(offset: number): void;
   /** Called after an append, to schedule the end-of-tick work. */
   appended(): void;
-  copiedBacklog(offset: number): Promise<void> | undefined;
+  copiedBacklog(offset: number, masterStart: number): Promise<void> | undefined;
   onAppended(listener: (maxOffset: number) => void): () => void;
   durableOffset(): number;
   onDurable(listener: () => void): () => void;
@@ -225,10 +225,11 @@ export class ReplicaLog {
   /**
    * Call after an `append` at `offset` that is part of a catch-up. Completed files then expire with their originals,
    * and expired files are deleted before the copy fills the disk.
+   * @param masterStart where the master's log begins; 0 if that is unknown
    * @returns a promise, which resolves within 5 s, if the copy should wait for a deletion
    */
-  copiedBacklog(offset: number): Promise<void> | undefined {
-    return this.hooks.copiedBacklog(offset);
+  copiedBacklog(offset: number, masterStart: number): Promise<void> | undefined {
+    return this.hooks.copiedBacklog(offset, masterStart);
   }
 
   /** Makes everything that has been put and appended durable. @throws StoreError STORE_FAILED */

@@ -22,20 +22,24 @@ async function stop(cold: ColdGroup, node: SimulatedNode<Broker>): Promise<void>
   await cold.group.inSync(1);
 }
 
+/** Another program uses this fraction of a disk. */
+function occupy({ machine: { disk } }: SimulatedNode<Broker>, fraction: number): void {
+  disk.foreignBytes = fraction * disk.capacityBytes;
+}
+
 /** Another program fills a disk until the broker has deleted its oldest files. */
 async function loseFiles(cold: ColdGroup, node: SimulatedNode<Broker>, count: number): Promise<void> {
-  const { disk } = node.machine;
   const release = storeOf(node).retention.hold({ name: 'test', offset: () => count * FILE_BYTES });
   await cold.cluster.world.run(6000);
-  disk.foreignBytes = 0.9 * disk.capacityBytes - 1e9;
+  occupy(node, 0.895);
   await cold.run(storeOf(node).deleteExpired());
-  disk.foreignBytes = 0;
+  occupy(node, 0);
   release();
   await cold.cluster.world.run(2000);
   expect(firstFileOf(node)).toBe(count);
 }
 
-describe('a slave that has deleted unexpired files', () => {
+describe('a replica that has deleted unexpired files', () => {
   let cold: ColdGroup;
   const commit = (commitOffset: number) => {
     const header = { consumerGroup: 'billing', topic: 'Orders', queueId: 0, commitOffset };
@@ -79,6 +83,43 @@ describe('a slave that has deleted unexpired files', () => {
     await fill(cold, 3);
     await loseFiles(cold, cold.group.slave, 1);
     await expect(electSlave()).rejects.toThrow('1 unread message of group gateway in Replies');
+  });
+
+  it('is refused for dead letters, until they are redriven', async () => {
+    await fill(cold, 1);
+    const offset = cold.broker.store.logOffsetOf('Orders', 0, 0);
+    await cold.run(cold.invoke(RequestCode.CONSUMER_SEND_MSG_BACK, { group: 'billing', offset, delayLevel: -1 }));
+    await fill(cold, 3);
+    await commit(4);
+    await loseFiles(cold, cold.group.slave, 3);
+    await expect(electSlave()).rejects.toThrow('with 1 unread message of group billing in %DLQ%billing;');
+
+    await cold.run(cold.admin.deadLetters.redrive('billing', { topic: 'Orders' }));
+    await electSlave();
+  });
+
+  it('is refused by a master that is low on space, but has deleted only expired files', async () => {
+    await fill(cold, 2);
+    const { store } = cold.broker;
+    store.reconfigure({ fileReservedTime: 0 });
+    await cold.cluster.world.run(6000);
+    await cold.run(store.deleteExpired());
+    store.reconfigure({ fileReservedTime: 72 });
+    await fill(cold, 6);
+    await loseFiles(cold, cold.group.slave, 6);
+    occupy(cold.group.master, 0.77);
+    await expect(electSlave()).rejects.toThrow('5 unread messages');
+  });
+
+  it('is not compared with a replica that has left the SyncStateSet', async () => {
+    const { master, slave } = cold.group;
+    await fill(cold, 6);
+    cold.cluster.partition([master.name], [slave.name]);
+    void cold.send('Orders', 0, {});
+    await cold.group.inSync(1);
+    await loseFiles(cold, master, 4);
+    expect(await warnings()).toEqual([]);
+    expect(await stopRisks(slave)).toEqual([]);
   });
 
   it('is only reported once those files are consumed', async () => {
@@ -131,7 +172,23 @@ describe('the files that a slave copies', () => {
     expect(await cold.run(storeOf(slave).deleteExpired())).toEqual({ deletedFiles: 0 });
   });
 
-  it('do not fill the disk of a returning slave that has expired files', async () => {
+  it('cost no older file if its clock is wrong at the start', async () => {
+    const cold = await ColdGroup.start(1, KEYS);
+    const { slave } = cold.group;
+    await fill(cold, 4);
+    await stop(cold, slave);
+    await fill(cold, 3);
+    occupy(slave, 0.77);
+    slave.machine.shiftWallClock(100 * HOUR_MS);
+    slave.start();
+    await cold.group.inSync(2);
+    expect(firstFileOf(slave)).toBe(0);
+  });
+
+  it.each([
+    { master: 'has deleted', highestUsage: 0.8 },
+    { master: 'still has', highestUsage: 0.89 },
+  ])('do not fill a disk with expired files that the master $master', async ({ master, highestUsage }) => {
     const cold = await ColdGroup.start(1, KEYS);
     const { slave } = cold.group;
     const { disk } = slave.machine;
@@ -141,6 +198,7 @@ describe('the files that a slave copies', () => {
     await stop(cold, slave);
     shiftClocks(cold, 73);
     await fill(cold, 30);
+    if (master === 'has deleted') await cold.run(cold.broker.store.deleteExpired());
     disk.capacityBytes = disk.usedBytes() / 0.7;
 
     slave.start();
@@ -149,7 +207,7 @@ describe('the files that a slave copies', () => {
       mostBytes = Math.max(mostBytes, disk.usedBytes());
       return cold.cluster.groupState()?.syncStateSet.length === 2;
     });
-    expect(mostBytes / disk.capacityBytes).toBeLessThan(0.85);
+    expect(mostBytes / disk.capacityBytes).toBeLessThan(highestUsage);
     expect(storeOf(slave).status().unexpiredFilesDeleted).toBe(0);
   });
 });

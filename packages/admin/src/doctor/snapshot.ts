@@ -85,12 +85,12 @@ export interface ReplicationPort extends NodeSnapshot {
   readonly haAddress: string;
 }
 
-/** A replica that lacks unexpired commit log files which the replica at `source` has. */
+/** A replica that lacks unexpired or held commit log files which the replica at `source` has. */
 export interface IncompleteReplica {
   readonly address: string;
   readonly brokerName: string;
   readonly source: string;
-  readonly unexpiredFiles: number;
+  readonly neededFiles: number;
 }
 
 /** The state of all reachable nodes at one time. */

@@ -107,7 +107,10 @@ export async function takeSnapshot(
     displacedMasters: await inspectDisplacedMasters(admin, nameServers, masters),
     replicaUserFindings: await inspectReplicaUsers(admin, brokers),
     replicationPorts,
-    incompleteReplicas: await attempt('the oldest files', findIncompleteReplicas(admin.brokers, brokers)),
+    incompleteReplicas: await attempt(
+      'the oldest files',
+      findIncompleteReplicas(admin.brokers, brokers, inventory?.groups),
+    ),
     deadLetters: new Map(deadLetters),
   };
 }

@@ -249,6 +249,7 @@ export class HaClient {
       },
       heartbeatMs: this.options.haSendHeartbeatInterval,
       silenceMs: this.options.haHousekeepingInterval,
+      masterStart: haInfo?.logStart,
       align: (response) => {
         const common = this.align(response, haInfo);
         // Rejects a store that must be kept before anything is truncated.

@@ -18,6 +18,8 @@ export interface MasterLinkOptions {
   readonly handshake: Handshake;
   readonly heartbeatMs: number;
   readonly silenceMs: number;
+  /** Where the master's log begins. A Java master does not tell. */
+  readonly masterStart?: number | undefined;
   /**
    * Returns the truncation point.
    * @throws HaError to reject this master
@@ -208,8 +210,9 @@ export class MasterLink {
   }
 
   private onBody(offset: number, bytes: Buffer, _header: PacketHeader): void {
-    if (offset < (this.backlogEnd ?? 0)) appendBacklog(this.log, this.connection, offset, bytes);
-    else this.log.append(offset, bytes);
+    const { log, connection, backlogEnd = 0 } = this;
+    if (offset < backlogEnd) appendBacklog(log, connection, offset, bytes, this.options.masterStart);
+    else log.append(offset, bytes);
     this.rate.add(bytes.length);
   }
 

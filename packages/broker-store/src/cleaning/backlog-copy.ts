@@ -12,14 +12,17 @@ const MAX_PAUSE_MS = 5000;
  * `fileReservedTime`. It therefore gets the time at which the original was completed. That time comes from a master's
  * clock, which may have been wrong, so a slave that is in sync keeps the times of its own clock.
  *
- * The copy may also fill the disk between two periodic cleaning passes, or before the first one. So if space is low, a
- * pass runs when the copy begins and with each new file, and the copy waits for it.
+ * The copy may also fill the disk between two periodic cleaning passes, or before the first one. So a pass runs when
+ * the copy begins and with each new file, and the copy waits for it if space is low. That can be seconds after a boot,
+ * before the clock is set. Such a pass therefore deletes an expired file only if the master has deleted it too, or if
+ * the disk is so full that its age no longer matters.
  */
 export class BacklogCopy {
   /** The start of the file that the last bytes of a backlog went into. */
   private currentFile = -1;
   /** The start of a file whose predecessor is waiting for its time. */
   private undatedEnd: number | undefined;
+  private cleaning: Promise<void> | undefined;
 
   /** @param clean runs a cleaning pass */
   constructor(
@@ -28,7 +31,7 @@ export class BacklogCopy {
   ) {}
 
   /** Call after each append of a backlog. @returns a promise, which never rejects, if the copy should wait for it */
-  appended(offset: number): Promise<void> | undefined {
+  appended(offset: number, masterStart: number): Promise<void> | undefined {
     const { commitLog, cleaner, host } = this.deps;
     const start = commitLog.series.startOf(offset);
     if (offset === start) this.undatedEnd = start;
@@ -36,10 +39,18 @@ export class BacklogCopy {
 
     if (start === this.currentFile) return undefined;
     this.currentFile = start;
-    if (!cleaner.needsSpace()) return undefined;
+    cleaner.masterStart = masterStart;
+    const needsSpace = cleaner.needsSpace();
+    if (!needsSpace && commitLog.min >= masterStart) return undefined;
+
+    this.cleaning ??= Promise.allSettled([this.clean()]).then(() => {
+      this.cleaning = undefined;
+    });
+    const { cleaning } = this;
+    if (!needsSpace) return undefined;
     return new Promise((resolve) => {
       const cancel = host.timers.after(MAX_PAUSE_MS, resolve);
-      void Promise.allSettled([this.clean()]).then(() => {
+      void cleaning.then(() => {
         cancel();
         resolve();
       });

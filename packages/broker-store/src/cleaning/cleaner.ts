@@ -34,8 +34,8 @@ export interface CleaningPorts {
 }
 
 /**
- * Why a pass runs. A `periodic` one is skipped while another is deleting files. An `operator` wants all expired files
- * deleted now, whatever `deleteWhen` and `deleteFileBatchMax` say, and trusts the wall clock.
+ * Why a pass runs. A `periodic` one is skipped while another is deleting files. The others ignore `deleteWhen`, and
+ * `deleteFileBatchMax` for expired files. An `operator` also trusts the wall clock. For `copy`, see `BacklogCopy`.
  */
 export type CleaningCause = 'periodic' | 'copy' | 'operator';
 
@@ -62,6 +62,8 @@ export class Cleaner {
   unexpiredFilesDeleted = 0;
   /** Awaited once by a pass that is about to delete unexpired files. */
   beforeForcedDeletion: (() => Promise<void>) | undefined;
+  /** Where the master's log began when this slave connected to it; 0 if that is unknown. */
+  masterStart = 0;
   readonly holds: RetentionHolds;
   private readonly gauge: DiskGauge;
   /** The last result of `findUnexpiredStart`. */
@@ -116,10 +118,12 @@ export class Cleaner {
     if (log.min < 0 || logStart <= log.min) return undefined;
     const expiryMs = this.expiryClock.nowMs() - options.fileReservedTime * HOUR_MS;
 
-    // The file before the first one would not have expired yet, so this log has lost files for space too. While space
-    // is low, the other replica may be a whole pass ahead.
+    // The file before the first one would not have expired yet, so this log has lost files too. Unlike the count of
+    // deletions, that still shows after a restart.
     const isShortened = log.min > 0 && (await reads.complete(() => storeTimeAt(log, log.min))) > expiryMs;
-    const toleratedFiles = Math.max(USUAL_DIFFERENCE_FILES, this.needsSpace() ? options.deleteFileBatchMax : 0);
+    // The other replica can be a whole pass ahead, which this store is then about to follow.
+    const deletesForSpace = this.unexpiredFilesDeleted > 0 && this.needsSpace();
+    const toleratedFiles = Math.max(USUAL_DIFFERENCE_FILES, deletesForSpace ? options.deleteFileBatchMax : 0);
     if (isShortened && logStart - log.min <= toleratedFiles * log.fileSize) return undefined;
 
     const unexpiredStart = await findUnexpiredStart(log, expiryMs, () => this.isStopped);
@@ -136,7 +140,7 @@ export class Cleaner {
 
     const nowMs = cause === 'operator' ? this.host.clock.wallMs() : this.expiryClock.nowMs();
     const expiryMs = nowMs - this.options.fileReservedTime * HOUR_MS;
-    const isTime = cause === 'operator' || isDeleteHour(this.options.deleteWhen, new Date(nowMs).getHours());
+    const isTime = cause !== 'periodic' || isDeleteHour(this.options.deleteWhen, new Date(nowMs).getHours());
     const isWanted = isTime || this.needsSpace();
     let result: CleaningResult = { deletedFiles: 0 };
     if (isWanted || this.log.min < this.emptyBelow) {
@@ -231,7 +235,8 @@ export class Cleaner {
         const hasContent = log.min >= this.emptyBelow;
         const isUnexpired = hasContent && this.oldestFileMs() > expiryMs;
         if (isUnexpired && !isForced) break;
-        if (deletedFiles >= options.deleteFileBatchMax && (isUnexpired || cause !== 'operator')) break;
+        if (deletedFiles >= options.deleteFileBatchMax && (isUnexpired || cause === 'periodic')) break;
+        if (cause === 'copy' && (isUnexpired || log.min >= this.masterStart) && !this.decide().immediately) break;
         if (hasContent && log.min + log.fileSize > ports.neededFrom()) {
           return { deletedFiles, obstacle: 'its messages are not in synced consume queues yet' };
         }

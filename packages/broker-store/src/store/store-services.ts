@@ -65,7 +65,7 @@ export class StoreServices {
     });
     const backlogCopy = new BacklogCopy(deps, () => this.housekeeping.clean('copy'));
     this.log = new ReplicaLog(deps, {
-      copiedBacklog: (offset) => backlogCopy.appended(offset),
+      copiedBacklog: (offset, masterStart) => backlogCopy.appended(offset, masterStart),
       confirmOffset: () => this.dispatchService.confirmOffset(),
       setConfirmOffset: (offset) => this.dispatchService.setConfirm(offset),
       appended: () => tickScheduler.schedule(),

@@ -27,7 +27,7 @@ export async function objectionToMissingFiles(
 
   const found = `broker ${successorId} lacks the commit log below offset ${logStart}`;
   try {
-    const request = Requests.GetMissingFiles.request({ logStart, withMessages: true });
+    const request = Requests.GetMissingFiles.request({ logStart, withUnread: true });
     const response = await client.invoke(address, request, TIMEOUT_MS);
     // The transfer then fails in the same way, and explains the remedy.
     const { NO_PERMISSION, REQUEST_CODE_NOT_SUPPORTED } = ResponseCode;

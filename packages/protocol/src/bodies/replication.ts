@@ -205,8 +205,10 @@ export const unlistedBroker = object({
 export type UnlistedBroker = Decoded<typeof unlistedBroker>;
 
 export const missingFiles = object({
-  /** How many of the files have neither expired nor been archived. */
+  /** How many of the files have not expired. Elections prefer a replica that lacks none of these. */
   unexpiredFiles: number,
+  /** How many a master needs: the unexpired ones unless they are archived, and those that pending messages keep. */
+  neededFiles: number,
   /** The pending and unread messages in them, as phrases for an operator, such as `pending timer messages`. */
   messages: list(string),
 });

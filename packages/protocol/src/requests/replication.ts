@@ -99,8 +99,8 @@ export const GetQueueEnds = defineRequest({
 /** BatonMQ extension: the files of this broker's commit log that a replica lacks whose log begins at `logStart`. */
 export const GetMissingFiles = defineRequest({
   code: RequestCode.GET_MISSING_FILES,
-  /** `withMessages` makes the broker examine every backlog. */
-  header: { logStart: int64(), withMessages: flag(false) },
+  /** `withUnread` makes the broker examine every backlog. */
+  header: { logStart: int64(), withUnread: flag(false) },
   response: { body: jsonBody(missingFiles) },
   servedBy: 'broker',
   retry: 'idempotent',

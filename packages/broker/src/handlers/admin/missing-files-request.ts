@@ -1,4 +1,6 @@
+import { DLQ_PREFIX } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
+import type { MissingFiles } from '@batonmq/protocol/internals';
 import type { BrokerCore } from '../../core/core';
 import { Backlogs } from '../../core/offsets/backlogs';
 import type { ReaderPosition } from '../../core/offsets/consumer-lag';
@@ -11,25 +13,36 @@ const MAX_NAMED_BACKLOGS = 5;
  * rule behind the warning of `doctor` and the refusals of `electMaster` and `isSafeToStop`.
  */
 export function routeMissingFilesRequest(core: BrokerCore): void {
-  const { requests, loadWaits, store, queues } = core;
-  requests.handle(
+  core.requests.handle(
     Requests.GetMissingFiles,
-    loadWaits.reporting(async ({ header: { logStart, withMessages }, reply }) => {
-      const unexpiredFrom = await store.findMissingFiles(logStart);
-      if (unexpiredFrom === undefined) return reply({}, { unexpiredFiles: 0, messages: [] });
-
-      // Every replica serves consumers from the archive, but delivers pending messages only from its own log.
-      const from = queues.hasArchive ? logStart : unexpiredFrom;
-      const unexpiredFiles = Math.ceil((logStart - from) / store.log.fileSize);
-      if (!withMessages) return reply({}, { unexpiredFiles, messages: [] });
-
-      // Pending messages outlive `fileReservedTime`, so they count in expired files too.
-      const holds = await store.retention.findBelow(logStart);
-      const pending = holds.filter((hold) => !hold.isForCopy).map(({ name }) => `pending ${name}`);
-      const unread = from < logStart ? await describeUnread(core, from, logStart) : [];
-      return reply({}, { unexpiredFiles, messages: [...pending, ...unread] });
-    }),
+    core.loadWaits.reporting(async ({ header, reply }) =>
+      reply({}, await examine(core, header.logStart, header.withUnread)),
+    ),
   );
+}
+
+async function examine(core: BrokerCore, logStart: number, withUnread: boolean): Promise<MissingFiles> {
+  const { store, queues } = core;
+  const unexpiredFrom = await store.findMissingFiles(logStart);
+  if (unexpiredFrom === undefined) return { unexpiredFiles: 0, neededFiles: 0, messages: [] };
+
+  // Pending messages outlive `fileReservedTime`, so they count in expired files too.
+  const holds = (await store.retention.findBelow(logStart)).filter((hold) => !hold.isForCopy);
+  const heldFrom = await store.reads.complete(() => Math.min(...holds.map((hold) => hold.offset())));
+  const pending = holds.map(({ name }) => `pending ${name}`);
+
+  // Every replica serves consumers from the archive, but delivers pending messages only from its own log.
+  const readFrom = queues.hasArchive ? logStart : unexpiredFrom;
+  const unread = withUnread && readFrom < logStart ? await describeUnread(core, readFrom, logStart) : [];
+
+  const { log } = store;
+  const filesFrom = (offset: number): number =>
+    Math.ceil((logStart - Math.max(offset, log.minOffset())) / log.fileSize);
+  return {
+    unexpiredFiles: filesFrom(unexpiredFrom),
+    neededFiles: filesFrom(Math.min(readFrom, heldFrom)),
+    messages: [...pending, ...unread],
+  };
 }
 
 /** The unread messages between two commit log offsets, by group and topic, the largest backlog first. */
@@ -37,6 +50,7 @@ async function describeUnread(core: BrokerCore, from: number, to: number): Promi
   const { store } = core;
   const counts = new Map<string, number>();
   await store.reads.forEach(readerPositions(core), ({ group, topic, queueName, queueId, offset }) => {
+    if (store.logOffsetOf(queueName, queueId, 0) >= to) return;
     const next = offset();
     if (next === undefined || store.logOffsetOf(queueName, queueId, next) >= to) return;
     const first = Math.max(next, store.queueOffsetAt(queueName, queueId, from));
@@ -53,10 +67,23 @@ async function describeUnread(core: BrokerCore, from: number, to: number): Promi
 function* readerPositions(core: BrokerCore): Generator<ReaderPosition> {
   for (const { topic, group, queues } of new Backlogs(core).all()) {
     for (const [queueId, committed] of queues) {
-      // A compacted queue has its own copy of its messages.
-      if (core.queues.hasSource(topic, queueId)) continue;
+      // A compacted queue has its own copy of its messages. Dead letters follow below.
+      if (core.queues.hasSource(topic, queueId) || topic.startsWith(DLQ_PREFIX)) continue;
       yield { group, topic, queueName: topic, queueId, offset: () => committed };
     }
   }
+  yield* deadLetterPositions(core);
   for (const positions of core.lag.otherReaders) yield* positions();
+}
+
+/** Dead letters wait for an operator, and not for a group. They are unread until someone has read or redriven them. */
+function* deadLetterPositions({ topics, offsets }: BrokerCore): Generator<ReaderPosition> {
+  for (const { topicName: topic, readQueueNums } of topics.all()) {
+    if (!topic.startsWith(DLQ_PREFIX)) continue;
+    for (let queueId = 0; queueId < readQueueNums; queueId++) {
+      const offset = (): number =>
+        Math.max(0, ...offsets.groupsOf(topic).map((reader) => offsets.query(topic, reader, queueId) ?? 0));
+      yield { group: topic.slice(DLQ_PREFIX.length), topic, queueName: topic, queueId, offset };
+    }
+  }
 }

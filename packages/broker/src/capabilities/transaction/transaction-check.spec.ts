@@ -147,7 +147,7 @@ it('discards transactions no faster than the copies are confirmed', () => {
     store: {
       reads,
       recordAtTrustedOffset: () => record,
-      put: () => {
+      putDerived: () => {
         const physicalOffset = log.end;
         log.end += record.length;
         return { status: 'PUT_OK', physicalOffset, endOffset: log.end };

@@ -24,11 +24,15 @@ describe('G6: controllers with mismatched peer lists are rejected without disrup
   );
 
   it.each([
-    ['that is of another group', { controllerDLegerGroup: 'group2' }, /belongs to group group1, not group2/],
+    [
+      'that is of another group',
+      { controllerDLegerGroup: 'group2' },
+      /"group":"group1","own":"group2".*ignoring a controller of another group/,
+    ],
     [
       'that is in no other list',
       {},
-      /rejected the readmission of this controller: n3 is not a group member and not among the controllerDLegerPeers/,
+      /n3 is not a group member and not among the controllerDLegerPeers.*rejected the readmission of this controller/,
     ],
   ])('one %s logs the reason and does not join', async (_what, keys, reason) =>
     onGuideDefaults(async (deployment) => {

@@ -1,4 +1,4 @@
-import { textOf, type Cancel, type Files, type Logger, type Timers } from '@batonmq/host';
+import { errorFields, type Cancel, type Files, type Logger, type Timers } from '@batonmq/host';
 import type { Account, Accounts } from './directory';
 import type { TrustedAddresses } from './access-interceptor';
 import { PlainAcl } from './plain-acl';
@@ -51,7 +51,7 @@ export class AclFiles implements Accounts, TrustedAddresses {
       try {
         if (this.read()) this.host.log.info({ accounts: this.acl.size }, 'reloaded accounts from plain_acl.yml');
       } catch (error) {
-        this.host.log.error({ error: textOf(error) }, 'failed to reload plain_acl.yml; keeping the previous accounts');
+        this.host.log.error({ ...errorFields(error) }, 'failed to reload plain_acl.yml; keeping the previous accounts');
       }
     });
   }

@@ -1,4 +1,4 @@
-import { textOf, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
+import { errorFields, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
 import type { ControlledGroup } from './cluster-scope';
 import type { Account, Accounts } from './directory';
 import { MAX_MASTERS, type GroupUsers, type Retention } from './group-users';
@@ -177,7 +177,7 @@ export class ClusterUsers implements Accounts, Lifecycle {
     } catch (error) {
       if (cluster.failing.has(brokerName)) return;
       cluster.failing.add(brokerName);
-      log.warn({ cluster: cluster.name, address, error: textOf(error) }, 'failed to fetch users from broker');
+      log.warn({ cluster: cluster.name, address, ...errorFields(error) }, 'failed to fetch users from broker');
     }
   }
 }

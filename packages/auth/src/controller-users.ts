@@ -1,4 +1,4 @@
-import { textOf, type Host, type Lifecycle } from '@batonmq/host';
+import { errorFields, type Host, type Lifecycle } from '@batonmq/host';
 import { CheckedFile, parentDirectory, replaceFile } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { call, type RemotingClient, type RemotingCommand } from '@batonmq/remoting';
@@ -113,7 +113,7 @@ export class ControllerUsers implements Accounts, Lifecycle {
     try {
       return this.file.read();
     } catch (error) {
-      this.host.log.warn({ error: textOf(error) }, 'failed to read the saved users');
+      this.host.log.warn({ ...errorFields(error) }, 'failed to read the saved users');
       return 'damaged';
     }
   }
@@ -143,7 +143,7 @@ export class ControllerUsers implements Accounts, Lifecycle {
       this.saved = content;
     } catch (error) {
       host.log.error(
-        { file: file.path, error: textOf(error) },
+        { file: file.path, ...errorFields(error) },
         'failed to save the users: after a restart, old passwords would work until a master responds',
       );
     }

@@ -1,4 +1,4 @@
-import { textOf, type Host, type Scope } from '@batonmq/host';
+import { errorFields, type Host, type Scope } from '@batonmq/host';
 import type { ControllerRemoting } from './controller/controller-client';
 import { ControllerSession } from './controller/controller-session';
 import { LogReporter } from './controller/log-reporter';
@@ -203,7 +203,7 @@ export class ReplicationParts {
         try {
           this.roles.offer(assignment, readSentMs);
         } catch (error) {
-          host.log.error({ error: textOf(error) }, 'failed to process a role assignment');
+          host.log.error({ ...errorFields(error) }, 'failed to process a role assignment');
         }
       },
       hasRole: () => this.roles.own.role !== 'none',

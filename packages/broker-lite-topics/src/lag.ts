@@ -1,5 +1,5 @@
 import type { BrokerCore, ReaderPosition } from '@batonmq/broker/internals';
-import { textOf } from '@batonmq/host';
+import { errorFields } from '@batonmq/host';
 import { awaitInSteps, TaskScheduler, runToCompletion, type WaitingSteps } from '@batonmq/host/internals';
 import { liteQueueName } from '@batonmq/message/internals';
 import { committedOf } from './cursors/cursor';
@@ -121,7 +121,7 @@ export class LagMeter {
         entry.lag = lag ?? entry.lag;
       })
       .catch((error: unknown) =>
-        log.warn({ group: group.name, error: textOf(error) }, 'failed to measure the lag of a lite group'),
+        log.warn({ group: group.name, ...errorFields(error) }, 'failed to measure the lag of a lite group'),
       )
       .finally(() => {
         entry.dueMs = clock.monotonicMs() + REFRESH_MS;

@@ -1,6 +1,6 @@
 import type { LifecycleHooks } from '@batonmq/broker';
 import type { BrokerCore } from '@batonmq/broker/internals';
-import { textOf, type Scope } from '@batonmq/host';
+import { errorFields, type Scope } from '@batonmq/host';
 import { TaskScheduler } from '@batonmq/host/internals';
 import { LITE_PREFIX } from '@batonmq/message/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
@@ -150,7 +150,7 @@ export class LiteService implements LifecycleHooks {
     try {
       await new TaskScheduler(host.timers).run(steps, () => !state.isClosed);
     } catch (error) {
-      if (!scope.hasEnded) host.log.warn({ error: textOf(error) }, 'failed to delete expired lite topics; retrying');
+      if (!scope.hasEnded) host.log.warn({ ...errorFields(error) }, 'failed to delete expired lite topics; retrying');
     } finally {
       if (this.sweeping === state) this.sweeping = undefined;
     }

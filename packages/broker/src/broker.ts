@@ -8,7 +8,7 @@ import {
   validateBroker,
   type Options,
 } from '@batonmq/config';
-import { startAll, textOf, type Host, type Lifecycle } from '@batonmq/host';
+import { errorFields, startAll, type Host, type Lifecycle } from '@batonmq/host';
 import type { Metric } from '@batonmq/metrics';
 import { auditChanges } from '@batonmq/protocol/internals';
 import { RequestRouter, ResponseCode, type LocalServer, type Peer } from '@batonmq/remoting';
@@ -219,7 +219,7 @@ export class Broker implements Lifecycle {
 
   private async replaceParts(): Promise<void> {
     const { log, timers } = this.host;
-    const report = (error: unknown): void => log.error({ error: textOf(error) }, 'failed to start over; retrying');
+    const report = (error: unknown): void => log.error({ ...errorFields(error) }, 'failed to start over; retrying');
     const heldFrom = Math.min(this.store.log.heldOffset(), this.store.log.dispatchedOffset());
     // Replication stops first, so that this broker cannot be elected with the log that it is about to discard.
     await this.core.group.stop().catch(report);

@@ -34,7 +34,7 @@ export function rejectIneffectiveNameCheck(config: NetworkConfig): void {
 }
 
 /** Warns about incomplete mutual TLS settings. They are not errors, because each is a step of a rolling migration. */
-export function* clientAuthWarnings(config: NetworkConfig): Iterable<string> {
+export function* clientAuthWarnings(config: NetworkConfig) {
   const { 'tls.server.need.client.auth': need, 'tls.server.authClient': checks, 'tls.server.mode': mode } = config;
   if (need === 'none' && checks) yield 'no client is asked for a certificate: set tls.server.need.client.auth=require';
   if (need !== 'require') return;

@@ -1,4 +1,4 @@
-import { textOf, type Host } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 import { parseProperties } from './properties';
 
 /**
@@ -18,7 +18,7 @@ export function updatedNameServers(
     try {
       return parseProperties(files.readAll(file)?.toString('utf8') ?? '', file).get('namesrvAddr');
     } catch (error) {
-      log.warn({ file, error: textOf(error) }, 'failed to read namesrvAddr; keeping the last value');
+      log.warn({ file, ...errorFields(error) }, 'failed to read namesrvAddr; keeping the last value');
       return undefined;
     }
   };

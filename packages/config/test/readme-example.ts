@@ -4,6 +4,8 @@ import { brokerConfig, loadConfigFile, readConfig, remotingServerConfig, validat
 export function readBroker(host: Pick<Host, 'files' | 'machine' | 'log'>, path: string) {
   const properties = loadConfigFile(host.files, path);
   const { values, warnings, hints } = readConfig([brokerConfig, remotingServerConfig], properties, path, host.machine);
-  for (const line of [...warnings, ...hints, ...validateBroker(values)]) host.log.warn({}, line);
+  for (const reason of [...warnings, ...hints, ...validateBroker(values)]) {
+    host.log.warn({ reason }, 'configuration warning');
+  }
   return values; // typed: listenPort is a number, flushDiskType 'ASYNC_FLUSH' | 'SYNC_FLUSH'
 }

@@ -14,7 +14,7 @@ import type {
   ControllerSettings,
   ReplicatedState,
 } from '@batonmq/controller';
-import { textOf, type Host } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 import type { Metric } from '@batonmq/metrics';
 import { RemotingClient, type RemotingClientOptions } from '@batonmq/remoting';
 import { checkPeers } from './check-peers';
@@ -269,7 +269,7 @@ export class EtcdConsensus implements Consensus {
       await this.log.saveSnapshot(writer);
     } catch (error) {
       this.snapshotNotBefore = this.log.appliedIndex + Math.ceil(snapshotEvery / 10);
-      this.host.log.warn({ error: textOf(error) }, 'failed to write a snapshot to etcd; retrying later');
+      this.host.log.warn({ ...errorFields(error) }, 'failed to write a snapshot to etcd; retrying later');
     }
   }
 

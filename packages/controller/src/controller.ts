@@ -3,7 +3,7 @@ import type { Options } from '@batonmq/config';
 import { controllerPeers, type ControllerPeers } from '@batonmq/config/internals';
 import {
   Scope,
-  textOf,
+  errorFields,
   type Cancel,
   type Host,
   type Lifecycle,
@@ -165,7 +165,7 @@ export class Controller implements Lifecycle {
       try {
         this.applied(event, group);
       } catch (error) {
-        host.log.error({ event: event.kind, error: textOf(error) }, 'failed to handle a committed event');
+        host.log.error({ event: event.kind, ...errorFields(error) }, 'failed to handle a committed event');
       }
     });
   }

@@ -46,3 +46,9 @@ export function textOf(error: unknown): string {
   if (error instanceof AggregateError && error.message === '') return error.errors.map(textOf).join('; ');
   return error instanceof Error ? error.message : String(error);
 }
+
+/** The fields of a log line about an exception: its text, and its code if it has one. */
+export function errorFields(error: unknown): { error: string; code?: string } {
+  const code = codeOf(error);
+  return code === undefined ? { error: textOf(error) } : { error: textOf(error), code };
+}

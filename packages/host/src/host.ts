@@ -131,7 +131,8 @@ export interface Machine {
 }
 
 /**
- * A structured logger. Put variable data in `fields` and keep `message` constant.
+ * A structured logger. Put variable data in `fields` and keep `message` constant. A server's status shows the message
+ * and the field `code` of each warning and error, so neither may contain a value or text from a client.
  *
  * The programs drop lines when one message repeats quickly. A line that must never be dropped, such as the record of a
  * change that an operator requested, needs the field `audit`.
@@ -139,11 +140,17 @@ export interface Machine {
 export interface Logger {
   debug(fields: Fields, message: string): void;
   info(fields: Fields, message: string): void;
-  warn(fields: Fields, message: string): void;
-  error(fields: Fields, message: string): void;
+  warn<Text extends string>(fields: Fields, message: FixedText<Text>): void;
+  error<Text extends string>(fields: Fields, message: FixedText<Text>): void;
   /** A logger that adds `bindings` to every line. */
   child(bindings: Fields): Logger;
 }
+/** A text that is known at compile time. A `string`, or a template with a string or number in it, does not compile. */
+export type FixedText<Text extends string> = Text extends unknown
+  ? Record<never, never> extends Record<Text, true>
+    ? 'a literal text, with the values in the fields'
+    : Text
+  : never;
 /** The structured data of a log line. */
 export type Fields = Readonly<Record<string, unknown>>;
 

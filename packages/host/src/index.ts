@@ -1,5 +1,5 @@
 export { parseAddress } from './address';
-export { BatonError, HostError, codeOf, textOf, type HostErrorCode } from './errors';
+export { BatonError, HostError, codeOf, errorFields, textOf, type HostErrorCode } from './errors';
 export { freePorts } from './node/free-ports';
 export { declareLimit, type LimitName } from './limit-name';
 export { Limits } from './limits';
@@ -21,6 +21,7 @@ export type {
   FileLock,
   FileStat,
   Files,
+  FixedText,
   Host,
   HostTls,
   InputTurns,

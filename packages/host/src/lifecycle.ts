@@ -1,4 +1,4 @@
-import { textOf } from './errors';
+import { errorFields, textOf } from './errors';
 import type { Lifecycle, Logger } from './host';
 
 /**
@@ -22,7 +22,7 @@ export async function startAll(
     }
   } catch (error) {
     for (const failure of await stopAll(started)) {
-      log?.error({ error: textOf(failure) }, 'component failed to stop after a failed start');
+      log?.error({ ...errorFields(failure) }, 'component failed to stop after a failed start');
     }
     throw error;
   }

@@ -1,4 +1,4 @@
-import { textOf } from './errors';
+import { errorFields } from './errors';
 import type { Cancel, Logger } from './host';
 
 /**
@@ -29,7 +29,7 @@ export class Listeners<Event> {
       Promise.resolve()
         .then(() => this.subscriptions.has(subscription) && subscription.listener(event))
         .catch((error: unknown) =>
-          this.log.error({ event: this.eventName, error: textOf(error) }, 'a listener failed'),
+          this.log.error({ event: this.eventName, ...errorFields(error) }, 'a listener failed'),
         );
     }
   }

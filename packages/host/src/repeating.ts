@@ -1,4 +1,4 @@
-import { textOf } from './errors';
+import { errorFields } from './errors';
 import type { Cancel, Logger, Timers } from './host';
 
 /** Implements `Timers.every` on top of `Timers.after`, with a fixed delay between runs. For Host implementations. */
@@ -10,7 +10,7 @@ export function repeating(after: Timers['after'], log: Logger): Timers['every'] 
       try {
         task();
       } catch (error) {
-        log.error({ error: textOf(error) }, 'periodic task failed; retrying at the next interval');
+        log.error({ ...errorFields(error) }, 'periodic task failed; retrying at the next interval');
       }
       if (!cancelled) cancel = after(periodMs, run);
     };

@@ -1,5 +1,5 @@
-import { BatonError, codeOf, textOf } from './errors';
-import type { Cancel, Host, Timers } from './host';
+import { BatonError, codeOf, errorFields } from './errors';
+import type { Cancel, FixedText, Host, Timers } from './host';
 
 /** Thrown into work that has outlived its {@link Scope}. */
 class ScopeEnded extends BatonError<'SCOPE_ENDED'> {}
@@ -57,7 +57,7 @@ export class Scope {
       try {
         if (this.cleanups.delete(cleanup)) cleanup();
       } catch (error) {
-        this.host.log.error({ scope: this.name, error: textOf(error) }, 'a cleanup failed');
+        this.host.log.error({ scope: this.name, ...errorFields(error) }, 'a cleanup failed');
       }
     }
   }
@@ -104,10 +104,10 @@ export class Scope {
   }
 
   /** Runs `task` in the background, unless the scope has ended. A failure before the end is logged as a warning. */
-  spawn(what: string, task: () => Promise<unknown>): void {
+  spawn<Text extends string>(what: FixedText<Text>, task: () => Promise<unknown>): void {
     if (this.ended) return;
     task().catch((error: unknown) => {
-      if (!this.ended) this.host.log.warn({ code: codeOf(error), error: textOf(error) }, `failed to ${what}`);
+      if (!this.ended) this.host.log.warn({ ...errorFields(error) }, `failed to ${what}` as FixedText<Text>);
     });
   }
 

@@ -127,7 +127,7 @@ async function run(program: Program, flags: Flags): Promise<number> {
       isSupervisor: addresses !== undefined || workers !== undefined,
       instance: isSupervised() ? process.env[INSTANCE] : undefined,
     });
-    for (const line of warnings) output.fileLog.warn({}, line);
+    for (const reason of warnings) output.fileLog.warn({ reason }, 'configuration warning');
     reportOnQuit(output.log);
     const base = nodeHost(output.log);
     const host = { ...base, machine: { ...base.machine, homeDir } };

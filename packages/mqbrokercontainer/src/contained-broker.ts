@@ -66,7 +66,7 @@ export class ContainedBroker {
     if (container.namesrvAddr !== undefined && container.namesrvAddr !== config.namesrvAddr) {
       warnings.push(`namesrvAddr in ${file} overrides that of the container`);
     }
-    for (const line of warnings) log.warn({}, line);
+    for (const reason of warnings) log.warn({ reason }, 'configuration warning');
     const program = join(dirname(require.resolve('@batonmq/mqbroker/package.json')), 'dist', 'cli.js');
     const command = { program, args: ['-c', file], env, instance, killAfterMs: KILL_AFTER_MS };
     const supervised = supervise(supervisor, { ...host, log }, properties, addresses, command);

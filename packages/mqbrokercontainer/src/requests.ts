@@ -46,7 +46,7 @@ export function containerRouter(
 
   /** Logs each change with its sender. @param change returns the remark for the operator */
   const logged = async (
-    what: string,
+    what: 'addBroker' | 'removeBroker' | 'updateBrokerConfig',
     about: object,
     { id, remote }: Peer,
     change: () => Promise<string | undefined>,

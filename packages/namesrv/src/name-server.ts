@@ -1,5 +1,5 @@
 import type { Options } from '@batonmq/config';
-import { textOf, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
+import { errorFields, type Cancel, type FixedText, type Host, type Lifecycle } from '@batonmq/host';
 import { TaskScheduler, parentDirectory } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import { Requests, standardRequests } from '@batonmq/protocol';
@@ -152,7 +152,7 @@ export class NameServer implements Lifecycle {
     try {
       this.host.files.checkWritable?.(parentDirectory(this.config.values.kvConfigPath));
     } catch (error) {
-      this.host.log.warn({ error: textOf(error) }, 'kvConfigPath is read-only: KV settings cannot be changed');
+      this.host.log.warn({ ...errorFields(error) }, 'kvConfigPath is read-only: KV settings cannot be changed');
     }
   }
 
@@ -172,7 +172,7 @@ export class NameServer implements Lifecycle {
     }
   }
 
-  private report(gone: readonly RegisteredBroker[], why: string): void {
+  private report<Text extends string>(gone: readonly RegisteredBroker[], why: FixedText<Text>): void {
     for (const { clusterName, group, brokerId, address } of gone) {
       this.host.log.warn({ clusterName, brokerName: group.name, brokerId, brokerAddr: address }, why);
     }
@@ -192,7 +192,7 @@ export class NameServer implements Lifecycle {
     for (const address of receivers) {
       this.client.oneway(address, request).catch((error: unknown) => {
         this.host.log.warn(
-          { address, brokerName, error: textOf(error) },
+          { address, brokerName, ...errorFields(error) },
           'failed to notify broker of min broker id change',
         );
       });

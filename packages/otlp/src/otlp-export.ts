@@ -1,5 +1,5 @@
 import type { MonitoringConfig } from '@batonmq/config/internals';
-import { textOf, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
+import { errorFields, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
 import { Batches, type MetricSource } from './batches';
 import { collector, logOf, type Destination } from './destinations';
 
@@ -49,7 +49,7 @@ export class OtlpExport implements Lifecycle {
       this.failed = 0;
     } catch (error) {
       // Log only the first failure: a collector may be down for days.
-      if (this.failed++ === 0) this.host.log.warn({ error: textOf(error) }, 'metrics export failed; retrying');
+      if (this.failed++ === 0) this.host.log.warn({ ...errorFields(error) }, 'metrics export failed; retrying');
     } finally {
       this.isBusy = false;
     }

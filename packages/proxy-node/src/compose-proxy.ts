@@ -54,7 +54,7 @@ export function composeProxy(
 ): Composition {
   if (options.local !== undefined) rejectLocalWorkers({ map, source, machine });
   // RocketMQ silently ignores a configured certificate unless test mode is also turned off.
-  const certificateKey = ['tlsCertPath', 'tlsKeyPath'].find((key) => map.get(key));
+  const certificateKey = (['tlsCertPath', 'tlsKeyPath'] as const).find((key) => map.get(key));
   const keys = certificateKey ? new Map([['tlsTestModeEnable', 'false'], ...map]) : map;
   const { values: config } = readConfig(proxyConfig, keys, source, machine);
   if (config.namesrvAddr === undefined) {

@@ -1,4 +1,4 @@
-import { textOf, type Fields, type Host } from '@batonmq/host';
+import { errorFields, type Fields, type FixedText, type Host } from '@batonmq/host';
 import type { Configuration, Recovered } from './core/types';
 import type { RaftStatus } from './node-options';
 
@@ -41,7 +41,7 @@ export class NodeLogger {
     this.dropped({ from, historyId, own }, 'dropped a raft message from another group of the same name');
   }
 
-  private dropped(fields: Fields, text: string): void {
+  private dropped<Text extends string>(fields: Fields, text: FixedText<Text>): void {
     const nowMs = this.host.clock.monotonicMs();
     if (nowMs < this.quietUntilMs) return;
     this.quietUntilMs = nowMs + LOG_INTERVAL_MS;
@@ -53,11 +53,11 @@ export class NodeLogger {
   }
 
   /** Logs a non-fatal error. */
-  failed(error: unknown, what: string): void {
-    this.host.log.warn({ ...this.self, error: textOf(error) }, what);
+  failed<Text extends string>(error: unknown, what: FixedText<Text>): void {
+    this.host.log.warn({ ...this.self, ...errorFields(error) }, what);
   }
 
   fatal(error: unknown): void {
-    this.host.log.error({ ...this.self, error: textOf(error) }, 'raft node failed; stopping');
+    this.host.log.error({ ...this.self, ...errorFields(error) }, 'raft node failed; stopping');
   }
 }

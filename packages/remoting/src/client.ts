@@ -1,4 +1,4 @@
-import { parseAddress, textOf, type Host, type ConnectAddress } from '@batonmq/host';
+import { errorFields, parseAddress, textOf, type ConnectAddress, type Host } from '@batonmq/host';
 import { resolveAhead, isHostName } from '@batonmq/host/internals';
 import type { AddressFallback } from './address-fallback';
 import { FLAG_ONEWAY, type OutgoingRequest, type RemotingCommand } from './command';
@@ -343,7 +343,7 @@ export class RemotingClient {
       try {
         listener(address);
       } catch (error) {
-        this.host.log.error({ address, error: textOf(error) }, 'connection-lost listener failed');
+        this.host.log.error({ address, ...errorFields(error) }, 'connection-lost listener failed');
       }
     }
   }

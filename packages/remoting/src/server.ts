@@ -1,11 +1,11 @@
 import {
-  textOf,
+  errorFields,
   type Cancel,
   type Connection,
   type Host,
   type Lifecycle,
-  type Listener,
   type ListenAddress,
+  type Listener,
 } from '@batonmq/host';
 import { clientMemoryOf, inputBudgetOf } from './client-memory';
 import type { RemotingCommand } from './command';
@@ -203,7 +203,7 @@ export class RemotingServer implements Lifecycle {
     try {
       listener(peer);
     } catch (error) {
-      this.host.log.error({ peer: peer.remote, error: textOf(error) }, 'connection-closed listener failed');
+      this.host.log.error({ peer: peer.remote, ...errorFields(error) }, 'connection-closed listener failed');
     }
   }
 

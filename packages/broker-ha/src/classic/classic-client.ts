@@ -1,4 +1,4 @@
-import { codeOf, parseAddress, textOf, type Cancel, type Connection, type Host } from '@batonmq/host';
+import { codeOf, errorFields, parseAddress, type Cancel, type Connection, type Host } from '@batonmq/host';
 import { Backoff } from '@batonmq/host/internals';
 import { HaError } from '../errors';
 import type { ReplicaLog } from '../replica-log';
@@ -74,7 +74,7 @@ export class ClassicClient {
         const { hint } = error as { hint?: string };
         if (this.logLimiter.due(codeOf(error) ?? 'other')) {
           this.host.log.warn(
-            { ha: this.address, error: textOf(error), hint },
+            { ha: this.address, ...errorFields(error), hint },
             'failed to replicate from the master; retrying',
           );
         }

@@ -1,5 +1,5 @@
 import { brokerConfig, defaultsOf, part, type Options } from '@batonmq/config';
-import { Scope, textOf, type Cancel, type Host } from '@batonmq/host';
+import { Scope, errorFields, type Cancel, type Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { checkLog } from '../check-log';
@@ -303,7 +303,7 @@ export class ClassicReplication implements ReplicaGroup {
           this.role = masterAddress === '' ? 'none' : 'slave';
           return;
         } catch (error) {
-          this.host.log.error({ error: textOf(error) }, 'failed to switch to the slave role; retrying');
+          this.host.log.error({ ...errorFields(error) }, 'failed to switch to the slave role; retrying');
           await new Promise<void>((resolve) => void this.host.timers.after(RETRY_DELAY_MS, resolve));
         }
       }

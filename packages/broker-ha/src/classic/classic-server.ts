@@ -1,4 +1,12 @@
-import { codeOf, textOf, type Cancel, type Connection, type Host, type Lifecycle, type Listener } from '@batonmq/host';
+import {
+  codeOf,
+  errorFields,
+  type Cancel,
+  type Connection,
+  type Host,
+  type Lifecycle,
+  type Listener,
+} from '@batonmq/host';
 import { identifyNode } from '@batonmq/host/internals';
 import { HaError } from '../errors';
 import type { ReplicaLog } from '../replica-log';
@@ -122,7 +130,7 @@ export class ClassicServer implements Lifecycle {
     this.connections.delete(slave);
     if (reason !== undefined && this.logLimiter.due(codeOf(reason) ?? 'other')) {
       const { hint } = reason as { hint?: string };
-      this.host.log.warn({ peer: slave.remote, error: textOf(reason), hint }, 'a slave connection closed');
+      this.host.log.warn({ peer: slave.remote, ...errorFields(reason), hint }, 'a slave connection closed');
     }
     this.changed();
   }

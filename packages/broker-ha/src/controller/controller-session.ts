@@ -1,4 +1,4 @@
-import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
+import { codeOf, errorFields, type Cancel, type Host } from '@batonmq/host';
 import { Backoff } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
@@ -232,7 +232,7 @@ export class ControllerSession implements Contact {
       if (outcome.kind === 'accepted') this.contact(sentMs);
       return outcome;
     } catch (error) {
-      this.logFailure('propose', textOf(error));
+      this.logFailure('propose', error);
       return { kind: 'unknown' };
     }
   }
@@ -259,7 +259,7 @@ export class ControllerSession implements Contact {
       this.host.timers.every(syncControllerMetadataPeriod, () => void this.controller.findLeader()),
     );
     while (!this.stopped) {
-      await this.read().catch((error: unknown) => this.logFailure(codeOf(error) ?? 'read', textOf(error)));
+      await this.read().catch((error: unknown) => this.logFailure(codeOf(error) ?? 'read', error));
       if (!this.stopped) await this.pause.wait(this.periodMs());
     }
   }
@@ -329,7 +329,7 @@ export class ControllerSession implements Contact {
       try {
         return await work();
       } catch (error) {
-        this.logFailure(what, textOf(error));
+        this.logFailure(what, error);
       }
       await this.pause.wait(backoff.next());
     }
@@ -340,9 +340,13 @@ export class ControllerSession implements Contact {
     if (sentMs >= this.leaseFromMs) this.hasSeenClose = false;
   }
 
-  private logFailure(kind: string, error: string): void {
+  private logFailure(kind: string, error: unknown): void {
     if (!this.logLimiter.due(kind)) return;
-    this.host.log.warn({ what: kind, error, leader: this.controller.leader }, 'controller request failed; retrying');
+    const text =
+      codeOf(error) === 'HA_IDENTITY_MISMATCH'
+        ? 'the store belongs to another cluster or group: check brokerClusterName, brokerName and storePathRootDir'
+        : 'controller request failed; retrying';
+    this.host.log.warn({ what: kind, ...errorFields(error), leader: this.controller.leader }, text);
   }
 
   private now(): number {

@@ -1,4 +1,4 @@
-import { textOf, type Host } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 import { CheckedFile, parentDirectory } from '@batonmq/host/internals';
 import { HaError } from '../errors';
 
@@ -89,7 +89,7 @@ export class IdentityFile {
       if (typeof fields !== 'string') return fields;
       if (fields === 'damaged') this.host.log.warn({ path }, 'an identity file is damaged and not used');
     } catch (error) {
-      this.host.log.warn({ path, error: textOf(error) }, 'an identity file cannot be read');
+      this.host.log.warn({ path, ...errorFields(error) }, 'an identity file cannot be read');
     }
     return undefined;
   }
@@ -107,7 +107,7 @@ export class IdentityFile {
       if (fields.length === count && fields.every((part) => part !== '')) return fields;
       this.host.log.warn({ path, bytes: text.length }, 'an identity file is damaged and not used');
     } catch (error) {
-      this.host.log.warn({ path, error: textOf(error) }, 'an identity file cannot be read');
+      this.host.log.warn({ path, ...errorFields(error) }, 'an identity file cannot be read');
     }
     return undefined;
   }

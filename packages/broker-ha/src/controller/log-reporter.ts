@@ -1,4 +1,4 @@
-import { textOf, type Host } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 import { acknowledgedEnd, type ReplicaLog } from '../replica-log';
 
 /**
@@ -57,7 +57,7 @@ export class LogReporter {
       if (this.hasLostTail) this.log.clearLostTail();
     } catch (error) {
       this.host.log.warn(
-        { error: textOf(error) },
+        { ...errorFields(error) },
         'failed to record the catch-up; the next start will report the power loss again',
       );
     }

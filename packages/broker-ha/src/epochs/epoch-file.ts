@@ -1,4 +1,4 @@
-import { textOf, type Checksums, type Files, type Logger } from '@batonmq/host';
+import { errorFields, type Checksums, type Files, type Logger } from '@batonmq/host';
 import { parentDirectory } from '@batonmq/host/internals';
 import { HaError } from '../errors';
 import type { EpochEntry } from './epoch-entry';
@@ -36,7 +36,7 @@ export class EpochFile {
     try {
       this.write(this.list);
     } catch (error) {
-      this.host.log?.warn({ path: this.path, error: textOf(error) }, 'failed to restore a copy of the epoch file');
+      this.host.log?.warn({ path: this.path, ...errorFields(error) }, 'failed to restore a copy of the epoch file');
     }
   }
 
@@ -112,7 +112,7 @@ export class EpochFile {
       if (list === undefined) this.host.log?.warn({ path, bytes: content.length }, 'damaged epoch file is not used');
       return list;
     } catch (error) {
-      this.host.log?.warn({ path, error: textOf(error) }, 'epoch file cannot be read');
+      this.host.log?.warn({ path, ...errorFields(error) }, 'epoch file cannot be read');
       return undefined;
     }
   }

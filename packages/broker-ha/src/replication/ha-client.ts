@@ -1,4 +1,4 @@
-import { Scope, codeOf, parseAddress, textOf, type Host } from '@batonmq/host';
+import { Scope, codeOf, errorFields, parseAddress, type Host } from '@batonmq/host';
 import { Backoff, isScopeEnded } from '@batonmq/host/internals';
 import type { PollExtensions } from '../controller/controller-session';
 import type { Truncation } from '../controller/truncation-report';
@@ -409,7 +409,12 @@ export class HaClient {
   private logFailure(error: unknown): void {
     const key = codeOf(error) ?? 'other';
     if (!this.logLimiter.due(key)) return;
-    const fields = { master: this.master?.id, address: this.master?.address, ha: this.haAddress, error: textOf(error) };
+    const fields = {
+      master: this.master?.id,
+      address: this.master?.address,
+      ha: this.haAddress,
+      ...errorFields(error),
+    };
     this.host.log.warn(fields, 'failed to replicate from the master; retrying');
   }
 }

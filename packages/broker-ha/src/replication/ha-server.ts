@@ -1,7 +1,7 @@
 import {
   codeOf,
+  errorFields,
   parseAddress,
-  textOf,
   type Cancel,
   type Host,
   type Lifecycle,
@@ -207,7 +207,7 @@ export class HaServer implements Lifecycle {
   private logClose(link: SlaveLink, reason: Error): void {
     if (!link.admitted && !this.logLimiter.due(codeOf(reason) ?? 'other')) return;
     const { hint } = reason as { hint?: string };
-    const fields = { slave: link.slaveId, peer: link.remote, error: textOf(reason), hint };
+    const fields = { slave: link.slaveId, peer: link.remote, ...errorFields(reason), hint };
     if (codeOf(reason) !== 'HA_LOG_EXPIRED') {
       this.host.log.info(fields, 'a slave connection closed');
     } else if (!link.admitted || this.logLimiter.due(`expired ${link.slaveId}`)) {

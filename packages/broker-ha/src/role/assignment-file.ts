@@ -1,4 +1,4 @@
-import { textOf, type Host } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 import { CheckedFile, parentDirectory } from '@batonmq/host/internals';
 import type { RoleAssignment } from '../core/role-machine';
 import { OncePerMinute } from '../replication/once-per-minute';
@@ -37,7 +37,7 @@ export class AssignmentFile {
       const saved = this.file.read();
       return typeof saved === 'string' || saved.masterId === undefined || !saved.masterAddress ? undefined : saved;
     } catch (error) {
-      this.host.log.warn({ path: this.path, error: textOf(error) }, 'cannot read the last role assignment');
+      this.host.log.warn({ path: this.path, ...errorFields(error) }, 'cannot read the last role assignment');
       return undefined;
     }
   }
@@ -60,7 +60,7 @@ export class AssignmentFile {
     const settled = done.catch((error: unknown) => {
       if (this.logLimiter.due('save')) {
         this.host.log.warn(
-          { path: this.path, error: textOf(error) },
+          { path: this.path, ...errorFields(error) },
           'cannot save the role assignment; elections cannot count this replica',
         );
       }

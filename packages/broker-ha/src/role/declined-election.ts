@@ -1,4 +1,4 @@
-import { codeOf, textOf, type Host } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 import { CheckedFile } from '@batonmq/host/internals';
 
 interface Declined {
@@ -40,10 +40,7 @@ export class DeclinedElection {
     try {
       this.host.files.replace(this.path, this.file.encode(this.record));
     } catch (error) {
-      this.host.log.warn(
-        { code: codeOf(error), error: textOf(error) },
-        'failed to record the election that was given up',
-      );
+      this.host.log.warn({ ...errorFields(error) }, 'failed to record the election that was given up');
     }
   }
 

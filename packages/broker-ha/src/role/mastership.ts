@@ -1,4 +1,4 @@
-import { textOf, type Host, type Scope } from '@batonmq/host';
+import { errorFields, type Host, type Scope } from '@batonmq/host';
 import { requiredMembers } from '../core/ack-rule';
 import { ConfirmBarriers } from '../core/confirm-barriers';
 import { confirmLimit, waitsForDisk } from '../core/confirm-limit';
@@ -361,7 +361,7 @@ export class Mastership implements SlaveListener {
       if (proposal.syncedOffset !== undefined) await this.makeDurable();
     } catch (error) {
       this.scope.throwIfEnded();
-      this.host.log.error({ error: textOf(error) }, 'failed to sync the log; not shrinking the SyncStateSet');
+      this.host.log.error({ ...errorFields(error) }, 'failed to sync the log; not shrinking the SyncStateSet');
       return { kind: 'rejected' };
     }
     if (proposal.heldConfirmOffset === undefined) return this.ports.propose(proposal);
@@ -379,7 +379,7 @@ export class Mastership implements SlaveListener {
     try {
       this.ports.setAdopted(ids, epoch);
     } catch (error) {
-      this.host.log.error({ error: textOf(error) }, 'a listener to the SyncStateSet failed');
+      this.host.log.error({ ...errorFields(error) }, 'a listener to the SyncStateSet failed');
     }
   }
 

@@ -1,4 +1,4 @@
-import { Scope, codeOf, textOf, type Host } from '@batonmq/host';
+import { Scope, codeOf, errorFields, type Host } from '@batonmq/host';
 import { Backoff, isScopeEnded } from '@batonmq/host/internals';
 import { mayHoldConfirmOffset, type AckRule } from '../core/ack-rule';
 import { decideRole, mustFence, type ElectionResponse, type RoleAssignment, type OwnRole } from '../core/role-machine';
@@ -188,7 +188,7 @@ export class RoleChanger {
       } catch (error) {
         if (this.role.role !== 'master') this.current?.scope.end();
         if (!isScopeEnded(error)) {
-          this.logFailure(codeOf(error) ?? 'failed', assignment, textOf(error));
+          this.logFailure(codeOf(error) ?? 'failed', assignment, error);
           await attempt.sleep(this.backoff.next()).catch(() => {});
         }
         this.next ??= assignment;
@@ -419,9 +419,9 @@ export class RoleChanger {
     this.deps.changed(role.role === 'master' ? this.current?.scope : undefined);
   }
 
-  private logFailure(kind: string, assignment: RoleAssignment, error: string): void {
+  private logFailure(kind: string, assignment: RoleAssignment, error: unknown): void {
     if (!this.logLimiter.due(kind)) return;
-    const fields = { epoch: assignment.epoch, master: assignment.masterId, own: this.role, error };
+    const fields = { epoch: assignment.epoch, master: assignment.masterId, own: this.role, ...errorFields(error) };
     this.host.log.error(fields, 'role change failed; retrying');
   }
 }

@@ -1,6 +1,6 @@
 import { NotCached } from '@batonmq/broker-store/internals';
 import type { BrokerCore } from '@batonmq/broker/internals';
-import { textOf } from '@batonmq/host';
+import { errorFields } from '@batonmq/host';
 import { decodeMessage } from '@batonmq/message';
 import { lmqOffsetOf } from '@batonmq/message/internals';
 import {
@@ -146,7 +146,7 @@ export class Popper {
         }
         candidates.delete(liteTopic);
         this.core.host.log.warn(
-          { group: session.group.name, liteTopic, error: textOf(error) },
+          { group: session.group.name, liteTopic, ...errorFields(error) },
           'failed to read a lite topic; retrying',
         );
         session.block(liteTopic, RETRY_MS);

@@ -1,5 +1,5 @@
 import type { BrokerCore } from '@batonmq/broker/internals';
-import { textOf, type Scope } from '@batonmq/host';
+import { errorFields, type Scope } from '@batonmq/host';
 import { ChurnSet, TaskScheduler, type Steps } from '@batonmq/host/internals';
 import { LITE_PREFIX, SYSTEM_PREFIX } from '@batonmq/message/internals';
 import { appendRecord, readRecord } from '../system-record';
@@ -76,7 +76,7 @@ export class DeletionLog {
       this.isReplayed = true;
     } catch (error) {
       if (!this.isRunning) return;
-      host.log.warn({ error: textOf(error) }, 'failed to replay deletions of lite topics; retrying');
+      host.log.warn({ ...errorFields(error) }, 'failed to replay deletions of lite topics; retrying');
       this.cancelRetry = host.timers.after(RETRY_MS, () => void this.replayAll());
     }
   }

@@ -102,7 +102,7 @@ export class CommitLog {
   }
 
   /** Records a write or sync failure and discards unwritten appends. `LogRepair` can recover from this state. */
-  fail(what: string, cause: unknown): StoreError {
+  fail(what: `${'writing' | 'syncing'} the commit log failed`, cause: unknown): StoreError {
     if (this.failure !== undefined) return this.failure;
     this.failure = new StoreError('STORE_FAILED', `${what}: ${textOf(cause)}`, {
       hint: 'the store rejects writes until the disk recovers',

@@ -1,5 +1,5 @@
 import { NotCached, ProgressGuard } from '@batonmq/broker-store/internals';
-import { codeOf, textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
+import { codeOf, errorFields, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { Leadership, type LeadershipDeps } from './leadership';
 import { LogApplier } from './log-applier';
 import { ReplayProgress } from './replay-progress';
@@ -367,7 +367,7 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
   }
 
   private report(error: unknown): void {
-    const fields = { state: this.machine.name, error: textOf(error) };
+    const fields = { state: this.machine.name, ...errorFields(error) };
     if (!this.isFailing) this.deps.host.log.error(fields, 'failed to update derived state; retrying');
     this.isFailing = true;
     this.lastError = error;

@@ -1,5 +1,5 @@
 import { StoreError, type MessageStore } from '@batonmq/broker-store';
-import { HostError, textOf, type Host } from '@batonmq/host';
+import { HostError, errorFields, type Host } from '@batonmq/host';
 import { jsonSlices, runToCompletion, type Steps } from '@batonmq/host/internals';
 import type { StoredMessage } from '@batonmq/message';
 import { SYSTEM_PREFIX } from '@batonmq/message/internals';
@@ -192,7 +192,7 @@ export class LogApplier<Progress, Snapshot> implements Position<Progress> {
       use();
     } catch (error) {
       if (error instanceof HostError || error instanceof StoreError) throw error;
-      this.deps.host.log.error({ topic, offset, error: textOf(error) }, 'skipping a record that cannot be applied');
+      this.deps.host.log.error({ topic, offset, ...errorFields(error) }, 'skipping a record that cannot be applied');
     }
   }
 

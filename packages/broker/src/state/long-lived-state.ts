@@ -1,5 +1,5 @@
 import type { MessageStore, RetentionHold } from '@batonmq/broker-store';
-import { codeOf, textOf, type Cancel, type Logger, type Timers } from '@batonmq/host';
+import { codeOf, errorFields, type Cancel, type Logger, type Timers } from '@batonmq/host';
 import type { StoredMessage } from '@batonmq/message';
 import { isSystemRecord } from '../core/records/record-marks';
 import { LogReader, endOf } from './log-reader';
@@ -95,7 +95,7 @@ export class InputReader {
     try {
       this.catchUp();
     } catch (error) {
-      this.deps.log.error({ topic: this.input.topic, error: textOf(error) }, 'failed to apply a record');
+      this.deps.log.error({ topic: this.input.topic, ...errorFields(error) }, 'failed to apply a record');
     }
   }
 

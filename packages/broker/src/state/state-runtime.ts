@@ -23,7 +23,7 @@
  */
 import { StoreError, type MessageStore } from '@batonmq/broker-store';
 import { NotCached } from '@batonmq/broker-store/internals';
-import { textOf, type Host, type Lifecycle, type Scope } from '@batonmq/host';
+import { errorFields, type Host, type Lifecycle, type Scope } from '@batonmq/host';
 import type { Admission } from '../core/admission/admission';
 import type { Checkpointer } from '../core/storage/checkpointer';
 import type { TopicTable } from '../core/topics/topic-table';
@@ -139,7 +139,7 @@ export class StateRuntime implements Lifecycle {
         return Math.min(state.neededFrom?.() ?? Infinity, reader?.nextOffset ?? Infinity);
       } catch (error) {
         if (error instanceof NotCached) throw error;
-        host.log.error({ state: state.name, error: textOf(error) }, 'failed to read the log; keeping expired files');
+        host.log.error({ state: state.name, ...errorFields(error) }, 'failed to read the log; keeping expired files');
         return 0;
       }
     };

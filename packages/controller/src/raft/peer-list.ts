@@ -1,5 +1,5 @@
 import type { ControllerPeers } from '@batonmq/config/internals';
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { errorFields, type Cancel, type Host } from '@batonmq/host';
 import { replaceFile } from '@batonmq/host/internals';
 import type { RaftStatus } from '@batonmq/raft';
 import { ControllerError } from '../controller-error';
@@ -126,7 +126,7 @@ export class PeerList {
     try {
       await replaceFile(this.host.files, `${this.deps.storePath}.peers`, ids.join('\n'));
     } catch (error) {
-      this.host.log.warn({ error: textOf(error) }, 'failed to record the list of controllers');
+      this.host.log.warn({ ...errorFields(error) }, 'failed to record the list of controllers');
     }
   }
 }

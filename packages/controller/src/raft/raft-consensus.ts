@@ -7,7 +7,7 @@ import {
   type ControllerPeers,
   type Peer,
 } from '@batonmq/config/internals';
-import { codeOf, parseAddress, textOf, type Host, type TlsClientOptions } from '@batonmq/host';
+import { codeOf, errorFields, parseAddress, textOf, type Host, type TlsClientOptions } from '@batonmq/host';
 import { Backoff } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import { Requests } from '@batonmq/protocol';
@@ -196,8 +196,8 @@ export class RaftConsensus implements Consensus {
     if (this.stopped) return;
     this.peerList.watch((error) => {
       const { log } = this.host;
-      log.error({ error: textOf(error) }, 'this controller has stopped taking part in Raft');
-      this.withdraw(error).catch((cause: unknown) => log.warn({ error: textOf(cause) }, 'failed to stop Raft'));
+      log.error({ ...errorFields(error) }, 'this controller has stopped taking part in Raft');
+      this.withdraw(error).catch((cause: unknown) => log.warn({ ...errorFields(cause) }, 'failed to stop Raft'));
     });
   }
 
@@ -262,7 +262,7 @@ export class RaftConsensus implements Consensus {
 
   private inBackground(work: Promise<void>): void {
     work.catch((error: unknown) => {
-      if (!this.stopped) this.host.log.error({ error: textOf(error) }, 'failed to join the controller group');
+      if (!this.stopped) this.host.log.error({ ...errorFields(error) }, 'failed to join the controller group');
       this.restartSoon();
     });
   }
@@ -337,7 +337,7 @@ export class RaftConsensus implements Consensus {
       await this.begin();
       if (this.stopped) await this.node.stop();
     } catch (error) {
-      this.host.log.error({ error: textOf(error) }, 'failed to restart the Raft node');
+      this.host.log.error({ ...errorFields(error) }, 'failed to restart the Raft node');
       this.restartSoon();
     }
   }

@@ -1,5 +1,5 @@
 import type { ControllerPeers, Peer } from '@batonmq/config/internals';
-import { parseAddress, textOf, type Cancel, type Host } from '@batonmq/host';
+import { errorFields, parseAddress, type Cancel, type Fields, type FixedText, type Host } from '@batonmq/host';
 import { replaceFile } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient, type RequestHeader } from '@batonmq/remoting';
@@ -121,7 +121,10 @@ export class Readmission {
       // The log of a damaged or rejoining controller was not empty.
       const empty = responses.filter(({ consensusProblem }) => consensusProblem === undefined);
       if (external !== undefined) {
-        this.warnOnce(`waiting until ${external.selfId} stops using ${external.consensus}`);
+        this.warnOnce('waiting until another controller stops using its external store', {
+          peer: external.selfId,
+          consensus: external.consensus,
+        });
       } else if (responses.some(({ lastIndex = 0 }) => lastIndex > 0)) {
         return false;
       } else if (empty.length + 1 >= majority) {
@@ -216,7 +219,7 @@ export class Readmission {
   }
 
   private rejected(because: string): Outcome {
-    this.warnOnce(`rejected a controller: ${because}`);
+    this.warnOnce('rejected a controller', { reason: because });
     return { code: ResponseCode.CONTROLLER_INVALID_REQUEST, remark: because };
   }
 
@@ -246,7 +249,7 @@ export class Readmission {
     try {
       await this.deps.membership.addVoter(member, CATCH_UP_MS);
     } catch (error) {
-      this.host.log.warn({ id: member.id, error: textOf(error) }, 'failed to promote a controller to voter');
+      this.host.log.warn({ id: member.id, ...errorFields(error) }, 'failed to promote a controller to voter');
     } finally {
       this.returning.delete(member.id);
     }
@@ -269,7 +272,11 @@ export class Readmission {
       const response = Requests.ControllerGetMetadataInfo.response.header.of(received);
       const { group: own } = this.deps.group;
       if (response.group === undefined || response.group === own) return response;
-      this.warnOnce(`the controller at ${address} belongs to group ${response.group}, not ${own}; ignoring it`);
+      this.warnOnce('ignoring a controller of another group: check controllerDLegerGroup', {
+        address,
+        group: response.group,
+        own,
+      });
       return undefined;
     } catch {
       return undefined;
@@ -286,7 +293,7 @@ export class Readmission {
       const request = Requests.ControllerReadmit.request({ group, id: selfId, blank });
       const response = await this.deps.client.invoke(leader, request, CHANGE_TIMEOUT_MS);
       if (response.code === ResponseCode.CONTROLLER_INVALID_REQUEST) {
-        this.warnOnce(`the leader at ${leader} rejected the readmission of this controller: ${response.remark}`);
+        this.warnOnce('the leader rejected the readmission of this controller', { leader, reason: response.remark });
       }
       if (response.code !== ResponseCode.SUCCESS) return 'later';
       return Requests.ControllerReadmit.response.header.of(response).asFounder ? 'founder' : 'in';
@@ -295,10 +302,11 @@ export class Readmission {
     }
   }
 
-  private warnOnce(text: string): void {
-    if (this.warned.has(text) || this.warned.size >= MAX_WARNINGS) return;
-    this.warned.add(text);
-    this.host.log.warn({ id: this.deps.group.selfId }, text);
+  private warnOnce<Text extends string>(text: FixedText<Text>, fields: Fields = {}): void {
+    const key = JSON.stringify([text, fields]);
+    if (this.warned.has(key) || this.warned.size >= MAX_WARNINGS) return;
+    this.warned.add(key);
+    this.host.log.warn({ id: this.deps.group.selfId, ...fields }, text);
   }
 
   private pause(ms: number): Promise<void> {

@@ -1,4 +1,4 @@
-import { textOf, type Host, type Scope } from '@batonmq/host';
+import { errorFields, type Fields, type FixedText, type Host, type Scope } from '@batonmq/host';
 import { LRUCache } from 'lru-cache';
 import { compareLogs } from '../core/compare-logs';
 import { MAX_LISTED } from '../core/election-record';
@@ -82,7 +82,7 @@ export class Adoption {
         scope.throwIfEnded();
         if (replicas.has(brokerId) || heartbeat.clusterName !== clusterName) continue;
         await this.consider({ clusterName, brokerName, brokerId, address }).catch((error: unknown) => {
-          this.host.log.warn({ brokerName, brokerId, error: textOf(error) }, 'failed to adopt a broker');
+          this.host.log.warn({ brokerName, brokerId, ...errorFields(error) }, 'failed to adopt a broker');
         });
       }
     }
@@ -130,7 +130,7 @@ export class Adoption {
     if (!executor.isLeader || brokerId < 1 || brokerId > MAX_ID || this.knows(registration)) return;
     this.remember(registration);
     if (!this.isAllowed(brokerName)) {
-      return this.warnOnce(registration, `broker ${brokerId} of ${brokerName} is not known here: ${ENABLE_HINT}`);
+      return this.warnOnce(registration, `a broker is not known here: ${ENABLE_HINT}`, { brokerId });
     }
     await this.adopt(registration);
   }
@@ -164,7 +164,9 @@ export class Adoption {
     const isKnown = machine.groups.has(brokerName);
     const plan: AdoptionPlan = isKnown ? { syncStateSet: [] } : planAdoption(brokers, reported, chosen);
     if ('wait' in plan) {
-      return this.warnOnce(registration, `${brokerName} is not adopted yet: ${plan.wait}; see mqadmin previewElection`);
+      return this.warnOnce(registration, 'a group is not adopted yet; see mqadmin previewElection', {
+        reason: plan.wait,
+      });
     }
     const masterBrokerId = 'master' in plan ? plan.master : undefined;
     const master = brokers.find(({ brokerId }) => brokerId === masterBrokerId);
@@ -242,10 +244,15 @@ export class Adoption {
     this.registrations.set(key, { ...registration, sinceMs, heardMs, isAdoptable });
   }
 
-  private warnOnce({ clusterName, brokerName, brokerId }: PendingRegistration, text: string): void {
-    if (this.logged.has(text) || this.logged.size >= MAX_REGISTRATIONS) return;
-    this.logged.add(text);
-    this.host.log.warn({ clusterName, brokerName, brokerId }, text);
+  private warnOnce<Text extends string>(
+    { clusterName, brokerName, brokerId }: PendingRegistration,
+    text: FixedText<Text>,
+    fields: Fields,
+  ): void {
+    const key = JSON.stringify([brokerName, text, fields]);
+    if (this.logged.has(key) || this.logged.size >= MAX_REGISTRATIONS) return;
+    this.logged.add(key);
+    this.host.log.warn({ clusterName, brokerName, brokerId, ...fields }, text);
   }
 }
 

@@ -1,4 +1,4 @@
-import { codeOf, textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
+import { codeOf, errorFields, textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { Backoff } from '@batonmq/host/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import type { ElectionCommand } from '../core/command';
@@ -187,13 +187,13 @@ export class Failover {
         } else {
           this.host.log.warn(
             { brokerName, code: outcome.code, remark: outcome.remark },
-            `Failed to elect a new master for broker-set ${brokerName}`,
+            'Failed to elect a new master for broker-set',
           );
         }
         return;
       } catch (error) {
-        const fields = { brokerName, attempt, error: textOf(error) };
-        this.host.log.warn(fields, `Failed to elect a new master for broker-set ${brokerName}`);
+        const fields = { brokerName, attempt, ...errorFields(error) };
+        this.host.log.warn(fields, 'Failed to elect a new master for broker-set');
         const isFatal = codeOf(error) === 'NOT_LEADER' || codeOf(error) === 'STOPPED';
         if (isFatal || attempt >= this.settings().electMasterMaxRetryCount) return;
         command = this.wanted(brokerName);

@@ -96,7 +96,10 @@ export class RegistrationRequests {
     if (!isServingAsMaster && !isRunningElsewhere) return undefined;
 
     const remark = `broker ${brokerId} of ${brokerName} is running at ${address}; was its store directory copied?`;
-    this.deps.log.warn({ brokerName, brokerId, address, brokerAddress, peer: peer.remote }, remark);
+    this.deps.log.warn(
+      { brokerName, brokerId, address, brokerAddress, peer: peer.remote },
+      'a broker with this id is already running; was its store directory copied?',
+    );
     return { code: ResponseCode.SYSTEM_ERROR, remark };
   }
 }

@@ -1,4 +1,4 @@
-import { textOf, type Host } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { OutgoingRequest, RemotingClient } from '@batonmq/remoting';
 import { masterAddressOf, type ReplicaGroupState } from '../core/replica-group-state';
@@ -65,7 +65,7 @@ export class RoleNotifier {
     } catch (error) {
       this.failedCount += 1;
       this.host.log.warn(
-        { address, brokerName: notice.brokerName, error: textOf(error) },
+        { address, brokerName: notice.brokerName, ...errorFields(error) },
         'Try notify broker that role changed: failed',
       );
     }

@@ -1,4 +1,4 @@
-import { textOf, type Host, type Scope } from '@batonmq/host';
+import { errorFields, type Host, type Scope } from '@batonmq/host';
 import type { ReplicaGroupState } from '../core/replica-group-state';
 import type { ControllerStateMachine } from '../core/state-machine';
 import type { BrokerLiveness } from './broker-liveness';
@@ -43,7 +43,7 @@ export class SetEpochBumper {
       const { brokerName, syncStateSetEpoch } = group;
       if (before.get(brokerName) === syncStateSetEpoch) {
         await this.raise(group).catch((error: unknown) => {
-          this.host.log.warn({ brokerName, error: textOf(error) }, 'the epoch of a SyncStateSet could not be raised');
+          this.host.log.warn({ brokerName, ...errorFields(error) }, 'the epoch of a SyncStateSet could not be raised');
         });
       }
       this.seen.set(brokerName, machine.groups.get(brokerName)?.syncStateSetEpoch ?? 0);

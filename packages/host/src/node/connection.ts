@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { HostError, textOf } from '../errors';
+import { HostError, errorFields, textOf } from '../errors';
 import type { Connection, ConnectionHandlers, InputTurns, Logger, TimeOwner } from '../host';
 import { scheduleFlush } from './end-of-tick';
 import { setImmediate } from './real-timers';
@@ -306,7 +306,7 @@ export class NodeConnection implements Connection {
     try {
       this.handlers.close(reason);
     } catch (error) {
-      this.log.error({ remote: this.remote, error: textOf(error) }, 'a close handler failed');
+      this.log.error({ remote: this.remote, ...errorFields(error) }, 'a close handler failed');
     }
   }
 

@@ -1,4 +1,4 @@
-import type { Fields, Logger } from '../host';
+import type { Fields, FixedText, Logger } from '../host';
 
 /** A logger that discards everything. */
 export const silentLog: Logger = {
@@ -30,8 +30,10 @@ export function consoleLog(level: 'debug' | 'info' | 'warn' | 'error' = 'info', 
 
 /** Adapts a logger that has no `child` method, such as `console`. */
 export function withChildLoggers(log: Omit<Logger, 'child'>, bindings: Fields = {}): Logger {
-  const at = (level: keyof typeof log) => (fields: Fields, message: string) =>
-    log[level]({ ...bindings, ...fields }, message);
+  const at =
+    (level: keyof typeof log) =>
+    <Text extends string>(fields: Fields, message: FixedText<Text>) =>
+      log[level]<Text>({ ...bindings, ...fields }, message);
   const child = (more: Fields): Logger => withChildLoggers(log, { ...bindings, ...more });
   return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child };
 }

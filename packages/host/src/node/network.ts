@@ -1,7 +1,7 @@
 import type { AddressInfo, BlockList, OnReadOpts, Server, Socket } from 'node:net';
 import type { SecureContext } from 'node:tls';
 import { listenHost } from '../address';
-import { HostError, codeOf, textOf } from '../errors';
+import { HostError, codeOf, errorFields, textOf } from '../errors';
 import type {
   ConnectAddress,
   Connection,
@@ -90,7 +90,7 @@ export class NodeNetwork implements Network {
         onConnection(connection);
       } catch (error) {
         this.log.error(
-          { remote: connection.remote, error: textOf(error) },
+          { remote: connection.remote, ...errorFields(error) },
           'accept callback failed; closing the connection',
         );
         connection.destroy(error instanceof Error ? error : new Error(String(error)));
@@ -148,7 +148,7 @@ export class NodeNetwork implements Network {
         );
       });
       server.listen({ host: listenHost(host), port, backlog: 1024 }, () => {
-        server.on('error', (error) => this.log.warn({ port, error: textOf(error) }, 'listener error'));
+        server.on('error', (error) => this.log.warn({ port, ...errorFields(error) }, 'listener error'));
         const bound = server.address() as AddressInfo;
         const close = async (): Promise<void> => {
           if (server.listening) server.close();

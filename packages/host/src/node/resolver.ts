@@ -1,6 +1,6 @@
 import type { LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';
-import { codeOf, textOf } from '../errors';
+import { codeOf, errorFields } from '../errors';
 import type { Logger } from '../host';
 import { clearTimeout, monotonicMs, setTimeout } from './real-timers';
 
@@ -65,7 +65,7 @@ export class Resolver {
       return await Promise.race([running, slow]);
     } catch (error) {
       if (known.answer === undefined) throw error;
-      this.log.warn({ host: name, error: textOf(error) }, 'DNS is failing or slow; using the last known address');
+      this.log.warn({ host: name, ...errorFields(error) }, 'DNS is failing or slow; using the last known address');
       return known.answer;
     } finally {
       clearTimeout(timer);

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type * as tls from 'node:tls';
-import { HostError, codeOf, textOf } from '../errors';
+import { HostError, codeOf, errorFields, textOf } from '../errors';
 import type { HostTlsServer, Logger, TlsPolicy, TlsServerOptions } from '../host';
 import { PacedTlsInput, type TlsTurns } from './paced-tls-input';
 import { selfSigned } from './self-signed';
@@ -68,7 +68,7 @@ export class TlsAcceptor {
       this.prepare(certificate);
     } catch (error) {
       this.given = certificate;
-      this.log.error({ error: textOf(error) }, 'the new certificate cannot be used; keeping the previous one');
+      this.log.error({ ...errorFields(error) }, 'the new certificate cannot be used; keeping the previous one');
     }
     if (this.server === undefined) socket.destroy();
     else this.server.emit('connection', turns === undefined ? socket : new PacedTlsInput(socket, turns));

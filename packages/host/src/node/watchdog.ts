@@ -1,5 +1,5 @@
 import type { Worker } from 'node:worker_threads';
-import { textOf } from '../errors';
+import { errorFields } from '../errors';
 import type { Logger, Watchdog, WatchdogOptions, TlsClientOptions } from '../host';
 import { TICK_MS } from '../watchdog/watchdog-loop';
 import { clearInterval, setInterval, setTimeout } from './real-timers';
@@ -63,7 +63,7 @@ class ThreadWatchdog implements Watchdog {
     const threads = process.getBuiltinModule('node:worker_threads');
     const worker = new threads.Worker(join(__dirname, 'watchdog-thread.js'), { workerData, resourceLimits });
     worker.unref();
-    worker.on('error', (error) => this.log.error({ error: textOf(error) }, 'watchdog thread failed'));
+    worker.on('error', (error) => this.log.error({ ...errorFields(error) }, 'watchdog thread failed'));
     worker.on('exit', () => {
       if (!this.stopped) setTimeout(() => this.stopped || this.start(), RESTART_DELAY_MS).unref();
     });

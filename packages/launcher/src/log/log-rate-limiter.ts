@@ -1,4 +1,4 @@
-import type { Cancel, Fields, Logger } from '@batonmq/host';
+import type { Cancel, Fields, FixedText, Logger } from '@batonmq/host';
 
 /** Lines logged per message and period. The rest are counted and summarized at the end of the period. */
 const BURST = 5;
@@ -18,10 +18,10 @@ export class LogRateLimiter {
   wrap(log: Logger): Logger {
     const write =
       (level: Level) =>
-      (fields: Fields, text: string): void => {
+      <Text extends string>(fields: Fields, text: FixedText<Text>): void => {
         // Each audit record describes a different event, so a count cannot replace it. The writer of a record that an
         // unauthorized client can cause must limit the rate itself.
-        if (fields['audit'] !== undefined || this.isWritten(log, level, text)) log[level](fields, text);
+        if (fields['audit'] !== undefined || this.isWritten(log, level, text)) log[level]<Text>(fields, text);
       };
     return {
       debug: write('debug'),
@@ -32,7 +32,7 @@ export class LogRateLimiter {
     };
   }
 
-  private isWritten(log: Logger, level: Level, text: string): boolean {
+  private isWritten<Text extends string>(log: Logger, level: Level, text: FixedText<Text>): boolean {
     const key = `${level} ${text}`;
     const count = this.lines.get(key);
     if (count !== undefined) {
@@ -44,7 +44,7 @@ export class LogRateLimiter {
     this.after(PERIOD_MS, () => {
       const more = (this.lines.get(key) ?? 0) - BURST;
       this.lines.delete(key);
-      if (more > 0) log[level]({ more, seconds: PERIOD_MS / 1000 }, text);
+      if (more > 0) log[level]<Text>({ more, seconds: PERIOD_MS / 1000 }, text);
     });
     return true;
   }

@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { once } from 'node:events';
-import { HostError, codeOf, textOf, type Host, type Lifecycle } from '@batonmq/host';
+import { HostError, codeOf, errorFields, textOf, type Host, type Lifecycle } from '@batonmq/host';
 import { listenHost } from '@batonmq/host/internals';
 import { prometheusText } from '@batonmq/metrics';
 import { paceHttpInput } from '../pace-http-input';
@@ -26,7 +26,7 @@ export interface OperatorPortOptions {
 export class OperatorPort implements Lifecycle {
   private readonly server: Server = createServer((request, response) => {
     this.handle(request, response).catch((error: unknown) => {
-      this.machine.log.warn({ url: request.url, error: textOf(error) }, 'monitoring request failed');
+      this.machine.log.warn({ url: request.url, ...errorFields(error) }, 'monitoring request failed');
       response.destroy();
     });
   });

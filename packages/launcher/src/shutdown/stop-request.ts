@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
-import { textOf, type Cancel, type Logger } from '@batonmq/host';
+import { errorFields, type Cancel, type Logger } from '@batonmq/host';
 
 /** On Windows, SIGTERM kills a process at once, so each server listens on a named pipe instead. */
 const pipeOf = (pid: number): string | undefined =>
@@ -20,6 +20,6 @@ export function onStopRequest(log: Logger, stop: () => void, pipe = pipeOf(proce
   if (pipe === undefined) return () => {};
   // Any user can open a pipe for reading, but only its owner and administrators can write to it.
   const server = createServer((socket) => void socket.on('error', () => {}).once('data', stop));
-  server.on('error', (error) => log.warn({ error: textOf(error) }, 'cannot listen for stop requests')).listen(pipe);
+  server.on('error', (error) => log.warn({ ...errorFields(error) }, 'cannot listen for stop requests')).listen(pipe);
   return () => void server.close();
 }

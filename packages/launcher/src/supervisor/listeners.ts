@@ -1,5 +1,5 @@
 import * as net from 'node:net';
-import { HostError, codeOf, textOf, type Logger } from '@batonmq/host';
+import { HostError, codeOf, errorFields, textOf, type Logger } from '@batonmq/host';
 import { listenHost } from '@batonmq/host/internals';
 
 /** The listen addresses that a supervisor holds for a program. */
@@ -46,7 +46,7 @@ export class Listeners {
         );
       });
       server.listen({ host: listenHost(host), port, backlog: 1024 }, () => {
-        server.on('error', (error) => this.log.warn({ port, error: textOf(error) }, 'listener error'));
+        server.on('error', (error) => this.log.warn({ port, ...errorFields(error) }, 'listener error'));
         resolve();
       });
     });

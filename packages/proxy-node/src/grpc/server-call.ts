@@ -1,5 +1,5 @@
 import { constants, type IncomingHttpHeaders, type OutgoingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
-import { textOf, type Logger } from '@batonmq/host';
+import { errorFields, textOf, type Logger } from '@batonmq/host';
 import { GrpcStatus, type GrpcCall } from '@batonmq/proxy';
 import type { Payer, Reservation } from '@batonmq/remoting/internals';
 import { GrpcError, MessageReader, frame } from './framing';
@@ -128,7 +128,7 @@ export abstract class ServerCall implements GrpcCall {
   /** Ends the call with the status of a GrpcError. Any other error is a defect. */
   protected fail(error: unknown): void {
     if (error instanceof GrpcError) return this.end(GrpcStatus[error.code], error.message);
-    this.owner.log.error({ path: this.header(':path'), error: textOf(error) }, 'gRPC method failed');
+    this.owner.log.error({ path: this.header(':path'), ...errorFields(error) }, 'gRPC method failed');
     this.end(GrpcStatus.INTERNAL, 'internal error: see the log of the proxy');
   }
 

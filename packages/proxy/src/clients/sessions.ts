@@ -1,4 +1,4 @@
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { errorFields, type Cancel, type Host } from '@batonmq/host';
 import { ChurnMap, yieldToEventLoop } from '@batonmq/host/internals';
 import type { Credentials } from '@batonmq/remoting';
 import { Pool, entryBytes, retainedBytes, type Reservation } from '@batonmq/remoting/internals';
@@ -266,7 +266,7 @@ export class Sessions {
           session.channel?.end();
         }
       } catch (error) {
-        this.host.log.error({ clientId: session.clientId, error: textOf(error) }, 'failed to check a session');
+        this.host.log.error({ clientId: session.clientId, ...errorFields(error) }, 'failed to check a session');
       }
     }
     this.isSweeping = false;

@@ -1,5 +1,5 @@
 import { MasterCaller, MasterTable, type NameServers } from '@batonmq/cluster-client';
-import { codeOf, type Host } from '@batonmq/host';
+import { codeOf, errorFields, type Host } from '@batonmq/host';
 import { standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import { ForwardingHeader, releasePopped } from '@batonmq/protocol/internals';
 import {
@@ -119,7 +119,7 @@ export class Brokers extends MasterTable {
     const releaser = withDeadline(context, this.host.clock.monotonicMs() + RELEASE_MS);
     releasePopped(request, response, brokerName, (one) => this.invoke(brokerName, one, releaser))
       .catch((error: unknown) =>
-        this.host.log.warn({ brokerName, error: String(error) }, 'failed to release the messages of an abandoned pop'),
+        this.host.log.warn({ brokerName, ...errorFields(error) }, 'failed to release the messages of an abandoned pop'),
       )
       .finally(() => reservation.release());
   }

@@ -1,5 +1,5 @@
 import { canRead } from '@batonmq/cluster-client/internals';
-import type { Host } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 import { ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import { withDeadline } from '../access/call-context';
 import { revokedError } from '../access/call-permissions';
@@ -277,7 +277,7 @@ export class ReceiveMessage {
         if (deadLetterId === undefined) await deliveries.ack(delivery, context);
         else await deliveries.deadLetter(delivery, deadLetterId, context);
       } catch (error) {
-        host.log.warn({ error: String(error) }, 'failed to ack or dead-letter message; retrying on redelivery');
+        host.log.warn({ ...errorFields(error) }, 'failed to ack or dead-letter message; retrying on redelivery');
       }
     });
   }

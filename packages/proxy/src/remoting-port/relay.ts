@@ -1,5 +1,5 @@
 import { isNotMaster } from '@batonmq/cluster-client/internals';
-import { codeOf, textOf, type Host } from '@batonmq/host';
+import { codeOf, textOf, type FixedText, type Host } from '@batonmq/host';
 import { defineRequest, sendRequests, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
 import { ForwardingHeader, variantOf } from '@batonmq/protocol/internals';
 import {
@@ -197,7 +197,7 @@ export class Relay {
     this.warnOnce(request, 'a client does not name its broker, and will fail once there is a second replica group');
   }
 
-  private warnOnce({ code, language, version }: RemotingCommand, message: string): void {
+  private warnOnce<Text extends string>({ code, language, version }: RemotingCommand, message: FixedText<Text>): void {
     if (this.hasWarned) return;
     this.hasWarned = true;
     this.deps.host.log.warn(

@@ -1,4 +1,4 @@
-import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
+import { codeOf, errorFields, type Cancel, type Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { RemotingClient } from '@batonmq/remoting';
 import { mapInWindows } from '../batches';
@@ -64,7 +64,7 @@ export class TransactionProducers {
   private async sendHeartbeats(): Promise<void> {
     const { sessions, routes, host } = this.deps;
     const warn = (about: object) => (error: unknown) =>
-      host.log.warn({ ...about, error: textOf(error) }, 'failed to register as a transaction producer');
+      host.log.warn({ ...about, ...errorFields(error) }, 'failed to register as a transaction producer');
     const byBroker = new Map<string, Set<string>>();
     const locate = async (topic: string): Promise<void> => {
       if (sessions.producersOf(topic).length === 0) return void this.topics.delete(topic);

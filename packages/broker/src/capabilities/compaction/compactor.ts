@@ -1,6 +1,6 @@
 import type { CompactedQueue } from './files/compacted-queue';
 import type { CompactedQueues } from './files/compacted-queues';
-import { textOf, type Host } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 import type { CompactionCheckpoint } from './compaction-checkpoint';
 
 /** Pause between steps, to yield to the event loop. */
@@ -42,7 +42,7 @@ export class Compactor {
         if (verifies) await this.verify(queue);
         await this.compact(name, queue);
       } catch (error) {
-        this.host.log.error({ queue: name, error: textOf(error) }, 'failed to compact queue; retrying next round');
+        this.host.log.error({ queue: name, ...errorFields(error) }, 'failed to compact queue; retrying next round');
       }
     }
   }

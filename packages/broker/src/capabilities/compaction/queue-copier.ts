@@ -2,7 +2,7 @@ import type { MessageStore } from '@batonmq/broker-store';
 import type { Trash } from '@batonmq/broker-store/internals';
 import type { CompactedQueue, QueueObserver } from './files/compacted-queue';
 import type { CompactedQueues } from './files/compacted-queues';
-import { textOf, type Host } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 import type { Admission } from '../../core/admission/admission';
 import type { QueueSource } from '../../core/read/queues';
 import { TimeSlices } from '../../core/limits/time-slices';
@@ -106,7 +106,7 @@ export class QueueCopier {
     try {
       this.deps.marks.batch(() => queueIds.forEach((id) => this.catchUp(...id, 0)));
     } catch (error) {
-      this.deps.host.log.error({ error: textOf(error) }, 'failed to write the compaction checkpoint; retrying');
+      this.deps.host.log.error({ ...errorFields(error) }, 'failed to write the compaction checkpoint; retrying');
     }
   }
 
@@ -187,7 +187,7 @@ export class QueueCopier {
     try {
       return !this.isRemoving(topic) && this.copy(this.open(topic, queueId), maxReads);
     } catch (error) {
-      this.deps.host.log.error({ topic, queueId, error: textOf(error) }, 'failed to copy messages to compacted queue');
+      this.deps.host.log.error({ topic, queueId, ...errorFields(error) }, 'failed to copy messages to compacted queue');
       return false;
     }
   }
@@ -271,7 +271,7 @@ export class QueueCopier {
     try {
       this.removals.add(deleted);
     } catch (error) {
-      host.log.error({ error: textOf(error) }, 'failed to remove the compacted queues of deleted topics');
+      host.log.error({ ...errorFields(error) }, 'failed to remove the compacted queues of deleted topics');
     }
   }
 }

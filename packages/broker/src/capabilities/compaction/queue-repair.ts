@@ -1,5 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { Scope, textOf, type Host } from '@batonmq/host';
+import { Scope, errorFields, type Host } from '@batonmq/host';
 import { Backoff } from '@batonmq/host/internals';
 import { TransferSource, type TransferSourceDeps } from '../../core/admission/transfer-source';
 import type { DamagedQueue } from '../../core/storage/damaged-queue';
@@ -83,7 +83,7 @@ export class QueueRepair {
         return host.log.warn({ queue: copy.name, from: peer ?? 'the log' }, 'repaired damaged compacted queue');
       } catch (error) {
         if (this.scope.hasEnded) return;
-        host.log.warn({ queue: copy.name, peer, error: textOf(error) }, 'failed to repair compacted queue; retrying');
+        host.log.warn({ queue: copy.name, peer, ...errorFields(error) }, 'failed to repair compacted queue; retrying');
       }
     }
   }

@@ -1,5 +1,5 @@
 import type { QueueEnd } from '@batonmq/broker-store/internals';
-import { textOf } from '@batonmq/host';
+import { errorFields } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { call } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
@@ -56,7 +56,7 @@ export class MissingFiles {
         ({ more } = body);
       }
     } catch (error) {
-      host.log.warn({ address, error: textOf(error) }, 'failed to fetch the queue offsets of the missing files');
+      host.log.warn({ address, ...errorFields(error) }, 'failed to fetch the queue offsets of the missing files');
     }
     return ends;
   }

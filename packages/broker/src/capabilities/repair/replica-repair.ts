@@ -1,5 +1,5 @@
 import type { DamagedRange, StoreDamage } from '@batonmq/broker-store';
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { errorFields, textOf, type Cancel, type Host } from '@batonmq/host';
 import { Backoff } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient } from '@batonmq/remoting';
@@ -79,7 +79,7 @@ export class ReplicaRepair {
       if (!this.reported.has(range)) host.log.warn({ ...range }, 'no replica can repair the commit log; retrying');
       this.reported.add(range);
     } catch (error) {
-      host.log.error({ ...range, error: textOf(error) }, 'commit log repair failed; retrying');
+      host.log.error({ ...range, ...errorFields(error) }, 'commit log repair failed; retrying');
     }
   }
 

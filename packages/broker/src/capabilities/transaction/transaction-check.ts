@@ -1,5 +1,5 @@
 import { NotCached, dispatchTicks } from '@batonmq/broker-store/internals';
-import { codeOf, textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
+import { codeOf, errorFields, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
 import { decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
@@ -120,7 +120,7 @@ export class TransactionCheck {
         if (!leader.hasEnded(half)) checked += this.examine(half, leader.checksOf(half), leader.log.now());
       } catch (error) {
         if (error instanceof NotCached) loading.set(half, error.loaded);
-        else this.deps.host.log.error({ error: textOf(error) }, 'transaction check failed; retrying next round');
+        else this.deps.host.log.error({ ...errorFields(error) }, 'transaction check failed; retrying next round');
       }
       return ++looked < SCANNED_PER_TICK && checked + loading.size < CHECKS_PER_TICK && this.tickBytes < BYTES_PER_TICK;
     });

@@ -1,5 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { textOf, type Host, type Scope } from '@batonmq/host';
+import { errorFields, type Host, type Scope } from '@batonmq/host';
 import { Backoff } from '@batonmq/host/internals';
 import { CatchUp } from './catch-up';
 import { TransferSource, type TransferSourceDeps } from './transfer-source';
@@ -123,7 +123,7 @@ export class Admission {
       log.info({ master: source.address }, 'state transfer complete');
     } catch (error) {
       if (scope.hasEnded) return;
-      const fields = { master: source.address, missing: this.missing(), error: textOf(error) };
+      const fields = { master: source.address, missing: this.missing(), ...errorFields(error) };
       log.warn(fields, 'state transfer failed; staying out of the SyncStateSet and retrying');
       scope.timers.after(backoff.next(), () => void this.transfer(source, backoff));
     }

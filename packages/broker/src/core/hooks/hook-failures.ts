@@ -1,4 +1,4 @@
-import { textOf, type Host } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 
 /** A broken hook fails for every message. */
 const LOG_INTERVAL_MS = 10_000;
@@ -34,6 +34,6 @@ export class HookFailures {
     failures.count += 1;
     if (nowMs < failures.nextLogMs) return;
     failures.nextLogMs = nowMs + LOG_INTERVAL_MS;
-    this.host.log.error({ hook: hook.name, failures: failures.count, error: textOf(error) }, 'a hook failed');
+    this.host.log.error({ hook: hook.name, failures: failures.count, ...errorFields(error) }, 'a hook failed');
   }
 }

@@ -1,4 +1,4 @@
-import { textOf, type Files, type Logger } from '@batonmq/host';
+import { errorFields, textOf, type Files, type Logger } from '@batonmq/host';
 import { parentDirectory } from '@batonmq/host/internals';
 import { readJson, writeJson } from '@batonmq/remoting';
 import { BrokerError } from '../../errors';
@@ -38,7 +38,7 @@ export class JsonFile {
       } catch (error) {
         problem = error;
         this.damaged ||= path === this.path;
-        this.host.log.error({ path, error: textOf(error) }, 'metadata file is damaged');
+        this.host.log.error({ path, ...errorFields(error) }, 'metadata file is damaged');
       }
     }
     if (problem === undefined) return undefined;

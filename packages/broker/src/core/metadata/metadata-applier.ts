@@ -1,5 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { textOf, type Host, type Lifecycle } from '@batonmq/host';
+import { errorFields, type Host, type Lifecycle } from '@batonmq/host';
 import type { StoredMessage } from '@batonmq/message';
 import { endOf } from '../../state/log-reader';
 import type { InputReader } from '../../state/long-lived-state';
@@ -98,7 +98,7 @@ export class MetadataApplier implements Lifecycle {
   private save(): void {
     const { host, metadata } = this.deps;
     metadata.flush().catch((error: unknown) => {
-      host.log.warn({ error: textOf(error) }, 'failed to save the metadata snapshot; the commit log has the change');
+      host.log.warn({ ...errorFields(error) }, 'failed to save the metadata snapshot; the commit log has the change');
     });
   }
 }

@@ -1,4 +1,4 @@
-import { textOf, type Host } from '@batonmq/host';
+import { errorFields, textOf, type Host } from '@batonmq/host';
 import { ChurnMap } from '@batonmq/host/internals';
 
 export type Json = Record<string, unknown>;
@@ -118,7 +118,7 @@ export class MetadataTable<V> {
       try {
         listener({ key, value, previous, logOffset });
       } catch (error) {
-        this.host.log.error({ table: this.definition.name, key, error: textOf(error) }, 'metadata listener failed');
+        this.host.log.error({ table: this.definition.name, key, ...errorFields(error) }, 'metadata listener failed');
       }
     }
   }

@@ -1,4 +1,4 @@
-import { codeOf, textOf, type Host, type OpenFile } from '@batonmq/host';
+import { codeOf, errorFields, type Host, type OpenFile } from '@batonmq/host';
 import { SyncQueue, parentDirectory, replacing, type SyncSteps } from '@batonmq/host/internals';
 import { readJson, writeJson } from '@batonmq/remoting';
 import type { JsonContent } from '@batonmq/remoting/internals';
@@ -165,7 +165,7 @@ export class SealedFile {
       return this.host.files.readAll(path);
     } catch (error) {
       if (codeOf(error) !== 'FILE_UNREADABLE') throw error;
-      this.host.log.warn({ path, error: textOf(error) }, 'metadata file cannot be read');
+      this.host.log.warn({ path, ...errorFields(error) }, 'metadata file cannot be read');
       return undefined;
     }
   }

@@ -1,4 +1,4 @@
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { errorFields, type Cancel, type Host } from '@batonmq/host';
 import { SharedTask } from '@batonmq/host/internals';
 import type { JsonContent } from '@batonmq/remoting/internals';
 import { checkpointOffline, isForeign } from './offline-checkpoint';
@@ -159,7 +159,7 @@ export class Tables {
         return await this.journal.synced();
       } catch (error) {
         this.syncFailures += 1;
-        this.host.log.error({ error: textOf(error) }, 'failed to flush metadata journal; writing a checkpoint');
+        this.host.log.error({ ...errorFields(error) }, 'failed to flush metadata journal; writing a checkpoint');
       }
     }
     await this.checkpoint();
@@ -188,7 +188,7 @@ export class Tables {
       await this.checkpoint();
       await this.journal.end();
     } catch (error) {
-      this.host.log.error({ error: textOf(error) }, 'failed to checkpoint metadata at shutdown; keeping the journal');
+      this.host.log.error({ ...errorFields(error) }, 'failed to checkpoint metadata at shutdown; keeping the journal');
     }
   }
 
@@ -235,7 +235,7 @@ export class Tables {
 
   private checkpointInBackground(): void {
     this.checkpoint().catch((error: unknown) => {
-      this.host.log.warn({ error: textOf(error) }, 'failed to checkpoint metadata; keeping the journal');
+      this.host.log.warn({ ...errorFields(error) }, 'failed to checkpoint metadata; keeping the journal');
     });
   }
 

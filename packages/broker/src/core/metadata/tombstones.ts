@@ -1,4 +1,4 @@
-import { textOf, type Logger } from '@batonmq/host';
+import { errorFields, type Logger } from '@batonmq/host';
 import { rowsOf } from '../sync/replicated-table';
 import type { Metadata } from './metadata';
 import type { MetadataChange, MetadataTable, Rows, TableDefinition } from './metadata-table';
@@ -92,7 +92,7 @@ export class Tombstones {
       try {
         listener(name, logOffset);
       } catch (error) {
-        this.log.error({ name, error: textOf(error) }, 'deletion listener failed');
+        this.log.error({ name, ...errorFields(error) }, 'deletion listener failed');
       }
     }
   }

@@ -1,5 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { parseAddress, textOf, type Cancel, type Host } from '@batonmq/host';
+import { errorFields, parseAddress, type Cancel, type Host } from '@batonmq/host';
 import { isHostName, resolveServers } from '@batonmq/host/internals';
 import { parseIp } from '@batonmq/message/internals';
 
@@ -23,7 +23,7 @@ export async function trackStoreHost(
       if (ip !== undefined) store.setStoreIp(ip);
       isFailing = false;
     } catch (error) {
-      if (!isFailing) host.log.warn({ brokerIP1, error: textOf(error) }, 'cannot resolve brokerIP1; retrying');
+      if (!isFailing) host.log.warn({ brokerIP1, ...errorFields(error) }, 'cannot resolve brokerIP1; retrying');
       isFailing = true;
     }
   };

@@ -1,6 +1,6 @@
 import type { ReplicaGroup } from '@batonmq/broker-ha';
 import type { MessageStore } from '@batonmq/broker-store';
-import { textOf, type Host } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 import { SharedTask } from '@batonmq/host/internals';
 import { decodeMessages } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
@@ -136,7 +136,7 @@ export class SlaveCommits {
     }
     this.isSending = false;
     if (failure === undefined) return;
-    const fields = { error: textOf(failure), remaining: this.commits.size };
+    const fields = { ...errorFields(failure), remaining: this.commits.size };
     this.deps.host.log.warn(fields, 'failed to commit consumer offsets at the master');
   }
 

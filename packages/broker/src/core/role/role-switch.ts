@@ -1,5 +1,5 @@
 import type { RoleListener } from '@batonmq/broker-ha';
-import { Scope, textOf, type Lifecycle } from '@batonmq/host';
+import { Scope, errorFields, type Lifecycle } from '@batonmq/host';
 import type { LifecycleHooks } from '../../capability';
 import { generateKey } from '../metadata/metadata-key';
 import { OffsetClamp } from '../offsets/offset-clamp';
@@ -188,7 +188,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
       this.lead(mastership);
     } catch (error) {
       if (change.hasEnded) return;
-      host.log.error({ error: textOf(error) }, 'failed to resume as master after a write failure; retrying');
+      host.log.error({ ...errorFields(error) }, 'failed to resume as master after a write failure; retrying');
       change.timers.after(RESTART_RETRY_MS, () => void this.restartAsMaster());
     }
   }

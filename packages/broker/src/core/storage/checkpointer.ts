@@ -1,5 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { errorFields, type Cancel, type Host } from '@batonmq/host';
 
 const SAVE_MS = 5000;
 
@@ -39,7 +39,7 @@ export class Checkpointer {
       try {
         await save(safeEnd);
       } catch (error) {
-        this.host.log.error({ error: textOf(error) }, 'failed to save progress; retrying');
+        this.host.log.error({ ...errorFields(error) }, 'failed to save progress; retrying');
       }
     };
     await Promise.all(this.savers.map(keep));

@@ -1,4 +1,4 @@
-import { Scope, textOf, type Cancel, type Host } from '@batonmq/host';
+import { Scope, errorFields, type Cancel, type Host } from '@batonmq/host';
 import { Backoff, TaskScheduler, type Steps } from '@batonmq/host/internals';
 import {
   RequestRejected,
@@ -93,7 +93,7 @@ export class SyncSession {
         delayMs = Backoff.after(failures, RETRY_MS);
         failures += 1;
         const level = failures % WARN_EVERY_FAILURES === 0 ? 'warn' : 'debug';
-        host.log[level]({ master, error: textOf(error) }, `failed to sync ${name} from master; retrying`);
+        host.log[level]({ master, name, ...errorFields(error) }, 'failed to sync from master; retrying');
       }
       this.scope.timers.after(delayMs, () => void run());
     };

@@ -1,5 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { codeOf, textOf, type Host } from '@batonmq/host';
+import { codeOf, errorFields, type Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { RequestCode, type RemotingCommand } from '@batonmq/remoting';
 import type { Metadata } from '../metadata/metadata';
@@ -78,7 +78,7 @@ export class TableSync {
     } catch (error) {
       if (codeOf(error) === 'FORMAT_UNKNOWN' && !this.hasUnknownFormat) {
         this.hasUnknownFormat = true;
-        host.log.error({ error: textOf(error) }, 'cannot follow a master with a newer format');
+        host.log.error({ ...errorFields(error) }, 'cannot follow a master with a newer format');
       }
       throw error;
     }

@@ -1,4 +1,4 @@
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { errorFields, type Cancel, type Host } from '@batonmq/host';
 import { TimeSlicer } from '@batonmq/metrics/internals';
 import type { Count } from './count';
 import type { Traffic } from './traffic';
@@ -94,7 +94,7 @@ export class Rates {
     }
     for (const place of places) this.times[place] = this.host.clock.monotonicMs();
     this.sample(places)
-      .catch((error: unknown) => this.host.log.warn({ error: textOf(error) }, 'failed to sample traffic'))
+      .catch((error: unknown) => this.host.log.warn({ ...errorFields(error) }, 'failed to sample traffic'))
       .finally(() => {
         this.isSampling = false;
       });

@@ -1,4 +1,4 @@
-import { readFileSync, readdirSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '../harness/deadline';
 import { E2E_ROOT, removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
@@ -44,6 +44,15 @@ interopSuite('the unpacked distribution', ['namespaces', 'script'], () => {
   });
   afterEach(() => sandbox.close());
   afterAll(() => removeTemporaryDirectory(directory));
+
+  it('contains the pages that its programs cite', async () => {
+    const { stdout } = await sandbox.run(
+      "grep -rhoE --include='*.js' 'docs/[a-z0-9/-]+[.]md' lib/node_modules/@batonmq | sort -u",
+    );
+    const cited = stdout.trim().split(/\s+/);
+    expect(cited).toContain('docs/troubleshooting.md');
+    expect(cited.filter((page) => !existsSync(join(home, page)))).toEqual([]);
+  });
 
   it.each([
     'mqnamesrv',

@@ -79,6 +79,8 @@ function writeScripts({ name, bin }) {
 const COPIED = {
   conf: 'deploy/conf',
   systemd: 'deploy/systemd',
+  // Errors and findings cite these pages by this path.
+  docs: 'docs',
   LICENSE: 'LICENSE',
   'README.md': 'docs/deployment/distribution.md',
 };

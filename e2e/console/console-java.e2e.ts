@@ -44,7 +44,7 @@ interopSuite('the web console against RocketMQ', ['chromium', 'jdk', 'maven'], (
     await tab.click('Topology');
     const { 'broker-a': group } = await mqadmin<Record<string, ReplicaGroup>>('getSyncStateSet -b broker-a');
     await tab.sees(`Epoch ${group?.masterEpoch}`);
-    await tab.sees('SyncStateSet 1, 2');
+    await tab.sees('SyncStateSet: replicas 1, 2');
     await tab.sees(
       'Master',
       tab

@@ -66,7 +66,7 @@ brokers:
   properties:
     # Acknowledge a send only when every replica that could be elected has it.
     allAckInSyncStateSet: true
-    # With three replicas, this rejects sends rather than acknowledge a single copy.
+    # With three replicas, this rejects sends rather than acknowledge a single copy. Without it, mqadmin doctor warns.
     # minInSyncReplicas: 2
   # Timeout of the preStop hook, which waits until another replica can take over.
   handOverSeconds: 120

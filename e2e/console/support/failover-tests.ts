@@ -23,7 +23,7 @@ export function failoverTests(scene: Scene<LocalCluster>, shop: () => Shop): voi
       const ids = group.inSync.map(({ brokerId }) => brokerId).sort();
       expect(ids).toHaveLength(inSync);
       const header = await scene.tab.card('broker-a').locator('header').innerText();
-      expect(header).toContain(`Epoch ${group.masterEpoch}\nSyncStateSet ${ids.join(', ')}\n`);
+      expect(header).toContain(`Epoch ${group.masterEpoch}\nSyncStateSet: replicas ${ids.join(', ')}\n`);
       expect(await replica(group.masterAddress ?? 'none').innerText()).toMatch(
         new RegExp(`^Replica ${group.masterBrokerId}\\nUp\\n.*\\nMaster\\n`),
       );
@@ -101,8 +101,8 @@ export function failoverTests(scene: Scene<LocalCluster>, shop: () => Shop): voi
     await tab.check('failovers');
 
     await tab.click('Overview');
-    // Warnings about placement have no severity, and only mqadmin shows them.
-    const findings = (await mqadmin<Finding[]>('doctor')).filter((one) => 'severity' in one);
+    const findings = (await mqadmin<Finding[]>('doctor')).filter((one) => !('isNotChecked' in one));
+    await tab.card('Health').getByRole('button', { name: 'Show more' }).click();
     expect(findings[0]?.what).toBe(`replica ${from} of broker-a at ${master.address} is down`);
     await soon('the findings', async () =>
       expect(await tab.card('Health').locator('li strong').allInnerTexts()).toEqual(findings.map(({ what }) => what)),

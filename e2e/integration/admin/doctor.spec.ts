@@ -70,3 +70,21 @@ it('reports a SyncStateSet below minInSyncReplicas although no replica is down',
   await settle(cluster, admin.brokers.updateConfig(cluster.master!.address, 'minInSyncReplicas', '2'));
   expect(await problems()).toBe('the SyncStateSet of broker-a has 1 member, but minInSyncReplicas is 2');
 });
+
+it('warns once of settings that can lose messages, also while a replica is down, and each replica logs it once', async () => {
+  const brokerProperties = { allAckInSyncStateSet: 'false' };
+  const cluster = new SimulatedCluster({ seed: 1, brokers: 1, controllers: 1, brokerProperties });
+  cluster.addReplicaGroup('broker-b', 2);
+  cluster.addReplicaGroup('broker-c', 3);
+  await cluster.start();
+  await cluster.world.run(10_000);
+  cluster.kill('broker-c-1');
+  await cluster.world.run(10_000);
+  const admin = new Admin({ host: cluster.client('operator'), nameServers: cluster.namesrvAddress });
+  const { warnings } = await settle(cluster, admin.doctor({ gracePeriodMs: 0 }));
+  const lossy = warnings.filter(({ kind }) => kind === 'failover-can-lose');
+  expect(lossy.map(({ values }) => String(values['settings']).split('; ').sort())).toEqual([
+    ['allAckInSyncStateSet=true (broker-b)', 'allAckInSyncStateSet=true, minInSyncReplicas=2 (broker-c)'],
+  ]);
+  expect(cluster.world.trace.filter((line) => line.includes('a failover can lose'))).toHaveLength(5);
+});

@@ -41,7 +41,7 @@ it('finds a proxy that does not reach a master, which also counts the sends that
 
 it.each([
   ['NO_PERMISSION', 'NO_PERMISSION', ['unchecked'], ['proxy-probe-failed'], []],
-  ['REQUEST_CODE_NOT_SUPPORTED', 'MESSAGE_ILLEGAL', [], [], ['proxy-sends-unknown']],
+  ['REQUEST_CODE_NOT_SUPPORTED', 'MESSAGE_ILLEGAL', [], [], ['proxy-sends-unknown', 'proxy-grpc-unknown']],
 ] as const)('judges a proxy that responds %s, and %s to a send', async (toQuery, toSend, unprobed, probed, gaps) => {
   const { cluster, host, doctor } = await start();
   const server = new RemotingServer(host, { port: 8080 });
@@ -53,4 +53,31 @@ it.each([
   const { findings, notChecked } = await doctor(true);
   expect(findings.map(({ kind }) => kind)).toEqual(probed);
   expect(notChecked.map(({ kind }) => kind)).toEqual(gaps);
+});
+
+const HTTP2_SETTINGS = '\0\0\0\x04\0\0\0\0\0';
+
+it.each([
+  ['nothing if all ports work', 8080, HTTP2_SETTINGS, []],
+  ['nothing if the advertised port leads to another proxy', 9080, HTTP2_SETTINGS, []],
+  ['a wrong remotingAccessPort', 8088, HTTP2_SETTINGS, ['proxy-address-unusable']],
+  ['a closed gRPC port', 8080, undefined, ['proxy-grpc-unusable']],
+  ['a silent gRPC port', 8080, '', ['proxy-grpc-unusable']],
+  ['another server on the gRPC port', 8080, 'HTTP/1.1 400', ['proxy-grpc-unusable']],
+])('warns of %s', async (_, remotingAccessPort, greeting, kinds) => {
+  const { cluster, host, doctor } = await start();
+  const options = { transport: () => ({ ...noGrpc(), port: 8081 }), remoting: true };
+  for (const remotingListenPort of [8080, 9080]) {
+    const config = { namesrvAddr: cluster.namesrvAddress, remotingListenPort, remotingAccessPort };
+    await settle(cluster, new Proxy(host, config, options).start());
+  }
+  if (greeting !== undefined) {
+    await settle(
+      cluster,
+      host.network.listen({ host: '0.0.0.0', port: 8081 }, (one) => one.write(Buffer.from(greeting))),
+    );
+  }
+  const { findings, notChecked, warnings } = await doctor(true);
+  expect([...findings, ...notChecked]).toEqual([]);
+  expect(warnings.map(({ kind }) => kind)).toEqual([...kinds, 'replicas-together', 'controllers-together']);
 });

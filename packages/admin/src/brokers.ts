@@ -1,6 +1,13 @@
 import { ClientError } from '@batonmq/cluster-client';
+import type { DiagnosticsReport } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import type { Damage, EpochCache, HaStatus, MissingFiles } from '@batonmq/protocol/internals';
+import {
+  readDiagnostics,
+  type Damage,
+  type EpochCache,
+  type HaStatus,
+  type MissingFiles,
+} from '@batonmq/protocol/internals';
 import { decodeReply, type Reply } from '@batonmq/remoting';
 import { readProperties, type AdminRpc } from './admin-rpc';
 import { mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';
@@ -51,6 +58,13 @@ export class BrokerAdmin {
   async status(address: string): Promise<ReadonlyMap<string, string>> {
     const { table } = await this.rpc.json(address, 'the broker’s status', Requests.GetBrokerRuntimeInfo, {});
     return new Map(Object.entries(table));
+  }
+
+  /** @internal */
+  async containerDiagnostics(address: string): Promise<DiagnosticsReport> {
+    const type = Requests.GetBrokerConfig;
+    const response = await this.rpc.invoke(address, 'the container’s status', type.request({ withDiagnostics: true }));
+    return readDiagnostics(type.response.header.of(response).batonmqDiagnostics);
   }
 
   /** Returns the effective configuration, by key. */

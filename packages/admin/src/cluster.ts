@@ -1,6 +1,8 @@
 import { ClientError, succeeded } from '@batonmq/cluster-client';
+import type { DiagnosticsReport } from '@batonmq/host';
 import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
+import { readDiagnostics } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import type { AdminRpc } from './admin-rpc';
 import { isDenied } from './errors';
@@ -18,6 +20,10 @@ export interface ClusterInfo {
   readonly limitReachedAgoMs?: Readonly<Record<string, number>>;
   /** Only from a BatonMQ server: when one of its certificates expires, in epoch ms, if that is within two weeks. */
   readonly certificateExpiresMs?: number;
+  /** Only from a BatonMQ proxy: the port on which it serves gRPC. */
+  readonly grpcPort?: number;
+  /** Only from a BatonMQ server, and on request: its configuration warnings and a summary of its log. */
+  readonly diagnostics?: DiagnosticsReport;
   /** Only from a BatonMQ name server: by broker name, a classic master whose route an elected master has taken. */
   readonly displacedMasters?: Readonly<Record<string, string>>;
 }
@@ -39,21 +45,25 @@ export interface BrokerSelector {
 }
 
 /** Fetches the registered brokers and clusters from one name server. */
-export async function clusterInfo(rpc: AdminRpc, nameServer?: string): Promise<ClusterInfo> {
+export async function clusterInfo(rpc: AdminRpc, nameServer?: string, withDiagnostics?: true): Promise<ClusterInfo> {
+  const header = { withRelease: true, withDiagnostics };
   const body =
     nameServer === undefined
-      ? await rpc.nameServerJson('the cluster info', Requests.GetBrokerClusterInfo, { withRelease: true })
-      : await rpc.json(nameServer, 'the cluster info', Requests.GetBrokerClusterInfo, { withRelease: true });
+      ? await rpc.nameServerJson('the cluster info', Requests.GetBrokerClusterInfo, header)
+      : await rpc.json(nameServer, 'the cluster info', Requests.GetBrokerClusterInfo, header);
   const brokers = Object.entries(body.brokerAddrTable).map(([name, data]): [string, Map<number, string>] => [
     name,
     new Map(Object.entries(data.brokerAddrs).map(([id, address]) => [Number(id), address])),
   ]);
-  const { clusterAddrTable, limitReachedAgoMs, certificateExpiresMs, displacedMasters } = body;
+  const { clusterAddrTable, limitReachedAgoMs, certificateExpiresMs, displacedMasters, grpcPort, batonmqDiagnostics } =
+    body;
   const clusters = new Map(Object.entries(clusterAddrTable));
   const release = releaseOf(body);
   return {
     brokers: new Map(brokers),
     clusters,
+    ...(grpcPort !== undefined && { grpcPort }),
+    ...(batonmqDiagnostics !== undefined && { diagnostics: readDiagnostics(batonmqDiagnostics) }),
     ...(release && { release }),
     ...(displacedMasters && { displacedMasters }),
     ...(limitReachedAgoMs && { limitReachedAgoMs }),

@@ -39,6 +39,8 @@ export interface Inventory {
   readonly clusters: ReadonlyMap<string, string> | undefined;
   /** The running brokers that are in no group. RocketMQ's controllers do not report them. */
   readonly unlisted?: readonly UnlistedBroker[] | undefined;
+  /** The addresses of the brokers that did not start, because their store belongs to another cluster or group. */
+  readonly foreignStores?: readonly string[] | undefined;
 }
 
 /** A controller's view of its group: leader, peers and learners. */
@@ -75,8 +77,8 @@ export class ControllerAdmin {
   }
 
   /** Fetches one controller's view of its group. Works on followers too. */
-  async metadata(address: string): Promise<ControllerMetadata> {
-    const request = { ...Requests.ControllerGetMetadataInfo.request({}), timeoutMs: TIMEOUT_MS };
+  async metadata(address: string, { withDiagnostics }: { withDiagnostics?: true } = {}): Promise<ControllerMetadata> {
+    const request = { ...Requests.ControllerGetMetadataInfo.request({ withDiagnostics }), timeoutMs: TIMEOUT_MS };
     return Requests.ControllerGetMetadataInfo.response.header.of(
       await this.rpc.invoke(address, 'the controllers', request),
     );
@@ -134,7 +136,7 @@ export class ControllerAdmin {
   }
 
   private async syncStateData(brokerNames: readonly string[], allGroups: true | undefined): Promise<Inventory> {
-    const { replicasInfoTable, clusterNames, unlisted } = await this.rpc.json(
+    const { replicasInfoTable, clusterNames, unlisted, foreignStores } = await this.rpc.json(
       await this.leader(),
       `the SyncStateSet of ${brokerNames.join(', ')}`,
       Requests.ControllerGetSyncStateData,
@@ -161,7 +163,9 @@ export class ControllerAdmin {
     return {
       groups,
       clusters: clusterNames && new Map(Object.entries(clusterNames).filter(([, its]) => isVisible(its))),
-      unlisted: unlisted?.filter(({ clusterName }) => isVisible(clusterName)),
+      // A replica with a wrong cluster name belongs to the cluster of its group.
+      unlisted: unlisted?.filter(({ clusterName, brokerName }) => isVisible(clusterName) || groups.has(brokerName)),
+      foreignStores,
     };
   }
 

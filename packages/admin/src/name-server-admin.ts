@@ -21,8 +21,8 @@ export class NameServerAdmin {
   }
 
   /** Fetches the brokers and clusters registered with this name server. */
-  clusterInfo(address: string): Promise<ClusterInfo> {
-    return clusterInfo(this.rpc, address);
+  clusterInfo(address: string, { withDiagnostics }: { withDiagnostics?: true } = {}): Promise<ClusterInfo> {
+    return clusterInfo(this.rpc, address, withDiagnostics);
   }
 
   /** Whether this name server lets producers write to a topic on a broker. False if its route lacks the broker. */

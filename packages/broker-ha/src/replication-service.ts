@@ -85,6 +85,14 @@ export class ReplicationService implements ReplicaGroup {
     this.parts.session.registration.checkIdentity();
   }
 
+  /**
+   * Tells the controllers of HA_IDENTITY_MISMATCH, because `mqadmin doctor` cannot ask a broker that has exited.
+   * @internal
+   */
+  reportForeignStore(): Promise<void> {
+    return this.parts.session.registration.reportForeignStore();
+  }
+
   /** Makes `epochAt` work before `start`. @throws HostError */
   loadEpochs(): void {
     this.parts.epochs.load(this.log.wasOurs?.());

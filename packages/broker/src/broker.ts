@@ -8,6 +8,7 @@ import {
   validateBroker,
   type Options,
 } from '@batonmq/config';
+import { brokerWarnings } from '@batonmq/config/internals';
 import { errorFields, startAll, type Host, type Lifecycle } from '@batonmq/host';
 import type { Metric } from '@batonmq/metrics';
 import { auditChanges } from '@batonmq/protocol/internals';
@@ -75,6 +76,7 @@ export class Broker implements Lifecycle {
     const given = { ...config, ...options.capabilityConfig };
     const settings = readOptions(schemas, given, 'the options of Broker', host.machine);
     validateBroker(settings);
+    host.diagnostics.addConfigWarnings(brokerWarnings(settings));
     requireAccessControl(settings, capabilities);
     checkDependencies(capabilities);
     checkHooks(options);

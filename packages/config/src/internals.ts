@@ -14,3 +14,5 @@ export type { MonitoringConfig, NetworkConfig, StoreConfig } from './schemas';
 export { controllerRaftPath, controllerStorePath, type StorePaths } from './store-paths';
 export { checkNameServers } from './validate-broker';
 export { updatedNameServers } from './updated-name-servers';
+export { loadConfigLines } from './load-config-file';
+export { brokerWarnings } from './validate-broker';

@@ -155,6 +155,8 @@ function rejectSecurityOption(name: string, { value, variable }: Setting): void 
     reject('remove it and move the accounts to $ROCKETMQ_HOME/conf/plain_acl.yml');
   }
   if (/^tls/i.test(name) || (JVM_SECURITY.test(name) && ROCKETMQ_VARIABLES.includes(variable))) {
-    reject('replace it with the tls.* keys in docs/access-control.md');
+    reject(
+      'replace it with keys such as tls.server.certPath, tls.server.keyPath and tls.client.trustCertPath; see docs/access-control.md',
+    );
   }
 }

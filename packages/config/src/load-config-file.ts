@@ -1,7 +1,7 @@
 import { parse as parseJson5 } from 'json5';
 import { type Files, textOf } from '@batonmq/host';
 import { ConfigError } from './config-error';
-import { parseProperties } from './properties';
+import { propertyEntries, type ConfigEntry } from './properties';
 import { type AnySchema } from './schema';
 
 const JSON_START = /^(?:\s|\/\/[^\n]*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*\{/;
@@ -19,7 +19,23 @@ export function loadConfigFile(
   path: string,
   schemas: readonly AnySchema[] = [],
 ): Map<string, string> {
-  const bytes = readBytes(files, path);
+  return loadConfigLines(files, path, schemas).map;
+}
+
+/** Like {@link loadConfigFile}, and also returns the line of each key, from 1. */
+export function loadConfigLines(
+  files: Pick<Files, 'readAll' | 'stat'>,
+  path: string,
+  schemas: readonly AnySchema[],
+): { map: Map<string, string>; lines: Map<string, number | undefined> } {
+  const entries = parseFile(readBytes(files, path), path, schemas);
+  return {
+    map: new Map(entries.map(({ key, value }) => [key, value])),
+    lines: new Map(entries.map(({ key, line }) => [key, line])),
+  };
+}
+
+function parseFile(bytes: Buffer, path: string, schemas: readonly AnySchema[]): ConfigEntry[] {
   if (bytes.includes(0)) {
     throw new ConfigError('CONFIG_UNREADABLE', `configuration file ${path} is not text: it contains a zero byte`, {
       hint: 'it must be a properties file in UTF-8',
@@ -27,7 +43,7 @@ export function loadConfigFile(
   }
   const utf8 = bytes.toString('utf8');
   if (path.endsWith('.json') || JSON_START.test(utf8)) return parseObject(utf8, path, schemas);
-  return parseProperties(utf8.includes('\uFFFD') ? bytes.toString('latin1') : utf8, path);
+  return propertyEntries(utf8.includes('\uFFFD') ? bytes.toString('latin1') : utf8, path);
 }
 
 function readBytes(files: Pick<Files, 'readAll' | 'stat'>, path: string): Buffer {
@@ -46,7 +62,7 @@ function readBytes(files: Pick<Files, 'readAll' | 'stat'>, path: string): Buffer
   });
 }
 
-function parseObject(text: string, path: string, schemas: readonly AnySchema[]): Map<string, string> {
+function parseObject(text: string, path: string, schemas: readonly AnySchema[]): ConfigEntry[] {
   let value: unknown;
   try {
     value = parseJson5(text);
@@ -59,11 +75,23 @@ function parseObject(text: string, path: string, schemas: readonly AnySchema[]):
     });
   }
   const known = new Map(schemas.flatMap(({ keys }) => Object.keys(keys).map((key) => [normalized(key), key])));
-  return new Map(
-    Object.entries(value)
-      .filter(([, one]) => one !== null)
-      .map(([key, one]) => [known.get(normalized(key)) ?? key, typeof one === 'string' ? one : JSON.stringify(one)]),
-  );
+  const lines = memberLines(text);
+  return Object.entries(value)
+    .filter(([, one]) => one !== null)
+    .map(([key, one]) => ({
+      key: known.get(normalized(key)) ?? key,
+      value: typeof one === 'string' ? one : JSON.stringify(one),
+      line: lines.get(key),
+    }));
+}
+
+/** The parser gives no positions, so this finds the last line in which each name stands before a colon. */
+function memberLines(text: string): Map<string, number> {
+  const lines = new Map<string, number>();
+  for (const [index, line] of text.split('\n').entries()) {
+    for (const [, name = ''] of line.matchAll(/(?:^|[{,])\s*["']?([\w.-]+)["']?\s*:/g)) lines.set(name, index + 1);
+  }
+  return lines;
 }
 
 const normalized = (key: string): string => key.toLowerCase().replace(/[_-]/g, '');

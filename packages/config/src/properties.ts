@@ -15,13 +15,23 @@ const CONTROLS: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '
  * @source java.util.Properties.load
  */
 export function parseProperties(text: string, source = 'properties'): Map<string, string> {
-  const properties = new Map<string, string>();
-  for (const { line, text: logical } of logicalLines(text)) {
+  return new Map(propertyEntries(text, source).map(({ key, value }) => [key, value]));
+}
+
+/** A setting in a file. `line` counts from 1. */
+export interface ConfigEntry {
+  readonly key: string;
+  readonly value: string;
+  readonly line: number | undefined;
+}
+
+/** Like {@link parseProperties}, but keeps the lines and repeated keys. */
+export function propertyEntries(text: string, source: string): ConfigEntry[] {
+  return logicalLines(text).map(({ line, text: logical }) => {
     const end = keyEnd(logical);
     const key = unescape(logical.slice(0, end), line, source);
-    properties.set(key, unescape(logical.slice(valueStart(logical, end)), line, source).trim());
-  }
-  return properties;
+    return { key, value: unescape(logical.slice(valueStart(logical, end)), line, source).trim(), line };
+  });
 }
 
 /**

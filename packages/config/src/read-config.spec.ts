@@ -21,6 +21,7 @@ describe('readConfig', () => {
       values: { wheels: 4, garage: '/h/garage', turbo: false, seats: 5 },
       warnings: [],
       hints: [],
+      reportable: [],
     });
   });
 

@@ -1,3 +1,4 @@
+import type { ConfigWarning } from '@batonmq/host';
 import { ConfigError } from './config-error';
 import { type KeySpec } from './key-spec';
 import { anyMachine, type Defaults } from './machine-defaults';
@@ -16,6 +17,9 @@ const MAX_UNKNOWN_KEYS_SHOWN = 5;
 /** Lines that start with anything else, such as `//`, are meant as comments. */
 const SETTING_START = /^([a-z]|-$)/i;
 
+const CAPPED_NUMBER = { kind: 'harmless', text: 'a number is read as the largest safe integer' } as const;
+const COMMENT_IN_VALUE = { kind: 'doubtful', text: 'a comment has become part of a value' } as const;
+
 /** The result of {@link readConfig}. */
 export interface ConfigResult<T> {
   /** Every key of every schema. A key that several schemas have takes the type and the default of the first. */
@@ -24,6 +28,8 @@ export interface ConfigResult<T> {
   readonly warnings: string[];
   /** One line per key that has a non-default value but no effect in BatonMQ, with the reason. */
   readonly hints: string[];
+  /** The warnings and hints without any text from the configuration, for `host.diagnostics`. */
+  readonly reportable: ConfigWarning[];
   /**
    * An error for the first unknown key that resembles a security setting. Callers that pass all schemas of the file
    * must throw it. With only some of the schemas, it may be a false positive.
@@ -36,6 +42,7 @@ export interface ConfigResult<T> {
  *
  * @param source name of the file in messages
  * @param machine input for machine-dependent defaults; the default, {@link anyMachine}, is meant for tests
+ * @param lines the line of each key in its file, for `reportable`
  * @throws ConfigError CONFIG_BAD_VALUE for an invalid value, where RocketMQ silently keeps the default
  * @example
  * const properties = loadConfigFile(host.files, 'broker.conf');
@@ -46,28 +53,33 @@ export function readConfig<S extends AnySchema>(
   properties: ReadonlyMap<string, string>,
   source: string,
   machine?: Defaults,
+  lines?: ReadonlyMap<string, number | undefined>,
 ): ConfigResult<ValuesOf<S>>;
 export function readConfig<const S extends readonly AnySchema[]>(
   schemas: S,
   properties: ReadonlyMap<string, string>,
   source: string,
   machine?: Defaults,
+  lines?: ReadonlyMap<string, number | undefined>,
 ): ConfigResult<ValuesOfAll<S>>;
 export function readConfig(
   schemas: AnySchema | readonly AnySchema[],
   properties: ReadonlyMap<string, string>,
   source: string,
   machine: Defaults = anyMachine,
+  lines?: ReadonlyMap<string, number | undefined>,
 ): ConfigResult<unknown> {
   const known = mergedKeys('name' in schemas ? [schemas] : schemas);
   const values: Record<string, unknown> = {};
   for (const [key, spec] of known) values[key] = defaultOf(spec, machine);
   const warnings: string[] = [];
   const hints: string[] = [];
+  const reportable: ConfigWarning[] = [];
   const unknownKeys: string[] = [];
   let misspelt: ConfigError | undefined;
   for (const [key, text] of properties) {
     const spec = known.get(key);
+    const line = lines?.get(key);
     if (spec === undefined) {
       const nearest = nearestKey(key, known.keys());
       const securityKey = isSuperseded(key, properties) ? undefined : securityKeyIn(key, text);
@@ -77,20 +89,28 @@ export function readConfig(
         misspelt ??= unknownSecurityKeyError(securityKey, source);
       } else if (nearest === undefined) {
         unknownKeys.push(key);
+        reportable.push({ kind: 'unknown', text: 'an unknown key is ignored', line });
       } else {
         warnings.push(`unknown key ${key} in ${source} is ignored; did you mean ${nearest}?`);
+        // Nothing is lost if the key has no effect with its right spelling either.
+        const kind = known.get(nearest)?.accepted !== undefined ? 'harmless' : 'misspelt';
+        reportable.push({ kind, text: 'an unknown key that resembles a known one is ignored', key: nearest, line });
       }
       continue;
     }
     const { value, warning } = readValue(key, spec, text, source);
-    if (warning !== undefined) warnings.push(`${key} in ${source}: ${warning}`);
+    if (warning !== undefined) {
+      warnings.push(`${key} in ${source}: ${warning}`);
+      reportable.push({ ...(typeof value === 'number' ? CAPPED_NUMBER : COMMENT_IN_VALUE), key, line });
+    }
     if (spec.accepted !== undefined && value !== values[key]) {
       hints.push(`${key} in ${source} has no effect: ${spec.reason ?? spec.doc}`);
+      reportable.push({ kind: 'harmless', text: 'a key has no effect', key, line });
     }
     values[key] = value;
   }
   warnings.push(...unknownKeysWarning(unknownKeys, source));
-  return { values, warnings, hints, misspelt };
+  return { values, warnings, hints, reportable, misspelt };
 }
 
 /** The switch of early 5.x proxies often remains in a file that also has the present ones. */

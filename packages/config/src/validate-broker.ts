@@ -1,3 +1,4 @@
+import type { ConfigWarning, FixedText } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
 import { badAddress } from './address-list';
 import { brokerAddresses } from './broker-addresses';
@@ -48,7 +49,7 @@ export function validateBroker(config: ValidatedKeys): string[] {
       'run RocketMQ with indexFileWriteEnable=true until the older messages have expired, or remove both keys and accept that key queries miss them',
     );
   }
-  return warningsFor(config);
+  return brokerWarnings(config).map(({ text }) => text);
 }
 
 function checkMode(config: ValidatedKeys): void {
@@ -117,25 +118,32 @@ function checkPorts(config: ValidatedKeys): void {
   }
 }
 
-function warningsFor(config: ValidatedKeys): string[] {
-  const warnings: string[] = [];
+/** The warnings of {@link validateBroker}, for `host.diagnostics`. */
+export function brokerWarnings(config: ValidatedKeys): ConfigWarning[] {
+  const warnings: ConfigWarning[] = [];
+  const add = <Text extends string>(kind: ConfigWarning['kind'], text: FixedText<Text>): void =>
+    void warnings.push({ kind, text });
   if (config.namesrvAddr === undefined) {
-    warnings.push(`without name servers, clients and replicas cannot find this broker: ${NAME_THE_NAME_SERVERS}`);
+    add('doubtful', `without name servers, clients and replicas cannot find this broker: ${NAME_THE_NAME_SERVERS}`);
   }
-  if (config.indexRocksDBEnable) warnings.push('indexRocksDBEnable has no effect; key queries use the index files');
-  if (!config.indexFileWriteEnable) warnings.push('indexFileWriteEnable has no effect; use messageIndexEnable=false');
+  if (config.indexRocksDBEnable) add('harmless', 'indexRocksDBEnable has no effect; key queries use the index files');
+  if (!config.indexFileWriteEnable) add('harmless', 'indexFileWriteEnable has no effect; use messageIndexEnable=false');
   if (config.enableControllerMode && config.enableAutoInSyncReplicas) {
-    warnings.push('enableAutoInSyncReplicas has no effect in controller mode; allAckInSyncStateSet=true does the same');
+    add(
+      'harmless',
+      'enableAutoInSyncReplicas has no effect in controller mode; allAckInSyncStateSet=true does the same',
+    );
   }
   if (!config.enableControllerMode && config.controllerAddr !== '') {
-    warnings.push('controllerAddr has no effect without enableControllerMode=true');
+    add('doubtful', 'controllerAddr has no effect without enableControllerMode=true');
   }
   if (!config.enableControllerMode && config.allAckInSyncStateSet) {
-    warnings.push('allAckInSyncStateSet has no effect without enableControllerMode=true');
+    add('doubtful', 'allAckInSyncStateSet has no effect without enableControllerMode=true');
   }
   if (!config.allAckInSyncStateSet && config.minInSyncReplicas > config.inSyncReplicas) {
-    warnings.push(
-      `minInSyncReplicas=${config.minInSyncReplicas} is above inSyncReplicas=${config.inSyncReplicas}: sends need that many members, but do not wait for them`,
+    add(
+      'harmless',
+      'minInSyncReplicas is above inSyncReplicas: sends need that many members, but do not wait for them',
     );
   }
   return warnings;

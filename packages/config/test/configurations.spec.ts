@@ -31,7 +31,7 @@ const machine: Defaults = {
   cores: 6,
 };
 const load = (name: string) => loadConfigFile(nodeHost(silentLog).files, join(__dirname, 'data', name));
-const quiet = { warnings: [], hints: [] };
+const quiet = { warnings: [], hints: [], reportable: [] };
 
 describe('configurations of the failover guide', () => {
   it('name server with controller', () => {

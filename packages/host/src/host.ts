@@ -1,3 +1,4 @@
+import type { Diagnostics } from './diagnostics';
 import type { Limits } from './limits';
 
 /**
@@ -15,6 +16,8 @@ export interface Host {
   readonly cipher: Cipher;
   readonly machine: Machine;
   readonly log: Logger;
+  /** Has the warnings and errors of `log`. A logger that replaces it must come from `diagnostics.watch`. */
+  readonly diagnostics: Diagnostics;
   readonly limits: Limits;
   /**
    * Ends the process at once, as a crash would, because its state contradicts an invariant and must not reach the disk

@@ -14,7 +14,7 @@ import { openLog, type ProgramLog } from './log/open-log';
 import { printFatal } from './log/pino-log';
 import { networkFor, tlsFor, withLimits } from './network';
 import { readFlags, type Flags, type OwnFlags } from './read-flags';
-import { configWarnings, readProperties, schemasOf } from './read-properties';
+import { configWarnings, readProperties, reportableWarnings, schemasOf } from './read-properties';
 import { onStopRequest } from './shutdown/stop-request';
 import { version } from './version';
 import { currentWorker } from './workers/worker';
@@ -69,6 +69,8 @@ export interface Program extends OwnFlags {
 /** The raw configuration and the context needed to parse it. */
 export interface Properties {
   readonly map: ReadonlyMap<string, string>;
+  /** The line of each key that is from a file. */
+  readonly lines?: ReadonlyMap<string, number | undefined> | undefined;
   /** The origin of the configuration, for error messages. */
   readonly source: string;
   /** The file in which runtime changes are persisted: the `-c` argument, or else `storedAt`. */
@@ -131,6 +133,7 @@ async function run(program: Program, flags: Flags): Promise<number> {
     reportOnQuit(output.log);
     const base = nodeHost(output.log);
     const host = { ...base, machine: { ...base.machine, homeDir } };
+    host.diagnostics.addConfigWarnings(reportableWarnings(program, properties, flags, environment));
     const { stopLimitMs = STOP_LIMIT_MS } = program;
     const composition =
       supervisor !== undefined && addresses !== undefined

@@ -2,7 +2,6 @@ import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import {
   ConfigError,
-  loadConfigFile,
   monitoringConfig,
   networkConfig,
   readConfig,
@@ -10,8 +9,8 @@ import {
   type AnySchema,
   type KeySpec,
 } from '@batonmq/config';
-import { readValue, type Defaults, type EnvironmentSettings } from '@batonmq/config/internals';
-import type { Host } from '@batonmq/host';
+import { loadConfigLines, readValue, type Defaults, type EnvironmentSettings } from '@batonmq/config/internals';
+import type { ConfigWarning, Host } from '@batonmq/host';
 import type { Program, Properties } from './launch';
 import type { Flags } from './read-flags';
 import { isSupervised } from './supervisor/supervised';
@@ -37,7 +36,8 @@ export function readProperties(
   const file = required ?? program.storedAt?.(machine);
   const isLoaded = file !== undefined && (required !== undefined || host.files.stat(file) !== undefined);
   const source = isLoaded ? file : 'the command line';
-  const map = new Map(isLoaded ? loadConfigFile(host.files, file, schemasOf(program)) : []);
+  const loaded = isLoaded ? loadConfigLines(host.files, file, schemasOf(program)) : undefined;
+  const map = new Map(loaded?.map);
   // A supervised child shares the output of its supervisor, which has printed this line.
   if (isLoaded && !isSupervised()) process.stdout.write(`load config properties file OK, ${file}\n`);
   for (const [key, { value, variable }] of environment.keys) {
@@ -56,7 +56,7 @@ export function readProperties(
   }
   if (flags.namesrvAddr !== undefined) map.set('namesrvAddr', flags.namesrvAddr);
   for (const [key, value] of flags.keys ?? []) map.set(key, value);
-  return { map, source, file: file === undefined ? undefined : resolve(file), machine };
+  return { map, lines: loaded?.lines, source, file: file === undefined ? undefined : resolve(file), machine };
 }
 
 /**
@@ -67,6 +67,21 @@ export function configWarnings(program: Program, { map, source, machine }: Prope
   const { warnings, hints, misspelt } = readConfig(schemasOf(program), map, source, machine);
   if (misspelt !== undefined) throw misspelt;
   return [...warnings, ...hints, ...(flags.strayArguments ?? []).map((word) => strayWarning(program, word))];
+}
+
+/** The warnings about a program's file, arguments and environment, as its status reports them. */
+export function reportableWarnings(
+  program: Program,
+  { map, source, machine, lines }: Properties,
+  { strayArguments = [] }: Flags,
+  environment: EnvironmentSettings,
+): ConfigWarning[] {
+  const warnings: ConfigWarning[] = [];
+  if (strayArguments.length > 0) warnings.push({ kind: 'unknown', text: 'a command-line argument is ignored' });
+  if (environment.warnings.length > 0) {
+    warnings.push({ kind: 'harmless', text: 'a setting in the environment has no effect' });
+  }
+  return [...warnings, ...readConfig(schemasOf(program), map, source, machine, lines).reportable];
 }
 
 /**

@@ -1,4 +1,5 @@
-import { loadConfigFile, readConfig } from '@batonmq/config';
+import { readConfig } from '@batonmq/config';
+import { loadConfigLines } from '@batonmq/config/internals';
 import { BatonError, type Host, type Lifecycle } from '@batonmq/host';
 import type { Composition, Properties } from '@batonmq/launcher';
 import type { Metric } from '@batonmq/metrics';
@@ -33,10 +34,18 @@ export class LocalProxy implements Lifecycle {
   async start(): Promise<void> {
     const { composeProxy, defaultProxyFile, proxySchemas } = await import('@batonmq/proxy-node');
     const path = this.broker.proxyConfigPath ?? defaultProxyFile(this.host.files, this.machine);
-    const file = new Map(path === undefined ? [] : loadConfigFile(this.host.files, path, proxySchemas));
+    const loaded = path === undefined ? undefined : loadConfigLines(this.host.files, path, proxySchemas);
+    const file = new Map(loaded?.map);
     const source = path ?? 'the command line';
-    const { warnings, hints, misspelt } = readConfig(proxySchemas, file, source, this.machine);
+    const { warnings, hints, reportable, misspelt } = readConfig(
+      proxySchemas,
+      file,
+      source,
+      this.machine,
+      loaded?.lines,
+    );
     if (misspelt !== undefined) throw misspelt;
+    this.host.diagnostics.addConfigWarnings(reportable);
     for (const line of [...warnings, ...hints]) process.stderr.write(`mqbroker: ${line}\n`);
     const map = localProxyKeys(file, { ...this.broker, proxyConfigPath: path });
     this.running = composeProxy(

@@ -121,12 +121,24 @@ function withoutOwnKeys(config: ReturnType<typeof read>): Partial<BrokerSettings
   return Object.fromEntries(Object.entries(config).filter(([key]) => !(key in proxyKeys.keys)));
 }
 
+const hasUnusedProxyFile = (config: ReturnType<typeof read>): boolean =>
+  config.proxyConfigPath !== undefined && !config.enableProxy;
+
 function validate(config: ReturnType<typeof read>): void {
   const warnings = validateBroker(config);
-  if (config.proxyConfigPath !== undefined && !config.enableProxy) {
+  if (hasUnusedProxyFile(config)) {
     warnings.push(`${config.proxyConfigPath} has no effect without --enable-proxy`);
   }
   for (const line of warnings) process.stderr.write(`mqbroker: ${line}\n`);
+}
+
+/** A container registers nowhere, so `mqadmin doctor` learns its port from its brokers. */
+function reportContainer(broker: Broker): void {
+  const containerPort = process.env['BATONMQ_CONTAINER_PORT'];
+  if (containerPort === undefined) return;
+  const report = (): void => broker.core.runtimeInfo.add(() => ({ containerPort }));
+  report();
+  broker.onRebuilt(report);
 }
 
 function compose(
@@ -138,9 +150,15 @@ function compose(
   const config = read(properties, capabilities);
   const { machine } = properties;
   validate(config);
+  if (hasUnusedProxyFile(config)) {
+    host.diagnostics.addConfigWarnings([
+      { kind: 'doubtful', text: 'proxyConfigPath has no effect without --enable-proxy' },
+    ]);
+  }
   const { address } = brokerAddresses(config);
   const nameServers = config.namesrvAddr === undefined ? '' : ` and name server is ${config.namesrvAddr}`;
   const broker = new Broker(host, withoutOwnKeys(config), capabilities, hooks);
+  reportContainer(broker);
   const proxyConfig = {
     ...config,
     // The proxy follows this dynamic key of its broker.

@@ -68,7 +68,13 @@ export class ContainedBroker {
     }
     for (const reason of warnings) log.warn({ reason }, 'configuration warning');
     const program = join(dirname(require.resolve('@batonmq/mqbroker/package.json')), 'dist', 'cli.js');
-    const command = { program, args: ['-c', file], env, instance, killAfterMs: KILL_AFTER_MS };
+    const command = {
+      program,
+      args: ['-c', file],
+      env: { ...env, BATONMQ_CONTAINER_PORT: String(container.listenPort) },
+      instance,
+      killAfterMs: KILL_AFTER_MS,
+    };
     const supervised = supervise(supervisor, { ...host, log }, properties, addresses, command);
     const currentNameServers = updatedNameServers(host, { ...config, brokerConfigPath: file });
     const stopCheck = isSafeToStop(

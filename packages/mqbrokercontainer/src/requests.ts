@@ -4,6 +4,7 @@ import { LiveConfig } from '@batonmq/config/internals';
 import { codeOf, textOf, type Host } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
 import { Requests, standardRequests } from '@batonmq/protocol';
+import { diagnosticsField } from '@batonmq/protocol/internals';
 import { RequestRouter, ResponseCode, writeJson, type Peer, type Response } from '@batonmq/remoting';
 import type { BrokerContainer } from './broker-container';
 import { containerConfig, pathsOf, type ContainerConfig } from './keys';
@@ -85,8 +86,14 @@ export function containerRouter(
   router.handle(Requests.UpdateBrokerConfig, ({ body, peer }) =>
     logged('updateBrokerConfig', {}, peer, async () => (await live.update(body)).remark),
   );
-  router.handle(Requests.GetBrokerConfig, ({ reply }) =>
-    reply({ version: String(writeJson(dataVersion)) }, live.text()),
+  router.handle(Requests.GetBrokerConfig, ({ header, reply }) =>
+    reply(
+      {
+        version: String(writeJson(dataVersion)),
+        ...(header.withDiagnostics && diagnosticsField(host.diagnostics.report())),
+      },
+      live.text(),
+    ),
   );
   return { router, isWaiting: ({ id }) => [...running].some(({ peerId }) => peerId === id) };
 }

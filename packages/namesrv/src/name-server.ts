@@ -25,7 +25,7 @@ import { runtimeConfig, type NameServerConfig, type RuntimeConfig } from './runt
 
 type NameServerHost = Pick<
   Host,
-  'clock' | 'timers' | 'files' | 'network' | 'checksums' | 'compression' | 'machine' | 'log' | 'limits'
+  'clock' | 'timers' | 'files' | 'network' | 'checksums' | 'compression' | 'machine' | 'log' | 'diagnostics' | 'limits'
 >;
 
 /** Optional hooks of {@link NameServer}. */

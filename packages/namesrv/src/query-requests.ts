@@ -1,7 +1,7 @@
 import type { Host } from '@batonmq/host';
 import { expiringCertificateMs } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
-import { OWN_RELEASE } from '@batonmq/protocol/internals';
+import { OWN_RELEASE, diagnosticsField } from '@batonmq/protocol/internals';
 import { ResponseCode, type RequestRouter, type Response, type RequestHeader } from '@batonmq/remoting';
 import { displacedMasters } from './displaced-masters';
 import { ORDER_TOPIC_CONFIG, type KvConfig } from './kv-config';
@@ -21,7 +21,7 @@ import {
 } from './topic-lists';
 
 export interface QueryRequestDeps {
-  readonly host: Pick<Host, 'clock' | 'timers' | 'network'>;
+  readonly host: Pick<Host, 'clock' | 'timers' | 'network' | 'diagnostics'>;
   readonly table: RouteTable;
   readonly kv: KvConfig;
   readonly config: RuntimeConfig;
@@ -48,6 +48,7 @@ export function handleQueryRequests(router: RequestRouter, deps: QueryRequestDep
         ...clusterInfo(table),
         ...(header.withInternalAddresses && { internalAddresses: internalAddresses(table) }),
         ...(header.withRelease && OWN_RELEASE),
+        ...(header.withDiagnostics && diagnosticsField(deps.host.diagnostics.report())),
         displacedMasters: displacedMasters(table, deps.host.clock.monotonicMs()),
         certificateExpiresMs: expiringCertificateMs(deps.host),
       },

@@ -42,6 +42,8 @@ export { onlyForChanges } from './permissions';
 export { isFromApplication } from './is-from-application';
 export type { QueueBacklog } from './bodies/stats';
 export { isInternalGroup } from './internal-groups';
+export { diagnosticsField, readDiagnostics } from './diagnostics-field';
+export { durabilityAdvice } from './durability-advice';
 export { OWN_RELEASE } from './own-release';
 export {
   USER_FIELDS,

@@ -146,6 +146,7 @@ export class Messaging implements Lifecycle {
       this.client.handle(code, (request) => operators.handleForwarded(request));
     }
     this.remoting = {
+      grpcPort: port,
       silence,
       fallback,
       requestBudget,

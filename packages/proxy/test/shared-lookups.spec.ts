@@ -1,3 +1,4 @@
+import { nodeHost, silentLog } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { commandOf } from '@batonmq/remoting/internals';
 import { World } from '@batonmq/simulator';
@@ -15,7 +16,12 @@ it('asks other workers about a group without listing its consumers', async () =>
     },
     invoke: async (query) => [await serve(query)],
   };
-  const siblings = new SiblingRequests({ hasConsumers: (group) => group === 'a' }, { handle }, channel);
+  const siblings = new SiblingRequests(
+    nodeHost(silentLog),
+    { hasConsumers: (group) => group === 'a' },
+    { handle },
+    channel,
+  );
   const answers = Promise.all(['a', 'a', 'b'].map((group) => siblings.haveConsumers(group)));
   expect(await answers).toEqual([true, true, false]);
   expect(handle).not.toHaveBeenCalled();
@@ -64,7 +70,7 @@ it('sends other workers no bodies, large headers or large reports', async () => 
   await expect(operators.handle(about('c'))).rejects.toThrow("the client's report takes");
 
   const invoke = jest.fn(async (_: object) => []);
-  const siblings = new SiblingRequests({} as never, { handle: jest.fn() }, { serve() {}, invoke });
+  const siblings = new SiblingRequests(nodeHost(silentLog), {} as never, { handle: jest.fn() }, { serve() {}, invoke });
   await siblings.handle(about('c'));
   expect(invoke.mock.calls).toMatchObject([[{ about: { extFields: { clientId: 'c' }, body: undefined } }]]);
   expect(() => siblings.handle(about('c'.repeat(40_000)))).toThrow('the header takes');
@@ -87,4 +93,25 @@ it('leaves no lookup running after a call has failed', async () => {
   );
   await expect(query.respond({ topic: { name: 't' }, group: { name: 'g' } } as never)).rejects.toThrow('no route');
   expect(group).not.toHaveBeenCalled();
+});
+
+it.each([
+  ['adds up the logs of all workers', false, 2],
+  ['reports its own log if another worker hangs', true, 1],
+])('%s', async (_, hangs, count) => {
+  const host = nodeHost(silentLog);
+  host.log.error({}, 'failed');
+  let handler: Parameters<SiblingProxies['serve']>[0];
+  const requests = new SiblingRequests(
+    host,
+    { hasConsumers: () => false },
+    { handle: () => undefined },
+    {
+      serve: (given) => {
+        handler = given;
+      },
+      invoke: (query) => (hangs ? new Promise(() => {}) : Promise.all([handler(query)])),
+    },
+  );
+  expect((await requests.diagnostics()).log).toMatchObject([{ text: 'failed', count }]);
 });

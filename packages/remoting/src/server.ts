@@ -41,6 +41,12 @@ export interface RemotingServerOptions extends PeerOptions {
    * @internal
    */
   readonly isFromApplication?: (request: RemotingCommand) => boolean;
+  /**
+   * For a port that no node uses: these requests are served beyond the connection limit too, so that an operator can
+   * learn of that limit. Any other request closes such a connection, which lasts only for seconds anyway.
+   * @internal
+   */
+  readonly isServedBeyondLimit?: (request: RemotingCommand) => boolean;
 }
 
 /** How long `stop` lets buffered responses drain. */
@@ -120,7 +126,7 @@ export class RemotingServer implements Lifecycle {
    */
   async start(): Promise<void> {
     const { host = '0.0.0.0', port = 0, tls = 'host' } = this.options;
-    const hasReserve = this.options.isFromApplication !== undefined;
+    const hasReserve = (this.options.isFromApplication ?? this.options.isServedBeyondLimit) !== undefined;
     this.listener = await this.host.network.listen({ host, port, tls, hasReserve }, (connection) =>
       this.accept(connection),
     );
@@ -169,7 +175,8 @@ export class RemotingServer implements Lifecycle {
     if (reserved === undefined) return this.router;
     let isRejected: boolean | undefined;
     return this.router.withInterceptor((request, peer) => {
-      isRejected ??= this.options.isFromApplication?.(request);
+      if (!isRejected && this.options.isServedBeyondLimit?.(request)) return undefined;
+      isRejected ??= this.options.isFromApplication?.(request) ?? true;
       if (isRejected) reserved.reject();
       else if (!this.router.isUnauthenticated(peer)) reserved.confirm();
       return isRejected ? HELD : undefined;

@@ -1,4 +1,4 @@
-import { Limits, type Checksums, type Compression, type Host } from '@batonmq/host';
+import { Diagnostics, Limits, type Checksums, type Compression, type Host } from '@batonmq/host';
 import { defaultClientMemory, nodeChecksums, nodeCipher, nodeCompression } from '@batonmq/host/internals';
 import { SimDisk } from './disk/disk';
 import { SimFiles } from './disk/files';
@@ -88,9 +88,10 @@ export class SimMachine implements NetworkNode {
     this.haltedBy = undefined;
     world.trace.add(this.name, `boot pid=${process.pid}`);
     const prng = this.prng.split(`process ${this.boots}`);
-    const log = world.trace.logger(this.name, () => process.alive);
     const find = (host: string): NetworkNode | undefined => world.find(host);
     const clock = { monotonicMs: () => this.monotonicMs(), wallMs: () => this.wallMs() };
+    const diagnostics = new Diagnostics(clock);
+    const log = diagnostics.watch(world.trace.logger(this.name, () => process.alive));
     const timers = simTimers(world.loop, process, this.rate, log);
     const ioOf = (one: SimProcess) => ({
       files: new SimFiles({ loop: world.loop, process: one, disk: this.disk, wallMs: () => this.wallMs() }),
@@ -118,6 +119,7 @@ export class SimMachine implements NetworkNode {
         residentBytes: () => 128 * 2 ** 20,
       },
       log,
+      diagnostics,
       limits: new Limits({ clock, log }, defaultClientMemory(MEMORY_BYTES)),
       halt: (violation) => {
         log.error({ violation }, 'invariant violated; stopping this process');

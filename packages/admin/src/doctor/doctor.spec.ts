@@ -1,6 +1,7 @@
 import type { ReplicaGroup } from '../controller-admin';
 import { gaps } from './checks/gaps';
 import { findingsOf, warningsOf } from './doctor';
+import { withEvidence } from './evidence';
 import type { BrokerSnapshot, Snapshot } from './snapshot';
 import { clockOf } from './take-snapshot';
 
@@ -404,4 +405,26 @@ it.each([
   const cluster = { ...healthy(), replicaGroups, brokers: [broker(0, MASTER), slave] };
   expect(findingsOf(cluster).map(({ kind }) => kind)).toEqual(problems);
   expect(warningsOf(cluster).map(({ kind }) => kind)).toEqual(warnings);
+});
+
+it('shows recent log entries only under a finding about their server, and warns only of errors that recur', () => {
+  const entry = { level: 'error', count: 3, agoMs: 2000, isRecurring: false } as const;
+  const log = [
+    { ...entry, text: 'slow', level: 'warn', isRecurring: true },
+    { ...entry, text: 'old', agoMs: 3_600_000 },
+    { ...entry, text: 'ended', code: 'ENOSPC' },
+  ] as const;
+  const cluster: Snapshot = {
+    ...healthy(),
+    brokers: [broker(0, MASTER), { ...broker(2, SLAVE), status: new Map([['commitLogDiskRatio', '0.99']]) }],
+    serverReports: [
+      { address: SLAVE, log, config: [{ kind: 'harmless', text: 'a key has no effect' }] },
+      { address: MASTER, log: [{ ...entry, text: 'failing', isRecurring: true }], config: [] },
+    ],
+  };
+  expect(withEvidence(cluster, findingsOf(cluster)).flatMap(({ evidence }) => evidence)).toEqual([
+    `${SLAVE} logged "ended" [ENOSPC: the disk is full] 3 times, last 2 s ago`,
+    `${SLAVE} logged "slow" 3 times, last 2 s ago`,
+  ]);
+  expect(warningsOf(cluster).map(({ what }) => what)).toEqual([`${MASTER} keeps logging errors: "failing" (3×)`]);
 });

@@ -8,6 +8,7 @@ import { consumerGroups, deadLetters, waitingQueues } from './checks/consumers';
 import { deniedControllers, possiblyDeniedControllers } from './checks/controller-credentials';
 import { appliedCommands, equalStates } from './checks/controller-states';
 import { etcd, oneHistory, oneLeader, quorum, votes } from './checks/controllers';
+import { lossySettings } from './checks/durability';
 import { formerlyUnreachable, unfitReplicas } from './checks/fitness';
 import { gaps } from './checks/gaps';
 import { groupSettings } from './checks/group-settings';
@@ -31,6 +32,7 @@ import {
 } from './checks/replicas';
 import { replicaUsers } from './checks/replica-users';
 import { closedReplicationPorts, unknownReplicationPorts } from './checks/replication-ports';
+import { configWarnings, recurringErrors, unknownReports } from './checks/reports';
 import { configurations, otherSettings } from './checks/settings';
 import { staleReplicas } from './checks/stale-replicas';
 import { frozenStoreTimes } from './checks/store-times';
@@ -40,6 +42,7 @@ import { duplicateClientIds, expiringCertificates, unwritableTopics } from './ch
 import { unlistedBrokers } from './checks/unlisted';
 import { differingUsers } from './checks/users';
 import { writable, writableRoutes } from './checks/write-permissions';
+import { withEvidence } from './evidence';
 import type { Check, Finding } from './finding';
 import { probeCluster } from './probe';
 import type { Snapshot } from './snapshot';
@@ -96,8 +99,8 @@ const CHECKS: readonly Check[] = [
 
 /** States that may be intended, or that need no action now. */
 const WARNINGS: readonly Check[] = [
-  replicaPlacement,
-  controllerPlacement,
+  recurringErrors,
+  configWarnings,
   possiblyDeniedControllers,
   reachedLimits,
   reachedProxyLimits,
@@ -110,6 +113,10 @@ const WARNINGS: readonly Check[] = [
   duplicateClientIds,
   expiringCertificates,
   olderDiscards,
+  // These come last, because a cluster may have them for its whole life.
+  lossySettings,
+  replicaPlacement,
+  controllerPlacement,
 ];
 
 const PAUSE_MS = 1000;
@@ -138,7 +145,7 @@ export interface DoctorOptions {
   readonly proxies?: readonly string[];
   /**
    * Also sends one message to a system topic of each replica group, directly and through each of `proxies`, and reads
-   * it. Otherwise nothing is written.
+   * it. Otherwise nothing is written. The address that a proxy advertises and its gRPC port are tried too.
    */
   readonly probe?: boolean;
 }
@@ -184,7 +191,7 @@ export async function diagnose(
     last = await takeSnapshot(admin, reach, expected, last);
   }
   const probed = probe ? await probeCluster(session, last) : undefined;
-  const findings = findingsOf(last, probed?.findings);
+  const findings = withEvidence(last, findingsOf(last, probed?.findings));
   const checked = {
     nameServers: last.nameServers.length,
     controllers: last.controllers.length,
@@ -196,8 +203,13 @@ export async function diagnose(
   };
   return {
     findings,
-    notChecked: [...gaps(last), ...unknownReplicationPorts(last), ...(probed?.notChecked ?? [])],
-    warnings: warningsOf(last),
+    notChecked: [
+      ...gaps(last),
+      ...unknownReplicationPorts(last),
+      ...unknownReports(last),
+      ...(probed?.notChecked ?? []),
+    ],
+    warnings: [...(probed?.warnings ?? []), ...warningsOf(last)],
     learners: learnersOf(last),
     releases: releasesOf(last),
     checked,

@@ -5,6 +5,7 @@ import { GAP_KINDS } from './kinds/gap-kinds';
 import { MIGRATION_KINDS } from './kinds/migration-kinds';
 import { RELEASE_KINDS } from './kinds/release-kinds';
 import { REPLICA_KINDS } from './kinds/replica-kinds';
+import { REPORT_KINDS } from './kinds/report-kinds';
 import { SYMPTOM_KINDS } from './kinds/symptom-kinds';
 import { TRAP_KINDS } from './kinds/trap-kinds';
 import { USER_KINDS } from './kinds/user-kinds';
@@ -24,5 +25,6 @@ export const FINDING_KINDS = {
   ...USER_KINDS,
   ...SYMPTOM_KINDS,
   ...TRAP_KINDS,
+  ...REPORT_KINDS,
   ...GAP_KINDS,
 } as const;

@@ -38,3 +38,12 @@ it('has the same placeholders in the Chinese texts of the console', () => {
     ]);
   }
 });
+
+it('leaves no placeholder in any text, and puts no plural after the number 1', () => {
+  for (const [kind, texts] of Object.entries(FINDING_KINDS)) {
+    const names = placeholdersOf(texts.what + texts.why + texts.remedy);
+    const values = Object.fromEntries(names.map((name) => [name, ['count', 'lag'].includes(name) ? 1 : 'x']));
+    const { what, why, remedy } = finding(kind as keyof typeof FINDING_KINDS, 'key', values as never);
+    expect([what, why, remedy].join('\n')).not.toMatch(/[{}]|\b1 [a-z]{3,}s\b/);
+  }
+});

@@ -27,6 +27,8 @@ export interface Finding {
   readonly commands: readonly (readonly string[])[];
   /** What clients notice of this problem. A symptom without a known cause is a finding of its own. */
   readonly symptoms: readonly Finding[];
+  /** Up to five configuration warnings and recent log entries of the servers concerned. Empty for a warning. */
+  readonly evidence: readonly string[];
   /** The values in the texts. `address` is a broker's, `name` a replica group's, and `group` a consumer group's. */
   readonly values: Readonly<Record<string, string | number>>;
   /** Keys of findings that would only repeat this one, and are not reported. */
@@ -55,7 +57,7 @@ export function finding<Kind extends keyof Kinds>(
   const { severity, section, what, why, remedy } = FINDING_KINDS[kind];
   const values: Record<string, string | number> = { ...given };
   const fill = (text: string): string =>
-    text.replace(/\{(\$?\w+)(?:\|(\w+)\|(\w+))?\}/g, (_, name: string, one?: string, many?: string) =>
+    text.replace(/\{(\$?\w+)(?:\|([\w ]+)\|([\w ]+))?\}/g, (_, name: string, one?: string, many?: string) =>
       String((values[name] === 1 ? one : many) ?? values[name]),
     );
   const commands: string[][] = [];
@@ -74,6 +76,7 @@ export function finding<Kind extends keyof Kinds>(
     remedy: fill(remedy),
     commands,
     symptoms: [],
+    evidence: [],
     values,
     explains,
   };

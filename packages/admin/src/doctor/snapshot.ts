@@ -1,3 +1,4 @@
+import type { DiagnosticsReport } from '@batonmq/host';
 import type { GroupConfig, TopicConfig } from '@batonmq/protocol';
 import type { ElectionPreview, EpochCache, HaStatus } from '@batonmq/protocol/internals';
 import type { BrokerLocation, ClusterInfo } from '../cluster';
@@ -93,6 +94,9 @@ export interface IncompleteReplica {
   readonly neededFiles: number;
 }
 
+/** What a server of any kind says about itself, or why it could not be asked. */
+export interface ServerReport extends NodeSnapshot, DiagnosticsReport {}
+
 /** The state of all reachable nodes at one time. */
 export interface Snapshot {
   readonly atMs: number;
@@ -131,6 +135,7 @@ export interface Snapshot {
   readonly replicaUserFindings?: readonly Finding[];
   readonly replicationPorts?: readonly ReplicationPort[];
   readonly incompleteReplicas?: readonly IncompleteReplica[] | undefined;
+  readonly serverReports?: readonly ServerReport[];
   /** Dead-letter message count, by group. */
   readonly deadLetters: ReadonlyMap<string, number>;
 }

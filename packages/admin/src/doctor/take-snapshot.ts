@@ -16,6 +16,7 @@ import type { Inventory } from '../controller-admin';
 import { stateAfter, type Reachability } from '../views/reachability';
 import { inspectGroups } from './inspect-groups';
 import { findIncompleteReplicas } from './checks/missing-files';
+import { collectServerReports } from './server-reports';
 import type {
   BrokerSnapshot,
   ControllerSnapshot,
@@ -71,7 +72,7 @@ export async function takeSnapshot(
       : undefined,
     attempt('the dead-letter queues', countDeadLetters(admin, masters)),
     attempt('the routes', findRevokedWrites(admin, nameServers, masters)),
-    mapLimited(expected.proxies, (address) => inspectProxy(admin, address)),
+    mapLimited(expected.proxies, (address) => inspectProxy(admin, reach, address)),
     attempt('the users', compareUsers(admin, masters)),
   ]);
   for (const { address, rejection } of proxies) {
@@ -84,7 +85,7 @@ export async function takeSnapshot(
     attempt('the discarded transactions', findDiscardedTransactions(admin, masters, clock.wallMs())),
     tryReplicationPorts(reach.host, brokers),
   ]);
-  return {
+  const snapshot: Snapshot = {
     atMs,
     nameServerList: admin.nameServers.addresses.join(';'),
     controllerList: addresses?.join(';') ?? '',
@@ -113,6 +114,7 @@ export async function takeSnapshot(
     ),
     deadLetters: new Map(deadLetters),
   };
+  return { ...snapshot, serverReports: await collectServerReports(admin, reach, snapshot, inventory?.foreignStores) };
 }
 
 /** A node that denies a request is running, and starting it again would not help. */
@@ -120,14 +122,26 @@ const failureOf = (error: unknown) => (isDenied(error) ? { denial: textOf(error)
 
 async function inspectNameServer(admin: AdminApis, address: string): Promise<NameServerSnapshot> {
   try {
-    return { address, info: await admin.nameServers.clusterInfo(address) };
+    return { address, info: await admin.nameServers.clusterInfo(address, { withDiagnostics: true }) };
   } catch (error) {
     return { address, ...failureOf(error) };
   }
 }
 
+/** A proxy at its connection limit still reports its diagnostics, so only the first request shows what clients meet. */
+async function inspectProxy(admin: AdminApis, reach: Reachability, address: string): Promise<ProxySnapshot> {
+  const proxy = await askProxy(admin, address);
+  if (proxy.info === undefined && proxy.problem === undefined) return proxy;
+  const request = admin.nameServers.clusterInfo(address, { withDiagnostics: true });
+  try {
+    return { ...proxy, info: await (proxy.problem === undefined ? request : reach.promptly(request)) };
+  } catch (error) {
+    return { problem: textOf(error), ...proxy };
+  }
+}
+
 /** RocketMQ's proxy does not support this request, and that response shows that it is up. */
-async function inspectProxy(admin: AdminApis, address: string): Promise<ProxySnapshot> {
+async function askProxy(admin: AdminApis, address: string): Promise<ProxySnapshot> {
   try {
     return { address, info: await admin.nameServers.clusterInfo(address) };
   } catch (error) {
@@ -141,7 +155,7 @@ async function inspectControllers(admin: AdminApis, addresses: readonly string[]
   const inspect = async (address: string): Promise<ControllerSnapshot> => {
     try {
       const [metadata, config] = await Promise.all([
-        admin.controllers.metadata(address),
+        admin.controllers.metadata(address, { withDiagnostics: true }),
         admin.controllers.config(address),
       ]);
       return { address, metadata, config };

@@ -342,11 +342,10 @@ export class ControllerSession implements Contact {
 
   private logFailure(kind: string, error: unknown): void {
     if (!this.logLimiter.due(kind)) return;
-    const text =
-      codeOf(error) === 'HA_IDENTITY_MISMATCH'
-        ? 'the store belongs to another cluster or group: check brokerClusterName, brokerName and storePathRootDir'
-        : 'controller request failed; retrying';
-    this.host.log.warn({ what: kind, ...errorFields(error), leader: this.controller.leader }, text);
+    this.host.log.warn(
+      { what: kind, ...errorFields(error), leader: this.controller.leader },
+      'controller request failed; retrying',
+    );
   }
 
   private now(): number {

@@ -7,7 +7,7 @@ import { HaError } from '../errors';
 import type { HaOptions } from '../options';
 import type { ControllerClient } from './controller-client';
 import { IdentityFile } from './identity-file';
-import { applyIdRequest, nextIdRequest, registerRequest, assignmentOf } from './requests';
+import { applyIdRequest, assignmentOf, foreignStoreRequest, nextIdRequest, registerRequest } from './requests';
 
 /** Obtains the broker's permanent id and registers its address with the controller. */
 export class Registration {
@@ -27,6 +27,12 @@ export class Registration {
     const known = granted ?? this.file.readTemporary();
     if (known !== undefined) this.check(known);
     if (granted === undefined) this.host.files.checkWritable?.(parentDirectory(this.options.storePathBrokerIdentity));
+  }
+
+  /** Never rejects: the broker's own error says the same, and must not be replaced. */
+  async reportForeignStore(): Promise<void> {
+    await this.controller.callOnce(foreignStoreRequest(this.options, this.host.clock.wallMs())).catch(() => {});
+    this.controller.closeConnections();
   }
 
   /** Whether an id has been granted. @throws HaError HA_IDENTITY_MISMATCH */
@@ -93,7 +99,7 @@ export class Registration {
 function rejected(what: string, response: RemotingCommand): HaError {
   const hint =
     response.code === ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED
-      ? 'the controller does not know this id; was its data lost, or the id cleaned? See "Lost controller quorum" and "An empty broker has taken over" in docs/operations.md'
+      ? 'the controller does not know this id; was its data lost, or the id cleaned? Keep this store, check controllerAddr, and run mqadmin doctor. See "Lost controller quorum" and "An empty broker has taken over" in docs/operations.md'
       : undefined;
   return new HaError('HA_CONTROLLER', `cannot ${what}: ${response.code} ${response.remark ?? ''}`.trim(), { hint });
 }

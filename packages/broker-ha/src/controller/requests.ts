@@ -62,6 +62,13 @@ export function nextIdRequest({ brokerClusterName: clusterName, brokerName }: Na
   return Requests.ControllerGetNextBrokerId.request({ clusterName, brokerName });
 }
 
+/** Rejected like `waitingRequest`. BatonMQ's controllers then know why this broker has not started. */
+export function foreignStoreRequest(options: HaOptions, invokeTime: number): OutgoingRequest {
+  const { brokerClusterName: clusterName, brokerName, brokerAddr: brokerAddress } = options;
+  const values = { clusterName, brokerName, brokerId: -1, brokerAddress, invokeTime, hasForeignStore: true };
+  return Requests.ControllerRegisterBroker.request(values);
+}
+
 /** A registration without an id, which every controller rejects. BatonMQ's then list the broker with `waitReason`. */
 export function waitingRequest(options: HaOptions, waitReason: string, invokeTime: number): OutgoingRequest {
   const { brokerClusterName: clusterName, brokerName, brokerAddr: brokerAddress } = options;

@@ -3,7 +3,7 @@ import type { ReplicaGroup, ReplicationService } from '@batonmq/broker-ha';
 import { MessageStore } from '@batonmq/broker-store';
 import { maskBadSectors, requireKnownFormat } from '@batonmq/broker-store/internals';
 import { brokerAddresses, defaultsOf, storePaths, type AnySchema, type ConfigSchema } from '@batonmq/config';
-import type { Cancel, Host, Lifecycle } from '@batonmq/host';
+import { codeOf, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
 import { MetricRegistry } from '@batonmq/metrics';
 import { standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import { internalAddressFallback } from '@batonmq/protocol/internals';
@@ -297,7 +297,12 @@ export class BrokerCore implements Lifecycle {
     const paths = storePaths(this.config);
     // The identity check may already repair a file.
     requireKnownFormat(this.host.files, paths.root);
-    this.replication?.checkIdentity();
+    try {
+      this.replication?.checkIdentity();
+    } catch (error) {
+      if (codeOf(error) === 'HA_IDENTITY_MISMATCH') await this.replication?.reportForeignStore();
+      throw error;
+    }
     await this.store.takeLock();
     if (this.replication !== undefined && this.host.files.stat(paths.epochFile)?.kind === 'directory') {
       throw new BrokerError(

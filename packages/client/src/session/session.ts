@@ -36,6 +36,7 @@ export class Session {
   /** `address@pid#random` */
   readonly clientId: string;
   readonly remoting: RemotingClient;
+  readonly tls: ClientOptions['tls'];
   readonly nameServers: NameServers;
   readonly routes: Routes;
   readonly masters: MasterCaller;
@@ -53,6 +54,7 @@ export class Session {
     validate('options', v.partial(v.object(clientOptions)), options);
     const { credentials, tls, retryPauseMs = 20 } = options;
     this.host = hostOf(options);
+    this.tls = tls;
     const { machine, random } = this.host;
     this.clientId = `${machine.address}@${machine.pid}#${Math.floor(random.next() * 2 ** 32)
       .toString(16)

@@ -1,4 +1,4 @@
-import { isUnsupported } from '@batonmq/admin';
+import { isUnsupported, type Finding } from '@batonmq/admin';
 import { incidentsOf } from '@batonmq/admin/internals';
 import * as v from 'valibot';
 import { ConsoleError } from '../errors';
@@ -6,8 +6,6 @@ import { count, endpoint, noInput, text } from './endpoint';
 import { concerns, subjectInput } from './finding-subject';
 
 const MAX_FINDINGS = 50;
-/** These do not make the cluster unhealthy, but they explain a slow client, or show a server that was not upgraded. */
-const SHOWN_WARNINGS = ['limit-reached', 'proxy-limit-reached', 'releases-mixed'];
 
 /** RocketMQ's controllers keep no election history and offer no preview. */
 const unlessUnsupported = <T>(request: Promise<T>): Promise<T | undefined> =>
@@ -18,10 +16,17 @@ export const clusterQueries = {
   health: endpoint(subjectInput, async ({ health }, subject) => {
     const report = await health.peek();
     if (report === undefined) return { report };
-    const warnings = report.warnings.filter(({ kind }) => SHOWN_WARNINGS.includes(kind));
-    const findings = [...report.findings, ...warnings].filter((finding) => concerns(finding, subject));
+    const warnings = report.warnings.map((warning) => ({ ...warning, isWarning: true }));
+    const findings: (Finding & { isWarning?: boolean })[] = [...report.findings, ...warnings].filter((finding) =>
+      concerns(finding, subject),
+    );
     const notChecked = report.notChecked.slice(-MAX_FINDINGS);
-    return { report: { ...report, findings: findings.slice(0, MAX_FINDINGS), notChecked, total: findings.length } };
+    const problems = findings.filter(({ isWarning }) => !isWarning);
+    // Each has its own maximum, so that many problems do not hide the warnings.
+    const shown = [problems, findings.slice(problems.length)].flatMap((list) => list.slice(0, MAX_FINDINGS));
+    return {
+      report: { ...report, findings: shown, notChecked, total: findings.length, problemCount: problems.length },
+    };
   }),
 
   history: endpoint(noInput, async ({ topology, history }) => {

@@ -40,7 +40,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'controller-damaged': [
     'Controller {controller} 不参与投票：{problem}',
     'Controller 组能容忍的故障变少',
-    '启动其他 Controller，它会从中复制存储；如果它是新增的，运行 mqadmin addControllerPeer；如果多数存储已丢失，见 docs/operations.md 中的 “Lost controller quorum”',
+    '启动其他 Controller，它会从中复制存储；如果它是新增的，运行 mqadmin addControllerPeer；如果多数存储已丢失，请保持 Broker 运行，并以空存储启动所有 Controller：见 docs/operations.md 中的 “Lost controller quorum”',
   ],
   'controller-unsigned': [
     'Broker 启用了访问控制，但以下 Controller 不对请求签名：{controllers}',
@@ -350,7 +350,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'history-replaced': [
     '{address} 在 {name} 之外运行，主节点 {master} 的日志不是它的日志的延续；是否有空的 Broker 接管了该组？',
     '消费者无法读取该日志中的消息',
-    '保留 {address} 的存储，并按 docs/operations.md 中的 “An empty broker has taken over” 操作',
+    '保留 {address} 的存储；若要恢复它的日志，请停止新的 Broker、移走它们的存储、对该副本组运行 mqadmin cleanBrokerMetadata，再重启旧副本：见 docs/operations.md 中的 “An empty broker has taken over”',
   ],
   'modes-mixed': [
     '{name} 中既有 Controller 模式的 Broker（{controlled}），也有未启用该模式的 Broker（{classic}）',
@@ -432,6 +432,48 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '完成之前，它不会加入 SyncStateSet；作为主节点时，相应的工作会被推迟，但发送不受影响',
     '等待即可；其日志每 10 秒显示一次进度',
   ],
+  'key-misspelt': [
+    '{addresses} 的配置第 {line} 行有未知的配置项；是否应为 {key}？',
+    '该行被忽略，因此没有设置 {key}',
+    '更正或删除该行，然后重启；服务启动时会输出文件名',
+  ],
+  'option-misspelt': [
+    '{addresses} 收到了未知的配置项；是否应为 {key}？',
+    '它被忽略，因此没有设置 {key}',
+    '在命令行中更正或删除它，然后重启',
+  ],
+  'setting-doubtful': [
+    '{addresses} 的配置有疑问：{problem}',
+    '该服务很可能没有按预期工作',
+    '更正或删除该配置，然后重启',
+  ],
+  'errors-recurring': [
+    '{addresses} 持续记录错误：{errors}',
+    '它的部分工作持续失败，即使客户端尚未察觉',
+    '在它的日志中搜索该文本，日志行中有详细信息',
+  ],
+  'failover-can-lose': [
+    '按当前配置，{names} 的故障切换可能丢失已确认的消息',
+    '生产者可能已收到存储成功的确认，而下一个主节点并没有这条消息',
+    '除非可以接受，否则请设置 {settings}',
+  ],
+  'proxy-full': [
+    'Proxy {proxy} 拒绝新连接：已达到限制 {limit}',
+    '除非负载均衡器将其转到其他 Proxy，否则尚未连接的客户端会失败',
+    '提高该限制（openFiles 是文件描述符上限：ulimit -n 或 LimitNOFILE）、增加 Proxy，或找出泄漏连接的客户端',
+  ],
+  'proxy-address-unusable': [
+    'Proxy {proxy} 让客户端连接 {advertised}，但从这里无法使用该地址：{problem}',
+    '除非应用可以使用该地址，否则 Remoting 客户端能取得路由，却无法发送或消费',
+    '检查它的 remotingAccessAddr 和 remotingAccessPort，或在应用所在的机器上重新检查',
+  ],
+  'proxy-grpc-unusable': [
+    '从这里无法使用 Proxy {proxy} 的 gRPC 端口 {port}：{problem}',
+    '除非应用可以使用该端口，否则 5.x 客户端无法连接',
+    '检查它的 grpcServerPort 和防火墙，或在应用所在的机器上重新检查',
+  ],
+  'proxy-grpc-unknown': ['Proxy {proxy} 的 gRPC 端口', '它不报告该端口', '请用 5.x 客户端尝试'],
+  'reports-unknown': ['{addresses} 的警告和错误', '{problem}', '请查看该处的日志'],
   'proxy-down': [
     'Proxy {proxy} 无响应：{problem}',
     '除非负载均衡器把它的客户端转到其他 Proxy，否则这些客户端会失败',

@@ -57,6 +57,7 @@ export function syncStateData(
   viewOf: (brokerName: string) => LiveView,
   withInternalAddresses = false,
   unlisted?: readonly UnlistedBroker[],
+  foreignStores?: readonly string[],
 ): Outcome {
   const replicasInfoTable = new Map<string, unknown>();
   for (const brokerName of brokerNames === 'all' ? groups.keys() : brokerNames) {
@@ -67,7 +68,7 @@ export function syncStateData(
   }
   if (brokerNames !== 'all') return { code: ResponseCode.SUCCESS, body: { replicasInfoTable } };
   const clusterNames = new Map([...groups].map(([name, group]) => [name, group.clusterName]));
-  return { code: ResponseCode.SUCCESS, body: { replicasInfoTable, clusterNames, unlisted } };
+  return { code: ResponseCode.SUCCESS, body: { replicasInfoTable, clusterNames, unlisted, foreignStores } };
 }
 
 function replicasOf(group: ReplicaGroupState, live: LiveView, withInternalAddresses: boolean) {

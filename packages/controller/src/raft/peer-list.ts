@@ -109,7 +109,7 @@ export class PeerList {
     if (dropped.length === 0 || listed.length * 2 > voters.length || hasLeader) return undefined;
     const found = `the list of controllers no longer names ${dropped.join(', ')}, but the stored voters are ${voters.join(', ')}: the rest are no majority`;
     const hint =
-      'start them all with the former list, add new ones with mqadmin addControllerPeer, remove old ones with mqadmin removeControllerPeer, and then edit the list; if they are lost, see "Lost controller quorum" in docs/operations.md';
+      'start them all with the former list, add new ones with mqadmin addControllerPeer, remove old ones with mqadmin removeControllerPeer, and then edit the list; if they are lost, keep the brokers running and start all controllers with empty stores: see "Lost controller quorum" in docs/operations.md';
     return new ControllerError('PEERS_CHANGED', found, { hint });
   }
 

@@ -2,7 +2,7 @@ import type { ControllerPeers, Peer } from '@batonmq/config/internals';
 import type { Host } from '@batonmq/host';
 import { expiringCertificateMs } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
-import { OWN_RELEASE } from '@batonmq/protocol/internals';
+import { OWN_RELEASE, diagnosticsField } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import type { Consensus } from '../consensus';
 import type { Outcome } from '../core/decision';
@@ -26,12 +26,14 @@ export class AdminRequests {
     private readonly configuration: ControllerConfiguration,
     private readonly unlisted: UnlistedBrokers,
     private readonly stateReport: StateReport,
-    private readonly host: Pick<Host, 'clock' | 'network'>,
+    private readonly host: Pick<Host, 'clock' | 'network' | 'diagnostics'>,
     private readonly canSign: boolean,
   ) {}
 
   register(table: RequestTable): void {
-    table.add(Requests.ControllerGetMetadataInfo, ({ header }) => this.metadata(header.digestIndex));
+    table.add(Requests.ControllerGetMetadataInfo, ({ header }) =>
+      this.metadata(header.digestIndex, header.withDiagnostics),
+    );
     table.add(Requests.ControllerGetSyncStateData, ({ header, body }) =>
       this.syncStateData(header.allGroups ? 'all' : body, header.withInternalAddresses),
     );
@@ -43,7 +45,7 @@ export class AdminRequests {
   }
 
   /** Served from local state on every node; brokers use it to find the leader. */
-  private metadata(digestIndex: number | undefined): Outcome {
+  private metadata(digestIndex: number | undefined, withDiagnostics = false): Outcome {
     const { leaderId, role, term, lastIndex, historyId, problem } = this.consensus.status();
     const { group, selfId } = this.controllers;
     const peers: readonly (Pick<Peer, 'id' | 'address'> & { learner?: boolean })[] =
@@ -51,6 +53,7 @@ export class AdminRequests {
     const learners = peers.filter(({ learner }) => learner === true).map(({ id }) => id);
     const header = Requests.ControllerGetMetadataInfo.response.header.encode({
       ...OWN_RELEASE,
+      ...(withDiagnostics && diagnosticsField(this.host.diagnostics.report())),
       group,
       controllerLeaderId: leaderId,
       controllerLeaderAddress: peers.find(({ id }) => id === leaderId)?.address,
@@ -81,6 +84,7 @@ export class AdminRequests {
         (brokerName) => this.liveness.view(brokerName),
         withInternalAddresses,
         names === 'all' ? this.unlisted.list() : undefined,
+        names === 'all' ? this.unlisted.foreignStores() : undefined,
       ),
     );
   }

@@ -48,6 +48,10 @@ export class RegistrationRequests {
 
   async registerBroker(header: Registration, peer: Peer): Promise<Outcome> {
     const { clusterName = '', brokerName, brokerId, brokerAddress: address } = header;
+    if (header.hasForeignStore) {
+      this.deps.unlisted.recordForeignStore(address);
+      return { code: ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED };
+    }
     const outcome = await this.decideRegistration(header, peer);
     this.deps.unlisted.record({ clusterName, brokerName, brokerId, address }, outcome);
     return outcome;

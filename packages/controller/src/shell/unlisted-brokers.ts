@@ -10,6 +10,9 @@ import type { BrokerLiveness } from './broker-liveness';
 const REMEMBERED_MS = 10_000;
 /** Requests are untrusted input. This bounds the characters of all remembered rejections. */
 const MAX_SIZE = 1 << 20;
+/** The broker's next registration may go to another controller, so this one must forget the report by itself. */
+const FOREIGN_REMEMBERED_MS = 3_600_000;
+const MAX_FOREIGN_SIZE = 1 << 15;
 const MAX_LISTED = 1000;
 
 /**
@@ -21,6 +24,11 @@ export class UnlistedBrokers {
     maxSize: MAX_SIZE,
     sizeCalculation: ({ broker }) => JSON.stringify(broker).length,
   });
+  /** The time of each report, by address. */
+  private readonly foreign = new LRUCache<string, number>({
+    maxSize: MAX_FOREIGN_SIZE,
+    sizeCalculation: (_, address) => address.length + 1,
+  });
 
   constructor(
     private readonly clock: Clock,
@@ -30,11 +38,24 @@ export class UnlistedBrokers {
 
   /** Records the outcome of a broker's request for an id, or of its registration. */
   record(broker: Omit<UnlistedBroker, 'reason'>, { code, remark = `code ${code}` }: Outcome): void {
+    this.foreign.delete(broker.address);
     if (code === ResponseCode.SUCCESS) {
       this.rejected.delete(broker.address);
     } else if (code !== ResponseCode.CONTROLLER_NOT_LEADER) {
       this.rejected.set(broker.address, { broker: { ...broker, reason: remark }, atMs: this.clock.monotonicMs() });
     }
+  }
+
+  /** Remembers, until its next request, that a broker has exited because its store is that of another group. */
+  recordForeignStore(address: string): void {
+    this.foreign.set(address, this.clock.monotonicMs());
+  }
+
+  /** Undefined if there are none. */
+  foreignStores(): string[] | undefined {
+    const sinceMs = this.clock.monotonicMs() - FOREIGN_REMEMBERED_MS;
+    const recent = [...this.foreign].filter(([, atMs]) => atMs >= sinceMs);
+    return recent.length === 0 ? undefined : recent.map(([address]) => address);
   }
 
   list(): UnlistedBroker[] {

@@ -1,3 +1,4 @@
+import { Diagnostics } from '../diagnostics';
 import type { Host, Logger } from '../host';
 import { nodeClock, nodeKeepAlive, nodeRandom, nodeTimers } from './clock';
 import { NodeFiles } from './files';
@@ -11,12 +12,14 @@ import { nodeWatchdog } from './watchdog';
 
 /**
  * Creates a Host backed by Node.js and the real machine.
- * @param log default: level `info` and above to standard error
+ * @param output default: level `info` and above to standard error
  * @example
  * const host = nodeHost(consoleLog('warn'));
  * host.files.replace('/var/lib/app/state.json', '{}');
  */
-export function nodeHost(log: Logger = consoleLog()): Host {
+export function nodeHost(output: Logger = consoleLog()): Host {
+  const diagnostics = new Diagnostics(nodeClock);
+  const log = diagnostics.watch(output);
   const limits = nodeLimits(log);
   return {
     clock: nodeClock,
@@ -30,6 +33,7 @@ export function nodeHost(log: Logger = consoleLog()): Host {
     cipher: nodeCipher,
     machine: nodeMachine(),
     log,
+    diagnostics,
     halt: nodeHalt(log),
     keepAlive: nodeKeepAlive,
     watchdog: nodeWatchdog(log),

@@ -96,7 +96,7 @@ export function monitoringOf(
 export function processMetrics(host: Host): Lifecycle & { readonly metrics: readonly Metric[] } {
   const delay = new LoopDelay(host);
   return {
-    metrics: [delay.metric, memory(host), droppedLines, ...limitMetrics(host.limits)],
+    metrics: [delay.metric, memory(host), droppedLines, ...diagnosticMetrics(host), ...limitMetrics(host.limits)],
     start: async () => delay.start(),
     stop: async () => delay.stop(),
   };
@@ -115,6 +115,27 @@ const droppedLines: Metric = {
   help: 'log lines that were lost because stderr was blocked or failed',
   read: droppedLogLines,
 };
+
+const diagnosticMetrics = ({ diagnostics }: Host): Metric[] => [
+  {
+    name: 'batonmq_log_lines_total',
+    kind: 'counter',
+    help: 'warnings and errors, including those that were not written',
+    read: () => Object.entries(diagnostics.lineCounts).map(([level, value]) => ({ labels: { level }, value })),
+  },
+  {
+    name: 'batonmq_config_warnings',
+    kind: 'gauge',
+    help: 'warnings about the configuration with which this process started',
+    read() {
+      const { config } = diagnostics.report();
+      return ['misspelt', 'doubtful', 'unknown', 'harmless'].map((kind) => ({
+        labels: { kind },
+        value: config.filter((one) => one.kind === kind).length,
+      }));
+    },
+  },
+];
 
 const memory = ({ machine }: Host): Metric => ({
   name: 'batonmq_resident_memory',

@@ -1,4 +1,5 @@
 import type { Admin } from '@batonmq/admin';
+import { counted } from '../output/counted';
 import { alignedLines, type View } from '../output/view';
 
 type ElectionPreview = Awaited<ReturnType<Admin['controllers']['previewElection']>>;
@@ -55,7 +56,7 @@ export async function previewOf(admin: Admin, brokerName: string): Promise<View>
       ...candidates.flatMap(({ brokerId, maxOffset, lostMessages }) =>
         Object.entries(lostMessages).map(
           ([topic, count]) =>
-            `with ${brokerId}, ${count} messages of ${topic} are lost (log from ${maxOffset} to ${highestOffset})`,
+            `with ${brokerId}, ${counted(count, 'message')} of ${topic} ${count === 1 ? 'is' : 'are'} lost (log from ${maxOffset} to ${highestOffset})`,
         ),
       ),
       ...candidates

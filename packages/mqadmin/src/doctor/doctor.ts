@@ -1,6 +1,7 @@
 import type { ClusterReport, DoctorReport, Finding, ReleaseUse } from '@batonmq/admin';
 import { text, integerOr, flag } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
+import { counted } from '../output/counted';
 import type { View } from '../output/view';
 
 export const doctor = subcommand({
@@ -35,15 +36,16 @@ export const doctor = subcommand({
 });
 
 const entriesOf = ({ findings, warnings, notChecked }: DoctorReport): object[] => [
-  ...findings.map(({ kind, what, why, remedy, commands, severity }) => ({
+  ...findings.map(({ kind, what, why, remedy, commands, severity, evidence }) => ({
     kind,
     what,
     why,
     remedy,
     commands,
     severity,
+    evidence,
   })),
-  ...warnings.map(({ what, why, remedy }) => ({ what, why, remedy, isWarning: true })),
+  ...warnings.map(({ kind, what, why, remedy }) => ({ kind, what, why, remedy, isWarning: true })),
   ...notChecked.map(({ what, why, remedy }) => ({ what, why, remedy, isWarning: true, isNotChecked: true })),
 ];
 
@@ -67,14 +69,13 @@ const listOf = (list = ''): string[] => list.split(/[;,\s]/).filter(Boolean);
 
 const linesOf =
   (mark: string) =>
-  ({ what, why, remedy, severity, section }: Finding): string[] => [
+  ({ what, why, remedy, severity, section, evidence }: Finding): string[] => [
     `${mark} ${what}`,
+    ...evidence.map((line) => `  evidence:       ${line}`),
     `  why it matters: ${why}`,
     `  what to do:     ${remedy}`,
     `  severity:       ${severity}; see docs/troubleshooting.md#${section}`,
   ];
-
-const counted = (count: number, noun: string, plural = `${noun}s`): string => `${count} ${count === 1 ? noun : plural}`;
 
 function releaseLine({ release, addresses }: ReleaseUse): string {
   const name =

@@ -6,6 +6,7 @@ import { readDeliveries } from '@batonmq/admin/internals';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { flag, requiredText, text } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
+import { counted } from '../output/counted';
 import { messageJson } from '../output/message';
 
 /** Protects the terminal and memory from accidentally large output. */
@@ -49,7 +50,7 @@ export const exportTruncatedMessages = subcommand({
     }
     return file === undefined
       ? { json: printed, lines: printed.map((one) => JSON.stringify(one)) }
-      : { json: { file, count }, lines: [`${count} messages written to ${file}`] };
+      : { json: { file, count }, lines: [`${counted(count, 'message')} written to ${file}`] };
   },
 });
 

@@ -1,5 +1,6 @@
 import { integer, requiredText, text } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
+import { counted } from '../output/counted';
 import { done } from '../output/view';
 
 export const redriveDeadLetters = subcommand({
@@ -14,7 +15,7 @@ export const redriveDeadLetters = subcommand({
   async run({ admin }, { group, max, topic }) {
     const redriven = await admin.deadLetters.redrive(group, { max, topic });
     return done([
-      `redrove ${redriven} dead letters of the group ${group}; ${await admin.deadLetters.count(group)} remain`,
+      `redrove ${counted(redriven, 'dead letter')} of the group ${group}; ${await admin.deadLetters.count(group)} remain`,
     ]);
   },
 });

@@ -2,6 +2,7 @@ import { ClientError, type BrokerSelector, type MessageQueue } from '@batonmq/ad
 import { clusterChange } from '../cli/cluster-change';
 import { flag, requiredText, requiredTime, text, integer, trueOrFalse } from '../cli/flags';
 import type { Context } from '../cli/subcommand';
+import { counted } from '../output/counted';
 import { done, table, timeText, type View } from '../output/view';
 
 const groupAndTopic = {
@@ -33,7 +34,7 @@ async function resetAll(
   const plan = await admin.offsets.planReset(group, topic, to, selector);
   const where = to === 'end' ? 'the end' : timeText(to);
   await confirmAction(
-    `reset the offsets of the group ${group} in ${topic} to ${where}; it is ${plan.lag} messages behind now`,
+    `reset the offsets of the group ${group} in ${topic} to ${where}; it is ${counted(plan.lag, 'message')} behind now`,
   );
   return offsetTable(await plan.apply());
 }

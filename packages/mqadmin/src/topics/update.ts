@@ -13,6 +13,7 @@ import {
 import { mayHave } from '../brokers/may-have';
 import { clusterChange } from '../cli/cluster-change';
 import { subcommand } from '../cli/subcommand';
+import { counted } from '../output/counted';
 import { done } from '../output/view';
 import { topicLine } from '../output/settings-lines';
 import { addToOrderList, printRemainingSteps, warnOfStrandedBacklog } from './queue-changes';
@@ -148,7 +149,7 @@ export const deleteTopic = clusterChange({
     const queues = statuses.flatMap((status) => status?.queues ?? []);
     const count = queues.reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0);
     await confirmAction(
-      `delete the topic ${topic} with ${count} messages from ${there.map(({ address }) => address).join(', ') || 'the name servers'}`,
+      `delete the topic ${topic} with ${counted(count, 'message')} from ${there.map(({ address }) => address).join(', ') || 'the name servers'}`,
     );
     await admin.topics.delete(topic, { cluster: clusterName });
     return done([

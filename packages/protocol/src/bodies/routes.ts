@@ -48,6 +48,10 @@ export const clusterInfo = object({
   batonmqFormatVersion: maybe(integer),
   /** BatonMQ extension: when a certificate of the responding server expires, in epoch ms, if that is soon. */
   certificateExpiresMs: maybe(integer),
+  /** BatonMQ extension: the configuration warnings and log summary of the responding server, as JSON. */
+  batonmqDiagnostics: maybe(string),
+  /** BatonMQ extension, only from a proxy: the port on which it serves gRPC. */
+  grpcPort: maybe(integer),
 });
 
 export const topicList = object({ brokerAddr: maybe(string), topicList: list(string) });

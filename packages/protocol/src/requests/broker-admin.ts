@@ -1,4 +1,4 @@
-import { RequestCode, optional, text } from '@batonmq/remoting';
+import { RequestCode, flag, optional, text } from '@batonmq/remoting';
 import { sentAs } from '@batonmq/remoting/internals';
 import { jsonBody, textBody } from '../bodies/codecs';
 import { object, unknown } from '../bodies/schemas';
@@ -21,7 +21,11 @@ export const UpdateBrokerConfig = defineRequest({
 
 export const GetBrokerConfig = defineRequest({
   code: RequestCode.GET_BROKER_CONFIG,
-  response: { header: { version: optional(text()) }, body: textBody },
+  header: {
+    /** BatonMQ extension: a broker container, which has no status request, also returns `batonmqDiagnostics`. */
+    withDiagnostics: optional(flag(false)),
+  },
+  response: { header: { version: optional(text()), batonmqDiagnostics: optional(text()) }, body: textBody },
   servedBy: 'broker',
   retry: 'idempotent',
   permissions: [readCluster],

@@ -168,6 +168,8 @@ export const ControllerRegisterBroker = defineRequest({
     learner: optional(flag(false)),
     /** BatonMQ extension: the broker has no id, and only reports why it does not apply for one yet. */
     waitReason: optional(text()),
+    /** BatonMQ extension: the broker is about to exit, because its store belongs to another cluster or group. */
+    hasForeignStore: optional(flag(false)),
   },
   response: {
     header: {
@@ -222,6 +224,8 @@ export const ControllerGetMetadataInfo = defineRequest({
   header: {
     /** BatonMQ extension: asks for `stateDigest` at this index of the log. */
     digestIndex: optional(int64()),
+    /** BatonMQ extension: also returns `batonmqDiagnostics`. */
+    withDiagnostics: optional(flag(false)),
   },
   response: {
     header: {
@@ -252,6 +256,8 @@ export const ControllerGetMetadataInfo = defineRequest({
       historyId: optional(text()),
       /** BatonMQ extension: when a certificate of this controller expires, in epoch ms, if that is soon. */
       certificateExpiresMs: optional(int64()),
+      /** BatonMQ extension: the configuration warnings and log summary of the responding server, as JSON. */
+      batonmqDiagnostics: optional(text()),
       /** BatonMQ extension: ids of the non-voting `peers`, joined with `;`. */
       learners: optional(text()),
       /** BatonMQ extension: `etcd` if the state is kept there; absent with Raft. */
@@ -282,6 +288,8 @@ export const ControllerGetSyncStateData = defineRequest({
         replicasInfoTable: table(replicasInfo),
         clusterNames: maybe(table(string).wrapped),
         unlisted: maybe(v.array(unlistedBroker)),
+        /** BatonMQ extension: the addresses of the brokers whose last start has ended with `hasForeignStore`. */
+        foreignStores: maybe(v.array(v.string())),
       }),
     ),
   },

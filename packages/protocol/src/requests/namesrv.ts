@@ -34,6 +34,8 @@ export const GetBrokerClusterInfo = defineRequest({
     withInternalAddresses: optional(flag(false)),
     /** BatonMQ extension: also returns the name server's release. */
     withRelease: optional(flag(false)),
+    /** BatonMQ extension: also returns `batonmqDiagnostics`. */
+    withDiagnostics: optional(flag(false)),
   },
   response: { body: jsonBody(clusterInfo) },
   servedBy: 'namesrv',

@@ -1,3 +1,5 @@
+import type { DiagnosticsReport, Host, LogSummary } from '@batonmq/host';
+import { diagnosticsField, readDiagnostics } from '@batonmq/protocol/internals';
 import { RequestCode, RequestRejected, ResponseCode, readJson, writeJson } from '@batonmq/remoting';
 import type { RemotingCommand, Response } from '@batonmq/remoting';
 import { MAX_FRAME_BYTES, commandOf, relayedRequest, retainedBytes } from '@batonmq/remoting/internals';
@@ -6,6 +8,8 @@ import { ABOUT_CLIENTS, type OperatorRequests } from './operator-requests';
 
 /** The channel to the workers also hands over new connections. Bodies are not passed on. */
 const MAX_HEADER_BYTES = 64 << 10;
+/** A worker that hangs must not make the whole proxy look down. */
+const DIAGNOSTICS_WAIT_MS = 500;
 
 /** What one proxy asks the others. */
 interface SiblingQuery {
@@ -27,16 +31,34 @@ export interface SiblingProxies {
 export class SiblingRequests {
   /** A list of connections can have megabytes, so only one at a time is on the channel to the workers. */
   private lastListing: Promise<unknown> = Promise.resolve();
+  private diagnosticsQuery: Promise<(Response | undefined)[]> | undefined;
 
   constructor(
+    private readonly host: Pick<Host, 'diagnostics' | 'timers'>,
     sessions: Pick<Sessions, 'hasConsumers'>,
     private readonly own: Pick<OperatorRequests, 'handle'>,
     private readonly siblings: SiblingProxies,
   ) {
     siblings.serve(async ({ about }) => {
-      if (typeof about !== 'string') return own.handle(about);
-      return sessions.hasConsumers(about) ? { code: ResponseCode.SUCCESS } : undefined;
+      if (typeof about === 'string') return sessions.hasConsumers(about) ? { code: ResponseCode.SUCCESS } : undefined;
+      if (about.code !== RequestCode.GET_BROKER_CLUSTER_INFO) return own.handle(about);
+      return { code: ResponseCode.SUCCESS, remark: diagnosticsField(host.diagnostics.report()).batonmqDiagnostics };
     });
+  }
+
+  /** The diagnostics of all workers, or only of this one if another does not respond. */
+  async diagnostics(): Promise<DiagnosticsReport> {
+    // Concurrent requests share one query, so that they cannot fill the channel to the workers.
+    this.diagnosticsQuery ??= this.siblings
+      .invoke({ about: commandOf({ code: RequestCode.GET_BROKER_CLUSTER_INFO }) })
+      .catch(() => [])
+      .finally(() => {
+        this.diagnosticsQuery = undefined;
+      });
+    const timeout = new Promise<[]>((resolve) => void this.host.timers.after(DIAGNOSTICS_WAIT_MS, () => resolve([])));
+    const others = await Promise.race([this.diagnosticsQuery, timeout]);
+    const { config, log } = this.host.diagnostics.report();
+    return { config, log: addUp([...log, ...others.flatMap((one) => readDiagnostics(one?.remark).log)]) };
   }
 
   /** Returns undefined for other kinds of request, and resolves to undefined if no worker has such a client. */
@@ -71,6 +93,21 @@ export class SiblingRequests {
     );
     return { code: ResponseCode.SUCCESS, body };
   }
+}
+
+function addUp(summaries: readonly LogSummary[]): LogSummary[] {
+  const sums = new Map<string, LogSummary>();
+  for (const one of summaries) {
+    const key = `${one.level} ${one.code} ${one.text}`;
+    const sum = sums.get(key) ?? { ...one, count: 0 };
+    sums.set(key, {
+      ...one,
+      count: sum.count + one.count,
+      agoMs: Math.min(sum.agoMs, one.agoMs),
+      isRecurring: sum.isRecurring || one.isRecurring,
+    });
+  }
+  return [...sums.values()];
 }
 
 interface ConnectionList {

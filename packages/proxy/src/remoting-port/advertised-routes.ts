@@ -1,7 +1,7 @@
 import type { NameServers } from '@batonmq/cluster-client';
-import type { Host } from '@batonmq/host';
+import type { DiagnosticsReport, Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import { OWN_RELEASE, type BrokerData } from '@batonmq/protocol/internals';
+import { OWN_RELEASE, diagnosticsField, type BrokerData } from '@batonmq/protocol/internals';
 import { ResponseCode, writeJson, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { relayedResponse } from '@batonmq/remoting/internals';
 
@@ -17,6 +17,8 @@ interface AdvertisedRoutesDeps {
   address(): string;
   /** See `expiringCertificateMs`. */
   certificateExpiresMs(): number | undefined;
+  diagnostics(): Promise<DiagnosticsReport>;
+  grpcPort(): number;
   brokerNames(): Promise<readonly string[]>;
   /** Whether 5.x consumers of this group are connected. */
   hasConsumers(group: string): Promise<boolean>;
@@ -47,11 +49,11 @@ export class AdvertisedRoutes {
   }
 
   /**
-   * Also reports the limits that this proxy has reached and a certificate that expires, because
+   * Also reports the limits that this proxy has reached, its diagnostics and a certificate that expires, because
    * a proxy has no status request of its own.
    * @throws ClientError NO_NAME_SERVER
    */
-  async clusterInfo(): Promise<Response> {
+  async clusterInfo(request: RemotingCommand): Promise<Response> {
     const type = Requests.GetBrokerClusterInfo;
     const response = await this.deps.nameServers.invoke(type.request({}));
     if (response.code !== ResponseCode.SUCCESS) return relayedResponse(response);
@@ -65,6 +67,8 @@ export class AdvertisedRoutes {
       limitReachedAgoMs,
       ...OWN_RELEASE,
       certificateExpiresMs: this.deps.certificateExpiresMs(),
+      grpcPort: this.deps.grpcPort(),
+      ...(asksForDiagnostics(request) && diagnosticsField(await this.deps.diagnostics())),
     });
   }
 
@@ -79,6 +83,11 @@ export class AdvertisedRoutes {
     const address = this.deps.address();
     return { ...broker, brokerAddrs: Object.fromEntries(Object.keys(broker.brokerAddrs).map((id) => [id, address])) };
   }
+}
+
+export function asksForDiagnostics(request: RemotingCommand): boolean {
+  const type = Requests.GetBrokerClusterInfo;
+  return request.code === type.code && type.header.of(request).withDiagnostics === true;
 }
 
 const success = (body: object): Response => ({ code: ResponseCode.SUCCESS, body: writeJson(body) });

@@ -17,7 +17,7 @@ import type { Brokers } from '../cluster/brokers';
 import type { OperatorRequests } from '../operators/operator-requests';
 import { SiblingRequests, type SiblingProxies } from '../operators/siblings';
 import type { ProxySettings } from '../settings';
-import { AdvertisedRoutes } from './advertised-routes';
+import { AdvertisedRoutes, asksForDiagnostics } from './advertised-routes';
 import { ClientConnection } from './client-connection';
 import { grpcDetector } from './grpc-detector';
 import { Relay, type RelayDeps } from './relay';
@@ -39,6 +39,7 @@ export interface RemotingPortDeps {
   readonly sessions: Pick<Sessions, 'hasConsumers'>;
   readonly operators: OperatorRequests;
   readonly payerOf: RelayDeps['payerOf'];
+  readonly grpcPort: () => number;
   readonly siblings?: SiblingProxies | undefined;
   /** Undefined without access control. */
   readonly access: Pick<ProxyAccess, 'interceptor' | 'verifiedSignerOf' | 'addClientAddress'> | undefined;
@@ -78,7 +79,7 @@ export class RemotingPort implements Lifecycle {
     this.sendWindow = new SendWindow(host.clock, deps.catalog);
     this.staticQueues = new StaticQueues(host, deps.nameServers);
     this.handshakes = new HandshakeQueue(host);
-    this.siblings = deps.siblings && new SiblingRequests(deps.sessions, deps.operators, deps.siblings);
+    this.siblings = deps.siblings && new SiblingRequests(host, deps.sessions, deps.operators, deps.siblings);
     this.groups = new ReplicaGroups(host, deps.brokers, () => this.restoreRegistrations());
     const { remotingAccessAddr = host.machine.address, remotingAccessPort } = config;
     this.routes = new AdvertisedRoutes({
@@ -87,15 +88,27 @@ export class RemotingPort implements Lifecycle {
       limits: host.limits,
       address: () => `${remotingAccessAddr}:${remotingAccessPort || this.port}`,
       certificateExpiresMs: () => expiringCertificateMs(host),
+      diagnostics: async () => this.siblings?.diagnostics() ?? host.diagnostics.report(),
+      grpcPort: deps.grpcPort,
       brokerNames: () => deps.brokers.names(),
       hasConsumers: async (group) =>
         deps.sessions.hasConsumers(group) || (await this.siblings?.haveConsumers(group)) === true,
     });
-    const options = { host: config.bindAddress, port: config.remotingListenPort, isRelay: true };
+    const options = {
+      host: config.bindAddress,
+      port: config.remotingListenPort,
+      isRelay: true,
+      isServedBeyondLimit: asksForDiagnostics,
+    };
+    const admitGrpc = (connection: Connection): void => {
+      const beyondLimit = host.network.reservedConnection?.(connection.remote);
+      if (beyondLimit === undefined) serveGrpc(connection);
+      else beyondLimit.reject();
+    };
     const { enableRemotingLocalProxyGrpc: isShared } = config;
     this.server = new RemotingServer(
       host,
-      isShared ? { ...options, protocolDetector: grpcDetector(serveGrpc) } : options,
+      isShared ? { ...options, protocolDetector: grpcDetector(admitGrpc) } : options,
     );
     this.server.router.declare(deps.catalog.values());
     this.server.handleDefault((request, peer) => void this.serve(request, peer));
@@ -177,7 +190,7 @@ export class RemotingPort implements Lifecycle {
   /** Returns or resolves to undefined if the request is for the brokers. */
   private answerLocally(request: RemotingCommand): Promise<Response | undefined> | undefined {
     if (request.code === RequestCode.GET_ROUTEINFO_BY_TOPIC) return this.routes.route(request);
-    if (request.code === RequestCode.GET_BROKER_CLUSTER_INFO) return this.routes.clusterInfo();
+    if (request.code === RequestCode.GET_BROKER_CLUSTER_INFO) return this.routes.clusterInfo(request);
     return (this.siblings ?? this.deps.operators).handle(request);
   }
 

@@ -72,7 +72,14 @@ export const replays: Check = ({ brokers }) =>
     }),
   );
 
+const CONNECTION_LIMITS = ['openFiles', 'maxConnections', 'maxConnectionsPerAddress'];
+
 export const proxiesUp: Check = ({ proxies }) =>
-  proxies.flatMap(({ address: proxy, problem }) =>
-    problem === undefined ? [] : [finding('proxy-down', `proxy ${proxy}`, { proxy, problem })],
-  );
+  proxies.flatMap(({ address: proxy, problem, info }) => {
+    if (problem === undefined) return [];
+    const limit = CONNECTION_LIMITS.find((name) => (info?.limitReachedAgoMs?.[name] ?? Infinity) < WAIT_MS);
+    const key = `proxy ${proxy}`;
+    return limit === undefined
+      ? finding('proxy-down', key, { proxy, problem })
+      : finding('proxy-full', key, { proxy, limit });
+  });

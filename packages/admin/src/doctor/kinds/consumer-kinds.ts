@@ -3,7 +3,7 @@ export const CONSUMER_KINDS = {
   'no-consumers': {
     severity: 'minor',
     section: 'growing-lag',
-    what: 'no member of the group {group} is online, and {lag} messages wait in {topics}',
+    what: 'no member of the group {group} is online, and {lag} {lag|message waits|messages wait} in {topics}',
     why: 'they will be deleted unconsumed when retention expires',
     remedy: 'start its consumers; or, if it is not needed any more: {$deleteGroup}',
   },
@@ -47,7 +47,7 @@ export const CONSUMER_KINDS = {
   'dead-letters': {
     severity: 'minor',
     section: 'growing-lag',
-    what: '{count} messages of the group {group} are in the dead-letter queue',
+    what: '{count} {count|message|messages} of the group {group} {count|is|are} in the dead-letter queue',
     why: 'they are no longer retried',
     remedy: '{$showDeadLetters}; fix the cause; then {$redrive}',
   },

@@ -43,7 +43,7 @@ export const CONTROLLER_KINDS = {
     what: 'the controller {controller} does not vote: {problem}',
     why: 'the controller group tolerates fewer failures',
     remedy:
-      'start the other controllers, from which it copies the store; if it is new, run mqadmin addControllerPeer; if most stores are lost, see "Lost controller quorum" in docs/operations.md',
+      'start the other controllers, from which it copies the store; if it is new, run mqadmin addControllerPeer; if most stores are lost, keep the brokers running and start all controllers with empty stores: see "Lost controller quorum" in docs/operations.md',
   },
   'controller-unsigned': {
     severity: 'major',

@@ -70,4 +70,18 @@ export const GAP_KINDS = {
     why: 'one did not report them: {problem}',
     remedy: 'compare their configuration',
   },
+  'proxy-grpc-unknown': {
+    severity: 'minor',
+    section: 'what-was-not-checked',
+    what: 'the gRPC port of the proxy {proxy}',
+    why: 'it does not report that port',
+    remedy: 'try it with a 5.x client',
+  },
+  'reports-unknown': {
+    severity: 'minor',
+    section: 'what-was-not-checked',
+    what: 'the warnings and errors of {addresses}',
+    why: '{problem}',
+    remedy: 'read the log there',
+  },
 } as const;

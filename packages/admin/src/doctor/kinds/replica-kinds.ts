@@ -159,7 +159,8 @@ export const REPLICA_KINDS = {
     section: 'a-replica-does-not-rejoin',
     what: '{address} is running outside {name}, and has a log that the master {master} does not continue; has an empty broker taken over?',
     why: 'consumers cannot read the messages in that log',
-    remedy: 'keep the store of {address}, and follow "An empty broker has taken over" in docs/operations.md',
+    remedy:
+      'keep the store of {address}; to return to its log, stop the new brokers, move their stores aside, run mqadmin cleanBrokerMetadata for the group and restart the old replicas: see "An empty broker has taken over" in docs/operations.md',
   },
   'broker-unlisted': {
     severity: 'major',

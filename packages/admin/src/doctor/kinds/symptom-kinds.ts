@@ -72,4 +72,26 @@ export const SYMPTOM_KINDS = {
     why: 'its clients fail unless a load balancer moves them to another proxy',
     remedy: 'start it; if it is running, check that this address is its remotingListenPort, not its gRPC port',
   },
+  'proxy-full': {
+    severity: 'major',
+    section: 'other-findings',
+    what: 'the proxy {proxy} rejects new connections: it has reached the limit {limit}',
+    why: 'clients that are not connected yet fail, unless a load balancer moves them to another proxy',
+    remedy:
+      'raise the limit (openFiles is that of file descriptors: ulimit -n, or LimitNOFILE), add a proxy, or find the client that leaks connections',
+  },
+  'proxy-address-unusable': {
+    severity: 'minor',
+    section: 'failing-sends',
+    what: 'the proxy {proxy} sends its clients to {advertised}, which does not work from here: {problem}',
+    why: 'unless it works for applications, remoting clients get routes, but can neither send nor consume',
+    remedy: "check its remotingAccessAddr and remotingAccessPort, or repeat this check on an application's machine",
+  },
+  'proxy-grpc-unusable': {
+    severity: 'minor',
+    section: 'failing-sends',
+    what: 'the gRPC port {port} of the proxy {proxy} does not work from here: {problem}',
+    why: 'unless it works for applications, 5.x clients cannot connect to it',
+    remedy: "check its grpcServerPort and the firewall, or repeat this check on an application's machine",
+  },
 } as const;

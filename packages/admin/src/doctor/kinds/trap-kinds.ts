@@ -72,4 +72,11 @@ export const TRAP_KINDS = {
     why: 'elections avoid it, and as master it hands over only if another replica is fit',
     remedy: 'the warning "this broker is unfit to be master" in its log has the details',
   },
+  'failover-can-lose': {
+    severity: 'minor',
+    section: 'losses-and-traps',
+    what: 'with the present settings, a failover in {names} can lose acknowledged messages',
+    why: 'a producer can be told that a message is stored although the next master does not have it',
+    remedy: 'unless you accept that, set {settings}',
+  },
 } as const;

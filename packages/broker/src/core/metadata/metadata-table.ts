@@ -1,4 +1,4 @@
-import { errorFields, textOf, type Host } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 import { ChurnMap } from '@batonmq/host/internals';
 
 export type Json = Record<string, unknown>;

@@ -1,5 +1,6 @@
 import type { RoleListener } from '@batonmq/broker-ha';
 import { Scope, errorFields, type Lifecycle } from '@batonmq/host';
+import { durabilityAdvice } from '@batonmq/protocol/internals';
 import type { LifecycleHooks } from '../../capability';
 import { generateKey } from '../metadata/metadata-key';
 import { OffsetClamp } from '../offsets/offset-clamp';
@@ -26,6 +27,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   private readonly offsetClamp: OffsetClamp;
   private readonly classicMaster: ClassicMasterWatch;
   private isStopping = false;
+  private hasWarnedOfLoss = false;
 
   constructor(
     private readonly core: BrokerCore,
@@ -122,6 +124,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     if (knowsMaster) {
       this.scope = new Scope(host, `a slave of ${masterAddress}`);
       this.core.admission.follow(masterAddress, this.scope);
+      this.warnOfLoss(2);
     }
     registration.activate();
     host.log.info(
@@ -133,6 +136,19 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   syncStateSetChanged(ids: readonly number[]): void {
     this.core.role.inSync = ids;
     this.core.rejoinHold.syncStateSetChanged(ids);
+    this.warnOfLoss(ids.length);
+  }
+
+  /** A broker's file does not say whether it has replicas, so this cannot be checked at the start. */
+  private warnOfLoss(knownReplicas: number): void {
+    const { config, host } = this.core;
+    if (this.hasWarnedOfLoss || !config.enableControllerMode || config.asyncLearner) return;
+    if (durabilityAdvice(config, knownReplicas).length === 0) return;
+    this.hasWarnedOfLoss = true;
+    host.log.warn(
+      {},
+      'a failover can lose acknowledged messages: set allAckInSyncStateSet=true, and with three or more replicas also minInSyncReplicas=2',
+    );
   }
 
   withdrawnChanged(isWithdrawn: boolean): void {

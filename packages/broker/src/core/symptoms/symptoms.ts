@@ -1,6 +1,7 @@
 import type { Cancel, Host } from '@batonmq/host';
 import { expiringCertificateMs } from '@batonmq/host/internals';
 import type { Metric, MetricRegistry } from '@batonmq/metrics';
+import { diagnosticsField } from '@batonmq/protocol/internals';
 import type { RequestRouter } from '@batonmq/remoting';
 import { differingTopics } from '../clients/differing-topics';
 import type { RuntimeInfo } from '../metrics/runtime-info';
@@ -16,7 +17,7 @@ import { SendFailures } from './send-failures';
 const SAMPLE_MS = 1000;
 
 interface SymptomDeps extends ConsumerWaitDeps {
-  readonly host: Pick<Host, 'clock' | 'timers' | 'limits' | 'network'>;
+  readonly host: Pick<Host, 'clock' | 'timers' | 'limits' | 'network' | 'diagnostics'>;
   readonly queues: Queues;
   readonly config: BrokerSettings;
   readonly role: BrokerRole;
@@ -96,6 +97,7 @@ export class Symptoms {
     return {
       ...Object.fromEntries(waits),
       ...this.expired.runtimeInfo(),
+      ...diagnosticsField(host.diagnostics.report()),
       ...(expiresMs !== undefined && { certificateExpiresMs: String(expiresMs) }),
       sendsFailingMs: String(this.sends.failingMs),
       sendsFailedCount: String(this.sends.streak?.count ?? 0),

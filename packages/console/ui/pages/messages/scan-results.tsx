@@ -53,10 +53,15 @@ export function ScanResults({ filter }: { filter: Omit<InputOf<'scan'>, 'max' | 
   const note = (
     <>
       <progress aria-label={t('Search progress')} value={page.progress} />
-      {t('{percent} % searched, {count} messages examined', {
-        percent: Math.floor(page.progress * 100),
-        count: formatNumber(page.scanned),
-      })}
+      {t(
+        page.scanned === 1
+          ? '{percent} % searched, 1 message examined'
+          : '{percent} % searched, {count} messages examined',
+        {
+          percent: Math.floor(page.progress * 100),
+          count: formatNumber(page.scanned),
+        },
+      )}
     </>
   );
   const toggle = isUnfinished && (

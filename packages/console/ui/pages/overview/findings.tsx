@@ -11,12 +11,14 @@ import { t, textsOf, type Text } from '../../i18n';
 import { links } from '../../links';
 
 type Report = NonNullable<OutputOf<'health'>['report']>;
+type Shown = Report['findings'][number];
 const FIRST_SHOWN = 3;
 const SEVERITIES = {
   critical: { tone: 'bad', label: 'Critical', Icon: CircleAlert },
   major: { tone: 'warning', label: 'Major', Icon: TriangleAlert },
   minor: { tone: 'neutral', label: 'Minor', Icon: Info },
 } as const;
+const WARNING = { tone: 'neutral', label: 'Warning', Icon: Info } as const;
 
 /** The findings of `mqadmin doctor`. */
 export function Findings() {
@@ -24,10 +26,13 @@ export function Findings() {
   const report = health.data?.report;
   const note = report && (
     <>
-      {report.findings[0] && (
+      {report.problemCount > 0 && report.findings[0] && (
         <Badge tone={SEVERITIES[report.findings[0].severity].tone}>
-          {t('Findings: {count}', { count: formatNumber(report.total) })}
+          {t('Findings: {count}', { count: formatNumber(report.problemCount) })}
         </Badge>
+      )}
+      {report.total > report.problemCount && (
+        <Badge>{t('Warnings: {count}', { count: formatNumber(report.total - report.problemCount) })}</Badge>
       )}
       {t('checked at {time}', { time: formatTime(report.atMs).slice(11) })}
     </>
@@ -72,13 +77,11 @@ export function RelatedFindings({
   );
 }
 
-function Result({ report: { findings, total, checked, notChecked } }: { report: Report }) {
+function Result({ report: { findings, total, problemCount, checked, notChecked } }: { report: Report }) {
   return (
     <>
-      {total > 0 ? (
-        <List findings={findings} total={total} />
-      ) : (
-        <Notice tone="good" title={t('No problems found')}>
+      {problemCount === 0 && (
+        <Notice tone={total === 0 ? 'good' : 'neutral'} title={t('No problems found')}>
           <p>
             {t(
               'Checked brokers: {brokers}, controllers: {controllers}, name servers: {nameServers}, consumer groups: {consumerGroups}.',
@@ -87,6 +90,7 @@ function Result({ report: { findings, total, checked, notChecked } }: { report: 
           </p>
         </Notice>
       )}
+      {total > 0 && <List findings={findings} total={total} />}
       {notChecked.map((gap) => {
         const [what = '', why = '', remedy = ''] = textsOf(gap);
         return (
@@ -99,7 +103,7 @@ function Result({ report: { findings, total, checked, notChecked } }: { report: 
   );
 }
 
-function List({ findings, total }: { findings: readonly Finding[]; total: number }) {
+function List({ findings, total }: { findings: readonly Shown[]; total: number }) {
   const [isExpanded, setExpanded] = useState(false);
   const shown = isExpanded ? findings : findings.slice(0, FIRST_SHOWN);
   return (
@@ -124,8 +128,8 @@ function List({ findings, total }: { findings: readonly Finding[]; total: number
   );
 }
 
-function Item({ finding }: { finding: Finding }) {
-  const { tone, label, Icon } = SEVERITIES[finding.severity];
+function Item({ finding }: { finding: Shown }) {
+  const { tone, label, Icon } = finding.isWarning ? WARNING : SEVERITIES[finding.severity];
   const [what, why, remedy] = textsOf(finding);
   const page = pageOf(finding);
   const message = firstUnconsumed(finding);
@@ -142,6 +146,16 @@ function Item({ finding }: { finding: Finding }) {
           <dd>{why}</dd>
           <dt>{t('Remedy')}</dt>
           <dd>{remedy}</dd>
+          {finding.evidence.length > 0 && (
+            <>
+              <dt>{t('Evidence')}</dt>
+              <dd>
+                {finding.evidence.map((line) => (
+                  <div key={line}>{line}</div>
+                ))}
+              </dd>
+            </>
+          )}
         </dl>
         <div className="row links">
           {page && page[1] !== location.pathname + location.search && <Link href={page[1]}>{t(page[0])}</Link>}

@@ -3,10 +3,11 @@ import { ArrowLeftRight, Crown, Server } from 'lucide-react';
 import { Link } from 'wouter';
 import { Action } from '../../components/action';
 import { Badge, Card, Values } from '../../components/page';
-import { formatBytes, formatList, formatNumber, formatRate } from '../../format';
+import { formatBytes, formatNumber, formatRate } from '../../format';
 import { t } from '../../i18n';
 import { links } from '../../links';
 import { releaseText } from './release-text';
+import { replicaIds } from './replica-ids';
 import { StateBadge } from './state-badge';
 import { SwitchForm } from './switch-form';
 
@@ -22,7 +23,7 @@ export function ReplicaGroupCard({ group }: { group: ReplicaGroupView }) {
       )}
       {isControlled && <Badge>{t('Epoch {epoch}', { epoch: masterEpoch })}</Badge>}
       {isControlled && (
-        <Badge tone={inSync.length < replicas.length ? 'warning' : 'neutral'}>SyncStateSet {formatList(inSync)}</Badge>
+        <Badge tone={inSync.length < replicas.length ? 'warning' : 'neutral'}>SyncStateSet: {replicaIds(inSync)}</Badge>
       )}
     </>
   );

@@ -3,9 +3,10 @@ import { Link } from 'wouter';
 import { Badge, type Tone } from '../../components/page';
 import { Empty } from '../../components/states';
 import { Table } from '../../components/table';
-import { formatList, formatTime } from '../../format';
+import { formatTime } from '../../format';
 import { t, type Text } from '../../i18n';
 import { links } from '../../links';
+import { replicaIds } from './replica-ids';
 
 const CAUSES: Partial<Record<string, readonly [Tone, Text]>> = {
   'caught-up': ['good', 'Caught up'],
@@ -45,7 +46,7 @@ export function SyncStateChanges({ changes }: { changes: readonly SyncStateChang
           cell: ({ address }) => <Link href={links.broker(address)}>{address}</Link>,
           className: 'mono',
         },
-        { header: 'SyncStateSet', cell: ({ syncStateSet }) => formatList(syncStateSet) },
+        { header: 'SyncStateSet', cell: ({ syncStateSet }) => replicaIds(syncStateSet) },
       ]}
     />
   );

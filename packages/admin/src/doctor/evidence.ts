@@ -1,0 +1,64 @@
+import type { ConfigWarning, LogSummary } from '@batonmq/host';
+import type { Finding } from './finding';
+import type { ServerReport, Snapshot } from './snapshot';
+
+const RECENT_MS = 15 * 60_000;
+const MAX_LINES = 5;
+/** The values of a finding that name the servers which it is about. */
+const SUBJECTS = ['address', 'addresses', 'slave', 'classic', 'controller', 'controllers', 'nameServer', 'proxy'];
+const ABOUT_ALL_CONTROLLERS: readonly Finding['kind'][] = ['no-leader', 'no-quorum'];
+/** The likeliest causes come first. A misspelt key is also a warning by itself. */
+const ORDER = ['error', 'doubtful', 'warn', 'misspelt', 'unknown'];
+
+const MEANINGS: Readonly<Record<string, string>> = {
+  ENOSPC: 'the disk is full',
+  EDQUOT: 'the disk quota is used up',
+  EMFILE: 'too many open files',
+  EROFS: 'the file system is read-only',
+  EIO: 'the disk has failed',
+  EACCES: 'permission denied',
+  ENOTFOUND: 'unknown host name',
+};
+
+export function describeLogLine({ text, code }: LogSummary): string {
+  if (code === undefined) return `"${text}"`;
+  return code in MEANINGS ? `"${text}" [${code}: ${MEANINGS[code]}]` : `"${text}" [${code}]`;
+}
+
+export function describeSetting({ text, key, line }: ConfigWarning): string {
+  const place = [key, line && `line ${line}`].filter(Boolean).join(', ');
+  return place === '' ? text : `${text} (${place})`;
+}
+
+/** Adds to each problem what the servers that it is about have reported. */
+export function withEvidence(cluster: Snapshot, findings: readonly Finding[]): Finding[] {
+  const linesByServer = new Map(cluster.serverReports?.map((report) => [report.address, linesOf(report)]));
+  return findings.map((finding) => {
+    const servers = new Set([finding, ...finding.symptoms].flatMap((one) => subjectsOf(one, cluster)));
+    const lines = [...servers].flatMap((address) => linesByServer.get(address) ?? []);
+    lines.sort((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) || a.agoMs - b.agoMs);
+    return { ...finding, evidence: lines.slice(0, MAX_LINES).map(({ text }) => text) };
+  });
+}
+
+function subjectsOf({ kind, severity, values }: Finding, { controllers, brokers }: Snapshot): string[] {
+  if (ABOUT_ALL_CONTROLLERS.includes(kind)) return controllers.map(({ address }) => address);
+  const named = SUBJECTS.flatMap((key) => values[key]?.toString().split(', ') ?? []);
+  if (named.length > 0 || severity !== 'critical') return named;
+  // The outage of a replica group concerns all its brokers.
+  return brokers.filter(({ brokerName }) => brokerName === values['name']).map(({ address }) => address);
+}
+
+function linesOf({ address, config, log }: ServerReport) {
+  const settings = config
+    .filter(({ kind }) => kind !== 'harmless')
+    .map((one) => ({ kind: one.kind, agoMs: 0, text: `${address} at its start: ${describeSetting(one)}` }));
+  const logged = log
+    .filter(({ agoMs }) => agoMs < RECENT_MS)
+    .map((one) => {
+      const times = one.count === 1 ? 'once,' : `${one.count} times, last`;
+      const text = `${address} logged ${describeLogLine(one)} ${times} ${Math.round(one.agoMs / 1000)} s ago`;
+      return { kind: one.level, agoMs: one.agoMs, text };
+    });
+  return [...settings, ...logged];
+}

@@ -1,0 +1,3 @@
+/** A number with the noun that agrees with it. */
+export const counted = (count: number, noun: string, plural = `${noun}s`): string =>
+  `${count} ${count === 1 ? noun : plural}`;

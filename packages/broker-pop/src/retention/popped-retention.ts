@@ -1,6 +1,6 @@
 import { NotCached } from '@batonmq/broker-store/internals';
 import type { BrokerCore, LongLivedState } from '@batonmq/broker/internals';
-import { textOf } from '@batonmq/host';
+import { errorFields } from '@batonmq/host';
 import { TIMER_TOPIC } from '@batonmq/message/internals';
 import type { PopDeps, PopService } from '../pop-service';
 import { POINT_TAG } from '../records/revive-message';
@@ -57,7 +57,7 @@ export class PoppedRetention implements LongLivedState {
       return uncommitted.reduce((a, b) => Math.min(a, b), lowest);
     } catch (error) {
       if (error instanceof NotCached) throw error;
-      host.log.error({ error: textOf(error) }, 'failed to read pop checkpoints; keeping expired log files');
+      host.log.error({ ...errorFields(error) }, 'failed to read pop checkpoints; keeping expired log files');
       return 0;
     }
   }

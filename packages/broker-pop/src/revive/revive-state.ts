@@ -1,7 +1,7 @@
 import type { Leader, LeaderLog, Now, StateMachine } from '@batonmq/broker';
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
 import { NotCached } from '@batonmq/broker-store/internals';
-import { textOf, type Logger } from '@batonmq/host';
+import { errorFields, type Logger } from '@batonmq/host';
 import type { GroupOffsets } from '../in-flight/in-flight-batches';
 import type { UnackedRecovery } from '../lag/unacked-recovery';
 import { POINT_TAG, REVIVE_GROUP } from '../records/revive-message';
@@ -63,7 +63,7 @@ export class ReviveLeader implements Leader<ReviveOffsets> {
           void error.loaded.then(() => this.deps.wake());
           continue;
         }
-        this.deps.logger.error({ error: textOf(error) }, 'failed to revive messages; retrying');
+        this.deps.logger.error({ ...errorFields(error) }, 'failed to revive messages; retrying');
         pollMs = Infinity;
       }
     }

@@ -1,4 +1,4 @@
-import { textOf } from '@batonmq/host';
+import { errorFields } from '@batonmq/host';
 import type { StoreComponents } from '../store/store-components';
 import { storeTimeAt } from './unexpired-start';
 
@@ -69,7 +69,7 @@ export class BacklogCopy {
       const isPlausible = completedMs > 0 && completedMs < host.clock.wallMs();
       if (path !== undefined && isPlausible) host.files.setModified(path, completedMs);
     } catch (error) {
-      host.log.warn({ path, error: textOf(error) }, 'cannot set the time of a copied file; it will expire late');
+      host.log.warn({ path, ...errorFields(error) }, 'cannot set the time of a copied file; it will expire late');
     }
     this.undatedEnd = undefined;
   }

@@ -1,4 +1,4 @@
-import { textOf, type Host } from '@batonmq/host';
+import { errorFields, textOf, type Host } from '@batonmq/host';
 import { SharedTask, parentDirectory } from '@batonmq/host/internals';
 import type { Checkpoint } from '../checkpoint';
 import type { IndexService } from '../index-file/index-service';
@@ -185,7 +185,7 @@ export class Cleaner {
     try {
       this.expiredBelow = (await findUnexpiredStart(this.log, expiryMs, () => this.isStopped)) ?? 0;
     } catch (error) {
-      if (!this.isStopped) this.host.log.warn({ error: textOf(error) }, 'cannot read the age of the commit log files');
+      if (!this.isStopped) this.host.log.warn({ ...errorFields(error) }, 'cannot read the age of the commit log files');
     }
   }
 
@@ -219,7 +219,7 @@ export class Cleaner {
         }
       }
     } catch (error) {
-      log.warn({ error: textOf(error) }, 'removing backups failed');
+      log.warn({ ...errorFields(error) }, 'removing backups failed');
     }
   }
 
@@ -255,7 +255,7 @@ export class Cleaner {
       }
       return { deletedFiles };
     } catch (error) {
-      if (!this.isStopped) this.host.log.error({ error: textOf(error) }, 'removing commit log files failed');
+      if (!this.isStopped) this.host.log.error({ ...errorFields(error) }, 'removing commit log files failed');
       return { deletedFiles, obstacle: textOf(error) };
     }
   }
@@ -354,7 +354,7 @@ export class Cleaner {
     try {
       await this.checkpoint.raiseLogStart(logStart);
     } catch (error) {
-      this.host.log.warn({ error: textOf(error) }, 'writing the checkpoint failed');
+      this.host.log.warn({ ...errorFields(error) }, 'writing the checkpoint failed');
     }
   }
 
@@ -391,7 +391,7 @@ export class Cleaner {
       for (const queue of expired) if (!this.isStopped) await queues.removeExpired(queue, min);
     } catch (error) {
       if (!this.isStopped) {
-        this.host.log.error({ error: textOf(error) }, 'removing expired queue and index files failed');
+        this.host.log.error({ ...errorFields(error) }, 'removing expired queue and index files failed');
       }
     }
   }

@@ -1,4 +1,4 @@
-import { type Files, type Logger, type OpenFile, codeOf, textOf } from '@batonmq/host';
+import { codeOf, errorFields, type Files, type Logger, type OpenFile } from '@batonmq/host';
 import { WrappedFile, wrapFiles } from '../wrapped-files';
 
 const PAGE_BYTES = 4096;
@@ -46,7 +46,7 @@ class BadSectors {
   admit(path: string, error: unknown): void {
     const isElsewhere = path !== this.path;
     if (codeOf(error) !== 'FILE_UNREADABLE' || this.inARow >= (isElsewhere ? 1 : MAX_BAD_PAGES)) throw error;
-    if (isElsewhere) this.log.error({ path, error: textOf(error) }, 'the disk has an unreadable sector; replace it');
+    if (isElsewhere) this.log.error({ path, ...errorFields(error) }, 'the disk has an unreadable sector; replace it');
     this.path = path;
     this.inARow++;
   }

@@ -1,4 +1,4 @@
-import { Scope, textOf, type Cancel } from '@batonmq/host';
+import { Scope, errorFields, type Cancel } from '@batonmq/host';
 import { TaskScheduler, awaitInSteps, type WaitingSteps } from '@batonmq/host/internals';
 import type { IndexService } from '../index-file/index-service';
 import type { StoreComponents } from '../store/store-components';
@@ -50,7 +50,7 @@ export class IndexRepair {
   }
 
   private report(error: unknown): void {
-    this.deps.host.log.error({ error: textOf(error) }, 'failed to verify or rebuild the key index');
+    this.deps.host.log.error({ ...errorFields(error) }, 'failed to verify or rebuild the key index');
   }
 
   private async checkRepeatedly(): Promise<void> {

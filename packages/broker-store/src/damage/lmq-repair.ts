@@ -1,4 +1,4 @@
-import { textOf } from '@batonmq/host';
+import { errorFields } from '@batonmq/host';
 import { type Steps, TaskScheduler } from '@batonmq/host/internals';
 import { LRUCache } from 'lru-cache';
 import type { LmqQueue } from '../lmq/lmq-queue';
@@ -60,7 +60,7 @@ export class LmqRepair {
     if (steps.next().done === true && entry.isReady) return entry.fallback;
     void this.tasks
       .run(steps, isWanted)
-      .catch((error: unknown) => host.log.error({ topic, error: textOf(error) }, 'failed to rebuild units'))
+      .catch((error: unknown) => host.log.error({ topic, ...errorFields(error) }, 'failed to rebuild units'))
       .finally(() => entry.isReady || this.entries.get(topic) !== entry || this.entries.delete(topic));
     return undefined;
   }

@@ -1,4 +1,4 @@
-import { type Host, textOf } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 import type { RecordHeader } from '@batonmq/message';
 import { RecordCheck } from '@batonmq/message/internals';
 import { fileName, startOffsetOf } from '../format/file-name';
@@ -216,7 +216,7 @@ export class RecordChecksums extends RecordCheck {
 
   private fail(error: unknown): void {
     if (!this.hasFailed) {
-      this.host.log.warn({ error: textOf(error) }, 'record checksums are unavailable; the scrubber will restore them');
+      this.host.log.warn({ ...errorFields(error) }, 'record checksums are unavailable; the scrubber will restore them');
     }
     this.hasFailed = true;
   }

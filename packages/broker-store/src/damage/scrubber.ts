@@ -1,4 +1,4 @@
-import { type OpenFile, codeOf, textOf } from '@batonmq/host';
+import { codeOf, errorFields, type OpenFile } from '@batonmq/host';
 import { RecordHeader } from '@batonmq/message';
 import { FOUND, MAGIC_V1, MAGIC_V2 } from '@batonmq/message/internals';
 import type { StoreComponents } from '../store/store-components';
@@ -69,7 +69,7 @@ export class Scrubber {
     this.isRecentTurn = !this.isRecentTurn && this.hasRecent(bytes);
     this.running = (this.isRecentTurn ? this.stepRecent(bytes) : this.step(bytes))
       .catch((error: unknown) => {
-        if (!this.stopped) this.deps.host.log.warn({ error: textOf(error) }, 'scrubber failed to read the store');
+        if (!this.stopped) this.deps.host.log.warn({ ...errorFields(error) }, 'scrubber failed to read the store');
       })
       .finally(() => {
         this.running = undefined;

@@ -23,7 +23,7 @@
  *
  * `StoreDamage`, in this file, is the part that the broker uses.
  */
-import { textOf } from '@batonmq/host';
+import { errorFields } from '@batonmq/host';
 import { decodeMessage } from '@batonmq/message';
 import { StoreError } from '../errors';
 import { unitPhy, unitSize } from '../format/queue-unit';
@@ -234,7 +234,7 @@ export class StoreDamage {
       unreachedEnds.restore();
       if ((await housekeeping.syncAllQueues()) && !housekeeping.queuesLost && this.mayWrite) unreachedEnds.clear();
     } catch (error) {
-      host.log.error({ error: textOf(error) }, 'failed to restore the offsets of idle queues; the next start retries');
+      host.log.error({ ...errorFields(error) }, 'failed to restore the offsets of idle queues; the next start retries');
     }
   }
 }

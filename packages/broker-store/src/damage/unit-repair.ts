@@ -1,4 +1,4 @@
-import { textOf } from '@batonmq/host';
+import { errorFields } from '@batonmq/host';
 import { type Steps, TaskScheduler } from '@batonmq/host/internals';
 import type { RecordHeader } from '@batonmq/message';
 import { SCHEDULE_TOPIC, takesQueueOffset } from '@batonmq/message/internals';
@@ -148,7 +148,7 @@ export class UnitRepair {
     this.running.add(queue);
     void this.tasks
       .run(steps, isWanted)
-      .catch((error: unknown) => host.log.error({ topic, queueId, error: textOf(error) }, 'failed to rebuild units'))
+      .catch((error: unknown) => host.log.error({ topic, queueId, ...errorFields(error) }, 'failed to rebuild units'))
       .finally(() => this.running.delete(queue));
     return false;
   }

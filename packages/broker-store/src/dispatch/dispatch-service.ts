@@ -1,4 +1,4 @@
-import { textOf } from '@batonmq/host';
+import { errorFields, textOf } from '@batonmq/host';
 import { OffsetWaiters } from '../log/offset-waiters';
 import type { PutService } from '../put/put-service';
 import type { StoreComponents } from '../store/store-components';
@@ -53,7 +53,7 @@ export class DispatchService {
       if (this.isBehind) this.tickScheduler.schedule();
     } catch (error) {
       // The record stays undispatched and is retried, so no unit is skipped.
-      if (state.queueFailure === undefined) host.log.error({ error: textOf(error) }, 'dispatch failed; retrying');
+      if (state.queueFailure === undefined) host.log.error({ ...errorFields(error) }, 'dispatch failed; retrying');
       state.queueFailure = `queues cannot be written: ${textOf(error)}`;
     }
     if (dispatcher.position > limit) {
@@ -72,7 +72,7 @@ export class DispatchService {
     try {
       checkpoint.writeConfirmOffset(this.confirm);
     } catch (error) {
-      host.log.error({ error: textOf(error) }, 'writing the checkpoint failed');
+      host.log.error({ ...errorFields(error) }, 'writing the checkpoint failed');
     }
   }
 

@@ -1,4 +1,4 @@
-import { type Logger, textOf } from '@batonmq/host';
+import { errorFields, type Logger } from '@batonmq/host';
 import { RecordHeader, SYS_FLAG } from '@batonmq/message';
 import { FOUND, PropertyOffsets, SCHEDULE_TOPIC, takesQueueOffset } from '@batonmq/message/internals';
 import type { LogDamage } from '../damage/log-damage';
@@ -42,7 +42,7 @@ export class Listeners<Args extends unknown[]> {
       try {
         listener(...args);
       } catch (error) {
-        this.log.error({ error: textOf(error) }, 'store listener failed');
+        this.log.error({ ...errorFields(error) }, 'store listener failed');
       }
     }
   }

@@ -1,4 +1,4 @@
-import { type Host, codeOf, textOf } from '@batonmq/host';
+import { codeOf, errorFields, type Host } from '@batonmq/host';
 import { CheckedFile, parentDirectory, replaceFile, type Steps } from '@batonmq/host/internals';
 import { type RecordHeader, SYS_FLAG } from '@batonmq/message';
 import { javaHashOfBytes, type PropertyOffsets } from '@batonmq/message/internals';
@@ -273,7 +273,7 @@ export class IndexService implements RecordIndexer {
 
   private fail(error: unknown, from: number): void {
     this.failedFrom = Math.min(this.failedFrom ?? Infinity, from);
-    this.host.log.error({ from, error: textOf(error) }, 'writing the key index failed; it will be rebuilt');
+    this.host.log.error({ from, ...errorFields(error) }, 'writing the key index failed; it will be rebuilt');
   }
 
   private get hasFailed(): boolean {

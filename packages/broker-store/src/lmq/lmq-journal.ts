@@ -1,4 +1,4 @@
-import { type Host, textOf } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 import { parentDirectory } from '@batonmq/host/internals';
 import { JournalCheckpoint, type JournalRange } from './journal-checkpoint';
 import { JournalFiles } from './journal-files';
@@ -108,7 +108,7 @@ export class LmqJournal {
     try {
       this.checkpoint.remove();
     } catch (error) {
-      this.host.log.error({ error: textOf(error) }, 'removing the checkpoint of the LMQ index failed; retrying');
+      this.host.log.error({ ...errorFields(error) }, 'removing the checkpoint of the LMQ index failed; retrying');
     }
   }
 

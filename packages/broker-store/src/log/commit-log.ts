@@ -1,4 +1,4 @@
-import { type Files, type Logger, textOf } from '@batonmq/host';
+import { errorFields, textOf, type Files, type Logger } from '@batonmq/host';
 import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message/internals';
 import { StoreError } from '../errors';
 import { FileSeries } from '../file-series';
@@ -111,7 +111,7 @@ export class CommitLog {
     this.hasDiscarded = this.endOffset > this.written;
     this.endOffset = this.written;
     this.cache.truncateTo(this.written);
-    this.logger.error({ error: textOf(cause), written: this.written }, `${what}; rejecting writes`);
+    this.logger.error({ ...errorFields(cause), written: this.written }, `${what}; rejecting writes`);
     return this.failure;
   }
 
@@ -159,7 +159,7 @@ export class CommitLog {
       this.series.create(start, !isFirst && this.isFirstFileUnsynced);
     } catch (error) {
       if (this.creationFailure === undefined) {
-        this.logger.error({ error: textOf(error) }, 'cannot create the next commit log file; rejecting writes');
+        this.logger.error({ ...errorFields(error) }, 'cannot create the next commit log file; rejecting writes');
       }
       this.creationFailure = textOf(error);
       throw error;

@@ -1,4 +1,4 @@
-import { textOf, type Files, type Logger } from '@batonmq/host';
+import { errorFields, type Files, type Logger } from '@batonmq/host';
 import { SharedTask } from '@batonmq/host/internals';
 
 /**
@@ -46,7 +46,7 @@ export class UnsyncedDeletions {
     } catch (error) {
       this.failed = true;
       this.log.warn(
-        { error: textOf(error) },
+        { ...errorFields(error) },
         'failed to sync the deletion of topics; the next sync of the queues retries',
       );
     }

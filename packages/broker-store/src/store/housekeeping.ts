@@ -1,4 +1,4 @@
-import { type Cancel, textOf } from '@batonmq/host';
+import { errorFields, textOf, type Cancel } from '@batonmq/host';
 import { STOPPED, type CleaningCause, type CleaningResult } from '../cleaning/cleaner';
 import type { DispatchService } from '../dispatch/dispatch-service';
 import { CLOCK_TOLERANCE_MS } from '../format/put-time';
@@ -110,7 +110,7 @@ export class Housekeeping {
       state.queueFailure = undefined;
     } catch (error) {
       state.queueFailure = `queues cannot be written: ${textOf(error)}`;
-      host.log.error({ error: textOf(error) }, 'writing consume queues failed');
+      host.log.error({ ...errorFields(error) }, 'writing consume queues failed');
       return;
     }
     this.round = undefined;
@@ -140,7 +140,7 @@ export class Housekeeping {
     try {
       this.snapshotScheduled = this.state.phase === 'started' && table.lmq.snapshotSome();
     } catch (error) {
-      host.log.error({ error: textOf(error) }, 'writing consume queues failed');
+      host.log.error({ ...errorFields(error) }, 'writing consume queues failed');
     }
     if (this.snapshotScheduled) host.timers.endOfTick(() => this.snapshotLmqs());
   }
@@ -162,7 +162,7 @@ export class Housekeeping {
     try {
       this.ports.setWrittenMark(-1);
     } catch (error) {
-      this.deps.host.log.error({ error: textOf(error) }, 'failed to invalidate the written mark');
+      this.deps.host.log.error({ ...errorFields(error) }, 'failed to invalidate the written mark');
     }
   }
 
@@ -180,7 +180,7 @@ export class Housekeeping {
     } catch (error) {
       this.invalidateWrittenMark();
       host.log.error(
-        { error: textOf(error) },
+        { ...errorFields(error) },
         'syncing consume queues failed; recovery will rebuild them from the log',
       );
     }
@@ -194,7 +194,7 @@ export class Housekeeping {
       index?.tick();
       await manifest.save();
     } catch (error) {
-      host.log.warn({ error: textOf(error) }, 'writing the manifest failed');
+      host.log.warn({ ...errorFields(error) }, 'writing the manifest failed');
     }
   }
 
@@ -222,7 +222,7 @@ export class Housekeeping {
     this.advanceDurableEnd();
     checkpoint
       .save()
-      .catch((error: unknown) => host.log.error({ error: textOf(error) }, 'writing the checkpoint failed'));
+      .catch((error: unknown) => host.log.error({ ...errorFields(error) }, 'writing the checkpoint failed'));
   }
 
   /** The synced end itself will not do: on a slave it can be inside a record. */
@@ -275,7 +275,7 @@ export class Housekeeping {
     try {
       checksums.removeBelow(commitLog.min);
     } catch (error) {
-      host.log.warn({ error: textOf(error) }, 'failed to delete the checksums of expired log files');
+      host.log.warn({ ...errorFields(error) }, 'failed to delete the checksums of expired log files');
     }
   }
 
@@ -293,7 +293,7 @@ export class Housekeeping {
     try {
       table.flushAll();
     } catch (error) {
-      host.log.error({ error: textOf(error) }, 'writing consume queues failed');
+      host.log.error({ ...errorFields(error) }, 'writing consume queues failed');
       return false;
     }
     this.syncing = this.syncQueues({ position, timestamp }).finally(() => {

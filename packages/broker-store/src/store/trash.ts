@@ -1,4 +1,4 @@
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { errorFields, type Cancel, type Host } from '@batonmq/host';
 import { isUsableTopic } from '../queue/topic-name';
 
 /** Removing a queue's directory takes about half a millisecond. */
@@ -58,7 +58,7 @@ export class Trash {
       for (const path of this.left.splice(-QUEUES_PER_STEP).reverse()) files.removeTree(path);
       this.empty();
     } catch (error) {
-      log.warn({ error: textOf(error) }, 'failed to remove the files of a deleted topic; retrying at the next start');
+      log.warn({ ...errorFields(error) }, 'failed to remove the files of a deleted topic; retrying at the next start');
     }
   }
 }

@@ -1,4 +1,4 @@
-import { codeOf, textOf } from '@batonmq/host';
+import { codeOf, errorFields, textOf } from '@batonmq/host';
 import { CheckedFile } from '@batonmq/host/internals';
 import { LogRepair } from '../log/log-repair';
 import type { PutService } from '../put/put-service';
@@ -52,7 +52,7 @@ export class WriteFailureRecovery {
       file.writeSync(text, 0, text.length, 0);
       file.close();
     } catch (error) {
-      host.log.error({ error: textOf(error) }, 'failed to write the sync failure marker; do not kill this process');
+      host.log.error({ ...errorFields(error) }, 'failed to write the sync failure marker; do not kill this process');
     }
   }
 
@@ -102,7 +102,7 @@ export class WriteFailureRecovery {
     } catch (error) {
       this.unrecoverable = codeOf(error) === 'STORE_CORRUPT';
       if (this.unrecoverable) {
-        log.error({ error: textOf(error) }, 'the log cannot be repaired while running: restart the store');
+        log.error({ ...errorFields(error) }, 'the log cannot be repaired while running: restart the store');
       } else {
         log.debug({ error: textOf(error) }, 'commit log is still not writable; retrying');
       }

@@ -1,5 +1,5 @@
 import { StoreError, type MessageStore } from '@batonmq/broker-store';
-import { textOf, type Host } from '@batonmq/host';
+import { errorFields, type Host } from '@batonmq/host';
 import { runInTicks } from '@batonmq/host/internals';
 import { decodeMessage } from '@batonmq/message';
 import { TIMER_TOPIC } from '@batonmq/message/internals';
@@ -68,7 +68,10 @@ export class TimerJava implements JavaAdapter<TimerProgress> {
       return withRange(progress, [ALL_SLOTS, from]);
     } catch (error) {
       nodes.return();
-      host.log.warn({ error: textOf(error) }, "cannot tell which of RocketMQ's timer messages are done; replaying all");
+      host.log.warn(
+        { ...errorFields(error) },
+        "cannot tell which of RocketMQ's timer messages are done; replaying all",
+      );
       return progress;
     }
   }

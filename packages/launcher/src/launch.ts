@@ -12,6 +12,7 @@ import { INSTANCE, connectionsFromSupervisor, isSupervised, reportFailure } from
 import { monitoringOf, type MonitoringOptions } from './monitoring/monitoring';
 import { openLog, type ProgramLog } from './log/open-log';
 import { printFatal } from './log/pino-log';
+import { withNativeCrc } from './native-crc';
 import { networkFor, tlsFor, withLimits } from './network';
 import { readFlags, type Flags, type OwnFlags } from './read-flags';
 import { configWarnings, readProperties, reportableWarnings, schemasOf } from './read-properties';
@@ -132,7 +133,7 @@ async function run(program: Program, flags: Flags): Promise<number> {
     for (const reason of warnings) output.fileLog.warn({ reason }, 'configuration warning');
     reportOnQuit(output.log);
     const base = nodeHost(output.log);
-    const host = { ...base, machine: { ...base.machine, homeDir } };
+    const host = { ...base, checksums: withNativeCrc(base), machine: { ...base.machine, homeDir } };
     host.diagnostics.addConfigWarnings(reportableWarnings(program, properties, flags, environment));
     const { stopLimitMs = STOP_LIMIT_MS } = program;
     const composition =

@@ -43,6 +43,17 @@ it('writing the timer wheel waits for none of its uncached pages', async () => {
   expect(cold.violations).toEqual([]);
 });
 
+it('a sync of all queues appends to their uncached ends in slices', async () => {
+  const queues = 100;
+  const cold = await ColdGroup.start(queues);
+  const sendToEach = () => cold.all(queues, (queueId) => cold.send('Orders', queueId, {}, 0, 'm'));
+  await sendToEach();
+  await cold.evict();
+  await sendToEach();
+  await cold.run(cold.broker.store.syncQueues());
+  expect(cold.violations).toEqual([]);
+});
+
 it('deleteExpiredCommitLog awaits the scan of many timers, and names what keeps a file', async () => {
   const cold = await ColdGroup.start(1, { mappedFileSizeCommitLog: String(128 << 10) });
   await cold.age();

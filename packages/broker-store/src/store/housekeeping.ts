@@ -1,4 +1,5 @@
 import { errorFields, textOf, type Cancel } from '@batonmq/host';
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import { STOPPED, type CleaningCause, type CleaningResult } from '../cleaning/cleaner';
 import type { DispatchService } from '../dispatch/dispatch-service';
 import { CLOCK_TOLERANCE_MS } from '../format/put-time';
@@ -93,14 +94,12 @@ export class Housekeeping {
 
   private flushQueues(): void {
     const { state } = this;
-    const { table, index, host, options, dispatcher } = this.deps;
+    const { table, index, host, options } = this.deps;
     this.flushScheduled = false;
     if (state.truncating) return;
-    this.round ??= { position: dispatcher.position, timestamp: dispatcher.lastTimestamp };
-    const round = this.round;
-    const untilMs = host.clock.monotonicMs() + FLUSH_SLICE_MS;
+    const round = this.currentRound();
     try {
-      if (table.flushSome(undefined, () => host.clock.monotonicMs() >= untilMs)) {
+      if (this.flushSlice()) {
         this.flushScheduled = state.phase === 'started';
         if (this.flushScheduled) host.timers.endOfTick(() => this.flushQueues());
         return;
@@ -131,6 +130,36 @@ export class Housekeeping {
     this.syncing ??= this.syncQueues(round).finally(() => {
       this.syncing = undefined;
     });
+  }
+
+  /** Call before each `flushSlice`, which may begin a round of the table. */
+  private currentRound(): { position: number; timestamp: number } {
+    const { dispatcher } = this.deps;
+    this.round ??= { position: dispatcher.position, timestamp: dispatcher.lastTimestamp };
+    return this.round;
+  }
+
+  /** @returns whether the round has queues left @throws HostError */
+  private flushSlice(): boolean {
+    const { table, host } = this.deps;
+    const untilMs = host.clock.monotonicMs() + FLUSH_SLICE_MS;
+    return table.flushSome(undefined, () => host.clock.monotonicMs() >= untilMs);
+  }
+
+  /**
+   * Ends the round in progress and runs another, in slices, so that little is left for a `flushAll`. Each write may
+   * have to wait for the disk, if the end of its queue is not cached.
+   * @throws HostError
+   */
+  private async flushAhead(): Promise<void> {
+    const { state } = this;
+    for (let rounds = 0; rounds < 2 && state.phase === 'started' && !state.truncating;) {
+      const round = this.currentRound();
+      if (this.flushSlice()) await yieldToEventLoop(this.deps.host.timers);
+      else this.round = undefined;
+      // The periodic flush may have ended it meanwhile.
+      if (this.round !== round) rounds++;
+    }
   }
 
   /** Writes a snapshot of the LMQ index if one is due, one part per event-loop tick. */
@@ -287,7 +316,12 @@ export class Housekeeping {
 
   /** @returns false if the queues could not be written; the table counts failed syncs */
   async syncAllQueues(): Promise<boolean> {
+    await this.syncing;
+    // `flushAll` meets the same error, and reports it.
+    await this.flushAhead().catch(() => {});
     while (this.syncing !== undefined) await this.syncing;
+    if (this.state.phase === 'stopped') return false;
+
     const { table, dispatcher, host } = this.deps;
     const { position, lastTimestamp: timestamp } = dispatcher;
     try {

@@ -11,13 +11,18 @@ const LOG_END = 100;
 const PLANS = { stop: stopPlan(3000), groupStop: groupStopPlan(3000), unfit: UNFIT_PLAN, operator: operatorPlan(2) };
 
 /** Broker 1 is master of the slaves 2 and 3. @param laggingId the slave that lacks a byte, or 0 */
-function setUp(laggingId: number, response: 'replaced' | 'unsupported' | 'failed' = 'failed') {
+function setUp(
+  laggingId: number,
+  response: 'replaced' | 'unsupported' | 'failed' = 'failed',
+  allAckInSyncStateSet = true,
+) {
   const world = new World({ seed: 1 });
   const { clock, timers, halt } = world.machine('broker').boot();
   const host = { clock, timers, halt, log: silentLog };
-  const log = { maxOffset: () => LOG_END } as ReplicaLog;
-  const options = { allAckInSyncStateSet: true, inSyncReplicas: 1, minInSyncReplicas: 1 } as HaOptions;
-  const mastership = new Mastership(host, new Scope(host, 'master'), options, log, {} as MastershipPorts);
+  const log = { maxOffset: () => LOG_END, confirmOffset: () => Infinity } as ReplicaLog;
+  const options = { allAckInSyncStateSet, inSyncReplicas: 1, minInSyncReplicas: 1, slaveTimeout: 3000 } as HaOptions;
+  const ports = { contact: { msSinceContact: 0 } } as MastershipPorts;
+  const mastership = new Mastership(host, new Scope(host, 'master'), options, log, ports);
   const { set } = mastership;
   const epochs = { masterEpoch: 1, setEpoch: 1, epochStart: 0 };
   set.begin({ ...epochs, selfId: 1, set: [1, 2, 3], written: LOG_END, confirm: 0, nowMs: 0 }, false);
@@ -75,6 +80,20 @@ it('does not resume sends under a stop that has begun meanwhile', async () => {
   await world.run(2000);
   expect(await unfit).toBe('resumed');
   expect(mastership.canAccept()).toBe('not-master');
+});
+
+it('acknowledges a record from during the pause only when every member has it, under any settings', () => {
+  const { mastership } = setUp(3, 'failed', false);
+  mastership.pause();
+  mastership.appended(LOG_END + 10);
+  for (const id of [2, 3]) mastership.sent(id, id, LOG_END + 10);
+  const acknowledged: number[] = [];
+  for (const end of [LOG_END, LOG_END + 10]) mastership.onReplicated(end, () => acknowledged.push(end));
+
+  mastership.reported(2, 2, LOG_END + 10);
+  expect(acknowledged).toEqual([LOG_END]);
+  mastership.reported(3, 3, LOG_END + 10);
+  expect(acknowledged).toEqual([LOG_END, LOG_END + 10]);
 });
 
 it('does nothing more once the role has ended', async () => {

@@ -51,7 +51,8 @@ const DEFAULT_STALLED_MS = 600;
  */
 export class Mastership implements SlaveListener {
   readonly set: SyncStateSet;
-  private readonly pauses = new Set<Scope>();
+  /** The end of the log when each pause began. */
+  private readonly pauses = new Map<Scope, number>();
   private readonly waiters = new ReplicationWaiters();
   private readonly barriers = new ConfirmBarriers();
   private accepting = false;
@@ -130,7 +131,7 @@ export class Mastership implements SlaveListener {
   /** Starts a new epoch without interrupting sends. */
   renew(start: Omit<MastershipStart, 'nowMs'>): void {
     this.renewing = false;
-    for (const pause of this.pauses) pause.end();
+    for (const pause of this.pauses.keys()) pause.end();
     this.set.begin({ ...start, nowMs: this.now() }, true);
     this.settle();
     this.check();
@@ -147,7 +148,7 @@ export class Mastership implements SlaveListener {
    */
   pause(): Scope {
     const pause = this.scope.child('handing over');
-    this.pauses.add(pause);
+    this.pauses.set(pause, this.log.maxOffset());
     pause.onEnd(() => this.pauses.delete(pause));
     return pause;
   }
@@ -299,6 +300,14 @@ export class Mastership implements SlaveListener {
 
   /** Offset up to which sends may be acknowledged now. */
   private acked(): number {
+    if (!this.isPaused) return this.ackedByRule();
+    // A pause stops sends, but consumers still cause records, such as FIFO locks. The successor may be elected without
+    // those, because it had caught up before. So they are acknowledged only when every member has them.
+    const handedOver = Math.max(Math.min(...this.pauses.values()), this.set.replicatedToAll());
+    return Math.min(this.ackedByRule(), handedOver);
+  }
+
+  private ackedByRule(): number {
     const { set } = this;
     const synced = waitsForDisk(set, this.renewing) ? this.durable : Infinity;
     return Math.min(set.ackedOffset, confirmLimit(set, this.lease, this.ports.contact), synced);

@@ -79,9 +79,9 @@ export class AdminQueries {
     return JSON.stringify(offsetTable[`${topic}@${group}`] ?? {});
   }
 
-  /** Starts a retention pass. @source DELETE_EXPIRED_COMMITLOG */
+  /** Starts a retention pass. BatonMQ responds when it has ended. @source DELETE_EXPIRED_COMMITLOG */
   async deleteExpiredCommitLog(broker: string): Promise<void> {
-    await this.invoke(broker, { code: RequestCode.DELETE_EXPIRED_COMMITLOG });
+    await this.invoke(broker, { code: RequestCode.DELETE_EXPIRED_COMMITLOG }, 300_000);
   }
 
   /** End of a broker's commit log. @source GET_BROKER_RUNTIME_INFO */
@@ -116,8 +116,8 @@ export class AdminQueries {
     throw new Error('no controller names a leader');
   }
 
-  private async invoke(address: string, request: OutgoingRequest): Promise<unknown> {
-    const response = await this.client.invoke(address, request, TIMEOUT_MS);
+  private async invoke(address: string, request: OutgoingRequest, timeoutMs = TIMEOUT_MS): Promise<unknown> {
+    const response = await this.client.invoke(address, request, timeoutMs);
     if (response.code !== ResponseCode.SUCCESS) {
       throw new Error(
         `${address} responded to request ${request.code} with ${response.code}: ${response.remark ?? ''}`,

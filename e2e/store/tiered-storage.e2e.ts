@@ -191,7 +191,8 @@ interopSuite('tiered storage on SeaweedFS', ['weed'], () => {
       await eventually(LIMIT_MS, 'a read fails', async () => /"activity":"read"/.test((await group.master()).output));
       const localStart = await group.status('commitLogMinOffset');
       await group.send(PER_FILE * 2);
-      await group.admin.brokers.deleteExpiredCommitLog((await group.master()).address);
+      const deletion = group.admin.brokers.deleteExpiredCommitLog((await group.master()).address);
+      await expect(deletion).rejects.toThrow('still needed for tiered storage');
       expect(await group.status('commitLogMinOffset')).toBe(localStart);
       expect(await group.problems()).toMatch(/tiered storage fails on/);
       await seaweed.start();
@@ -228,7 +229,8 @@ interopSuite('tiered storage on SeaweedFS', ['weed'], () => {
             async () => (await group.status('tieredProblem', broker)) || undefined,
           );
           expect(problem).toMatch(/SignatureDoesNotMatch.*check objectStoreAccessKey, objectStoreSecretKey/);
-          await group.admin.brokers.deleteExpiredCommitLog(broker.address);
+          const deletion = group.admin.brokers.deleteExpiredCommitLog(broker.address);
+          await expect(deletion).rejects.toThrow('still needed for tiered storage');
           expect(await group.status('commitLogMinOffset', broker)).toBe('0');
           expect(broker.output + [...(await group.admin.brokers.config(broker.address))].join()).not.toContain(
             'mistyped',

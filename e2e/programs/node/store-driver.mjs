@@ -128,8 +128,14 @@ function dump() {
     emit('queue', { topic, queue: queueId, min, max });
     for (let offset = min; offset < max;) {
       const tagsCodes = [];
-      const matchesTags = (code) => tagsCodes.push(code) > 0;
-      const found = store.getMessages(topic, queueId, offset, 32, 1 << 20, { matchesTags });
+      // The store also asks about later units, to plan its reads. The last code before a record is that record's.
+      let lastCode;
+      const matchesTags = (code) => {
+        lastCode = code;
+        return true;
+      };
+      const matchesMessage = () => tagsCodes.push(lastCode) > 0;
+      const found = store.getMessages(topic, queueId, offset, 32, 1 << 20, { matchesTags, matchesMessage });
       if (found.status !== 'FOUND') throw new Error(`${topic}-${queueId} at ${offset}: ${found.status}`);
       let number = 0;
       for (const record of recordsOf(found.chunks)) {

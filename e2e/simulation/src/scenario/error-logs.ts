@@ -31,13 +31,16 @@ const EXPECTED: readonly Expected[] = [
   // A broker that has suspended its heartbeats declines: its disk failed after the election, or heartbeats were forged.
   // Or the assignment was delayed until the controller had replaced it, and the group has no master to name instead.
   // Or the controller that elected it has failed, and the next leader rejects the acceptance.
+  // Or it has lost power, and a member whose report must rule out a loss has failed too (seed 112000057).
   {
     line: /role change failed; retrying .* could not be accepted/,
-    own: [...DISK, 'impersonate'],
+    own: [...DISK, ...POWER, 'impersonate'],
     any: DELAYS,
     controller: ['kill', 'crash'],
   },
-  // After a failed write, the index is incomplete until the next start (seed 85000073).
+  // A heartbeat from before its readmission reaches an empty controller, which then asks again (seed 112000070).
+  { line: /entries to be durable here, but the log ends at 0:|the Raft node stopped; restarting/, own: ['lose-store'] },
+  // A start can find what a failed write has left of the index (seed 85000073).
   { line: /the key index is corrupt; rebuilding/, own: DISK },
   { line: /the rest must be restored/, own: [...POWER, ...DISK] },
   // A slave appends bytes as they arrive, so its log can end inside a record.

@@ -16,7 +16,10 @@ export type GetStatus =
 
 /** Selects the messages that a read returns. An omitted method matches everything. */
 export interface MessageFilter {
-  /** Tests the unit's tags code: the hash of the tags, or the delivery time in the schedule topic. */
+  /**
+   * Tests the unit's tags code: the hash of the tags, or the delivery time in the schedule topic. It may be called
+   * several times for a unit, and ahead of the read.
+   */
   matchesTags?(tagsCode: number): boolean;
   /** Tests the record at `bytes[at]`, valid only during the call. Called only if the tags matched. */
   matchesMessage?(bytes: Buffer, at: number): boolean;

@@ -4,6 +4,8 @@ import type { TrustedAddresses } from './access-interceptor';
 import { PlainAcl } from './plain-acl';
 
 const PERIOD_MS = 1000;
+/** An invalid file is read and reported again after this many checks, so that `doctor` sees a recurring error. */
+const RETRY_CHECKS = 30;
 
 function pathsIn(files: Files, directory: string): string[] {
   const names = files.list(`${directory}/acl`).filter((name) => /\.ya?ml$/.test(name));
@@ -47,10 +49,16 @@ export class AclFiles implements Accounts, TrustedAddresses {
   /** @throws AuthError BAD_ACL_FILE */
   start(): void {
     this.read();
+    let checksUntilRetry = Infinity;
     this.cancel = this.host.timers.every(PERIOD_MS, () => {
+      checksUntilRetry--;
+      if (checksUntilRetry === 0) this.seen = '';
       try {
-        if (this.read()) this.host.log.info({ accounts: this.acl.size }, 'reloaded accounts from plain_acl.yml');
+        if (!this.read()) return;
+        checksUntilRetry = Infinity;
+        this.host.log.info({ accounts: this.acl.size }, 'reloaded accounts from plain_acl.yml');
       } catch (error) {
+        checksUntilRetry = RETRY_CHECKS;
         this.host.log.error({ ...errorFields(error) }, 'failed to reload plain_acl.yml; keeping the previous accounts');
       }
     });
@@ -70,7 +78,7 @@ export class AclFiles implements Accounts, TrustedAddresses {
       return stat === undefined ? '' : `${path} ${stat.bytes} ${stat.modifiedMs}`;
     });
     if (stamp.join('\n') === this.seen) return false;
-    // Updated before parsing, so that an invalid file is reported once and not every second.
+    // Updated before parsing, so that an invalid file is not reported every second.
     this.seen = stamp.join('\n');
     this.acl = readAclFiles(files, this.directory);
     return true;

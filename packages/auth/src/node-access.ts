@@ -1,4 +1,4 @@
-import type { Host } from '@batonmq/host';
+import { warnOfSetting, type Host } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
 import type { RequestInterceptor, Sign } from '@batonmq/remoting';
 import { AclFiles } from './acl-files';
@@ -92,7 +92,7 @@ export class NodeAccess {
     this.isSuper = (request) => interceptor.isSuper(request);
     this.sign = nodeSigner(host, keys);
     if (settings.isOn && inner === undefined) {
-      host.log.warn({}, 'access control is on, but this node cannot sign: set innerClientAuthenticationCredentials');
+      warnOfSetting(host, 'access control is on, but this node cannot sign: set innerClientAuthenticationCredentials');
     }
   }
 

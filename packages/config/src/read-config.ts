@@ -84,16 +84,16 @@ export function readConfig(
       const nearest = nearestKey(key, known.keys());
       const securityKey = isSuperseded(key, properties) ? undefined : securityKeyIn(key, text);
       if (nearest !== undefined && known.get(nearest)?.securitySensitive) {
-        misspelt ??= misspeltSecurityKeyError(key, nearest, source);
+        misspelt ??= misspeltSecurityKeyError(withoutPassword(key), nearest, source);
       } else if (securityKey !== undefined) {
-        misspelt ??= unknownSecurityKeyError(securityKey, source);
+        misspelt ??= unknownSecurityKeyError(withoutPassword(securityKey), source);
       } else if (nearest === undefined) {
         unknownKeys.push(key);
         reportable.push({ kind: 'unknown', text: 'an unknown key is ignored', line });
       } else {
         warnings.push(`unknown key ${key} in ${source} is ignored; did you mean ${nearest}?`);
-        // Nothing is lost if the key has no effect with its right spelling either.
-        const kind = known.get(nearest)?.accepted !== undefined ? 'harmless' : 'misspelt';
+        // Nothing is lost if the key has no effect with its right spelling either, or was commented out.
+        const kind = known.get(nearest)?.accepted !== undefined || /^(\/\/|;)/.test(key) ? 'harmless' : 'misspelt';
         reportable.push({ kind, text: 'an unknown key that resembles a known one is ignored', key: nearest, line });
       }
       continue;
@@ -123,6 +123,9 @@ function securityKeyIn(key: string, text: string): string | undefined {
   if (/^tls\./i.test(key) || CREDENTIALS_KEY.test(key)) return key;
   return SETTING_START.test(key) ? findSecuritySwitch(`${key}=${text}`) : undefined;
 }
+
+/** If the `=` was forgotten, the value is part of the key. */
+const withoutPassword = (key: string): string => key.replace(/(password).+/i, '$1…');
 
 const unknownSecurityKeyError = (key: string, source: string): ConfigError =>
   new ConfigError('CONFIG_INVALID', `the security setting ${key} would have no effect in ${source}`, {

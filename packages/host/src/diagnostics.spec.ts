@@ -1,4 +1,5 @@
 import { Diagnostics } from './diagnostics';
+import { BatonError, errorFields } from './errors';
 import { silentLog } from './node/log';
 
 function setUp() {
@@ -22,7 +23,8 @@ it('keeps the text, code, count and time of warnings and errors, and no other fi
 it.each([
   [{ code: 14 }, '14'],
   [{ code: 'any other text' }, undefined],
-  [{ code: 'STORAGE', error: 'IO error: /data/000003.log: No space left on device' }, 'ENOSPC'],
+  [errorFields(new Error('cannot append', { cause: new BatonError('LEVEL_IO_ERROR', 'No space left') })), 'ENOSPC'],
+  [errorFields(new BatonError('BAD_HEADER', 'expected a number, found EIO: Input/output error')), 'BAD_HEADER'],
 ])('finds in %j the code %s', (fields, code) => {
   const { diagnostics, log } = setUp();
   log.error(fields, 'failed');

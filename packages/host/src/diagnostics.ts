@@ -84,6 +84,11 @@ export class Diagnostics {
     };
   }
 
+  /** Counts an error that this process's supervisor logged `agoMs` earlier. Add the oldest first. */
+  addEarlierError<Text extends string>(text: FixedText<Text>, code: string, agoMs: number): void {
+    this.collect('error', text, loggedCode({ code }), this.clock.monotonicMs() - agoMs);
+  }
+
   /** Keeps the first 16 distinct warnings of each kind until the process ends. */
   addConfigWarnings(warnings: readonly ConfigWarning[]): void {
     for (const { kind, text, key, line } of warnings) {
@@ -106,8 +111,12 @@ export class Diagnostics {
     return { config: [...this.config], log };
   }
 
-  private collect(level: LogSummary['level'], text: string, code: string | undefined): void {
-    const nowMs = this.clock.monotonicMs();
+  private collect(
+    level: LogSummary['level'],
+    text: string,
+    code: string | undefined,
+    nowMs = this.clock.monotonicMs(),
+  ): void {
     const entries = this.entries[level];
     const key = `${code} ${text}`;
     const entry = entries.get(key) ?? {
@@ -133,4 +142,13 @@ export class Diagnostics {
     const [oldest = key] = entries.keys();
     if (entries.size > MAX_LOG_ENTRIES) entries.delete(oldest);
   }
+}
+
+/** Logs that the configuration is probably not what was intended, and reports that for as long as the process runs. */
+export function warnOfSetting<Text extends string>(
+  { log, diagnostics }: { readonly log: Logger; readonly diagnostics: Diagnostics },
+  text: FixedText<Text>,
+): void {
+  log.warn<Text>({}, text);
+  diagnostics.addConfigWarnings([{ kind: 'doubtful', text }]);
 }

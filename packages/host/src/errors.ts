@@ -47,8 +47,29 @@ export function textOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** The fields of a log line about an exception: its text, and its code if it has one. */
-export function errorFields(error: unknown): { error: string; code?: string } {
+/** Failures of the machine, and their descriptions, which are all that LevelDB reports. */
+const SYSTEM_ERRORS = Object.entries({
+  ENOSPC: 'No space left',
+  EDQUOT: 'quota exceeded',
+  EMFILE: 'Too many open files',
+  EROFS: 'Read-only file system',
+  EIO: 'Input/output error',
+  EACCES: 'Permission denied',
+  ENOTFOUND: 'ENOTFOUND',
+});
+const MAX_CAUSES = 8;
+
+function systemCodeOf(error: unknown, causesLeft = MAX_CAUSES): string | undefined {
+  if (typeof error !== 'object' || error === null || causesLeft === 0) return undefined;
   const code = codeOf(error);
-  return code === undefined ? { error: textOf(error) } : { error: textOf(error), code };
+  const levelText = code?.startsWith('LEVEL_') ? textOf(error) : '';
+  const [found] = SYSTEM_ERRORS.find(([name, description]) => name === code || levelText.includes(description)) ?? [];
+  return found ?? systemCodeOf((error as Error).cause, causesLeft - 1);
+}
+
+/** The fields of a log line about an exception: its text, its code, and the machine's failure among its causes. */
+export function errorFields(error: unknown): { error: string; code?: string; systemCode?: string } {
+  const code = codeOf(error);
+  const systemCode = systemCodeOf(error);
+  return { error: textOf(error), ...(code && { code }), ...(systemCode && { systemCode }) };
 }

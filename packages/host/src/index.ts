@@ -1,5 +1,5 @@
 export { parseAddress } from './address';
-export { Diagnostics, type ConfigWarning, type DiagnosticsReport, type LogSummary } from './diagnostics';
+export { Diagnostics, warnOfSetting, type ConfigWarning, type DiagnosticsReport, type LogSummary } from './diagnostics';
 export { BatonError, HostError, codeOf, errorFields, textOf, type HostErrorCode } from './errors';
 export { freePorts } from './node/free-ports';
 export { declareLimit, type LimitName } from './limit-name';

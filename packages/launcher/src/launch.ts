@@ -7,6 +7,7 @@ import { reportOnQuit } from './diagnostic-report';
 import { forgottenFileFlag } from './forgotten-file-flag';
 import { surviveHangup } from './hangup';
 import { keepHeapHeadroom } from './heap-headroom';
+import { reportEarlierExits } from './supervisor/earlier-exits';
 import { supervise, type SupervisedProgram } from './supervisor/supervise';
 import { INSTANCE, connectionsFromSupervisor, isSupervised, reportFailure } from './supervisor/supervised';
 import { monitoringOf, type MonitoringOptions } from './monitoring/monitoring';
@@ -135,6 +136,7 @@ async function run(program: Program, flags: Flags): Promise<number> {
     const base = nodeHost(output.log);
     const host = { ...base, checksums: withNativeCrc(base), machine: { ...base.machine, homeDir } };
     host.diagnostics.addConfigWarnings(reportableWarnings(program, properties, flags, environment));
+    reportEarlierExits(host);
     const { stopLimitMs = STOP_LIMIT_MS } = program;
     const composition =
       supervisor !== undefined && addresses !== undefined

@@ -9,7 +9,7 @@ import {
   remotingServerConfig,
 } from '@batonmq/config';
 import { Controller, raftConsensus } from '@batonmq/controller';
-import type { Host, Lifecycle } from '@batonmq/host';
+import { warnOfSetting, type Host, type Lifecycle } from '@batonmq/host';
 import { isSafeToStop } from '@batonmq/admin-node';
 import type { Composition, Program, Properties } from '@batonmq/launcher';
 import { NameServer } from '@batonmq/namesrv';
@@ -68,7 +68,7 @@ function compose(host: Host, { map, source, file, machine }: Properties): Compos
     addresses.push(controller.address);
     lines.push('The ControllerManager boot success. serializeType=JSON');
   } else if (map.get('controllerDLegerPeers') || map.get('jRaftInitConf') || map.get('controllerEtcdEndpoints')) {
-    host.log.warn({}, 'the controller keys have no effect without enableControllerInNamesrv=true');
+    warnOfSetting(host, 'the controller keys have no effect without enableControllerInNamesrv=true');
   }
   const status = controller === undefined ? undefined : () => (controller as Controller).status();
   return {

@@ -1,6 +1,6 @@
 import { choice, int, optionalText, readConfig, schema } from '@batonmq/config';
 import { readValue, type Defaults } from '@batonmq/config/internals';
-import { BatonError, type Files, type Host } from '@batonmq/host';
+import { warnOfSetting, BatonError, type Files, type Host } from '@batonmq/host';
 import type { Composition, Properties } from '@batonmq/launcher';
 import { proxyConfig, type ProxyOptions } from '@batonmq/proxy';
 import { unusedProxyConfig } from '@batonmq/proxy/internals';
@@ -64,10 +64,10 @@ export function composeProxy(
     readValue('namesrvAddr', proxyConfig.keys.namesrvAddr, config.namesrvAddr, 'NAMESRV_ADDR');
   }
   if (certificateKey && config.tlsTestModeEnable) {
-    host.log.warn({}, `${certificateKey} is ignored in test mode: set tlsTestModeEnable=false`);
+    warnOfSetting(host, `${certificateKey} is ignored in test mode: set tlsTestModeEnable=false`);
   }
   if (map.get('brokerConfigPath') && options.local === undefined) {
-    host.log.warn({}, 'brokerConfigPath has no effect without -pm local');
+    warnOfSetting(host, 'brokerConfigPath has no effect without -pm local');
   }
   const proxy = new NodeProxy(host, config, options);
   return {

@@ -1,4 +1,4 @@
-import { textOf, type Cancel, type Clock, type Connection, type Logger, type Timers } from '@batonmq/host';
+import { errorFields, textOf, type Cancel, type Clock, type Connection, type Logger, type Timers } from '@batonmq/host';
 import { InFlight, type TimeOwner, type TimeShares } from '@batonmq/host/internals';
 import {
   FLAG_ONEWAY,
@@ -129,7 +129,7 @@ export function responseToFailure(log: Logger, peer: Peer, request: RemotingComm
   // RocketMQ also uses SYSTEM_ERROR for ordinary outcomes, such as a statistic that does not exist.
   if (code === ResponseCode.SYSTEM_ERROR) {
     log[responseCode === undefined ? 'warn' : 'debug'](
-      { peer: peer.remote, request: request.code, error: textOf(error) },
+      { peer: peer.remote, request: request.code, ...errorFields(error) },
       'request failed',
     );
   }

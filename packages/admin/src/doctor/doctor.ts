@@ -209,7 +209,7 @@ export async function diagnose(
       ...unknownReports(last),
       ...(probed?.notChecked ?? []),
     ],
-    warnings: [...(probed?.warnings ?? []), ...warningsOf(last)],
+    warnings: [...withEvidence(last, probed?.warnings ?? []), ...warningsOf(last)],
     learners: learnersOf(last),
     releases: releasesOf(last),
     checked,

@@ -120,6 +120,10 @@ async function probeAdvertised(
   let advertised = proxy;
   try {
     advertised = await routedAddress(session, master, proxy);
+    // A connection to this address succeeds on the proxy's own machine, but nowhere else.
+    if (/^(0\.0\.0\.0|\[?::]?):\d+$/.test(advertised)) {
+      return { warnings: [finding('proxy-address-unusable', key, { proxy, advertised, problem: 'it is a wildcard' })] };
+    }
     if (advertised !== proxy) await (canSend ? sendAndRead : routedAddress)(session, master, advertised);
     return {};
   } catch (error) {

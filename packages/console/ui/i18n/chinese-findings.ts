@@ -350,7 +350,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'history-replaced': [
     '{address} 在 {name} 之外运行，主节点 {master} 的日志不是它的日志的延续；是否有空的 Broker 接管了该组？',
     '消费者无法读取该日志中的消息',
-    '保留 {address} 的存储；若要恢复它的日志，请停止新的 Broker、移走它们的存储、对该副本组运行 mqadmin cleanBrokerMetadata，再重启旧副本：见 docs/operations.md 中的 “An empty broker has taken over”',
+    '保留 {address} 的存储；若要恢复它的日志，请停止新的 Broker、移走它们的存储（它们已接收的消息只保存在其中）、对该副本组运行 mqadmin cleanBrokerMetadata -l，再重启旧副本：见 docs/operations.md 中的 “An empty broker has taken over”',
   ],
   'modes-mixed': [
     '{name} 中既有 Controller 模式的 Broker（{controlled}），也有未启用该模式的 Broker（{classic}）',
@@ -454,7 +454,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   ],
   'failover-can-lose': [
     '按当前配置，{names} 的故障切换可能丢失已确认的消息',
-    '生产者可能已收到存储成功的确认，而下一个主节点并没有这条消息',
+    '生产者可能已收到存储成功的确认，而只有主节点有这条消息；设置了 allAckInSyncStateSet 时，这只发生在所有从节点都退出 SyncStateSet 之后',
     '除非可以接受，否则请设置 {settings}',
   ],
   'proxy-full': [

@@ -4,6 +4,7 @@ import { BatonError, HostError, textOf, type Lifecycle, type Logger } from '@bat
 import { quitListeners } from '../diagnostic-report';
 import { childExecArgv } from '../heap-headroom';
 import { requestStop } from '../shutdown/stop-request';
+import { CHILD_EXITED, EarlierExits } from './earlier-exits';
 import { SupervisedConnections } from './passed-sockets';
 import { INSTANCE, SUPERVISED_PORTS, type SupervisorMessage } from './supervised';
 
@@ -53,6 +54,7 @@ export class RestartingChild implements Lifecycle {
   private exited: Promise<void> = Promise.resolve();
   private restartTimer: NodeJS.Timeout | undefined;
   private crashes = 0;
+  private readonly exits = new EarlierExits();
   private stopping = false;
 
   constructor(
@@ -103,7 +105,13 @@ export class RestartingChild implements Lifecycle {
     const { program, args, ports, env, instance, alwaysResets } = this.options;
     const startedMs = performance.now();
     const child = fork(program, args, {
-      env: { ...process.env, ...env, [SUPERVISED_PORTS]: ports.join(','), [INSTANCE]: instance },
+      env: {
+        ...process.env,
+        ...env,
+        ...this.exits.environment(),
+        [SUPERVISED_PORTS]: ports.join(','),
+        [INSTANCE]: instance,
+      },
       execArgv: childExecArgv(),
       stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
       serialization: 'advanced',
@@ -145,7 +153,8 @@ export class RestartingChild implements Lifecycle {
     if (uptimeMs > STEADY_MS) this.crashes = 0;
     const pauseMs = RESTART_BACKOFF_MS[Math.min(this.crashes, RESTART_BACKOFF_MS.length - 1)] as number;
     this.crashes += 1;
-    this.log.error({ ...exit, pauseMs }, 'child process exited; restarting');
+    this.log.error({ ...exit, pauseMs }, CHILD_EXITED);
+    this.exits.add(String(exit.signal ?? exit.code));
     this.restartTimer = setTimeout(() => {
       this.restarts += 1;
       try {

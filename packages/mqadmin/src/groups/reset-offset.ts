@@ -90,7 +90,7 @@ export const resetOffsetByTimeOld = clusterChange({
   async run({ admin, confirmAction }, { group, topic, timestamp, cluster: name }) {
     const plan = await admin.offsets.planOfflineReset(group, topic, timestamp, { cluster: name });
     await confirmAction(
-      `reset the offsets of the group ${group} in ${plan.queueCount} queues of ${topic} to ${timeText(timestamp)}`,
+      `reset the offsets of the group ${group} in ${counted(plan.queueCount, 'queue')} of ${topic} to ${timeText(timestamp)}`,
     );
     return table(await plan.apply(), {
       '#brokerName': ({ brokerName }) => brokerName,

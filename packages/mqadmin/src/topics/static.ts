@@ -2,6 +2,7 @@ import { ClientError, type Admin, type StaticTopicPlan } from '@batonmq/admin';
 import { requiredText, requiredInteger, text } from '../cli/flags';
 import { clusterChange } from '../cli/cluster-change';
 import { done } from '../output/view';
+import { counted } from '../output/counted';
 
 const topic = requiredText('-t, --topic <name>', 'topic');
 const where = {
@@ -13,9 +14,9 @@ export const updateStaticTopic = clusterChange({
   flags: { topic, queues: requiredInteger('--totalQueueNum <count>', 'queues over all brokers; also -qn'), ...where },
   async run({ admin, confirmAction }, { topic: name, queues, ...which }) {
     const plan = await admin.staticTopics.grow(name, queues, await namesOf(admin, which));
-    await confirmAction(`give ${name} ${queues} queues: ${leadersText(plan)}`);
+    await confirmAction(`give ${name} ${counted(queues, 'queue')}: ${leadersText(plan)}`);
     await plan.apply();
-    return done([`${name} has ${queues} queues: ${leadersText(plan)}`]);
+    return done([`${name} has ${counted(queues, 'queue')}: ${leadersText(plan)}`]);
   },
 });
 

@@ -160,7 +160,7 @@ export const REPLICA_KINDS = {
     what: '{address} is running outside {name}, and has a log that the master {master} does not continue; has an empty broker taken over?',
     why: 'consumers cannot read the messages in that log',
     remedy:
-      'keep the store of {address}; to return to its log, stop the new brokers, move their stores aside, run mqadmin cleanBrokerMetadata for the group and restart the old replicas: see "An empty broker has taken over" in docs/operations.md',
+      'keep the store of {address}; to return to its log, stop the new brokers, move their stores aside (the messages that they have accepted remain only there), run mqadmin cleanBrokerMetadata -l for the group and restart the old replicas: see "An empty broker has taken over" in docs/operations.md',
   },
   'broker-unlisted': {
     severity: 'major',

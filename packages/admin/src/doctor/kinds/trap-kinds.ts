@@ -76,7 +76,7 @@ export const TRAP_KINDS = {
     severity: 'minor',
     section: 'losses-and-traps',
     what: 'with the present settings, a failover in {names} can lose acknowledged messages',
-    why: 'a producer can be told that a message is stored although the next master does not have it',
+    why: 'a producer can be told that a message is stored although only the master has it; with allAckInSyncStateSet, only after all slaves have left the SyncStateSet',
     remedy: 'unless you accept that, set {settings}',
   },
 } as const;

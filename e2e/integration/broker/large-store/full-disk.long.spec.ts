@@ -98,15 +98,10 @@ describe('a replica that has deleted unexpired files', () => {
     await electSlave();
   });
 
-  it('is refused by a master that is low on space, but has deleted only expired files', async () => {
-    await fill(cold, 2);
-    const { store } = cold.broker;
-    store.reconfigure({ fileReservedTime: 0 });
-    await cold.cluster.world.run(6000);
-    await cold.run(store.deleteExpired());
-    store.reconfigure({ fileReservedTime: 72 });
-    await fill(cold, 6);
+  it('is refused by a master that once deleted for space, but is not about to do so again', async () => {
+    await fill(cold, 8);
     await loseFiles(cold, cold.group.slave, 6);
+    await loseFiles(cold, cold.group.master, 1);
     occupy(cold.group.master, 0.77);
     await expect(electSlave()).rejects.toThrow('5 unread messages');
   });
@@ -170,6 +165,20 @@ describe('the files that a slave copies', () => {
     slave.machine.shiftWallClock(100 * HOUR_MS);
     await fill(cold, 4);
     expect(await cold.run(storeOf(slave).deleteExpired())).toEqual({ deletedFiles: 0 });
+  });
+
+  it('are kept until the copy has ended, if the master has them', async () => {
+    const slowCopy = { haFlowControlEnable: 'true', maxHaTransferByteInSecond: '32768' };
+    const cold = await ColdGroup.start(1, { ...KEYS, ...slowCopy, fileReservedTime: '0' });
+    const { slave } = cold.group;
+    await stop(cold, slave);
+    await fill(cold, 50);
+    occupy(slave, 0.77);
+    slave.start();
+    await cold.cluster.world.run(75_000);
+    expect(storeOf(slave).log.maxOffset()).toBeLessThan(cold.broker.store.log.maxOffset());
+    expect(firstFileOf(slave)).toBe(0);
+    await cold.cluster.until('the expiry', 90_000, () => firstFileOf(slave) > 0);
   });
 
   it('cost no older file if its clock is wrong at the start', async () => {

@@ -37,9 +37,9 @@ export class BacklogCopy {
     if (offset === start) this.undatedEnd = start;
     if (this.undatedEnd === start) this.dateFileBefore(start);
 
+    cleaner.noteCatchUp(masterStart);
     if (start === this.currentFile) return undefined;
     this.currentFile = start;
-    cleaner.masterStart = masterStart;
     const needsSpace = cleaner.needsSpace();
     if (!needsSpace && commitLog.min >= masterStart) return undefined;
 

@@ -22,6 +22,8 @@ const FUTURE_FILE_MS = 60_000;
 const MIN_BACKUP_HOURS = 72;
 /** By how many files the logs of replicas differ that delete for space, each at a time of its own. */
 const USUAL_DIFFERENCE_FILES = 2;
+/** A catch-up has ended when no bytes of a backlog have arrived for this long. */
+const CATCH_UP_PAUSE_MS = 10_000;
 
 export const STOPPED = 'the store is not running';
 
@@ -62,13 +64,13 @@ export class Cleaner {
   unexpiredFilesDeleted = 0;
   /** Awaited once by a pass that is about to delete unexpired files. */
   beforeForcedDeletion: (() => Promise<void>) | undefined;
-  /** Where the master's log began when this slave connected to it; 0 if that is unknown. */
-  masterStart = 0;
   readonly holds: RetentionHolds;
   private readonly gauge: DiskGauge;
   /** The last result of `findUnexpiredStart`. */
   private expiredBelow = 0;
   private readonly expiryClock: ExpiryClock;
+  /** See `noteCatchUp`. The time is monotonic. */
+  private catchUp = { masterStart: 0, lastMs: -Infinity };
   private cleanedMin = 0;
   private emptyBelow = 0;
   /** The start of the log after the last pass. `log.min` moves before a deletion is durable. */
@@ -121,13 +123,23 @@ export class Cleaner {
     // The file before the first one would not have expired yet, so this log has lost files too. Unlike the count of
     // deletions, that still shows after a restart.
     const isShortened = log.min > 0 && (await reads.complete(() => storeTimeAt(log, log.min))) > expiryMs;
-    // The other replica can be a whole pass ahead, which this store is then about to follow.
-    const deletesForSpace = this.unexpiredFilesDeleted > 0 && this.needsSpace();
+    // The other replica can be a whole pass ahead. That costs little if one more percent forces the same pass here.
+    const deletesForSpace =
+      options.cleanFileForciblyEnable && decideByUse(this.gauge.effective() + 0.01, options, false).immediately;
     const toleratedFiles = Math.max(USUAL_DIFFERENCE_FILES, deletesForSpace ? options.deleteFileBatchMax : 0);
     if (isShortened && logStart - log.min <= toleratedFiles * log.fileSize) return undefined;
 
     const unexpiredStart = await findUnexpiredStart(log, expiryMs, () => this.isStopped);
     return Math.min(unexpiredStart ?? log.min, logStart);
+  }
+
+  /**
+   * Call whenever a slave copies a part of a backlog. The records that hold an old file, such as pop checkpoints, may
+   * still be ahead of the copy. So the files that the master has are kept meanwhile, unless cleaning is forced.
+   * @param masterStart where the master's log began when the slave connected; 0 if that is unknown
+   */
+  noteCatchUp(masterStart: number): void {
+    this.catchUp = { masterStart, lastMs: this.host.clock.monotonicMs() };
   }
 
   /** Runs one cleaning pass. */
@@ -144,8 +156,8 @@ export class Cleaner {
     const isWanted = isTime || this.needsSpace();
     let result: CleaningResult = { deletedFiles: 0 };
     if (isWanted || this.log.min < this.emptyBelow) {
-      // Backups go first, so that they never cost a file of the log.
-      this.removing = this.removeBackups(nowMs)
+      // Backups go first, so that they never cost a file of the log. A copy may run before the clock is set.
+      this.removing = this.removeBackups(cause === 'copy' ? -Infinity : nowMs)
         .then(() => this.removeLogFiles(ports, isWanted ? expiryMs : -Infinity, cause))
         .finally(() => {
           this.removing = undefined;
@@ -227,6 +239,9 @@ export class Cleaner {
   private async removeLogFiles(ports: CleaningPorts, expiryMs: number, cause: CleaningCause): Promise<CleaningResult> {
     const { log, options } = this;
     const isForced = options.cleanFileForciblyEnable && this.decide().immediately;
+    const { masterStart, lastMs } = this.catchUp;
+    const hasJustCopied = this.host.clock.monotonicMs() - lastMs < CATCH_UP_PAUSE_MS;
+    const isCatchingUp = cause === 'copy' || (cause === 'periodic' && hasJustCopied);
     let deletedFiles = 0;
     let announce = this.beforeForcedDeletion;
     try {
@@ -236,7 +251,8 @@ export class Cleaner {
         const isUnexpired = hasContent && this.oldestFileMs() > expiryMs;
         if (isUnexpired && !isForced) break;
         if (deletedFiles >= options.deleteFileBatchMax && (isUnexpired || cause === 'periodic')) break;
-        if (cause === 'copy' && (isUnexpired || log.min >= this.masterStart) && !this.decide().immediately) break;
+        const isKeptForNow = isCatchingUp && hasContent && (isUnexpired || log.min >= masterStart);
+        if (isKeptForNow && !this.decide().immediately) break;
         if (hasContent && log.min + log.fileSize > ports.neededFrom()) {
           return { deletedFiles, obstacle: 'its messages are not in synced consume queues yet' };
         }

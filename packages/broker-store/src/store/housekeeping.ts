@@ -10,6 +10,7 @@ import type { StoreState } from './store-state';
 const CHECKPOINT_MS = 1000;
 const RETRY_DISPATCH_MS = 1000;
 const RECOVERY_RETRY_MS = 1000;
+const TRUNCATION_POLL_MS = 10;
 /** Leaves time for the clock to be set, and for slaves to say what they need. See also `BacklogCopy`. */
 const FIRST_CLEAN_MS = 60_000;
 /** Time budget per event-loop tick for writing queues, which blocks message handling. */
@@ -319,7 +320,10 @@ export class Housekeeping {
     await this.syncing;
     // `flushAll` meets the same error, and reports it.
     await this.flushAhead().catch(() => {});
-    while (this.syncing !== undefined) await this.syncing;
+    // A sync during a truncation could raise the marks that the truncation has just lowered.
+    while (this.syncing !== undefined || this.state.truncating) {
+      await (this.syncing ?? new Promise<void>((resolve) => this.deps.host.timers.after(TRUNCATION_POLL_MS, resolve)));
+    }
     if (this.state.phase === 'stopped') return false;
 
     const { table, dispatcher, host } = this.deps;

@@ -1,4 +1,4 @@
-import { silentLog, type Files, type Host } from '@batonmq/host';
+import { Diagnostics, silentLog, type Files, type Host } from '@batonmq/host';
 import { RequestCode, type Response } from '@batonmq/remoting';
 import { host, request } from '../test/requests';
 import { Directory } from './directory';
@@ -32,7 +32,14 @@ function machine(): { files: Map<string, string>; second: () => void; warnings: 
     files,
     warnings,
     second: () => tasks.forEach((task) => task()),
-    host: { ...host, files: disk, network: {}, timers, log } as unknown as Host,
+    host: {
+      ...host,
+      files: disk,
+      network: {},
+      timers,
+      log,
+      diagnostics: new Diagnostics({ monotonicMs: () => 0 }),
+    } as unknown as Host,
   };
 }
 

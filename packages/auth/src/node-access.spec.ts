@@ -89,6 +89,8 @@ describe('NodeAccess', () => {
     second();
     second();
     expect(warnings).toEqual(['failed to reload plain_acl.yml; keeping the previous accounts']);
+    for (let seconds = 0; seconds < 60; seconds++) second();
+    expect(warnings).toHaveLength(3);
     expect(asks(access, ['rocketmq', 'secret-1'])).toBe(true);
     files.delete('/home/conf/plain_acl.yml');
     second();

@@ -75,7 +75,8 @@ describe('messages that expired unread', () => {
     }
     world.shiftWallClocks(4 * DAY_MS);
     await world.run(10_000);
-    await settle(cluster, admin.brokers.deleteExpiredCommitLog(master.address));
+    // By itself, a replica distrusts such a step of its clock for an hour.
+    for (const { address } of cluster.brokers) await settle(cluster, admin.brokers.deleteExpiredCommitLog(address));
     await world.run(60_000, () => master.service!.store.log.minOffset() > 0);
     return { ...scene, consumeAll };
   }

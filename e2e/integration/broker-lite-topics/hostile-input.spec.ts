@@ -37,9 +37,9 @@ it('appends a deletion of lite topics only when the previous one is applied', as
   await group.createTopic('Own', LITE);
   for (let n = 0; n < 350; n++) await group.send('Own', 1, { __LITE_TOPIC: `t${n}` });
   const { store } = group;
-  const put = store.put.bind(store);
+  const put = store.putDerived.bind(store);
   const remaining: number[] = [];
-  store.put = (message) => {
+  store.putDerived = (message) => {
     if (message.topic === DELETIONS) remaining.push(store.lmqs.count());
     return put(message);
   };

@@ -61,9 +61,9 @@ describe.each([
     await sendAll(dueIn(3000));
     const store = cluster.master?.service?.store;
     if (store === undefined) throw new Error('no master');
-    const put = store.put.bind(store);
+    const put = store.putDerived.bind(store);
     jest
-      .spyOn(store, 'put')
+      .spyOn(store, 'putDerived')
       .mockImplementationOnce(put)
       .mockReturnValue({ status: 'SERVICE_NOT_AVAILABLE' } as ReturnType<typeof put>);
     expect(await storedAfter(5000)).toEqual(['a']);

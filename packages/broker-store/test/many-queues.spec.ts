@@ -86,8 +86,14 @@ describe.each(['ordinary', 'batch'])('a replica with unsynced %s queues', (topic
     const held = new Promise<void>((resolve) => {
       resume = resolve;
     });
-    seen.beforeSync = () => held;
+    const begun = new Promise<void>((resolve) => {
+      seen.beforeSync = () => {
+        resolve();
+        return held;
+      };
+    });
     const synced = store.syncQueues();
+    await begun;
     await store.log.truncateIncompleteTail();
     await store.log.sync();
     await store.log.truncate(confirmed);

@@ -7,7 +7,7 @@ const MAX_LOG_ENTRIES = 32;
 const MAX_CONFIG_WARNINGS = 16;
 /** Lines that are closer together than this belong to one occasion. */
 const OCCASION_MS = 1000;
-/** After a longer pause, the occasions are counted anew. */
+/** After a longer pause, the count of occasions restarts. */
 const MAX_PAUSE_MS = 15 * 60_000;
 const RECURRING_OCCASIONS = 3;
 const SLACK_MS = 5000;

@@ -17,7 +17,8 @@ import { rejectWhatIsAbsent } from './absent-capabilities';
 import { basics } from './basics';
 import { catalogOf, checkDependencies, keysOf, type Capability, type LifecycleHooks } from './capability';
 import { inBuildOrder } from './capability-order';
-import { BrokerCore } from './core/core';
+import { buildCore, type BrokerCore } from './core/core';
+import type { ExpiredLog } from './core/storage/open-store';
 import type { BrokerSettings } from './core/settings';
 import { checkHooks } from './core/hooks/check-hooks';
 import type { MessageHooks } from './core/hooks/message-hooks';
@@ -191,12 +192,15 @@ export class Broker implements Lifecycle {
     return this.restart?.then(() => this.end()) ?? this.end();
   }
 
-  private build(config: BrokerSettings): Parts {
+  private build(config: BrokerSettings, expiredLog?: ExpiredLog): Parts {
     const { host, capabilities } = this;
-    const core = new BrokerCore(host, config, catalogOf(capabilities), keysOf(capabilities), this.options);
+    const options = { config, catalog: catalogOf(capabilities), extraKeys: keysOf(capabilities), hooks: this.options };
+    const core = buildCore(host, options, expiredLog);
+
     const hooks = [...basics, ...inBuildOrder(capabilities)].map((one) => one.build(core));
     rejectWhatIsAbsent(core, capabilities);
     core.requests.intercept(auditChanges(host.log, core.catalog));
+
     const listeners = new ClientListeners(core);
     const roleSwitch = new RoleSwitch(core, hooks, () => this.startOver(), this.roleEvents);
     const components = [core, ...hooks.map(lifecycleOf), core.state, core.metadataApplier, listeners, roleSwitch];
@@ -228,9 +232,7 @@ export class Broker implements Lifecycle {
     await this.end().catch(report);
     while (!this.isStopping) {
       try {
-        this.parts = this.build(this.core.config);
-        this.core.isLogExpired = true;
-        this.core.expiredLogHeldFrom = heldFrom;
+        this.parts = this.build(this.core.config, { heldFrom });
         for (const listener of this.rebuildListeners) listener();
         return await this.start();
       } catch (error) {

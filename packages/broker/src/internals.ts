@@ -10,7 +10,7 @@ export { EndTransaction } from './capabilities/transaction/end-transaction';
 export { TransactionLeader } from './capabilities/transaction/transaction-leader';
 export { standardCapability } from './capability';
 export type { Archive, ArchivedQueue, KeyQuery } from './core/read/archive';
-export { BrokerCore } from './core/core';
+export type { BrokerCore } from './core/core';
 export { LockJournal } from './core/locks/lock-journal';
 export type { MetadataTable } from './core/metadata/metadata-table';
 export { isSystemRecord, retryOwnerMark } from './core/records/record-marks';

@@ -60,9 +60,10 @@ describe('a replica that was away for longer than the retention', () => {
         const { files } = core.host;
         const remove = files.remove.bind(files);
         const rename = files.rename.bind(files);
-        if (!core.isLogExpired) return;
         const removed = (path: string): void => {
           if (hasCrashed || !path.includes(`/store/${name}`)) return;
+          const marker = `${core.config.storePathRootDir}/discarding`;
+          if (path !== marker && files.stat(marker) === undefined) return;
           hasCrashed = true;
           core.host.timers.endOfTick(() => absent.crash());
         };

@@ -21,7 +21,8 @@ interface MetadataSyncDeps extends TableSyncDeps {
   readonly config: BrokerSettings;
   readonly remoting: RemotingClient;
   readonly offsetChanges: OffsetChanges;
-  readonly lostOffsets: { inherit(loss: string | undefined): Promise<void> };
+  /** Takes note of whether the master has lost its consumer offsets; see `LostOffsets.inherit`. */
+  inheritOffsetLoss(loss: string | undefined): Promise<void>;
 }
 
 /**
@@ -113,7 +114,7 @@ export class MetadataSync {
   private close(session: SyncSession): void {
     if (session.isClosed) return;
     session.close();
-    this.deps.metadataApplier.resume();
+    this.deps.resumeApplying();
   }
 
   /**
@@ -161,7 +162,7 @@ export class MetadataSync {
         return metadata.position > position;
       },
       isChangedSince: (...offset) => offsetChanges.isChangedSince(...offset),
-      inheritLoss: (loss) => this.deps.lostOffsets.inherit(loss),
+      inheritLoss: (loss) => this.deps.inheritOffsetLoss(loss),
     };
     const isComplete = await copyOffsets(session, offsets, changes, whenLogReaches, brokerAddresses(config).address);
     if (isComplete) for (const listener of this.offsetListeners) listener();

@@ -3,7 +3,6 @@ import { codeOf, errorFields, type Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { RequestCode, type RemotingCommand } from '@batonmq/remoting';
 import type { Metadata } from '../metadata/metadata';
-import type { MetadataApplier } from '../metadata/metadata-applier';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets';
 import { parseKey } from '../metadata/metadata-key';
 import { compareStatus, statusOf, type MetadataStatus } from '../metadata/metadata-status';
@@ -21,8 +20,10 @@ export interface TableSyncDeps {
   readonly host: Host;
   readonly store: MessageStore;
   readonly metadata: Metadata;
-  readonly metadataApplier: MetadataApplier;
   readonly offsets: ConsumerOffsets;
+  /** Stops applying the log's metadata records, while a snapshot replaces the tables. */
+  pauseApplying(): void;
+  resumeApplying(): void;
 }
 
 /** Gives a slave the tables that its log cannot: a snapshot from a master that writes records, or polled tables. */
@@ -87,8 +88,8 @@ export class TableSync {
   }
 
   private async installSnapshot(session: SyncSession): Promise<void> {
-    const { host, metadata, metadataApplier, offsets } = this.deps;
-    metadataApplier.pause();
+    const { host, metadata, offsets } = this.deps;
+    this.deps.pauseApplying();
     try {
       const { key, revision, historyId, position, contents } = await download((query) => this.query(session, query));
       if (metadata.key?.secret !== key.secret) metadata.dropKey();
@@ -105,7 +106,7 @@ export class TableSync {
       host.log.info({ master: session.master, position }, "replaced the metadata tables with the master's snapshot");
     } finally {
       // Closing the session has already resumed the applier, and the next session may have paused it again.
-      if (!session.isClosed) metadataApplier.resume();
+      if (!session.isClosed) this.deps.resumeApplying();
     }
   }
 }

@@ -1,0 +1,101 @@
+import { requireKnownFormat } from '@batonmq/broker-store/internals';
+import { storePaths } from '@batonmq/config';
+import { codeOf } from '@batonmq/host';
+import { BrokerError } from '../../errors';
+import { LOST_TABLES_HINT, hasLostTables } from '../metadata/lost-tables';
+import { unseal } from '../metadata/sealed-file';
+import type { WithDerivedState } from '../steps/derived-state';
+import { discardLogIfDue } from './discard-log';
+
+/** A slave's commit log, none of which its master still has (docs/replication.md, "Retention"). */
+export interface ExpiredLog {
+  /** The offset from which that log had pending work. */
+  readonly heldFrom: number;
+}
+
+/**
+ * Loads the tables and starts the store, which rejects writes until this broker is master.
+ *
+ * @param expiredLog is discarded first
+ * @throws StoreError; HaError HA_IDENTITY_MISMATCH; BrokerError BAD_CONFIG, METADATA_UNREADABLE
+ */
+export async function openStore(core: WithDerivedState, expiredLog: ExpiredLog | undefined): Promise<void> {
+  const { host, config, store, metadata } = core;
+  await claimDirectory(core);
+  checkEpochFilePath(core);
+  await discardLogIfDue(host, storePaths(config), {
+    isExpired: expiredLog !== undefined,
+    heldFrom: expiredLog?.heldFrom ?? 0,
+    reservedHours: config.fileReservedTime,
+    wasJavas: store.wasJavas,
+  });
+
+  // Topics come before the log, because its recovery needs their queue types.
+  openTables(core);
+  metadata.load();
+  core.topics.load();
+  await recoverLog(core);
+
+  core.replication?.loadEpochs();
+  core.groups.load();
+  core.offsets.load();
+  core.slaveCommits.load();
+  core.tables.start();
+
+  store.fence(true);
+  await store.start();
+  if (store.wasJavas || metadata.isForeign) await core.state.importFiles();
+}
+
+/** Locks the store's directory, if it belongs to this broker and this release can read it. */
+async function claimDirectory({ host, config, store, replication }: WithDerivedState): Promise<void> {
+  // The format comes first, because the identity check may already repair a file.
+  requireKnownFormat(host.files, storePaths(config).root);
+  try {
+    replication?.checkIdentity();
+  } catch (error) {
+    if (codeOf(error) === 'HA_IDENTITY_MISMATCH') await replication?.reportForeignStore();
+    throw error;
+  }
+  await store.takeLock();
+}
+
+function checkEpochFilePath({ host, config, replication }: WithDerivedState): void {
+  const path = storePaths(config).epochFile;
+  if (replication !== undefined && host.files.stat(path)?.kind === 'directory') {
+    throw new BrokerError('BAD_CONFIG', `expected storePathEpochFile to name a file, found the directory ${path}`, {
+      hint: `set storePathEpochFile=${path}/epochFileCheckpoint`,
+    });
+  }
+  if ((config.storePathEpochFile ?? path) !== path) {
+    host.log.warn({ path }, 'storePathEpochFile names a directory of the store; using the default');
+  }
+}
+
+function openTables({ host, config, store, tables, lostOffsets }: WithDerivedState): void {
+  const paths = storePaths(config);
+  // A classic slave can receive records before it has any table.
+  const mayLead = config.enableControllerMode || config.brokerRole !== 'SLAVE';
+  if (mayLead && store.wasOurs && hasLostTables(host.files, paths)) {
+    throw new BrokerError('METADATA_UNREADABLE', `${paths.config} has no topics.json, but the store has had topics`, {
+      hint: LOST_TABLES_HINT,
+    });
+  }
+
+  if (!store.wasOurs) {
+    for (const directory of [tables.directory, paths.compaction]) unseal(host, directory, store.wasJavas);
+  }
+  lostOffsets.detect();
+  tables.open();
+}
+
+async function recoverLog({ store, metadata, topics }: WithDerivedState): Promise<void> {
+  const deletions = topics.tombstones.table.confirmed;
+  await store.load(deletions);
+  metadata.limitTo(store.log.maxOffset());
+
+  // A crash may have left the queue files of deleted topics.
+  for (const [topic, logOffset] of deletions) {
+    if (logOffset > store.log.minOffset()) store.forgetTopic(topic, logOffset);
+  }
+}

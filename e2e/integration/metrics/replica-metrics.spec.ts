@@ -14,12 +14,7 @@ it('a master reports the lag of each replica in bytes and in time', async () => 
     let text = '';
     const machine = {
       clock: { monotonicMs: () => 0 },
-      timers: {
-        after: (_: number, task: () => void) => {
-          task();
-          return () => {};
-        },
-      },
+      timers: { endOfTick: (task: () => void) => queueMicrotask(task) },
     };
     for await (const piece of prometheusText(machine, master.service!.core.metrics)) text += piece;
     const names = ['lag_bytes', 'delay_milliseconds', 'in_sync'];

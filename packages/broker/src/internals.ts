@@ -28,7 +28,7 @@ export { StateRuntime } from './state/state-runtime';
 export { systemRecord } from './state/system-record';
 export type { SharedTable } from './core/limits/shared-table';
 export { ifRoom, type Charges } from './core/limits/table-limits';
-export { TimeSlices } from './core/limits/time-slices';
+export { FanOutQueue } from './core/limits/fan-out-queue';
 export type { GroupMessage, PopState } from './core/read/pop-lookup';
 export { LogReader, tryReadQueue } from './state/log-reader';
 export { LoadWaits } from './core/read/load-waits';

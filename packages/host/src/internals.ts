@@ -48,6 +48,7 @@ export {
   type Steps,
   type WaitingSteps,
 } from './task-scheduler';
+export { TimeSlice } from './time-slice';
 export { unshared } from './unshared';
 export { diskProbe } from './watchdog/disk-probe';
 export { WatchdogLoop, TICK_MS } from './watchdog/watchdog-loop';

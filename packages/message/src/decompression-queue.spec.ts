@@ -23,7 +23,7 @@ function setUp() {
     const all: string[] = [];
     for (let task = due.shift(); task !== undefined; task = due.shift()) {
       task();
-      all.push(done.splice(0).join(''));
+      if (done.length > 0) all.push(done.splice(0).join(''));
     }
     return all;
   }

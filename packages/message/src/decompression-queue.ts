@@ -1,5 +1,5 @@
 import type { Clock, Timers } from '@batonmq/host';
-import type { Steps } from '@batonmq/host/internals';
+import { TimeSlice, type Steps } from '@batonmq/host/internals';
 import { MessageError } from './errors';
 
 /** No further step starts in a tick after this long. */
@@ -28,12 +28,15 @@ export class DecompressionQueue {
   /** By topic, in the order of their turns. Work is scheduled unless it is empty. */
   private readonly backlogs = new Map<string, Backlog>();
   private readonly paused = new Set<Task>();
+  private readonly slice: TimeSlice;
 
   constructor(
-    private readonly host: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly timers: Pick<Timers, 'endOfTick'> },
+    host: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly timers: Pick<Timers, 'endOfTick'> },
     /** A server passes Infinity, and reserves the memory itself. */
     private readonly maxWaitingBytes = MAX_WAITING_BYTES,
-  ) {}
+  ) {
+    this.slice = new TimeSlice(host, SLICE_MS);
+  }
 
   /**
    * @param topic or another name for those who share a turn and a limit, such as a user
@@ -60,38 +63,37 @@ export class DecompressionQueue {
       };
       backlog.tasks.push({ bytes, runStep });
       backlog.bytes += bytes;
-      if (this.backlogs.size === 0) this.host.timers.endOfTick(() => this.runSlice());
+      if (this.backlogs.size === 0) this.slice.afterwards(() => this.runSlice());
       this.backlogs.set(topic, backlog);
     });
   }
 
   private runSlice(): void {
-    const { clock, timers } = this.host;
-    const untilMs = clock.monotonicMs() + SLICE_MS;
+    const { slice } = this;
+    slice.begin();
     for (const [topic, backlog] of this.backlogs) {
-      const isTurnOver = this.runTurn(backlog, untilMs);
+      const isTurnOver = this.runTurn(backlog);
       if (isTurnOver) this.backlogs.delete(topic);
       if (backlog.tasks.length > 0) this.backlogs.set(topic, backlog);
-      if (clock.monotonicMs() >= untilMs) break;
+      if (slice.isUsedUp()) break;
     }
-    if (this.backlogs.size > 0) timers.endOfTick(() => this.runSlice());
+    if (this.backlogs.size > 0) slice.afterwards(() => this.runSlice());
   }
 
   /** @returns false if its task cannot be paused, and so must continue in the next slice */
-  private runTurn(backlog: Backlog, untilMs: number): boolean {
-    const { paused } = this;
-    const isLate = (): boolean => this.host.clock.monotonicMs() >= untilMs;
+  private runTurn(backlog: Backlog): boolean {
+    const { paused, slice } = this;
     do {
       const task = backlog.tasks[0] as Task;
       paused.delete(task);
       while (!task.runStep()) {
-        if (!isLate()) continue;
+        if (!slice.isUsedUp()) continue;
         if (paused.size < MAX_PAUSED) paused.add(task);
         return paused.has(task);
       }
       backlog.tasks.shift();
       backlog.bytes -= task.bytes;
-    } while (backlog.tasks.length > 0 && paused.size < MAX_PAUSED && !isLate());
+    } while (backlog.tasks.length > 0 && paused.size < MAX_PAUSED && !slice.isUsedUp());
     return true;
   }
 }

@@ -2,7 +2,6 @@
 export { LoopDelay } from './loop-delay';
 export { readPairs } from './pairs';
 export { labelText, prometheusName } from './prometheus';
-export { histogramSeries, scalarSeries } from './series';
-export { TimeSlicer } from './time-slicer';
+export { COLLECTION_SLICE_MS, histogramSeries, scalarSeries } from './series';
 export { limitMetrics } from './limit-metrics';
 export { CertificateExpiry } from './certificate-expiry';

@@ -5,17 +5,17 @@ import { HistogramRecorder } from './histogram-recorder';
 /** A host whose clock is advanced only by the test. */
 class SlowMachine {
   nowMs = 0;
+  /** Of the ticks that have ended. */
   longestMs = 0;
   private sinceMs = 0;
   readonly clock = { monotonicMs: () => this.nowMs };
   readonly timers = {
-    after: (_: number, task: () => void): (() => void) => {
-      this.longestMs = Math.max(this.longestMs, this.nowMs - this.sinceMs);
+    endOfTick: (task: () => void): void => {
       setImmediate(() => {
+        this.longestMs = Math.max(this.longestMs, this.nowMs - this.sinceMs);
         this.sinceMs = this.nowMs;
         task();
       });
-      return () => {};
     },
   };
 }

@@ -1,7 +1,7 @@
 import type { Clock, Timers } from '@batonmq/host';
+import { TimeSlice } from '@batonmq/host/internals';
 import type { Distribution, Metric, Labels } from './metric';
-import { histogramSeries, scalarSeries } from './series';
-import { TimeSlicer } from './time-slicer';
+import { COLLECTION_SLICE_MS, histogramSeries, scalarSeries } from './series';
 
 /** Options for {@link prometheusText}. */
 export interface PrometheusOptions {
@@ -31,13 +31,13 @@ export function prometheusName({ name, unit }: Pick<Metric, 'name' | 'unit'>): s
  * for await (const chunk of prometheusText(host, registry)) response.write(chunk);
  */
 export async function* prometheusText(
-  host: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly timers: Pick<Timers, 'after'> },
+  host: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly timers: Pick<Timers, 'endOfTick'> },
   metrics: Iterable<Metric>,
   options: PrometheusOptions = {},
 ): AsyncGenerator<string, void> {
-  const slices = new TimeSlicer(host);
+  const slice = new TimeSlice(host, COLLECTION_SLICE_MS);
   // Yield first: handling the request may already have taken milliseconds, especially with cold code.
-  await slices.pause();
+  await slice.next();
   const common = labelText(options.labels);
   let text = '';
   for (const metric of metrics) {
@@ -46,10 +46,10 @@ export async function* prometheusText(
     text += `# HELP ${name} ${escapeHelp(metric.help)}\n# TYPE ${name} ${metric.kind}\n`;
     for (const line of linesOf(metric, name, common, options.maxSeries ?? MAX_SERIES)) {
       text += line;
-      if (!slices.shouldYield && text.length < CHUNK_CHARACTERS) continue;
+      if (!slice.isUsedUp() && text.length < CHUNK_CHARACTERS) continue;
       yield text;
       text = '';
-      if (slices.shouldYield) await slices.pause();
+      if (slice.isUsedUp()) await slice.next();
     }
   }
   if (text !== '') yield text;

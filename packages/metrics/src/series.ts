@@ -1,5 +1,8 @@
 import type { Distribution, Histogram, Labels, ScalarMetric, Point } from './metric';
 
+/** How long metrics are collected in one event-loop tick. Check after each series: one can sum thousands of queues. */
+export const COLLECTION_SLICE_MS = 1;
+
 const OVERFLOW: Labels = { otel_metric_overflow: true };
 
 /**

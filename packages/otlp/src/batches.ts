@@ -1,6 +1,7 @@
 import type { Host } from '@batonmq/host';
+import { TimeSlice } from '@batonmq/host/internals';
 import type { Metric, Labels } from '@batonmq/metrics';
-import { TimeSlicer, histogramSeries, labelText, scalarSeries } from '@batonmq/metrics/internals';
+import { COLLECTION_SLICE_MS, histogramSeries, labelText, scalarSeries } from '@batonmq/metrics/internals';
 import { emptyResource } from '@opentelemetry/resources';
 import {
   AggregationTemporality,
@@ -87,7 +88,7 @@ export class Batches {
   }
 
   private async *read(atMs: number): AsyncGenerator<Batch, void> {
-    const slices = new TimeSlicer(this.host);
+    const slice = new TimeSlice(this.host, COLLECTION_SLICE_MS);
     let batch = new Batch();
     for (const metric of this.source.metrics) {
       if (metric.prepare !== undefined) await metric.prepare();
@@ -97,7 +98,7 @@ export class Batches {
           yield batch;
           batch = new Batch();
         }
-        if (slices.shouldYield) await slices.pause();
+        if (slice.isUsedUp()) await slice.next();
       }
     }
     if (!batch.isEmpty) yield batch;

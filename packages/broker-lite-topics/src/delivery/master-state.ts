@@ -1,4 +1,4 @@
-import { TimeSlices, type BrokerCore } from '@batonmq/broker/internals';
+import { FanOutQueue, type BrokerCore } from '@batonmq/broker/internals';
 import type { Timers } from '@batonmq/host';
 import { parseLiteQueueName } from '@batonmq/message/internals';
 import { ResponseCode, type Peer } from '@batonmq/remoting';
@@ -28,7 +28,7 @@ export class MasterState {
   private readonly byParent = new Map<string, Set<GroupSession>>();
   private readonly inheritedEnd: number;
   /** One message can wake any number of groups and clients. Users take turns, or parent topics if there is no user. */
-  private readonly slices: TimeSlices;
+  private readonly fanOut: FanOutQueue;
   /**
    * For what wildcard groups have found. It is separate, so that a backlog leaves room for its user's polls and
    * heartbeats.
@@ -41,7 +41,7 @@ export class MasterState {
     readonly catalog: Catalog,
     deletions: DeletionLog,
   ) {
-    this.slices = new TimeSlices(core.host);
+    this.fanOut = new FanOutQueue(core.host);
     this.backlogs = new Pool(core.host.limits, 'memory.state', core.host.limits.bytesOf('memory.state') / 4);
     this.records = new GroupRecords(core, deletions);
     this.cursors = new Cursors(core, catalog, this.records);
@@ -83,7 +83,7 @@ export class MasterState {
     checkNameLengths(group);
     const scan = group.isWildcard ? new WildcardScan(this.core, this.records, group, this.backlogs) : undefined;
     const timers: Pick<Timers, 'after'> = {
-      after: (ms, task) => this.slices.after(session.user ?? group.parent, ms, task),
+      after: (ms, task) => this.fanOut.after(session.user ?? group.parent, ms, task),
     };
     const session: GroupSession = new GroupSession({ clock: this.core.host.clock, timers }, this.totals, group, scan);
     this.sessions.set(group.name, session);
@@ -106,7 +106,7 @@ export class MasterState {
     const notify = (): void => {
       for (const session of this.sessionsOf(parsed.parent)) session.arrived(parsed.liteTopic);
     };
-    this.slices.run(parsed.parent, notify, queue);
+    this.fanOut.run(parsed.parent, notify, queue);
   }
 
   /** Call when an LMQ was deleted. Subscriptions stay, but its batches no longer block it. */

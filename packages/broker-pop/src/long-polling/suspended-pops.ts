@@ -1,4 +1,4 @@
-import { TimeSlices } from '@batonmq/broker/internals';
+import { FanOutQueue } from '@batonmq/broker/internals';
 import { declareLimit, type Cancel, type Clock, type Limits, type Timers } from '@batonmq/host';
 import { ChurnMap, type LimitName } from '@batonmq/host/internals';
 import { LMQ_PREFIX } from '@batonmq/message/internals';
@@ -76,7 +76,7 @@ export class SuspendedPops {
   /** Wait lists by the topic that wakes them: their own topic and its retry topics. */
   private readonly byArrival = new ChurnMap<string, Set<WaitList>>();
   private count = 0;
-  private readonly slices: TimeSlices;
+  private readonly fanOut: FanOutQueue;
   private isEnding = false;
 
   constructor(
@@ -87,7 +87,7 @@ export class SuspendedPops {
     },
     private readonly limits: () => LongPollingLimits,
   ) {
-    this.slices = new TimeSlices(host);
+    this.fanOut = new FanOutQueue(host);
   }
 
   get size(): number {
@@ -127,8 +127,8 @@ export class SuspendedPops {
     const interval = this.limits().popLongPollingForceNotifyInterval;
     const isForced = interval > 0 && offset % interval === 0;
     // A woken request leaves its list until its turn, so further messages are not compared with it.
-    const isOverloaded = (waitLists.size > FEW_GROUPS || topic.startsWith(LMQ_PREFIX)) && this.slices.isSpent;
-    this.slices.charge(() => {
+    const isOverloaded = (waitLists.size > FEW_GROUPS || topic.startsWith(LMQ_PREFIX)) && this.fanOut.isSpent;
+    this.fanOut.charge(() => {
       for (const waitList of [...waitLists]) {
         const wakesAny = isOverloaded || waitList.topic !== topic;
         const matches = (pop: SuspendedPop): boolean => isForced || wakesAny || pop.matchesTags(tagsCode);
@@ -163,7 +163,7 @@ export class SuspendedPops {
         for (const waiter of [...waiters]) if (this.remove(waitList, queueId, waiter)) this.release(waiter).wake(true);
       }
     }
-    this.slices.flush();
+    this.fanOut.flush();
     this.isEnding = false;
   }
 
@@ -198,7 +198,7 @@ export class SuspendedPops {
 
   /** The request counts against the limits until its turn. */
   private wake(waiter: Waiter): void {
-    this.slices.run(waiter.reservation.user, () => {
+    this.fanOut.run(waiter.reservation.user, () => {
       const pop = this.release(waiter);
       if (pop.isOpen()) pop.wake(this.isEnding);
       else this.wakeOne(pop.topic, pop.group, pop.queueId);

@@ -16,7 +16,7 @@
  * Outside `attempt`, reads block. Starts, truncations and repairs rely on that.
  */
 import type { Files, Host, OpenFile } from '@batonmq/host';
-import { yieldToEventLoop } from '@batonmq/host/internals';
+import { TimeSlice } from '@batonmq/host/internals';
 import { StoreError } from '../errors';
 import { WrappedFile, wrapFiles } from '../wrapped-files';
 import { NotCached, type FileRange } from './not-loaded';
@@ -151,20 +151,20 @@ export class BackgroundReads {
 
   /** Like `complete` for each item, in time slices and with parallel loads. The visits can end in any order. */
   async forEach<T>(items: Iterable<T>, visit: (item: T) => void): Promise<void> {
-    const { clock, timers } = this.host;
+    const slice = new TimeSlice(this.host, SLICE_MS);
     const waiting: Promise<void>[] = [];
-    let pauseAtMs = clock.monotonicMs() + SLICE_MS;
     for (const item of items) {
+      slice.begin();
       const visited = this.begin(waiting.length > 0 ? 'background' : 'budget', SCANS, () => visit(item));
       if (visited instanceof Promise) {
         // If a later visit throws at once, this one is never awaited.
         visited.catch(() => {});
         waiting.push(visited);
       }
-      if (waiting.length < PARALLEL_ITEMS && clock.monotonicMs() < pauseAtMs) continue;
-      await (waiting.length < PARALLEL_ITEMS ? yieldToEventLoop(timers) : Promise.all(waiting.splice(0)));
+
+      if (waiting.length < PARALLEL_ITEMS && !slice.isUsedUp()) continue;
+      await (waiting.length < PARALLEL_ITEMS ? slice.next() : Promise.all(waiting.splice(0)));
       this.requireRunning();
-      pauseAtMs = clock.monotonicMs() + SLICE_MS;
     }
     await Promise.all(waiting);
   }

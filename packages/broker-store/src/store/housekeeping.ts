@@ -1,5 +1,5 @@
 import { errorFields, textOf, type Cancel } from '@batonmq/host';
-import { yieldToEventLoop } from '@batonmq/host/internals';
+import { TimeSlice, yieldToEventLoop } from '@batonmq/host/internals';
 import { STOPPED, type CleaningCause, type CleaningResult } from '../cleaning/cleaner';
 import type { DispatchService } from '../dispatch/dispatch-service';
 import { CLOCK_TOLERANCE_MS } from '../format/put-time';
@@ -143,8 +143,9 @@ export class Housekeeping {
   /** @returns whether the round has queues left @throws HostError */
   private flushSlice(): boolean {
     const { table, host } = this.deps;
-    const untilMs = host.clock.monotonicMs() + FLUSH_SLICE_MS;
-    return table.flushSome(undefined, () => host.clock.monotonicMs() >= untilMs);
+    const slice = new TimeSlice(host, FLUSH_SLICE_MS);
+    slice.begin();
+    return table.flushSome(undefined, () => slice.isUsedUp());
   }
 
   /**

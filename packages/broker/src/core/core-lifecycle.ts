@@ -1,5 +1,5 @@
 import type { Cancel, Lifecycle } from '@batonmq/host';
-import { TimeSlices } from './limits/time-slices';
+import { FanOutQueue } from './limits/fan-out-queue';
 import { resolveReplicaNames } from './network/replica-names';
 import { trackStoreHost } from './network/store-host';
 import type { WithReporting } from './steps/reporting';
@@ -45,7 +45,7 @@ export function coreLifecycle(core: WithReporting, expiredLog: ExpiredLog | unde
 }
 
 function expireClientsPeriodically({ host, clients, popSubscriptions }: WithReporting): Cancel {
-  const rechecks = new TimeSlices(host);
+  const rechecks = new FanOutQueue(host);
   return host.timers.every(EXPIRE_CLIENTS_MS, () => {
     clients.expire();
     popSubscriptions.expire();

@@ -97,7 +97,7 @@ export class PullConsumer
       if (timeSlice.isUsedUp()) {
         // The caller's loop may be synchronous. Meanwhile, this call counts as waiting.
         this.wake = () => {};
-        await timeSlice.ended();
+        await timeSlice.next();
         this.wake = undefined;
         checkAborted(signal);
         continue;

@@ -74,7 +74,7 @@ export class LiteBatch {
     try {
       await previous;
       for (const [index, one] of this.leased.entries()) {
-        while (session.timeSlice.isUsedUp()) await session.timeSlice.ended();
+        while (session.timeSlice.isUsedUp()) await session.timeSlice.next();
         // After the invisible time another consumer may have them.
         if (this.isInterrupted || clock.monotonicMs() >= this.expiresMs) return await this.postpone(0, one);
         if (!(await this.handle(one, this.leased[index + 1]))) return;

@@ -1,6 +1,7 @@
 import { MasterCaller, NameServers, Routes, masterOf, type MasterCall, type TopicRoute } from '@batonmq/cluster-client';
 import { NameServerChoice, OwnCluster } from '@batonmq/cluster-client/internals';
 import { codeOf, type Host } from '@batonmq/host';
+import { TimeSlice } from '@batonmq/host/internals';
 import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import {
   RemotingClient,
@@ -19,7 +20,12 @@ import { ClientError, abortedError, checkAborted, succeeded } from '../errors';
 import { validate } from '../validation';
 import { Events } from './events';
 import { checkNameServers, clientOptions, credentialsOf, hostOf, type ClientOptions } from './options';
-import { TimeSlice } from './time-slice';
+
+/**
+ * How long handlers are started in one event-loop tick. Promises chain one call to the next, so synchronous handlers
+ * would otherwise hold up the application's timers, requests and signals for a whole backlog.
+ */
+const HANDLER_SLICE_MS = 10;
 
 /**
  * Queue count of an auto-created topic, capped by that of the template topic.
@@ -77,7 +83,7 @@ export class Session {
       watchMs: 500,
       overdueWatchMs: 100,
     });
-    this.timeSlice = new TimeSlice(this.host);
+    this.timeSlice = new TimeSlice(this.host, HANDLER_SLICE_MS);
     this.events = new Events(this.host, options.log !== undefined);
     this.remoting.onConnected((address) => this.events.emit('connect', { address }));
     this.remoting.onConnectionLost((address) => this.events.emit('disconnect', { address }));

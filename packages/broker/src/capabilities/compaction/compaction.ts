@@ -25,6 +25,7 @@
  *   messages are removed on purpose, and it forgets a deleted topic before the files are removed (`TopicRemovals`).
  */
 import { declareLimit } from '@batonmq/host';
+import { TimeSlice } from '@batonmq/host/internals';
 import { CompactedQueues } from './files/compacted-queues';
 import { TopicDirectories, Trash } from '@batonmq/broker-store/internals';
 import { brokerConfig, part, storePaths } from '@batonmq/config';
@@ -48,7 +49,7 @@ const keys = part(brokerConfig, 'compaction', [
 ]);
 
 const COPY_MS = 1000;
-const STEP_MS = 20;
+const SLICE_MS = 20;
 /** With access control. Each queue, even an empty one, is opened, polled and listed in the checkpoint. */
 const MAX_QUEUES = 8192;
 
@@ -142,6 +143,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
     return transferCompacted({ store, copier, marks }, copies, master);
   });
 
+  const slice = new TimeSlice(host, SLICE_MS);
   let cancelCopy = (): void => {};
   let hasBacklog = false;
   const endPass = (hasMore: boolean): void => {
@@ -149,15 +151,14 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
     cancelCopy = host.timers.after(hasMore ? 0 : COPY_MS, () => continuePass(queueIds().reverse(), false));
   };
   const continuePass = (left: ReturnType<typeof queueIds>, hasMore: boolean): void => {
-    const untilMs = host.clock.monotonicMs() + STEP_MS;
-    do {
+    while (!slice.isUsedUp()) {
       const id = left.pop();
       if (id === undefined) return endPass(hasMore);
       if (isCompacted(id[0]) && copier.catchUp(...id)) {
         hasBacklog = true;
         hasMore = true;
       }
-    } while (host.clock.monotonicMs() < untilMs);
+    }
     cancelCopy = host.timers.after(0, () => continuePass(left, hasMore));
   };
   core.state.addLongLived({

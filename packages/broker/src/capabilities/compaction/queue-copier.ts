@@ -5,7 +5,7 @@ import type { CompactedQueues } from './files/compacted-queues';
 import { errorFields, type Host } from '@batonmq/host';
 import type { Admission } from '../../core/admission/admission';
 import type { QueueSource } from '../../core/read/queues';
-import { TimeSlices } from '../../core/limits/time-slices';
+import { FanOutQueue } from '../../core/limits/fan-out-queue';
 import { BrokerError } from '../../errors';
 import type { CompactionCheckpoint, CopiedQueue } from './compaction-checkpoint';
 import { TopicRemovals } from './topic-removals';
@@ -42,11 +42,11 @@ export class QueueCopier {
   readonly widths = new Map<string, number>();
   /** Deleted topics that still have files and checkpoint entries. */
   private deleted = new Set<string>();
-  private readonly slices: TimeSlices;
+  private readonly fanOut: FanOutQueue;
   readonly removals: TopicRemovals;
 
   constructor(private readonly deps: QueueCopierDeps) {
-    this.slices = new TimeSlices(deps.host);
+    this.fanOut = new FanOutQueue(deps.host);
     this.removals = new TopicRemovals(deps);
   }
 
@@ -174,9 +174,9 @@ export class QueueCopier {
    * Like `catchUp`, for callers that visit many queues in one tick. Once its time is used up, it only opens the queue.
    */
   catchUpBriefly(topic: string, queueId: number): boolean {
-    if (this.slices.isSpent) return this.catchUp(topic, queueId, 0);
+    if (this.fanOut.isSpent) return this.catchUp(topic, queueId, 0);
     let hasMore = false;
-    this.slices.charge(() => {
+    this.fanOut.charge(() => {
       hasMore = this.catchUp(topic, queueId);
     });
     return hasMore;

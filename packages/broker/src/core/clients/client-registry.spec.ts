@@ -3,7 +3,7 @@ import { Requests } from '@batonmq/protocol';
 import type { HeartbeatData } from '@batonmq/protocol/internals';
 import type { Peer } from '@batonmq/remoting';
 import { Pool } from '@batonmq/remoting/internals';
-import { TimeSlices } from '../limits/time-slices';
+import { FanOutQueue } from '../limits/fan-out-queue';
 import { ClientRegistry } from './client-registry';
 
 const readHeartbeat = (body: Buffer): HeartbeatData => Requests.Heartbeat.body.of({ body });
@@ -54,7 +54,7 @@ describe('ClientRegistry', () => {
   it('checks changed accounts in slices, and removes the members that it does not reach in time', () => {
     const registry = make();
     const ticks: (() => void)[] = [];
-    const slices = new TimeSlices({
+    const fanOut = new FanOutQueue({
       clock,
       timers: {
         after: (_ms, task) => {
@@ -73,10 +73,10 @@ describe('ClientRegistry', () => {
       registry.heartbeat(data, { ...sentBy(peer(id)), principal: { username, isStillAllowed } }, () => true),
     );
     beat(registry, peer(4), {});
-    registry.removeRevoked(slices);
+    registry.removeRevoked(fanOut);
     expect(now).toBe(100);
     for (let count = 0; count < 2; count++) ticks.shift()?.();
-    registry.removeRevoked(slices);
+    registry.removeRevoked(fanOut);
     expect([...(registry.consumerGroup('readers')?.connections.keys() ?? [])]).toEqual([0, 1, 3, 4]);
   });
 

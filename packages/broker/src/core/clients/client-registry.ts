@@ -7,7 +7,7 @@ import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import { commandOf, retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
 import { groupNameProblem } from '@batonmq/message';
 import { javaHash } from '@batonmq/message/internals';
-import type { TimeSlices } from '../limits/time-slices';
+import type { FanOutQueue } from '../limits/fan-out-queue';
 import { ProducersById } from './producers-by-id';
 
 export interface ClientConnection {
@@ -175,9 +175,9 @@ export class ClientRegistry {
    * @param slices only for these checks. If a user's account has changed, its members that still wait at the next call
    * are removed until their next heartbeat, so that costly subscriptions cannot put off a revocation
    */
-  removeRevoked(slices: Pick<TimeSlices, 'run' | 'flush'>): void {
+  removeRevoked(fanOut: Pick<FanOutQueue, 'run' | 'flush'>): void {
     this.areChecksOverdue = true;
-    slices.flush();
+    fanOut.flush();
     this.areChecksOverdue = false;
     for (const [group, members] of this.producers) {
       for (const { peer, principal } of members.values()) {
@@ -187,7 +187,7 @@ export class ClientRegistry {
     for (const state of this.consumers.values()) {
       for (const member of state.connections.values()) {
         if (!member.principal.isStillAllowed(() => undefined)) {
-          slices.run(member.principal.username, () => this.recheck(state, member));
+          fanOut.run(member.principal.username, () => this.recheck(state, member));
         }
       }
     }

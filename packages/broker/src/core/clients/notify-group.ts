@@ -1,6 +1,6 @@
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import { TimeSlices } from '../limits/time-slices';
+import { FanOutQueue } from '../limits/fan-out-queue';
 import type { ConsumerGroupState } from './client-registry';
 
 /** The settings that enable membership notifications. */
@@ -14,10 +14,10 @@ export function groupNotifier(
   host: Pick<Host, 'clock' | 'timers'>,
   deps: NotifyDeps,
 ): (group: ConsumerGroupState) => void {
-  const slices = new TimeSlices(host);
+  const fanOut = new FanOutQueue(host);
   return (group) => {
     const [member] = group.connections.values();
-    if (member !== undefined) slices.run(member.peer.user, () => notifyGroup(deps, group), group.group);
+    if (member !== undefined) fanOut.run(member.peer.user, () => notifyGroup(deps, group), group.group);
   };
 }
 

@@ -1,5 +1,6 @@
 import { errorFields, type Cancel, type Host } from '@batonmq/host';
-import { TimeSlicer } from '@batonmq/metrics/internals';
+import { TimeSlice } from '@batonmq/host/internals';
+import { COLLECTION_SLICE_MS } from '@batonmq/metrics/internals';
 import type { Count } from './count';
 import type { Traffic } from './traffic';
 
@@ -101,7 +102,7 @@ export class Rates {
   }
 
   private async sample(places: readonly number[]): Promise<void> {
-    const slices = new TimeSlicer(this.host);
+    const slice = new TimeSlice(this.host, COLLECTION_SLICE_MS);
     let histories = 0;
     for (const count of this.traffic.counts()) {
       count.history ??= histories < MAX_HISTORIES ? new Float64Array(SAMPLES * FIELDS) : NO_HISTORY;
@@ -109,7 +110,7 @@ export class Rates {
         histories += 1;
         for (const place of places) count.history.set([count.messages, count.bytes, count.requests], place * FIELDS);
       }
-      if (slices.shouldYield) await slices.pause();
+      if (slice.isUsedUp()) await slice.next();
     }
   }
 }

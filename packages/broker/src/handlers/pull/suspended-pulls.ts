@@ -4,7 +4,7 @@ import { ChurnMap } from '@batonmq/host/internals';
 import { LMQ_PREFIX } from '@batonmq/message/internals';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import type { Reservation } from '@batonmq/remoting/internals';
-import { TimeSlices } from '../../core/limits/time-slices';
+import { FanOutQueue } from '../../core/limits/fan-out-queue';
 
 /** A pull that waits for a message. */
 export interface SuspendedPull {
@@ -35,7 +35,7 @@ export class SuspendedPulls {
   /** Since the last sweep. */
   private comparisons = 0;
   /** Thousands of pulls may be waiting for the same message. */
-  private readonly slices: TimeSlices;
+  private readonly fanOut: FanOutQueue;
   private cancelSweep: Cancel = () => {};
 
   constructor(
@@ -43,7 +43,7 @@ export class SuspendedPulls {
     /** Resumes the pull. It must not be suspended again. */
     private readonly wake: (pull: SuspendedPull) => void,
   ) {
-    this.slices = new TimeSlices(host);
+    this.fanOut = new FanOutQueue(host);
   }
 
   start(): void {
@@ -53,7 +53,7 @@ export class SuspendedPulls {
   stop(): void {
     this.cancelSweep();
     this.wakeAll();
-    this.slices.flush(STOP_MS);
+    this.fanOut.flush(STOP_MS);
   }
 
   get size(): number {
@@ -98,7 +98,7 @@ export class SuspendedPulls {
     const rest = waiting.filter((pull) => !due(pull));
     if (rest.length === 0) this.queues.delete(key);
     else this.queues.set(key, rest);
-    for (const pull of ready) this.slices.run(pull.reservation.user, () => this.resume(pull));
+    for (const pull of ready) this.fanOut.run(pull.reservation.user, () => this.resume(pull));
   }
 
   private resume(pull: SuspendedPull): void {

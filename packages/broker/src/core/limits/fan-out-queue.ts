@@ -9,8 +9,11 @@ const WINDOW_MS = 40;
  * Limits the time per event loop tick of work that one event can multiply, such as waking every consumer for every
  * message of a batch. A task runs at once while the slice lasts. The rest wait for later ticks, in which their owners
  * take turns. Callers bound the number of waiting tasks.
+ *
+ * Unlike a `TimeSlice`, it counts only the time of its own tasks. They run between the requests of a tick, and a tick
+ * full of sends must not delay the one consumer that waits for them.
  */
-export class TimeSlices {
+export class FanOutQueue {
   /** By owner, then by key. */
   private readonly waiting = new Map<unknown, Map<unknown, () => void>>();
   private windowStartMs = -Infinity;

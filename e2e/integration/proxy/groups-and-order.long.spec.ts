@@ -3,102 +3,171 @@ import { SimulatedCluster } from '@batonmq/testing';
 import { GROUP, OK, TOPIC, createProxy, roundTrip } from '../support/proxied-run';
 import { settle } from '../support/traffic';
 
-/** Two replica groups of one broker each, without topics. */
-async function start() {
+// Values of the gRPC protocol's enumerations.
+const PUSH_CONSUMER = 2;
+const TAG_FILTER = 1;
+const FIFO_MESSAGE = 2;
+
+const QUEUES_PER_BROKER = 2;
+
+let cluster: SimulatedCluster;
+let admin: Admin;
+/** The addresses of two brokers, each of which is a replica group of its own. */
+let brokerA: string;
+let brokerB: string;
+
+beforeEach(async () => {
   const namesrvProperties = { orderMessageEnable: 'true' };
-  const cluster = new SimulatedCluster({ seed: 2, brokers: 1, classic: 'ASYNC_MASTER', namesrvProperties });
+  cluster = new SimulatedCluster({ seed: 2, brokers: 1, classic: 'ASYNC_MASTER', namesrvProperties });
   const [second] = cluster.addReplicaGroup('broker-b', 1);
   await cluster.start();
   await cluster.world.run(1000);
-  const admin = new Admin({ host: cluster.client('observer'), nameServers: cluster.namesrvAddress });
-  const run = <T>(work: Promise<T>) => settle(cluster, work);
-  const topic = { topicName: TOPIC.name, readQueueNums: 2, writeQueueNums: 2, perm: 6 };
-  const addTopic = (address: string) =>
-    run(admin.topics.save(address, { ...topic, attributes: '+message.type=MIXED' }));
-  return { cluster, admin, run, addTopic, a: cluster.master!.address, b: second!.address };
+
+  admin = new Admin({ host: cluster.client('observer'), nameServers: cluster.namesrvAddress });
+  brokerA = cluster.master!.address;
+  brokerB = second!.address;
+});
+
+const run = <T>(work: Promise<T>) => settle(cluster, work);
+const groupsAt = (address: string) => run(admin.groups.list({ address }));
+
+async function createTopic(address: string, topicName = TOPIC.name): Promise<void> {
+  const queues = { readQueueNums: QUEUES_PER_BROKER, writeQueueNums: QUEUES_PER_BROKER };
+  await run(admin.topics.save(address, { topicName, ...queues, perm: 6, attributes: '+message.type=MIXED' }));
 }
 
-it("reads a group at its topic's brokers, creates it nowhere else, and lets doctor report a difference", async () => {
-  const { cluster, admin, run, addTopic, a, b } = await start();
-  await addTopic(b);
-  await run(admin.groups.save(b, { groupName: GROUP.name, consumeMessageOrderly: true }));
-  const assignedBy = (proxy: string) =>
-    run(createProxy(cluster, proxy).client('one').invoke('QueryAssignment', { topic: TOPIC, group: GROUP }));
-  const findings = async () => (await run(admin.doctor({ gracePeriodMs: 0 }))).findings.map(({ kind }) => kind);
-  // An ordered group gets one assignment per queue, and any other one per replica group.
-  expect(await assignedBy('first')).toHaveProperty('assignments.length', 2);
-  expect(await run(admin.groups.list({ address: a }))).not.toContain(GROUP.name);
-  expect(await findings()).toEqual([]);
-  await addTopic(a);
-  expect(await assignedBy('second')).toHaveProperty('assignments.length', 4);
-  expect(await findings()).toEqual(['group-settings-differ']);
+async function createGroup(address: string, { isOrdered }: { isOrdered: boolean }): Promise<void> {
+  await run(admin.groups.save(address, { groupName: GROUP.name, consumeMessageOrderly: isOrdered }));
+}
+
+describe("an ordered group that exists only at its topic's broker", () => {
+  beforeEach(async () => {
+    await createTopic(brokerB);
+    await createGroup(brokerB, { isOrdered: true });
+  });
+
+  /** An ordered group gets one assignment per queue, and any other group one per replica group. */
+  function queryAssignment() {
+    return run(createProxy(cluster).client('one').invoke('QueryAssignment', { topic: TOPIC, group: GROUP }));
+  }
+
+  async function doctorsFindings(): Promise<string[]> {
+    const { findings } = await run(admin.doctor({ gracePeriodMs: 0 }));
+    return findings.map(({ kind }) => kind);
+  }
+
+  it('is assigned queue by queue', async () => {
+    expect(await queryAssignment()).toHaveProperty('assignments.length', QUEUES_PER_BROKER);
+  });
+
+  it('is neither created at the other broker nor missed there', async () => {
+    await queryAssignment();
+    expect(await groupsAt(brokerA)).not.toContain(GROUP.name);
+    expect(await doctorsFindings()).toEqual([]);
+  });
+
+  it('stays ordered when the topic grows onto the other broker, and doctor reports the difference', async () => {
+    await createTopic(brokerA);
+    expect(await queryAssignment()).toHaveProperty('assignments.length', 2 * QUEUES_PER_BROKER);
+    expect(await doctorsFindings()).toEqual(['group-settings-differ']);
+  });
 });
 
-it('tells a consumer that its group is ordered without topics, and while their brokers hang or are down', async () => {
-  const { cluster, admin, run, addTopic, a, b } = await start();
-  const isOrderedAt = async (proxy: string, ...topics: string[]): Promise<unknown> => {
-    const subscriptions = topics.map((name) => ({ topic: { name }, expression: { type: 1, expression: '*' } }));
-    const command = roundTrip('Telemetry', {
-      settings: { clientType: 2, subscription: { group: GROUP, subscriptions } },
-    });
+describe('a consumer is told that its group, which exists only at broker A, is ordered', () => {
+  beforeEach(async () => {
+    await createTopic(brokerA, 'AtA');
+    await createTopic(brokerB, 'AtB');
+    await createGroup(brokerA, { isOrdered: true });
+  });
+
+  /** Sends a consumer's settings to a new proxy, and returns the subscription in the proxy's answer. */
+  async function subscribeTo(topics: string[]): Promise<unknown> {
+    const expression = { type: TAG_FILTER, expression: '*' };
+    const subscription = { group: GROUP, subscriptions: topics.map((name) => ({ topic: { name }, expression })) };
+    const command = roundTrip('Telemetry', { settings: { clientType: PUSH_CONSUMER, subscription } });
     const call = { clientId: 'one', language: 'JAVA', version: '5', remote: 'x:1', deadlineMs: 0, cancelled: false };
+
     const send = jest.fn();
-    await run(createProxy(cluster, proxy).messaging.telemetry.take(command as never, call, { send, end() {} }));
-    return send.mock.calls[0][0].settings.subscription.fifo;
-  };
-  await addTopic(b);
-  await run(admin.topics.save(a, { topicName: 'Other', readQueueNums: 1, writeQueueNums: 1, perm: 6 }));
-  await run(admin.groups.save(a, { groupName: GROUP.name, consumeMessageOrderly: true }));
-  expect(await isOrderedAt('first')).toBe(true);
-  expect(await run(admin.groups.list({ address: b }))).not.toContain(GROUP.name);
-  cluster.node('broker-b-1').machine.freeze(8000);
-  expect(await isOrderedAt('second', TOPIC.name, 'Other')).toBe(true);
-  await cluster.world.run(9000);
-  cluster.kill('broker-b-1');
-  await cluster.world.run(2000);
-  expect(await isOrderedAt('third', TOPIC.name)).toBe(true);
+    await run(createProxy(cluster).messaging.telemetry.take(command as never, call, { send, end() {} }));
+    const [answer] = send.mock.calls[0];
+    return answer.settings.subscription;
+  }
+
+  it('before it has a topic, and without the group being created at broker B', async () => {
+    expect(await subscribeTo([])).toMatchObject({ fifo: true });
+    expect(await groupsAt(brokerB)).not.toContain(GROUP.name);
+  });
+
+  it('while the broker of one of its topics hangs', async () => {
+    cluster.node('broker-b-1').machine.freeze(8000);
+    expect(await subscribeTo(['AtB', 'AtA'])).toMatchObject({ fifo: true });
+  });
+
+  it('while the broker of its only topic is down', async () => {
+    cluster.kill('broker-b-1');
+    await cluster.world.run(2000);
+    expect(await subscribeTo(['AtB'])).toMatchObject({ fifo: true });
+  });
 });
 
-it('keeps order keys in the queues of the order list while a replica group is down', async () => {
-  const { cluster, admin, run, addTopic, a, b } = await start();
-  for (const address of [a, b]) await addTopic(address);
-  await run(admin.nameServers.setOrder(TOPIC.name, 'broker-a:2;broker-b:2'));
-  const acceptedBy = async (proxy: string): Promise<number> => {
+describe('a topic with an order list', () => {
+  const ORDER_KEYS = [...'abcdefghijkl'];
+
+  /** Sends one message with each order key through a new proxy. @returns how many are accepted */
+  async function sendWithEachKey(proxy: string): Promise<number> {
     const producer = createProxy(cluster, proxy).client('shop');
-    const sends = [...'abcdefghijkl'].map((key) => producer.send(key, { messageType: 2, messageGroup: key }));
-    return (await run(Promise.all(sends))).filter(({ status }) => status?.code === OK).length;
-  };
-  expect(await acceptedBy('first')).toBe(12);
-  const { queues } = await run(admin.topics.statusAt(a, TOPIC.name));
-  const keysAtA = queues.reduce((sum, { maxOffset }) => sum + maxOffset, 0);
-  expect(keysAtA).toBeLessThan(12);
-  cluster.kill('broker-b-1');
-  await cluster.world.run(1000);
-  expect(await acceptedBy('second')).toBe(keysAtA);
+    const sends = ORDER_KEYS.map((key) => producer.send(key, { messageType: FIFO_MESSAGE, messageGroup: key }));
+    const responses = await run(Promise.all(sends));
+    return responses.filter(({ status }) => status?.code === OK).length;
+  }
+
+  it('rejects the keys of a replica group that is down, instead of moving them to other queues', async () => {
+    await createTopic(brokerA);
+    await createTopic(brokerB);
+    await run(admin.nameServers.setOrder(TOPIC.name, 'broker-a:2;broker-b:2'));
+
+    expect(await sendWithEachKey('before')).toBe(ORDER_KEYS.length);
+    const { queues } = await run(admin.topics.statusAt(brokerA, TOPIC.name));
+    const keysAtA = queues.reduce((sum, { maxOffset }) => sum + maxOffset, 0);
+    expect(keysAtA).toBeLessThan(ORDER_KEYS.length);
+
+    cluster.kill('broker-b-1');
+    await cluster.world.run(1000);
+    expect(await sendWithEachKey('after')).toBe(keysAtA);
+  });
 });
 
-it.each([false, true])('lets idle consumers at two proxies take turns (ordered: %s)', async (consumeMessageOrderly) => {
-  const { cluster, admin, run, addTopic, a } = await start();
-  await addTopic(a);
-  await run(admin.groups.save(a, { groupName: GROUP.name, consumeMessageOrderly }));
-  let takers = '';
-  const consumeAt = async (proxy: string): Promise<void> => {
+describe('idle consumers at two proxies', () => {
+  const MESSAGES = 12;
+  const PROCESSING_MS = 10;
+
+  /** Appends the proxy's name to `receivers` for each message that its consumer gets. */
+  async function consumeAt(proxy: string, receivers: string[]): Promise<void> {
     const consumer = createProxy(cluster, proxy).client(proxy);
-    while (takers.length < 12) {
+    while (receivers.length < MESSAGES) {
       for (const { message } of await consumer.receive(1)) {
         if (message === undefined) continue;
-        takers += proxy;
-        await new Promise<void>((resolve) => void cluster.world.after(10, resolve));
+        receivers.push(proxy);
+        await new Promise<void>((resolve) => void cluster.world.after(PROCESSING_MS, resolve));
         void consumer.invoke('AckMessage', { group: GROUP, topic: TOPIC, entries: [message.systemProperties] });
       }
     }
-  };
-  for (const proxy of 'xy') void consumeAt(proxy);
-  const producer = createProxy(cluster).client('shop');
-  for (let n = 0; n < 12; n++) {
-    await cluster.world.run(200);
-    await run(producer.send(String(n)));
   }
-  await cluster.until('all are received', 10_000, () => takers.length === 12);
-  expect(takers).not.toMatch(/xxx|yyy/);
+
+  it.each([false, true])('never get three messages in a row (ordered: %s)', async (isOrdered) => {
+    await createTopic(brokerA);
+    await createGroup(brokerA, { isOrdered });
+    const receivers: string[] = [];
+    void consumeAt('x', receivers);
+    void consumeAt('y', receivers);
+
+    const producer = createProxy(cluster).client('shop');
+    for (let n = 0; n < MESSAGES; n++) {
+      await cluster.world.run(200);
+      await run(producer.send(String(n)));
+    }
+
+    await cluster.until('all are received', 10_000, () => receivers.length === MESSAGES);
+    expect(receivers.join('')).not.toMatch(/xxx|yyy/);
+  });
 });

@@ -453,6 +453,8 @@ export type TimeOwner = string | symbol;
 /**
  * Divides the event loop among users. Limits per request are not enough, because one read from a socket can contain
  * hundreds of requests, and a user can have many connections. Nothing is rejected, and no time is left unused.
+ *
+ * A task's owner is the user for whom it runs. A turn is the 10 ms that an owner may spend in one event-loop tick.
  */
 export interface TimeShares {
   /**

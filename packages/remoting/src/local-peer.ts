@@ -14,6 +14,7 @@ import {
 import { RemotingError } from './errors';
 import { nextPeerId, responseToFailure, type Peer } from './peer';
 import type { RequestRouter } from './router';
+import { UnreadResponses } from './unread-responses';
 
 /** A server in the same process, called without a socket (like Netty's LocalChannel). */
 export interface LocalServer {
@@ -32,7 +33,7 @@ interface Pending {
   readonly cancelTimer: Cancel;
 }
 
-interface Deferred {
+interface QueuedRequest {
   /** Undefined once it has timed out. */
   command: RemotingCommand | undefined;
 }
@@ -46,13 +47,11 @@ const immediately: Schedule = (task) => {
 
 type LocalPeerHost = Pick<Host, 'clock' | 'timers' | 'log' | 'limits'>;
 
-/** Smaller responses are not counted. */
-const SMALL_BYTES = 32 << 10;
-const HIGH_WATER_BYTES = 4 << 20;
-
 /**
- * One end of an in-process connection. Commands are passed by reference, without encoding. Responses count as unread
- * until the end of the tick, by when the caller has charged them to its own budget.
+ * One end of an in-process connection. Commands are passed by reference, without encoding.
+ *
+ * A request joins the `incoming` queue of the other end. That end handles it when its `schedule` allows, unless too
+ * many of its responses are `unread`. So a local client gets the same backpressure as one behind a socket.
  */
 export class LocalPeer implements Peer {
   readonly id = nextPeerId();
@@ -60,13 +59,12 @@ export class LocalPeer implements Peer {
   closed = false;
   user: string | undefined;
   private other: LocalPeer | undefined;
+  /** The requests that this end has sent, until their response or timeout. */
   private readonly pending = new InFlight<Pending>();
-  /** The size of the large responses that this end has sent in the current tick. */
-  private respondedBytes = 0;
-  /** The size of the responses that wait for their user's turn. */
-  private waitingBytes = 0;
-  /** The requests that wait for their user's turn, or because this end is busy. */
-  private readonly deferred: Deferred[] = [];
+  /** The requests of the other end that have not been handled yet. */
+  private readonly incoming: QueuedRequest[] = [];
+  /** The responses that this end has sent. */
+  private readonly unread: UnreadResponses;
 
   private constructor(
     private readonly host: LocalPeerHost,
@@ -75,7 +73,9 @@ export class LocalPeer implements Peer {
     private readonly router: RequestRouter,
     private readonly onClosed: (peer: LocalPeer) => void,
     private readonly schedule: Schedule = immediately,
-  ) {}
+  ) {
+    this.unread = new UnreadResponses(host.timers, () => schedule(this.handleNextRequest));
+  }
 
   /**
    * @param router handles requests from the server
@@ -90,14 +90,15 @@ export class LocalPeer implements Peer {
     schedule?: Schedule,
   ): LocalPeer {
     const clientEnd = new LocalPeer(host, server.address, router, onClosed);
-    clientEnd.other = new LocalPeer(host, server.address, server.router, (peer) => server.peerClosed(peer), schedule);
-    clientEnd.other.other = clientEnd;
-    server.peerOpened?.(clientEnd.other);
+    const serverEnd = new LocalPeer(host, server.address, server.router, (peer) => server.peerClosed(peer), schedule);
+    clientEnd.other = serverEnd;
+    serverEnd.other = clientEnd;
+    server.peerOpened?.(serverEnd);
     return clientEnd;
   }
 
   get busy(): boolean {
-    return this.respondedBytes + this.waitingBytes > HIGH_WATER_BYTES;
+    return this.unread.isFull;
   }
 
   get lastActiveMs(): number {
@@ -110,12 +111,13 @@ export class LocalPeer implements Peer {
       const opaque = this.pending.nextId();
       const cancelTimer = this.host.timers.after(timeoutMs, () => {
         const late = `no response from ${this.remote} to request ${request.code} within ${Math.round(timeoutMs)} ms`;
-        // The caller releases its budget now.
-        if (entry !== undefined) entry.command = undefined;
+        // The caller releases its budget for the body now, so the queue must not keep the body.
+        if (queued !== undefined) queued.command = undefined;
         this.settle(opaque)?.reject(new RemotingError('REQUEST_TIMEOUT', late));
       });
+
       this.pending.add({ resolve, reject, cancelTimer }, opaque);
-      const entry = this.send(request, opaque, 0);
+      const queued = this.send(request, opaque, 0);
     });
   }
 
@@ -132,6 +134,7 @@ export class LocalPeer implements Peer {
     const result = isOneway(request) ? 'oneway' : this.closed ? 'cancelled' : 'success';
     this.router.counts.record(request.code, code, tookMs, result, request.wasSuspended);
     if (result !== 'success') return;
+
     const whole = joined(body);
     const { opaque } = request;
     const response: RemotingCommand = {
@@ -146,18 +149,8 @@ export class LocalPeer implements Peer {
       body: whole?.length === 0 ? undefined : whole,
     };
     const bytes = whole?.length ?? 0;
-    if (bytes === 0) return this.other?.settle(opaque)?.resolve(response);
-    // One message can wake thousands of polls, and decoding a response takes much longer than sending it.
-    this.waitingBytes += bytes;
-    this.schedule(() => {
-      this.deliver(response, bytes);
-      return false;
-    });
-    // Responses to suspended requests cannot be deferred, so the connection is closed, as a socket would be.
-    const { limits } = this.host;
-    if (this.respondedBytes + this.waitingBytes <= limits.bytesOf('memory.output')) return;
-    limits.reached('memory.output', this.user, 'closing the connection of the local proxy');
-    this.close();
+    if (bytes === 0) this.deliver(response);
+    else this.scheduleDelivery(response, bytes);
   }
 
   fail(request: RemotingCommand, error: unknown): void {
@@ -176,9 +169,10 @@ export class LocalPeer implements Peer {
     this.close();
   }
 
-  private send({ code, header = {}, body }: OutgoingRequest, opaque: number, flag: number): Deferred | undefined {
+  private send({ code, header = {}, body }: OutgoingRequest, opaque: number, flag: number): QueuedRequest | undefined {
     const { other } = this;
     if (other === undefined) return undefined;
+
     // Written out because an object spread would dominate the cost of this method.
     const command: RemotingCommand = {
       code,
@@ -192,33 +186,45 @@ export class LocalPeer implements Peer {
       body: joined(body),
       arrivedMs: this.host.clock.monotonicMs(),
     };
-    const entry = { command };
-    if (other.deferred.push(entry) === 1) other.schedule(other.dispatchNext);
-    return entry;
+
+    const queued = { command };
+    other.incoming.push(queued);
+    // A longer queue is already scheduled, or will be when `unread` has room.
+    if (other.incoming.length === 1) other.schedule(other.handleNextRequest);
+    return queued;
   }
 
-  private deliver(response: RemotingCommand, bytes: number): void {
-    const needsResume = bytes > SMALL_BYTES || this.busy;
-    this.waitingBytes -= bytes;
-    this.other?.settle(response.opaque)?.resolve(response);
-    if (!needsResume) return;
-    if (this.respondedBytes === 0) this.host.timers.endOfTick(() => this.resume());
-    this.respondedBytes += bytes;
-  }
-
-  private resume(): void {
-    this.respondedBytes = 0;
-    this.schedule(this.dispatchNext);
-  }
-
-  private readonly dispatchNext = (): boolean => {
-    if (this.busy) return false;
-    const request = this.deferred.shift()?.command;
-    if (request === undefined) return this.deferred.length > 0;
-    const isWanted = isOneway(request) ? !this.closed : this.other?.pending.has(request.opaque);
-    if (isWanted) this.router.dispatch(request, this);
-    return this.deferred.length > 0;
+  /** @returns whether to call it again */
+  private readonly handleNextRequest = (): boolean => {
+    if (this.unread.isFull) return false;
+    const request = this.incoming.shift()?.command;
+    if (request !== undefined && this.isStillWanted(request)) this.router.dispatch(request, this);
+    return this.incoming.length > 0;
   };
+
+  private isStillWanted(request: RemotingCommand): boolean {
+    return isOneway(request) ? !this.closed : this.other?.pending.has(request.opaque) === true;
+  }
+
+  /** One message can wake thousands of polls, and decoding a response takes much longer than sending it. */
+  private scheduleDelivery(response: RemotingCommand, bytes: number): void {
+    this.unread.markQueued(bytes);
+    this.schedule(() => {
+      this.deliver(response);
+      this.unread.markDelivered(bytes);
+      return false;
+    });
+
+    // Backpressure cannot stop the responses to suspended requests, so the connection is closed, as a socket would be.
+    const { limits } = this.host;
+    if (this.unread.bytes <= limits.bytesOf('memory.output')) return;
+    limits.reached('memory.output', this.user, 'closing the connection of the local proxy');
+    this.close();
+  }
+
+  private deliver(response: RemotingCommand): void {
+    this.other?.settle(response.opaque)?.resolve(response);
+  }
 
   private settle(opaque: number): Pending | undefined {
     const waiting = this.pending.take(opaque);

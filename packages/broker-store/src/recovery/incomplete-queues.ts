@@ -17,6 +17,18 @@ export interface ExpectedQueue extends QueueEnd {
   readonly minOffset: number;
 }
 
+interface StoreParts {
+  readonly log: CommitLog;
+  readonly queues: QueueTable;
+  readonly damage: LogDamage;
+}
+
+/** What the manifest, or a record of the log, proves about a queue. */
+interface Evidence extends Omit<ExpectedQueue, 'isBatch'> {
+  /** A complete queue starts at or before this queue offset. Undefined if any start is acceptable. */
+  readonly latestStart: number | undefined;
+}
+
 /**
  * Finds the queues that have lost units at their start or end. A read notices a bad unit in the middle of a queue, but
  * a queue that is too short looks normal: consumers would miss its messages, and new messages would reuse their
@@ -26,55 +38,91 @@ export interface ExpectedQueue extends QueueEnd {
  * @returns the offsets that each incomplete queue must have after its rebuild, by `topic/id`
  */
 export function incompleteQueues(
-  { log, queues, damage }: { readonly log: CommitLog; readonly queues: QueueTable; readonly damage: LogDamage },
+  parts: StoreParts,
   scanner: LogScanner,
-  { logStart, position, queues: rows }: Contents,
+  manifest: Contents,
   dispatched: number,
 ): Map<string, ExpectedQueue> {
-  const names = new Map<string, ExpectedQueue>();
-  const add = (topic: string, queueId: number, min: number, maxOffset: number): void => {
-    const name = `${topic}/${queueId}`;
-    const minOffset = Math.min(min, names.get(name)?.minOffset ?? Infinity);
-    names.set(name, { topic, queueId, minOffset, maxOffset, isBatch: false });
-  };
-  const single = scanner.withWindow(SINGLE_RECORD_BYTES);
-  // Check the last unit of each queue. If it points past the end of the log, the queue would ignore new records as
-  // already dispatched. In a batch queue, it also determines the next queue offset. Batch queues are checked in log
-  // order, so that each page of checksums is loaded once.
-  for (const queue of [...queues, ...[...queues.batch].sort((a, b) => a.lastPhy - b.lastPhy)]) {
-    if (
-      queue.maxPhysic > log.end ||
-      (queue instanceof BatchQueue && (queue.hasGap || !endsWithItsRecord(queue, log, single, damage)))
-    ) {
-      add(queue.topic, queue.queueId, Infinity, 0);
-    }
+  const { log, queues } = parts;
+  const incomplete = new Map<string, ExpectedQueue>();
+  for (const { topic, queueId } of queuesWithWrongEnd(parts, scanner)) {
+    // Nothing is known yet about the offsets that such a queue must have.
+    incomplete.set(nameOf(topic, queueId), { topic, queueId, minOffset: Infinity, maxOffset: 0, isBatch: false });
   }
-  if (position > dispatched || position < log.min) return names;
-  const expect = (topic: string, queueId: number, min: number, max: number, lowest: number): void => {
-    const queue = queues.bounds(topic, queueId);
-    const isComplete = queue !== undefined && queue.minOffset <= min && queue.maxOffset >= max;
-    if (!isComplete || (names.size > 0 && names.has(`${topic}/${queueId}`))) add(topic, queueId, lowest, max);
-  };
+
+  const isManifestUsable = manifest.position >= log.min && manifest.position <= dispatched;
+  if (!isManifestUsable) return incomplete;
+
   queues.correctMin(log.min);
-  const listedMins = new Map<string, number>();
-  for (const [topic, queueId, min, max] of rows) {
-    if (max === 0 || queues.topic(topic).ignoreBelow > position) continue;
-    listedMins.set(`${topic}/${queueId}`, min);
-    expect(topic, queueId, logStart === log.min ? min : Infinity, max, min);
+  forEachEvidence(parts, scanner, manifest, dispatched, (evidence) => {
+    const { topic, queueId, maxOffset } = evidence;
+    const known = incomplete.size > 0 ? incomplete.get(nameOf(topic, queueId)) : undefined;
+    if (known === undefined && agreesWith(evidence, queues)) return;
+    const minOffset = Math.min(evidence.minOffset, known?.minOffset ?? Infinity);
+    incomplete.set(nameOf(topic, queueId), { topic, queueId, minOffset, maxOffset, isBatch: false });
+  });
+  return incomplete;
+}
+
+const nameOf = (topic: string, queueId: number): string => `${topic}/${queueId}`;
+
+function agreesWith({ topic, queueId, latestStart, maxOffset }: Evidence, queues: QueueTable): boolean {
+  const queue = queues.bounds(topic, queueId);
+  if (queue === undefined || queue.maxOffset < maxOffset) return false;
+  return latestStart === undefined || queue.minOffset <= latestStart;
+}
+
+/** Visits the manifest's rows, and then the records that were dispatched later, oldest first. */
+function forEachEvidence(
+  { log, queues, damage }: StoreParts,
+  scanner: LogScanner,
+  manifest: Contents,
+  dispatched: number,
+  visit: (evidence: Evidence) => void,
+): void {
+  // If retention has deleted log files since the manifest was saved, the queues rightly start later than it says.
+  const areStartsCurrent = manifest.logStart === log.min;
+  const listedStarts = new Map<string, number>();
+  for (const [topic, queueId, minOffset, maxOffset] of manifest.queues) {
+    const isEmptyOrDeleted = maxOffset === 0 || queues.topic(topic).ignoreBelow > manifest.position;
+    if (isEmptyOrDeleted) continue;
+    listedStarts.set(nameOf(topic, queueId), minOffset);
+    visit({ topic, queueId, minOffset, maxOffset, latestStart: areStartsCurrent ? minOffset : undefined });
   }
-  const visit = (): void => {
-    const { queueId, queueOffset } = scanner.header;
+
+  const visitRecord = (): void => {
     const topic = queuedTopic(queues, scanner);
+    if (topic === undefined) return;
+    const { queueId, queueOffset } = scanner.header;
     // A queue that the manifest does not list got its first record after the manifest was saved, so it must start at 0.
-    if (topic !== undefined) {
-      expect(topic, queueId, queueOffset, queueOffset + 1, listedMins.get(`${topic}/${queueId}`) ?? 0);
-    }
+    const minOffset = listedStarts.get(nameOf(topic, queueId)) ?? 0;
+    visit({ topic, queueId, minOffset, maxOffset: queueOffset + 1, latestStart: queueOffset });
   };
+
   scanner.cursor.reset();
-  for (let at = position; at < dispatched;) {
-    at = damage.checkRecord(scanner.run(at, dispatched, visit))?.to ?? dispatched;
+  let position = manifest.position;
+  while (position < dispatched) {
+    const stoppedAt = scanner.run(position, dispatched, visitRecord);
+    const damagedRange = damage.checkRecord(stoppedAt);
+    position = damagedRange?.to ?? dispatched;
   }
-  return names;
+}
+
+/**
+ * Checks the last unit of each queue. If it points past the end of the log, the queue would ignore new records as
+ * already dispatched. In a batch queue, it also determines the next queue offset.
+ */
+function queuesWithWrongEnd(
+  { log, queues, damage }: StoreParts,
+  scanner: LogScanner,
+): Pick<QueueEnd, 'topic' | 'queueId'>[] {
+  const single = scanner.withWindow(SINGLE_RECORD_BYTES);
+  // In log order, each page of checksums is loaded only once.
+  const batchQueues = [...queues.batch].sort((a, b) => a.lastPhy - b.lastPhy);
+  return [...queues, ...batchQueues].filter((queue) => {
+    if (queue.maxPhysic > log.end) return true;
+    return queue instanceof BatchQueue && (queue.hasGap || !endsWithItsRecord(queue, log, single, damage));
+  });
 }
 
 /**

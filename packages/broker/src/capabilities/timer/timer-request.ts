@@ -17,8 +17,9 @@ export interface TimerRules {
 }
 
 /**
- * What RocketMQ adds to the properties when it rolls a message, and drops the message for if it does not fit. A rolled
- * copy here can do without those properties, but needs part of the room for CLOCK_AT_PUT while store times are ahead.
+ * A message that is due beyond the timer wheel's window is rolled: it is stored again before it is due. RocketMQ then
+ * adds this many bytes of properties, and drops the message if they do not fit. BatonMQ needs some of that room too,
+ * for CLOCK_AT_PUT. So a message without the room is rejected when it is sent.
  */
 const ROLL_BYTES = 81;
 
@@ -34,27 +35,38 @@ export function redirectTimed(message: MessageInput, rules: TimerRules, nowMs: n
   if (!rules.timerWheelEnable) {
     return { code: ResponseCode.SYSTEM_ERROR, remark: 'timer message is not enabled, timerWheelEnable is false' };
   }
+
   const dueMs = dueTime(properties, nowMs);
   if (dueMs === undefined) return illegal('the timer property is not an integer');
   if (dueMs <= nowMs) {
-    return propertyOf(properties, 'TIMER_DEL_UNIQKEY') === undefined
-      ? message
-      : illegal('the message to delete is already due');
+    const isDeletion = propertyOf(properties, 'TIMER_DEL_UNIQKEY') !== undefined;
+    return isDeletion ? illegal('the message to delete is already due') : message;
   }
   if (dueMs - nowMs > rules.timerMaxDelaySec * 1000) return illegal(`the delay exceeds ${rules.timerMaxDelaySec} s`);
-  // Proxies look up the newest record with such a key in the timer topic, so this one would hide a receipt.
+
+  // Pop consumption stores its own records in the timer topic, and proxies look up the newest one with a given key.
+  // A client's message with such a key would be found instead.
   if (!message.topic.startsWith(`${SYSTEM_PREFIX}REVIVE_LOG_`) && hasReceiptKey(properties)) {
     return illegal('keys of the form longer@... and ...@ack are reserved');
   }
   const problem = markerProblem(message);
   if (problem !== undefined) return illegal(problem);
-  const { timerPrecisionMs: precision } = rules;
-  const slotMs = dueMs % precision === 0 ? dueMs - precision : dueMs - (dueMs % precision);
+
+  const slotMs = slotToFireIn(dueMs, rules.timerPrecisionMs);
   const timed = withDestination(withProperty(properties, 'TIMER_OUT_MS', slotMs), message);
   if (Buffer.byteLength(timed) > MAX_PROPERTIES_BYTES - ROLL_BYTES && isRolled(slotMs, rules, nowMs)) {
     return illegal(`with this delay, the properties must leave ${ROLL_BYTES} B of ${MAX_PROPERTIES_BYTES} B unused`);
   }
   return { ...message, topic: TIMER_TOPIC, queueId: 0, properties: timed };
+}
+
+/**
+ * Returns the start of the first slot that ends at or after `dueMs`. A slot fires when it ends, so the message is never
+ * early. With slots of 1,000 ms, the due times from 4,001 to 5,000 belong to the slot that starts at 4,000.
+ */
+function slotToFireIn(dueMs: number, precisionMs: number): number {
+  const slotEndMs = Math.ceil(dueMs / precisionMs) * precisionMs;
+  return slotEndMs - precisionMs;
 }
 
 function isRolled(dueMs: number, { timerPrecisionMs, timerRollWindowSlot }: TimerRules, nowMs: number): boolean {

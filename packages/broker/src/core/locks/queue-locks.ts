@@ -8,7 +8,10 @@ const LOCK_LIVES_MS = 60_000;
 
 /** Limit across all groups. */
 const MAX_LOCKS = 500_000;
-/** Each grant and removal writes a record, and all locks of a user can expire together. These limits count weights. */
+/**
+ * Each grant and removal writes a record, and all locks of a user can expire together. So one call changes only locks
+ * of this total weight.
+ */
 const CHANGES_PER_REQUEST = 2048;
 const REMOVALS_PER_REQUEST = 1000;
 const REMOVALS_PER_ROUND = 25_000;
@@ -26,6 +29,7 @@ interface Lock extends LockHolder {
   readonly queue: MessageQueue;
   /** Monotonic. */
   expiresMs: number;
+  /** How many times the lock counts towards the limits: 1, or more for long names. */
   readonly weight: number;
   reservation?: Reservation | undefined;
 }
@@ -70,26 +74,27 @@ export class QueueLocks {
     const nowMs = this.clock.monotonicMs();
     const expiresMs = nowMs + LOCK_LIVES_MS;
     const newLock = lockFactory(group, { clientId, user: payer?.user }, expiresMs);
-    let left = payer?.user === undefined ? Infinity : CHANGES_PER_REQUEST;
-    const granted = queues.filter((queue) => {
+
+    const granted: MessageQueue[] = [];
+    let weightLeft = payer?.user === undefined ? Infinity : CHANGES_PER_REQUEST;
+    for (const queue of queues) {
       const key = keyOf(queue);
       const held = locks.get(key);
-      if (held !== undefined && !isExpired(held, nowMs)) {
-        if (held.clientId === clientId) held.expiresMs = expiresMs;
-        return held.clientId === clientId;
+      const isFree = held === undefined || isExpired(held, nowMs);
+
+      if (!isFree && held.clientId === clientId) {
+        held.expiresMs = expiresMs;
+        granted.push(queue);
+      } else if (isFree && weightLeft > 0) {
+        // The removal of an expired lock is a change too.
+        weightLeft -= this.drop(locks, key);
+        const lock = newLock(queue);
+        if (!this.tryAdd(locks, key, lock, payer)) continue;
+        weightLeft -= lock.weight;
+        granted.push(queue);
       }
-      if (left <= 0) return false;
-      left -= this.drop(locks, key);
-      const lock = newLock(queue);
-      if (!this.count.admits(lock.user, lock.weight)) return false;
-      lock.reservation = payer?.tryReserve(retainedBytes([key, group, queue, clientId]));
-      if (payer !== undefined && lock.reservation === undefined) return false;
-      locks.set(key, lock);
-      this.count.add(lock.user, lock.weight);
-      for (const listener of this.listeners) listener(group, queue, lock);
-      left -= lock.weight;
-      return true;
-    });
+    }
+
     if (locks.size === 0) this.groups.delete(group);
     return granted;
   }
@@ -105,12 +110,12 @@ export class QueueLocks {
   unlock(group: string, clientId: string, queues: readonly MessageQueue[]): void {
     const locks = this.groups.get(group);
     if (locks === undefined) return;
-    let left = CHANGES_PER_REQUEST;
+    let weightLeft = CHANGES_PER_REQUEST;
     for (const key of queues.map(keyOf)) {
       const lock = locks.get(key);
       if (lock?.clientId !== clientId) continue;
       lock.expiresMs = -Infinity;
-      if (left > 0 || lock.user === undefined) left -= this.drop(locks, key);
+      if (weightLeft > 0 || lock.user === undefined) weightLeft -= this.drop(locks, key);
     }
     if (locks.size === 0) this.groups.delete(group);
   }
@@ -123,22 +128,24 @@ export class QueueLocks {
   }
 
   /** Removes a bounded number of expired locks. */
-  expire(left = REMOVALS_PER_ROUND): void {
+  expire(weightLeft = REMOVALS_PER_ROUND): void {
     const nowMs = this.clock.monotonicMs();
     for (const [group, locks] of this.groups) {
-      for (const [key, lock] of locks) if (isExpired(lock, nowMs) && left > 0) left -= this.drop(locks, key);
+      for (const [key, lock] of locks) {
+        if (isExpired(lock, nowMs) && weightLeft > 0) weightLeft -= this.drop(locks, key);
+      }
       if (locks.size === 0) this.groups.delete(group);
     }
   }
 
   /** Ends the locks of a topic. If there are many, `expire` removes the rest. */
   removeTopic(topic: string): void {
-    let left = REMOVALS_PER_REQUEST;
+    let weightLeft = REMOVALS_PER_REQUEST;
     for (const locks of this.groups.values()) {
       for (const [key, lock] of locks) {
         if (lock.queue.topic !== topic) continue;
         lock.expiresMs = -Infinity;
-        if (left > 0) left -= this.drop(locks, key);
+        if (weightLeft > 0) weightLeft -= this.drop(locks, key);
       }
     }
   }
@@ -151,6 +158,21 @@ export class QueueLocks {
       }
     }
     this.groups.clear();
+  }
+
+  /** Charges a new lock to its user, and adds it. @returns false if the user may have no more locks or memory */
+  private tryAdd(locks: GroupLocks, key: string, lock: Lock, payer: Payer | undefined): boolean {
+    const { group, queue, clientId, user, weight } = lock;
+    if (!this.count.admits(user, weight)) return false;
+    if (payer !== undefined) {
+      lock.reservation = payer.tryReserve(retainedBytes([key, group, queue, clientId]));
+      if (lock.reservation === undefined) return false;
+    }
+
+    locks.set(key, lock);
+    this.count.add(user, weight);
+    for (const listener of this.listeners) listener(group, queue, lock);
+    return true;
   }
 
   /** @returns the weight that was removed */

@@ -3,8 +3,8 @@ import { quantile } from '../bench/statistics.mjs';
 /**
  * A resource may grow by `share` of its use, or by `slack` if that is more. It is judged in runs of at least `minutes`.
  *
- * Heap, buffers and series are measured after a forced collection, so they vary little. A process's memory shows native
- * leaks too, but its allocators need longer to settle. So does the disk, because a restart pauses retention.
+ * All are measured after a forced collection in which V8 returns its unused pages. A process's memory shows native
+ * leaks too, but `malloc` needs longer to settle than the heap. So does the disk, because a restart pauses retention.
  */
 export const RESOURCES = {
   heapMb: { title: 'heap, MB', share: 0.07, slack: 2, minutes: 10 },

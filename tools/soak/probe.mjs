@@ -19,8 +19,10 @@ function listen(path) {
     if (server instanceof HttpServer) metricsPort = /** @type {{ port: number }} */ (server.address()).port;
   });
   const probe = createServer((socket) => {
+    // After an ordinary collection, V8 keeps its empty pages for later, which can be more than 100 MB and looks like a
+    // leak of the process. This kind of collection compacts the heap and returns them to the operating system.
+    collectGarbage({ type: 'major', execution: 'sync', flavor: 'last-resort' });
     // Buffers are freed in the background after a collection. The second collection waits for that.
-    collectGarbage();
     collectGarbage();
     const { heapUsed, arrayBuffers } = process.memoryUsage();
     socket.on('error', () => socket.destroy());

@@ -7,7 +7,7 @@ import { loadTests, requireFromSources } from './spec-loader.mjs';
 const PASSED = 0;
 const SKIPPED = 2;
 /** A mutant that runs more often in one test is in an endless loop. */
-const MAX_HITS = 3_000_000;
+const MAX_HITS = 500_000;
 /** So many tests are tried for a mutant even if they exceed its time. */
 const MIN_TESTS = 2;
 const FIRST_RUN_TIMEOUT_MS = 120_000;
@@ -64,10 +64,12 @@ class Runner {
     return { status: 'complete', tests, mutantCoverage: { static: onlyWhileLoading, perTest } };
   }
 
-  async mutantRun({ activeMutant, testFilter }) {
+  async mutantRun({ activeMutant, hitLimit = MAX_HITS, testFilter }) {
     if (Date.now() > this.#settings.deadline) return { status: 'error', errorMessage: 'the time limit was reached' };
     const catchers = this.#catchers.get(activeMutant.fileName) ?? [];
     this.#catchers.set(activeMutant.fileName, catchers);
+
+    instrumentation.hitLimit = Math.min(hitLimit, MAX_HITS);
 
     let nrOfTests = 0;
     const started = performance.now();
@@ -85,7 +87,7 @@ class Runner {
 
   async #failureCausedBy(mutant, test) {
     const timeoutMs = 1000 + 5 * test.ms;
-    Object.assign(instrumentation, { activeMutant: mutant.id, hitCount: 0, hitLimit: MAX_HITS });
+    Object.assign(instrumentation, { activeMutant: mutant.id, hitCount: 0 });
     const failure = await this.#failureOf(test, timeoutMs);
     instrumentation.activeMutant = undefined;
     if (failure === undefined) return undefined;

@@ -85,6 +85,7 @@ export class Admin {
     this.session = new Session(options, !options?.controllers);
     if (options.sign !== undefined) this.session.remoting.signWith(options.sign);
     if (options.cluster !== undefined) this.session.limitTo(options.cluster);
+
     this.rpc = new AdminRpc(this.session, options.cluster);
     this.topics = new TopicAdmin(this.rpc);
     this.staticTopics = new StaticTopicAdmin(this.rpc, this.topics);
@@ -97,6 +98,7 @@ export class Admin {
     this.nameServers = new NameServerAdmin(this.rpc);
     this.controllers = new ControllerAdmin(this.rpc, options.controllers ?? '');
     this.access = new AccessAdmin(this.rpc);
+
     const reach = new Reachability(this, this.session.host);
     this.views = new ClusterViews(this, reach);
     this.search = new MessageSearch(this.messages, reach);

@@ -51,6 +51,7 @@ export async function clusterInfo(rpc: AdminRpc, nameServer?: string, withDiagno
     nameServer === undefined
       ? await rpc.nameServerJson('the cluster info', Requests.GetBrokerClusterInfo, header)
       : await rpc.json(nameServer, 'the cluster info', Requests.GetBrokerClusterInfo, header);
+
   const brokers = Object.entries(body.brokerAddrTable).map(([name, data]): [string, Map<number, string>] => [
     name,
     new Map(Object.entries(data.brokerAddrs).map(([id, address]) => [Number(id), address])),
@@ -59,6 +60,7 @@ export async function clusterInfo(rpc: AdminRpc, nameServer?: string, withDiagno
     body;
   const clusters = new Map(Object.entries(clusterAddrTable));
   const release = releaseOf(body);
+
   return {
     brokers: new Map(brokers),
     clusters,
@@ -131,10 +133,12 @@ export async function findBrokers(rpc: AdminRpc, selector: BrokerSelector, topic
       (cluster === undefined || one.cluster === cluster) &&
       (brokerName === undefined || one.brokerName === brokerName),
   );
+
   // Allow unregistered addresses, such as a VIP channel port or a broker that is still starting.
   if (selected.length === 0 && address !== undefined) {
     return [{ cluster: cluster ?? '', brokerName: brokerName ?? '', brokerId: 0, address }];
   }
+
   if (brokers.length === 0) {
     const which = rpc.cluster ? `broker of the cluster ${rpc.cluster}` : 'broker';
     throw new ClientError('NOT_FOUND', `no ${which} is registered with the name server`, {
@@ -146,6 +150,7 @@ export async function findBrokers(rpc: AdminRpc, selector: BrokerSelector, topic
     const known = new Set(brokers.map((one) => (brokerName === undefined ? one.cluster : one.brokerName)));
     throw new ClientError('NOT_FOUND', `there is no ${wanted} with a broker; there are: ${[...known].join(', ')}`);
   }
+
   return selected.sort((a, b) => compare(a.brokerName, b.brokerName) || a.brokerId - b.brokerId);
 }
 

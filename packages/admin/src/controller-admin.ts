@@ -143,10 +143,12 @@ export class ControllerAdmin {
       { allGroups },
       { body: brokerNames, timeoutMs: TIMEOUT_MS },
     );
+
     const { cluster } = this.rpc;
     // RocketMQ's controllers name no clusters, but they return only the groups that were asked for.
     const isVisible = (its: string | undefined): boolean => !cluster || its === undefined || its === cluster;
     const visible = Object.entries(replicasInfoTable).filter(([name]) => isVisible(clusterNames?.[name]));
+
     const groups = new Map(
       visible.map(([name, group]) => [
         name,
@@ -160,6 +162,7 @@ export class ControllerAdmin {
         },
       ]),
     );
+
     return {
       groups,
       clusters: clusterNames && new Map(Object.entries(clusterNames).filter(([, its]) => isVisible(its))),

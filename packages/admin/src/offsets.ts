@@ -85,11 +85,13 @@ export class OffsetAdmin {
         },
       );
     }
+
     const progress = await groups.progress(group, topic, selector);
     const queues = progress.queues.filter((queue) => queue.topic === topic);
     const rows = await Promise.all(
       queues.map(async (queue) => ({ ...queue, resetOffset: await messages.offsetAt(queue, timestamp) })),
     );
+
     const masters = await topics.masters(topic, selector);
     return planOf(queues, async () => {
       await changeEach(masters, async ({ address, brokerName }) => {

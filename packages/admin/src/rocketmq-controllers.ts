@@ -70,6 +70,7 @@ export class RocketMqControllers {
     await this.apply(group, 1);
     // Elect immediately: the first broker named becomes master, and a broker could nominate itself.
     await this.elect(group, master.brokerId, false);
+
     // An unused id. Adding it to the SyncStateSet and removing it again raises the epoch.
     const dummyBrokerId = highestBrokerId + 1;
     for (let id = 2; id <= dummyBrokerId; id++) await this.apply(group, id);
@@ -82,16 +83,19 @@ export class RocketMqControllers {
       });
       await this.invoke('registering a broker', RequestCode.CONTROLLER_REGISTER_BROKER, header);
     }
+
     await this.until(`the controllers receive a heartbeat from ${brokerName}`, async () => {
       const { inSync = [] } = (await this.deps.groups([brokerName])).get(brokerName) ?? {};
       return inSync.some(({ brokerId, alive }) => brokerId === master.brokerId && alive);
     });
+
     const reached = await this.raiseSetEpoch(group, master, dummyBrokerId);
     // Each election without a winner raises the epoch. At least one is needed, or the master would only be confirmed.
     for (let epoch = reached; epoch < Math.max(master.epoch, reached + 1); epoch++) {
       await this.elect(group, NO_MASTER, true);
     }
     await this.elect(group, master.brokerId, true);
+
     const ids = Array.from({ length: dummyBrokerId }, (_, at) => at + 1);
     const empty = ids.filter((id) => !replicas.some(({ brokerId }) => brokerId === id));
     await this.until('the dummy broker is removed', () => this.clean(group, empty).then(() => true, isRejected));

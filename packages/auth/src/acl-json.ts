@@ -42,19 +42,23 @@ function readEntry(json: Json): PolicyEntry {
   if (resource === undefined) {
     throw bad(`invalid resource "${String(json['resource'])}", expected Topic:name, Group:prefix*, Cluster:* or *`);
   }
+
   const names = listOf(json['actions']).map(String);
   const actions = names.map(readAction);
   const unknown = names.find((_, index) => actions[index] === undefined);
   // RocketMQ ignores unknown actions, so a rule that denies `Publish` would deny nothing.
   if (unknown !== undefined) throw bad(`the action "${unknown}" cannot be granted`);
   if (actions.length === 0) throw bad('The actions is empty.');
+
   const sourceIps = listOf(json['sourceIps']).map(String);
   const from = sourceIps.map(readNetwork).map((range, index) => {
     if (range === undefined) throw bad(`the source ip "${sourceIps[index]}" is neither an address nor a network`);
     return range;
   });
+
   const decision = String(json['decision'] ?? '').toLowerCase();
   if (decision !== 'allow' && decision !== 'deny') throw bad('The decision is null or illegal.');
+
   return {
     resource,
     actions: actions.reduce<number>((all, one) => all | (one as number), 0),

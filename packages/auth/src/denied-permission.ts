@@ -113,17 +113,21 @@ function checkNamedResource(
       because: 'the name is too long',
     };
   }
+
   if (name === permission.except) return undefined;
   if (permission.on !== 'Topic' || !name.startsWith(RETRY_PREFIX)) {
     return checkResource(context, permission, permission.on, name);
   }
+
   const rest = name.slice(RETRY_PREFIX.length);
   const isRead = permission.oneOf === Action.Sub;
   // Ordered consumers, and others whose send-back failed, send retries and dead letters to their retry topic
   // themselves.
   if (permission.oneOf === Action.Pub) permission = { ...permission, oneOf: Action.Sub };
+
   const plus = rest.indexOf('+');
   if (plus >= 0) return checkResource(context, permission, 'Group', rest.slice(0, plus));
+
   const group = permission.retryOf === undefined ? undefined : resourceNames(context.request, permission.retryOf)[0];
   if (!group || !rest.startsWith(`${group}_`)) {
     const reader = isRead ? (group ?? resourceNames(context.request, 'consumerGroup')[0]) : undefined;
@@ -135,6 +139,7 @@ function checkNamedResource(
     }
     return undefined;
   }
+
   // The pop retry topic of group g and topic t. Both are checked, because the name could also mean group `g_t`.
   return (
     checkResource(context, permission, 'Group', group) ??

@@ -66,16 +66,19 @@ export class NodeAccess {
     const credentials = [inner, accepted].filter((one) => one !== undefined);
     const nodes = byName(credentials.map((one) => ({ ...superAccount(one.accessKey, one.secretKey), isNode: true })));
     const first = firstUser && superAccount(firstUser.username, firstUser.password);
+
     if (settings.readsAclFiles && options.rocketmqHome === undefined) {
       throw new AuthError('BAD_SETTING', 'aclEnable is set, but the location of conf/plain_acl.yml is unknown', {
         hint: 'set rocketmqHome, or ROCKETMQ_HOME in the environment',
       });
     }
     this.files = settings.readsAclFiles ? new AclFiles(host, `${options.rocketmqHome}/conf`) : undefined;
+
     const configured: Accounts = { account: (name) => nodes.get(name) };
     const last: Accounts = { account: (name) => (name === firstUser?.username ? first : undefined) };
     const sources = [configured, this.files, options.users ?? last].filter((source) => source !== undefined);
     this.accounts = accountsOf(...sources);
+
     const { clusterName, enableLmq, catalog, isOwnAddress, mayHavePopped, changedClusters } = options;
     const { network } = host;
     if (settings.isOn) network.enableAccessControl?.();
@@ -86,11 +89,13 @@ export class NodeAccess {
       { ...settings, clusterName, enableLmq, catalog, isOwnAddress, mayHavePopped, changedClusters, onUser },
       this.files,
     );
+
     this.authorizer = interceptor;
     this.interceptor = Object.assign(interceptor.check, { identify: interceptor.identify });
     this.publishers = interceptor;
     this.isSuper = (request) => interceptor.isSuper(request);
     this.sign = nodeSigner(host, keys);
+
     if (settings.isOn && inner === undefined) {
       warnOfSetting(host, 'access control is on, but this node cannot sign: set innerClientAuthenticationCredentials');
     }

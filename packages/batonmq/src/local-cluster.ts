@@ -284,11 +284,13 @@ export class LocalCluster {
       ...(await this.ports(NAMESRV_PORT, nameServers)),
       ...(await this.ports(CONTROLLER_PORT, nameServers)),
     ];
+
     const peers = ports.slice(nameServers).map((port, index) => `n${index}-${joinAddress(here, port)}`);
     this.controllers = ports
       .slice(nameServers)
       .map((port) => joinAddress(here, port))
       .join(';');
+
     this.nameServerNodes = ports.slice(0, nameServers).map((port, index) => {
       const home = join(directory, `namesrv-${index}`);
       return new NodeProcess({
@@ -312,6 +314,7 @@ export class LocalCluster {
         },
       });
     });
+
     const { machines } = this.options;
     // Brokers on separate machines all use the same port, so that one can take over another's address.
     const listenPorts =
@@ -349,6 +352,7 @@ export class LocalCluster {
         },
       });
     });
+
     if (this.options.proxy === true) await this.planProxy();
   }
 

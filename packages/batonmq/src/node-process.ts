@@ -96,6 +96,7 @@ export class NodeProcess {
       writeFileSync(this.configFile, formatProperties(Object.entries(this.setup.properties)));
       this.hasConfigFile = true;
     }
+
     const log = openSync(this.logFile, 'a');
     const [command = '', ...args] = [...(this.setup.command ?? []), process.execPath, this.setup.program];
     const child = spawn(command, [...args, '-c', this.configFile], {
@@ -105,10 +106,12 @@ export class NodeProcess {
       windowsHide: true,
     });
     closeSync(log);
+
     this.child = child;
     this.exited = new Promise((resolve) =>
       child.once('exit', (code, signal) => resolve(`ended with ${signal ?? `code ${code}`}`)),
     );
+
     const outcome = await new Promise<string>((resolve) => {
       child.once('message', () => resolve('ready'));
       child.once('error', (error) => resolve(error.message));

@@ -84,6 +84,7 @@ export class Replica implements Lifecycle {
       storePathEpochFile: undefined,
       storePathBrokerIdentity: undefined,
     });
+
     const client = new RemotingClient(host, { sign: access.sign });
     const service = new ReplicationService(
       host,
@@ -105,6 +106,7 @@ export class Replica implements Lifecycle {
     );
     // Only Java brokers cannot prove their identity, and they cannot hold this log.
     service.trustOnly(() => false);
+
     const server = new RemotingServer(host, { host: config.bindAddress, port: config.listenPort });
     if (access.interceptor !== undefined) server.router.intercept(access.interceptor);
     server.handle(RequestCode.NOTIFY_BROKER_ROLE_CHANGED, (request) => service.handleRoleChanged(request));
@@ -118,6 +120,7 @@ export class Replica implements Lifecycle {
       code: ResponseCode.SUCCESS,
       body: service.runtimeInfo(),
     }));
+
     const prepare = async (): Promise<void> => {
       host.files.makeDirs(paths.root);
       service.checkIdentity();
@@ -176,6 +179,7 @@ export class Replica implements Lifecycle {
         hint: 'start the other replicas',
       });
     }
+
     const start = log.maxOffset();
     append();
     const end = log.maxOffset();
@@ -184,9 +188,11 @@ export class Replica implements Lifecycle {
         hint: 'the argument of write must append synchronously',
       });
     }
+
     // A log with `durableOffset` reports no power loss, so the master's own copy counts only once it is synced.
     const [outcome] = await Promise.all([service.whenReplicated(end), log.durableOffset && log.sync()]);
     if (outcome === 'ok') return end;
+
     const why =
       outcome === 'timeout'
         ? 'the slaves did not acknowledge it within slaveTimeout'

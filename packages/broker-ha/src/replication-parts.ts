@@ -69,6 +69,7 @@ export class ReplicationParts {
     this.assignments = new AssignmentFile(host, `${options.storePathEpochFile}.assignment`);
     this.logReporter = new LogReporter(host, log);
     this.truncations = new TruncationReport(host.clock);
+
     this.replicas = new ReplicaAddresses(
       () => host.clock.monotonicMs(),
       options.brokerName,
@@ -77,15 +78,18 @@ export class ReplicationParts {
     const isUnroutable = async (address: string): Promise<boolean> =>
       (await this.replicas.memberAt(address))?.internalAddress === undefined && isBehindNat(host.network, options);
     const probe = new ReplicaProbe(remoting, this.replicas, () => this.session.brokerId, isUnroutable);
+
     this.server = new HaServer(host, options, log, this.epochs, (id, proof) => probe.verify(id, proof));
     this.addressPusher = new HaAddressPusher(remoting, this.replicas, options, {
       selfId: () => this.session.brokerId,
       connected: () => this.server.slaves.map(({ slaveId }) => slaveId),
     });
+
     this.plaintextPolicy = new PlaintextPolicy(host.network, remoting);
     this.client = this.makeHaClient();
     this.session = this.makeSession();
     this.roles = this.makeRoleChanger();
+
     this.disk = new DiskWatch(host.clock, log);
     this.handover = new Handover(host, log, this.session);
     this.plannedStop = new PlannedStop(host, this);

@@ -144,11 +144,13 @@ export class LagMeter {
     let oldest: LiteLag[] = [];
     let totalLagCount = 0;
     let examined = 0;
+
     const trim = (): void => {
       const { liteLagLatencyTopK: topK } = this.settings;
       largest = largest.sort((a, b) => b.lagCount - a.lagCount).slice(0, topK);
       oldest = oldest.sort((a, b) => a.earliestUnconsumedTimestamp - b.earliestUnconsumedTimestamp).slice(0, topK);
     };
+
     for (const { name } of store.lmqs.list(prefix)) {
       const lag = isInBackground
         ? yield* awaitInSteps(store.reads.complete(() => this.lagIn(group, name)))
@@ -158,10 +160,12 @@ export class LagMeter {
         largest.push(lag);
         oldest.push(lag);
       }
+
       if (++examined % EXAMINED_PER_STEP !== 0) continue;
       trim();
       yield;
     }
+
     trim();
     const earliestUnconsumedTimestamp = oldest[0]?.earliestUnconsumedTimestamp ?? -1;
     return { totalLagCount, earliestUnconsumedTimestamp, lagCountTopK: largest, lagTimestampTopK: oldest, measuredAt };

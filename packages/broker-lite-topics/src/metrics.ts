@@ -7,6 +7,7 @@ export function liteMetrics(service: LiteService): Metric[] {
   const { catalog, expiry, settings, core } = service;
   const byLabel = (label: string, values: Iterable<readonly [string, number]>): Point[] =>
     [...values].map(([name, value]) => ({ labels: { [label]: name }, value }));
+
   function* lag(valueOf: (lag: GroupLag) => number): Iterable<Point> {
     if (!service.leadership?.state.isReady) return;
     for (const [group, measured] of service.leadership.lag.ofEach(catalog.groups())) {
@@ -15,11 +16,13 @@ export function liteMetrics(service: LiteService): Metric[] {
       }
     }
   }
+
   const load = async (isEnabled: boolean): Promise<void> => {
     if (isEnabled && service.leadership?.state.isReady) await service.leadership.lag.load(catalog.groups());
   };
   const ageOf = ({ earliestUnconsumedTimestamp: storedMs }: GroupLag): number =>
     storedMs > 0 ? Math.max(0, core.host.clock.wallMs() - storedMs) : 0;
+
   return [
     { name: 'rocketmq_lmq_number', kind: 'gauge', help: 'lite topics', read: () => catalog.count() },
     {

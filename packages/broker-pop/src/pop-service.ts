@@ -116,6 +116,7 @@ export class PopService {
       this.revival.leader?.future.observe(message.bornTimestamp);
       return deps.put(message);
     };
+
     const { clock, random } = host;
     const { brokerName, brokerClusterName } = settings();
     this.reviveTopic = reviveTopic(brokerClusterName);
@@ -125,6 +126,7 @@ export class PopService {
     this.counts = new PopCounts(
       ({ topic, group }) => topics.get(topic) !== undefined && groups.get(group) !== undefined,
     );
+
     this.points = new CheckpointWriter(
       clock,
       this.reviveTopic,
@@ -134,6 +136,7 @@ export class PopService {
       this.counts,
       this.unacked,
     );
+
     this.orderInfo = new OrderInfo(deps, () => this.ordered.restore());
     this.ordered = new OrderedQueues(offsets, this.orderInfo);
     this.retryTopics = new RetryTopics(deps, settings);
@@ -142,6 +145,7 @@ export class PopService {
     this.suspended = new SuspendedPops(host, settings);
     this.suspendedNotifications = new SuspendedPops(host, settings);
     const { inFlightBatches, out, points, ordered, suspended, suspendedNotifications, retryTopics, counts } = this;
+
     // Redelivery tries the plain log before the consumers' read path. In place of a message that compaction has
     // removed, a compacted queue returns the next one, which may be large and would be read in vain.
     const readers = [store, deps.queues].map((source) => new MessageReader(source, host.checksums, true));
@@ -151,6 +155,7 @@ export class PopService {
       const remove = (): void => this.unacked.remove(point, [offset]);
       store.whenDispatched(logEnd).then(remove, remove);
     };
+
     this.revival = deps.state.add(
       reviveMachine(deps, this.reviveTopic, (log, progress) => this.leadRevival(log, progress)),
     );
@@ -158,11 +163,13 @@ export class PopService {
       finishedBelow: (logOffset, wallMs) => this.revival.leader?.future.finishedBelow(logOffset, wallMs),
     });
     this.redelivery = new Redelivery({ ...deps, readers, retryTopics, points, counts, onLoaded, onRevived }, settings);
+
     const validator = new RequestValidator(
       { topics, groups, role, store, queues, popSubscriptions: deps.popSubscriptions },
       this.reviveTopic,
       settings,
     );
+
     const queuePopper = new QueuePopper(
       {
         store: queues,
@@ -178,6 +185,7 @@ export class PopService {
       },
       settings,
     );
+
     const topicPopper = new TopicPopper(
       random,
       (topic) => topics.get(topic)?.readQueueNums,
@@ -186,8 +194,10 @@ export class PopService {
       queuePopper,
       settings,
     );
+
     const freed = (topic: string, group: string, queueId: number): void => this.wake(topic, group, queueId);
     this.acks = new AckRequests({ clock, tenants, validator, points, ordered, freed, whenSafe, brokerName });
+
     const reviveQueues = (): number => settings().reviveQueueNum;
     this.pops = new PopRequests({
       clock,
@@ -208,6 +218,7 @@ export class PopService {
       orderInfo: this.orderInfo,
       whenConfirmed,
     });
+
     this.notifications = new NotificationRequests({
       clock,
       tenants,
@@ -271,6 +282,7 @@ export class PopService {
   private leadRevival(log: LeaderLog, progress: ReviveOffsets | undefined): ReviveLeader {
     const { host, store, topics, offsets, pendingTimers, compile } = this.deps;
     const { points, counts, redelivery, unacked, reviveTopic: topic, settings } = this;
+
     const length = topics.get(topic)?.readQueueNums ?? settings().reviveQueueNum;
     const revivers = Array.from({ length }, (_, queueId) => {
       // Limit the progress to the end of the queue. A revive queue whose records have expired and whose files are lost
@@ -278,9 +290,11 @@ export class PopService {
       const from = Math.min(progress?.[queueId] ?? 0, store.queueOffsetAt(topic, queueId, log.inheritedEnd));
       return new Reviver({ log, store, counts, redelivery }, topic, queueId, from);
     });
+
     const future = new FutureCheckpoints({ log, store, points, redelivery }, topic);
     const filter = compile('TAG', REVIVE_TAGS);
     const recovery = new UnackedRecovery({ log, store, offsets, pendingTimers, redelivery, unacked, filter }, topic);
+
     const timersPendingFrom = (logEnd: number): number | undefined => pendingTimers.earliestSlotMs(logEnd);
     const options = {
       intervalMs: () => settings().reviveInterval,

@@ -140,6 +140,7 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   const service = new PopService(deps, () => settings);
   const { pops, acks, notifications, reviveTopic } = service;
   if (settings.enablePopMetrics) core.metrics.add(...popMetrics(service.counts, service));
+
   const modes = new RequestModes(core);
   const routes = new Routes(core.host, new NameServers(core.remoting, () => settings.namesrvAddr, { timeoutMs: 3000 }));
   core.topics.onDeleted((topic) => routes.invalidate(topic));
@@ -151,6 +152,7 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
         // An LMQ has no route: its only queue is on the broker that is asked.
         if (core.config.enableLmq && isLmqTopic(topic)) return [{ topic, brokerName: settings.brokerName, queueId: 0 }];
         const route = await routes.of(topic).catch(() => undefined);
+
         // Many requests can wait for the same lookup, and each builds a list of up to 65,536 queues. Yield, so that
         // they do not all run in one event-loop tick.
         await yieldToEventLoop(core.host.timers);
@@ -161,6 +163,7 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
     },
     () => settings,
   );
+
   core.requests.handle(Requests.PopMessage, pops.pop);
   core.requests.handle(Requests.AckMessage, acks.ack);
   core.requests.handle(Requests.BatchAckMessage, acks.batchAck);
@@ -170,11 +173,13 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   core.requests.handle(Requests.PeekMessage, (incoming) =>
     core.loadWaits.readThrough(incoming, () => notifications.peek(incoming)),
   );
+
   core.requests.handle(Requests.QueryAssignment, (incoming) =>
     core.budgets.holding(incoming.request, () => modeRequests.assign(incoming)),
   );
   core.requests.handle(Requests.SetMessageRequestMode, modeRequests.set);
   core.requests.handle(Requests.GetAllMessageRequestMode, modeRequests.all);
+
   const search = new CheckpointSearch(core, service, settings);
   core.popLookup = (message) => search.stateOf(message);
   core.popRedrive = popRedrive(core, service.retryTopics);
@@ -183,6 +188,7 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
     unackedBelow: (queue, end) => service.unacked.below(queue, end),
     heldCount: (queue) => service.unacked.heldCount(queue),
   };
+
   core.topics.reserve({ topicName: reviveTopic, queues: settings.reviveQueueNum, closed: true });
   core.metadataSync.onOffsetsCopied(() => service.recent.copied());
   core.store.onArrival((topic, queueId, maxOffset, tagsCode) => service.arrived(topic, queueId, maxOffset, tagsCode));
@@ -191,11 +197,13 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   core.topics.onDeleted((topic) => service.topicDeleted(topic));
   core.groups.onDeleted((group) => service.groupDeleted(group));
   core.offsets.onReset((reset) => service.offsetReset(reset));
+
   core.runtimeInfo.add(() => ({
     popParked: String(service.suspended.size),
     popReviveLagMs: String(service.reviveLagMs),
     popRevived: String(service.revivedCount),
   }));
+
   return {
     lead: (_epoch, scope) => service.lead(scope),
     follow: () => service.follow(),

@@ -97,6 +97,7 @@ export class Checkpoint {
   async save(): Promise<void> {
     // A failure of the previous sync is reported to its own caller.
     await this.syncing?.catch(() => {});
+
     const next = Buffer.alloc(USED_BYTES);
     writeInt64(next, this.logTimestamp, 0);
     writeInt64(next, this.queuesTimestamp, 8);
@@ -105,11 +106,13 @@ export class Checkpoint {
     writeInt64(next, this.confirmOffset, 32);
     this.encodeOurs(next);
     if (this.file !== undefined && !this.unsynced && next.equals(this.saved.subarray(0, USED_BYTES))) return;
+
     next.copy(this.saved);
     const { confirmOffset } = this;
     this.confirmHigh = Math.max(this.confirmHigh, confirmOffset);
     this.file ??= this.openFile();
     this.file.writeSync(this.saved, 0, USED_BYTES, 0);
+
     this.unsynced = false;
     this.syncing = this.file.datasync();
     try {
@@ -119,6 +122,7 @@ export class Checkpoint {
       this.unsynced = true;
       throw error;
     }
+
     // Keep the bound if a higher offset was written during the sync.
     if (this.confirmOffset <= confirmOffset) this.confirmHigh = confirmOffset;
   }

@@ -86,6 +86,7 @@ export class FileSeries {
     this.holes.length = 0;
     this.directoryByStart.clear();
     this.lastPathStart = -1;
+
     let lastStat: FileStat | undefined;
     for (const { directory, name } of this.entries()) {
       if (name === DISCARDED) continue;
@@ -95,18 +96,22 @@ export class FileSeries {
         log.warn({ path: `${directory}/${name}` }, 'ignoring unrecognized file in store directory');
         continue;
       }
+
       if (start === this.last) throw this.corrupt(name, `duplicate file name in ${directory}`);
       if (start % this.fileSize !== 0 || name.length !== 20) {
         throw this.corrupt(name, `its name is not a multiple of the file size ${this.fileSize}`);
       }
       if (this.last !== undefined) this.checkLength(this.last, lastStat, false, clean && !isRepairable, log);
+
       if (directory !== this.directory) this.directoryByStart.set(start, directory);
       this.starts.push(start);
       lastStat = stat;
     }
+
     // Files are created and opened on first use, which would be too late to fail the start.
     for (const directory of [this.directory, ...this.others]) this.files.checkWritable?.(directory);
     if (this.last !== undefined) this.files.checkWritable?.(this.path(this.last));
+
     // The previous process may have created directory entries without syncing them.
     this.unsyncedDirs = clean || this.starts.length === 0 ? 'none' : 'directory';
     this.lastAllocated = lastStat?.allocatedBytes;

@@ -178,11 +178,13 @@ export function resolveOptions(options: StoreOptions): ResolvedOptions {
   ) as unknown as StoreOptions;
   const storePathCommitLog = options.storePathCommitLog ?? `${options.storePathRootDir}/commitlog`;
   const resolved: ResolvedOptions = { ...DEFAULTS, ...given, storePathCommitLog };
+
   checkValues(resolved);
   const directories = logDirectories(storePathCommitLog);
   if (new Set(directories).size < directories.length) {
     throw new StoreError('BAD_OPTION', `storePathCommitLog=${storePathCommitLog} names a directory twice`);
   }
+
   if (resolved.mappedFileSizeCommitLog < MIN_LOG_FILE_BYTES) {
     throw new StoreError(
       'BAD_OPTION',
@@ -194,5 +196,6 @@ export function resolveOptions(options: StoreOptions): ResolvedOptions {
       hint: 'resolve the host name first',
     });
   }
+
   return resolved;
 }

@@ -392,6 +392,7 @@ export class ReplicaLog {
     for (const queue of queues.all()) queue.nextOffset = queue.maxOffset;
     queues.lmq.clearAssigned();
     this.hooks.observeTimestamp(this.dispatcher.lastTimestamp);
+
     this.scan(this.dispatcher.position, this.commitLog.end, () => {
       const { header } = scanner;
       this.hooks.observeTimestamp(header.storeTimestamp);
@@ -399,6 +400,7 @@ export class ReplicaLog {
       this.dispatcher.lmqUnitsOf(scanner.cursor.buffer, header, (name, offset) =>
         queues.lmq.assign(name, offset + 1, header.physicalOffset + header.size),
       );
+
       const topic = queues.topicOfBytes(scanner.cursor.buffer, header.topicStart, header.topicEnd);
       if (header.physicalOffset < topic.ignoreBelow || queues.lmq.owns(topic.name, header.queueId)) return;
       if (queues.isBatch(topic, (header.sysFlag & SYS_FLAG.innerBatch) !== 0)) {
@@ -407,9 +409,11 @@ export class ReplicaLog {
         queue.nextOffset = nextAfter(header.queueOffset, queue.nextOffset, count);
         return;
       }
+
       const queue = queues.queue(topic, header.queueId);
       queue.nextOffset = nextAfter(header.queueOffset, queue.nextOffset);
     });
+
     const { damage } = this.deps;
     damage.hidesQueueOffsets = damage.ranges.some(({ to }) => to > this.dispatcher.position);
   }

@@ -105,6 +105,7 @@ export class Bucket {
     const { runner } = this;
     const { objectStoreTimeout: timeoutMs } = this.settings;
     if (runner === undefined) throw stopped();
+
     const controller = new AbortController();
     let abort: (error: Error) => void = () => {};
     const aborted = new Promise<never>((_, reject) => {
@@ -113,6 +114,7 @@ export class Bucket {
     const cancel = this.host.timers.after(timeoutMs, () =>
       abort(new TieredError('TIERED_UNAVAILABLE', `no response from the object store in ${timeoutMs} ms: ${what}`)),
     );
+
     this.aborts.add(abort);
     this.counts.requests++;
     try {

@@ -24,12 +24,14 @@ export function monitor(
     const sealedEnd = store.dispatchedOffset() - (store.dispatchedOffset() % store.log.fileSize);
     return next === undefined ? 0 : sealedEnd - next.start;
   };
+
   /** A file was sealed when the first record of the next one was stored. */
   const behindMs = (): number => {
     const next = nextUpload(core, catalog);
     const sealedMs = next === undefined ? -1 : store.timeOfRecord(next.fileEnd);
     return sealedMs < 0 ? 0 : Math.max(0, host.clock.wallMs() - sealedMs);
   };
+
   const metric = (kind: 'gauge' | 'counter', name: string, help: string, read: () => number, unit?: Metric['unit']) =>
     ({ name: `batonmq_tiered_${name}`, kind, help, read, ...(unit && { unit }) }) satisfies Metric;
   const { counts } = bucket;
@@ -49,6 +51,7 @@ export function monitor(
       read: () => ACTIVITIES.map((activity) => ({ labels: { activity }, value: Number(health.isFailing(activity)) })),
     },
   );
+
   core.runtimeInfo.add(() => ({
     tieredHistory: catalog.state.history,
     tieredMinOffset: String(catalog.start),

@@ -110,10 +110,12 @@ function validate(config: BrokerCore['config'], settings: TieredSettings): void 
   const fail = (problem: string, hint?: string): never => {
     throw new BrokerError('BAD_CONFIG', problem, { hint });
   };
+
   if (objectStoreBucket === undefined) fail('tieredStorageLevel=NOT_IN_DISK requires objectStoreBucket');
   if (/[/\s]/.test(objectStoreBucket ?? '')) {
     fail(`expected objectStoreBucket to be a name, without a scheme or folder, found ${objectStoreBucket}`);
   }
+
   // The endpoint appears in logs, in responses to clients and in the configuration that the broker reports.
   if (endpoint?.includes('@') === true) {
     fail('objectStoreEndpoint must not contain credentials', 'use objectStoreAccessKey and objectStoreSecretKey');
@@ -121,9 +123,11 @@ function validate(config: BrokerCore['config'], settings: TieredSettings): void 
   if (endpoint !== undefined && !(/^https?:\/\/./.test(endpoint) && URL.canParse(endpoint))) {
     fail(`expected objectStoreEndpoint to start with http:// or https:// and be a valid URL, found ${endpoint}`);
   }
+
   if ((settings.objectStoreAccessKey === undefined) !== (settings.objectStoreSecretKey === undefined)) {
     fail('objectStoreAccessKey and objectStoreSecretKey must be set together');
   }
+
   const hasUsers = config.authenticationEnabled || config.authorizationEnabled || config.aclEnable;
   if (secret === undefined ? hasUsers : secret.length < MIN_SECRET_LENGTH) {
     fail(

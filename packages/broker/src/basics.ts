@@ -92,20 +92,24 @@ const tables: Basic = {
     routeTopicRequests(requests, core);
     routeGroupRequests(requests, core);
     routeOffsetRequests(requests, core);
+
     topics.onDeleted((topic, logEnd) => {
       store.forgetTopic(topic, logEnd);
       core.traffic.forget(topic);
     });
     core.groups.onDeleted((group) => core.traffic.forgetGroup(group));
     offsets.onRemoved((topic, group) => core.traffic.given.get(topic, group)?.next?.clear());
+
     core.admission.require("a release that reads the master's format", () => !metadataSync.followsUnknownFormat);
     core.admission.require('consumer offsets', () => metadataSync.hasProgress);
     checkpointer.add(() => metadata.flush());
     checkpointer.add(() => offsets.saveIfChanged());
+
     // A Java master that deletes a topic and creates it again only stops reporting the old offsets.
     store.onArrival((topic, queueId, maxOffset) => {
       if (maxOffset === 1 && metadataSync.followsJava && !isLmqTopic(topic)) offsets.restartQueue(topic, queueId);
     });
+
     let cancel: Cancel = () => {};
     const check = (): void => {
       const more = offsets.checkSome((topic, queueId) => store.maxOffsetInQueue(topic, queueId));

@@ -134,26 +134,31 @@ export class MasterCaller {
     const { lookup, rules } = call;
     const { catalog = standardRequests } = this.options;
     const begunMs = clock.monotonicMs();
+
     let attempts = 0;
     let sendId: string | undefined;
     let problem: unknown;
     let lookupFailed = false;
     let rejection: CallResult<T> | undefined;
+
     const onLookupError = (error: unknown): undefined => {
       if (attempts === 0 && responseCodeOf(error) === ResponseCode.NO_PERMISSION) throw error;
       problem = error;
       lookupFailed = true;
     };
+
     for (let failures = 0; ; failures += 1) {
       const found = call.target();
       const target =
         found !== undefined && 'then' in found ? await this.wait(call, active, found.catch(onLookupError)) : found;
       const nowMs = clock.monotonicMs();
       if (nowMs >= call.deadlineMs || call.isAbandoned?.()) break;
+
       if (target !== undefined) {
         let request = call.request(target);
         const { code, header = {} } = request;
         const type = catalog.get(code);
+
         // A request that is already signed must not change: the signature covers all header fields.
         if (header[SIGNATURE] === undefined) {
           // Not a spread: V8 is slow to add properties to the result of one.
@@ -161,6 +166,7 @@ export class MasterCaller {
           // A relayed send keeps its id, so that the client's own retries are recognized too.
           sendId ??= header[SEND_ID]?.toString() ?? this.sendIds.nextFor(code);
           if (sendId !== undefined) fields[SEND_ID] = sendId;
+
           // Even a rejecting broker may have forwarded the request with an unknown outcome.
           if (rules?.isResend() ?? attempts > 0) fields[RESEND_FLAG] = 'true';
           // A forwarded pop would stay suspended at the new master after this caller has sent another one there.
@@ -170,6 +176,7 @@ export class MasterCaller {
         } else if (outlivesCaller(type, header, nowMs - begunMs)) {
           break;
         }
+
         attempts += 1;
         try {
           const response = await this.attempt(call, active, target, request, nowMs);
@@ -188,6 +195,7 @@ export class MasterCaller {
           active.cancelAbandonment = undefined;
         }
       }
+
       const delayMs = this.delayAfter(call, failures, target !== undefined);
       if (call.mayRetry?.() === false || delayMs === undefined) break;
       await this.wait(call, active, undefined, delayMs);
@@ -195,6 +203,7 @@ export class MasterCaller {
       if (rejection !== undefined && limitOf(rejection.response) !== undefined) continue;
       if (lookup.refresh !== undefined) await this.wait(call, active, lookup.refresh().catch(onLookupError));
     }
+
     if (rejection !== undefined) return rejection;
     throw problem ?? new ClientError('NO_ROUTE', 'no queue with a master was found in time');
   }

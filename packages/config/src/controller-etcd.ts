@@ -36,6 +36,7 @@ export function controllerEtcd(config: EtcdKeys): EtcdSettings | undefined {
     }
     return undefined;
   }
+
   const { endpoints, isSecure } = parseEndpoints(config.controllerEtcdEndpoints ?? '');
   const unused = TLS_KEYS.find((key) => !isSecure && config[key] !== undefined);
   if (unused !== undefined) throw invalid(unused, 'has no effect', 'https:// in controllerEtcdEndpoints');
@@ -43,6 +44,7 @@ export function controllerEtcd(config: EtcdKeys): EtcdSettings | undefined {
     const [missing, ...others] = pair.filter((key) => config[key] === undefined);
     if (missing !== undefined && others.length === 0) throw invalid(missing, 'is missing', pair.join(' and '));
   }
+
   const { controllerEtcdRequestTimeoutMs: requestTimeoutMs } = config;
   // Otherwise one unresponsive member would cost the lease.
   const maxTimeoutMs = config.controllerEtcdLeaseSecs * 500;
@@ -50,6 +52,7 @@ export function controllerEtcd(config: EtcdKeys): EtcdSettings | undefined {
     const expected = `at most ${maxTimeoutMs}, half of controllerEtcdLeaseSecs`;
     throw invalid('controllerEtcdRequestTimeoutMs', `is ${requestTimeoutMs}`, expected);
   }
+
   const { controllerEtcdUsername: username, controllerEtcdPassword: password } = config;
   const [trustCertPath, certPath, keyPath] = TLS_KEYS.map((key) => config[key]);
   return {

@@ -162,14 +162,17 @@ class CertificateFiles {
     if (now - this.lastCheckMs < RELOAD_INTERVAL_MS) return false;
     this.lastCheckMs = now;
     this.warnOfExpiry(now);
+
     const { cert, key, ca } = this.content;
     try {
       const next = this.read();
       this.problem = '';
+
       // If only one file changed, a rotation is in progress, unless the new certificate matches the old key. RocketMQ
       // keeps the old certificate in that case too.
       const isPairNew = next.cert !== cert && (next.key !== key || isMatchingPair(next));
       if (!isPairNew && next.ca === ca) return false;
+
       this.content = isPairNew ? next : { ...this.content, ...(next.ca === undefined ? {} : { ca: next.ca }) };
       this.host.log.info(
         { side: this.side, certificate: isPairNew, authorities: next.ca !== ca },

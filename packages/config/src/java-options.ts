@@ -50,6 +50,7 @@ export function readEnvironment(env: Variables): EnvironmentSettings {
     properties.delete(name);
     return setting;
   };
+
   const proxyHome = take('RMQ_PROXY_HOME')?.value;
   const machine = Object.entries({
     homeDir: take('user.home')?.value,
@@ -59,6 +60,7 @@ export function readEnvironment(env: Variables): EnvironmentSettings {
     proxyConfigPath: take('com.rocketmq.proxy.configPath')?.value,
   }).filter(([, value]) => value);
   const logSubdirectory = take('brokerLogDir')?.value ?? '';
+
   const keys = new Map<string, Setting>();
   const zone = take('rocketmq.zone') ?? { value: env['ROCKETMQ_ZONE'] ?? '', variable: 'ROCKETMQ_ZONE' };
   if (zone.value.trim() !== '') keys.set('zoneName', zone);
@@ -66,6 +68,7 @@ export function readEnvironment(env: Variables): EnvironmentSettings {
     const setting = take(`rocketmq.broker.${key}`);
     if (setting !== undefined) keys.set(key, asPercent(key, setting));
   }
+
   for (const [name, setting] of properties) {
     if (name.startsWith('tls.') && name in networkConfig.keys) {
       keys.set(name, setting);
@@ -76,6 +79,7 @@ export function readEnvironment(env: Variables): EnvironmentSettings {
       }
     }
   }
+
   ignored.push(...MISTAKEN_VARIABLES.flatMap((variable) => misplacedOptions(variable, env[variable] ?? '')));
   ignored.push(...UNSUPPORTED_VARIABLES.filter((name) => env[name]));
   const warnings = ignored.length === 0 ? [] : [`these settings have no effect: ${ignored.join(', ')}`];

@@ -96,6 +96,7 @@ export class LiveConfig<T extends object> {
         found,
       });
     }
+
     const properties = parseProperties(text, 'the request');
     for (const key of properties.keys()) {
       if (this.blackList.has(key)) {
@@ -105,6 +106,7 @@ export class LiveConfig<T extends object> {
         throw new ConfigError('CONFIG_FORBIDDEN', `${key} can only be changed in the configuration file`, { key });
       }
     }
+
     const texts = new Map<string, string>();
     const values: Record<string, unknown> = {};
     const unknown: string[] = [];
@@ -120,15 +122,18 @@ export class LiveConfig<T extends object> {
         texts.set(key, value);
       }
     }
+
     this.options.check?.({ ...this.options.values, ...values });
     const isChanged = (key: string): boolean => values[key] !== (this.values as Record<string, unknown>)[key];
     const changed = [...texts.keys()].filter((key) => this.live.has(key));
     const afterRestart = [...texts.keys()].filter((key) => !this.live.has(key) && isChanged(key));
+
     const { file } = this.options;
     if (texts.size > 0 && file !== undefined) {
       yield* updatingFile(this.host, file, (old) => replaceProperties(old, texts));
     }
     for (const key of changed) (this.options.values as Record<string, unknown>)[key] = values[key];
+
     this.host.log.info({ changed, afterRestart, unknown }, 'configuration updated by request');
     if (warnings.length > 0) this.host.log.warn({ warnings }, 'updated values are probably not what was intended');
     return { changed, afterRestart, unknown, remark: this.remarkOf(afterRestart, unknown, warnings) };

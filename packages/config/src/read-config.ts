@@ -72,11 +72,13 @@ export function readConfig(
   const known = mergedKeys('name' in schemas ? [schemas] : schemas);
   const values: Record<string, unknown> = {};
   for (const [key, spec] of known) values[key] = defaultOf(spec, machine);
+
   const warnings: string[] = [];
   const hints: string[] = [];
   const reportable: ConfigWarning[] = [];
   const unknownKeys: string[] = [];
   let misspelt: ConfigError | undefined;
+
   for (const [key, text] of properties) {
     const spec = known.get(key);
     const line = lines?.get(key);
@@ -98,6 +100,7 @@ export function readConfig(
       }
       continue;
     }
+
     const { value, warning } = readValue(key, spec, text, source);
     if (warning !== undefined) {
       warnings.push(`${key} in ${source}: ${warning}`);
@@ -109,6 +112,7 @@ export function readConfig(
     }
     values[key] = value;
   }
+
   warnings.push(...unknownKeysWarning(unknownKeys, source));
   return { values, warnings, hints, reportable, misspelt };
 }

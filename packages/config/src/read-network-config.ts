@@ -31,12 +31,14 @@ export function readNetworkConfig(
   const useTls = properties.get('useTLS');
   if (useTls !== undefined) own.set('tls.enable', useTls);
   const { values: main } = readConfig(networkConfig, own, source, machine);
+
   if (isEnabled && !main['tls.enable']) {
     throw new ConfigError('CONFIG_INVALID', `useTLS=false in ${source} conflicts with tls.enable=true`, {
       key: 'tls.enable',
       hint: 'remove one of the two',
     });
   }
+
   const path = main['tls.config.file'];
   if (host.files.stat(path) === undefined) {
     if (path === '' || path === networkConfig.keys['tls.config.file'].fallback) return withClientDefault(main, own);
@@ -45,9 +47,11 @@ export function readNetworkConfig(
       found: path,
     });
   }
+
   const both = new Map([...own, ...loadConfigFile(host.files, path), ['tls.config.file', path]]);
   const { values, misspelt } = readConfig(networkConfig, both, path, machine);
   if (misspelt !== undefined) throw misspelt;
+
   const named = SWITCHES.filter(([key]) => own.has(key));
   for (const [key, secureValue] of named) {
     if (values[key] !== secureValue || main[key] === secureValue) continue;
@@ -56,6 +60,7 @@ export function readNetworkConfig(
       hint: `set it in only one of the files${key === 'tls.enable' ? '; useTLS is the same key' : ''}`,
     });
   }
+
   return withClientDefault({ ...values, ...Object.fromEntries(named.map(([key]) => [key, main[key]])) }, both);
 }
 

@@ -34,10 +34,12 @@ export function storePaths(
     .map((path) => path.trim())
     .filter((path) => path !== '');
   const commitLogs = named.length === 0 ? [`${root}/commitlog`] : named;
+
   // Some deployments name a directory of the store here. RocketMQ then serves without saving its epochs.
   const asDirectory = `${config.storePathEpochFile?.replace(/\/$/, '')}/`;
   const isDirectory = [root, ...commitLogs].some((path) => `${path}/`.startsWith(asDirectory));
   const epochFile = isDirectory ? undefined : config.storePathEpochFile;
+
   return {
     root: root === '' ? '/' : root,
     commitLog: commitLogs[0] as string,

@@ -63,9 +63,11 @@ function checkMode(config: ValidatedKeys): void {
     }
     return;
   }
+
   for (const key of ['enableDLegerCommitLog', 'duplicationEnable'] as const) {
     if (config[key]) throw invalid(key, 'and enableControllerMode exclude each other', `remove ${key}=true`);
   }
+
   if (splitAddresses(config.controllerAddr).length === 0) {
     throw invalid(
       'controllerAddr',
@@ -73,6 +75,7 @@ function checkMode(config: ValidatedKeys): void {
       'name the controllers: controllerAddr=host:port;host:port',
     );
   }
+
   checkAddresses('controllerAddr', config.controllerAddr);
   if (config.fetchControllerAddrByDnsLookup && splitAddresses(config.controllerAddr).length > 1) {
     throw invalid(
@@ -81,6 +84,7 @@ function checkMode(config: ValidatedKeys): void {
       'it must be one domain:port',
     );
   }
+
   if (config.namesrvAddr === undefined) {
     throw invalid(
       'namesrvAddr',
@@ -123,29 +127,34 @@ export function brokerWarnings(config: ValidatedKeys): ConfigWarning[] {
   const warnings: ConfigWarning[] = [];
   const add = <Text extends string>(kind: ConfigWarning['kind'], text: FixedText<Text>): void =>
     void warnings.push({ kind, text });
+
   if (config.namesrvAddr === undefined) {
     add('doubtful', `without name servers, clients and replicas cannot find this broker: ${NAME_THE_NAME_SERVERS}`);
   }
   if (config.indexRocksDBEnable) add('harmless', 'indexRocksDBEnable has no effect; key queries use the index files');
   if (!config.indexFileWriteEnable) add('harmless', 'indexFileWriteEnable has no effect; use messageIndexEnable=false');
+
   if (config.enableControllerMode && config.enableAutoInSyncReplicas) {
     add(
       'harmless',
       'enableAutoInSyncReplicas has no effect in controller mode; allAckInSyncStateSet=true does the same',
     );
   }
+
   if (!config.enableControllerMode && config.controllerAddr !== '') {
     add('doubtful', 'controllerAddr has no effect without enableControllerMode=true');
   }
   if (!config.enableControllerMode && config.allAckInSyncStateSet) {
     add('doubtful', 'allAckInSyncStateSet has no effect without enableControllerMode=true');
   }
+
   if (!config.allAckInSyncStateSet && config.minInSyncReplicas > config.inSyncReplicas) {
     add(
       'harmless',
       'minInSyncReplicas is above inSyncReplicas: sends need that many members, but do not wait for them',
     );
   }
+
   return warnings;
 }
 

@@ -44,6 +44,7 @@ async function run(flags: Flags): Promise<void> {
   const https = httpsOf(flags);
   const log = pinoLog('mqconsole');
   reportOnQuit(log);
+
   const running = await startConsole({
     nameServers,
     cluster: flags.cluster,
@@ -63,6 +64,7 @@ async function run(flags: Flags): Promise<void> {
       .filter(Boolean),
     allowedHosts: flags.allowedHosts?.split(',').map((name) => name.trim()),
   });
+
   if (https === undefined && !isLoopback(host)) {
     log.warn({ host }, 'passwords are sent unencrypted: use --httpsCert, or a proxy that terminates TLS');
   }

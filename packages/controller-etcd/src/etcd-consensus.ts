@@ -208,17 +208,20 @@ export class EtcdConsensus implements Consensus {
         return bytes <= MAX_VALUE_BYTES;
       });
     }
+
     const batch = this.inDoubt;
     const reads = this.reads.peek();
     const commands = batch.map(({ request }) => request);
     const results = await this.log.append(writer, commands);
     this.inDoubt = [];
     this.health.succeeded('write');
+
     if (results === undefined) {
       const error = new EtcdError(isRetry ? 'OUTCOME_UNKNOWN' : 'DROPPED', 'the leader or the log in etcd has changed');
       for (const proposal of batch) proposal.reject(error);
       return this.synchronize();
     }
+
     batch.forEach((proposal, at) => proposal.resolve(results[at] as Buffer));
     for (const read of reads) read.resolve();
     await this.snapshotIfDue(writer);

@@ -120,6 +120,7 @@ export class Controller implements Lifecycle {
     this.controllers = controllerPeers(config);
     this.configuration = new ControllerConfiguration(host, config, options.properties);
     this.consensus = consensus(this.machine, options.sign);
+
     this.fallback = internalAddressFallback(host.timers, (address) => internalAddressIn(this.machine.groups, address));
     this.client = new RemotingClient(host, { tls: options.clientTls, sign: options.sign, fallback: this.fallback });
     this.users = options.trackUsers?.({
@@ -127,10 +128,12 @@ export class Controller implements Lifecycle {
       client: this.client,
       groups: () => groupsOf(this.machine.groups),
     });
+
     this.notifier = new RoleNotifier(host, this.client);
     this.probe = new BrokerProbe(this.client);
     this.recent = new RecentElections(host);
     this.failoverStats = new FailoverStats(host.clock);
+
     this.liveness = new BrokerLiveness(host, config.scanNotActiveBrokerInterval, {
       lost: (brokers) => {
         this.failoverStats.lost(brokers, this.machine.groups);
@@ -145,6 +148,7 @@ export class Controller implements Lifecycle {
         return (await this.probe.statusOf(address, brokerName, brokerId)) !== 'absent';
       },
     });
+
     const { electionPolicy } = options;
     this.executor = new CommandExecutor(this.machine, this.consensus, (command) =>
       electionPolicy === undefined ? command : applyPolicy(electionPolicy, command, this.machine, host.log),
@@ -153,6 +157,7 @@ export class Controller implements Lifecycle {
       ...this.shared(),
       enabled: () => this.configuration.current.enableAdoptBrokers,
     });
+
     this.unlisted = new UnlistedBrokers(host.clock, this.machine, this.liveness);
     this.hung = new HungMasterDetector(host, {
       ...this.shared(),
@@ -160,6 +165,7 @@ export class Controller implements Lifecycle {
       leadership: () => this.leadership?.scope,
       timeoutMs: () => this.configuration.current.hungMasterTimeoutMills,
     });
+
     this.server = this.composeServer(config);
     this.machine.onEvent((event, group) => {
       try {
@@ -295,12 +301,15 @@ export class Controller implements Lifecycle {
       ...(this.options.serverTls === undefined ? {} : { tls: this.options.serverTls }),
       ...(protocolDetector === undefined ? {} : { protocolDetector }),
     });
+
     if (this.options.interceptor !== undefined) server.router.intercept(this.options.interceptor);
     server.router.intercept(auditChanges(this.host.log));
+
     const { machine, liveness, consensus, probe, client, executor, adoption } = this;
     const { log } = this.host;
     const table = new RequestTable(server, this.host.clock, this.counters);
     this.hung.register(table);
+
     const allowsUncleanElections = (): boolean => this.configuration.current.enableElectUncleanMaster;
     new BrokerRequests({
       resolveAhead: (address) => resolveAhead(this.host.network, address),
@@ -319,6 +328,7 @@ export class Controller implements Lifecycle {
       counters: this.counters,
       log,
     }).register(table);
+
     new AdminRequests(
       machine,
       liveness,
@@ -331,10 +341,12 @@ export class Controller implements Lifecycle {
       this.host,
       this.options.sign !== undefined,
     ).register(table);
+
     const { controllers } = this;
     const { clock } = this.host;
     new OperatorRequests({ controllers, clock, adoption, consensus, ...this.shared() }).register(table);
     for (const one of requests) table.add(one.type, ({ header }) => one.handle(header));
+
     server.onPeerClosed((peer) => liveness.peerClosed(peer));
     return server;
   }

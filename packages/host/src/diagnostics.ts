@@ -129,6 +129,7 @@ export class Diagnostics {
       occasionMs: nowMs,
       pauseMs: 0,
     };
+
     this.lineCounts[level] += 1;
     entry.count += 1;
     entry.lastMs = nowMs;
@@ -137,6 +138,7 @@ export class Diagnostics {
       entry.occasions = entry.pauseMs > MAX_PAUSE_MS ? 1 : entry.occasions + 1;
       entry.occasionMs = nowMs;
     }
+
     entries.delete(key);
     entries.set(key, entry);
     const [oldest = key] = entries.keys();

@@ -211,18 +211,22 @@ async function serve(
   const stopRequested = new Promise<string>((resolve) => {
     requestStop = resolve;
   });
+
   const endNow = (): never => process.exit(130);
   // Ctrl-C also reaches the supervisor, which then stops the child with SIGTERM.
   if (isSupervised()) process.on('SIGINT', () => {}).on('SIGTERM', requestStop);
   else for (const signal of SIGNALS) process.on(signal, requestStop);
+
   // Stop with the parent process, even if it is killed.
   if (process.channel !== undefined) {
     process.on('disconnect', () => requestStop('disconnect'));
     process.channel.unref();
   }
+
   const stopListening = onStopRequest(log, () => requestStop('request'));
   const stopObservingHeap = keepHeapHeadroom();
   const keepAlive = setInterval(() => {}, 2 ** 30);
+
   try {
     const starting = startAll(components, log);
     const first = await Promise.race([starting, stopRequested]);
@@ -235,6 +239,7 @@ async function serve(
       process.send?.('ready');
       await stopRequested;
     }
+
     // A second Ctrl-C exits immediately. A second SIGTERM does not: it is normal after a preStop hook sent the first.
     if (!isSupervised()) process.on('SIGINT', endNow);
     log.info({ reason: await stopRequested }, 'stopping');

@@ -57,16 +57,19 @@ export function readFlags(
     .exitOverride()
     .allowExcessArguments();
   for (const { flag, description: text } of own) command.option(flag, text);
+
   const spellings = Object.entries(aliases).map(([alias, flag]) => `  ${alias}  as ${flag}`);
   if (spellings.length > 0) command.addHelpText('after', `\nOther spellings:\n${spellings.join('\n')}`);
   const canonical = new Map(Object.entries(aliases));
   if (helpText !== undefined) command.addHelpText('after', `\n${helpText}`);
+
   try {
     command.parse(argv.map((word) => word.replace(/^[^=]+/, (name) => canonical.get(name) ?? name)));
   } catch (error) {
     if (error instanceof CommanderError) return { kind: 'exit', code: error.exitCode === 0 ? 0 : 1 };
     throw error;
   }
+
   const { configFile, namesrvAddr, printConfigItem, printImportantConfig, property, ...rest } = command.opts<
     Flags & { readonly property?: ReadonlyMap<string, string> }
   >();

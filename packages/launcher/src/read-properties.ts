@@ -36,13 +36,16 @@ export function readProperties(
   const file = required ?? program.storedAt?.(machine);
   const isLoaded = file !== undefined && (required !== undefined || host.files.stat(file) !== undefined);
   const source = isLoaded ? file : 'the command line';
+
   const loaded = isLoaded ? loadConfigLines(host.files, file, schemasOf(program)) : undefined;
   const map = new Map(loaded?.map);
   // A supervised child shares the output of its supervisor, which has printed this line.
   if (isLoaded && !isSupervised()) process.stdout.write(`load config properties file OK, ${file}\n`);
+
   for (const [key, { value, variable }] of environment.keys) {
     const spec = specOf(program, key);
     if (spec === undefined) continue;
+
     const parsed = readValue(key, spec, value, variable).value;
     const other = flags.keys?.get(key) ?? map.get(key);
     if (spec.securitySensitive && other !== undefined && readValue(key, spec, other, source).value !== parsed) {
@@ -54,6 +57,7 @@ export function readProperties(
     }
     map.set(key, value);
   }
+
   if (flags.namesrvAddr !== undefined) map.set('namesrvAddr', flags.namesrvAddr);
   for (const [key, value] of flags.keys ?? []) map.set(key, value);
   return { map, lines: loaded?.lines, source, file: file === undefined ? undefined : resolve(file), machine };

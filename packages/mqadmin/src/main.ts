@@ -17,6 +17,7 @@ export async function main(argv: readonly string[], streams: Streams): Promise<n
   const isNamed = (known: string): boolean => known.toLowerCase() === name.toLowerCase();
   const entry = allEntries().find((one) => isNamed(one.name));
   if (entry !== undefined) return run(entry.name, entry.description, entry.load(), rest, streams);
+
   if (['help', '-h', '--help'].includes(name)) {
     if (rest[0] !== undefined) return main([rest[0], '--help'], streams);
     streams.out(helpText());
@@ -26,8 +27,10 @@ export async function main(argv: readonly string[], streams: Streams): Promise<n
     streams.out(`${versionOf(join(__dirname, '../package.json'))}\n`);
     return ExitCode.DONE;
   }
+
   if (name === '__complete') return complete(rest, streams);
   if (name === 'completion') return completionScript(rest[0], streams);
+
   const reason = Object.entries(unsupportedCommands).find(([known]) => isNamed(known))?.[1];
   if (reason !== undefined) {
     streams.error(`mqadmin: no ${name} here: ${reason}\n`);

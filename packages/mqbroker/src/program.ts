@@ -155,10 +155,12 @@ function compose(
       { kind: 'doubtful', text: 'proxyConfigPath has no effect without --enable-proxy' },
     ]);
   }
+
   const { address } = brokerAddresses(config);
   const nameServers = config.namesrvAddr === undefined ? '' : ` and name server is ${config.namesrvAddr}`;
   const broker = new Broker(host, withoutOwnKeys(config), capabilities, hooks);
   reportContainer(broker);
+
   const proxyConfig = {
     ...config,
     // The proxy follows this dynamic key of its broker.
@@ -167,6 +169,7 @@ function compose(
     },
   };
   const proxy = config.enableProxy ? new LocalProxy(host, broker.local, proxyConfig, machine) : undefined;
+
   const { metrics } = broker;
   return {
     components: proxy === undefined ? [broker] : [broker, proxy],

@@ -48,16 +48,19 @@ function compose(host: Host, { map, source, file, machine }: Properties): Compos
   if (file !== undefined) properties.set('configStorePath', file);
   const { values: config } = readConfig([namesrvConfig, remotingServerConfig], properties, source, machine);
   const keys = { ...readConfig(accessConfig, map, source, machine).values, rocketmqHome: config.rocketmqHome };
+
   const access = nameServerAccess(host, keys, () => nameServer);
   const extraConfig = (): string => controller?.configText() ?? '';
   const nameServer = new NameServer(host, config, { ...access, extraConfig });
   const components: Lifecycle[] = [access, nameServer];
+
   const isAnywhere = config.bindAddress === '0.0.0.0';
   const addresses = [`${isAnywhere ? '127.0.0.1' : config.bindAddress}:${config.listenPort}`];
   let controller: Controller | undefined;
   const lines = [
     `The Name Server boot success. serializeType=JSON, address ${config.bindAddress}:${config.listenPort}`,
   ];
+
   if (config.enableControllerInNamesrv) {
     const stored = file === undefined ? map : new Map(map).set('configStorePath', file);
     const { values } = readConfig([controllerConfig, remotingServerConfig], stored, source, machine);
@@ -70,6 +73,7 @@ function compose(host: Host, { map, source, file, machine }: Properties): Compos
   } else if (map.get('controllerDLegerPeers') || map.get('jRaftInitConf') || map.get('controllerEtcdEndpoints')) {
     warnOfSetting(host, 'the controller keys have no effect without enableControllerInNamesrv=true');
   }
+
   const status = controller === undefined ? undefined : () => (controller as Controller).status();
   return {
     components,

@@ -38,6 +38,7 @@ export function handleBrokerRequests(router: RequestRouter, deps: BrokerRequestD
   router.handle(Requests.RegisterBroker, (incoming) =>
     deps.registrations.enqueue(incoming.header.brokerName, registerBroker(deps, incoming), () => !incoming.peer.closed),
   );
+
   router.handle(Requests.UnregisterBroker, ({ header, peer }) => {
     const who = header;
     const result = table.unregister(who, callerOf(peer), host.clock.monotonicMs());
@@ -48,26 +49,31 @@ export function handleBrokerRequests(router: RequestRouter, deps: BrokerRequestD
     host.log.info({ ...who, known: result === 'removed' }, 'broker unregistered');
     return OK;
   });
+
   router.handle(Requests.QueryDataVersion, (incoming) => queryDataVersion(deps, incoming));
   router.handle(Requests.BrokerHeartbeat, ({ header: { clusterName, brokerAddr }, peer }) => {
     table.recordHeartbeat(clusterName, brokerAddr, callerOf(peer), host.clock.monotonicMs());
     return OK;
   });
+
   router.handle(Requests.WipeWritePermOfBroker, ({ header: { brokerName }, reply }) => {
     const wipeTopicCount = table.setWritable(brokerName, false);
     host.log.info({ brokerName, wipeTopicCount }, 'write permission revoked');
     return reply({ topicCount: wipeTopicCount });
   });
+
   router.handle(Requests.AddWritePermOfBroker, ({ header: { brokerName }, reply }) => {
     const addTopicCount = table.setWritable(brokerName, true);
     host.log.info({ brokerName, addTopicCount }, 'write permission granted');
     return reply({ topicCount: addTopicCount });
   });
+
   router.handle(Requests.DeleteTopicInNamesrv, ({ header: { topic, clusterName } }) => {
     table.deleteTopic(topic, clusterName === '' ? undefined : clusterName);
     host.log.info({ topic, clusterName }, 'topic deleted');
     return OK;
   });
+
   router.handle(Requests.RegisterTopicInNamesrv, ({ header: { topic }, body }) => {
     table.registerTopic(
       topic,
@@ -85,10 +91,12 @@ function* registerBroker(
   const { host, table, config } = deps;
   const registration = yield* readRegistration(deps, incoming);
   const { brokerName, brokerId, brokerAddr, clusterName } = registration;
+
   const holder = table.group(brokerName)?.members.get(brokerId)?.address;
   const result = yield* table.register(registration, callerOf(peer), host.clock.monotonicMs(), {
     deleteUnnamedTopics: config.values.deleteTopicWithBrokerRegistration,
   });
+
   switch (result.outcome) {
     case 'single-topic':
       return { code: ResponseCode.SYSTEM_ERROR, remark: 'register broker failed' };

@@ -70,6 +70,7 @@ export class NameServer implements Lifecycle {
     this.config = runtimeConfig(host, config);
     const { bindAddress, listenPort, kvConfigPath, serverChannelMaxIdleTimeSeconds } = this.config.values;
     this.kv = new KvConfig(host.files, kvConfigPath);
+
     const scheduler = new TaskScheduler(host.timers, { network: host.network, owner: Symbol('registrations') });
     this.table = new RouteTable({
       topicChanged: (topic) => this.cache.drop(topic),
@@ -77,6 +78,7 @@ export class NameServer implements Lifecycle {
       runInBackground: (steps) => void scheduler.run(steps),
       minBrokerIdChanged: (change) => this.notifyMinBrokerId(change),
     });
+
     this.server = new RemotingServer(host, {
       host: bindAddress,
       port: listenPort,
@@ -86,12 +88,14 @@ export class NameServer implements Lifecycle {
     this.server.router.declare(standardRequests.values());
     if (options.interceptor !== undefined) this.server.router.intercept(options.interceptor);
     this.server.router.intercept(auditChanges(host.log));
+
     const { kv, cache, table } = this;
     const awaited = new AwaitedMasters(host);
     const registrations = new RegistrationQueue(scheduler);
     const startedMs = (): number => this.startedMs;
     const { extraConfig } = options;
     const deps = { host, kv, cache, table, awaited, registrations, extraConfig, config: this.config, startedMs };
+
     handleBrokerRequests(this.server.router, deps);
     handleQueryRequests(this.server.router, deps);
     handleOperatorRequests(this.server.router, deps);

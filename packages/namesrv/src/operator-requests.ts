@@ -34,29 +34,34 @@ export function handleOperatorRequests(
     if (namespace === ORDER_TOPIC_CONFIG) cache.drop(key);
     return OK;
   });
+
   router.handle(Requests.GetKvConfig, ({ header, reply }) => {
     const { namespace, key } = namespaceAndKey(header);
     const value = kv.get(namespace, key);
     if (value !== undefined) return reply({ value });
     return { code: ResponseCode.QUERY_NOT_FOUND, remark: `No config item, Namespace: ${namespace} Key: ${key}` };
   });
+
   router.handle(Requests.DeleteKvConfig, async ({ header }) => {
     const { namespace, key } = namespaceAndKey(header);
     await kv.delete(namespace, key);
     if (namespace === ORDER_TOPIC_CONFIG) cache.drop(key);
     return OK;
   });
+
   router.handle(Requests.GetKvListByNamespace, ({ header: { namespace }, reply }) => {
     const table = namespace === undefined ? undefined : kv.namespace(namespace);
     if (table !== undefined) return reply({}, { table: Object.fromEntries(table) });
     return { code: ResponseCode.QUERY_NOT_FOUND, remark: `No config item, Namespace: ${namespace ?? 'null'}` };
   });
+
   router.handle(Requests.UpdateNamesrvConfig, async ({ body }) => {
     if (body === '') return OK;
     const { remark } = await updateConfig(config, body);
     cache.clear();
     return remark === undefined ? OK : { ...OK, remark };
   });
+
   router.handle(Requests.GetNamesrvConfig, ({ reply }) => {
     const all = [extraConfig?.() ?? '', config.text()].flatMap((text) => [...parseProperties(text)]);
     return reply({}, formatProperties(new Map(all)));

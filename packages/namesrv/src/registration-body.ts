@@ -64,6 +64,7 @@ function* readPlain(json: unknown, wallMs: number): Steps<TopicTableRegistration
   const outer = recordOf(json, 'the body');
   const isBareTable = outer['topicConfigTable'] !== undefined && outer['topicConfigSerializeWrapper'] === undefined;
   const wrapper = isBareTable ? outer : (optionalRecord(outer['topicConfigSerializeWrapper']) ?? {});
+
   const topics: TopicRegistration[] = [];
   const table = optionalRecord(wrapper['topicConfigTable']) ?? {};
   const named = memberNames(table);
@@ -75,6 +76,7 @@ function* readPlain(json: unknown, wallMs: number): Steps<TopicTableRegistration
     if (value === null) gone.push(topic);
     else topics.push(readTopic(topic, recordOf(value, `topic ${topic}`)));
   }
+
   const mappings: TopicMapping[] = [];
   const mapped = Object.entries(optionalRecord(wrapper['topicQueueMappingInfoMap']) ?? {});
   checkCount(mapped.length, MAX_MAPPINGS);
@@ -83,11 +85,13 @@ function* readPlain(json: unknown, wallMs: number): Steps<TopicTableRegistration
     if (info === null) continue;
     const mapping = readMapping(topic, info);
     mappings.push(mapping);
+
     queues += 1 + Object.keys(mapping.info.currIdMap).length;
     if (queues < READ_PER_STEP) continue;
     queues = 0;
     yield;
   }
+
   return {
     version: toVersion(wrapper['dataVersion'], wallMs),
     topics,
@@ -144,11 +148,13 @@ function checkCount(count: number, max: number): number {
 function* readCompressed(bytes: Buffer, form: BodyForm): Steps<TopicTableRegistration> {
   const reader = new SectionReader(bytes);
   const version = toVersion(reader.json(), form.wallMs);
+
   const topics: TopicRegistration[] = [];
   for (let left = checkCount(reader.count(), MAX_TOPICS); left > 0; left -= 1) {
     if (left % READ_PER_STEP === 0) yield;
     topics.push(readTopicLine(reader.piece().toString('utf8')));
   }
+
   const filterServers = readTexts(reader.json());
   const mappings: TopicMapping[] = [];
   if (form.version >= FIRST_VERSION_WITH_MAPPINGS && !reader.atEnd) {
@@ -158,12 +164,14 @@ function* readCompressed(bytes: Buffer, form: BodyForm): Steps<TopicTableRegistr
       const info = reader.json();
       const { topic } = recordOf(info, 'a mapping');
       if (typeof topic !== 'string') continue;
+
       const mapping = readMapping(topic, info);
       mappings.push(mapping);
       queues += Object.keys(mapping.info.currIdMap).length;
       if (queues > MAX_MAPPED_QUEUES) throw malformed(`its mappings have more than ${MAX_MAPPED_QUEUES} queues`);
     }
   }
+
   return { version, topics, gone: [], mappings, filterServers };
 }
 

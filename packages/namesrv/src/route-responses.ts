@@ -41,6 +41,7 @@ interface QueueDataJson {
 export function routeBody(table: RouteTable, topic: string, view: RouteView): Buffer | undefined {
   const entries = table.queuesOf(topic).filter(({ group }) => !group.isGone);
   if (entries.length === 0) return undefined;
+
   const brokerDatas: BrokerDataJson[] = [];
   const queueDatas: QueueDataJson[] = [];
   const filterServers = new Map<string, readonly string[]>();
@@ -50,8 +51,10 @@ export function routeBody(table: RouteTable, topic: string, view: RouteView): Bu
     const { name } = group;
     if (mapping !== undefined) mappings.set(mapping.brokerName, mapping.info);
     if (view.zone !== undefined && group.members.has(MASTER_ID) && !isSameZone(group.zoneName, view.zone)) continue;
+
     const perm = permOf(entry);
     queueDatas.push({ brokerName: name, perm, readQueueNums, topicSysFlag, writeQueueNums });
+
     const brokerAddrs = group.addresses();
     const actingMasterId = isMemberGroupTopic(topic) ? undefined : actingMasterOf(group, perm, view);
     if (actingMasterId !== undefined) promote(brokerAddrs, String(actingMasterId));
@@ -59,6 +62,7 @@ export function routeBody(table: RouteTable, topic: string, view: RouteView): Bu
     brokerDatas.push({ brokerAddrs, brokerName: name, cluster, enableActingMaster, zoneName });
     for (const member of group.members.values()) addFilterServers(filterServers, member);
   }
+
   return writeAsciiJson({
     brokerDatas,
     filterServerTable: filterServers,

@@ -86,10 +86,12 @@ export class RouteTable {
     const previous = this.brokers.get(keyOf(from.clusterName, from.brokerAddr));
     const why = rejectionReason(known, previous, from, caller);
     if (why !== undefined) return { outcome: 'untrusted', why };
+
     const group = known ?? new BrokerGroup(from.brokerName, from.clusterName);
     if (from.brokerId === MASTER_ID && from.table.version.stateVersion === 0 && from.clusterName === group.cluster) {
       group.classicMaster = { address: from.brokerAddr, heardMs: nowMs };
     }
+
     if (known !== undefined && this.isOutdated(known, from, nowMs)) {
       if (previous !== undefined) this.remove(previous, nowMs);
       return { outcome: 'outdated' };
@@ -97,17 +99,20 @@ export class RouteTable {
     if (from.delta === undefined && from.table.topics.length === 1 && known?.members.has(from.brokerId) !== true) {
       return { outcome: 'single-topic' };
     }
+
     const holder = group.members.get(from.brokerId)?.address;
     const isFirst = holder === undefined;
     const isNew = isFirst || previous === undefined || !sameVersion(previous.version, from.table.version);
     const before = group.routeFingerprint();
     this.join(group, from, previous, caller, nowMs);
+
     // An incremental registration keeps the operator's permission overrides on other topics.
     const resetsOverrides = from.delta === undefined ? isNew : holder !== from.brokerAddr;
     if (group.routeFingerprint() !== before) this.topics.touchAll(group);
     if (isTopicOwner(group, from)) {
       yield* this.applyTopics(group, from, resetsOverrides, options.deleteUnnamedTopics === true);
     }
+
     const master = from.brokerId === MASTER_ID ? undefined : group.members.get(MASTER_ID);
     return { outcome: 'registered', master };
   }
@@ -238,6 +243,7 @@ export class RouteTable {
     this.addToCluster(from.clusterName, group.name);
     group.enableActingMaster = from.enableActingMaster ?? false;
     group.zoneName = from.zoneName;
+
     const broker: RegisteredBroker = {
       clusterName: from.clusterName,
       group,
@@ -251,6 +257,7 @@ export class RouteTable {
       connection: Math.max(caller.connection, previous?.connection ?? 0),
       host: caller.host,
     };
+
     if (previous !== undefined && previous.group !== group) this.remove(previous, nowMs);
     for (const [id, member] of [...group.members]) {
       // Remove this broker's old id, and unregister the previous holder of the new one.
@@ -258,6 +265,7 @@ export class RouteTable {
       group.members.delete(id);
       this.brokers.delete(keyOf(member.clusterName, member.address));
     }
+
     group.members.set(from.brokerId, broker);
     this.brokers.set(keyOf(from.clusterName, from.brokerAddr), broker);
     if (from.brokerId === MASTER_ID) group.masterEpoch = from.table.version.stateVersion;

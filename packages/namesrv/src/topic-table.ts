@@ -93,6 +93,7 @@ export class TopicTable {
         mapping: undefined,
         next: undefined,
       };
+
       // Replace a leftover entry from a removed group of the same name.
       const others = this.entries(topic).filter((one) => one.group.name !== group.name);
       this.setEntries(topic, [...others, entry]);
@@ -100,8 +101,10 @@ export class TopicTable {
       this.changed(topic);
       return;
     }
+
     known.version = version;
     group.deletedTopics.delete(topic);
+
     const flags = topicSysFlag ?? known.topicSysFlag;
     if (
       known.readQueueNums === readQueueNums &&
@@ -111,6 +114,7 @@ export class TopicTable {
     ) {
       return;
     }
+
     // Only a permission change by the broker clears the operator's override.
     if (known.perm !== perm) known.permOverride = undefined;
     known.readQueueNums = readQueueNums;

@@ -25,6 +25,7 @@ export function collector(keys: MonitoringConfig): Destination {
       hint: 'for example metricsGrpcExporterTarget=http://collector:4317',
     });
   }
+
   const metadata = new Metadata();
   for (const [name, value] of readPairs(keys.metricsGrpcExporterHeader)) metadata.set(name, value);
   const exporter = new OTLPMetricExporter({
@@ -32,6 +33,7 @@ export function collector(keys: MonitoringConfig): Destination {
     metadata,
     timeoutMillis: keys.metricGrpcExporterTimeOutInMills,
   });
+
   return {
     periodMs: keys.metricGrpcExporterIntervalInMills,
     send: (metrics) =>

@@ -175,6 +175,7 @@ export function defineRequest<
   if (viaBroker) shape['bname'] ??= commonFields.bname;
   if (typeof permissions !== 'string') rejectUncheckedDefaults(name, shape, permissions);
   if (definition.nodesOnly) requireClusterPermission(name, permissions);
+
   const wireName = (key: string | undefined): string | undefined => key && (shape[key]?.wireName ?? key);
   const requestHeader = header(name, shape) as HeaderCodec<HeaderValues<S> & HeaderValues<typeof commonFields>>;
   const requestBody = definition.body ?? (noBody as BodyCodec<B, BIn>);
@@ -182,13 +183,16 @@ export function defineRequest<
     header: header(`${name} response`, (definition.response?.header ?? {}) as RS),
     body: definition.response?.body ?? (noBody as BodyCodec<RB, RBIn>),
   };
+
   const bname = wireName('bname') as string;
   const topic = shape['topic'] && wireName('topic');
   const polling = { longPollField: wireName(longPollField) };
+
   const { audit, kind, nodesOnly } = definition;
   const isChange = audit !== undefined || (!nodesOnly && (kind === 'change' || onlyForChanges(permissions)));
   const describeChange = (request: RemotingCommand): ChangeDescription | undefined =>
     audit === undefined ? {} : audit(requestHeader.of(request), requestBody.of(request), request);
+
   return {
     ...definition,
     describeChange: isChange ? describeChange : undefined,

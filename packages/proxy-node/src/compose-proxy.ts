@@ -53,22 +53,26 @@ export function composeProxy(
   options: Pick<ProxyOptions, 'remoting' | 'local' | 'catalog' | 'siblings' | 'nameServers'> = {},
 ): Composition {
   if (options.local !== undefined) rejectLocalWorkers({ map, source, machine });
+
   // RocketMQ silently ignores a configured certificate unless test mode is also turned off.
   const certificateKey = (['tlsCertPath', 'tlsKeyPath'] as const).find((key) => map.get(key));
   const keys = certificateKey ? new Map([['tlsTestModeEnable', 'false'], ...map]) : map;
   const { values: config } = readConfig(proxyConfig, keys, source, machine);
+
   if (config.namesrvAddr === undefined) {
     throw new BatonError('BAD_CONFIG', 'no name server is given', { hint: '-n host:port, or namesrvAddr in the file' });
   }
   if (!map.has('namesrvAddr')) {
     readValue('namesrvAddr', proxyConfig.keys.namesrvAddr, config.namesrvAddr, 'NAMESRV_ADDR');
   }
+
   if (certificateKey && config.tlsTestModeEnable) {
     warnOfSetting(host, `${certificateKey} is ignored in test mode: set tlsTestModeEnable=false`);
   }
   if (map.get('brokerConfigPath') && options.local === undefined) {
     warnOfSetting(host, 'brokerConfigPath has no effect without -pm local');
   }
+
   const proxy = new NodeProxy(host, config, options);
   return {
     components: [proxy],

@@ -42,10 +42,12 @@ function socketOf(connection: Connection, turns?: InputTurns): Duplex & Pick<Con
       done(error);
     },
   });
+
   // Input that the stream buffered would be processed outside of its turn.
   const follow = (): void => (socket.isPaused() ? connection.pause() : connection.resume());
   socket.on('pause', follow).on('resume', follow);
   connection.pause();
+
   connection.receive({
     turns,
     data: (bytes) => void socket.push(bytes),
@@ -60,5 +62,6 @@ function socketOf(connection: Connection, turns?: InputTurns): Duplex & Pick<Con
       turns.shares.run(`closes of ${String(turns.ownerOf(Buffer.alloc(0)))}`, () => void socket.destroy());
     },
   });
+
   return Object.assign(socket, { remote: connection.remote });
 }

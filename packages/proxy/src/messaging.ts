@@ -100,6 +100,7 @@ export class Messaging implements Lifecycle {
     const silence = new SilentConnections(host);
     this.client = new RemotingClient(host, { local, fallback, silence, maxPending: MAX_PENDING, requestBudget });
     this.client.handle(Requests.NotifyUnsubscribeLite, ({ header }) => void this.liteConsumers.evicted(header));
+
     // Without another name server to try, a short timeout only turns a pause of either process into an error.
     const timeoutMs = splitAddresses(addresses() ?? '').length > 1 ? 1000 : 3000;
     const choice = new NameServerChoice(host);
@@ -110,41 +111,49 @@ export class Messaging implements Lifecycle {
     // The lookups that find a new master must not wait behind the route queries of clients.
     this.lookupClient = new RemotingClient(host, { silence });
     const lookups = nameServersVia(this.lookupClient);
+
     const brokers = new Brokers(host, this.client, lookups, own, catalog);
     this.brokers = brokers;
     this.readiness = new Readiness(host, brokers, own && config.rocketMQClusterName);
     const access = own && new ProxyAccess(host, config, brokers, catalog);
     this.access = access;
     this.identity = access?.identity;
+
     const routes = new Routes(host, nameServers, CACHE);
     const metadataCache = new MetadataCache(host, brokers, routes, CACHE);
     const sessions = new Sessions(host, config.channelExpiredTimeout, memory, access?.isStillAllowed);
     this.sessions = sessions;
+
     const deliveries = new Deliveries(brokers);
     const receiptLookup = new ReceiptLookup(brokers);
     const renewals = new Renewals(host, deliveries, receiptLookup, config, (key) => sessions.isDisconnected(key));
     this.renewals = renewals;
     sessions.onLeave(({ key }) => renewals.release(key));
+
     const here = (requested: Endpoints | null | undefined): object =>
       endpointsFor(requested, config, { host: host.machine.address, port: port() });
     const clientBodies = new ClientBodies(host);
     const consuming = { deliveries, renewals, receiptLookup, clientBodies };
     const shared = { host, config, client: this.client, brokers, routes, metadataCache, sessions, ...consuming };
+
     const transactions = new TransactionProducers(shared);
     this.transactions = transactions;
     this.subscriptions = new SubscriptionReporter(shared);
     const liteConsumers = new LiteConsumers({ ...shared, memory });
     this.liteConsumers = liteConsumers;
     sessions.onLeave((session, isSilent) => void (isSilent || liteConsumers.remove(session)));
+
     const deps = { ...shared, transactions, liteConsumers };
     const orphans = new OrphanedTransactions({ ...deps, access });
     this.client.handle(Requests.CheckTransactionState, (check) => orphans.take(check));
+
     const offsets = new Offsets(brokers);
     const clientCommands = new ClientCommands(host);
     const operators = new OperatorRequests({ host, brokers, sessions, clientCommands, clientBodies, access });
     for (const { code } of [Requests.GetConsumerRunningInfo, Requests.ConsumeMessageDirectly]) {
       this.client.handle(code, (request) => operators.handleForwarded(request));
     }
+
     this.remoting = {
       grpcPort: port,
       silence,
@@ -158,6 +167,7 @@ export class Messaging implements Lifecycle {
       access,
       payerOf: (request) => memory.payer(access?.originOf(request), true),
     };
+
     const poppers = { topic: topicPopper(host, brokers), lite: litePopper(deps) };
     this.receiving = new ReceiveMessage({
       ...deps,
@@ -170,6 +180,7 @@ export class Messaging implements Lifecycle {
           ? poppers.lite
           : poppers.topic,
     });
+
     this.telemetry = new Telemetry(host, sessions, metadataCache, transactions, clientCommands, config);
     this.unaryHandlers = {
       QueryRoute: new QueryRoute(host.timers, routes, metadataCache, here).respond,
@@ -187,13 +198,16 @@ export class Messaging implements Lifecycle {
       UpdateOffset: offsets.update,
       QueryOffset: offsets.query,
     };
+
     this.streamingHandlers = {
       ReceiveMessage: this.receiving.respond,
       PullMessage: new PullMessage({ ...deps, access }).respond,
     };
+
     this.unaryHandlers = keepingAlive(sessions, this.unaryHandlers);
     this.streamingHandlers = keepingAlive(sessions, this.streamingHandlers);
     if (access === undefined) return;
+
     const authorizer = new CallAuthorizer(access);
     this.telemetry = authorizer.wrapTelemetry(this.telemetry);
     this.unaryHandlers = authorizer.wrap(this.unaryHandlers);

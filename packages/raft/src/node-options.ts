@@ -54,10 +54,12 @@ export function coreOptionsOf(options: RaftNodeOptions): CoreOptions {
     throw new RaftError('CONFIG', `node ${options.id} is not among the peers (${ids.join(', ')})`);
   }
   if (new Set(ids).size !== ids.length) throw new RaftError('CONFIG', `duplicate peer ids: ${ids.join(', ')}`);
+
   const maxClockDrift = options.maxClockDrift ?? 0.1;
   if (!(maxClockDrift >= 0 && maxClockDrift < 1)) {
     throw new RaftError('CONFIG', `maxClockDrift ${maxClockDrift} must be in [0, 1)`);
   }
+
   const electionTimeoutMs = options.electionTimeoutMs ?? 1000;
   const heartbeatMs = options.heartbeatMs ?? Math.min(150, electionTimeoutMs / 4);
   if (!(heartbeatMs > 0) || heartbeatMs * 2 > electionTimeoutMs) {
@@ -66,6 +68,7 @@ export function coreOptionsOf(options: RaftNodeOptions): CoreOptions {
       `heartbeatMs ${heartbeatMs} must be at most half of electionTimeoutMs ${electionTimeoutMs}`,
     );
   }
+
   return {
     id: options.id,
     initialVoters: options.join === true ? options.peers.filter(({ id }) => id !== options.id) : options.peers,

@@ -99,10 +99,12 @@ export function checkOptions(options: RaftNodeOptions): void {
   checkPeers('peers', options.peers);
   checkPeers('contacts', options.contacts ?? []);
   check(typeof (options.join ?? false) === 'boolean', 'join', 'a boolean', options.join);
+
   for (const key of NUMBERS) {
     const value = options[key] ?? 0;
     check(typeof value === 'number' && value >= 0, key, 'a number of at least 0', value);
   }
+
   for (const [key, members] of Object.entries(MEMBERS)) {
     const value = options[key as keyof typeof MEMBERS];
     check(
@@ -112,6 +114,7 @@ export function checkOptions(options: RaftNodeOptions): void {
       value,
     );
   }
+
   // The node does not await these, so it would snapshot and read a state that is incomplete.
   for (const name of ['apply', 'snapshot', 'restore'] as const) {
     const method: unknown = options.machine[name];

@@ -59,12 +59,14 @@ export class AddressFallback {
     return new Promise((resolve, reject) => {
       let isSettled = false;
       let second: Promise<void> | undefined;
+
       const offer = (peer: P, path: 'direct' | 'fallback'): void => {
         if (path === 'direct' || !isSettled) this.paths.set(address, path);
         if (isSettled) return peer.close();
         isSettled = true;
         resolve(peer);
       };
+
       const dialSecond = async (): Promise<void> => {
         const other = await this.source.lookup(address);
         if (other === undefined || other === address || isSettled) return;
@@ -72,10 +74,12 @@ export class AddressFallback {
         if (await this.source.verify(address, invokeOn(peer), user).catch(() => false)) offer(peer, 'fallback');
         else peer.close();
       };
+
       const startSecond = (): Promise<void> => {
         second ??= dialSecond().catch(() => {});
         return second;
       };
+
       const cancelDelay = this.timers.after(FALLBACK_DELAY_MS, () => void startSecond());
       const onFailure = (error: Error): void => {
         const fail = (): void => {
@@ -86,6 +90,7 @@ export class AddressFallback {
         const cancelGrace = this.timers.after(GRACE_MS, fail);
         void startSecond().then(fail);
       };
+
       void dial(address)
         .then((peer) => offer(peer, 'direct'), onFailure)
         .finally(cancelDelay);

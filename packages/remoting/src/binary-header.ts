@@ -109,6 +109,7 @@ export function binaryHeader(
     const value = fields[name];
     if (value !== undefined) mapBytes += 6 + utf8Length(name) + utf8Length(String(value));
   }
+
   const bytes = Buffer.allocUnsafe(21 + remarkBytes + mapBytes);
   const language8 = Math.max(0, (LANGUAGES as readonly string[]).indexOf(language));
   let at = bytes.writeInt16BE((code << 16) >> 16, 0);
@@ -118,17 +119,21 @@ export function binaryHeader(
   at = bytes.writeInt32BE(flag, at);
   at = bytes.writeInt32BE(remarkBytes, at);
   at += writeUtf8(bytes, remark ?? '', at);
+
   at = bytes.writeInt32BE(mapBytes, at);
   for (const name in fields) {
     const value = fields[name];
     if (value === undefined) continue;
+
     const keyBytes = writeUtf8(bytes, name, at + 2);
     if (keyBytes > MAX_KEY_LENGTH) throw malformed(`key of ${keyBytes} B to send`);
     bytes.writeInt16BE(keyBytes, at);
     at += 2 + keyBytes;
+
     const valueBytes = writeUtf8(bytes, String(value), at + 4);
     bytes.writeInt32BE(valueBytes, at);
     at += 4 + valueBytes;
   }
+
   return bytes;
 }

@@ -273,6 +273,7 @@ export class RemotingClient {
 
   private async open(address: string, code: number, timeoutMs: number): Promise<OpenPeer> {
     if (this.stopped) throw new RemotingError('CONNECTION_CLOSED', 'this client is stopped');
+
     const { local, fallback, user } = this.options;
     const shares = this.host.network.timeShares;
     if (local?.address === address) {
@@ -281,11 +282,13 @@ export class RemotingClient {
       this.opened.set(address, inner);
       return inner;
     }
+
     if (shares !== undefined && user !== undefined && this.host.network.connectsWithTls?.() === true) {
       // Node.js runs the handshake later, outside any turn. The user's open connections must not wait behind these.
       await shares.turn(`TLS for ${user}`);
       shares.charge(1 / HANDSHAKES_PER_TURN);
     }
+
     let chosen: OpenPeer | undefined = undefined;
     const dial = (to: string) => this.dial(to, timeoutMs, (peer) => peer === chosen && this.lost(address, peer));
     const invokeOn = (peer: Peer) => (request: OutgoingRequest) => this.invokeOn(address, peer, request, timeoutMs);
@@ -294,6 +297,7 @@ export class RemotingClient {
       chosen.close();
       throw new RemotingError('CONNECTION_CLOSED', `the connection to ${address} is closed`);
     }
+
     this.opened.set(address, chosen);
     for (const listener of this.connectedListeners) listener(address);
     return chosen;

@@ -186,9 +186,11 @@ export function encodeFrame(
       : single
         ? (body as Buffer).length
         : (body as readonly Buffer[]).reduce((sum, part) => sum + part.length, 0);
+
   const isCopied = bodyBytes <= COPY_BODY_BYTES || backingBytes(body) > MAX_BACKING_FACTOR * bodyBytes;
   const copied = isCopied ? bodyBytes : 0;
   const { bytes, end } = frame.serializeType === 'ROCKETMQ' ? binaryStart(frame, copied) : jsonStart(frame, copied);
+
   const length = end - 4 + bodyBytes;
   if (length + 4 > MAX_FRAME_BYTES) {
     throw new RemotingError('FRAME_TOO_LARGE', `frame of ${length + 4} B to send, limit ${MAX_FRAME_BYTES} B`);
@@ -196,12 +198,14 @@ export function encodeFrame(
   if (end - 8 > MAX_HEADER_BYTES) {
     throw new RemotingError('HEADER_TOO_LARGE', `header of ${end - 8} B to send, limit ${MAX_HEADER_BYTES} B`);
   }
+
   bytes.writeUInt32BE(length, 0);
   if (copied > 0) {
     let at = end;
     if (single) (body as Buffer).copy(bytes, at);
     else for (const part of body as readonly Buffer[]) at += part.copy(bytes, at);
   }
+
   write(bytes);
   if (isCopied) return onFlushed?.();
   if (single) return write(body as Buffer, onFlushed);

@@ -17,6 +17,7 @@ export function readJsonHeader(bytes: Buffer, body: Buffer | undefined): Remotin
     throw new RemotingError('HEADER_MALFORMED', `the header has more than ${MAX_HEADER_VALUES} values`);
   }
   if (hasLongKey(text)) throw new RemotingError('HEADER_MALFORMED', 'the name of a header field is too long');
+
   let parsed: unknown;
   try {
     parsed = JSON.parse(text);
@@ -26,6 +27,7 @@ export function readJsonHeader(bytes: Buffer, body: Buffer | undefined): Remotin
   if (parsed === null || typeof parsed !== 'object' || Array.isArray(parsed)) {
     throw new RemotingError('HEADER_MALFORMED', 'header is JSON but not an object');
   }
+
   const fields = parsed as Parsed;
   const language = fields['language'];
   const remark = fields['remark'];

@@ -244,11 +244,13 @@ export class JsonReader {
     this.values += 1;
     this.heap.addValue(value);
     if (this.values > this.maxValues) throw this.error(`more than ${this.maxValues} values`);
+
     const inner = this.open.at(-1);
     if (inner === undefined) {
       this.result[0] = value;
       return;
     }
+
     const { into, name } = inner;
     inner.members += 1;
     if (inner.members > this.maxMembers) throw this.error(`more than ${this.maxMembers} members of one list or object`);
@@ -256,11 +258,13 @@ export class JsonReader {
       into.push(value);
       return;
     }
+
     if (name.length > MAX_KEY_LENGTH) throw this.error(`a key of more than ${MAX_KEY_LENGTH} characters`);
     this.heap.addKey(name, inner.members - 1, this.open.length);
     if (inner.members === LARGE_OBJECT) inner.names = Object.keys(into);
     inner.names?.push(name);
     if (Number(name) > inner.members) makeSparse(into);
+
     // An assignment would change the object's prototype.
     if (name === '__proto__') {
       Object.defineProperty(into, name, { value, enumerable: true, configurable: true, writable: true });

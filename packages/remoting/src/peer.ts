@@ -235,6 +235,7 @@ export class RemotingPeer implements Peer, FrameReceiver {
     this.router.counts.record(request.code, response.code, tookMs, result, request.wasSuspended);
     request.onResponse?.(response);
     if (isOneway(request) || this.closed) return;
+
     const { code, remark, header, fieldsJson, body, onFlushed } = response;
     const frame = {
       code,
@@ -246,12 +247,14 @@ export class RemotingPeer implements Peer, FrameReceiver {
       flag: FLAG_RESPONSE,
       serializeType: request.serializeType,
     };
+
     try {
       encodeFrame(frame, this.send, onFlushed);
     } catch (error) {
       const { opaque, flag, serializeType } = frame;
       encodeFrame({ code: ResponseCode.SYSTEM_ERROR, remark: textOf(error), opaque, flag, serializeType }, this.send);
     }
+
     const { bufferedBytes } = this.connection;
     if (bufferedBytes > SMALL_OUTPUT_BYTES) this.options.outputBudget?.hold(this, bufferedBytes);
     if (this.busy) this.pauseReading();
@@ -285,12 +288,14 @@ export class RemotingPeer implements Peer, FrameReceiver {
     return new Promise((resolve, reject) => {
       const opaque = this.pending.nextId();
       const place = this.options.pipeline?.has(request.code) ? ++this.pipeline.lastPlace : 0;
+
       const expire = (): void => {
         const leftMs = this.timeLeftAt(place);
         if (leftMs > 0) {
           pending.cancelTimer = this.host.timers.after(leftMs, expire);
           return;
         }
+
         this.pending.take(opaque);
         this.onTimeout?.();
         reject(
@@ -300,6 +305,7 @@ export class RemotingPeer implements Peer, FrameReceiver {
           ),
         );
       };
+
       const pending: Pending = { resolve, reject, cancelTimer: this.host.timers.after(timeoutMs, expire), place };
       this.pending.add(pending, opaque);
       try {

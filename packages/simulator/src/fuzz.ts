@@ -26,6 +26,7 @@ const TIMING_RETRIES = 3;
 export function fuzz(options: FuzzOptions, read: (bytes: Buffer) => void): number {
   const { samples, inputs, expectedErrorCodes, seed = 1, cpuMs = () => 0 } = options;
   const mutator = new Mutator(seed, samples);
+
   /** @returns whether the input was accepted */
   const attempt = (bytes: Buffer): boolean => {
     try {
@@ -37,20 +38,24 @@ export function fuzz(options: FuzzOptions, read: (bytes: Buffer) => void): numbe
       throw new Error(`${String(error)} for ${bytes.toString('hex')}`, { cause: error });
     }
   };
+
   const timed = (bytes: Buffer): number => {
     const before = cpuMs();
     attempt(bytes);
     return cpuMs() - before;
   };
+
   let accepted = 0;
   for (let left = inputs; left > 0; left -= 1) {
     const bytes = mutator.next();
     const before = cpuMs();
     if (attempt(bytes)) accepted += 1;
+
     if (cpuMs() - before <= MAX_CPU_MS) continue;
     const least = Math.min(...Array.from({ length: TIMING_RETRIES }, () => timed(bytes)));
     if (least > MAX_CPU_MS) throw new Error(`${least} ms of CPU for ${bytes.toString('hex').slice(0, 10_000)}`);
   }
+
   return accepted;
 }
 

@@ -83,16 +83,19 @@ export class SimMachine implements NetworkNode {
       this.powered = true;
       world.wire.wake();
     }
+
     const process = new SimProcess(this.name, 1000 + ++this.boots);
     this.process = process;
     this.haltedBy = undefined;
     world.trace.add(this.name, `boot pid=${process.pid}`);
+
     const prng = this.prng.split(`process ${this.boots}`);
     const find = (host: string): NetworkNode | undefined => world.find(host);
     const clock = { monotonicMs: () => this.monotonicMs(), wallMs: () => this.wallMs() };
     const diagnostics = new Diagnostics(clock);
     const log = diagnostics.watch(world.trace.logger(this.name, () => process.alive));
     const timers = simTimers(world.loop, process, this.rate, log);
+
     const ioOf = (one: SimProcess) => ({
       files: new SimFiles({ loop: world.loop, process: one, disk: this.disk, wallMs: () => this.wallMs() }),
       network: new SimNetwork(world.wire, this, one, this.rate, find, (name) => world.resolve(name)),
@@ -101,6 +104,7 @@ export class SimMachine implements NetworkNode {
       const thread = new SimProcess(this.name, process.pid);
       return { thread, host: { clock, timers: simTimers(world.loop, thread, this.rate, log), ...ioOf(thread) } };
     };
+
     return {
       clock,
       timers,

@@ -183,6 +183,7 @@ export async function diagnose(
   const reach = new Reachability(admin, session.host);
   const expected = { brokerNames, proxies };
   const first = await takeSnapshot(admin, reach, expected);
+
   const deadlineMs = clock.monotonicMs() + gracePeriodMs;
   let last = first;
   while (clock.monotonicMs() < deadlineMs && (findingsOf(last).length > 0 || hasWaitedSince(first.atMs, last))) {
@@ -190,6 +191,7 @@ export async function diagnose(
     session.checkRunning();
     last = await takeSnapshot(admin, reach, expected, last);
   }
+
   const probed = probe ? await probeCluster(session, last) : undefined;
   const findings = withEvidence(last, findingsOf(last, probed?.findings));
   const checked = {
@@ -201,6 +203,7 @@ export async function diagnose(
     proxies: proxies.length,
     probes: probed?.count ?? 0,
   };
+
   return {
     findings,
     notChecked: [

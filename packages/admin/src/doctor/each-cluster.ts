@@ -66,9 +66,11 @@ async function findClusters(deps: Deps, registered: Map<string, Set<string>>): P
     const own = await within(deps, { cluster, controllers: '' }, (client) => client.controllers.all().catch(() => []));
     clusters.set(cluster, { brokerNames, controllers: own.join(';') });
   }
+
   const given = deps.controllers ?? '';
   const lists = new Set([given, ...Array.from(clusters.values(), ({ controllers }) => controllers)]);
   lists.delete('');
+
   for (const controllers of lists) {
     const inventory = await within(deps, { controllers }, (client) =>
       client.controllers.inventory().catch(() => undefined),
@@ -80,6 +82,7 @@ async function findClusters(deps: Deps, registered: Map<string, Set<string>>): P
       clusters.set(name, cluster);
     }
   }
+
   const used = [...clusters.values()].flatMap(({ controllers }) => splitAddresses(controllers));
   if (given === '' || splitAddresses(given).some((address) => used.includes(address))) return clusters;
   throw new ClientError(

@@ -60,12 +60,14 @@ export function finding<Kind extends keyof Kinds>(
     text.replace(/\{(\$?\w+)(?:\|([\w ]+)\|([\w ]+))?\}/g, (_, name: string, one?: string, many?: string) =>
       String((values[name] === 1 ? one : many) ?? values[name]),
     );
+
   const commands: string[][] = [];
   for (const name of remedy.match(/\$\w+/g) ?? []) {
     const command = REMEDY_COMMANDS[name as keyof Commands].split(' ').map(fill);
     commands.push(command);
     values[name] = commandLine(command);
   }
+
   return {
     key,
     kind,

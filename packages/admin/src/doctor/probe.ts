@@ -85,11 +85,13 @@ async function probeProxy(
       (error: unknown) => [{ name: master.brokerName, error }],
     ),
   );
+
   const failures = outcomes.flat();
   const key = `probe through ${proxy}`;
   const count = masters.length;
   const [first] = failures;
   if (first === undefined) return { ...(await probeAdvertised(session, proxy, masters[0], true)), count };
+
   const problem = textOf(first.error);
   // RocketMQ's proxy rejects every send to a topic without a message type, which system topics lack (proxy.md 7.3).
   if (failures.every(({ error }) => responseCodeOf(error) === ResponseCode.MESSAGE_ILLEGAL)) {
@@ -99,6 +101,7 @@ async function probeProxy(
       count,
     };
   }
+
   const names = shortList(failures.map(({ name }) => name));
   const failed = finding('proxy-probe-failed', key, { proxy, names, problem }, [`unchecked the proxy ${proxy}`]);
   return { findings: [failed], count };
@@ -181,6 +184,7 @@ async function sendAndRead(session: Session, master: BrokerSnapshot, address: st
   const send = sendRequest('TOOLS_PRODUCER', message, { brokerName: master.brokerName, queueId: 0 });
   const sent = succeeded(await session.invoke(address, send, TIMEOUT_MS), `sending to ${topic}`);
   const { queueOffset } = Requests.SendMessageV2.response.header.of(sent);
+
   const pull = Requests.PullMessage.request({
     consumerGroup: 'TOOLS_CONSUMER',
     topic,
@@ -195,6 +199,7 @@ async function sendAndRead(session: Session, master: BrokerSnapshot, address: st
     expressionType: 'TAG',
     bname: master.brokerName,
   });
+
   const deadlineMs = clock.monotonicMs() + READ_WAIT_MS;
   let pulled = await session.invoke(address, pull, TIMEOUT_MS);
   // While earlier messages are not readable yet, the offset lies beyond the queue, and the broker does not wait.
@@ -202,6 +207,7 @@ async function sendAndRead(session: Session, master: BrokerSnapshot, address: st
     await session.pause(RETRY_MS);
     pulled = await session.invoke(address, pull, TIMEOUT_MS);
   }
+
   const [read] = decodeMessages(succeeded(pulled, `reading ${topic}`).body ?? Buffer.alloc(0));
   if (read?.body.equals(body) !== true) {
     throw new ClientError(

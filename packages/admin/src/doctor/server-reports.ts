@@ -30,6 +30,7 @@ export function collectServerReports(
   for (const { address, metadata } of controllers) {
     sources.set(address, () => readDiagnostics(metadata?.batonmqDiagnostics));
   }
+
   for (const { address, status } of [...brokers, ...unlisted]) {
     sources.set(address, () => diagnosticsIn(status));
     const containerPort = status?.get('containerPort');
@@ -37,6 +38,7 @@ export function collectServerReports(
     const container = address.replace(/:\d+$/, `:${containerPort}`);
     sources.set(container, () => reach.promptly(admin.brokers.containerDiagnostics(container)));
   }
+
   for (const address of runningBrokers(cluster)) {
     if (!sources.has(address)) {
       sources.set(address, () => reach.promptly(admin.brokers.status(address)).then(diagnosticsIn));
@@ -45,6 +47,7 @@ export function collectServerReports(
   for (const { brokerAddress: address } of replicasOf(cluster)) {
     if (!sources.has(address) && foreignStores.includes(address)) sources.set(address, () => FOREIGN_STORE);
   }
+
   return mapLimited(sources, async ([address, read]) => {
     try {
       const { config = [], log = [] } = (await read()) ?? {};

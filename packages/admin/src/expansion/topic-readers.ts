@@ -31,6 +31,7 @@ export async function readersOf(
   const readers = new Map<string, Reader>();
   const unreadable = new Map<string, unknown>();
   const failures: unknown[] = [];
+
   const read = async (address: string, group: string): Promise<void> => {
     // Where the copies differ, an ordered one prevails, as in the proxy.
     if (isBuiltInGroup(group) || readers.get(group)?.config.consumeMessageOrderly) return;
@@ -41,6 +42,7 @@ export async function readersOf(
     const isLite = config.attributes?.['lite.bind.topic'] === topic;
     readers.set(group, { config, needsOffsets: !isLite && connection?.messageModel !== 'BROADCASTING' });
   };
+
   const mastersLast = brokers.toSorted((a, b) => b.brokerId - a.brokerId);
   for (const address of new Map(mastersLast.map((one) => [one.brokerName, one.address])).values()) {
     try {
@@ -50,6 +52,7 @@ export async function readersOf(
       failures.push(error);
     }
   }
+
   for (const group of readers.keys()) unreadable.delete(group);
   return { readers: [...readers.values()], unreadable, failures };
 }

@@ -40,6 +40,7 @@ async function readPlacement(admin: Apis): Promise<{ groups: PlacedGroup[]; plac
   const registered = await admin.clusterInfo();
   const inventory = await admin.controllers.inventory([...registered.brokers.keys()]);
   const all = [...inventory.groups.values()].flatMap(({ inSync, notInSync }) => [...inSync, ...notInSync]);
+
   const obstacles: string[] = [];
   const configs = new Map<string, ReadonlyMap<string, string>>();
   await mapLimited(
@@ -50,11 +51,13 @@ async function readPlacement(admin: Apis): Promise<{ groups: PlacedGroup[]; plac
         (error: unknown) => void obstacles.push(`${brokerAddress} does not respond: ${textOf(error)}`),
       ),
   );
+
   const placed = ({ brokerId, brokerAddress: address }: Replica): PlacedReplica[] => {
     const config = configs.get(address);
     const priority = Number(config?.get('brokerElectionPriority') ?? 0);
     return config === undefined ? [] : [{ brokerId, address, priority, ...placeOf(address, config) }];
   };
+
   const groups = [...inventory.groups].flatMap(([brokerName, { inSync, masterBrokerId }]): PlacedGroup[] => {
     const members = inSync.flatMap(placed);
     const master = members.find(({ brokerId }) => brokerId === masterBrokerId);
@@ -65,5 +68,6 @@ async function readPlacement(admin: Apis): Promise<{ groups: PlacedGroup[]; plac
     const cluster = configs.get(master.address)?.get('brokerClusterName') ?? '';
     return [{ cluster, brokerName, master, slaves: members.filter((one) => one !== master) }];
   });
+
   return { groups, places: [...configs].map(([address, config]) => placeOf(address, config)), obstacles };
 }

@@ -87,11 +87,13 @@ export class StaticTopicAdmin {
         if (names.has(location.brokerName)) await this.write(topic, location, mappings, queues, epoch);
       }
     };
+
     const from = new Set(moves.map((one) => one.from));
     const to = new Set(moves.map((one) => one.to));
     // Enable the new leaders before disabling the old ones. The start offsets are known only after that.
     await writeTo(to, planned);
     await writeTo(from, planned);
+
     let mappings = planned;
     for (const move of moves) {
       const location = locations.find(({ brokerName }) => brokerName === move.from);
@@ -103,6 +105,7 @@ export class StaticTopicAdmin {
       }
       mappings = withLogicOffset(mappings, move, end);
     }
+
     await writeTo(new Set(locations.map(({ brokerName }) => brokerName)), mappings);
   }
 

@@ -47,6 +47,7 @@ export class Copies {
       original.topic.replace(/^[^%]+%/, ''),
       original.properties.get('RETRY_TOPIC') ?? '',
     ];
+
     const isOfGroup = (copy: Copy): boolean => {
       // `%RETRY%a_b` serves both the group `a` that pops the topic `b`, and the group `a_b` that pulls.
       if (popRetries.includes(copy.storedIn)) return copy.properties.has('1ST_POP_TIME');
@@ -58,9 +59,11 @@ export class Copies {
         (copy.storedIn === pullRetries || isHeldFor(copy, pullRetries))
       );
     };
+
     // The clocks of different brokers cannot be compared, so a copy at another one always counts.
     const isLater = (copy: Copy): boolean =>
       copy.brokerName !== original.brokerName || copy.physicalOffset >= original.physicalOffset;
+
     const found = await this.in([SCHEDULE_TOPIC, TIMER_TOPIC, pullRetries, ...popRetries, DLQ_PREFIX + group]);
     return found.find((copy) => isOfGroup(copy) && isLater(copy));
   }

@@ -82,6 +82,7 @@ export class GroupTrack {
       one.topic === topic && one.brokerName === brokerName && one.queueId === queueId;
     const { consumerOffset = 0, pullOffset = 0 } = queues.find(isItsQueue) ?? {};
     if (consumerOffset <= queueOffset) return pullOffset > queueOffset ? 'fetched' : 'queued';
+
     const withPop = !pulled.some(isItsQueue);
     const header = { topic, consumerGroup: this.group, queueId, queueOffset, withPop };
     try {
@@ -91,6 +92,7 @@ export class GroupTrack {
         Requests.GetDeliveryFacts,
         header,
       );
+
       if (pop === 'in-flight') return pop;
       if (areDeadLettersDeleted) return 'dead-letters-deleted';
       if (pop === 'delivered') return 'acknowledged';

@@ -65,6 +65,7 @@ export async function readGroup(
       { ...progress, address, cluster, connection, queues: await withDelays(admin, address, group, progress.queues) },
     ];
   });
+
   const atMs = reach.host.clock.wallMs();
   const members = await readMembers(admin, reach, group, items);
   const owners = new Map(members.flatMap(({ clientId, queues }) => queues.map((one) => [queueKey(one), clientId])));
@@ -72,6 +73,7 @@ export async function readGroup(
     .flatMap((one) => one.queues)
     .map((queue) => ({ ...queue, lag: lagOf([queue]), owner: owners.get(queueKey(queue)) }));
   const queues = previous?.connection ? withObservedWaits(current, previous.queues, atMs - previous.atMs) : current;
+
   return {
     atMs,
     cluster: items.find((one) => one.queues.length > 0)?.cluster ?? '',

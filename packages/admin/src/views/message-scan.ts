@@ -69,20 +69,24 @@ export async function scanQueues(
   let bytes = 0;
   let opened = 0;
   const isFull = (): boolean => items.length >= max || scanned >= MAX_MESSAGES || bytes >= MAX_BYTES;
+
   for (const [index, queue] of [...queues].sort(compare).entries()) {
     const order = cursor === undefined ? 1 : compare(queue, cursor);
     if (order < 0) continue;
+
     const stopAt = (share: number, offset?: number): ScanStep => {
       const next = { brokerName: queue.brokerName, queueId: queue.queueId, offset };
       return { items, scanned, progress: (index + share) / queues.length, next };
     };
     if (isFull() || opened++ === MAX_QUEUES) return stopAt(0);
+
     signal?.throwIfAborted();
     const [first, end] = await Promise.all([
       messages.offsetAt(queue, filter.beginMs),
       messages.offsetAt(queue, filter.endMs + 1),
     ]);
     signal?.throwIfAborted();
+
     let offset = Math.max(first, order === 0 ? (cursor?.offset ?? 0) : 0);
     for await (const message of messages.read(queue, offset, end)) {
       signal?.throwIfAborted();
@@ -93,6 +97,7 @@ export async function scanQueues(
       if (isFull() && offset < end) return stopAt((offset - first) / (end - first), offset);
     }
     if (offset >= end) continue;
+
     // A read ends early at a gap of a compacted queue, but also when the user's read quota is used up. Only a message
     // beyond the end proves that nothing was left out.
     signal?.throwIfAborted();
@@ -105,5 +110,6 @@ export async function scanQueues(
       { hint: 'the read quota may be used up; continue the search later' },
     );
   }
+
   return { items, scanned, progress: 1, next: undefined };
 }

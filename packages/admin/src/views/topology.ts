@@ -108,6 +108,7 @@ function membershipsOf(
     const locations = registered.filter((one) => one.brokerName === brokerName);
     const before = previous.find((one) => one.brokerName === brokerName);
     const group = inventory?.groups.get(brokerName);
+
     const members: Member[] =
       group === undefined
         ? [
@@ -129,6 +130,7 @@ function membershipsOf(
             inSync: group.inSync.includes(one),
             listedAtMs: nowMs,
           }));
+
     if (members.length === 0) return [];
     return {
       cluster: inventory?.clusters?.get(brokerName) ?? locations[0]?.cluster ?? before?.cluster ?? '',

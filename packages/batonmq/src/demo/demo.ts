@@ -59,6 +59,7 @@ export class Demo {
     await cluster.start();
     const clusterUpMs = Math.round(performance.now() - startMs);
     await cluster.createTopic(TOPIC, QUEUES);
+
     const view = new LiveView(() => cluster.replicaGroup(), counts);
     this.view = view;
     const traffic = new Traffic(cluster.namesrvAddress, TOPIC, counts, (text) => view.print(text));
@@ -66,6 +67,7 @@ export class Demo {
     view.print(`up after ${clusterUpMs} ms`);
     view.start();
     await traffic.start();
+
     const failovers: Failover[] = [];
     for (let round = 1; round <= this.options.failovers; round += 1) {
       await new Promise((resolve) => setTimeout(resolve, BETWEEN_MS));
@@ -75,10 +77,12 @@ export class Demo {
         `killed ${one.killed}: ${one.elected} took over, first acknowledged send after ${one.toFirstAckMs} ms; ${one.killed} was back in sync ${one.toBackInSyncMs} ms after its restart`,
       );
     }
+
     await new Promise((resolve) => setTimeout(resolve, BETWEEN_MS));
     const rssMb = this.memory();
     await traffic.stopSending();
     await this.consumerCaughtUp();
+
     const inSync = (await cluster.groupState()).syncStateSet.map(replicaName);
     const { sent, acknowledged, consumed, duplicated } = counts;
     return { failovers, sent, acknowledged, consumed, lost: counts.missing(), duplicated, inSync, clusterUpMs, rssMb };

@@ -23,14 +23,17 @@ const LIMIT_MS = 60_000;
 export async function failOver(cluster: LocalCluster, traffic: Traffic): Promise<Failover> {
   const victim = await cluster.masterNode();
   const size = cluster.nodes.filter((node) => node.kind === 'broker').length;
+
   const firstAck = traffic.firstAckFromElsewhere(parseAddress(victim.address)?.port ?? 0);
   const killedMs = performance.now();
   void victim.kill('SIGKILL');
+
   const routed = cluster.until('the route shows a new master', LIMIT_MS, async () => {
     const master = (await cluster.admin.clusterInfo()).brokers.get(BROKER_NAME)?.get(0);
     return master !== undefined && master !== victim.address;
   });
   const toRouteMs = routed.then(() => Math.round(performance.now() - killedMs));
+
   const acknowledged = await Promise.race([
     firstAck,
     cluster.until('a successor acknowledges', LIMIT_MS, async () => false).then(() => firstAck),
@@ -38,6 +41,7 @@ export async function failOver(cluster: LocalCluster, traffic: Traffic): Promise
   const routeMs = await toRouteMs;
   const elected = (await cluster.masterNode()).name;
   const { masterEpoch } = await cluster.groupState();
+
   const restartedMs = performance.now();
   await cluster.restart(victim.name);
   await cluster.until(`${victim.name} is back in the SyncStateSet`, LIMIT_MS, async () => {
@@ -48,6 +52,7 @@ export async function failOver(cluster: LocalCluster, traffic: Traffic): Promise
       group.inSync.some((replica) => replica.brokerAddress === victim.address)
     );
   });
+
   return {
     killed: victim.name,
     elected,

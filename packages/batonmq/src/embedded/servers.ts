@@ -61,6 +61,7 @@ export async function startBroker(options: BrokerOptions): Promise<EmbeddedServe
   validate(brokerOptions, options);
   const { directory, address = LOOPBACK, port = 10911, brokerName = 'broker-a', controllers, config = {} } = options;
   const host = hostOf(options);
+
   const [listenPort] = port === 0 ? await freePorts(1, [-2, 0, 1]) : [port];
   const nameServer =
     options.nameServers !== undefined
@@ -74,6 +75,7 @@ export async function startBroker(options: BrokerOptions): Promise<EmbeddedServe
             Object.entries(config).filter(([key]) => key in networkConfig.keys || key === 'bindAddress'),
           ),
         });
+
   const replica = controllers === undefined ? {} : { allAckInSyncStateSet: true };
   const { standardCapabilities = everyCapability, capabilities = [], sendHooks, consumeHooks } = options;
   const program = brokerProgram([...standardCapabilities, ...capabilities], { sendHooks, consumeHooks });
@@ -89,6 +91,7 @@ export async function startBroker(options: BrokerOptions): Promise<EmbeddedServe
       controllerAddr: controllers,
     },
   });
+
   const broker = composition.components.find((one) => one instanceof Broker) as Broker;
   if (options.onRoleChange !== undefined) broker.onRoleChange(options.onRoleChange);
   const components = [...nameServer.components, ...composition.components, readiness(broker, options)];

@@ -24,10 +24,12 @@ export function singleProcess(settings: ClusterSettings): DevelopmentCluster {
       nameServerPort: port ?? 0,
       config: { ...BROKER_KEYS, ...bindKeys(listen), ...brokerKeys },
     });
+
     const [grpcPort = 0] = await shiftedPorts(port, GRPC_PORT, 1, [0, 1]);
     const host = nodeHost(consoleLog('warn'));
     const defaults = proxyKeys(broker.nameServers, listen, grpcPort);
     stopProxy = await startAll(embedProgram(proxyProgram, host, { defaults, derived: {} }).components, host.log);
+
     const grpcEndpoint = joinAddress(advertised, grpcPort);
     const { pid } = process;
     return {

@@ -111,6 +111,7 @@ export class ClassicClient {
       this.lastWriteMs = host.clock.monotonicMs();
       connection.write(encodeClassicReport(written));
     };
+
     // This protocol does not say where the master's log ends, but a packet is short only there and at a file's end.
     let isCatchingUp = true;
     const reader = new ClassicPacketReader({
@@ -125,6 +126,7 @@ export class ClassicClient {
         this.rate.add(bytes.length);
       },
     });
+
     const cancels: Cancel[] = [];
     return new Promise((resolve) => {
       connection.receive({
@@ -140,6 +142,7 @@ export class ClassicClient {
           resolve(reason);
         },
       });
+
       this.lastReadMs = host.clock.monotonicMs();
       const period = Math.max(10, Math.min(options.haSendHeartbeatInterval, options.haHousekeepingInterval) / 4);
       cancels.push(

@@ -125,6 +125,7 @@ export class ClassicReplication implements ReplicaGroup {
         hint: 'set a RoleListener before calling start()',
       });
     }
+
     listener.identified?.(this.ownId);
     if (this.isSlave) {
       this.notifySlaveRole();
@@ -133,17 +134,20 @@ export class ClassicReplication implements ReplicaGroup {
       this.client.start();
       return;
     }
+
     if (options.brokerRole === 'SYNC_MASTER' && !this.waitsForSlaves) {
       host.log.warn(
         { inSyncReplicas: options.inSyncReplicas, hint: 'set inSyncReplicas=2' },
         'SYNC_MASTER waits for no slave',
       );
     }
+
     await this.server.start();
     this.cancels.push(
       log.onAppended((written) => this.server.appended(written)),
       host.timers.every(EXPIRE_EVERY_MS, () => this.waiters.size > 0 && this.waiters.expire(host.clock.monotonicMs())),
     );
+
     const scope = new Scope(host, 'master');
     this.cancels.push(() => scope.end());
     await listener.becomeMaster(0, scope);

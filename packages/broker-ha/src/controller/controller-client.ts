@@ -186,6 +186,7 @@ export class ControllerClient {
       let isFinished = false;
       const queried = new Set<string>();
       const pending = new Set<string>();
+
       const finish = (): void => {
         if (isFinished) return;
         isFinished = true;
@@ -197,10 +198,12 @@ export class ControllerClient {
         resolve(this.leaderAddress);
       };
       const cancel = this.host.timers.after(FIND_TIMEOUT_MS, finish);
+
       const query = async (address: string): Promise<void> => {
         const { isLeader, controllerLeaderAddress: leader, peers } = await this.metadataOf(address);
         known.learn(peers);
         if (!isFinished) queryCandidates();
+
         if (known.isShared(address)) {
           if (isLeader) sharedLeader = address;
           else this.rebalance(address);
@@ -214,6 +217,7 @@ export class ControllerClient {
           void this.recheckSuspect(leader);
         }
       };
+
       const isAwaited = (address: string): boolean =>
         !known.needsSharedAddress || (sharedLeader === undefined && known.isShared(address));
       const queryCandidates = (): void => {
@@ -229,6 +233,7 @@ export class ControllerClient {
             });
         }
       };
+
       queryCandidates();
       if (pending.size === 0) finish();
     });

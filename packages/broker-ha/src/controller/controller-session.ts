@@ -244,6 +244,7 @@ export class ControllerSession implements Contact {
       if (!this.stopped) this.id = await this.registration.obtainId();
     });
     if (this.stopped) return;
+
     const cancelWait = this.host.timers.every(UNREACHABLE_AFTER_MS, () => {
       if (this.controller.leader !== undefined || this.isRegistered || this.stopped) return;
       cancelWait();
@@ -252,12 +253,14 @@ export class ControllerSession implements Contact {
     await this.retryUntilDone('register', () => this.join());
     cancelWait();
     if (this.stopped) return;
+
     this.watchdogHeartbeat.start(this.id);
     const { brokerHeartbeatInterval, syncControllerMetadataPeriod } = this.options;
     this.cancels.push(
       this.host.timers.every(brokerHeartbeatInterval, () => this.heartbeat()),
       this.host.timers.every(syncControllerMetadataPeriod, () => void this.controller.findLeader()),
     );
+
     while (!this.stopped) {
       await this.read().catch((error: unknown) => this.logFailure(codeOf(error) ?? 'read', error));
       if (!this.stopped) await this.pause.wait(this.periodMs());

@@ -332,6 +332,7 @@ export class SyncStateSet {
   takeProposal(nowMs: number): Proposal | undefined {
     this.considerAll(nowMs);
     if (this.pendingProposal !== undefined || nowMs < this.nextProposalMs) return undefined;
+
     const ids = this.wanted(nowMs);
     this.leaving = this.localIds.filter((id) => !ids.includes(id));
     const holds = mayHoldConfirmOffset(this.options, ids.length) && this.hold !== 'releasing';
@@ -339,9 +340,11 @@ export class SyncStateSet {
       this.recompute();
       return undefined;
     }
+
     // The controller may apply the removals without the addition.
     const staying = ids.filter((id) => this.localIds.includes(id));
     if (!this.hasEnoughCopies(ids) || !this.hasEnoughCopies(staying)) return undefined;
+
     this.pendingProposal = {
       masterEpoch: this.start.masterEpoch,
       baseSetEpoch: this.setEpoch,
@@ -349,6 +352,7 @@ export class SyncStateSet {
       ...(this.leaving.length > 0 && { syncedOffset: this.writtenEnd }),
       ...(holds && { heldConfirmOffset: this.confirm }),
     };
+
     for (const id of this.leaving) this.proposedOut.add(id);
     for (const id of ids) {
       this.proposed.add(id);

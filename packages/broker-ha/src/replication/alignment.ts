@@ -38,11 +38,13 @@ export function alignWith(master: HandshakeResponse, own: OwnHistory): Consisten
       hint: 'an older master or the wrong address; the log is not touched',
     });
   }
+
   const found = findConsistency(own.epochs, own.maxOffset, master.epochs, master.maxOffset, own.minOffset);
   if (found === undefined || (own.minOffset >= 0 && found.point < own.minOffset)) {
     const text = `no common epoch: own ${show(own.epochs)} up to ${own.maxOffset}, master's ${show(master.epochs)}`;
     throw new HaError('HA_NO_COMMON_EPOCH', text, { hint: SET_STORE_ASIDE });
   }
+
   // This replica may hold the last copy of what it confirmed, so it gives that up only for a loss that the controller
   // has recorded. Discarding the whole log always needs the operator's permission.
   const isGuaranteed = own.confirmIsGuaranteed && ownLast >= (own.lossyEpoch ?? -1);

@@ -229,15 +229,18 @@ export class HaClient {
         hint: 'it may not be master yet',
       });
     }
+
     this.haAddress = address as string;
     requireSameFileSize(haInfo?.commitLogFileSize, this.log.fileSize);
     requireSameSettings(haInfo?.sharedSettings, this.options.sharedSettings);
+
     const security = await this.ports.securityFor(this.haAddress, master.address);
     scope.throwIfEnded();
     await this.truncateTail();
     scope.throwIfEnded();
     const connection = await connectToMaster(this.host.network, target, security);
     if (scope.hasEnded) return connection.destroy();
+
     const promisedEnd = this.isConfirmGuaranteed() ? this.ports.guaranteedEnd() : 0;
     const accepted = new AcceptedMaster(scope);
     this.accepted = accepted;
@@ -285,6 +288,7 @@ export class HaClient {
         this.backoff.reset();
       },
     });
+
     this.link = link;
     link.open();
     await this.untilClosed(link, scope);

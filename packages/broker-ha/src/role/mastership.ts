@@ -278,10 +278,12 @@ export class Mastership implements SlaveListener {
     if (ackedOffset > safe || safe > written) {
       this.host.halt(`expected acknowledged <= confirmed <= written, found ${ackedOffset}, ${safe}, ${written}`);
     }
+
     if (this.barriers.limit !== Infinity) {
       this.barriers.truncate(this.log.maxOffset());
       this.barriers.release(this.set.replicatedToAll());
     }
+
     const confirmOffset = Math.min(
       confirmLimit(this.set, this.lease, this.ports.contact),
       this.barriers.limit,
@@ -291,6 +293,7 @@ export class Mastership implements SlaveListener {
       this.log.setConfirmOffset(confirmOffset);
       this.ports.notifySlaves();
     }
+
     if (this.waiters.size === 0) return;
     this.waiters.resolveUpTo(this.acked());
     if (this.waiters.size > 0 && waitsForDisk(this.set, this.renewing) && this.set.ackedOffset > this.durable) {

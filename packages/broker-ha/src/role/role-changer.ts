@@ -283,6 +283,7 @@ export class RoleChanger {
     this.checkEpoch(assignment);
     this.leaveRole();
     client.detach();
+
     const inherited = declined.offsetIn(epochs.lastEpoch()) ?? acknowledgedEnd(log);
     this.watch.start(epoch, (waitedMs) => {
       this.host.log.warn({ epoch, waitedMs }, 'no progress towards serving as master; giving up the election');
@@ -290,16 +291,20 @@ export class RoleChanger {
       this.declinedEpoch = epoch;
       this.attempt?.end();
     });
+
     await attempt.wait(client.whenIdle());
     // Not abandoned, because the next role must not begin during a truncation.
     epochs.truncateSuffix(await log.truncateIncompleteTail());
     attempt.throwIfEnded();
+
     const holds = mayHoldConfirmOffset(this.deps.rule, 1) || undefined;
     const { set, setEpoch, hasEligibleReplicas } = await this.acceptElection(assignment, attempt, holds);
     attempt.throwIfEnded();
+
     const end = log.maxOffset();
     const resumed = epochs.lastEpoch() === epoch;
     if (!resumed) epochs.append(epoch, end);
+
     const mastership = this.beginMastership();
     mastership.begin({
       selfId: this.selfId,
@@ -311,10 +316,12 @@ export class RoleChanger {
       confirm: Math.min(log.confirmOffset(), end),
       epochStart: epochs.entries.at(-1)?.startOffset ?? end,
     });
+
     log.rebuildQueueOffsets?.();
     server.serve(mastership.scope, mastership, end, resumed ? end : undefined);
     await attempt.wait(log.whenDispatched?.(log.confirmedEnd()));
     attempt.throwIfEnded();
+
     mastership.acceptSends();
     await this.notifyMaster(mastership, attempt);
     this.watch.succeeded();
@@ -341,6 +348,7 @@ export class RoleChanger {
     mastership.beginRenewal();
     const { set, setEpoch } = await this.acceptElection(assignment, attempt);
     attempt.throwIfEnded();
+
     const end = log.maxOffset();
     epochs.append(assignment.epoch, end);
     const keepsSlaves = mastership.set.keepsSlavesIn(assignment.epoch);
@@ -353,6 +361,7 @@ export class RoleChanger {
       confirm: log.confirmOffset(),
       epochStart: end,
     });
+
     mastership.acceptSends();
     if (keepsSlaves) server.notifySlaves();
     else server.disconnectSlaves();

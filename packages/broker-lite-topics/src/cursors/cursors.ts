@@ -43,6 +43,7 @@ export class Cursors {
       const cursor = cursorAt(Math.max(first, Math.min(imported ?? 0, end)));
       return { queue, first, end, cursor, isKnown: imported !== undefined };
     }
+
     const { next, popTime, attemptId, changedMs, owner, anchor } = stored;
     const isCurrent = first < end && anchor >= store.logOffsetOf(queue, 0, first);
     const leases = stored.leases.map(([offset, failures, state, ms]): Lease => {
@@ -53,6 +54,7 @@ export class Cursors {
         untilMs: STATES[state] === 'waiting' ? 0 : changedMs + ms,
       };
     });
+
     const cursor = isCurrent
       ? skipBelow({ next: Math.min(next, end), leases, popTime, attemptId, changedMs, owner }, first)
       : { ...cursorAt(first), popTime, owner };

@@ -67,6 +67,7 @@ export class Popper {
       found.map(({ cursor }) => cursor),
       nowMs,
     );
+
     const owner = session.group.isExclusive ? client.id : undefined;
     const batches: Found[] = [];
     const failures: number[] = [];
@@ -83,6 +84,7 @@ export class Popper {
         rejection = error;
       }
     }
+
     if (batches.length === 0 && rejection !== undefined) throw rejection;
     return { popTime, batches, failures };
   }
@@ -118,10 +120,12 @@ export class Popper {
     } = call;
     const { candidates } = inbox;
     const { reads } = this.core.store;
+
     // Also with many candidates: lite topics with a backlog must not keep new ones from being found.
     const scanned = session.scan?.advance(call.client);
     const openCount = session.scan?.openCount;
     for (const liteTopic of scanned ?? []) session.arrived(liteTopic);
+
     const found: Found[] = [];
     let count = 0;
     let bytes = 0;
@@ -144,6 +148,7 @@ export class Popper {
           if (found.length === 0) throw error;
           break;
         }
+
         candidates.delete(liteTopic);
         this.core.host.log.warn(
           { group: session.group.name, liteTopic, ...errorFields(error) },
@@ -152,6 +157,7 @@ export class Popper {
         session.block(liteTopic, RETRY_MS);
       }
     }
+
     session.scan?.save(call.client);
     if (candidates.size > 0 || scanned !== undefined || session.scan?.openCount !== openCount) inbox.wake();
     else if (session.scan?.isPaused) session.resumeScanLater();

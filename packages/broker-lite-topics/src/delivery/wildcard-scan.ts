@@ -75,6 +75,7 @@ export class WildcardScan {
     const { readQueueNums = 0, writeQueueNums = 0 } = topics.get(parent) ?? {};
     const length = Math.max(readQueueNums, writeQueueNums, this.width);
     this.width = length;
+
     const openBefore = this.open.size;
     for (let tried = 0; tried < length && this.open.size < MAX_OPEN; tried++) {
       const queueId = this.nextQueue % length;
@@ -83,12 +84,14 @@ export class WildcardScan {
         this.nextQueue++;
         continue;
       }
+
       const count = this.isPaused ? MIN_OPEN : READ_COUNT;
       const { status, chunks, nextBeginOffset, release } = store.reads.attempt(() =>
         store.scan(parent, queueId, from, count, READ_BYTES),
       );
       this.nextQueue++;
       if (status === 'DAMAGED') continue;
+
       const decoded = chunks.flatMap(decodeMessages);
       const names: string[] = [];
       const waiting = decoded.find(({ properties }) => {
@@ -99,11 +102,13 @@ export class WildcardScan {
         names.push(name);
         return false;
       });
+
       const next = waiting?.queueOffset ?? Math.max(from + 1, nextBeginOffset);
       release?.();
       this.isPaused = waiting !== undefined;
       this.offsets[queueId] = Math.max(from, next);
       if (next > from || this.open.size > openBefore) return names;
+
       // This queue keeps its turn, or the others could take all the room that becomes free.
       this.nextQueue--;
       return undefined;

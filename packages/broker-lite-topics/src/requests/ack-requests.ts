@@ -41,6 +41,7 @@ export class AckRequests {
     if (queueId !== 0 || handle?.reviveQueueId !== ORDERED) {
       throw invalid(`"${extraInfo.slice(0, 100)}" is not the receipt handle of a lite topic`);
     }
+
     const { cursor, end } = state.cursors.get(group, liteTopic);
     if (offset < 0 || offset >= end) {
       throw new RequestRejected(
@@ -48,6 +49,7 @@ export class AckRequests {
         `offset is illegal: ${offset}, but ${liteTopic} ends at ${end}`,
       );
     }
+
     const standing = standingOf(cursor, offset, handle.popTime);
     if (standing === 'unknown') {
       throw new RequestRejected(
@@ -55,6 +57,7 @@ export class AckRequests {
         `offset is illegal: ${offset} is not in the popped batch`,
       );
     }
+
     if (standing === 'leased') {
       const changed = apply(cursor);
       state.cursors.set(group, liteTopic, changed);
@@ -63,6 +66,7 @@ export class AckRequests {
       const isSooner = blockedMs(changed, nowMs) < blockedMs(cursor, nowMs);
       if (isSooner || changed.leases.length === 0) state.sessionOf(group.name)?.recheck(liteTopic);
     }
+
     // Also without a change: this may be the retry of a request whose change is not confirmed yet.
     await state.confirmed();
     return handle.popTime;

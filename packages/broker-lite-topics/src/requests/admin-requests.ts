@@ -127,6 +127,7 @@ function routeGroupRequests(service: LiteService): void {
     core.loadWaits.reporting(async ({ header: { group: name, liteTopic, topK }, request, peer, reply }) => {
       const { state, lag } = service.requireMaster();
       const group = catalog.requireGroup(name);
+
       // Binding a group to a topic requires no permission on that topic.
       const readParent = commandOf(Requests.GetParentTopicInfo.request({ topic: group.parent }));
       if (core.tenants.access?.alsoAllows(request, peer.remote, readParent) === false) {
@@ -135,8 +136,10 @@ function routeGroupRequests(service: LiteService): void {
           `the lag of ${name} also requires Get on Topic:${group.parent}`,
         );
       }
+
       const batonClients = [...(state.sessionOf(name)?.clients.keys() ?? [])].slice(0, MAX_LISTED_CLIENTS);
       const common = { group: name, parentTopic: group.parent, batonClients };
+
       if (!liteTopic) {
         if (topK < 1) throw invalid(`topK must be at least 1, not ${topK}`);
         await lag.load([group]);
@@ -144,6 +147,7 @@ function routeGroupRequests(service: LiteService): void {
         const top = { lagCountTopK: lagCountTopK.slice(0, topK), lagTimestampTopK: lagTimestampTopK.slice(0, topK) };
         return reply({}, { ...common, ...totals, ...top, batonMeasuredAt: measuredAt });
       }
+
       return store.reads.complete(() => {
         const { queue, first, end, cursor } = state.cursors.get(group, liteTopic);
         const consumerOffset = committedOf(cursor);

@@ -73,6 +73,7 @@ export class PopRequests {
     if ((header.attemptId?.length ?? 0) > MAX_ID_LENGTH) {
       throw invalid(`attemptId is longer than ${MAX_ID_LENGTH} characters`);
     }
+
     const attemptId = currentAttempt(this.consumer(header, request, peer).client, header.attemptId || undefined);
     const attempt = (call: PopCall): boolean => {
       if (header.hasSubscriptions && !call.client.isComplete) {
@@ -83,6 +84,7 @@ export class PopRequests {
       if (popped.batches.length > 0) void this.respond(request, peer, call, popped);
       return popped.batches.length > 0;
     };
+
     const call = (): PopCall => ({ ...this.consumer(header, request, peer), maxCount, invisibleMs, attemptId });
     return this.poll({
       request,
@@ -170,6 +172,7 @@ export class PopRequests {
     const { reads } = this.service.core.store;
     const key = attemptId ?? request;
     let isOver = false;
+
     /** @returns false if it was over already */
     const finish = (): boolean => {
       if (isOver) return false;
@@ -181,6 +184,7 @@ export class PopRequests {
       return true;
     };
     const end = (): void => void (finish() && peer.respond(request, poll.empty));
+
     const retry = (): boolean => {
       try {
         const call = isOver || peer.closed ? undefined : poll.call();
@@ -197,6 +201,7 @@ export class PopRequests {
       }
       return true;
     };
+
     const cancel: Cancel = this.service.core.host.timers.after(waitMs, end);
     request.wasSuspended = true;
     this.suspended += 1;

@@ -49,6 +49,7 @@ export class SubscriptionRequests {
     if (body.subscriptionSet.length > MAX_ENTRIES) {
       throw illegal(`the request has ${body.subscriptionSet.length} entries, at most ${MAX_ENTRIES} are allowed`);
     }
+
     const { core, settings } = this.service;
     const count = body.subscriptionSet.reduce(
       (sum, one) => sum + Math.max(one.liteTopicSet.length, one.batonForeignSet?.length ?? 0),
@@ -56,6 +57,7 @@ export class SubscriptionRequests {
     );
     const max = Math.max(MAX_NAMES, 2 * settings.maxLiteSubscriptionCount);
     if (count > max) throw overQuota(`the request names ${count} lite topics, at most ${max} are allowed`);
+
     const payer = core.budgets.payerOf(request);
     // Each entry can wait for the replicas.
     const held = core.budgets.holderOf(request).reserve(entryBytes(request));
@@ -77,16 +79,19 @@ export class SubscriptionRequests {
       const client = session?.clients.get(clientId);
       return client && session?.leave(client);
     }
+
     for (const problem of liteTopicSet.map(liteTopicProblem)) if (problem !== undefined) throw invalid(problem);
     const { state, session } = this.service.requireConsumer(topic, group);
     const client = state.join(session, clientId, peer, payer);
     const subscriber = { state, session, client };
+
     if (session.group.isWildcard) {
       if (action === 'PARTIAL_ADD') {
         throw illegal(`the wildcard group ${group} gets every lite topic without subscribing`);
       }
       return;
     }
+
     const requireMember = (): void => {
       if (session.clients.get(clientId) !== client) throw busy(`the consumer ${clientId} has left ${group}`);
     };
@@ -100,8 +105,10 @@ export class SubscriptionRequests {
         await work(part);
       }
     };
+
     const all = [...new Set(liteTopicSet)];
     if (action === 'PARTIAL_REMOVE') return inParts(all, (part) => this.remove(subscriber, part));
+
     const { store } = this.service.core;
     const foreign = new Set(change.batonForeignSet);
     const names = all.filter((name) => !foreign.has(name) || store.maxOffsetInQueue(liteQueueName(topic, name), 0) > 0);
@@ -109,6 +116,7 @@ export class SubscriptionRequests {
       this.reserveNew(subscriber, names);
       return inParts(names, (part) => this.add(subscriber, part, change.offsetOption));
     }
+
     const wanted = new Set(names);
     for (const name of client.liteTopics) if (!wanted.has(name)) session.unsubscribe(client, name);
     await inParts(this.reserveRestored(subscriber, names), (part) => this.restore(subscriber, part));
@@ -167,6 +175,7 @@ export class SubscriptionRequests {
     const { state, session, client } = subscriber;
     const { group } = session;
     this.reserveNew(subscriber, names);
+
     const isLogged = group.isExclusive || option !== undefined;
     const evicted: [LiteClient, string][] = [];
     for (const name of names) {
@@ -178,6 +187,7 @@ export class SubscriptionRequests {
         const offset = (option && this.offsetFor(option, position)) ?? (rewinds ? position.first : undefined);
         const moved = offset === undefined ? cursor : movedTo(cursor, offset);
         state.cursors.set(group, name, { ...moved, owner: group.isExclusive ? client.id : undefined }, client.payer);
+
         for (const other of others) {
           session.unsubscribe(other, name);
           evicted.push([other, name]);
@@ -186,6 +196,7 @@ export class SubscriptionRequests {
       }
       session.subscribe(client, name);
     }
+
     if (isLogged) await state.confirmed();
     // Any number of requests can wait for the same confirmation.
     if (evicted.length > 0) await yieldToEventLoop(this.service.core.host.timers);

@@ -48,10 +48,12 @@ export class Expiry {
     let doomed: string[] = [];
     let examined = 0;
     let lookups = 0;
+
     const groupsOf = (queue: string): readonly BoundGroup[] => {
       groups ??= this.groupsByParent();
       return groups.get(parseLiteQueueName(queue)?.parent ?? '') ?? [];
     };
+
     // Decisions are appended in the tick in which they were made.
     const flush = (): void => {
       if (doomed.length > 0) deletions.append(doomed);
@@ -60,10 +62,12 @@ export class Expiry {
       examined = 0;
       lookups = 0;
     };
+
     // Without this wait, the replicas would apply many deletion records in one tick.
     function* awaitDeletions(): WaitingSteps<void> {
       if (deletions.hasPending) yield* awaitInSteps(store.whenDispatched(store.log.maxOffset()));
     }
+
     const nowMs = byAge ? host.clock.wallMs() : -Infinity;
     const isDoomed = (name: string): boolean => {
       const lmq = store.lmqs.get(name);
@@ -72,6 +76,7 @@ export class Expiry {
       store.reads.map(groupsOf(name), (group) => lagOf(state, group, parseLiteQueueName(name)?.liteTopic ?? ''));
       return true;
     };
+
     function* decide(name: string): WaitingSteps<boolean> {
       try {
         return store.reads.attempt(() => isDoomed(name));
@@ -83,11 +88,13 @@ export class Expiry {
         return isDoomed(name);
       }
     }
+
     for (const { name } of store.lmqs.list(LITE_PREFIX)) {
       if (yield* decide(name)) {
         doomed.push(name);
         lookups += groupsOf(name).length;
       }
+
       if (++examined < EXAMINED_PER_STEP && doomed.length < DELETED_PER_STEP && lookups < LOOKUPS_PER_STEP) continue;
       flush();
       yield* awaitDeletions();

@@ -79,6 +79,7 @@ export class MessageReader implements QueueReader {
     const isLmq = topic.startsWith(LMQ_PREFIX);
     const found = this.source.getMessages(topic, queueId, offset, maxCount, maxBytes, forStoredRecords(filter, isLmq));
     if (!isLmq && !found.chunks.some(needsRewrite)) return found;
+
     const messages: Buffer[] = [];
     let { nextBeginOffset } = found;
     let rejectedBytes = 0;
@@ -91,6 +92,7 @@ export class MessageReader implements QueueReader {
       if (filter?.matchesMessage?.(record, 0) !== false) messages.push(record);
       else rejectedBytes += skipCost(record.length);
     }
+
     const bytes = messages.reduce((sum, { length }) => sum + length, 0);
     const skippedBytes = (found.skippedBytes ?? 0) + Math.max(rejectedBytes, found.bytes - bytes);
     return {

@@ -54,10 +54,12 @@ export class QueuePopper {
         return;
       }
     }
+
     // Create no consumer offset for an empty retry queue. Another group that shares the retry topic can give it many
     // queues, and each offset would count against this user's limit.
     if (topic !== call.topic && queueId > 0 && store.maxOffsetInQueue(topic, queueId) === 0) return;
     const from = inFlightBatches.next(topic, group, queueId) ?? this.begin(call, topic, queueId, popped);
+
     if (
       popped.count >= call.maxCount ||
       popped.bytes >= MAX_RESPONSE_BYTES ||
@@ -69,6 +71,7 @@ export class QueuePopper {
       popped.rest += Math.max(0, store.maxOffsetInQueue(topic, queueId) - from);
       return;
     }
+
     const { result, start } = this.read(call, topic, queueId, from, popped);
     popped.skippedBytes += result.skippedBytes ?? 0;
     if (result.count > 0) {
@@ -127,6 +130,7 @@ export class QueuePopper {
     const { brokerName, points, ordered } = this.deps;
     const offsets = result.chunks.flatMap((bytes) => [...recordsOf(bytes)].map(({ queueOffset }) => queueOffset));
     const mark = retryMark(topic);
+
     this.recordStarts(popped);
     if (call.order) {
       call.chargeLock(queueId, offsets.length);
@@ -146,12 +150,14 @@ export class QueuePopper {
         rePutTimes: 0,
         user: call.user,
       };
+
       const rejection = points.record(point, call.reviveQueueId, result.nextBeginOffset);
       if (rejection !== undefined) {
         popped.rejection = rejection;
         return;
       }
     }
+
     popped.info.add(mark, queueId, start, offsets);
     popped.count += result.count;
     popped.bytes += result.bytes;

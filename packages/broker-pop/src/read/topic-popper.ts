@@ -38,6 +38,7 @@ export class TopicPopper {
     const { draws } = call;
     draws.firstQueue ??= Math.floor(this.random.next() * 100);
     const chance = draws.firstQueue;
+
     // Ordered messages are redelivered from their original queue.
     const retryTopics = call.order ? [] : this.retryTopics(call.topic, call.group);
     const factor = call.order ? 0 : this.priorityFactor(call.topic, call.group);
@@ -45,6 +46,7 @@ export class TopicPopper {
     const byPriority = (draws.priority ?? 0) < factor;
     const { popFromRetryProbability, popFromRetryProbabilityForPriority, priorityOrderAsc } = this.settings();
     const retryFirst = chance < (byPriority ? popFromRetryProbabilityForPriority : popFromRetryProbability);
+
     const takeFrom = (topic: string, queueId: number): void => {
       const queues = this.queuesOf(topic, queueId, byPriority ? 0 : chance);
       if (byPriority && priorityOrderAsc) queues.reverse();
@@ -62,6 +64,7 @@ export class TopicPopper {
         popped.isSpent = isSpent(popped.skippedBytes);
       }
     };
+
     if (retryFirst) for (const topic of retryTopics) takeFrom(topic, -1);
     takeFrom(call.topic, call.queueId);
     if (!retryFirst && popped.count < call.maxCount) for (const topic of retryTopics) takeFrom(topic, -1);

@@ -95,6 +95,7 @@ export class AckRequests {
     validator.requireMaster();
     validator.validateNames(topic, group);
     validator.validateOffset(topic, queueId, offset, -1);
+
     const handle = this.handleOf(extraInfo);
     const now = clock.wallMs();
     if (handle.reviveQueueId === ORDERED) {
@@ -104,6 +105,7 @@ export class AckRequests {
       this.deps.freed(topic, group, queueId);
       return this.confirmed(ordered.logEnd, changed(popTime, Math.max(0, now + invisibleTime - popTime), ORDERED));
     }
+
     const { brokerName, reviveQueueId } = handle;
     // The pop time is part of a checkpoint's id. If this request arrives in the same millisecond as the pop, both
     // checkpoints would have the same id. The ack of the old checkpoint would then end the new one too, and the message
@@ -114,6 +116,7 @@ export class AckRequests {
     const longer = { ...handle, startOffset: offset, popTime, invisibleTime, queueId, queueOffset: offset };
     const end = points.putRenewal({ ...id, invisibleTime, offsets: [offset], rePutTimes: 0, suspend, user }, longer);
     if (typeof end === 'string') throw new RequestRejected(ResponseCode.SYSTEM_ERROR, end);
+
     // If this ack fails, the message is also redelivered at its original revive time.
     const behind = points.ack(
       { topic, group, queueId, ...pointOf(handle), offsets: [offset] },

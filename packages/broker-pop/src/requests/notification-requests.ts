@@ -93,6 +93,7 @@ export class NotificationRequests {
     const waitMs = deadlineMs - clock.monotonicMs();
     if (found.hasMsg) suspendedNotifications.wakeOneAfter(NOTIFY_NEXT_MS, topic, group, queueId);
     if (found.hasMsg || waitMs <= 0) return notificationResponse(header, found);
+
     const wake = (isEnding: boolean): void => {
       request.wasSuspended = true;
       try {
@@ -104,6 +105,7 @@ export class NotificationRequests {
         peer.fail(request, error);
       }
     };
+
     const payer = this.deps.budgets.payerOf(request);
     const bytes = entryBytes(request);
     const matchesTags = (tagsCode: number): boolean => filter?.matchesTags?.(tagsCode) !== false;
@@ -146,6 +148,7 @@ export class NotificationRequests {
     validator.validateConsumer(header, this.deps.limits.of(request));
     const { topic: requested, consumerGroup: group } = header;
     const maxMsgNums = Math.min(header.maxMsgNums, MAX_PEEK_COUNT);
+
     const messages: Buffer[] = [];
     let count = 0;
     let room = MAX_PEEK_BYTES;
@@ -155,6 +158,7 @@ export class NotificationRequests {
       const from = queuePopper.position(topic, group, queueId);
       restNum += Math.max(0, validator.bounds(topic, queueId).max - from);
       if (count >= maxMsgNums || room <= 0 || skippedBytes >= MAX_SKIPPED_BYTES) continue;
+
       const found = store.getMessages(
         topic,
         queueId,
@@ -168,6 +172,7 @@ export class NotificationRequests {
       room -= found.bytes;
       skippedBytes += found.skippedBytes ?? 0;
     }
+
     const response = Requests.PopMessage.response.header.encode({
       popTime: 0,
       invisibleTime: 0,

@@ -142,21 +142,25 @@ export class PopRequests {
     const { request, peer, header } = pop;
     const { topic, consumerGroup: group, queueId } = header;
     const { wake, ordered } = this.deps;
+
     const charges = this.deps.limits.of(request);
     const call = this.callOf(pop, charges);
     charges.offset(topic, group, queueId);
     const popped = call.order ? this.deps.topicPopper.pop(call) : this.popWithRetries(call, charges);
     const { logEnd } = ordered;
+
     if (popped.count === 0 && popped.error !== undefined) throw popped.error;
     if (popped.count === 0 && popped.rejection !== undefined) {
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, popped.rejection);
     }
+
     if (popped.count === 0) {
       // A pop that ended early continues in a later tick, without waiting for a new message.
       const resumeAt = popped.isSpent || popped.hasUnscanned ? 0 : popped.blockedUntil;
       const code = this.suspend({ ...pop, draws: {} }, resumeAt);
       return code === undefined ? undefined : responseOf(code, call, popped);
     }
+
     this.deps.traffic.out(topic, group, popped.count, popped.bytes);
     if (popped.rest > 0) wake(topic, group, queueId);
     const deliver = (): Response => {
@@ -164,6 +168,7 @@ export class PopRequests {
       return responseOf(ResponseCode.SUCCESS, call, popped);
     };
     if (!call.order) return deliver();
+
     const withdraw = (): void => popped.locked.forEach((id) => ordered.withdraw(topic, group, id, call.popTime));
     let held: Reservation;
     try {
@@ -172,6 +177,7 @@ export class PopRequests {
       withdraw();
       throw error;
     }
+
     // The consumer may start only when every possible next master knows of its lock.
     this.deps.whenConfirmed(logEnd, (problem) => {
       held.release();

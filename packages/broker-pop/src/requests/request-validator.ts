@@ -88,6 +88,7 @@ export class RequestValidator {
     if ((this.settings().brokerPermission & PERM_READ) === 0) {
       throw new RequestRejected(ResponseCode.NO_PERMISSION, 'the broker pop message is forbidden');
     }
+
     const found = topics.get(topic);
     if (found === undefined) {
       throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${topic}] not exist, apply first please!`);
@@ -101,6 +102,7 @@ export class RequestValidator {
         `queueId[${queueId}] is illegal, topic:[${topic}] has ${found.readQueueNums} read queues`,
       );
     }
+
     const group = groups.find(consumerGroup, charges);
     this.deps.popSubscriptions.requested(topic, consumerGroup, group === undefined);
     if (group === undefined) {

@@ -192,14 +192,17 @@ export class Redelivery {
       host.log.warn({ topic, queueId, offset, group }, 'an unacked message is no longer in the store');
       return 0;
     }
+
     // Groups can share a retry topic, and a client can forge a receipt handle for any offset in it. Copying that
     // message would give this group another group's message.
     if (isForeignRetry(message, group)) return 0;
+
     const original = originalTopic(topic, group);
     const [retryTopic] = retryTopics.of(original, group);
     const queues = this.settings().useSeparateRetryQueue ? topics.get(original)?.writeQueueNums || 1 : 1;
     const retryQueueId = queueId < queues ? queueId : 0;
     makeTopic(retryTopic, queues);
+
     // If the limit on consumer offsets is reached, store the retry anyway. The group's next pop creates the offset.
     if (offsets.query(retryTopic, group, retryQueueId) === undefined) {
       ifRoom(() => {
@@ -207,6 +210,7 @@ export class Redelivery {
         offsets.commit(retryTopic, group, retryQueueId, retryTopics.initialOffset(retryTopic, group, retryQueueId));
       });
     }
+
     const properties = withoutProperty(message.properties, 'POP_CK');
     const retry = toRetryMessage({ ...message, properties }, retryTopic, retryQueueId, point);
     let result = store.putDerived(retry);
@@ -216,6 +220,7 @@ export class Redelivery {
     const { status } = result;
     if (status === 'MESSAGE_ILLEGAL' || status === 'PROPERTIES_SIZE_EXCEEDED') return result.reason;
     if (status !== 'PUT_OK') return undefined;
+
     this.count++;
     counts.countReturned({ topic: original, group });
     return result.endOffset;
@@ -226,12 +231,15 @@ export class Redelivery {
     const known = this.split.get(point)?.find(({ queueOffset }) => queueOffset === offset);
     this.spend(known?.totalSize ?? 0);
     if (known !== undefined) return known;
+
     let count = 1;
     while (count < SPLIT_AT_ONCE && point.offsets.includes(offset + count)) count++;
+
     let isDamaged = false;
     for (const reader of this.deps.readers) {
       const { status, chunks, storedBytes }: MessagesRead = reader.getMessages(topic, queueId, offset, count, 1);
       isDamaged ||= status === 'DAMAGED';
+
       const [record, ...others] = chunks;
       if (others.length > 0) {
         this.split.set(
@@ -239,10 +247,12 @@ export class Redelivery {
           others.map((bytes) => decodeMessage(bytes)),
         );
       }
+
       this.spend(storedBytes ?? record?.length ?? 0);
       const message = record && decodeMessage(record);
       if (message?.queueOffset === offset) return message;
     }
+
     if (isDamaged) throw new Error('the message is damaged and not repaired yet');
     return undefined;
   }

@@ -40,6 +40,7 @@ export class AppendCheck {
     const end = offset + bytes.length;
     let at = offset === this.end ? this.next : offset === log.min ? offset : this.endOfWholeRecords();
     const begun = { from: end, to: end };
+
     while (at + BLANK_BYTES <= end) {
       const left = log.fileSize - (at % log.fileSize);
       let [buffer, start] = at < offset ? [this.joined(at, BLANK_BYTES, offset, bytes), 0] : [bytes, at - offset];
@@ -48,22 +49,26 @@ export class AppendCheck {
       if (found === FOUND.blank ? size !== left : found === FOUND.bad || size + BLANK_BYTES > left) {
         throw invalid(at, `it has ${size} bytes, and ${left} are left in the file`);
       }
+
       if (found !== FOUND.blank) {
         if (at >= offset) {
           begun.from = Math.min(begun.from, at);
           begun.to = at + size;
         }
+
         if (at + size > end) break;
         if (at < offset) {
           buffer = this.joined(at, size, offset, bytes);
           start = 0;
         }
+
         if (this.check.size(header, buffer, start, size, at) !== size) throw invalid(at, 'its checks fail');
         const format = formatOfMark(readInt64(buffer, header.bodyStart - MARK_BEFORE_BODY));
         if (format > this.format.written) this.format.accept(format, `the replicated record at ${at}`);
       }
       at += size;
     }
+
     this.next = at;
     this.end = end;
     return begun;

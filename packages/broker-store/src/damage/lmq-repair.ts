@@ -41,12 +41,14 @@ export class LmqRepair {
     const { topic, maxOffset, records } = queue;
     const { commitLog, host } = this.deps;
     const { removals } = commitLog.series;
+
     const known = this.entries.get(topic);
     if (known?.removals === removals && known.firstPhy === records.first) {
       if (!known.isReady) return undefined;
       if (known.fallback.covers(offset)) return known.fallback;
     }
     if (offset < 0 || offset >= maxOffset) return undefined;
+
     const entry = {
       firstPhy: records.first,
       removals,
@@ -54,6 +56,7 @@ export class LmqRepair {
       fallback: new LmqFallback(topic, offset, maxOffset),
     };
     this.entries.set(topic, entry);
+
     const isWanted = (): boolean =>
       this.isRunning() && this.entries.get(topic) === entry && commitLog.series.removals === removals;
     const steps = this.search(entry, records.last);

@@ -143,6 +143,7 @@ export class Scrubber {
     const { commitLog: log, host } = this.deps;
     const start = log.series.startOf(this.position);
     const limit = Math.min(end, start + log.fileSize);
+
     let file: OpenFile;
     try {
       file = host.files.open(log.series.path(start), 'read');
@@ -153,6 +154,7 @@ export class Scrubber {
       else this.position = start;
       return;
     }
+
     try {
       const from = this.position;
       this.removals = log.series.removals;

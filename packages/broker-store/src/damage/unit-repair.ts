@@ -170,6 +170,7 @@ export class UnitRepair {
     const intactAt = (at: number): Unit | undefined => this.intactAt(queue, at);
     const [low, before] = yield* nearest(intactAt, offset, queue.minOffset - 1);
     const [high, after] = yield* nearest(intactAt, offset, queue.maxOffset);
+
     // If two records have the same queue offset, the later one wins. The earlier one belongs to a deleted topic of the
     // same name.
     const found = new Map<number, Unit & { readonly tagsCode: number }>();
@@ -179,6 +180,7 @@ export class UnitRepair {
         found.set(queueOffset, { phy, size, tagsCode: dispatcher.tagsCodeOf(bytes, header) });
       }
     });
+
     for (const [at, { phy, size, tagsCode }] of found) queue.rewrite(at, phy, size, tagsCode);
     if (found.size > 0) {
       table.touch(queue);

@@ -100,6 +100,7 @@ export class Dispatcher {
     if (this.position < log.min) this.position = log.min;
     this.pause = this.position + maxBytes;
     const end = Math.min(limit, log.writtenEnd);
+
     while (this.position < end) {
       if (this.position >= this.pause) return true;
       const found = cursor.record(this.position, header, end);
@@ -108,6 +109,7 @@ export class Dispatcher {
         if (onlyLmqs) this.addLmqUnits(this.topicOf(cursor.buffer, header), cursor.buffer, header);
         else this.dispatch(cursor.buffer, header);
         this.position += found;
+
         const { keysStart, keysEnd, lmqNamesStart, lmqNamesEnd } = this.properties;
         if (keysStart > 0) this.pause -= LIST_BYTE_COST * (keysEnd - keysStart);
         if (lmqNamesStart > 0) this.pause -= LIST_BYTE_COST * (lmqNamesEnd - lmqNamesStart);

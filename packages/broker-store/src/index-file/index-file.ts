@@ -157,15 +157,18 @@ export class IndexFile {
     const message = new LastMessage(this.beginPhy);
     let used = 0;
     this.hasBrokenLink = false;
+
     for (let number = 1; number < this.count;) {
       const wanted = Math.min(READ_ENTRIES, this.count - number);
       this.opened().readSync(bytes, 0, wanted * ENTRY_BYTES, this.entryPosition(number));
       swapByteOrder(bytes);
+
       for (let i = 0; i < wanted; i++, number++) {
         const at = i * ENTRY_WORDS;
         const phy = (words[at + 1] as number) * 2 ** 32 + ((words[at + 2] as number) >>> 0);
         const slot = this.slotIndex(words[at] as number);
         const former = slots[slot] as number;
+
         if (phy < message.phy || (former !== 0 && isBlank(words, at))) {
           used -= message.rollBack(slots);
           this.pendingFrom = message.firstEntry;
@@ -175,12 +178,14 @@ export class IndexFile {
           this.headerChanged = true;
           break;
         }
+
         if (words[at + 4] !== former) this.hasBrokenLink = true;
         message.note(phy, number, slot, former);
         if (former === 0) used++;
         slots[slot] = number;
       }
     }
+
     this.usedSlots = used;
   }
 
@@ -249,6 +254,7 @@ export class IndexFile {
     let number = 1;
     let crc = 0;
     let phy = this.endPhy;
+
     for (this.writeEntries(); number < this.count; this.writeEntries()) {
       const end = Math.min(number + READ_ENTRIES, this.count, number < expected[0] ? expected[0] : Infinity);
       const bytes = bytesOf(words).subarray(0, (end - number) * ENTRY_BYTES);
@@ -256,16 +262,19 @@ export class IndexFile {
       crc = this.host.checksums.crc32(bytes, crc);
       phy = readInt64(bytes, bytes.length - ENTRY_BYTES + 4);
       if (end === expected[0] && crc !== expected[1]) return false;
+
       swapByteOrder(bytes);
       for (let at = 0; number < end; at += ENTRY_WORDS) {
         const slot = this.slotIndex(words[at] as number);
         if (words[at + 4] !== slots[slot]) return false;
         slots[slot] = number++;
       }
+
       // The last step must leave nothing, however fast entries are added.
       if (this.count - number > READ_ENTRIES) yield;
       if (truncations !== this.truncations) return undefined;
     }
+
     if (number < expected[0] || phy !== this.endPhy) return false;
     this.sum = [number, crc];
     if (this.slots !== undefined) return bytesOf(slots).equals(bytesOf(this.slots));
@@ -335,6 +344,7 @@ export class IndexFile {
     if (this.endPhy < phy || this.count <= 1) return;
     this.sealing = false;
     this.writeEntries();
+
     const slots = this.slots as Int32Array;
     const entry = Buffer.alloc(ENTRY_BYTES);
     while (this.count > 1) {
@@ -344,11 +354,13 @@ export class IndexFile {
         this.endPhy = entryPhy;
         break;
       }
+
       const previous = entry.readInt32BE(16);
       slots[this.slotIndex(entry.readInt32BE(0))] = previous;
       if (previous === 0) this.usedSlots--;
       this.count--;
     }
+
     // The loop has restored the slots from the links of the removed entries, which is right only if those are intact.
     if (this.hasBrokenLink) this.rebuildSlots(slots.fill(0));
     this.recent.truncateTo(this.count);

@@ -32,6 +32,7 @@ export async function exportLmqs(host: LmqExportHost, root: string, queueFileSiz
   if (files.stat(`${root}/checkpoint`) === undefined) {
     throw new StoreError('BAD_OPTION', `${root} is not a message store: it has no checkpoint file`);
   }
+
   const lock = new DirectoryLock(host, root, '');
   const table = new LmqTable(host, root, Infinity);
   await lock.take();
@@ -40,10 +41,12 @@ export async function exportLmqs(host: LmqExportHost, root: string, queueFileSiz
     if (table.marker.offset === Infinity && files.stat(table.journal.directory) === undefined) return 0;
     const found = lock.wasCleanShutdown ? table.load() : 'from an unclean shutdown';
     if (found !== 'loaded') throw mustRecover(`${table.journal.directory}: the LMQ index is ${found}`);
+
     // Another broker has opened the store without an export, or an export was interrupted.
     const queues = `${root}/consumequeue`;
     const existing = files.list(queues).find((name) => isLmqName(name) && files.stat(`${queues}/${name}/0`));
     if (existing !== undefined) throw mustRecover(`${queues}/${existing} may have messages that the LMQ index lacks`);
+
     const fileSize = Math.ceil((queueFileSize ?? existingFileSize(host, root)) / UNIT_BYTES) * UNIT_BYTES;
     // Units of expired records are exported too, as far as the index has them. They are skipped at startup.
     const index = new LmqIndex(table, { min: 0 });
@@ -52,6 +55,7 @@ export async function exportLmqs(host: LmqExportHost, root: string, queueFileSiz
     if (problem !== undefined) {
       throw new StoreError('BAD_OPTION', problem, { hint: 'export a copy of the store on Linux' });
     }
+
     try {
       await writeQueues(host, root, fileSize, index.queues());
     } catch (error) {
@@ -59,6 +63,7 @@ export async function exportLmqs(host: LmqExportHost, root: string, queueFileSiz
       for (const { topic } of index.queues()) removeQueue(host, `${queues}/${topic}`);
       throw error;
     }
+
     // In this order: a marker without an index means that the index was lost.
     table.marker.remove();
     table.journal.remove();

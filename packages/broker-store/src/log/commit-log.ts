@@ -214,6 +214,7 @@ export class CommitLog {
       this.openAt(offset);
       this.createFile(this.series.startOf(offset));
     }
+
     if (offset !== this.endOffset) {
       throw new StoreError('OFFSET_MISMATCH', `replica bytes at ${offset}, the log ends at ${this.endOffset}`);
     }
@@ -225,6 +226,7 @@ export class CommitLog {
       );
     }
     if (bytes.length === 0) return;
+
     const { from, to } = validate();
     if (offset % this.fileSize === 0) this.ensureFile();
     this.cacheRaw(bytes, 0, from - offset);

@@ -92,6 +92,7 @@ export class Appender {
   put(message: MessageInput, maxBodyBytes: number): PutResult {
     const plan = this.plan(message);
     if (plan instanceof RejectedPut) return plan;
+
     const { encoder } = this;
     const { body } = message;
     if (body.length > maxBodyBytes) {
@@ -99,18 +100,22 @@ export class Appender {
     }
     // The stored property is a list, so a comma would name further LMQs.
     if (message.lmq?.includes(',')) return putFailure('MESSAGE_ILLEGAL', 'the name of an LMQ cannot have a comma');
+
     const numbered = takesQueueOffset(message.sysFlag);
     const lmq = numbered ? this.lmqDispatch.plan(message.topic, message.properties, message.lmq) : undefined;
     if (lmq?.names.some((name) => this.queues.lmq.hasNoRoomFor(name)) === true) return tooManyLmqs();
+
     const given = dropCrc(lmq === undefined ? message.properties : lmq.properties);
     const timestamp = this.stamp();
     const properties = this.addClockProperty(message.topic, this.numberBatch(message, plan, given));
     encoder.measure(plan.topic.bytes, plan.topic.long, plan.bornHost, body, 0, body.length, properties);
     const wrong = this.checkMeasured();
     if (wrong !== undefined) return wrong;
+
     const segment = this.reserve(encoder.size);
     if (segment instanceof RejectedPut) return segment;
     const { log } = this;
+
     const queue = numbered ? this.queueOf(plan, message.queueId) : undefined;
     const queueOffset = queue?.nextOffset ?? 0;
     const crc = this.checksums.crc32(body) & 0x7fff_ffff;
@@ -127,6 +132,7 @@ export class Appender {
       offset,
       timestamp,
     );
+
     log.advance(segment, encoder.size);
     if (queue !== undefined) queue.nextOffset += plan.messages;
     lmq?.names.forEach((name, i) => this.queues.lmq.assign(name, (lmq.offsets[i] as number) + 1, log.end));
@@ -137,6 +143,7 @@ export class Appender {
   putBatch(batch: BatchInput): PutResult {
     const plan = this.plan(batch);
     if (plan instanceof RejectedPut) return plan;
+
     if ((batch.sysFlag & SYS_FLAG.transactionMask) !== 0) {
       return putFailure('MESSAGE_ILLEGAL', 'a batch cannot be transactional');
     }
@@ -145,14 +152,17 @@ export class Appender {
       return putFailure('MESSAGE_ILLEGAL', `batch of ${batch.body.length} B, limit ${this.options.maxMessageSize} B`);
     }
     if (hasProperty(batch.properties, PROPERTY_CRC)) return putFailure('MESSAGE_ILLEGAL', `${PROPERTY_CRC} in a batch`);
+
     const total = this.measureBatch(batch, plan);
     if (total instanceof RejectedPut) return total;
     const segment = this.reserve(total);
     if (segment instanceof RejectedPut) return segment;
+
     const queue = this.queueOf(plan, batch.queueId);
     const first = queue.nextOffset;
     const timestamp = this.stamp();
     const offsets: number[] = [];
+
     const reader = new ClientBatchReader(batch.body);
     while (reader.next() === 'message') {
       this.measureOne(batch, plan, reader);
@@ -174,6 +184,7 @@ export class Appender {
       log.advance(segment, encoder.size);
       queue.nextOffset++;
     }
+
     return new AcceptedPut(
       offsets[0] as number,
       this.log.end,
@@ -190,21 +201,25 @@ export class Appender {
     const reader = new ClientBatchReader(batch.body);
     const most = this.maxBatchMessages;
     let total = 0;
+
     for (let count = 0; ; count += 1) {
       const step = reader.next();
       if (step === 'malformed') return putFailure('MESSAGE_ILLEGAL', 'the batch is malformed');
       if (step === 'end') break;
+
       if (count === most) return putFailure('MESSAGE_ILLEGAL', `the batch has more than ${most} messages`);
       if (propertyCrcBefore(batch.body, reader.propertiesEnd) !== undefined) {
         return putFailure('MESSAGE_ILLEGAL', `${PROPERTY_CRC} in a batch`);
       }
       // LMQ offsets inside a batch cannot be rewritten, and other brokers would trust them.
       if (reader.propertiesInclude(LMQ_OFFSETS_NAME)) return putFailure('MESSAGE_ILLEGAL', `${LMQ_OFFSETS} in a batch`);
+
       this.measureOne(batch, plan, reader);
       const wrong = this.checkMeasured();
       if (wrong !== undefined) return wrong;
       total += this.encoder.size;
     }
+
     if (total === 0) return putFailure('MESSAGE_ILLEGAL', 'the batch is empty');
     if (total > this.log.fileSize - BLANK_BYTES) {
       return putFailure('MESSAGE_ILLEGAL', 'the batch is larger than a commit log file');

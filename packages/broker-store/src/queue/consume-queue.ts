@@ -84,6 +84,7 @@ export class ConsumeQueue implements ReadableQueue {
       this.unsyncedFrom = 0;
     }
     if (phy + size <= this.maxPhysic) return 'present';
+
     let result: 'appended' | 'gap' = 'appended';
     if (queueOffset > this.maxOffset) {
       if (this.maxOffset === 0 && this.series.first === undefined) {
@@ -95,6 +96,7 @@ export class ConsumeQueue implements ReadableQueue {
         result = 'gap';
       }
     }
+
     const tail = this.reserveTail();
     writeUnit(tail, (this.maxOffset - this.tailStart) * UNIT_BYTES, phy, size, tagsCode);
     this.advance();
@@ -410,6 +412,7 @@ export class ConsumeQueue implements ReadableQueue {
       this.nextOffset = this.maxOffset;
       return false;
     }
+
     const end = this.search(
       this.firstStored,
       view,
@@ -417,6 +420,7 @@ export class ConsumeQueue implements ReadableQueue {
       true,
     );
     if (end < this.flushed || this.hasDirtyTail) this.truncateFiles(end, log, whole);
+
     if (end <= (this.knownMin?.offset ?? -1)) this.knownMin = undefined;
     this.maxOffset = end;
     this.nextOffset = end;

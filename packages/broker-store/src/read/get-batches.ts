@@ -39,29 +39,35 @@ export function getBatches(
   let lastPhy = 0;
   let hasGap = false;
   let isDamaged = false;
+
   let status: GetStatus | undefined = outside(queue, offset);
   if (status === 'OFFSET_TOO_SMALL') next = minOffset;
   if (status === 'OFFSET_OVERFLOW_BADLY') next = maxOffset;
+
   if (status === undefined) {
     status = 'NO_MATCHED_MESSAGE';
     const byteLimit = Math.max(LEAST_BYTES, maxBytes);
     let isFull = false;
     const isSpent = filterBudget(filter);
     const { tagsCodes } = table.topic(queue.topic);
+
     /**
      * Where a unit ends that was skipped unread. Its count may be damaged, so the read continues there only if the next
      * unit begins there. For the same reason, the last unit of the queue is always read.
      */
     let skippedTo: number | undefined;
+
     /** @param isChecked the unit is known to be intact @returns false if the read is full, or the unit is in doubt */
     const take = (unit: BatchUnit, isChecked: boolean): boolean => {
       if (unit.base === skippedTo) next = skippedTo;
       skippedTo = undefined;
+
       const near = log.writtenEnd - unit.phy <= limits.memoryBytes;
       const most = near ? limits.maxTransferBytesOnMessageInMemory : limits.maxTransferBytesOnMessageInDisk;
       isFull = count > 0 && (count + unit.count > maxCount || bytes + unit.size > Math.min(byteLimit, most));
       isFull ||= units++ >= MAX_UNITS || isSpent(skippedBytes);
       if (isFull) return false;
+
       const follows = next === offset ? unit.base <= next && next < unit.base + unit.count : unit.base === next;
       if (!follows && !(isChecked && unit.base > next)) return false;
       const isRejected = filter?.matchesTags?.(unit.tagsCode) === false && tagsCodes.trusts(unit.tagsCode);
@@ -70,6 +76,7 @@ export function getBatches(
         skippedBytes += BATCH_UNIT_BYTES;
         return true;
       }
+
       if (!reader.seekRecord(unit.phy, unit.size) || !describes(unit, reader)) return false;
       const tagsCode = filter?.matchesTags && dispatcher.tagsCodeOf(reader.bytes, reader.header);
       if (tagsCode !== undefined) tagsCodes.confirm(tagsCode);
@@ -81,13 +88,16 @@ export function getBatches(
       } else {
         skippedBytes += skipCost(reader.bytesReadFor(unit.size, unit.phy - lastPhy));
       }
+
       next = unit.base + unit.count;
       lastPhy = unit.phy;
       return true;
     };
+
     for (let index = queue.indexOf(offset); next < maxOffset && !isDamaged && units < MAX_UNITS; units++) {
       index = queue.from(index, (unit) => take(unit, false));
       if (isFull || next >= maxOffset) break;
+
       index = Math.min(index, queue.endIndex - 1);
       const verdict = repair.judgeBatch(queue, index);
       const unit = queue.unitAt(index++);
@@ -103,9 +113,11 @@ export function getBatches(
         next = Math.max(next, queue.unitAt(index)?.base ?? maxOffset);
       }
     }
+
     if (count > 0) status = 'FOUND';
     else if (next === offset) status = 'DAMAGED';
   }
+
   const chunks = reader.finish();
   const suggestPullingFromSlave = count > 0 && log.writtenEnd - lastPhy > limits.memoryBytes;
   return {

@@ -118,14 +118,17 @@ export class MessageGetter {
     const wanted = filter === undefined ? maxCount : Math.min(maxCount, MAX_FILTERED_COUNT);
     const maxUnits = Math.max(Math.ceil(this.limits.maxFilterMessageSize / UNIT_BYTES), wanted);
     const byteLimit = Math.max(LEAST_BYTES, Math.min(maxBytes, MAX_BYTES));
+
     this.next = offset;
     this.isSpent = filterBudget(filter);
     this.skipped = 'NO_MATCHED_MESSAGE';
+
     // Without a filter, nearly every unit yields a message.
     let units = queue.view(offset, filter === undefined ? maxCount : maxUnits, this.view);
     if (units === 0 && this.topic === undefined) {
       return this.result('OFFSET_FOUND_NULL', queue.nextFileOffset(offset), minOffset, maxOffset);
     }
+
     try {
       // A view ends with its queue file, or where the units in memory begin: continue until a limit is reached.
       for (const end = Math.min(maxOffset, offset + maxUnits); this.next < end && this.count < maxCount;) {
@@ -141,6 +144,7 @@ export class MessageGetter {
       this.addToLoad(error, maxCount, byteLimit, filter);
       if (examined < (error.isThrashing ? 1 : MAX_REPEATED_UNITS)) throw error;
     }
+
     return this.result(this.count > 0 ? 'FOUND' : this.skipped, this.next, minOffset, maxOffset);
   }
 
@@ -175,12 +179,14 @@ export class MessageGetter {
     this.viewFrom = this.next;
     this.viewTo = this.next + count;
     this.reader.expectGap(gapBetween(units, first, Math.min(count, maxCount), filter));
+
     for (let i = 0; i < count; i++, this.next++) {
       const at = first + i * UNIT_BYTES;
       const phy = unitPhy(units, at);
       const size = unitSize(units, at);
       if (this.exceedsLimits(this.count + 1, this.bytes + size, phy, maxCount, byteLimit)) return 'full';
       if (filter !== undefined && this.isSpent(this.skippedBytes)) return 'full';
+
       const distance = phy - this.lastPhy;
       this.lastPhy = phy;
       const isUnit = size > 0 && size !== BLANK_UNIT_SIZE;
@@ -189,6 +195,7 @@ export class MessageGetter {
         this.skippedBytes += UNIT_BYTES;
         continue;
       }
+
       const isRecord = isUnit && this.reader.seekRecord(phy, size);
       const verdict = isRecord && this.isOwn(queue) ? 'serve' : this.unitRepair.judge(queue, this.next);
       if (verdict === 'skip') this.skip();

@@ -76,6 +76,7 @@ export function keyQuery(
   const records: Buffer[] = [];
   const seen = new Set<number>();
   const budget = new KeyQueryBudget(topic);
+
   const visit = (phy: number): boolean => {
     if (seen.has(phy) || phy >= limit) return true;
     const record = reader.isOfOtherTopic?.(phy) ? undefined : reader.recordAt(phy);
@@ -88,6 +89,7 @@ export function keyQuery(
     }
     return records.length < maxNum && !budget.isSpent;
   };
+
   const walk: ChainWalk = { stepsLeft: 0 };
   let isIndexIncomplete = false;
   const step = (): KeyQueryResult => {
@@ -95,6 +97,7 @@ export function keyQuery(
     walk.stepsLeft = MAX_STEPS;
     if (maxNum > 0) index?.query(hash, begin, end, visit, walk);
     const isUnfinished = walk.stepsLeft < 0;
+
     return {
       records: [...records].reverse(),
       isTruncated: records.length < maxNum && (budget.isSpent || isUnfinished),
@@ -104,6 +107,7 @@ export function keyQuery(
       indexLastUpdatePhyoffset: index?.lastPhyOffset ?? 0,
     };
   };
+
   return step;
 }
 

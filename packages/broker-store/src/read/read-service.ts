@@ -78,6 +78,7 @@ export class ReadService {
     const queue = table.readable(topic, queueId);
     const owner = queue instanceof ConsumeQueue ? table.topic(topic) : undefined;
     const batch = queue === undefined ? table.batch.find(topic, queueId) : undefined;
+
     let result: GetResult;
     try {
       result =
@@ -90,12 +91,14 @@ export class ReadService {
         const bytes = Math.min(maxBytes, limits.maxTransferBytesOnMessageInDisk);
         error.addRead(() => addBatchesToLoad(error, this.reader, batch, offset, { count: maxCount, bytes }, filter));
       }
+
       if (codeOf(error) !== 'STORE_CORRUPT' || !(queue instanceof LmqQueue)) throw error;
       const fallback = this.deps.reads.blocking(() => this.lmqRepair.fallbackAt(queue, offset));
       const found = this.getter.get(limits, fallback, undefined, offset, maxCount, maxBytes, filter);
       const waiting = fallback === undefined && { status: 'DAMAGED' as const, nextBeginOffset: offset };
       result = { ...found, ...waiting, maxOffset: queue.maxOffset };
     }
+
     this.getCount++;
     if (result.count > 0) {
       this.getFoundCount++;
@@ -152,10 +155,12 @@ export class ReadService {
     if (inFiles !== undefined && logOffset >= Math.max(dispatcher.position, inFiles.maxPhysic)) {
       return inFiles.maxOffset;
     }
+
     const queue = table.bounds(topic, queueId);
     if (queue instanceof LmqQueue) return queue.offsetAt(logOffset);
     let low = queue?.minOffset ?? 0;
     let high = queue?.maxOffset ?? 0;
+
     // Most callers ask for a recent offset, which needs none of the queue's old pages. Two units must agree, so that a
     // damaged one does not hide all the messages before it.
     if (high - low > LAST_UNITS) {
@@ -163,6 +168,7 @@ export class ReadService {
       const second = this.logOffsetOf(topic, queueId, high - LAST_UNITS + 1);
       if (first > 0 && first < second && second < logOffset) low = high - LAST_UNITS;
     }
+
     while (low < high) {
       const middle = Math.floor((low + high) / 2);
       if (this.logOffsetOf(topic, queueId, middle) < logOffset) low = middle + 1;

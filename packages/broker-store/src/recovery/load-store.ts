@@ -89,6 +89,7 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   const { directoryLock, dispatchService, putService, housekeeping } = services;
   const { files, log: logger, clock } = deps.host;
   const { storePathRootDir: root, enableControllerMode: hasReplicas, isLiteTopic } = options;
+
   const check = checksums;
   const bodyCheck = new RecordCheck(deps.host.checksums, false);
   const invalidateMark = (): void => directoryLock.setWrittenMark(-1);
@@ -96,10 +97,12 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   const listed = deps.manifest.read();
   const { unreachedEnds } = deps;
   unreachedEnds.load();
+
   const common = { log, queues: table, dispatcher, checkpoint, check, files, root, logger, clock };
   const pieces = { ...common, bodyCheck, damage, listed, unreachedEnds, index, invalidateMark, markLostTail };
   const recovered = await recover(pieces, clean, hasReplicas, directoryLock.writtenTo);
   const { end, confirmOffset, lastTimestamp } = recovered;
+
   await checksums.truncate(end);
   for (const hole of log.series.holes) if (hole.to <= end) damage.report(hole);
   // Called for its side effect: it reports as damage the files of zeros with which an earlier start replaced missing
@@ -107,15 +110,18 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   if (hasReplicas) damage.firstPresentOffset();
   await recoverLmqs({ ...common, damage, hasReplicas, isLiteTopic }, recovered.lmqFilesCompleteTo);
   index?.truncateAbove(end);
+
   dispatchService.beginAt(confirmOffset);
   await dispatchService.lowerCheckpoint(confirmOffset, Infinity);
   putService.flusher.flushed = end;
   putService.notifiedEnd = end;
   appender.lastTimestamp = Math.max(lastTimestamp, dispatcher.lastTimestamp);
   await services.failureRecovery.afterRecovery();
+
   table.flushAll();
   table.correctMin(Math.max(0, log.min));
   services.log.rebuildQueueOffsets();
+
   const isListed = listed !== undefined && listed.position <= dispatcher.position;
   if (!damage.hidesQueueOffsets) {
     await restoreEnds(deps);
@@ -124,6 +130,7 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
     await unreachedEnds.save();
   }
   if (listed !== undefined && !isListed) await deps.manifest.discardDurably();
+
   index?.compareWith(isListed ? listed.index : [], log.min, recovered.reindexedFrom);
   index?.tick();
   // Retention assumes that the index is synced as far as the queues are. It could otherwise delete log files whose keys
@@ -132,6 +139,7 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   // The refilled index files no longer match the checksums in the old manifest, so the next start would take them for
   // damaged.
   if (recovered.reindexedFrom !== Infinity) await housekeeping.saveManifest();
+
   housekeeping.beginAt(Math.min(recovered.queuesSyncedTo, dispatcher.position));
   housekeeping.advanceWrittenMark(dispatcher.position);
 }

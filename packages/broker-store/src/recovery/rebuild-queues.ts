@@ -34,6 +34,7 @@ export function rebuildQueues(
     'queues are missing or incomplete; rebuilding from the log',
   );
   for (const queue of queues.all()) if (names.has(`${queue.topic}/${queue.queueId}`)) queue.resetToEmpty();
+
   const progress = new ProgressLogger(clock, logger, 'rebuilding queues', log.min, end);
   const damaged: PassedDamage = { lastFrom: -1, bytes: 0 };
   const visit = (size: number): void => {
@@ -44,6 +45,7 @@ export function rebuildQueues(
     if (expected !== undefined) pointAtDamage(queues, expected, header.queueOffset, damaged);
     dispatcher.redispatch(cursor.buffer, header, names);
   };
+
   scanner.cursor.reset();
   for (let at = log.min; at < end;) {
     const range = deps.damage.checkRecord(scanner.run(at, end, visit));
@@ -52,6 +54,7 @@ export function rebuildQueues(
     damaged.bytes += range.to - range.from;
     at = range.to;
   }
+
   for (const one of names.values()) {
     if (damaged.bytes > 0) pointAtDamage(queues, one, one.maxOffset, damaged);
     restoreQueueEnd(queues, one, log.min, 0);

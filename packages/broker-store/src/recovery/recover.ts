@@ -149,23 +149,27 @@ export async function recover(
   if (log.series.first !== undefined || queues.lastDispatched().end >= 0) closeGaps(deps, controllerMode);
   replaceOldest(deps, controllerMode);
   if (log.series.first === undefined) return recoverNothing(deps);
+
   const limit = (log.series.last as number) + log.fileSize;
   log.openAt(limit);
   const scanner = new LogScanner(log, deps.check);
   scanner.tornFrom = Math.max(checkpoint.durableEnd, clean ? queues.lastDispatched().end : 0);
   const present = controllerMode ? (log.series.starts.find((one) => !isMissingFile(log, one)) ?? log.min) : log.min;
   if (present > log.min) await keepEndsBelow(deps, present);
+
   const start = chooseStart(deps, scanner, clean, controllerMode, mark, earliestStart(deps, present));
   const { way, from } = start;
   // Lower the checkpoint before any unit is rebuilt. Rebuilt units are not durable until they are synced, so after a
   // power loss during this recovery, the next one would otherwise trust units that are gone.
   if (way !== 'stopped' && checkpoint.lowerTimestamps(trustedTimestamp(deps, start))) await checkpoint.save();
+
   const known = knownEnd(deps, way, mark);
   const unitsEnd = queues.lastDispatched().end;
   // The replay removes the units above the written mark, and they are the only evidence of how far the log was
   // confirmed. If this recovery is interrupted, the next one stops dispatch earlier, and removed units that a power
   // loss brings back would lie beyond that point. Without the mark, the next recovery syncs their removal.
   if (way === 'killed' && controllerMode && unitsEnd > Math.max(mark, checkpoint.confirmOffset)) deps.invalidateMark();
+
   const replay = prepareReplay(deps, scanner, start, mark);
   if (way === 'lost') rewindIndex(deps, scanner, from);
   else completeIndex(deps, scanner, replay.readFrom);
@@ -173,26 +177,31 @@ export async function recover(
   const { end, dispatched, lastTimestamp, isWaiting } = readPastDamage(deps, scanner, start, replay, intactEnd);
   replay.settle();
   deps.logger.info({ way, from: replay.readFrom, end, dispatched }, 'commit log recovered');
+
   const isBelowKnown = end < known && !(way === 'lost' && isInsideRecord(log, end, known));
   if (isBelowKnown || (way === 'stopped' && !isZeroAt(log, end))) {
     deps.logger.error({ end, known }, 'commit log is corrupt; the rest must be restored from another replica');
     deps.markLostTail();
   }
   await truncateAfterRecovery(deps, start, end);
+
   const seen = Math.min(end, Math.max(dispatched, checkpoint.confirmOffset));
   // `dispatched` starts at the written mark, and damage can have ended the log below that mark.
   dispatcher.position = controllerMode || isWaiting ? Math.min(dispatched, end) : end;
+
   const { listed } = deps;
   const damaged = listed
     ? incompleteQueues(deps, scanner, listed, dispatcher.position)
     : new Map<string, ExpectedQueue>();
   if (damaged.size > 0) rebuildQueues(deps, scanner, damaged, dispatcher.position);
+
   // Rebuilt units are still in memory, where a sync does not reach them.
   queues.flushAll();
   // After a kill, the queues are intact in the page cache. Their sync can be left to the periodic task, which advances
   // the checkpoint only afterwards. But sync now if units above the dispatch position were removed. A later truncation
   // of the log assumes that the disk has no such units, and after a power loss they would point at other records.
   if (way !== 'killed' || isWaiting || dispatcher.position < unitsEnd) await queues.sync();
+
   const queuesSyncedTo = way === 'killed' ? from : dispatcher.position;
   const lmqFilesCompleteTo = damaged.size > 0 ? 0 : way === 'stopped' ? Math.max(0, replay.dispatchFrom) : from;
   const reindexedFrom = way === 'lost' ? from : Infinity;
@@ -436,6 +445,7 @@ function closeGaps({ log: { series }, checkpoint, logger }: RecoveryDeps, hasRep
   const hasMarks = hasReplicas && markedEnd > logStart;
   const from = series.first ?? (hasMarks ? logStart : 0);
   const to = Math.max(series.last ?? 0, hasMarks ? markedEnd : 0);
+
   const present = new Set(starts);
   const missing: number[] = [];
   for (let due = from; due < to && missing.length <= MAX_MISSING; due += fileSize) {
@@ -443,6 +453,7 @@ function closeGaps({ log: { series }, checkpoint, logger }: RecoveryDeps, hasRep
   }
   const [first] = missing;
   if (first === undefined) return;
+
   const next = starts.find((start) => start > first);
   if (next === undefined && missing.length > MAX_MISSING) {
     throw new StoreError('STORE_CORRUPT', `${directory}: the log ends at ${first}, but had reached ${to}`, {
@@ -454,6 +465,7 @@ function closeGaps({ log: { series }, checkpoint, logger }: RecoveryDeps, hasRep
       hint: `restore the missing segments, or move those below ${next} away to continue without them`,
     });
   }
+
   logger.error({ missing }, 'commit log segments are missing and must be restored from another replica');
   series.fillGaps(missing);
 }

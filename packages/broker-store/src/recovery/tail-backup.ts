@@ -38,6 +38,7 @@ export function backUpTail(
   const zeros = Buffer.alloc(chunk.length);
   let copied = 0;
   let file: ReturnType<Files['open']> | undefined;
+
   moveSegments(files, logger, root, log, offset);
   const end = Math.min(log.writtenEnd, log.series.startOf(offset) + log.fileSize, scanLimit(files, log, offset));
   try {
@@ -54,6 +55,7 @@ export function backUpTail(
       }
       at += got;
     }
+
     if (file === undefined) return 0;
     file.datasyncSync();
     // The truncation is synced, so a power loss would otherwise keep it and lose the name of the backup.
@@ -65,6 +67,7 @@ export function backUpTail(
   } finally {
     file?.close();
   }
+
   deleteOldest(files, directory);
   logger[why === 'damage' ? 'error' : 'warn']({ offset, bytes: copied, path }, WHY[why]);
   return copied;

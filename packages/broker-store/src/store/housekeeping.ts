@@ -98,6 +98,7 @@ export class Housekeeping {
     const { table, index, host, options } = this.deps;
     this.flushScheduled = false;
     if (state.truncating) return;
+
     const round = this.currentRound();
     try {
       if (this.flushSlice()) {
@@ -105,6 +106,7 @@ export class Housekeeping {
         if (this.flushScheduled) host.timers.endOfTick(() => this.flushQueues());
         return;
       }
+
       table.releaseIdle();
       index?.tick();
       state.queueFailure = undefined;
@@ -113,19 +115,23 @@ export class Housekeeping {
       host.log.error({ ...errorFields(error) }, 'writing consume queues failed');
       return;
     }
+
     this.round = undefined;
     this.advanceWrittenMark(round.position);
     if (!this.snapshotScheduled) this.snapshotLmqs();
+
     const now = host.clock.monotonicMs();
     const due =
       now - this.lastQueueSyncMs >= options.flushConsumeQueueThoroughInterval ||
       round.position - this.lastQueueSyncAt >= SYNC_QUEUES_AFTER_BYTES;
     if (state.phase !== 'started') return;
+
     if (!due && this.deps.manifest.isDue) {
       this.syncing ??= this.saveManifest().finally(() => {
         this.syncing = undefined;
       });
     }
+
     if (!due) return;
     this.lastQueueSyncMs = now;
     this.syncing ??= this.syncQueues(round).finally(() => {

@@ -59,11 +59,13 @@ export function createComponents(given: Host, options: ResolvedOptions): StoreCo
   const topicDirectories = new TopicDirectories({ ...given, files: reads.files }, root, queueDirectories(root));
   const host = { ...given, files: topicDirectories.files };
   const { files, log: logger, clock } = host;
+
   const commitLog = new CommitLog(files, logger, reads, {
     directories: logDirectories(o.storePathCommitLog),
     fileSize: o.mappedFileSizeCommitLog,
     tailCacheBytes: o.tailCacheBytes,
   });
+
   const trash = new Trash(host, `${root}/trash`);
   const batches = new BatchTable(files, logger, trash, `${root}/batchconsumequeue`, o.mapperFileSizeBatchConsumeQueue);
   const queueSize = o.mappedFileSizeConsumeQueue;
@@ -71,25 +73,30 @@ export function createComponents(given: Host, options: ResolvedOptions): StoreCo
   const lmqs = new LmqIndex(new LmqTable(host, root, o.mappedFileSizeCommitLog / LMQ_FILES_PER_LOG_FILE), commitLog);
   const queues = `${root}/consumequeue`;
   const table = new QueueTable(files, logger, trash, queues, queueSize, batches, o.isBatchTopic, extUnits, lmqs);
+
   const checkpoint = new Checkpoint(host, `${root}/checkpoint`);
   const index = o.messageIndexEnable
     ? new IndexService(host, `${root}/index`, o.maxHashSlotNum, o.maxIndexNum)
     : undefined;
+
   const arrivals = new Listeners<Parameters<ArrivalListener>>(logger);
   const levels = parseDelayLevels(o.messageDelayLevel);
   const lmq = new LmqDispatch(lmqs, o.enableLmq && o.enableMultiDispatch);
   const checksums = new RecordChecksums(host, `${root}/checksums`, commitLog.fileSize, o.forceVerifyPropCRC);
   const damage = new LogDamage(commitLog, checksums, logger);
   const dispatcher = new Dispatcher(commitLog, checksums, damage, table, lmq, levels, index, arrivals, logger);
+
   const appender = new Appender(clock, host.checksums, commitLog, table, lmq, o);
   const check = new RecordCheck(host.checksums, o.forceVerifyPropCRC);
   const cleaner = new Cleaner(host, o, commitLog, table, index, checkpoint, reads);
+
   const manifest = new Manifest(host, root, () => ({
     logStart: Math.max(0, commitLog.min),
     position: dispatcher.position,
     queues: Array.from(table.all(), (queue) => [queue.topic, queue.queueId, queue.minOffset, queue.maxOffset]),
     index: index?.rows() ?? [],
   }));
+
   return {
     host,
     options,

@@ -48,21 +48,25 @@ export class StoreServices {
     this.state = state;
     const tickScheduler = new TickScheduler(host.timers, state, () => this.endTick());
     this.tickScheduler = tickScheduler;
+
     this.truncateListeners = new Listeners(host.log);
     this.expiryListeners = new Listeners(host.log);
     this.directoryLock = new DirectoryLock(host, options.storePathRootDir, options.flushDiskType);
     this.indexRepair = deps.index && new IndexRepair(deps, deps.index, () => state.truncating);
+
     this.putService = new PutService(deps, state, tickScheduler, () => {
       this.housekeeping.invalidateWrittenMark();
       this.failureRecovery.writeFailureMarker();
     });
     this.dispatchService = new DispatchService(deps, state, tickScheduler, this.putService);
     this.readService = new ReadService(deps, state);
+
     this.housekeeping = new Housekeeping(deps, state, this.dispatchService, this.readService, {
       setWrittenMark: (offset) => this.directoryLock.setWrittenMark(offset),
       syncedEnd: () => this.putService.flusher.flushed,
       logStartMoved: () => this.expiryListeners.call(),
     });
+
     const backlogCopy = new BacklogCopy(deps, () => this.housekeeping.clean('copy'));
     this.log = new ReplicaLog(deps, {
       copiedBacklog: (offset, masterStart) => backlogCopy.appended(offset, masterStart),
@@ -90,6 +94,7 @@ export class StoreServices {
       },
       runTruncation: (work, offset) => this.runTruncation(work, offset),
     });
+
     const tagsScrub = new TagsScrub(deps, this.readService.unitRepair);
     this.scrubber = new Scrubber(deps, tagsScrub, () => this.putService.flusher.flushed);
     this.damage = new StoreDamage(deps, state, tickScheduler, this.readService, this.log, this.housekeeping);
@@ -115,6 +120,7 @@ export class StoreServices {
     housekeeping.stop();
     this.deps.reads.stop();
     this.stopScrubber();
+
     const { commitLog, table, index, dispatcher } = this.deps;
     try {
       await Promise.all([this.scrubber.whenIdle(), this.indexRepair?.stop(), this.deps.cleaner.stop()]);
@@ -122,11 +128,13 @@ export class StoreServices {
       await this.failureRecovery.whenIdle();
       await putService.flusher.stop();
       await housekeeping.whenIdle();
+
       while (dispatcher.run(this.dispatchService.confirmOffset(), Infinity));
       if (commitLog.failed === undefined) await this.log.discardPartialRecord();
       table.flushAll();
       await table.sync();
       await index?.close();
+
       await housekeeping.saveFinalCheckpoint();
       if (commitLog.failed === undefined && housekeeping.isDispatchDurable) {
         await housekeeping.saveManifest();

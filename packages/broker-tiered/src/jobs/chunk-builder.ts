@@ -144,11 +144,13 @@ export class ChunkBuilder {
   private blockFor(topic: TopicBlocks, header: RecordHeader): OpenBlock {
     const isQueued = takesQueueOffset(header.sysFlag) && header.queueId >= 0 && header.queueOffset >= 0;
     const [queueId, queueOffset] = isQueued ? [header.queueId, header.queueOffset] : [-1, -1];
+
     const last = topic.open.get(queueId);
     const continues = last !== undefined && (!isQueued || last.queueOffset + last.count === queueOffset);
     const isRecreated = continues && last.logOffset < topic.deletedAt && topic.deletedAt <= header.physicalOffset;
     // Readers of an LMQ expect one run per record.
     if (continues && !isRecreated && last.bytes + header.size <= BLOCK_BYTES && !isLmqTopic(topic.name)) return last;
+
     const { physicalOffset: logOffset, storeTimestamp: firstMs } = header;
     const block: OpenBlock = {
       topic: topic.name,
@@ -163,6 +165,7 @@ export class ChunkBuilder {
       bytes: FRAME_HEADER_BYTES,
       position: 0,
     };
+
     topic.open.set(queueId, block);
     this.blocks.push(block);
     if (isLmqTopic(topic.name)) this.lmqEntries++;

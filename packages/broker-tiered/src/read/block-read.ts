@@ -37,6 +37,7 @@ export class BlockRead {
   take(run: Run, block: Block, isLmq: boolean): boolean {
     const first = isLmq ? block.indexOfLogOffset(run.logOffset) : block.indexOfQueueOffset(this.next);
     const last = isLmq ? first : block.length - 1;
+
     // Adjacent matches share a buffer, because each buffer is a write to the socket.
     let from = first;
     let index = first;
@@ -46,6 +47,7 @@ export class BlockRead {
       const count = isLmq ? 1 : end - block.queueOffsetOf(index);
       const isFull = this.count + count > this.maxCount || this.bytes + size > this.maxBytes;
       if ((this.count > 0 && isFull) || this.examined++ >= Math.max(MAX_EXAMINED, this.maxCount)) break;
+
       this.next = end;
       if (this.filter === undefined || this.matches(block.record(index))) {
         this.count += count;
@@ -56,6 +58,7 @@ export class BlockRead {
         this.skippedBytes += skipCost(size);
       }
     }
+
     if (from < index) this.messages.push(block.range(from, index));
     return index > last && this.count < this.maxCount;
   }

@@ -66,8 +66,10 @@ export class QueueReader implements ArchivedQueue {
       store.options;
     const read = new BlockRead(offset, Math.min(maxCount, countLimit), Math.min(maxBytes, byteLimit), filter);
     if (offset >= this.queue.endOffset) return this.skipTo(read, Infinity);
+
     const span = this.spanAt(offset);
     if (span === undefined) throw this.notLoaded((charged) => this.loadSpan(charged, offset));
+
     const first = firstIndex(span.runs.length, (index) => endOf(span.runs[index] as Run) > offset);
     let at = first;
     for (let run = span.runs[at]; run !== undefined; run = span.runs[++at]) {
@@ -82,6 +84,7 @@ export class QueueReader implements ArchivedQueue {
       }
       if (block === undefined || !read.take(run, block, isLmqTopic(this.topic))) break;
     }
+
     // Single messages are read at random offsets, for redelivery, and they continue the same run for many reads.
     if (maxCount > 1 || read.next === endOf(span.runs[first] as Run)) this.readAhead(span, at);
     return this.resultOf(read, read.count > 0 ? 'FOUND' : 'NO_MATCHED_MESSAGE');
@@ -166,6 +169,7 @@ export class QueueReader implements ArchivedQueue {
   private async loadSpan(reader: SegmentReader, offset: number): Promise<void> {
     const { catalog } = this.deps;
     const { topic, queueId, queue } = this;
+
     const previous = this.spans().find(({ end, segment }) => end === offset && catalog.has(segment));
     const range = { ...queue, minOffset: offset, firstRun: previous?.segment.end ?? queue.firstRun };
     const found = await new RunFinder(catalog, reader).find(topic, queueId, range, (run) => endOf(run) > offset);
@@ -174,10 +178,12 @@ export class QueueReader implements ArchivedQueue {
         hint: 'the catalog lists it; reset the offsets of the group to continue without it',
       });
     }
+
     const { segment, runs } = found;
     const from = Math.min(offset, (runs[0] as Run).queueOffset);
     const others = this.spans().filter((span) => span.segment !== segment);
     const span: Span = { segment, runs, reader, from, end: endOf(runs.at(-1) as Run), isFollowed: false };
+
     let left = MAX_OTHER_RUNS;
     const spans = [
       span,
@@ -186,6 +192,7 @@ export class QueueReader implements ArchivedQueue {
         return left >= 0;
       }),
     ].slice(0, MAX_SPANS);
+
     reader.cache.set(
       this.spansKey,
       spans,

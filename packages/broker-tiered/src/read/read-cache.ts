@@ -93,6 +93,7 @@ export class ReadCache {
   async load<T>(key: string, bytes: number, fetch: () => Promise<T>, account?: string): Promise<T> {
     const known = this.get<T>(key) ?? (this.loads.get(key) as Promise<T> | undefined);
     if (known !== undefined) return known;
+
     const lane = this.lanes.get(account) ?? { running: 0, bytes: 0, waiting: [] };
     // Not in `loads` yet: another account that needs the same key must not wait in this lane.
     if (this.mustWait(lane, account, bytes)) {
@@ -100,6 +101,7 @@ export class ReadCache {
         lane.waiting.push({ bytes, start: () => resolve(this.load(key, bytes, fetch, account)), fail }),
       );
     }
+
     if (this.loads.size >= MAX_LOADS || (this.loads.size > 0 && !this.loadingBytes.hasRoom(account, bytes))) {
       throw new TieredError(
         'TIERED_BUSY',
@@ -109,11 +111,13 @@ export class ReadCache {
         },
       );
     }
+
     this.makeRoom(bytes);
     this.loadingBytes.add(account, bytes);
     this.lanes.set(account, lane);
     lane.running++;
     lane.bytes += bytes;
+
     const loading = fetch();
     this.loads.set(key, loading);
     try {

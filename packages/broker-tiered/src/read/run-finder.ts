@@ -37,17 +37,20 @@ export class RunFinder {
       one?.slice(1).map((number) => number - (segments[0]?.number ?? 0)) ?? [];
     const runsIn = (index: number) =>
       this.runsFrom(firstRun, segments[index] as RemoteSegment, queueName(topic, queueId));
+
     let low = 0;
     let high = segments.length;
     let passedOffset = minOffset;
     let hints = [0, ...indexesOf(trail)];
     let hint: number | undefined = Math.max(0, segments.findIndex(isLikely));
     let found: SegmentRuns | undefined;
+
     while (low < high) {
       const middle: number = hint ?? (low + high) >> 1;
       let at = middle;
       let runs = await runsIn(middle);
       while (runs.length === 0 && hint === undefined && ++at < high) runs = await runsIn(at);
+
       const last = runs.at(-1);
       if (last === undefined) {
         high = hint === undefined ? middle : high;
@@ -58,12 +61,14 @@ export class RunFinder {
         low = at + 1;
         passedOffset = Math.max(passedOffset, endOf(last));
       }
+
       const first = found?.runs[0];
       if (first !== undefined && (first.queueOffset <= passedOffset || !isReached(first))) break;
       hints = [...hints, ...indexesOf(runs[0]?.trail)].filter((one) => one >= low && one < high && one !== middle);
       // The oldest divides the others' segments about evenly.
       hint = hints.length > 0 ? Math.min(...hints) : undefined;
     }
+
     return found;
   }
 

@@ -22,11 +22,13 @@ export const timeText = (ms: number): string => new Date(ms).toISOString();
 /** @throws TieredError, also unless exactly one history matches */
 export async function findRestorePoint(bucket: Bucket, load: LoadSnapshot, wanted?: string): Promise<RestorePoint> {
   const histories = (await bucket.list('')).filter((name) => name.endsWith('/')).map((name) => name.slice(0, -1));
+
   const points: RestorePoint[] = [];
   for (const history of histories.filter((name) => name === (wanted ?? name))) {
     const snapshots = parseSnapshotNames(await bucket.list(snapshotsFolder(history)));
     const newest = snapshots.at(-1);
     if (newest === undefined) continue;
+
     const snapshot = await load(snapshotsFolder(history) + newest.name);
     const rowsOf = <T>(name: string): T[] =>
       snapshot.rows.flatMap(([table, , row]) => (table === name ? [row as T] : []));
@@ -35,6 +37,7 @@ export async function findRestorePoint(bucket: Bucket, load: LoadSnapshot, wante
     const last = segments.at(-1);
     if (state !== undefined && last !== undefined) points.push({ history, snapshots, snapshot, state, segments, last });
   }
+
   const [point, other] = points;
   if (point === undefined) {
     throw new TieredError('TIERED_RESTORE', `the bucket has no uploaded segment in ${bucket.folder}${wanted ?? ''}`, {
@@ -42,6 +45,7 @@ export async function findRestorePoint(bucket: Bucket, load: LoadSnapshot, wante
     });
   }
   if (other === undefined) return point;
+
   const list = points.map(({ history, last }) => `${history} (up to offset ${last.end}, ${timeText(last.lastMs)})`);
   throw new TieredError('TIERED_RESTORE', `the bucket has several histories of this group: ${list.join(', ')}`, {
     hint: 'choose one with --history',

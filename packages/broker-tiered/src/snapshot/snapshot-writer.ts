@@ -40,10 +40,12 @@ export class SnapshotWriter {
     await store.retention.findBelow(0);
     const heldFrom = await store.reads.complete(() => Math.max(store.log.minOffset(), store.retention.lowestOffset()));
     this.session.check();
+
     const lines: Buffer[] = [];
     const crc = await this.session.run(this.encodeContent(lines));
     const logEnd = store.log.maxOffset();
     if (this.written === `${logEnd} ${crc}`) return;
+
     const header = {
       storeFormat: store.format.written,
       takenMs: host.clock.wallMs(),
@@ -51,10 +53,12 @@ export class SnapshotWriter {
       logEnd,
       heldFrom,
     };
+
     const { history, epoch } = catalog.state;
     const path = snapshotsFolder(history) + snapshotName(epoch, this.sequence++, logEnd);
     lines.unshift(encodePart({ header }));
     const object = await this.session.run(encodeSnapshot(host, path, lines, settings.tieredSnapshotSecret));
+
     // A new master deletes the snapshots of one that has not learned of the election yet.
     await bucket.putVerified(path, object, true);
     this.written = `${logEnd} ${crc}`;
@@ -64,6 +68,7 @@ export class SnapshotWriter {
   private *encodeContent(lines: Buffer[]): Steps<number> {
     const { checksums } = this.deps.core.host;
     let crc = 0;
+
     function* add<T>(items: Iterable<T | undefined>, partOf: (batch: T[]) => SnapshotPart): Steps<void> {
       let batch: T[] = [];
       let seen: number = 0;
@@ -74,6 +79,7 @@ export class SnapshotWriter {
         lines.push(line);
         batch = [];
       };
+
       for (const item of items) {
         if (item !== undefined) batch.push(item);
         if (++seen % ITEMS_PER_STEP !== 0) continue;
@@ -82,6 +88,7 @@ export class SnapshotWriter {
       }
       flush();
     }
+
     yield* add(this.rows(), (rows) => ({ rows }));
     yield* add(this.queueEnds(), (queueEnds) => ({ queueEnds }));
     yield* add(this.offsets(), (offsets) => ({ offsets }));

@@ -56,10 +56,12 @@ export function* encodeSnapshot(
   head[0] = key === undefined ? PLAIN : ENCRYPTED;
   if (key !== undefined) head.set(host.random.bytes(NONCE_BYTES), 1);
   head.writeUInt32BE(lines.length, COUNT_AT);
+
   const overhead = FRAME_HEADER_BYTES + (key === undefined ? 0 : TAG_BYTES);
   const object = Buffer.allocUnsafeSlow(
     lines.reduce((sum, line) => sum + overhead + line.length, FRAME_HEADER_BYTES + head.length),
   );
+
   let at = 0;
   let pausedAt = 0;
   const add = (payload: Buffer): void => {
@@ -67,6 +69,7 @@ export function* encodeSnapshot(
     sealFrame(host.checksums, path, object, at, FRAME_HEADER_BYTES + payload.length);
     at += FRAME_HEADER_BYTES + payload.length;
   };
+
   add(head);
   for (const [index, line] of lines.entries()) {
     add(key === undefined ? line : host.cipher.encrypt(key, nonceOf(host, head, index), line));
@@ -74,6 +77,7 @@ export function* encodeSnapshot(
     pausedAt = at;
     yield;
   }
+
   return object;
 }
 
@@ -86,6 +90,7 @@ function nonceOf({ checksums }: SnapshotHost, head: Buffer, index: number): Buff
 export function decodeSnapshot(host: SnapshotHost, path: string, object: Buffer, secret: string | undefined): Snapshot {
   const head = payloadOf(object);
   if (head[0] !== PLAIN && head[0] !== ENCRYPTED) throw fromLaterRelease(path, `the unknown encoding ${head[0]}`);
+
   const key = keyOf(host, secret ?? '');
   const parts: SnapshotPart[] = [];
   for (let at = FRAME_HEADER_BYTES + head.length; at < object.length;) {
@@ -96,6 +101,7 @@ export function decodeSnapshot(host: SnapshotHost, path: string, object: Buffer,
         hint: 'set tieredSnapshotSecret to the value that the group had',
       });
     }
+
     const part = JSON.parse(String(line)) as SnapshotPart;
     // The header is the first line, so nothing of a newer format is parsed.
     const format = part.header?.storeFormat ?? 0;
@@ -103,6 +109,7 @@ export function decodeSnapshot(host: SnapshotHost, path: string, object: Buffer,
     parts.push(part);
     at += FRAME_HEADER_BYTES + payload.length;
   }
+
   const count = head.readUInt32BE(COUNT_AT);
   if (parts.length !== count) throw corruptObject(path, `has ${parts.length} parts, expected ${count}`);
   return {

@@ -38,6 +38,7 @@ export async function planExpiry(
 ): Promise<Iterable<MetadataChange>> {
   const { catalog, session } = deps;
   const keptFrom = expired.at(-1)?.end ?? 0;
+
   const topics = new Set<string>();
   const continued = new Set<string>();
   let seen = 0;
@@ -49,6 +50,7 @@ export async function planExpiry(
       if (lastRun >= keptFrom) continued.add(queueName(topic, Number(queueId)));
     }
   }
+
   const runs = await firstRuns(deps, continued, keptFrom);
   const keptOf = (topic: string, queues: RemoteQueues): RemoteQueues => {
     const kept: Record<string, RemoteQueue> = {};
@@ -62,12 +64,14 @@ export async function planExpiry(
     }
     return kept;
   };
+
   // The queues stop referring to a segment before it is removed.
   function* changes(): Generator<MetadataChange> {
     for (const topic of topics) yield catalog.changeQueues(topic, (queues) => keptOf(topic, queues));
     for (const { start } of expired) yield catalog.segmentTable.change(String(start), undefined);
     yield catalog.stateTable.change('', { ...catalog.state, expiredBelow: keptFrom });
   }
+
   return changes();
 }
 

@@ -68,10 +68,12 @@ export class SegmentUpload {
     const { store, topics, bucket, session } = this.deps;
     const { fileEnd, ends } = this;
     const deletions = topics.deletionsAfter(this.start);
+
     const inFlight: Promise<void>[] = [];
     let start = this.start;
     let firstMs = Number.MAX_SAFE_INTEGER;
     let lastMs = 0;
+
     try {
       while (start < fileEnd && !index.isFull) {
         const number = index.chunks;
@@ -80,16 +82,19 @@ export class SegmentUpload {
         const chunk = await readChunk(store.log, bucket, { start, limit, fileEnd, path, deletions }, ends[number]);
         session.check();
         ends[number] = chunk.end;
+
         if (chunk.blocks.length > 0) {
           index.addChunk(start, chunk);
           const upload = this.uploadChunk(path, chunk);
           upload.catch(() => {}); // awaited below
           if (inFlight.push(upload) >= CHUNKS_IN_FLIGHT) await inFlight.shift();
         }
+
         start = chunk.end;
         firstMs = Math.min(firstMs, chunk.firstMs);
         lastMs = Math.max(lastMs, chunk.lastMs);
       }
+
       await Promise.all(inFlight);
       return { end: start, firstMs, lastMs };
     } finally {

@@ -84,12 +84,14 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
         '[REJECTREQUEST]system busy: a slave syncs its offsets from the master',
       );
     }
+
     // Only the master would have created the group, at the consumer's first heartbeat.
     if (
       (slaveCommits.isWithoutMaster ? groups.find(consumerGroup, charges) : groups.get(consumerGroup)) === undefined
     ) {
       throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `Group ${consumerGroup} not exist!`);
     }
+
     const config = topics.get(topic);
     if (config === undefined) throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `Topic ${topic} not exist!`);
     // A consumer may still commit in a queue that was removed when the topic shrank.
@@ -98,6 +100,7 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
       offsets.query(topic, consumerGroup, queueId) !== undefined ||
       (!isLmqTopic(topic) && store.maxOffsetInQueue(topic, queueId) > 0);
     if (!hasQueue) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `Topic ${topic} has no queue ${queueId}`);
+
     if (commitOffset < 0) {
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `offset ${commitOffset}: at least 0 is expected`);
     }
@@ -107,6 +110,7 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
         `offset ${commitOffset} is past the end of the recreated topic ${topic}`,
       );
     }
+
     charges.offset(topic, consumerGroup, queueId);
     if (header.isStart) return startAt(deps, { topic, group: consumerGroup, queueId, offset: commitOffset });
     slaveCommits.record(topic, consumerGroup, queueId, commitOffset);

@@ -129,10 +129,12 @@ async function deleteTopics(
     }
     rejectSharedRetryTopic(deps, topic);
   }
+
   const { limits, budgets } = deps;
   function* slices(): Generator<readonly string[]> {
     for (const some of limits.deletionSlices(names)) yield* limits.deletionSlices(deps.topics.withDependents(some));
   }
+
   await budgets.holding(request, async () => {
     for (const slice of slices()) {
       // Another group may have begun to use it in the meantime.
@@ -215,12 +217,14 @@ export async function commitTopics(
         `The topic[${topic.topicName}] is conflict with system topic.`,
       );
     }
+
     const maxQueues = Math.min(MAX_QUEUES, deps.topics.maxQueues);
     const isCount = (queues: number): boolean => queues >= 0 && queues <= maxQueues;
     if (!isCount(topic.readQueueNums) || !isCount(topic.writeQueueNums) || topic.perm < 0 || topic.perm > 7) {
       const remark = `queue numbers must be from 0 to ${maxQueues} and perm from 0 to 7`;
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
     }
+
     if (Buffer.byteLength(JSON.stringify(topic)) > MAX_TOPIC_BYTES) {
       throw new RequestRejected(
         ResponseCode.INVALID_PARAMETER,
@@ -229,9 +233,11 @@ export async function commitTopics(
     }
     if (topic.topicName.startsWith(RETRY_PREFIX)) requirePlainRetryTopic(topic);
   }
+
   deps.topics.requireStorable(wanted.map(({ topicName }) => topicName));
   const charges = deps.limits.of(request);
   charges.topics(wanted);
+
   const growing = wanted.filter((topic) => gainsQueues(deps, topic));
   for (const topic of growing) await startAddedQueues(deps, topic, charges);
   // Other requests may have taken the room meanwhile.

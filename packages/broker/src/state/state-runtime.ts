@@ -88,10 +88,12 @@ export class StateRuntime implements Lifecycle {
     const { host, store, acks, replication, topics, admission, metadataSync, checkpointer } = this.deps;
     const { name, java } = machine;
     this.checkName(name);
+
     const { directory } = this;
     const epochAt = (offset: number): number => replication?.epochAt(offset) ?? 0;
     const state = new DerivedState({ host, store, acks, directory, epochAt }, machine);
     this.states.set(name, state as unknown as AnyState);
+
     for (const topic of state.topics) this.listen(topic, () => state.arrived(topic));
     for (const topicName of state.systemTopics) topics.reserve({ topicName, closed: true });
     store.retention.hold({
@@ -100,6 +102,7 @@ export class StateRuntime implements Lifecycle {
       refresh: (logOffset) => state.releaseBelow(logOffset),
       yieldsToFullDisk: true,
     });
+
     admission.addReader(name.replaceAll('-', ' '), () => state.isBehind());
     checkpointer.add(() => state.save());
     if (java?.importPolled !== undefined) {
@@ -122,10 +125,12 @@ export class StateRuntime implements Lifecycle {
     const { input, yieldsToFullDisk = false, yieldsToForcedCleaning = false } = state;
     this.checkName(state.name);
     this.longLived.set(state.name, state);
+
     const name = state.name.replaceAll('-', ' ');
     const reader = input && new InputReader({ store, log: host.log, timers: host.timers }, input);
     if (input !== undefined) this.listen(input.topic, () => reader?.catchUp());
     if (reader !== undefined) this.readers.push(reader);
+
     const rewind = (offset: number): void => {
       reader?.restart();
       state.rewind?.(offset);
@@ -134,6 +139,7 @@ export class StateRuntime implements Lifecycle {
     // Rewind again afterwards. The truncation is asynchronous, and a read during it may have applied records that are
     // now gone.
     store.onTruncate(rewind);
+
     const offset = (): number => {
       try {
         return Math.min(state.neededFrom?.() ?? Infinity, reader?.nextOffset ?? Infinity);
@@ -143,6 +149,7 @@ export class StateRuntime implements Lifecycle {
         return 0;
       }
     };
+
     store.retention.hold({ name, offset, refresh: state.refresh, yieldsToFullDisk, yieldsToForcedCleaning });
     if (state.isBehind !== undefined) admission.addReader(name, () => state.isBehind?.() === true);
     return reader;

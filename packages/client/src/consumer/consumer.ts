@@ -35,6 +35,7 @@ abstract class PushConsumer<T> extends Client<keyof ClientEvents> {
     const data = consumerDataOf(options, 'CONSUME_PASSIVELY', session.host.clock.wallMs());
     const handle = handler as (messages: Delivery[], context: HandlerContext) => unknown;
     this.topics = data.subscriptionDataSet.map(({ topic }) => topic);
+
     this.assigned = new AssignedQueues(
       session,
       options,
@@ -42,6 +43,7 @@ abstract class PushConsumer<T> extends Client<keyof ClientEvents> {
       (reader) => this.dispatcher.wake(reader),
       (topic) => (paused.has(topic) ? undefined : this.dispatcher.freeSlots),
     );
+
     this.dispatcher = new Dispatcher(
       session,
       options,
@@ -50,6 +52,7 @@ abstract class PushConsumer<T> extends Client<keyof ClientEvents> {
       handle,
       (queueTopic, topic) => paused.size > 0 && paused.has(this.topics.includes(topic) ? topic : queueTopic),
     );
+
     registerAdminHandlers(session, this.assigned, async (message) => {
       if (paused.has(message.topic)) throw new ClientError('STOPPED', 'this consumer is paused');
       await this.track(() => this.dispatcher.runDirectly(message));

@@ -83,6 +83,7 @@ export class Dispatcher {
     const call = new HandlerCall(this.calls, messages);
     this.running += 1;
     reader.handlerStarted(call);
+
     const first = entries[0] as Entry;
     let { failure } = first;
     let isConsumed = false;
@@ -97,6 +98,7 @@ export class Dispatcher {
     } catch (error) {
       if (!call.isAbandoned) failure = this.record(messages, error);
     }
+
     this.running -= 1;
     if (call.hasTimedOut && this.options.ordered) {
       // Other queues may use the slot. This queue, and its offset, must not move on while the handler can still act.
@@ -104,6 +106,7 @@ export class Dispatcher {
       await call.waitForReturn();
       if (this.session.stopped) return;
     }
+
     if (isConsumed) {
       for (const { queueOffset } of messages) processQueue.end(queueOffset);
     } else if (failure !== undefined) {
@@ -111,6 +114,7 @@ export class Dispatcher {
     } else if (reader.isReading(processQueue)) {
       processQueue.putBack(await Promise.all(messages.map((message) => this.entryToRetry(message))));
     }
+
     reader.handlerEnded(call);
     this.wake(reader);
   }

@@ -56,6 +56,7 @@ export class FailedMessages {
     const delayMs = this.remainingMs(failure);
     // A group that reads its own dead letters would otherwise copy an unreadable one for ever.
     if (isCompressed(message) && queue.topic === DLQ_PREFIX + this.options.group) return true;
+
     const operation = `returning failed messages to ${queue.brokerName}`;
     try {
       if (delayMs !== Infinity) {
@@ -70,6 +71,7 @@ export class FailedMessages {
         }
         events.emit('deadLetter', { message, error });
       }
+
       events.recovered(operation);
       return true;
     } catch (cause) {

@@ -172,6 +172,7 @@ export function consumerDataOf(
       hint: "topic: 'orders', or topics: { orders: '*' }",
     });
   }
+
   if (options.subscription !== undefined && topic === undefined) {
     throw new ClientError('BAD_OPTION', 'subscription applies only to topic', { hint: "topics: { orders: 'a || b' }" });
   }
@@ -179,6 +180,7 @@ export function consumerDataOf(
   if (broadcast && !options.ordered && (options.maxRetries || options.retryDelayMs !== undefined)) {
     throw new ClientError('BAD_OPTION', 'a broadcast consumer retries only if it is ordered');
   }
+
   if (consumeType === 'CONSUME_PASSIVELY' && !broadcast) filters[RETRY_PREFIX + group] = '*';
   return {
     groupName: group,

@@ -84,14 +84,17 @@ export class PullConsumer
     const { max = 32, timeoutMs = Infinity, signal } = options;
     const { timeSlice, host } = this.session;
     const { clock } = host;
+
     checkAborted(signal);
     if (this.wake !== undefined) {
       throw new ClientError('BAD_OPTION', 'another receive is still waiting', {
         hint: 'use SimpleConsumer for concurrent workers',
       });
     }
+
     this.markProcessed();
     if (this.starting === undefined) this.start().catch(() => {}); // thrown below
+
     for (const deadlineMs = clock.monotonicMs() + timeoutMs; ;) {
       if (this.isStopping) throw this.startFailure ?? new ClientError('STOPPED', 'this client is stopped');
       if (timeSlice.isUsedUp()) {
@@ -102,11 +105,13 @@ export class PullConsumer
         checkAborted(signal);
         continue;
       }
+
       this.take(max);
       this.wantsMessages = this.received.length === 0;
       this.assigned.budget.grant();
       const leftMs = deadlineMs - clock.monotonicMs();
       if (this.received.length > 0 || leftMs <= 0) return this.received.map(({ message }) => ({ ...message }));
+
       const arrival = new Promise<void>((resolve) => {
         this.wake = resolve;
       });

@@ -48,6 +48,7 @@ export class PullRequests {
   async pull(address: string, processQueue: ProcessQueue, isLongPoll: boolean): Promise<PullResult> {
     const { session, options, queue, subscription } = this;
     const { nextOffset: queueOffset, commitOffset, room } = processQueue;
+
     const request = Requests.PullMessage.request({
       consumerGroup: options.group,
       topic: queue.topic,
@@ -62,6 +63,7 @@ export class PullRequests {
       subVersion: subscription.subVersion,
       expressionType: subscription.expressionType,
     });
+
     const response = await session.invoke(address, request, SUSPEND_MS * 2);
     if (!NO_MESSAGE_CODES.has(response.code)) succeeded(response, Requests.PullMessage.name);
     const { nextBeginOffset, maxOffset, offsetDelta = 0 } = Requests.PullMessage.response.header.of(response);

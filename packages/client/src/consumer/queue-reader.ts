@@ -229,6 +229,7 @@ export class QueueReader {
     const { session, offsets, budget } = this.deps;
     const { master: address, processQueue, lock } = this;
     if (address === undefined) throw new ClientError('NO_ROUTE', `${this.queue.brokerName} has no master now`);
+
     if (lock?.isHeld(address) === false) {
       this.abortHandlers('QUEUE_LOST', 'the lock was lost');
       // Another member may have advanced the offset in the meantime.
@@ -236,6 +237,7 @@ export class QueueReader {
       if (!(await lock.acquire(address))) await session.pause(BLOCKED_MS);
       return;
     }
+
     if (processQueue === undefined) {
       const offset = await offsets.load(address, this.queue);
       const start = offset ?? (await this.requests.startOffset(address));
@@ -244,10 +246,12 @@ export class QueueReader {
       this.committed = { offset, master: address };
       return;
     }
+
     const capacity = processQueue.waitForCapacity();
     if (capacity !== undefined) return capacity;
     if (this.failure !== undefined) await this.rewindIfRecreated(processQueue, address);
     if (!this.isReading(processQueue)) return;
+
     try {
       if (processQueue.expectedBytes > 0) {
         this.reservation = budget.reserve(this.queue, processQueue.expectedBytes);
@@ -275,6 +279,7 @@ export class QueueReader {
     const isLongPoll = this.failure === undefined && processQueue.expectedBytes === 0;
     const cancelTimer =
       this.reservation && session.host.timers.after(OVERDUE_MS, () => this.reservation?.markOverdue());
+
     const result = await new Promise<PullResult | undefined>((resolve, reject) => {
       this.poll = { address, cancel: () => resolve(undefined) };
       this.requests.pull(address, processQueue, isLongPoll).then(resolve, reject);
@@ -282,24 +287,29 @@ export class QueueReader {
       this.poll = undefined;
       cancelTimer?.();
     });
+
     if (result === undefined) return this.closed === undefined ? renew(this.queue) : undefined;
     this.failure = undefined;
     if (!this.isReading(processQueue)) return;
+
     if (result.offsetMoved) {
       const cause =
         result.nextOffset > processQueue.nextOffset ? 'unread messages have expired' : 'the broker has lost messages';
       return this.followMove(result.nextOffset, `${cause}, or an operator has reset the offset`);
     }
+
     this.reservation?.use();
     const messages = processQueue.admit(result);
     const last = messages.at(-1);
     if (last === undefined) return;
     this.recreation.notePulled(last.storeTimestamp);
+
     const { schema } = options;
     const entries =
       schema === undefined
         ? messages.map(plainEntry)
         : await Promise.all(messages.map((message) => parsedEntry(message, schema, calls)));
+
     if (!this.isReading(processQueue)) return;
     processQueue.add(entries);
     onReady(this);

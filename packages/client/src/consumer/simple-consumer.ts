@@ -225,10 +225,12 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
     const { session } = this;
     const { group, topic, invisibleMs = 30_000, from } = this.options;
     const { clock, compression } = session.host;
+
     const route = await session.routes.of(topic);
     const brokerNames = [...route.brokers.keys()].filter((name) => masterOf(route, name) !== undefined);
     const brokerName = brokerNames[this.roundRobin++ % brokerNames.length];
     if (brokerName === undefined) throw new ClientError('NO_ROUTE', `${topic} has no master now`);
+
     const master = masterOf(route, brokerName) as string;
     this.heartbeats.maintain(topic, master);
     if (clock.monotonicMs() >= this.nextCheckMs) {
@@ -239,10 +241,12 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
     if (this.startOffsets !== undefined) {
       await session.within(Infinity, this.startOffsets.ensure(route, brokerName), signal);
     }
+
     // Brokers are polled round-robin, so keep each poll short.
     const pollTime = Math.floor(
       Math.min(Math.max(0, deadlineMs - clock.monotonicMs()), brokerNames.length > 1 ? 1000 : MAX_POLL_MS),
     );
+
     const request = Requests.PopMessage.request({
       consumerGroup: group,
       topic,
@@ -257,6 +261,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
       exp: this.subscription.subString,
       order: false,
     });
+
     const response = await session.invokeMaster({ topic, brokerName }, request, {
       deadlineMs: clock.monotonicMs() + pollTime + REQUEST_TIMEOUT_MS,
       attemptTimeoutMs: undefined,
@@ -264,6 +269,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
       onLateResponse: (sent, late) => this.release(brokerName, sent, late),
     });
     if (NO_MESSAGE_CODES.has(response.code)) return [];
+
     const header = Requests.PopMessage.response.header.of(succeeded(response, `popping ${topic}`));
     const messages = decodeMessages(unshared(Requests.PopMessage.response.body.of(response)));
     return withHandles(messages, header, brokerName).map(({ message, handle, reconsumeTimes }) => ({

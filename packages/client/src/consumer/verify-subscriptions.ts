@@ -26,9 +26,11 @@ export async function verifySubscriptions(
       (error: unknown): undefined => {
         if (isFatal(error)) throw failureOf(`subscribing the group ${group} to ${topic}`, error);
       };
+
     const route = await session.routeToSend(topic).catch(failIf(isPermanent));
     const [address] = route === undefined ? [] : mastersOf(route);
     if (address === undefined) return;
+
     await heartbeats.sendTo(address).catch(failIf(isPermanent));
     if (subscriptionData.expressionType !== 'TAG') {
       // A broker without enablePropertyFilter responds with SYSTEM_ERROR.
@@ -36,10 +38,12 @@ export async function verifySubscriptions(
         .call(address, Requests.CheckClientConfig, {}, { clientId: session.clientId, group, subscriptionData })
         .catch(failIf((error) => isPermanent(error) || responseCodeOf(error) === ResponseCode.SYSTEM_ERROR));
     }
+
     const code = await session
       .call(address, Requests.GetConsumerListByGroup, { consumerGroup: group })
       .then(() => undefined, responseCodeOf);
     if (code === undefined) return;
+
     // Brokers ignore the heartbeat of an unknown group, and only a pull says why. The invalid queue avoids side
     // effects.
     const probe = {

@@ -93,6 +93,7 @@ export class LiteBatch {
     const { brokerName, liteTopic, body: storedBody } = one.message;
     const message = { ...toDelivery(one.message, brokerName, session.host.compression), liteTopic };
     this.decompressedBytes = message.body === storedBody ? 0 : message.body.length;
+
     const call = new HandlerCall(calls, [message]);
     this.call = call;
     try {
@@ -106,9 +107,11 @@ export class LiteBatch {
         return this.postpone(0, one).then(() => false);
       }
       if (codeOf(error) === 'SUSPEND') return this.postpone((error as SuspendError).delayMs, one).then(() => false);
+
       const failure = failures.record(message, error);
       await this.waitIfTimedOut(call);
       session.checkRunning();
+
       const delayMs = failures.remainingMs(failure);
       if (delayMs !== Infinity) return this.postpone(delayMs, next, one).then(() => false);
       if (!(await failures.store({ topic, brokerName, queueId: 0 }, message, failure))) {
@@ -117,6 +120,7 @@ export class LiteBatch {
     } finally {
       this.call = undefined;
     }
+
     await this.invoke(one, Requests.AckMessage.request(this.receiptOf(one)));
     return true;
   }

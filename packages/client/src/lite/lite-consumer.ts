@@ -66,6 +66,7 @@ export class LiteConsumer extends Client<'error' | 'warning' | 'connect' | 'disc
   ) {
     super(options, liteOptions);
     validate('handler', v.function(), handler);
+
     const { session } = this;
     const { group, topic, invisibleMs = 10_000, maxRetries = 16 } = options;
     const failures = new FailedMessages(session, { ...options, maxRetries, ordered: true });
@@ -80,6 +81,7 @@ export class LiteConsumer extends Client<'error' | 'warning' | 'connect' | 'disc
       calls: callSettingsOf(session, options),
       onSlotFreed: () => this.resumePolls(),
     };
+
     this.subscriptions = new LiteSubscriptions({ clientId: session.clientId, group, topic });
     session.remoting.handle(Requests.NotifyUnsubscribeLite, ({ header: { liteTopic } }) => {
       this.interrupt(liteTopic);

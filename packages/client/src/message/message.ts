@@ -75,19 +75,23 @@ export function propertiesOf(message: Message, extra: Readonly<Record<string, st
   if ([delayMs, deliverAtMs, delayLevel].filter((one) => one !== undefined).length > 1) {
     throw new ClientError('BAD_OPTION', 'a message can have only one of delayMs, deliverAtMs and delayLevel');
   }
+
   const properties: Record<string, string> = { ...message.properties };
   if (keys !== undefined && keys.length > 0) properties['KEYS'] = typeof keys === 'string' ? keys : keys.join(' ');
   if (tags) properties['TAGS'] = tags;
   if (orderKey !== undefined) properties['__SHARDINGKEY'] = orderKey;
+
   if (message.liteTopic !== undefined) {
     if (isDelayed(message) || (orderKey ?? message.queueId ?? message.brokerName ?? extra['TRAN_MSG']) !== undefined) {
       throw new ClientError('BAD_OPTION', 'liteTopic excludes orderKey, queueId, brokerName, delays and transactions');
     }
     properties[PROPERTY.liteTopic] = message.liteTopic;
   }
+
   if (delayMs !== undefined) properties['TIMER_DELAY_MS'] = String(Math.ceil(delayMs));
   if (deliverAtMs !== undefined) properties['TIMER_DELIVER_MS'] = String(Math.ceil(deliverAtMs));
   if (delayLevel !== undefined) properties['DELAY'] = String(delayLevel);
+
   const entries = Object.entries(Object.assign(properties, extra));
   for (const [name, value] of entries) {
     // Injected properties were not validated with the message.
@@ -99,6 +103,7 @@ export function propertiesOf(message: Message, extra: Readonly<Record<string, st
       hint: 'these separate properties on the wire; encode the value, or put it into the body',
     });
   }
+
   const text = encodeProperties(entries);
   if (text.length * 3 <= MAX_PROPERTY_BYTES || Buffer.byteLength(text) <= MAX_PROPERTY_BYTES) return text;
   throw new ClientError(

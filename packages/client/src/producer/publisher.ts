@@ -147,6 +147,7 @@ export class Publisher {
         { hint: 'brokers accept 4 MiB by default' },
       );
     }
+
     const { message } = batch[0] as OutgoingMessage;
     const key = message.queueId === undefined ? message.orderKey : undefined;
     const select = (route: TopicRoute) => {
@@ -158,16 +159,19 @@ export class Publisher {
         ? nextQueue(route, this.nextPosition(message), message)
         : queueOfKey(route, key, message.brokerName);
     };
+
     const { response, target, attempts } = await this.sender.untilAcknowledged(
       message.topic,
       select,
       (queue) => sendRequest(this.group, encoded, queue),
       options,
     );
+
     const { address, brokerName } = target;
     this.heartbeats.maintain(message.topic, address);
     const { msgId, queueId, queueOffset, recallHandle } = Requests.SendMessageV2.response.header.of(response);
     const offsetIds = batch.length > 1 ? msgId.split(',') : [];
+
     return batch.map((outgoing, index) => {
       const receipt = {
         messageId: outgoing.messageId,

@@ -61,10 +61,12 @@ export class Session {
     const { credentials, tls, retryPauseMs = 20 } = options;
     this.host = hostOf(options);
     this.tls = tls;
+
     const { machine, random } = this.host;
     this.clientId = `${machine.address}@${machine.pid}#${Math.floor(random.next() * 2 ** 32)
       .toString(16)
       .padStart(8, '0')}`;
+
     const signer = new RequestSigner(this.host.checksums);
     this.sign = (request) => (credentials === undefined ? request : signer.sign(credentialsOf(credentials), request));
     this.remoting = new RemotingClient(this.host, {
@@ -72,17 +74,20 @@ export class Session {
       ...(tls === undefined ? {} : { tls }),
     });
     this.invoker = this.remoting;
+
     this.nameServers = new NameServers(this, options.nameServers ?? [], {
       timeoutMs: 2000,
       choice: new NameServerChoice(this.host),
     });
     checkNameServers(this.nameServers.all, needsNameServer);
     this.routes = new Routes(this.host, this.nameServers);
+
     this.masters = new MasterCaller(this.host, {
       backoffMs: [retryPauseMs, retryPauseMs],
       watchMs: 500,
       overdueWatchMs: 100,
     });
+
     this.timeSlice = new TimeSlice(this.host, HANDLER_SLICE_MS);
     this.events = new Events(this.host, options.log !== undefined);
     this.remoting.onConnected((address) => this.events.emit('connect', { address }));

@@ -32,6 +32,7 @@ export function rowOf(topic: string, message: Delivery, maxBytes = 200): Message
   // A preview can end within a character, which has up to four bytes.
   const cuts = isTruncated ? [0, 1, 2, 3] : [0];
   const encoding = cuts.some((cut) => isUtf8(body.subarray(0, body.length - cut))) ? 'utf8' : 'base64';
+
   return {
     topic,
     isHeld: isHeldFor(message, topic),

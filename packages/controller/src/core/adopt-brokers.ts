@@ -25,6 +25,7 @@ export function adoptBrokers(group: ReplicaGroupState | undefined, command: Adop
     const added = missing.map((replica): Event => ({ kind: 'replicaAdded', clusterName, brokerName, replica }));
     return succeed({ header: { adopted: 'false' } }, ...added);
   }
+
   // Keep replicas that joined after the state was saved.
   const all = new Map([...(group?.replicas ?? []), ...replicas.map((replica) => [replica.brokerId, replica] as const)]);
   const known = (id: number): boolean => all.has(id);
@@ -33,6 +34,7 @@ export function adoptBrokers(group: ReplicaGroupState | undefined, command: Adop
   const syncStateSet = serving === undefined ? ascending(command.syncStateSet.filter(known)) : [serving];
   // Never 0, which would elect the first requester regardless of its log.
   const masterEpoch = Math.max(1, command.masterEpoch, group?.masterEpoch ?? 0) + 1;
+
   const adopted: ReplicaGroupState = {
     clusterName,
     brokerName,
@@ -48,6 +50,7 @@ export function adoptBrokers(group: ReplicaGroupState | undefined, command: Adop
     adopted: true,
     isUnchangedSinceAdoption: true,
   };
+
   const events: Event[] = [
     { kind: 'groupAdopted', brokerName, group: { ...adopted, replicas: [...adopted.replicas.values()] } },
   ];

@@ -28,6 +28,7 @@ export function alterSyncStateSet(group: ReplicaGroupState | undefined, command:
   if (group === undefined) {
     return rejected(ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED, 'Broker metadata is not existed');
   }
+
   const wanted = ascending(command.syncStateSet);
   const eligible = eligibleAfter(group, command);
   const releasesEligible = group.eligible !== undefined && eligible === undefined;
@@ -37,6 +38,7 @@ export function alterSyncStateSet(group: ReplicaGroupState | undefined, command:
       `the SyncStateSet of ${brokerName} is [${wanted}] already`,
     );
   }
+
   if (group.masterBrokerId === undefined || masterBrokerId !== group.masterBrokerId) {
     return rejected(
       ResponseCode.CONTROLLER_INVALID_MASTER,
@@ -55,6 +57,7 @@ export function alterSyncStateSet(group: ReplicaGroupState | undefined, command:
       `the SyncStateSet epoch of ${brokerName} is ${group.syncStateSetEpoch}, not ${syncStateSetEpoch}`,
     );
   }
+
   for (const id of wanted) {
     const rejection = validateReplica(group, id, live);
     if (rejection !== undefined) return rejection;
@@ -65,6 +68,7 @@ export function alterSyncStateSet(group: ReplicaGroupState | undefined, command:
       `the master ${masterBrokerId} is missing from the new SyncStateSet [${wanted}]`,
     );
   }
+
   const newSyncStateSetEpoch = group.syncStateSetEpoch + 1;
   return succeed(
     {

@@ -19,6 +19,7 @@ export function applyBrokerId(
   const { clusterName, brokerName, appliedBrokerId: brokerId, registerCheckCode } = command;
   const header = Requests.ControllerApplyBrokerId.response.header.encode({ clusterName, brokerName });
   const rejected = (remark: string): Decision => reject(ResponseCode.CONTROLLER_BROKER_ID_INVALID, remark, header);
+
   if (group === undefined && brokerId !== 1) {
     return rejected(
       `Broker-set: ${brokerName} hasn't been registered in controller, but broker try to apply brokerId: ${brokerId}`,
@@ -29,12 +30,14 @@ export function applyBrokerId(
     return rejected(`Broker-set: ${brokerName} belongs to cluster ${group.clusterName}, not ${clusterName}`);
   }
   if (brokerId < 1) return rejected(`brokerId: ${brokerId} is not positive`);
+
   const taken = group?.replicas.get(brokerId);
   if (taken !== undefined) {
     return taken.registerCheckCode === registerCheckCode
       ? succeed({ header })
       : rejected(`Fail to apply brokerId: ${brokerId} in broker-set: ${brokerName}`);
   }
+
   // Bound the state that untrusted peers can create.
   if (group === undefined && groupCount >= MAX_GROUPS) {
     return rejected(`there are ${groupCount} broker-sets already; remove unused ones with cleanBrokerMetadata`);
@@ -44,6 +47,7 @@ export function applyBrokerId(
       `Broker-set: ${brokerName} has ${MAX_REPLICAS} replicas already; remove unused ones with cleanBrokerMetadata`,
     );
   }
+
   const address = registerCheckCode.split(';', 1)[0] as string;
   const replica = { brokerId, address, registerCheckCode };
   return succeed({ header }, { kind: 'replicaAdded', clusterName, brokerName, replica });

@@ -44,26 +44,31 @@ export function planAdoption(
 ): AdoptionPlan {
   const { silent = [], registered = [], isArriving = false } = reported;
   if (chosen !== undefined && brokers.some(({ brokerId }) => brokerId === chosen)) return { syncStateSet: [chosen] };
+
   const best = brokers.reduce<UnregisteredBroker | undefined>(
     (a, b) => (a === undefined || compareLogs(b, a) > 0 ? b : a),
     undefined,
   );
   if (best === undefined) return { wait: 'none of its brokers can be reached' };
+
   const serving = brokers.filter(({ isMaster }) => isMaster);
   const master = serving.reduce<UnregisteredBroker | undefined>(
     (a, b) => (a === undefined || compareLogs(b, a) > 0 ? b : a),
     undefined,
   );
   if (master !== undefined && master.epoch >= best.epoch) return { master: master.brokerId };
+
   const ids = brokers.map(({ brokerId }) => brokerId);
   const missing = Array.from({ length: Math.max(...ids, ...silent) }, (_, at) => at + 1).filter(
     (id) => !ids.includes(id),
   );
   if (missing.length > 0) return { wait: `broker ${missing.join(', ')} may have the latest messages` };
   if (isArriving) return { wait: 'other members may be starting' };
+
   const unknownMaster = registered.find((address) => !brokers.some((one) => one.address === address));
   const followed = unknownMaster ?? unknownMasterAddress(brokers, best.epoch);
   if (followed !== undefined) return { wait: `the last master, at ${followed}, may have the latest messages` };
+
   const equals = brokers.filter(({ epoch, maxOffset }) => epoch === best.epoch && maxOffset === best.maxOffset);
   return { syncStateSet: equals.map(({ brokerId }) => brokerId) };
 }

@@ -39,11 +39,13 @@ export function previewElection(
     replica,
     ...(positionOf(replica.brokerId) ?? NOTHING),
   }));
+
   const latest = Math.max(-1, ...positions.map(({ epoch }) => epoch));
   const highestOffset = Math.max(
     -1,
     ...positions.filter(({ epoch }) => epoch === latest).map(({ maxOffset }) => maxOffset),
   );
+
   const candidates = positions.map(({ replica: { brokerId, address }, epoch, maxOffset }): PreviewedCandidate => {
     const alive = liveBroker(live, group, brokerId) !== undefined;
     const inSync = candidatesOf(group).includes(brokerId);
@@ -60,6 +62,7 @@ export function previewElection(
       elected: alive ? howElected(group, live, brokerId) : 'no',
     };
   });
+
   const { brokerName, masterBrokerId, masterEpoch } = group;
   return { brokerName, masterBrokerId, masterEpoch, highestOffset, candidates };
 }

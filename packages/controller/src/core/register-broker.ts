@@ -26,6 +26,7 @@ export function registerBroker(group: ReplicaGroupState | undefined, command: Re
     const header = Requests.ControllerRegisterBroker.response.header.encode({ clusterName, brokerName });
     return reject(ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED, remark, header);
   }
+
   const events: Event[] = [];
   const { internalAddress, acceptsElections = false, ackReplicas } = command;
   const reported = { address: brokerAddress, internalAddress, ackReplicas, learner: command.learner || undefined };
@@ -33,10 +34,12 @@ export function registerBroker(group: ReplicaGroupState | undefined, command: Re
   if (differs || (replica.acceptsElections ?? false) !== acceptsElections) {
     events.push({ kind: 'replicaUpdated', brokerName, replica: { ...replica, ...reported, acceptsElections } });
   }
+
   if ('passedOver' in group.phase && group.phase.passedOver.includes(brokerId)) {
     events.push({ kind: 'replicaRestarted', brokerName, brokerId });
   }
   if (group.masterBrokerId === brokerId) events.push(successorEvent(group, command));
+
   const next = events.reduce<ReplicaGroupState | undefined>(applyEvent, group) as ReplicaGroupState;
   const { masterBrokerId } = next;
   const named = masterBrokerId !== undefined && mayBeAlive(live, next, masterBrokerId);

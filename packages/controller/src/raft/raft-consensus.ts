@@ -113,6 +113,7 @@ export class RaftConsensus implements Consensus {
     if (controllerEtcd(this.config) !== undefined) {
       throw new ConfigError('CONFIG_INVALID', 'expected controllerConsensus=raft, found etcd');
     }
+
     this.operations = new LogOperations(host.clock);
     this.blank = machine.snapshot();
     const { storage, transport, clientTls, isBlank } = options;
@@ -122,10 +123,12 @@ export class RaftConsensus implements Consensus {
         take: (connection) => this.rsocket?.accept(connection),
       };
     }
+
     const path = this.storePath();
     this.node = this.compose();
     const membership = (): RaftNode => this.node;
     this.client = new RemotingClient(host, { tls: clientTls, sign });
+
     this.readmission = new Readmission(host, {
       group: this.group,
       get membership() {
@@ -137,12 +140,14 @@ export class RaftConsensus implements Consensus {
       isBlank: isBlank ?? (() => storage === undefined && storeFilesIn(host.files, path).length === 0),
       markerPath: `${path}.returning`,
     });
+
     this.peerList = new PeerList(host, {
       group: this.group,
       status: () => this.node.status(),
       queryAll: () => this.readmission.queryAll(),
       storePath: path,
     });
+
     const readmit: ConsensusRequest<typeof Requests.ControllerReadmit> = {
       type: Requests.ControllerReadmit,
       handle: (header) => this.readmission.readmit(header),
@@ -155,10 +160,12 @@ export class RaftConsensus implements Consensus {
     const { group, selfId: id, peers } = this.group;
     const { storage, transport, clientTls, snapshotEvery } = this.options;
     if (transport === undefined) this.rsocket = new RSocketTransport(host, { tls: clientTls });
+
     const members = peers.map((peer) => ({ id: peer.id, address: this.raftAddressOf(peer) }));
     // The RaftNode constructor reads this before `readmission` is assigned.
     const isOutside = (): boolean => (this.readmission as Readmission | undefined)?.isJoining === true;
     const electionTimeoutMs = config.jRaftElectionTimeoutMs;
+
     const node = new RaftNode({
       host,
       id,
@@ -176,6 +183,7 @@ export class RaftConsensus implements Consensus {
       ...(snapshotEvery === undefined ? {} : { snapshotEveryEntries: snapshotEvery }),
       heartbeatMs: Math.min(150, electionTimeoutMs / HEARTBEATS_PER_ELECTION_TIMEOUT),
     });
+
     node.onRoleChange((status) => this.roleChanged(status));
     return node;
   }

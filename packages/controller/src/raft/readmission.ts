@@ -185,15 +185,18 @@ export class Readmission {
     if (theirGroup !== undefined && theirGroup !== group.group) {
       return this.rejected(`${id} belongs to group ${theirGroup}, not ${group.group}`);
     }
+
     const peer = this.peers().find((one) => one.id === id);
     if (peer === undefined || id === group.selfId) {
       return this.rejected(`${id} is not a group member and not among the controllerDLegerPeers of ${group.selfId}`);
     }
+
     const { voters, learners } = membership.status().configuration;
     const isMember = voters.includes(id) || learners.includes(id);
     if (!blank && !isMember) return this.rejected(`${id} was removed from the group`);
     if (this.returning.has(id)) return { code: ResponseCode.SUCCESS };
     if (blank && this.neverTookPart(id)) return Requests.ControllerReadmit.reply({ asFounder: true });
+
     const member = { id, address: raftAddressOf(peer) };
     this.returning.add(id);
     try {
@@ -204,6 +207,7 @@ export class Readmission {
           this.returning.delete(id);
           return this.rejected(`${id}, queried at ${peer.address}, does not report an empty store`);
         }
+
         if (isMember) {
           this.host.log.warn({ id }, 'a controller lost its store: removing it and adding it again as a learner');
           await membership.removeMember(id);
@@ -214,6 +218,7 @@ export class Readmission {
       this.returning.delete(id);
       throw error;
     }
+
     void this.promote(member);
     return { code: ResponseCode.SUCCESS };
   }

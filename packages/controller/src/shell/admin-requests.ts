@@ -51,6 +51,7 @@ export class AdminRequests {
     const peers: readonly (Pick<Peer, 'id' | 'address'> & { learner?: boolean })[] =
       this.consensus.members?.() ?? this.controllers.peers;
     const learners = peers.filter(({ learner }) => learner === true).map(({ id }) => id);
+
     const header = Requests.ControllerGetMetadataInfo.response.header.encode({
       ...OWN_RELEASE,
       ...(withDiagnostics && diagnosticsField(this.host.diagnostics.report())),

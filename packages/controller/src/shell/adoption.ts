@@ -161,6 +161,7 @@ export class Adoption {
     const { clusterName, brokerName } = registration;
     const { machine, executor, liveness, probe } = this.deps;
     const { brokers, reported } = await this.probeAll(registration);
+
     const isKnown = machine.groups.has(brokerName);
     const plan: AdoptionPlan = isKnown ? { syncStateSet: [] } : planAdoption(brokers, reported, chosen);
     if ('wait' in plan) {
@@ -168,9 +169,11 @@ export class Adoption {
         reason: plan.wait,
       });
     }
+
     const masterBrokerId = 'master' in plan ? plan.master : undefined;
     const master = brokers.find(({ brokerId }) => brokerId === masterBrokerId);
     const servingEpoch = master === undefined ? -1 : await probe.masterEpochOf(master.address);
+
     const outcome = await executor.decide({
       kind: 'adoptBrokers',
       clusterName,
@@ -204,6 +207,7 @@ export class Adoption {
       if (one.clusterName === clusterName) addresses.set(one.brokerId, one.address);
     }
     addresses.set(brokerId, address);
+
     const found = [...addresses].filter(([id]) => id >= 1 && id <= MAX_ID);
     const { probe } = this.deps;
     const probed = await Promise.all(
@@ -212,11 +216,13 @@ export class Adoption {
         return { id, result, topology, unregistered: unregisteredBrokerOf(id, at, brokerName, result, topology) };
       }),
     );
+
     const nowMs = this.host.clock.monotonicMs();
     const nameServers = [...new Set(probed.flatMap(({ topology }) => topology.nameServers))];
     const registered = await Promise.all(
       nameServers.map((nameServer) => probe.registeredMaster(nameServer, clusterName, brokerName)),
     );
+
     return {
       brokers: probed.map(({ unregistered }) => unregistered).filter((one) => one !== undefined),
       reported: {

@@ -16,6 +16,7 @@ export function applyPolicy(
 ): Command {
   const group = machine.groups.get(command.brokerName);
   if (group === undefined) return command;
+
   const { clusterName, brokerName, replicas } = group;
   const candidates = policyCandidates(command, (one) => machine.decide(one))
     .filter((one) => one.clusterName === clusterName)
@@ -24,10 +25,12 @@ export function applyPolicy(
     });
   const ids = candidates.map(({ brokerId }) => brokerId);
   if (ids.length === 0) return command;
+
   const fail = (why: { error: string } | { reason: string }): Command => {
     log.error({ brokerName, candidates: ids, ...why }, 'the election policy failed; electing the first candidate');
     return command;
   };
+
   try {
     const brokerId = policy({ clusterName, brokerName, candidates });
     if (brokerId === undefined) return command;
@@ -36,6 +39,7 @@ export function applyPolicy(
       Promise.resolve(brokerId).catch(() => {});
       return fail({ reason: `expected the id of a candidate, found ${String(brokerId)}` });
     }
+
     log.info({ brokerName, candidates: ids, brokerId }, 'the election policy has chosen a master');
     return withPolicyChoice(command, brokerId);
   } catch (error) {

@@ -119,6 +119,7 @@ export class HungMasterDetector {
     const { client, liveness } = this.deps;
     const { clusterName, brokerName, masterBrokerId, masterEpoch } = group;
     const key: BrokerKey = { clusterName, brokerName, brokerId: masterBrokerId as number };
+
     this.probing.add(brokerName);
     const hasQuorum = this.confirmQuorum();
     try {
@@ -128,9 +129,11 @@ export class HungMasterDetector {
       if (isAnother(parseProbeResult(response), key.brokerId)) throw new Error('another replica responded');
     } catch {
       if (!(await hasQuorum)) return;
+
       const isSilent = (liveness.silenceOf(key) ?? 0) > PROBE_TIMEOUT_MS;
       const isSame = this.deps.machine.groups.get(brokerName)?.masterEpoch === masterEpoch;
       if (!isSilent || !isSame || scope.hasEnded) return;
+
       this.host.log.warn({ ...key, masterEpoch }, 'watchdog heartbeats stopped; treating the master as hung');
       const lastBeats = this.lastBeats.get(brokerName);
       const silentMs = (lastBeats && this.silenceOf(group, lastBeats, key.brokerId)) ?? 0;

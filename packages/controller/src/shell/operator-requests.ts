@@ -108,16 +108,19 @@ export class OperatorRequests {
         result: await probe.inspect(replica.address, replica.brokerId),
       })),
     );
+
     // A running broker does not register again, and its settings may have changed since the state was saved.
     const replicas = probed.map(({ result, ...saved }) => {
       const { brokerId, address, registerCheckCode } = saved;
       return result === undefined ? saved : { brokerId, address, registerCheckCode, ...result.settings };
     });
+
     const serving = probed.filter(
       ({ result }) => result?.isMaster === true && (result.brokerName ?? group.brokerName) === group.brokerName,
     );
     const [master] = serving.sort((a, b) => (b.result?.epoch ?? -1) - (a.result?.epoch ?? -1));
     const masterEpoch = master === undefined ? -1 : await probe.masterEpochOf(master.address);
+
     const newest = {
       ...group,
       replicas,

@@ -68,6 +68,7 @@ function detectProtocol(
       const header = readProxyHeader(seen);
       if (header.kind === 'need-more') return;
       if (header.kind === 'malformed') return rejectSocket(socket, log, 'malformed PROXY header');
+
       isAfterHeader = true;
       const isProxy = trusts(socket.remoteAddress ?? '');
       if (header.kind === 'header') {
@@ -77,9 +78,11 @@ function detectProtocol(
       if (isProxy && !admission.admitFrom(socket, remote)) return;
       if (seen.length === 0) return;
     }
+
     socket.removeListener('data', onData).removeListener('end', close).setTimeout(0).removeListener('timeout', close);
     socket.pause();
     socket.unshift(seen);
+
     const proceed = (): void => {
       if (socket.destroyed) return;
       next(seen[0] === TLS_HANDSHAKE, remote);

@@ -24,11 +24,13 @@ export async function lockFile(path: string, loadLevelDb: () => unknown = loadPe
   const identity = prepare(path, holder);
   if (held.has(identity)) throw lockedError(path, 'this process');
   held.add(identity);
+
   const opened: Database[] = [];
   const close = async (): Promise<void> => {
     for (const database of opened) await database.close();
     held.delete(identity);
   };
+
   try {
     // `held` is per thread. LevelDB's table of locked paths is per process, but LevelDB opens and closes the LOCK file
     // even when the table rejects it. Other threads must therefore fail on a database whose LOCK does not matter.
@@ -38,6 +40,7 @@ export async function lockFile(path: string, loadLevelDb: () => unknown = loadPe
     await close();
     throw error;
   }
+
   let released: Promise<void> | undefined;
   return {
     release: () => {

@@ -213,11 +213,13 @@ export class NodeNetwork implements Network {
       // A plain socket starts reading only after `connect`. TLS decrypts 16 KiB at a time, whatever the buffer.
       const bufferBytes = secure === undefined ? readBufferBytes : undefined;
       const tlsOptions = secure && clientOptions(secure);
+
       const tcpSocket = net.connect({
         ...target,
         ...readOptions(bufferBytes, (bytes) => connection?.arrivedInReadBuffer(bytes)),
       });
       let socket = tcpSocket;
+
       const fail = (code: 'CONNECT_FAILED' | 'CONNECT_TIMEOUT', text: string, cause?: unknown): void => {
         clearTimeout(timer);
         socket.destroy();
@@ -226,10 +228,12 @@ export class NodeNetwork implements Network {
       const timer = setTimeout(() => fail('CONNECT_TIMEOUT', `timed out after ${timeoutMs} ms`), timeoutMs);
       const onError = (cause: Error): void => fail('CONNECT_FAILED', textOf(cause), cause);
       socket.on('error', onError);
+
       // Not only once it is connected: attempts to reach a peer that hangs take descriptors too.
       const checkDescriptors = (): void => this.admission.connected(tcpSocket);
       setImmediate(checkDescriptors);
       tcpSocket.once('lookup', () => setImmediate(checkDescriptors));
+
       const onConnected = (): void => {
         clearTimeout(timer);
         connection = new NodeConnection(socket, this.log);
@@ -237,6 +241,7 @@ export class NodeNetwork implements Network {
         socket.removeListener('error', onError);
         resolve(connection);
       };
+
       // TLS starts only on a connected socket. Until then, Node.js replaces the socket's handle for each address of the
       // host that it tries, which crashes the process if TLS has already taken the handle.
       tcpSocket.once('connect', () => {

@@ -22,6 +22,7 @@ export function signCertificate(privateKey: KeyObject, publicKey: KeyObject, day
   ]);
   const algorithm = new x509.AlgorithmIdentifier({ algorithm: ECDSA_WITH_SHA256 });
   const now = wallMs();
+
   const tbsCertificate = new x509.TBSCertificate({
     version: x509.Version.v3,
     // The leading 1 keeps the integer positive and minimally encoded.
@@ -35,6 +36,7 @@ export function signCertificate(privateKey: KeyObject, publicKey: KeyObject, day
       x509.SubjectPublicKeyInfo,
     ),
   });
+
   const signature = sign('sha256', Buffer.from(AsnConvert.serialize(tbsCertificate)), privateKey);
   const certificate = new x509.Certificate({
     tbsCertificate,

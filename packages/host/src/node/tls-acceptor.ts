@@ -123,6 +123,7 @@ export function makeTlsServer(
     allowHalfOpen: true,
     handshakeTimeout: HANDSHAKE_MS,
   };
+
   const check = (socket: tls.TLSSocket): void => {
     PacedTlsInput.current?.secured(socket);
     const isKnown = Object.keys(socket.getPeerCertificate()).length > 0;
@@ -130,6 +131,7 @@ export function makeTlsServer(
     log.info({ remote: socket.remoteAddress, error: socket.authorizationError }, 'client certificate rejected');
     socket.destroy();
   };
+
   checkAuthorities(ca);
   let server: tls.Server;
   try {
@@ -137,6 +139,7 @@ export function makeTlsServer(
   } catch (cause) {
     throw tlsError('certificate and key', cause);
   }
+
   server.on('tlsClientError', (error, socket) => {
     log.info(
       { remote: (PacedTlsInput.current?.socket ?? socket).remoteAddress, error: textOf(error) },

@@ -60,10 +60,12 @@ export function monitoringOf(
   const { values: keys } = readConfig(monitoringConfig, map, source, machine);
   const { metricsExporterType: exporter, operatorPort } = keys;
   if (exporter === 'DISABLE' && operatorPort === 0) return components;
+
   const health = new Health();
   const own = processMetrics(host);
   const metrics = new MetricRegistry();
   metrics.add(...(options?.metrics ?? []), ...own.metrics, buildInfo);
+
   const monitored: Monitored = {
     metrics: { [Symbol.iterator]: () => (options?.extendMetrics?.(metrics) ?? metrics)[Symbol.iterator]() },
     labels: { ...options?.labels, ...Object.fromEntries(readPairs(keys.metricsLabel)) },
@@ -72,6 +74,7 @@ export function monitoringOf(
     hasStarted: () => health.hasStarted,
     maxSeries: keys.metricsOtelCardinalityLimit,
   };
+
   const watchers: Lifecycle[] = [own];
   if (operatorPort > 0) {
     watchers.push(new OperatorPort(host, monitored, { host: keys.operatorHost, port: operatorPort, health: true }));
@@ -80,6 +83,7 @@ export function monitoringOf(
     const address = { host: keys.metricsPromExporterHost || '0.0.0.0', port: keys.metricsPromExporterPort };
     watchers.push(new OperatorPort(host, monitored, { ...address, health: false }));
   }
+
   if (exporter === 'OTLP_GRPC' || exporter === 'LOG') {
     const load = async (): Promise<Lifecycle> => {
       const { OtlpExport } = await import('@batonmq/otlp').catch((cause: unknown) => {
@@ -89,6 +93,7 @@ export function monitoringOf(
     };
     watchers.push(loaded(load));
   }
+
   return [...watchers, ...components, health];
 }
 

@@ -33,6 +33,7 @@ export async function shutDown(
     print(`No ${program} running.`);
     return 1;
   }
+
   const untilMs = performance.now() + timeoutMs;
   if (operatorPort !== undefined) {
     const problem = await waitFor(`http://127.0.0.1:${operatorPort}/isSafeToStop`, (code) => code !== 503, untilMs);
@@ -42,6 +43,7 @@ export async function shutDown(
     }
     if (problem !== undefined) print(`Timed out; stopping anyway: ${problem}`);
   }
+
   let failed = false;
   for (const pid of pids) {
     print(`The ${program}(${pid}) is running...`);
@@ -53,6 +55,7 @@ export async function shutDown(
       print(`Cannot stop ${program}(${pid}): ${textOf(error)}`);
     }
   }
+
   if (failed) return 1;
   if (operatorPort === undefined) return 0;
   const busy = await waitFor(`http://127.0.0.1:${operatorPort}/readyz`, (code) => code !== 200, untilMs);

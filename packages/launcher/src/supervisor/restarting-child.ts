@@ -116,24 +116,29 @@ export class RestartingChild implements Lifecycle {
       stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
       serialization: 'advanced',
     });
+
     const given = new SupervisedConnections(child, alwaysResets);
     this.child = child;
     this.given = given;
+
     let cause: Error | undefined;
     child.on('message', (message: SupervisorMessage | 'ready') => {
       if (message === 'ready') {
         this.isReady = this.child === child;
         return ready();
       }
+
       given.onMessage(message);
       if (message.failed !== undefined) cause = new BatonError(message.failed.code, message.failed.text);
       if (message.listening === undefined || this.child !== child) return;
       this.listening.add(message.listening);
       if (this.listening.size === ports.length) this.events.serving?.(true);
     });
+
     // A child that is still starting may have no listener yet, so the signal would end it.
     const passQuit = (): void => void (this.isReady && child.kill('SIGQUIT'));
     quitListeners.add(passQuit);
+
     this.exited = exitOf(child).then((exit) => {
       quitListeners.delete(passQuit);
       const wasReady = this.isReady;
@@ -141,11 +146,13 @@ export class RestartingChild implements Lifecycle {
       this.child = undefined;
       this.given = undefined;
       this.listening.clear();
+
       this.events.serving?.(false);
       given.onChildExit((port, socket) => this.events.returned(port, socket));
       if (!wasReady && failed !== undefined) failed(startupError(exit, cause));
       else if (!this.stopping) this.restart(exit, performance.now() - startedMs);
     });
+
     this.events.forked?.(child);
   }
 

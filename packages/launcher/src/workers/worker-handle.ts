@@ -61,6 +61,7 @@ export class WorkerHandle {
     };
     const calls: Calls = new IpcCalls<WorkerMethods, PoolMethods>(child, { ...this.pool, stopping });
     this.calls = calls;
+
     let timer: NodeJS.Timeout | undefined;
     const poll = async (): Promise<void> => {
       const metrics = await calls.call('metrics', undefined, POLL_TIMEOUT_MS).catch(() => undefined);
@@ -70,6 +71,7 @@ export class WorkerHandle {
       if (this.missedPolls === MAX_MISSED_POLLS) this.process.kill();
       else timer = setTimeout(() => void poll(), POLL_EVERY_MS);
     };
+
     child.on('message', (message) => message === 'ready' && void poll());
     child.once('exit', () => {
       clearTimeout(timer);

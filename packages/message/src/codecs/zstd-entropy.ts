@@ -88,16 +88,19 @@ export function readFseTable(input: Input, maxAccuracy: number, symbolCount: num
   const { rest } = input;
   const accuracy = bitsAt(rest, 0, 4) + 5;
   ensure(accuracy <= maxAccuracy, 'a smaller FSE table');
+
   const counts: number[] = [];
   let at = 4;
   for (let left = 1 << accuracy; left > 0;) {
     ensure(counts.length < symbolCount, 'fewer FSE symbols');
+
     // The values 0 to left + 1 are possible; the smallest take one bit less.
     const bits = highestBit(left + 1) + 1;
     const shortValues = (1 << bits) - 2 - left;
     const short = bitsAt(rest, at, bits - 1);
     const long = bitsAt(rest, at, bits);
     const count = (short < shortValues || short === long ? short : long - shortValues) - 1;
+
     at += short < shortValues ? bits - 1 : bits;
     counts.push(count);
     left -= Math.abs(count);
@@ -106,6 +109,7 @@ export function readFseTable(input: Input, maxAccuracy: number, symbolCount: num
       for (let added = 0; added < zeros; added += 1) counts.push(0);
     }
   }
+
   input.skip((at + 7) >> 3);
   return new FseTable(accuracy, counts);
 }

@@ -97,6 +97,7 @@ export function* decompressZstd(bytes: Buffer, maxBytes: number, output = new Ou
     // The window and content sizes are not needed: the output is the window.
     const sizeBytes = flags >> 6 === 0 ? 0 : 1 << (flags >> 6);
     input.skip(flags & SINGLE_SEGMENT ? sizeBytes || 1 : sizeBytes + 1);
+
     const decoder = new BlockDecoder(output);
     for (let isLast = false; !isLast;) {
       const header = input.uint(3);
@@ -104,6 +105,7 @@ export function* decompressZstd(bytes: Buffer, maxBytes: number, output = new Ou
       const size = header >> 3;
       isLast = (header & 1) === 1;
       ensure(type <= COMPRESSED && size <= MAX_BLOCK_BYTES, 'a block');
+
       if (type === RAW) {
         output.append(input.take(size));
       } else if (type === RLE) {
@@ -115,6 +117,7 @@ export function* decompressZstd(bytes: Buffer, maxBytes: number, output = new Ou
       }
       yield;
     }
+
     if (flags & CHECKSUM) input.skip(4);
   });
   return output.bytes;
@@ -143,20 +146,24 @@ class BlockDecoder {
     const first = input.byte();
     const type = first & 3;
     const format = (first >> 2) & 3;
+
     if (type === RAW || type === RLE) {
       const count = format & 1 ? (first >> 4) + input.uint(format === 1 ? 1 : 2) * 16 : first >> 3;
       ensure(count <= MAX_BLOCK_BYTES, 'fewer literals');
       return type === RAW ? input.take(count) : Buffer.alloc(count, input.byte());
     }
+
     // Two sizes of 10, 14 or 18 bits each.
     const moreBytes = Math.max(2, format + 1);
     const sizes = (first >> 4) + input.uint(moreBytes) * 16;
     const range = 2 ** (4 * moreBytes + 2);
     ensure(sizes % range <= MAX_BLOCK_BYTES, 'fewer literals');
     const literals = Buffer.alloc(sizes % range);
+
     const section = new Input(input.take(Math.floor(sizes / range)));
     if (type === COMPRESSED) this.huffman = new HuffmanTable(section);
     ensure(this.huffman !== undefined, 'a Huffman table to repeat');
+
     const lengths = format === 0 ? [] : [section.uint(2), section.uint(2), section.uint(2)];
     const streams = [...lengths.map((length) => section.take(length)), section.rest];
     const share = Math.ceil(literals.length / streams.length);
@@ -173,23 +180,28 @@ class BlockDecoder {
     const offsets = OFFSET.readTable(input, (modes >> 4) & 3, this.tables[1]);
     const matches = MATCH_LENGTH.readTable(input, (modes >> 2) & 3, this.tables[2]);
     this.tables = [lengths, offsets, matches];
+
     const bits = new BackwardBits(input.rest);
     let lengthState = bits.read(lengths.accuracy);
     let offsetState = bits.read(offsets.accuracy);
     let matchState = bits.read(matches.accuracy);
+
     let used = 0;
     for (let left = count; left > 0; left -= 1) {
       const offset = OFFSET.readValue(offsets.symbol(offsetState), bits);
       const matchLength = MATCH_LENGTH.readValue(matches.symbol(matchState), bits);
       const literalsLength = LITERALS_LENGTH.readValue(lengths.symbol(lengthState), bits);
+
       this.output.append(literals, used, literalsLength);
       this.output.match(this.distanceOf(offset, literalsLength), matchLength);
       used += literalsLength;
       if (left === 1) break;
+
       lengthState = lengths.next(lengthState, bits);
       matchState = matches.next(matchState, bits);
       offsetState = offsets.next(offsetState, bits);
     }
+
     ensure(bits.left === 0, 'a bit stream that ends with its sequences');
     return used;
   }

@@ -77,11 +77,13 @@ export class RecordEncoder {
     this.ownStart = ownStart;
     this.ownEnd = ownEnd;
     this.text = text;
+
     this.textBytes = Buffer.byteLength(text, 'utf8');
     this.separator = own !== undefined && ownEnd > ownStart && this.textBytes > 0 && own[ownEnd - 1] !== PAIR_END;
     this.propertiesBytes = ownEnd - ownStart + (this.separator ? 1 : 0) + this.textBytes;
     this.hasCrc = this.crc !== undefined && (this.isCrcForAll || this.hasZeros() || endsLikeCrc(text));
     if (this.hasCrc) this.measureCrc();
+
     this.size =
       74 +
       bornHost.length +
@@ -135,19 +137,23 @@ export class RecordEncoder {
     setInt64(view, at + 28, physicalOffset);
     view.setInt32(at + 36, this.sysFlagOf(envelope.sysFlag, bornHost));
     setInt64(view, at + 40, envelope.bornTimestamp);
+
     let position = putBytes(target, at + 48, bornHost);
     setInt64(view, position, storeTimestamp);
     position = putBytes(target, position + 8, this.storeHost);
     view.setInt32(position, envelope.reconsumeTimes);
     setInt64(view, position + 4, envelope.preparedTransactionOffset);
+
     view.setInt32(position + 12, this.bodyEnd - this.bodyStart);
     position += 16;
     position += this.body.copy(target, position, this.bodyStart, this.bodyEnd);
+
     if (this.version === 1) view.setUint8(position, this.topic.length);
     else view.setUint16(position, this.topic.length);
     position = putBytes(target, position + this.version, this.topic);
     view.setInt16(position, this.propertiesBytes);
     this.writeProperties(target, position + 2);
+
     if (this.crc === undefined || !this.hasCrc) return;
     const crcAt = at + this.size - PROPERTY_CRC_BYTES;
     if (this.lastSeparator) target[crcAt - 1] = PAIR_END;

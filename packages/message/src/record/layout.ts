@@ -70,22 +70,26 @@ export class RecordHeader {
     const magic = buffer.readInt32BE(at + 4);
     if (magic === MAGIC_BLANK) return FOUND.blank;
     if (magic !== MAGIC_V1 && magic !== MAGIC_V2) return FOUND.bad;
+
     const size = buffer.readInt32BE(at);
     if (size < 91) return FOUND.bad;
     this.size = size;
     this.version = magic === MAGIC_V2 ? 2 : 1;
     if (size > available) return FOUND.incomplete;
+
     const end = at + size;
     this.sysFlag = buffer.readInt32BE(at + 36);
     const bornEnd = at + ((this.sysFlag & SYS_FLAG.bornHostV6) === 0 ? 56 : 68);
     const storeEnd = bornEnd + ((this.sysFlag & SYS_FLAG.storeHostV6) === 0 ? 16 : 28);
     this.bodyStart = storeEnd + 16;
     if (this.bodyStart > end) return FOUND.bad;
+
     const bodyLength = buffer.readInt32BE(storeEnd + 12);
     if (bodyLength < 0) return FOUND.bad;
     this.bodyEnd = this.bodyStart + bodyLength;
     this.topicStart = this.bodyEnd + this.version;
     if (this.topicStart > end) return FOUND.bad;
+
     // Java reads both lengths as signed and fails above 127 and 32767. Read them as unsigned (store-format.md B15).
     this.topicEnd =
       this.topicStart + (this.version === 1 ? buffer.readUInt8(this.bodyEnd) : buffer.readUInt16BE(this.bodyEnd));
@@ -93,6 +97,7 @@ export class RecordHeader {
     if (this.propertiesStart > end) return FOUND.bad;
     this.propertiesEnd = this.propertiesStart + buffer.readUInt16BE(this.topicEnd);
     if (this.propertiesEnd !== end) return FOUND.bad;
+
     this.bodyCrc = buffer.readInt32BE(at + 8);
     this.queueId = buffer.readInt32BE(at + 12);
     this.queueOffset = readInt64(buffer, at + 20);

@@ -91,6 +91,7 @@ export const electMaster = subcommand({
     if (brokerId === undefined || cluster === undefined) {
       throw new ClientError('BAD_OPTION', '-b, --brokerId and -c, --clusterName are required, except with --preview');
     }
+
     const before = await admin.replicaGroup(brokerName);
     const what = `make replica ${brokerId} master of ${brokerName} in place of ${before?.masterBrokerId ?? '(none)'}`;
     // New controllers can adopt a group with this election, but have nothing to preview.
@@ -99,9 +100,11 @@ export const electMaster = subcommand({
         ? 'messages that only other replicas have are lost'
         : lossOf(await admin.controllers.previewElection(brokerName), brokerId);
     await confirmAction(`${what}${unclean ? `; ${await cost()}` : ''}`);
+
     await admin.controllers.elect(cluster, brokerName, brokerId, unclean, {
       allowMissingFiles: flags.allowMissingFiles,
     });
+
     const group = await admin.replicaGroup(brokerName);
     const members = [...(group?.inSync ?? []), ...(group?.notInSync ?? [])].sort((a, b) => a.brokerId - b.brokerId);
     return {

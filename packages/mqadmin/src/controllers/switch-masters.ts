@@ -23,6 +23,7 @@ export const switchMasters = subcommand({
       }
     }
     for (const obstacle of obstacles) printNote(obstacle);
+
     try {
       if (switches.length > 0) await confirmAction(...switches.map((one) => `switch ${describe(one)}`));
     } catch (error) {
@@ -30,6 +31,7 @@ export const switchMasters = subcommand({
       if (codeOf(error) !== 'DRY_RUN' || obstacles.length === 0) throw error;
       return { json: { switches: [], problems: obstacles }, lines: [textOf(error)], failed: true };
     }
+
     const done: MasterSwitch[] = [];
     const problems = [...obstacles];
     for (const one of switches) {
@@ -41,6 +43,7 @@ export const switchMasters = subcommand({
         printNote(problems.at(-1) as string);
       }
     }
+
     const summary = `Switches: ${done.length} of ${switches.length}. Problems: ${problems.length}.`;
     return {
       json: { switches: done, problems },

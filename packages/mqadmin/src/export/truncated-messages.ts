@@ -27,6 +27,7 @@ export const exportTruncatedMessages = subcommand({
     const host = nodeHost(silentLog);
     const root = resolve(store);
     if (host.files.stat(root)?.kind !== 'directory') throw new ClientError('NOT_FOUND', `${store} is not a directory`);
+
     const out = file === undefined ? undefined : openSync(file, 'w');
     const printed: object[] = [];
     let count = 0;
@@ -35,6 +36,7 @@ export const exportTruncatedMessages = subcommand({
         for (const message of readDeliveries(record, '', host.compression)) {
           if (topic !== undefined && !isOf(topic, message)) continue;
           if (missing && (await isThere(admin, message))) continue;
+
           count++;
           if (out !== undefined) {
             writeSync(out, `${JSON.stringify(messageJson(message))}\n`);
@@ -48,6 +50,7 @@ export const exportTruncatedMessages = subcommand({
     } finally {
       if (out !== undefined) closeSync(out);
     }
+
     return file === undefined
       ? { json: printed, lines: printed.map((one) => JSON.stringify(one)) }
       : { json: { file, count }, lines: [`${counted(count, 'message')} written to ${file}`] };

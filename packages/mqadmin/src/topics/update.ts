@@ -38,12 +38,14 @@ export const updateTopic = clusterChange({
     const masters = await admin.brokers.masters(brokerSelectorOf(where), topic);
     const resized = new Map<string, Omit<TopicConfig, 'attributes'>>();
     const expansion = admin.topicExpansion();
+
     // The order list follows the masters that have changed, even if others fail.
     const saved = await changeEach(masters, async (master) => {
       const { address, brokerName } = master;
       const now = await admin.topics.findConfig(address, topic);
       const type = now === undefined ? await expansion.messageTypeOf(master, topic) : undefined;
       const flags = now?.topicSysFlag ?? 0;
+
       const config = {
         topicName: topic,
         readQueueNums: readQueues ?? now?.readQueueNums ?? 8,
@@ -53,6 +55,7 @@ export const updateTopic = clusterChange({
         topicSysFlag: bit(bit(flags, UNIT, unit), UNIT_SUBSCRIPTION, unitSub),
         attributes: withMessageType(attributes, type),
       };
+
       await warnOfStrandedBacklog(context, master, now, config);
       await expansion.apply(master, [config], ([settings = config]) => admin.topics.save(address, settings));
       if (writeQueues !== undefined) resized.set(brokerName, config);
@@ -61,10 +64,12 @@ export const updateTopic = clusterChange({
       printRemainingSteps(context, expansion);
       return admin.nameServers.resizeOrder(topic, resized);
     });
+
     if (order === true) {
       const counts = new Map(saved.map(({ brokerName, config }) => [brokerName, config.writeQueueNums]));
       await addToOrderList(admin, topic, counts, where.brokerAddr === undefined ? missed : undefined);
     }
+
     const settingsLines = saved.map(({ config }) => topicLine(config, attributes));
     const view = done(masters.map(({ address }) => `create topic to ${address} success.`));
     return { ...view, lines: [...view.lines, ...new Set(settingsLines)], failed: expansion.remaining.length > 0 };

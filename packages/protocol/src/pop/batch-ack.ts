@@ -101,6 +101,7 @@ function ackOf(value: unknown): BatchAck[] {
     const found = Number(json[short] ?? json[long]);
     return Number.isSafeInteger(found) ? found : -1;
   };
+
   const group = text('c', 'consumerGroup');
   const topic = text('t', 'topic');
   const retry = text('r', 'retry');
@@ -108,6 +109,7 @@ function ackOf(value: unknown): BatchAck[] {
   const startOffset = number('so', 'startOffset');
   if (group === undefined || topic === undefined || bits === undefined || startOffset < 0) return [];
   if (retry !== '0' && retry !== '1' && retry !== '2') return [];
+
   return [
     {
       group,

@@ -78,9 +78,11 @@ export function withHandles(
     if (own !== undefined && parsePopHandle(own) !== undefined) {
       return [{ message, handle: own, reconsumeTimes: message.reconsumeTimes }];
     }
+
     const retry = retryMark(topic);
     const startOffset = starts.get(`${retry} ${queueId}`);
     if (startOffset === undefined) return [];
+
     const { popTime, invisibleTime, reviveQid: reviveQueueId } = response;
     const times = counts.get(`${retry} qo${queueId}%${queueOffset}`) ?? counts.get(`${retry} ${queueId}`) ?? 0;
     return [

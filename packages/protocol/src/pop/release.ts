@@ -22,10 +22,12 @@ export async function releasePopped(
   const isLite = request.code === RequestCode.POP_LITE_MESSAGE;
   if (!isLite && request.code !== RequestCode.POP_MESSAGE) return;
   if (response.code !== ResponseCode.SUCCESS || !response.body) return;
+
   const { topic, consumerGroup } = (isLite ? PopLiteMessage : PopMessage).header.decode(request.header ?? {});
   const popped: readonly { handle: string; liteTopic?: string }[] = isLite
     ? poppedLiteMessages(response, brokerName)
     : withHandles(decodeMessages(response.body), PopMessage.response.header.of(response), brokerName);
+
   const releases = popped.flatMap(({ handle: extraInfo, liteTopic }) => {
     const handle = parsePopHandle(extraInfo);
     if (handle?.queueOffset === undefined) return [];
@@ -40,6 +42,7 @@ export async function releasePopped(
       liteTopic,
     });
   });
+
   // Not awaited, which would keep the decoded messages in memory.
   return Promise.all(releases.map((release) => invoke(release)));
 }

@@ -92,6 +92,7 @@ export class ServerConnection implements CallOwner {
     this.log = deps.host.log;
     this.maxMessageBytes = deps.maxMessageBytes;
     this.idleSinceMs = deps.host.clock.monotonicMs();
+
     const stopPings = deps.host.timers.every(KEEPALIVE_MS, () => this.keepAlive());
     this.closed = new Promise((resolve) => socket.on('error', () => socket.destroy()).once('close', resolve)).then(
       () => {
@@ -101,6 +102,7 @@ export class ServerConnection implements CallOwner {
       },
     );
     socket.on('drain', () => this.meterSocket()).once('close', () => this.chargeEnd());
+
     this.session = guard(
       performServerHandshake(socket, SESSION_OPTIONS),
       () => this.drain(),

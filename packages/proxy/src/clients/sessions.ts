@@ -249,6 +249,7 @@ export class Sessions {
   private async sweep(): Promise<void> {
     if (this.isSweeping) return;
     this.isSweeping = true;
+
     const oldestMs = this.host.clock.monotonicMs() - this.idleTimeoutMs;
     let yieldAtMs = this.host.clock.monotonicMs() + SWEEP_STEP_MS;
     for (const key of [...this.known.keys()]) {
@@ -256,6 +257,7 @@ export class Sessions {
         await yieldToEventLoop(this.host.timers);
         yieldAtMs = this.host.clock.monotonicMs() + SWEEP_STEP_MS;
       }
+
       const session = this.known.get(key);
       if (session === undefined) continue;
       try {
@@ -269,6 +271,7 @@ export class Sessions {
         this.host.log.error({ clientId: session.clientId, ...errorFields(error) }, 'failed to check a session');
       }
     }
+
     this.isSweeping = false;
   }
 }

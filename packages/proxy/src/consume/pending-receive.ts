@@ -159,16 +159,19 @@ export class PendingReceive implements Receiver {
   private async pop(watch: Watch, params: PopParams, unreserve: () => void): Promise<void> {
     const { popper, call, endMs, watches } = this.plan;
     const hasAlternatives = watches.length > 1;
+
     this.due.delete(watch);
     this.current = watch;
     this.stopWaiting();
     watch.popStarted();
     const cancel = hasAlternatives ? this.host.timers.after(OVERDUE_MS, () => this.overdue(watch)) : undefined;
+
     const context = pollContext(
       call,
       Math.max(endMs, this.host.clock.monotonicMs()),
       () => this.isOver || call.cancelled,
     );
+
     let response: RemotingCommand | undefined;
     try {
       response = await popper.pop(params, context);
@@ -181,6 +184,7 @@ export class PendingReceive implements Receiver {
         this.end();
       }
     }
+
     cancel?.();
     // A notification spares the next receives a pop at this group, even if this one finds messages at another.
     const isWorthWatching = hasAlternatives && (response === undefined || isEmptyPop(response));

@@ -57,11 +57,13 @@ export class PullMessage {
     const { host, config, brokers, access } = this.deps;
     const { topic, queueId, brokerName } = queueNamed(request.messageQueue);
     const filter = readFilter(request.filterExpression);
+
     const leftMs = call.deadlineMs - host.clock.monotonicMs() - RESERVE_MS;
     const wantedMs = millisOf(request.longPollingTimeout) ?? 0;
     const pollMs = Math.floor(
       Math.max(0, Math.min(wantedMs, leftMs, config.grpcClientConsumerMaxLongPollingTimeoutMillis)),
     );
+
     const group = groupName(request.group);
     const outgoing = Requests.PullMessage.request({
       consumerGroup: group,
@@ -76,14 +78,17 @@ export class PullMessage {
       subVersion: 0,
       expressionType: filter.type,
     });
+
     const response = await brokers.invoke(brokerName, outgoing, pollContext(call, host.clock.monotonicMs() + pollMs));
     if (access?.receiveCheck(call, { topic, group }, pullFrom)() === false) throw revokedError(topic);
     const isEmpty = EMPTY.has(response.code);
     if (!isEmpty && response.code !== ResponseCode.SUCCESS) throw brokerError(response, `messages of ${topic}`);
+
     const { nextBeginOffset, offsetDelta = 0 } = Requests.PullMessage.response.header.of(response);
     const messages = isEmpty || response.body === undefined ? [] : matching(response.body, filter);
     const nothing = new StatusError('MESSAGE_NOT_FOUND', `nothing in queue ${queueId} of ${topic} yet`);
     const bodies = await this.deps.clientBodies.of(messages, call);
+
     write({ status: messages.length === 0 ? statusOf(nothing) : OK });
     for (const [index, message] of messages.entries()) {
       const body = bodies[index];

@@ -120,11 +120,13 @@ export class ReceiveMessage {
     const params = await this.read(request);
     const readable = await this.brokersOf(params.topic, request.messageQueue?.broker?.name);
     this.deps.sessions.registerReceiver(call, params.group, params.topic, request);
+
     const popper = this.deps.popperFor(call, params.group, params.settings);
     const isOrdered = params.settings.isOrdered || popper.isPerClient;
     const attemptId = (isOrdered && request.attemptId) || undefined;
     // A push consumer has a receive at each group, and a repeated attempt must go to the group that has its batch.
     const brokerNames = request.autoRenew || attemptId !== undefined ? readable.slice(0, 1) : readable;
+
     const nowMs = clock.monotonicMs();
     const endMs = nowMs + this.pollMs(request, call, call.deadlineMs - nowMs);
     const receive = { request, call, params, popper, write };
@@ -134,12 +136,14 @@ export class ReceiveMessage {
         popper.decode(response, brokerName).map((one) => deliveryOf(one, params)),
         call,
       );
+
     while (!this.isStopped) {
       const watches = this.watches.retain(brokerNames, params, popper, call);
       const outcome = await this.popAndDeliver(receive, { call, popper, params: popParams, watches, endMs, onLate });
       if (outcome.cleanup !== undefined) await outcome.cleanup;
       if (outcome.isFinal) return;
     }
+
     throw noMessageError(params);
   }
 
@@ -165,34 +169,40 @@ export class ReceiveMessage {
   private async deliver(receive: Receive, { response, brokerName }: PopResult): Promise<Outcome> {
     const { request, call, params, popper, write } = receive;
     if (response.code !== ResponseCode.SUCCESS) throw brokerError(response, `messages of ${params.topic}`);
+
     const release = (unsent: readonly Popped[], afterMs?: number): Promise<void> =>
       this.release(
         unsent.map((one) => deliveryOf(one, params)),
         call,
         afterMs,
       );
+
     const isAllowed = this.deps.access?.receiveCheck(call, params);
     if (isAllowed?.() === false) {
       void release(popper.decode(response, brokerName));
       throw revokedError(params.topic);
     }
+
     const { popped, discarded } = this.forThisClient(() => popper.decode(response, brokerName), params, call);
     const messages = popped.map(({ message }) => message);
     const bodies = await this.deps.clientBodies.of(messages, call).catch((error: unknown) => {
       void release(popped);
       throw error;
     });
+
     if (call.cancelled) return { isFinal: true, cleanup: release(popped) };
     if (popped.length === 0) {
       write({ status: statusOf(noMessageError(params)) });
       return { isFinal: true, cleanup: discarded };
     }
+
     const bodyBytes = bodies.reduce((sum, { body }) => sum + body.length, 0);
     const bytes = Math.max(bodyBytes, response.body?.length ?? 0);
     if (!this.memory.hold({ brokerName, topic: params.topic, group: params.group }, call, bodies.length, bytes)) {
       return { isFinal: false, cleanup: release(popped, 0) };
     }
     void release(popped.splice(bodies.length), 0);
+
     // Renewals end with the session, so none may start after it has ended during the wait.
     const isRenewed = params.isRenewed && this.deps.sessions.of(clientKeyOf(call)) !== undefined;
     write({ status: OK });

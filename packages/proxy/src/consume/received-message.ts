@@ -25,10 +25,12 @@ export function receivedMessage(
   const priority = Number(properties.get(PROPERTY.priority) ?? NaN);
   const originTopic = properties.get('DLQ_ORIGIN_TOPIC');
   const originId = properties.get('DLQ_ORIGIN_MESSAGE_ID');
+
   const userProperties: Record<string, string> = {};
   for (const [name, value] of properties) {
     if (name.length <= MAX_KEY_LENGTH && !RESERVED_NAMES.has(name)) userProperties[name] = value;
   }
+
   return {
     topic,
     userProperties,

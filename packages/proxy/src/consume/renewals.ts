@@ -120,11 +120,13 @@ export class Renewals {
   ): void {
     this.forget(clientKey, given);
     if (!this.count.admits(user)) return this.drop({ clientKey, given }, `a proxy renews ${MAX_MESSAGES} messages`);
+
     let ofClient = this.held.get(clientKey);
     if (ofClient === undefined) {
       ofClient = new Map();
       this.held.set(clientKey, ofClient);
     }
+
     this.count.add(user, 1);
     const nowMs = this.host.clock.monotonicMs();
     const lastMs = nowMs + this.config.renewMaxTimeMillis;
@@ -191,6 +193,7 @@ export class Renewals {
     const { config, backlogs } = this;
     const nowMs = this.host.clock.monotonicMs();
     const aheadMs = Math.min(minRenewAheadMs(config) + this.size * AHEAD_MS_PER_MESSAGE, maxRenewAheadMs(config));
+
     for (const backlog of backlogs.values()) backlog.due = [];
     for (const ofClient of this.held.values()) {
       for (const held of ofClient.values()) {
@@ -204,11 +207,13 @@ export class Renewals {
         }
       }
     }
+
     for (const [key, backlog] of backlogs) {
       backlog.due.sort((a, b) => b.expiresMs - a.expiresMs);
       this.addWorkers(backlog, backlog.due.length);
       if (backlog.workers === 0) backlogs.delete(key);
     }
+
     if (this.dropped === 0) return;
     this.host.log.warn(
       { count: this.dropped, reason: this.dropReason },

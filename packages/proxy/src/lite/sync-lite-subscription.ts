@@ -45,17 +45,20 @@ export class SyncLiteSubscription {
     const group = groupName(request.group);
     // Deleting and setting one key of a large Map many times takes quadratic time.
     const names = [...new Set(request.liteTopicSet.map((name) => liteTopicName(name, config)))];
+
     // Not in parallel: if one lookup failed, the other would outlive the admission of this call.
     const { lite } = await requireLiteGroup(metadataCache, group, topic);
     const route = await routes.of(topic);
     const consumer = liteConsumers.touch(call.clientId, group, topic, call);
     const { subscriptions, changedMs } = consumer;
     const invoke = liteConsumers.invoker(call, subscriptions);
+
     const nowMs = host.clock.monotonicMs();
     for (const [name, ms] of changedMs) {
       if (nowMs - ms <= RACE_MS) break;
       changedMs.delete(name);
     }
+
     const checkQuota = (count: number, max: number): void => {
       if (count <= max) return;
       throw new StatusError(
@@ -66,6 +69,7 @@ export class SyncLiteSubscription {
         },
       );
     };
+
     switch (request.action) {
       case Action.PARTIAL_ADD:
         this.checkRate(nowMs, userOf(call));
@@ -94,6 +98,7 @@ export class SyncLiteSubscription {
       default:
         throw new StatusError('BAD_REQUEST', `unknown action ${request.action}`);
     }
+
     return { status: OK };
   }
 

@@ -19,11 +19,13 @@ export function firstSuccess(
     let unfinished = waiting.length;
     let rejection: Response | undefined;
     let cancel: Cancel = () => {};
+
     const onFailure = (error?: unknown): void => {
       if (--unfinished > 0) askNext();
       else if (rejection === undefined) reject(error);
       else resolve(rejection);
     };
+
     const onResponse = (response: Response): void => {
       if (response.code !== ResponseCode.SUCCESS) {
         rejection = response;
@@ -33,11 +35,13 @@ export function firstSuccess(
       cancel();
       resolve(response);
     };
+
     const askNext = (): void => {
       cancel();
       for (const name of waiting.splice(0, staggerMs === 0 ? Infinity : 1)) invoke(name).then(onResponse, onFailure);
       if (waiting.length > 0 && staggerMs !== Infinity) cancel = timers.after(staggerMs, askNext);
     };
+
     if (unfinished === 0) resolve({ code: ResponseCode.SYSTEM_ERROR, remark: 'no broker is known' });
     askNext();
   });

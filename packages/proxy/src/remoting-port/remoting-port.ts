@@ -81,6 +81,7 @@ export class RemotingPort implements Lifecycle {
     this.handshakes = new HandshakeQueue(host);
     this.siblings = deps.siblings && new SiblingRequests(host, deps.sessions, deps.operators, deps.siblings);
     this.groups = new ReplicaGroups(host, deps.brokers, () => this.restoreRegistrations());
+
     const { remotingAccessAddr = host.machine.address, remotingAccessPort } = config;
     this.routes = new AdvertisedRoutes({
       nameServers: deps.nameServers,
@@ -94,22 +95,26 @@ export class RemotingPort implements Lifecycle {
       hasConsumers: async (group) =>
         deps.sessions.hasConsumers(group) || (await this.siblings?.haveConsumers(group)) === true,
     });
+
     const options = {
       host: config.bindAddress,
       port: config.remotingListenPort,
       isRelay: true,
       isServedBeyondLimit: asksForDiagnostics,
     };
+
     const admitGrpc = (connection: Connection): void => {
       const beyondLimit = host.network.reservedConnection?.(connection.remote);
       if (beyondLimit === undefined) serveGrpc(connection);
       else beyondLimit.reject();
     };
+
     const { enableRemotingLocalProxyGrpc: isShared } = config;
     this.server = new RemotingServer(
       host,
       isShared ? { ...options, protocolDetector: grpcDetector(admitGrpc) } : options,
     );
+
     this.server.router.declare(deps.catalog.values());
     this.server.handleDefault((request, peer) => void this.serve(request, peer));
     const { router } = this.server;

@@ -51,10 +51,12 @@ export function outgoingMessage(
   }
   checkBody(body, config);
   checkUserProperties(userProperties, system, config);
+
   const properties = new Map(Object.entries(userProperties));
   const set = (name: string, value: string | undefined | null): void => {
     if (value !== undefined && value !== null && value !== '') properties.set(name, value);
   };
+
   const group = textIn(system.messageGroup, 'message group', 'ILLEGAL_MESSAGE_GROUP');
   if (group !== undefined && Buffer.byteLength(group) >= config.maxMessageGroupSize) {
     throw new StatusError(
@@ -62,11 +64,13 @@ export function outgoingMessage(
       `message group exceed the max size ${config.maxMessageGroupSize} B (exclusive)`,
     );
   }
+
   const tag = textIn(system.tag, 'tag', 'ILLEGAL_MESSAGE_TAG');
   if (tag?.includes('|')) {
     throw new StatusError('ILLEGAL_MESSAGE_TAG', "tag cannot contain '|'", { hint: 'it separates tags in a filter' });
   }
   for (const key of system.keys) textIn(key, 'key', 'ILLEGAL_MESSAGE_KEY', true);
+
   const bornMs = millisOf(system.bornTimestamp) ?? nowMs;
   set('UNIQ_KEY', system.messageId);
   set('TAGS', tag);
@@ -77,12 +81,14 @@ export function outgoingMessage(
   set('BORN_TIMESTAMP', String(bornMs));
   set('RECONSUME_TIME', String(system.deliveryAttempt ?? 0));
   set('PGROUP', topic);
+
   setDelivery(system, set, config, nowMs);
   const isTransactional = system.messageType === MessageType.TRANSACTION;
   if (isTransactional) setTransaction(system, set, config);
   if (typeof system.priority === 'number') setPriority(system.priority, properties);
   const isLite = Boolean(system.liteTopic) || system.messageType === MessageType.LITE;
   if (isLite) setLiteTopic(liteTopicName(system.liteTopic ?? '', config), properties);
+
   return {
     id: system.messageId,
     topic,

@@ -71,16 +71,19 @@ export class SendMessage {
     const [first] = messages;
     if (first === undefined) throw new StatusError('MESSAGE_CORRUPTED', 'there is no message to send');
     checkBatchSize(messages, 'messages');
+
     const topic = topicName(first.topic);
     if (messages.some((message) => message.topic?.name !== topic)) {
       throw new StatusError('MESSAGE_CORRUPTED', 'topic in message is not same', {
         hint: 'send one request per topic',
       });
     }
+
     const { config, host, routes, metadataCache } = this.deps;
     const outgoing = messages.map((one) => outgoingMessage(one, topic, call, config, host.clock.wallMs()));
     const route = await routes.of(topic);
     if (config.enableTopicMessageTypeCheck) checkTypes(topic, outgoing, await metadataCache.knownTypesOf(topic));
+
     if (outgoing.some(({ type }) => type === MessageType.TRANSACTION)) {
       this.deps.sessions.addProducerTopic(clientKeyOf(call), topic);
       this.deps.transactions.add(topic);
@@ -88,6 +91,7 @@ export class SendMessage {
     if (!route.queues.some(canWrite)) {
       throw new StatusError('FORBIDDEN', `the topic ${topic} has no queue that can be written`);
     }
+
     const deadlineMs = Math.min(call.deadlineMs - RESERVE_MS, host.clock.monotonicMs() + LONGEST_MS);
     const entries = await this.sendAll(outgoing, route, call, deadlineMs);
     const status = commonStatus(entries.map((entry) => entry.status));

@@ -36,8 +36,10 @@ export class OrphanedTransactions {
       host.log.warn({ broker }, 'ignoring malformed transaction check');
       return NOT_SENT;
     }
+
     const clientBody = await this.deps.clientBodies.ofOne(message).catch(() => undefined);
     if (clientBody === undefined) return NOT_SENT;
+
     const id = check.transactionId ?? message.properties.get('UNIQ_KEY') ?? '';
     const half = { brokerName, id, queueOffset: check.tranStateTableOffset, commitLogOffset: check.commitLogOffset };
     const command = {
@@ -46,12 +48,14 @@ export class OrphanedTransactions {
         transactionId: writeTransactionId(half),
       },
     };
+
     // Not by PGROUP, in which the sender can name another user's topic.
     const isSent = sessions.offerToProducers(
       message.topic,
       (session) => access?.mayPublish(session, message.topic) !== false && session.channel?.send(command) === true,
     );
     if (isSent) return { code: ResponseCode.SUCCESS };
+
     host.log.warn({ topic: message.topic }, 'no producer can take a transaction check; the transaction stays open');
     return NOT_SENT;
   }

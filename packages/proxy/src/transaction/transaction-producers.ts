@@ -65,6 +65,7 @@ export class TransactionProducers {
     const { sessions, routes, host } = this.deps;
     const warn = (about: object) => (error: unknown) =>
       host.log.warn({ ...about, ...errorFields(error) }, 'failed to register as a transaction producer');
+
     const byBroker = new Map<string, Set<string>>();
     const locate = async (topic: string): Promise<void> => {
       if (sessions.producersOf(topic).length === 0) return void this.topics.delete(topic);
@@ -73,6 +74,7 @@ export class TransactionProducers {
         byBroker.set(brokerName, (byBroker.get(brokerName) ?? new Set<string>()).add(topic));
       }
     };
+
     const due = [...this.scheduled];
     this.scheduled.clear();
     await mapInWindows({}, due, (topic) =>
@@ -82,6 +84,7 @@ export class TransactionProducers {
         else warn({ topic })(error);
       }),
     );
+
     await Promise.all(
       [...byBroker].map(([brokerName, topics]) =>
         this.sendHeartbeat(brokerName, [...topics]).catch(warn({ brokerName })),

@@ -107,10 +107,12 @@ export function createState(options: CoreOptions, recovered: Recovered, now: num
   const log = new RaftLog(base, entries);
   invariant(base.index <= appliedIndex, `the log begins after ${base.index}, the snapshot ends at ${appliedIndex}`);
   invariant(appliedIndex <= log.lastIndex, `the log ends at ${log.lastIndex}, before the snapshot ${appliedIndex}`);
+
   const configurations = recoveredConfigurations(options, recovered);
   const configuration = configurations[configurations.length - 1] as Configuration;
   // Excludes a node that became the sole voter later: it may still be bound by the previous leader's lease.
   const isAlone = configuration.index <= 1 && configuration.voters.join() === options.id;
+
   return {
     options,
     id: options.id,

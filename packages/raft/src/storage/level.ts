@@ -114,18 +114,21 @@ export class LevelStorage implements RaftStorage {
         hint: 'open it with the version that wrote it, save a snapshot there, and restore that into an empty directory',
       });
     }
+
     const hardState = await this.readHardState(db);
     const baseValue = await db.get(Key.base);
     this.base = baseValue === undefined ? { index: 0, term: 0 } : this.format.decodeBase(baseValue);
     const entries = await this.readEntries(db);
     const snapshot = await this.readSnapshot(db);
     this.lastIndex = this.base.index + entries.length;
+
     if ((snapshot?.index ?? 0) < this.base.index || this.lastIndex < (snapshot?.index ?? 0)) {
       throw corrupt(`log (${this.base.index}, ${this.lastIndex}], snapshot at ${snapshot?.index ?? 'none'}`);
     }
     const lastTerm = entries[entries.length - 1]?.term ?? this.base.term;
     if (hardState.term < lastTerm) throw corrupt(`term ${hardState.term}, but the log ends in term ${lastTerm}`);
     await this.checkLastBatch(db);
+
     this.hardState = hardState;
     return { hardState, base: this.base, entries, snapshot };
   }

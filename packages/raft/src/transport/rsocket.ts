@@ -143,15 +143,18 @@ export class RSocketTransport implements RaftTransport {
     const hello = decodeHello(data ?? NOTHING);
     const response = this.admission.handle(self, hello);
     if (response !== undefined) return { requestResponse: responder(() => encodeHello(response)) };
+
     const verdict = await this.admission.authenticate(self, hello);
     if (!verdict.accepted) {
       this.host.log.warn({ reason: verdict.because }, 'rejected a raft peer');
       throw new RaftError('PROTOCOL', verdict.because);
     }
+
     const { peer, unknownPeerIndex } = verdict;
     if (!this.peers.running) throw new RaftError('STOPPED', 'not running');
     this.inputs.get(data ?? NOTHING)?.trust();
     this.peers.greeted(peer, unknownPeerIndex);
+
     const take = closeOnError((bytes) => this.peers.take(peer.id, bytes), remote);
     return {
       requestResponse: responder(() => {

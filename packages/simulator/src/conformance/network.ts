@@ -230,6 +230,7 @@ function bytesConformance(it: It, makeHost: MakeHost): void {
     const own = new RecordingHandlers();
     server.receive(recorder);
     client.receive(own);
+
     const bytes = pattern(MIB);
     for (let round = 0; round < 32; round++) client.write(bytes);
     await eventually(under.host, () => recorder.bytes > 0, 'the first bytes');
@@ -238,6 +239,7 @@ function bytesConformance(it: It, makeHost: MakeHost): void {
     same(recorder.bytes, first, 'bytes delivered while paused');
     isTrue(client.bufferedBytes > MIB, 'the sender sees that its bytes are not taken');
     same(own.drains, 0, 'drains');
+
     let total = 0;
     server.receive({
       data: (part) => {
@@ -247,10 +249,12 @@ function bytesConformance(it: It, makeHost: MakeHost): void {
     });
     await pause(under.host, 20);
     same(total, 0, 'bytes delivered to a new receiver while paused');
+
     server.resume();
     await eventually(under.host, () => first + total === 32 * MIB, 'everything');
     await eventually(under.peer, () => own.drains === 1, 'drain');
     same(client.bufferedBytes, 0, 'buffered at the end');
+
     client.destroy();
     await listener.close();
   });

@@ -108,17 +108,20 @@ export class MemoryDisk {
     const alive = (): void => {
       if (generation !== this.generation) throw new HostError('FILE_IO', 'the process is dead');
     };
+
     const writing = (): void => {
       alive();
       if (this.failingWrite !== undefined && this.failingWrite.after-- <= 0) {
         throw new HostError(this.failingWrite.code, 'injected');
       }
     };
+
     const syncing = (): void => {
       alive();
       this.syncs++;
       if (this.failingSyncs) throw new HostError('FILE_IO', 'injected sync failure');
     };
+
     const open = (path: string, mode: OpenMode): OpenFile => {
       alive();
       let content = this.files.get(path);
@@ -133,6 +136,7 @@ export class MemoryDisk {
         };
         this.files.set(path, content);
       }
+
       const file = content;
       const sync = (): void => {
         syncing();
@@ -140,6 +144,7 @@ export class MemoryDisk {
         file.synced = Buffer.from(file.now);
         file.entry = true;
       };
+
       return {
         path,
         bytes: () => file.now.length,
@@ -181,6 +186,7 @@ export class MemoryDisk {
         close: () => {},
       };
     };
+
     const below = (path: string): string[] =>
       [...this.files.keys(), ...this.dirs].filter((each) => each.startsWith(`${path}/`));
     const remove = (path: string): void => {
@@ -189,6 +195,7 @@ export class MemoryDisk {
       if (content !== undefined) this.removed.set(path, content);
       this.files.delete(path);
     };
+
     return {
       open,
       stat: (path): FileStat | undefined => {

@@ -55,6 +55,7 @@ export class SimNetwork implements Network {
           }),
         );
       }
+
       const port = address.port === 0 ? this.freePort() : address.port;
       const listener: SimListener = {
         port,
@@ -63,12 +64,14 @@ export class SimNetwork implements Network {
         process: this.process,
         accept: onConnection,
       };
+
       const release = (): void => {
         if (ports.get(port) === listener) ports.delete(port);
       };
       ports.set(port, listener);
       const resource = { processDied: release };
       this.process.resources.add(resource);
+
       const close = (): Promise<void> =>
         this.promise((done) => {
           release();

@@ -127,10 +127,12 @@ async function crashes(subject: StateSubject, isTwice: boolean): Promise<string[
   if (!Number.isInteger(crashStep) || crashStep < 1) {
     throw new TestingError('BAD_OPTION', `crashStep: expected a whole number of at least 1, found ${crashStep}`);
   }
+
   const reference = await started(subject);
   const before = reference.operations;
   await work(subject, reference);
   const counts = Array.from({ length: reference.operations - before }, (_, count) => count);
+
   return each(
     counts.filter((count) => count % crashStep === 0),
     (count) => `operation ${count}`,
@@ -138,6 +140,7 @@ async function crashes(subject: StateSubject, isTwice: boolean): Promise<string[
       const broker = await started(subject);
       const untilFailure = (run: Promise<void>): Promise<void> =>
         run.catch((error: unknown) => (broker.isRunning ? Promise.reject(error as Error) : undefined));
+
       // Each operation gets a power loss in one of the two checks, and a kill in the other.
       broker.failAfter(count, count % 2 === Number(isTwice) ? 'crash' : 'kill');
       await untilFailure(work(subject, broker));
@@ -145,6 +148,7 @@ async function crashes(subject: StateSubject, isTwice: boolean): Promise<string[
         broker.failAfter((count * 31) % RESTART_OPERATIONS, count % 4 < 2 ? 'crash' : 'kill');
         await untilFailure(broker.start().then(() => broker.pass(SNAPSHOT_MS)));
       }
+
       broker.failAfter(Infinity, 'kill');
       await broker.start();
       await subject.send(broker, REFILL[0] as string);

@@ -33,6 +33,7 @@ export const quorum: Check = ({ controllers, replicaGroups }) => {
   const needed = usesEtcd ? 1 : Math.floor(controllers.length / 2) + 1;
   const living = controllers.length - unreachable.length;
   const counts = { living, needed, total: controllers.length };
+
   const findings = unreachable.map(({ address, problem }) =>
     finding(living > needed ? 'controller-down' : 'controller-down-no-reserve', `controller ${address}`, {
       controller: address,
@@ -40,6 +41,7 @@ export const quorum: Check = ({ controllers, replicaGroups }) => {
       ...counts,
     }),
   );
+
   for (const { address: controller, metadata } of usesEtcd ? [] : controllers) {
     const problem = metadata?.consensusProblem;
     if (problem !== undefined) {
@@ -48,6 +50,7 @@ export const quorum: Check = ({ controllers, replicaGroups }) => {
       );
     }
   }
+
   const mayHaveLeader = controllers.some(({ metadata, denial }) => metadata?.isLeader || denial !== undefined);
   if (replicaGroups === undefined && !mayHaveLeader) {
     findings.unshift(finding(living < needed ? 'no-quorum' : 'no-leader', 'active controller', counts));

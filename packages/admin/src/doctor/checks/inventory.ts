@@ -16,6 +16,7 @@ function checkGroup(snapshot: Snapshot, name: string): Finding | undefined {
   const key = `group ${name}`;
   const registered = brokers.filter(({ brokerName }) => brokerName === name);
   const group = replicaGroups?.get(name);
+
   if (group !== undefined) {
     const replicas = [...group.inSync, ...group.notInSync];
     if (registered.length > 0 || replicas.some(({ alive, brokerAddress }) => alive || cutOff.has(brokerAddress))) {
@@ -33,6 +34,7 @@ function checkGroup(snapshot: Snapshot, name: string): Finding | undefined {
       [`master of ${name}`, `route of ${name}`, ...replicas.map(({ brokerId }) => `replica ${name}/${brokerId}`)],
     );
   }
+
   if (replicaGroups !== undefined && registered.some(({ config }) => config?.get('enableControllerMode') === 'true')) {
     return finding('group-unknown', key, { controllerList, name });
   }

@@ -44,6 +44,7 @@ function missingMaster(snapshot: Snapshot, name: string, { inSync: members }: Re
     addresses: (down.length > 0 ? down : members).map(({ brokerAddress }) => brokerAddress).join(', '),
     controllerList: snapshot.controllerList,
   };
+
   // A member that runs is not lost, and may still be acknowledging sends, so no unclean election is advised.
   const running = down.find(({ brokerAddress }) => snapshot.cutOff.has(brokerAddress));
   if (running !== undefined) {
@@ -55,6 +56,7 @@ function missingMaster(snapshot: Snapshot, name: string, { inSync: members }: Re
       ...epochKeys,
     ]);
   }
+
   const candidates = snapshot.previews.get(name)?.candidates ?? [];
   // An empty replica is never advised, because its election would discard the whole history of the group.
   const [best] = candidates.filter(({ alive, maxOffset }) => alive && maxOffset > 0).sort(byLog);

@@ -9,6 +9,7 @@ export const staleReplicas: Check = ({ replicaGroups, brokers, controllerList })
         const broker = brokers.find((one) => one.address === brokerAddress);
         return broker?.epochs === undefined ? [] : [{ ...broker, brokerId, log: broker.epochs }];
       });
+
     const hasMaster = group.masterAddress !== undefined;
     const members = withLogs(group.inSync);
     const outsiders = withLogs(group.notInSync);
@@ -17,6 +18,7 @@ export const staleReplicas: Check = ({ replicaGroups, brokers, controllerList })
       .sort((a, b) => lastEpoch(b.log) - lastEpoch(a.log) || b.log.maxOffset - a.log.maxOffset);
     const [stale] = members;
     if (ahead === undefined || stale === undefined) return [];
+
     const { brokerId: id, address, cluster } = ahead;
     const end = { epoch: lastEpoch(ahead.log), offset: ahead.log.maxOffset };
     const values = { ...end, staleId: stale.brokerId, name, id, address, cluster, controllerList };

@@ -14,10 +14,12 @@ export const tieredStorage: Check = ({ brokers }) => {
       [`uploads of ${brokerName}`],
     ),
   );
+
   const delays = new Map<string, number>();
   for (const { brokerName, status } of brokers) {
     delays.set(brokerName, Math.max(delays.get(brokerName) ?? 0, Number(status?.get('tieredBehindMs') ?? 0)));
   }
+
   for (const [brokerName, behindMs] of delays) {
     if (behindMs < BEHIND_MS) continue;
     findings.push(

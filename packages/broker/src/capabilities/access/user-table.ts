@@ -32,6 +32,7 @@ export class UserTable {
       const origins = [...this.origins.confirmed];
       file.update({ ...this.directory.toJson(), ...(origins.length > 0 && { origins }) });
     };
+
     const table = metadata.table({
       name: 'users',
       parse: readAccount,
@@ -39,12 +40,14 @@ export class UserTable {
       load: () => rowsOf(file.read() ?? {}),
       save,
     });
+
     this.origins = metadata.table({
       name: 'userOrigins',
       parse: (json) => json as Origins,
       load: () => (file.read()?.['origins'] ?? []) as Rows,
       save,
     });
+
     this.table = table;
     this.directory = new Directory({
       get size() {

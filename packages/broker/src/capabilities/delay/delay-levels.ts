@@ -33,8 +33,10 @@ export const delayLevels = standardCapability(declaration, (core: Core, settings
     lead: (log, offsets) => new DelayLeader(core, levels, log, offsets, () => state.wake()),
     java,
   });
+
   core.topics.reserve({ topicName: SCHEDULE_TOPIC, queues: levels.length, closed: true });
   core.putHooks.add(delayHook(levels.length));
+
   const usedLevels = () =>
     levels.flatMap((_, queueId) => {
       const max = store.maxOffsetInQueue(SCHEDULE_TOPIC, queueId);
@@ -45,6 +47,7 @@ export const delayLevels = standardCapability(declaration, (core: Core, settings
     const offsets = Object.fromEntries(usedLevels().map(({ level, delivered }) => [level, delivered]));
     return { code: ResponseCode.SUCCESS, body: writeJson(java.toJson({ ...offsets, ...state.progress })) };
   });
+
   const overdueMs = ([queueId, delayMs]: [number, number]): number => {
     const next = Math.max(state.progress?.[queueId + 1] ?? 0, store.minOffsetInQueue(SCHEDULE_TOPIC, queueId));
     const isPending = next < store.maxOffsetInQueue(SCHEDULE_TOPIC, queueId);
@@ -52,11 +55,13 @@ export const delayLevels = standardCapability(declaration, (core: Core, settings
     return storedMs > 0 ? core.host.clock.wallMs() - storedMs - delayMs : 0;
   };
   core.symptoms.addMasterWait('delay', () => Math.max(0, ...store.reads.map([...levels.entries()], overdueMs)));
+
   core.runtimeInfo.add(() =>
     Object.fromEntries(
       usedLevels().map(({ level, delivered, max }) => [`scheduleMessageOffset_${level}`, `${delivered},${max}`]),
     ),
   );
+
   const counts = new DelayedCounts(core, [...levels.keys()], (queueId) => state.progress?.[queueId + 1] ?? 0);
   core.requests.handle(Requests.CountDelayedMessages, async ({ header, reply }) =>
     reply({}, await counts.count(header.topic)),

@@ -46,11 +46,13 @@ export class FallbackForwarder implements Lifecycle {
     const { sign } = this.access;
     const fallback = internalAddressFallback(host.timers, (master) => nameServers.internalAddressOf(master), sign);
     this.client = new RemotingClient(host, { fallback, requestBudget: clientMemoryOf(host).output });
+
     const watched = { ...config, ownAddress: address, sign };
     this.reloadNameServers = () => {
       watched.namesrvAddr = this.currentNameServers();
     };
     const nameServers: NameServers = new NameServers(this.client, () => watched.namesrvAddr, { sign });
+
     this.watch = new NameServerWatch(host, this.client, watched);
     this.forwarder = new Forwarder(host, this.client, this.watch, {
       ...config,
@@ -59,10 +61,12 @@ export class FallbackForwarder implements Lifecycle {
       sign,
     });
     this.drain = new ConnectionDrain(host, RESTARTING);
+
     const router = new RequestRouter();
     router.declare(catalog.values());
     router.identifyWith(access.interceptor.identify, access.settings.isOn ? access.interceptor.screen : undefined);
     router.handleDefault((request, peer) => this.handle(request, peer));
+
     this.servers = [listenPort, fastPort].map(
       (port) => new RemotingServer(host, { host: config.bindAddress, port }, router),
     );

@@ -186,6 +186,7 @@ export class Forwarder {
     const type = this.typeOf(code);
     const pollMs = pollTimeOf(type, fields);
     const begunMs = this.host.clock.monotonicMs();
+
     const sendId = fields[SEND_ID]?.toString() ?? this.sendIds.nextFor(code);
     const isRepeatable = type?.retry === 'idempotent' || (!this.isVerbatim(original) && canDeduplicate(original));
     // A proxy that set the id may have retried at the master itself in the meantime.
@@ -196,6 +197,7 @@ export class Forwarder {
       mayBeProcessed,
       this.watch.reason?.() ?? 'there is no master',
     );
+
     const isUnwanted = (): boolean => client.closed && (pollMs > 0 || type?.leasesMessages === true);
     let isMaster = false as boolean;
     const result = await this.caller
@@ -218,9 +220,11 @@ export class Forwarder {
         // For a typed error, the rules have recorded why the last attempt failed.
         if (codeOf(error) === undefined) throw error;
       });
+
     if (result !== undefined && !rules.retriesResponse(result.response)) return relayedResponse(result.response);
     if (isUnwanted()) return unavailable('the client has disconnected');
     if (!isMaster) return unavailable(rules.failure);
+
     setFields(original, remainingPollTime(type, fields, this.host.clock.monotonicMs() - begunMs));
     if (rules.isResend()) setFields(original, ForwardingHeader.encodeSome({ sendId, isResend: true }));
     return undefined;

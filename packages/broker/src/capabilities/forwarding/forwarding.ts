@@ -87,6 +87,7 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
       needsMaster: type?.servedBy === 'master' && !(type.classicSlaveFallback && hasNoMasterToAsk()),
       hop: ForwardingHeader.field(request, 'hop'),
     };
+
     const acceptance = isMaster ? group.canAccept() : 'not-master';
     switch (hopRule.decide(arrival, { isMaster, epoch, serves: acceptance !== 'not-master' })) {
       case 'wait':

@@ -58,16 +58,19 @@ export function overviews(router: RequestRouter, core: Deps): void {
       const timeReads: (() => void)[] = [];
       let totalDiff = 0;
       let totalInflightDiff = 0;
+
       const backlogs = new Backlogs(core);
       for (const { topic, group, queues } of backlogs.all()) {
         const settings = topics.get(topic);
         if (settings === undefined || (onlyOrdered && !settings.order)) continue;
+
         const offsetTable = new Map<object, object>();
         for (const [queueId, consumerOffset] of queues) {
           const brokerOffset = store.maxOffsetInQueue(topic, queueId);
           const backlog = core.lag.of({ topic, group, queueId }, consumerOffset);
           totalDiff += backlog.lag;
           totalInflightDiff += backlog.inflight;
+
           const row = {
             brokerOffset,
             consumerOffset,
@@ -80,10 +83,12 @@ export function overviews(router: RequestRouter, core: Deps): void {
             if (consumerOffset > 0) row.lastTimestamp = store.timeAt(topic, queueId, consumerOffset - 1);
           });
         }
+
         const consumeTps = core.rates.perSecond(core.traffic.given.get(topic, group));
         if (!byGroup.has(group)) byGroup.set(group, []);
         byGroup.get(group)?.push({ consumeTps, offsetTable });
       }
+
       if (!onlyOrdered) totalDiff += backlogs.unlistedMessages;
       await store.reads.forEach(timeReads, (read) => read());
       const consumeStatsList = [...byGroup].map(([group, stats]) => ({ [group]: stats }));

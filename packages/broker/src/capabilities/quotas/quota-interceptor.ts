@@ -108,8 +108,10 @@ export class QuotaInterceptor {
     const { host, budgets, requests } = this.core;
     whenAnswered(request, (response) => this.record(user, 'readBytes', bodyBytesOf(response)));
     if (!this.reads.mustWait(user)) return undefined;
+
     const pull = variantOf(pullRequests, request.code)?.header.of(request);
     if (pull !== undefined && (pull.sysFlag & COMMIT_FLAG) !== 0) this.commitNow(request, peer, pull);
+
     const reservation = budgets.payerOf(request).reserve(entryBytes(request));
     const remark = this.reportDelay(user, 'readBytes');
     const sinceMs = host.clock.monotonicMs();
@@ -129,6 +131,7 @@ export class QuotaInterceptor {
         peer.fail(request, this.rejection(user, 'readBytes'));
       }
     };
+
     const waitMs = Math.min(Math.max(type.pollTimeOf(request), MIN_READ_WAIT_MS), MAX_READ_WAIT_MS);
     this.reads.add(user, { deadlineMs: sinceMs + waitMs, end });
     return HELD;

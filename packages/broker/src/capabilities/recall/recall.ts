@@ -97,6 +97,7 @@ export class Recall {
         'recall failed, handle or group has the character 0x02 in it',
       );
     }
+
     const nowMs = this.deps.host.clock.wallMs();
     const marker = {
       topic,
@@ -117,6 +118,7 @@ export class Recall {
         pair('BORN_TIMESTAMP', String(nowMs)) +
         (producerGroup === undefined || producerGroup === '' ? '' : pair('PGROUP', producerGroup)),
     };
+
     const payer = this.deps.budgets.payerOf(request);
     return this.deps.internalProducer.send(marker, { by: 'TIMER_DELIVER_MS', payer }).then((response) => {
       // Unlike in RocketMQ, a flush or replication timeout is an error: a failover could still lose the marker.

@@ -153,6 +153,7 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
     const bytes = entryBytes({ ...request, body: undefined }) + (request.body?.length ?? 0);
     const reservation = core.budgets.payerOf(request).reserve(bytes);
     const problem = await pushSafely(request, peer, reply, reservation.user).finally(() => reservation.release());
+
     const { regionId, traceOn } = core.config;
     const { header } = Requests.SendReplyMessage.reply({
       msgId: '0',
@@ -162,6 +163,7 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
       traceOn,
     });
     if (problem !== undefined) return { code: ResponseCode.SYSTEM_ERROR, remark: problem, header };
+
     if (settings.storeReplyMessageEnable && isKept(reply)) {
       const { topic, queueId, flag, sysFlag, bornTimestamp, properties } = reply;
       const message = {
@@ -174,6 +176,7 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
         properties: [PROPERTY.lmqNames, PROPERTY.lmqOffsets].reduce(withoutProperty, properties),
         body: request.body ?? Buffer.alloc(0),
       };
+
       const stored = await internalProducer.send({
         ...message,
         bornHost: bornHostOf(request, peer),
@@ -183,6 +186,7 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
       // The reply has been delivered, so a failure to store the copy is not reported to the sender.
       if (stored.code !== ResponseCode.SUCCESS) host.log.debug({ topic, code: stored.code }, 'failed to store reply');
     }
+
     return { code: ResponseCode.SUCCESS, header };
   };
 

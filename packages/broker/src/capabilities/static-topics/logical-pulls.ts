@@ -65,9 +65,11 @@ export class LogicalPulls {
     const codec = Requests.PullMessage.response.header;
     const received = commandOf({ code: response.code, header: response.header ?? {} });
     if (!codec.has(received, 'nextBeginOffset')) return response;
+
     const offsets = codec.of(received);
     let { code } = response;
     let next = toLogical(from, offsets.nextBeginOffset);
+
     // A slave's queue may end early only because replication lags.
     const mayLag =
       this.physical.isLocal(from) && !this.core.role.isMaster && (from.endOffset < 0 || requested < from.endOffset);
@@ -81,6 +83,7 @@ export class LogicalPulls {
       // Skip expired messages in the middle of the logical queue without an offset reset.
       code = PULL_RETRY_IMMEDIATELY;
     }
+
     const { topic, leader } = queue;
     const max = leader.logicOffset < 0 ? offsets.maxOffset : this.core.queues.maxOffsetInQueue(topic, leader.queueId);
     const translated = codec.encodeSome({

@@ -15,6 +15,7 @@ export function mappingProblem(brokerName: string, known: Mapping | undefined, w
   if (wanted.totalQueues < 0 || wanted.totalQueues > MAX_QUEUES) {
     return `a topic may have from 0 to ${MAX_QUEUES} queues`;
   }
+
   for (const [queueId, items] of Object.entries(wanted.hostedQueues)) {
     // A name server rejects the whole registration, and so every topic of this broker, for one id that it cannot read.
     if (!isQueueId(queueId) || !items.every((one) => isQueueId(String(one.queueId)))) {
@@ -23,9 +24,11 @@ export function mappingProblem(brokerName: string, known: Mapping | undefined, w
     const problem = orderProblem(items);
     if (problem !== undefined) return `queue ${queueId}: ${problem}`;
   }
+
   if (known === undefined) return undefined;
   if (wanted.epoch < known.epoch) return `Can't accept data with small epoch ${wanted.epoch} < ${known.epoch}`;
   if (wanted.scope !== known.scope) return `Can't accept data with unmatched scope ${wanted.scope} != ${known.scope}`;
+
   const isSameEpoch = wanted.epoch === known.epoch;
   for (const [queueId, before] of Object.entries(known.hostedQueues)) {
     const after = wanted.hostedQueues[queueId];

@@ -33,6 +33,7 @@ export class MappingTable {
     const { host, metadata, topics } = core;
     const file = core.sealedFile('topicQueueMapping.json');
     metadata.saveAfter(file);
+
     this.table = metadata.table({
       name: 'topicQueueMappings',
       parse: toMapping,
@@ -49,12 +50,14 @@ export class MappingTable {
       },
     });
     this.mappings = this.table.confirmed;
+
     this.shares = core.budgets.share({
       limit: declareLimit('staticTopics'),
       maxEntries: () => MAX_MAPPING_BYTES,
       size: () => [...this.all()].reduce((sum, mapping) => sum + this.bytesOf(mapping), 0),
       entriesOf: (topic) => this.bytesOf(this.get(topic)),
     });
+
     this.table.onChange(({ key }) => {
       this.version = nextVersion(this.version, this.version.stateVersion, host.clock);
       topics.extensionChanged(key);

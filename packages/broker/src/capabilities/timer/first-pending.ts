@@ -34,12 +34,14 @@ export function firstPendingOffset(history: TimerHistory): number {
   let firstPhy: number | undefined;
   let reads = 0;
   let provedBelow = 0;
+
   const nextNode = (): TimerNode | undefined => {
     const next = nodes.next();
     if (next.done === true) return undefined;
     if (next.value.slotMs >= beforeMs && next.value.phy >= (firstPhy ?? 0)) bound = Math.min(bound, next.value.phy);
     return next.value;
   };
+
   let node: TimerNode | undefined;
   for (const phy of history.records) {
     firstPhy ??= phy;
@@ -50,6 +52,7 @@ export function firstPendingOffset(history: TimerHistory): number {
     if (!isProved && (++reads > MAX_READ_RECORDS || !history.isDone(phy))) break;
     provedBelow = phy + 1;
   }
+
   // After a truncation of the commit log, a later node can describe another record at an earlier offset.
   while (nextNode() !== undefined);
   return Math.min(bound, provedBelow);

@@ -54,6 +54,7 @@ export class TimerJava implements JavaAdapter<TimerProgress> {
     const progress = this.import(this.checkFile.read(), undefined);
     const [range] = progress ?? [];
     if (range === undefined) return progress;
+
     const [beforeMs, below] = range;
     const nodes = scanTimerLog(host.files, `${this.root}/timerlog`);
     const isDone = (phy: number): boolean => {
@@ -61,6 +62,7 @@ export class TimerJava implements JavaAdapter<TimerProgress> {
       const record = bytes && timedRecordOf(decodeMessage(bytes));
       return record !== undefined && timers.lastSlotMs(record) < beforeMs;
     };
+
     try {
       const from = firstPendingOffset({ records: this.timerRecords(), below, beforeMs, nodes, isDone });
       const records = store.maxOffsetInQueue(TIMER_TOPIC, 0) - store.queueOffsetAt(TIMER_TOPIC, 0, from);

@@ -171,6 +171,7 @@ export class TimerLeader implements Leader<TimerProgress> {
     const isInTime = now.wallMs - this.dueMs(slotMs) < IN_TIME_MS;
     // Rolling is enqueuing: the copy would wait, while its delete marker is consumed.
     const mayRoll = this.enqueuedBelow === Infinity;
+
     let outcome: ReturnType<SlotDelivery['step']> | undefined;
     try {
       outcome = delivery.step(isInTime ? MESSAGES_IN_TIME : MESSAGES_WHEN_LATE, mayRoll);
@@ -185,6 +186,7 @@ export class TimerLeader implements Leader<TimerProgress> {
         this.progress = withRange(this.progress, partOfSlot(slotMs, delivery.doneBelow));
       }
     }
+
     if (delivery.range.rollsAll === true && this.distant.hasGivenUp) {
       this.deps.host.log.warn(
         { slotMs },
@@ -194,6 +196,7 @@ export class TimerLeader implements Leader<TimerProgress> {
       this.delivery = undefined;
       this.round = undefined;
     }
+
     if (outcome !== 'done') return outcome === 'more' ? 0 : RETRY_MS;
     const oldest = Math.min(this.deps.timers.wheel.oldest?.firstPhy ?? Infinity, this.log.appliedOffset);
     this.progress = withRange(withRange(this.progress, wholeSlot(slotMs, below)), [ALL_SLOTS, oldest]);

@@ -74,6 +74,7 @@ export class EndTransaction {
         '[TRANSACTIONS]broker busy: the transactions are being recovered',
       );
     }
+
     const message = this.messageOf(end);
     const half = this.checked(message, end, request, peer);
     const isLate = half.immunityMs !== undefined && arrivedMs - half.storeTimestamp > half.immunityMs;
@@ -86,6 +87,7 @@ export class EndTransaction {
         `the topic ${half.realTopic} was deleted during the transaction`,
       );
     }
+
     // The first attempt may not be replicated yet.
     if (leader.hasEnded(half)) return this.whenSafe(this.deps.store.log.maxOffset(), message);
     return this.end(leader, half, message, end.commitOrRollback === COMMIT);

@@ -170,6 +170,7 @@ export class TransactionCheck {
       this.transactions.ended(half.offset);
       return 1;
     }
+
     const tooOld = this.isExpired(half, checks, now);
     if (!tooOld && !this.hasWaited(half, checks, half.immunityMs ?? this.options.transactionTimeOut, now)) return 0;
     const shouldDiscard = tooOld || checks.count >= this.options.transactionCheckMax;
@@ -177,17 +178,20 @@ export class TransactionCheck {
     if (!shouldDiscard && producer === undefined) {
       return clients.producerGroup(half.producerGroup) === undefined ? 0 : 1;
     }
+
     const account = producer === undefined ? '' : this.accountOf(producer, half);
     const sentBytes = this.sentBytes.get(account) ?? 0;
     if (producer !== undefined && sentBytes >= BYTES_PER_ROUND) {
       this.postponed.push(half);
       return 1;
     }
+
     const refusedBytes = this.refusedBytes.get(account) ?? 0;
     if (producer === undefined ? this.discards.isFull() : sentBytes + refusedBytes >= BYTES_PER_ROUND) {
       this.unsent.push(half);
       return 1;
     }
+
     const record = store.reads.attempt(() => store.recordAtTrustedOffset(half.physicalOffset));
     if (record === undefined) {
       if (!tooOld && half.physicalOffset >= store.log.minOffset()) return 1;
@@ -195,6 +199,7 @@ export class TransactionCheck {
       this.transactions.ended(half.offset);
       return 1;
     }
+
     this.tickBytes += record.length;
     const message = decodeMessage(record);
     if (producer === undefined) {
@@ -203,11 +208,13 @@ export class TransactionCheck {
       this.discard(half, message);
       return 1;
     }
+
     const request = this.checkRequest(half, message, record);
     // The sender chooses the id, which escaping can make much larger than the record.
     const headerBytes = Buffer.byteLength(JSON.stringify(request.header));
     this.tickBytes += headerBytes;
     checks.lastPeerId = producer.peer.id;
+
     const bytes = headerBytes + record.length;
     if (producer.confirmsChecks) {
       addBytes(this.sentBytes, account, bytes);

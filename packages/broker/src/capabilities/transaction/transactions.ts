@@ -51,19 +51,23 @@ export const transactions = standardCapability(declaration, (core: Core, setting
   const counts = new TransactionCounts();
   if (settings.enableTransactionMetrics) core.metrics.add(...transactionMetrics(service, counts));
   core.topics.onDeleted((topic) => counts.forget(topic));
+
   const check = new TransactionCheck(core, service, settings);
   core.topics.reserve(
     ...[HALF_TOPIC, OP_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC].map((topicName) => ({ topicName, closed: true })),
   );
+
   core.putHooks.addStamp((properties, request) => {
     const user = propertyOf(properties, 'TRAN_MSG') === 'true' ? core.tenants.userOf(request) : undefined;
     return user === undefined
       ? properties
       : withProperty(properties, SENDER, core.host.checksums.crc32(Buffer.from(user)));
   });
+
   core.putHooks.add(new HalfMessages(service, settings, core.putHooks, core.topics));
   core.requests.handle(Requests.EndTransaction, new EndTransaction(core, service, counts).handle);
   core.requests.handle(Requests.ResumeCheckHalfMessage, (incoming) => resumeCheck(core, incoming));
+
   return {
     lead: (_epoch, scope) => {
       service.lead(scope);

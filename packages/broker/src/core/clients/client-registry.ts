@@ -226,6 +226,7 @@ export class ClientRegistry {
     const { messageModel: modelBefore, isAccepted: wasAccepted } = state;
     const isBroadcasting = data.messageModel === 'BROADCASTING';
     const topicsBefore = [...state.subscriptions.keys()];
+
     try {
       updateSubscriptions(state, data.subscriptionDataSet, payer);
       // The latest heartbeat decides. While a release changes the model, though, the clustering members need their
@@ -237,11 +238,13 @@ export class ClientRegistry {
       if (state.connections.size === 0) releaseGroup(state);
       throw error;
     }
+
     if (isBroadcasting) state.clustering.delete(peer.id);
     else state.clustering.add(peer.id);
     state.isAccepted = isAccepted;
     this.consumers.set(state.group, state);
     this.joinedBy(peer.id).consumers.add(state.group);
+
     // A changed expression does not count.
     const { subscriptions } = state;
     const hasSameTopics =

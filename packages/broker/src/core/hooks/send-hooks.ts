@@ -61,6 +61,7 @@ export class SendHooks {
     if (contents === undefined) {
       return { code: ResponseCode.MESSAGE_ILLEGAL, remark: 'the body of the batch is malformed or compressed' };
     }
+
     const common = { ...clientOf(this.tenants, request, peer), topic, producerGroup, isReply: kind === 'reply' };
     const calls = this.hooks.map((hook) => {
       const messages = contents.map((one) => ({
@@ -70,6 +71,7 @@ export class SendHooks {
       }));
       return { hook, context: { ...common, messages: withPlainBodies(messages, this.host.compression) } };
     });
+
     const rejection = calls.map(({ hook, context }) => this.before(hook, context)).find((one) => one !== undefined);
     const waiting = calls.filter(({ hook }) => hook.sendMessageAfter !== undefined);
     const after = ({ code, remark }: Response): void => {
@@ -77,6 +79,7 @@ export class SendHooks {
         this.failures.guard(hook, () => hook.sendMessageAfter?.(context, { code, remark }));
       }
     };
+
     const responder: Responder = {
       respond(_, response) {
         peer.respond(request, response);
@@ -87,6 +90,7 @@ export class SendHooks {
         after(failureOf(error));
       },
     };
+
     try {
       const response = rejection ?? proceed(responder);
       if (response !== undefined) after(response);

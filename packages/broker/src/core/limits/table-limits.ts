@@ -72,6 +72,7 @@ export class TableLimits {
 
   constructor(private readonly deps: Deps) {
     const { config, store, budgets, topics, groups, offsets } = deps;
+
     // Queues that are removed from a topic keep their messages, and delayed ones can still arrive.
     const widest = new Map<string, number>();
     this.topicCharges.push((_user, wanted) => {
@@ -83,10 +84,12 @@ export class TableLimits {
       }
     });
     topics.onDeleted((name) => widest.delete(name));
+
     this.deletions = {
       topics: this.keep(declareLimit('deletedTopics'), topics.tombstones),
       groups: this.keep(declareLimit('deletedGroups'), groups.tombstones),
     };
+
     const weightOf = (topic: TopicConfig): number => (topics.isSystem(topic.topicName) ? 1 : topicEntries(topic));
     const entriesOf = (name: string): number =>
       topicEntries(topics.get(name), Math.max(store.queueCountOf(name), widest.get(name) ?? 0));
@@ -96,24 +99,28 @@ export class TableLimits {
       size: topics.table.weigh((topic) => (isOfGroup(topic) ? 0 : weightOf(topic))),
       entriesOf,
     });
+
     this.retryTopics = budgets.share({
       limit: declareLimit('retryTopics'),
       maxEntries: () => config.maxTopicEntries + TOPICS_PER_GROUP * groups.size,
       size: topics.table.weigh((topic) => (isOfGroup(topic) ? weightOf(topic) : 0)),
       entriesOf,
     });
+
     this.groups = budgets.share({
       limit: declareLimit('maxGroupEntries'),
       maxEntries: () => config.maxGroupEntries,
       size: groups.table.weigh(groupEntries),
       entriesOf: (name) => groupEntries(groups.get(name)),
     });
+
     this.offsets = budgets.share({
       limit: declareLimit('maxOffsetEntries'),
       maxEntries: () => config.maxOffsetEntries,
       size: () => Math.max(offsets.size, offsets.bytes / OFFSET_ENTRY_BYTES) + RESET_ENTRIES * offsets.resets.size,
       entriesOf: (key) => (offsets.resets.has(key) ? RESET_ENTRIES : offsetEntries(key, offsets.width(key))),
     });
+
     this.lmqs = budgets.share({
       limit: declareLimit('maxLmqEntries'),
       maxEntries: () => config.maxLmqEntries,
@@ -121,6 +128,7 @@ export class TableLimits {
       entriesOf: (key) =>
         isLmqTopic(key) ? Number(store.lmqs.get(key) !== undefined) : store.lmqs.count(key.slice(1)),
     });
+
     this.forbidden = budgets.share({
       limit: declareLimit('forbiddenTopics'),
       maxEntries: () => MAX_FORBIDDEN,

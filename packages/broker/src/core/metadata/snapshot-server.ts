@@ -86,17 +86,20 @@ export class SnapshotServer {
   private *pages(): Transfer['pages'] {
     const { key, revision, historyId, position, tables } = this.metadata;
     if (key === undefined) return;
+
     // Rows are immutable, so copying the references is enough for a consistent view.
     const copies = [...tables.values()].map((table) => ({
       table,
       keys: [...table.confirmed.keys()],
       values: [...table.confirmed.values()],
     }));
+
     function* changes(): IterableIterator<MetadataChange> {
       for (const { table, keys, values } of copies) {
         for (const [at, row] of keys.entries()) yield table.change(row, values[at]);
       }
     }
+
     let left = copies.reduce((sum, { keys }) => sum + keys.length, 0);
     for (const rows of batchesOf(changes(), PAGE_BYTES)) {
       left -= rows.length;

@@ -155,6 +155,7 @@ export class LostOffsets {
     const aloneAtMs = host.clock.monotonicMs() + ALONE_MS;
     const backoff = new Backoff(RETRY_MS);
     let warnAtMs = host.clock.monotonicMs() + WARN_EVERY_MS;
+
     for (;;) {
       const replicas = await scope.wait(this.replicas());
       const missing = replicas.filter((one) => !merged.has(one));
@@ -162,6 +163,7 @@ export class LostOffsets {
       const areAllMerged =
         replicas.length > 0 ? replicas.every((one) => merged.has(one)) : host.clock.monotonicMs() > aloneAtMs;
       if (areAllMerged && !this.merge.needsRewind) break;
+
       if (missing.length > 0 && host.clock.monotonicMs() >= warnAtMs) {
         warnAtMs = host.clock.monotonicMs() + WARN_EVERY_MS;
         const hint = 'start them, or remove retired ones with mqadmin cleanBrokerMetadata';
@@ -169,6 +171,7 @@ export class LostOffsets {
       }
       await scope.sleep(backoff.next());
     }
+
     await this.save(scope);
     if ([...merged.values()].every((count) => count === 0)) {
       host.log.warn({}, 'no replica has the deleted consumer offsets; groups may skip messages');

@@ -44,6 +44,7 @@ export class OffsetChanges {
     const { host, metadata, topics, groups, offsets } = deps;
     this.removals = new Tombstones(host.log, metadata, FILE, 'batonRemovedOffsets');
     this.removals.hold(() => groups.tombstones.keptFrom());
+
     this.resets = metadata.journaledTable<ResetRow>(FILE, {
       name: 'batonOffsetResets',
       parse: (value) => value as ResetRow,
@@ -55,6 +56,7 @@ export class OffsetChanges {
     this.resets.onChange(({ value, previous }) => {
       if (value !== undefined && value.logOffset !== previous?.logOffset) offsets.applyReset(value);
     });
+
     this.starts = metadata.table({
       name: 'batonStartOffsets',
       parse: (value) => value as StartOffset,
@@ -62,6 +64,7 @@ export class OffsetChanges {
       save: () => {},
     });
     this.starts.onChange(({ value }) => value && offsets.applyStart(value));
+
     this.removals.onDeleted((group) => offsets.removeGroup(group));
     groups.onDeleted((group, logOffset) => this.dropResets((row) => row.group === group, logOffset));
     topics.onDeleted((topic, logOffset) => {

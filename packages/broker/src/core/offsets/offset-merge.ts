@@ -66,10 +66,12 @@ export class OffsetMerge {
       ? reset && { ...reset, position: reset.logOffset }
       : theirs;
     if (known === undefined) return;
+
     const offset = Math.min(known.offset, store.maxOffsetInQueue(topic, queueId));
     const key = resetKey(topic, group, queueId);
     const own = offsets.query(topic, group, queueId);
     if (isAfterLoss) return own === undefined ? offsets.commit(topic, group, queueId, offset) : undefined;
+
     const mayHaveJumped = own === undefined && this.unanswered.has(key);
     const pending = this.passed.get(key);
     if (mayHaveJumped || pending?.isUncommitted === true) {
@@ -77,11 +79,13 @@ export class OffsetMerge {
       this.passed.set(key, { ...known, offset, isUncommitted: true });
       return offsets.commit(topic, group, queueId, offset);
     }
+
     if (own === undefined || own < offset) {
       // A consumer that has committed meanwhile keeps its position, because it may be repeating messages on purpose.
       if (own === undefined || own === this.settled.get(key)) offsets.commit(topic, group, queueId, offset);
       return this.settle({ ...known, offset });
     }
+
     // An equal offset settles nothing: the replica may have it from this master.
     if (own === offset || this.settled.has(key) || group.startsWith(INTERNAL_GROUP_PREFIX)) return;
     if (offset >= (this.passed.get(key)?.offset ?? 0)) this.passed.set(key, { ...known, offset });

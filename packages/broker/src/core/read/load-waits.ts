@@ -93,6 +93,7 @@ export class LoadWaits {
     const { peer, request } = read;
     // Pulls, pops and peeks name their group in the same field.
     const owner = Requests.PullMessage.header.field(request, 'consumerGroup') ?? OTHER_REQUESTS;
+
     let loads = 0;
     let archiveLoads = 0;
     const attempt = (): Outcome => {
@@ -104,6 +105,7 @@ export class LoadWaits {
         if (++loads >= MAX_LOADS || (!(error instanceof NotCached) && ++archiveLoads >= MAX_ARCHIVE_LOADS)) {
           return busy();
         }
+
         const held = this.holderOf(request).reserve(entryBytes(request));
         const repeat = (giveUp?: () => Response): void => {
           held.release();
@@ -117,6 +119,7 @@ export class LoadWaits {
         return undefined;
       }
     };
+
     return attempt();
   }
 

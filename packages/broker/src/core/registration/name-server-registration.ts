@@ -246,11 +246,13 @@ export class NameServerRegistration {
       server.again = true;
       return;
     }
+
     server.busy = true;
     server.again = false;
     const waiting = server.waiting.splice(0);
     // The server may have moved, or its name may not have resolved before.
     if (server.lastProblem !== '' && this.options.fetchNameSrvAddrByDnsLookup === true) void this.updateServers();
+
     let more = false;
     try {
       more = await this.send(server);
@@ -261,6 +263,7 @@ export class NameServerRegistration {
       if (problem !== server.lastProblem) {
         this.host.log.warn({ nameServer: server.address, error: problem }, 'registration failed; retrying');
       }
+
       server.lastProblem = problem;
       server.registrar.forget();
       this.retryLater(server);
@@ -268,6 +271,7 @@ export class NameServerRegistration {
     } finally {
       server.busy = false;
     }
+
     // The newest changes are sent last, so waiters must wait for the final page.
     if (more && this.active) server.waiting.push(...waiting);
     else for (const done of waiting) done();

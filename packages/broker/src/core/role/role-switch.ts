@@ -87,9 +87,11 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     const change = this.beginChange(mastership);
     if (!this.core.role.isMaster) this.scope?.end();
     this.core.admission.lead();
+
     const { role, store, metadataSync, topics, groups, offsets, registration, replication, metadataLog, host } =
       this.core;
     metadataSync.stop();
+
     // Dispatch all confirmed messages first, so that consumers never see a queue shrink.
     await change.wait(this.whenConfirmedIsDispatched());
     await this.prepareMetadata(change);
@@ -98,12 +100,14 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     change.throwIfEnded();
     if (this.core.lostOffsets.areLost) await change.wait(this.core.lostOffsets.recover(mastership));
     change.throwIfEnded();
+
     metadataSync.hasProgress = true;
     Object.assign(role, { current: 'master', brokerId: 0, epoch, masterAddress: '' });
     store.fence(false);
     for (const table of [topics, groups, offsets]) table.enterEpoch(epoch);
     this.lead(mastership);
     registration.activate();
+
     // Hooks may have created rows, such as the first user, that the first request needs.
     if (replication === undefined) await metadataLog.whenApplied();
     host.log.info({ epoch }, 'this broker is master');

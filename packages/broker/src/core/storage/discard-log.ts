@@ -53,6 +53,7 @@ export async function discardLogIfDue(host: DiscardHost, paths: StorePaths, stor
   if (store.isExpired) await replaceFile(files, marker, '');
   else if (files.stat(marker) === undefined) return;
   if (!store.wasJavas) await backUp(host, paths, store);
+
   const entriesOf = (path: string): string[] => files.list(path).map((name) => `${path}/${name}`);
   const derived = DERIVED.map((name) => `${paths.root}/${name}`);
   const isDirectory = (path: string): boolean => files.stat(path)?.kind === 'directory';
@@ -62,12 +63,14 @@ export async function discardLogIfDue(host: DiscardHost, paths: StorePaths, stor
     ...derived.flatMap((path) => (isDirectory(path) ? entriesOf(path) : [path])),
     ...['', '.bak', '.declined'].map((suffix) => paths.epochFile + suffix),
   ].filter((path) => !path.endsWith('/lost+found'));
+
   for (const path of store.wasJavas ? [] : obsolete) {
     if (isDirectory(path)) files.removeTree(path);
     else files.remove(path);
     // A proxy or other brokers may share this process.
     await new Promise<void>((resolve) => timers.endOfTick(resolve));
   }
+
   const parents = [
     ...paths.commitLogs,
     ...derived,

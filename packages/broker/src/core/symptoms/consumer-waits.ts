@@ -147,20 +147,24 @@ export class ConsumerWaits {
     const hasFilter = (clients.consumerGroup(group)?.subscriptions.get(topic)?.subString || '*') !== '*';
     // This group reads, but keeps its offsets elsewhere. Nothing shows when it passes a filtered message.
     if (!hasOffsets && delivered > 0 && hasFilter) return;
+
     // Only pulls record their positions.
     const hasReceived = delivered > 0 || (before?.held ?? 0) > 0;
     const isPopped = hasReceived && given?.next === undefined && groups.get(group)?.consumeMessageOrderly !== true;
     const hasProgressed = (isPopped || !hasOffsets) && (delivered !== before?.delivered || before.hasFinishedSome);
+
     let held = 0;
     const queues = new Map<number, OffsetWait>();
     for (let queueId = 0; queueId < (topics.get(topic)?.readQueueNums ?? 0); queueId++) {
       yield;
+
       const last = before?.queues.get(queueId);
       const wait = last === undefined || hasProgressed ? new OffsetWait() : last;
       const end = store.maxOffsetInQueue(topic, queueId);
       const offset = hasOffsets ? (offsets.query(topic, group, queueId) ?? 0) : (wait.offset ?? end);
       const endedWaitMs = offset === wait.offset ? 0 : (last?.waitedMs ?? 0);
       if (endedWaitMs > (waits.usual?.waitMs ?? 0)) waits.usual = { waitMs: endedWaitMs, endedMs: this.nowMs };
+
       // A pop has moved the offset past the messages that a handler is still working on.
       const heldHere = lag.pops?.heldCount({ topic, group, queueId }) ?? 0;
       held += heldHere;
@@ -168,6 +172,7 @@ export class ConsumerWaits {
       waits.longestMs = Math.max(waits.longestMs, wait.waitedMs);
       if (offset < end + heldHere || !hasOffsets) queues.set(queueId, wait);
     }
+
     this.room -= queues.size;
     waits.topics.set(topic, {
       queues,

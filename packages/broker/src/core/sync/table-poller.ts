@@ -31,12 +31,14 @@ export class TablePoller {
       metadata.dropKey();
       this.applied.clear();
     }
+
     const definitions = [...metadata.tables.values()].map(({ definition }) => definition);
     for (const code of new Set(definitions.flatMap(({ poll }) => poll?.code ?? []))) {
       const response = code === RequestCode.GET_ALL_TOPIC_CONFIG ? topics : await session.fetchOptional(code);
       if (response === undefined) continue;
       const checksum = this.checksums.crc32(response.body ?? Buffer.alloc(0));
       if (this.applied.get(code) === checksum) continue;
+
       const body = bodyOf(response);
       const contents = definitions.flatMap(({ name, poll }) =>
         poll?.code === code ? [[name, new Map(poll.rows(body, logEnd))] as const] : [],
@@ -45,6 +47,7 @@ export class TablePoller {
       await session.run(metadata.replace(new Map(contents), logEnd));
       this.applied.set(code, checksum);
     }
+
     for (const poll of this.customPolls) await poll(session, logEnd);
     metadata.position = logEnd;
     await metadata.flush();

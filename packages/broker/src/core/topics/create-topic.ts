@@ -27,6 +27,7 @@ export function topicForSend(
   if (known !== undefined) return known;
   // Queue offsets restart only once the deletion is confirmed.
   if (table.isBeingDeleted(wanted.topic)) return undefined;
+
   const template = table.get(wanted.defaultTopic);
   const inheritable =
     template !== undefined &&
@@ -35,16 +36,19 @@ export function topicForSend(
   if (inheritable) {
     // A consumer does not choose the name of its retry topic, and its retries must not fail.
     if (!wanted.topic.startsWith(RETRY_PREFIX)) table.requireStorable([wanted.topic]);
+
     const limit = wanted.topic.startsWith(RETRY_PREFIX) ? MAX_RETRY_QUEUES : Infinity;
     const queues = Math.max(0, Math.min(wanted.defaultTopicQueueNums, template.writeQueueNums, limit));
     const made = {
       ...topicConfig(wanted.topic, queues, template.perm & ~PERM_INHERIT),
       topicFilterType: template.topicFilterType,
     };
+
     charges.topics([made]);
     table.put(made);
     return made;
   }
+
   return wanted.topic.startsWith(RETRY_PREFIX) ? ensureTopic(table, wanted.topic, 1, charges) : undefined;
 }
 

@@ -79,6 +79,7 @@ export class TopicTable {
   ) {
     const { host, tables, metadata } = deps;
     this.reserve({ topicName: METADATA_TOPIC, closed: true });
+
     this.version = new TableVersion(host.clock, metadata, tables.file(FILE));
     this.tombstones = new Tombstones(host.log, metadata, FILE, 'batonDeletedTopics', POLLED);
     this.table = metadata.journaledTable(
@@ -90,6 +91,7 @@ export class TopicTable {
       },
       () => this.defaults().map((topic) => [topic.topicName, topic]),
     );
+
     this.changes = new TopicChanges(host.random, () =>
       [this.table.digest, ...this.extensions.map((one) => one.digest())].join('.'),
     );
@@ -102,6 +104,7 @@ export class TopicTable {
         this.updated.push(value);
       }
     });
+
     this.tombstones.cover(this.table, (name) => this.isSystem(name));
     metadata.onApplied(() => this.notifyChanged());
   }

@@ -28,6 +28,7 @@ export function routeQueryRequests(
     const kind = indexType === 'T' ? 'tag' : 'key';
     const query = { topic, key, kind, isUnique: byUniqueKey === true, maxNum: limit, beginMs, endMs } as const;
     const result = queues.queryByKey({ ...query, user: peer.user }, request, peer);
+
     const responseOf = (found: KeyQueryResult): Response => {
       const { indexLastUpdateTimestamp, indexLastUpdatePhyoffset } = found;
       const response = reply({ indexLastUpdateTimestamp, indexLastUpdatePhyoffset });
@@ -38,6 +39,7 @@ export function routeQueryRequests(
           'the key index is being rebuilt, so the result may be incomplete; try again later, or ask another replica',
         );
       }
+
       if (found.records.length > 0) return { ...response, body: found.records };
       if (found.isTruncated) {
         throw new RequestRejected(
@@ -51,6 +53,7 @@ export function routeQueryRequests(
         remark: 'can not find message, maybe time range not correct',
       };
     };
+
     return result instanceof Promise ? result.then(responseOf) : responseOf(result);
   });
 }

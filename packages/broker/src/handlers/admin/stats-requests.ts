@@ -85,10 +85,12 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
       const wanted = new Set(
         header.topicList ? header.topicList.split(';') : (named ?? backlogs.topicsOf(header.consumerGroup)),
       );
+
       const lacksGroup = deps.groups.get(header.consumerGroup) === undefined;
       const isHealthCheck = header.withWaits === true && !header.topic && !header.topicList && !lacksGroup;
       const unread = isHealthCheck ? symptoms.consumers.unreadBy(header.consumerGroup) : undefined;
       for (const topic of unread?.keys() ?? []) wanted.add(topic);
+
       const queues = [...wanted].reduce((sum, topic) => sum + (topics.get(topic)?.readQueueNums ?? 0), 0);
       if (queues > MAX_REPORTED_QUEUES) {
         throw new RequestRejected(
@@ -96,17 +98,20 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
           `${queues} queues do not fit in a response: name fewer topics`,
         );
       }
+
       const offsetTable = new Map<Queue, ConsumeRow>();
       let consumeTps = 0;
       for (const topic of wanted) {
         const given = traffic.given.get(topic, header.consumerGroup);
         const pulled = given?.next;
         consumeTps += rates.perSecond(given);
+
         const config = topics.get(topic);
         // -1 makes tools look for the offset at the queue's previous broker.
         const none = topics.extensions.some((one) => one.movesQueues(topic)) ? -1 : 0;
         const readable = Array.from({ length: config?.readQueueNums ?? 0 }, (_, queueId) => queueId);
         const unreadable = header.withBacklog ? unreadableQueues(deps, topic, header.consumerGroup) : [];
+
         for (const queueId of [...readable, ...unreadable]) {
           const brokerOffset = store.maxOffsetInQueue(topic, queueId);
           const first = lacksGroup && none === 0 ? backlogs.firstOffset(topic, queueId) : none;
@@ -121,6 +126,7 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
           );
         }
       }
+
       await store.reads.forEach(offsetTable, ([{ topic, queueId }, row]) => {
         row.lastTimestamp = timeBefore(topic, queueId, row.consumerOffset);
       });

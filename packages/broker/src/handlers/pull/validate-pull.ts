@@ -26,6 +26,7 @@ export function validatePull(deps: ValidateDeps, request: RemotingCommand, pull:
   if (request.code === RequestCode.LITE_PULL_MESSAGE && !deps.config.litePullMessageEnable) {
     throw readForbidden('broker', 'the broker for lite pull message is forbidden');
   }
+
   const group = groups.find(pull.consumerGroup, deps.limits.of(request));
   if (group === undefined) {
     throw new RequestRejected(
@@ -35,6 +36,7 @@ export function validatePull(deps: ValidateDeps, request: RemotingCommand, pull:
   }
   if (!group.consumeEnable) throw readForbidden('group', `subscription group no permission, ${pull.consumerGroup}`);
   groups.forbidden.requireReadable(pull.consumerGroup, pull.topic);
+
   const topic = topics.get(pull.topic);
   if (topic === undefined) {
     throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${pull.topic}] not exist, apply first please!`);
@@ -48,6 +50,7 @@ export function validatePull(deps: ValidateDeps, request: RemotingCommand, pull:
       `queueId[${pull.queueId}] is illegal, topic:[${pull.topic}] has ${topic.readQueueNums} read queues`,
     );
   }
+
   return group;
 }
 
@@ -59,10 +62,12 @@ export function validatePull(deps: ValidateDeps, request: RemotingCommand, pull:
 export function filterOf(deps: ValidateDeps, pull: Pull, group: SubscriptionGroup): MessageFilter | undefined {
   const { clients, filters } = deps;
   if ((pull.sysFlag & SUBSCRIPTION_FLAG) !== 0) return filters.compile(pull.expressionType, pull.subscription);
+
   const state = clients.consumerGroup(pull.consumerGroup);
   if (state?.messageModel === 'BROADCASTING' && !group.consumeBroadcastEnable) {
     throw readForbidden('broadcasting', `the consumer group[${pull.consumerGroup}] can not consume by broadcast way`);
   }
+
   const subscription = state?.subscriptions.get(pull.topic);
   if (subscription === undefined) {
     throw new RequestRejected(
@@ -70,6 +75,7 @@ export function filterOf(deps: ValidateDeps, pull: Pull, group: SubscriptionGrou
       `the consumer's group ${pull.consumerGroup} has no subscription to ${pull.topic} here yet`,
     );
   }
+
   // The subscription changed, but its heartbeat has not arrived. Java clients can skip one during a rebalance and
   // would be rejected for up to 30 s. Clients also filter by tag, so tag subscriptions are served unfiltered until
   // then.

@@ -147,11 +147,13 @@ export class SendBack {
   private copy(original: ReceivedMessage, header: Header, max: number, charges: Charges): MessageInput {
     const dead = original.reconsumeTimes >= max || header.delayLevel < 0;
     const topic = ensureTopic(this.deps.topics, (dead ? DLQ_PREFIX : RETRY_PREFIX) + header.group, 1, charges);
+
     const properties = new Map(original.properties);
     if (!properties.has('RETRY_TOPIC')) properties.set('RETRY_TOPIC', original.topic);
     if (!properties.has('ORIGIN_MESSAGE_ID')) {
       properties.set('ORIGIN_MESSAGE_ID', offsetIdOf(bornHost(original.storeHost), original.physicalOffset));
     }
+
     properties.delete('DELAY');
     if (!dead) properties.delete(FIRST_POP_TIME);
     if (!dead) {
@@ -160,6 +162,7 @@ export class SendBack {
         String(header.delayLevel === 0 ? FIRST_DELAY_LEVEL + original.reconsumeTimes : header.delayLevel),
       );
     }
+
     let text = encodeProperties(properties);
     if (dead && Buffer.byteLength(text) > MAX_PROPERTIES_BYTES) {
       // Otherwise the message would be redelivered forever.
@@ -168,6 +171,7 @@ export class SendBack {
       }
       text = encodeProperties(properties);
     }
+
     return {
       topic: topic.topicName,
       queueId: 0,

@@ -53,16 +53,19 @@ function targetOf(deps: ValidateDeps, send: Send['header'], request: RemotingCom
       return reject(ResponseCode.SERVICE_NOT_AVAILABLE, 'service not available now: this broker has no role yet');
     }
   }
+
   if (topics.isClosed(send.topic)) {
     return reject(ResponseCode.NO_PERMISSION, `sending to the topic ${send.topic} is forbidden`);
   }
   if (known?.order === true && (config.brokerPermission & PERM_WRITE) === 0) {
     return reject(ResponseCode.NO_PERMISSION, `the broker ${config.brokerName} is not writable`);
   }
+
   const topic = known ?? topicForSend(topics, send, config.autoCreateTopicEnable, deps.limits.of(request));
   if (topic === undefined) {
     return reject(ResponseCode.TOPIC_NOT_EXIST, `topic ${send.topic} not exist, apply first please!`);
   }
+
   const queues = Math.max(topic.readQueueNums, topic.writeQueueNums);
   if (send.queueId >= queues) {
     return reject(
@@ -70,6 +73,7 @@ function targetOf(deps: ValidateDeps, send: Send['header'], request: RemotingCom
       `request queueId ${send.queueId} is illegal, topic ${send.topic} has ${queues} queues`,
     );
   }
+
   const queueId = send.queueId < 0 ? Math.floor(deps.host.random.next() * topic.writeQueueNums) : send.queueId;
   const multiTag = topic.topicFilterType === 'MULTI_TAG';
   if (send.topic.startsWith(RETRY_PREFIX)) {

@@ -226,6 +226,7 @@ export class CompactedQueue {
     let skippedBytes = 0;
     let units = 0;
     let next = offset;
+
     if (maxOffset === 0) {
       status = 'NO_MESSAGE_IN_QUEUE';
     } else if (offset === maxOffset) {
@@ -237,6 +238,7 @@ export class CompactedQueue {
       const isSpent = filterBudget(filter);
       const wants = (size: number): boolean =>
         !isSpent(skippedBytes) && (chunks.length === 0 || bytes + size <= maxBytes);
+
       for (const record of whileCached(recordsFrom(this.segments, offset, wants))) {
         next = record.base + 1;
         if (filter?.matchesTags?.(record.tagsCode) === false || filter?.matchesMessage?.(record.bytes, 0) === false) {
@@ -249,6 +251,7 @@ export class CompactedQueue {
       }
       if (chunks.length > 0) status = 'FOUND';
     }
+
     const found = { chunks, count: chunks.length, bytes, skippedBytes, suggestPullingFromSlave: false };
     return { status, nextBeginOffset: next, minOffset, maxOffset, ...found };
   }
@@ -283,6 +286,7 @@ export class CompactedQueue {
     this.unlessDamaged(() => {});
     const old = this.segments.slice(0, -1);
     if (!old.some((segment) => segment.last > done)) return done;
+
     const { truncations } = this;
     const offsetMap = new OffsetMap(maxBytes, this.host.checksums);
     for (const record of this.recordsOf(old)) {
@@ -290,6 +294,7 @@ export class CompactedQueue {
       else if (record.base > done && !offsetMap.add(record.key, record.base)) break;
     }
     if (this.isDamaged) return done;
+
     const work = this.layoutIn(WORK);
     this.removeDirectories(WORK);
     const made: CompactedSegment[] = [];
@@ -297,10 +302,12 @@ export class CompactedQueue {
       if (record === undefined) yield;
       else if (offsetMap.keeps(record)) this.addTo(made, work, record, record.bytes);
     }
+
     made.at(-1)?.seal();
     for (const segment of made) await segment.sync();
     await this.observer.syncLog();
     if (truncations !== this.truncations || this.isDamaged) return done;
+
     this.isShrinking = true;
     try {
       await this.observer.onRemoving(countOf(old) - countOf(made), offsetMap.last);
@@ -308,6 +315,7 @@ export class CompactedQueue {
       this.isShrinking = false;
     }
     if (truncations !== this.truncations || this.isDamaged) return done;
+
     this.segments = [...made, ...this.segments.slice(old.length)];
     await this.moves.run(this.installing(made, old));
     return truncations === this.truncations ? offsetMap.last : done;

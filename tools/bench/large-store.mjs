@@ -13,7 +13,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { optionsOf } from '../support/options.mjs';
 import { cpuMsOf, processTreeOf, sum } from './capacity/usage.mjs';
 import { BROKER_JVM } from './comparison/servers/sides.mjs';
-import { DOCS, environment, writeResults, writeSection } from './documents.mjs';
+import { report as writeDocuments } from './comparison/report/documents.mjs';
+import { environment, writeResults } from './documents.mjs';
 import { evict, fill, slowDiskLibrary } from './large-store/disk.mjs';
 import {
   awaitTimers,
@@ -25,7 +26,7 @@ import {
   send,
   sendTimers,
 } from './large-store/loads.mjs';
-import { RESULTS_FILE, largeStoreSection, readLargeStore } from './large-store/report.mjs';
+import { RESULTS_FILE, largeStoreSection } from './large-store/report.mjs';
 
 const require = createRequire(import.meta.url);
 const { ServerProcess } = require('../../e2e/dist/deployment.js');
@@ -195,8 +196,8 @@ try {
 }
 if (isPublished) {
   await writeResults(RESULTS_FILE, results);
-  // The page quotes the rounded figures of the file, as `npm run bench -- --report` does.
-  await writeSection(DOCS, 'large-store', largeStoreSection(readLargeStore()), {});
+  // The pages quote the rounded figures of the file, as `npm run bench -- --report` does.
+  await writeDocuments();
 }
 console.log(largeStoreSection(results));
 process.exit(0);

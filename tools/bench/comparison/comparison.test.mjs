@@ -277,9 +277,9 @@ test('producers and consumers at once have a latency only at a rate that was sus
   assertIncludes(tables(RESULTS), ['at once\n\nNot measured yet.']);
 });
 
-test('the summary names each loss, and a failed side is no win', () => {
+test('the summary counts the losses, and a failed side is no win', () => {
   assertIncludes(opening(RESULTS), [
-    'in 1 of the 2 workloads that all systems ran; **kafka is faster** in _send_.',
+    'Against kafka, BatonMQ **wins 1, ties 0 and loses 1** of all 2 workloads that both ran. See [the losses]',
     "0.75 times its direct rate and 2.5 times rocketmq's, and through gRPC at 0.8 times",
   ]);
 });

@@ -2,6 +2,7 @@
 // the figures of each load by the name of the side and of the load.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isClearlyBetter } from '../comparison/report/results.mjs';
 import { number, table } from '../documents.mjs';
 
 export const RESULTS_FILE = join(import.meta.dirname, 'results.json');
@@ -21,19 +22,32 @@ const TITLES = {
 export const readLargeStore = () =>
   existsSync(RESULTS_FILE) ? JSON.parse(readFileSync(RESULTS_FILE, 'utf8')) : undefined;
 
-/** The result and the p99 of sends. Each is bold if it is better than that of `ours`. */
-function cellsOf(figures, ours) {
-  if (figures === undefined) return ['', ''];
-  const { perSecond, seconds, sendP99Ms } = figures;
-  const cell = (value, unit, isBetter) => {
-    if (value === undefined) return '';
-    return isBetter ? `**${number(value)} ${unit}**` : `${number(value)} ${unit}`;
-  };
-  return [
-    cell(perSecond, 'messages/s', perSecond > ours.perSecond) || cell(seconds, 's', seconds < ours.seconds),
-    cell(sendP99Ms, 'ms', sendP99Ms < ours.sendP99Ms),
-  ];
-}
+const METRICS = {
+  rate: { of: (figures) => figures?.perSecond, isCost: false, unit: 'messages/s' },
+  duration: { of: (figures) => figures?.seconds, isCost: true, unit: 's' },
+  p99: { of: (figures) => figures?.sendP99Ms, isCost: true, unit: 'ms' },
+};
+
+/** The names of the metrics that judge a load: its result, and the p99 of the sends beside it. */
+const metricsOf = (figures) => [figures?.perSecond === undefined ? 'duration' : 'rate', 'p99'];
+
+/** Each figure is bold if it is better than that of `ours` beyond the noise. */
+const cellsOf = (figures, ours) =>
+  metricsOf(figures).map((name) => {
+    const metric = METRICS[name];
+    if (metric.of(figures) === undefined) return '';
+    const text = `${number(metric.of(figures))} ${metric.unit}`;
+    return isClearlyBetter(metric, figures, ours) ? `**${text}**` : text;
+  });
+
+/** The bold figures of the table, as { load, metric, ours, theirs }. */
+export const largeStoreLosses = (results) =>
+  Object.keys(TITLES).flatMap((load) => {
+    const ours = results?.sides.BatonMQ[load];
+    const theirs = results?.sides.RocketMQ?.[load];
+    const lost = metricsOf(ours).filter((metric) => isClearlyBetter(METRICS[metric], theirs, ours));
+    return lost.map((metric) => ({ load, metric, ours: METRICS[metric].of(ours), theirs: METRICS[metric].of(theirs) }));
+  });
 
 function failuresOf(sides) {
   const failures = Object.entries(sides).flatMap(([side, loads]) =>

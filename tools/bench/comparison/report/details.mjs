@@ -3,7 +3,7 @@ import { number, table } from '../../documents.mjs';
 import {
   METRICS,
   OURS,
-  isBetter,
+  isClearlyBetter,
   isSustained,
   list,
   rowsOf,
@@ -50,7 +50,7 @@ export function sweepSection(results) {
     if (step === undefined) return 'failed';
     if (!isSustained(step)) return `reached only ${number(step.rate)}`;
     const text = `${number(step.latencyMs.p50)} / ${number(step.latencyMs.p99)}`;
-    return isBetter(METRICS.p99, step, ourSteps?.[at]) ? `**${text}**` : text;
+    return isClearlyBetter(METRICS.p99, step, ourSteps?.[at]) ? `**${text}**` : text;
   };
   const lines = offered.map((perSecond, at) => [number(perSecond), ...sides.map(({ steps }) => cell(steps, at))]);
   return [

@@ -14,9 +14,13 @@ import { tables } from './tables.mjs';
 
 export const PUBLISHED = { file: join(import.meta.dirname, '..', 'results.json'), root: ROOT };
 
-/** The generated sections of each page. */
+/** The generated sections of each page, as functions of the comparison's and the large store's results. */
 const PAGES = {
-  'docs/benchmarks.md': { opening, comparison: tables, 'large-store': () => largeStoreSection(readLargeStore()) },
+  'docs/benchmarks.md': {
+    opening,
+    comparison: tables,
+    'large-store': (_, largeStore) => largeStoreSection(largeStore),
+  },
   'docs/capacity.md': { costs: costPerMessage },
   'README.md': { speed: readme, failover: failoverCaption('docs') },
   'README.zh-CN.md': { speed: chineseReadme, failover: chineseFailoverCaption('docs') },
@@ -40,9 +44,12 @@ export async function documentsOf(results) {
     'docs/images/failover.svg': failoverPlot(results),
     'docs/images/latency.svg': latencyPlot(results),
   };
+  const largeStore = readLargeStore();
   for (const [path, sections] of Object.entries(PAGES)) {
     let page = readFileSync(join(ROOT, path), 'utf8');
-    for (const [name, generate] of Object.entries(sections)) page = withSection(page, name, generate(results));
+    for (const [name, generate] of Object.entries(sections)) {
+      page = withSection(page, name, generate(results, largeStore));
+    }
     documents[path] = await formatted(path, page);
   }
   return documents;

@@ -1,6 +1,6 @@
 // The table of producers and consumers at once.
 import { number, table } from '../../documents.mjs';
-import { METRICS, OURS, isBetter, isSustained, ratioOf, rowsOf, systemsOf } from './results.mjs';
+import { METRICS, OURS, isClearlyBetter, isSustained, ratioOf, rowsOf, systemsOf } from './results.mjs';
 
 const { rate, p99, cpu } = METRICS;
 
@@ -15,7 +15,7 @@ function pairsOf(results) {
 function cellOf({ sides }, id, metric, text) {
   if (sides[id] === undefined) return '';
   if (sides[id].error) return 'failed';
-  return isBetter(metric, sides[id], sides[OURS]) ? `**${text(sides[id])}**` : text(sides[id]);
+  return isClearlyBetter(metric, sides[id], sides[OURS]) ? `**${text(sides[id])}**` : text(sides[id]);
 }
 
 function latencyCell(row, id) {

@@ -1,23 +1,21 @@
 // The table of the rows that BatonMQ loses.
 import { table } from '../../documents.mjs';
-import { METRICS, OURS, contestedRowsOf, isBetter, ratioOf, systemsOf } from './results.mjs';
+import { scoresOf } from './outcomes.mjs';
+import { METRICS, OURS, ratioOf } from './results.mjs';
 
-const { rate, p99, cpu, backlog } = METRICS;
+const { rate, cpu } = METRICS;
+const LABELS = { rate: 'rate', p99: 'p99', backlog: "the backlog's rate" };
 
 /** The number of cores that the brokers and proxies of a side kept busy. */
 const coresOf = (summary) => ratioOf(cpu.of(summary) * rate.of(summary), 1e6);
 
-function linesOf({ group, title, sides, isPaced }, systems) {
-  const metrics = isPaced ? { p99 } : { rate, "the backlog's rate": backlog };
+function linesOf({ group, title, sides, lostMetrics }, winner) {
   const ours = sides[OURS];
-  return Object.entries(metrics).flatMap(([label, metric]) => {
-    const winners = systems.filter(({ id }) => isBetter(metric, sides[id], ours));
-    return winners.map(({ id, name }) => [
-      `_${group}:_ ${title}`,
-      name,
-      `${label} × ${ratioOf(metric.of(ours), metric.of(sides[id]))}`,
-      ...costCellsOf(ours, sides[id]),
-    ]);
+  const theirs = sides[winner.id];
+  return lostMetrics.map((metric) => {
+    const { of } = METRICS[metric];
+    const result = ours.error ? 'failed' : `${LABELS[metric]} × ${ratioOf(of(ours), of(theirs))}`;
+    return [`_${group}:_ ${title}`, winner.name, result, ...costCellsOf(ours, theirs)];
   });
 }
 
@@ -27,11 +25,11 @@ function costCellsOf(ours, theirs) {
 }
 
 export function lossSection(results) {
-  const lines = contestedRowsOf(results).flatMap((row) => linesOf(row, systemsOf(results)));
+  const lines = scoresOf(results).flatMap((side) => side.lost.flatMap((row) => linesOf(row, side)));
   if (lines.length === 0) return [];
   return [
     '### Where BatonMQ loses',
-    'These are the rows in which another system has a higher rate, or a lower p99 at a fixed rate. CPU time and cores are those of\n' +
+    'These are the rows in which another system has a higher rate, or a lower p99 at a fixed rate, beyond the noise. CPU time and cores are those of\n' +
       'all brokers and proxies. [What limits BatonMQ](#what-limits-batonmq) gives the known reasons, and\n' +
       '[the large store](#a-large-store-that-is-not-cached) has its own table.',
     table(

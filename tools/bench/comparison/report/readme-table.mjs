@@ -1,9 +1,20 @@
-// The speed table of the READMEs: a few main workloads, and every workload whose main figure BatonMQ loses.
+// The speed section of the READMEs: a table of fixed workloads, the score over all workloads, and every loss.
 import { table } from '../../documents.mjs';
-import { METRICS, OURS, contestedRowsOf, figure, isBetter, systemsOf } from './results.mjs';
+import { largeStoreLosses } from '../../large-store/report.mjs';
+import { outcomeOf, scoreText, scoresOf } from './outcomes.mjs';
+import { METRICS, OURS, TIE_RULE, figure, isClearlyBetter, rowsOf, systemsOf } from './results.mjs';
 
-/** These rows are shown even if BatonMQ wins them. */
-const MAIN_ROWS = ['three/send', 'three/live-1x16-rate', 'recommended/send', 'three/consume'];
+/** What most applications do. The table has the rates of these rows, whatever the results are. */
+const SHOWN_ROWS = [
+  'three/send',
+  'three/single',
+  'three/library',
+  'three/batch',
+  'recommended/send',
+  'one/grpc-send',
+  'three/live-1x16-rate',
+  'three/consume',
+];
 
 /** Titles for a reader who has not seen the benchmarks page. Any other row keeps the English title of that page. */
 const TITLES = {
@@ -32,6 +43,15 @@ const TITLES = {
   'distant/send': { en: 'Send with 2 ms between replicas', zh: '发送，副本间往返 2 毫秒' },
 };
 
+/** The loads of the large store that both systems run. */
+const LARGE_STORE_TITLES = {
+  start: { en: 'Start', zh: '启动' },
+  idle: { en: 'Send', zh: '发送' },
+  'lagging consumer': { en: 'Send and consume a backlog', zh: '发送并消费积压消息' },
+  'old timers': { en: 'Send while old timer messages are delivered', zh: '投递早期定时消息期间发送' },
+  expiry: { en: 'Send while a log file expires', zh: '日志文件过期期间发送' },
+};
+
 /** The titles of a row in which producers and consumers run at once. */
 function liveTitles({ live: { queues, groups, perSecond }, isPaced }) {
   const en = `Send and consume, ${queues} queues, ${groups} ${groups === 1 ? 'group' : 'groups'}`;
@@ -50,52 +70,120 @@ function titlesOf(row) {
   return row.isSweep ? sweepTitles(row) : TITLES[row.id];
 }
 
-const WORDS = {
-  en: { workload: 'Workload', latency: (title) => `${title} (p99 latency)` },
-  zh: { workload: '负载', latency: (title) => `${title}（p99）` },
+const ENGLISH = {
+  language: 'en',
+  workload: 'Workload',
+  against: (name) => `Against ${name}`,
+  outcomes: { win: 'win', tie: 'tie', loss: 'loss' },
+  failed: 'failed',
+  figures: {
+    rate: (ours, theirs) => `${ours} against ${theirs}`,
+    p99: (ours, theirs) => `a p99 latency of ${ours} against ${theirs} ms`,
+    backlog: (ours, theirs) => `${ours} against ${theirs} MB/s of backlog`,
+    duration: (ours, theirs) => `${ours} against ${theirs} s`,
+  },
+  onLargeStore: (title) => `${title}, on a large store`,
+  loss: (title, figures, name) => `- ${title}: ${figures.join(', and ')} (${name})`,
+  score: scoreText,
+  uncounted:
+    'That leaves out the failovers and a separate run on [a large store](docs/benchmarks.md#a-large-store-that-is-not-cached).',
+  lossesHeading: "These are all of BatonMQ's losses to any system, in throughput or in latency at a fixed rate:",
 };
 
-/** A row with a fixed rate is compared by its latency. */
-const metricOf = ({ isPaced }) => (isPaced ? METRICS.p99 : METRICS.rate);
+const CHINESE = {
+  language: 'zh',
+  workload: '负载',
+  against: (name) => `对比 ${name}`,
+  outcomes: { win: '胜', tie: '平', loss: '负' },
+  failed: '失败',
+  figures: {
+    rate: (ours, theirs) => `${ours} 对 ${theirs}`,
+    p99: (ours, theirs) => `p99 延迟 ${ours} 对 ${theirs} ms`,
+    backlog: (ours, theirs) => `读取积压 ${ours} 对 ${theirs} MB/s`,
+    duration: (ours, theirs) => `${ours} 对 ${theirs} 秒`,
+  },
+  onLargeStore: (title) => `${title}，大容量存储`,
+  loss: (title, figures, name) => `- ${title}：${figures.join('，')}（${name}）`,
+  score: ({ name, wins, ties, losses, total }) =>
+    `在双方都测试过的全部 ${total} 种负载中，BatonMQ 对 ${name} **${wins} 胜 ${ties} 平 ${losses} 负**。`,
+  uncounted: '其中不含主从切换，也不含单独测试的[大容量存储](docs/benchmarks.md#a-large-store-that-is-not-cached)。',
+  lossesHeading: '以下是 BatonMQ 在吞吐量或固定速率下的延迟方面落后于任一系统的全部负载：',
+};
 
-function speedTable(results, language) {
+const titleOf = (row, { language }) => titlesOf(row)?.[language] ?? `${row.title}, ${row.group}`;
+const isReference = ({ role }) => role === 'reference';
+
+function speedTable(results, words) {
+  const { rate } = METRICS;
   const systems = systemsOf(results);
-  const words = WORDS[language];
-  const isBeaten = (row, id) => systems.some((other) => isBetter(metricOf(row), row.sides[other.id], row.sides[id]));
+  const references = systems.filter(isReference);
 
   function cellOf(row, id) {
-    const value = metricOf(row).of(row.sides[id]);
-    if (value === undefined) return '–';
-    const text = row.isPaced ? `${figure(value)} ms` : figure(value);
-    return isBeaten(row, id) ? text : `**${text}**`;
+    const own = row.sides[id];
+    if (own === undefined) return '–';
+    if (own.error) return words.failed;
+
+    const others = systems.filter((side) => side.id !== id).map((side) => row.sides[side.id]);
+    const rivals = others.filter((other) => rate.of(other) !== undefined);
+    const isWinner = rivals.length > 0 && rivals.every((rival) => isClearlyBetter(rate, own, rival));
+    const text = figure(rate.of(own));
+    return isWinner ? `**${text}**` : text;
   }
 
-  function titleOf(row) {
-    const title = titlesOf(row)?.[language] ?? `${row.title}, ${row.group}`;
-    return row.isPaced ? words.latency(title) : title;
-  }
-
-  const measured = contestedRowsOf(results).filter(({ sides }) => OURS in sides);
-  const isLost = (row) => row.sides[OURS].error !== undefined || isBeaten(row, OURS);
-  const won = measured.filter((row) => MAIN_ROWS.includes(row.id) && !isLost(row));
-  const lost = measured.filter(isLost);
-  return table(
-    [words.workload, ...systems.map(({ name }) => name)],
-    [...won, ...lost].map((row) => [titleOf(row), ...systems.map(({ id }) => cellOf(row, id))]),
-  );
+  const rows = SHOWN_ROWS.map((id) => rowsOf(results).find((row) => row.id === id));
+  const lines = rows.map((row) => [
+    titleOf(row, words),
+    ...references.map(({ id }) => words.outcomes[outcomeOf(row, id)] ?? '–'),
+    ...systems.map(({ id }) => cellOf(row, id)),
+  ]);
+  const textColumns = [words.workload, ...references.map(({ name }) => words.against(name))];
+  return table([...textColumns, ...systems.map(({ name }) => name)], lines, textColumns.length);
 }
 
-export const readme = (results) =>
-  `The figures are messages per second, with 1 KB messages and three replicas unless a row says otherwise. ` +
-  `The best result is bold, and a dash means that there is no result.\n\n${speedTable(results, 'en')}\n\n` +
-  `All servers and clients shared ${results.environment.cores} cores, so expect other ratios on a larger machine, where the other ` +
-  `systems use more cores per broker. The machine's speed varied, so compare figures only within a row. ` +
-  `A difference of less than a third is within the noise. In most rows, BatonMQ and RocketMQ get raw ` +
-  `frames, which cost less CPU time than the client libraries of Kafka and NATS. ` +
-  `The [benchmarks](docs/benchmarks.md) have the method, the latencies and further workloads.`;
+function lossLine(row, winner, words) {
+  const ours = row.sides[OURS];
+  const theirs = row.sides[winner.id];
+  const figures = row.lostMetrics.map((metric) => {
+    const { of } = METRICS[metric];
+    return ours.error ? words.failed : words.figures[metric](figure(of(ours)), figure(of(theirs)));
+  });
+  return words.loss(titleOf(row, words), figures, winner.name);
+}
 
-export const chineseReadme = (results) =>
-  `除另有注明外，表中数字为每秒消息数，消息大小为 1 KB，三副本。粗体为最好的结果，短横线表示没有数据。\n\n${speedTable(results, 'zh')}\n\n` +
-  `所有服务端和客户端共用 ${results.environment.cores} 个 CPU 核心。在更大的机器上，其他系统的单个 Broker 能利用更多核心，比例会有所不同。` +
-  `机器的速度在测试期间有波动，因此只能比较同一行的数字。` +
-  `差距不足三分之一时属于测量误差。多数负载对 BatonMQ 和 RocketMQ 直接发送协议帧，CPU 开销低于 Kafka 和 NATS 所用的客户端 SDK。测试方法、延迟数据和更多负载见[性能测试](docs/benchmarks.md)。`;
+function largeStoreLossLine({ load, metric, ours, theirs }, words) {
+  const title = words.onLargeStore(LARGE_STORE_TITLES[load]?.[words.language] ?? load);
+  return words.loss(title, [words.figures[metric](figure(ours), figure(theirs))], 'RocketMQ');
+}
+
+/** The score against the reference, and the losses to all systems. */
+function scoreAndLosses(results, largeStore, words) {
+  const scores = scoresOf(results);
+  const sentences = scores.filter(isReference).map(words.score);
+  const losses = scores.flatMap((side) => side.lost.map((row) => lossLine(row, side, words)));
+  losses.push(...largeStoreLosses(largeStore).map((loss) => largeStoreLossLine(loss, words)));
+  const listed = losses.length > 0 ? [words.lossesHeading, '', ...losses] : [];
+  return [...sentences, words.uncounted, ...listed].join('\n');
+}
+
+export const readme = (results, largeStore) =>
+  [
+    `The figures are messages per second, with 1 KB messages and three replicas unless a row says otherwise. ` +
+      `${TIE_RULE.en} A bold figure beats all others in its row, and a dash means that it was not measured.`,
+    speedTable(results, ENGLISH),
+    scoreAndLosses(results, largeStore, ENGLISH),
+    `All servers and clients shared ${results.environment.cores} cores, so expect other ratios on a larger machine, where the other ` +
+      `systems use more cores per broker. The machine's speed varied, so compare figures only within a row. ` +
+      `In most rows, BatonMQ and RocketMQ get raw frames, which cost less CPU time than the client libraries of Kafka and NATS. ` +
+      `The [benchmarks](docs/benchmarks.md) have the method and all workloads.`,
+  ].join('\n\n');
+
+export const chineseReadme = (results, largeStore) =>
+  [
+    `除另有注明外，表中数字为每秒消息数，消息大小为 1 KB，三副本。${TIE_RULE.zh}粗体表示胜过同一行的所有其他结果，短横线表示未测试。`,
+    speedTable(results, CHINESE),
+    scoreAndLosses(results, largeStore, CHINESE),
+    `所有服务端和客户端共用 ${results.environment.cores} 个 CPU 核心。在更大的机器上，其他系统的单个 Broker 能利用更多核心，比例会有所不同。` +
+      `机器的速度在测试期间有波动，因此只能比较同一行的数字。` +
+      `多数负载对 BatonMQ 和 RocketMQ 直接发送协议帧，CPU 开销低于 Kafka 和 NATS 所用的客户端 SDK。` +
+      `测试方法和全部负载见[性能测试](docs/benchmarks.md)。`,
+  ].join('\n\n');

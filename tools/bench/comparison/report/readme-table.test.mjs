@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readme } from './readme-table.mjs';
+import { lossSection } from './losses.mjs';
+import { chineseReadme, readme } from './readme-table.mjs';
+import { opening } from './sentences.mjs';
 
 const SIDES = [
   { id: 'batonmq', name: 'BatonMQ', role: 'ours' },
@@ -8,33 +10,79 @@ const SIDES = [
   { id: 'kafka', name: 'Kafka', role: 'peer' },
 ];
 const result = (rate, p99 = 1) => ({ rates: [rate], latencyMs: { p99 } });
+const FAILED = { error: 'timeout' };
+const row = (batonmq, rocketmq, kafka) => ({ sides: { batonmq, rocketmq, ...(kafka && { kafka }) } });
+const resultsOf = (rows) => ({ environment: { cores: 2 }, sides: SIDES, rows });
+const tableOf = (rows) => readme(resultsOf(rows)).match(/^\|.*/gm).slice(2);
+const lossesOf = (rows) => readme(resultsOf(rows)).match(/^- .*/gm);
 
-test('the table has the main rows and every lost row, whichever system wins it', () => {
-  const rows = {
-    'three/send': { sides: { batonmq: result(3), rocketmq: result(2), kafka: { error: 'timeout' } } },
-    'three/batch': { sides: { batonmq: result(3), rocketmq: result(2), kafka: result(4) } },
-    'three/end-to-end': { sides: { batonmq: result(1001, 9), rocketmq: result(1000, 7) } },
-    'three/pop': { sides: { batonmq: result(3), rocketmq: result(2) } },
+const MIXED = {
+  'three/send': row(result(3), result(2)),
+  'three/single': row(result(3), FAILED),
+  'three/batch': row(result(10), result(11), result(20)),
+  'three/cold-read': row({ ...result(9), backlogMbPerSecond: 10 }, { ...result(3), backlogMbPerSecond: 20 }),
+  'three/end-to-end': row(result(1001, 9), result(1000, 6)),
+  'three/timer': row(result(10), result(13)),
+  'three/pop': row(FAILED, result(2)),
+};
+
+test('the table has the same eight workloads whatever the results are', () => {
+  const titlesOf = (rows) => tableOf(rows).map((line) => line.split('|')[1]);
+  assert.equal(titlesOf({}).length, 8);
+  assert.deepEqual(titlesOf(MIXED), titlesOf({}));
+});
+
+test('a winner is marked only from a difference of a third on, in either direction', () => {
+  const cases = {
+    'tie | 399 | 300 | –': row(result(399), result(300)),
+    'tie | 300 | 399 | –': row(result(300), result(399)),
+    'win | **400** | 300 | –': row(result(400), result(300)),
+    'loss | 300 | **400** | –': row(result(300), result(400)),
+    'win | 400 | 300 | 390': row(result(400), result(300), result(390)),
+    '– | 400 | failed | –': row(result(400), FAILED),
+    'loss | failed | 400 | –': row(FAILED, result(400)),
   };
-  const lines = readme({ environment: { cores: 2 }, sides: SIDES, rows }).split('\n');
-  assert.deepEqual(lines.filter((line) => line.startsWith('|')).slice(2), [
-    '| Send, 64 in flight | **3** | 2 | – |',
-    '| Send batches of 32 | 3 | 2 | **4** |',
-    '| From producer to consumer at 1,000/s (p99 latency) | 9 ms | **7 ms** | – |',
+  for (const [cells, sends] of Object.entries(cases)) {
+    assert.equal(tableOf({ 'three/send': sends })[0], `| Send, 64 in flight | ${cells} |`);
+  }
+});
+
+test('every loss is named, also outside the table, and no tie is', () => {
+  assert.deepEqual(lossesOf(MIXED), [
+    '- Send beside reads from disk: 10 against 20 MB/s of backlog (RocketMQ)',
+    '- From producer to consumer at 1,000/s: a p99 latency of 9 against 6 ms (RocketMQ)',
+    '- Pop and acknowledge: failed (RocketMQ)',
+    '- Send batches of 32: 10 against 20 (Kafka)',
   ]);
 });
 
-test('the table has the worst fixed rate that RocketMQ sustains, and a row in which BatonMQ has failed', () => {
+test('both READMEs and the benchmarks page have the same score and losses', () => {
+  const results = resultsOf(MIXED);
+  const score = /RocketMQ, BatonMQ \*\*wins 1, ties 2 and loses 3\*\* of all 6 /;
+  assert.match(readme(results), score);
+  assert.match(opening(results), score);
+  assert.match(chineseReadme(results), /全部 6 种.*1 胜 2 平 3 负/);
+  assert.equal(chineseReadme(results).match(/^- /gm).length, 4);
+  assert.equal(lossSection(results).at(-1).match(/^\| _/gm).length, 4);
+});
+
+test('the offered rates are judged by the worst one that RocketMQ sustains', () => {
   const step = (offered, rate, p99) => ({ offered, rate, latencyMs: { p99 } });
   const batonmq = { steps: [step(100, 100, 3), step(200, 200, 8), step(300, 250, 900)] };
   const rocketmq = { steps: [step(100, 100, 2), step(200, 200, 2), step(300, 250, 2)] };
-  const rows = {
-    'three/offered': { sides: { batonmq, rocketmq } },
-    'three/pop': { sides: { batonmq: { error: 'timeout' }, rocketmq: result(2) } },
+  assert.deepEqual(lossesOf({ 'three/offered': row(batonmq, rocketmq) }), [
+    '- Send at 200/s: a p99 latency of 8 against 2 ms (RocketMQ)',
+  ]);
+  assert.deepEqual(lossesOf({ 'three/offered': row(FAILED, rocketmq) }), ['- Send at 100/s: failed (RocketMQ)']);
+});
+
+test('the losses on the large store are named by the same rule', () => {
+  const sides = {
+    BatonMQ: { start: { seconds: 8 }, idle: { sendP99Ms: 3.9 }, expiry: { sendP99Ms: 4 }, failover: { seconds: 9 } },
+    RocketMQ: { start: { seconds: 2 }, idle: { sendP99Ms: 3 }, expiry: { sendP99Ms: 3 } },
   };
-  const lines = readme({ environment: { cores: 2 }, sides: SIDES, rows }).split('\n');
-  assert.deepEqual(lines.filter((line) => line.startsWith('|')).slice(2), [
-    '| Send at 200/s (p99 latency) | 8 ms | **2 ms** | – |',
-    '| Pop and acknowledge | – | **2** | – |',
+  assert.deepEqual(readme(resultsOf({}), { sides }).match(/^- .*/gm), [
+    '- Start, on a large store: 8 against 2 s (RocketMQ)',
+    '- Send while a log file expires, on a large store: a p99 latency of 4 against 3 ms (RocketMQ)',
   ]);
 });

@@ -57,7 +57,20 @@ export const list = (items) => new Intl.ListFormat('en-GB').format(items);
 export const spreadPercentOf = ({ rates }) =>
   Math.round((50 * (Math.max(...rates) - Math.min(...rates))) / median(rates));
 
-export const isBetter = ({ of, isCost }, one, other) => (isCost ? of(one) < of(other) : of(one) > of(other));
+/** Ratios have differed by a third between runs. */
+const NOISE_RATIO = 4 / 3;
+
+/** States `NOISE_RATIO` for the reader. */
+export const TIE_RULE = {
+  en: 'Two figures are a tie unless the larger exceeds the smaller by at least a third, which is the noise between runs.',
+  zh: '多次测试之间的误差约为三分之一，因此较大的数字比较小的高出不足三分之一时，算作持平。',
+};
+
+/** Whether `one` is better than `other` beyond the noise. False if either has no figure. */
+export function isClearlyBetter({ of, isCost }, one, other) {
+  const advantage = isCost ? of(other) / of(one) : of(one) / of(other);
+  return advantage >= NOISE_RATIO;
+}
 
 /** The sides without the ceiling, BatonMQ first. */
 export const systemsOf = ({ sides }) =>
@@ -81,17 +94,20 @@ export const isSustained = ({ offered, rate }) => rate >= 0.97 * offered;
 /**
  * The sweep as a row with one fixed rate: the one at which BatonMQ's p99 is highest relative to the reference's, of the
  * rates that the reference sustains. It has no CPU time, which is measured only for the whole sweep.
- * @returns no row unless both sides have results, and the reference has sustained a rate
+ * @returns no row unless both sides took part, and the reference has sustained a rate
  */
 function worstStepOf(sweep, reference) {
   const theirSteps = sweep.sides[reference?.id]?.steps ?? [];
-  const pairs = (sweep.sides[OURS]?.steps ?? []).map((ours, index) => ({ ours, theirs: theirSteps[index] }));
-  const sustained = pairs.filter(({ theirs }) => theirs && isSustained(theirs));
+  const { error, steps: ourSteps = [] } = sweep.sides[OURS] ?? {};
+  const pairs = theirSteps.map((theirs, index) => ({ ours: error ? { error } : ourSteps[index], theirs }));
+  const sustained = pairs.filter(({ ours, theirs }) => ours && isSustained(theirs));
   if (sustained.length === 0) return [];
+
   const p99RatioOf = ({ ours, theirs }) => ours.latencyMs.p99 / theirs.latencyMs.p99;
-  const [{ ours, theirs }] = sustained.sort((one, other) => p99RatioOf(other) - p99RatioOf(one));
-  const title = `send at ${figure(ours.offered)}/s, its worst fixed rate`;
-  return [{ ...sweep, title, offered: ours.offered, sides: { [OURS]: ours, [reference.id]: theirs } }];
+  if (!error) sustained.sort((one, other) => p99RatioOf(other) - p99RatioOf(one));
+  const [{ ours, theirs }] = sustained;
+  const title = `send at ${figure(theirs.offered)}/s, its worst fixed rate`;
+  return [{ ...sweep, title, offered: theirs.offered, sides: { [OURS]: ours, [reference.id]: theirs } }];
 }
 
 /** The rows that a system wins or loses by one figure: its rate, or its p99 if the row `isPaced`. */

@@ -1,17 +1,7 @@
 // The summary in docs/benchmarks.md, and the captions. Every figure, and who wins, comes from the results.
 import { liveSummary } from './live.mjs';
-import {
-  METRICS,
-  OURS,
-  commonRowsOf,
-  figure,
-  isBetter,
-  list,
-  ratioOf,
-  systemsOf,
-  trialCountOf,
-  trialsText,
-} from './results.mjs';
+import { scoreText, scoresOf } from './outcomes.mjs';
+import { METRICS, OURS, TIE_RULE, figure, list, ratioOf, systemsOf, trialCountOf, trialsText } from './results.mjs';
 
 const { rate, p99, outage } = METRICS;
 
@@ -28,11 +18,6 @@ function factsOf(results) {
   const reference = others.find(({ role }) => role === 'reference');
   const value = (metric, row, side) => metric.of(results.rows[row]?.sides[side]);
   const ratio = (row, baseRow, side) => ratioOf(value(rate, row, OURS), value(rate, baseRow, side));
-  const compared = commonRowsOf(results).filter(({ sides }) =>
-    systemsOf(results).every(({ id }) => rate.of(sides[id])),
-  );
-  const lostTo = ({ id }) => compared.filter(({ sides }) => isBetter(rate, sides[id], sides[OURS]));
-  const isWon = (row) => others.every((side) => !lostTo(side).includes(row));
   return {
     cores: results.environment.cores,
     ours: (metric, row) => figure(value(metric, row, OURS)),
@@ -41,17 +26,16 @@ function factsOf(results) {
     reference: reference?.name ?? 'RocketMQ',
     ofReference: (row) => ratio(row, row, reference?.id),
     ofDirect: ratio('three/proxy', 'three/send', OURS),
-    workloads: compared.length,
-    wins: compared.filter(isWon).length,
-    losses: others.map((side) => ({ ...side, rows: lostTo(side) })).filter(({ rows }) => rows.length > 0),
   };
 }
 
+function scoreLine(score) {
+  const link = score.losses > 0 ? ' See [the losses](#where-batonmq-loses).' : '';
+  return `  - ${scoreText(score)}${link}`;
+}
+
 export function opening(results) {
-  const { cores, ours, theirs, reference, ofReference, ofDirect, workloads, wins, losses } = factsOf(results);
-  const lost = losses.map(
-    ({ name, rows }) => `; **${name} is faster** in ${list(rows.map(({ title }) => `_${title}_`))}`,
-  );
+  const { cores, ours, theirs, reference, ofReference, ofDirect } = factsOf(results);
   const rates = Object.entries(APPLICATION_ROWS)
     .filter(([id]) => id in results.rows)
     .map(([id, what]) => `${ofReference(id)} ${what}`);
@@ -60,7 +44,8 @@ export function opening(results) {
     '![Throughput, latency and failover of BatonMQ, RocketMQ, Kafka and NATS JetStream](images/comparison.svg)\n',
     `- With three replicas and 64 sends of 1 KB in flight, BatonMQ acknowledges ${ours(rate, 'three/send')} messages per second ` +
       `(${theirs(rate, 'three/send').join(', ')}) with a p99 of ${ours(p99, 'three/send')} ms (${theirs(p99, 'three/send').join(', ')}).`,
-    `- It has the highest median rate in ${wins} of the ${workloads} workloads that all systems ran${lost.join('')}.`,
+    `- ${TIE_RULE.en} These counts leave out the failovers and the large store, and take the worst of the offered rates:`,
+    ...scoresOf(results).map(scoreLine),
     ...liveSummary(results),
     `- Through the recommended proxy it sends at ${ofDirect} times its direct rate and ${ofReference('three/proxy')} times ` +
       `${reference}'s, and through gRPC at ${ofReference('one/grpc-send')} times ${reference}'s.`,

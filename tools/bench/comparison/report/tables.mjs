@@ -8,7 +8,7 @@ import {
   METRICS,
   OURS,
   figure,
-  isBetter,
+  isClearlyBetter,
   outageText,
   rowsOf,
   spreadPercentOf,
@@ -51,7 +51,7 @@ function tableOf(allRows, allColumns) {
 function cellOf(sides, id, metric, text = (summary) => number(metric.of(summary))) {
   if (sides[id]?.error) return 'failed';
   if (metric.of(sides[id]) === undefined) return '';
-  return isBetter(metric, sides[id], sides[OURS]) ? `**${text(sides[id])}**` : text(sides[id]);
+  return isClearlyBetter(metric, sides[id], sides[OURS]) ? `**${text(sides[id])}**` : text(sides[id]);
 }
 
 const CEILING_COLUMNS = [
@@ -67,7 +67,7 @@ function setting(results, rows) {
   const missing = rows.filter(({ id }) => !(id in results.rows)).map(({ id }) => `\`${id}\``);
   return [
     `Commit ${commits || 'n/a'}; ${versions.join(', ')}; ${cores} cores (${model}), ${memoryGb} GB.\n` +
-      "**Bold figures are better than BatonMQ's.** An empty cell was not measured.",
+      "**Bold figures are better than BatonMQ's by more than the noise.** An empty cell was not measured.",
     ...(missing.length > 0 ? [`**Missing rows:** ${missing.join(', ')}.`] : []),
   ];
 }

@@ -52,9 +52,12 @@ interopSuite('Consensus on a real etcd', ['etcd', 'etcdctl'], () => {
       commandsPerSnapshot: SNAPSHOT_EVERY,
       create(id, state) {
         const isCut = (): boolean => isolated === id || running.get(id) !== consensus;
-        const options = { snapshotEvery: SNAPSHOT_EVERY, client: (client: EtcdClient) => cuttable(client, isCut) };
+        const options = {
+          snapshotEveryEntries: SNAPSHOT_EVERY,
+          client: (client: EtcdClient) => cuttable(client, isCut),
+        };
         const factory = etcdConsensus(nodeHost(silentLog), { ...keys, controllerDLegerSelfId: id }, options);
-        const consensus: EtcdConsensus = factory(state);
+        const consensus = factory(state) as EtcdConsensus;
         running.set(id, consensus);
         return consensus;
       },

@@ -5,3 +5,5 @@ export { userRequests } from './user-requests';
 export { PlainAcl } from './plain-acl';
 export { readAuthSettings, type AuthSettings } from './settings';
 export { AuthError, type AuthErrorCode } from './errors';
+export type { ControlledGroup, GuardedNameServer } from './cluster-scope';
+export type { GuardedController } from './controller-users';

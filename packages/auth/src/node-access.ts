@@ -1,4 +1,5 @@
-import { warnOfSetting, type Host } from '@batonmq/host';
+import type { Host } from '@batonmq/host';
+import { warnOfSetting } from '@batonmq/host/internals';
 import type { RequestCatalog } from '@batonmq/protocol';
 import type { RequestInterceptor, Sign } from '@batonmq/remoting';
 import { AclFiles } from './acl-files';

@@ -1,6 +1,7 @@
 export { Replica, type ReplicaAccess, type ReplicaOptions } from './replica';
 export { ReplicationService } from './replication-service';
 export { ClassicReplication, type ClassicOptions } from './classic/classic-replication';
+export type { HaHost, HaRemoting } from './replication-parts';
 export type { ReplicationOptions } from './default-options';
 export type { ReplicaGroup, ReplicationState } from './replica-group';
 export type { HaOptions, RoleListener } from './options';

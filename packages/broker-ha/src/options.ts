@@ -75,6 +75,7 @@ export interface RoleListener {
   /**
    * Controller mode: says why this replica, which has no id yet, must not be the first master of its group, and what
    * the operator should do. It then waits until the group has had a master. Asked again every second meanwhile.
+   * @internal
    */
   objectionToFounding?(): Promise<string | undefined>;
   /** Called with this replica's id before the first role, and after registering again. */
@@ -95,6 +96,7 @@ export interface RoleListener {
    * Whether this slave has all state that the log cannot give it. While false it replicates as a learner, which no
    * master adds to the SyncStateSet. Called before every acknowledgement. Default: true.
    * @param uncopiedBytes how much of the master's confirmed log this slave is known to lack
+   * @internal
    */
   isComplete?(uncopiedBytes: number): boolean;
   /**
@@ -103,12 +105,14 @@ export interface RoleListener {
    * @param epoch the last epoch of the master's log
    * @param accepted lasts while the process at that address is known to be the one whose log this slave has accepted.
    *   Copy state from it only during that scope. If the same connection proves that again later, this is called again.
+   * @internal
    */
   beforeTransfer?(masterAddress: string, epoch: number, accepted: Scope): Promise<void>;
   /**
    * A random id that the group chose when its log began, and that every replica has copied. Equal epochs prove a common
    * history only together with it. Undefined if it is unknown, or if this master still needs data from its slaves'
    * stores.
+   * @internal
    */
   historyId?(): string | undefined;
   /**

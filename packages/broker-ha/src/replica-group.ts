@@ -17,7 +17,9 @@ export interface ReplicationState {
   /** On the master: the set last adopted. Empty without a controller. */
   readonly syncStateSet: readonly number[];
   readonly syncStateSetEpoch: number;
+  /** The log offset, in bytes, below which records may be shown to readers. */
   readonly confirmOffset: number;
+  /** The end of this replica's log, in bytes. */
   readonly maxOffset: number;
   /** On a slave: whether replication is running. */
   readonly transferring: boolean;
@@ -42,6 +44,7 @@ export interface ReplicaGroup extends Lifecycle {
   allowPlainText(isAllowed: (address: string) => boolean): void;
   /** Port of the HA server. */
   readonly haPort: number;
+  /** The current role, epochs and log offsets. */
   state(): ReplicationState;
   /** Call before appending a message. */
   canAccept(): Acceptance;

@@ -100,7 +100,10 @@ export interface ReplicaLogExtensions {
   isDamaged(): boolean;
   /** The state of the disk, by which an unfit master hands over. It is called several times a second. */
   condition(): StorageCondition;
-  /** Sets the function to await before unexpired files are deleted. It never rejects, and takes at most 10 s. */
+  /**
+   * Sets the function to await before unexpired files are deleted. It never rejects, and takes at most 10 s.
+   * @internal
+   */
   beforeForcedDeletion(prepare: () => Promise<void>): void;
 
   /** For a log with derived indexes: the end of the last record that readers can see. Default: `confirmedEnd`. */
@@ -119,9 +122,10 @@ export interface ReplicaLogExtensions {
    * Called after each `append` at `offset` whose bytes the group has long had, so that retention can keep up.
    * @param masterStart where the master's log begins; 0 if that is unknown
    * @returns a promise, which must resolve within seconds, to pause the copy
+   * @internal
    */
   copiedBacklog(offset: number, masterStart: number): Promise<void> | undefined;
-  /** Like `load`, for what `heldOffset` reads. */
+  /** Like `load`, for what `heldOffset` reads. @internal */
   loadHeldOffset(): Promise<unknown> | undefined;
   /**
    * For a log that is larger than memory: brings the bytes from `offset` on into memory. It is called before each
@@ -134,9 +138,9 @@ export interface ReplicaLogExtensions {
    * @returns a function that releases the hold
    */
   holdForSlaves(offset: () => number): () => void;
-  /** Like `minOffset`, but after the oldest files that are missing and await their repair. */
+  /** Like `minOffset`, but after the oldest files that are missing and await their repair. @internal */
   firstPresentOffset(): number;
-  /** Whether the last broker that used the store before this process was BatonMQ, and not RocketMQ. */
+  /** Whether the last broker that used the store before this process was BatonMQ, and not RocketMQ. @internal */
   wasOurs(): boolean;
 }
 

@@ -48,7 +48,9 @@ export type ReplicaOptions = Pick<BrokerConfig, (typeof REQUIRED_KEYS)[number]> 
 
 /** Access control; see `controllerAccess` in `@batonmq/auth`. */
 export interface ReplicaAccess {
+  /** Checks each request that this replica receives. */
   readonly interceptor?: RequestInterceptor | undefined;
+  /** Signs each request that this replica sends. */
   readonly sign?: Sign | undefined;
 }
 

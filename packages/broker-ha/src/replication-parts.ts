@@ -26,10 +26,12 @@ import { RoleChanger } from './role/role-changer';
 import { isBehindNat } from './replication/nat';
 import { fetchChecksum, fetchHaInfo } from './replication/master-queries';
 
+/** The parts of a `Host` that replication uses. */
 export type HaHost = Pick<
   Host,
   'clock' | 'timers' | 'random' | 'files' | 'network' | 'checksums' | 'log' | 'halt' | 'watchdog'
 >;
+/** The parts of a `RemotingClient` that replication uses. */
 export type HaRemoting = ControllerRemoting;
 
 /** Creates the components of controller mode and connects their ports. `ReplicationService` starts and stops them. */

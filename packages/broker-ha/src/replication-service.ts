@@ -93,7 +93,7 @@ export class ReplicationService implements ReplicaGroup {
     return this.parts.session.registration.reportForeignStore();
   }
 
-  /** Makes `epochAt` work before `start`. @throws HostError */
+  /** Makes `epochAt` work before `start`. @throws HostError @internal */
   loadEpochs(): void {
     this.parts.epochs.load(this.log.wasOurs?.());
   }
@@ -175,7 +175,10 @@ export class ReplicationService implements ReplicaGroup {
     };
   }
 
-  /** Whether this process has been master or in sync, or as a learner has caught up. Never turns false again. */
+  /**
+   * Whether this process has been master or in sync, or as a learner has caught up. Never turns false again.
+   * @internal
+   */
   get hasBeenInSync(): boolean {
     return this.parts.wasMember || (this.parts.options.asyncLearner && this.parts.client.caughtUpMs !== undefined);
   }
@@ -184,6 +187,7 @@ export class ReplicationService implements ReplicaGroup {
    * Unless master: ms since this replica last had all that its master had confirmed. Packets carry no time and may be
    * read long after they were sent, so the age of the last message counts unless the master is known to be idle.
    * @param lastStoredMs storeTimestamp of the last message in the log; 0 if there is none
+   * @internal
    */
   behindMs(lastStoredMs: number): number | undefined {
     if (this.parts.roles.own.role === 'master') return undefined;
@@ -243,7 +247,10 @@ export class ReplicationService implements ReplicaGroup {
     return this.requests.exchangeHaInfo(request);
   }
 
-  /** The addresses of the other replicas whose log equals this one up to `end`, the master first. Never throws. */
+  /**
+   * The addresses of the other replicas whose log equals this one up to `end`, the master first. Never throws.
+   * @internal
+   */
   async replicasWith(end: number): Promise<string[]> {
     const { replicas, roles, session } = this.parts;
     const refreshed = replicas.refresh();

@@ -1,7 +1,8 @@
 export { MessageStore, type QueueRange } from './message-store';
 export { ReplicaLog, type StorageCondition } from './replica-log';
 export { StoreError, type StoreErrorCode } from './errors';
-export { DYNAMIC_STORE_OPTIONS, type StoreOptions } from './options';
+export { DYNAMIC_STORE_OPTIONS, type StoreOptions, type ResolvedOptions } from './options';
+export type { ArrivalListener } from './dispatch/dispatcher';
 export type { AcceptedPut, BatchInput, MessageInput, PutResult, PutStatus, RejectedPut } from './put/messages';
 export type { GetStatus, MessageFilter, ReadOptions, ReadResult } from './read/get-result';
 export type { StoreReader } from './store-reader';
@@ -17,8 +18,8 @@ export type { DamagedMessages, StoreDamage } from './damage/store-damage';
 export type { LmqCatalog, LmqInfo } from './lmq/lmq-catalog';
 
 export { truncatedMessages } from './inspect/truncated-messages';
-export { inspectStore, type InspectOptions } from './inspect/inspect-store';
+export { inspectStore, type InspectOptions, type InspectHost } from './inspect/inspect-store';
 export { reportText } from './inspect/report-text';
 export type { IndexReport, QueueReport, SegmentReport, StoreProblem, StoreReport } from './inspect/report';
 
-export { exportLmqs } from './lmq/export-lmqs';
+export { exportLmqs, type LmqExportHost } from './lmq/export-lmqs';

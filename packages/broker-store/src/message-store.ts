@@ -20,7 +20,9 @@ import type { StoreFormat } from './store/store-format';
 export interface QueueRange {
   readonly topic: string;
   readonly queueId: number;
+  /** Queue offset of the oldest retained message. */
   readonly minOffset: number;
+  /** Queue offset after the last message. */
   readonly maxOffset: number;
 }
 
@@ -41,6 +43,7 @@ export interface QueueRange {
  * await store.whenDurable(result.endOffset);
  */
 export class MessageStore extends StoreReader implements Lifecycle {
+  /** The options in effect, with their defaults. */
   readonly options: ResolvedOptions;
   /** The commit log interface for replication. */
   readonly log: ReplicaLog;
@@ -83,24 +86,26 @@ export class MessageStore extends StoreReader implements Lifecycle {
   /**
    * Locks the directory before `load`, for callers that read other files in it first. `stop` releases the lock.
    * @throws StoreError STORE_LOCKED, FORMAT_UNKNOWN; HostError
+   * @internal
    */
   takeLock(): Promise<void> {
     return this.services.directoryLock.take();
   }
 
-  /** Known after `takeLock`: false for a new store, and if a Java broker has run on it since we last did. */
+  /** Known after `takeLock`: false for a new store, and if a Java broker has run on it since we last did. @internal */
   get wasOurs(): boolean {
     return this.services.directoryLock.wasOurs;
   }
 
   /**
    * Known after `takeLock`: whether a Java broker has left its mark. A missing or damaged `lock` is no such evidence.
+   * @internal
    */
   get wasJavas(): boolean {
     return this.services.directoryLock.wasJavas;
   }
 
-  /** Changes the address in later records and message ids. @param ip 4 or 16 bytes, from `parseIp` */
+  /** Changes the address in later records and message ids. @param ip 4 or 16 bytes, from `parseIp` @internal */
   setStoreIp(ip: Buffer): void {
     this.services.deps.appender.setStoreIp(ip);
   }
@@ -171,13 +176,17 @@ export class MessageStore extends StoreReader implements Lifecycle {
   /**
    * Like `put`, for a record that derives from stored messages, such as a retry, a due timer message or a checkpoint.
    * `maxMessageSize` does not apply, because it may have been lowered since those messages were accepted.
+   * @internal
    */
   putDerived(message: MessageInput): PutResult {
     this.refreshQueueOffsets();
     return this.services.putService.put(message, Infinity);
   }
 
-  /** Like `putDerived`, but may use the space above `diskSpaceWarningLevelRatio`. For small administrative records. */
+  /**
+   * Like `putDerived`, but may use the space above `diskSpaceWarningLevelRatio`. For small administrative records.
+   * @internal
+   */
   putReserved(message: MessageInput): PutResult {
     return this.services.putService.putReserved(message);
   }
@@ -206,7 +215,10 @@ export class MessageStore extends StoreReader implements Lifecycle {
 
   // ---- dispatch ----
 
-  /** Whether more records are confirmed than one event-loop tick can dispatch. Background writers should wait. */
+  /**
+   * Whether more records are confirmed than one event-loop tick can dispatch. Background writers should wait.
+   * @internal
+   */
   isDispatchBehind(): boolean {
     return this.services.dispatchService.isBehind;
   }
@@ -351,7 +363,7 @@ export class MessageStore extends StoreReader implements Lifecycle {
     return statusOf(this.services.deps, this.bootTimestamp, this.services.putService, this.services.readService);
   }
 
-  /** For how long the commit log's sync in flight has been running, in ms; 0 if there is none. */
+  /** For how long the commit log's sync in flight has been running, in ms; 0 if there is none. @internal */
   syncingMs(): number {
     return this.services.putService.flusher.syncingMs;
   }

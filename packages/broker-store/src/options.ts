@@ -39,7 +39,9 @@ export interface StoreOptions {
   readonly deleteWhen?: string;
   /** Percent. */
   readonly diskMaxUsedSpaceRatio?: number;
+  /** Percent. Above it, `cleanFileForciblyEnable` deletes unexpired files too. */
   readonly diskSpaceCleanForciblyRatio?: number;
+  /** Percent. Above it, puts are rejected. */
   readonly diskSpaceWarningLevelRatio?: number;
   /** The three ratios do not apply while this many bytes are free. Default 0: they always apply. */
   readonly diskSpaceSufficientBytes?: number;

@@ -60,6 +60,7 @@ const REPLICATION = Symbol('replication');
 
 /** The commit log interface for replication, available as `MessageStore.log`. Offsets are physical, in bytes. */
 export class ReplicaLog {
+  /** The size of each commit log file, in bytes. */
   readonly fileSize: number;
   private readonly commitLog: CommitLog;
   private readonly queues: QueueTable;
@@ -126,7 +127,10 @@ export class ReplicaLog {
     return this.deps.cleaner.holds.hold({ name: 'replication', offset, yieldsToFullDisk: true, isForCopy: true });
   }
 
-  /** Like `minOffset`, but after the oldest files that are missing and await their repair. @throws HostError */
+  /**
+   * Like `minOffset`, but after the oldest files that are missing and await their repair. @throws HostError
+   * @internal
+   */
   firstPresentOffset(): number {
     return this.deps.damage.firstPresentOffset();
   }
@@ -185,7 +189,7 @@ export class ReplicaLog {
     return reads.load(ranges, REPLICATION);
   }
 
-  /** Like `load`, for what `heldOffset` reads. Call it again when the promise has resolved. */
+  /** Like `load`, for what `heldOffset` reads. Call it again when the promise has resolved. @internal */
   loadHeldOffset(): Promise<unknown> | undefined {
     return this.deps.cleaner.holds.prepareLowestOffset();
   }
@@ -227,6 +231,7 @@ export class ReplicaLog {
    * and expired files are deleted before the copy fills the disk.
    * @param masterStart where the master's log begins; 0 if that is unknown
    * @returns a promise, which resolves within 5 s, if the copy should wait for a deletion
+   * @internal
    */
   copiedBacklog(offset: number, masterStart: number): Promise<void> | undefined {
     return this.hooks.copiedBacklog(offset, masterStart);
@@ -238,7 +243,7 @@ export class ReplicaLog {
     return this.hooks.settle();
   }
 
-  /** See `MessageStore.wasOurs`. */
+  /** See `MessageStore.wasOurs`. @internal */
   wasOurs(): boolean {
     return this.hooks.wasOurs();
   }
@@ -268,7 +273,7 @@ export class ReplicaLog {
     };
   }
 
-  /** Sets the function that a cleaning pass awaits before it deletes unexpired files. */
+  /** Sets the function that a cleaning pass awaits before it deletes unexpired files. @internal */
   beforeForcedDeletion(prepare: () => Promise<void>): void {
     this.deps.cleaner.beforeForcedDeletion = prepare;
   }
@@ -342,7 +347,7 @@ export class ReplicaLog {
     return record === undefined || isFiller(record) ? undefined : this.deps.host.checksums.crc32(record);
   }
 
-  /** storeTimestamp of the first record in the file that contains `offset - 1`; 0 if there is none. */
+  /** storeTimestamp of the first record in the file that contains `offset - 1`; 0 if there is none. @internal */
   timestampBelow(offset: number): number {
     const { commitLog, scanner } = this;
     scanner.cursor.reset();
@@ -377,6 +382,7 @@ export class ReplicaLog {
    * For a clean shutdown, after which recovery takes any bytes behind the last record for damage: removes a record that
    * was only partly copied. Nothing derives from it, so no listener is called.
    * @throws HostError
+   * @internal
    */
   async discardPartialRecord(): Promise<void> {
     const { commitLog, scanner } = this;

@@ -92,7 +92,7 @@ export class StoreReader {
     );
   }
 
-  /** Enables or disables read-ahead for sequential reads of cold data. Enabled by default. */
+  /** Enables or disables read-ahead for sequential reads of cold data. Enabled by default. @internal */
   readAhead(on: boolean): void {
     this.services.readService.readAhead(on);
   }
@@ -115,6 +115,7 @@ export class StoreReader {
   /**
    * Whether the message that `logOffsetOf` finds is older than `accessMessageInMemoryMaxRatio` allows. Does not read
    * it.
+   * @internal
    */
   isCold(topic: string, queueId: number, offset: number): boolean {
     return this.services.readService.isCold(topic, queueId, offset);
@@ -125,20 +126,23 @@ export class StoreReader {
     return this.services.readService.queueOffsetAt(topic, queueId, logOffset);
   }
 
-  /** Like `maxOffsetInQueue`, but also counts the records that recovery found and that are not visible yet. */
+  /**
+   * Like `maxOffsetInQueue`, but also counts the records that recovery found and that are not visible yet.
+   * @internal
+   */
   recoveredEndOfQueue(topic: string, queueId: number): number {
     const { table } = this.services.deps;
     const queue = table.find(topic, queueId) ?? table.batch.find(topic, queueId);
     return Math.max(queue?.nextOffset ?? 0, this.maxOffsetInQueue(topic, queueId));
   }
 
-  /** The number of the topic's queues that have had messages, whatever it is configured to have now. */
+  /** The number of the topic's queues that have had messages, whatever it is configured to have now. @internal */
   queueCountOf(topic: string): number {
     const { table } = this.services.deps;
     return table.topics.get(topic)?.queues.size || table.batch.allOf(topic).length;
   }
 
-  /** Whether the topic has batch queues. */
+  /** Whether the topic has batch queues. @internal */
   hasBatchQueues(topic: string): boolean {
     return this.services.deps.table.batch.has(topic);
   }
@@ -223,6 +227,7 @@ export class StoreReader {
    * Finds the latest `maxNum` records with this topic and UNIQ_KEY that `queryByKey` cannot return yet, because they
    * are not confirmed or not dispatched. Without a working index, also those in the last 16 MiB. Returns them oldest
    * first.
+   * @internal
    */
   queryUnindexed(topic: string, uniqueKey: string, maxNum: number): Buffer[] {
     return this.services.readService.queryUnindexed(topic, uniqueKey, maxNum);

@@ -136,7 +136,7 @@ export class Broker implements Lifecycle {
   }
 
   /** The broker's current role; the object is updated on each role change. */
-  get role(): BrokerRole {
+  get role(): Readonly<BrokerRole> {
     return this.core.role;
   }
 

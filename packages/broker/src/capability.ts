@@ -63,7 +63,7 @@ export function capability<T, Name extends string>(
 }
 
 /**
- * Like {@link capability}, for RocketMQ's features that need more of the broker than the stable context. `build` names
+ * Like {@link capability}, for RocketMQ's features that need more of the broker than the public context. `build` names
  * the components that it uses by the type of its parameter, `Pick<BrokerCore, ...>`; without that type it sees none.
  */
 export function standardCapability<T, Name extends string, Used extends keyof BrokerCore = never>(

@@ -1,4 +1,5 @@
 export { Broker, type BrokerOptions } from './broker';
+export type { BrokerRole } from './core/role/role';
 export type { RoleChange } from './core/role/role-events';
 export type {
   ClientContext,

@@ -1,4 +1,5 @@
 export { ClientError, responseCodeOf, type ClientErrorCode } from './errors';
+export type { Client } from './session/client';
 export type { Delivery } from './message/received';
 export { Producer } from './producer/producer';
 export {
@@ -7,6 +8,7 @@ export {
   type BatchHandler,
   type MessageHandler,
   type TypedDelivery,
+  type PushConsumer,
 } from './consumer/consumer';
 export { PullConsumer } from './consumer/pull-consumer';
 export { SimpleConsumer, type LeasedDelivery } from './consumer/simple-consumer';
@@ -24,10 +26,10 @@ export { json, parseValue } from './message/json';
 export type { ClientEvents } from './session/events';
 export type { ClientStatus } from './session/status';
 export type { HandlerContext } from './consumer/handler-call';
-export type { OpenTelemetryApi } from './telemetry/open-telemetry';
+export type { OpenTelemetryApi, Span } from './telemetry/open-telemetry';
 export type { MessageQueue } from './consumer/message-queue';
 export type { ClientLogger, ClientOptions } from './session/options';
-export type { Message } from './message/message';
+export type { Message, MessageFields } from './message/message';
 export type {
   AutoBatchOptions,
   ProducerOptions,

@@ -44,7 +44,8 @@ export type ClientErrorCode =
   /** There is no such topic, group, broker or message. */
   | 'NOT_FOUND';
 
-interface Details {
+/** The optional parts of a `ClientError`. */
+export interface ClientErrorDetails {
   readonly hint?: string;
   readonly cause?: unknown;
   readonly responseCode?: number;
@@ -55,7 +56,7 @@ export class ClientError extends BatonError<ClientErrorCode> {
   /** The server's ResponseCode, if there was a response. */
   readonly responseCode: number | undefined;
 
-  constructor(code: ClientErrorCode, message: string, details: Details = {}) {
+  constructor(code: ClientErrorCode, message: string, details: ClientErrorDetails = {}) {
     super(code, message, details);
     this.responseCode = details.responseCode;
   }

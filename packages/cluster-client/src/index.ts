@@ -1,4 +1,4 @@
-export { ClientError, responseCodeOf, succeeded, type ClientErrorCode } from './errors';
+export { ClientError, responseCodeOf, succeeded, type ClientErrorCode, type ClientErrorDetails } from './errors';
 export type { CallResult, MasterCall, MasterLookup, MasterTarget, RetryRules } from './master-call';
 export { MasterCaller } from './master-caller';
 export { MasterTable } from './master-table';

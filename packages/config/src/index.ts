@@ -1,4 +1,4 @@
-export { ConfigError, type ConfigErrorCode } from './config-error';
+export { ConfigError, type ConfigErrorCode, type ConfigErrorDetails } from './config-error';
 export { formatProperties, parseProperties } from './properties';
 export { loadConfigFile } from './load-config-file';
 export { readEnvironment } from './java-options';
@@ -6,7 +6,7 @@ export { choice, flag, int, long, optionalText, ratio, text } from './key-spec';
 export { part, schema } from './schema';
 export { defaultsOf, readConfig } from './read-config';
 export { readOptions, type Options } from './read-options';
-export { anyMachine } from './machine-defaults';
+export { anyMachine, type Defaults } from './machine-defaults';
 export {
   accessConfig,
   brokerConfig,
@@ -21,7 +21,7 @@ export {
 export { brokerAddresses } from './broker-addresses';
 export { storePaths } from './store-paths';
 export { validateBroker } from './validate-broker';
-export type { KeySpec } from './key-spec';
+export type { KeyOptions, KeySpec } from './key-spec';
 export type { AnySchema, ConfigSchema, ValuesOf } from './schema';
 export type { ConfigResult } from './read-config';
 export type { AccessConfig, BrokerConfig, ControllerConfig, NamesrvConfig, RemotingServerConfig } from './schemas';

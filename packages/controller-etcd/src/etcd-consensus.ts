@@ -9,6 +9,7 @@ import {
 import { controllerEtcd, controllerPeers, type ControllerPeers } from '@batonmq/config/internals';
 import type {
   Consensus,
+  ConsensusFactory,
   ConsensusStatus,
   ControllerMember,
   ControllerSettings,
@@ -30,10 +31,10 @@ import { MAX_VALUE_BYTES, keysUnder, type LeaderRecord } from './records';
 
 /** Optional settings of {@link etcdConsensus}. */
 export interface EtcdConsensusOptions {
-  /** Wraps or replaces the connection to etcd. */
+  /** Wraps or replaces the connection to etcd. @internal */
   readonly client?: (configured: EtcdClient) => EtcdClient;
   /** Commands between two snapshots. Default: 1,000. */
-  readonly snapshotEvery?: number;
+  readonly snapshotEveryEntries?: number;
 }
 
 /** Polling replaces a watch, which can stall unnoticed and fails after a compaction. */
@@ -49,7 +50,7 @@ export function etcdConsensus(
   host: Host,
   given: Options<ControllerSettings>,
   options: EtcdConsensusOptions = {},
-): (state: ReplicatedState, sign?: RemotingClientOptions['sign']) => EtcdConsensus {
+): ConsensusFactory {
   return (state, sign) => new EtcdConsensus(host, given, options, state, sign);
 }
 
@@ -266,12 +267,12 @@ export class EtcdConsensus implements Consensus {
   }
 
   private async snapshotIfDue(writer: LeaderRecord): Promise<void> {
-    const { snapshotEvery = SNAPSHOT_EVERY } = this.options;
-    if (this.log.length < snapshotEvery || this.log.appliedIndex < this.snapshotNotBefore) return;
+    const { snapshotEveryEntries = SNAPSHOT_EVERY } = this.options;
+    if (this.log.length < snapshotEveryEntries || this.log.appliedIndex < this.snapshotNotBefore) return;
     try {
       await this.log.saveSnapshot(writer);
     } catch (error) {
-      this.snapshotNotBefore = this.log.appliedIndex + Math.ceil(snapshotEvery / 10);
+      this.snapshotNotBefore = this.log.appliedIndex + Math.ceil(snapshotEveryEntries / 10);
       this.host.log.warn({ ...errorFields(error) }, 'failed to write a snapshot to etcd; retrying later');
     }
   }

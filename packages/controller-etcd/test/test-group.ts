@@ -47,8 +47,8 @@ export class TestGroup implements ConsensusFixture {
   }
 
   create(id: string, state: ReplicatedState, host = this.world.machine(id).boot(), prefix = '/batonmq'): EtcdConsensus {
-    const options = { client: () => this.etcd.client(id, host), snapshotEvery: this.commandsPerSnapshot };
-    return etcdConsensus(host, { ...this.keysOf(id), controllerEtcdPrefix: prefix }, options)(state);
+    const options = { client: () => this.etcd.client(id, host), snapshotEveryEntries: this.commandsPerSnapshot };
+    return etcdConsensus(host, { ...this.keysOf(id), controllerEtcdPrefix: prefix }, options)(state) as EtcdConsensus;
   }
 
   start(...ids: string[]): this {

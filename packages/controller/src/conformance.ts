@@ -9,6 +9,7 @@ export interface ConsensusFixture {
   kill(id: string): void;
   /** Drops all traffic of a member until `heal`. */
   isolate(id: string): void;
+  /** Ends every isolation. */
   heal(): void;
   /** Lets time pass until the condition holds. Rejects after a generous limit. */
   until(what: string, condition: () => boolean): Promise<void>;

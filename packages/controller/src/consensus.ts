@@ -5,8 +5,10 @@ import type { Outcome } from './core/decision';
 
 /** This node's role in the consensus group. */
 export interface ConsensusStatus {
+  /** `leader` on the active controller. The other values depend on the engine. */
   readonly role: string;
   readonly term: number;
+  /** Undefined while this member knows no leader. */
   readonly leaderId: string | undefined;
   /** A leader that has committed an entry of its own term, so that its state is complete. */
   readonly ready: boolean;
@@ -45,6 +47,7 @@ export interface Consensus extends Lifecycle {
   propose(data: Buffer, timeoutMs?: number): Promise<Buffer>;
   /** Resolves when this node's state holds everything that was accepted before the call. */
   readIndex(timeoutMs?: number): Promise<void>;
+  /** This member's current view, without contacting the others. */
   status(): ConsensusStatus;
   /** @returns an unsubscribe function */
   onRoleChange(listener: (status: ConsensusStatus) => void): () => void;
@@ -57,7 +60,7 @@ export interface Consensus extends Lifecycle {
   /** Metrics of the engine. */
   metrics?(): readonly Metric[];
   /** Claims the engine's connections on the shared controller port. */
-  readonly interceptor?: ProtocolDetector | undefined;
+  readonly protocolDetector?: ProtocolDetector | undefined;
   /** Requests among controllers, by code. */
   readonly requests?: readonly ConsensusRequest[] | undefined;
 }
@@ -78,7 +81,9 @@ export type ConsensusFactory = (state: ReplicatedState, sign?: Sign) => Consensu
 export interface ReplicatedState {
   /** @throws ControllerError COMMAND_UNSUPPORTED; the engine must then apply no later command, and must not lead */
   apply(data: Buffer, index: number): Buffer;
+  /** Serializes the state after the last applied command. */
   snapshot(): Buffer;
+  /** Replaces the whole state by a result of `snapshot`. */
   restore(snapshot: Buffer): void;
 }
 

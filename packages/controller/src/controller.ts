@@ -49,7 +49,9 @@ import type { ControllerStatus } from './status';
 export interface ControllerOptions {
   /** Contents of the `-c` file; GET_CONTROLLER_CONFIG (1010) returns them with the known keys. */
   readonly properties?: ReadonlyMap<string, string>;
+  /** TLS for the controller's port. Default: the host's settings. */
   readonly serverTls?: TlsServerOptions;
+  /** TLS for the controller's own requests. Default: the host's settings. */
   readonly clientTls?: TlsClientOptions;
   /** Runs before every request; see `controllerAccess` in `@batonmq/auth`. */
   readonly interceptor?: RequestInterceptor | undefined;
@@ -292,7 +294,7 @@ export class Controller implements Lifecycle {
   }
 
   private composeServer(config: ControllerSettings): RemotingServer {
-    const { interceptor: protocolDetector, requests = [] } = this.consensus;
+    const { protocolDetector, requests = [] } = this.consensus;
     const server = new RemotingServer(this.host, {
       host: config.bindAddress,
       isFromApplication,

@@ -2,6 +2,7 @@ export { Controller } from './controller';
 export { raftConsensus, type RaftConsensusOptions } from './raft/raft-consensus';
 export { ControllerError, type ControllerErrorCode } from './controller-error';
 
+export type { DepartureReason } from './core/departure';
 export type { ControllerOptions } from './controller';
 export type { ControllerStatus, ReplicaGroupStatus } from './status';
 export type { Election } from './election';

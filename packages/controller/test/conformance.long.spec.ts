@@ -20,7 +20,7 @@ function raftFixture(): ConsensusFixture {
         storage: () => new MemoryStorage(disks.get(id), { timers: host.timers }),
         transport: () => new FramedTransport(host, { listen: { host: '0.0.0.0', port: RAFT_PORT } }),
         raftAddressOf: (peer: { host: string }) => `${peer.host}:${RAFT_PORT}`,
-        snapshotEvery: SNAPSHOT_EVERY,
+        snapshotEveryEntries: SNAPSHOT_EVERY,
       };
       return raftConsensus(host, { controllerDLegerPeers, controllerDLegerSelfId: id }, options)(state);
     },

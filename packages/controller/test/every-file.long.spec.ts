@@ -77,7 +77,7 @@ class Member {
     this.consensus = new RaftConsensus(
       host,
       keys,
-      { snapshotEvery: 16 },
+      { snapshotEveryEntries: 16 },
       {
         apply: (data) => {
           this.applied.push(String(data));

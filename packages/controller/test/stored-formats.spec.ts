@@ -92,7 +92,7 @@ function newDirectory(): string {
  * Runs the commands on a lone controller with this store.
  * @returns its state afterwards, and how often it has restored a snapshot
  */
-async function run(store: string, commands: readonly Command[], snapshotEvery: number) {
+async function run(store: string, commands: readonly Command[], snapshotEveryEntries: number) {
   const [port] = await freePorts(1);
   const host = nodeHost(silentLog);
   const peers = { controllerDLegerPeers: `n0-127.0.0.1:${port}`, controllerDLegerSelfId: 'n0' };
@@ -100,7 +100,7 @@ async function run(store: string, commands: readonly Command[], snapshotEvery: n
   // A state of its own, to which the controller adds no commands about the absent brokers.
   const machine = new ControllerStateMachine();
   const restore = jest.spyOn(machine, 'restore');
-  const consensus = new RaftConsensus(host, keys, { snapshotEvery }, machine);
+  const consensus = new RaftConsensus(host, keys, { snapshotEveryEntries }, machine);
   const ready = new Promise<void>((resolve) => consensus.onRoleChange((status) => status.ready && resolve()));
   const controller = new Controller(host, keys, () => consensus);
   await controller.start();

@@ -59,7 +59,7 @@ interface Entry extends Pick<LogSummary, 'level' | 'text' | 'code'> {
 
 /** Collects the configuration warnings of a process, and the warnings and errors of its log, for `mqadmin doctor`. */
 export class Diagnostics {
-  /** How many lines have been logged, including those that the log's level or rate limit has dropped. */
+  /** How many lines have been logged, including those that the log's level or rate limit has dropped. @internal */
   readonly lineCounts = { warn: 0, error: 0 };
   /** The least recently logged first. */
   private readonly entries = { warn: new Map<string, Entry>(), error: new Map<string, Entry>() };
@@ -84,12 +84,12 @@ export class Diagnostics {
     };
   }
 
-  /** Counts an error that this process's supervisor logged `agoMs` earlier. Add the oldest first. */
+  /** Counts an error that this process's supervisor logged `agoMs` earlier. Add the oldest first. @internal */
   addEarlierError<Text extends string>(text: FixedText<Text>, code: string, agoMs: number): void {
     this.collect('error', text, loggedCode({ code }), this.clock.monotonicMs() - agoMs);
   }
 
-  /** Keeps the first 16 distinct warnings of each kind until the process ends. */
+  /** Keeps the first 16 distinct warnings of each kind until the process ends. @internal */
   addConfigWarnings(warnings: readonly ConfigWarning[]): void {
     for (const { kind, text, key, line } of warnings) {
       const alike = this.config.filter((one) => one.kind === kind);

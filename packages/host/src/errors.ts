@@ -67,7 +67,11 @@ function systemCodeOf(error: unknown, causesLeft = MAX_CAUSES): string | undefin
   return found ?? systemCodeOf((error as Error).cause, causesLeft - 1);
 }
 
-/** The fields of a log line about an exception: its text, its code, and the machine's failure among its causes. */
+/**
+ * The fields of a log line about an exception.
+ * @returns its text as `error`, its `code` if it has one, and as `systemCode` a failure of the machine among its
+ * causes, such as ENOSPC
+ */
 export function errorFields(error: unknown): { error: string; code?: string; systemCode?: string } {
   const code = codeOf(error);
   const systemCode = systemCodeOf(error);

@@ -171,6 +171,7 @@ export interface Files {
   stat(path: string): FileStat | undefined;
   /** Names in a directory, sorted; empty when there is no such directory. */
   list(path: string): string[];
+  /** Creates a directory and its missing parents. It may already exist. */
   makeDirs(path: string): void;
   /**
    * Checks that this process may write to a file, or create files in a directory. For a path that does not exist, it
@@ -182,6 +183,7 @@ export interface Files {
   remove(path: string): void;
   /** Removes a directory recursively if it exists. */
   removeTree(path: string): void;
+  /** Renames atomically, replacing a file at `to`. It is durable after `syncDir`. */
   rename(from: string, to: string): void;
   /** Sets a file's modification time, in epoch ms, without syncing it. @throws HostError FILE_NOT_FOUND, FILE_IO */
   setModified(path: string, modifiedMs: number): void;
@@ -206,6 +208,7 @@ export interface Files {
    * @throws HostError FILE_LOCKED if this or another process already holds it
    */
   lock(path: string, loadLevelDb?: () => unknown): Promise<FileLock>;
+  /** The usage of the file system that contains `path`. */
   diskUsage(path: string): DiskUsage;
 }
 
@@ -216,6 +219,7 @@ export type OpenMode = 'read' | 'write' | 'create';
 export interface FileStat {
   readonly kind: 'file' | 'directory' | 'other';
   readonly bytes: number;
+  /** In epoch ms. */
   readonly modifiedMs: number;
   /** Allocated disk space, less than `bytes` for a sparse file; undefined if unknown. */
   readonly allocatedBytes?: number | undefined;
@@ -237,6 +241,7 @@ export interface DiskUsage {
 /** A file handle with positional I/O, in bytes. After `close`, I/O fails with HostError FILE_IO. */
 export interface OpenFile {
   readonly path: string;
+  /** The current size of the file. */
   bytes(): number;
   /** Reads up to `length` bytes into `target`; fewer only at the end of the file. @returns bytes read */
   readSync(target: Buffer, targetStart: number, length: number, position: number): number;
@@ -278,6 +283,7 @@ export interface Network {
   /**
    * The inbound connection from `remote` (`ip:port`), if it was accepted beyond a connection limit. It is closed within
    * seconds, unless the caller confirms that it belongs to a node of the cluster.
+   * @internal
    */
   reservedConnection?(remote: string): { confirm(): void; reject(): void } | undefined;
   /** Whether connecting with `tls: 'host'` uses TLS. If absent, it never does. */
@@ -287,19 +293,22 @@ export interface Network {
   /**
    * Whether `enableAccessControl` has been called. A connection without a user is then unauthenticated, instead of an
    * ordinary client.
+   * @internal
    */
   readonly hasAccessControl?: boolean;
   /**
    * Declares that connections have users. From now on, users take turns, and the connection limit closes connections of
    * the user with the most instead of rejecting new ones.
+   * @internal
    */
   enableAccessControl?(): void;
   /**
    * Names the user of the inbound connection from `remote` (`ip:port`). The first name counts. Absent if the network
    * has no connection limit.
+   * @internal
    */
   identifyConnection?(remote: string, user: string): void;
-  /** The scheduler of the users' turns; undefined without access control. Only transports may use it. */
+  /** The scheduler of the users' turns; undefined without access control. Only transports may use it. @internal */
   readonly timeShares?: TimeShares | undefined;
 }
 
@@ -315,7 +324,7 @@ export interface ListenAddress {
   readonly tls?: TlsServerOptions | 'host';
   /** With `'host'`, exempts a peer (`ip:port`) from enforced TLS. Default: no exemptions. */
   readonly plainFrom?: (remote: string) => boolean;
-  /** Accepts some connections beyond the limits; see `Network.reservedConnection`. */
+  /** Accepts some connections beyond the limits; see `Network.reservedConnection`. @internal */
   readonly hasReserve?: boolean;
 }
 /** Options for `Network.connect`. The timeout includes the TLS handshake. */
@@ -414,6 +423,7 @@ export interface Connection {
    * @param taken called when the buffer may be reused; some connections never call it
    */
   write(bytes: Buffer, taken?: () => void): void;
+  /** Stops reading from the peer until `resume`. */
   pause(): void;
   resume(): void;
   /**
@@ -443,6 +453,7 @@ export interface ConnectionHandlers {
   /**
    * Makes each call of `data` a task of {@link TimeShares}. Reading pauses while data waits. Not with
    * `readBufferBytes`.
+   * @internal
    */
   readonly turns?: InputTurns | undefined;
 }

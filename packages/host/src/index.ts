@@ -1,5 +1,5 @@
-export { parseAddress } from './address';
-export { Diagnostics, warnOfSetting, type ConfigWarning, type DiagnosticsReport, type LogSummary } from './diagnostics';
+export { parseAddress, type HostAndPort } from './address';
+export { Diagnostics, type ConfigWarning, type DiagnosticsReport, type LogSummary } from './diagnostics';
 export { BatonError, HostError, codeOf, errorFields, textOf, type HostErrorCode } from './errors';
 export { freePorts } from './node/free-ports';
 export { declareLimit, type LimitName } from './limit-name';
@@ -7,11 +7,13 @@ export { Limits } from './limits';
 export { Scope } from './scope';
 export { startAll } from './lifecycle';
 export { nodeHost } from './node/node-host';
-export { nodeNetwork } from './node/network';
+export { nodeNetwork, type NetworkOptions } from './node/network';
 export { consoleLog, silentLog } from './node/log';
+export type { AdmissionLimits } from './node/admission';
 export type {
   Cancel,
   Checksums,
+  Cipher,
   Clock,
   Compression,
   ConnectAddress,
@@ -25,7 +27,7 @@ export type {
   FixedText,
   Host,
   HostTls,
-  InputTurns,
+  HostTlsServer,
   Lifecycle,
   ListenAddress,
   Listener,
@@ -35,9 +37,7 @@ export type {
   OpenFile,
   OpenMode,
   Random,
-  TimeOwner,
   Timers,
-  TimeShares,
   TlsClientOptions,
   TlsPolicy,
   TlsServerOptions,

@@ -4,6 +4,7 @@ export { Backoff } from './backoff';
 export { CheckedFile } from './checked-file';
 export { ChurnMap, ChurnSet } from './churn-map';
 export { copyString } from './copy-string';
+export { warnOfSetting } from './diagnostics';
 export { EXPIRY_WARNING_MS, expiringCertificateMs } from './expiring-certificate';
 export type {
   HostTlsServer,

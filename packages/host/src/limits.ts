@@ -63,20 +63,20 @@ export class Limits {
     return `[LIMIT ${limit}] ${reason}`;
   }
 
-  /** How often each user has reached each limit. The user is empty if there is none. */
+  /** How often each user has reached each limit. The user is empty if there is none. @internal */
   counts(): { limit: LimitName; user: string; count: number }[] {
     return [...this.occurrences].flatMap(([limit, { byUser }]) =>
       [...byUser].map(([user, count]) => ({ limit, user, count })),
     );
   }
 
-  /** How many milliseconds ago each limit was last reached. Limits that were never reached are omitted. */
+  /** How many milliseconds ago each limit was last reached. Limits that were never reached are omitted. @internal */
   lastReached(): { limit: LimitName; agoMs: number }[] {
     const nowMs = this.host.clock.monotonicMs();
     return [...this.occurrences].map(([limit, { lastMs }]) => ({ limit, agoMs: Math.round(nowMs - lastMs) }));
   }
 
-  /** The size of a part of the memory. */
+  /** The size of a part of the memory. @internal */
   bytesOf(name: MemoryName): number {
     if (name === 'memory.parsed') {
       return Math.max(Math.floor(Math.min(this.memoryBytes, this.heapBytes) / 3), MIN_BUFFER_BYTES);
@@ -94,7 +94,7 @@ export class Limits {
     return this.budgets.get(name) as T;
   }
 
-  /** The parts of the memory that this process uses. */
+  /** The parts of the memory that this process uses. @internal */
   usage(): { limit: MemoryName; usedBytes: number; maxBytes: number }[] {
     return [...this.budgets].map(([limit, { used }]) => ({ limit, usedBytes: used, maxBytes: this.bytesOf(limit) }));
   }

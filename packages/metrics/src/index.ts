@@ -1,4 +1,4 @@
 export { MetricRegistry } from './metric';
-export { prometheusText } from './prometheus';
+export { prometheusText, type PrometheusOptions } from './prometheus';
 export { HistogramRecorder } from './histogram-recorder';
-export type { Distribution, Metric, Histogram, Labels, ScalarMetric, Point, Unit } from './metric';
+export type { Distribution, Histogram, Labels, Metric, MetricDescriptor, Point, ScalarMetric, Unit } from './metric';

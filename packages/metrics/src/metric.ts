@@ -18,7 +18,8 @@ export interface Distribution {
 /** The unit of a metric, appended to its Prometheus name. */
 export type Unit = 'bytes' | 'microseconds' | 'milliseconds' | 'seconds';
 
-interface MetricDescriptor {
+/** What every kind of metric declares. */
+export interface MetricDescriptor {
   /** The OpenTelemetry name, without the unit suffix: `rocketmq_consumer_lag_latency`. */
   readonly name: string;
   readonly help: string;

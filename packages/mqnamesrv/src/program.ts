@@ -9,7 +9,8 @@ import {
   remotingServerConfig,
 } from '@batonmq/config';
 import { Controller, raftConsensus } from '@batonmq/controller';
-import { warnOfSetting, type Host, type Lifecycle } from '@batonmq/host';
+import type { Host, Lifecycle } from '@batonmq/host';
+import { warnOfSetting } from '@batonmq/host/internals';
 import { isSafeToStop } from '@batonmq/admin-node';
 import type { Composition, Program, Properties } from '@batonmq/launcher';
 import { NameServer } from '@batonmq/namesrv';

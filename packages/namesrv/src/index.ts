@@ -1,3 +1,3 @@
-export { NameServer, type NameServerOptions } from './name-server';
+export { NameServer, type NameServerOptions, type NameServerHost } from './name-server';
 export type { NameServerConfig } from './runtime-config';
 export { NamesrvError, type NamesrvErrorCode } from './errors';

@@ -23,7 +23,8 @@ import { RouteCache } from './route-cache';
 import { RouteTable, type MinBrokerIdChange } from './route-table';
 import { runtimeConfig, type NameServerConfig, type RuntimeConfig } from './runtime-config';
 
-type NameServerHost = Pick<
+/** The parts of a `Host` that a name server uses. */
+export type NameServerHost = Pick<
   Host,
   'clock' | 'timers' | 'files' | 'network' | 'checksums' | 'compression' | 'machine' | 'log' | 'diagnostics' | 'limits'
 >;

@@ -1,6 +1,7 @@
 import { choice, int, optionalText, readConfig, schema } from '@batonmq/config';
 import { readValue, type Defaults } from '@batonmq/config/internals';
-import { warnOfSetting, BatonError, type Files, type Host } from '@batonmq/host';
+import { BatonError, type Files, type Host } from '@batonmq/host';
+import { warnOfSetting } from '@batonmq/host/internals';
 import type { Composition, Properties } from '@batonmq/launcher';
 import { proxyConfig, type ProxyOptions } from '@batonmq/proxy';
 import { unusedProxyConfig } from '@batonmq/proxy/internals';

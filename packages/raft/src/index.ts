@@ -3,10 +3,13 @@ export { RaftError, type RaftErrorCode } from './errors';
 export { LevelStorage } from './storage/level';
 export { MemoryDisk, MemoryStorage, type MemoryStorageOptions } from './storage/memory';
 export { RSocketTransport, type RSocketTransportOptions } from './transport/rsocket';
+export { decodeBatch, encodeBatch } from './proto/codec';
 export { forceNewCluster, type ForcedCluster } from './operate/force-new-cluster';
 export { restoreSnapshot } from './operate/restore-snapshot';
 export { readSnapshotFile, writeSnapshotFile, type GroupImage } from './operate/snapshot-file';
 
+export type { Role } from './core/state';
+export type { ChangeRejection } from './core/effect';
 export type { FollowerStatus, RaftNodeOptions, RaftStatus } from './node-options';
 export type { MembershipChange } from './core/configuration';
 export type { StateMachine } from './state-machine';
@@ -15,6 +18,7 @@ export type { Peer, RaftTransport, TransportIdentity, TransportReceiver } from '
 export type {
   Configuration,
   Entry,
+  EntryKind,
   HardState,
   History,
   LogPoint,

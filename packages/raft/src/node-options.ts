@@ -11,6 +11,7 @@ import { RaftError } from './errors';
 /** The identity, dependencies and tuning of a `RaftNode`. */
 export interface RaftNodeOptions {
   readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'log' | 'keepAlive'>;
+  /** This node's id, which must be among `peers`. */
   readonly id: string;
   /** Name of the group; members reject peers of another one. */
   readonly group: string;
@@ -23,7 +24,9 @@ export interface RaftNodeOptions {
   readonly contacts?: readonly Peer[];
   /** Wait to be added to the running group in `peers`, instead of being an initial voter. Default false. */
   readonly join?: boolean;
+  /** The node opens and closes it. */
   readonly storage: RaftStorage;
+  /** The node starts and stops it. */
   readonly transport: RaftTransport;
   readonly machine: StateMachine;
   /** Default 1000. Must exceed the longest event-loop pause plus a round trip. */
@@ -87,6 +90,7 @@ export function coreOptionsOf(options: RaftNodeOptions): CoreOptions {
 export interface RaftStatus {
   readonly role: Role | 'stopped';
   readonly term: number;
+  /** Undefined while this node knows no leader. */
   readonly leaderId: string | undefined;
   readonly commitIndex: number;
   readonly appliedIndex: number;
@@ -109,7 +113,9 @@ export interface RaftStatus {
 /** A follower's replication progress. `lag` is in entries. */
 export interface FollowerStatus {
   readonly id: string;
+  /** The index up to which its log is known to equal the leader's. */
   readonly matchIndex: number;
+  /** The number of the leader's entries after `matchIndex`. */
   readonly lag: number;
   readonly learner: boolean;
 }

@@ -41,7 +41,8 @@ const DRAIN_TIMEOUT_MS = 1000;
 const NO_OP_REQUEST: OutgoingRequest = { code: RequestCode.CHECK_CLIENT_CONFIG };
 const PROBE_TIMEOUT_MS = 3000;
 
-type ClientHost = Pick<Host, 'network' | 'clock' | 'timers' | 'log' | 'limits'>;
+/** The parts of a `Host` that a client uses. */
+export type ClientHost = Pick<Host, 'network' | 'clock' | 'timers' | 'log' | 'limits'>;
 
 type OpenPeer = Peer & { readonly lastActiveMs: number };
 
@@ -137,7 +138,7 @@ export class RemotingClient {
     return this.invokeOn(address, open, request, timeoutMs);
   }
 
-  /** Resolves the host names of servers that may be needed after a failure; see `Network.resolveAhead`. */
+  /** Resolves the host names of servers that may be needed after a failure; see `Network.resolveAhead`. @internal */
   resolveAhead(addresses: Iterable<string>): void {
     for (const address of addresses) resolveAhead(this.host.network, address);
   }
@@ -229,6 +230,7 @@ export class RemotingClient {
   /**
    * Closes the connection if it has been idle for `ms`. Call it before a request that is not repeated, if the remote
    * machine may have rebooted since the last one. It is no remedy for timeouts, because writes count as activity.
+   * @internal
    */
   closeIfIdle(address: string, ms: number): void {
     for (const client of this.byUser.values()) client.closeIfIdle(address, ms);

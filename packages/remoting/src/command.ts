@@ -16,6 +16,7 @@ export type SerializeType = 'JSON' | 'ROCKETMQ';
  * @source RemotingCommand
  */
 export interface RemotingCommand {
+  /** A `RequestCode` in a request, and a `ResponseCode` in a response. */
   readonly code: number;
   /** Correlation id of request and response; any int32. */
   readonly opaque: number;
@@ -25,13 +26,14 @@ export interface RemotingCommand {
   readonly version: number;
   readonly language: string;
   readonly remark: string | undefined;
+  /** The header's fields as received. A `HeaderCodec` validates and converts them. */
   readonly extFields: ExtFields;
   /** Undefined when the frame has none: an empty body and no body are the same on the wire. */
   readonly body: Buffer | undefined;
   readonly serializeType: SerializeType;
-  /** Monotonic time at which it was read from its connection. */
+  /** Monotonic time at which it was read from its connection. @internal */
   arrivedMs?: number | undefined;
-  /** True if the request was suspended for long polling. */
+  /** True if the request was suspended for long polling. @internal */
   wasSuspended?: boolean | undefined;
   /**
    * Called with the response to this request; see `whenAnswered`.

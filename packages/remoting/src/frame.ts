@@ -76,14 +76,14 @@ export class FrameReader {
     this.onRetained(0);
   }
 
-  /** How many of the next bytes of the stream belong to the current frame. */
+  /** How many of the next bytes of the stream belong to the current frame. @internal */
   bytesToFrameEnd(next: Buffer): number {
     const { partial } = this;
     if (partial !== undefined) return Math.min(next.length, (partial.total ?? 4) - partial.length);
     return next.length < 4 ? next.length : Math.min(next.length, 4 + next.readUInt32BE(0));
   }
 
-  /** The header size that the current frame announces; 0 if not even the next bytes of the stream tell it. */
+  /** The header size that the current frame announces; 0 if not even the next bytes of the stream tell it. @internal */
   headerBytes(next: Buffer): number {
     const { partial } = this;
     if ((partial?.length ?? 0) + next.length < 8) return 0;

@@ -1,6 +1,6 @@
 export { RequestCode } from './request-code';
 export { ResponseCode } from './response-code';
-export type { ExtFields, OutgoingRequest, RemotingCommand, Response, SerializeType } from './command';
+export type { ExtFields, FieldValue, OutgoingRequest, RemotingCommand, Response, SerializeType } from './command';
 export { RemotingError, RequestRejected, type RemotingErrorCode } from './errors';
 export { FrameReader, decodeFrame, encodeFrame, type OutgoingFrame } from './frame';
 export {
@@ -22,8 +22,8 @@ export { readJson, writeJson } from './json';
 export { signWith, type Credentials, type Sign } from './signature';
 export type { Peer, PeerOptions } from './peer';
 export { RequestRouter, type RequestInterceptor, type RequestHandler, type TypedHandler } from './router';
-export { RemotingServer, type ProtocolDetector, type RemotingServerOptions } from './server';
-export { RemotingClient, type RemotingClientOptions } from './client';
+export { RemotingServer, type ProtocolDetector, type RemotingServerOptions, type ServerHost } from './server';
+export { RemotingClient, type RemotingClientOptions, type ClientHost } from './client';
 export {
   call,
   decodeReply,

@@ -38,6 +38,7 @@ export interface Peer {
   invoke(request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand>;
   /** @returns false if nothing was sent: the connection is closed, or `invoke` would fail because too much is unread */
   oneway(request: OutgoingRequest): boolean;
+  /** Closes the connection, which fails its pending requests. */
   close(reason?: Error): void;
   /** Like `close` without a reason, but ends with a TCP reset where possible. See `Connection.end`. */
   reset(): void;

@@ -72,12 +72,12 @@ export class RequestRouter {
     this.declare([type]);
   }
 
-  /** Applies the body limits of requests that have no handler of their own here, such as relayed ones. */
+  /** Applies the body limits of requests that have no handler of their own here, such as relayed ones. @internal */
   declare(types: Iterable<RequestType>): void {
     for (const type of types) this.types.set(type.code, type);
   }
 
-  /** The type that was handled or declared for a code. */
+  /** The type that was handled or declared for a code. @internal */
   typeOf(code: number): RequestType | undefined {
     return this.types.get(code);
   }
@@ -91,7 +91,7 @@ export class RequestRouter {
     this.handlers.set(code, handler);
   }
 
-  /** Registers a handler that is used only if the code has no regular handler. */
+  /** Registers a handler that is used only if the code has no regular handler. @internal */
   handleFallback(code: number, handler: RequestHandler): void {
     this.fallbackHandlers.set(code, handler);
   }
@@ -99,6 +99,7 @@ export class RequestRouter {
   /**
    * Registers a matcher that takes precedence over the per-code handlers.
    * @param find returns a handler, or undefined for no match. Runs for every request, so it must be fast
+   * @internal
    */
   handleMatching(find: (request: RemotingCommand) => RequestHandler | undefined): void {
     this.matchers.push(find);
@@ -153,7 +154,10 @@ export class RequestRouter {
     return this.handlers.keys();
   }
 
-  /** Returns a router for another port, with the same handlers and statistics and one additional interceptor. */
+  /**
+   * Returns a router for another port, with the same handlers and statistics and one additional interceptor.
+   * @internal
+   */
   withInterceptor(intercept: RequestInterceptor): RequestRouter {
     const port = new RequestRouter();
     port.counts = this.counts;
@@ -218,7 +222,7 @@ export class RequestRouter {
     this.deliver(request, peer);
   }
 
-  /** Calls the handler without the interceptors. Used to redispatch a rewritten request. */
+  /** Calls the handler without the interceptors. Used to redispatch a rewritten request. @internal */
   deliver(request: RemotingCommand, peer: Peer): void {
     const result = this.handlerOf(request)(request, peer);
     if (result === undefined) return;

@@ -34,6 +34,7 @@ export interface RemotingServerOptions extends PeerOptions {
   readonly isWaiting?: (peer: Peer) => boolean;
   /** Default: the host's TLS configuration. */
   readonly tls?: ListenAddress['tls'];
+  /** Diverts the connections of another protocol on the same port. */
   readonly protocolDetector?: ProtocolDetector;
   /**
    * Gives the port reserved connections, so that clients at the connection limit cannot lock the cluster's nodes out. A
@@ -54,7 +55,8 @@ const DRAIN_TIMEOUT_MS = 1000;
 
 const stopped = (): Error => new RemotingError('CONNECTION_CLOSED', 'this server is stopped');
 
-type ServerHost = Pick<Host, 'network' | 'clock' | 'timers' | 'log' | 'limits'>;
+/** The parts of a `Host` that a server uses. */
+export type ServerHost = Pick<Host, 'network' | 'clock' | 'timers' | 'log' | 'limits'>;
 
 /**
  * Accepts remoting connections and dispatches their requests. A malformed frame closes only its own connection.
@@ -92,6 +94,7 @@ export class RemotingServer implements Lifecycle {
     this.idleMs = options.idleMs ?? 120_000;
   }
 
+  /** Registers the handler for a request; see `RequestRouter.handle`. */
   readonly handle = ((type: number, handler: RequestHandler) =>
     this.router.handle(type, handler)) as RequestRouter['handle'];
 

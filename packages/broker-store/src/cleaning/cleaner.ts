@@ -43,6 +43,7 @@ export type CleaningCause = 'periodic' | 'copy' | 'operator';
 
 /** What a cleaning pass has done to the commit log. */
 export interface CleaningResult {
+  /** The number of commit log files, without queue and index files. */
   readonly deletedFiles: number;
   /** Why the oldest file is still there although it was due; undefined if nothing was left undone. */
   readonly obstacle?: string | undefined;

@@ -16,6 +16,7 @@ export interface RetentionHold {
    * For a hold whose `offset` is too low until some work is done, such as a scan: does a bounded part of that work.
    * Called before the log below `logOffset` is deleted. It passes on NOT_LOADED too, and must not fail otherwise.
    * @returns whether it must be called again
+   * @internal
    */
   readonly refresh?: ((logOffset: number) => boolean | Promise<boolean>) | undefined;
   /**
@@ -26,6 +27,7 @@ export interface RetentionHold {
   /**
    * Whether overriding the hold costs only a repeated copy, and no message. On an expired file, `yieldsToFullDisk` then
    * applies without forced cleaning too. Default: false.
+   * @internal
    */
   readonly isForCopy?: boolean;
   /** Whether the hold applies only to `fileReservedTime`, so that any forced cleaning overrides it. Default: false. */
@@ -67,7 +69,7 @@ export class RetentionHolds {
     }
   }
 
-  /** The holds that need records below a commit log offset. */
+  /** The holds that need records below a commit log offset. @internal */
   below(offset: number, isForced = false): RetentionHold[] {
     return [...this.holds].filter((hold) => applies(hold, isForced) && hold.offset() < offset);
   }
@@ -76,6 +78,7 @@ export class RetentionHolds {
    * Like `below`, after the holds have been refreshed, and without waiting for the disk in the event loop.
    * @param isForced is asked again after each wait, because the disk may fill up during a long scan
    * @throws StoreError STORE_STOPPED
+   * @internal
    */
   async findBelow(offset: number, isForced = (): boolean => false): Promise<RetentionHold[]> {
     const { reads, timers } = this;

@@ -79,7 +79,10 @@ export class StoreDamage {
     return this.deps.damage.subscribe(listener);
   }
 
-  /** Whether the record that contains this trusted offset is damaged. If so, its repair begins. @throws HostError */
+  /**
+   * Whether the record that contains this trusted offset is damaged. If so, its repair begins. @throws HostError
+   * @internal
+   */
   isAt(physicalOffset: number): boolean {
     return this.deps.damage.checkAround(physicalOffset) !== undefined;
   }
@@ -190,13 +193,13 @@ export class StoreDamage {
     return places;
   }
 
-  /** Called by the store after a truncation. */
+  /** Called by the store after a truncation. @internal */
   truncated(): void {
     this.rangeRepair.truncated();
     this.deps.unreachedEnds.limitToLog();
   }
 
-  /** Called by the store when it stops. */
+  /** Called by the store when it stops. @internal */
   whenIdle(): Promise<void> {
     return this.rangeRepair.whenIdle();
   }

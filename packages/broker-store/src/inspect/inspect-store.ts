@@ -16,13 +16,17 @@ import { SegmentReader } from './segment-reader';
 export interface InspectOptions {
   /** Default `<directory>/commitlog`. */
   readonly logDirectories?: readonly string[];
-  /** Also uses BatonMQ's checksums and durable end mark, which a Java broker makes stale. See `wasLastUsedByUs`. */
+  /**
+   * Also uses BatonMQ's checksums and durable end mark, which a Java broker makes stale. See `wasLastUsedByUs`.
+   * @internal
+   */
   readonly wasOurs?: boolean;
   /** Called after each commit log file, with the numbers of checked and of all files. */
   readonly onProgress?: (done: number, total: number) => void;
 }
 
-type InspectHost = { readonly files: Files; readonly checksums: Checksums };
+/** The parts of a `Host` that `inspectStore` uses. */
+export type InspectHost = { readonly files: Files; readonly checksums: Checksums };
 
 /**
  * Checks every record and queue unit in a BatonMQ or RocketMQ store directory. Synchronous and read-only. It takes no

@@ -17,6 +17,7 @@ import { LmqTable } from './lmq-table';
 /** Concurrent syncs can share one file system journal commit. */
 const QUEUES_AT_ONCE = 64;
 
+/** The parts of a `Host` that `exportLmqs` uses. */
 export type LmqExportHost = Pick<Host, 'files' | 'checksums' | 'machine' | 'log'>;
 
 /**

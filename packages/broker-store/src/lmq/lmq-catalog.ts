@@ -10,7 +10,9 @@ export interface LmqInfo {
 
 /** The LMQs of a store. Meant for prefixes of the form `%LMQ%$parent$`, or none, but any prefix works. */
 export interface LmqCatalog {
+  /** Returns undefined if there is no such queue. */
   get(name: string): LmqInfo | undefined;
+  /** The number of queues whose names start with `prefix`; by default, of all. */
   count(prefix?: string): number;
   /** In no particular order. LMQs may be created and deleted during the iteration, so it can span many ticks. */
   list(prefix?: string): IterableIterator<LmqInfo>;

@@ -6,7 +6,9 @@ export interface MessageInput {
   readonly queueId: number;
   /** Application-defined; opaque to the store. */
   readonly flag: number;
+  /** RocketMQ's MessageSysFlag bits; 0 for an ordinary, uncompressed message. */
   readonly sysFlag: number;
+  /** When the producer created the message, in epoch ms. */
   readonly bornTimestamp: number;
   /** An IP address. */
   readonly bornHost: { readonly host: string; readonly port: number };

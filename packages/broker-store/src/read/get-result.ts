@@ -23,7 +23,10 @@ export interface MessageFilter {
   matchesTags?(tagsCode: number): boolean;
   /** Tests the record at `bytes[at]`, valid only during the call. Called only if the tags matched. */
   matchesMessage?(bytes: Buffer, at: number): boolean;
-  /** An estimate of the characters that `matchesMessage` has scanned so far. A read ends early after 2,000,000. */
+  /**
+   * An estimate of the characters that `matchesMessage` has scanned so far. A read ends early after 2,000,000.
+   * @internal
+   */
   readonly work?: (() => number) | undefined;
 }
 
@@ -46,7 +49,9 @@ export interface ReadResult {
   readonly messages: StoredMessage[];
   /** Where the next read continues, whatever the status. */
   readonly nextBeginOffset: number;
+  /** Queue offset of the oldest retained message. */
   readonly minOffset: number;
+  /** Queue offset after the last visible message. */
   readonly maxOffset: number;
 }
 

@@ -20,6 +20,7 @@ export type KeyKind = 'key' | 'tag';
 
 /** Matching records, oldest first, with the storeTimestamp and physical offset of the last indexed record. */
 export interface KeyQueryResult {
+  /** Encoded records, oldest first. `decodeMessage` of `@batonmq/message` reads one. */
   readonly records: Buffer[];
   /** The search reached a limit other than `maxNum`, so older matches may exist even if `records` is empty. */
   readonly isTruncated: boolean;

@@ -15,8 +15,11 @@ export interface StoreStatus {
   readonly getBytes: number;
   readonly dispatchedCount: number;
   readonly skippedCount: number;
+  /** The current size of the cache of the log's tail. */
   readonly tailCacheBytes: number;
+  /** The commit log offset up to which the log is synced. */
   readonly flushedOffset: number;
+  /** The commit log offset up to which the log is written, synced or not. */
   readonly writtenOffset: number;
   /** storeTimestamp of the newest record. */
   readonly lastTimestamp: number;
@@ -34,7 +37,10 @@ export interface StoreStatus {
   readonly repairedRanges: number;
   /** Corrupt queue units rebuilt since startup. */
   readonly rebuiltUnits: number;
-  /** How often a reader has blocked the event loop, because the page cache did not keep what it had loaded. */
+  /**
+   * How often a reader has blocked the event loop, because the page cache did not keep what it had loaded.
+   * @internal
+   */
   readonly stuckReads: number;
 }
 

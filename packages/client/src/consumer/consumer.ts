@@ -17,7 +17,8 @@ export type MessageHandler<T = undefined> = (message: TypedDelivery<T>, context:
 /** Processes messages of one queue, given in offset order. */
 export type BatchHandler<T = undefined> = (messages: TypedDelivery<T>[], context: HandlerContext) => unknown;
 
-abstract class PushConsumer<T> extends Client<keyof ClientEvents> {
+/** What `Consumer` and `BatchConsumer` have in common. The package exports only its type. */
+export abstract class PushConsumer<T> extends Client<keyof ClientEvents> {
   private readonly assigned: AssignedQueues;
   private readonly dispatcher: Dispatcher;
   private readonly topics: readonly string[];

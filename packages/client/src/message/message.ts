@@ -17,7 +17,8 @@ export type Message<T = unknown> = MessageFields &
       }
   );
 
-interface MessageFields {
+/** The fields of a `Message` other than its payload. */
+export interface MessageFields {
   /** Up to 127 letters, digits and `_-%|`. */
   readonly topic: string;
   /** The tag that subscriptions filter on. */

@@ -25,6 +25,7 @@ export interface OpenTelemetryApi {
 
 export type Attributes = Record<string, string | number | string[] | undefined>;
 
+/** The part of OpenTelemetry's span that the client uses. */
 export interface Span {
   setAttributes(attributes: Attributes): unknown;
   setStatus(status: { code: number; message?: string }): unknown;

@@ -4,6 +4,7 @@ import type { Event } from './event';
 
 /** The response to a request. `code` is a `ResponseCode`; `body` is a JSON value. */
 export interface Outcome {
+  /** A `ResponseCode` of `@batonmq/remoting`. */
   readonly code: number;
   readonly remark?: string | undefined;
   readonly header?: ExtFields | undefined;

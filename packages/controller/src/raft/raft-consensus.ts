@@ -46,9 +46,10 @@ export interface RaftConsensusOptions {
   readonly transport?: () => RaftTransport;
   /** Where a peer's Raft listens, when `transport` has a port of its own. */
   readonly raftAddressOf?: (peer: { id: string; address: string; host: string; port: number }) => string;
+  /** TLS for connections to the other controllers. Default: the host's settings. */
   readonly clientTls?: TlsClientOptions;
   /** Log entries between two snapshots. Default: 10,000. */
-  readonly snapshotEvery?: number;
+  readonly snapshotEveryEntries?: number;
 }
 
 /** Keeps heartbeats frequent enough that short event-loop pauses do not trigger elections. */
@@ -78,7 +79,7 @@ export function raftConsensus(
  * A damaged or outdated store is set aside and copied from the leader.
  */
 export class RaftConsensus implements Consensus {
-  readonly interceptor: ProtocolDetector | undefined;
+  readonly protocolDetector: ProtocolDetector | undefined;
   readonly requests: readonly ConsensusRequest[];
   private readonly config: ControllerConfig;
   private readonly group: ControllerPeers;
@@ -118,7 +119,7 @@ export class RaftConsensus implements Consensus {
     this.blank = machine.snapshot();
     const { storage, transport, clientTls, isBlank } = options;
     if (transport === undefined) {
-      this.interceptor = {
+      this.protocolDetector = {
         matches: (first) => RSOCKET_VERDICTS[looksLikeRSocket(first)],
         take: (connection) => this.rsocket?.accept(connection),
       };
@@ -158,7 +159,7 @@ export class RaftConsensus implements Consensus {
   private compose(): RaftNode {
     const { host, machine, config } = this;
     const { group, selfId: id, peers } = this.group;
-    const { storage, transport, clientTls, snapshotEvery } = this.options;
+    const { storage, transport, clientTls, snapshotEveryEntries } = this.options;
     if (transport === undefined) this.rsocket = new RSocketTransport(host, { tls: clientTls });
 
     const members = peers.map((peer) => ({ id: peer.id, address: this.raftAddressOf(peer) }));
@@ -180,7 +181,7 @@ export class RaftConsensus implements Consensus {
       transport: transport?.() ?? (this.rsocket as RSocketTransport),
       machine,
       electionTimeoutMs,
-      ...(snapshotEvery === undefined ? {} : { snapshotEveryEntries: snapshotEvery }),
+      ...(snapshotEveryEntries === undefined ? {} : { snapshotEveryEntries }),
       heartbeatMs: Math.min(150, electionTimeoutMs / HEARTBEATS_PER_ELECTION_TIMEOUT),
     });
 

@@ -5,8 +5,10 @@ import type { ControllerSettings } from './controller-configuration';
 
 /** What access control needs of a controller to fetch and keep the users of its clusters. */
 export interface UserSource {
+  /** The file in which the fetched users are kept across restarts. */
   readonly usersPath: string;
   readonly client: Pick<RemotingClient, 'invoke'>;
+  /** All replica groups. `masterAddress` is undefined for a group without a master. */
   groups(): { clusterName: string; brokerName: string; masterAddress: string | undefined }[];
 }
 

@@ -12,6 +12,7 @@ const FILES_LIMIT = declareLimit('openFiles');
 
 const { readFileSync } = process.getBuiltinModule('node:fs');
 
+/** Limits on the number of inbound connections. */
 export interface AdmissionLimits {
   /** Maximum inbound connections across all ports. Default: unlimited. */
   readonly maxConnections?: number | undefined;

@@ -42,7 +42,7 @@ export interface NetworkOptions extends AdmissionLimits {
    * which prevents address spoofing.
    */
   readonly trustedProxies?: readonly string[] | undefined;
-  /** Ports whose connections another process accepts. */
+  /** Ports whose connections another process accepts. @internal */
   readonly passedSockets?: PassedSockets | undefined;
 }
 

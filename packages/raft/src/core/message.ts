@@ -25,6 +25,7 @@ export interface VoteResponse {
   readonly granted: boolean;
 }
 
+/** Replicates the entries after `prevIndex`, if the follower's entry there has `prevTerm` (Raft 5.3). */
 export interface AppendRequest extends RaftRequest {
   readonly kind: 'append';
   readonly term: number;
@@ -56,6 +57,7 @@ export interface Heartbeat extends RaftRequest {
   readonly round: number;
 }
 
+/** Confirms the leadership for the heartbeat's `round`. */
 export interface HeartbeatResponse {
   readonly kind: 'heartbeat-response';
   readonly term: number;

@@ -6,6 +6,7 @@ import { RaftLog } from './log';
 import { Progress } from './progress';
 import type { Configuration, HardState, History, Member, NodeId, Recovered, Snapshot, WriteBatch } from './types';
 
+/** A pre-candidate asks whether it could win an election, before it raises its term. */
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
 export interface CoreOptions {

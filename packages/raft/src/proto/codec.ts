@@ -60,11 +60,13 @@ export function decodeHello(bytes: Buffer): Hello {
   return { protocolVersion, oldestVersion, group, from, to, rejection, address, peersIndex, ...requests };
 }
 
+/** Serializes messages as protobuf, for a transport. The result has no length prefix, and does not name the sender. */
 export function encodeBatch(messages: readonly Message[]): Buffer {
   return bufferOf(BatchType.encode({ messages: messages.map(toWire) } as unknown as Record<string, unknown>).finish());
 }
 
 /**
+ * Reads the result of `encodeBatch`.
  * Messages of kinds this version does not know are left out. Bytes are copied: the result does not hold on to `bytes`.
  * @throws RaftError PROTOCOL
  */

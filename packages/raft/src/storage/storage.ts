@@ -12,5 +12,6 @@ export interface RaftStorage {
    * @throws RaftError STORAGE
    */
   write(batch: WriteBatch): Promise<void>;
+  /** Releases the store, so that it can be opened again. */
   close(): Promise<void>;
 }

@@ -25,6 +25,7 @@ export interface TransportIdentity {
 
 /** Callbacks through which a transport reports incoming messages and unreachable peers. */
 export interface TransportReceiver {
+  /** The node trusts `from`, and may keep the message and its buffers. */
   message(from: NodeId, message: Message): void;
   /** Messages to `peer` were dropped. */
   unreachable(peer: NodeId): void;
@@ -35,7 +36,9 @@ export interface TransportReceiver {
  * Never blocks; drops messages when its buffers are full.
  */
 export interface RaftTransport {
+  /** Resolves when messages can be received. A rejection fails the start of the node. */
   start(identity: TransportIdentity, receiver: TransportReceiver): Promise<void>;
+  /** Must neither throw nor call the receiver's `message` synchronously. Raft repeats what is lost. */
   send(to: NodeId, message: Message): void;
   /**
    * Updates the peers, which always include this node. An unknown node with a configuration above `settledIndex` is
@@ -44,6 +47,7 @@ export interface RaftTransport {
    * @param settledIndex of the newest one that is committed
    */
   setPeers?(peers: readonly Peer[], index: number, settledIndex: number): void;
+  /** Releases all resources. It may be called more than once. */
   stop(): Promise<void>;
 }
 

@@ -6,7 +6,7 @@ const ENGLISH = {
   Guides: /^(?!(index|contributing|releasing|security|changelog)\.md)[^/]+$|^examples\/index\.md$/,
   Deployment: /^deployment\//,
   Reference: /^reference\//,
-  Packages: /^packages\/[^/]+\/index\.md$/,
+  Packages: /^packages\/([^/]+\/)?index\.md$/,
   Project: /^(contributing|releasing|security|changelog)\.md$|^e2e\/((integration|simulation)\/)?index\.md$/,
   'Design decisions': /^decisions\/\d/,
 };

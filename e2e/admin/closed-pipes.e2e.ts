@@ -5,12 +5,14 @@ import { TestProcess } from '../harness/test-process';
 
 const PACKAGES = join(E2E_ROOT, '../packages');
 const programs = new Map(
-  readdirSync(PACKAGES).flatMap((folder) => {
-    const { bin = {} } = JSON.parse(readFileSync(join(PACKAGES, folder, 'package.json'), 'utf8')) as {
-      bin?: Record<string, string>;
-    };
-    return Object.entries(bin).map(([name, path]) => [name, join(PACKAGES, folder, path)] as const);
-  }),
+  readdirSync(PACKAGES, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .flatMap(({ name: folder }) => {
+      const { bin = {} } = JSON.parse(readFileSync(join(PACKAGES, folder, 'package.json'), 'utf8')) as {
+        bin?: Record<string, string>;
+      };
+      return Object.entries(bin).map(([name, path]) => [name, join(PACKAGES, folder, path)] as const);
+    }),
 );
 
 it.each([...[...programs.keys()].map((name) => `${name} --help`), 'mqnamesrv -p', 'mqadmin help'])(

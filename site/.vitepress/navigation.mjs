@@ -50,6 +50,12 @@ export const english = {
       benchmarks: 'Benchmarks',
       limits: 'Limits',
     }),
+    group('Understand and contribute', {
+      architecture: 'Architecture',
+      replication: 'Replication',
+      'packages/index': 'Packages',
+      contributing: 'Contributing',
+    }),
     group('Look up', {
       'reference/configuration': 'Configuration keys',
       'reference/mqadmin': 'mqadmin commands',
@@ -93,6 +99,12 @@ export const chinese = {
       'zh/failover': '主从切换对客户端的影响',
       compatibility: '兼容性（英文）',
       benchmarks: '性能测试（英文）',
+    }),
+    group('原理与贡献', {
+      architecture: '架构（英文）',
+      replication: '复制与选举（英文）',
+      'packages/index': '包一览（英文）',
+      contributing: '贡献指南（英文）',
     }),
     group('参考', {
       'zh/reference/configuration': '配置项（英文）',

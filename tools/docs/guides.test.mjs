@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
+import { stableExports } from '../support/stable-exports.mjs';
 
 const read = (file) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
 const SPRING = 'e2e/programs/java/spring-boot-starter-2.3.6';
@@ -41,4 +42,17 @@ test('every program of the composing guide is a tested file', () => {
     .map((file) => read(`examples/compose/${file}`));
   const shown = [...read('docs/composing.md').matchAll(/^```ts\n([^]*?)^```/gm)].map(([, code]) => code);
   assert.deepEqual(shown.sort(), programs.sort());
+});
+
+test('the composing guide and the README import only stable values, and nothing from /internals', () => {
+  const stable = stableExports();
+  const pages = read('docs/composing.md') + read('README.md');
+  const imports = [...pages.matchAll(/\{([^{}]+)\} from '@batonmq\/([\w/-]+)'/g)];
+  assert.notEqual(imports.length, 0);
+  for (const [line, list, entry] of imports) {
+    const promised = stable.get(entry);
+    assert.ok(promised, line);
+    const values = list.replace(/type \w+/g, '').match(/\w+/g) ?? [];
+    assert.ok(promised === 'all' || values.every((name) => promised.includes(name)), line);
+  }
 });

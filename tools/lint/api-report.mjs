@@ -9,9 +9,11 @@ import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { CompilerState, Extractor, ExtractorConfig, ExtractorLogLevel } from '@microsoft/api-extractor';
+import { packageFolders } from '../support/package-folders.mjs';
+import { stableExports } from '../support/stable-exports.mjs';
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { write: { type: 'boolean' } } });
-const directories = positionals.length > 0 ? positionals : readdirSync('packages').map((name) => `packages/${name}`);
+const directories = positionals.length > 0 ? positionals : packageFolders().map((name) => `packages/${name}`);
 const compilerOptions = {
   module: 'nodenext',
   lib: ['es2023'],
@@ -72,8 +74,9 @@ const nameOf = (block) =>
 /**
  * Keeps the exports and what they refer to. API Extractor also lists what is referred to only by `@internal` members,
  * or by the constructors of classes that are not exported: most of the store and of the broker.
+ * @param opaque the name of a type whose references are not followed
  */
-function reachableIn(declarations, isRoot = (block) => /^(export|declare namespace) /.test(block)) {
+function reachableIn(declarations, isRoot = (block) => /^(export|declare namespace) /.test(block), opaque = '') {
   const isHiddenClass = (block) => /^class /.test(block) && !declarations.includes(`export { ${nameOf(block)} `);
   const blocks = declarations
     .split(DECLARATION)
@@ -81,6 +84,7 @@ function reachableIn(declarations, isRoot = (block) => /^(export|declare namespa
   // `export * as Name` is reported as `declare namespace Name`.
   const kept = new Set(blocks.filter(isRoot));
   for (const block of kept) {
+    if (nameOf(block) === opaque) continue;
     // Not the names of members and parameters.
     const words = new Set(block.match(/\b\w+\b(?!\??[:(])/g));
     if (!block.startsWith('import ')) for (const other of blocks) if (words.has(nameOf(other))) kept.add(other);
@@ -106,19 +110,9 @@ function reportOf({ specifier, config }) {
   return `// The public API of ${specifier}. Written by \`npm run api\`.\n\n${reachableIn(declarations).trim()}\n`;
 }
 
-/** The packages from which users compose their own deployments. */
-const LIBRARIES = ['raft', 'controller', 'namesrv', 'broker-store', 'broker-ha', 'remoting'];
-
-/** The types that a report's signatures name, but that users cannot import. An alias only abbreviates other types. */
-function internalTypesIn(report) {
-  const namesIn = (pattern) => [...report.matchAll(pattern)].map(([, name]) => name);
-  const exported = namesIn(/^export (?:\{|(?:abstract )?class|interface) (\w+)/gm);
-  const hidden = namesIn(/^(?:abstract )?(?:class|interface) (\w+)/gm).filter((name) => !exported.includes(name));
-  return [...new Set([...hidden, ...namesIn(/^import .*?(\w+) \} from '.*\/internals'/gm)])];
-}
-
-/** The packages whose API docs/upgrade.md promises to keep. */
-const STABLE = ['client'];
+const STABLE = stableExports();
+/** Stable only as a value to pass on, so its members may name any type (docs/upgrade.md). */
+const OPAQUE = 'Capability';
 
 const reports = new Map(
   packages.map(({ directory, entries }) => [resolve(directory), entries.map(reportOf).join('\n')]),
@@ -135,43 +129,47 @@ function internalsOf(directory) {
   return new Set(lists?.join().match(/\w+/g));
 }
 
+const isExported = (directory, name) => new RegExp(`^export (\\{ |[a-z ]+ )${name}\\b`, 'm').test(reportIn(directory));
+
 /**
- * The types from any `/internals` that some declarations need, directly or through the public types of other packages.
- * @param declarations all or a part of the report of the package in `directory`
+ * The types that some exports need but that users cannot import, directly or through the public types of other
+ * packages. A private alias is allowed, because it only abbreviates other types.
+ * @param {'all' | string[]} names exports of the package in `directory`
  */
-function internalsNeededBy(directory, declarations) {
+function hiddenTypesOf(directory, names) {
   const internals = internalsOf(directory);
-  const isExported = (name) => new RegExp(`^export (\\{ |[a-z ]+ )${name}\\b`, 'm').test(reportIn(directory));
-  const needed = declarations.split(DECLARATION).flatMap((block) => {
+  const report = reportIn(directory);
+  const declarations = names === 'all' ? report : reachableIn(report, (one) => names.includes(nameOf(one)), OPAQUE);
+  const hidden = declarations.split(DECLARATION).flatMap((block) => {
     const [, name, from, path] = block.match(/^import (?:type )?\{ (\w+).* from '@batonmq\/([\w-]+)(.*)'/) ?? [];
-    if (name === undefined) {
-      const declared = nameOf(block);
-      const isInternal = !block.startsWith('import ') && internals.has(declared) && !isExported(declared);
-      return isInternal ? [`${declared} of ${basename(directory)}`] : [];
-    }
     if (path === '/internals') return [`${name} of ${from}`];
-    const other = resolve(directory, '..', from);
-    return internalsNeededBy(
-      other,
-      reachableIn(reportIn(other), (one) => nameOf(one) === name),
-    );
+    if (name !== undefined) return hiddenTypesOf(resolve(directory, '..', from), [name]);
+    if (block.startsWith('import ')) return [];
+
+    const declared = nameOf(block);
+    const needsExport = internals.has(declared) || /^(?:abstract|class|interface) /.test(block);
+    return needsExport && !isExported(directory, declared) ? [`${declared} of ${basename(directory)}`] : [];
   });
-  return [...new Set(needed)];
+  return [...new Set(hidden)];
+}
+
+/** Says what keeps a package from fulfilling the promise of docs/upgrade.md. */
+function stabilityProblemsOf(directory) {
+  const names = STABLE.get(basename(directory)) ?? [];
+  const missing = names === 'all' ? [] : names.filter((name) => !isExported(directory, name));
+  return [
+    ...missing.map((name) => `${name} is promised to be stable, but is not exported.`),
+    ...hiddenTypesOf(directory, names).map(
+      (type) => `the stable API needs ${type}. Export it, or mark the member @internal.`,
+    ),
+  ];
 }
 
 for (const { directory } of packages) {
   const file = join(directory, 'api.txt');
   const report = reportIn(resolve(directory));
-  const unstable = STABLE.includes(basename(directory)) ? internalsNeededBy(resolve(directory), report) : [];
-  if (unstable.length > 0) {
-    console.error(`${directory} is stable, but its API needs types from /internals: ${unstable.join(', ')}.`);
-    process.exitCode = 1;
-  }
-  const internal = LIBRARIES.includes(basename(directory)) ? internalTypesIn(report) : [];
-  if (internal.length > 0) {
-    console.error(
-      `${directory}: public signatures name ${internal.join(', ')}. Export them, or mark the members @internal.`,
-    );
+  for (const problem of stabilityProblemsOf(resolve(directory))) {
+    console.error(`${directory}: ${problem}`);
     process.exitCode = 1;
   }
   if (existsSync(file) && readFileSync(file, 'utf8').replaceAll('\r\n', '\n') === report) continue;

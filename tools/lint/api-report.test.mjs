@@ -46,7 +46,7 @@ it('fails for a changed public API, but not for changed comments or internals', 
   );
 });
 
-it('fails if a stable package needs a type from its own or any other /internals', (t) => {
+it('fails if a stable export is missing, or needs a type that users cannot import', (t) => {
   const cwd = mkdtempSync(join(tmpdir(), 'api-report-'));
   t.after(() => rmSync(cwd, { recursive: true, force: true }));
   const packages = {
@@ -56,6 +56,13 @@ it('fails if a stable package needs a type from its own or any other /internals'
       index: `import type { Nested, Unused } from './shapes';
         export interface Reply { nested: Nested }
         export interface Other { unused: Unused }`,
+    },
+    auth: {
+      shapes: 'export interface Keys { f: 1 }\nexport interface Policy { g: 1 }',
+      internals: 'export {};',
+      index: `import type { Keys, Policy } from './shapes';
+        export declare function controllerAccess(keys: Keys): void;
+        export declare function notPromised(policy: Policy): void;`,
     },
     client: {
       shapes: 'export interface Session { d: 1 }\nexport interface Shared { e: 1 }',
@@ -78,12 +85,13 @@ it('fails if a stable package needs a type from its own or any other /internals'
     for (const [file, text] of Object.entries(files)) writeFileSync(join(cwd, name, `${file}.d.ts`), text);
   }
 
-  const { status, stderr } = spawnSync(process.execPath, [TOOL, '--write', 'wire', 'client'], {
+  const { status, stderr } = spawnSync(process.execPath, [TOOL, '--write', ...Object.keys(packages)], {
     cwd,
     encoding: 'utf8',
   });
   assert.deepEqual(
     [status, stderr.match(/\w+ of \w+/g)?.sort()],
-    [1, ['Direct of wire', 'Nested of wire', 'Session of client']],
+    [1, ['Direct of wire', 'Keys of auth', 'Nested of wire', 'Session of client']],
   );
+  assert.match(stderr, /nameServerAccess is promised/);
 });

@@ -2,11 +2,12 @@
 //   node tools/lint/dependencies.mjs [paths...]
 // With paths, it checks only the packages whose package.json is among them or below them.
 // Imports of types count, because the published declarations need them.
-import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { relative } from 'node:path';
 import { Visitor, parseSync } from 'oxc-parser';
 import semver from 'semver';
+import { packageFolders } from '../support/package-folders.mjs';
 import { sourceFiles } from '../support/source-files.mjs';
 
 /** A package may declare these without importing them. */
@@ -77,7 +78,7 @@ function* problemsOf(directory) {
 
 const paths = process.argv.slice(2);
 const isSelected = (file) => paths.length === 0 || paths.some((path) => !relative(path, file).startsWith('..'));
-for (const name of readdirSync('packages')) {
+for (const name of packageFolders()) {
   const manifest = `packages/${name}/package.json`;
   if (!isSelected(manifest)) continue;
   for (const problem of problemsOf(`packages/${name}`)) {

@@ -154,7 +154,7 @@ async function testRecipe(manager) {
 async function testControllersOfReadme() {
   const [section] = /^## Run a controller[^]*?^## /m.exec(readFileSync(join(ROOT, 'README.md'), 'utf8'));
   const blocks = [...section.matchAll(/^```\w+\n([^]*?)^```/gm)].map(([, code]) => code);
-  const [install, config, commands, ...programs] = blocks;
+  const [install, config, commands, program] = blocks;
   const empty = await startTarballRegistry(directory, []);
   const project = emptyProject('readme', empty.url);
   await project.install(install);
@@ -176,11 +176,9 @@ async function testControllersOfReadme() {
   project.write('controller.conf', relocate(config));
   await checkServer(`${embedded} --property listenPort=${nameServerPort}`, /boot success/, true);
   await checkServer(alone, /boot success/, false);
-  assert.equal(programs.length, 2);
-  for (const program of programs) {
-    project.write('server.mjs', `${relocate(program)}console.log('program started');`);
-    await checkServer('node server.mjs', /program started/, program.includes('NameServer'));
-  }
+  assert.equal(blocks.length, 4);
+  project.write('server.mjs', `${relocate(program)}console.log('program started');`);
+  await checkServer('node server.mjs', /program started/, true);
   assert.deepEqual(empty.requests, []);
 }
 

@@ -41,10 +41,12 @@ function namesRead(text: string): Set<string> {
   return read;
 }
 
-const sources = readdirSync(PACKAGES).map((name) => {
-  const text = sourceOf(name);
-  return { name, text, read: [...namesRead(text)] };
-});
+const sources = readdirSync(PACKAGES, { withFileTypes: true })
+  .filter((entry) => entry.isDirectory())
+  .map(({ name }) => {
+    const text = sourceOf(name);
+    return { name, text, read: [...namesRead(text)] };
+  });
 
 /** The names that are read by the packages that do not match `excluded`. */
 function namesReadOutside(excluded = /^$/): Set<string> {

@@ -38,6 +38,6 @@ export function withRemovableStatements(source) {
   return braces.reduce((text, [at, brace]) => text.slice(0, at) + brace + text.slice(at), source);
 }
 
-function isAwaitOrAssignment({ expression }) {
-  return ['AwaitExpression', 'AssignmentExpression'].includes(expression?.type);
+function isAwaitOrAssignment(statement) {
+  return ['AwaitExpression', 'AssignmentExpression'].includes(statement.expression?.type);
 }

@@ -21,7 +21,7 @@ it('decompresses one slow body per tick, none for a cancelled call, and does not
     tick();
     afterEachTick.push(inflate.mock.calls.length);
   }
-  expect(afterEachTick).toEqual([1, 2, 3, 4, 4]);
+  expect(afterEachTick).toEqual([1, 2, 3, 4, 4, 4]);
   expect((await results).map((found) => found.map(({ body }) => body).join())).toEqual([
     'order,order',
     '',

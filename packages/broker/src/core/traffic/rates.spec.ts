@@ -13,10 +13,7 @@ class ManualClock {
         this.tick = task;
         return () => {};
       },
-      after: (_: number, task: () => void) => {
-        setImmediate(task);
-        return () => {};
-      },
+      endOfTick: setImmediate,
     } as unknown as Timers,
     log: silentLog,
   };

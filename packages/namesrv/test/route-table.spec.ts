@@ -14,20 +14,11 @@ describe.each(readdirSync(directory))('%s', (file) => {
   const stories = readFileSync(path, 'utf8')
     .split(/^## /m)
     .filter((story) => story.trim() !== '');
-  const rewritten: string[] = [];
+  if (isRewriting) writeFileSync(path, `${stories.map((story) => `## ${replay(story)}`).join('\n\n')}\n`);
 
-  describe.each(stories.map((story) => [story.split('\n')[0] as string, story]))('%s', (title, story) => {
-    const script = new RouteScript();
-    rewritten.push(`## ${title}`);
-    for (const block of story.split(/\n\n+/).slice(1)) {
-      const { comments, command, expected } = readBlock(block);
-      if (command === '') continue;
-      const actual = script.run(command);
-      rewritten.push([...comments, command, '----', actual].join('\n'));
-      it(command, () => expect(isRewriting ? actual : expected).toBe(actual));
-    }
+  it.each(stories.map((story) => [story.split('\n')[0] as string, story]))('%s', (_title, story) => {
+    if (!isRewriting) expect(replay(story)).toBe(story.trimEnd());
   });
-  if (isRewriting) writeFileSync(path, `${rewritten.join('\n\n')}\n`);
 });
 
 it('keeps the routes of only the last 10,000 topics that a broker deleted', () => {
@@ -39,10 +30,14 @@ it('keeps the routes of only the last 10,000 topics that a broker deleted', () =
   expect(['again', 'T0', 'T1'].filter((topic) => script.run(`route ${topic}`) === 'no route')).toEqual(['T0']);
 });
 
-function readBlock(block: string): { comments: string[]; command: string; expected: string } {
-  const all = block.trimEnd().split('\n');
-  const lines = all.filter((line) => !line.startsWith('#'));
-  const comments = all.filter((line) => line.startsWith('#'));
-  const bar = lines.includes('----') ? lines.indexOf('----') : lines.length;
-  return { comments, command: lines.slice(0, bar).join('').trim(), expected: lines.slice(bar + 1).join('\n') };
+/** Runs a scenario on a new route table, and returns its text with the actual output after each command. */
+function replay(story: string): string {
+  const script = new RouteScript();
+  const [title, ...blocks] = story.trimEnd().split(/\n\n+/);
+  const replayed = blocks.map((block) => {
+    const [input = ''] = block.split('\n----');
+    const command = input.replace(/^#.*\n/gm, '');
+    return `${input}\n----\n${script.run(command)}`;
+  });
+  return [title, ...replayed].join('\n\n');
 }

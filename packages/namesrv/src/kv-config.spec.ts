@@ -62,6 +62,49 @@ describe('kvConfig.json (18.21)', () => {
     expect(opened().namespace('a')).toBeUndefined();
   });
 
+  it('takes an empty file for an empty configuration', () => {
+    mkdirSync(`${directory}/namesrv`);
+    writeFileSync(path, '');
+
+    expect(opened().namespace('ns')).toBeUndefined();
+  });
+
+  it('creates no namespace by a deletion', async () => {
+    await opened().delete('ns', 'k');
+
+    expect(opened().namespace('ns')).toBeUndefined();
+  });
+
+  it('deletes a key whose put is still in progress', async () => {
+    const kv = opened();
+
+    await Promise.all([kv.put('ns', 'k', 'v'), kv.delete('ns', 'k')]);
+
+    expect(kv.namespace('ns')?.size).toBe(0);
+  });
+
+  describe('above its size limit', () => {
+    const MAX_BYTES = 4 * 1024 * 1024;
+    beforeEach(() => {
+      mkdirSync(`${directory}/namesrv`);
+      writeFileSync(path, JSON.stringify({ configTable: { ns: { k: 'v', large: 'x'.repeat(MAX_BYTES) } } }));
+    });
+
+    it('rejects a new key', async () => {
+      await expect(opened().put('ns', 'new', 'v')).rejects.toMatchObject({ code: 'KV_CONFIG_FULL' });
+    });
+
+    it('still replaces and deletes a value', async () => {
+      const kv = opened();
+
+      await kv.put('ns', 'k', 'w');
+      expect(kv.get('ns', 'k')).toBe('w');
+
+      await kv.delete('ns', 'k');
+      expect(kv.get('ns', 'k')).toBeUndefined();
+    });
+  });
+
   it('rolls back a change that it cannot write', async () => {
     const kv = opened();
     await kv.put('ns', 'k', 'v');

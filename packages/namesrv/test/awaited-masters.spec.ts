@@ -1,60 +1,98 @@
-import { nodeHost, silentLog } from '@batonmq/host';
-import { Requests } from '@batonmq/protocol';
-import { RemotingClient, RequestCode, writeJson, type ExtFields } from '@batonmq/remoting';
-import { NameServer } from '../src';
+import type { ExtFields } from '@batonmq/remoting';
+import { AwaitedMasters } from '../src/awaited-masters';
 import { invokeAs } from './as-java';
+import { NAMESRV, SimulatedNameServer, registration, type Details } from './simulated-name-server';
 
-const host = nodeHost(silentLog);
-const masterAt = (address: string): ExtFields => ({ masterAddr: `${address}:10911`, haServerAddr: `${address}:10912` });
+const MAX_WAIT_MS = 1000;
+const MAX_WAITING = 1000;
 
-function registration(brokerId: number, address: string, stateVersion: number) {
-  const queues = { perm: 6, readQueueNums: 4, writeQueueNums: 4 };
-  const topicConfigTable = Object.fromEntries(['T', 'U'].map((topicName) => [topicName, { topicName, ...queues }]));
-  const dataVersion = { counter: 1, stateVersion, timestamp: 1 };
-  const extFields = Requests.RegisterBroker.header.encode({
-    clusterName: 'C',
-    brokerName: 'b',
-    brokerId,
-    enableActingMaster: false,
-    compressed: false,
-    brokerAddr: `${address}:10911`,
-    haServerAddr: `${address}:10912`,
-  });
-  const body = writeJson({ topicConfigSerializeWrapper: { dataVersion, topicConfigTable } });
-  return { code: RequestCode.REGISTER_BROKER, extFields, body };
-}
-
-describe('a Java slave that registers', () => {
-  const server = new NameServer(host, { listenPort: 0, bindAddress: '127.0.0.1' });
-  const brokers = new RemotingClient(host);
-  const fromJava = async (epoch: number): Promise<ExtFields> =>
-    (await invokeAs('JAVA', host, server.port, registration(1, '10.0.0.2', epoch))).extFields;
-  const register = async (brokerId: number, address: string, epoch: number): Promise<ExtFields> => {
-    const { code, extFields: header, body } = registration(brokerId, address, epoch);
-    return (await brokers.invoke(`127.0.0.1:${server.port}`, { code, header, body }, 30_000)).extFields;
-  };
-  const isRegistered = async (address: string): Promise<boolean> => {
-    const request = { code: RequestCode.GET_BROKER_CLUSTER_INFO };
-    return String((await brokers.invoke(`127.0.0.1:${server.port}`, request, 30_000)).body).includes(address);
-  };
-
-  beforeAll(() => server.start());
-  afterAll(async () => {
-    await brokers.stop();
-    await server.stop();
+describe('a slave that registers', () => {
+  const masterAt = (name: string): ExtFields => ({ masterAddr: `${name}:10911`, haServerAddr: `${name}:10912` });
+  let fixture: SimulatedNameServer;
+  beforeEach(async () => {
+    fixture = new SimulatedNameServer();
+    await fixture.start();
+    await fixture.register('old', 0, { epoch: 4 });
   });
 
-  it('before the master of its epoch gets the new master address', async () => {
-    await register(0, '10.0.0.1', 4);
-    expect(await fromJava(4)).toEqual(masterAt('10.0.0.1'));
-    const response = fromJava(5);
-    while (!(await isRegistered('10.0.0.2'))); // its connection is new each time
-    await register(0, '10.0.0.3', 5);
-    expect(await response).toEqual(masterAt('10.0.0.3'));
+  async function registerFromJava(details: Details): Promise<ExtFields> {
+    const host = fixture.machine('slave').boot();
+    const response = await invokeAs('JAVA', host, NAMESRV, registration('slave', 1, details));
+    return response.extFields;
+  }
+
+  it('from Java after the master of its epoch does not wait', async () => {
+    const response = await fixture.finish(registerFromJava({ epoch: 4 }));
+
+    expect(response).toEqual(masterAt('old'));
+    expect(fixture.world.now()).toBeLessThan(MAX_WAIT_MS);
   });
 
-  it('waits only briefly for a missing master; a BatonMQ slave does not wait', async () => {
-    expect(await fromJava(6)).toEqual(masterAt('10.0.0.3'));
-    expect(await register(2, '10.0.0.4', 7)).toEqual(masterAt('10.0.0.3'));
+  it('from Java before the master of its epoch gets that master as soon as it registers', async () => {
+    const response = registerFromJava({ epoch: 5 });
+    await fixture.pass(MAX_WAIT_MS / 2);
+
+    await fixture.register('new', 0, { epoch: 5 });
+
+    expect(await fixture.finish(response)).toEqual(masterAt('new'));
+    expect(fixture.world.now()).toBeLessThan(MAX_WAIT_MS);
+  });
+
+  it('from Java waits only briefly for a missing master', async () => {
+    const response = await fixture.finish(registerFromJava({ epoch: 5 }));
+
+    expect(response).toEqual(masterAt('old'));
+    expect(fixture.world.now()).toBeLessThan(2 * MAX_WAIT_MS);
+  });
+
+  it('from BatonMQ does not wait for a missing master', async () => {
+    const response = await fixture.register('slave', 1, { epoch: 5 });
+
+    expect(response.extFields).toEqual(masterAt('old'));
+    expect(fixture.world.now()).toBeLessThan(MAX_WAIT_MS);
+  });
+});
+
+describe('AwaitedMasters', () => {
+  /** Has one entry for each wait in progress. */
+  let timeouts: Set<() => void>;
+  let awaited: AwaitedMasters;
+  beforeEach(() => {
+    timeouts = new Set();
+    const after = (_delayMs: number, task: () => void) => {
+      timeouts.add(task);
+      return () => void timeouts.delete(task);
+    };
+    awaited = new AwaitedMasters({ timers: { after, every: jest.fn(), endOfTick: jest.fn() } });
+  });
+
+  it('ends all waits of the group whose master has registered, and no others', async () => {
+    const waits = [awaited.next('b'), awaited.next('b')];
+    void awaited.next('other');
+
+    awaited.registered('b');
+
+    expect(timeouts.size).toBe(1);
+    await Promise.all(waits);
+  });
+
+  it('still ends a wait after an earlier one has timed out', () => {
+    void awaited.next('b');
+    void awaited.next('b');
+    const [timeOutFirst] = timeouts;
+    timeOutFirst?.();
+
+    awaited.registered('b');
+
+    expect(timeouts.size).toBe(0);
+  });
+
+  it('limits the waits in progress, and has room again when they end', () => {
+    for (let count = 0; count <= MAX_WAITING; count += 1) void awaited.next('b');
+    expect(timeouts.size).toBe(MAX_WAITING);
+
+    awaited.registered('b');
+    void awaited.next('b');
+    expect(timeouts.size).toBe(1);
   });
 });

@@ -124,7 +124,7 @@ export class RouteScript {
   }
 }
 
-function registration(
+export function registration(
   brokerName: string,
   brokerId: number,
   brokerAddr: string,

@@ -1,7 +1,7 @@
 import type { ExtFields } from '@batonmq/remoting';
 import { AwaitedMasters } from '../src/awaited-masters';
 import { invokeAs } from './as-java';
-import { NAMESRV, SimulatedNameServer, registration, type Details } from './simulated-name-server';
+import { MANY_TOPICS, NAMESRV, SimulatedNameServer, registration, type Details } from './simulated-name-server';
 
 const MAX_WAIT_MS = 1000;
 const MAX_WAITING = 1000;
@@ -28,8 +28,11 @@ describe('a slave that registers', () => {
     expect(fixture.world.now()).toBeLessThan(MAX_WAIT_MS);
   });
 
-  it('from Java before the master of its epoch gets that master as soon as it registers', async () => {
-    const response = registerFromJava({ epoch: 5 });
+  it.each([
+    ['few', ['T', 'U']],
+    ['many', MANY_TOPICS],
+  ])('%s topics from Java before the master of its epoch gets it as soon as it registers', async (_size, topics) => {
+    const response = registerFromJava({ epoch: 5, topics });
     await fixture.pass(MAX_WAIT_MS / 2);
 
     await fixture.register('new', 0, { epoch: 5 });

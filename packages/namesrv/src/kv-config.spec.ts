@@ -90,8 +90,12 @@ describe('kvConfig.json (18.21)', () => {
       writeFileSync(path, JSON.stringify({ configTable: { ns: { k: 'v', large: 'x'.repeat(MAX_BYTES) } } }));
     });
 
-    it('rejects a new key', async () => {
-      await expect(opened().put('ns', 'new', 'v')).rejects.toMatchObject({ code: 'KV_CONFIG_FULL' });
+    it.each([
+      ['a new key', 'ns', 'new', 'v'],
+      ['a longer value', 'ns', 'k', 'longer'],
+      ['a new namespace without keys', 'new', 'k', undefined],
+    ])('rejects %s', async (_change, namespace, key, value) => {
+      await expect(opened().put(namespace, key, value)).rejects.toMatchObject({ code: 'KV_CONFIG_FULL' });
     });
 
     it('still replaces and deletes a value', async () => {

@@ -58,13 +58,13 @@ export class KvConfig {
   }
 
   private *putting(namespace: string, key: string, value: string | undefined): SyncSteps {
-    const before = this.table.get(namespace);
-    const after = new Map(before);
+    const after = new Map(this.table.get(namespace));
     if (value === undefined) after.delete(key);
     else after.set(key, value);
     const configTable = new Map(this.table).set(namespace, after);
     const text = writeJson({ configTable });
-    if (text.length > MAX_BYTES && after.size > (before?.size ?? 0)) {
+    // A file from RocketMQ may exceed the limit already, so changes that do not grow it remain possible.
+    if (text.length > MAX_BYTES && text.length > writeJson({ configTable: this.table }).length) {
       throw new NamesrvError(
         'KV_CONFIG_FULL',
         `the KV configuration would have ${text.length} B, limit ${MAX_BYTES} B`,

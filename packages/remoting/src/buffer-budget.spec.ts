@@ -42,3 +42,62 @@ describe('BufferBudget', () => {
     expect([budget.used, gone]).toEqual([0, ['huge']]);
   });
 });
+
+describe('the share of a user', () => {
+  const MAX_BYTES = 800;
+  const EIGHTH = MAX_BYTES / 8;
+  let gone: string[];
+  let budget: BufferBudget;
+  beforeEach(() => {
+    gone = [];
+    budget = new BufferBudget(silentLimits(), 'memory.output', MAX_BYTES);
+  });
+
+  it('is large while all its holders together have more than an eighth', () => {
+    const first = gatherer('first', gone, 'shop');
+    const second = gatherer('second', gone, 'shop');
+    budget.hold(first, EIGHTH);
+    budget.hold(second, 1);
+    expect(budget.isLarge(second)).toBe(true);
+    expect(budget.isLarge(gatherer('other', gone, 'other'))).toBe(false);
+
+    budget.release(second);
+    expect(budget.isLarge(first)).toBe(false);
+
+    budget.hold(gatherer('third', gone, 'shop'), 1);
+    expect(budget.isLarge(first)).toBe(true);
+  });
+
+  it('includes a holder that has authenticated only from its next buffer on', () => {
+    const holder = { ...gatherer('new', gone) };
+    budget.hold(holder, 1);
+    holder.user = 'shop';
+
+    budget.hold(holder, 2 * EIGHTH);
+    budget.release(holder);
+    expect(budget.used).toBe(0);
+
+    budget.hold(holder, 2 * EIGHTH);
+    expect(budget.isLarge(holder)).toBe(true);
+  });
+
+  it.each([
+    ['is aborted first if it is the largest', EIGHTH, 'largest'],
+    ['is spared while anonymous holders have more than an eighth', EIGHTH + 1, 'anonymous'],
+  ])('%s', (_rule, anonymousBytes, aborted) => {
+    budget.hold(gatherer('anonymous', gone), anonymousBytes);
+    budget.hold(gatherer('largest', gone, 'a'), 6 * EIGHTH);
+
+    budget.hold(gatherer('last', gone, 'b'), EIGHTH + 1);
+
+    expect(gone).toEqual([aborted]);
+  });
+
+  it('loses as many holders as it takes to fit', () => {
+    for (const name of ['a', 'b']) budget.hold(gatherer(name, gone, 'shop'), EIGHTH);
+
+    budget.hold(gatherer('c', gone, 'shop'), MAX_BYTES);
+
+    expect(gone).toEqual(['a', 'b']);
+  });
+});

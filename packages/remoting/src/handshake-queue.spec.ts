@@ -1,5 +1,6 @@
 import { textOf } from '@batonmq/host';
 import { World } from '@batonmq/simulator';
+import { FakeHost } from '../test/fakes';
 import { RemotingClient } from './client';
 import { HandshakeQueue } from './handshake-queue';
 import { RemotingServer } from './server';
@@ -72,4 +73,63 @@ it('delays neither other users nor other servers while a server hangs, and ends 
   for (let count = 0; count < 100; count++) void invoke(1);
   await world.run(100);
   expect(running.size).toBe(16);
+});
+
+describe('the places for handshakes', () => {
+  const MAX_RUNNING = 16;
+  const HANDSHAKE_MS = 100;
+  const PROGRESS_MS = 5000;
+  let host: FakeHost;
+  let queue: HandshakeQueue;
+  beforeEach(() => {
+    host = new FakeHost();
+    queue = new HandshakeQueue(host);
+  });
+
+  /** Queues handshakes, and returns the function that is called when one begins. */
+  function begin(count: number, handshake = () => host.sleep(HANDSHAKE_MS), maxWaitMs = 10 * HANDSHAKE_MS) {
+    const connect = jest.fn(handshake);
+    for (let at = 0; at < count; at += 1) queue.run('broker:1', 'shop', maxWaitMs, connect).catch(() => {});
+    return connect;
+  }
+
+  it('are handed to those that wait, and leave no state behind', async () => {
+    const connect = begin(MAX_RUNNING + 1);
+
+    await host.pass(2 * HANDSHAKE_MS);
+
+    expect(connect).toHaveBeenCalledTimes(MAX_RUNNING + 1);
+    expect(host.timerCount).toBe(0);
+    expect(queue.isAdvancing('broker:1', 'shop')).toBe(false);
+  });
+
+  it('are freed by handshakes that fail, and kept by those that run', async () => {
+    begin(1);
+    begin(MAX_RUNNING - 1, () => Promise.reject(new Error('refused')));
+
+    await host.pass(0);
+
+    expect(begin(MAX_RUNNING)).toHaveBeenCalledTimes(MAX_RUNNING - 1);
+  });
+
+  it('are not handed to those that have given up', async () => {
+    begin(MAX_RUNNING);
+    const impatient = begin(1, undefined, HANDSHAKE_MS / 2);
+
+    await host.pass(HANDSHAKE_MS);
+
+    expect(impatient).not.toHaveBeenCalled();
+    expect(begin(MAX_RUNNING)).toHaveBeenCalledTimes(MAX_RUNNING);
+  });
+
+  it('count as advancing for a limited time after a success', async () => {
+    begin(1, () => host.sleep(Infinity));
+    begin(1);
+
+    await host.pass(HANDSHAKE_MS);
+    expect(queue.isAdvancing('broker:1', 'shop')).toBe(true);
+
+    await host.pass(PROGRESS_MS);
+    expect(queue.isAdvancing('broker:1', 'shop')).toBe(false);
+  });
 });

@@ -46,3 +46,32 @@ it('always renews, keeps a reservation that cannot grow, and releases once', () 
   second.release();
   expect(pool.used).toBe(50);
 });
+
+it("charges the whole amount for replacing another user's reservation, and refunds that user", () => {
+  const pool = new Pool(silentLimits(), 'memory.state', 800);
+  const foreign = pool.payer('a').reserve(600);
+
+  expect(pool.payer('b').tryReserve(600, foreign)).toBeUndefined();
+
+  pool.payer('b').reserve(100, foreign);
+  expect([pool.usedBy('a'), pool.usedBy('b')]).toEqual([0, 100]);
+});
+
+it.each(['reserve', 'tryReserve'] as const)('%s renews a reservation even above the capacity', (method) => {
+  const pool = new Pool(silentLimits(), 'memory.state', 800);
+  const first = pool.payer('a').reserve(600);
+  pool.capacity = 100;
+
+  expect(pool.payer('a')[method](600, first)).toBeDefined();
+  expect(pool.used).toBe(600);
+});
+
+it('keeps callers out of the reserve by default, and counts each refusal', () => {
+  const limits = silentLimits();
+  const pool = new Pool(limits, 'memory.state', 800, true);
+
+  expect(pool.admits(undefined, 800)).toBe(false);
+  expect(pool.payer(undefined).tryReserve(800)).toBeUndefined();
+  expect(() => pool.requireRoom(undefined, 800)).toThrow('[LIMIT memory.state]');
+  expect(limits.counts()).toMatchObject([{ count: 3 }]);
+});

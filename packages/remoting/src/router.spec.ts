@@ -1,8 +1,10 @@
 import { PROTOCOL_LANGUAGE, type RemotingCommand, type Response } from './command';
 import { RequestRejected } from './errors';
+import { header, int32 } from './header';
 import type { Peer } from './peer';
 import { LATENCY_BOUNDS_MS, RequestStats } from './request-stats';
-import { RequestRouter, type RequestInterceptor } from './router';
+import type { RequestType } from './request-type';
+import { HELD, RequestRouter, type RequestInterceptor } from './router';
 
 const request = (code: number): RemotingCommand => ({
   code,
@@ -42,6 +44,29 @@ it('a regular handler overrides a fallback handler, in either registration order
   expect(await invoke(router, 2)).toBe(5);
 });
 
+it('the first matcher that matches takes precedence over the handler of the code', async () => {
+  const router = new RequestRouter();
+  for (const code of [1, 2]) router.handle(code, () => ({ code: 5 }));
+  router.handleMatching(() => undefined);
+  router.handleMatching(({ code }) => (code === 1 ? () => ({ code: 9 }) : undefined));
+
+  expect([await invoke(router, 1), await invoke(router, 2)]).toEqual([9, 5]);
+});
+
+it('a typed handler gets its request decoded, and its type is known on all ports', () => {
+  const type = { code: 7, header: header('Queue', { queueId: int32() }), body: { of: () => 'decoded' } };
+  const handler = jest.fn();
+  const router = new RequestRouter();
+  const port = router.withInterceptor(() => undefined);
+  router.handle(type as unknown as RequestType, handler);
+
+  port.dispatch({ ...request(7), extFields: { queueId: '3' } }, {} as Peer);
+
+  expect(handler.mock.calls).toMatchObject([[{ header: { queueId: 3 }, body: 'decoded' }]]);
+  expect(port.typeOf(7)).toBe(type);
+  expect([...router.codes()]).toEqual([7]);
+});
+
 describe('interceptors', () => {
   const reject = (code: number): Response => ({ code });
   const cases: [string, RequestInterceptor[], number | string, number][] = [
@@ -78,6 +103,40 @@ describe('interceptors', () => {
       throw new Error('broken');
     });
     expect(await invoke(router, 7)).toBe('broken');
+  });
+
+  it('continue after the one that has held a request, when it is resumed', () => {
+    const router = new RequestRouter();
+    const respond = jest.fn();
+    const peer = { respond } as unknown as Peer;
+    const before = jest.fn();
+    const holder = () => HELD;
+    for (const guard of [before, holder, () => reject(16)]) router.intercept(guard);
+
+    router.dispatch(request(7), peer);
+    expect(respond).not.toHaveBeenCalled();
+
+    router.resume(request(7), peer, holder);
+    expect(respond.mock.calls).toEqual([[request(7), reject(16)]]);
+    expect(before).toHaveBeenCalledTimes(1);
+  });
+
+  it('of a router also identify, screen and reject on its other ports', async () => {
+    const router = new RequestRouter();
+    const peer = {} as Peer;
+    const identify = (): void => {
+      peer.user = 'shop';
+    };
+    router.intercept(Object.assign(() => reject(16), { identify, screen: () => reject(17) }));
+    router.intercept(() => undefined);
+    const port = router.withInterceptor(() => undefined);
+    expect(router.isUnauthenticated(peer)).toBe(true);
+
+    port.identify(request(7), peer);
+
+    expect(router.isUnauthenticated(peer)).toBe(false);
+    expect(port.screen(request(7), peer)).toEqual(reject(17));
+    expect(await invoke(port, 7)).toBe(16);
   });
 
   it('of one port do not apply to another', async () => {

@@ -1,7 +1,7 @@
 import { nodeChecksums } from '@batonmq/host/internals';
 import type { ExtFields, RemotingCommand } from './command';
 import { commandOf } from './relay';
-import { RequestSigner, type Credentials } from './signature';
+import { RequestSigner, accessKeyOf, isSignedByNode, signAsNode, signWith, type Credentials } from './signature';
 
 const credentials: Credentials = { accessKey: 'rocketmq2', secretKey: '12345678' };
 const secret = Buffer.from(credentials.secretKey);
@@ -156,4 +156,41 @@ describe("a node's signature", () => {
     expect(signer.signFor('a:1', credentials, moved).header).toEqual(header);
     expect(signer.sign(credentials, moved)).toEqual(signer.sign(credentials, request));
   });
+});
+
+it.each([
+  ['missing', () => undefined],
+  ['cut short', (signature: string) => signature.slice(0, -1)],
+  ['extended', (signature: string) => `${signature}A`],
+  ['changed at its start', (signature: string) => `?${signature.slice(1)}`],
+  ['changed at its end', (signature: string) => `${signature.slice(0, -1)}?`],
+])('a signature is wrong if it is %s', (_change, change) => {
+  const { header } = signer.sign(credentials, { code: 105 });
+
+  const forged = { ...header, Signature: change(String(header['Signature'])) };
+
+  expect(verify(received(105, forged))).toBe('wrong');
+});
+
+it.each([
+  ['signWith', signWith, false],
+  ['signAsNode', signAsNode, true],
+])('%s names the user and does not send the secret', (_name, create, isNode) => {
+  const sign = create(nodeChecksums, credentials);
+
+  const request = commandOf(sign(send, 'a:1'));
+
+  expect(verify(request)).toBe('valid');
+  expect(accessKeyOf(request)).toBe(credentials.accessKey);
+  expect(isSignedByNode(request)).toBe(isNode);
+  expect(JSON.stringify(request)).not.toContain(credentials.secretKey);
+});
+
+it('a node signs a request with fewer fields than the previous one so that others can verify it', () => {
+  const sign = signAsNode(nodeChecksums, credentials);
+  sign({ code: 105, header: { a: '1', b: '2' } }, 'a:1');
+
+  const request = commandOf(sign({ code: 105, header: { a: '1' } }, 'a:1'));
+
+  expect(verify(request)).toBe('valid');
 });

@@ -1,4 +1,4 @@
-import { FakeHost, FakeShares, stateOf } from '../test/fakes';
+import { FakeHost, FakeShares, MIB, stateOf } from '../test/fakes';
 import { RemotingClient } from './client';
 import { isOneway, whenAnswered, type RemotingCommand } from './command';
 import { LocalPeer } from './local-peer';
@@ -101,4 +101,33 @@ it('is replaced by its client after the server has closed it', async () => {
   await client.oneway(server.address, { code: 2 });
 
   expect(handled).toMatchObject([{ code: 2 }]);
+});
+
+describe('large responses', () => {
+  const HIGH_WATER_BYTES = 4 * MIB;
+
+  it('make the server end busy until the end of the tick in which they are delivered', async () => {
+    const { host, shares, handled, serverEnd, call } = setUp();
+    call();
+    shares.runAll();
+
+    serverEnd.respond(handled[0] as RemotingCommand, { ...OK, body: Buffer.alloc(HIGH_WATER_BYTES + 1) });
+    shares.runAll();
+    expect(serverEnd.busy).toBe(true);
+
+    await host.pass(1);
+    expect(serverEnd.busy).toBe(false);
+  });
+
+  it('close the connection if they exceed the output memory while they wait for their turn', () => {
+    const { host, shares, handled, clientEnd, serverEnd, call } = setUp();
+    const body = Buffer.alloc(host.limits.bytesOf('memory.output') + 1);
+    call();
+    shares.runAll();
+
+    serverEnd.respond(handled[0] as RemotingCommand, { ...OK, body });
+
+    expect(clientEnd.closed).toBe(true);
+    expect(host.limits.counts()).toMatchObject([{ limit: 'memory.output' }]);
+  });
 });

@@ -31,6 +31,44 @@ function setUp(options: PeerOptions = {}, shares?: FakeShares) {
   return { host, connection, router, peer, handled };
 }
 
+it('has a higher id than earlier connections, by which servers tell the newer one', () => {
+  const older = setUp().peer;
+  const newer = setUp().peer;
+
+  expect(newer.id).toBeGreaterThan(older.id);
+});
+
+it('rejects a frame above its configured limit', () => {
+  const { connection } = setUp({ maxFrameBytes: KIB });
+
+  expect(() => connection.deliver({ body: Buffer.alloc(KIB) })).toThrow(
+    expect.objectContaining({ code: 'FRAME_TOO_LARGE' }),
+  );
+});
+
+it('is busy above 4 MiB of unread output by default', () => {
+  const { connection, peer } = setUp();
+
+  connection.bufferedBytes = 4 * MIB;
+  expect(peer.busy).toBe(false);
+
+  connection.bufferedBytes += 1;
+  expect(peer.busy).toBe(true);
+});
+
+it('is not taken for stalled once its frame is complete', async () => {
+  const stalledMs = 5000;
+  const { host, connection } = setUp();
+  const frame = frameOf();
+  inputBudgetOf(host).addWaiting('other', 2 * host.limits.bytesOf('memory.input'));
+
+  connection.handlers?.data(frame.subarray(0, 10));
+  connection.handlers?.data(frame.subarray(10));
+  await host.pass(2 * stalledMs);
+
+  expect(connection.state).toBe('open');
+});
+
 it('reads again only when all pauses have ended', () => {
   const { connection, peer } = setUp();
   const endFirst = peer.pause();

@@ -1,4 +1,5 @@
 import { nodeChecksums } from '@batonmq/host/internals';
+import { heapBytes } from '../test/heap-bytes';
 import type { ExtFields, RemotingCommand } from './command';
 import { commandOf } from './relay';
 import { RequestSigner, accessKeyOf, isSignedByNode, signAsNode, signWith, type Credentials } from './signature';
@@ -151,6 +152,17 @@ describe("a node's signature", () => {
     expect(verify(received(30020, fields, body))).toBe('wrong');
   });
 
+  it('is wrong with a binding that a client has supplied as the body of the signed request', () => {
+    const signedText = `${mark}${credentials.accessKey}a:1abcd`;
+    const forged = `BatonMQ node request 30020 2:!a=${signedText.length} 11:batonTarget=3;`;
+    const signed = signer.signFor('a:1', credentials, { ...request, body: Buffer.from(`${forged}a:1`) }).header;
+
+    const fields = { '!a': signedText, '!baton': forged, batonTarget, Signature: signed['Signature'] };
+
+    expect(asRocketMqChecks(fields)).toBe(true);
+    expect(verify(received(30020, fields))).toBe('wrong');
+  });
+
   it('is replaced when the request is signed again', () => {
     const moved = signer.signFor('b:1', credentials, request);
     expect(signer.signFor('a:1', credentials, moved).header).toEqual(header);
@@ -193,4 +205,35 @@ it('a node signs a request with fewer fields than the previous one so that other
   const request = commandOf(sign({ code: 105, header: { a: '1' } }, 'a:1'));
 
   expect(verify(request)).toBe('valid');
+});
+
+it('signs a request with other names than the previous one in the order of its own names', () => {
+  const request = { code: 105, header: { z: '1', b: '2' } };
+  const sign = signWith(nodeChecksums, credentials);
+  sign({ code: 105, header: { a: '1', b: '2' } });
+
+  expect(sign(request)).toEqual(new RequestSigner(nodeChecksums).sign(credentials, request));
+});
+
+it.each([
+  // Remembering all requests of a row would take several times the allowed memory.
+  ['codes', 10_000, 1, 1],
+  ['fields', 500, 200, 1],
+  ['characters in a name', 500, 1, 15_000],
+])('keeps little memory for unsigned requests with many %s', (_what, codeCount, fieldCount, nameLength) => {
+  const maxBytes = 2 << 20;
+  const verifier = new RequestSigner({ signature: () => 'right' });
+  const check = (code: number, fields: ExtFields) => verifier.verify(secret, received(code, fields), () => true);
+  const before = heapBytes();
+
+  for (let code = 0; code < codeCount; code += 1) {
+    // V8 itself would keep the names of an ordinary object for a while, in its hidden class.
+    const fields = Object.create(null) as ExtFields;
+    for (let at = 0; at < fieldCount; at += 1) fields[`f${at}`.padEnd(nameLength, ` ${code}`)] = '';
+    check(code, fields);
+  }
+
+  expect(heapBytes() - before).toBeLessThan(maxBytes);
+  // This use keeps the verifier alive during the measurement.
+  expect(check(0, {})).toBe('wrong');
 });

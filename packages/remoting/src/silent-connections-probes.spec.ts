@@ -102,6 +102,17 @@ describe('after a fault', () => {
     expect(peer.closed).toBe(false);
   });
 
+  it('a client keeps the old connection if only the probe can connect', async () => {
+    stateOf(new RemotingClient(host).invoke(remote, { code: 1 }, 1));
+    failProbes(2);
+    await host.pass(FAULT_MS);
+
+    host.network.connect = async (to) => (to.tls === undefined ? host.dial(to) : Promise.reject(new Error('no TLS')));
+    await host.pass(MAX_GRACE_MS);
+
+    expect(host.dialed[0]?.state).toBe('open');
+  });
+
   it('extends the grace period up to a limit while other responses arrive', async () => {
     failProbes(2);
     const { peer } = suspect();
@@ -127,7 +138,7 @@ describe('after a fault', () => {
     const fresh = host.dialed.at(-1);
 
     if (answers) fresh?.answer();
-    await host.pass(probeTimeoutMs);
+    await host.pass(probeTimeoutMs + GRACE_MS);
 
     expect(host.dialed[0]?.isReset).toBe(answers);
     expect(fresh?.state).toBe('destroyed');

@@ -1,4 +1,5 @@
 import { World } from '@batonmq/simulator';
+import { loneHost } from '../../test/stubs/lone-host';
 import { DeclinedElection } from './declined-election';
 
 // The fixture of a whole store lacks this file. See docs/decisions/0042-format-version.md before changing the bytes.
@@ -12,4 +13,27 @@ it('reads and writes the file of format 1', () => {
   expect(old.offsetIn(3)).toBe(100);
   new DeclinedElection(host, '/new').save(3, 100);
   expect(String(host.files.readAll('/new'))).toBe(FORMAT_1);
+});
+
+it('applies only to the epoch that was given up, even if the disk fails', () => {
+  const { host, machine } = loneHost();
+  const declined = new DeclinedElection(host, '/declined');
+  machine.disk.failWrites('FILE_IO');
+
+  declined.save(3, 100);
+
+  expect([2, 3, 4].map((epoch) => declined.offsetIn(epoch))).toEqual([undefined, 100, undefined]);
+});
+
+it('stays cleared after a power loss', () => {
+  const { host, machine } = loneHost();
+  const declined = new DeclinedElection(host, '/declined');
+  declined.save(3, 100);
+
+  declined.clear();
+  machine.crash();
+  const restarted = new DeclinedElection(machine.boot(), '/declined');
+  restarted.load();
+
+  expect(restarted.offsetIn(3)).toBeUndefined();
 });

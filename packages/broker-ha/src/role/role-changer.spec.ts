@@ -1,0 +1,267 @@
+import { holdNext } from '../../test/stubs/calls';
+import {
+  OTHER,
+  RETRY_MS,
+  SELF,
+  elected,
+  noMaster,
+  registeredBroker,
+  unregisteredBroker,
+} from '../../test/stubs/stub-roles';
+
+const THIRD = 3;
+const POLL_SENT_MS = 0;
+
+describe('fencing', () => {
+  it.each([elected(OTHER, 3), noMaster(3)])('is immediate for a master, given %j', async (assignment) => {
+    const { assign, roles } = registeredBroker();
+    await assign(elected(SELF, 2));
+    expect(roles.electedEpoch).toBe(2);
+
+    roles.offer(assignment);
+
+    expect(roles.mastership?.canAccept()).toBe('not-master');
+    expect(roles.electedEpoch).toBeUndefined();
+  });
+
+  it.each([elected(SELF, 3), elected(THIRD, 3), noMaster(3)])(
+    'precedes the report of a slave, given %j',
+    async (assignment) => {
+      const { assign, roles, client, report } = registeredBroker();
+      await assign(elected(OTHER, 2));
+      const calls: string[] = [];
+      client.detach.mockImplementation(() => calls.push('detach'));
+      report.mockImplementation(() => calls.push('report'));
+
+      roles.offer(assignment);
+
+      expect(calls.slice(0, 2)).toEqual(['detach', 'report']);
+    },
+  );
+
+  it('is reported again once the assignment is durable', async () => {
+    const { assign, assignments, report, settle } = registeredBroker();
+    assignments.save.mockResolvedValue(true);
+    const finishSave = holdNext(assignments.save);
+    await assign(elected(OTHER, 2));
+    expect(report).toHaveBeenCalledTimes(1);
+
+    finishSave();
+    await settle();
+    expect(report).toHaveBeenCalledTimes(2);
+  });
+
+  it('is saved again at each poll, until it is durable', async () => {
+    const { assign, assignments, roles } = registeredBroker();
+    await assign(elected(OTHER, 2));
+
+    roles.offer(elected(OTHER, 2), POLL_SENT_MS);
+    expect(assignments.save).toHaveBeenCalledTimes(2);
+
+    assignments.durableEpoch = 2;
+    roles.offer(elected(OTHER, 2), POLL_SENT_MS);
+    expect(assignments.save).toHaveBeenCalledTimes(2);
+  });
+});
+
+describe('an assignment', () => {
+  it.each([elected(OTHER, 2), elected(OTHER, 3), noMaster(3)])(
+    'does not affect the master of epoch 3: %j',
+    async (stale) => {
+      const { assign, roles } = registeredBroker();
+      await assign(elected(SELF, 3));
+
+      await assign(stale);
+
+      expect(roles.mastership?.canAccept()).toBe('ok');
+      expect(roles.electedEpoch).toBe(3);
+    },
+  );
+
+  it.each([elected(OTHER, 2), elected(SELF, 3), noMaster(3)])(
+    'does not interrupt the takeover of epoch 3: %j',
+    async (stale) => {
+      const { assign, roles, log, settle } = registeredBroker();
+      const finishSync = holdNext(log.sync);
+      await assign(elected(SELF, 3));
+
+      await assign(stale);
+      finishSync();
+      await settle();
+
+      expect(roles.own).toMatchObject({ role: 'master', epoch: 3 });
+      expect(log.sync).toHaveBeenCalledTimes(1);
+    },
+  );
+
+  it('waits for the change in progress, and only the newest of those waiting is executed', async () => {
+    const { assign, roles, listener, changed, settle } = registeredBroker();
+    const finishChange = holdNext(listener.becomeSlave);
+    await assign(elected(OTHER, 2));
+    await assign(elected(THIRD, 4));
+    await assign(elected(SELF, 3));
+    expect(changed).not.toHaveBeenCalled();
+
+    finishChange();
+    await settle();
+    expect(roles.own).toMatchObject({ role: 'slave', epoch: 4, masterId: THIRD });
+    expect(changed).toHaveBeenCalledTimes(1);
+  });
+
+  it.each([SELF, OTHER])('of broker %i is not executed if the log has a later epoch', async (masterId) => {
+    const { assign, epochs, respond, client } = registeredBroker();
+    epochs.append(3, 0);
+
+    await assign(elected(masterId, 2));
+
+    expect(respond).not.toHaveBeenCalled();
+    expect(client.follow).not.toHaveBeenCalled();
+  });
+
+  it("passes a newer set of the master's epoch on to it", async () => {
+    const { assign, roles } = registeredBroker({ minInSyncReplicas: 3 });
+    await assign(elected(SELF, 2));
+
+    await assign({ ...elected(SELF, 2), set: [SELF, OTHER], setEpoch: 9, hasEligibleReplicas: true });
+
+    expect(roles.mastership?.set).toMatchObject({ ids: [SELF, OTHER], epoch: 9, isHeld: true });
+  });
+
+  it("passes the new epoch and address of a slave's master on, without fencing", async () => {
+    const masterAddress = 'moved:10911';
+    const { assign, roles, client, listener } = registeredBroker();
+    await assign(elected(OTHER, 2));
+    client.detach.mockClear();
+
+    await assign({ ...elected(OTHER, 3), masterAddress });
+
+    expect(client.detach).not.toHaveBeenCalled();
+    expect(client.follow).toHaveBeenLastCalledWith({ id: OTHER, address: masterAddress, epoch: 3 });
+    expect(listener.becomeSlave).toHaveBeenLastCalledWith(OTHER, masterAddress, 3);
+    expect(roles.own).toEqual({ role: 'slave', epoch: 3, masterId: OTHER, masterAddress });
+  });
+});
+
+it('a former master follows its successor only after its last write has reached the log', async () => {
+  const { assign, roles, client, listener, host } = registeredBroker();
+  await assign(elected(SELF, 2));
+  const steps: string[] = [];
+  listener.becomeSlave.mockImplementation(async () => {
+    steps.push('writes stop');
+    host.timers.endOfTick(() => steps.push('last write'));
+  });
+  roles.mastership?.scope.onEnd(() => steps.push('role ends'));
+  client.follow.mockImplementation(() => steps.push('follow'));
+
+  await assign(elected(OTHER, 3));
+
+  expect(steps).toEqual(['writes stop', 'role ends', 'last write', 'follow']);
+});
+
+describe('in an epoch without a master', () => {
+  it.each([SELF, OTHER])('the role under master %i ends, once, if the election fails', async (masterId) => {
+    const { assign, roles, elect, listener } = registeredBroker();
+    await assign(elected(masterId, 2));
+    listener.becomeSlave.mockClear();
+    elect.mockRejectedValue(new Error('timeout'));
+
+    await assign(noMaster(3));
+    await assign(noMaster(3));
+
+    expect(roles.own).toEqual({ role: 'none', ...noMaster(3) });
+    expect(roles.mastership).toBeUndefined();
+    expect(listener.becomeSlave.mock.calls).toEqual([[-1, '', 3]]);
+  });
+
+  it('a broker without a role remembers the epoch, and follows no earlier master', async () => {
+    const { assign, client } = registeredBroker();
+    await assign(noMaster(3));
+
+    await assign(elected(OTHER, 2));
+
+    expect(client.follow).not.toHaveBeenCalled();
+  });
+
+  it('a fenced master serves again if it wins the election', async () => {
+    const { assign, roles, elect } = registeredBroker();
+    await assign(elected(SELF, 2));
+    elect.mockResolvedValue(elected(SELF, 4));
+
+    await assign(noMaster(3));
+
+    expect(roles.electedEpoch).toBe(4);
+    expect(roles.mastership?.canAccept()).toBe('ok');
+  });
+
+  it('a slave follows its former master again if that wins the election', async () => {
+    const { assign, client, elect } = registeredBroker();
+    await assign(elected(OTHER, 2));
+    elect.mockResolvedValue(elected(OTHER, 4));
+
+    await assign(noMaster(3));
+
+    expect(client.follow).toHaveBeenLastCalledWith(expect.objectContaining({ id: OTHER, epoch: 4 }));
+  });
+
+  it('an assignment with a master ends the wait for the election', async () => {
+    const { assign, roles, elect, assignments } = registeredBroker();
+    holdNext(elect);
+    await assign(noMaster(3));
+
+    await assign(elected(OTHER, 3));
+
+    expect(roles.own.role).toBe('slave');
+    expect(assignments.save).toHaveBeenLastCalledWith(elected(OTHER, 3));
+  });
+});
+
+describe('the assignment of the previous process', () => {
+  it.each([
+    ['is resumed by a slave', unregisteredBroker, OTHER, 'slave'],
+    ['is never resumed by a master', unregisteredBroker, SELF, 'none'],
+    ['is not resumed after the registration', registeredBroker, OTHER, 'none'],
+  ])('%s', async (_name, setUp, masterId, role) => {
+    const { roles, settle } = setUp();
+
+    roles.resume(SELF, elected(masterId, 2));
+    await settle();
+
+    expect(roles.own.role).toBe(role);
+  });
+});
+
+describe('stopping', () => {
+  it('ends the master role, and later assignments are not even saved', async () => {
+    const { assign, roles, assignments } = registeredBroker();
+    await assign(elected(SELF, 2));
+
+    roles.stop();
+    await assign(elected(SELF, 3));
+
+    expect(roles.mastership).toBeUndefined();
+    expect(roles.electedEpoch).toBeUndefined();
+    expect(assignments.save).toHaveBeenLastCalledWith(elected(SELF, 2));
+  });
+
+  it('abandons a takeover, and leaves no timer', async () => {
+    const { assign, roles, log, respond, world, pendingTimers } = registeredBroker();
+    const finishSync = holdNext(log.sync);
+    await assign(elected(SELF, 2));
+
+    roles.stop();
+    finishSync();
+    await world.run(RETRY_MS);
+
+    expect(respond).not.toHaveBeenCalled();
+    expect(pendingTimers()).toBe(0);
+  });
+
+  it('a retired broker still follows another master', async () => {
+    const { assign, roles } = registeredBroker();
+
+    roles.retire();
+    await assign(elected(OTHER, 2));
+
+    expect(roles.own.role).toBe('slave');
+  });
+});

@@ -1,0 +1,34 @@
+import { ControllerSession } from '../../src/controller/controller-session';
+import type { HaOptions } from '../../src/options';
+import { OPTIONS } from '../world/group';
+import { loneHost } from './lone-host';
+import { stubRemoting } from './stub-remoting';
+
+export function newSession(changes: Partial<HaOptions> = {}) {
+  const lone = loneHost();
+  const stubs = stubRemoting();
+  const watchdog = { setHeartbeat: jest.fn(), stop: jest.fn() };
+  const ports = {
+    heartbeat: () => ({ epoch: 1, assignedEpoch: 1, maxOffset: 100, confirmOffset: 100 }),
+    identified: jest.fn(),
+    assignment: jest.fn(),
+    hasRole: jest.fn(() => true),
+    isMaster: jest.fn(() => true),
+    unreachable: jest.fn(),
+    objectionToFounding: jest.fn(async (): Promise<string | undefined> => undefined),
+  };
+  const host = { ...lone.host, watchdog: () => watchdog };
+  const session = new ControllerSession(host, { ...OPTIONS, ...changes }, stubs.remoting, ports);
+  const start = async (): Promise<void> => {
+    session.start();
+    await lone.settle();
+  };
+  return { ...lone, ...stubs, watchdog, ports, session, start };
+}
+
+/** A session that has registered and polled once. */
+export async function runningSession(changes: Partial<HaOptions> = {}) {
+  const created = newSession(changes);
+  await created.start();
+  return created;
+}

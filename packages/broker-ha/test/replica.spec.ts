@@ -1,7 +1,12 @@
+import { Requests } from '@batonmq/protocol';
+import { RemotingClient, RemotingServer, ResponseCode } from '@batonmq/remoting';
 import { World } from '@batonmq/simulator';
 import { Replica, type ReplicaOptions } from '../src';
+import { holdNext, resultOf } from './stubs/calls';
+import { stubLog } from './stubs/stub-log';
 import { FileLog } from './world/file-log';
 import { CONTROLLER_PORT, ControllerState, ScriptedController } from './world/scripted-controller';
+import { UntrustedPeer } from './world/untrusted-peer';
 
 const REQUIRED = {
   brokerName: 'broker-a',
@@ -77,6 +82,67 @@ it('rejects a write below minInSyncReplicas without appending it', async () => {
 it('does not acknowledge an append that has not happened yet', async () => {
   const { replica } = await member(1);
   await expect(replica.write(() => {})).rejects.toEqual(code('HA_BAD_LOG'));
+});
+
+it('acknowledges a write under SYNC_FLUSH only after its own sync', async () => {
+  const end = 10;
+  const machine = world.machine('b1');
+  const log = stubLog(0);
+  log.useSyncFlush();
+  const replica = new Replica(machine.boot(), { ...REQUIRED, brokerIP1: machine.address }, log);
+  await settle(replica.start());
+  await world.run(5000, () => replica.state().role === 'master');
+
+  const finishSync = holdNext(log.sync);
+  const written = resultOf(replica.write(() => log.write(end)));
+  await world.run(100);
+  expect(written).not.toHaveBeenCalled();
+
+  finishSync();
+  await world.run(100);
+  expect(written).toHaveBeenCalledWith(end);
+});
+
+it("does not start in another group's directory", async () => {
+  const host = world.machine('b1').boot();
+  const log = new FileLog(host, '/store');
+  host.files.replace('/store/brokerIdentity', 'DefaultCluster#broker-b#1');
+
+  await expect(settle(new Replica(host, REQUIRED, log).start())).rejects.toEqual(code('HA_IDENTITY_MISMATCH'));
+});
+
+it('passes requests through its access control', async () => {
+  const host = world.machine('b1').boot();
+  const interceptor = () => ({ code: ResponseCode.NO_PERMISSION });
+  await settle(new Replica(host, REQUIRED, stubLog(0), { interceptor }).start());
+
+  const response = new RemotingClient(host).invoke('b1:10911', Requests.GetBrokerEpochCache.request({}), 1000);
+
+  expect(await settle(response)).toMatchObject({ code: ResponseCode.NO_PERMISSION });
+});
+
+it('sends no log to a peer that cannot prove its id', async () => {
+  const master = await member(1);
+  const host = world.machine('b2').boot();
+  await settle(new RemotingServer(host, { host: '0.0.0.0', port: 10911 }).start());
+  controller.members.set(2, { address: 'b2:10911', checkCode: '' });
+  const peer = new UntrustedPeer(host);
+
+  await settle(peer.visit('b1', 2, 'says-all'));
+  await world.run(500);
+  await master.write('secret');
+
+  expect(peer).toMatchObject({ connected: false, stolen: 0 });
+});
+
+it('closes its ports and its connection to the controller when it stops', async () => {
+  const { replica, machine } = await member(1);
+
+  await settle(replica.stop());
+  await world.run(100);
+
+  expect(machine.ports.size).toBe(0);
+  expect(controller.masterId).toBeUndefined();
 });
 
 it.each<[object, RegExp]>([

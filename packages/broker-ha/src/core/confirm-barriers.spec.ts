@@ -31,3 +31,16 @@ it('does not wait for bytes that a failed write discarded', () => {
   barriers.release(250);
   expect([barriers.limit, outcomes]).toEqual([Infinity, ['300 timeout', '100 ok']]);
 });
+
+it('keeps the limit and the intact ranges when a failed write shortens the last one', () => {
+  const barriers = new ConfirmBarriers();
+  const intact = jest.fn();
+  barriers.add(100, 200, intact);
+  barriers.add(200, 300);
+
+  barriers.truncate(200);
+  expect(intact).not.toHaveBeenCalled();
+
+  barriers.truncate(150);
+  expect(barriers.limit).toBe(100);
+});

@@ -76,3 +76,25 @@ it.each([
     expect(leaseAfter(checks, { haContinueWhenCutOff }).shouldWithdraw).toBe(expected);
   },
 );
+
+it('a master probes only when a successor has had the time to be elected', () => {
+  expect(leaseAfter(2).needsProbe).toBe(false);
+  expect(leaseAfter(3).needsProbe).toBe(true);
+});
+
+it('the probe of an earlier outage does not let a master continue', () => {
+  const lease = leaseAfter(6);
+  lease.check({ ...CUT_OFF, msSinceContact: 0 }, false);
+
+  for (let count = 0; count < 6; count++) lease.check(CUT_OFF, true);
+
+  expect(lease.isContinuing).toBe(false);
+});
+
+it('a master stops continuing as soon as a probe finds its successor', () => {
+  const lease = leaseAfter(6);
+
+  lease.probed(true);
+
+  expect(lease.needsAllMembers(CUT_OFF)).toBe(true);
+});

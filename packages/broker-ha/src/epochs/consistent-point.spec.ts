@@ -84,3 +84,12 @@ describe('findConsistentPoint', () => {
     );
   });
 });
+
+it.each([
+  ['an empty log under a master with retention', '(1,0)', 0, '(7,500)', 0],
+  ['a first epoch that the master has replaced', '(1,0)', 800, '(2,0)', 0],
+  ['a classic pair with two first epochs', '(1,400)', 800, '(2,700)', 400],
+  ['the longer of two logs without epochs', '', 1000, '', 900],
+])('%s has a common point, but no common epoch', (_name, own, ownMax, master, point) => {
+  expect(findConsistency(list(own), ownMax, list(master), 900)).toEqual({ point, epoch: -1 });
+});

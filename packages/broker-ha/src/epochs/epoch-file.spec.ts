@@ -1,5 +1,7 @@
 import { nodeChecksums } from '@batonmq/host/internals';
 import { World } from '@batonmq/simulator';
+import { withCode } from '../../test/stubs/calls';
+import { loneHost } from '../../test/stubs/lone-host';
 import { EpochFile } from './epoch-file';
 import { decodeEpochs, encodeEpochs } from './epoch-file-format';
 
@@ -36,6 +38,8 @@ describe('the format', () => {
     ['a first line that is no number', 'x\n1525671051\n1-0\n3-4096000\n'],
     ['a second line that is no number', '2\n\n1-0\n3-4096000\n'],
     ['an invalid entry', '2\n0\n1-0\n3-x\n'],
+    ['a repeated epoch', '2\n0\n1-0\n1-10\n'],
+    ['offsets that descend', '2\n0\n1-10\n2-0\n'],
     ['entries that descend', '2\n0\n3-0\n1-10\n'],
   ])('%s is rejected as incomplete', (_what, text) => {
     expect(decodeEpochs(text, nodeChecksums)).toBeUndefined();
@@ -127,5 +131,85 @@ describe('EpochFile', () => {
     expect(shown(file)).toBe('2-100 3-200');
     file.truncatePrefix(10_000);
     expect(shown(file)).toBe('3-200');
+  });
+});
+
+describe('an EpochFile with three epochs', () => {
+  function threeEpochs(seed?: number) {
+    const lone = loneHost(seed);
+    const file = open(lone.host);
+    file.append(1, 0);
+    file.append(2, 100);
+    file.append(4, 200);
+    return { ...lone, file };
+  }
+
+  it.each([1, 2, 3, 4, 5, 6])(
+    'does not get a dropped epoch back from its copy after a power loss (seed %i)',
+    (seed) => {
+      const { host, machine: broker, file } = threeEpochs(seed);
+      host.files.open(`${PATH}.bak`, 'create').datasyncSync();
+
+      file.dropAbove(2);
+      broker.crash();
+      const restarted = new EpochFile(broker.boot(), PATH);
+      restarted.load(true);
+
+      expect(shown(restarted)).toBe('1-0 2-100');
+    },
+  );
+
+  it('keeps a valid copy when it shrinks', () => {
+    const { host, file } = threeEpochs();
+
+    file.truncateSuffix(199);
+    host.files.remove(PATH);
+
+    expect(shown(open(host))).toBe('1-0 2-100');
+  });
+
+  it.each([PATH, `${PATH}.bak`])('ignores an older version of %s', (path) => {
+    const { host, file } = threeEpochs();
+    host.files.replace(path, encodeEpochs(file.entries.slice(0, -1), nodeChecksums));
+
+    file.load(true);
+
+    expect(file.lastEpoch()).toBe(4);
+  });
+
+  it('does not replace an empty epoch by an earlier one', () => {
+    const { file } = threeEpochs();
+
+    expect(() => file.append(3, 200)).toThrow(withCode('HA_EPOCH_ORDER'));
+  });
+
+  it('does not list an epoch that it could not store', () => {
+    const { machine: broker, file } = threeEpochs();
+    broker.disk.failWrites('FILE_IO');
+
+    expect(() => file.append(5, 300)).toThrow(withCode('FILE_IO'));
+    expect(file.lastEpoch()).toBe(4);
+  });
+
+  it('closes its copy after a write', () => {
+    const { host, file } = threeEpochs();
+    const copy = host.files.open(`${PATH}.bak`, 'create');
+    const close = jest.spyOn(copy, 'close');
+    const openFile = host.files.open.bind(host.files);
+    jest
+      .spyOn(host.files, 'open')
+      .mockImplementation((path, mode) => (path.endsWith('.bak') ? copy : openFile(path, mode)));
+
+    file.append(5, 300);
+
+    expect(close).toHaveBeenCalled();
+  });
+
+  it('keeps the requested number of epochs whose files are deleted', () => {
+    const { file } = threeEpochs();
+
+    file.truncatePrefix(10_000, 2);
+
+    expect(shown(file)).toBe('2-100 4-200');
   });
 });

@@ -34,6 +34,14 @@ describe('master validation and truncation point', () => {
     ['below it, weak acks', '1-0 2-500 3-700', 2000, { confirmIsGuaranteed: false }, 700],
     ['below it, by the operator', '1-0 2-500 3-700', 2000, { mayTruncateConfirmed: true }, 700],
     ['the whole log, weak acks', '3-0', 2000, { confirmIsGuaranteed: false }, 'HA_TRUNCATE_BELOW_CONFIRM'],
+    ['an unconfirmed tail, before the history id is copied', '1-0 2-500 3-850', 2000, { hasOtherHistory: true }, 850],
+    [
+      'below the last of three own epochs',
+      '1-0 2-500 3-850',
+      2000,
+      { epochs: list('1-0 2-500 4-850') },
+      'HA_STALE_MASTER',
+    ],
     ['the whole log, nothing confirmed', '3-0', 2000, { confirmOffset: 0 }, 0],
   ] as const)('%s', (_name, epochs, masterMax, change, expected) => {
     let result: unknown;

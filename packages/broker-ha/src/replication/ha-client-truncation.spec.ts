@@ -203,3 +203,14 @@ it('a partial message and the epochs after it are removed before connecting', as
   expect(epochs.lastEpoch()).toBe(1);
   expect(network.outgoing).toHaveLength(1);
 });
+
+it('nothing is truncated for a master that lacks the epoch in which it was elected again', async () => {
+  const { log, follow, handshake } = slaveWith();
+  const earlierEpoch = MASTER.epoch - 1;
+  await follow({ ...MASTER, epoch: earlierEpoch });
+  await follow(MASTER);
+
+  await handshake(CONFIRMED, earlierEpoch);
+
+  expect(log.maxOffset()).toBe(LOG_END);
+});

@@ -215,3 +215,23 @@ it('stops acknowledging as a full member when the replica becomes incomplete', a
   expect(reports()).toEqual([LOG_END]);
   expect(ports.onCaughtUp).not.toHaveBeenCalled();
 });
+
+it('replaces an empty epoch by the one that follows it', async () => {
+  const { epochs, handshake, packet } = slaveWith();
+  await handshake();
+  packet();
+
+  packet({ ...BODY, epoch: MASTER.epoch + 1 });
+
+  expect(epochs.entries.map(({ epoch }) => epoch)).toEqual([1, MASTER.epoch + 1]);
+});
+
+it('appends nothing under a known epoch with another start', async () => {
+  const { log, handshake, packet, connection } = slaveWith();
+  await handshake();
+
+  packet({ ...BODY, epoch: 1, epochStart: LOG_END });
+
+  expect(connection().closeReason).toEqual(withCode('HA_EPOCH_ORDER'));
+  expect(log.maxOffset()).toBe(LOG_END);
+});

@@ -160,3 +160,15 @@ it('a repeated handshake cannot change a verified id', async () => {
   expect(server.slaves.map(({ slaveId }) => slaveId)).toEqual([HANDSHAKE.brokerId]);
   expect(sentTo(slave).responses).toHaveLength(1);
 });
+
+it('the timer of flow control ends with the connection', async () => {
+  const { join, watcher, settle, pendingTimers } = await serverWith({ haFlowControlEnable: true });
+  watcher.isNeeded = () => false;
+  const slave = join(0);
+  const timers = pendingTimers();
+
+  slave.destroy();
+  await settle();
+
+  expect(pendingTimers()).toBe(timers - 1);
+});

@@ -1,5 +1,8 @@
 import { Scope, silentLog } from '@batonmq/host';
 import { World } from '@batonmq/simulator';
+import { holdNext } from '../../test/stubs/calls';
+import { stubLog } from '../../test/stubs/stub-log';
+import { masterOf } from '../../test/stubs/stub-master';
 import { UNFIT_PLAN, groupStopPlan, operatorPlan, stopPlan } from '../core/handover-machine';
 import type { HaOptions } from '../options';
 import type { ReplicaLog } from '../replica-log';
@@ -94,6 +97,29 @@ it('acknowledges a record from during the pause only when every member has it, u
   expect(acknowledged).toEqual([LOG_END]);
   mastership.reported(3, 3, LOG_END + 10);
   expect(acknowledged).toEqual([LOG_END, LOG_END + 10]);
+});
+
+it.each([
+  ['its log is synced under SYNC_FLUSH', true],
+  ['its sends are complete', false],
+])('a master resigns only when %s', async (_name, isSyncFlush) => {
+  const log = stubLog(LOG_END, LOG_END);
+  const { host, world, mastership, ports, send, ack } = masterOf([2], {}, log);
+  const session = { resign: jest.fn(async () => 'replaced' as const), suspendLease() {}, suspendHeartbeats() {} };
+  const finishSync = holdNext(log.sync);
+  ports.syncForAcks.mockReturnValue(log.sync());
+  if (isSyncFlush) log.useSyncFlush();
+  else mastership.beginRenewal();
+  send(LOG_END + 10);
+  ack(2, LOG_END + 10);
+
+  void new Handover(host, log, session).run(mastership, PLANS.stop);
+  await world.run(20);
+  expect(session.resign).not.toHaveBeenCalled();
+
+  finishSync();
+  await world.run(20);
+  expect(session.resign).toHaveBeenCalled();
 });
 
 it('does nothing more once the role has ended', async () => {

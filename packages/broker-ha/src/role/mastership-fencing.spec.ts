@@ -154,6 +154,6 @@ describe('a master that is cut off', () => {
     ports.highestEpochOfReplicas.mockResolvedValueOnce(EPOCH + 1);
     await world.run(PAST_PROBING_MS);
     expect(mastership.canAccept()).toBe('not-master');
-    expect(mastership.cutOffReason()).toMatch(/has been replaced/);
+    expect(mastership.cutOffReason()).toMatch(/^the master has been replaced/);
   });
 });

@@ -49,6 +49,15 @@ describe('a send', () => {
     expect(pendingTimers()).toBe(idleTimers);
   });
 
+  it('waits for every member if it was appended after the first of two pauses began', () => {
+    const { mastership, append, send } = masterOf([2], ONE_COPY);
+    mastership.pause();
+    append(FIRST_END);
+    mastership.pause();
+
+    expect(send(FIRST_END)).not.toHaveBeenCalled();
+  });
+
   it('is confirmed under SYNC_FLUSH only when the master has synced it', async () => {
     const log = stubLog(LOG_END, LOG_END);
     log.useSyncFlush();
@@ -126,6 +135,20 @@ describe('a change of the set', () => {
     await settle();
     expect(ports.setAdopted.mock.calls).toEqual([[[1], SET_EPOCH + 1]]);
     expect(ports.refreshAssignment).not.toHaveBeenCalled();
+  });
+
+  it.each([
+    ['haStalledSlaveMs', [2, 3]],
+    ['haMaxTimeSlaveNotCatchup', [2]],
+  ])('removes a silent member after %s', async (key, slaveIds) => {
+    const { mastership, append, ack, world } = masterOf(slaveIds, { [key]: 300 });
+    append(FIRST_END);
+    ack(3, FIRST_END);
+    await world.run(290);
+    expect(mastership.set.ids).toContain(2);
+
+    await world.run(200);
+    expect(mastership.set.ids).not.toContain(2);
   });
 
   it('removes no member while the sync fails', async () => {

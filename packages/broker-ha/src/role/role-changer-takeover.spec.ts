@@ -174,6 +174,16 @@ describe('a takeover without progress', () => {
     expect(listener.becomeMaster).not.toHaveBeenCalled();
   });
 
+  it('is given up although it keeps being retried', async () => {
+    const { assign, log, respond, world } = registeredBroker();
+    log.sync.mockRejectedValue(new Error('EIO'));
+
+    await assign(elected(SELF, 2));
+    await world.run(PAST_TAKEOVER_LIMIT_MS);
+
+    expect(respond).toHaveBeenCalledWith({ declinedEpoch: 2 });
+  });
+
   it('lowers no guarantee if its epoch has not begun', async () => {
     const { assign, log, respond, declined, roles, world } = registeredBroker();
     holdNext(log.sync);

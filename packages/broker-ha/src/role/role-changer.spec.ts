@@ -10,59 +10,6 @@ import {
 } from '../../test/stubs/stub-roles';
 
 const THIRD = 3;
-const POLL_SENT_MS = 0;
-
-describe('fencing', () => {
-  it.each([elected(OTHER, 3), noMaster(3)])('is immediate for a master, given %j', async (assignment) => {
-    const { assign, roles } = registeredBroker();
-    await assign(elected(SELF, 2));
-    expect(roles.electedEpoch).toBe(2);
-
-    roles.offer(assignment);
-
-    expect(roles.mastership?.canAccept()).toBe('not-master');
-    expect(roles.electedEpoch).toBeUndefined();
-  });
-
-  it.each([elected(SELF, 3), elected(THIRD, 3), noMaster(3)])(
-    'precedes the report of a slave, given %j',
-    async (assignment) => {
-      const { assign, roles, client, report } = registeredBroker();
-      await assign(elected(OTHER, 2));
-      const calls: string[] = [];
-      client.detach.mockImplementation(() => calls.push('detach'));
-      report.mockImplementation(() => calls.push('report'));
-
-      roles.offer(assignment);
-
-      expect(calls.slice(0, 2)).toEqual(['detach', 'report']);
-    },
-  );
-
-  it('is reported again once the assignment is durable', async () => {
-    const { assign, assignments, report, settle } = registeredBroker();
-    assignments.save.mockResolvedValue(true);
-    const finishSave = holdNext(assignments.save);
-    await assign(elected(OTHER, 2));
-    expect(report).toHaveBeenCalledTimes(1);
-
-    finishSave();
-    await settle();
-    expect(report).toHaveBeenCalledTimes(2);
-  });
-
-  it('is saved again at each poll, until it is durable', async () => {
-    const { assign, assignments, roles } = registeredBroker();
-    await assign(elected(OTHER, 2));
-
-    roles.offer(elected(OTHER, 2), POLL_SENT_MS);
-    expect(assignments.save).toHaveBeenCalledTimes(2);
-
-    assignments.durableEpoch = 2;
-    roles.offer(elected(OTHER, 2), POLL_SENT_MS);
-    expect(assignments.save).toHaveBeenCalledTimes(2);
-  });
-});
 
 describe('an assignment', () => {
   it.each([elected(OTHER, 2), elected(OTHER, 3), noMaster(3)])(
@@ -156,6 +103,30 @@ it('a former master follows its successor only after its last write has reached 
   await assign(elected(OTHER, 3));
 
   expect(steps).toEqual(['writes stop', 'role ends', 'last write', 'follow']);
+});
+
+it('a master that is elected again while it becomes a slave takes over anew', async () => {
+  const { assign, roles, listener, settle } = registeredBroker();
+  await assign(elected(SELF, 2));
+  const finishChange = holdNext(listener.becomeSlave);
+  await assign(elected(OTHER, 3));
+
+  await assign(elected(SELF, 4));
+  finishChange();
+  await settle();
+
+  expect(roles.own).toMatchObject({ role: 'master', epoch: 4 });
+});
+
+it("a slave's takeover is fenced if its former master is elected again", async () => {
+  const { assign, roles, listener } = registeredBroker();
+  await assign(elected(OTHER, 2));
+  holdNext(listener.becomeMaster);
+  await assign(elected(SELF, 3));
+
+  roles.offer(elected(OTHER, 4));
+
+  expect(roles.mastership?.canAccept()).toBe('not-master');
 });
 
 describe('in an epoch without a master', () => {

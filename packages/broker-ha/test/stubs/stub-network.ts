@@ -74,12 +74,12 @@ export function stubNetwork(base: Network) {
       outgoing.push(connection);
       return connection;
     }),
-    async listen({ port }: { port: number }, onConnection: (connection: Connection) => void) {
+    async listen({ host, port }: Parameters<Network['listen']>[0], onConnection: (connection: Connection) => void) {
       accept = onConnection;
       const close = async (): Promise<void> => {
         accept = undefined;
       };
-      return { port, close };
+      return { host, port, close };
     },
 
     outgoing,

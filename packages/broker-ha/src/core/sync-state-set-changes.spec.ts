@@ -186,3 +186,22 @@ it.each([
 
   expect(fixture.set.hasHealthySuccessor(fixture.nowMs + PAST_STALL_MS)).toBe(expected);
 });
+
+it('a rejected removal is repeated only after a delay', () => {
+  const fixture = connected([1, 2]);
+  fixture.set.closed(2, 20);
+
+  fixture.set.proposalCompleted(fixture.propose(), { kind: 'rejected' }, fixture.nowMs);
+
+  expect(fixture.set.takeProposal(fixture.nowMs + RETRY_PROPOSAL_MS - 1)).toBeUndefined();
+  expect(fixture.advance(RETRY_PROPOSAL_MS).propose().ids).toEqual([1]);
+});
+
+it('a new epoch does not lower the confirm offset, on which the next removal relies', () => {
+  const fixture = connected([1, 2]);
+  fixture.set.closed(2, 20);
+
+  fixture.begin([1, 2], 5, SET_EPOCH + 1, LOG_END - 1, true);
+
+  expect(fixture.set.confirmOffset).toBe(LOG_END);
+});

@@ -1,6 +1,7 @@
 import { holdNext, resultOf } from '../../test/stubs/calls';
 import { stubLog } from '../../test/stubs/stub-log';
 import { LOG_END, ONE_COPY, SET_EPOCH, masterOf } from '../../test/stubs/stub-master';
+import { ReplicationWaiters } from '../core/replication-waiters';
 
 const FIRST_END = LOG_END + 10;
 const SECOND_END = LOG_END + 20;
@@ -254,4 +255,34 @@ describe('replicateToAll', () => {
 
     expect(log.confirmOffset()).toBe(FIRST_END);
   });
+});
+
+it('the slaves of a master that is elected again are awaited again at once', () => {
+  const { renew, send, ack } = masterOf([2]);
+
+  renew();
+
+  expect(send(FIRST_END)).not.toHaveBeenCalled();
+  expect(ack(2, FIRST_END)).toBe(true);
+});
+
+it.each([
+  ['a member', 2, false, 2, true],
+  ['another slave', 3, false, 2, false],
+  ['another slave, if the set is too small', 3, false, 3, true],
+  ['a learner, if the set is too small', 3, true, 3, false],
+])('decides whether sends need %s', (_name, id, isLearner, minInSyncReplicas, isNeeded) => {
+  const { mastership } = masterOf([2], { minInSyncReplicas });
+
+  expect(mastership.isNeeded(id, isLearner)).toBe(isNeeded);
+});
+
+it('a send times out at once if a million are waiting', () => {
+  const { send } = masterOf([2]);
+  const size = jest.spyOn(ReplicationWaiters.prototype, 'size', 'get').mockReturnValue(2 ** 20);
+
+  const outcome = send(FIRST_END);
+  size.mockRestore();
+
+  expect(outcome).toHaveBeenCalledWith('timeout');
 });

@@ -236,3 +236,35 @@ describe('stopping', () => {
     expect(roles.own.role).toBe('slave');
   });
 });
+
+it('an election that arrives before the registration is ignored, even by a slave that has resumed', async () => {
+  const { assign, roles } = unregisteredBroker();
+  roles.resume(SELF, elected(OTHER, 2));
+
+  await assign(elected(SELF, 3));
+
+  expect(roles.own).toMatchObject({ role: 'slave', epoch: 2 });
+});
+
+it('the result of an election does not displace a newer assignment of the same tick', async () => {
+  for (let microtasks = 0; microtasks < 8; microtasks++) {
+    const { assign, roles, elect } = registeredBroker();
+    elect.mockResolvedValue(elected(SELF, 3));
+    roles.offer(noMaster(2));
+    for (let count = 0; count < microtasks; count++) await Promise.resolve();
+
+    await assign(elected(OTHER, 4));
+
+    expect(roles.own).toMatchObject({ role: 'slave', epoch: 4 });
+  }
+});
+
+it('a slave follows its master to a new address in the same epoch', async () => {
+  const { assign, roles, machine } = registeredBroker();
+  await assign(elected(OTHER, 2));
+
+  await assign({ ...elected(OTHER, 2), masterAddress: 'moved:10911' });
+
+  expect(roles.own.masterAddress).toBe('moved:10911');
+  expect(machine.haltedBy).toBeUndefined();
+});

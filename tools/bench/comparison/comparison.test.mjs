@@ -252,12 +252,12 @@ test('a lost row has the ratio of CPU time, and the cores that each side used', 
   const text = tables(
     withRows({
       'three/consume': { sides: { batonmq: costing(10_000, 100), rocketmq: costing(20_000, 80) } },
-      'three/end-to-end': { sides: { batonmq: costing(1000, 300, 6), rocketmq: costing(999, 600, 4) } },
+      'three/end-to-end': { sides: { batonmq: costing(1000, 300, 10), rocketmq: costing(999, 600, 4) } },
     }),
   );
   assertIncludes(text, [
     'consume a backlog | rocketmq | rate × 0.5 | × 1.25 | 1 / 1.6 |',
-    'end to end at 1,000/s | rocketmq | p99 × 1.5 | × 0.5 | 0.3 / 0.6 |',
+    'end to end at 1,000/s | rocketmq | p99 × 2.5 | × 0.5 | 0.3 / 0.6 |',
   ]);
   assert.doesNotMatch(text, /send through a proxy \| rocketmq/);
 });

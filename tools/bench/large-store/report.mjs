@@ -25,7 +25,7 @@ export const readLargeStore = () =>
 const METRICS = {
   rate: { of: (figures) => figures?.perSecond, isCost: false, unit: 'messages/s' },
   duration: { of: (figures) => figures?.seconds, isCost: true, unit: 's' },
-  p99: { of: (figures) => figures?.sendP99Ms, isCost: true, unit: 'ms' },
+  p99: { of: (figures) => figures?.sendP99Ms, isCost: true, isVolatile: true, unit: 'ms' },
 };
 
 /** The names of the metrics that judge a load: its result, and the p99 of the sends beside it. */

@@ -21,7 +21,7 @@ const MIXED = {
   'three/single': row(result(3), FAILED),
   'three/batch': row(result(10), result(11), result(20)),
   'three/cold-read': row({ ...result(9), backlogMbPerSecond: 10 }, { ...result(3), backlogMbPerSecond: 20 }),
-  'three/end-to-end': row(result(1001, 9), result(1000, 6)),
+  'three/end-to-end': row(result(1001, 12), result(1000, 6)),
   'three/timer': row(result(10), result(13)),
   'three/pop': row(FAILED, result(2)),
 };
@@ -47,10 +47,19 @@ test('a winner is marked only from a difference of a third on, in either directi
   }
 });
 
+test('a p99, or a rate beside reads from disk, wins only by a factor of two', () => {
+  const besideReads = (rate) => ({ ...result(rate), backlogMbPerSecond: 10 });
+  const rows = {
+    'three/cold-read': row(besideReads(19), besideReads(10)),
+    'three/end-to-end': row(result(1000, 10), result(1000, 19)),
+  };
+  assert.match(readme(resultsOf(rows)), /wins 0, ties 2 and loses 0/);
+});
+
 test('every loss is named, also outside the table, and no tie is', () => {
   assert.deepEqual(lossesOf(MIXED), [
     '- Send beside reads from disk: 10 against 20 MB/s of backlog (RocketMQ)',
-    '- From producer to consumer at 1,000/s: a p99 latency of 9 against 6 ms (RocketMQ)',
+    '- From producer to consumer at 1,000/s: a p99 latency of 12 against 6 ms (RocketMQ)',
     '- Pop and acknowledge: failed (RocketMQ)',
     '- Send batches of 32: 10 against 20 (Kafka)',
   ]);
@@ -78,11 +87,11 @@ test('the offered rates are judged by the worst one that RocketMQ sustains', () 
 
 test('the losses on the large store are named by the same rule', () => {
   const sides = {
-    BatonMQ: { start: { seconds: 8 }, idle: { sendP99Ms: 3.9 }, expiry: { sendP99Ms: 4 }, failover: { seconds: 9 } },
+    BatonMQ: { start: { seconds: 8 }, idle: { sendP99Ms: 5.9 }, expiry: { sendP99Ms: 6 }, failover: { seconds: 9 } },
     RocketMQ: { start: { seconds: 2 }, idle: { sendP99Ms: 3 }, expiry: { sendP99Ms: 3 } },
   };
   assert.deepEqual(readme(resultsOf({}), { sides }).match(/^- .*/gm), [
     '- Start, on a large store: 8 against 2 s (RocketMQ)',
-    '- Send while a log file expires, on a large store: a p99 latency of 4 against 3 ms (RocketMQ)',
+    '- Send while a log file expires, on a large store: a p99 latency of 6 against 3 ms (RocketMQ)',
   ]);
 });

@@ -12,7 +12,7 @@ const outagesOf = ({ trials }) => trials.map(({ latencyMs }) => latencyMs.max / 
 /** `of` takes a side's entry in a row, and returns undefined if it is missing or has failed. */
 export const METRICS = {
   rate: { of: (summary) => summary?.rates && median(summary.rates), isCost: false },
-  p99: { of: (summary) => summary?.latencyMs?.p99, isCost: true },
+  p99: { of: (summary) => summary?.latencyMs?.p99, isCost: true, isVolatile: true },
   outage: { of: (summary) => summary?.trials && median(outagesOf(summary)), isCost: true },
   cpu: { of: (summary) => summary?.cpuUs?.all, isCost: true },
   slaveCpu: { of: (summary) => summary?.cpuUs?.slave, isCost: true },
@@ -59,17 +59,22 @@ export const spreadPercentOf = ({ rates }) =>
 
 /** Ratios have differed by a third between runs. */
 const NOISE_RATIO = 4 / 3;
+/** A p99, or any figure beside reads from disk, has differed by this factor. */
+const VOLATILE_NOISE_RATIO = 2;
 
-/** States `NOISE_RATIO` for the reader. */
+/** States both ratios for the reader. */
 export const TIE_RULE = {
-  en: 'Two figures are a tie unless the larger exceeds the smaller by at least a third, which is the noise between runs.',
-  zh: '多次测试之间的误差约为三分之一，因此较大的数字比较小的高出不足三分之一时，算作持平。',
+  en:
+    'A difference within the noise between runs is a tie: less than a third, ' +
+    'or less than a factor of two for a p99 latency and for sends beside reads from disk.',
+  zh: '差距在多次测试的误差之内时算作持平：一般为高出不足三分之一；对于 p99 延迟和冷读期间的发送，为不到两倍。',
 };
 
 /** Whether `one` is better than `other` beyond the noise. False if either has no figure. */
-export function isClearlyBetter({ of, isCost }, one, other) {
+export function isClearlyBetter({ of, isCost, isVolatile = false }, one, other) {
   const advantage = isCost ? of(other) / of(one) : of(one) / of(other);
-  return advantage >= NOISE_RATIO;
+  const isBesideDiskReads = METRICS.backlog.of(one) !== undefined;
+  return advantage >= (isVolatile || isBesideDiskReads ? VOLATILE_NOISE_RATIO : NOISE_RATIO);
 }
 
 /** The sides without the ceiling, BatonMQ first. */

@@ -9,9 +9,12 @@ import { Probes } from './retained.mjs';
 const isSupported = process.platform === 'linux' && Number.parseInt(process.versions.node, 10) >= 24;
 const skip = !isSupported && 'the soak test runs on Linux with Node.js 24 or later';
 
-/** Evaluates each message from its parent. The probe expects an HTTP listener, for the metrics. */
+/**
+ * Evaluates each message from its parent. It is as large as a broker, because the tolerance is a share of the size. The
+ * probe expects an HTTP listener, for the metrics.
+ */
 const SERVER = `
-  globalThis.kept = [];
+  globalThis.kept = [Buffer.alloc(200 << 20, 1)];
   process.on('message', (code) => { eval(code); process.send('done'); });
   require('node:http').createServer((_, response) => response.end()).listen(0, '127.0.0.1', () => process.send('up'));`;
 
@@ -39,7 +42,7 @@ async function grownAfter(code) {
   }
 }
 
-const MANY_OBJECTS = 'Array.from({ length: 500_000 }, (_, n) => ({ n }))';
+const MANY_OBJECTS = 'Array.from({ length: 1400 }, () => Array.from({ length: 1400 }, (_, n) => ({ n })))';
 
 test('pages that V8 has needed for garbage are not growth', { skip }, async () => {
   assert.deepEqual(await grownAfter(`void ${MANY_OBJECTS}`), []);
@@ -50,6 +53,6 @@ test('leaked objects are growth', { skip }, async () => {
 });
 
 test('a leak outside the heap and the buffers is growth', { skip }, async () => {
-  const keyInOpenSsl = "require('node:crypto').createSecretKey(Buffer.alloc(20 << 20, 1))";
+  const keyInOpenSsl = "require('node:crypto').createSecretKey(Buffer.alloc(50 << 20, 1))";
   assert.deepEqual(await grownAfter(`kept.push(${keyInOpenSsl})`), ['memoryMb']);
 });

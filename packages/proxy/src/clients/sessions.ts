@@ -1,5 +1,5 @@
 import { errorFields, type Cancel, type Host } from '@batonmq/host';
-import { ChurnMap, yieldToEventLoop } from '@batonmq/host/internals';
+import { ChurnMap, TimeSlice } from '@batonmq/host/internals';
 import type { Credentials } from '@batonmq/remoting';
 import { Pool, entryBytes, retainedBytes, type Reservation } from '@batonmq/remoting/internals';
 import { clientKeyOf, type Call } from '../call';
@@ -50,7 +50,7 @@ const MAX_OFFERS = 64;
 const MAX_INFERRED_TOPICS = 64;
 const SWEEP_MS = 10_000;
 /** A session can have thousands of topics to authorize again. */
-const SWEEP_STEP_MS = 10;
+const SWEEP_SLICE_MS = 10;
 
 /** A group's name has no space. */
 const memberKeyOf = (group: string, clientId: string): string => `${group} ${clientId}`;
@@ -251,12 +251,9 @@ export class Sessions {
     this.isSweeping = true;
 
     const oldestMs = this.host.clock.monotonicMs() - this.idleTimeoutMs;
-    let yieldAtMs = this.host.clock.monotonicMs() + SWEEP_STEP_MS;
+    const slice = new TimeSlice(this.host, SWEEP_SLICE_MS);
     for (const key of [...this.known.keys()]) {
-      if (this.host.clock.monotonicMs() > yieldAtMs) {
-        await yieldToEventLoop(this.host.timers);
-        yieldAtMs = this.host.clock.monotonicMs() + SWEEP_STEP_MS;
-      }
+      if (slice.isUsedUp()) await slice.next();
 
       const session = this.known.get(key);
       if (session === undefined) continue;

@@ -25,7 +25,7 @@ export interface WithReplication extends WithStorage {
 export function addReplication(earlier: WithStorage): WithReplication {
   const { host, config, role, store } = earlier;
 
-  // A cycle: when a broker is unreachable, the client needs its internal address, which it takes a request to find.
+  // A cycle: the client falls back to a broker's internal address, and the lookup of that address uses the client.
   const lookUpInternalAddress = (address: string): Promise<string | undefined> => internalAddresses.lookup(address);
   const remoting = new RemotingClient(host, {
     fallback: internalAddressFallback(host.timers, lookUpInternalAddress),

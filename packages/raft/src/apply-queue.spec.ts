@@ -1,4 +1,5 @@
 import type { Timers } from '@batonmq/host';
+import { ManualHost } from '../test/manual-host';
 import { ApplyQueue } from './apply-queue';
 import type { Entry } from './core/types';
 
@@ -53,4 +54,15 @@ it('throws state machine errors synchronously, or reports them from a later tick
   applyQueue.clear();
   endTick();
   expect(() => applyQueue.entries(entries(300, 1))).toThrow('broken');
+});
+
+it('stops scheduling ticks when it is idle', () => {
+  const host = new ManualHost();
+  const endOfTick = jest.spyOn(host.timers, 'endOfTick');
+  const applyQueue = new ApplyQueue(host.timers, jest.fn(), jest.fn());
+
+  applyQueue.entries(entries(1, 1));
+  host.endTick();
+
+  expect(endOfTick).toHaveBeenCalledTimes(1);
 });

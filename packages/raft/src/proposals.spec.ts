@@ -105,6 +105,34 @@ describe('proposals', () => {
     expect(world.outcomes).toEqual({ old: 'TIMEOUT', new: 'ok y' });
   });
 
+  it.each<[string, (proposals: Proposals) => void]>([
+    ['applied', (proposals) => proposals.applied(entry(1, 1), undefined)],
+    ['replaced by a snapshot', (proposals) => proposals.skipped(1)],
+  ])('are forgotten once they are %s, so that the next one finds the node idle', async (_, end) => {
+    const world = fixture();
+    world.add('a');
+    await null;
+    world.proposals.placed(1, 1);
+
+    end(world.proposals);
+    world.add('b');
+    await null;
+
+    expect(world.offers).toEqual(['a', 'b']);
+  });
+
+  it('keep a timeout as their outcome when their entry is replaced later', async () => {
+    const world = fixture();
+    world.add('a', 30);
+    await null;
+    world.proposals.placed(1, 1);
+    world.pass(30);
+
+    world.proposals.applied(entry(1, 2), undefined);
+
+    expect(world.outcomes).toEqual({ a: 'TIMEOUT' });
+  });
+
   it('are limited by maxPending until they settle', async () => {
     const world = fixture();
     for (const name of ['a', 'b', 'c', 'd', 'e']) world.add(name);

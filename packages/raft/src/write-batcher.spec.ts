@@ -1,3 +1,4 @@
+import { compactedTo } from '../test/samples';
 import type { Entry } from './core/types';
 import { WriteBatcher, type Completed, type SendEffect } from './write-batcher';
 
@@ -51,5 +52,40 @@ describe('the write batcher', () => {
     batcher.add({ truncateAfter: 7, entries });
     batcher.add({ entries: [], base: { index: 7, term: 1 }, snapshot: { index: 7, term: 1, data: Buffer.alloc(1) } });
     expect(batcher.begin()?.entries).toHaveLength(3);
+  });
+
+  it('holds a message for the pending write, not for the one in flight', () => {
+    const batcher = new WriteBatcher();
+    batcher.add({ entries: [entry(1, 1)] });
+    batcher.begin();
+    batcher.add({ entries: [entry(2, 1)] });
+
+    batcher.hold(vote);
+    expect(batcher.complete().released).toEqual([]);
+
+    batcher.begin();
+    expect(batcher.complete().released).toEqual([vote]);
+  });
+
+  it('merges truncations into the lowest one, and drops the pending entries above it', () => {
+    const batcher = new WriteBatcher();
+
+    batcher.add({ truncateAfter: 4, entries: [entry(5, 1), entry(6, 1)] });
+    batcher.add({ truncateAfter: 2, entries: [entry(3, 1)] });
+    batcher.add({ truncateAfter: 3, entries: [entry(4, 1)] });
+    batcher.add({ entries: [] });
+
+    expect(batcher.begin()).toEqual({ truncateAfter: 2, entries: [entry(3, 1), entry(4, 1)] });
+  });
+
+  it('keeps the newest hard state and snapshot, and only the entries above the base', () => {
+    const batcher = new WriteBatcher();
+    const hardState = { term: 2, votedFor: 'b' };
+
+    batcher.add({ hardState: { term: 1, votedFor: 'a' }, entries: [entry(2, 1), entry(3, 1)], ...compactedTo(1) });
+    batcher.add({ hardState, entries: [], ...compactedTo(2) });
+    batcher.add({ entries: [entry(4, 1)] });
+
+    expect(batcher.begin()).toEqual({ hardState, entries: [entry(3, 1), entry(4, 1)], ...compactedTo(2) });
   });
 });

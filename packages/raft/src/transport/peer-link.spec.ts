@@ -136,6 +136,17 @@ describe('the link to a peer', () => {
     expect(world.dropped).toBe(1);
   });
 
+  it('sends an empty append in each tick that has one', async () => {
+    const { link, world, endTick } = await connected();
+
+    for (const prevIndex of [5, 6]) {
+      link.send(append(prevIndex, 0));
+      endTick();
+    }
+
+    expect(world.sent).toEqual([[append(5, 0)], [append(6, 0)]]);
+  });
+
   it('defers an empty append to the end of the tick, and drops it if entries follow', async () => {
     const { link, world, endTick } = await connected();
     link.send(append(5, 0));

@@ -4,6 +4,7 @@ import type { Cancel, Clock, Timers } from '@batonmq/host';
 export class DeadlineTimer {
   private cancel: Cancel | undefined;
   private armedMs = Number.POSITIVE_INFINITY;
+  private stopped = false;
 
   /**
    * @param deadlineMs returns the current deadline
@@ -18,14 +19,15 @@ export class DeadlineTimer {
 
   /** Rearms the timer if the deadline moved earlier. A later deadline is handled when the timer fires. */
   update(): void {
+    if (this.stopped) return;
     const due = this.deadlineMs();
     if (due < this.armedMs) this.arm(due);
   }
 
+  /** Stops for good: the event during which a node is stopped still ends with a call of `update`. */
   stop(): void {
+    this.stopped = true;
     this.cancel?.();
-    this.cancel = undefined;
-    this.armedMs = Number.POSITIVE_INFINITY;
   }
 
   private arm(due: number): void {

@@ -2,7 +2,7 @@ import type { RaftNode } from '../src/index';
 import { DrivenNode } from './driven-node';
 import { settle } from './manual-host';
 import { Outcome } from './outcome';
-import { TERM, append, entriesBetween, entry, heartbeat, member } from './samples';
+import { ELECTION_TIMEOUT_MS, TERM, append, entriesBetween, entry, heartbeat, member } from './samples';
 
 const ORDER = Buffer.from('order');
 /** The last index of a log that takes two ticks to apply. */
@@ -97,6 +97,19 @@ describe('stop', () => {
 
     await n1.pass(startMs);
     expect(n1.transport.stop).toHaveBeenCalled();
+    expect(n1.host.timerCount).toBe(0);
+  });
+
+  it.each<[string, (n1: DrivenNode) => Promise<void>]>([
+    ['a message', (n1) => n1.receive('n2', heartbeat())],
+    ['a timeout', (n1) => n1.pass(ELECTION_TIMEOUT_MS)],
+  ])('leaves no timer if a role listener calls it during %s', async (_, changeRole) => {
+    const n1 = await DrivenNode.follower();
+    n1.node.onRoleChange(() => void n1.node.stop());
+
+    await changeRole(n1);
+
+    expect(n1.node.status().role).toBe('stopped');
     expect(n1.host.timerCount).toBe(0);
   });
 });

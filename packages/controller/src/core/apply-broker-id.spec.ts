@@ -83,3 +83,16 @@ it('limits the number of sets and members', () => {
   const codeOf = (groupCount: number): number => applyBrokerId(undefined, command(1), groupCount).outcome.code;
   expect([codeOf(9_999), codeOf(10_000)]).toEqual([0, 2014]);
 });
+
+test('a full group gets no further replica', () => {
+  const maxReplicas = 1000;
+  const full = groupState({ replicas: Array.from({ length: maxReplicas }, (_, at) => at + 1) });
+
+  expect(applyBrokerId(full, command(maxReplicas + 1)).events).toEqual([]);
+});
+
+test('the limit on groups does not keep a replica out of an existing one', () => {
+  const maxGroups = 10_000;
+
+  expect(applyBrokerId(known, command(3), maxGroups).events).toHaveLength(1);
+});

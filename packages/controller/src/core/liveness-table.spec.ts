@@ -1,4 +1,5 @@
 import { CLUSTER, NAME } from '../../test/group-states';
+import { RESTART_WAIT_MS } from './candidates';
 import { LivenessTable, LOWEST_PRIORITY, type BrokerKey, type Heartbeat } from './liveness-table';
 
 const key = (brokerId: number, brokerName = NAME, clusterName = CLUSTER): BrokerKey => ({
@@ -162,4 +163,52 @@ test('limits the table size', () => {
   expect([...table.living(20_000)]).toHaveLength(0);
   table.expire(40_000);
   expect(table.heartbeat(beat(20), 1, 40_000)).toBe(true);
+});
+
+test('a view has every report that elections use', () => {
+  const table = new LivenessTable();
+  const log = { assignedEpoch: 3, isDamaged: true, hasLostTail: true, sinceRestartMs: 5 };
+  const fitness = { unfit: 'deleting', wasUnreachable: true, isLowOnSpace: true, logStart: 10, unexpiredStart: 20 };
+
+  table.heartbeat(beat(1, { ...log, ...fitness, leaving: 'stop' }), 1, 0);
+
+  expect(table.view(NAME, 0).alive).toMatchObject([{ ...log, ...fitness, isStopping: true }]);
+});
+
+test('a view shortens a long reason, because it is written to the log', () => {
+  const table = new LivenessTable();
+  const maxLength = 32;
+
+  table.heartbeat(beat(1, { unfit: 'x'.repeat(maxLength + 1) }), 1, 0);
+
+  expect(table.view(NAME, 0).alive[0]?.unfit).toHaveLength(maxLength);
+});
+
+test('a lost broker is listed for as long as an unclean election waits for it', () => {
+  const table = new LivenessTable();
+  const heardMs = 1000;
+  table.heartbeat(beat(1, { timeoutMs: 1 }), 1, heardMs);
+  table.connectionClosed(1, heardMs);
+
+  table.expire(heardMs + RESTART_WAIT_MS);
+
+  expect(table.view(NAME, heardMs + RESTART_WAIT_MS).lost).toMatchObject([{ silentMs: RESTART_WAIT_MS }]);
+});
+
+test('a scan that deletes nothing makes no room in a full table', () => {
+  const table = new LivenessTable({ brokers: 1, brokersOfOneName: 2 });
+  table.heartbeat(beat(1), 1, 0);
+
+  table.expire(0);
+
+  expect(table.heartbeat(beat(2), 2, 0)).toBe(false);
+});
+
+test('a broker that reconnects is bound to its new connection', () => {
+  const table = new LivenessTable();
+  table.heartbeat(beat(1), 1, 0);
+
+  table.heartbeat(beat(1), 2, 0);
+
+  expect(table.connectionOf(key(1), 0)).toBe(2);
 });

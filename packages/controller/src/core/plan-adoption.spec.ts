@@ -8,6 +8,8 @@ test.each([
   ['a serving master is kept', [one(1, 3, 50, true), one(2, 3, 40)], { master: 1 }],
   ['also when others are missing', [one(2, 3, 50, true)], { master: 2 }],
   ['of two that serve the one of the later epoch', [one(1, 3, 90, true), one(2, 4, 50, true)], { master: 2 }],
+  ['also if it is listed first', [one(1, 4, 50, true), one(2, 3, 90, true)], { master: 1 }],
+  ['no master: the best log is listed first', [one(1, 3, 50), one(2, 3, 40)], { syncStateSet: [1] }],
   ['not one that was deposed: all are there', [one(1, 3, 90, true), one(2, 4, 50)], { syncStateSet: [2] }],
   ['not a deposed master: its successor may be down', [one(1, 3, 90, true), one(3, 4, 50)], { wait: /broker 2 may/ }],
   ['no master, all present: the best logs', [one(1, 3, 50), one(2, 3, 40), one(3, 3, 50)], { syncStateSet: [1, 3] }],
@@ -57,4 +59,11 @@ test('a master that only name servers know is waited for', () => {
 test('while others may be starting, only a serving master is adopted', () => {
   expect(planAdoption([one(1, 3, 50)], { isArriving: true })).toEqual({ wait: expect.stringMatching(/starting/) });
   expect(planAdoption([one(1, 3, 50, true)], { isArriving: true })).toEqual({ master: 1 });
+});
+
+test('a broker that follows no master does not hide the absent master of another', () => {
+  const idle = { ...one(1, 3, 50), haAddress: 'one:10912' };
+  const following = { ...one(2, 3, 50), haAddress: 'two:10912', follows: 'three:10912' };
+
+  expect(planAdoption([idle, following])).toEqual({ wait: expect.stringContaining('three:10912') });
 });

@@ -1,3 +1,4 @@
+import { Group } from '../../test/group';
 import { groupState, liveView, PROVISIONAL } from '../../test/group-states';
 import { preferredOver } from './preference';
 
@@ -24,3 +25,10 @@ test.each([
   ['no master', groupState({ ...all, masterBrokerId: undefined }), withPriorities(5, 1, 3), undefined],
   ['a new controller still listens', groupState(all), { ...withPriorities(5, 1, 3), isInGracePeriod: true }, undefined],
 ])('%s', (_name, group, live, expected) => expect(preferredOver(group, live)).toBe(expected));
+
+test.each([{ isStopping: true }, { isDamaged: true }])('a broker that reports %j is not preferred', (report) => {
+  const group = new Group(undefined, 2);
+  const live = group.view({ 1: 100, 2: { electionPriority: 0, ...report } });
+
+  expect(preferredOver(group.state, live)).toBeUndefined();
+});

@@ -324,8 +324,8 @@ describe('a running node', () => {
   });
 });
 
-it('takes snapshots as often as snapshotEvery says', async () => {
-  const raft = await start(ALONE, { snapshotEvery: 2 });
+it('takes snapshots as often as snapshotEveryEntries says', async () => {
+  const raft = await start(ALONE, { snapshotEveryEntries: 2 });
 
   for (const text of ['a', 'b', 'c']) await time.settle(raft.propose(Buffer.from(text)));
   await time.pass(RESTART_MS);

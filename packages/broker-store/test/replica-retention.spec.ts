@@ -1,4 +1,4 @@
-import { FILE, ObservedStore, PERIOD_MS, RECORD, REPLICA } from './observed-store';
+import { FILE, LOG, ObservedStore, PERIOD_MS, RECORD, REPLICA, logFile } from './observed-store';
 
 const HOUR_MS = 3_600_000;
 const FIRST_PASS_MS = 60_000;
@@ -40,6 +40,18 @@ describe('a slave that copies an expired backlog', () => {
     await slave.finish(slave.store.deleteExpired());
 
     expect(slave.logFiles()).toEqual([2, 3]);
+  });
+
+  it('leaves old backups to a later pass, because its clock may not be set yet', async () => {
+    const backup = `${LOG}/discarded/${slave.host.clock.wallMs() - 100 * HOUR_MS}`;
+    slave.files.makeDirs(`${backup}/commitlog`);
+    slave.useDisk(() => LOW);
+
+    await copyBacklog(FILE);
+    expect(slave.exists(backup)).toBe(true);
+
+    await slave.finish(slave.store.deleteExpired());
+    expect(slave.exists(backup)).toBe(false);
   });
 
   it.each([
@@ -143,4 +155,18 @@ it('lets the holds finish their scans before it reports the lowest held offset',
 
   release();
   expect(node.store.log.heldOffset()).toBe(FILE);
+});
+
+it('does not date a file from the future by an empty one that was created in advance', async () => {
+  const slave = await ObservedStore.with('', { ...REPLICA, fileReservedTime: 1 });
+  slave.copy(await ObservedStore.with('abcd'), FILE);
+  await slave.confirm();
+  await slave.end('stop');
+  slave.files.replace(logFile(1), Buffer.alloc(FILE));
+  await slave.open();
+  slave.files.setModified(logFile(0), slave.host.clock.wallMs() + HOUR_MS);
+  slave.files.setModified(logFile(1), slave.host.clock.wallMs() - 2 * HOUR_MS);
+
+  expect(await slave.finish(slave.store.deleteExpired())).toEqual({ deletedFiles: 0 });
+  expect(slave.logFiles()).toEqual([0, 1]);
 });

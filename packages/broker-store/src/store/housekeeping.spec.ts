@@ -22,6 +22,28 @@ const INDEX = `${ROOT}/index`;
 const FREQUENT_QUEUE_SYNCS = { flushConsumeQueueThoroughInterval: 500 };
 
 describe('the checkpoint', () => {
+  it('covers the full index files, and the last one only after a stop', async () => {
+    const node = await ObservedStore.with('ab', { maxIndexNum: 3 });
+    await node.pass();
+    const last = node.put('c');
+
+    await node.pass(PERIOD_MS);
+    expect(node.savedCheckpoint().indexTimestamp).toBe(node.store.timeAt('T', 0, 1));
+
+    await node.end('stop');
+    expect(node.savedCheckpoint().indexTimestamp).toBe(last.storeTimestamp);
+  });
+
+  it('is saved without a key index too', async () => {
+    const node = await ObservedStore.with('a', { messageIndexEnable: false });
+    await node.pass(PERIOD_MS);
+    expect(node.savedCheckpoint().confirmOffset).toBe(RECORD);
+
+    await node.send('b');
+    await node.end('stop');
+    expect(node.savedCheckpoint().confirmOffset).toBe(2 * RECORD);
+  });
+
   it('covers the queues after their thorough interval, and not when they are only written', async () => {
     const node = await ObservedStore.with('a', { flushConsumeQueueThoroughInterval: 2500 });
     const time = node.store.timeAt('T', 0, 0);

@@ -9,6 +9,7 @@ import {
   type RequestHeader,
   type RequestType,
 } from '@batonmq/remoting';
+import { jsonReply } from '../test/fake-client';
 import { FakeConsensus } from '../test/fake-consensus';
 import { Group } from '../test/group';
 import { CLUSTER, NAME, addressOf, groupState, liveView } from '../test/group-states';
@@ -201,6 +202,42 @@ describe('a leader', () => {
 
     expect(master()).toBe(2);
   });
+
+  it("lets an acceptance wait for another member's report", async () => {
+    const group = new Group(2);
+    group.elect({ 2: 100, 3: 100 });
+    const report = (id: number, assignedEpoch: number, maxOffset = 100) =>
+      send(Requests.BrokerHeartbeat, { ...keyOf(id), epoch: 2, maxOffset, assignedEpoch });
+    await start({}, {}, group.state);
+    await report(2, 3);
+    await report(3, 2);
+
+    const acceptance = Requests.ControllerElectMaster.request({ ...keyOf(2), designateElect: false, acceptedEpoch: 3 });
+    const response = client.invoke(controller.address, acceptance, MINUTE_MS);
+    await time.pass(SHORT_TIMEOUT_MS);
+    await report(3, 3, 200);
+    await time.settle(response);
+
+    expect(master()).toBe(3);
+  });
+
+  it.each([true, false])(
+    'adopts a group beside its own only with enableAdoptBrokers: %s',
+    async (enableAdoptBrokers) => {
+      const machine = time.world.machine('master');
+      const broker = new RemotingServer(machine.boot(), { port: PORT });
+      const epochList = [{ epoch: 1, startOffset: 0, endOffset: 100 }];
+      broker.handle(RequestCode.GET_BROKER_EPOCH_CACHE, () =>
+        jsonReply({ ...keyOf(0), brokerControllerId: 1, epochList, maxOffset: 100 }),
+      );
+      await time.settle(broker.start());
+      await start({ enableAdoptBrokers }, {}, groupState({ brokerName: 'founded-here' }));
+
+      await send(Requests.ControllerRegisterBroker, { ...keyOf(1), brokerAddress: `${machine.address}:${PORT}` });
+
+      expect(controller.status().groups.has(NAME)).toBe(enableAdoptBrokers);
+    },
+  );
 
   it('starts the tasks of its term', async () => {
     const starts = [

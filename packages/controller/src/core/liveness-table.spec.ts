@@ -1,3 +1,4 @@
+import { retainedEntries } from '@batonmq/simulator/internals';
 import { CLUSTER, NAME } from '../../test/group-states';
 import { RESTART_WAIT_MS } from './candidates';
 import { LivenessTable, LOWEST_PRIORITY, type BrokerKey, type Heartbeat } from './liveness-table';
@@ -211,4 +212,15 @@ test('a broker that reconnects is bound to its new connection', () => {
   table.heartbeat(beat(1), 2, 0);
 
   expect(table.connectionOf(key(1), 0)).toBe(2);
+});
+
+test('nothing remains of a broker that expired long ago', () => {
+  const hourMs = 3_600_000;
+  const table = new LivenessTable();
+  table.heartbeat(beat(1), 7, 0);
+
+  table.expire(hourMs);
+  table.expire(2 * hourMs);
+
+  expect(retainedEntries(table)).toBe(0);
 });

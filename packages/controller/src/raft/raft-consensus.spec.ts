@@ -38,7 +38,7 @@ function apply(data: Buffer): Buffer {
   return data;
 }
 
-async function start(controllerDLegerPeers: string, options: RaftConsensusOptions = {}): Promise<RaftConsensus> {
+function create(controllerDLegerPeers: string, options: RaftConsensusOptions = {}): RaftConsensus {
   const { host } = time;
   const keys = {
     controllerDLegerGroup: 'g',
@@ -48,7 +48,11 @@ async function start(controllerDLegerPeers: string, options: RaftConsensusOption
   };
   const transport = () => new FramedTransport(host, { listen: { host: '0.0.0.0', port: 9878 } });
   const state = { apply, snapshot: () => Buffer.alloc(0), restore: () => void applied.splice(0) };
-  const raft = new RaftConsensus(host, keys, { transport, ...options }, state);
+  return new RaftConsensus(host, keys, { transport, ...options }, state);
+}
+
+async function start(peers: string, options?: RaftConsensusOptions): Promise<RaftConsensus> {
+  const raft = create(peers, options);
   await time.settle(raft.start());
   await time.pass(RESTART_MS);
   return raft;
@@ -357,4 +361,13 @@ describe('a store with another history than that of the other controller', () =>
 
     expect(listener).toHaveBeenLastCalledWith(expect.objectContaining({ role: 'stopped' }));
   });
+});
+
+it('leaves no timer if it is stopped while it starts', async () => {
+  const raft = create(WITH_PEER);
+
+  await time.settle(Promise.all([raft.start(), raft.stop()]));
+  await time.pass(DRAIN_MS);
+
+  expect(await time.staysIdle()).toBe(true);
 });

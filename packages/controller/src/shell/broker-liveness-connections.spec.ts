@@ -1,4 +1,5 @@
 import type { Peer } from '@batonmq/remoting';
+import { retainedEntries } from '@batonmq/simulator/internals';
 import { NAME } from '../../test/group-states';
 import { fakePeer, heartbeatOf, keyOf } from '../../test/heartbeats';
 import { TestShell } from '../../test/test-shell';
@@ -98,6 +99,39 @@ describe('a second connection', () => {
     expect(shell.listener.isReachable).toHaveBeenCalledTimes(1);
   });
 
+  it('causes no further probe while the first one carries heartbeats too', () => {
+    for (const peer of [second, first, second]) liveness.heartbeat(HEARTBEAT, peer);
+
+    expect(shell.listener.isReachable).toHaveBeenCalledTimes(1);
+  });
+
+  it('takes over after a third one that was preferred has closed too', async () => {
+    const third = fakePeer(3);
+    liveness.heartbeat(HEARTBEAT, second);
+    liveness.heartbeat(HEARTBEAT, third);
+    close(first);
+    await shell.pass();
+
+    close(third);
+    await shell.pass();
+
+    expect(liveness.isAlive(KEY)).toBe(true);
+  });
+
+  it('cannot delay a later loss once a probe has disproved it', async () => {
+    const third = fakePeer(3);
+    liveness.heartbeat(HEARTBEAT, second);
+    shell.listener.isReachable.mockResolvedValue(false);
+    close(first);
+    await shell.pass();
+    liveness.heartbeat(HEARTBEAT, third);
+    shell.listener.lost.mockClear();
+
+    close(third);
+
+    expect(shell.listener.lost).toHaveBeenCalledWith([KEY]);
+  });
+
   it('does not take over if it closes during the probe', async () => {
     shell.listener.isReachable.mockResolvedValue(false);
     liveness.heartbeat(HEARTBEAT, second);
@@ -176,6 +210,19 @@ describe('a pause of the controller', () => {
     expect(shell.listener.lost.mock.calls).toEqual([[[KEY]]]);
   });
 
+  it('does not make a conflict of the heartbeats that preceded such a move', async () => {
+    shell.computer.freeze(TIMEOUT_MS);
+    await shell.pass(TIMEOUT_MS + 1);
+    liveness.heartbeat(HEARTBEAT, second);
+    close(first);
+    liveness.heartbeat(heartbeatOf(1), second);
+
+    shell.listener.isReachable.mockResolvedValue(false);
+    await shell.pass(2 * MINUTE_MS);
+
+    expect(liveness.isAlive(KEY)).toBe(true);
+  });
+
   it('is forgiven every time, and afterwards a close counts at once again', async () => {
     const pauses = 5;
     for (let pause = 0; pause < pauses; pause++) {
@@ -191,5 +238,40 @@ describe('a pause of the controller', () => {
     close(first);
 
     expect(shell.listener.lost).toHaveBeenCalledWith([KEY]);
+  });
+});
+
+describe('nothing accumulates', () => {
+  const retained = () => retainedEntries(liveness, shell.host, shell.host.clock);
+  let before: number;
+  beforeEach(async () => {
+    close(first);
+    await shell.pass(MINUTE_MS);
+    before = retained();
+  });
+
+  it('when a connection expires', async () => {
+    liveness.heartbeat(HEARTBEAT, second);
+
+    await shell.pass(MINUTE_MS);
+
+    expect(retained()).toBe(before);
+  });
+
+  it('when a connection closes during a pause of the controller', async () => {
+    liveness.heartbeat(HEARTBEAT, second);
+    shell.computer.freeze(TIMEOUT_MS);
+    await shell.pass(TIMEOUT_MS + 1);
+
+    close(second);
+    await shell.pass(MINUTE_MS);
+
+    expect(retained()).toBe(before);
+  });
+
+  it('when a wait ends', async () => {
+    await shell.settle(liveness.until(NAME, () => false, TIMEOUT_MS, shell.scope));
+
+    expect(retained()).toBe(before);
   });
 });

@@ -1,4 +1,5 @@
 import { Requests } from '@batonmq/protocol';
+import { retainedEntries } from '@batonmq/simulator/internals';
 import { Group, restarted } from '../../test/group';
 import { NAME, groupState } from '../../test/group-states';
 import { keyOf } from '../../test/heartbeats';
@@ -50,6 +51,16 @@ describe('a missing master', () => {
 
     expect(await masterAfter(REEXAMINE_MS)).toBe(2);
     expect(propose).toHaveBeenCalledTimes(1);
+  });
+
+  it('leaves nothing queued once it is replaced', async () => {
+    const { host, scope, machine, liveness, consensus, executor, counters } = shell;
+    failover.examine(NAME);
+    failover.examine(NAME);
+
+    await shell.pass(REEXAMINE_MS);
+
+    expect(retainedEntries(failover, host, scope, machine, liveness, consensus, executor, counters)).toBe(0);
   });
 
   it('is replaced at once by a new leader that has seen it die', async () => {

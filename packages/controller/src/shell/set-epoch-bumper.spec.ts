@@ -44,3 +44,15 @@ it.each([
 
   expect(shell.consensus.proposals).toBe(0);
 });
+
+it('gives a slave that returns a whole interval to join', async () => {
+  const shell = lead(ADOPTED, [1, 2]);
+  await shell.pass(CHECK_MS + 1);
+  shell.disconnect(2);
+  await shell.pass(CHECK_MS);
+
+  shell.hear([2]);
+  await shell.pass(CHECK_MS);
+
+  expect(shell.group).toEqual(ADOPTED);
+});

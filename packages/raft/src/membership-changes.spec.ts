@@ -1,6 +1,7 @@
+import { retainedEntries } from '@batonmq/simulator/internals';
 import { ManualHost } from '../test/manual-host';
 import { Outcome } from '../test/outcome';
-import { TERM, configEntry, configuration } from '../test/samples';
+import { TERM, configEntry, configuration, entry } from '../test/samples';
 import { MembershipChanges } from './membership-changes';
 
 const TIMEOUT_MS = 100;
@@ -17,4 +18,19 @@ it('does not complete a change with an earlier configuration that is applied lat
 
   changes.applied(configEntry(configuration(index, ['n1', 'n2'])));
   expect(change.state).toBe('resolved');
+});
+
+it.each<[string, (changes: MembershipChanges) => void]>([
+  ['applied', (changes) => changes.applied(configEntry(configuration(1, ['n1'])))],
+  ["replaced by another leader's entry", (changes) => changes.applied(entry(1, TERM + 1))],
+  ['covered by a snapshot', (changes) => changes.skipped(1)],
+])('keeps nothing of a change that is %s', (_how, end) => {
+  const host = new ManualHost();
+  const changes = new MembershipChanges(host);
+  changes.add(TIMEOUT_MS, jest.fn(), jest.fn());
+  changes.accepted(1, TERM, 0);
+
+  end(changes);
+
+  expect(retainedEntries(changes, host)).toBe(0);
 });

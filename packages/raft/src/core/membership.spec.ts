@@ -77,6 +77,20 @@ describe('a change', () => {
     expect(verdictOf(n1, { voters: [member('n4')] })).toBe(verdict);
   });
 
+  it('does not promote a learner that needs a snapshot, however small its lag', () => {
+    const n1 = DrivenCore.leader({ maxPromotionLag: 1 });
+    n1.handle({ kind: 'change', change: { learners: [member('n4')] } });
+    n1.acknowledge('n2', 'n4');
+    n1.propose();
+    n1.acknowledge('n2', 'n3');
+    const index = n1.state.commitIndex;
+    n1.handle({ kind: 'snapshot-taken', index, data: SNAPSHOT_DATA });
+
+    n1.receive('n4', appendResponse({ accepted: false, index, hintIndex: index - 1, hintTerm: TERM }));
+
+    expect(verdictOf(n1, { voters: [member('n4')] })).toBe('not-caught-up');
+  });
+
   it('is not committed by a learner', () => {
     const n1 = DrivenCore.leader();
     n1.handle({ kind: 'change', change: { learners: [member('n4'), member('n5')] } });

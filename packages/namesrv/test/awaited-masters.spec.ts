@@ -1,4 +1,5 @@
 import type { ExtFields } from '@batonmq/remoting';
+import { retainedEntries } from '@batonmq/simulator/internals';
 import { AwaitedMasters } from '../src/awaited-masters';
 import { invokeAs } from './as-java';
 import { MANY_TOPICS, NAMESRV, SimulatedNameServer, registration, type Details } from './simulated-name-server';
@@ -97,5 +98,13 @@ describe('AwaitedMasters', () => {
     awaited.registered('b');
     void awaited.next('b');
     expect(timeouts.size).toBe(1);
+  });
+
+  it('keeps nothing of a group whose waits have ended', () => {
+    void awaited.next('b');
+
+    awaited.registered('b');
+
+    expect(retainedEntries(awaited)).toBe(0);
   });
 });

@@ -1,5 +1,6 @@
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { retainedEntries } from '@batonmq/simulator/internals';
 import { RouteScript } from './route-script';
 
 /**
@@ -28,6 +29,18 @@ it('keeps the routes of only the last 10,000 topics that a broker deleted', () =
   script.run('register b/0 A gone=again since=1 up-to=2');
   script.run(`register b/0 A topics=again gone=${many} since=2 up-to=3`);
   expect(['again', 'T0', 'T1'].filter((topic) => script.run(`route ${topic}`) === 'no route')).toEqual(['T0']);
+});
+
+it('releases the topic names that it has collected when a chunked registration ends', () => {
+  const topics = ['T', 'U', 'V'];
+  const script = new RouteScript();
+  script.run(`register b/0 A topics=${topics.join()} since=none up-to=1 more=true`);
+  script.run('register b/0 A since=1 up-to=2 more=true');
+  const before = retainedEntries(script);
+
+  script.run('register b/0 A since=2 up-to=3');
+
+  expect(retainedEntries(script)).toBe(before - topics.length);
 });
 
 /** Runs a scenario on a new route table, and returns its text with the actual output after each command. */

@@ -1,4 +1,5 @@
 import { silentLimits } from '@batonmq/host/internals';
+import { retainedEntries } from '@batonmq/simulator/internals';
 import { BufferBudget, type FrameHolder } from './buffer-budget';
 
 const gatherer = (name: string, gone: string[], user?: string): FrameHolder => ({
@@ -100,4 +101,15 @@ describe('the share of a user', () => {
 
     expect(gone).toEqual(['a', 'b']);
   });
+});
+
+it('keeps nothing of a user whose last buffer is released', () => {
+  const limits = silentLimits();
+  const budget = new BufferBudget(limits, 'memory.output', 100);
+  const holder = gatherer('only', [], 'shop');
+  budget.hold(holder, 1);
+
+  budget.release(holder);
+
+  expect(retainedEntries(budget, limits)).toBe(0);
 });

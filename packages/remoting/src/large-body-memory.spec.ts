@@ -1,3 +1,4 @@
+import { retainedEntries } from '@batonmq/simulator/internals';
 import { FakeHost, stateOf } from '../test/fakes';
 import { clientMemoryOf, payerOfInput } from './client-memory';
 import { FLAG_RESPONSE } from './command';
@@ -108,4 +109,12 @@ it('queues a body in the reserve, because it may be a heartbeat', () => {
 
   expect(payerOfInput(host, 'shop', false).tryReserve(1)).toBeUndefined();
   expect(() => read()).not.toThrow();
+});
+
+it('keeps no queue for a user whose bodies are all parsed', async () => {
+  read();
+
+  await host.pass(0);
+
+  expect(retainedEntries(parser, host, parsed)).toBe(0);
 });

@@ -1,5 +1,6 @@
 import { declareLimit } from '@batonmq/host';
 import { silentLimits } from '@batonmq/host/internals';
+import { retainedEntries } from '@batonmq/simulator/internals';
 import { Pool } from './pool';
 
 function fill(pool: Pool, user: string | undefined, isControl = false): number {
@@ -74,4 +75,14 @@ it('keeps callers out of the reserve by default, and counts each refusal', () =>
   expect(pool.payer(undefined).tryReserve(800)).toBeUndefined();
   expect(() => pool.requireRoom(undefined, 800)).toThrow('[LIMIT memory.state]');
   expect(limits.counts()).toMatchObject([{ count: 3 }]);
+});
+
+it('keeps nothing of a user that has released everything', () => {
+  const limits = silentLimits();
+  const pool = new Pool(limits, 'memory.state', 800);
+  const reservation = pool.payer('a').reserve(1);
+
+  reservation.release();
+
+  expect(retainedEntries(pool, limits)).toBe(0);
 });

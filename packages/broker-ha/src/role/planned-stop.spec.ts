@@ -128,6 +128,18 @@ it('stops waiting for the election when the others stop too', async () => {
   expect(handover.run).toHaveBeenCalledTimes(1);
 });
 
+it('waits for the election for a limited time, although another replica stays', async () => {
+  const electionWaitMs = 7500;
+  const { stop, world } = stoppingMaster([2], [2]);
+  const result = resultOf(stop.stepDown(CATCH_UP_MS));
+
+  await world.run(electionWaitMs - SEVERAL_REQUESTS_MS);
+  expect(result).not.toHaveBeenCalled();
+
+  await world.run(2 * SEVERAL_REQUESTS_MS);
+  expect(result).toHaveBeenCalledWith(false);
+});
+
 it('retires only after slaves that stop too have the whole log', async () => {
   const { stop, handover, roles, mastership, settle } = stoppingMaster([2], []);
   handover.run.mockReturnValue(new Promise(() => {}));

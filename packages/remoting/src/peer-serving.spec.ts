@@ -1,3 +1,4 @@
+import type { Connection } from '@batonmq/host';
 import { FakeConnection, FakeHost, FakeShares, KIB, MIB, frameOf } from '../test/fakes';
 import { clientMemoryOf, inputBudgetOf } from './client-memory';
 import { FLAG_ONEWAY, whenAnswered, type RemotingCommand } from './command';
@@ -54,6 +55,19 @@ it('is busy above 4 MiB of unread output by default', () => {
 
   connection.bufferedBytes += 1;
   expect(peer.busy).toBe(true);
+});
+
+it('releases the body of a response only when the connection has flushed it', () => {
+  const { connection, peer } = setUp();
+  const write = jest.spyOn<Connection, 'write'>(connection, 'write');
+  const onFlushed = jest.fn();
+
+  peer.respond(commandOf({ code: 1 }), { ...OK, body: Buffer.alloc(MIB), onFlushed });
+  expect(onFlushed).not.toHaveBeenCalled();
+
+  const reportFlushed = write.mock.lastCall?.[1];
+  reportFlushed?.();
+  expect(onFlushed).toHaveBeenCalledTimes(1);
 });
 
 it('is not taken for stalled once its frame is complete', async () => {

@@ -21,7 +21,10 @@ export function outcomeOf(row, id) {
   const ours = row.sides[OURS];
   const theirs = row.sides[id];
   if (metric.of(ours) === undefined || metric.of(theirs) === undefined) return undefined;
-  return isClearlyBetter(metric, ours, theirs) ? 'win' : 'tie';
+
+  // Rates beside a backlog vary more between runs. That doubt may cost BatonMQ a win, but must not hide a loss.
+  const isBesideBacklog = METRICS.backlog.of(ours) !== undefined;
+  return isClearlyBetter(isBesideBacklog ? { ...metric, isVolatile: true } : metric, ours, theirs) ? 'win' : 'tie';
 }
 
 /** Each other system, with the counts of BatonMQ's outcomes against it, and the rows that BatonMQ has `lost`. */

@@ -47,13 +47,14 @@ test('a winner is marked only from a difference of a third on, in either directi
   }
 });
 
-test('a p99, or a rate beside reads from disk, wins only by a factor of two', () => {
+test('a p99, or a rate beside a backlog, wins only by a factor of two, but that rate loses by a third', () => {
   const besideReads = (rate) => ({ ...result(rate), backlogMbPerSecond: 10 });
   const rows = {
     'three/cold-read': row(besideReads(19), besideReads(10)),
+    'three/catch-up': row(besideReads(10), besideReads(14)),
     'three/end-to-end': row(result(1000, 10), result(1000, 19)),
   };
-  assert.match(readme(resultsOf(rows)), /wins 0, ties 2 and loses 0/);
+  assert.match(readme(resultsOf(rows)), /wins 0, ties 2 and loses 1/);
 });
 
 test('every loss is named, also outside the table, and no tie is', () => {

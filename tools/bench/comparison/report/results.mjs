@@ -59,22 +59,21 @@ export const spreadPercentOf = ({ rates }) =>
 
 /** Ratios have differed by a third between runs. */
 const NOISE_RATIO = 4 / 3;
-/** A p99, or any figure beside reads from disk, has differed by this factor. */
+/** A p99, or a rate beside a backlog, has differed by this factor. */
 const VOLATILE_NOISE_RATIO = 2;
 
 /** States both ratios for the reader. */
 export const TIE_RULE = {
   en:
     'A difference within the noise between runs is a tie: less than a third, ' +
-    'or less than a factor of two for a p99 latency and for sends beside reads from disk.',
-  zh: '差距在多次测试的误差之内时算作持平：一般为高出不足三分之一；对于 p99 延迟和冷读期间的发送，为不到两倍。',
+    'or less than a factor of two for a p99 latency. Sends beside a backlog also need that factor for a win.',
+  zh: '差距在多次测试的误差之内时算作持平：一般为高出不足三分之一；对于 p99 延迟，为不到两倍。处理积压期间的发送也要达到两倍才算获胜。',
 };
 
 /** Whether `one` is better than `other` beyond the noise. False if either has no figure. */
 export function isClearlyBetter({ of, isCost, isVolatile = false }, one, other) {
   const advantage = isCost ? of(other) / of(one) : of(one) / of(other);
-  const isBesideDiskReads = METRICS.backlog.of(one) !== undefined;
-  return advantage >= (isVolatile || isBesideDiskReads ? VOLATILE_NOISE_RATIO : NOISE_RATIO);
+  return advantage >= (isVolatile ? VOLATILE_NOISE_RATIO : NOISE_RATIO);
 }
 
 /** The sides without the ceiling, BatonMQ first. */

@@ -137,6 +137,20 @@ it('the key before a lost index entry is kept, although its record is not replay
   expect([node.countByKey('a'), node.countByKey('b')]).toEqual([1, 1]);
 });
 
+it('the keys before a lost index entry are kept if their records are replayed', async () => {
+  const lostEntry = 3;
+  const node = await ObservedStore.with('abc');
+  await node.checkpoint();
+  node.losePower();
+  const path = `${INDEX}/${node.files.list(INDEX)[0]}`;
+  node.overwrite(path, INDEX_ENTRIES_START + lostEntry * INDEX_ENTRY_BYTES, Buffer.alloc(INDEX_ENTRY_BYTES));
+  node.files.remove(MANIFEST);
+
+  await node.open();
+
+  expect([...'abc'].map((key) => node.countByKey(key))).toEqual([1, 1, 1]);
+});
+
 describe('if the oldest log file is missing after a power loss', () => {
   let node: ObservedStore;
   /** It covers only the two records of queue T. */

@@ -398,17 +398,17 @@ describe('connections', () => {
   });
 
   describe('a protocol detector', () => {
-    const greedy = (onFlushed: Connection[]): ProtocolDetector => ({
+    const greedy = (taken: Connection[]): ProtocolDetector => ({
       matches: (seen) => (seen.length < 4 ? 'need-more' : seen[0] === 0x52 ? 'yes' : 'no'),
       take: (connection) => {
-        onFlushed.push(connection);
+        taken.push(connection);
         connection.receive({ data: (bytes) => connection.write(Buffer.from(bytes)), close: () => {} });
       },
     });
 
     it('takes over matching connections with the inspected bytes', async () => {
-      const onFlushed: Connection[] = [];
-      const { server } = await serve({ protocolDetector: greedy(onFlushed) });
+      const taken: Connection[] = [];
+      const { server } = await serve({ protocolDetector: greedy(taken) });
       const connection = await host.network.connect({ host: '127.0.0.1', port: server.port, timeoutMs: SLOW });
       const echo = new Promise<string>((resolve) => {
         let text = '';
@@ -425,7 +425,7 @@ describe('connections', () => {
         await new Promise<void>((resolve) => host.timers.endOfTick(resolve));
       }
       expect(await echo).toBe('RSOCKET!');
-      expect([onFlushed.length, server.connectionCount]).toEqual([1, 0]);
+      expect([taken.length, server.connectionCount]).toEqual([1, 0]);
       connection.destroy();
     });
 

@@ -282,6 +282,7 @@ const REQUESTS: readonly KnownDifference[] = [
       POLLING_INFO: ['Group:poppers Get|Sub, Topic:Orders Get|Sub', 'Group:poppers Get, Topic:Orders Get'],
       CONSUMER_SEND_MSG_BACK: ['Group:billing Sub, Topic:Orders Sub', 'Group:billing Sub'],
       VIEW_MESSAGE_BY_ID: ['Topic:* Get|List', 'Topic:Orders Get'],
+      DELETE_TOPIC_IN_NAMESRV: ['Topic:Orders Delete', 'Cluster:DefaultCluster Update'],
       CONSUME_MESSAGE_DIRECTLY: ['Group:billing Sub, Topic:* Get|List', 'Group:billing Sub, Topic:Orders Sub'],
       CLONE_GROUP_OFFSET: [
         'Group:billing Get, Group:poppers Update, Topic:Orders Update',

@@ -112,6 +112,46 @@ it('keeps a FIFO message across a restart, until its lock is abandoned', async (
   expect(await clean(2)).toBe(1);
 });
 
+describe('a message that was popped while the clock was a month ahead', () => {
+  const MONTH_MS = 30 * 24 * 3_600_000;
+
+  it('is kept until it is revived, one invisible time after the correction', async () => {
+    const { world, take, clean } = await setUp();
+    world.shiftWallClocks(MONTH_MS);
+    await take();
+    world.shiftWallClocks(-MONTH_MS);
+
+    expect(await clean(15)).toBe(0);
+    expect(await clean(40)).toBe(1);
+  });
+
+  it('is kept for a day after the correction if its FIFO group never returns', async () => {
+    const { world, take, clean } = await setUp();
+    world.shiftWallClocks(MONTH_MS);
+    await take({ order: 'true' });
+    world.shiftWallClocks(-MONTH_MS);
+    expect(await clean(10)).toBe(0);
+
+    world.shiftWallClocks(25 * 3_600_000);
+    expect(await clean(2)).toBe(1);
+  });
+
+  it('still blocks its FIFO queue after a restart, until it is acknowledged', async () => {
+    const { world, take, invoke, restart } = await setUp({}, 2);
+    world.shiftWallClocks(MONTH_MS);
+    const [first] = await take({ order: 'true' });
+    world.shiftWallClocks(-MONTH_MS);
+    await world.run(10_000);
+    await restart();
+    await world.run(1000);
+    expect(await take({ order: 'true' })).toEqual([]);
+
+    await invoke(RequestCode.ACK_MESSAGE, { extraInfo: first?.handle ?? '', offset: '0' });
+    const [second] = await take({ order: 'true' });
+    expect(second?.message.queueOffset).toBe(1);
+  });
+});
+
 it('finds the oldest message behind more checkpoints than one pass reads', async () => {
   const { take, invoke, clean } = await setUp({}, 2000);
   const [popped] = await take({ invisibleTime: '1000' });

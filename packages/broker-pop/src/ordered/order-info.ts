@@ -64,7 +64,7 @@ export class OrderInfo implements BatchLog {
       topic: ORDER_INFO_TOPIC,
       // Restore the locks first, without waiting for a pop. That brings the consumer offsets up to date with the rows.
       // Removing a finished row before then would lose its acks.
-      maintain: (now) => restore() && this.removeObsolete(now),
+      maintain: (now) => restore() && this.maintain(now),
       file: {
         read: () => rowsOf(file.read()?.['table'] as OrderInfoTable | undefined),
         write: (rows) => file.save({ table: tableOf(rows) }),
@@ -128,14 +128,15 @@ export class OrderInfo implements BatchLog {
     return nowMs - batch.expiresMs > (isBehind || batch.next === batch.end ? OFFSET_LAG_MS : KEEP_MS);
   }
 
-  /** Only the master removes rows, so that a wrong clock on a slave drops no lock. */
-  private removeObsolete({ wallMs }: Now): void {
+  /** Only the master removes and corrects rows, so that a wrong clock on a slave drops no lock. */
+  private maintain({ wallMs }: Now): void {
     const { store, offsets } = this.deps;
     const { journal, appended } = this;
     if (!journal.catchUp()) return;
     for (const [key, end] of appended) {
       if (end <= store.dispatchedOffset() || end > store.log.maxOffset()) appended.delete(key);
     }
+
     // An unfinished batch is kept for a day after it expires. A fully acknowledged batch is kept only until the slaves
     // have copied the consumer offset, because until then its row is their only record of the acks.
     const isObsolete = (queue: LockedQueue): boolean =>
@@ -145,13 +146,23 @@ export class OrderInfo implements BatchLog {
           (offsets.query(queue.topic, queue.group, queue.queueId) ?? -1) < queue.batch.next;
     if (this.unchecked.length === 0) this.unchecked = [...journal.rows.keys()];
     for (const key of this.unchecked.splice(0, MAX_CHECKED)) {
+      if (!journal.rows.has(key) || appended.has(key)) continue;
       const [queue] = this.current([key]);
-      if (journal.rows.has(key) && !appended.has(key) && (queue === undefined || isObsolete(queue))) {
-        this.append(queueOf(key), undefined);
-      }
+      if (queue === undefined || isObsolete(queue)) this.append(queueOf(key), undefined);
+      else this.followClock(queue, wallMs);
     }
+
     this.bytes = 0;
     for (const key of journal.rows.keys()) this.bytes += this.bytesOf(key);
+  }
+
+  /**
+   * Logs the corrected times of a lock that was taken while a clock was ahead (decision 17). The group's next pop would
+   * correct them too. But if the group never returns, its lock would stop retention until the wrong time arrives.
+   */
+  private followClock(queue: LockedQueue, wallMs: number): void {
+    const { batch } = queue;
+    if (batch.next < batch.end && batch.followClock(wallMs)) this.append(queue, batch);
   }
 }
 

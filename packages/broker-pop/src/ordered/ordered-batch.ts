@@ -101,14 +101,15 @@ export class OrderedBatch {
     else this.suspended.delete(offset);
   }
 
-  /** If the clock went back, the invisible times restart from now. */
-  private followClock(nowMs: number): void {
+  /** If the clock went back, the invisible times restart from now. @returns whether they did */
+  followClock(nowMs: number): boolean {
     const backMs = aheadByMs(this.changedMs, nowMs);
-    if (backMs === 0) return;
+    if (backMs === 0) return false;
     for (const offset of this.offsets) {
       this.visibleAt.set(offset, (this.visibleAt.get(offset) ?? this.popTime + this.invisibleTime) - backMs);
     }
     this.changedMs = nowMs;
+    return true;
   }
 
   /** The first unacked offset, or `end`. */
@@ -118,7 +119,9 @@ export class OrderedBatch {
 
   /** When the last invisible time ends, whether or not its message is acked. */
   get expiresMs(): number {
-    return Math.max(this.popTime + this.invisibleTime, ...this.visibleAt.values());
+    // The pop time identifies the batch in receipt handles, so it stays in the future when the clock goes back.
+    const startMs = Math.min(this.popTime, this.changedMs);
+    return Math.max(startMs + this.invisibleTime, ...this.visibleAt.values());
   }
 
   copy(): OrderedBatch {

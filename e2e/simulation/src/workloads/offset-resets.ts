@@ -3,6 +3,7 @@ import { RequestCode } from '@batonmq/remoting';
 import { popMessages } from '../clients/pop-consumer';
 import { expectOk, type Reply } from '../clients/wire-client';
 import { UNSPECIFIED, modelEntities } from '../model/entity-model';
+import { ROLL_WINDOW_MS } from '../scenario/settings';
 import type { Workload } from './workload';
 
 const MESSAGES = 5;
@@ -36,6 +37,14 @@ export const offsetResets: Workload = {
     // A group whose reset was not confirmed may still have messages in flight.
     context.keepsLogFor(INVISIBLE_MS + FIFO_KEEP_MS);
 
+    // An invisible time that begins in the future is counted down by the monotonic clock (decision 17), which a skip
+    // does not move. The checkpoint of such a pop therefore keeps the log for the rest of the run.
+    const isClockFarAhead = (): boolean =>
+      context.disruptions.isInEffect('clock') &&
+      context.cluster.brokers.some(
+        ({ service }) => (service?.core.host.clock.wallMs() ?? 0) + INVISIBLE_MS > context.wallMs() + ROLL_WINDOW_MS,
+      );
+
     const consume = async (consumerGroup: string): Promise<Reply> => {
       const mode = modeOf(consumerGroup);
       const created = await admin.createGroup(consumerGroup);
@@ -48,10 +57,13 @@ export const offsetResets: Workload = {
           commitOffset: start + MESSAGES,
         });
       }
+
+      const wasClockFarAhead = isClockFarAhead();
       const popped = await popMessages(admin, topic, consumerGroup, {
         order: mode === 'fifo',
         invisibleTime: INVISIBLE_MS,
       });
+      if (mode === 'pop' && (wasClockFarAhead || isClockFarAhead())) context.keepsLogFor(Infinity);
       return { ...created, ok: popped.length > 0 };
     };
     const reset = (group: string, offset: number) =>

@@ -174,6 +174,8 @@ interopSuite('upgrades to controller mode', ['namespaces', 'jdk', 'maven'], () =
     await current().run(3, 'mqadmin createUser -b 10.0.0.1:10911 -u shop -p shop-secret');
     await current().run(3, 'mqadmin createAcl -b 10.0.0.1:10911 -s User:shop -r Topic:Orders -a Pub -d Allow');
     await current().until('mqadmin sendMessage -t Orders -p old', /SEND_OK/);
+    // `exportUsers` asks for the status, and a new JVM on a busy machine can be too slow the first time.
+    await current().until('mqadmin brokerStatus -b 10.0.0.1:10911', /commitLogMaxOffset/);
   }
 
   async function stopJava(machine: number): Promise<void> {

@@ -103,7 +103,7 @@ describe('telemetry', () => {
 
 it('sweeps slow sessions in separate ticks', async () => {
   const { world, host, call, sessions, take } = setUp();
-  for (const clientId of ['a', 'b']) {
+  for (const clientId of ['a', 'b', 'c']) {
     Object.assign(call, { clientId });
     await take(subscriber);
   }

@@ -157,12 +157,13 @@ describe('the last slave to leave a set that fell below minInSyncReplicas', () =
     },
   );
 
-  it('does not, if the master has confirmed a new topic alone', async () => {
-    const { group, cluster, world, master, first } = await alone();
-    await group.createTopic('Invoices');
+  it('succeeds a master that was asked to create a topic alone', async () => {
+    const { group, cluster, master, first } = await alone();
+    const topic = { topic: 'Invoices', readQueueNums: '1', writeQueueNums: '1', perm: '6' };
+    expect(await group.invoke(RequestCode.UPDATE_AND_CREATE_TOPIC, topic)).toMatchObject({ code: 1 });
     master.kill();
     first.start();
-    expect(await world.run(20_000, () => cluster.master !== undefined)).toBe(false);
+    await cluster.until('the slave is master', 2000, () => cluster.master === first);
   });
 
   it('does not, if the operator has lowered minInSyncReplicas', async () => {

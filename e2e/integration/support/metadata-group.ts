@@ -16,15 +16,18 @@ export class Group {
   private readonly client: RemotingClient;
 
   /** @param properties read by each broker when it starts */
-  constructor(readonly properties: Record<string, string> = {}) {
+  constructor(
+    readonly properties: Record<string, string> = {},
+    brokers = 2,
+  ) {
     properties['autoCreateTopicEnable'] ??= 'false';
-    this.cluster = new SimulatedCluster({ seed: 5, brokers: 2, controllers: 1, brokerProperties: properties });
+    this.cluster = new SimulatedCluster({ seed: 5, brokers, controllers: 1, brokerProperties: properties });
     this.client = new RemotingClient(this.cluster.client('operator'));
   }
 
   /** Starts a group with the topic Orders. */
-  static async start(properties?: Record<string, string>): Promise<Group> {
-    const group = new Group(properties);
+  static async start(properties?: Record<string, string>, brokers?: number): Promise<Group> {
+    const group = new Group(properties, brokers);
     await group.cluster.start();
     await group.createTopic('Orders');
     return group;
@@ -43,11 +46,15 @@ export class Group {
     this.client.signWith(signWith(coreOf(this.master).host.checksums, credentials));
   }
 
-  call(code: number, fields: Fields = {}, json?: unknown): Promise<RemotingCommand> {
+  call(code: number, fields?: Fields, json?: unknown): Promise<RemotingCommand> {
+    return this.callAt(this.master, code, fields, json);
+  }
+
+  callAt(node: Node, code: number, fields: Fields = {}, json?: unknown): Promise<RemotingCommand> {
     const header = Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, String(value)]));
     const body =
       json === undefined ? {} : { body: Buffer.from(typeof json === 'string' ? json : JSON.stringify(json)) };
-    return settle(this.cluster, this.client.invoke(this.master.address, { code, header, ...body }, 10_000));
+    return settle(this.cluster, this.client.invoke(node.address, { code, header, ...body }, 10_000));
   }
 
   async must(code: number, fields?: Fields, json?: unknown): Promise<RemotingCommand> {

@@ -54,12 +54,17 @@ export interface ReplicaGroup extends Lifecycle {
    * accepted.
    */
   cutOffReason?(): string | undefined;
+  /**
+   * Whether replicas that have left the SyncStateSet may still be elected. This master then confirms nothing, not even
+   * an administrative record, until its set has `minInSyncReplicas` members.
+   */
+  hasEligibleReplicas?(): boolean;
   /** Calls back when enough replicas have the log up to `endOffset`, on timeout, or on losing the master role. */
   onReplicated(endOffset: number, callback: ReplicatedCallback): void;
   /**
    * Replicates an administrative record; call it in the tick of the append. With a controller, it waits for the whole
-   * SyncStateSet, with no timeout, and holds the confirm offset at `start` until then. Without one, it follows
-   * `brokerRole` but does not wait for disconnected slaves.
+   * SyncStateSet, and for as long as replicas are eligible. It has no timeout, and holds the confirm offset at `start`
+   * until then. Without a controller, it follows `brokerRole` but does not wait for disconnected slaves.
    */
   replicateToAll(start: number, end: number): Promise<ReplicationOutcome>;
   /**

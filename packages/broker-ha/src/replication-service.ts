@@ -205,6 +205,10 @@ export class ReplicationService implements ReplicaGroup {
     return this.mastership?.cutOffReason();
   }
 
+  hasEligibleReplicas(): boolean {
+    return this.mastership?.set.isHeld === true;
+  }
+
   /** Resolves when the ack rule holds up to `endOffset`, after `slaveTimeout`, or on losing the master role. */
   whenReplicated(endOffset: number): Promise<ReplicationOutcome> {
     return this.mastership?.whenReplicated(endOffset) ?? Promise.resolve('not-master');

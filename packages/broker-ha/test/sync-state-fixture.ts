@@ -12,6 +12,8 @@ const OPTIONS: SyncStateSetOptions = {
 /** Broker 1 is master in epoch 4 with log end 1000. A slave's connection number is its id times 10. */
 export class Fixture {
   readonly set: SyncStateSet;
+  /** The options of `set`, which reads them on use. */
+  readonly options: SyncStateSetOptions & { minInSyncReplicas: number };
   nowMs = 1000;
 
   constructor(
@@ -20,7 +22,8 @@ export class Fixture {
     readonly written = 1000,
     confirm = 900,
   ) {
-    this.set = new SyncStateSet({ ...OPTIONS, ...options });
+    this.options = { ...OPTIONS, ...options };
+    this.set = new SyncStateSet(this.options);
     this.begin(ids, 4, 7, confirm, false);
   }
   begin(ids: number[], masterEpoch: number, setEpoch: number, confirm: number, keep: boolean): void {

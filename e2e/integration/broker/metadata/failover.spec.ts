@@ -95,8 +95,8 @@ it('removes an auto-created topic with its truncated message', async () => {
   expect(coreOf(former).topics.get('Unreplicated')).toBeUndefined();
 });
 
-it('deletes topics and users below minInSyncReplicas and on a nearly full disk', async () => {
-  const group = await Group.start({ minInSyncReplicas: '2' });
+it('deletes topics and users on a nearly full disk, and below minInSyncReplicas if no replica is eligible', async () => {
+  const group = await Group.start({ allAckInSyncStateSet: 'false', minInSyncReplicas: '2' });
   await group.createUser('fired');
   group.slave.kill();
   const { disk } = group.master.machine;

@@ -1,7 +1,7 @@
 // A delay of any length is not a fault here, since the search tries every order of the other steps. A partition is
 // therefore what timeouts make of a delay: a closed connection, a lost request or response, or a false suspicion.
 import type { Model } from './model';
-import { completed, disconnected, propose } from './replication-steps';
+import { completed, disconnected, propose, proposeWithLowerMinimum } from './replication-steps';
 import { hasTwin, NO_ROLE, replicaOf, reportOf, withFacts, withoutMastership, withReplica } from './state';
 import type { Replica, State, Step } from './state';
 
@@ -39,6 +39,8 @@ function* connectionFaults(model: Model, state: State, master: Replica): Generat
   }
   const lost = propose(model, state, master, mastership, true);
   if (lost?.kind === 'optional') yield lost;
+  const lostRelease = proposeWithLowerMinimum(model, state, master, mastership, true);
+  if (lostRelease !== undefined) yield lostRelease;
 }
 
 function* electionFaults({ controller, bounds }: Model, state: State): Generator<Fault> {

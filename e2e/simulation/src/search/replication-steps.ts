@@ -5,6 +5,7 @@ import {
   waitsForDisk,
   type Proposal,
   type ProposalOutcome,
+  type SyncStateSet,
 } from '@batonmq/broker-ha/internals';
 import { candidatesOf } from '@batonmq/controller/internals';
 import { ResponseCode } from '@batonmq/remoting';
@@ -79,11 +80,8 @@ function* masterSteps(model: Model, state: State, master: Replica, mastership: M
   } else {
     const step = propose(model, state, master, mastership);
     if (step !== undefined) yield step;
-  }
-  const released = set.after('release', (one) => one.releaseHold());
-  if (set.value.isHeld && released !== set) {
-    const next = withFacts(settled(model, state, id, { ...mastership, set: released }), { lastToLeave: [] });
-    yield { kind: 'optional', name: `${id} needs to confirm an administrative change`, next };
+    const release = proposeWithLowerMinimum(model, state, master, mastership);
+    if (release !== undefined) yield release;
   }
   if (state.sends >= model.bounds.sends || !set.value.enough()) return;
   const log = master.log + String.fromCharCode(97 + state.sends);
@@ -117,6 +115,26 @@ export function completed(model: Model, state: State, { id, mastership }: Replic
   return settled(model, state, id, { set: next, links, hasSeenClose: mastership?.hasSeenClose });
 }
 
+const takeProposal = (set: SyncStateSet): unknown => set.takeProposal(0);
+
+/**
+ * An operator lowers `minInSyncReplicas`, which gives up the eligible replicas, and raises it again once the master has
+ * made its proposal.
+ */
+export function proposeWithLowerMinimum(
+  model: Model,
+  state: State,
+  master: Replica,
+  mastership: Mastership,
+  isLost = false,
+): Step | undefined {
+  if (!mastership.set.value.isHeld) return undefined;
+  const set = mastership.set.afterLowering('check', takeProposal);
+  if (set.value.inFlight === undefined) return undefined;
+  const step = sendProposal(model, withFacts(state, { lastToLeave: [] }), master, mastership, set, isLost);
+  return step && { ...step, kind: 'optional', name: `with a lower minInSyncReplicas, ${step.name}` };
+}
+
 /** @param isLost the request does not reach the controller */
 export function propose(
   model: Model,
@@ -125,8 +143,19 @@ export function propose(
   mastership: Mastership,
   isLost = false,
 ): Step | undefined {
+  return sendProposal(model, state, master, mastership, mastership.set.after('check', takeProposal), isLost);
+}
+
+/** @param set the master's set after it has looked for a proposal */
+function sendProposal(
+  model: Model,
+  state: State,
+  master: Replica,
+  mastership: Mastership,
+  set: Mastership['set'],
+  isLost: boolean,
+): Step | undefined {
   const { id } = master;
-  const set = mastership.set.after('check', (one) => one.takeProposal(0));
   const proposal = set.value.inFlight;
   const checked = set === mastership.set ? state : settled(model, state, id, { ...mastership, set });
   if (proposal === undefined) {

@@ -23,12 +23,23 @@ export class SharedSyncStateSet {
     /** Unique within a search. */
     readonly id: number,
     private readonly all: Map<string, SharedSyncStateSet>,
+    /** The options of `value`. All copies share this object. */
+    private readonly options: { minInSyncReplicas: number },
   ) {}
 
   /** A set whose mastership has not begun. Time stands still, so only a closed connection evicts a slave. */
   static create(rule: AckRule): SharedSyncStateSet {
-    const value = new SyncStateSet({ ...rule, maxNotCaughtUpMs: 1, stalledMs: 1, lateMs: 0 });
-    return new SharedSyncStateSet(value, 0, new Map());
+    const options = { ...rule, maxNotCaughtUpMs: 1, stalledMs: 1, lateMs: 0 };
+    return new SharedSyncStateSet(new SyncStateSet(options), 0, new Map(), options);
+  }
+
+  /** Like {@link after}, while an operator has lowered `minInSyncReplicas` to 1. */
+  afterLowering(name: string, operation: (set: SyncStateSet) => unknown): SharedSyncStateSet {
+    const { minInSyncReplicas } = this.options;
+    this.options.minInSyncReplicas = 1;
+    const result = this.after(`${name} with a lower minimum`, operation);
+    this.options.minInSyncReplicas = minInSyncReplicas;
+    return result;
   }
 
   /** @param name identifies `operation`, including its arguments */
@@ -43,7 +54,7 @@ export class SharedSyncStateSet {
         throw new Error(`${name} lowers the confirm offset`);
       }
       const key = JSON.stringify(value, withoutTiming);
-      result = this.all.get(key) ?? new SharedSyncStateSet(value, this.all.size + 1, this.all);
+      result = this.all.get(key) ?? new SharedSyncStateSet(value, this.all.size + 1, this.all, this.options);
       this.all.set(key, result);
       this.results.set(name, result);
     }
@@ -63,7 +74,9 @@ function copyOf<T>(value: T): T {
   if (Array.isArray(value)) return value.map(copyOf) as T;
   if (value instanceof Set) return new Set(value) as T;
   if (value instanceof Map) return new Map([...value].map(copyOf)) as T;
-  const fields = Object.entries(value).map(([name, field]) => [name, copyOf(field)] as const);
+  const fields = Object.entries(value).map(
+    ([name, field]) => [name, name === 'options' ? field : copyOf(field)] as const,
+  );
   return Object.assign(
     Object.create(Object.getPrototypeOf(value) as object) as object,
     Object.fromEntries(fields),

@@ -27,9 +27,9 @@ describe('below minInSyncReplicas', () => {
     expect([set.confirmOffset, set.takeProposal(nowMs)]).toEqual([1100, undefined]);
   });
 
-  it('a record of the master is confirmed only after the controller has released the hold', () => {
+  it('with a lower minInSyncReplicas, it advances only after the controller has released the hold', () => {
     const fixture = shrunk();
-    fixture.set.releaseHold();
+    fixture.options.minInSyncReplicas = 1;
     const proposal = fixture.propose();
     expect([proposal.ids, proposal.heldConfirmOffset, fixture.set.confirmOffset]).toEqual([[1], undefined, 1000]);
     fixture.accepted(proposal);

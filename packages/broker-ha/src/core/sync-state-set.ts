@@ -89,7 +89,8 @@ export const LOST_PROPOSAL_MS = 10_000;
  *
  * A set that falls below `minInSyncReplicas` accepts no sends, so the members that left it keep every confirmed message
  * and can still succeed the master. The master holds its confirm offset for as long as the controller lists them as
- * eligible.
+ * eligible. It asks the controller to end that only once the set is large enough, because the set has grown or
+ * `minInSyncReplicas` was lowered.
  *
  * Invariants: the master is in the local set. The confirm offset never decreases within an epoch, and never advances
  * beyond the written log or what a clean election can lose under the ack rule.
@@ -129,8 +130,8 @@ export class SyncStateSet {
   private confirm = 0;
   /** The offset up to which sends succeed. It stays behind `confirm` while the set is too small for sends. */
   private acked = 0;
-  /** `held`: see `RecordedSet.hasEligibleReplicas`. `releasing`: the next proposal asks the controller to end that. */
-  private hold: 'none' | 'held' | 'releasing' = 'none';
+  /** See `RecordedSet`. */
+  private hasEligibleReplicas = false;
 
   constructor(private readonly options: SyncStateSetOptions) {}
 
@@ -159,7 +160,7 @@ export class SyncStateSet {
     this.acked = this.confirm;
     this.setEpoch = -1;
     this.adopt({ ids: start.set, setEpoch: start.setEpoch });
-    if (start.hasEligibleReplicas === true) this.hold = 'held';
+    this.hasEligibleReplicas = start.hasEligibleReplicas === true;
   }
 
   /** The SyncStateSet epoch of the set last adopted. */
@@ -200,7 +201,7 @@ export class SyncStateSet {
   }
   /** Whether the confirm offset is held for the sake of eligible replicas. */
   get isHeld(): boolean {
-    return this.hold !== 'none';
+    return this.hasEligibleReplicas;
   }
   /** The proposed set whose outcome is not yet known; undefined if there is none. */
   get inFlight(): Proposal | undefined {
@@ -282,11 +283,6 @@ export class SyncStateSet {
     return enoughInSync(this.options, this.localIds.length, this.pendingProposal?.ids.length ?? 0);
   }
 
-  /** The master has an administrative change to confirm, and gives up the eligible replicas for it. */
-  releaseHold(): void {
-    if (this.isHeld) this.hold = 'releasing';
-  }
-
   /** Records the new end of the written log. */
   appended(written: number): void {
     if (written <= this.writtenEnd) return;
@@ -335,7 +331,7 @@ export class SyncStateSet {
 
     const ids = this.wanted(nowMs);
     this.leaving = this.localIds.filter((id) => !ids.includes(id));
-    const holds = mayHoldConfirmOffset(this.options, ids.length) && this.hold !== 'releasing';
+    const holds = mayHoldConfirmOffset(this.options, ids.length);
     if (sameIds(ids, this.localIds) && (holds || !this.isHeld)) {
       this.recompute();
       return undefined;
@@ -396,7 +392,7 @@ export class SyncStateSet {
     if (!ids.includes(this.start.selfId)) return false;
     this.localIds = ascending(ids);
     this.setEpoch = setEpoch;
-    if (hasEligibleReplicas !== this.isHeld) this.hold = hasEligibleReplicas ? 'held' : 'none';
+    this.hasEligibleReplicas = hasEligibleReplicas;
     this.forgetProposed();
     this.lostSinceMs = undefined;
     this.nextProposalMs = 0;

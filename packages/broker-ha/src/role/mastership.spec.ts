@@ -233,26 +233,33 @@ describe('replicateToAll', () => {
     expect(outcome).toHaveBeenCalledWith('timeout');
   });
 
-  it('gives up the eligible replicas, for which the confirm offset is held', async () => {
+  it('keeps the replicas eligible that leave while the record waits', async () => {
     const { mastership, log, append, disconnect, settle } = masterOf([2], { minInSyncReplicas: 2 });
+    const outcome = resultOf(mastership.replicateToAll(LOG_END, FIRST_END));
+    append(FIRST_END);
+
     disconnect(2);
     await settle();
-    append(FIRST_END);
-    expect(log.confirmOffset()).toBe(LOG_END);
 
-    void mastership.replicateToAll(LOG_END, FIRST_END);
-    await settle();
-    expect(log.confirmOffset()).toBe(FIRST_END);
+    expect([mastership.set.ids, mastership.set.isHeld, log.confirmOffset()]).toEqual([[1], true, LOG_END]);
+    expect(outcome).not.toHaveBeenCalled();
   });
 
-  it('also gives them up if the set shrinks while the record waits', async () => {
+  it('completes a waiting record once the set has grown again', async () => {
     const { mastership, log, append, disconnect, settle } = masterOf([2], { minInSyncReplicas: 2 });
-    void mastership.replicateToAll(LOG_END, FIRST_END);
-    append(FIRST_END);
-
     disconnect(2);
     await settle();
+    const outcome = resultOf(mastership.replicateToAll(LOG_END, FIRST_END));
+    append(FIRST_END);
+    await settle();
+    expect(outcome).not.toHaveBeenCalled();
 
+    mastership.connected(2, 7, false, FIRST_END);
+    mastership.sent(2, 7, FIRST_END);
+    mastership.reported(2, 7, FIRST_END);
+    await settle();
+
+    expect(outcome).toHaveBeenCalledWith('ok');
     expect(log.confirmOffset()).toBe(FIRST_END);
   });
 });

@@ -179,9 +179,6 @@ export class Mastership implements SlaveListener {
     return new Promise((resolve) => {
       this.barriers.add(start, end, resolve);
       if (!this.accepting) this.barriers.fail();
-      if (!this.set.isHeld) return;
-      this.set.releaseHold();
-      this.check();
     });
   }
 
@@ -281,7 +278,8 @@ export class Mastership implements SlaveListener {
 
     if (this.barriers.limit !== Infinity) {
       this.barriers.truncate(this.log.maxOffset());
-      this.barriers.release(this.set.replicatedToAll());
+      // While the confirm offset is held, the members are too few, so it is not enough that they all have a range.
+      this.barriers.release(Math.min(this.set.replicatedToAll(), safe));
     }
 
     const confirmOffset = Math.min(
@@ -386,7 +384,6 @@ export class Mastership implements SlaveListener {
 
   private adopted(): void {
     const { ids, epoch } = this.set;
-    if (this.barriers.limit !== Infinity) this.set.releaseHold();
     this.host.log.info({ set: ids, setEpoch: epoch }, 'SyncStateSet adopted');
     try {
       this.ports.setAdopted(ids, epoch);

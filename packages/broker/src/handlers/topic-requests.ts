@@ -234,6 +234,8 @@ export async function commitTopics(
     if (topic.topicName.startsWith(RETRY_PREFIX)) requirePlainRetryTopic(topic);
   }
 
+  // The offsets of added queues are appended before the change itself.
+  deps.metadataLog.requireCommittable();
   deps.topics.requireStorable(wanted.map(({ topicName }) => topicName));
   const charges = deps.limits.of(request);
   charges.topics(wanted);

@@ -14,6 +14,7 @@ import type { BrokerCore } from '../../core/core';
 import { Forwarder, type Origin } from './forwarder';
 import { hopRule } from './hop-rule';
 import { Drain } from './drain';
+import { isChange } from './is-change';
 import { RoleWatch } from './role-watch';
 
 const keys = schema('forwarding', {
@@ -125,7 +126,9 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
 
   /** Whether too few replicas would make it fail. A request that a retry can duplicate appends to the log. */
   function isWrite(code: number): boolean {
-    const { servedBy, retry } = core.catalog.get(code) ?? {};
+    const type = core.catalog.get(code);
+    if (isChange(type) && group.hasEligibleReplicas?.() === true) return true;
+    const { servedBy, retry } = type ?? {};
     return servedBy === 'master' && (retry === 'deduplicate' || retry === 'at-least-once' || ACKS.includes(code));
   }
 

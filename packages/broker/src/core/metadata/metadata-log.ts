@@ -1,9 +1,11 @@
 import type { ReplicaGroup } from '@batonmq/broker-ha';
 import type { MessageStore } from '@batonmq/broker-store';
 import { systemMarkOf } from '@batonmq/broker-store/internals';
+import { brokerAddresses } from '@batonmq/config';
 import { textOf, type Host } from '@batonmq/host';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerRole } from '../role/role';
+import type { BrokerSettings } from '../settings';
 import type { Metadata } from './metadata';
 import { METADATA_TOPIC, batchesOf, encodeRecord, formatOfRecord } from './metadata-record';
 import type { MetadataChange } from './metadata-table';
@@ -18,8 +20,9 @@ const MAX_UNCONFIRMED_RECORDS = 100_000;
 
 export interface MetadataLogDeps {
   readonly host: Pick<Host, 'cipher' | 'clock' | 'random' | 'timers'>;
+  readonly config: BrokerSettings;
   readonly store: MessageStore;
-  readonly group: Pick<ReplicaGroup, 'canAccept' | 'cutOffReason' | 'replicateToAll'>;
+  readonly group: Pick<ReplicaGroup, 'canAccept' | 'cutOffReason' | 'hasEligibleReplicas' | 'replicateToAll'>;
   readonly role: BrokerRole;
   readonly metadata: Metadata;
 }
@@ -55,16 +58,32 @@ export class MetadataLog {
   }
 
   /**
-   * Appends an administrative change. Resolves when it is flushed, on every member of the SyncStateSet, and applied.
-   * Works below `minInSyncReplicas`, and when the disk is too full for messages.
-   * @throws RequestRejected SYSTEM_ERROR; the change may still take effect, and is safe to repeat
+   * Checks that {@link commit} would write a change now. Call it before appending anything in preparation for one.
+   * @throws RequestRejected SYSTEM_ERROR
    */
-  async commit(changes: readonly MetadataChange[]): Promise<void> {
-    const { store, group, role } = this.deps;
+  requireCommittable(): void {
+    const { config, group, role } = this.deps;
     // The record would wait for every member, and keep all later messages from their consumers meanwhile.
     const cutOffReason = group.cutOffReason?.();
     if (cutOffReason !== undefined) throw rejected(`the change cannot be confirmed: ${cutOffReason}`);
-    if (!role.isMaster || group.canAccept() === 'not-master') throw rejected(NOT_MASTER);
+
+    const acceptance = role.isMaster ? group.canAccept() : 'not-master';
+    if (acceptance === 'not-master') throw rejected(NOT_MASTER);
+
+    // If this master confirmed the record alone, the eligible replicas could no longer succeed it.
+    if (acceptance === 'not-enough-in-sync' && group.hasEligibleReplicas?.() === true) {
+      throw rejected(tooFewInSync(config, role.inSync.length));
+    }
+  }
+
+  /**
+   * Appends an administrative change. Resolves when it is flushed, on every member of the SyncStateSet, and applied.
+   * Works when the disk is too full for messages, and below `minInSyncReplicas` unless replicas are eligible.
+   * @throws RequestRejected SYSTEM_ERROR; the change may still take effect, and is safe to repeat
+   */
+  async commit(changes: readonly MetadataChange[]): Promise<void> {
+    const { store } = this.deps;
+    this.requireCommittable();
     const start = store.log.maxOffset();
     const failure = this.write(changes);
     const end = store.log.maxOffset();
@@ -78,7 +97,7 @@ export class MetadataLog {
 
   /**
    * Whether no other master had been elected when this was called. It commits a record that changes nothing, which a
-   * successor would not acknowledge. Concurrent callers share the next record.
+   * successor would not acknowledge. Concurrent callers share the next record. False while changes are rejected.
    */
   confirmLeadership(): Promise<boolean> {
     this.nextConfirmation ??= this.confirmation.then(() => {
@@ -177,5 +196,10 @@ const MESSAGE = {
 const NO_CHANGE: MetadataChange = ['', '', null];
 const NOT_MASTER = 'this broker is not the master of its group';
 const TIMED_OUT = 'not all in-sync replicas have it yet';
+
+const tooFewInSync = (config: BrokerSettings, members: number): string =>
+  `the change is rejected, because the in-sync replicas are not enough (IN_SYNC_REPLICAS_NOT_ENOUGH): ` +
+  `${config.brokerName} has ${members} and needs ${config.minInSyncReplicas}; start a replica, or accept fewer copies with ` +
+  `mqadmin updateBrokerConfig -b ${brokerAddresses(config).address} -k minInSyncReplicas -v ${members}`;
 
 const rejected = (remark: string): RequestRejected => new RequestRejected(ResponseCode.SYSTEM_ERROR, remark);

@@ -22,7 +22,7 @@ export interface WithMetadata extends WithReplication {
 export function addMetadata(earlier: WithReplication): WithMetadata {
   const { host, config, role, store, tables, offsets, group } = earlier;
   const metadata = new Metadata(host, tables);
-  const metadataLog = new MetadataLog({ host, store, group, role, metadata });
+  const metadataLog = new MetadataLog({ host, config, store, group, role, metadata });
   const snapshots = new SnapshotServer(host, metadata, store.format);
 
   const tableDeps = { host, tables, metadata, metadataLog };

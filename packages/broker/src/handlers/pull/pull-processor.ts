@@ -42,6 +42,7 @@ export type PullDeps = ValidateDeps &
     BrokerCore,
     | 'host'
     | 'store'
+    | 'group'
     | 'queues'
     | 'loadWaits'
     | 'offsetChanges'
@@ -136,7 +137,9 @@ export class PullProcessor {
     const response = this.responseOf(code, result, pull, group, isMissingOnSlave);
     // The consumer may have reached its offset at a newer master that is unknown to this broker.
     const movesConsumerBack = code === ResponseCode.PULL_OFFSET_MOVED && result.nextBeginOffset < pull.queueOffset;
-    if (movesConsumerBack && this.mayHaveSuccessor()) return this.respondIfStillMaster(pull, request, peer, response);
+    if (movesConsumerBack && this.canConfirmLeadership()) {
+      return this.respondIfStillMaster(pull, request, peer, response);
+    }
     return response;
   }
 
@@ -226,9 +229,13 @@ export class PullProcessor {
     return { code, remark: result.status, header, body: result.chunks, onFlushed: result.release };
   }
 
-  /** Whether the controllers could have elected another member of the SyncStateSet. */
-  private mayHaveSuccessor(): boolean {
-    return this.deps.config.enableControllerMode && this.deps.role.inSync.length >= 2;
+  /**
+   * Whether the controllers could have elected another member of the SyncStateSet, and a record can show that they have
+   * not. While replicas are eligible no record is confirmed, so the consumer would wait until the set has grown.
+   */
+  private canConfirmLeadership(): boolean {
+    const { config, role, group } = this.deps;
+    return config.enableControllerMode && role.inSync.length >= 2 && group.hasEligibleReplicas?.() !== true;
   }
 
   /** Sends `response` once this broker has confirmed that it is still master. Otherwise the consumer must retry. */

@@ -210,11 +210,6 @@ const REQUESTS: readonly KnownDifference[] = [
   },
   {
     what: 'Another response code',
-    reason: 'A Java slave accepts the change and loses it at its next sync.',
-    responses: { 'UPDATE_AND_CREATE_TOPIC, at a slave': 'code 1, Java 0' },
-  },
-  {
-    what: 'Another response code',
     reason: 'TOPIC_NOT_EXIST is more specific.',
     responses: { 'QUERY_CONSUME_QUEUE, unknown names': 'code 17, Java 1' },
   },

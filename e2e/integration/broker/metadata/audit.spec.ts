@@ -29,6 +29,7 @@ it('writes one record per change, with its original user and without secrets, an
     header: { username: 'ann', ...forged },
     body: writeJson({ password: 'secret' }),
   });
+  await atSlave({ code: RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, body: writeJson({ groupName: 'billing' }) });
   await atSlave({ code: RequestCode.DELETE_TOPIC_IN_BROKER, header: { topic: 'Orders', ...forged } });
   await group.call(RequestCode.UPDATE_BROKER_CONFIG, forged, 'fileReservedTime=1\nmaxMessageSize=\\\n  secret');
 
@@ -37,6 +38,7 @@ it('writes one record per change, with its original user and without secrets, an
   expect(records).toMatchObject([
     { user: 'admin', action: 'UPDATE_AND_CREATE_TOPIC', resource: 'Topic:Orders', result: 'SUCCESS' },
     { user: 'admin', action: 'AUTH_CREATE_USER', resource: 'User:ann', result: 'SUCCESS', forwardedFor },
+    { user: 'admin', action: 'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', resource: 'Group:billing', forwardedFor },
     { user: 'admin', action: 'DELETE_TOPIC_IN_BROKER', resource: 'Topic:Orders', result: 'SUCCESS', forwardedFor },
     { user: 'admin', audit: 'failed', details: { settings: ['fileReservedTime=1', 'maxMessageSize'] } },
   ]);

@@ -134,6 +134,6 @@ export const brokerModeKeys = {
   forwardTimeout: long(3000, {
     min: 0,
     unit: 'ms',
-    doc: 'timeout for a request forwarded to another broker; 0 disables forwarding',
+    doc: 'timeout for a request forwarded to another broker; 0 disables forwarding, except for administrative changes, which get at least 4500',
   }),
 };

@@ -5,7 +5,7 @@ import { list, maybe, object, unknown } from '../bodies/schemas';
 import { defineRequest } from '../define-request';
 import { readCluster, updateCluster } from '../permissions';
 
-// Users and their policies.
+// Users and their policies. Their changes have no `kind`, so that no quota or backlog delays a revocation.
 
 const userChange = ({ username }: { username: string }, { userType, userStatus, password }: UserInfo) => ({
   resource: `User:${username}`,
@@ -21,7 +21,7 @@ export const AuthCreateUser = defineRequest({
   code: RequestCode.AUTH_CREATE_USER,
   header: { username: orElse(text(), '') },
   body: jsonBody(userInfo),
-  servedBy: 'broker',
+  servedBy: 'master',
   retry: 'never',
   permissions: [updateCluster],
   audit: userChange,
@@ -31,7 +31,7 @@ export const AuthUpdateUser = defineRequest({
   code: RequestCode.AUTH_UPDATE_USER,
   header: { username: orElse(text(), '') },
   body: jsonBody(userInfo),
-  servedBy: 'broker',
+  servedBy: 'master',
   retry: 'never',
   permissions: [updateCluster],
   audit: userChange,
@@ -40,7 +40,7 @@ export const AuthUpdateUser = defineRequest({
 export const AuthDeleteUser = defineRequest({
   code: RequestCode.AUTH_DELETE_USER,
   header: { username: orElse(text(), '') },
-  servedBy: 'broker',
+  servedBy: 'master',
   retry: 'never',
   permissions: [updateCluster],
   audit: ({ username }) => ({ resource: `User:${username}` }),
@@ -68,7 +68,7 @@ export const AuthCreateAcl = defineRequest({
   code: RequestCode.AUTH_CREATE_ACL,
   header: { subject: orElse(text(), '') },
   body: jsonBody(aclInfo),
-  servedBy: 'broker',
+  servedBy: 'master',
   retry: 'never',
   permissions: [updateCluster],
   audit: aclChange,
@@ -78,7 +78,7 @@ export const AuthUpdateAcl = defineRequest({
   code: RequestCode.AUTH_UPDATE_ACL,
   header: { subject: orElse(text(), '') },
   body: jsonBody(aclInfo),
-  servedBy: 'broker',
+  servedBy: 'master',
   retry: 'never',
   permissions: [updateCluster],
   audit: aclChange,
@@ -87,7 +87,7 @@ export const AuthUpdateAcl = defineRequest({
 export const AuthDeleteAcl = defineRequest({
   code: RequestCode.AUTH_DELETE_ACL,
   header: { subject: orElse(text(), ''), resource: optional(text()), policyType: optional(text()) },
-  servedBy: 'broker',
+  servedBy: 'master',
   retry: 'never',
   permissions: [updateCluster],
   audit: ({ subject, ...details }) => ({ resource: subject, details }),

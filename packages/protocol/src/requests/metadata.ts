@@ -7,7 +7,8 @@ import { boolean, integer, list, maybe, number, object, or, string, unknown, lar
 import { defineRequest } from '../define-request';
 import { onGroup, onTopic, readAllGroups, readAllTopics } from '../permissions';
 
-// Topics and subscription groups.
+// Topics and subscription groups. Tools send a change to every replica and stop at the first rejection, so slaves
+// forward it, and the master accepts a repetition.
 
 const createTopicFields = {
   topic: text(),
@@ -27,7 +28,7 @@ export const UpdateAndCreateTopic = defineRequest({
   code: RequestCode.UPDATE_AND_CREATE_TOPIC,
   kind: 'change',
   header: createTopicFields,
-  servedBy: 'broker',
+  servedBy: 'master',
   retry: 'never',
   permissions: [onTopic('topic', 'Create')],
   audit: (details) => ({ details }),
@@ -37,7 +38,7 @@ export const UpdateAndCreateTopicList = defineRequest({
   code: RequestCode.UPDATE_AND_CREATE_TOPIC_LIST,
   kind: 'change',
   body: jsonBody(object({ topicConfigList: list(topicConfig) }), 2000),
-  servedBy: 'broker',
+  servedBy: 'master',
   retry: 'never',
   permissions: [onTopic('body.topicConfigList[].topicName', 'Create')],
 });
@@ -56,7 +57,7 @@ export const UpdateAndCreateStaticTopic = defineRequest({
     }),
     2000,
   ),
-  servedBy: 'broker',
+  servedBy: 'master',
   retry: 'never',
   permissions: [onTopic('topic', 'Create')],
 });
@@ -75,7 +76,6 @@ export const DeleteTopicInBroker = defineRequest({
   code: RequestCode.DELETE_TOPIC_IN_BROKER,
   kind: 'change',
   header: { topic: text() },
-  // RocketMQ's tools send it to every replica and stop at the first rejection.
   servedBy: 'master',
   retry: 'never',
   permissions: [onTopic('topic', 'Delete')],
@@ -129,7 +129,7 @@ export const UpdateAndCreateSubscriptionGroup = defineRequest({
   code: RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
   kind: 'change',
   body: jsonBody(groupConfig),
-  servedBy: 'broker',
+  servedBy: 'master',
   retry: 'never',
   permissions: [onGroup('body.groupName', 'Create')],
 });
@@ -138,7 +138,7 @@ export const UpdateAndCreateSubscriptionGroupList = defineRequest({
   code: RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
   kind: 'change',
   body: jsonBody(object({ groupConfigList: list(groupConfig) }), 2000),
-  servedBy: 'broker',
+  servedBy: 'master',
   retry: 'never',
   permissions: [onGroup('body.groupConfigList[].groupName', 'Create')],
 });
@@ -150,7 +150,7 @@ export const DeleteSubscriptionGroup = defineRequest({
     groupName: text(),
     cleanOffset: flag(false),
   },
-  servedBy: 'broker',
+  servedBy: 'master',
   retry: 'never',
   permissions: [onGroup('groupName', 'Delete')],
 });
@@ -160,7 +160,7 @@ export const DeleteSubscriptionGroupList = defineRequest({
   code: RequestCode.DELETE_SUBSCRIPTION_GROUP_LIST,
   kind: 'change',
   body: jsonBody(object({ groupNameList: list(string), cleanOffset: or(boolean, false) }), 2000),
-  servedBy: 'broker',
+  servedBy: 'master',
   retry: 'never',
   permissions: [onGroup('body.groupNameList[]', 'Delete')],
 });
@@ -171,8 +171,10 @@ export const UpdateAndGetGroupForbidden = defineRequest({
   kind: 'change',
   header: { group: text(), topic: text(), readable: optional(flag(false)) },
   response: { body: jsonBody(object({ group: string, topic: string, readable: boolean })) },
-  servedBy: 'broker',
+  servedBy: 'master',
   retry: 'never',
+  // A replica without a master can still report the state. Its handler rejects a change.
+  classicSlaveFallback: true,
   permissions: [onGroup('group', 'Update'), onTopic('topic', 'Update')],
   audit: ({ readable }) => (readable === undefined ? undefined : { details: { readable } }),
 });

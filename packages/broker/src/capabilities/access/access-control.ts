@@ -6,7 +6,7 @@ import { ResponseCode } from '@batonmq/remoting';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { JavaUsers } from './java-users';
-import { UserChanges, userChanges, userQueries } from './user-changes';
+import { routeUserRequests, userChanges, userQueries } from './user-changes';
 import { UserTable } from './user-table';
 
 const keys = part(brokerConfig, 'access control', [
@@ -85,10 +85,8 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
   if (access.settings.authorizationEnabled) core.publishers = access.publishers;
   core.remoting.signWith(access.sign);
 
-  const changes = new UserChanges(core, userRequests(users, access.isSuper), table);
-  requests.intercept(changes.intercept);
+  routeUserRequests(core, userRequests(users, access.isSuper), table);
   core.runtimeInfo.add(() => ({ forwardsUserChanges: 'true' }));
-  for (const [code, handler] of Object.entries(changes.handlers)) requests.handle(Number(code), handler);
   requests.handle(Requests.AuthGetTable, ({ request, reply }) =>
     // The table contains secrets, so it requires a Super user even with access control disabled. Other callers get the
     // response of a broker without the table.

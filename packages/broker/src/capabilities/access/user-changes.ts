@@ -1,7 +1,5 @@
-import { Requests, type RequestDeclaration } from '@batonmq/protocol';
-import { ForwardingHeader } from '@batonmq/protocol/internals';
-import type { Peer, RemotingCommand, RequestHandler, RequestInterceptor, Response } from '@batonmq/remoting';
-import { onlyDeclared, relayedRequest } from '@batonmq/remoting/internals';
+import { Requests } from '@batonmq/protocol';
+import type { RequestHandler, Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { masterOnly } from '../../handlers/topic-requests';
 import type { UserTable } from './user-table';
@@ -16,49 +14,26 @@ export const userChanges = [
   Requests.AuthDeleteAcl,
 ];
 
-const TIMEOUT_MS = 4500;
+type LocalHandler = (...request: Parameters<RequestHandler>) => Response;
 
 /**
- * Handles requests 3001 to 3010 in a replica group. RocketMQ's tools send a change to every broker, including slaves. A
- * slave forwards it with the cluster's credentials, and the master applies the duplicate idempotently.
+ * Handles requests 3001 to 3010 in a replica group.
+ * @param localHandlers by request code. They work on the directory of `users`; what they change there is committed
  */
-export class UserChanges {
-  readonly handlers: Readonly<Record<number, RequestHandler>>;
+export function routeUserRequests(
+  { requests, role, metadataLog }: Pick<BrokerCore, 'requests' | 'role' | 'metadataLog'>,
+  localHandlers: Readonly<Record<number, LocalHandler>>,
+  users: UserTable,
+): void {
+  for (const { code } of userQueries) requests.handle(code, localHandlers[code] as LocalHandler);
 
-  constructor(
-    private readonly core: Pick<BrokerCore, 'role' | 'remoting' | 'metadataLog'>,
-    localHandlers: Readonly<Record<number, (...request: Parameters<RequestHandler>) => Response>>,
-    private readonly users: UserTable,
-  ) {
-    const handlers = Object.entries(localHandlers).map(([code, handler]): [string, RequestHandler] => {
-      const type = userChanges.find((one) => one.code === Number(code));
-      return [code, type === undefined ? handler : this.change(handler)];
-    });
-    this.handlers = Object.fromEntries(handlers);
-  }
-
-  /** Forwards in an interceptor, like all forwarding, so that only the master writes an audit record. */
-  readonly intercept: RequestInterceptor = (request, peer) => {
-    const { isMaster, masterAddress } = this.core.role;
-    if (isMaster || masterAddress === '') return undefined;
-    const type = userChanges.find(({ code }) => code === request.code);
-    return type && this.forward(type, request, peer);
-  };
-
-  private async forward(type: RequestDeclaration, request: RemotingCommand, peer: Peer): Promise<Response> {
-    const { role, remoting } = this.core;
-    const origin = ForwardingHeader.encodeSome({ sentBy: request.author?.user, bornAt: peer.remote });
-    const query = relayedRequest(onlyDeclared(request, type.header), origin);
-    const { code, remark } = await remoting.invoke(role.masterAddress, query, TIMEOUT_MS);
-    return { code, ...(remark === undefined ? {} : { remark }) };
-  }
-
-  private change(handler: (...request: Parameters<RequestHandler>) => Response): RequestHandler {
-    return async (request, peer) => {
-      masterOnly(this.core.role);
-      const { result: response, changes } = this.users.stage(() => handler(request, peer));
-      if (response.code === 0) await this.core.metadataLog.commit(changes);
+  for (const { code } of userChanges) {
+    const handler = localHandlers[code] as LocalHandler;
+    requests.handle(code, async (request, peer) => {
+      masterOnly(role);
+      const { result: response, changes } = users.stage(() => handler(request, peer));
+      if (response.code === 0) await metadataLog.commit(changes);
       return response;
-    };
+    });
   }
 }

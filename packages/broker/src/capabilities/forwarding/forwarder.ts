@@ -36,6 +36,7 @@ import {
 } from '@batonmq/remoting/internals';
 import { canDeduplicate } from '../../core/write/send-id';
 import { ForwardingRules } from './forwarding-rules';
+import { isChange } from './is-change';
 
 const OPEN_LIMIT = declareLimit('forwardedRequests');
 
@@ -82,6 +83,10 @@ const MAX_OPEN = 20_000;
 /** Releasing an abandoned pop takes one request for each of its messages. */
 const RELEASE_BYTES = 32 * REQUEST_BYTES;
 const MAX_POLL_MS = 60_000;
+/**
+ * The least timeout of an administrative change. The master works on one for up to 4 s, and RocketMQ's tools wait 5 s.
+ */
+const CHANGE_MS = 4500;
 /** Retry delay if the target was unreachable or not yet master. */
 const RETRY_MS = 20;
 /** The connection to a new master is replaced if it has been idle for this long. */
@@ -185,6 +190,7 @@ export class Forwarder {
     const { code, header: fields = {} } = relayedRequest(original);
     const type = this.typeOf(code);
     const pollMs = pollTimeOf(type, fields);
+    const timeoutMs = Math.max(this.options.forwardTimeout, isChange(type) ? CHANGE_MS : 0);
     const begunMs = this.host.clock.monotonicMs();
 
     const sendId = fields[SEND_ID]?.toString() ?? this.sendIds.nextFor(code);
@@ -205,7 +211,7 @@ export class Forwarder {
         client: { invoke: (address, request, timeoutMs) => this.invoke(address, request, timeoutMs, client) },
         lookup: this.lookup,
         rules,
-        deadlineMs: begunMs + this.options.forwardTimeout + Math.min(MAX_POLL_MS, pollMs),
+        deadlineMs: begunMs + timeoutMs + Math.min(MAX_POLL_MS, pollMs),
         target: () => {
           const master = this.watch.current();
           isMaster = master === 'self';

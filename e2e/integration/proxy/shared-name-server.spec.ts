@@ -1,6 +1,14 @@
 import { nameServerAccess } from '@batonmq/auth';
 import { Requests } from '@batonmq/protocol';
-import { RemotingServer, RequestCode, signWith, writeJson, type OutgoingRequest, type Peer } from '@batonmq/remoting';
+import {
+  RemotingServer,
+  RequestCode,
+  ResponseCode,
+  signWith,
+  writeJson,
+  type OutgoingRequest,
+  type Peer,
+} from '@batonmq/remoting';
 import { commandOf } from '@batonmq/remoting/internals';
 import { World } from '@batonmq/simulator';
 
@@ -33,13 +41,15 @@ async function setUp() {
     }
     await world.run(11_000);
   };
-  const admits = async (secretKey: string, request: OutgoingRequest) => {
+  const rejectionOf = async (secretKey: string, request: OutgoingRequest) => {
     const signed = commandOf(signWith(host.checksums, { accessKey: 'app', secretKey })(request));
     const verdict = access.interceptor!(signed, { remote: '10.0.0.1:1' } as Peer);
     await world.run(4000);
-    return (await verdict) === undefined;
+    return verdict;
   };
-  return { world, groups, addCluster, admits };
+  const admits = async (secretKey: string, request: OutgoingRequest) =>
+    (await rejectionOf(secretKey, request)) === undefined;
+  return { world, groups, addCluster, admits, rejectionOf };
 }
 
 it("gives each password the rights of its own cluster, whatever the other's size", async () => {
@@ -84,4 +94,43 @@ it.each(['logs', 'pay'])("lets a Super user change only its cluster's routes (ot
   const shared = [{ code: RequestCode.REGISTER_BROKER }, { code: RequestCode.UPDATE_NAMESRV_CONFIG }];
   for (const request of changesOf('Logs')) expect(await admits('logs', request)).toBe(true);
   for (const request of [...changesOf('Pay'), ...shared]) expect(await admits('logs', request)).toBe(false);
+});
+
+describe('an unknown signature', () => {
+  const temporary = (reason: string) => ({
+    code: ResponseCode.SERVICE_NOT_AVAILABLE,
+    remark: expect.stringContaining(reason),
+  });
+  const PERMANENT = { code: ResponseCode.NO_PERMISSION };
+
+  it('gets a temporary error until every listed cluster has provided its users', async () => {
+    const { groups, addCluster, rejectionOf } = await setUp();
+    expect(await rejectionOf('pay', routeOf('Pay'))).toEqual(temporary('it knows no broker'));
+
+    groups.push({ clusterName: 'Pay', brokerName: 'Pay-slaves', masterAddress: '' });
+    await addCluster('Logs', { password: 'logs' });
+    expect(await rejectionOf('pay', routeOf('Pay'))).toEqual(temporary('no master of a cluster'));
+
+    await addCluster('Pay', { password: 'pay' });
+    expect(await rejectionOf('pay', routeOf('Pay'))).toBeUndefined();
+    expect(await rejectionOf('wrong', routeOf('Pay'))).toMatchObject(PERMANENT);
+  });
+
+  it('waits for a cluster without access control only if there is no other', async () => {
+    const { addCluster, rejectionOf } = await setUp();
+    await addCluster('Open', {});
+    expect(await rejectionOf('wrong', routeOf('Pay'))).toEqual(temporary('the masters refuse'));
+
+    await addCluster('Pay', { password: 'pay' });
+    expect(await rejectionOf('wrong', routeOf('Pay'))).toMatchObject(PERMANENT);
+  });
+
+  it('gets a permanent error while the masters are down, once the users are known', async () => {
+    const { world, addCluster, rejectionOf } = await setUp();
+    await addCluster('Pay', { password: 'pay' });
+    world.machine('Pay').kill();
+    await world.run(60_000);
+
+    expect(await rejectionOf('wrong', routeOf('Pay'))).toMatchObject(PERMANENT);
+  });
 });

@@ -10,7 +10,7 @@ type Command = Parameters<Messaging['telemetry']['take']>[0];
 
 const NOW = '20260131T235959Z';
 const credentialsOf = (user: string) => ({ accessKey: user, secretKey: `${user}-secret` });
-const innerClientAuthenticationCredentials = JSON.stringify(credentialsOf('cluster'));
+export const innerClientAuthenticationCredentials = JSON.stringify(credentialsOf('cluster'));
 
 /** A broker with access control, behind a proxy. */
 export class SecuredProxy {

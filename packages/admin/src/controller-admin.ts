@@ -7,7 +7,7 @@ import { ResponseCode, type HeaderOf } from '@batonmq/remoting';
 import { readProperties, type AdminRpc } from './admin-rpc';
 import { discoverControllers } from './address-discovery';
 import { clusterInfo } from './cluster';
-import { isDenied } from './errors';
+import { isNotAdmitted } from './errors';
 import { lossOf, type History } from './incidents';
 import { RocketMqControllers } from './rocketmq-controllers';
 
@@ -106,7 +106,7 @@ export class ControllerAdmin {
       return await Promise.any(asked);
     } catch (error) {
       const { errors } = error as AggregateError;
-      if (errors.some(isDenied)) throw errors.find(isDenied);
+      if (errors.some(isNotAdmitted)) throw errors.find(isNotAdmitted);
       const problem = textOf(errors.at(-1));
       throw new ClientError('NO_LEADER', `no controller of ${addresses.join(';')} names a leader: ${problem}`);
     }

@@ -4,6 +4,13 @@ import { ResponseCode } from '@batonmq/remoting';
 /** Whether a server rejected the signature, or the user lacks a permission. */
 export const isDenied = (error: unknown): boolean => responseCodeOf(error) === ResponseCode.NO_PERMISSION;
 
+/**
+ * Like {@link isDenied}, but also if a name server or controller does not have the users yet, which is their only
+ * reason for this code. A broker also uses it while it restarts.
+ */
+export const isNotAdmitted = (error: unknown): boolean =>
+  isDenied(error) || responseCodeOf(error) === ResponseCode.SERVICE_NOT_AVAILABLE;
+
 /** Whether a server does not know the request, as RocketMQ's do not know BatonMQ's extensions. */
 export const isUnsupported = (error: unknown): boolean =>
   responseCodeOf(error) === ResponseCode.REQUEST_CODE_NOT_SUPPORTED;

@@ -8,7 +8,7 @@ import { addressOf, type AddressSegments } from './addresses';
 import { BEST_SOURCE } from './acl-index';
 import { Audit } from './audit';
 import { denialAcrossClusters } from './cluster-scope';
-import type { Account, Accounts } from './directory';
+import { noUsersRemark, type Account, type Accounts } from './directory';
 import { lmqNamesOf } from './lmq-names';
 import {
   findDeniedPermission,
@@ -339,12 +339,15 @@ export class AccessInterceptor implements Publishers {
 
   /** The reason is only logged, so that the response cannot be used to enumerate users. */
   private rejectUnauthenticated(request: RemotingCommand, peer: Sender, because: string): Response {
-    this.audit.rejected(
-      { user: accessKeyOf(request), request: request.code, from: peer.remote, reason: because },
-      'unauthenticated',
-    );
+    const user = accessKeyOf(request);
+    const noUsers = user ? noUsersRemark(this.accounts) : undefined;
+    const reason = noUsers === undefined ? because : `${because}, and this server does not have the users yet`;
+    this.audit.rejected({ user, request: request.code, from: peer.remote, reason }, 'unauthenticated');
+
     // An address can move to another broker. This code makes the sender look up the master again.
     if (because === MISDIRECTED) return { code: ResponseCode.SERVICE_NOT_AVAILABLE, remark: because };
+    // Clients give up at NO_PERMISSION.
+    if (noUsers !== undefined) return { code: ResponseCode.SERVICE_NOT_AVAILABLE, remark: noUsers };
     return noPermission('the request is not signed by a known user: check accessKey and secretKey');
   }
 

@@ -1,12 +1,25 @@
 import { errorFields, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
+import { ResponseCode } from '@batonmq/remoting';
 import type { ControlledGroup } from './cluster-scope';
 import type { Account, Accounts } from './directory';
+import { AuthError } from './errors';
 import { MAX_MASTERS, type GroupUsers, type Retention } from './group-users';
 
 /** Minimum refresh interval, so that guessing user names cannot flood the brokers. */
 const MIN_PAUSE_MS = 200;
 /** Anyone can cause a refresh, so loading large tables may take only this part of the time. */
 const CPU_SHARE = 0.05;
+
+/** The responses of a master that rejects this node, or has no user table. */
+const REFUSALS: readonly unknown[] = [
+  ResponseCode.NO_PERMISSION,
+  ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+  ResponseCode.SYSTEM_ERROR,
+];
+
+/** Whether a fetch would fail again until an operator acts. Without access control, a master lists no passwords. */
+const isRefusal = (error: unknown): boolean =>
+  error instanceof AuthError || REFUSALS.includes((error as { responseCode?: number } | undefined)?.responseCode);
 
 /** Where a node gets its users, and how long it keeps them. */
 export interface UserSource {
@@ -36,6 +49,8 @@ interface Cluster extends KnownCluster {
   listedMs: number;
   /** The groups whose failure has been logged. */
   readonly failing: Set<string>;
+  /** Whether a master has refused to list its users since the last successful fetch. */
+  hasRefused: boolean;
 }
 
 /**
@@ -48,6 +63,8 @@ export class ClusterUsers implements Accounts, Lifecycle {
   /** The pending refresh. It has not started yet, so callers that share it get fresh data. */
   private next: Promise<void> | undefined;
   private lastFetchMs = -Infinity;
+  /** The clusters that the source has listed last. */
+  private listed: ReadonlySet<string> = new Set();
   private isStopped = false;
   private cancel: Cancel = () => {};
 
@@ -77,6 +94,20 @@ export class ClusterUsers implements Accounts, Lifecycle {
     return enabled ?? disabled;
   }
 
+  /**
+   * A signature can belong to any cluster, so the users are known only once each listed cluster has provided its own. A
+   * cluster that refuses is not awaited beside others, because it may never have access control.
+   */
+  whyNoUsers(): string | undefined {
+    const all = [...this.clusters.values()];
+    const missing = all.filter(({ tables }) => tables.every((table) => this.hasExpired(table)));
+    const listed = missing.filter(({ name }) => this.listed.has(name));
+    if (listed.some(({ hasRefused }) => !hasRefused)) return 'no master of a cluster has provided them';
+    if (missing.length < all.length) return undefined;
+    if (listed.length === 0) return 'it knows no broker to fetch them from';
+    return 'the masters refuse to provide them (they need access control, and the same cluster credentials)';
+  }
+
   refresh(): Promise<void> {
     this.next ??= this.whenAllowed().then(() => {
       this.next = undefined;
@@ -99,17 +130,21 @@ export class ClusterUsers implements Accounts, Lifecycle {
   }
 
   private accountIn({ tables }: Cluster, username: string): Account | undefined {
-    for (const { accounts, expiresMs } of tables) {
-      if (expiresMs !== Infinity && this.host.clock.monotonicMs() >= expiresMs) continue;
-      const account = accounts.get(username);
+    for (const table of tables) {
+      const account = this.hasExpired(table) ? undefined : table.accounts.get(username);
       if (account !== undefined) return account;
     }
     return undefined;
   }
 
+  private hasExpired({ expiresMs }: GroupUsers): boolean {
+    return expiresMs !== Infinity && this.host.clock.monotonicMs() >= expiresMs;
+  }
+
   private add(known: KnownCluster): Cluster {
     const settled = { tables: known.tables, askedMs: -Infinity };
-    const cluster = { ...known, settled, listedMs: this.host.clock.monotonicMs(), failing: new Set<string>() };
+    const listedMs = this.host.clock.monotonicMs();
+    const cluster = { ...known, settled, listedMs, failing: new Set<string>(), hasRefused: false };
     this.clusters.set(known.name, cluster);
     return cluster;
   }
@@ -127,6 +162,7 @@ export class ClusterUsers implements Accounts, Lifecycle {
     if (groups.length === 0) return;
     const nowMs = this.host.clock.monotonicMs();
     const listed = new Set(groups.map(({ clusterName }) => clusterName));
+    this.listed = listed;
     for (const { name, listedMs } of this.clusters.values()) {
       if (!listed.has(name) && nowMs - listedMs >= this.source.unlistedMs) this.clusters.delete(name);
     }
@@ -174,7 +210,9 @@ export class ClusterUsers implements Accounts, Lifecycle {
         ? cluster.tables.map((one) => (one === former ? table : one))
         : [...cluster.tables, table];
       cluster.failing.delete(brokerName);
+      cluster.hasRefused = false;
     } catch (error) {
+      cluster.hasRefused ||= isRefusal(error);
       if (cluster.failing.has(brokerName)) return;
       cluster.failing.add(brokerName);
       log.warn({ cluster: cluster.name, address, ...errorFields(error) }, 'failed to fetch users from broker');

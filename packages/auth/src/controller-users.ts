@@ -81,6 +81,10 @@ export class ControllerUsers implements Accounts, Lifecycle {
     });
   }
 
+  whyNoUsers(): string | undefined {
+    return this.users.whyNoUsers();
+  }
+
   /** The clusters that a request to the controller can change. */
   changedClusters(request: RemotingCommand): readonly string[] {
     return changedAtController(request, this.groups());

@@ -28,6 +28,22 @@ export interface Accounts {
   account(username: string): Account | undefined;
   /** Reloads users from a remote source. Returns undefined if there is nothing to reload. */
   refresh?(): Promise<void> | undefined;
+  /**
+   * Why this source does not have its users yet; undefined once it has them. Until then, a signature that matches no
+   * account may still be valid. Clients that are not authenticated read the text, so it must name nothing.
+   */
+  whyNoUsers?(): string | undefined;
+}
+
+/**
+ * The temporary error for a signature that matches none of `accounts`. It is the same for every signature, so it
+ * reveals no user name.
+ * @returns undefined if the users are known, and the signature is therefore wrong
+ */
+export function noUsersRemark(accounts: Accounts): string | undefined {
+  const reason = accounts.whyNoUsers?.();
+  if (reason === undefined) return undefined;
+  return `service not available now: this server does not have the users yet, because ${reason}; retry, or sign with the cluster credentials`;
 }
 
 /** Combines account sources. The first source that has the user wins. */
@@ -44,6 +60,7 @@ export function accountsOf(...sources: readonly Accounts[]): Accounts {
       const waits = sources.map((source) => source.refresh?.()).filter((wait) => wait !== undefined);
       return waits.length === 0 ? undefined : Promise.all(waits).then(() => undefined);
     },
+    whyNoUsers: () => sources.map((source) => source.whyNoUsers?.()).find((reason) => reason !== undefined),
   };
 }
 

@@ -5,7 +5,7 @@ export { actionNames } from './action';
 export { trustedAddresses } from './addresses';
 export { brokerUsers } from './broker-users';
 export { ClusterUsers } from './cluster-users';
-export { accountJson, findAlternative, readAccount, type Accounts } from './directory';
+export { accountJson, findAlternative, noUsersRemark, readAccount, type Accounts } from './directory';
 export { examplePolicies, exampleRequest } from './example-request';
 export { NodeAccess } from './node-access';
 export type { AuthKeys } from './settings';

@@ -78,7 +78,9 @@ export class NodeAccess {
     const configured: Accounts = { account: (name) => nodes.get(name) };
     const last: Accounts = { account: (name) => (name === firstUser?.username ? first : undefined) };
     const sources = [configured, this.files, options.users ?? last].filter((source) => source !== undefined);
-    this.accounts = accountsOf(...sources);
+    const accounts = accountsOf(...sources);
+    // With ACL 1.0 alone, the files have the users, and the brokers may have no table to wait for.
+    this.accounts = keys.authenticationEnabled ? accounts : { ...accounts, whyNoUsers: () => undefined };
 
     const { clusterName, enableLmq, catalog, isOwnAddress, mayHavePopped, changedClusters } = options;
     const { network } = host;

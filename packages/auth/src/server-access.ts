@@ -36,7 +36,11 @@ export interface ServerAccess extends Lifecycle {
 export function controllerAccess(host: Host, keys: ServerAccessKeys): ServerAccess {
   let users: Accounts & Partial<Pick<ControllerUsers, 'changedClusters'>>;
   const { access, sign } = accessOf(host, keys, {
-    users: { account: (name) => users.account(name), refresh: () => users.refresh?.() },
+    users: {
+      account: (name) => users.account(name),
+      refresh: () => users.refresh?.(),
+      whyNoUsers: () => users.whyNoUsers?.(),
+    },
     changedClusters: (request) => users.changedClusters?.(request) ?? [],
   });
   if (access === undefined) return { interceptor: undefined, sign, ...lifecycleOf(host, []) };

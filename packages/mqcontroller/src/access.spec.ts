@@ -30,8 +30,9 @@ it('with access control, accepts only requests from the cluster', async () => {
   };
   const stop = await startAll(components, silentLog);
   try {
+    // No master has provided the users, so a signature that does not match gets a temporary error.
     expect([await invoke(), await invoke({ ...inner, secretKey: 'guessed' }), await invoke(inner)]).toEqual([
-      16, 16, 0,
+      16, 14, 0,
     ]);
   } finally {
     await stop();

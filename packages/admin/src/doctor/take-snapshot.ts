@@ -5,7 +5,7 @@ import type { AdminApis } from '../admin-apis';
 import { locationsOf, type BrokerLocation } from '../cluster';
 import { compareControllers } from '../compare-controllers';
 import { mapLimited } from '../concurrency';
-import { isDenied, isUnsupported } from '../errors';
+import { isDenied, isNotAdmitted, isUnsupported } from '../errors';
 import { findDiscardedTransactions } from './checks/losses';
 import { inspectDisplacedMasters } from './checks/mixed-modes';
 import { inspectReplicaUsers } from './checks/replica-users';
@@ -118,13 +118,14 @@ export async function takeSnapshot(
 }
 
 /** A node that denies a request is running, and starting it again would not help. */
-const failureOf = (error: unknown) => (isDenied(error) ? { denial: textOf(error) } : { problem: textOf(error) });
+const failureOf = (error: unknown, isDenial = isDenied) =>
+  isDenial(error) ? { denial: textOf(error) } : { problem: textOf(error) };
 
 async function inspectNameServer(admin: AdminApis, address: string): Promise<NameServerSnapshot> {
   try {
     return { address, info: await admin.nameServers.clusterInfo(address, { withDiagnostics: true }) };
   } catch (error) {
-    return { address, ...failureOf(error) };
+    return { address, ...failureOf(error, isNotAdmitted) };
   }
 }
 
@@ -160,7 +161,7 @@ async function inspectControllers(admin: AdminApis, addresses: readonly string[]
       ]);
       return { address, metadata, config };
     } catch (error) {
-      return { address, ...failureOf(error) };
+      return { address, ...failureOf(error, isNotAdmitted) };
     }
   };
   const given = await mapLimited(addresses, inspect);

@@ -1,6 +1,6 @@
 import type { AdminApis } from '../admin-apis';
 import { locationsOf } from '../cluster';
-import { isDenied } from '../errors';
+import { isNotAdmitted } from '../errors';
 import type { Reachability } from './reachability';
 
 /**
@@ -15,7 +15,7 @@ export async function registeredClusters(
     nameServers.addresses.map((address) => reach.promptly(nameServers.clusterInfo(address))),
   );
   const locations = answers.flatMap((answer) => (answer.status === 'fulfilled' ? locationsOf(answer.value) : []));
-  const denial = answers.filter((answer) => answer.status === 'rejected').find(({ reason }) => isDenied(reason));
+  const denial = answers.filter((answer) => answer.status === 'rejected').find(({ reason }) => isNotAdmitted(reason));
   if (locations.length === 0 && denial !== undefined) throw denial.reason;
   const clusters = new Map<string, Set<string>>();
   for (const { cluster, brokerName } of locations) {

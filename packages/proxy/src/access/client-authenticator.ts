@@ -1,4 +1,4 @@
-import { Audit, findAlternative, type Accounts } from '@batonmq/auth/internals';
+import { Audit, findAlternative, noUsersRemark, type Accounts } from '@batonmq/auth/internals';
 import { textOf, type Host } from '@batonmq/host';
 import type { Credentials } from '@batonmq/remoting';
 import { MAX_KEY_LENGTH, constantTimeEquals } from '@batonmq/remoting/internals';
@@ -16,6 +16,13 @@ const MAX_FIELDS = 8;
 
 /** Further calls with an unknown signature are rejected without waiting for the users to be fetched. */
 const MAX_WAITING = 10_000;
+
+/** The error for credentials that match no account. It is temporary while the users are not known. */
+export function unknownCaller(accounts: Accounts, message: string): StatusError {
+  const noUsers = noUsersRemark(accounts);
+  if (noUsers === undefined) return new StatusError('UNAUTHORIZED', message);
+  return new StatusError('INTERNAL_SERVER_ERROR', noUsers);
+}
 
 /**
  * Authenticates a client by its `authorization` header:
@@ -35,7 +42,7 @@ export class ClientAuthenticator {
 
   /**
    * @param from the client's address. If it is given, a failure is logged as a denial
-   * @throws StatusError UNAUTHORIZED
+   * @throws StatusError UNAUTHORIZED; INTERNAL_SERVER_ERROR while the users are not known
    */
   async check(authorization: string, dateTime: string, from?: string): Promise<Credentials> {
     const { Credential = '', Signature = '' } = fieldsOf(authorization);
@@ -63,7 +70,7 @@ export class ClientAuthenticator {
     // The cache may be stale: the user or password may be new.
     if (this.waiting < MAX_WAITING) await this.refresh();
     const learnt = this.signer(accessKey, signature, dateTime);
-    if (learnt === undefined) throw new StatusError('UNAUTHORIZED', `wrong user or signature: ${accessKey}`);
+    if (learnt === undefined) throw unknownCaller(this.accounts, `wrong user or signature: ${accessKey}`);
     return learnt;
   }
 

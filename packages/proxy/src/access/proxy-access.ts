@@ -18,7 +18,7 @@ import type { Brokers } from '../cluster/brokers';
 import { StatusError } from '../errors';
 import type { ProxySettings } from '../settings';
 import { ofSettings, receiveFrom, sendTo } from './call-permissions';
-import { ClientAuthenticator } from './client-authenticator';
+import { ClientAuthenticator, unknownCaller } from './client-authenticator';
 import { authKeysOf } from './own-credentials';
 
 /**
@@ -178,7 +178,7 @@ export class ProxyAccess implements Lifecycle {
 
   private callerOf({ credentials }: Call): Account {
     const account = this.holderOf(credentials);
-    if (account === undefined) throw new StatusError('UNAUTHORIZED', 'the call is not signed by a known user');
+    if (account === undefined) throw unknownCaller(this.node.accounts, 'the call is not signed by a known user');
     return account;
   }
 

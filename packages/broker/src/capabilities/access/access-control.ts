@@ -1,11 +1,12 @@
 import { userRequests, type PlainAcl } from '@batonmq/auth';
-import { NodeAccess, readAclFiles, trustedAddresses } from '@batonmq/auth/internals';
+import { NodeAccess, noUsersRemark, readAclFiles, trustedAddresses } from '@batonmq/auth/internals';
 import { brokerAddresses, brokerConfig, part, storePaths } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { JavaUsers } from './java-users';
+import { whyNoUsers } from './known-users';
 import { routeUserRequests, userChanges, userQueries } from './user-changes';
 import { UserTable } from './user-table';
 
@@ -65,13 +66,28 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
   const users = table.directory;
   // A registration makes the name servers refresh their cached users.
   table.onChange(() => registration.registerNow());
+  const javaUsers = new JavaUsers(core, table);
+  let hadUsers = false;
+  const accounts = {
+    account: (username: string) => users.account(username),
+    whyNoUsers: () =>
+      whyNoUsers({
+        hadUsers,
+        hasCopiedFromJava: javaUsers.hasCopied,
+        followsLog: core.metadata.followsLog,
+        hasRole: core.role.current !== 'none',
+        userCount: users.size,
+        awaitsFirstUser: table.awaitsFirstUser,
+      }),
+  };
+
   let migrated: PlainAcl | undefined;
   const advertised = brokerAddresses(core.config).address;
   const access = new NodeAccess(host, settings, {
     ...settings,
     clusterName: settings.brokerClusterName,
     catalog: core.catalog,
-    users,
+    users: accounts,
     isOwnAddress: (address) => address === advertised || address === brokerAddresses(core.config).address,
     mayHavePopped: (name, topic) => hasHad(core.groups, name) && hasHad(core.topics, topic),
   });
@@ -85,7 +101,7 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
   if (access.settings.authorizationEnabled) core.publishers = access.publishers;
   core.remoting.signWith(access.sign);
 
-  routeUserRequests(core, userRequests(users, access.isSuper), table);
+  routeUserRequests(core, userRequests(users, access.isSuper), table, () => noUsersRemark(access.accounts));
   core.runtimeInfo.add(() => ({ forwardsUserChanges: 'true' }));
   requests.handle(Requests.AuthGetTable, ({ request, reply }) =>
     // The table contains secrets, so it requires a Super user even with access control disabled. Other callers get the
@@ -98,7 +114,6 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
   // Without credentials, slaves cannot sign. Any client can then create a Super user, so there is nothing to protect.
   if (isOn || inner !== undefined) core.snapshots.access = { isRestricted: isOn, allows: access.isSuper };
 
-  const javaUsers = new JavaUsers(core, table);
   core.metadataSync.pollJavaTable((session, logEnd) => javaUsers.poll(session, logEnd));
   core.runtimeInfo.add(() => ({ ...(core.metadataSync.followsJava && { userCopyProblem: javaUsers.problem }) }));
 
@@ -134,6 +149,7 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
 
   return {
     start: async () => {
+      hadUsers = users.size > 0;
       if (path !== undefined) {
         host.files.makeDirs(path);
         host.files.checkWritable?.(path);

@@ -30,6 +30,9 @@ export function fallbackAccess(host: Host, config: BrokerConfig, catalog?: Reque
     enableLmq,
     catalog,
     isOwnAddress,
-    users: { account },
+    users: {
+      account,
+      whyNoUsers: () => (users.size === 0 ? 'its broker is restarting, and has saved none' : undefined),
+    },
   });
 }

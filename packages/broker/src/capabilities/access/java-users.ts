@@ -18,6 +18,8 @@ const USERS_PER_STEP = 50;
 export class JavaUsers {
   /** Why the last copy has failed; empty after a success. */
   problem = '';
+  /** Whether this process has copied them once. */
+  hasCopied = false;
 
   constructor(
     private readonly core: Pick<BrokerCore, 'host' | 'replication'>,
@@ -29,6 +31,7 @@ export class JavaUsers {
     try {
       await this.copy(session, logEnd);
       this.problem = '';
+      this.hasCopied = true;
     } catch (error) {
       session.checkOpen();
       if (textOf(error) === this.problem) return;

@@ -1,5 +1,5 @@
 import { Requests } from '@batonmq/protocol';
-import type { RequestHandler, Response } from '@batonmq/remoting';
+import { ResponseCode, type RequestHandler, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { masterOnly } from '../../handlers/topic-requests';
 import type { UserTable } from './user-table';
@@ -19,13 +19,22 @@ type LocalHandler = (...request: Parameters<RequestHandler>) => Response;
 /**
  * Handles requests 3001 to 3010 in a replica group.
  * @param localHandlers by request code. They work on the directory of `users`; what they change there is committed
+ * @param noUsersRemark the temporary error while this broker does not have the users
  */
 export function routeUserRequests(
   { requests, role, metadataLog }: Pick<BrokerCore, 'requests' | 'role' | 'metadataLog'>,
   localHandlers: Readonly<Record<number, LocalHandler>>,
   users: UserTable,
+  noUsersRemark: () => string | undefined,
 ): void {
-  for (const { code } of userQueries) requests.handle(code, localHandlers[code] as LocalHandler);
+  for (const { code } of userQueries) {
+    const handler = localHandlers[code] as LocalHandler;
+    requests.handle(code, (request, peer) => {
+      // A name server or proxy would take an empty list for the deletion of all users.
+      const remark = noUsersRemark();
+      return remark === undefined ? handler(request, peer) : { code: ResponseCode.SERVICE_NOT_AVAILABLE, remark };
+    });
+  }
 
   for (const { code } of userChanges) {
     const handler = localHandlers[code] as LocalHandler;

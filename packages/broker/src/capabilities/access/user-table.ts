@@ -61,6 +61,11 @@ export class UserTable {
     });
   }
 
+  /** Whether the log has users, but none of them is confirmed yet. */
+  get awaitsFirstUser(): boolean {
+    return this.table.confirmed.size === 0 && !this.table.isEmpty;
+  }
+
   onChange(listener: () => void): void {
     this.table.onChange(listener);
   }

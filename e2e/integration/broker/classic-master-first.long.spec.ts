@@ -138,6 +138,7 @@ describe('a broker does not wait', () => {
     await cluster.world.run(150_000);
     expect(await findings()).toMatchObject([{ kind: 'modes-mixed', values: { classic: master.address } }]);
     master.kill();
+    await cluster.world.run(100);
     expect(await findings()).toEqual([]);
   });
 

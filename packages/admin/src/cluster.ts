@@ -24,8 +24,11 @@ export interface ClusterInfo {
   readonly grpcPort?: number;
   /** Only from a BatonMQ server, and on request: its configuration warnings and a summary of its log. */
   readonly diagnostics?: DiagnosticsReport;
-  /** Only from a BatonMQ name server: by broker name, a classic master whose route an elected master has taken. */
-  readonly displacedMasters?: Readonly<Record<string, string>>;
+  /**
+   * Only from a BatonMQ name server: by broker name, the masters whose route another broker has. `isClaiming` means
+   * that it has registered since, and so was running beside that broker.
+   */
+  readonly displacedMasters?: Readonly<Record<string, readonly { address: string; isClaiming: boolean }[]>>;
 }
 
 /** A registered broker. `address` is `host:port`. */

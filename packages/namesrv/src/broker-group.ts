@@ -39,8 +39,6 @@ export class BrokerGroup {
   masterEpoch = 0;
   /** When that master left; monotonic. */
   masterLeftMs = 0;
-  /** The last master without a controller that tried to register, and when; monotonic. */
-  classicMaster: { readonly address: string; readonly heardMs: number } | undefined;
 
   constructor(
     readonly name: string,

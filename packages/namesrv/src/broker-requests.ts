@@ -112,6 +112,12 @@ function* registerBroker(
         'registration ignored: another broker has this id under a higher epoch',
       );
       return OK;
+    case 'second-master':
+      host.log.warn(
+        { clusterName, brokerName, brokerAddr, holder },
+        'registration ignored: another running master has this brokerName; stop one of them',
+      );
+      return OK;
     case 'registered': {
       if (holder !== brokerAddr) {
         const { topics } = registration.table;

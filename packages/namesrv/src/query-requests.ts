@@ -3,7 +3,6 @@ import { expiringCertificateMs } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { OWN_RELEASE, diagnosticsField } from '@batonmq/protocol/internals';
 import { ResponseCode, type RequestRouter, type Response, type RequestHeader } from '@batonmq/remoting';
-import { displacedMasters } from './displaced-masters';
 import { ORDER_TOPIC_CONFIG, type KvConfig } from './kv-config';
 import { routeBody, zoneKey, type RouteView } from './route-responses';
 import type { RouteCache } from './route-cache';
@@ -49,7 +48,7 @@ export function handleQueryRequests(router: RequestRouter, deps: QueryRequestDep
         ...(header.withInternalAddresses && { internalAddresses: internalAddresses(table) }),
         ...(header.withRelease && OWN_RELEASE),
         ...(header.withDiagnostics && diagnosticsField(deps.host.diagnostics.report())),
-        displacedMasters: displacedMasters(table, deps.host.clock.monotonicMs()),
+        displacedMasters: table.displacedMasters.list(deps.host.clock.monotonicMs()),
         certificateExpiresMs: expiringCertificateMs(deps.host),
       },
     ),

@@ -3,6 +3,7 @@ import { NO_TOPICS } from '@batonmq/protocol/internals';
 import { runToCompletion, type Steps } from '@batonmq/host/internals';
 import { BrokerGroup, type RegisteredBroker } from './broker-group';
 import { isSameBroker, type Caller } from './caller';
+import { DisplacedMasters } from './displaced-masters';
 import { DEFAULT_BROKER_TIMEOUT_MS, MASTER_ID, type Registration, type TopicRegistration } from './registration';
 import { applyDelta } from './topic-delta';
 import { type QueueEntry, inSteps, TOPICS_PER_STEP, TopicTable } from './topic-table';
@@ -32,6 +33,8 @@ export type RegisterResult =
   | { readonly outcome: 'registered'; readonly master: RegisteredBroker | undefined }
   /** Another broker holds or held the id with a higher epoch. The sender is now unregistered. */
   | { readonly outcome: 'outdated' }
+  /** Another running master has the route at the same epoch, and had it first. The sender is now unregistered. */
+  | { readonly outcome: 'second-master' }
   /** A single-topic update from an unregistered broker, which would create an incomplete group. Ignored. */
   | { readonly outcome: 'single-topic' }
   /** The address is registered from another machine, or the epoch is implausible. Ignored. */
@@ -69,6 +72,7 @@ export class RouteTable {
   private readonly clusters = new Map<string, Set<string>>();
   private readonly brokers = new Map<string, RegisteredBroker>();
   readonly topics: TopicTable;
+  readonly displacedMasters = new DisplacedMasters();
 
   constructor(private readonly listener: RouteTableListener) {
     this.topics = new TopicTable(
@@ -87,19 +91,17 @@ export class RouteTable {
     const why = rejectionReason(known, previous, from, caller);
     if (why !== undefined) return { outcome: 'untrusted', why };
 
-    const group = known ?? new BrokerGroup(from.brokerName, from.clusterName);
-    if (from.brokerId === MASTER_ID && from.table.version.stateVersion === 0 && from.clusterName === group.cluster) {
-      group.classicMaster = { address: from.brokerAddr, heardMs: nowMs };
-    }
-
-    if (known !== undefined && this.isOutdated(known, from, nowMs)) {
+    const conflict = known && this.conflictOf(known, from, caller, nowMs);
+    if (conflict !== undefined) {
       if (previous !== undefined) this.remove(previous, nowMs);
-      return { outcome: 'outdated' };
+      if (from.brokerId === MASTER_ID) this.displacedMasters.refused(from, caller, nowMs);
+      return { outcome: conflict };
     }
     if (from.delta === undefined && from.table.topics.length === 1 && known?.members.has(from.brokerId) !== true) {
       return { outcome: 'single-topic' };
     }
 
+    const group = known ?? new BrokerGroup(from.brokerName, from.clusterName);
     const holder = group.members.get(from.brokerId)?.address;
     const isFirst = holder === undefined;
     const isNew = isFirst || previous === undefined || !sameVersion(previous.version, from.table.version);
@@ -118,6 +120,7 @@ export class RouteTable {
   }
 
   unregister(who: BrokerIdentity, caller: Caller, nowMs: number): UnregisterResult {
+    this.displacedMasters.unregister(who.brokerName, who.brokerAddr, caller);
     const broker =
       who.clusterName === undefined
         ? [...(this.groups.get(who.brokerName)?.members.values() ?? [])].find((one) => one.address === who.brokerAddr)
@@ -131,6 +134,7 @@ export class RouteTable {
 
   /** Removes and returns the brokers last seen on this connection. */
   connectionLost(connection: number, nowMs: number): RegisteredBroker[] {
+    this.displacedMasters.connectionLost(connection);
     const lost = [...this.brokers.values()].filter((broker) => broker.connection === connection);
     for (const broker of lost) this.remove(broker, nowMs);
     return lost;
@@ -138,6 +142,7 @@ export class RouteTable {
 
   /** Removes and returns the brokers whose heartbeat timed out. */
   expire(nowMs: number): RegisteredBroker[] {
+    this.displacedMasters.expire(nowMs);
     const silent = [...this.brokers.values()].filter((broker) => broker.lastSeenMs + broker.timeoutMs < nowMs);
     for (const broker of silent) this.remove(broker, nowMs);
     return silent;
@@ -217,6 +222,18 @@ export class RouteTable {
     return false;
   }
 
+  /** Why the sender may not have the id that it asks for; undefined if it may. */
+  private conflictOf(
+    group: BrokerGroup,
+    from: Registration,
+    caller: Caller,
+    nowMs: number,
+  ): 'outdated' | 'second-master' | undefined {
+    if (this.isOutdated(group, from, nowMs)) return 'outdated';
+    const hasEqualEpoch = rivalOf(group, from)?.version.stateVersion === from.table.version.stateVersion;
+    return hasEqualEpoch && this.displacedMasters.mustYield(from, caller) ? 'second-master' : undefined;
+  }
+
   /**
    * The higher epoch wins, regardless of registration order (two-masters-in-route). RocketMQ compares only with the
    * current holder of the id, so it accepts a stale master just after the real one disconnects. Here the last master's
@@ -238,6 +255,10 @@ export class RouteTable {
     caller: Caller,
     nowMs: number,
   ): void {
+    const rival = rivalOf(group, from);
+    if (rival !== undefined) this.displacedMasters.replaced(rival, from, caller);
+    this.displacedMasters.forget(from.brokerName, from.brokerAddr);
+
     const smallestBefore = group.smallestId();
     this.groups.set(group.name, group);
     this.addToCluster(from.clusterName, group.name);
@@ -295,12 +316,27 @@ export class RouteTable {
     this.brokers.delete(keyOf(broker.clusterName, broker.address));
     const smallestBefore = group.smallestId();
     if (group.members.get(brokerId) === broker) group.members.delete(brokerId);
+    if (brokerId === MASTER_ID) this.restorePredecessor(broker);
     if (group.members.size === 0) {
       this.removeGroup(group);
       return;
     }
     this.topics.touchAll(group);
     if (brokerId === smallestBefore && group.enableActingMaster) this.announceLeft(broker);
+  }
+
+  /** Without this, a second master that stops would leave the group without a route until the first one registers. */
+  private restorePredecessor(gone: RegisteredBroker): void {
+    const { group } = gone;
+    const former = this.displacedMasters.predecessorOf(gone);
+    if (former === undefined || this.brokers.has(keyOf(former.clusterName, former.address))) return;
+    this.displacedMasters.forget(group.name, former.address);
+
+    const master = { ...former, group };
+    group.members.set(MASTER_ID, master);
+    this.brokers.set(keyOf(master.clusterName, master.address), master);
+    // The second master has overwritten topics, so the next registration must have all of them.
+    group.topicsVersion = NO_TOPICS;
   }
 
   private removeGroup(group: BrokerGroup): void {
@@ -345,6 +381,12 @@ export class RouteTable {
       offlineBrokerAddr: gone.address,
     });
   }
+}
+
+/** The master whose route a registration asks for; undefined if there is none, or if that is the sender. */
+function rivalOf(group: BrokerGroup, from: Registration): RegisteredBroker | undefined {
+  const master = from.brokerId === MASTER_ID ? group.members.get(MASTER_ID) : undefined;
+  return master?.address === from.brokerAddr ? undefined : master;
 }
 
 /** The master defines the group's topics; without one, the 5.x slave with the smallest id does. */

@@ -119,7 +119,7 @@ describe('the cluster info', () => {
     await fixture.register('classic', 0);
 
     await fixture.pass(DEFAULT_BROKER_TIMEOUT_MS - 1000);
-    expect(await displacedMasters()).toEqual({ b: 'classic:10911' });
+    expect(await displacedMasters()).toEqual({ b: [{ address: 'classic:10911', isClaiming: true }] });
 
     await fixture.pass(1000);
     expect(await displacedMasters()).toBeUndefined();
@@ -134,23 +134,23 @@ describe('the cluster info', () => {
     expect(await displacedMasters()).toBeUndefined();
   });
 
-  it('does not name a classic master of another cluster', async () => {
+  it('also names a master of another cluster, because it competes for the same route', async () => {
     await fixture.register('elected', 0, ELECTED);
 
     await fixture.register('classic', 0, { clusterName: 'other' });
 
-    expect(await displacedMasters()).toBeUndefined();
+    expect(await displacedMasters()).toEqual({ b: [{ address: 'classic:10911', isClaiming: true }] });
   });
 
-  it('names a departed classic master only once another one is elected', async () => {
+  it('does not name a classic master that has stopped', async () => {
     await fixture.register('classic', 0);
-    await fixture.register('s', 1);
+    await fixture.register('s', 0, ELECTED);
+    expect(await displacedMasters()).toEqual({ b: [{ address: 'classic:10911', isClaiming: false }] });
+
     fixture.machine('classic').kill();
     await fixture.pass(1000);
-    expect(await displacedMasters()).toBeUndefined();
 
-    await fixture.register('s', 0, ELECTED);
-    expect(await displacedMasters()).toEqual({ b: 'classic:10911' });
+    expect(await displacedMasters()).toBeUndefined();
   });
 });
 

@@ -97,11 +97,18 @@ export class RouteScript {
         return list(unitTopics(this.table, first as UnitKind));
       case 'system-topics':
         return list(systemTopics(this.table));
+      case 'displaced':
+        return list(this.displaced(first));
       case 'clusters':
         return clustersText(clusterInfo(this.table), this.table.brokerCount);
       default:
         throw new Error(`no command ${command} ${second} ${third}`);
     }
+  }
+
+  private displaced(brokerName: string): string[] {
+    const masters = this.table.displacedMasters.list(this.nowMs)?.[brokerName] ?? [];
+    return masters.map(({ address, isClaiming }) => (isClaiming ? `${address}(claiming)` : address));
   }
 
   private route(topic: string, actingMaster: boolean, zone: string | undefined): string {

@@ -19,6 +19,7 @@ import { missingFiles } from './checks/missing-files';
 import { mixedModes } from './checks/mixed-modes';
 import { nameServersAgree } from './checks/name-servers';
 import { controllerPlacement, replicaPlacement } from './checks/placement';
+import { twoMasters } from './checks/two-masters';
 import { mixedReleases, releasesOf, unknownFormats, type ReleaseUse } from './checks/releases';
 import {
   enoughInSync,
@@ -61,6 +62,7 @@ const CHECKS: readonly Check[] = [
   deniedControllers,
   staleReplicas,
   mixedModes,
+  twoMasters,
   unlistedBrokers,
   registeredGroups,
   masters,

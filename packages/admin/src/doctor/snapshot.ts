@@ -41,6 +41,11 @@ export interface BrokerSnapshot extends BrokerLocation {
 export interface UnlistedSnapshot extends BrokerSnapshot {
   readonly reason: string;
 }
+/** A running master that is not in the routes. It has a `config` only if it could be asked. */
+export interface DisplacedMaster extends BrokerSnapshot {
+  /** The address of the master that has its route. */
+  readonly routed: string;
+}
 export interface ProxySnapshot extends NodeSnapshot {
   /** The error with which it responded, such as a denial. */
   readonly rejection?: string;
@@ -129,8 +134,7 @@ export interface Snapshot {
   readonly groups: readonly GroupSnapshot[];
   readonly userDifferences?: readonly UserDifference[] | undefined;
   readonly discardedTransactions?: readonly DiscardedTransactions[] | undefined;
-  /** Running masters that an elected one has replaced in the routes. */
-  readonly displacedMasters?: readonly BrokerSnapshot[];
+  readonly displacedMasters?: readonly DisplacedMaster[];
   /** About slaves that lack their master's users. */
   readonly replicaUserFindings?: readonly Finding[];
   readonly replicationPorts?: readonly ReplicationPort[];

@@ -7,9 +7,9 @@ import { compareControllers } from '../compare-controllers';
 import { mapLimited } from '../concurrency';
 import { isDenied, isNotAdmitted, isUnsupported } from '../errors';
 import { findDiscardedTransactions } from './checks/losses';
-import { inspectDisplacedMasters } from './checks/mixed-modes';
 import { inspectReplicaUsers } from './checks/replica-users';
 import { tryReplicationPorts } from './checks/replication-ports';
+import { inspectDisplacedMasters } from './checks/two-masters';
 import { compareUsers } from './checks/users';
 import { findRevokedWrites } from './checks/write-permissions';
 import type { Inventory } from '../controller-admin';
@@ -105,7 +105,7 @@ export async function takeSnapshot(
     groups,
     userDifferences,
     discardedTransactions,
-    displacedMasters: await inspectDisplacedMasters(admin, nameServers, masters),
+    displacedMasters: await inspectDisplacedMasters(admin, reach, nameServers, brokers),
     replicaUserFindings: await inspectReplicaUsers(admin, brokers),
     replicationPorts,
     incompleteReplicas: await attempt(

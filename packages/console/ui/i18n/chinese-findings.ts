@@ -107,6 +107,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '{name} 没有主节点：Controller 不会选举其中任何一个副本',
     '选举拥有这些消息的副本：{$elect}',
   ],
+  'two-masters': [
+    '{name} 有两个正在运行的主节点：路由指向 {routed}，而 {address} 也注册为它的主节点',
+    '两者的消息互不相通，消费者收不到发往另一个主节点的消息',
+    '停止不属于本集群的 Broker，并修正它的 namesrvAddr 或 brokerName；保留它的存储，其中可能有已确认的消息',
+  ],
   'no-brokers': [
     '未找到任何 Broker',
     '客户端既不能发送也不能消费',

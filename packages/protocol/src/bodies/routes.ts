@@ -39,8 +39,11 @@ export const clusterInfo = object({
   clusterAddrTable: table(list(string)),
   /** BatonMQ extension: by advertised address, where the two differ. */
   internalAddresses: maybe(table(string).wrapped),
-  /** BatonMQ extension: by broker name, the address of a classic master whose route an elected master has taken. */
-  displacedMasters: maybe(table(string).wrapped),
+  /**
+   * BatonMQ extension: by broker name, the masters whose route another broker has. `isClaiming`: it has registered
+   * since. Otherwise it may have stopped without closing its connection.
+   */
+  displacedMasters: maybe(table(list(object({ address: string, isClaiming: boolean }))).wrapped),
   /** BatonMQ extension, only from a proxy: by limit, how long ago that proxy last reached it. */
   limitReachedAgoMs: maybe(table(integer).wrapped),
   /** BatonMQ extension: the release of the responding server, and the highest format that it reads. */

@@ -1,8 +1,6 @@
-import type { AdminApis } from '../../admin-apis';
-import { mapLimited } from '../../concurrency';
 import { finding, type Check } from '../finding';
 import { shortList } from '../short-list';
-import type { BrokerSnapshot, NameServerSnapshot } from '../snapshot';
+import type { BrokerSnapshot } from '../snapshot';
 
 const hasControllerMode = ({ config }: BrokerSnapshot): boolean => config?.get('enableControllerMode') === 'true';
 const addressesOf = (brokers: readonly BrokerSnapshot[]): string[] => brokers.map(({ address }) => address);
@@ -26,22 +24,7 @@ export const mixedModes: Check = ({ brokers, unlisted, replicaGroups, clusters, 
     if (controlled.length === 0) return [];
     const values = { name, classic: shortList(classic), controlled: shortList(controlled) };
     const explains = [...classic, ...controlled].map((address) => `membership of ${address}`);
-    return [finding('modes-mixed', `modes of ${name}`, values, explains)];
+    const secondMasters = classic.map((address) => `second master ${address}`);
+    return [finding('modes-mixed', `modes of ${name}`, values, [...explains, ...secondMasters])];
   });
 };
-
-/** Asks the classic masters that have lost their route to one of `masters`. Those that have stopped are left out. */
-export async function inspectDisplacedMasters(
-  admin: AdminApis,
-  nameServers: readonly NameServerSnapshot[],
-  masters: readonly BrokerSnapshot[],
-): Promise<BrokerSnapshot[]> {
-  const addresses = new Map(nameServers.flatMap(({ info }) => Object.entries(info?.displacedMasters ?? {})));
-  const found = await mapLimited(masters, async ({ cluster, brokerName }) => {
-    const address = addresses.get(brokerName);
-    if (address === undefined) return [];
-    const config = await admin.brokers.config(address).catch(() => undefined);
-    return config?.get('brokerName') === brokerName ? [{ cluster, brokerName, brokerId: 0, address, config }] : [];
-  });
-  return found.flat();
-}

@@ -15,6 +15,14 @@ export const REPLICA_KINDS = {
     why: '{name} has no master: the controllers elect neither replica',
     remedy: 'elect the replica that has them: {$elect}',
   },
+  'two-masters': {
+    severity: 'critical',
+    section: 'two-masters',
+    what: '{name} has two running masters: the route names {routed}, and {address} has also registered as its master',
+    why: 'they do not share their messages, and consumers miss those that were sent to the other one',
+    remedy:
+      'stop the broker that does not belong to this cluster, and correct its namesrvAddr or brokerName; keep its store, which may have acknowledged messages',
+  },
   'no-brokers': {
     severity: 'critical',
     section: 'no-master',

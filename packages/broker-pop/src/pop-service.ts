@@ -138,7 +138,7 @@ export class PopService {
     );
 
     this.orderInfo = new OrderInfo(deps, () => this.ordered.restore());
-    this.ordered = new OrderedQueues(offsets, this.orderInfo);
+    this.ordered = new OrderedQueues(host.clock, offsets, this.orderInfo);
     this.retryTopics = new RetryTopics(deps, settings);
     this.recent = new RecentCheckpoints(store, this.reviveTopic, deps);
     this.out = new InheritedInFlight(offsets);

@@ -183,3 +183,21 @@ it('records the start of a group on many queues in few records, and saves them t
   expect(append.mock.calls.length).toBeLessThan(40);
   expect(save.mock.calls.length).toBeLessThan(10);
 });
+
+it('keeps a FIFO queue locked although the clock is briefly behind, also across a restart', async () => {
+  const { world, take, restart } = await setUp();
+  const popInOrder = () => take({ order: 'true', invisibleTime: '60000' });
+  expect(await popInOrder()).toHaveLength(1);
+
+  world.shiftWallClocks(-120_000);
+  await world.run(11_000);
+  expect(await popInOrder()).toEqual([]);
+  world.shiftWallClocks(120_000);
+  expect(await popInOrder()).toEqual([]);
+
+  await restart();
+  await world.run(40_000);
+  expect(await popInOrder()).toEqual([]);
+  await world.run(10_000);
+  expect(await popInOrder()).toHaveLength(1);
+});

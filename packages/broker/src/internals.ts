@@ -34,3 +34,4 @@ export { LogReader, tryReadQueue } from './state/log-reader';
 export { LoadWaits } from './core/read/load-waits';
 export { ConsumerLag } from './core/offsets/consumer-lag';
 export type { ReaderPosition } from './core/offsets/consumer-lag';
+export { nowOf } from './state/state-machine';

@@ -1,4 +1,5 @@
-import { aheadByMs } from '@batonmq/broker/internals';
+import type { Now } from '@batonmq/broker';
+import { Countdown } from '@batonmq/broker/internals';
 
 /** A message that was delivered and is not acknowledged. */
 export interface Lease {
@@ -22,6 +23,8 @@ export interface Cursor {
   readonly attemptId?: string | undefined;
   /** The clock reading from which the latest invisible time was counted. */
   readonly changedMs: number;
+  /** Counts the invisible times from `changedMs`. */
+  readonly countdown: Countdown;
   /** In an exclusive group: the client that subscribed last. */
   readonly owner?: string | undefined;
 }
@@ -30,11 +33,17 @@ export interface Cursor {
 export interface Batch {
   readonly popTime: number;
   readonly attemptId: string | undefined;
-  readonly nowMs: number;
+  readonly now: Now;
   readonly invisibleMs: number;
 }
 
-export const cursorAt = (next: number): Cursor => ({ next, leases: [], popTime: 0, changedMs: 0 });
+export const cursorAt = (next: number): Cursor => ({
+  next,
+  leases: [],
+  popTime: 0,
+  changedMs: 0,
+  countdown: new Countdown(),
+});
 
 /** Pops within one millisecond run ahead of the clock by less than this. */
 const MAX_POP_TIME_LEAD_MS = 100;
@@ -63,15 +72,16 @@ export function skipBelow(cursor: Cursor, offset: number): Cursor {
   };
 }
 
-/** If the clock went back, the invisible times restart from now. Otherwise returns the same object. */
-export function followClock(cursor: Cursor, nowMs: number): Cursor {
-  const backMs = aheadByMs(cursor.changedMs, nowMs);
-  if (backMs === 0 || cursor.leases.length === 0) return cursor;
-  return {
-    ...cursor,
-    changedMs: nowMs,
-    leases: cursor.leases.map((one) => ({ ...one, untilMs: one.untilMs - backMs })),
-  };
+const changedAt = (now: Now): Pick<Cursor, 'changedMs' | 'countdown'> => ({
+  changedMs: now.wallMs,
+  countdown: Countdown.startedAt(now.monotonicMs),
+});
+
+/** The same invisible times, counted from `now`. Their wall times move if the clock has stepped. */
+function countedFrom(cursor: Cursor, now: Now): Cursor {
+  const stepMs = cursor.countdown.stepSince(cursor.changedMs, now);
+  const moved = (one: Lease): Lease => (one.state === 'waiting' ? one : { ...one, untilMs: one.untilMs + stepMs });
+  return { ...cursor, ...changedAt(now), leases: cursor.leases.map(moved) };
 }
 
 /** A retry of the pop that got the latest batch: its response was lost. */
@@ -79,8 +89,11 @@ const isRetry = (cursor: Cursor, attemptId: string | undefined): boolean =>
   attemptId !== undefined && attemptId === cursor.attemptId;
 
 /** Milliseconds until the next batch may be delivered; 0 if it may now. */
-export function blockedMs(cursor: Cursor, nowMs: number, attemptId?: string): number {
-  return isRetry(cursor, attemptId) ? 0 : Math.max(0, ...cursor.leases.map(({ untilMs }) => untilMs - nowMs));
+export function blockedMs(cursor: Cursor, now: Now, attemptId?: string): number {
+  if (isRetry(cursor, attemptId)) return 0;
+  const { changedMs, countdown, leases } = cursor;
+  const untilMs = Math.max(...leases.map((one) => one.untilMs));
+  return Math.max(0, Math.ceil(countdown.remainingMs(changedMs, untilMs - changedMs, now)));
 }
 
 /** Ends the latest batch. What was delivered and neither acknowledged nor suspended counts as a failed attempt. */
@@ -105,14 +118,14 @@ export function batchLimit({ leases }: Cursor): number {
 
 /** Records a batch, after {@link endBatch}. @param offsets ascending, from the committed offset */
 export function deliver(cursor: Cursor, offsets: readonly number[], batch: Batch): Cursor {
-  const { popTime, attemptId, nowMs, invisibleMs } = batch;
+  const { popTime, attemptId, now, invisibleMs } = batch;
   const last = offsets.at(-1) ?? -1;
   const delivered = offsets.map((offset): Lease => {
     const failures = cursor.leases.find((one) => one.offset === offset)?.failures ?? 0;
-    return { offset, failures, state: 'delivered', untilMs: nowMs + invisibleMs };
+    return { offset, failures, state: 'delivered', untilMs: now.wallMs + invisibleMs };
   });
   const leases = [...delivered, ...cursor.leases.filter(({ offset }) => offset > last)];
-  return { ...cursor, next: Math.max(cursor.next, last + 1), leases, popTime, attemptId, changedMs: nowMs };
+  return { ...cursor, next: Math.max(cursor.next, last + 1), leases, popTime, attemptId, ...changedAt(now) };
 }
 
 /** `done`: acknowledged already. `outdated`: delivered again since. `unknown`: not of this batch. */
@@ -139,19 +152,19 @@ export const acknowledge = (cursor: Cursor, offset: number): Cursor =>
 /**
  * Changes the invisible time of one message. It does not undo a suspension, because proxies renew all that they hold.
  */
-export function hide(cursor: Cursor, offset: number, nowMs: number, invisibleMs: number): Cursor {
+export function hide(cursor: Cursor, offset: number, now: Now, invisibleMs: number): Cursor {
   const change = (one: Lease): Lease =>
-    one.offset === offset && one.state === 'delivered' ? { ...one, untilMs: nowMs + invisibleMs } : one;
-  const current = followClock(cursor, nowMs);
-  return { ...current, changedMs: nowMs, leases: current.leases.map(change) };
+    one.offset === offset && one.state === 'delivered' ? { ...one, untilMs: now.wallMs + invisibleMs } : one;
+  const current = countedFrom(cursor, now);
+  return { ...current, leases: current.leases.map(change) };
 }
 
 /** Postpones a message and the rest of its batch, without counting an attempt. */
-export function suspend(cursor: Cursor, offset: number, nowMs: number, invisibleMs: number): Cursor {
+export function suspend(cursor: Cursor, offset: number, now: Now, invisibleMs: number): Cursor {
   const change = (one: Lease): Lease =>
     one.offset >= offset && one.state !== 'waiting'
-      ? { ...one, state: 'suspended', untilMs: nowMs + invisibleMs }
+      ? { ...one, state: 'suspended', untilMs: now.wallMs + invisibleMs }
       : one;
-  const current = followClock(cursor, nowMs);
-  return received({ ...current, changedMs: nowMs }, current.leases.map(change));
+  const current = countedFrom(cursor, now);
+  return received(current, current.leases.map(change));
 }

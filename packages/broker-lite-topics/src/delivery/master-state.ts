@@ -44,8 +44,8 @@ export class MasterState {
     this.fanOut = new FanOutQueue(core.host);
     this.backlogs = new Pool(core.host.limits, 'memory.state', core.host.limits.bytesOf('memory.state') / 4);
     this.records = new GroupRecords(core, deletions);
-    this.cursors = new Cursors(core, catalog, this.records);
     this.inheritedEnd = core.store.log.maxOffset();
+    this.cursors = new Cursors(core, catalog, this.records, this.inheritedEnd);
   }
 
   /** Whether the cursors that earlier masters wrote can be read. */

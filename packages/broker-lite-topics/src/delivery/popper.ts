@@ -1,5 +1,6 @@
+import type { Now } from '@batonmq/broker';
 import { NotCached } from '@batonmq/broker-store/internals';
-import type { BrokerCore } from '@batonmq/broker/internals';
+import { nowOf, type BrokerCore } from '@batonmq/broker/internals';
 import { errorFields } from '@batonmq/host';
 import { decodeMessage } from '@batonmq/message';
 import { lmqOffsetOf } from '@batonmq/message/internals';
@@ -9,7 +10,6 @@ import {
   committedOf,
   deliver,
   endBatch,
-  followClock,
   nextPopTime,
   skipBelow,
   standingOf,
@@ -61,11 +61,11 @@ export class Popper {
    */
   pop(call: PopCall): Popped {
     const { state, session, client, attemptId, invisibleMs } = call;
-    const nowMs = this.core.host.clock.wallMs();
-    const found = this.collect(call, nowMs);
+    const now = nowOf(this.core.host.clock);
+    const found = this.collect(call, now);
     const popTime = nextPopTime(
       found.map(({ cursor }) => cursor),
-      nowMs,
+      now.wallMs,
     );
 
     const owner = session.group.isExclusive ? client.id : undefined;
@@ -73,7 +73,7 @@ export class Popper {
     const failures: number[] = [];
     let rejection: unknown;
     for (const one of found) {
-      const cursor = { ...deliver(one.cursor, one.offsets, { popTime, attemptId, nowMs, invisibleMs }), owner };
+      const cursor = { ...deliver(one.cursor, one.offsets, { popTime, attemptId, now, invisibleMs }), owner };
       try {
         state.cursors.set(session.group, one.liteTopic, cursor, client.payer);
         session.block(one.liteTopic, invisibleMs, attemptId);
@@ -91,7 +91,7 @@ export class Popper {
 
   /** Whether a pop would find a message. */
   hasMessages(call: PopCall): boolean {
-    const found = this.collect(call, this.core.host.clock.wallMs());
+    const found = this.collect(call, nowOf(this.core.host.clock));
     for (const { liteTopic } of found) call.client.inbox.add(liteTopic);
     return found.length > 0;
   }
@@ -105,7 +105,7 @@ export class Popper {
       try {
         const { cursor } = state.cursors.get(session.group, liteTopic);
         if (standingOf(cursor, first, popTime) !== 'leased') continue;
-        state.cursors.set(session.group, liteTopic, suspend(cursor, first, this.core.host.clock.wallMs(), 0));
+        state.cursors.set(session.group, liteTopic, suspend(cursor, first, nowOf(this.core.host.clock), 0));
         session.recheck(liteTopic);
       } catch {
         // The batch returns when its invisible time ends.
@@ -113,7 +113,7 @@ export class Popper {
     }
   }
 
-  private collect(call: PopCall, nowMs: number): Found[] {
+  private collect(call: PopCall, now: Now): Found[] {
     const {
       session,
       client: { inbox },
@@ -134,7 +134,7 @@ export class Popper {
       if (count >= call.maxCount || bytes >= MAX_RESPONSE_BYTES || examined++ >= MAX_EXAMINED) break;
       try {
         const one = reads.attempt(() =>
-          this.examine(call, liteTopic, nowMs, call.maxCount - count, MAX_RESPONSE_BYTES - bytes),
+          this.examine(call, liteTopic, now, call.maxCount - count, MAX_RESPONSE_BYTES - bytes),
         );
         candidates.delete(liteTopic);
         if (one === undefined) continue;
@@ -179,13 +179,7 @@ export class Popper {
   }
 
   /** Unless it returns a batch, the lite topic is finished, or a timer will make it a candidate again. */
-  private examine(
-    call: PopCall,
-    liteTopic: string,
-    nowMs: number,
-    maxCount: number,
-    maxBytes: number,
-  ): Found | undefined {
+  private examine(call: PopCall, liteTopic: string, now: Now, maxCount: number, maxBytes: number): Found | undefined {
     const { state, session, client, attemptId } = call;
     const { group } = session;
     const { queue, end, cursor: stored } = state.cursors.get(group, liteTopic);
@@ -194,11 +188,9 @@ export class Popper {
       session.notifyEvicted(client, liteTopic);
       return undefined;
     }
-    const current = followClock(stored, nowMs);
-    if (current !== stored) state.cursors.set(group, liteTopic, current);
-    const waitMs = blockedMs(current, nowMs, attemptId);
-    if (waitMs > 0) return void session.block(liteTopic, waitMs, current.attemptId);
-    const cursor = endBatch(current, attemptId);
+    const waitMs = blockedMs(stored, now, attemptId);
+    if (waitMs > 0) return void session.block(liteTopic, waitMs, stored.attemptId);
+    const cursor = endBatch(stored, attemptId);
     const from = committedOf(cursor);
     if (from >= end) return void session.scan?.finish(liteTopic);
 

@@ -1,3 +1,4 @@
+import { nowOf } from '@batonmq/broker/internals';
 import { parsePopHandle, type Requests } from '@batonmq/protocol';
 import { ORDERED } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type Incoming, type Response, type RequestHeader } from '@batonmq/remoting';
@@ -23,10 +24,10 @@ export class AckRequests {
     reply,
   }: Incoming<typeof Requests.ChangeMessageInvisibleTime>): Promise<Response> => {
     const { offset, invisibleTime } = header;
-    const nowMs = this.service.core.host.clock.wallMs();
+    const now = nowOf(this.service.core.host.clock);
     const change = header.suspend ? suspend : hide;
-    const popTime = await this.change(header, (cursor) => change(cursor, offset, nowMs, Math.max(0, invisibleTime)));
-    return reply({ popTime, invisibleTime: Math.max(0, nowMs + invisibleTime - popTime), reviveQid: ORDERED });
+    const popTime = await this.change(header, (cursor) => change(cursor, offset, now, Math.max(0, invisibleTime)));
+    return reply({ popTime, invisibleTime: Math.max(0, now.wallMs + invisibleTime - popTime), reviveQid: ORDERED });
   };
 
   /** @returns the pop time of the handle */
@@ -61,9 +62,9 @@ export class AckRequests {
     if (standing === 'leased') {
       const changed = apply(cursor);
       state.cursors.set(group, liteTopic, changed);
-      const nowMs = this.service.core.host.clock.wallMs();
+      const now = nowOf(this.service.core.host.clock);
       // A later end needs nothing: when the earlier timer fires, it is set again.
-      const isSooner = blockedMs(changed, nowMs) < blockedMs(cursor, nowMs);
+      const isSooner = blockedMs(changed, now) < blockedMs(cursor, now);
       if (isSooner || changed.leases.length === 0) state.sessionOf(group.name)?.recheck(liteTopic);
     }
 

@@ -100,13 +100,14 @@ export class OrderInfo implements BatchLog {
   lowestLogOffset(): number {
     const { host, store, offsets } = this.deps;
     if (!this.journal.catchUp()) return 0;
+    const nowMs = host.clock.wallMs();
     const logOffsets = store.reads.map([...this.current()], ({ topic, group, queueId, batch }) => {
       const next = Math.max(
         batch.next,
         offsets.query(topic, group, queueId) ?? 0,
         store.minOffsetInQueue(topic, queueId),
       );
-      const isNeeded = next < batch.end && host.clock.wallMs() - batch.expiresMs <= KEEP_MS;
+      const isNeeded = next < batch.end && nowMs - batch.expiresMs(nowMs) <= KEEP_MS;
       return isNeeded ? store.logOffsetOf(topic, queueId, next) : Infinity;
     });
     return logOffsets.reduce((a, b) => Math.min(a, b), Infinity);
@@ -125,7 +126,7 @@ export class OrderInfo implements BatchLog {
 
   private isExpired({ topic, group, queueId, batch }: LockedQueue, nowMs: number): boolean {
     const isBehind = (this.deps.offsets.query(topic, group, queueId) ?? -1) < batch.next;
-    return nowMs - batch.expiresMs > (isBehind || batch.next === batch.end ? OFFSET_LAG_MS : KEEP_MS);
+    return nowMs - batch.expiresMs(nowMs) > (isBehind || batch.next === batch.end ? OFFSET_LAG_MS : KEEP_MS);
   }
 
   /** Only the master removes and corrects rows, so that a wrong clock on a slave drops no lock. */
@@ -141,15 +142,15 @@ export class OrderInfo implements BatchLog {
     // have copied the consumer offset, because until then its row is their only record of the acks.
     const isObsolete = (queue: LockedQueue): boolean =>
       queue.batch.next < queue.batch.end
-        ? wallMs - queue.batch.expiresMs > KEEP_MS
-        : wallMs - queue.batch.expiresMs > OFFSET_LAG_MS ||
+        ? wallMs - queue.batch.expiresMs(wallMs) > KEEP_MS
+        : wallMs - queue.batch.expiresMs(wallMs) > OFFSET_LAG_MS ||
           (offsets.query(queue.topic, queue.group, queue.queueId) ?? -1) < queue.batch.next;
     if (this.unchecked.length === 0) this.unchecked = [...journal.rows.keys()];
     for (const key of this.unchecked.splice(0, MAX_CHECKED)) {
       if (!journal.rows.has(key) || appended.has(key)) continue;
       const [queue] = this.current([key]);
       if (queue === undefined || isObsolete(queue)) this.append(queueOf(key), undefined);
-      else this.followClock(queue, wallMs);
+      else this.noticeFutureStart(queue, wallMs);
     }
 
     this.bytes = 0;
@@ -157,12 +158,12 @@ export class OrderInfo implements BatchLog {
   }
 
   /**
-   * Logs the corrected times of a lock that was taken while a clock was ahead (decision 17). The group's next pop would
-   * correct them too. But if the group never returns, its lock would stop retention until the wrong time arrives.
+   * Logs that a lock starts in the future (decision 17). If it was taken while a clock was ahead, and its group never
+   * returns, it would otherwise stop retention until the wrong time arrives.
    */
-  private followClock(queue: LockedQueue, wallMs: number): void {
+  private noticeFutureStart(queue: LockedQueue, wallMs: number): void {
     const { batch } = queue;
-    if (batch.next < batch.end && batch.followClock(wallMs)) this.append(queue, batch);
+    if (batch.next < batch.end && batch.noticeFutureStart(wallMs)) this.append(queue, batch);
   }
 }
 

@@ -2,6 +2,9 @@ import { OrderedBatch } from './ordered-batch';
 
 const INVISIBLE_MS = 500;
 
+/** A moment at which the wall clock is `stepMs` ahead of the true time. */
+const at = (ms: number, stepMs = 0) => ({ wallMs: ms + stepMs, monotonicMs: ms });
+
 interface Pop {
   readonly attemptId: string | undefined;
   readonly popTime: number;
@@ -11,7 +14,7 @@ interface Pop {
 }
 
 const pop = ({ former, attemptId, popTime, offsets }: Pop): OrderedBatch =>
-  OrderedBatch.after(former, attemptId, popTime, INVISIBLE_MS, offsets);
+  OrderedBatch.after(former, attemptId, at(popTime), INVISIBLE_MS, offsets);
 
 const POP_TIME = 1000;
 const WHILE_INVISIBLE = POP_TIME + 200;
@@ -25,25 +28,25 @@ const firstBatch = (): OrderedBatch => pop({ attemptId: 'first', popTime: POP_TI
 describe('an ordered batch', () => {
   it('blocks its queue for other pops until it is visible again', () => {
     const batch = firstBatch();
-    expect(batch.blockedUntil(WHILE_INVISIBLE, NO_ATTEMPT_ID)).toBe(VISIBLE_AGAIN);
-    expect(batch.blockedUntil(WHILE_INVISIBLE, 'other')).toBe(VISIBLE_AGAIN);
-    expect(batch.blockedUntil(VISIBLE_AGAIN, NO_ATTEMPT_ID)).toBeUndefined();
+    expect(batch.blockedUntil(at(WHILE_INVISIBLE), NO_ATTEMPT_ID)).toBe(VISIBLE_AGAIN);
+    expect(batch.blockedUntil(at(WHILE_INVISIBLE), 'other')).toBe(VISIBLE_AGAIN);
+    expect(batch.blockedUntil(at(VISIBLE_AGAIN), NO_ATTEMPT_ID)).toBeUndefined();
   });
 
   it('blocks its queue while one message is hidden for longer, until all are acknowledged', () => {
     const batch = firstBatch();
     const lastOffset = 13;
     const hiddenUntil = VISIBLE_AGAIN + 300;
-    batch.hide(lastOffset, POP_TIME, hiddenUntil);
-    expect(batch.blockedUntil(VISIBLE_AGAIN, NO_ATTEMPT_ID)).toBe(hiddenUntil);
+    batch.hide(lastOffset, POP_TIME, hiddenUntil, at(POP_TIME));
+    expect(batch.blockedUntil(at(VISIBLE_AGAIN), NO_ATTEMPT_ID)).toBe(hiddenUntil);
 
     for (const offset of OFFSETS) batch.ack(offset, POP_TIME);
-    expect(batch.blockedUntil(WHILE_INVISIBLE, NO_ATTEMPT_ID)).toBeUndefined();
+    expect(batch.blockedUntil(at(WHILE_INVISIBLE), NO_ATTEMPT_ID)).toBeUndefined();
   });
 
   it('neither blocks a retry with the same attempt id, nor counts it as a redelivery', () => {
     const batch = firstBatch();
-    expect(batch.blockedUntil(WHILE_INVISIBLE, 'first')).toBeUndefined();
+    expect(batch.blockedUntil(at(WHILE_INVISIBLE), 'first')).toBeUndefined();
 
     const retry = pop({ former: batch, attemptId: 'first', popTime: WHILE_INVISIBLE, offsets: OFFSETS });
     expect(retry.counts.size).toBe(0);
@@ -83,7 +86,7 @@ describe('an ordered batch', () => {
     const hiddenUntil = 2900;
     const batch = pop({ former: firstBatch(), attemptId: 'second', popTime, offsets: [11, ackedOffset, hiddenOffset] });
     batch.ack(ackedOffset, popTime);
-    batch.hide(hiddenOffset, popTime, hiddenUntil);
+    batch.hide(hiddenOffset, popTime, hiddenUntil, at(popTime));
 
     const json = {
       popTime,
@@ -101,5 +104,50 @@ describe('an ordered batch', () => {
 
   it('is not restored from an incomplete JSON entry', () => {
     expect(OrderedBatch.fromJson({ o: [] })).toBeUndefined();
+  });
+});
+
+describe('an ordered batch under a wrong clock', () => {
+  const BEHIND = -120_000;
+  const MONTH_MS = 30 * 86_400_000;
+  const inherited = (batch: OrderedBatch): OrderedBatch => OrderedBatch.fromJson(batch.toJson()) as OrderedBatch;
+  const isBlocked = (batch: OrderedBatch, now: ReturnType<typeof at>): boolean =>
+    batch.blockedUntil(now, NO_ATTEMPT_ID) !== undefined;
+
+  it.each([
+    ['its own master', firstBatch()],
+    ['the next master', inherited(firstBatch())],
+  ])('blocks for its whole time at %s, although the clock is briefly behind', (_, batch) => {
+    expect(isBlocked(batch, at(POP_TIME + 10, BEHIND))).toBe(true);
+    expect(batch.noticeFutureStart(POP_TIME + 10 + BEHIND)).toBe(true);
+
+    expect(batch.blockedUntil(at(WHILE_INVISIBLE), NO_ATTEMPT_ID)).toBe(VISIBLE_AGAIN);
+    expect(inherited(batch).blockedUntil(at(WHILE_INVISIBLE), NO_ATTEMPT_ID)).toBe(VISIBLE_AGAIN);
+    expect(batch.expiresMs(WHILE_INVISIBLE)).toBe(VISIBLE_AGAIN);
+  });
+
+  it('blocks for its whole time if it was popped while the clock was behind', () => {
+    const batch = OrderedBatch.after(undefined, 'first', at(POP_TIME, BEHIND), INVISIBLE_MS, OFFSETS);
+
+    expect(batch.copy().blockedUntil(at(WHILE_INVISIBLE), NO_ATTEMPT_ID)).toBe(VISIBLE_AGAIN);
+  });
+
+  it('keeps the times of all its messages if one is renewed while the clock is behind', () => {
+    const batch = firstBatch();
+    const now = at(POP_TIME + 100, BEHIND);
+    batch.hide(10, POP_TIME, now.wallMs + 1000, now);
+    expect(batch.blockedUntil(at(WHILE_INVISIBLE), NO_ATTEMPT_ID)).toBe(POP_TIME + 1100);
+
+    batch.ack(10, POP_TIME);
+    expect(batch.blockedUntil(at(WHILE_INVISIBLE), NO_ATTEMPT_ID)).toBe(VISIBLE_AGAIN);
+  });
+
+  it('counts from when the next master notices that it was popped a month ahead', () => {
+    const batch = inherited(OrderedBatch.after(undefined, 'first', at(0, MONTH_MS), INVISIBLE_MS, OFFSETS));
+
+    expect(batch.blockedUntil(at(POP_TIME), NO_ATTEMPT_ID)).toBe(VISIBLE_AGAIN);
+    expect(isBlocked(batch, at(VISIBLE_AGAIN))).toBe(false);
+    expect([batch.noticeFutureStart(POP_TIME), batch.noticeFutureStart(VISIBLE_AGAIN)]).toEqual([true, false]);
+    expect(inherited(batch).expiresMs(VISIBLE_AGAIN)).toBe(VISIBLE_AGAIN);
   });
 });

@@ -1,4 +1,5 @@
-import { aheadByMs } from '@batonmq/broker/internals';
+import type { Now } from '@batonmq/broker';
+import { Countdown, aheadByMs } from '@batonmq/broker/internals';
 
 /**
  * One queue's entry in consumerOrderInfo.json, with RocketMQ's field names.
@@ -21,6 +22,8 @@ export interface OrderedBatchJson {
   readonly a?: string | undefined;
   /** BatonMQ extension: offsets that were returned without counting as an attempt. */
   readonly s?: readonly number[];
+  /** BatonMQ extension: the wall time at which a master found `l` to be in the future. */
+  readonly n?: number;
 }
 
 export type OrderedAckResult =
@@ -40,6 +43,10 @@ export class OrderedBatch {
   private readonly suspended = new Set<number>();
   /** The clock reading from which the latest invisible time was counted. */
   private changedMs: number;
+  /** Counts the invisible times from `changedMs`. It is not recorded, because it uses the monotonic clock. */
+  private countdown = new Countdown();
+  /** See {@link noticeFutureStart}. */
+  private noticedMs: number | undefined;
 
   constructor(
     /** A retried request has the same id and gets the same messages. */
@@ -54,11 +61,14 @@ export class OrderedBatch {
     this.changedMs = popTime;
   }
 
-  /** Creates the batch after `former`, incrementing the delivery count of the messages in both. */
+  /**
+   * Creates the batch after `former`, incrementing the delivery count of the messages in both.
+   * @param now its wall time becomes the pop time
+   */
   static after(
     former: OrderedBatch | undefined,
     attemptId: string | undefined,
-    popTime: number,
+    now: Now,
     invisibleTime: number,
     offsets: readonly number[],
   ): OrderedBatch {
@@ -67,20 +77,20 @@ export class OrderedBatch {
     const counts = new Map(
       again.map((offset) => [offset, (former?.counts.get(offset) ?? 0) + (former?.suspended.has(offset) ? 0 : 1)]),
     );
-    return new OrderedBatch(attemptId, popTime, invisibleTime, offsets, isRepeated ? former.counts : counts);
+    const batch = new OrderedBatch(attemptId, now.wallMs, invisibleTime, offsets, isRepeated ? former.counts : counts);
+    batch.countdown = Countdown.startedAt(now.monotonicMs);
+    return batch;
   }
 
-  /** @returns the time at which the queue unblocks; undefined if it is not blocked */
-  blockedUntil(nowMs: number, attemptId: string | undefined): number | undefined {
+  /** @returns the time at which the queue unblocks, by the clock of `now`; undefined if it is not blocked */
+  blockedUntil(now: Now, attemptId: string | undefined): number | undefined {
     if (attemptId !== undefined && attemptId === this.attemptId) return undefined;
-    this.followClock(nowMs);
-    let until = 0;
+    let until = -Infinity;
     for (const offset of this.offsets) {
-      if (!this.acked.has(offset)) {
-        until = Math.max(until, this.visibleAt.get(offset) ?? this.popTime + this.invisibleTime);
-      }
+      if (!this.acked.has(offset)) until = Math.max(until, this.visibleAtOf(offset));
     }
-    return until > nowMs ? until : undefined;
+    const remainingMs = this.countdown.remainingMs(this.changedMs, until - this.changedMs, now);
+    return remainingMs > 0 ? now.wallMs + Math.ceil(remainingMs) : undefined;
   }
 
   /** @param popTime from the receipt handle; changes with each redelivery */
@@ -91,24 +101,28 @@ export class OrderedBatch {
     return { kind: 'moved', next: this.next };
   }
 
-  /** Changes the time at which a message becomes visible. */
-  hide(offset: number, popTime: number, untilMs: number, nowMs = this.changedMs, suspend = false): void {
+  /** Changes the time at which a message becomes visible. @param untilMs by the clock of `now` */
+  hide(offset: number, popTime: number, untilMs: number, now: Now, suspend = false): void {
     if (popTime !== this.popTime || !this.offsets.includes(offset)) return;
-    this.followClock(nowMs);
-    this.changedMs = nowMs;
+    const stepMs = this.countdown.stepSince(this.changedMs, now);
+    if (stepMs !== 0) for (const other of this.offsets) this.visibleAt.set(other, this.visibleAtOf(other) + stepMs);
+    this.changedMs = now.wallMs;
+    this.countdown = Countdown.startedAt(now.monotonicMs);
+    this.noticedMs = undefined;
+
     this.visibleAt.set(offset, untilMs);
     if (suspend) this.suspended.add(offset);
     else this.suspended.delete(offset);
   }
 
-  /** If the clock went back, the invisible times restart from now. @returns whether they did */
-  followClock(nowMs: number): boolean {
-    const backMs = aheadByMs(this.changedMs, nowMs);
-    if (backMs === 0) return false;
-    for (const offset of this.offsets) {
-      this.visibleAt.set(offset, (this.visibleAt.get(offset) ?? this.popTime + this.invisibleTime) - backMs);
-    }
-    this.changedMs = nowMs;
+  /**
+   * Notes when the invisible times were first found to start in the future. That affects only {@link expiresMs}, never
+   * how long the queue is blocked.
+   * @returns whether the batch has changed
+   */
+  noticeFutureStart(nowMs: number): boolean {
+    if (aheadByMs(this.noticedMs ?? this.changedMs, nowMs) === 0) return false;
+    this.noticedMs = nowMs;
     return true;
   }
 
@@ -117,15 +131,22 @@ export class OrderedBatch {
     return this.offsets.find((one) => !this.acked.has(one)) ?? this.end;
   }
 
-  /** When the last invisible time ends, whether or not its message is acked. */
-  get expiresMs(): number {
+  /**
+   * When the last invisible time ends, whether or not its message is acked. This is the rule of {@link Countdown} in
+   * wall time, which all replicas can apply: a start counts from when it was noticed, while it is in the future.
+   */
+  expiresMs(nowMs: number): number {
+    const lastMs = Math.max(...this.offsets.map((offset) => this.visibleAtOf(offset)));
     // The pop time identifies the batch in receipt handles, so it stays in the future when the clock goes back.
-    const startMs = Math.min(this.popTime, this.changedMs);
-    return Math.max(startMs + this.invisibleTime, ...this.visibleAt.values());
+    const endMs = Math.max(lastMs, Math.min(this.popTime, this.changedMs) + this.invisibleTime);
+    if (this.noticedMs === undefined || aheadByMs(this.changedMs, nowMs) === 0) return endMs;
+    return this.noticedMs + endMs - this.changedMs;
   }
 
   copy(): OrderedBatch {
-    return OrderedBatch.fromJson(this.toJson()) as OrderedBatch;
+    const copy = OrderedBatch.fromJson(this.toJson()) as OrderedBatch;
+    copy.countdown = this.countdown;
+    return copy;
   }
 
   get first(): number {
@@ -152,6 +173,7 @@ export class OrderedBatch {
       ...(this.visibleAt.size > 0 ? { ot: Object.fromEntries(this.visibleAt) } : {}),
       ...(this.counts.size > 0 ? { oc: Object.fromEntries(this.counts) } : {}),
       ...(this.suspended.size > 0 ? { s: [...this.suspended] } : {}),
+      ...(this.noticedMs === undefined ? {} : { n: this.noticedMs }),
       l: this.changedMs,
       cm: bits,
       a: this.attemptId,
@@ -169,7 +191,12 @@ export class OrderedBatch {
     offsets.forEach((offset, at) => Math.floor(cm / 2 ** at) % 2 === 1 && batch.acked.add(offset));
     for (const offset of json.s ?? []) batch.suspended.add(offset);
     batch.changedMs = json.l ?? popTime;
+    batch.noticedMs = json.n;
     return batch;
+  }
+
+  private visibleAtOf(offset: number): number {
+    return this.visibleAt.get(offset) ?? this.popTime + this.invisibleTime;
   }
 }
 

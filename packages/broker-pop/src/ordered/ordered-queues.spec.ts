@@ -3,6 +3,7 @@ import { OrderedQueues, type BatchLog, type LockedQueue } from './ordered-queues
 describe('queues of an ordered group', () => {
   let offset: number | undefined;
   let queues: OrderedQueues;
+  let nowMs = 0;
   let logged: LockedQueue[] | undefined;
   let rejection: string | undefined;
   const log: BatchLog = {
@@ -18,6 +19,7 @@ describe('queues of an ordered group', () => {
     logged = [];
     rejection = undefined;
     queues = new OrderedQueues(
+      { monotonicMs: () => nowMs },
       {
         query: () => offset,
         commit: (_topic, _group, _queueId, to) => {
@@ -27,12 +29,18 @@ describe('queues of an ordered group', () => {
       log,
     );
   });
-  const give = (popTime: number, ...offsets: number[]) => queues.give('t', 'g', 0, undefined, popTime, 500, offsets);
+  const give = (popTime: number, ...offsets: number[]) => {
+    nowMs = popTime;
+    return queues.give('t', 'g', 0, undefined, popTime, 500, offsets);
+  };
   const ack = (at: number, popTime: number): [number[], number | undefined] => [
     queues.ack('t', 'g', 0, [at], popTime),
     offset,
   ];
-  const blocked = (now: number): number | undefined => queues.blockedUntil('t', 'g', 0, now);
+  const blocked = (now: number): number | undefined => {
+    nowMs = now;
+    return queues.blockedUntil('t', 'g', 0, now);
+  };
 
   it('advance with acks', () => {
     give(1000, 10, 11, 13);
@@ -42,7 +50,7 @@ describe('queues of an ordered group', () => {
     expect(ack(10, 1000)).toEqual([[], 13]);
     expect(ack(20, 1000)).toEqual([[20], 13]);
     expect(ack(13, 999)).toEqual([[], 13]);
-    queues.hide('t', 'g', 0, 13, 1000, 3000);
+    queues.hide('t', 'g', 0, 13, 1000, 3000, nowMs);
     expect(blocked(1600)).toBe(3000);
     expect(ack(13, 1000)).toEqual([[], 14]);
     expect(blocked(1200)).toBeUndefined();

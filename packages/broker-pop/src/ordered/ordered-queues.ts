@@ -1,3 +1,5 @@
+import type { Now } from '@batonmq/broker';
+import type { Clock } from '@batonmq/host';
 import { ChurnMap } from '@batonmq/host/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { Affected, GroupQueue } from '../history';
@@ -27,6 +29,7 @@ export class OrderedQueues {
   private isRestored = false;
 
   constructor(
+    private readonly clock: Pick<Clock, 'monotonicMs'>,
     private readonly offsets: GroupOffsets,
     private readonly log: BatchLog,
   ) {}
@@ -51,7 +54,7 @@ export class OrderedQueues {
   /** @returns when the queue can be popped again, in epoch ms; undefined if it can be now */
   blockedUntil(topic: string, group: string, queueId: number, nowMs: number, attemptId?: string): number | undefined {
     if (!this.restore()) return nowMs + RESTORE_POLL_MS;
-    return this.get(topic, group, queueId)?.blockedUntil(nowMs, attemptId);
+    return this.get(topic, group, queueId)?.blockedUntil(this.at(nowMs), attemptId);
   }
 
   /** Locks the queue. @throws RequestRejected SYSTEM_BUSY if the change cannot be logged, as do `ack` and `hide` */
@@ -64,7 +67,8 @@ export class OrderedQueues {
     invisibleTime: number,
     offsets: readonly number[],
   ): OrderedBatch {
-    const batch = OrderedBatch.after(this.get(topic, group, queueId), attemptId, popTime, invisibleTime, offsets);
+    const former = this.get(topic, group, queueId);
+    const batch = OrderedBatch.after(former, attemptId, this.at(popTime), invisibleTime, offsets);
     this.set({ topic, group, queueId, batch });
     return batch;
   }
@@ -84,10 +88,19 @@ export class OrderedQueues {
   }
 
   /** Changes the invisible time of a message; see {@link OrderedBatch.hide}. */
-  hide(topic: string, group: string, queueId: number, ...change: Parameters<OrderedBatch['hide']>): void {
+  hide(
+    topic: string,
+    group: string,
+    queueId: number,
+    offset: number,
+    popTime: number,
+    untilMs: number,
+    nowMs: number,
+    suspend = false,
+  ): void {
     const batch = this.get(topic, group, queueId)?.copy();
     if (batch === undefined) return;
-    batch.hide(...change);
+    batch.hide(offset, popTime, untilMs, this.at(nowMs), suspend);
     this.set({ topic, group, queueId, batch });
   }
 
@@ -95,7 +108,7 @@ export class OrderedQueues {
   withdraw(topic: string, group: string, queueId: number, popTime: number): void {
     const queue = this.queues.get(keyOf(topic, group, queueId));
     if (queue?.batch.popTime !== popTime) return;
-    for (const offset of queue.batch.offsets) queue.batch.hide(offset, popTime, 0, popTime, true);
+    for (const offset of queue.batch.offsets) queue.batch.hide(offset, popTime, 0, this.at(popTime), true);
     // A failure to log this is harmless: the next master would keep the queue locked until the invisible time ends.
     this.log.append(queue, queue.batch);
   }
@@ -113,6 +126,11 @@ export class OrderedQueues {
     this.queues.clear();
     this.isRestored = false;
     this.logEnd = 0;
+  }
+
+  /** @param wallMs the request's reading of the wall clock */
+  private at(wallMs: number): Now {
+    return { wallMs, monotonicMs: this.clock.monotonicMs() };
   }
 
   private get(topic: string, group: string, queueId: number): OrderedBatch | undefined {

@@ -17,9 +17,27 @@ export const MAX_CLOCK_SKEW_MS = 5000;
 export const aheadByMs = (recordedMs: number, nowMs: number): number =>
   recordedMs - nowMs > MAX_CLOCK_SKEW_MS ? recordedMs - nowMs : 0;
 
-/** Waits for delays whose recorded start cannot be corrected, by the monotonic clock if need be. Pure. */
+/**
+ * Waits for delays whose recorded start cannot be corrected, by the monotonic clock if need be. Pure.
+ *
+ * A start in the future may also mean that this broker's clock is behind for a moment. The recorded start is therefore
+ * never changed, and counts again as soon as it is in the past.
+ */
 export class Countdown {
-  private noticedMs: number | undefined;
+  /**
+   * @param noticedMs a monotonic time by which all the delays had begun. Default: when a start is first found to be in
+   * the future
+   * @param startedMs see {@link startedAt}
+   */
+  constructor(
+    private noticedMs?: number,
+    readonly startedMs?: number,
+  ) {}
+
+  /** For one delay that this process has started itself, at a monotonic time. No step of the clock affects it. */
+  static startedAt(monotonicMs: number): Countdown {
+    return new Countdown(undefined, monotonicMs);
+  }
 
   /**
    * One instance can serve a sequence of delays. All starts that lie in the future were recorded before the clock was
@@ -28,9 +46,18 @@ export class Countdown {
    * @returns the milliseconds that are left; 0 or less once the delay is over
    */
   remainingMs(startMs: number, delayMs: number, now: Now): number {
+    if (this.startedMs !== undefined) return this.startedMs + delayMs - now.monotonicMs;
     const byWallClock = startMs + delayMs - now.wallMs;
     if (aheadByMs(startMs, now.wallMs) > 0) this.noticedMs ??= now.monotonicMs;
     else if (startMs <= now.wallMs) this.noticedMs = undefined;
     return this.noticedMs === undefined ? byWallClock : this.noticedMs + delayMs - now.monotonicMs;
+  }
+
+  /**
+   * How far the clock has stepped since `startMs`, in whole milliseconds; negative if it went back. Add it to the wall
+   * times that were counted from `startMs` before they are recorded beside times that are counted from `now`.
+   */
+  stepSince(startMs: number, now: Now): number {
+    return Math.trunc(now.wallMs + this.remainingMs(startMs, 0, now) - startMs);
   }
 }

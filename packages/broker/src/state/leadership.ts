@@ -7,7 +7,7 @@ import { originOf } from '../core/records/record-marks';
 import { LmqOutputs } from './lmq-outputs';
 import type { LogApplier } from './log-applier';
 import { readQueue } from './log-reader';
-import type { Leader, LeaderLog, Now, PutOutcome, StateMachine } from './state-machine';
+import { nowOf, type Leader, type LeaderLog, type Now, type PutOutcome, type StateMachine } from './state-machine';
 import { systemRecord } from './system-record';
 import { WriteBacklog } from './write-backlog';
 
@@ -80,8 +80,7 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
   }
 
   now(): Now {
-    const { clock } = this.deps.host;
-    return { wallMs: clock.wallMs(), monotonicMs: clock.monotonicMs() };
+    return nowOf(this.deps.host.clock);
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { MessageInput } from '@batonmq/broker-store';
-import type { Scope } from '@batonmq/host';
+import type { Clock, Scope } from '@batonmq/host';
 import type { StoredMessage } from '@batonmq/message';
 
 /**
@@ -88,6 +88,8 @@ export interface Now {
   readonly wallMs: number;
   readonly monotonicMs: number;
 }
+
+export const nowOf = (clock: Clock): Now => ({ wallMs: clock.wallMs(), monotonicMs: clock.monotonicMs() });
 
 /**
  * The master's part of a state machine. Keep everything that depends on unconfirmed records here, because a failover

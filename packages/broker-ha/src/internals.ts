@@ -6,5 +6,5 @@ export { mayHoldConfirmOffset } from './core/ack-rule';
 export { confirmLimit, waitsForDisk } from './core/confirm-limit';
 export { Lease } from './core/lease';
 export { decideRole, mustFence, type OwnRole } from './core/role-machine';
-export { SyncStateSet, type Proposal, type ProposalOutcome } from './core/sync-state-set';
+export { SyncStateSet, type Proposal, type ProposalOutcome, type SyncStateSetOptions } from './core/sync-state-set';
 export { alignWith } from './replication/alignment';

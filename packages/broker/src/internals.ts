@@ -35,3 +35,4 @@ export { LoadWaits } from './core/read/load-waits';
 export { ConsumerLag } from './core/offsets/consumer-lag';
 export type { ReaderPosition } from './core/offsets/consumer-lag';
 export { nowOf } from './state/state-machine';
+export { MetadataLog } from './core/metadata/metadata-log';

@@ -1,5 +1,6 @@
 import type { Broker } from '@batonmq/broker';
 import { SLOW_ROUND_TRIP_MS, type LastingFault } from '../faults/fault';
+import { Administrator } from '../clients/administrator';
 import { RouteClient } from '../clients/route-client';
 import { expectOk, type WireClient } from '../clients/wire-client';
 import { outrunsSlowSlave, survivesLossOfOne } from '../model/guarantees';
@@ -14,11 +15,13 @@ const PAUSE_MS = 100;
 /**
  * Checks that the group serves although nodes have failed for good: from a deadline that follows from the configured
  * timeouts until the fault ends, the name servers name the master, every send is confirmed and can be consumed, and the
- * master stays the same. Sends do not wait for a slow slave if the group can do without it.
+ * master stays the same. Sends do not wait for a slow slave if the group can do without it. An operator makes
+ * administrative changes all the while, which must not affect any of this.
  */
 export class Availability {
   private readonly client: WireClient;
   private readonly route: RouteClient;
+  private readonly administrator: Administrator;
   private readonly latenciesMs: number[] = [];
 
   constructor(
@@ -30,13 +33,19 @@ export class Availability {
     const nameServers = environment.cluster.nameServers.map(({ address }) => address);
     this.route = new RouteClient(client, nameServers, TOPIC);
     this.client = client.to(() => this.route.master as string);
+    this.administrator = new Administrator(environment.cluster, operator.connect('pipeline').as(client.credentials));
   }
 
   /** Call on a healthy cluster. @param inject starts the fault */
   async during(fault: LastingFault, inject: () => void): Promise<void> {
+    await this.prepare();
+    this.administrator.start();
+    await this.check(fault, inject).finally(() => this.administrator.stop());
+  }
+
+  private async check(fault: LastingFault, inject: () => void): Promise<void> {
     const { environment } = this;
     const { cluster } = environment;
-    await this.prepare();
     const { config } = (cluster.master!.service as Broker).core;
     const limitMs = serviceLimitMs(fault, environment.timeouts);
     const epochBefore = cluster.master?.service?.role.epoch;

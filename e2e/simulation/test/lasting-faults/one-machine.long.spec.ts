@@ -1,27 +1,10 @@
 // One machine gets one fault that never heals. Clients must be served again without an operator.
 import { allowErrorLogs } from '../error-logs';
 import { seeds } from '../seeds/depth';
-import { FOREVER_MS, HA_PORT, ThreeMachines } from './three-machines';
+import { MACHINE_FAULTS } from './machine-faults';
+import { ThreeMachines } from './three-machines';
 
 const RECOVERY_MS = 30_000;
-
-const FAULTS: Record<string, (site: ThreeMachines, machine: number) => void> = {
-  'a disk that is 93 % full': (site, machine) => site.occupy(machine, 0.93),
-  'a disk that fails every write': (site, machine) => site.broker(machine).machine.disk.failWrites('DISK_FULL'),
-  'no free inodes': (site, machine) => {
-    site.broker(machine).machine.disk.hasFreeInodes = false;
-  },
-  'a hung disk': (site, machine) => site.broker(machine).machine.disk.hangSyncs(FOREVER_MS),
-  'a closed replication port': (site, machine) => site.cluster.world.closePort(`broker-${machine}`, HA_PORT),
-  'no links to the other servers': (site, machine) => {
-    const others = [1, 2, 3].filter((one) => one !== machine);
-    site.cluster.partition(site.serversOn(machine), [...site.serversOn(...others), 'proxy']);
-  },
-  'no links to the other servers but the proxy': (site, machine) => {
-    const others = [1, 2, 3].filter((one) => one !== machine);
-    site.cluster.partition(site.serversOn(machine), site.serversOn(...others));
-  },
-};
 
 async function siteWithConsumer(seed: number): Promise<ThreeMachines> {
   const site = await ThreeMachines.start({ seed });
@@ -40,7 +23,7 @@ async function expectLastingRecovery(site: ThreeMachines): Promise<void> {
 
 beforeEach(() => allowErrorLogs(/\(simulated\)/, /stepping down/));
 
-describe.each(Object.entries(FAULTS))('%s', (_, inject) => {
+describe.each(Object.entries(MACHINE_FAULTS))('%s', (_, inject) => {
   it.each(seeds(1, 10))('on the master, and then a slave restarts (seed %i)', async (seed) => {
     const site = await siteWithConsumer(seed);
     inject(site, 1);

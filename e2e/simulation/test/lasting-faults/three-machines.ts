@@ -4,9 +4,12 @@ import { defaultsOf } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import { proxyConfig, type ProxySettings } from '@batonmq/proxy';
 import { Messaging, RemotingPort } from '@batonmq/proxy/internals';
+import { RemotingClient } from '@batonmq/remoting';
 import { SimulatedCluster, type SimulatedClusterOptions, type SimulatedNode } from '@batonmq/testing';
 import { checkSyncStateSets } from '../../src/checks/sync-state-set-invariants';
+import { Administrator } from '../../src/clients/administrator';
 import { GRPC_OK, callProxy } from '../../src/clients/grpc-client';
+import { WireClient } from '../../src/clients/wire-client';
 import { MAX_BACKOFF_MS } from '../../src/scenario/time-limits';
 
 export type BrokerNode = SimulatedNode<Broker>;
@@ -119,6 +122,15 @@ export class ThreeMachines {
       return world.now() >= fromMs + ms;
     });
     return longestMs;
+  }
+
+  /** Starts to make administrative changes at all brokers, from a machine that stays healthy. */
+  startAdministrator(): Administrator {
+    const host = this.cluster.client('pipeline');
+    const client = new WireClient({ host, remoting: new RemotingClient(host), note: () => {} }, () => '');
+    const administrator = new Administrator(this.cluster, client);
+    administrator.start();
+    return administrator;
   }
 
   /** Starts a consumer behind the proxy, which reads from the first message on. */

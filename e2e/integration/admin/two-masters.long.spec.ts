@@ -1,5 +1,6 @@
 import { Admin } from '@batonmq/admin';
 import type { Broker } from '@batonmq/broker';
+import { RemotingClient, RequestCode, writeJson } from '@batonmq/remoting';
 import { SimulatedCluster, type SimulatedNode } from '@batonmq/testing';
 import { settle } from '../support/traffic';
 
@@ -65,6 +66,24 @@ describe('a second master of the same name', () => {
   });
 });
 
+it('a master of other controllers is reported as soon as its higher epoch has taken the route', async () => {
+  const cluster = new SimulatedCluster({ seed: 1, brokers: 1, controllers: 1 });
+  await cluster.start();
+  await cluster.world.run(1000);
+  const { routed, twoMasters } = toolFor(cluster);
+  const host = cluster.client('test');
+  const brokerAddr = `${host.machine.address}:10911`;
+  const header = { clusterName: 'DefaultCluster', brokerName: 'broker-a', brokerAddr, brokerId: '0', haServerAddr: '' };
+  const dataVersion = { counter: 1, stateVersion: 7, timestamp: 1 };
+  const body = writeJson({ topicConfigSerializeWrapper: { dataVersion, topicConfigTable: {} } });
+  const registration = { code: RequestCode.REGISTER_BROKER, header, body };
+
+  await settle(cluster, new RemotingClient(host).invoke(cluster.namesrvAddress, registration, 3000));
+
+  expect(await routed()).toBe(brokerAddr);
+  expect(await twoMasters()).toEqual([{ name: 'broker-a', routed: brokerAddr, address: cluster.master?.address }]);
+});
+
 describe('no second master is reported', () => {
   it('if a master loses power, and restarts at a new address', async () => {
     const { cluster, first, second, routed, twoMasters } = await withSecondMaster();
@@ -87,11 +106,16 @@ describe('no second master is reported', () => {
     );
     await cluster.until('a failover', 30_000, () => cluster.master !== former);
     await cluster.world.run(100);
+    expect(await twoMasters()).toEqual([]);
 
     former.service?.core.registration.registerNow();
     await cluster.world.run(100);
 
     expect(await routed()).toBe(cluster.master?.address);
+    expect(await twoMasters()).toEqual([]);
+
+    cluster.partition(['tool'], ['controller-1']);
+    former.service?.core.registration.registerNow();
     expect(await twoMasters()).toEqual([]);
   });
 });

@@ -53,16 +53,17 @@ export class DisplacedMasters {
   replaced(holder: RegisteredBroker, from: Registration, caller: Caller): void {
     // One process has changed its advertised address.
     if (holder.connection === caller.connection) return;
-    // An election is the normal way to lose the route. But a classic master, with epoch 0, never learns of one.
-    const epoch = holder.version.stateVersion;
-    if (epoch !== 0 && epoch !== from.table.version.stateVersion) return;
 
-    const { connection, lastSeenMs } = holder;
+    // A higher epoch normally means a failover, and the holder soon registers as a slave. But that epoch may also be
+    // one of other controllers, so the holder is remembered in either case.
+    const { connection, lastSeenMs, version } = holder;
+    const epoch = version.stateVersion;
+    const former = epoch === from.table.version.stateVersion ? holder : undefined;
     const expiresMs = lastSeenMs + CLAIM_MS;
-    this.add(from.brokerName, holder.address, { epoch, connection, expiresMs, isClaiming: false, former: holder });
+    this.add(from.brokerName, holder.address, { epoch, connection, expiresMs, isClaiming: false, former });
 
     const claims = [...(this.groups.get(from.brokerName) ?? [])];
-    const position = claims.findIndex(([address, { former }]) => address === from.brokerAddr && former !== undefined);
+    const position = claims.findIndex(([address, claim]) => address === from.brokerAddr && claim.former !== undefined);
     if (position < 0) return;
     for (const [, later] of claims.slice(position + 1)) later.former = undefined;
   }

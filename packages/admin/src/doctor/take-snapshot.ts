@@ -78,13 +78,15 @@ export async function takeSnapshot(
   for (const { address, rejection } of proxies) {
     if (rejection !== undefined) unchecked.set(`the proxy ${address}`, `it is running, but responded: ${rejection}`);
   }
-  const [unlisted = [], cutOff, previews, discardedTransactions, replicationPorts] = await Promise.all([
-    inventory && inspectUnlisted(admin, clock, inventory, brokers),
-    inventory && findCutOff(admin, reach, inventory),
-    inventory?.clusters && attempt('the election candidates', previewElections(admin, inventory)),
-    attempt('the discarded transactions', findDiscardedTransactions(admin, masters, clock.wallMs())),
-    tryReplicationPorts(reach.host, brokers),
-  ]);
+  const [unlisted = [], cutOff, previews, discardedTransactions, replicationPorts, displacedMasters] =
+    await Promise.all([
+      inventory && inspectUnlisted(admin, clock, inventory, brokers),
+      inventory && findCutOff(admin, reach, inventory),
+      inventory?.clusters && attempt('the election candidates', previewElections(admin, inventory)),
+      attempt('the discarded transactions', findDiscardedTransactions(admin, masters, clock.wallMs())),
+      tryReplicationPorts(reach.host, brokers),
+      inspectDisplacedMasters(admin, reach, nameServers, brokers),
+    ]);
   const snapshot: Snapshot = {
     atMs,
     nameServerList: admin.nameServers.addresses.join(';'),
@@ -105,7 +107,7 @@ export async function takeSnapshot(
     groups,
     userDifferences,
     discardedTransactions,
-    displacedMasters: await inspectDisplacedMasters(admin, reach, nameServers, brokers),
+    displacedMasters,
     replicaUserFindings: await inspectReplicaUsers(admin, brokers),
     replicationPorts,
     incompleteReplicas: await attempt(

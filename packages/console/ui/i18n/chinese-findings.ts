@@ -110,7 +110,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'two-masters': [
     '{name} 有两个正在运行的主节点：路由指向 {routed}，而 {address} 也注册为它的主节点',
     '两者的消息互不相通，消费者收不到发往另一个主节点的消息',
-    '停止不属于本集群的 Broker，并修正它的 namesrvAddr 或 brokerName；保留它的存储，其中可能有已确认的消息',
+    '停止不属于本集群的 Broker（先停它们的从节点），并修正它们的 namesrvAddr 或 brokerName；保留它们的存储，其中可能有已确认的消息',
   ],
   'no-brokers': [
     '未找到任何 Broker',

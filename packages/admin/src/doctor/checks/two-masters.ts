@@ -15,13 +15,26 @@ export const twoMasters: Check = (cluster) =>
     });
 
 /**
- * Whether the controllers know both brokers as replicas of one group. The displaced one has then not heard of a
+ * Whether both brokers are replicas of one group at the same controllers. The displaced one has then not heard of a
  * failover yet, and other checks report it if that lasts.
  */
-function isDeposed({ replicaGroups }: Snapshot, { brokerName, address, routed }: DisplacedMaster): boolean {
+function isDeposed({ replicaGroups, brokers }: Snapshot, displaced: DisplacedMaster): boolean {
+  const { brokerName, address, routed } = displaced;
   const group = replicaGroups?.get(brokerName);
-  const replicas = [...(group?.inSync ?? []), ...(group?.notInSync ?? [])].map(({ brokerAddress }) => brokerAddress);
+  if (group === undefined) {
+    const holder = brokers.find((one) => one.address === routed);
+    const controllers = controllersOf(displaced);
+    return controllers !== undefined && controllers === controllersOf(holder);
+  }
+  const replicas = [...group.inSync, ...group.notInSync].map(({ brokerAddress }) => brokerAddress);
   return replicas.includes(address) && replicas.includes(routed);
+}
+
+/** Equal for brokers with the same controllers. A loopback address means other controllers on each machine. */
+function controllersOf(broker: BrokerSnapshot | undefined): string | undefined {
+  const config = broker?.config;
+  if (config?.get('enableControllerMode') !== 'true') return undefined;
+  return config.get('controllerAddr')?.replaceAll(/localhost|127\.0\.0\.1/g, config.get('brokerIP1') ?? '');
 }
 
 /** A master that a name server lists as displaced, and the broker that has its route there. */

@@ -21,7 +21,7 @@ export const REPLICA_KINDS = {
     what: '{name} has two running masters: the route names {routed}, and {address} has also registered as its master',
     why: 'they do not share their messages, and consumers miss those that were sent to the other one',
     remedy:
-      'stop the broker that does not belong to this cluster, and correct its namesrvAddr or brokerName; keep its store, which may have acknowledged messages',
+      'stop the brokers that do not belong to this cluster, their slaves first, and correct their namesrvAddr or brokerName; keep their stores, which may have acknowledged messages',
   },
   'no-brokers': {
     severity: 'critical',

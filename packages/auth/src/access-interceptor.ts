@@ -1,6 +1,6 @@
 import type { Host } from '@batonmq/host';
 import { Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
-import { Action, ForwardingHeader } from '@batonmq/protocol/internals';
+import { Action, ForwardingHeader, isReplicatedChange } from '@batonmq/protocol/internals';
 import { RequestCode, ResponseCode, readJson, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { RequestSigner, accessKeyOf, commandOf, entryBytes } from '@batonmq/remoting/internals';
 import { actionNames } from './action';
@@ -317,11 +317,32 @@ export class AccessInterceptor implements Publishers {
             (one) => this.missing(request, one, peer, part),
           );
     if (denied !== undefined) return this.rejectUnauthorized(request, account, peer, denied);
+    const rejection = account.isNode && part === 'all' ? this.authorizeForwardedChange(request) : undefined;
+    if (rejection !== undefined) return rejection;
     this.noteAuthor(request, account);
     if (part === 'all' && this.audit.writesGrants) {
       this.audit.granted({ user: username, request: request.code, from: peer.remote, reason: userType });
     }
     return undefined;
+  }
+
+  /**
+   * A slave signs a forwarded change with the cluster credentials, after it has checked the user against its own table.
+   * If that slave does not replicate, its table misses revocations, so the master checks the user again.
+   */
+  private authorizeForwardedChange(request: RemotingCommand): Response | undefined {
+    if (!isReplicatedChange((this.options.catalog ?? standardRequests).get(request.code))) return undefined;
+    const { sentBy, bornAt: remote } = ForwardingHeader.of(request);
+    if (sentBy === undefined || remote === undefined) return undefined;
+
+    const account = this.accounts.account(sentBy);
+    if (account?.user.userStatus !== 'enable') {
+      const reason = 'forwarded for a user that is unknown or disabled here';
+      this.audit.rejected({ user: sentBy, request: request.code, from: remote, reason });
+      return noPermission(`User:${sentBy} is unknown or disabled at the master`);
+    }
+    const denied = this.trusted?.trusts(sentBy, remote) ? undefined : this.missing(request, account, { remote }, 'all');
+    return denied === undefined ? undefined : this.rejectUnauthorized(request, account, { remote }, denied);
   }
 
   /** Unlike `originOf`, this believes only a node: an operator must not be able to put a change in another's name. */

@@ -43,7 +43,7 @@ export interface Accounts {
 export function noUsersRemark(accounts: Accounts): string | undefined {
   const reason = accounts.whyNoUsers?.();
   if (reason === undefined) return undefined;
-  return `service not available now: this server does not have the users yet, because ${reason}; retry, or sign with the cluster credentials`;
+  return `service not available now: this server does not have the users yet, because ${reason}; until then, only its cluster credentials (innerClientAuthenticationCredentials) work, and this signature does not match them`;
 }
 
 /** Combines account sources. The first source that has the user wins. */

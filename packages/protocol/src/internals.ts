@@ -38,6 +38,7 @@ export { MAX_EXPRESSION_LENGTH } from './filter-limits';
 export { DEFAULT_QUOTA, QUOTA_RATES, type Quota } from './bodies/quota';
 export { canonicalFilter } from './canonical-filter';
 export { auditChanges } from './audit-changes';
+export { isReplicatedChange } from './is-replicated-change';
 export { onlyForChanges } from './permissions';
 export { isFromApplication } from './is-from-application';
 export type { QueueBacklog } from './bodies/stats';

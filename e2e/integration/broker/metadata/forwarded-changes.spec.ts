@@ -3,6 +3,13 @@ import { Group, coreOf } from '../../support/metadata-group';
 
 type Change = readonly [code: number, header: Record<string, string | number | boolean>, body?: object];
 
+const HA_PORT = 10_912;
+const SECURED = {
+  authenticationEnabled: 'true',
+  authorizationEnabled: 'true',
+  innerClientAuthenticationCredentials: '{"accessKey":"cluster","secretKey":"cluster-secret"}',
+};
+
 const QUEUES = { readQueueNums: 2, writeQueueNums: 2, perm: 6 };
 const POLICY = { policies: [{ entries: [{ resource: 'Topic:Orders', actions: ['Pub'], decision: 'Allow' }] }] };
 const MAPPING = { topic: 'Static', bname: 'broker-a', epoch: 1, totalQueues: 1, hostedQueues: {} };
@@ -79,11 +86,7 @@ it('a slave waits for a master that waits for a silent name server', async () =>
 });
 
 it('a slave checks the rights of the user before it signs a change as the cluster', async () => {
-  const group = new Group({
-    authenticationEnabled: 'true',
-    authorizationEnabled: 'true',
-    innerClientAuthenticationCredentials: '{"accessKey":"cluster","secretKey":"cluster-secret"}',
-  });
+  const group = new Group({ ...SECURED });
   await group.cluster.start();
   group.signAs({ accessKey: 'cluster', secretKey: 'cluster-secret' });
   await group.createUser('shop');
@@ -96,4 +99,39 @@ it('a slave checks the rights of the user before it signs a change as the cluste
     expect([code, response.code]).toEqual([code, ResponseCode.NO_PERMISSION]);
   }
   expect(coreOf(group.master).store.log.maxOffset()).toBe(logEnd);
+});
+
+describe('a master checks the user again, because a slave that does not replicate misses', () => {
+  const CLUSTER = { accessKey: 'cluster', secretKey: 'cluster-secret' };
+  const OPERATOR = { accessKey: 'ann', secretKey: 'password-of-ann' };
+  const MAY_CREATE = { policies: [{ entries: [{ resource: 'Group:*', actions: ['Create'], decision: 'Allow' }] }] };
+
+  it.each<[string, Change]>([
+    ['a deletion', [RequestCode.AUTH_DELETE_USER, { username: 'ann' }]],
+    ['a suspension', [RequestCode.AUTH_UPDATE_USER, { username: 'ann' }, { userStatus: 'disable' }]],
+    ['a removed policy', [RequestCode.AUTH_DELETE_ACL, { subject: 'User:ann' }]],
+  ])('%s', async (_, revocation) => {
+    const group = new Group({ ...SECURED });
+    const { cluster } = group;
+    await cluster.start();
+    const { master, slave } = group;
+    group.signAs(CLUSTER);
+    await group.createUser('ann');
+    await group.must(RequestCode.AUTH_CREATE_ACL, { subject: 'User:ann' }, MAY_CREATE);
+    await cluster.world.run(100);
+    group.signAs(OPERATOR);
+    expect((await group.callAt(slave, ...CREATE_GROUP)).code).toBe(0);
+
+    cluster.world.blockPort(master.name, HA_PORT);
+    await group.until(() => coreOf(master).role.inSync.length === 1);
+    group.signAs(CLUSTER);
+    await group.must(...revocation);
+    group.signAs(OPERATOR);
+    const logEnd = coreOf(master).store.log.maxOffset();
+    const warnings = jest.spyOn(coreOf(master).host.log, 'warn');
+
+    expect((await group.callAt(slave, ...CREATE_GROUP)).code).toBe(ResponseCode.NO_PERMISSION);
+    expect(warnings).toHaveBeenCalledWith(expect.objectContaining({ user: 'ann' }), 'request denied');
+    expect(coreOf(master).store.log.maxOffset()).toBe(logEnd);
+  });
 });

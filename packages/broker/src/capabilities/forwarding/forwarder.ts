@@ -7,6 +7,7 @@ import {
   SEND_ID,
   SendIds,
   StaticTopicHeader,
+  isReplicatedChange,
   pollTimeOf,
   releasePopped,
   remainingPollTime,
@@ -36,7 +37,6 @@ import {
 } from '@batonmq/remoting/internals';
 import { canDeduplicate } from '../../core/write/send-id';
 import { ForwardingRules } from './forwarding-rules';
-import { isChange } from './is-change';
 
 const OPEN_LIMIT = declareLimit('forwardedRequests');
 
@@ -84,7 +84,8 @@ const MAX_OPEN = 20_000;
 const RELEASE_BYTES = 32 * REQUEST_BYTES;
 const MAX_POLL_MS = 60_000;
 /**
- * The least timeout of an administrative change. The master works on one for up to 4 s, and RocketMQ's tools wait 5 s.
+ * The least timeout of an administrative change. A master waits up to 4 s for its replicas, or 3 s for a silent name
+ * server. RocketMQ's tools give up after 5 s.
  */
 const CHANGE_MS = 4500;
 /** Retry delay if the target was unreachable or not yet master. */
@@ -190,7 +191,7 @@ export class Forwarder {
     const { code, header: fields = {} } = relayedRequest(original);
     const type = this.typeOf(code);
     const pollMs = pollTimeOf(type, fields);
-    const timeoutMs = Math.max(this.options.forwardTimeout, isChange(type) ? CHANGE_MS : 0);
+    const timeoutMs = Math.max(this.options.forwardTimeout, isReplicatedChange(type) ? CHANGE_MS : 0);
     const begunMs = this.host.clock.monotonicMs();
 
     const sendId = fields[SEND_ID]?.toString() ?? this.sendIds.nextFor(code);

@@ -1,6 +1,6 @@
 import { brokerConfig, part, remotingServerConfig, schema } from '@batonmq/config';
 import { Requests, pullRequests, sendRequests } from '@batonmq/protocol';
-import { ForwardingHeader, variantOf } from '@batonmq/protocol/internals';
+import { ForwardingHeader, isReplicatedChange, variantOf } from '@batonmq/protocol/internals';
 import {
   RequestCode,
   ResponseCode,
@@ -14,7 +14,6 @@ import type { BrokerCore } from '../../core/core';
 import { Forwarder, type Origin } from './forwarder';
 import { hopRule } from './hop-rule';
 import { Drain } from './drain';
-import { isChange } from './is-change';
 import { RoleWatch } from './role-watch';
 
 const keys = schema('forwarding', {
@@ -127,7 +126,7 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
   /** Whether too few replicas would make it fail. A request that a retry can duplicate appends to the log. */
   function isWrite(code: number): boolean {
     const type = core.catalog.get(code);
-    if (isChange(type) && group.hasEligibleReplicas?.() === true) return true;
+    if (isReplicatedChange(type) && group.hasEligibleReplicas?.() === true) return true;
     const { servedBy, retry } = type ?? {};
     return servedBy === 'master' && (retry === 'deduplicate' || retry === 'at-least-once' || ACKS.includes(code));
   }

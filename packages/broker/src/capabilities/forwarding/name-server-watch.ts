@@ -3,6 +3,9 @@ import { textOf, type Cancel, type Host } from '@batonmq/host';
 import { ResponseCode, type RemotingClient, type Sign } from '@batonmq/remoting';
 import type { MasterWatch } from './forwarder';
 
+/** A name server without users gives the second code for wrong credentials. It admits the right ones at any time. */
+const DENIALS: readonly unknown[] = [ResponseCode.NO_PERMISSION, ResponseCode.SERVICE_NOT_AVAILABLE];
+
 const FRESH_MS = 50;
 
 export interface NameServerWatchOptions {
@@ -77,7 +80,7 @@ export class NameServerWatch implements MasterWatch {
       this.rejecting.delete(nameServer);
       return master;
     } catch (error) {
-      if (responseCodeOf(error) === ResponseCode.NO_PERMISSION) this.rejectedBy(nameServer, textOf(error));
+      if (DENIALS.includes(responseCodeOf(error))) this.rejectedBy(nameServer, textOf(error));
       else this.host.log.debug({ nameServer, error: textOf(error) }, 'failed to fetch group members from name server');
       return undefined;
     }

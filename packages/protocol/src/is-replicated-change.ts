@@ -1,5 +1,5 @@
-import type { RequestDeclaration } from '@batonmq/protocol';
+import type { RequestDeclaration } from './define-request';
 
 /** Whether a request is an administrative change that the master makes for its whole replica group. */
-export const isChange = (type: RequestDeclaration | undefined): boolean =>
+export const isReplicatedChange = (type: RequestDeclaration | undefined): boolean =>
   type?.servedBy === 'master' && type.describeChange !== undefined;

@@ -2,7 +2,7 @@ import { ForwardingHeader } from '@batonmq/protocol/internals';
 import { RequestCode, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { host, request } from '../test/requests';
 import { readPolicies } from './acl-json';
-import { Directory } from './directory';
+import { Directory, superAccount } from './directory';
 import { AccessInterceptor, type AccessInterceptorOptions } from './access-interceptor';
 
 const peer = { remote: '10.0.0.1:5000' };
@@ -245,5 +245,29 @@ describe('a request that is implied by another', () => {
   ])('is checked for its origin: %s', (_case, signer, sender, fields, isAllowed) => {
     const admitted = request(RequestCode.SEND_MESSAGE_V2, { b: 'orders', ...fields }, {}, signer);
     expect(access.alsoAllows(admitted, sender, send('rooms'))).toBe(isAllowed);
+  });
+});
+
+describe.each([
+  ['a slave', false],
+  ['a slave whose address is whitelisted', true],
+])('a change that %s has forwarded', (_, isWhitelisted) => {
+  const node = { ...superAccount('node', 'secret-4'), isNode: true };
+  const accounts = { account: (name: string) => (name === 'node' ? node : directory.account(name)) };
+  const trusted = { trusts: (_user: unknown, remote: string) => isWhitelisted && remote === peer.remote };
+
+  it.each([
+    ['admin', undefined],
+    ['node', undefined],
+    ['rocket', 16],
+    ['gone', 16],
+    ['deleted', 16],
+  ])('is checked again for the user %s', (sentBy, code) => {
+    const fields = { topic: 'orders', batonSentBy: sentBy, batonBornAt: '192.0.2.1:1' };
+    const deletion = request(RequestCode.DELETE_TOPIC_IN_BROKER, fields, undefined, ['node', 'secret-4']);
+
+    const response = new AccessInterceptor(host, accounts, on, trusted).check(deletion, peer) as Response | undefined;
+
+    expect(response?.code).toBe(code);
   });
 });

@@ -121,7 +121,7 @@ export class AccessInterceptor implements Publishers {
   ): Response | undefined | Promise<Response | undefined> {
     if (this.isOpen(request.code) || this.admitsByAddress(request, peer)) {
       this.noteAuthor(request);
-      return undefined;
+      return this.authorizeForwardedChange(request, part);
     }
     const account = this.signerOf(request);
     if (typeof account !== 'string') return this.authorize(request, peer, account, part);
@@ -317,9 +317,9 @@ export class AccessInterceptor implements Publishers {
             (one) => this.missing(request, one, peer, part),
           );
     if (denied !== undefined) return this.rejectUnauthorized(request, account, peer, denied);
-    const rejection = account.isNode && part === 'all' ? this.authorizeForwardedChange(request) : undefined;
-    if (rejection !== undefined) return rejection;
     this.noteAuthor(request, account);
+    const rejection = this.authorizeForwardedChange(request, part);
+    if (rejection !== undefined) return rejection;
     if (part === 'all' && this.audit.writesGrants) {
       this.audit.granted({ user: username, request: request.code, from: peer.remote, reason: userType });
     }
@@ -329,8 +329,10 @@ export class AccessInterceptor implements Publishers {
   /**
    * A slave signs a forwarded change with the cluster credentials, after it has checked the user against its own table.
    * If that slave does not replicate, its table misses revocations, so the master checks the user again.
+   * Call it after `noteAuthor`.
    */
-  private authorizeForwardedChange(request: RemotingCommand): Response | undefined {
+  private authorizeForwardedChange(request: RemotingCommand, part: Part): Response | undefined {
+    if (request.author?.isNode !== true || part !== 'all' || this.isOpen(request.code)) return undefined;
     if (!isReplicatedChange((this.options.catalog ?? standardRequests).get(request.code))) return undefined;
     const { sentBy, bornAt: remote } = ForwardingHeader.of(request);
     if (sentBy === undefined || remote === undefined) return undefined;

@@ -1,3 +1,4 @@
+import { splitAddresses } from '@batonmq/host/internals';
 import type { AdminApis } from '../../admin-apis';
 import { mapLimited } from '../../concurrency';
 import { stateAfter, type Reachability } from '../../views/reachability';
@@ -23,18 +24,18 @@ function isDeposed({ replicaGroups, brokers }: Snapshot, displaced: DisplacedMas
   const group = replicaGroups?.get(brokerName);
   if (group === undefined) {
     const holder = brokers.find((one) => one.address === routed);
-    const controllers = controllersOf(displaced);
-    return controllers !== undefined && controllers === controllersOf(holder);
+    return controllersOf(displaced).some((controller) => controllersOf(holder).includes(controller));
   }
   const replicas = [...group.inSync, ...group.notInSync].map(({ brokerAddress }) => brokerAddress);
   return replicas.includes(address) && replicas.includes(routed);
 }
 
-/** Equal for brokers with the same controllers. A loopback address means other controllers on each machine. */
-function controllersOf(broker: BrokerSnapshot | undefined): string | undefined {
+/** A loopback address means another controller on each machine, so it is replaced by the broker's address. */
+function controllersOf(broker: BrokerSnapshot | undefined): string[] {
   const config = broker?.config;
-  if (config?.get('enableControllerMode') !== 'true') return undefined;
-  return config.get('controllerAddr')?.replaceAll(/localhost|127\.0\.0\.1/g, config.get('brokerIP1') ?? '');
+  if (config?.get('enableControllerMode') !== 'true') return [];
+  const addresses = splitAddresses(config.get('controllerAddr') ?? '');
+  return addresses.map((address) => address.replace(/^(localhost|127\.0\.0\.1)(?=:)/, config.get('brokerIP1') ?? ''));
 }
 
 /** A master that a name server lists as displaced, and the broker that has its route there. */

@@ -7,6 +7,8 @@ export const STAT_BLOCK_BYTES = 512;
 const LARGE_BYTES = 16 << 20;
 /** Bounds the descriptors that wait to be closed. Further files are freed at once. */
 const MAX_PENDING = 64;
+/** Many small files leave room for a large one. */
+const MAX_PENDING_FOR_SMALL = 32;
 
 interface HeldFile {
   readonly fd: number;
@@ -15,21 +17,22 @@ interface HeldFile {
 }
 
 /**
- * Removes files without blocking the event loop. Freeing a commit log file can take the kernel a second, which is
- * enough for a failover. It does that when the last descriptor is closed, so a large file is held open and closed on
- * the thread pool.
+ * Removes and replaces files without blocking the event loop. Freeing a commit log file can take the kernel a second,
+ * which is enough for a failover. Even a small file takes tens of milliseconds if the file system waits for the disk to
+ * discard its blocks. The kernel frees a file when its last descriptor is closed, so the file is held open and closed
+ * on the thread pool.
  */
 export class FileRemover {
   private readonly pending: HeldFile[] = [];
 
   /** The name is gone on return. A missing file is no error. @throws the error of `node:fs` */
   remove(path: string): void {
-    const held = this.hold(path);
-    try {
-      retryWhileBusy(() => fs.rmSync(path, { force: true }));
-    } finally {
-      if (held !== undefined && this.pending.push(held) === 1) this.closeNext();
-    }
+    this.unlinking(path, () => fs.rmSync(path, { force: true }));
+  }
+
+  /** Replaces the file `to`, if there is one. @throws the error of `node:fs` */
+  rename(from: string, to: string): void {
+    this.unlinking(to, () => fs.renameSync(from, to));
   }
 
   /** Bytes of removed files that the file system of `path` may still count as used. */
@@ -39,13 +42,24 @@ export class FileRemover {
     return this.pending.reduce((sum, { device, bytes }) => sum + (device === dev ? bytes : 0), 0);
   }
 
+  private unlinking(path: string, unlink: () => void): void {
+    const held = this.hold(path);
+    try {
+      retryWhileBusy(unlink);
+    } finally {
+      if (held !== undefined && this.pending.push(held) === 1) this.closeNext();
+    }
+  }
+
   private hold(path: string): HeldFile | undefined {
     // On Windows, an open file may keep its name.
-    if (process.platform === 'win32' || this.pending.length >= MAX_PENDING) return undefined;
+    if (process.platform === 'win32') return undefined;
     try {
       const stat = fs.lstatSync(path, { throwIfNoEntry: false });
-      if (stat === undefined || stat.blocks * STAT_BLOCK_BYTES < LARGE_BYTES) return undefined;
-      return { fd: fs.openSync(path, 'r'), device: stat.dev, bytes: stat.blocks * STAT_BLOCK_BYTES };
+      if (stat?.isFile() !== true || stat.blocks === 0) return undefined;
+      const bytes = stat.blocks * STAT_BLOCK_BYTES;
+      if (this.pending.length >= (bytes < LARGE_BYTES ? MAX_PENDING_FOR_SMALL : MAX_PENDING)) return undefined;
+      return { fd: fs.openSync(path, 'r'), device: stat.dev, bytes };
     } catch {
       // A file that cannot be opened can still be removed.
       return undefined;

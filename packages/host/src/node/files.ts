@@ -209,7 +209,7 @@ export class NodeFiles implements Files {
   }
 
   rename(from: string, to: string): void {
-    attempt('rename', from, () => retryWhileBusy(() => fs.renameSync(from, to)));
+    attempt('rename', from, () => remover.rename(from, to));
   }
 
   setModified(path: string, modifiedMs: number): void {

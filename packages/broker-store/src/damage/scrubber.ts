@@ -1,4 +1,5 @@
 import { codeOf, errorFields, type OpenFile } from '@batonmq/host';
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import { RecordHeader } from '@batonmq/message';
 import { FOUND, MAGIC_V1, MAGIC_V2 } from '@batonmq/message/internals';
 import type { StoreComponents } from '../store/store-components';
@@ -6,6 +7,11 @@ import type { TagsScrub } from './tags-scrub';
 
 /** Bytes read at a time; a longer record gets a longer window. */
 const WINDOW_BYTES = 1 << 20;
+/**
+ * Bytes verified in one tick of the event loop, which takes about a millisecond with the smallest records. A send waits
+ * for the longest step of any replica. The window is larger, so that the disk gets few reads.
+ */
+const SLICE_BYTES = 64 << 10;
 const TICKS_PER_SECOND = 4;
 /** Initial delay, to avoid competing with startup. */
 const FIRST_MS = 60_000;
@@ -159,7 +165,7 @@ export class Scrubber {
       const from = this.position;
       this.removals = log.series.removals;
       const got = await this.load(file, from, start, limit, WINDOW_BYTES);
-      const verified = this.verifyWindow(from, got);
+      const verified = await this.verifyWindow(from, got);
       if (verified > 0) {
         this.position = from + verified;
         this.checkedBytes += verified;
@@ -178,15 +184,27 @@ export class Scrubber {
   }
 
   /** @returns the length of the valid prefix of the window; a blank record extends it to the end of the file */
-  private verifyWindow(from: number, got: number): number {
-    for (let at = 0; at < got;) {
+  private async verifyWindow(from: number, got: number): Promise<number> {
+    let at = 0;
+    for (;;) {
+      const sliceEnd = Math.min(got, at + SLICE_BYTES);
+      at = this.verifySlice(from, at, sliceEnd, got);
+      if (at < sliceEnd || at >= got) return at;
+      await yieldToEventLoop(this.deps.host.timers);
+    }
+  }
+
+  /** Verifies the records that start within `window[start, end)`. @returns the position after the last valid one */
+  private verifySlice(from: number, start: number, end: number, got: number): number {
+    let at = start;
+    while (at < end) {
       const found = this.at(at, got, from + at);
       if (found === FOUND.blank) return at + this.window.readInt32BE(at);
       if (found <= 0) return at;
       this.accept(at);
       at += found;
     }
-    return got;
+    return at;
   }
 
   private at(at: number, got: number, offset: number): number {
@@ -249,6 +267,7 @@ export class Scrubber {
       const got = await this.load(file, from, start, limit, WINDOW_BYTES);
       if (got < 8) break;
       for (let at = 0; at + 8 <= got; at++) {
+        if (at > 0 && at % SLICE_BYTES === 0) await yieldToEventLoop(this.deps.host.timers);
         const magic = this.window.readInt32BE(at + 4);
         if ((magic === MAGIC_V1 || magic === MAGIC_V2) && this.at(at, got, from + at) > 0) return from + at;
       }

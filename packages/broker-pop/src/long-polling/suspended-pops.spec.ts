@@ -13,6 +13,8 @@ class ManualTimers {
     return () => this.tasks.delete(entry);
   };
 
+  readonly endOfTick = (task: () => void): void => void this.after(0, task);
+
   pass(ms: number): void {
     this.now += ms;
     for (const entry of [...this.tasks]) if (entry.at <= this.now && this.tasks.delete(entry)) entry.task();
@@ -67,8 +69,9 @@ describe('suspended pops', () => {
       suspended.suspend(pop('other', -1, { topic: 'u' }), 1000);
       suspended.arrived('u', 0, 1, 7);
       timers.pass(0);
-      expect([workMs, woken]).toEqual([40, ['other']]);
-      for (let tick = 0; tick < 50; tick++) timers.pass(0);
+      timers.pass(0);
+      expect([workMs, woken]).toEqual([30, ['other']]);
+      for (let tick = 0; tick < 100; tick++) timers.pass(0);
       expect(workMs).toBe(20 + 100 * 5);
     });
 

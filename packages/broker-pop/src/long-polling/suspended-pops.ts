@@ -82,7 +82,7 @@ export class SuspendedPops {
   constructor(
     private readonly host: {
       readonly clock: Pick<Clock, 'monotonicMs'>;
-      readonly timers: Pick<Timers, 'after'>;
+      readonly timers: Pick<Timers, 'after' | 'endOfTick'>;
       readonly limits: Limits;
     },
     private readonly limits: () => LongPollingLimits,

@@ -50,7 +50,7 @@ const MAX_OFFERS = 64;
 const MAX_INFERRED_TOPICS = 64;
 const SWEEP_MS = 10_000;
 /** A session can have thousands of topics to authorize again. */
-const SWEEP_SLICE_MS = 10;
+const SWEEP_SLICE_MS = 2;
 
 /** A group's name has no space. */
 const memberKeyOf = (group: string, clientId: string): string => `${group} ${clientId}`;

@@ -49,7 +49,7 @@ const keys = part(brokerConfig, 'compaction', [
 ]);
 
 const COPY_MS = 1000;
-const SLICE_MS = 20;
+const SLICE_MS = 2;
 /** With access control. Each queue, even an empty one, is opened, polled and listed in the checkpoint. */
 const MAX_QUEUES = 8192;
 

@@ -91,3 +91,16 @@ it.each([
 ])('a time as a bound: %s', (text, value) => {
   expect(timeBound().read(text)).toBe(value);
 });
+
+it.each<[string, number | undefined]>([
+  ['007', 7],
+  ['+7', 7],
+  ['-7', -7],
+  ['999999999999999', 999_999_999_999_999],
+  ['9007199254740991', Number.MAX_SAFE_INTEGER],
+  ['9007199254740992', undefined],
+  ['', undefined],
+  ['7 ', undefined],
+  ['1e3', undefined],
+  ['1:', undefined],
+])('reads the integer %j as %s', (digits, expected) => expect(int64().read(digits)).toBe(expected));

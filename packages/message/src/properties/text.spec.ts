@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { decodeProperties } from './codec';
-import { appendProperties, pair, propertyOf, withoutProperty, splitLmqNames } from './text';
+import { appendProperties, pair, propertyOf, withProperties, withoutProperty, splitLmqNames } from './text';
 
 const TEXT = pair('TAGS', 'red') + pair('MY_TAGS', 'blue') + pair('EMPTY', '') + pair('KEYS', 'a b');
 
@@ -60,4 +60,15 @@ it('returns values that do not keep a long text in memory', () => {
   });
   expect(heapBytes() - before).toBeLessThan(5_000_000);
   expect(values[7]).toEqual(Array(3).fill('a rather long id 7'));
+});
+
+describe('withProperties', () => {
+  it('replaces earlier values, and appends in order', () => {
+    const expected = pair('MY_TAGS', 'blue') + pair('EMPTY', '') + pair('KEYS', '7') + pair('TAGS', 'green');
+    expect(withProperties(TEXT, { KEYS: 7, TAGS: 'green' })).toBe(expected);
+  });
+
+  it('rejects a value that would inject a property', () => {
+    expect(() => withProperties(TEXT, { TAGS: 'a\u0002DELAY\u00013' })).toThrow(RangeError);
+  });
 });

@@ -1,5 +1,5 @@
 import { formatIp, parseIp } from './ip';
-import { messageIdPrefix, offsetMessageId, parseOffsetMessageId } from './message-id';
+import { messageIdPrefix, offsetMessageId, offsetMessageIds, parseOffsetMessageId } from './message-id';
 
 describe('message ids', () => {
   it('are those of store-format.md 18.1', () => {
@@ -35,4 +35,10 @@ describe('addresses', () => {
 it('parses an address with a zone id, but no long text', () => {
   expect(parseIp('fe80::1%eth0')).toHaveLength(16);
   expect(parseIp(`fe80::1${'%'.repeat(1000)}`)).toBeUndefined();
+});
+
+it('the ids of a batch are those of its records', () => {
+  const offsets = [0, 0x7fff_ffff, 0x8000_0000, 2 ** 32 + 0xabc, Number.MAX_SAFE_INTEGER];
+  const prefix = messageIdPrefix(parseIp('::1') as Buffer, 10911);
+  expect(offsetMessageIds(prefix, offsets)).toBe(offsets.map((offset) => offsetMessageId(prefix, offset)).join(','));
 });

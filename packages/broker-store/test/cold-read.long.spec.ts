@@ -66,8 +66,11 @@ const MiB = 1 << 20;
 const QUEUES = 4;
 const sum = (list: number[]): number => list.reduce((total, each) => total + each, 0);
 
-const options = (mappedFileSizeCommitLog = 4 * MiB): Partial<StoreOptions> => ({
-  mappedFileSizeCommitLog,
+/** No part of the log is expected in the page cache. */
+const OLD = { accessMessageInMemoryMaxRatio: 0 };
+
+const options = (): Partial<StoreOptions> => ({
+  mappedFileSizeCommitLog: 4 * MiB,
   mappedFileSizeConsumeQueue: 6_000_000,
   tailCacheBytes: 1,
 });
@@ -80,9 +83,9 @@ async function reopened(root: string, reads: Reads): Promise<MessageStore> {
 }
 
 /** 8 MiB of 2 KB messages in four queues, older than the tail cache. */
-async function backlog(reads: Reads, mappedFileSizeCommitLog = 4 * MiB): Promise<Fixture> {
+async function backlog(reads: Reads, more: Partial<StoreOptions> = {}): Promise<Fixture> {
   const host = reads.host();
-  const fixture = await Fixture.open(tempRoot(), options(mappedFileSizeCommitLog), host);
+  const fixture = await Fixture.open(tempRoot(), { ...options(), ...more }, host);
   for (let i = 0; i < 4000; i++) {
     fixture.store.put(message('T', i % QUEUES, Buffer.alloc(1900, i)));
     if (i % 100 === 0) await fixture.store.whenDurable(fixture.store.log.maxOffset());
@@ -135,23 +138,22 @@ describe('reading data older than the tail cache', () => {
     await store.stop();
   });
 
-  it('reads each part of the log once for queues that are read at the same pace', async () => {
+  it('loads each part of the log once for queues that are read at the same pace', async () => {
     const reads = new Reads();
-    const { store } = await backlog(reads);
+    const { store } = await backlog(reads, OLD);
     for (let offset = 0; offset < 1000; offset += 32) {
       for (let queue = 0; queue < QUEUES; queue++) {
         expect(store.getMessages('T', queue, offset, 32, MiB).status).toBe('FOUND');
         await reads.settled;
       }
     }
-    expect(sum(reads.blocking) / store.log.maxOffset()).toBeLessThan(1.1);
     expect((reads.missed + sum(reads.background)) / store.log.maxOffset()).toBeLessThan(1.1);
     await store.stop();
   });
 
   it('prefetches for a sequential reader', async () => {
     const reads = new Reads();
-    const { store } = await backlog(reads);
+    const { store } = await backlog(reads, OLD);
     await readAll(store, 0, () => reads.settled);
     expect(sum(reads.background)).toBeGreaterThan(6 * MiB);
     expect(reads.missed).toBeLessThan(2 * MiB);
@@ -205,9 +207,9 @@ describe('reading data older than the tail cache', () => {
 
   it('discards read-ahead in flight when the log is truncated', async () => {
     const reads = new Reads();
-    const { store } = await backlog(reads);
+    const { store } = await backlog(reads, OLD);
     const half = store.log.maxOffset() / 2;
-    // Two pulls, because sequential access is detected at the second window.
+    // Two pulls, because sequential access is detected at the second block.
     for (let offset = 0; offset < 96 && reads.background.length === 0; offset += 32) {
       store.getMessages('T', 0, offset, 32, MiB);
     }

@@ -1,5 +1,6 @@
 // A send waits for the longest step of any replica, so background work must come in small steps. Computing takes no
 // time in the simulator, so the work of each event-loop tick is counted instead.
+import type { Broker } from '@batonmq/broker';
 import type { Host } from '@batonmq/host';
 import { nodeChecksums } from '@batonmq/host/internals';
 import { SimulatedCluster } from '@batonmq/testing';
@@ -21,9 +22,16 @@ class TickMeter {
     after(host.checksums, 'crc32', (_, bytes) => this.count(bytes.length));
   }
 
+  private beginTick(): typeof this.most {
+    this.tick = { checksums: 0, bytes: 0 };
+    this.host.timers.endOfTick(() => {
+      this.tick = undefined;
+    });
+    return this.tick;
+  }
+
   private count(bytes: number): void {
-    if (this.tick === undefined) this.host.timers.endOfTick(() => (this.tick = undefined));
-    const tick = (this.tick ??= { checksums: 0, bytes: 0 });
+    const tick = this.tick ?? this.beginTick();
     tick.checksums++;
     tick.bytes += bytes;
     this.totalBytes += bytes;
@@ -44,7 +52,7 @@ it.each([100, 4 * KIB])('the scrubber verifies bodies of %i B in small steps, at
     brokerProperties,
   });
   await cluster.start();
-  const { store, core } = cluster.master?.service ?? fail('there is no master');
+  const { store, core } = cluster.master?.service as Broker;
   const message = {
     topic: 'Orders',
     queueId: 0,

@@ -56,6 +56,15 @@ export const WORKLOADS = {
     messagesPerStep: 32,
     brokerKeys: { tailCacheBytes: String(MIB) },
   },
+  'pull of 8 from the files of 32 queues': {
+    prepare: (clients, messages) => clients.fill(4 * messages),
+    // Each queue is read at another position.
+    step: (clients, index) => clients.pull('broker', index + 32 * (index % 4), 8),
+    queues: 32,
+    count: 32,
+    messagesPerStep: 8,
+    brokerKeys: { tailCacheBytes: String(MIB) },
+  },
   'pop of 16 KiB': { ...pop, ...large },
   'replicated pop with access control': { ...pop, replicas: 3, hasAccessControl: true },
   'relayed send': relayedSend,

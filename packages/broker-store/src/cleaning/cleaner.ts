@@ -363,7 +363,7 @@ export class Cleaner {
   private async findQueueStarts(logStart: number): Promise<void> {
     const { queues, reads } = this;
     // An unreadable queue must not keep a full disk from being cleaned. `correctMin` reports it after the deletion.
-    await reads.forEach(queues.all(), (queue) => queue.findMin(logStart, queues.unitView)).catch(() => {});
+    await reads.forEachInBackground(queues.all(), (queue) => queue.findMin(logStart, queues.unitView)).catch(() => {});
   }
 
   /** Tells the next start that the file is not missing. A failure must not keep a full disk from being cleaned. */
@@ -401,7 +401,7 @@ export class Cleaner {
       const { queues } = this;
       const expired: (ConsumeQueue | BatchQueue)[] = [];
       this.index?.removeExpired(min);
-      await this.reads.forEach(queues.all(), (queue) => {
+      await this.reads.forEachInBackground(queues.all(), (queue) => {
         queue.correctMin(this.log.min, queues.unitView);
         if (queue.hasExpiredFile(min, queues.unitView)) expired.push(queue);
       });

@@ -218,7 +218,6 @@ export class StoreDamage {
   /** Lets reads and dispatch continue where they waited at damage. */
   private resume(): void {
     const { damage, dispatcher } = this.deps;
-    this.reads.invalidateReadCache();
     dispatcher.resetCursor();
     if (damage.hidesQueueOffsets) this.log.rebuildQueueOffsets();
     if (!damage.hidesQueueOffsets && !this.deps.unreachedEnds.isEmpty) void this.restoreIdleQueues();

@@ -70,7 +70,7 @@ export class TagsScrub {
     const { table, reads } = this.deps;
     this.lastRuns.clear();
     this.recordCount = 0;
-    await reads.forEach(this.runs.splice(0), (run) => {
+    await reads.forEachInBackground(this.runs.splice(0), (run) => {
       const { queue } = run;
       const exists = table.bounds(queue.topic, queue.queueId) === queue;
       if (!exists || run.from < queue.minOffset || run.to > queue.maxOffset) return;

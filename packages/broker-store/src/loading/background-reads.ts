@@ -150,12 +150,24 @@ export class BackgroundReads {
   }
 
   /** Like `complete` for each item, in time slices and with parallel loads. The visits can end in any order. */
-  async forEach<T>(items: Iterable<T>, visit: (item: T) => void): Promise<void> {
+  forEach<T>(items: Iterable<T>, visit: (item: T) => void): Promise<void> {
+    return this.visitAll('budget', items, visit);
+  }
+
+  /**
+   * Like `forEach`, for maintenance that no client waits for. It loads even recent pages first, because a single read
+   * can take tens of milliseconds while the disk is busy, and the budget notices that only afterwards.
+   */
+  forEachInBackground<T>(items: Iterable<T>, visit: (item: T) => void): Promise<void> {
+    return this.visitAll('background', items, visit);
+  }
+
+  private async visitAll<T>(mode: Mode, items: Iterable<T>, visit: (item: T) => void): Promise<void> {
     const slice = new TimeSlice(this.host, SLICE_MS);
     const waiting: Promise<void>[] = [];
     for (const item of items) {
       slice.begin();
-      const visited = this.begin(waiting.length > 0 ? 'background' : 'budget', SCANS, () => visit(item));
+      const visited = this.begin(waiting.length > 0 ? 'background' : mode, SCANS, () => visit(item));
       if (visited instanceof Promise) {
         // If a later visit throws at once, this one is never awaited.
         visited.catch(() => {});
@@ -181,6 +193,11 @@ export class BackgroundReads {
       }
       throw error;
     }
+  }
+
+  /** Whether reads of this file have recently had to wait for the disk. */
+  isSlow(path: string): boolean {
+    return this.budget.isSlow(path, this.host.clock.monotonicMs());
   }
 
   /** Call before a read of data that is known to be old. @throws NotCached within an `attempt` */

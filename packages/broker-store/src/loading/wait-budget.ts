@@ -34,7 +34,12 @@ export class WaitBudget {
 
   /** Whether a read that may have to wait for the disk is allowed now. */
   allows(path: string, nowMs: number): boolean {
-    return !this.isSpent && (this.slowFiles.peek(path) ?? -Infinity) <= nowMs;
+    return !this.isSpent && !this.isSlow(path, nowMs);
+  }
+
+  /** Whether this file has used up the budget within the last second. */
+  isSlow(path: string, nowMs: number): boolean {
+    return (this.slowFiles.peek(path) ?? -Infinity) > nowMs;
   }
 
   /** Call after each read, with its monotonic times. */

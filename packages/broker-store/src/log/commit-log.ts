@@ -300,6 +300,12 @@ export class CommitLog {
     return this.series.read(target, targetStart, count, offset);
   }
 
+  /** Whether the data is old, or reads of its file have just had to wait for the disk. */
+  mayBeUncached(offset: number): boolean {
+    const { series } = this;
+    return this.written - offset > this.memoryBytes || this.reads.isSlow(series.path(series.startOf(offset)));
+  }
+
   /** The part of a file that `readInto` would read; undefined if there is none. @throws HostError */
   rangeOf(offset: number, length: number): FileRange | undefined {
     const position = offset % this.fileSize;

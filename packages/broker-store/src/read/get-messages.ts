@@ -8,6 +8,7 @@ import { sameBytes, type Topic } from '../queue/queue-table';
 import type { ExtUnits } from '../queue/ext-units';
 import { filterBudget, skipCost } from './filter-budget';
 import type { GetResult, GetStatus, MessageFilter } from './get-result';
+import { MAX_SPAN_BYTES, MAX_SPAN_GAP_BYTES } from './log-span';
 import type { RecordReader } from './record-reader';
 import { UnitWindows } from './unit-windows';
 
@@ -159,8 +160,8 @@ export class MessageGetter {
       const at = first + (offset - this.viewFrom) * UNIT_BYTES;
       const phy = unitPhy(units, at);
       const size = unitSize(units, at);
-      const isRejected = unitExtPosition(units, at) < 0 && filter?.matchesTags?.(unitTagsCode(units, at)) === false;
-      if (size === BLANK_UNIT_SIZE || !this.log.hasFile(phy) || (isRejected && offset > this.next)) continue;
+      const isSkipped = offset > this.next && isLikelyRejected(units, at, filter);
+      if (size === BLANK_UNIT_SIZE || !this.log.hasFile(phy) || isSkipped) continue;
 
       if (this.exceedsLimits(count + 1, bytes + size, phy, maxCount, byteLimit)) {
         if (spareCount === 0) return;
@@ -180,6 +181,7 @@ export class MessageGetter {
     this.viewTo = this.next + count;
     this.reader.expectGap(gapBetween(units, first, Math.min(count, maxCount), filter));
 
+    let spanEnd = 0;
     for (let i = 0; i < count; i++, this.next++) {
       const at = first + i * UNIT_BYTES;
       const phy = unitPhy(units, at);
@@ -196,13 +198,44 @@ export class MessageGetter {
         continue;
       }
 
-      const isRecord = isUnit && this.reader.seekRecord(phy, size);
+      if (isUnit && phy >= spanEnd) spanEnd = this.endOfSpan(at, count - i, maxCount, byteLimit, filter);
+      const isRecord = isUnit && this.reader.seekRecord(phy, size, spanEnd);
       const verdict = isRecord && this.isOwn(queue) ? 'serve' : this.unitRepair.judge(queue, this.next);
       if (verdict === 'skip') this.skip();
       else if (verdict === 'serve' && isRecord) this.add(queue, size, distance, filter);
       else return verdict === 'serve' ? this.atStaleCache() : verdict;
     }
     return 'more';
+  }
+
+  /**
+   * The end of the last record that is worth reading together with that of the unit at `first`. These are the next
+   * records that the response can take, as long as each is close to the previous one.
+   */
+  private endOfSpan(
+    first: number,
+    unitCount: number,
+    maxCount: number,
+    byteLimit: number,
+    filter?: MessageFilter,
+  ): number {
+    const { units } = this.view;
+    const start = unitPhy(units, first);
+    let end = start + unitSize(units, first);
+    let count = this.count + 1;
+    let bytes = this.bytes + end - start;
+    for (let i = 1; i < unitCount; i++) {
+      const at = first + i * UNIT_BYTES;
+      const phy = unitPhy(units, at);
+      const size = unitSize(units, at);
+      if (phy < end || phy - end > MAX_SPAN_GAP_BYTES || size <= 0 || phy + size - start > MAX_SPAN_BYTES) break;
+      if (this.exceedsLimits(count + 1, bytes + size, phy, maxCount, byteLimit)) break;
+      if (isLikelyRejected(units, at, filter)) continue;
+      count++;
+      bytes += size;
+      end = phy + size;
+    }
+    return end;
   }
 
   private atMissingUnit(queue: ReadableQueue): Step {
@@ -215,7 +248,6 @@ export class MessageGetter {
 
   /** The files are intact, so an earlier read of them was wrong. */
   private atStaleCache(): Step {
-    this.reader.reset();
     this.view.reset();
     return 'wait';
   }
@@ -298,13 +330,20 @@ export class MessageGetter {
   }
 }
 
+/** For planning reads: whether the filter rejects the tags code in a unit. `rejectsUnit` makes the decision. */
+function isLikelyRejected(units: Buffer, at: number, filter: MessageFilter | undefined): boolean {
+  return (
+    filter?.matchesTags !== undefined && unitExtPosition(units, at) < 0 && !filter.matchesTags(unitTagsCode(units, at))
+  );
+}
+
 /** Average distance in bytes between the records that the filter's tags select; Infinity for fewer than two. */
 function gapBetween(units: Buffer, first: number, count: number, filter: MessageFilter | undefined): number {
   const last = first + (count - 1) * UNIT_BYTES;
   let selected = count;
   if (filter?.matchesTags !== undefined) {
     for (let at = first; at <= last; at += UNIT_BYTES) {
-      if (unitExtPosition(units, at) < 0 && !filter.matchesTags(unitTagsCode(units, at))) selected--;
+      if (isLikelyRejected(units, at, filter)) selected--;
     }
   }
   return selected < 2 ? Infinity : (unitPhy(units, last) - unitPhy(units, first)) / (selected - 1);

@@ -1,5 +1,10 @@
+import type { FileRange } from '../loading/not-loaded';
 import type { CommitLog } from '../log/commit-log';
 
+/** Sequential readers are tracked, and their records are loaded, in aligned blocks of this size. */
+const BLOCK_BYTES = 128 << 10;
+/** The readers of several queues go through the same blocks. Within this many blocks, they count as one stream. */
+const MAX_RECENT_BLOCKS = 64;
 /** Read-ahead is 4 × the bytes read sequentially, from 2 to 16 MiB. */
 const DEPTH_FACTOR = 4;
 const MIN_DEPTH = 2 << 20;
@@ -25,20 +30,50 @@ interface Stream {
   lastReadSeq: number;
 }
 
-/** Loads the log ahead of sequential readers, so that they rarely have to wait for it. */
+/**
+ * Loads the log ahead of sequential readers, so that they rarely have to wait for it. Reads of data that is expected to
+ * be in the page cache are not tracked: loading it would copy every byte once more.
+ */
 export class ReadAhead {
   /** Keyed by the next expected offset, least recently used first. */
   private readonly streams = new Map<number, Stream>();
+  /** The start offsets of blocks, oldest first. */
+  private readonly recentBlocks = new Set<number>();
+  private readonly blockBytes: number;
   private inFlight = 0;
   private readSeq = 0;
   isOn = true;
 
-  constructor(private readonly log: CommitLog) {}
+  constructor(private readonly log: CommitLog) {
+    this.blockBytes = Math.min(BLOCK_BYTES, log.fileSize);
+  }
 
-  /** Records a read of [start, end). @param forward whether the preceding range was read recently */
-  onRead(start: number, end: number, forward: boolean): void {
-    if (!this.isOn) return;
-    const { streams } = this;
+  /** Call before a sequential reader reads the log offsets `[from, to)` from a file. */
+  onRead(from: number, to: number): void {
+    if (!this.isOn || !this.log.mayBeUncached(from)) return;
+    for (let start = this.startOfBlock(from); start < to; start += this.blockBytes) {
+      if (!this.recentBlocks.has(start)) this.onBlock(start);
+    }
+  }
+
+  /** The blocks that contain a record. @throws HostError */
+  blocksOf(offset: number, size: number): FileRange | undefined {
+    const start = this.startOfBlock(offset);
+    return this.log.rangeOf(start, this.startOfBlock(offset + size - 1) + this.blockBytes - start);
+  }
+
+  private startOfBlock(offset: number): number {
+    return offset - ((offset % this.log.fileSize) % this.blockBytes);
+  }
+
+  private onBlock(start: number): void {
+    const { streams, recentBlocks, blockBytes } = this;
+    const end = start + blockBytes;
+    const forward = recentBlocks.has(start - blockBytes);
+    const [oldest] = recentBlocks.size < MAX_RECENT_BLOCKS ? [] : recentBlocks;
+    if (oldest !== undefined) recentBlocks.delete(oldest);
+    recentBlocks.add(start);
+
     let stream = streams.get(start);
     if (stream !== undefined) streams.delete(start);
     else if (forward) stream = { read: 0, prefetchedTo: end, lastReadSeq: 0 };
@@ -81,10 +116,5 @@ export class ReadAhead {
       this.inFlight--;
     });
     return bytes;
-  }
-
-  /** Drops all streams after a truncation or file deletion. */
-  reset(): void {
-    this.streams.clear();
   }
 }

@@ -283,14 +283,8 @@ export class ReadService {
     return from <= commitLog.min ? Math.max(0, commitLog.min) : damage.finder.startBefore(from);
   }
 
-  /** Called after log files are deleted or repaired. */
-  invalidateReadCache(): void {
-    this.reader.reset();
-  }
-
   /** Called after the log is truncated. */
   reset(): void {
-    this.reader.reset();
     this.timeSearch.reset();
     this.unindexedKeys.reset();
   }

@@ -3,24 +3,26 @@ import type { RecordChecksums } from '../damage/record-checksums';
 import { NotCached } from '../loading/not-loaded';
 import type { CommitLog } from '../log/commit-log';
 import type { Segment } from '../log/tail-cache';
-import { LogWindows } from './log-windows';
+import { LogSpan, MAX_SPAN_GAP_BYTES } from './log-span';
+import { ReadAhead } from './read-ahead';
 import { Slabs } from './slabs';
 
 /** Larger records are read into a dedicated buffer. */
 const MAX_COPIED_BYTES = 16 << 10;
-/** Records further apart than this are read individually, bypassing the windows. */
-const MAX_GAP_BYTES = 64 << 10;
+/** A reader whose records are further apart than this loads only those from the disk, and gets no read-ahead. */
+const MAX_SEQUENTIAL_GAP_BYTES = 64 << 10;
 /** What is loaded for a record whose size is not known yet. */
 const USUAL_RECORD_BYTES = 4096;
 
 /**
  * Reads records as slices that the caller may retain. Recent records are slices of the tail cache. Older ones are
- * copied into slabs, so that retaining a few holds little memory and the read windows can be reused.
+ * copied into slabs, so that retaining a few holds little memory. Nothing of the log is kept between two reads.
  */
 export class RecordReader {
   /** Describes the record that `seekRecord` found. */
   readonly header = new RecordHeader();
-  private readonly windows: LogWindows;
+  private readonly span: LogSpan;
+  private readonly ahead: ReadAhead;
   /** Location and owner of the record found by `seek`. */
   private buffer: Buffer = Buffer.alloc(0);
   private at = 0;
@@ -39,12 +41,13 @@ export class RecordReader {
     private readonly log: CommitLog,
     private readonly check: RecordChecksums,
   ) {
-    this.windows = new LogWindows(log);
+    this.span = new LogSpan(log);
+    this.ahead = new ReadAhead(log);
   }
 
   /** Enables or disables read-ahead. */
   readAhead(on: boolean): void {
-    this.windows.ahead.isOn = on;
+    this.ahead.isOn = on;
   }
 
   /** Begins a list of slices. */
@@ -53,28 +56,34 @@ export class RecordReader {
     this.slices = [];
     if (this.borrowed.length > 0) this.borrowed = [];
     this.scattered = false;
+    this.span.clear();
     this.slabs.begin();
   }
 
-  /** Hints the average distance between the next records, to choose between windowed and individual reads. */
+  /** Hints the average distance between the next records, which decides how much is loaded from the disk. */
   expectGap(bytes: number): void {
-    this.scattered = bytes > MAX_GAP_BYTES;
+    this.scattered = bytes > MAX_SEQUENTIAL_GAP_BYTES;
   }
 
   /**
-   * The bytes read for the current record, `distance` after the previous one: a window includes what is between them.
+   * The bytes read for the current record, `distance` after the previous one: a span includes what is between them.
    */
   bytesReadFor(size: number, distance: number): number {
-    return this.own || this.segment !== undefined ? size : Math.max(size, Math.min(distance, MAX_GAP_BYTES));
+    return this.own || this.segment !== undefined
+      ? size
+      : Math.max(size, Math.min(distance, size + MAX_SPAN_GAP_BYTES));
   }
 
-  /** @returns false if the range has expired or is not yet written */
-  seek(offset: number, size: number): boolean {
-    const { log, windows } = this;
+  /**
+   * @param spanEnd the end of further records that the caller will seek, and that lie close to this one
+   * @returns false if the range has expired or is not yet written
+   */
+  seek(offset: number, size: number, spanEnd = offset + size): boolean {
+    const { log, span } = this;
     this.segment = undefined;
     this.own = false;
     if (offset < 0 || size <= 0 || offset + size > log.writtenEnd) return false;
-    if (windows.inLast(offset, size)) return this.inWindow();
+    if (size <= MAX_COPIED_BYTES && span.holds(offset, size)) return this.inSpan(offset);
     if ((offset % log.fileSize) + size > log.fileSize) return false;
     const segment = log.cached(offset);
     if (segment !== undefined && offset + size <= segment.end) {
@@ -84,22 +93,29 @@ export class RecordReader {
       return true;
     }
     if (!log.hasFile(offset)) return false;
-    if (size <= MAX_COPIED_BYTES && windows.find(offset, size, !this.scattered)) return this.inWindow();
-    return this.readOne(offset, size);
+
+    const end = Math.max(offset + size, spanEnd);
+    if (this.isSequential(size)) this.ahead.onRead(offset, end);
+    if (size > MAX_COPIED_BYTES || end === offset + size) return this.readOne(offset, size);
+    span.read(offset, end);
+    return span.holds(offset, size) && this.inSpan(offset);
   }
 
   /** Adds to a load what `seekRecord` reads for a record. @throws HostError */
   addToLoad(load: NotCached, offset: number, size: number): void {
     const { log } = this;
     if (!log.hasFile(offset) || log.cached(offset) !== undefined) return;
-    const window = this.scattered || size > MAX_COPIED_BYTES ? undefined : this.windows.rangeOf(offset, size);
     load.add(this.check.rangeOf(offset));
-    load.add(window ?? log.rangeOf(offset, size));
+    load.add(this.isSequential(size) ? this.ahead.blocksOf(offset, size) : log.rangeOf(offset, size));
   }
 
-  private inWindow(): boolean {
-    this.buffer = this.windows.buffer;
-    this.at = this.windows.at;
+  private isSequential(size: number): boolean {
+    return !this.scattered && size <= MAX_COPIED_BYTES;
+  }
+
+  private inSpan(offset: number): boolean {
+    this.buffer = this.span.buffer;
+    this.at = this.span.positionOf(offset);
     return true;
   }
 
@@ -133,9 +149,9 @@ export class RecordReader {
   }
 
   /** Like `seek`, but false unless a valid record of that size is there. What comes from a file is verified. */
-  seekRecord(offset: number, size: number): boolean {
+  seekRecord(offset: number, size: number, spanEnd?: number): boolean {
     const { header } = this;
-    if (!this.seek(offset, size) || header.read(this.buffer, this.at, size) !== size) return false;
+    if (!this.seek(offset, size, spanEnd) || header.read(this.buffer, this.at, size) !== size) return false;
     if (header.physicalOffset !== offset) return false;
     return this.segment !== undefined || this.check.crcMatches(header, this.buffer, this.at);
   }
@@ -209,10 +225,5 @@ export class RecordReader {
   abandon(): void {
     this.finish();
     this.release()?.();
-  }
-
-  /** Invalidates cached data after a truncation or file deletion. */
-  reset(): void {
-    this.windows.reset();
   }
 }

@@ -3,7 +3,6 @@ import { TimeSlice, yieldToEventLoop } from '@batonmq/host/internals';
 import { STOPPED, type CleaningCause, type CleaningResult } from '../cleaning/cleaner';
 import type { DispatchService } from '../dispatch/dispatch-service';
 import { CLOCK_TOLERANCE_MS } from '../format/put-time';
-import type { ReadService } from '../read/read-service';
 import { type StoreComponents, lastTimestamp } from './store-components';
 import type { StoreState } from './store-state';
 
@@ -48,7 +47,6 @@ export class Housekeeping {
     private readonly deps: StoreComponents,
     private readonly state: StoreState,
     private readonly dispatchService: DispatchService,
-    private readonly readService: ReadService,
     private readonly ports: HousekeepingPorts,
   ) {}
 
@@ -305,7 +303,6 @@ export class Housekeeping {
 
   private logFileRemoved(): void {
     const { commitLog, checksums, damage, host } = this.deps;
-    this.readService.invalidateReadCache();
     this.deps.manifest.isDue = true;
     damage.limitToLog();
     this.ports.logStartMoved();

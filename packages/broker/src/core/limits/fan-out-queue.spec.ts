@@ -11,11 +11,15 @@ class Loop {
     timers: { after: () => () => {}, endOfTick: (task) => void this.endOfTickTasks.push(task) },
   });
 
+  private work(): void {
+    this.nowMs += TASK_MS;
+  }
+
   /** @param newMs the duration of the tasks that are added in this tick @returns how long the queue's tasks have run */
   tick(newMs: number): number {
     const beganMs = this.nowMs;
     const due = this.endOfTickTasks.splice(0);
-    for (let ms = 0; ms < newMs; ms += TASK_MS) this.queue.run('user', () => void (this.nowMs += TASK_MS));
+    for (let ms = 0; ms < newMs; ms += TASK_MS) this.queue.run('user', () => this.work());
     for (const task of due) task();
     return this.nowMs - beganMs;
   }

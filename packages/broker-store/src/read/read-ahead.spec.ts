@@ -1,5 +1,5 @@
 import type { CommitLog } from '../log/commit-log';
-import { LogWindows } from './log-windows';
+import { ReadAhead } from './read-ahead';
 
 const KiB = 1 << 10;
 const MiB = 1 << 20;
@@ -11,12 +11,14 @@ interface Part {
   readonly to: number;
 }
 
-/** A log in which each KiB contains its index. Background reads complete on demand and add to `inMemory`. */
+/** A log whose background reads complete on demand and add to `inMemory`. */
 class FakeLog {
   readonly fileSize = FILE_BYTES;
-  blocking: Part[] = [];
+  readonly ahead = new ReadAhead(this as unknown as CommitLog);
+  readonly blocking: Part[] = [];
   background: Part[] = [];
   mostUnderWay = 0;
+  isOld = true;
   private inMemory: Part[] = [];
   private waiting: (() => void)[] = [];
 
@@ -26,13 +28,8 @@ class FakeLog {
     return offset < this.writtenEnd;
   }
 
-  readInto(target: Buffer, at: number, length: number, offset: number): number {
-    const count = Math.min(length, this.writtenEnd - offset);
-    for (let done = 0; done < count; done += RECORD_BYTES) {
-      target.writeUInt32BE((offset + done) / RECORD_BYTES, at + done);
-    }
-    this.blocking.push({ from: offset, to: offset + count });
-    return count;
+  mayBeUncached(): boolean {
+    return this.isOld;
   }
 
   async load(offset: number, bytes: number): Promise<void> {
@@ -63,24 +60,19 @@ class FakeLog {
 }
 
 const bytesOf = (parts: readonly Part[]): number => parts.reduce((total, { from, to }) => total + to - from, 0);
-const windowsOf = (log: FakeLog): LogWindows => new LogWindows(log as unknown as CommitLog);
 
 class Reader {
   constructor(
-    private readonly windows: LogWindows,
+    private readonly log: FakeLog,
     private at: number,
   ) {}
 
-  /** Reads the given number of 1 KiB records. */
+  /** Reads the given number of 1 KiB records at once. */
   read(count: number): void {
-    for (let i = 0; i < count; i++, this.at += RECORD_BYTES) {
-      const { windows, at } = this;
-      if (!windows.inLast(at, RECORD_BYTES) && !windows.find(at, RECORD_BYTES, true)) {
-        throw new Error(`nothing at ${at}`);
-      }
-      const found = windows.buffer.readUInt32BE(windows.at);
-      if (found !== at / RECORD_BYTES) throw new Error(`at ${at}: record ${found}`);
-    }
+    const part = { from: this.at, to: this.at + count * RECORD_BYTES };
+    this.log.ahead.onRead(part.from, part.to);
+    this.log.blocking.push(part);
+    this.at = part.to;
   }
 }
 
@@ -92,11 +84,10 @@ async function readRoundRobin(log: FakeLog, readers: readonly Reader[], bytes: n
   }
 }
 
-describe('LogWindows', () => {
+describe('ReadAhead', () => {
   it('prefetches each range once, never across a file boundary', async () => {
     const log = new FakeLog(3 * FILE_BYTES);
-    await readRoundRobin(log, [new Reader(windowsOf(log), 0)], 3 * FILE_BYTES);
-    expect(bytesOf(log.blocking)).toBe(3 * FILE_BYTES);
+    await readRoundRobin(log, [new Reader(log, 0)], 3 * FILE_BYTES);
     expect(bytesOf(log.misses)).toBe(256 * KiB);
     let due = 256 * KiB;
     for (const { from, to } of log.background) {
@@ -109,7 +100,7 @@ describe('LogWindows', () => {
 
   it('increases read-ahead during a sequential read, with at most two reads in flight', async () => {
     const log = new FakeLog(4 * FILE_BYTES);
-    const reader = new Reader(windowsOf(log), 0);
+    const reader = new Reader(log, 0);
     const before: number[] = [];
     for (let done = 0; done < 3 * FILE_BYTES; done += 128 * KiB) {
       reader.read(128);
@@ -124,49 +115,44 @@ describe('LogWindows', () => {
 
   it('does not prefetch unwritten data or for random reads', async () => {
     const log = new FakeLog(900 * KiB);
-    const windows = windowsOf(log);
-    for (const at of [512, 0, 300, 800]) new Reader(windows, at * KiB).read(10);
+    for (const at of [512, 0, 300, 800]) new Reader(log, at * KiB).read(10);
     expect(log.background).toEqual([]);
-    new Reader(windows, 0).read(800);
+    new Reader(log, 0).read(800);
     await log.settle();
     expect(log.background.every(({ to }) => to <= 900 * KiB)).toBe(true);
   });
 
-  it.each([1, 4, 10, 16, 24, 30])(
-    'reads each range once for each of %d readers at different offsets',
-    async (count) => {
-      const buffers = jest.spyOn(Buffer, 'allocUnsafeSlow');
-      const each = FILE_BYTES;
-      const log = new FakeLog(count * 2 * each);
-      const windows = windowsOf(log);
-      const readers = Array.from({ length: count }, (_, i) => new Reader(windows, i * 2 * each));
-      await readRoundRobin(log, readers, each);
-      expect(bytesOf(log.blocking)).toBe(count * each);
-      const ahead = bytesOf(log.background) - count * each;
-      expect(ahead).toBeLessThanOrEqual(128 * MiB);
-      expect(buffers.mock.calls.length).toBeLessThanOrEqual(32);
-      buffers.mockRestore();
-    },
-  );
+  it.each([1, 4, 10, 16, 24, 30])('bounds the read-ahead of %d readers at different offsets', async (count) => {
+    const each = FILE_BYTES;
+    const log = new FakeLog(count * 2 * each);
+    const readers = Array.from({ length: count }, (_, i) => new Reader(log, i * 2 * each));
+    await readRoundRobin(log, readers, each);
+    const ahead = bytesOf(log.background) - count * each;
+    expect(ahead).toBeLessThanOrEqual(128 * MiB);
+  });
 
   it('idle streams do not reduce the read-ahead of an active one', async () => {
     const log = new FakeLog(100 * FILE_BYTES);
-    const windows = windowsOf(log);
-    for (let i = 0; i < 64; i++) await readRoundRobin(log, [new Reader(windows, i * FILE_BYTES)], MiB);
+    for (let i = 0; i < 64; i++) await readRoundRobin(log, [new Reader(log, i * FILE_BYTES)], MiB);
     log.background = [];
-    await readRoundRobin(log, [new Reader(windows, 70 * FILE_BYTES)], 10 * FILE_BYTES);
+    await readRoundRobin(log, [new Reader(log, 70 * FILE_BYTES)], 10 * FILE_BYTES);
     expect(Math.max(...log.background.map(({ from, to }) => to - from))).toBe(2 * MiB);
   });
 
-  it('rereads everything after a reset', () => {
+  it('prefetches once for the readers of several queues at the same position', async () => {
     const log = new FakeLog(FILE_BYTES);
-    const windows = windowsOf(log);
-    new Reader(windows, 0).read(300);
-    windows.reset();
-    log.blocking = [];
-    log.background = [];
-    new Reader(windows, 256 * KiB).read(1);
-    expect(bytesOf(log.blocking)).toBe(128 * KiB);
+    await readRoundRobin(log, [new Reader(log, 0), new Reader(log, 0), new Reader(log, 0)], FILE_BYTES);
+    expect(bytesOf(log.background)).toBe(FILE_BYTES - 256 * KiB);
+  });
+
+  it('does not prefetch data that is expected in the page cache, until its reads turn out to be slow', async () => {
+    const log = new FakeLog(FILE_BYTES);
+    const reader = new Reader(log, 0);
+    log.isOld = false;
+    await readRoundRobin(log, [reader], 8 * MiB);
     expect(log.background).toEqual([]);
+    log.isOld = true;
+    await readRoundRobin(log, [reader], MiB);
+    expect(bytesOf(log.background)).toBeGreaterThan(2 * MiB);
   });
 });

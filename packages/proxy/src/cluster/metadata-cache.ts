@@ -59,7 +59,12 @@ export class MetadataCache {
 
   /** Like `typesOf`, but undefined if the lookup fails. */
   async knownTypesOf(topic: string): Promise<readonly number[] | undefined> {
-    return this.topics.cached(topic) ?? this.topics.refresh(topic).catch(() => undefined);
+    return this.cachedTypesOf(topic) ?? this.topics.refresh(topic).catch(() => undefined);
+  }
+
+  /** Like `typesOf`, but undefined instead of a lookup. */
+  cachedTypesOf(topic: string): readonly number[] | undefined {
+    return this.topics.cached(topic);
   }
 
   /**

@@ -18,6 +18,8 @@ export interface ReceiptHandle extends PopHandle {
 
 /** Seven numbers and two names of at most 255 characters. A parsed handle keeps its whole text alive. */
 const MAX_LENGTH = 1024;
+/** The fields of the broker's handle, which those of the proxy follow. */
+const BROKER_FIELDS = 8;
 
 export const writeHandle = (handle: ReceiptHandle): string =>
   `${formatPopHandle(handle)} ${handle.commitLogOffset}${handle.liteTopic === undefined ? '' : ` ${handle.liteTopic}`}`;
@@ -26,7 +28,7 @@ export const writeHandle = (handle: ReceiptHandle): string =>
  * @param commitLogOffset pass it for a broker's handle, which does not include one
  * @throws StatusError INVALID_RECEIPT_HANDLE, which clients do not retry
  */
-export function readHandle(text: string, commitLogOffset = ninthOf(text)): ReceiptHandle {
+export function readHandle(text: string, commitLogOffset?: number): ReceiptHandle {
   const handle = text.length > MAX_LENGTH ? undefined : parsePopHandle(text);
   const { queueOffset } = handle ?? {};
   if (handle === undefined || queueOffset === undefined) {
@@ -35,7 +37,7 @@ export function readHandle(text: string, commitLogOffset = ninthOf(text)): Recei
     });
   }
   const { startOffset, popTime, invisibleTime, reviveQueueId, retry, brokerName, queueId } = handle;
-  const liteTopic = text.split(' ', 10)[9];
+  const [offsetText = '', liteTopic] = text.split(' ', BROKER_FIELDS + 2).slice(BROKER_FIELDS);
   return {
     startOffset,
     popTime,
@@ -45,15 +47,10 @@ export function readHandle(text: string, commitLogOffset = ninthOf(text)): Recei
     brokerName,
     queueId,
     queueOffset,
-    commitLogOffset,
+    commitLogOffset: commitLogOffset ?? (/^\d{1,15}$/.test(offsetText) ? Number(offsetText) : -1),
     // A broker in this process keeps the name.
     liteTopic: liteTopic && copyString(liteTopic),
   };
-}
-
-function ninthOf(text: string): number {
-  const ninth = text.split(' ', 9)[8] ?? '';
-  return /^\d{1,15}$/.test(ninth) ? Number(ninth) : -1;
 }
 
 /** End of the invisible time, in epoch ms. */

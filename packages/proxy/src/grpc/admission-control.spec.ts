@@ -1,4 +1,4 @@
-import { codeOf, nodeHost, silentLog } from '@batonmq/host';
+import { nodeHost, silentLog } from '@batonmq/host';
 import { silentLimits } from '@batonmq/host/internals';
 import type { Call } from '../call';
 import { statusOf } from '../errors';
@@ -12,18 +12,18 @@ it('gives no place to calls that wait for their authentication, and reports the 
     accessKey === 'known' ? Promise.resolve({ accessKey, secretKey: '' }) : new Promise<never>(() => {});
   const admission = new AdmissionControl(nodeHost(silentLog), { check }, 'ordinary');
   const authenticated = jest.fn();
-  const start = (user: string): Promise<string> =>
-    admission.admit({ header: () => user, authenticated } as unknown as GrpcCall, async () => 'served');
+  const start = async (user: string): Promise<Call> =>
+    admission.admit({ header: () => user, authenticated } as unknown as GrpcCall);
 
   for (let count = 0; count < 3; count++) void start('unknown');
-  expect(await start('known')).toBe('served');
+  expect((await start('known')).credentials?.accessKey).toBe('known');
   expect(authenticated.mock.calls).toEqual([['known']]);
 });
 
-it('rejects a long client id', async () => {
+it('rejects a long client id', () => {
   const call = { header: () => 'x'.repeat(513) } as unknown as GrpcCall;
   const admission = new AdmissionControl(nodeHost(silentLog), undefined, 'ordinary');
-  expect(await admission.admit(call, async () => 'served').catch(codeOf)).toBe('BAD_REQUEST');
+  expect(() => admission.admit(call)).toThrow(expect.objectContaining({ code: 'BAD_REQUEST' }));
 });
 
 it('limits the decoded requests of a user until their handlers return', async () => {

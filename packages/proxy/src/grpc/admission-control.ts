@@ -24,12 +24,20 @@ export class AdmissionControl {
     this.memory = clientMemoryOf(host);
   }
 
-  /** @throws StatusError CLIENT_ID_REQUIRED, UNAUTHORIZED, and what `serve` throws */
-  async admit<T>(call: GrpcCall, serve: (call: Call) => Promise<T>, maxMs = Infinity): Promise<T> {
-    const caller = this.identity === undefined ? new Caller(call, this.host.clock) : await this.authenticate(call);
+  /**
+   * @param maxMs shortens the call's deadline
+   * @returns a promise only if the call must be authenticated
+   * @throws StatusError CLIENT_ID_REQUIRED, UNAUTHORIZED
+   */
+  admit(call: GrpcCall, maxMs = Infinity): Call | Promise<Call> {
+    if (this.identity === undefined) return this.limit(new Caller(call, this.host.clock), maxMs);
+    return this.authenticate(call).then((caller) => this.limit(caller, maxMs));
+  }
+
+  private limit(caller: Caller, maxMs: number): Call {
     caller.deadlineMs = Math.min(caller.deadlineMs, this.host.clock.monotonicMs() + maxMs);
     caller.memory = this.memory.requests;
-    return await serve(caller);
+    return caller;
   }
 
   /**
@@ -41,7 +49,7 @@ export class AdmissionControl {
     caller: Call,
     read: RequestReader<Q>,
     encoded: Buffer,
-    serve: (request: Q) => Promise<T>,
+    serve: (request: Q, caller: Call) => Promise<T>,
   ): Promise<T> {
     const { kind, memory } = this;
     let bytes = kind === 'poll' ? POLL_BYTES : REQUEST_BYTES;
@@ -51,7 +59,7 @@ export class AdmissionControl {
     const pool = kind === 'poll' ? memory.state : memory.requests;
     const reservation = pool.payer(caller.credentials?.accessKey, kind === 'control').reserve(bytes);
     try {
-      return await serve(request);
+      return await serve(request, caller);
     } finally {
       reservation.release();
     }

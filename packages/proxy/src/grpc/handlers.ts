@@ -37,11 +37,9 @@ export function unary<Q>(
       const done = latencies.start(name);
       let response: { readonly status?: { readonly code: number } };
       try {
-        response = await admission.admit(
-          call,
-          (caller) => admission.decode(caller, read, request, (decoded) => handle(decoded, caller)),
-          MAX_UNARY_MS,
-        );
+        const admitted = admission.admit(call, MAX_UNARY_MS);
+        const caller = 'then' in admitted ? await admitted : admitted;
+        response = await admission.decode(caller, read, request, handle);
       } catch (error) {
         response = { status: statusOf(error) };
       }
@@ -66,9 +64,8 @@ export function streaming<Q>(
       const elements: Buffer[] = [];
       const write = (element: object): void => void elements.push(encode(element));
       try {
-        await admission.admit(call, (caller) =>
-          admission.decode(caller, read, request, (decoded) => handle(decoded, caller, write)),
-        );
+        const caller = await admission.admit(call);
+        await admission.decode(caller, read, request, (decoded) => handle(decoded, caller, write));
       } catch (error) {
         write({ status: statusOf(error) });
       }

@@ -51,8 +51,8 @@ interface SendDeps {
   readonly host: Pick<Host, 'clock'>;
   readonly config: ProxySettings;
   readonly brokers: Pick<Brokers, 'invoke' | 'hasMaster' | 'masterlessMs'>;
-  readonly routes: Pick<Routes, 'of'>;
-  readonly metadataCache: Pick<MetadataCache, 'knownTypesOf'>;
+  readonly routes: Pick<Routes, 'cached' | 'of'>;
+  readonly metadataCache: Pick<MetadataCache, 'cachedTypesOf' | 'knownTypesOf'>;
   readonly sessions: Pick<Sessions, 'addProducerTopic'>;
   readonly transactions: Pick<TransactionProducers, 'add'>;
 }
@@ -81,8 +81,10 @@ export class SendMessage {
 
     const { config, host, routes, metadataCache } = this.deps;
     const outgoing = messages.map((one) => outgoingMessage(one, topic, call, config, host.clock.wallMs()));
-    const route = await routes.of(topic);
-    if (config.enableTopicMessageTypeCheck) checkTypes(topic, outgoing, await metadataCache.knownTypesOf(topic));
+    const route = routes.cached(topic) ?? (await routes.of(topic));
+    if (config.enableTopicMessageTypeCheck) {
+      checkTypes(topic, outgoing, metadataCache.cachedTypesOf(topic) ?? (await metadataCache.knownTypesOf(topic)));
+    }
 
     if (outgoing.some(({ type }) => type === MessageType.TRANSACTION)) {
       this.deps.sessions.addProducerTopic(clientKeyOf(call), topic);
@@ -107,8 +109,7 @@ export class SendMessage {
     deadlineMs: number,
   ): Promise<Entry[]> {
     const context = withDeadline(call, deadlineMs);
-    const send = (message: OutgoingMessage): Promise<Entry> =>
-      this.sendOne(message, route, context).catch((error: unknown) => ({ status: statusOf(error) }));
+    const send = (message: OutgoingMessage): Promise<Entry> => this.sendOne(message, route, context);
     return mapInWindows(call, messages, send, messages.some(({ group }) => group !== undefined) ? 1 : undefined);
   }
 
@@ -120,19 +121,29 @@ export class SendMessage {
   }
 
   private async sendOne(message: OutgoingMessage, route: TopicRoute, context: CallContext): Promise<Entry> {
+    try {
+      const { brokerName, queueId } = this.queueFor(message, route) as WritableQueue;
+      return entryOf(message, await this.invoke(message, brokerName, queueId, context), brokerName);
+    } catch (error) {
+      return { status: statusOf(error) };
+    }
+  }
+
+  private invoke(
+    message: OutgoingMessage,
+    brokerName: string,
+    queueId: number,
+    context: CallContext,
+  ): Promise<RemotingCommand> {
     const { brokers } = this.deps;
     const { deadlineMs, credentials, user } = context;
-    const { brokerName, queueId } = this.queueFor(message, route) as WritableQueue;
     const request = {
       code: RequestCode.SEND_MESSAGE_V2,
       header: headerOf(message, brokerName, queueId),
       body: message.body,
     };
     const mayRetry = (): boolean => brokers.masterlessMs(brokerName) < LONGEST_MS;
-    const response = await brokers.invoke(brokerName, request, { deadlineMs, credentials, user, mayRetry });
-    if (response.code === ResponseCode.SUCCESS) return entryOf(message, response, brokerName);
-    const rejection = statusOf(brokerError(response, `message ${message.id}`));
-    return STORED.has(response.code) ? { status: rejection, messageId: message.id } : { status: rejection };
+    return brokers.invoke(brokerName, request, { deadlineMs, credentials, user, mayRetry });
   }
 }
 
@@ -171,6 +182,11 @@ function headerOf(message: OutgoingMessage, brokerName: string, queueId: number)
 }
 
 function entryOf(message: OutgoingMessage, response: RemotingCommand, brokerName: string): Entry {
+  if (response.code !== ResponseCode.SUCCESS) {
+    const status = statusOf(brokerError(response, `message ${message.id}`));
+    return STORED.has(response.code) ? { status, messageId: message.id } : { status };
+  }
+
   const {
     msgId,
     queueOffset,

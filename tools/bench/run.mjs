@@ -4,6 +4,7 @@
 //   [--trials 5] [--minutes N] [--quick]
 // Against all it rewrites comparison/results.json, and the documents that quote it; other results go to
 // .nx/bench/results. Needs Linux, a JDK, Maven, Go, 60 GB of free disk space, and an otherwise idle machine.
+//   --against `all,COMMIT` and `java,COMMIT` also let that commit take turns, and print its results
 //   --trials  how often each failover is measured, each time on new clusters
 //   --minutes stops after this time, and reports the remaining rows as missing
 //   --row     only the rows whose id starts with this, such as three/ or one/grpc; repeatable.

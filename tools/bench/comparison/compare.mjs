@@ -8,7 +8,7 @@ import { outageText } from './report/results.mjs';
 import { rateText } from './report/tables.mjs';
 import { CONFIGURATIONS } from './rows.mjs';
 import { Runner } from './runner.mjs';
-import { sidesOf } from './servers/sides.mjs';
+import { COMMIT, sidesOf } from './servers/sides.mjs';
 import { Session } from './session.mjs';
 
 const QUICK_SCALE = 0.1;
@@ -71,11 +71,16 @@ async function* measureRows(sides, { ids, rounds, trials, minutes, quick }, say)
 export async function compare(options, say) {
   const { against, ids, rounds, quick } = options;
   const sides = await sidesOf(against, say);
-  const output = against === 'all' && !quick ? PUBLISHED : scratch();
+  const output = against?.split(',').includes('all') && !quick ? PUBLISHED : scratch();
+  // A report has one reference. If RocketMQ runs too, the results of a commit are only printed.
+  const references = sides.filter(({ role }) => role === 'reference');
+  const isReported = (id) => id !== COMMIT || references.length === 1;
   const { commit, ...machine } = environment();
   const isKept = (id) => ROW_IDS.includes(id) && !ids.includes(id);
   const kept = output === PUBLISHED ? Object.entries(readResults().rows).filter(([id]) => isKept(id)) : [];
-  const names = sides.map(({ id, name, role, version }) => ({ id, name, role, version }));
+  const names = sides
+    .filter(({ id }) => isReported(id))
+    .map(({ id, name, role, version }) => ({ id, name, role, version }));
   const results = { environment: machine, rounds, sides: names, rows: Object.fromEntries(kept) };
   const elapsed = () => `${(performance.now() / 60_000).toFixed(1).padStart(4)} min`;
   say(`${elapsed()} measuring ${ids.length} rows`);
@@ -88,7 +93,10 @@ export async function compare(options, say) {
       // The rest names paths on this machine.
       summary.error &&= summary.error.split(/[;\n]/)[0];
     }
-    results.rows[id] = { commit, sides: measured };
+    results.rows[id] = {
+      commit,
+      sides: Object.fromEntries(Object.entries(measured).filter(([side]) => isReported(side))),
+    };
     await writeResults(output.file, results);
   }
   await report(output);

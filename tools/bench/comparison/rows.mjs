@@ -4,6 +4,7 @@
 //               see loads/closed-loop.mjs
 //   paths       the code that it needs compiled; see COLD_SECONDS
 //   warmedBy    a row that runs first on a cold cluster, because this one is unfit for a long warm-up
+//   attributes  those of its topic, in addition to its message type
 //   maxRounds   for long rounds
 //   roundMs     the counted time of a round
 //   isHeadline  it has long rounds, and the report says whether they varied by 10 % or more
@@ -24,6 +25,7 @@ import * as scenarios from './loads/scenarios.mjs';
 export const COLD_SECONDS = {
   send: 45,
   batch: 6,
+  innerBatch: 6,
   pull: 12,
   longPoll: 18,
   pop: 15,
@@ -40,6 +42,8 @@ const KB = 1024;
 const CONCURRENT = { bytes: KB, connections: 4, inFlight: 64 };
 const BATCHES = { ...CONCURRENT, inFlight: 512, batch: 32 };
 const LARGE = { bytes: KB * KB, connections: 4, inFlight: 4 };
+
+const SCATTERED = { queues: 32, connections: 4, messages: 128_000, isApart: true };
 
 const withShape = (load, shape) => (cluster, topic) => load(cluster, topic, shape);
 const peerSends = (shape) => (cluster) => peerSendLoad(cluster, shape);
@@ -61,6 +65,7 @@ const row = (id, title, paths, open, options = {}) => ({
 const headline = (one) => ({ ...one, isHeadline: true, roundMs: 6000 });
 
 const sends = withShape(sendLoad, CONCURRENT);
+const pulls = (shape) => both(withShape(pullLoad, shape));
 const securedSends = withShape(scenarios.securedLoad, CONCURRENT);
 const send = (open) => row('send', 'send', ['send'], open);
 const PLAIN_SENDS = send(allFour(CONCURRENT));
@@ -97,7 +102,9 @@ function failover(id, title) {
   return row(id, title, [], { ...both(java), peer }, { queues: 1, maxRounds: 1, isFailover: true });
 }
 
-const withWorkers = scenarios.throughProxy(javaClientLoad('grpc', 'send', { connections: 2 }), { proxyWorkers: 2 });
+const withWorkers = (mode) => ({
+  ours: scenarios.throughProxy(javaClientLoad('grpc', mode, { connections: 2 }), { proxyWorkers: 2 }),
+});
 
 const configuration = (id, title, options, rows) => ({
   title,
@@ -121,8 +128,20 @@ export const CONFIGURATIONS = [
     ),
     afterSends('own-producer', 'send with `@batonmq/client`', { ours: ownProducerLoad }),
     headline(afterSends('batch', 'send batches of 32', allFour(BATCHES), { paths: ['batch'] })),
+    afterSends('batch-queue', 'send batches of 32 to a `BatchCQ` topic', both(withShape(sendLoad, BATCHES)), {
+      paths: ['innerBatch'],
+      attributes: ['+queue.type=BatchCQ'],
+      roundMs: 3000,
+    }),
     afterSends('64kb', 'send 64 KB', allFour({ bytes: 64 * KB, connections: 4, inFlight: 16 })),
-    headline(row('consume', 'consume a backlog', ['pull'], { ...both(pullLoad), peer: peerReadLoad })),
+    headline(row('consume', 'consume a backlog', ['pull'], { ...pulls({}), peer: peerReadLoad })),
+    row('consume-together', 'consume a backlog on one connection', ['pull'], pulls({ connections: 1 }), {
+      roundMs: 3000,
+    }),
+    row('consume-apart', 'consume 32 queues at different positions', ['pull'], pulls(SCATTERED), {
+      queues: SCATTERED.queues,
+      roundMs: 3000,
+    }),
     headline(afterSends('proxy', 'send through a proxy', both(scenarios.throughProxy(sends)), { paths: ['proxy'] })),
     afterSends('sustained', 'send for a minute', both(withShape(scenarios.sustainedLoad, CONCURRENT)), {
       maxRounds: 1,
@@ -170,7 +189,14 @@ export const CONFIGURATIONS = [
         both(javaClientLoad('grpc', 'consume')),
       ),
     ),
-    row('grpc-workers', 'gRPC: send through two proxy workers instead', ['proxy'], { ours: withWorkers }),
+    row('grpc-workers', 'gRPC: send through two proxy workers instead', ['proxy'], withWorkers('send')),
+    row(
+      'grpc-workers-consume',
+      'gRPC: send and consume through two proxy workers',
+      ['grpcReceive'],
+      withWorkers('consume'),
+      { roundMs: 3000 },
+    ),
     // Last, because the brokers keep flushing these queues.
     afterSends(
       'queues',

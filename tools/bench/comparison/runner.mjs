@@ -120,11 +120,11 @@ export class Runner {
     return promisify(execFile)('sync', ['--file-system', this.options.directory]);
   }
 
-  async #open({ id, queues, open }) {
+  async #open({ id, queues, attributes, open }) {
     const { bavail, bsize } = statfsSync(this.options.directory);
     if (bavail * bsize < MIN_FREE_GB * 2 ** 30) throw new Error(`expected ${MIN_FREE_GB} GB of free disk space`);
     const topic = id.replace('/', '-');
-    await this.cluster.createTopic(topic, queues);
+    await this.cluster.createTopic(topic, queues, attributes);
     return open[this.side.role](this.cluster, topic, this.options.javaClients);
   }
 

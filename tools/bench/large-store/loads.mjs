@@ -9,6 +9,8 @@ import { QUEUES_PER_TOPIC } from './disk.mjs';
 
 const SEND_EVERY_MS = 5;
 const CONSUME_MS = 10_000;
+/** RocketMQ deletes a file at its next check, within 10 s, and its queues follow at the one after. */
+const EXPIRY_MS = 25_000;
 const TIMERS = 10_000;
 const TIMER_DELAY_MS = 75_000;
 const LIMIT_MS = 1_200_000;
@@ -85,15 +87,19 @@ export async function consume(address, topic) {
   return { messages: count, perSecond: (1000 * count) / (performance.now() - beganMs) };
 }
 
-/** Deletes the oldest commit log file, and waits until a queue has followed. */
+/**
+ * Deletes the oldest commit log file. It takes `EXPIRY_MS` for every broker, because one stall sets the p99 of a short
+ * period, but not that of a long one.
+ * @throws Error unless a queue has followed within that time
+ */
 export async function expire(address, root) {
   const oldest = join(root, 'commitlog', readdirSync(join(root, 'commitlog')).sort()[0]);
   const minOffset = async () => (await invoke(address, RequestCode.GET_MIN_OFFSET, { topic: 't0', queueId: 0 })).offset;
   const before = await minOffset();
   utimesSync(oldest, 1, 1);
   await invoke(address, RequestCode.DELETE_EXPIRED_COMMITLOG, {});
-  await secondsUntil(async () => !existsSync(oldest) && (await minOffset()) !== before);
-  await sleep(2000);
+  await sleep(EXPIRY_MS);
+  if (existsSync(oldest) || (await minOffset()) === before) throw new Error(`no expiry within ${EXPIRY_MS} ms`);
   return {};
 }
 

@@ -86,18 +86,25 @@ export async function fill(cluster, topic, shape) {
   await cluster.dispatched();
 }
 
-export async function pullLoad(cluster, topic) {
-  await fill(cluster, topic, BACKLOG);
-  return backlogReader(cluster, topic, BACKLOG.messages);
+/** @param shape see `backlogReader`; and the number of `messages` */
+export async function pullLoad(cluster, topic, { messages = BACKLOG.messages, ...shape }) {
+  await fill(cluster, topic, { ...BACKLOG, messages, queues: shape.queues });
+  return backlogReader(cluster, topic, messages, shape);
 }
 
 /**
- * One connection per queue reads the first `messages` of the topic again and again, or with `readOnce` from the start.
+ * Reads the first `messages` of the topic again and again, or with `readOnce` from the start. Each of the `queues` has
+ * one pull in flight, and they share the `connections`. With `isApart`, they begin at evenly spaced positions.
  */
-export async function backlogReader(cluster, topic, messages) {
-  const sockets = await connect(cluster, QUEUES);
-  const offsets = Array(QUEUES).fill(0);
-  const lanes = sockets.map((socket, queueId) => {
+export async function backlogReader(cluster, topic, messages, shape = {}) {
+  const { queues = QUEUES, connections = queues, isApart = false } = shape;
+  const sockets = await connect(cluster, connections);
+  const perQueue = messages / queues;
+  const offsets = Array.from({ length: queues }, (_, queueId) =>
+    isApart ? Math.floor((queueId * perQueue) / queues) : 0,
+  );
+  const lanes = offsets.map((_, queueId) => {
+    const socket = sockets[queueId % connections];
     const header = Requests.PullMessage.header.encode({
       consumerGroup: topic,
       topic,
@@ -117,7 +124,7 @@ export async function backlogReader(cluster, topic, messages) {
         if (code !== 0) return done(new Error(`a pull failed: ${head}`));
         const next = numberAt(head, NEXT_OFFSET);
         const count = next - offsets[queueId];
-        offsets[queueId] = next < messages / QUEUES ? next : 0;
+        offsets[queueId] = next < perQueue ? next : 0;
         done(undefined, count);
       });
   });

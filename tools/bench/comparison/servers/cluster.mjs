@@ -65,10 +65,15 @@ export class Cluster {
   }
 
   /** Creates a topic, and a consumer group of the same name. */
-  createTopic(topic, queues) {
+  createTopic(topic, queues, attributes = []) {
     return this.processes.until(`the topic ${topic} has a route`, async () => {
       await this.queries.createGroup(this.master.address, topic);
-      await this.queries.createTopic(this.master.address, topic, queues, '+message.type=NORMAL');
+      await this.queries.createTopic(
+        this.master.address,
+        topic,
+        queues,
+        ['+message.type=NORMAL', ...attributes].join(),
+      );
       return this.queries.hasRoute(this.nameServer, topic);
     });
   }

@@ -130,20 +130,18 @@ function nats() {
   };
 }
 
+/** The id of the side that runs another commit. */
+export const COMMIT = 'commit';
+
 /**
- * @param against `all`, `java`, `kafka`, `nats`, a commit or undefined
+ * @param against a list, separated by commas, of `all`, `java`, `kafka`, `nats` and at most one commit; or undefined
  * @returns the sides in the order of their turns
  */
 export async function sidesOf(against, say) {
-  const ours = [batonmq(ROOT), { id: 'bare', name: 'bare Node.js', role: 'ceiling', Servers: Ceiling }];
-  if (against === undefined) return ours;
-  if (against === 'all') return [await rocketmq(), await kafka(), nats(), ...ours];
-  const commit = () => ({
-    ...batonmq(builtOf(against, say).directory),
-    id: 'commit',
-    name: against,
-    role: 'reference',
-  });
-  const other = { java: rocketmq, kafka, nats }[against] ?? commit;
-  return [await other(), ...ours];
+  const commit = (name) => ({ ...batonmq(builtOf(name, say).directory), id: COMMIT, name, role: 'reference' });
+  const systems = { java: rocketmq, kafka, nats };
+  const names = against?.split(',').flatMap((name) => (name === 'all' ? Object.keys(systems) : name)) ?? [];
+  const others = [];
+  for (const name of names) others.push(await (systems[name] ?? commit)(name));
+  return [...others, batonmq(ROOT), { id: 'bare', name: 'bare Node.js', role: 'ceiling', Servers: Ceiling }];
 }

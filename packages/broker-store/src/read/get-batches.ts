@@ -7,6 +7,7 @@ import type { StoreComponents } from '../store/store-components';
 import type { TransferLimits } from './get-messages';
 import { filterBudget, skipCost } from './filter-budget';
 import type { GetResult, GetStatus, MessageFilter } from './get-result';
+import { MAX_SPAN_GAP_BYTES } from './log-span';
 import type { RecordReader } from './record-reader';
 
 const LEAST_BYTES = 100;
@@ -77,7 +78,12 @@ export function getBatches(
         return true;
       }
 
-      if (!reader.seekRecord(unit.phy, unit.size) || !describes(unit, reader)) return false;
+      // The next units are not known yet. If the previous record was close, the following ones probably are too.
+      const distance = unit.phy - lastPhy;
+      const isClose = lastPhy > 0 && distance <= unit.size + MAX_SPAN_GAP_BYTES;
+      const furtherCount = isClose ? Math.floor((maxCount - count) / unit.count) - 1 : 0;
+      const spanEnd = unit.phy + unit.size + distance * Math.max(0, furtherCount);
+      if (!reader.seekRecord(unit.phy, unit.size, spanEnd) || !describes(unit, reader)) return false;
       const tagsCode = filter?.matchesTags && dispatcher.tagsCodeOf(reader.bytes, reader.header);
       if (tagsCode !== undefined) tagsCodes.confirm(tagsCode);
       const isMatch = tagsCode === undefined || filter?.matchesTags?.(tagsCode);
@@ -86,7 +92,7 @@ export function getBatches(
         count += unit.count;
         bytes += unit.size;
       } else {
-        skippedBytes += skipCost(reader.bytesReadFor(unit.size, unit.phy - lastPhy));
+        skippedBytes += skipCost(reader.bytesReadFor(unit.size, distance));
       }
 
       next = unit.base + unit.count;

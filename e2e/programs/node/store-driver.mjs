@@ -117,6 +117,17 @@ function* recordsOf(slices) {
   }
 }
 
+/** A longer read would also ask the filter about later units, to plan its file reads. */
+function tagsCodeAt(topic, queueId, offset) {
+  let tagsCode;
+  const matchesTags = (code) => {
+    tagsCode = code;
+    return true;
+  };
+  store.getMessages(topic, queueId, offset, 1, 1 << 20, { matchesTags });
+  return tagsCode;
+}
+
 function dump() {
   const queues = [...store.queues].sort((a, b) =>
     a.topic === b.topic ? a.queueId - b.queueId : a.topic < b.topic ? -1 : 1,
@@ -127,21 +138,14 @@ function dump() {
     if (max === 0) continue;
     emit('queue', { topic, queue: queueId, min, max });
     for (let offset = min; offset < max;) {
-      const tagsCodes = [];
-      // The store also asks about later units, to plan its reads. The last code before a record is that record's.
-      let lastCode;
-      const matchesTags = (code) => {
-        lastCode = code;
-        return true;
-      };
-      const matchesMessage = () => tagsCodes.push(lastCode) > 0;
-      const found = store.getMessages(topic, queueId, offset, 32, 1 << 20, { matchesTags, matchesMessage });
+      const found = store.getMessages(topic, queueId, offset, 32, 1 << 20);
       if (found.status !== 'FOUND') throw new Error(`${topic}-${queueId} at ${offset}: ${found.status}`);
       let number = 0;
       for (const record of recordsOf(found.chunks)) {
         // A single-record batch occupies one queue offset per message.
         const at = store.hasBatchQueues(topic) ? decodeMessage(record).queueOffset : offset + number;
-        dumpMessage(topic, queueId, at, record, tagsCodes[number++]);
+        dumpMessage(topic, queueId, at, record, tagsCodeAt(topic, queueId, at));
+        number++;
       }
       offset = found.nextBeginOffset;
     }

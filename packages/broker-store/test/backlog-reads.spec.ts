@@ -1,5 +1,7 @@
 import { type Host, nodeHost, silentLog } from '@batonmq/host';
 import type { MessageStore } from '../src/index';
+import { RecordReader } from '../src/read/record-reader';
+import type { StoreServices } from '../src/store/store-services';
 import { WrappedFile, wrapFiles } from '../src/wrapped-files';
 import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
 
@@ -56,5 +58,19 @@ it.each<[string, (index: number) => number, ReturnType<typeof costOfPull>]>([
   expect(costOfPull(store, 0, 0)).toEqual(expected);
   // Recent data is not loaded ahead.
   expect(reads.backgroundCount).toBe(0);
+  await store.stop();
+});
+
+it('a damaged unit cannot make a read go beyond one span', async () => {
+  const store = await storeWith(() => 0);
+  const { chunks, bytes } = store.getMessages('T', 0, 0, 1, MiB);
+  const { commitLog, checksums } = (store as unknown as { services: StoreServices }).services.deps;
+  const reader = new RecordReader(commitLog, checksums);
+  commitLog.memoryBytes = 0;
+  reads.lengths = [];
+  expect(reader.seekRecord(0, bytes, 2 ** 40)).toBe(true);
+  expect(reader.bytes.subarray(reader.start, reader.start + bytes)).toEqual(chunks[0]);
+  // Read-ahead has not followed the claimed end either.
+  expect(reads).toEqual({ lengths: [128 << 10], backgroundCount: 0 });
   await store.stop();
 });

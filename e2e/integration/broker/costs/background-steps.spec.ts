@@ -8,7 +8,7 @@ import { KIB, MIB, after } from './cost-meter';
 
 /** Each of these takes about 2 ms. */
 const MAX_CHECKSUMS = 1000;
-const MAX_CHECKSUMMED_BYTES = 256 * KIB;
+const MAX_CHECKSUMMED_BYTES = 300 * KIB;
 const SCRUB_BYTES_PER_SECOND = 4 * MIB;
 const LOG_BYTES = 4 * MIB;
 

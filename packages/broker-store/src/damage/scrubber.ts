@@ -8,10 +8,13 @@ import type { TagsScrub } from './tags-scrub';
 /** Bytes read at a time; a longer record gets a longer window. */
 const WINDOW_BYTES = 1 << 20;
 /**
- * Bytes verified in one tick of the event loop, which takes about a millisecond with the smallest records. A send waits
- * for the longest step of any replica. The window is larger, so that the disk gets few reads.
+ * What is verified in one tick of the event loop, which takes 1 to 2 ms. A send waits for the longest step of any
+ * replica. Much smaller steps would not reach the configured rate while the ticks are long.
  */
-const SLICE_BYTES = 64 << 10;
+const SLICE_BYTES = 256 << 10;
+const SLICE_RECORDS = 512;
+/** What the search for the next valid record tries in one tick. */
+const SEARCH_SLICE_BYTES = 64 << 10;
 const TICKS_PER_SECOND = 4;
 /** Initial delay, to avoid competing with startup. */
 const FIRST_MS = 60_000;
@@ -185,26 +188,23 @@ export class Scrubber {
 
   /** @returns the length of the valid prefix of the window; a blank record extends it to the end of the file */
   private async verifyWindow(from: number, got: number): Promise<number> {
-    let at = 0;
-    for (;;) {
-      const sliceEnd = Math.min(got, at + SLICE_BYTES);
-      at = this.verifySlice(from, at, sliceEnd, got);
-      if (at < sliceEnd || at >= got) return at;
-      await yieldToEventLoop(this.deps.host.timers);
-    }
-  }
+    let sliceStart = 0;
+    let sliceRecords = 0;
+    for (let at = 0; at < got;) {
+      if (at - sliceStart >= SLICE_BYTES || sliceRecords === SLICE_RECORDS) {
+        await yieldToEventLoop(this.deps.host.timers);
+        sliceStart = at;
+        sliceRecords = 0;
+      }
 
-  /** Verifies the records that start within `window[start, end)`. @returns the position after the last valid one */
-  private verifySlice(from: number, start: number, end: number, got: number): number {
-    let at = start;
-    while (at < end) {
       const found = this.at(at, got, from + at);
       if (found === FOUND.blank) return at + this.window.readInt32BE(at);
       if (found <= 0) return at;
       this.accept(at);
       at += found;
+      sliceRecords++;
     }
-    return at;
+    return got;
   }
 
   private at(at: number, got: number, offset: number): number {
@@ -267,7 +267,7 @@ export class Scrubber {
       const got = await this.load(file, from, start, limit, WINDOW_BYTES);
       if (got < 8) break;
       for (let at = 0; at + 8 <= got; at++) {
-        if (at > 0 && at % SLICE_BYTES === 0) await yieldToEventLoop(this.deps.host.timers);
+        if (at > 0 && at % SEARCH_SLICE_BYTES === 0) await yieldToEventLoop(this.deps.host.timers);
         const magic = this.window.readInt32BE(at + 4);
         if ((magic === MAGIC_V1 || magic === MAGIC_V2) && this.at(at, got, from + at) > 0) return from + at;
       }

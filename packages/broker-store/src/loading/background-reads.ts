@@ -32,6 +32,8 @@ const MAX_LOADS = 512;
 const INSIST_MS = 200;
 const PARALLEL_ITEMS = 64;
 const SLICE_MS = 2;
+/** A load for each of many thousand queues would make expiry too slow for a disk that is filling up. */
+const BACKGROUND_ONLY_MS = 1000;
 const INSIST_LOG_INTERVAL_MS = 60_000;
 
 /** The owners of loads, unless the reader names one. A search has many small loads, which must not wait for a scan. */
@@ -151,23 +153,25 @@ export class BackgroundReads {
 
   /** Like `complete` for each item, in time slices and with parallel loads. The visits can end in any order. */
   forEach<T>(items: Iterable<T>, visit: (item: T) => void): Promise<void> {
-    return this.visitAll('budget', items, visit);
+    return this.visitAll(items, visit, -Infinity);
   }
 
   /**
-   * Like `forEach`, for maintenance that no client waits for. It loads even recent pages first, because a single read
-   * can take tens of milliseconds while the disk is busy, and the budget notices that only afterwards.
+   * Like `forEach`, for maintenance that no client waits for. During its first second it loads even recent pages first,
+   * because a single read can take tens of milliseconds while the disk is busy, and the budget notices that afterwards.
    */
   forEachInBackground<T>(items: Iterable<T>, visit: (item: T) => void): Promise<void> {
-    return this.visitAll('background', items, visit);
+    return this.visitAll(items, visit, this.host.clock.monotonicMs() + BACKGROUND_ONLY_MS);
   }
 
-  private async visitAll<T>(mode: Mode, items: Iterable<T>, visit: (item: T) => void): Promise<void> {
+  /** @param backgroundUntilMs the monotonic time until which no read may wait */
+  private async visitAll<T>(items: Iterable<T>, visit: (item: T) => void, backgroundUntilMs: number): Promise<void> {
     const slice = new TimeSlice(this.host, SLICE_MS);
     const waiting: Promise<void>[] = [];
     for (const item of items) {
       slice.begin();
-      const visited = this.begin(waiting.length > 0 ? 'background' : mode, SCANS, () => visit(item));
+      const mayWait = waiting.length === 0 && this.host.clock.monotonicMs() >= backgroundUntilMs;
+      const visited = this.begin(mayWait ? 'budget' : 'background', SCANS, () => visit(item));
       if (visited instanceof Promise) {
         // If a later visit throws at once, this one is never awaited.
         visited.catch(() => {});

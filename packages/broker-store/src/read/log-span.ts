@@ -35,10 +35,10 @@ export class LogSpan {
     return SHIFT + offset - this.start;
   }
 
-  /** Reads the log offsets `[start, end)`, or as many as fit and are in the same file. @throws NotCached; HostError */
+  /** Reads the log offsets `[start, end)`, which must fit, as far as they are in one file. @throws NotCached; HostError */
   read(start: number, end: number): void {
     this.clear();
-    const bytes = this.log.readInto(this.buffer, SHIFT, Math.min(end - start, MAX_SPAN_BYTES), start);
+    const bytes = this.log.readInto(this.buffer, SHIFT, end - start, start);
     this.start = start;
     this.end = start + bytes;
   }

@@ -3,7 +3,7 @@ import type { RecordChecksums } from '../damage/record-checksums';
 import { NotCached } from '../loading/not-loaded';
 import type { CommitLog } from '../log/commit-log';
 import type { Segment } from '../log/tail-cache';
-import { LogSpan, MAX_SPAN_GAP_BYTES } from './log-span';
+import { LogSpan, MAX_SPAN_BYTES, MAX_SPAN_GAP_BYTES } from './log-span';
 import { ReadAhead } from './read-ahead';
 import { Slabs } from './slabs';
 
@@ -94,7 +94,8 @@ export class RecordReader {
     }
     if (!log.hasFile(offset)) return false;
 
-    const end = Math.max(offset + size, spanEnd);
+    // The end comes from queue units, which may be damaged.
+    const end = Math.max(offset + size, Math.min(spanEnd, offset + MAX_SPAN_BYTES));
     if (this.isSequential(size)) this.ahead.onRead(offset, end);
     if (size > MAX_COPIED_BYTES || end === offset + size) return this.readOne(offset, size);
     span.read(offset, end);

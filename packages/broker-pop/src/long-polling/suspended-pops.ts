@@ -1,6 +1,6 @@
 import { FanOutQueue } from '@batonmq/broker/internals';
 import { declareLimit, type Cancel, type Clock, type Limits, type Timers } from '@batonmq/host';
-import { ChurnMap, type LimitName } from '@batonmq/host/internals';
+import { ChurnMap, TimeSlice, type LimitName } from '@batonmq/host/internals';
 import { LMQ_PREFIX } from '@batonmq/message/internals';
 import { popRetryTopic } from '@batonmq/protocol/internals';
 import type { Payer, Reservation } from '@batonmq/remoting/internals';
@@ -61,6 +61,11 @@ const ANY = -1;
  */
 const FEW_GROUPS = 32;
 /**
+ * Once the arrivals of one tick have taken this long, requests are woken without a comparison. Wake-ups that merely wait
+ * for their turn must not cause that: the needless ones would then keep the queue full.
+ */
+const MAX_COMPARING_MS = 20;
+/**
  * A message is compared with the filters of so many requests of a group. They differ while a subscription changes,
  * because a notification with the old filter outlives its consumer.
  */
@@ -77,6 +82,7 @@ export class SuspendedPops {
   private readonly byArrival = new ChurnMap<string, Set<WaitList>>();
   private count = 0;
   private readonly fanOut: FanOutQueue;
+  private readonly comparing: TimeSlice;
   private isEnding = false;
 
   constructor(
@@ -88,6 +94,7 @@ export class SuspendedPops {
     private readonly limits: () => LongPollingLimits,
   ) {
     this.fanOut = new FanOutQueue(host);
+    this.comparing = new TimeSlice(host, MAX_COMPARING_MS);
   }
 
   get size(): number {
@@ -127,17 +134,15 @@ export class SuspendedPops {
     const interval = this.limits().popLongPollingForceNotifyInterval;
     const isForced = interval > 0 && offset % interval === 0;
     // A woken request leaves its list until its turn, so further messages are not compared with it.
-    const isOverloaded = (waitLists.size > FEW_GROUPS || topic.startsWith(LMQ_PREFIX)) && this.fanOut.isSpent;
-    this.fanOut.charge(() => {
-      for (const waitList of [...waitLists]) {
-        const wakesAny = isOverloaded || waitList.topic !== topic;
-        const matches = (pop: SuspendedPop): boolean => isForced || wakesAny || pop.matchesTags(tagsCode);
-        if (this.wakeFirst(waitList, ANY, matches)) continue;
-        // A retry message can go to a request for any queue.
-        const queues = wakesAny ? [...waitList.queues.keys()] : [queueId];
-        queues.some((id) => this.wakeFirst(waitList, id, matches));
-      }
-    });
+    const isOverloaded = (waitLists.size > FEW_GROUPS || topic.startsWith(LMQ_PREFIX)) && this.comparing.isUsedUp();
+    for (const waitList of [...waitLists]) {
+      const wakesAny = isOverloaded || waitList.topic !== topic;
+      const matches = (pop: SuspendedPop): boolean => isForced || wakesAny || pop.matchesTags(tagsCode);
+      if (this.wakeFirst(waitList, ANY, matches)) continue;
+      // A retry message can go to a request for any queue.
+      const queues = wakesAny ? [...waitList.queues.keys()] : [queueId];
+      queues.some((id) => this.wakeFirst(waitList, id, matches));
+    }
   }
 
   /**

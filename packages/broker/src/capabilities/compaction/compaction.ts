@@ -25,7 +25,6 @@
  *   messages are removed on purpose, and it forgets a deleted topic before the files are removed (`TopicRemovals`).
  */
 import { declareLimit } from '@batonmq/host';
-import { TimeSlice } from '@batonmq/host/internals';
 import { CompactedQueues } from './files/compacted-queues';
 import { TopicDirectories, Trash } from '@batonmq/broker-store/internals';
 import { brokerConfig, part, storePaths } from '@batonmq/config';
@@ -33,6 +32,7 @@ import { ResponseCode } from '@batonmq/remoting';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { SealedFile } from '../../core/metadata/sealed-file';
+import { WorkPace } from '../../state/work-pace';
 import { Compactor } from './compactor';
 import { QueueCopier } from './queue-copier';
 import { QueueRepair } from './queue-repair';
@@ -143,23 +143,28 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
     return transferCompacted({ store, copier, marks }, copies, master);
   });
 
-  const slice = new TimeSlice(host, SLICE_MS);
+  const pace = new WorkPace(host.clock);
   let cancelCopy = (): void => {};
   let hasBacklog = false;
-  const endPass = (hasMore: boolean): void => {
-    hasBacklog = hasMore;
-    cancelCopy = host.timers.after(hasMore ? 0 : COPY_MS, () => continuePass(queueIds().reverse(), false));
-  };
-  const continuePass = (left: ReturnType<typeof queueIds>, hasMore: boolean): void => {
-    while (!slice.isUsedUp()) {
-      const id = left.pop();
-      if (id === undefined) return endPass(hasMore);
-      if (isCompacted(id[0]) && copier.catchUp(...id)) {
+  /** A pass visits every queue once. */
+  let pass: { readonly left: ReturnType<typeof queueIds>; hasMore: boolean } | undefined;
+  /** @returns the milliseconds until the next slice */
+  const copySlice = (): number => {
+    pass ??= { left: queueIds().reverse(), hasMore: false };
+    const untilMs = host.clock.monotonicMs() + SLICE_MS;
+    for (let id = pass.left.pop(); id !== undefined; id = pass.left.pop()) {
+      if (isCompacted(id[0]) && copier.catchUp(...id, undefined, untilMs)) {
         hasBacklog = true;
-        hasMore = true;
+        pass.hasMore = true;
       }
+      if (pass.left.length > 0 && host.clock.monotonicMs() >= untilMs) return 0;
     }
-    cancelCopy = host.timers.after(0, () => continuePass(left, hasMore));
+    hasBacklog = pass.hasMore;
+    pass = undefined;
+    return hasBacklog ? 0 : COPY_MS;
+  };
+  const copyAfter = (delayMs: number): void => {
+    cancelCopy = host.timers.after(delayMs, () => copyAfter(pace.run(copySlice)));
   };
   core.state.addLongLived({
     name: 'compacted-queues',
@@ -176,7 +181,8 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
       trash.empty();
       // At once, because a truncation reaches only the open queues.
       copier.openAll(queueIds());
-      endPass(queueIds().filter((id) => copier.catchUpBriefly(...id)).length > 0);
+      hasBacklog = queueIds().filter((id) => copier.catchUpBriefly(...id)).length > 0;
+      copyAfter(hasBacklog ? 0 : COPY_MS);
       stops.push(
         () => cancelCopy(),
         host.timers.every(settings.compactionScheduleInternal, () => void compactor.run()),

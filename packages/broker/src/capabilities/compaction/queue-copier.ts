@@ -10,10 +10,11 @@ import { BrokerError } from '../../errors';
 import type { CompactionCheckpoint, CopiedQueue } from './compaction-checkpoint';
 import { TopicRemovals } from './topic-removals';
 
-const READ_BYTES = 1 << 20;
-const READ_MESSAGES = 800;
+/** Copying one read takes about a millisecond. */
+const READ_BYTES = 256 << 10;
+const READ_MESSAGES = 200;
 /** Reads per call; later calls continue with a long backlog. */
-const MAX_READS = 8;
+const MAX_READS = 32;
 
 export interface QueueCopierDeps {
   readonly host: Pick<Host, 'log' | 'checksums' | 'clock' | 'timers'>;
@@ -182,18 +183,22 @@ export class QueueCopier {
     return hasMore;
   }
 
-  /** Copies new messages to a queue. Logs failures. @returns whether another call can copy more right away */
-  catchUp(topic: string, queueId: number, maxReads = MAX_READS): boolean {
+  /**
+   * Copies new messages to a queue. Logs failures.
+   * @param untilMs the monotonic time after which no further read begins
+   * @returns whether another call can copy more right away
+   */
+  catchUp(topic: string, queueId: number, maxReads = MAX_READS, untilMs = Infinity): boolean {
     try {
-      return !this.isRemoving(topic) && this.copy(this.open(topic, queueId), maxReads);
+      return !this.isRemoving(topic) && this.copy(this.open(topic, queueId), maxReads, untilMs);
     } catch (error) {
       this.deps.host.log.error({ topic, queueId, ...errorFields(error) }, 'failed to copy messages to compacted queue');
       return false;
     }
   }
 
-  private copy(copy: QueueCopy, maxReads: number): boolean {
-    const { store, admission, marks } = this.deps;
+  private copy(copy: QueueCopy, maxReads: number, untilMs: number): boolean {
+    const { host, store, admission, marks } = this.deps;
     const { name, topic, queueId, queue } = copy;
     if (queue.isDamaged || !marks.mayAppend(name)) return false;
     const first = store.minOffsetInQueue(topic, queueId);
@@ -206,6 +211,7 @@ export class QueueCopier {
       for (const records of chunks) queue.append(records);
       if (nextBeginOffset <= copy.position) return false;
       copy.position = nextBeginOffset;
+      if (host.clock.monotonicMs() >= untilMs) break;
     }
     return copy.position < end;
   }

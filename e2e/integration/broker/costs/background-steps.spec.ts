@@ -1,6 +1,5 @@
 // A send waits for the longest step of any replica, so background work must come in small steps. Computing takes no
 // time in the simulator, so the work of each event-loop tick is counted instead.
-import type { Broker } from '@batonmq/broker';
 import type { Host } from '@batonmq/host';
 import { nodeChecksums } from '@batonmq/host/internals';
 import { SimulatedCluster } from '@batonmq/testing';
@@ -52,7 +51,7 @@ it.each([100, 4 * KIB])('the scrubber verifies bodies of %i B in small steps, at
     brokerProperties,
   });
   await cluster.start();
-  const { store, core } = cluster.master?.service as Broker;
+  const { store, core } = cluster.brokers[0]!.service!;
   const message = {
     topic: 'Orders',
     queueId: 0,

@@ -13,6 +13,7 @@ function subscribed(count: number) {
       due.push(task);
       return () => {};
     },
+    endOfTick: (task: () => void) => due.push(task),
   };
   const core = {
     host: { limits: silentLimits(), clock: { monotonicMs: () => work.ms }, timers },

@@ -61,8 +61,8 @@ const ANY = -1;
  */
 const FEW_GROUPS = 32;
 /**
- * Once the arrivals of one tick have taken this long, requests are woken without a comparison. Wake-ups that merely wait
- * for their turn must not cause that: the needless ones would then keep the queue full.
+ * Once the arrivals of one tick have taken this long, requests are woken without a comparison. Wake-ups that merely
+ * wait for their turn must not cause that: the needless ones would then keep the queue full.
  */
 const MAX_COMPARING_MS = 20;
 /**

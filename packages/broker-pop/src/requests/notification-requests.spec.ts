@@ -7,7 +7,7 @@ it('answers suspended notifications without visiting their queues when the broke
   const clock = { wallMs: () => 0, monotonicMs: () => 0 };
   const limits = { popPollingSize: 10, maxPopPollingSize: 10, popLongPollingForceNotifyInterval: 0 };
   const suspendedNotifications = new SuspendedPops(
-    { clock, limits: silentLimits(), timers: { after: () => () => {} } },
+    { clock, limits: silentLimits(), timers: { after: () => () => {}, endOfTick: () => {} } },
     () => limits,
   );
   const sources = jest.fn(() => []);

@@ -35,7 +35,7 @@ export class LogSpan {
     return SHIFT + offset - this.start;
   }
 
-  /** Reads the log offsets `[start, end)`, which must fit, as far as they are in one file. @throws NotCached; HostError */
+  /** Reads the log offsets `[start, end)`, which must fit, up to the end of a file. @throws NotCached; HostError */
   read(start: number, end: number): void {
     this.clear();
     const bytes = this.log.readInto(this.buffer, SHIFT, end - start, start);

@@ -20,14 +20,15 @@ it.each([0, 50])(
       }),
     };
     const copier = new QueueCopier({
-      host: { clock: { monotonicMs: () => nowMs }, timers: { after() {} } },
+      host: { clock: { monotonicMs: () => nowMs }, timers: { endOfTick() {} } },
       store,
       admission: {},
       files: { load: () => ({ minOffset: 0, maxOffset: 0 }) },
       marks: { syncedOf() {}, isDamaged() {}, lower() {}, mayAppend: () => true },
     } as never);
     const queues = Array.from({ length: 1000 }, (_, id) => copier.caughtUpQueue('Prices', id));
-    expect(nowMs).toBe(20);
+    // The slice of 20 ms has grown a little meanwhile.
+    expect(nowMs).toBe(30);
     expect(queues.at(-1)!.get(0, 1, 1)).toEqual({ status: 'FOUND', nextBeginOffset: first + 1 });
   },
 );

@@ -56,12 +56,7 @@ describe('ClientRegistry', () => {
     const ticks: (() => void)[] = [];
     const fanOut = new FanOutQueue({
       clock,
-      timers: {
-        after: (_ms, task) => {
-          ticks.push(task);
-          return () => {};
-        },
-      },
+      timers: { after: () => () => {}, endOfTick: (task) => void ticks.push(task) },
     });
     const isStillAllowed = (request?: () => unknown): boolean => {
       if (request?.() === undefined) return false;

@@ -5,7 +5,7 @@ it('does not tell each member of every other that leaves in the same tick', () =
   const due: (() => void)[] = [];
   const host = {
     clock: { monotonicMs: () => sent },
-    timers: { after: (_: number, task: () => void) => due.push(task) },
+    timers: { endOfTick: (task: () => void) => due.push(task) },
   };
   const notify = groupNotifier(host as never, { config: { notifyConsumerIdsChangedEnable: true }, groups: new Map() });
   const connections = new Map(Array.from({ length: 100 }, (_, id) => [id, { peer: { oneway: () => sent++ } }]));

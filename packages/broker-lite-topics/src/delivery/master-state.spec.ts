@@ -36,7 +36,8 @@ function subscribed(count: number) {
 it('wakes many subscribers over several ticks', () => {
   const { tick, arrive } = subscribed(50);
   arrive();
-  expect([tick(), tick(), tick()]).toEqual([20, 40, 50]);
+  expect([tick(), tick(), tick()]).toEqual([20, 21, 22]);
+  expect(Array.from({ length: 30 }, tick).at(-1)).toBe(50);
 });
 
 it('merges the arrivals that do not fit in a tick', () => {

@@ -65,14 +65,14 @@ describe('suspended pops', () => {
           again();
         },
       }));
-      expect([workMs, suspended.size]).toEqual([25, 100]);
+      expect([workMs, suspended.size]).toEqual([20, 100]);
       suspended.suspend(pop('other', -1, { topic: 'u' }), 1000);
       suspended.arrived('u', 0, 1, 7);
       timers.pass(0);
       timers.pass(0);
-      expect([workMs, woken]).toEqual([35, ['other']]);
+      expect([workMs, woken]).toEqual([30, ['other']]);
       for (let tick = 0; tick < 100; tick++) timers.pass(0);
-      expect(workMs).toBe(25 + 100 * 5);
+      expect(workMs).toBe(20 + 100 * 5);
     });
 
     it('keep their filters while wake-ups wait for their turn', () => {

@@ -27,8 +27,7 @@ it.each([0, 50])(
       marks: { syncedOf() {}, isDamaged() {}, lower() {}, mayAppend: () => true },
     } as never);
     const queues = Array.from({ length: 1000 }, (_, id) => copier.caughtUpQueue('Prices', id));
-    // The slice of 20 ms has grown a little meanwhile.
-    expect(nowMs).toBe(30);
+    expect(nowMs).toBe(20);
     expect(queues.at(-1)!.get(0, 1, 1)).toEqual({ status: 'FOUND', nextBeginOffset: first + 1 });
   },
 );

@@ -109,7 +109,7 @@ describe('SuspendedPulls', () => {
     expect([woken, pulls.size]).toEqual([[], 0]);
   });
 
-  it('resumes pulls for about 20 ms at first, and then in short slices in which users take turns', () => {
+  it('resumes pulls for 20 ms at first, and then in short slices in which users take turns', () => {
     const users: unknown[] = [];
     const pulls = new SuspendedPulls(host, ({ reservation }) => {
       now += 10;
@@ -117,10 +117,10 @@ describe('SuspendedPulls', () => {
     });
     for (const user of 'aaaaab') pulls.suspend('Orders', 0, pull(0, { reservation: { user, release: () => {} } }));
     pulls.arrived('Orders', 0, 6, 0);
+    expect([users.join(''), pulls.size]).toEqual(['aa', 4]);
+    nextTick();
     expect([users.join(''), pulls.size]).toEqual(['aaa', 3]);
     nextTick();
-    expect([users.join(''), pulls.size]).toEqual(['aaaa', 2]);
-    nextTick();
-    expect([users.join(''), pulls.size]).toEqual(['aaaab', 1]);
+    expect([users.join(''), pulls.size]).toEqual(['aaab', 2]);
   });
 });

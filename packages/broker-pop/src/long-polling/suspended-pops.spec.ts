@@ -200,3 +200,20 @@ describe('suspended pops', () => {
     expect(suspended.wakeOne('t', 'h', -1)).toBe(false);
   });
 });
+
+it("under overload, wakes a request for the message's queue before those for other queues", () => {
+  let nowMs = 0;
+  const limits = { popPollingSize: 9, maxPopPollingSize: 9, popLongPollingForceNotifyInterval: 0 };
+  const host = { timers: new ManualTimers(), limits: silentLimits(), clock: { monotonicMs: () => nowMs } };
+  const suspended = new SuspendedPops(host, () => limits);
+  const payer = new Pool(host.limits, 'memory.state', Infinity).payer(undefined);
+  const woken: number[] = [];
+  for (const queueId of [0, 1]) {
+    const pop = { topic: '%LMQ%t', group: 'g', queueId, payer, bytes: 1, isOpen: () => true, matchesTags: () => true };
+    suspended.suspend({ ...pop, wake: () => woken.push(queueId) }, 1000);
+  }
+  suspended.arrived('%LMQ%t', 2, 1, 7);
+  nowMs += 25;
+  suspended.arrived('%LMQ%t', 1, 1, 7);
+  expect(woken).toEqual([1]);
+});

@@ -61,8 +61,8 @@ const ANY = -1;
  */
 const FEW_GROUPS = 32;
 /**
- * Once the arrivals of one tick have taken this long, requests are woken without a comparison. Wake-ups that merely
- * wait for their turn must not cause that: the needless ones would then keep the queue full.
+ * This long after the first arrival of a tick, requests are woken without a comparison. Wake-ups that merely wait for
+ * their turn must not cause that: the needless ones would then keep the queue full.
  */
 const MAX_COMPARING_MS = 20;
 /**
@@ -140,7 +140,7 @@ export class SuspendedPops {
       const matches = (pop: SuspendedPop): boolean => isForced || wakesAny || pop.matchesTags(tagsCode);
       if (this.wakeFirst(waitList, ANY, matches)) continue;
       // A retry message can go to a request for any queue.
-      const queues = wakesAny ? [...waitList.queues.keys()] : [queueId];
+      const queues = wakesAny ? [queueId, ...waitList.queues.keys()] : [queueId];
       queues.some((id) => this.wakeFirst(waitList, id, matches));
     }
   }

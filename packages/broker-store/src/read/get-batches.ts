@@ -80,7 +80,7 @@ export function getBatches(
 
       // The next units are not known yet. If the previous record was close, the following ones probably are too.
       const distance = unit.phy - lastPhy;
-      const isClose = lastPhy > 0 && distance <= unit.size + MAX_SPAN_GAP_BYTES;
+      const isClose = lastPhy > 0 && distance > 0 && distance <= unit.size + MAX_SPAN_GAP_BYTES;
       const furtherCount = isClose ? Math.floor((maxCount - count) / unit.count) - 1 : 0;
       const spanEnd = unit.phy + unit.size + distance * Math.max(0, furtherCount);
       if (!reader.seekRecord(unit.phy, unit.size, spanEnd) || !describes(unit, reader)) return false;

@@ -34,7 +34,7 @@ import type { BrokerCore } from '../../core/core';
 import { SealedFile } from '../../core/metadata/sealed-file';
 import { WorkPace } from '../../state/work-pace';
 import { Compactor } from './compactor';
-import { QueueCopier } from './queue-copier';
+import { QueueCopier, SLICE_MS } from './queue-copier';
 import { QueueRepair } from './queue-repair';
 import { serveCompacted, transferCompacted } from './compacted-transfer';
 import { compactedQueueCount, compactedQueueIds, hasKeys, isCompactedTopic } from './compacted-topics';
@@ -49,7 +49,6 @@ const keys = part(brokerConfig, 'compaction', [
 ]);
 
 const COPY_MS = 1000;
-const SLICE_MS = 2;
 /** With access control. Each queue, even an empty one, is opened, polled and listed in the checkpoint. */
 const MAX_QUEUES = 8192;
 

@@ -15,6 +15,8 @@ const READ_BYTES = 256 << 10;
 const READ_MESSAGES = 200;
 /** Reads per call; later calls continue with a long backlog. */
 const MAX_READS = 32;
+/** For how long copying may keep the event loop. */
+export const SLICE_MS = 2;
 
 export interface QueueCopierDeps {
   readonly host: Pick<Host, 'log' | 'checksums' | 'clock' | 'timers'>;
@@ -178,7 +180,7 @@ export class QueueCopier {
     if (this.fanOut.isSpent) return this.catchUp(topic, queueId, 0);
     let hasMore = false;
     this.fanOut.charge(() => {
-      hasMore = this.catchUp(topic, queueId);
+      hasMore = this.catchUp(topic, queueId, MAX_READS, this.deps.host.clock.monotonicMs() + SLICE_MS);
     });
     return hasMore;
   }

@@ -102,9 +102,7 @@ function failover(id, title) {
   return row(id, title, [], { ...both(java), peer }, { queues: 1, maxRounds: 1, isFailover: true });
 }
 
-const withWorkers = (mode) => ({
-  ours: scenarios.throughProxy(javaClientLoad('grpc', mode, { connections: 2 }), { proxyWorkers: 2 }),
-});
+const withWorkers = scenarios.throughProxy(javaClientLoad('grpc', 'send', { connections: 2 }), { proxyWorkers: 2 });
 
 const configuration = (id, title, options, rows) => ({
   title,
@@ -189,14 +187,7 @@ export const CONFIGURATIONS = [
         both(javaClientLoad('grpc', 'consume')),
       ),
     ),
-    row('grpc-workers', 'gRPC: send through two proxy workers instead', ['proxy'], withWorkers('send')),
-    row(
-      'grpc-workers-consume',
-      'gRPC: send and consume through two proxy workers',
-      ['grpcReceive'],
-      withWorkers('consume'),
-      { roundMs: 3000 },
-    ),
+    row('grpc-workers', 'gRPC: send through two proxy workers instead', ['proxy'], { ours: withWorkers }),
     // Last, because the brokers keep flushing these queues.
     afterSends(
       'queues',

@@ -1,6 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { DYNAMIC_STORE_OPTIONS, MessageStore } from '@batonmq/broker-store';
+import { brokerConfig } from '@batonmq/config';
+import { liveKeys } from '@batonmq/config/internals';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { BrokerFixture } from './broker-fixture';
 
@@ -58,6 +61,20 @@ describe('the configuration of a running broker (25, 26)', () => {
     expect((await request()).code).toBe(code);
     await update(`${key}=${lenient}`);
     expect((await request()).code).not.toBe(code);
+  });
+
+  it.each(['useSeparateRetryQueue=true', 'brokerElectionPriority=1'])('needs no restart for %s', async (line) => {
+    expect(await update(line)).toMatchObject({ code: 0, remark: undefined });
+    expect(await shown()).toContain(line);
+  });
+
+  it('declares exactly those keys of the store as live that the store can change', () => {
+    const { options } = new MessageStore(broker.host, { storePathRootDir: directory });
+    expect(
+      liveKeys(brokerConfig)
+        .filter((key) => key in options)
+        .sort(),
+    ).toEqual(DYNAMIC_STORE_OPTIONS);
   });
 
   it('lists the keys that need a restart and reports the values in effect', async () => {

@@ -19,6 +19,6 @@ it.each([
 
 it('tells the operator that an updated value is clamped', async () => {
   const options = { schemas: [brokerConfig], values: defaultsOf(brokerConfig), file: undefined, blackList: [] };
-  const config = new LiveConfig(nodeHost(silentLog), { ...options, live: ['diskMaxUsedSpaceRatio'] });
+  const config = new LiveConfig(nodeHost(silentLog), options);
   expect((await config.update('diskMaxUsedSpaceRatio=99')).remark).toContain('diskMaxUsedSpaceRatio: 99 is read as 95');
 });

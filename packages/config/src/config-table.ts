@@ -31,8 +31,9 @@ function kindOf({ kind, unit }: KeySpec<unknown>): string {
   return cell(unit === undefined ? kind : `${kind}, ${unit}`);
 }
 
-function meaning({ doc, remedy }: KeySpec<unknown>): string {
-  return cell(remedy === undefined ? doc : `${doc}. *Only the default:* ${remedy}`);
+function meaning({ doc, remedy, live }: KeySpec<unknown>): string {
+  if (remedy !== undefined) return cell(`${doc}. *Only the default:* ${remedy}`);
+  return cell(live === true ? `${doc}. *Live*` : doc);
 }
 
 function cell(text: string): string {

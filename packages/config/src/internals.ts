@@ -16,3 +16,4 @@ export { checkNameServers } from './validate-broker';
 export { updatedNameServers } from './updated-name-servers';
 export { loadConfigLines } from './load-config-file';
 export { brokerWarnings } from './validate-broker';
+export { liveKeys } from './schema';

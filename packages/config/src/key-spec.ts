@@ -31,6 +31,11 @@ export interface KeyOptions {
    * unauthenticated port could make the node restart with an empty store or in another group.
    */
   readonly fileOnly?: boolean;
+  /**
+   * An update of the running server takes effect at once, so every reader must read the key on use. Other keys are only
+   * written to the file, and the response says that they need a restart.
+   */
+  readonly live?: boolean;
 }
 
 /** The definition of one key: its parser and its default. */

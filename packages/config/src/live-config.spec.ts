@@ -6,7 +6,7 @@ import { int, text } from './key-spec';
 import { schema } from './schema';
 
 const keys = schema('test', {
-  timeout: int(5, { doc: 'x' }),
+  timeout: int(5, { live: true, doc: 'x' }),
   port: int(1, { doc: 'x' }),
   password: text('', { secret: true, doc: 'x' }),
   directory: text('/data', { fileOnly: true, doc: 'x' }),
@@ -28,7 +28,6 @@ function setUp(content?: string) {
       schemas: [keys],
       values: { timeout: 5, port: 1, password: 'secret', directory: '/data' },
       file: path,
-      live: ['timeout'],
       blackList: ['home'],
     },
   );

@@ -6,7 +6,7 @@ import { nearestKey } from './nearest-key';
 import { formatProperties, parseProperties } from './properties';
 import { readValue } from './read-config';
 import { replaceProperties } from './replace-properties';
-import { type AnySchema } from './schema';
+import { liveKeys, type AnySchema } from './schema';
 import { updatingFile } from './update-file';
 
 /** Options of {@link LiveConfig}. */
@@ -21,8 +21,8 @@ export interface LiveConfigOptions<T> {
   readonly file: string | undefined;
   /** Other properties found in the file at startup. Included in `text()`, never updated. */
   readonly others?: ReadonlyMap<string, string> | undefined;
-  /** Keys whose updates take effect immediately. All others require a restart. */
-  readonly live: readonly (keyof T)[];
+  /** Keys that take effect immediately in this program, although they are not declared as `live`. */
+  readonly alsoLive?: readonly (keyof T & string)[];
   /** Receives the values as an update would leave them, and throws a ConfigError to reject it. */
   readonly check?: (values: T) => void;
   /** Keys that no request may change. */
@@ -62,7 +62,7 @@ export class LiveConfig<T extends object> {
     this.keys = Object.assign({}, ...[...options.schemas].reverse().map(({ keys }) => keys)) as typeof this.keys;
     this.updates = new SyncQueue(host.files);
     this.blackList = new Set(options.blackList);
-    this.live = new Set(options.live as readonly string[]);
+    this.live = new Set([...liveKeys({ keys: this.keys }), ...(options.alsoLive ?? [])]);
   }
 
   /** The values in effect, by key. */

@@ -40,3 +40,8 @@ export function part<T, Name extends string, const K extends keyof T & string>(
     keys: Object.fromEntries(keys.map((key) => [key, whole.keys[key]])) as unknown as KeySpecs<Pick<T, K>>,
   };
 }
+
+/** The keys whose updates take effect without a restart. */
+export function liveKeys({ keys }: Pick<AnySchema, 'keys'>): string[] {
+  return Object.keys(keys).filter((key) => keys[key]?.live === true);
+}

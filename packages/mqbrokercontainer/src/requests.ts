@@ -38,7 +38,6 @@ export function containerRouter(
     schemas: [containerConfig, remotingServerConfig],
     values: config,
     file,
-    live: [],
     blackList: ['rocketmqHome', ...splitAddresses(config.configBlackList)],
   });
   const dataVersion = { counter: 0, stateVersion: 0, timestamp: host.clock.wallMs() };

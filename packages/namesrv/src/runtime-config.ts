@@ -14,19 +14,6 @@ import { splitAddresses as splitItems } from '@batonmq/host/internals';
 export type NameServerConfig = NamesrvConfig & RemotingServerConfig;
 export type RuntimeConfig = LiveConfig<NameServerConfig>;
 
-/** Keys that take effect without a restart. */
-const LIVE = [
-  'deleteTopicWithBrokerRegistration',
-  'enableAllTopicList',
-  'enableTopicList',
-  'needWaitForService',
-  'notifyMinBrokerIdChanged',
-  'orderMessageEnable',
-  'returnOrderTopicConfigToBroker',
-  'supportActingMaster',
-  'waitSecondsForService',
-] as const;
-
 /** Creates the live configuration (318, 319). Omitted keys have their defaults. */
 export function runtimeConfig(
   host: Pick<Host, 'files' | 'machine' | 'log'>,
@@ -38,7 +25,6 @@ export function runtimeConfig(
     schemas,
     values,
     file: values.configStorePath,
-    live: LIVE,
     blackList: [
       'configBlackList',
       'configStorePath',

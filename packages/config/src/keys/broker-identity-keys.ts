@@ -18,7 +18,7 @@ export const brokerIdentityKeys = {
     doc: 'runs beside other brokers in one process',
   }),
   namesrvAddr: optionalText(
-    { defaultText: '`NAMESRV_ADDR`', doc: 'name servers, as host:port;host:port' },
+    { defaultText: '`NAMESRV_ADDR`', live: true, doc: 'name servers, as host:port;host:port' },
     (machine) => machine.namesrvAddr,
   ),
   listenPort: int(10911, {
@@ -34,7 +34,7 @@ export const brokerIdentityKeys = {
     text((machine) => machine.address, { defaultText: 'first address', doc: 'address advertised to slaves' }),
   ),
   ...placementKeys,
-  brokerPermission: int(6, { min: 0, max: 7, doc: 'read 4, write 2; both 6' }),
+  brokerPermission: int(6, { min: 0, max: 7, live: true, doc: 'read 4, write 2; both 6' }),
   rocketmqHome: optionalText(
     { defaultText: '`ROCKETMQ_HOME`', doc: 'home directory of the installation; optional' },
     (machine) => machine.rocketmqHome,
@@ -62,17 +62,17 @@ export const registrationKeys = {
   compatibleWithOldNameSrv: flag(true, { doc: 'uses requests that 4.x name servers support' }),
   enableSplitMetadata: flag(true, { doc: 'sends metadata to slaves in pages' }),
   splitMetadataSize: int(2000, { min: 1, unit: 'entries', doc: 'metadata page size' }),
-  regionId: text('DefaultRegion', { doc: 'region reported in message traces' }),
+  regionId: text('DefaultRegion', { live: true, doc: 'region reported in message traces' }),
   clusterTopicEnable: flag(true, { doc: 'creates a topic named after the cluster' }),
   brokerTopicEnable: flag(true, { doc: 'creates a topic named after the broker' }),
   traceTopicEnable: flag(false, { doc: 'creates the trace topic' }),
   msgTraceTopicName: text('RMQ_SYS_TRACE_TOPIC', { doc: 'name of the trace topic' }),
-  traceOn: flag(true, { doc: 'allows clients to send message traces' }),
-  autoCreateTopicEnable: flag(true, { doc: 'creates an unknown topic on the first send' }),
-  autoCreateSubscriptionGroup: flag(true, { doc: 'creates an unknown consumer group on first use' }),
+  traceOn: flag(true, { live: true, doc: 'allows clients to send message traces' }),
+  autoCreateTopicEnable: flag(true, { live: true, doc: 'creates an unknown topic on the first send' }),
+  autoCreateSubscriptionGroup: flag(true, { live: true, doc: 'creates an unknown consumer group on first use' }),
   defaultTopicQueueNums: int(8, { min: 1, unit: 'queues', doc: 'queue count of auto-created topics' }),
   validateSystemTopicWhenUpdateTopic: flag(true, { doc: 'rejects changes of system topics' }),
-  clearRetryTopicWhenDeleteTopic: flag(true, { doc: 'deletes pop retry topics together with a topic' }),
+  clearRetryTopicWhenDeleteTopic: flag(true, { live: true, doc: 'deletes pop retry topics together with a topic' }),
   enableMixedMessageType: flag(false, { doc: 'topics may hold messages of every type' }),
   enableCreateSysGroup: flag(true, { doc: 'creates the system consumer groups' }),
   enableRegisterProducer: flag(true, { doc: 'tracks connected producers' }),
@@ -117,7 +117,7 @@ export const brokerModeKeys = {
     unit: 'ms',
     doc: 'interval for discovering the active controller',
   }),
-  brokerElectionPriority: int(2147483647, { doc: 'election tie-breaker; the lower value wins' }),
+  brokerElectionPriority: int(2147483647, { live: true, doc: 'election tie-breaker; the lower value wins' }),
   syncBrokerMemberGroupPeriod: int(1000, {
     min: 1,
     unit: 'ms',
@@ -134,6 +134,7 @@ export const brokerModeKeys = {
   forwardTimeout: long(3000, {
     min: 0,
     unit: 'ms',
+    live: true,
     doc: 'timeout for a request forwarded to another broker; 0 disables forwarding, except for administrative changes, which get at least 4500',
   }),
 };

@@ -4,10 +4,15 @@ import { noOpBatches } from './no-effect';
 
 /** Transactions, replies, recalls. @source BrokerConfig */
 export const brokerTransactionKeys = {
-  rejectTransactionMessage: flag(false, { doc: 'rejects transactional messages' }),
-  transactionTimeOut: long(6000, { min: 1, unit: 'ms', doc: 'age at which an open transaction is first checked' }),
-  transactionCheckMax: int(15, { min: 0, doc: 'maximum checks before a transaction is discarded' }),
-  transactionCheckInterval: long(30000, { min: 1, unit: 'ms', doc: 'interval between transaction checks' }),
+  rejectTransactionMessage: flag(false, { live: true, doc: 'rejects transactional messages' }),
+  transactionTimeOut: long(6000, {
+    min: 1,
+    unit: 'ms',
+    live: true,
+    doc: 'age at which an open transaction is first checked',
+  }),
+  transactionCheckMax: int(15, { min: 0, live: true, doc: 'maximum checks before a transaction is discarded' }),
+  transactionCheckInterval: long(30000, { min: 1, unit: 'ms', live: true, doc: 'interval between transaction checks' }),
   transactionMetricFlushInterval: long(10000, { min: 1, unit: 'ms', doc: 'interval for saving the metrics' }),
   transactionOpMsgMaxSize: int(4096, {
     ...noOpBatches,
@@ -21,12 +26,12 @@ export const brokerTransactionKeys = {
     unit: 'ms',
     doc: 'batching interval for transaction op messages',
   }),
-  storeReplyMessageEnable: flag(true, { doc: 'stores replies too' }),
+  storeReplyMessageEnable: flag(true, { live: true, doc: 'stores replies too' }),
   bindRepliesToUser: optionalFlag('true without haTrustedAddresses', {
     doc: 'with access control, delivers a reply only to the user that sent the request; needs BatonMQ on all masters',
   }),
-  recallMessageEnable: flag(false, { doc: 'allows delayed messages to be recalled' }),
-  allowRecallWhenBrokerNotWriteable: flag(true, { doc: 'allows recalls while the broker is not writable' }),
+  recallMessageEnable: flag(false, { live: true, doc: 'allows delayed messages to be recalled' }),
+  allowRecallWhenBrokerNotWriteable: flag(true, { live: true, doc: 'allows recalls while the broker is not writable' }),
 };
 
 /** Metrics and statistics. @source BrokerConfig */

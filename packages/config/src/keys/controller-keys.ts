@@ -47,22 +47,26 @@ export const controllerKeys = {
     unit: 'B',
     doc: 'size of a DLedger log file',
   }),
-  electMasterMaxRetryCount: int(3, { min: 1, doc: 'maximum attempts of a controller-initiated election' }),
+  electMasterMaxRetryCount: int(3, { min: 1, live: true, doc: 'maximum attempts of a controller-initiated election' }),
   enableElectUncleanMaster: flag(false, {
+    live: true,
     doc: 'lets replicas outside the SyncStateSet become master; may lose messages',
   }),
   enableElectPreferredMaster: flag(true, {
+    live: true,
     doc: 'transfers leadership to a caught-up replica with a lower brokerElectionPriority, if the master supports leadership transfer',
   }),
   hungMasterTimeoutMills: long(1100, {
     min: 0,
     unit: 'ms',
+    live: true,
     doc: 'timeout for replacing a master that is paused, partitioned or blocked on disk while its connections stay open; 0: wait for the heartbeat timeout. Applies if all SyncStateSet members run BatonMQ with the default controllerHeartBeatTimeoutMills',
   }),
   enableAdoptBrokers: flag(false, {
+    live: true,
     doc: 'adopts brokers whose ids were assigned by other controllers; always on while the controllers have no replica groups of their own',
   }),
-  notifyBrokerRoleChanged: flag(true, { doc: 'notifies brokers immediately of a new master' }),
+  notifyBrokerRoleChanged: flag(true, { live: true, doc: 'notifies brokers immediately of a new master' }),
   processReadEvent: flag(false, { doc: 'reads go through consensus; RocketMQ prints this key as isProcessReadEvent' }),
   scanNotActiveBrokerInterval: long(5000, { min: 1, unit: 'ms', doc: 'interval between scans for inactive brokers' }),
   scanInactiveMasterInterval: long(5000, {

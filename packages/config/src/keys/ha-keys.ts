@@ -30,15 +30,20 @@ export const haKeys = {
   haMaxTimeSlaveNotCatchup: long(15000, {
     min: 1,
     unit: 'ms',
+    live: true,
     doc: 'how long a slave may lag before it leaves the SyncStateSet',
   }),
-  haFlowControlEnable: flag(false, { doc: 'limits how fast a slave catches up, unless sends depend on it' }),
+  haFlowControlEnable: flag(false, {
+    live: true,
+    doc: 'limits how fast a slave catches up, unless sends depend on it',
+  }),
   maxHaTransferByteInSecond: long(100 * 1024 ** 2, {
     min: 1,
     unit: 'B/s',
+    live: true,
     doc: 'with haFlowControlEnable, the rate at which each slave receives its backlog; new writes are not counted',
   }),
-  slaveTimeout: int(3000, { min: 0, unit: 'ms', doc: 'how long a send waits for replicas' }),
+  slaveTimeout: int(3000, { min: 0, unit: 'ms', live: true, doc: 'how long a send waits for replicas' }),
   totalReplicas: int(1, { ...controllerDecides, min: 0, unit: 'replicas', doc: 'replicas of a group' }),
   inSyncReplicas: int(1, {
     min: 0,
@@ -48,6 +53,7 @@ export const haKeys = {
   minInSyncReplicas: int(1, {
     min: 0,
     unit: 'replicas',
+    live: true,
     doc: 'minimum SyncStateSet size, or replicas in sync with enableAutoInSyncReplicas; below it, sends are rejected',
   }),
   allAckInSyncStateSet: flag(false, { doc: 'a send waits for every member of the SyncStateSet' }),

@@ -3,8 +3,8 @@ import { liteLagOnDemand, noLiteEvents } from './no-effect';
 
 /** Lite topics (news-5.5.md 2.5). @source BrokerConfig, MessageStoreConfig */
 export const liteKeys = {
-  enableLmqQuota: flag(false, { doc: 'rejects new lite topics above maxLmqConsumeQueueNum' }),
-  maxLiteSubscriptionCount: long(100000, { min: 0, doc: 'maximum pairs of a client and a lite topic' }),
+  enableLmqQuota: flag(false, { live: true, doc: 'rejects new lite topics above maxLmqConsumeQueueNum' }),
+  maxLiteSubscriptionCount: long(100000, { min: 0, live: true, doc: 'maximum pairs of a client and a lite topic' }),
   liteSubscriptionCheckInterval: long(120000, {
     min: 1,
     unit: 'ms',
@@ -13,17 +13,22 @@ export const liteKeys = {
   liteSubscriptionCheckTimeoutMills: long(180000, {
     min: 1,
     unit: 'ms',
+    live: true,
     doc: 'silence after which a lite consumer loses its subscriptions',
   }),
   liteTtlCheckInterval: long(120000, { min: 1, unit: 'ms', doc: 'interval for deleting expired lite topics' }),
   minLiteTTl: long(900000, {
     min: 0,
     unit: 'ms',
+    live: true,
     doc: 'no lite topic expires within this time of its last message, or of the start',
   }),
-  liteLagCountMetricsEnable: flag(false, { doc: 'exports the lag of lite groups' }),
-  liteLagLatencyMetricsEnable: flag(false, { doc: 'exports the age of the oldest unacked message of lite groups' }),
-  liteLagLatencyTopK: int(50, { min: 1, doc: 'lite topics listed per group in lag reports' }),
+  liteLagCountMetricsEnable: flag(false, { live: true, doc: 'exports the lag of lite groups' }),
+  liteLagLatencyMetricsEnable: flag(false, {
+    live: true,
+    doc: 'exports the age of the oldest unacked message of lite groups',
+  }),
+  liteLagLatencyTopK: int(50, { min: 1, live: true, doc: 'lite topics listed per group in lag reports' }),
   liteLagLatencyCollectEnable: flag(false, { ...liteLagOnDemand, doc: 'collects the age of unread lite messages' }),
   enableLitePopLog: flag(false, { doc: 'logs every pop of a lite consumer' }),
   maxClientEventCount: int(100, { ...noLiteEvents, doc: "length of a lite consumer's event queue" }),

@@ -23,8 +23,11 @@ export const namesrvKeys = {
   }),
   productEnvName: text('center', { doc: 'environment name for clusterTest lookups' }),
   clusterTest: flag(false, { doc: 'looks up unknown topics in another environment' }),
-  orderMessageEnable: flag(false, { doc: 'puts the order configuration of a topic into its route' }),
-  returnOrderTopicConfigToBroker: flag(true, { doc: 'includes the order KV table in registration responses' }),
+  orderMessageEnable: flag(false, { live: true, doc: 'puts the order configuration of a topic into its route' }),
+  returnOrderTopicConfigToBroker: flag(true, {
+    live: true,
+    doc: 'includes the order KV table in registration responses',
+  }),
   clientRequestThreadPoolNums: int(8, { ...noThreads, min: 1, doc: 'threads for route requests' }),
   clientRequestThreadPoolQueueCapacity: int(50000, {
     min: 1,
@@ -40,15 +43,25 @@ export const namesrvKeys = {
     doc: 'queue capacity for broker unregistrations',
   }),
   supportActingMaster: flag(false, {
+    live: true,
     doc: 'lists the slave with the lowest id as read-only master while a group has no master',
   }),
-  enableAllTopicList: flag(true, { doc: 'allows the list of all topics' }),
-  enableTopicList: flag(true, { doc: 'allows the lists of topics by kind' }),
-  notifyMinBrokerIdChanged: flag(false, { doc: 'notifies brokers when the lowest id in their group changes' }),
+  enableAllTopicList: flag(true, { live: true, doc: 'allows the list of all topics' }),
+  enableTopicList: flag(true, { live: true, doc: 'allows the lists of topics by kind' }),
+  notifyMinBrokerIdChanged: flag(false, {
+    live: true,
+    doc: 'notifies brokers when the lowest id in their group changes',
+  }),
   enableControllerInNamesrv: flag(false, { doc: 'runs a controller in this process, from the same file' }),
-  needWaitForService: flag(false, { doc: 'rejects route requests for waitSecondsForService after startup' }),
-  waitSecondsForService: int(45, { min: 0, unit: 's', doc: 'how long needWaitForService waits' }),
-  deleteTopicWithBrokerRegistration: flag(false, { doc: 'drops topics that a full registration no longer has' }),
+  needWaitForService: flag(false, {
+    live: true,
+    doc: 'rejects route requests for waitSecondsForService after startup',
+  }),
+  waitSecondsForService: int(45, { min: 0, unit: 's', live: true, doc: 'how long needWaitForService waits' }),
+  deleteTopicWithBrokerRegistration: flag(false, {
+    live: true,
+    doc: 'drops topics that a full registration no longer has',
+  }),
   configBlackList: text('configBlackList;configStorePath;kvConfigPath', {
     doc: 'keys that may not change at run time',
   }),

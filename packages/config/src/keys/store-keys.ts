@@ -31,7 +31,12 @@ const sizeKeys = {
   mapperFileSizeBatchConsumeQueue: int(13800000, { min: 46, unit: 'B', doc: 'size of a batch consume queue file' }),
   maxHashSlotNum: int(5000000, { min: 1, unit: 'slots', doc: 'hash slots of an index file' }),
   maxIndexNum: int(20000000, { min: 2, unit: 'entries', doc: 'entries of an index file' }),
-  maxMessageSize: int(4 * 1024 ** 2, { min: 1, unit: 'B', doc: 'maximum body size of a message that a client sends' }),
+  maxMessageSize: int(4 * 1024 ** 2, {
+    min: 1,
+    unit: 'B',
+    live: true,
+    doc: 'maximum body size of a message that a client sends',
+  }),
   maxTopicLength: int(127, { ...unusedInRocketMq, doc: 'maximum topic name' }),
   autoMessageVersionOnTopicLen: flag(true, { doc: 'records with a two-byte topic length for long topics' }),
   enabledAppendPropCRC: flag(false, { doc: 'puts the CRC of each record into its properties' }),
@@ -49,7 +54,7 @@ const sizeKeys = {
 
 const flushKeys = {
   flushDiskType: choice(['ASYNC_FLUSH', 'SYNC_FLUSH'], 'ASYNC_FLUSH', { doc: 'whether a send waits for the disk' }),
-  syncFlushTimeout: int(5000, { min: 1, unit: 'ms', doc: 'flush timeout of a send with SYNC_FLUSH' }),
+  syncFlushTimeout: int(5000, { min: 1, unit: 'ms', live: true, doc: 'flush timeout of a send with SYNC_FLUSH' }),
   flushIntervalCommitLog: int(500, {
     min: 1,
     unit: 'ms',
@@ -59,6 +64,7 @@ const flushKeys = {
   flushCommitLogThoroughInterval: int(10000, {
     min: 1,
     unit: 'ms',
+    live: true,
     doc: 'interval between unconditional commit log flushes',
   }),
   flushCommitLogTimed: flag(true, { ...noThreads, doc: 'the flush thread sleeps instead of waiting' }),
@@ -69,6 +75,7 @@ const flushKeys = {
   flushConsumeQueueThoroughInterval: int(60000, {
     min: 1,
     unit: 'ms',
+    live: true,
     doc: 'interval between unconditional consume queue flushes',
   }),
   transientStorePoolEnable: flag(false, { ...noMmap, doc: 'buffers outside the page cache' }),
@@ -97,7 +104,11 @@ const appendKeys = {
   putMessageTimeout: int(8000, { ...unusedInRocketMq, unit: 'ms', doc: 'put timeout' }),
   enableLmq: flag(false, { doc: 'enables light message queues (LMQ)' }),
   enableMultiDispatch: flag(false, { doc: 'dispatches one message to several LMQs' }),
-  maxLmqConsumeQueueNum: int(20000, { min: 0, doc: 'maximum number of lite topics, if enableLmqQuota is set' }),
+  maxLmqConsumeQueueNum: int(20000, {
+    min: 0,
+    live: true,
+    doc: 'maximum number of lite topics, if enableLmqQuota is set',
+  }),
   maxAsyncPutMessageRequests: int(5000, { ...unusedInRocketMq, doc: 'maximum in-flight puts' }),
   debugLockEnable: flag(false, { ...noLocks, doc: 'stack dump of a long lock' }),
 };
@@ -125,9 +136,13 @@ const dispatchKeys = {
 
 const cleaningKeys = {
   cleanResourceInterval: int(10000, { min: 1, unit: 'ms', doc: 'interval between retention checks' }),
-  deleteWhen: text('04', { unit: 'hours of the day', doc: 'hours at which expired files are deleted, separated by ;' }),
-  fileReservedTime: int(72, { min: 0, unit: 'h', doc: 'how long commit log files are kept' }),
-  deleteFileBatchMax: int(10, { min: 1, unit: 'files', doc: 'maximum files deleted per run' }),
+  deleteWhen: text('04', {
+    unit: 'hours of the day',
+    live: true,
+    doc: 'hours at which expired files are deleted, separated by ;',
+  }),
+  fileReservedTime: int(72, { min: 0, unit: 'h', live: true, doc: 'how long commit log files are kept' }),
+  deleteFileBatchMax: int(10, { min: 1, unit: 'files', live: true, doc: 'maximum files deleted per run' }),
   deleteCommitLogFilesInterval: int(100, { min: 0, unit: 'ms', doc: 'pause between commit log files' }),
   deleteConsumeQueueFilesInterval: int(100, { min: 0, unit: 'ms', doc: 'pause between consume queue files' }),
   destroyMapedFileIntervalForcibly: int(120000, {
@@ -137,26 +152,27 @@ const cleaningKeys = {
   }),
   redeleteHangedFileInterval: int(120000, { ...noMmap, unit: 'ms', doc: 'retry interval for failed deletions' }),
   diskMaxUsedSpaceRatio: clamped(
-    int(75, { unit: '%', doc: 'disk usage above which expired files are deleted at any hour' }),
+    int(75, { unit: '%', live: true, doc: 'disk usage above which expired files are deleted at any hour' }),
     10,
     95,
   ),
   diskSpaceCleanForciblyRatio: clamped(
-    int(85, { unit: '%', doc: 'disk usage above which unexpired files are deleted' }),
+    int(85, { unit: '%', live: true, doc: 'disk usage above which unexpired files are deleted' }),
     30,
     100,
   ),
   diskSpaceWarningLevelRatio: clamped(
-    int(90, { unit: '%', doc: 'disk usage above which sends are rejected' }),
+    int(90, { unit: '%', live: true, doc: 'disk usage above which sends are rejected' }),
     35,
     100,
   ),
   diskSpaceSufficientBytes: long(0, {
     min: 0,
     unit: 'B',
+    live: true,
     doc: 'free space above which the three disk ratios do not apply, for disks with other data; 0: they always apply',
   }),
-  cleanFileForciblyEnable: flag(true, { doc: 'allows deletion before expiry' }),
+  cleanFileForciblyEnable: flag(true, { live: true, doc: 'allows deletion before expiry' }),
   replicasPerDiskPartition: int(1, { min: 1, unit: 'brokers', doc: 'brokers that share the disk' }),
   logicalDiskSpaceCleanForciblyThreshold: ratio(0.8, { doc: 'threshold for brokers that share a disk' }),
   correctLogicMinOffsetForceInterval: int(300000, {
@@ -181,31 +197,48 @@ const readKeys = {
   maxTransferBytesOnMessageInMemory: int(262144, {
     min: 1,
     unit: 'B',
+    live: true,
     doc: 'maximum bytes per pull of recent messages',
   }),
   maxTransferCountOnMessageInMemory: int(32, {
     min: 1,
     unit: 'messages',
+    live: true,
     doc: 'maximum messages per pull of recent messages',
   }),
-  maxTransferBytesOnMessageInDisk: int(65536, { min: 1, unit: 'B', doc: 'maximum bytes per pull of old messages' }),
+  maxTransferBytesOnMessageInDisk: int(65536, {
+    min: 1,
+    unit: 'B',
+    live: true,
+    doc: 'maximum bytes per pull of old messages',
+  }),
   maxTransferCountOnMessageInDisk: int(8, {
     min: 1,
     unit: 'messages',
+    live: true,
     doc: 'maximum messages per pull of old messages',
   }),
-  accessMessageInMemoryMaxRatio: int(40, { unit: '% of memory', doc: 'how much of the log counts as recent' }),
+  accessMessageInMemoryMaxRatio: int(40, {
+    unit: '% of memory',
+    live: true,
+    doc: 'how much of the log counts as recent',
+  }),
   accessMessageInMemoryHotRatio: int(26, { unit: '% of memory', doc: 'how much of the log counts as hot' }),
-  maxFilterMessageSize: int(16000, { min: 20, unit: 'B', doc: 'consume queue bytes scanned per filtered pull' }),
+  maxFilterMessageSize: int(16000, {
+    min: 20,
+    unit: 'B',
+    live: true,
+    doc: 'consume queue bytes scanned per filtered pull',
+  }),
   travelCqFileNumWhenGetMessage: int(1, { min: 1, unit: 'files', doc: 'consume queue files scanned per pull' }),
-  maxMsgsNumBatch: int(64, { min: 1, unit: 'messages', doc: 'maximum messages per query by key' }),
-  defaultQueryMaxNum: int(32, { min: 1, unit: 'messages', doc: 'default result limit of a query' }),
+  maxMsgsNumBatch: int(64, { min: 1, unit: 'messages', live: true, doc: 'maximum messages per query by key' }),
+  defaultQueryMaxNum: int(32, { min: 1, unit: 'messages', live: true, doc: 'default result limit of a query' }),
   maxConsumeQueueScan: int(20000, { min: 1, unit: 'units', doc: 'consume queue units scanned to estimate lag' }),
   sampleCountThreshold: int(5000, { min: 1, unit: 'units', doc: 'matches after which a lag estimate stops' }),
   offsetCheckInSlave: flag(false, { doc: 'a slave corrects offsets beyond its queues' }),
   diskFallRecorded: flag(true, { doc: 'counts how far consumers read behind' }),
   searchBcqByCacheEnable: flag(true, { doc: 'caches the search in batch queues' }),
-  coldDataFlowControlEnable: flag(false, { doc: 'limits the cold read rate per group' }),
+  coldDataFlowControlEnable: flag(false, { live: true, doc: 'limits the cold read rate per group' }),
   coldDataScanEnable: flag(false, { ...noMmap, doc: 'scans page cache residency' }),
   timerColdDataCheckIntervalMs: int(60000, { ...noMmap, unit: 'ms', doc: 'interval between page cache scans' }),
   sampleSteps: int(32, { ...noMmap, unit: 'pages', doc: 'sampling step of page cache scans' }),
@@ -236,6 +269,7 @@ const ownKeys = {
     doc: 'with allAckInSyncStateSet, a slave that is persistently this much later than the others leaves the SyncStateSet, if enough replicas remain; 0 disables it',
   }),
   haContinueWhenCutOff: optionalFlag('true if there is only one controller, with Raft', {
+    live: true,
     doc: 'a master that reaches neither a controller nor some member goes on acknowledging sends, which are lost if it has been replaced; only without allAckInSyncStateSet, and with inSyncReplicas and minInSyncReplicas at 1',
   }),
   haTruncateBelowConfirm: flag(false, {
@@ -247,7 +281,7 @@ const compactionKeys = {
   enableCompaction: flag(true, { doc: 'topics that keep the last message of each key' }),
   compactionMappedFileSize: int(100 * 1024 ** 2, { min: 1, unit: 'B', doc: 'size of a compacted log file' }),
   compactionCqMappedFileSize: int(10 * 1024 ** 2, { min: 1, unit: 'B', doc: 'size of a compacted queue file' }),
-  maxOffsetMapSize: int(100 * 1024 ** 2, { min: 1, unit: 'B', doc: 'memory of one compaction' }),
+  maxOffsetMapSize: int(100 * 1024 ** 2, { min: 1, unit: 'B', live: true, doc: 'memory of one compaction' }),
   compactionScheduleInternal: int(900000, { min: 1, unit: 'ms', doc: 'interval for compaction' }),
   compactionThreadNum: int(6, { ...noThreads, doc: 'threads of compaction' }),
 };

@@ -23,16 +23,6 @@ export const readSettings = (host: Pick<Host, 'machine'>, given: Options<Control
 /** Never to be changed by a request, whatever configBlackList says (controller.md 3.11). */
 const ALWAYS_BLACKLISTED = ['configBlackList', 'configStorePath', 'rocketmqHome'];
 
-/** Keys that take effect without a restart. */
-const LIVE = [
-  'electMasterMaxRetryCount',
-  'enableAdoptBrokers',
-  'enableElectPreferredMaster',
-  'enableElectUncleanMaster',
-  'hungMasterTimeoutMills',
-  'notifyBrokerRoleChanged',
-] as const;
-
 /** The configuration of this node alone, readable and changeable while it runs (1009, 1010). */
 export class ControllerConfiguration {
   private readonly live: LiveConfig<ControllerSettings>;
@@ -44,7 +34,6 @@ export class ControllerConfiguration {
       values: { ...config },
       file: config.configStorePath,
       others: file,
-      live: LIVE,
       blackList: [...ALWAYS_BLACKLISTED, ...splitItems(config.configBlackList)],
     });
   }

@@ -2,6 +2,7 @@ import { isHostName } from '@batonmq/host/internals';
 import type { HaOptions } from '@batonmq/broker-ha';
 import type { StoreOptions } from '@batonmq/broker-store';
 import { anyMachine, brokerAddresses, brokerConfig, defaultsOf, storePaths, type BrokerConfig } from '@batonmq/config';
+import { liveKeys } from '@batonmq/config/internals';
 
 /** Derives the store options from the broker configuration. `ownIp` replaces a host name until it resolves. */
 export function storeOptions(config: BrokerConfig, ownIp: string): StoreOptions {
@@ -15,27 +16,8 @@ const { controllerHeartBeatTimeoutMills: DEFAULT_HEARTBEAT_TIMEOUT_MS } = defaul
 export function haOptions(config: BrokerConfig): HaOptions {
   const addresses = brokerAddresses(config);
   const paths = storePaths(config);
-  return {
+  const options: HaOptions = {
     ...config,
-    // Dynamic keys.
-    get minInSyncReplicas() {
-      return config.minInSyncReplicas;
-    },
-    get slaveTimeout() {
-      return config.slaveTimeout;
-    },
-    get haMaxTimeSlaveNotCatchup() {
-      return config.haMaxTimeSlaveNotCatchup;
-    },
-    get haContinueWhenCutOff() {
-      return config.haContinueWhenCutOff;
-    },
-    get haFlowControlEnable() {
-      return config.haFlowControlEnable;
-    },
-    get maxHaTransferByteInSecond() {
-      return config.maxHaTransferByteInSecond;
-    },
     // Timer progress names slots, so a replica with other slots would take pending messages for delivered.
     sharedSettings: `timerPrecisionMs=${config.timerPrecisionMs}, timerRollWindowSlot=${config.timerRollWindowSlot}`,
     haBindAddress: addresses.haBindAddress,
@@ -48,4 +30,9 @@ export function haOptions(config: BrokerConfig): HaOptions {
     watchdogProbeFile:
       config.controllerHeartBeatTimeoutMills === DEFAULT_HEARTBEAT_TIMEOUT_MS ? `${paths.commitLog}.pulse` : undefined,
   };
+  // Replication reads these on use, and must see the updates of the running broker.
+  for (const key of liveKeys(brokerConfig) as (keyof BrokerConfig)[]) {
+    Object.defineProperty(options, key, { get: () => config[key] });
+  }
+  return options;
 }

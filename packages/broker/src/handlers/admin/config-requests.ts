@@ -6,7 +6,6 @@ import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, writeJson } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import type { BrokerSettings } from '../../core/settings';
-import { DYNAMIC_KEYS } from './dynamic-keys';
 
 /**
  * Are advertised at once, while the ports stay as they are: a container learns its mapped address only after its start.
@@ -29,7 +28,7 @@ export function routeConfigRequests(deps: ConfigRequestDeps): void {
     schemas: [brokerConfig, remotingServerConfig, ...deps.extraKeys],
     values: config,
     file: config.brokerConfigPath,
-    live: config.enableControllerMode ? DYNAMIC_KEYS : [...DYNAMIC_KEYS, ...ADDRESS_KEYS],
+    alsoLive: config.enableControllerMode ? [] : ADDRESS_KEYS,
     check: (values) => {
       if (values.namesrvAddr !== config.namesrvAddr) checkNameServers(values.namesrvAddr);
     },

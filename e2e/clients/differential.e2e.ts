@@ -1,38 +1,48 @@
 import { join } from 'node:path';
 import { ResponseCode, decodeReply } from '@batonmq/remoting';
-import { permissionDifferenceList, responseDifferenceList } from '../harness/differential/known-differences';
+import {
+  permissionDifferenceList,
+  responseDifferenceList,
+  sentRequestDifferenceList,
+} from '../harness/differential/known-differences';
 import { requiredPermissions } from '../harness/differential/permissions';
-import { recordResponses, responseDifferences } from '../harness/differential/responses';
-import { steps, type Responses } from '../harness/differential/steps';
+import { record, responseDifferences, type Recording } from '../harness/differential/responses';
+import { sentRequestDifferences } from '../harness/differential/sent-requests';
+import { steps } from '../harness/differential/steps';
 import { removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
 import { interopSuite } from '../support/interop-suite';
 
 interopSuite('every request, sent to RocketMQ 5.5.0 and to BatonMQ', ['jdk', 'maven'], () => {
   let directory: string;
-  let java: Responses;
-  let ours: Responses;
+  let java: Recording;
+  let ours: Recording;
 
   beforeAll(async () => {
     directory = await temporaryDirectory('differential');
-    java = await recordResponses('java', join(directory, 'java'));
-    ours = await recordResponses('batonmq', join(directory, 'batonmq'));
+    java = await record('java', join(directory, 'java'));
+    ours = await record('batonmq', join(directory, 'batonmq'));
   });
   afterAll(() => removeTemporaryDirectory(directory));
 
   it("gets RocketMQ's response code and fields", () => {
-    expect(responseDifferences(java, ours)).toEqual(responseDifferenceList);
+    expect(responseDifferences(java.responses, ours.responses)).toEqual(responseDifferenceList);
+  });
+
+  it("makes the broker send RocketMQ's requests to a client, with their headers and properties", () => {
+    expect(java.sentRequests.size).toBe(8);
+    expect(sentRequestDifferences(java.sentRequests, ours.sentRequests)).toEqual(sentRequestDifferenceList);
   });
 
   it('gets responses that its declaration decodes', () => {
     for (const { name, type } of steps) {
-      for (const response of [java.get(name)!, ours.get(name)!]) {
+      for (const response of [java.responses.get(name)!, ours.responses.get(name)!]) {
         if (response.code === ResponseCode.SUCCESS) expect(() => decodeReply(type, response)).not.toThrow();
       }
     }
   });
 
   it("requires RocketMQ's permissions", async () => {
-    const required = await requiredPermissions(java, directory);
+    const required = await requiredPermissions(java.responses, directory);
     expect(required.length).toBeGreaterThan(80);
     const different = required.filter((one) => one.ours !== one.java);
     expect(Object.fromEntries(different.map((one) => [one.name, [one.ours, one.java]]))).toEqual(

@@ -6,6 +6,8 @@ export interface KnownDifference {
   readonly tables?: Readonly<Record<string, readonly string[]>>;
   /** Entries of `responseDifferences`, by step. */
   readonly responses?: Readonly<Record<string, string>>;
+  /** Entries of `sentRequestDifferences`, by request. */
+  readonly sentRequests?: Readonly<Record<string, string>>;
   /** Lines of `Comparison.differences`, which runs the random sequences. */
   readonly sequences?: readonly RegExp[];
   /** The permissions that BatonMQ and RocketMQ require, by step. */
@@ -294,6 +296,22 @@ const BEHAVIOR: readonly KnownDifference[] = [
     sequences: [/^(topic|lmq|static) queryOffset code: 0, Java 22$/],
   },
   {
+    what: 'A transaction check names the message’s own topic and its first offset, and the message has no `WAIT=false`',
+    reason:
+      'The half message is not stored again for each check. Clients repeat the topic when they answer, and have no permission for RocketMQ’s.',
+    sentRequests: {
+      CHECK_TRANSACTION_STATE:
+        'header topic Callbacks, Java RMQ_SYS_TRANS_HALF_TOPIC; header tranStateTableOffset 0, Java 1; lacks property WAIT',
+      'CHECK_TRANSACTION_STATE, again':
+        'header topic Callbacks, Java RMQ_SYS_TRANS_HALF_TOPIC; header tranStateTableOffset 0, Java 2; lacks property WAIT',
+    },
+  },
+  {
+    what: 'An offset reset is not pushed to consumers, even with `useServerSideResetOffset=false`',
+    reason: 'Each gets it with its next pull, as with RocketMQ’s default. Only that way survives a failover.',
+    sentRequests: { RESET_CONSUMER_CLIENT_OFFSET: 'not sent' },
+  },
+  {
     what: 'A pull does not commit its offset while a reset is pending',
     reason: 'That offset is from before the reset.',
   },
@@ -431,6 +449,9 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [...BEHAVIOR, ...RE
  */
 export const responseDifferenceList = Object.fromEntries(
   KNOWN_DIFFERENCES.flatMap(({ responses = {} }) => Object.entries(responses)),
+);
+export const sentRequestDifferenceList = Object.fromEntries(
+  KNOWN_DIFFERENCES.flatMap(({ sentRequests = {} }) => Object.entries(sentRequests)),
 );
 export const permissionDifferenceList = Object.fromEntries(
   KNOWN_DIFFERENCES.flatMap(({ permissions = {} }) => Object.entries(permissions)),

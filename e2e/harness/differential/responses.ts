@@ -5,13 +5,21 @@ import { LocalCluster } from 'batonmq';
 import { brokersOf, masterOf } from '../cluster';
 import { eventually } from '../deadline';
 import { JavaCluster } from '../java-cluster';
+import { QUICK_CHECKS, recordSentRequests, type SentRequests } from './sent-requests';
 import { steps, type Responses } from './steps';
 
 const TIMEOUT_MS = 60_000;
 
+/** What one implementation has answered, and what it has sent to a client. */
+export interface Recording {
+  readonly responses: Responses;
+  readonly sentRequests: SentRequests;
+}
+
 /** Starts a cluster with a master and a slave, sends it all steps and stops it. */
-export async function recordResponses(implementation: 'batonmq' | 'java', directory: string): Promise<Responses> {
-  const options = { directory, nameServers: 1, brokers: 2, brokerProperties: { recallMessageEnable: 'true' } };
+export async function record(implementation: 'batonmq' | 'java', directory: string): Promise<Recording> {
+  const brokerProperties = { recallMessageEnable: 'true', ...QUICK_CHECKS };
+  const options = { directory, nameServers: 1, brokers: 2, brokerProperties };
   const userStores = {
     authenticationMetadataProvider:
       'org.apache.rocketmq.auth.authentication.provider.LocalAuthenticationMetadataProvider',
@@ -36,6 +44,7 @@ export async function recordResponses(implementation: 'batonmq' | 'java', direct
     const { address: master } = await masterOf(cluster);
     const slave = brokersOf(cluster).find(({ address }) => address !== master)!.address;
     const addresses = { master, slave, namesrv: cluster.namesrvAddress, controller: cluster.controllerAddress };
+    const sentRequests = await recordSentRequests(master);
     const responses = new Map<string, RemotingCommand>();
     for (const step of steps) {
       const attempt = async (): Promise<boolean> => {
@@ -45,7 +54,7 @@ export async function recordResponses(implementation: 'batonmq' | 'java', direct
       };
       await (step.eventually ? eventually(TIMEOUT_MS, `${step.name} at ${implementation}`, attempt) : attempt());
     }
-    return responses;
+    return { responses, sentRequests };
   } finally {
     await client.stop();
     await cluster.stop();

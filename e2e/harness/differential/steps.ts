@@ -62,7 +62,7 @@ const subscriptionData = {
   tagsSet: [],
 };
 const locks = { consumerGroup, clientId, mqSet: [{ brokerName, ...queue }] };
-const settings = {
+export const topicSettings = {
   defaultTopic: 'TBW102',
   readQueueNums: 1,
   writeQueueNums: 1,
@@ -71,7 +71,7 @@ const settings = {
   topicSysFlag: 0,
   order: false,
 };
-const send = (id: string, more = '') => ({
+export const sendHeader = (id: string, more = '') => ({
   ...queue,
   producerGroup,
   defaultTopic: 'TBW102',
@@ -84,6 +84,24 @@ const send = (id: string, more = '') => ({
   unitMode: false,
   batch: false,
 });
+/** Registers a client as a producer, and as a push consumer of one topic. */
+export function heartbeat(
+  client: Record<'clientId' | 'producerGroup' | 'group' | 'topic', string>,
+): RequestBody<typeof R.Heartbeat> {
+  return {
+    clientID: client.clientId,
+    producerDataSet: [{ groupName: client.producerGroup }],
+    consumerDataSet: [
+      {
+        groupName: client.group,
+        consumeType: 'CONSUME_PASSIVELY',
+        messageModel: 'CLUSTERING',
+        consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
+        subscriptionDataSet: [{ ...subscriptionData, topic: client.topic }],
+      },
+    ],
+  };
+}
 /** One message with the body `x`. */
 const batch = Buffer.from('00000017' + '00000000'.repeat(3) + '00000001' + '78' + '0000', 'hex');
 const pull = {
@@ -109,7 +127,7 @@ const kv = { namespace: 'space', key: 'key' };
 /** A second replica group, played by the test. */
 const other = { clusterName, brokerName: 'broker-b', brokerAddr: '127.0.0.1:1', brokerId: 1 };
 const dataVersion = { counter: 1, stateVersion: 1, timestamp: 1 };
-const topicConfigTable = { A: { topicName: 'A', ...settings }, B: { topicName: 'B', ...settings } };
+const topicConfigTable = { A: { topicName: 'A', ...topicSettings }, B: { topicName: 'B', ...topicSettings } };
 
 const sent = (earlier: Responses, name = 'SEND_MESSAGE') => R.SendMessage.response.header.of(earlier.get(name)!);
 const logOffset = (earlier: Responses, name?: string): number => parseInt(sent(earlier, name).msgId.slice(-16), 16);
@@ -119,34 +137,18 @@ function popped(earlier: Responses, offset: number) {
 }
 
 const messaging: Step[] = [
-  step(R.UpdateAndCreateTopic, { topic, ...settings }),
-  step(R.UpdateAndCreateTopicList, {}, { topicConfigList: [{ topicName: 'Listed', ...settings }] }),
+  step(R.UpdateAndCreateTopic, { topic, ...topicSettings }),
+  step(R.UpdateAndCreateTopicList, {}, { topicConfigList: [{ topicName: 'Listed', ...topicSettings }] }),
   step(R.UpdateAndCreateSubscriptionGroup, {}, { groupName: group }),
   step(R.UpdateAndCreateSubscriptionGroupList, {}, { groupConfigList: [{ groupName: 'poppers' }] }),
-  step(
-    R.Heartbeat,
-    {},
-    {
-      clientID: clientId,
-      producerDataSet: [{ groupName: producerGroup }],
-      consumerDataSet: [
-        {
-          groupName: group,
-          consumeType: 'CONSUME_PASSIVELY',
-          messageModel: 'CLUSTERING',
-          consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
-          subscriptionDataSet: [subscriptionData],
-        },
-      ],
-    },
-  ),
+  step(R.Heartbeat, {}, heartbeat({ clientId, producerGroup, group, topic })),
   step(R.CheckClientConfig, {}, { clientId, group, subscriptionData }),
-  eventually(step(R.SendMessage, send('1'), bytes)),
-  step(R.SendMessageV2, send('2'), bytes),
-  step(R.SendBatchMessage, { ...send('3'), batch: true }, batch),
-  step(R.SendReplyMessage, send('4', pair('REPLY_TO_CLIENT', clientId)), bytes),
-  step(R.SendReplyMessageV2, send('5', pair('REPLY_TO_CLIENT', clientId)), bytes),
-  ...variant('timer', step(R.SendMessageV2, send('6', pair('TIMER_DELAY_SEC', '3600')), bytes)),
+  eventually(step(R.SendMessage, sendHeader('1'), bytes)),
+  step(R.SendMessageV2, sendHeader('2'), bytes),
+  step(R.SendBatchMessage, { ...sendHeader('3'), batch: true }, batch),
+  step(R.SendReplyMessage, sendHeader('4', pair('REPLY_TO_CLIENT', clientId)), bytes),
+  step(R.SendReplyMessageV2, sendHeader('5', pair('REPLY_TO_CLIENT', clientId)), bytes),
+  ...variant('timer', step(R.SendMessageV2, sendHeader('6', pair('TIMER_DELAY_SEC', '3600')), bytes)),
   step(R.RecallMessage, (earlier) => ({
     topic,
     producerGroup,
@@ -156,7 +158,7 @@ const messaging: Step[] = [
     'half',
     step(
       R.SendMessageV2,
-      { ...send('7', pair('TRAN_MSG', 'true') + pair('PGROUP', producerGroup)), sysFlag: 4 },
+      { ...sendHeader('7', pair('TRAN_MSG', 'true') + pair('PGROUP', producerGroup)), sysFlag: 4 },
       bytes,
     ),
   ),
@@ -208,7 +210,7 @@ const messaging: Step[] = [
 ];
 
 const queries = (topic: string, group: string): Step[] => [
-  step(R.QueryConsumeQueue, { topic, queueId: 0, index: 0, count: 1, consumerGroup: group }),
+  step(R.QueryConsumeQueue, { topic, queueId: 0, index: 0, count: 2, consumerGroup: group }),
   step(R.GetTopicConfig, { topic }),
   step(R.GetTopicStatsInfo, { topic }),
   step(R.GetConsumeStats, { topic, consumerGroup: group }),
@@ -243,9 +245,9 @@ const administration: Step[] = [
   ),
   ...variant(
     'at a slave',
-    step(R.SendMessageV2, send('8'), bytes),
+    step(R.SendMessageV2, sendHeader('8'), bytes),
     step(R.GetBrokerHaStatus, {}),
-    step(R.UpdateAndCreateTopic, { topic, ...settings }),
+    step(R.UpdateAndCreateTopic, { topic, ...topicSettings }),
   ).map((one): Step => ({ ...one, to: 'slave' })),
   step(R.CloneGroupOffset, { srcGroup: group, destGroup: 'poppers', topic, offline: true }),
   step(R.QueryCorrectionOffset, { topic, compareGroup: group }),
@@ -253,7 +255,7 @@ const administration: Step[] = [
   step(R.ResumeCheckHalfMessage, { topic, msgId: 'unknown' }),
   step(
     R.UpdateAndCreateStaticTopic,
-    { ...settings, topic: 'Static' },
+    { ...topicSettings, topic: 'Static' },
     { topic: 'Static', bname: brokerName, epoch: 1, totalQueues: 1, hostedQueues: {} },
   ),
   step(R.GetAllTopicConfig, { from: 0, count: 1000 }),
@@ -278,7 +280,7 @@ const coordination: Step[] = [
     writeJson({ topicConfigSerializeWrapper: { dataVersion, topicConfigTable } }),
   ),
   step(R.QueryDataVersion, other, dataVersion),
-  step(R.RegisterTopicInNamesrv, { topic: 'C' }, { queueDatas: [{ brokerName: other.brokerName, ...settings }] }),
+  step(R.RegisterTopicInNamesrv, { topic: 'C' }, { queueDatas: [{ brokerName: other.brokerName, ...topicSettings }] }),
   step(R.WipeWritePermOfBroker, other),
   step(R.AddWritePermOfBroker, other),
   step(R.GetBrokerMemberGroup, { clusterName, brokerName }),

@@ -50,6 +50,10 @@ describe('transactions', () => {
       {},
       writeJson({ clientID: 'c', producerDataSet: [{ groupName: GROUP }], consumerDataSet: [] }),
     );
+  const checkNumbers = (id: string): (string | undefined)[] =>
+    asked
+      .filter(({ extFields }) => extFields['msgId'] === id)
+      .map(({ body }) => decodeMessages(body as Buffer)[0]?.properties.get('TRANSACTION_CHECK_TIMES'));
   const pull = (topic: string, from = 0): Promise<RemotingCommand> => broker.pull(topic, from, { queueId: 1 });
 
   beforeAll(async () => {
@@ -152,9 +156,15 @@ describe('transactions', () => {
       const { body } = await broker.pull('TRANS_CHECK_MAX_TIME_TOPIC', 0);
       return body !== undefined && decodeMessages(body).some((message) => String(message.body) === 'lost');
     });
-    const count = asked.filter(({ extFields }) => extFields['msgId'] === 'key-lost').length;
-    expect(count).toBe(3);
+    expect(checkNumbers('key-lost')).toEqual(['1', '2', '3']);
     expect((await pull('Undecided')).code).toBe(ResponseCode.PULL_NOT_FOUND);
+  });
+
+  it('continues the numbers of a half message that RocketMQ has checked', async () => {
+    decide = () => ROLLBACK;
+    await sendHalf('Inherited', 'old', pair('TRANSACTION_CHECK_TIMES', '4'));
+    await broker.until('it is checked', () => Promise.resolve(checkNumbers('key-old').length > 0));
+    expect(checkNumbers('key-old')[0]).toBe('5');
   });
 
   it('checks a discarded transaction again on request, and no other message (323)', async () => {

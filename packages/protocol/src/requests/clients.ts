@@ -182,6 +182,8 @@ export const ConsumeMessageDirectly = defineRequest({
     msgId: orElse(text(), ''),
     topic: optional(text()),
     brokerName: optional(text()),
+    topicSysFlag: optional(int32()),
+    groupSysFlag: optional(int32()),
   },
   body: bytesBody,
   response: {

@@ -19,7 +19,10 @@ const STATUS_TIMEOUT_MS = 5000;
 const PARSED_BYTES = 32;
 const CALL_BYTES = 1024;
 
-type Deps = Pick<BrokerCore, 'host' | 'clients' | 'queues' | 'loadWaits' | 'config' | 'budgets' | 'popSubscriptions'>;
+type Deps = Pick<
+  BrokerCore,
+  'host' | 'clients' | 'queues' | 'loadWaits' | 'config' | 'budgets' | 'popSubscriptions' | 'topics' | 'groups'
+>;
 
 /**
  * Forwards admin requests to consumers over their existing connections (broker.md 10). Each is encoded anew from
@@ -28,7 +31,7 @@ type Deps = Pick<BrokerCore, 'host' | 'clients' | 'queues' | 'loadWaits' | 'conf
  */
 export function clientCalls(
   router: RequestRouter,
-  { host, clients, queues, loadWaits, config, budgets, popSubscriptions }: Deps,
+  { host, clients, queues, loadWaits, config, budgets, popSubscriptions, topics, groups }: Deps,
 ): void {
   const parser = new LargeBodyParser(host);
   const membersOf = (group: string): ClientConnection[] => [
@@ -81,10 +84,12 @@ export function clientCalls(
         ? queues.messageAt(parseOffsetMessageId(id).physicalOffset, incoming.request)
         : undefined;
       if (record === undefined) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `there is no message ${id} here`);
-      return forward(
-        incoming,
-        Requests.ConsumeMessageDirectly.request({ ...header, brokerName: config.brokerName }, record),
-      );
+      const added = {
+        brokerName: config.brokerName,
+        topicSysFlag: topics.get(header.topic ?? '')?.topicSysFlag,
+        groupSysFlag: groups.get(header.consumerGroup)?.groupSysFlag,
+      };
+      return forward(incoming, Requests.ConsumeMessageDirectly.request({ ...header, ...added }, record));
     }),
   );
   router.handle(Requests.InvokeBrokerToGetConsumerStatus, async (incoming) => {

@@ -12,7 +12,7 @@ import {
 } from '@batonmq/remoting';
 import { entryBytes } from '@batonmq/remoting/internals';
 import { PROPERTY, SYS_FLAG, propertyOf, withProperty, withoutProperty } from '@batonmq/message';
-import { DecompressionQueue, decompressInSteps, withoutCompression } from '@batonmq/message/internals';
+import { DecompressionQueue, decompressInSteps, withProperties, withoutCompression } from '@batonmq/message/internals';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { bornHostOf } from '../../core/write/born-host';
@@ -105,9 +105,11 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
   ): Promise<string | undefined> => {
     const born = bornHostOf(request, peer);
     const nowMs = host.clock.wallMs();
+    const { regionId, traceOn } = core.config;
+    const added = { MSG_REGION: regionId, TRACE_ON: String(traceOn), PUSH_REPLY_TIME: nowMs };
     const header = {
       ...reply,
-      properties: withProperty(reply.properties, 'PUSH_REPLY_TIME', nowMs),
+      properties: withProperties(reply.properties, added),
       reconsumeTimes: 0,
       unitMode: false,
       bornHost: `${born.host}:${born.port}`,

@@ -2,15 +2,21 @@ import { NotCached, dispatchTicks } from '@batonmq/broker-store/internals';
 import { codeOf, errorFields, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
-import { decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
-import { HALF_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC, readdressed } from '@batonmq/message/internals';
+import { decodeMessage, numberOf, pair, propertyOf, withoutProperty, type StoredMessage } from '@batonmq/message';
+import {
+  HALF_TOPIC,
+  TRANS_CHECK_MAX_TIME_TOPIC,
+  readdressed,
+  withEditedProperties,
+  withMoreProperties,
+} from '@batonmq/message/internals';
 import type { ClientConnection } from '../../core/clients/client-registry';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';
 import type { Now } from '../../state/state-machine';
 import { WriteBacklog } from '../../state/write-backlog';
 import { CheckQueue } from './check-queue';
-import { toDiscarded, type Half } from './half-message';
+import { CHECK_TIMES, toDiscarded, type Half } from './half-message';
 import { ProducerSearch } from './producer-search';
 import type { Checks, TransactionLeader } from './transaction-leader';
 import type { TransactionService } from './transaction-service';
@@ -209,7 +215,7 @@ export class TransactionCheck {
       return 1;
     }
 
-    const request = this.checkRequest(half, message, record);
+    const request = this.checkRequest(half, message, numbered(record, message, checks));
     // The sender chooses the id, which escaping can make much larger than the record.
     const headerBytes = Buffer.byteLength(JSON.stringify(request.header));
     this.tickBytes += headerBytes;
@@ -299,6 +305,17 @@ export class TransactionCheck {
       readdressed(record, topic, numberOf(message.properties, 'REAL_QID') ?? 0),
     );
   }
+}
+
+/**
+ * Adds the number of this check, from which listeners decide when to give up. RocketMQ stores the half message again
+ * with each number, so one that it has checked before continues from there. Our count begins again at a new master.
+ */
+function numbered(record: Buffer, { properties }: StoredMessage, { count }: Checks): Buffer {
+  const earlier = Math.max(0, numberOf(properties, CHECK_TIMES) ?? 0);
+  const plain = withEditedProperties(record, (all) => withoutProperty(all, CHECK_TIMES));
+  // The properties of a message may be too long for one more.
+  return withMoreProperties(plain, pair(CHECK_TIMES, String(earlier + count + 1))) ?? record;
 }
 
 function addBytes(byAccount: Map<string, number>, account: string, bytes: number): void {

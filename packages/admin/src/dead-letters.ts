@@ -9,10 +9,12 @@ import {
   type Session,
 } from '@batonmq/client/internals';
 import { ClientError, succeeded } from '@batonmq/cluster-client';
+import { canRead } from '@batonmq/cluster-client/internals';
 import { codeOf } from '@batonmq/host';
 import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { originalTopic } from '@batonmq/protocol/internals';
+import { notReadable } from './errors';
 import { filterAccepts } from './filter-accepts';
 import type { GroupAdmin } from './groups';
 import type { KeySearch, MessageAdmin } from './messages';
@@ -47,11 +49,17 @@ export class DeadLetterAdmin {
     return (await this.ranges(group, except)).reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0);
   }
 
-  /** The dead letters that were not redriven, oldest first per broker. */
+  /**
+   * The dead letters that were not redriven, oldest first per broker.
+   * @throws ClientError BAD_OPTION, after the others, if some are in a topic without read permission
+   */
   async *read(group: string, { except }: Skipped = {}): AsyncGenerator<Delivery, void, undefined> {
-    for (const range of await this.ranges(group, except)) {
-      yield* this.messages.read(range, range.minOffset, range.maxOffset);
+    const ranges = await this.ranges(group, except);
+    for (const { isReadable, ...range } of ranges) {
+      if (isReadable) yield* this.messages.read(range, range.minOffset, range.maxOffset);
     }
+    const hidden = ranges.find(({ isReadable, minOffset, maxOffset }) => !isReadable && maxOffset > minOffset);
+    if (hidden !== undefined) throw notReadable(hidden.topic, hidden.brokerName);
   }
 
   /**
@@ -123,18 +131,28 @@ export class DeadLetterAdmin {
     throw undeliverable(`no push consumer or gRPC consumer of ${group} reads its retries on ${brokerName}`);
   }
 
-  private async ranges(group: string, except?: readonly string[]) {
+  /** Includes the queues that cannot be read: RocketMQ up to 4.9.1 creates dead-letter topics as write-only. */
+  private async ranges(group: string, except: readonly string[] = []) {
     validate('group', groupName, group);
-    const ranges = await this.messages
-      .ranges(DLQ_PREFIX + group, except)
-      .catch((error: unknown) => (codeOf(error) === 'NO_ROUTE' ? [] : Promise.reject(error)));
+    const topic = DLQ_PREFIX + group;
+    const route = await this.session.routes
+      .refresh(topic)
+      .catch((error: unknown) => (codeOf(error) === 'NO_ROUTE' ? undefined : Promise.reject(error)));
+    const queues = (route?.queues ?? [])
+      .filter(({ brokerName }) => !except.includes(brokerName))
+      .sort((a, b) => (a.brokerName < b.brokerName ? -1 : 1))
+      .flatMap((one) =>
+        Array.from({ length: Math.max(one.readQueueNums, one.writeQueueNums) }, (_, queueId) => ({
+          queue: { topic, brokerName: one.brokerName, queueId },
+          isReadable: canRead(one),
+        })),
+      );
+
     return Promise.all(
-      ranges.map(async (range) => {
-        const redriven = await this.cursor.load(
-          await this.session.routes.masterOf(range.topic, range.brokerName),
-          range,
-        );
-        return { ...range, minOffset: Math.min(range.maxOffset, Math.max(range.minOffset, redriven ?? 0)) };
+      queues.map(async ({ queue, isReadable }) => {
+        const { minOffset, maxOffset } = await this.messages.range(queue);
+        const redriven = await this.cursor.load(await this.session.routes.masterOf(topic, queue.brokerName), queue);
+        return { ...queue, isReadable, minOffset: Math.min(maxOffset, Math.max(minOffset, redriven ?? 0)), maxOffset };
       }),
     );
   }

@@ -1,4 +1,4 @@
-import { responseCodeOf } from '@batonmq/cluster-client';
+import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
 import { ResponseCode } from '@batonmq/remoting';
 
 /** Whether a server rejected the signature, or the user lacks a permission. */
@@ -14,3 +14,26 @@ export const isNotAdmitted = (error: unknown): boolean =>
 /** Whether a server does not know the request, as RocketMQ's do not know BatonMQ's extensions. */
 export const isUnsupported = (error: unknown): boolean =>
   responseCodeOf(error) === ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
+
+/**
+ * Whether a running broker has failed a request. RocketMQ 4 also denies access in this way. A supervisor's response for
+ * a broker that is down has another code.
+ */
+export const isRejection = (error: unknown): boolean =>
+  isUnsupported(error) || responseCodeOf(error) === ResponseCode.SYSTEM_ERROR;
+
+/** Resolves to undefined if the server does not know the request. */
+export async function unlessUnsupported<T>(response: Promise<T>): Promise<T | undefined> {
+  try {
+    return await response;
+  } catch (error) {
+    if (isUnsupported(error)) return undefined;
+    throw error;
+  }
+}
+
+/** The error for messages that exist, but that their topic's `perm` keeps from being read. */
+export const notReadable = (topic: string, brokerName: string): ClientError =>
+  new ClientError('BAD_OPTION', `the topic ${topic} has no read permission on ${brokerName}`, {
+    hint: `grant it with: mqadmin updateTopicPerm -c <cluster> -t '${topic}' -p 6`,
+  });

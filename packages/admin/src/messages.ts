@@ -10,7 +10,7 @@ import {
   type MessageQueue,
 } from '@batonmq/client/internals';
 import { ClientError, responseCodeOf, type TopicRoute } from '@batonmq/cluster-client';
-import { queueOfHash, readableQueues } from '@batonmq/cluster-client/internals';
+import { canRead, queueOfHash, readableQueues } from '@batonmq/cluster-client/internals';
 import { PROPERTY, decodeMessages, encodeProperties } from '@batonmq/message';
 import { DecompressionQueue, TRACE_TOPIC, lmqOffsetOf } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
@@ -18,7 +18,7 @@ import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
 import { textOf } from '@batonmq/host';
 import type { AdminRpc } from './admin-rpc';
 import { clusterInfo, locationsOf } from './cluster';
-import { isDenied } from './errors';
+import { isDenied, notReadable } from './errors';
 import { HOLDING_TOPICS, isHeldFor, isRecall, newestFirst } from './held-messages';
 import { tracesOf, type Trace } from './traces';
 
@@ -158,6 +158,17 @@ export class MessageAdmin {
    */
   async queues(topic: string): Promise<MessageQueue[]> {
     return readableQueues(topic, await this.rpc.session.routes.refresh(topic));
+  }
+
+  /**
+   * Fails if a topic has queues, but none that can be read. A listing of its messages would look empty then.
+   * @throws ClientError BAD_OPTION, NO_ROUTE
+   * @internal
+   */
+  async requireReadable(topic: string): Promise<void> {
+    const { queues } = await this.rpc.session.routes.refresh(topic);
+    const [first] = queues;
+    if (first !== undefined && !queues.some(canRead)) throw notReadable(topic, first.brokerName);
   }
 
   /** Lists the readable queues with their offset ranges. @param except broker names that are not asked */

@@ -1,15 +1,14 @@
-import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
+import { ClientError } from '@batonmq/cluster-client';
 import { codeOf, textOf } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { controllerMembers } from '@batonmq/protocol/internals';
-import { ResponseCode } from '@batonmq/remoting';
 import { AccessAdmin } from './access';
 import { BrokerAdmin } from './brokers';
 import type { AdminRpc } from './admin-rpc';
 import { compareControllers, type StateComparison } from './compare-controllers';
 import { ControllerAdmin, type ControllerMetadata, type ReplicaGroup } from './controller-admin';
 import { discoverAddresses } from './address-discovery';
-import { isDenied } from './errors';
+import { isDenied, unlessUnsupported } from './errors';
 import { missingFileRisks } from './missing-files';
 import {
   classicRisks,
@@ -17,6 +16,7 @@ import {
   replicaRisks,
   routeRisks,
   stateRisks,
+  uncheckedRisk,
   type StopOptions,
   type StopRisk,
 } from './stop-risks';
@@ -63,20 +63,10 @@ export class StopAdmin {
    * @throws ClientError, RemotingError if a node needed for the check is unreachable
    */
   async risks(address: string, options: StopOptions = {}): Promise<StopRisk[]> {
-    const broker = await this.unlessUnsupported(this.brokers.config(address));
+    const broker = await unlessUnsupported(this.brokers.config(address));
     if (broker !== undefined) return this.ofBroker(address, broker, options);
-    const metadata = await this.unlessUnsupported(this.controllers.metadata(address));
+    const metadata = await unlessUnsupported(this.controllers.metadata(address));
     return metadata !== undefined ? this.ofController(address) : this.ofNameServer();
-  }
-
-  /** Returns undefined if this kind of node does not support the request. */
-  private async unlessUnsupported<T>(response: Promise<T>): Promise<T | undefined> {
-    try {
-      return await response;
-    } catch (error) {
-      if (responseCodeOf(error) === ResponseCode.REQUEST_CODE_NOT_SUPPORTED) return undefined;
-      throw error;
-    }
   }
 
   private async ofBroker(asked: string, keys: Keys, { allowMissingFiles }: StopOptions): Promise<StopRisk[]> {
@@ -134,15 +124,19 @@ export class StopAdmin {
   private async ofClassicBroker(name: string, asked: string, keys: Keys): Promise<StopRisk[]> {
     const role = keys.get('brokerRole') ?? '';
     if (role !== 'SLAVE') return classicRisks(name, role, 0, 1);
-    const { haClientRuntimeInfo } = await this.brokers.haStatus(asked);
+    if (keys.get('enableDLegerCommitLog') === 'true') return [uncheckedRisk(`the DLedger quorum of ${name}`)];
+    const own = await unlessUnsupported(this.brokers.haStatus(asked));
     const master = (await this.brokers.find({ brokerName: name })).find(({ brokerId }) => brokerId === 0)?.address;
-    if (master === undefined || haClientRuntimeInfo === undefined) return [];
-    const [{ haConnectionInfo = [] }, its] = await Promise.all([
-      this.brokers.haStatus(master),
+    if (master === undefined || (own !== undefined && own.haClientRuntimeInfo === undefined)) return [];
+
+    const [status, its] = await Promise.all([
+      unlessUnsupported(this.brokers.haStatus(master)),
       this.brokers.config(master),
     ]);
-    const waits = its.get('brokerRole') === 'SYNC_MASTER' ? Number(its.get('inSyncReplicas') ?? 1) : 1;
-    return classicRisks(name, role, haConnectionInfo.length, waits);
+    if (its.get('brokerRole') !== 'SYNC_MASTER') return [];
+    // A SYNC_MASTER of RocketMQ 4 always waits for one slave, and does not report which ones are connected.
+    if (status === undefined) return [uncheckedRisk(`whether the SYNC_MASTER of ${name} has another connected slave`)];
+    return classicRisks(name, role, status.haConnectionInfo?.length ?? 0, Number(its.get('inSyncReplicas') ?? 1));
   }
 
   private async ofController(address: string): Promise<StopRisk[]> {

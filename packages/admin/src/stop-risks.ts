@@ -11,8 +11,9 @@ export interface StopRisk {
    * - `sends`: the group could not accept messages
    * - `routes`: no name server would be left
    * - `users`: a group with Java brokers would lose users or policies
+   * - `unchecked`: a server does not report what the decision depends on
    */
-  readonly kind: 'quorum' | 'state' | 'last-in-sync' | 'files' | 'sends' | 'routes' | 'users';
+  readonly kind: 'quorum' | 'state' | 'last-in-sync' | 'files' | 'sends' | 'routes' | 'users' | 'unchecked';
   readonly text: string;
 }
 
@@ -98,6 +99,11 @@ export function classicRisks(name: string, role: string, slaves: number, inSyncR
   return [
     { kind: 'sends', text: `the master of ${name} waits for ${inSyncReplicas} replicas, and would have ${slaves}` },
   ];
+}
+
+/** A stop that cannot be judged is not safe. */
+export function uncheckedRisk(what: string): StopRisk {
+  return { kind: 'unchecked', text: `could not check ${what}, because the broker does not report it` };
 }
 
 /** @param others number of other reachable name servers */

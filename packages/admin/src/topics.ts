@@ -8,6 +8,7 @@ import { mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from
 import { countDelayed, sumOfDelayed, type DelayedCount } from './delayed-count';
 import { changeEach } from './change-each';
 import { NameServerAdmin } from './name-server-admin';
+import { unlessUnsupported } from './errors';
 
 /**
  * A queue's offset range, `[minOffset, maxOffset)`.
@@ -109,9 +110,15 @@ export class TopicAdmin {
   }
 
   /** The settings at one broker. @throws ClientError REQUEST_FAILED with code 17 when it does not know the topic */
-  config(address: string, topic: string): Promise<TopicConfig> {
-    const header = { topic, lo: true };
-    return this.rpc.json(address, `the settings of ${topic}`, Requests.GetTopicConfig, header);
+  async config(address: string, topic: string): Promise<TopicConfig> {
+    const request = this.rpc.json(address, `the settings of ${topic}`, Requests.GetTopicConfig, { topic, lo: true });
+    // RocketMQ 4 only lists all topics.
+    const config =
+      (await unlessUnsupported(request)) ?? (await this.configs(address)).find((one) => one.topicName === topic);
+    if (config !== undefined) return config;
+    throw new ClientError('REQUEST_FAILED', `${address} has no topic ${topic}`, {
+      responseCode: ResponseCode.TOPIC_NOT_EXIST,
+    });
   }
 
   /** Like `config`, but undefined if the broker does not know the topic. @internal */

@@ -26,7 +26,7 @@ const RUNTIME_INFO = [
   ...all(LONG, ['pageCacheLockTimeMills', 'remainTransientStoreBufferNumbs']),
   ...all(DOUBLE, ['commitLogDiskRatio', 'consumeQueueDiskRatio', 'remainHowManyDataToFlush']),
   ...all(DOUBLE, ['putMessageAverageSize', 'putLatency99', 'putLatency999']),
-  ...all(RATES, ['putTps', 'getMissTps', 'getFoundTps', 'getTotalTps', 'getTransferredTps']),
+  ...all(RATES, ['putTps', 'getMissTps', 'getFoundTps', 'getTotalTps', 'getTransferredTps', 'getTransferedTps']),
   ...all(/./, ['runtime', 'brokerVersionDesc']),
   ['commitLogDirCapacity', /^Total : [\d.]+ [KMGT]iB, Free : [\d.]+ [KMGT]iB\.$/],
   ['putMessageDistributeTime', new RegExp(`^${RANGES.map((name) => `\\[${name}\\]:\\d+`).join(' ')}$`)],

@@ -40,6 +40,14 @@ describe('admin requests', () => {
   });
   afterAll(() => broker.end());
 
+  it('lists each entry of a queue (321)', async () => {
+    const messages = decodeMessages((await broker.pull(TOPIC, 0)).body as Buffer);
+    const { body } = await broker.invoke(RequestCode.QUERY_CONSUME_QUEUE, { ...QUEUE, index: '0', count: '3' });
+    expect(readJson(body as Buffer)).toMatchObject({
+      queueData: messages.map(({ physicalOffset }) => ({ physicOffset: physicalOffset })),
+    });
+  });
+
   it('resets an offline group to the end, a time or an offset (222)', async () => {
     await commit(1);
     expect((await reset({ timestamp: '-1' })).code).toBe(ResponseCode.SUCCESS);

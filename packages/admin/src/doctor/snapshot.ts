@@ -28,6 +28,8 @@ export interface BrokerSnapshot extends BrokerLocation {
   readonly problem?: string;
   /** Set instead of `problem` if the node denied access. */
   readonly denial?: string;
+  /** Set instead of `problem` if it responded with another error. */
+  readonly rejection?: string;
   readonly status?: Values;
   readonly config?: Values;
   readonly topics?: readonly TopicConfig[];

@@ -5,7 +5,7 @@ import type { AdminApis } from '../admin-apis';
 import { locationsOf, type BrokerLocation } from '../cluster';
 import { compareControllers } from '../compare-controllers';
 import { mapLimited } from '../concurrency';
-import { isDenied, isNotAdmitted, isUnsupported } from '../errors';
+import { isDenied, isNotAdmitted, isRejection, isUnsupported, unlessUnsupported } from '../errors';
 import { findDiscardedTransactions } from './checks/losses';
 import { inspectReplicaUsers } from './checks/replica-users';
 import { tryReplicationPorts } from './checks/replication-ports';
@@ -61,6 +61,9 @@ export async function takeSnapshot(
   const stateComparison = await compareControllers(admin.controllers, reach.host.timers, controllers);
   for (const { address, denial } of [...nameServers, ...brokers, ...controllers]) {
     if (denial !== undefined) unchecked.set(address, `it is running, but access was denied: ${denial}`);
+  }
+  for (const { address, rejection } of brokers) {
+    if (rejection !== undefined) unchecked.set(address, `it is running, but responded: ${rejection}`);
   }
   const hasLeader = controllers.some(({ metadata }) => metadata?.controllerLeaderAddress);
   const masters = brokers.filter(({ brokerId, status }) => brokerId === 0 && status !== undefined);
@@ -183,11 +186,11 @@ async function inspectBroker(admin: AdminApis, clock: Clock, location: BrokerLoc
     const clockAheadMs = clockOf(status, requestedMs, clock.wallMs());
     const [config, topics] = await Promise.all([admin.brokers.config(address), admin.topics.configs(address)]);
     const isReplica = config.get('enableControllerMode') === 'true';
-    // RocketMQ's DLedger mode has no HA service.
+    // RocketMQ's DLedger mode has no HA service, and RocketMQ 4 does not report its state.
     const hasHa = config.get('enableDLegerCommitLog') !== 'true';
     const [epochs, ha] = await Promise.all([
       isReplica ? admin.brokers.epochs(address) : undefined,
-      hasHa ? admin.brokers.haStatus(address) : undefined,
+      hasHa ? unlessUnsupported(admin.brokers.haStatus(address)) : undefined,
     ]);
     return {
       ...location,
@@ -199,7 +202,7 @@ async function inspectBroker(admin: AdminApis, clock: Clock, location: BrokerLoc
       ...(clockAheadMs === undefined ? {} : { clockAheadMs }),
     };
   } catch (error) {
-    return { ...location, ...failureOf(error) };
+    return { ...location, ...(isRejection(error) ? { rejection: textOf(error) } : failureOf(error)) };
   }
 }
 

@@ -11,6 +11,7 @@ import { Copies, follows, isSameRecord } from './copies';
 import { GroupTrack, type TrackDeps } from './group-track';
 import { holdOf } from './hold';
 import { because, type MessageTrack, type Whereabouts } from './whereabouts';
+import { unlessUnsupported } from '../errors';
 
 const MAX_GROUPS = 200;
 
@@ -83,6 +84,8 @@ async function liteGroupsAt(
 }
 
 async function isStatic({ rpc }: TrackDeps, { address }: BrokerLocation, topic: string): Promise<boolean> {
-  const config = await rpc.json(address, `the topic ${topic}`, Requests.GetTopicConfig, { topic, lo: true });
-  return 'mappingDetail' in config && Boolean(config.mappingDetail);
+  const config = await unlessUnsupported(
+    rpc.json(address, `the topic ${topic}`, Requests.GetTopicConfig, { topic, lo: true }),
+  );
+  return config !== undefined && 'mappingDetail' in config && Boolean(config.mappingDetail);
 }

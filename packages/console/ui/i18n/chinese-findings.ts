@@ -569,6 +569,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '其中的消息将一直等待，直到过期被删除',
     '重新订阅，或通过重置位点跳过堆积',
   ],
+  'replication-unknown': [
+    '{addresses} 上的复制状态',
+    'RocketMQ 4 和 DLedger 模式的 Broker 不报告复制状态',
+    '用 mqadmin brokerStatus 比较主节点和从节点的 commitLogMaxOffset',
+  ],
   'symptoms-unknown': [
     '{addresses} 上失败的发送和等待中的刷盘',
     'RocketMQ 的 Broker 不报告这些信息',

@@ -52,6 +52,7 @@ export const printMsg = subcommand({
   },
   async run(context, { topic, charset, withBody = true, parent, ...range }) {
     const messages: Delivery[] = [];
+    await context.admin.messages.requireReadable(parent ?? topic);
     const queues = await context.admin.messages.queues(parent ?? topic);
     // An LMQ has one queue on each broker.
     for (const queue of queues.filter(({ queueId }) => parent === undefined || queueId === 0)) {
@@ -95,6 +96,7 @@ export const consumeMessage = subcommand({
     count: integerOr(128, '-c, --MessageNumber <count>', 'maximum messages per queue'),
   },
   async run({ admin }, { topic, brokerName, queueId, offset, begin, end, count }) {
+    await admin.messages.requireReadable(topic);
     const queues = (await admin.messages.ranges(topic)).filter(
       (queue) =>
         (brokerName === undefined || queue.brokerName === brokerName) &&
@@ -123,6 +125,7 @@ export const queryCq = subcommand({
     group: text('-g, --consumer <name>', 'also evaluate the filter of this group'),
   },
   async run({ admin }, { topic, queueId, index, count, broker, group }) {
+    await admin.messages.requireReadable(topic);
     const queues = await admin.messages.queues(topic);
     const { brokers } = await admin.clusterInfo();
     const isMeant = (name: string): boolean =>

@@ -15,6 +15,10 @@ export const gaps: Check = ({ brokers, brokerNames, clusters, proxies, groups })
   if (withoutSymptoms.length > 0) {
     found.push(finding('symptoms-unknown', 'symptoms', { addresses: shortList(withoutSymptoms) }));
   }
+  const withoutHa = responding.filter(({ ha }) => ha === undefined).map(({ address }) => address);
+  if (withoutHa.length > 0) {
+    found.push(finding('replication-unknown', 'replication', { addresses: shortList(withoutHa) }));
+  }
   const hasLiteTopics = responding.some(({ topics }) =>
     topics?.some(({ attributes }) => attributes?.['message.type'] === 'LITE'),
   );

@@ -14,6 +14,13 @@ export const GAP_KINDS = {
     why: "RocketMQ's brokers do not report them",
     remedy: 'mqadmin doctor --probe tries a send',
   },
+  'replication-unknown': {
+    severity: 'minor',
+    section: 'what-was-not-checked',
+    what: 'replication at {addresses}',
+    why: 'RocketMQ 4 and DLedger brokers do not report it',
+    remedy: 'compare commitLogMaxOffset in mqadmin brokerStatus of the master and its slaves',
+  },
   'inventory-unknown': {
     severity: 'minor',
     section: 'what-was-not-checked',

@@ -1,7 +1,7 @@
 import { brokerAddresses } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
-import { decodeMessage, groupNameProblem, propertyOf } from '@batonmq/message';
+import { groupNameProblem, propertyOf } from '@batonmq/message';
 import { javaHash } from '@batonmq/message/internals';
 import type { BrokerCore } from '../../core/core';
 import { Backlogs } from '../../core/offsets/backlogs';
@@ -104,14 +104,12 @@ export function overviews(router: RequestRouter, core: Deps): void {
         throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${topic}] not exist`);
       }
 
-      const found = await store.reads.complete(() =>
-        store.getMessages(topic, queueId, Math.max(0, index), Math.min(MAX_ENTRIES, count), Number.MAX_SAFE_INTEGER),
-      );
-      const queueData = found.chunks.map((record) => {
-        const { physicalOffset, properties } = decodeMessage(record);
+      const limits = { maxCount: Math.min(MAX_ENTRIES, count), maxBytes: Number.MAX_SAFE_INTEGER };
+      const { messages } = await store.reads.complete(() => store.read(topic, queueId, Math.max(0, index), limits));
+      const queueData = messages.map(({ physicalOffset, totalSize, properties }) => {
         const tags = propertyOf(properties, 'TAGS');
         const tagsCode = tags === undefined ? 0 : javaHash(tags);
-        return { physicOffset: physicalOffset, physicSize: record.length, tagsCode, eval: false };
+        return { physicOffset: physicalOffset, physicSize: totalSize, tagsCode, eval: false };
       });
       const minQueueIndex = store.minOffsetInQueue(topic, queueId);
       const maxQueueIndex = store.maxOffsetInQueue(topic, queueId);

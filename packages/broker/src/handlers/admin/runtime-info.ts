@@ -72,6 +72,8 @@ function rateInfo(rates: StoreRates): Record<string, string> {
     getMissTps: rates.text('getMissCount'),
     getTotalTps: rates.text('getCount'),
     getTransferredTps: rates.text('getMessageCount'),
+    // RocketMQ 4's spelling, without which its `mqadmin clusterList` fails.
+    getTransferedTps: rates.text('getMessageCount'),
     msgPutTotalYesterdayMorning: String(yesterdayMorning.putCount),
     msgPutTotalTodayMorning: String(todayMorning.putCount),
     msgPutTotalTodayNow: String(now.putCount),

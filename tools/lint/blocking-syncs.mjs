@@ -4,7 +4,8 @@
 const ALLOWED = {
   'before the process serves, or in an offline command': {
     'broker-ha/src/controller/identity-file.ts': ['replace'],
-    'broker-store/src/file-series.ts': ['syncEmptied', 'trim'],
+    'broker-store/src/file-series.ts': ['syncEmptied', 'repair'],
+    'broker-store/src/inherited/inheritance.ts': ['load'],
     'broker-store/src/index-file/index-service.ts': ['rebuildAtStart'],
     'broker-store/src/lmq/lmq-journal.ts': ['remove'],
     'broker-store/src/lmq/lmq-marker.ts': ['remove'],

@@ -1,6 +1,7 @@
 import { errorFields, type Cancel, type Files, type Logger, type Timers } from '@batonmq/host';
 import type { Account, Accounts } from './directory';
 import type { TrustedAddresses } from './access-interceptor';
+import { AuthError } from './errors';
 import { PlainAcl } from './plain-acl';
 
 const PERIOD_MS = 1000;
@@ -10,6 +11,19 @@ const RETRY_CHECKS = 30;
 function pathsIn(files: Files, directory: string): string[] {
   const names = files.list(`${directory}/acl`).filter((name) => /\.ya?ml$/.test(name));
   return [...names.map((name) => `${directory}/acl/${name}`), `${directory}/plain_acl.yml`];
+}
+
+/** The directory of the ACL 1.0 files. @throws AuthError BAD_SETTING if `rocketmqHome` is not set */
+export function aclDirectory(rocketmqHome: string | undefined): string {
+  if (rocketmqHome !== undefined) return `${rocketmqHome}/conf`;
+  throw new AuthError('BAD_SETTING', 'aclEnable is set, but the location of conf/plain_acl.yml is unknown', {
+    hint: 'set rocketmqHome, or ROCKETMQ_HOME in the environment',
+  });
+}
+
+/** Whether RocketMQ's `conf` directory has any of the ACL 1.0 files. */
+export function hasAclFiles(files: Files, directory: string): boolean {
+  return pathsIn(files, directory).some((path) => files.stat(path) !== undefined);
 }
 
 /**
@@ -49,6 +63,12 @@ export class AclFiles implements Accounts, TrustedAddresses {
   /** @throws AuthError BAD_ACL_FILE */
   start(): void {
     this.read();
+    if (!hasAclFiles(this.host.files, this.directory)) {
+      this.host.log.warn(
+        { directory: this.directory },
+        'aclEnable is set, but plain_acl.yml and acl/*.yml are missing',
+      );
+    }
     let checksUntilRetry = Infinity;
     this.cancel = this.host.timers.every(PERIOD_MS, () => {
       checksUntilRetry--;

@@ -2,9 +2,8 @@ import type { Host } from '@batonmq/host';
 import { warnOfSetting } from '@batonmq/host/internals';
 import type { RequestCatalog } from '@batonmq/protocol';
 import type { RequestInterceptor, Sign } from '@batonmq/remoting';
-import { AclFiles } from './acl-files';
+import { AclFiles, aclDirectory } from './acl-files';
 import { accountsOf, byName, superAccount, type Accounts } from './directory';
-import { AuthError } from './errors';
 import { AccessInterceptor, type AccessInterceptorOptions, type Publishers } from './access-interceptor';
 import { nodeSigner } from './node-signer';
 import { readAuthSettings, type AuthKeys, type AuthSettings } from './settings';
@@ -68,12 +67,7 @@ export class NodeAccess {
     const nodes = byName(credentials.map((one) => ({ ...superAccount(one.accessKey, one.secretKey), isNode: true })));
     const first = firstUser && superAccount(firstUser.username, firstUser.password);
 
-    if (settings.readsAclFiles && options.rocketmqHome === undefined) {
-      throw new AuthError('BAD_SETTING', 'aclEnable is set, but the location of conf/plain_acl.yml is unknown', {
-        hint: 'set rocketmqHome, or ROCKETMQ_HOME in the environment',
-      });
-    }
-    this.files = settings.readsAclFiles ? new AclFiles(host, `${options.rocketmqHome}/conf`) : undefined;
+    this.files = settings.readsAclFiles ? new AclFiles(host, aclDirectory(options.rocketmqHome)) : undefined;
 
     const configured: Accounts = { account: (name) => nodes.get(name) };
     const last: Accounts = { account: (name) => (name === firstUser?.username ? first : undefined) };

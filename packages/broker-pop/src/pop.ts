@@ -124,7 +124,7 @@ type Core = Pick<
   | 'filters'
   | 'metrics'
   | 'runtimeInfo'
-  | 'file'
+  | 'importedFile'
   | 'sealedFile'
 >;
 
@@ -230,7 +230,7 @@ function partsOf(core: Core): PopDeps {
     popSubscriptions: core.popSubscriptions,
     state: core.state,
     pendingTimers: core.pendingTimers,
-    orderFile: core.file('consumerOrderInfo.json'),
+    orderFile: core.importedFile('consumerOrderInfo.json'),
     compile: (expressionType, expression) => filters.compile(expressionType, expression),
     priorityFactor: (topic, group) =>
       topics.get(topic)?.attributes['message.type'] === 'PRIORITY'

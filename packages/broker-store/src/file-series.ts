@@ -1,10 +1,10 @@
-import { codeOf, type Files, type Logger, type OpenFile, type FileStat } from '@batonmq/host';
+import { codeOf, type Files, type Logger, type OpenFile } from '@batonmq/host';
 import { parentDirectory } from '@batonmq/host/internals';
 import { DISCARDED } from './cleaning/discarded-files';
-import { StoreError } from './errors';
 import { PROVISIONAL, fileName, startOffsetOf } from './format/file-name';
-import type { OpenFiles } from './open-files';
+import { type ListedFile, validateFiles } from './listed-files';
 import { moveFile } from './move-file';
+import type { OpenFiles } from './open-files';
 
 const CLEAR_BYTES = 16 << 10;
 
@@ -17,6 +17,8 @@ const CLEAR_BYTES = 16 << 10;
 export class FileSeries {
   /** Start offsets of the files, ascending. */
   readonly starts: number[] = [];
+  /** The files as `list` found them, until `repair`. */
+  listed: readonly ListedFile[] = [];
   /** Directory of each file outside the primary directory, by start offset. */
   private readonly directoryByStart = new Map<number, string>();
   /** Start offsets of the files that get their names only when the first file is durable. */
@@ -73,49 +75,80 @@ export class FileSeries {
     return this.starts.includes(start);
   }
 
-  /**
-   * Lists and validates the files. Unrecognized entries are logged and ignored; for an oversized file see `trim`. A
-   * short file is zero-extended if a crash can explain it: always for the last file, and for any file after an unclean
-   * shutdown. Recovery then detects the missing data.
-   * @param isRepairable missing data can be fetched or rebuilt, so any short file is accepted and added to `holes`
-   * @throws StoreError STORE_CORRUPT
-   */
+  /** `list`, `validate` and `repair`, for a series that no other file's refusal has to precede. */
   load(clean: boolean, log: Logger, isRepairable = false): void {
+    this.list(log, isRepairable);
+    this.validate(clean);
+    this.repair(clean, log);
+  }
+
+  /**
+   * Finds the files, and changes none. Unrecognized entries are logged and ignored.
+   * @param isRepairable missing data can be fetched or rebuilt, so any short file is accepted and added to `holes`
+   */
+  list(log: Logger, isRepairable = false): void {
     this.repairLog = isRepairable ? log : undefined;
     this.starts.length = 0;
     this.holes.length = 0;
     this.directoryByStart.clear();
     this.lastPathStart = -1;
+    this.lastAllocated = undefined;
 
-    let lastStat: FileStat | undefined;
+    const found: ListedFile[] = [];
     for (const { directory, name } of this.entries()) {
       if (name === DISCARDED) continue;
+      const path = `${directory}/${name}`;
       const start = startOffsetOf(name);
-      const stat = start === undefined ? undefined : this.files.stat(`${directory}/${name}`);
+      const stat = start === undefined ? undefined : this.files.stat(path);
       if (start === undefined || stat?.kind !== 'file') {
-        log.warn({ path: `${directory}/${name}` }, 'ignoring unrecognized file in store directory');
+        log.warn({ path }, 'ignoring unrecognized file in store directory');
         continue;
       }
-
-      if (start === this.last) throw this.corrupt(name, `duplicate file name in ${directory}`);
-      if (start % this.fileSize !== 0 || name.length !== 20) {
-        throw this.corrupt(name, `its name is not a multiple of the file size ${this.fileSize}`);
-      }
-      if (this.last !== undefined) this.checkLength(this.last, lastStat, false, clean && !isRepairable, log);
-
+      found.push({ path, start, bytes: stat.bytes });
+      this.lastAllocated = stat.allocatedBytes;
       if (directory !== this.directory) this.directoryByStart.set(start, directory);
-      this.starts.push(start);
-      lastStat = stat;
     }
 
+    this.listed = found;
+    for (const { start } of found.at(-1)?.bytes === 0 ? found.slice(0, -1) : found) this.starts.push(start);
+  }
+
+  /**
+   * Checks the listed files, and changes none.
+   * @throws StoreError STORE_CORRUPT unless `repair` can make them a series; HostError
+   */
+  validate(clean: boolean): void {
+    const isRepairable = this.repairLog !== undefined;
+    validateFiles(this.listed, this.fileSize, { acceptsShort: isRepairable || !clean, acceptsLong: isRepairable });
     // Files are created and opened on first use, which would be too late to fail the start.
     for (const directory of [this.directory, ...this.others]) this.files.checkWritable?.(directory);
-    if (this.last !== undefined) this.files.checkWritable?.(this.path(this.last));
+    const last = this.listed.at(-1);
+    if (last !== undefined) this.files.checkWritable?.(last.path);
+  }
 
+  /** Gives the validated files their full size. Recovery then detects the missing data. @throws HostError */
+  repair(clean: boolean, log: Logger): void {
+    const { fileSize, listed } = this;
+    this.listed = [];
     // The previous process may have created directory entries without syncing them.
-    this.unsyncedDirs = clean || this.starts.length === 0 ? 'none' : 'directory';
-    this.lastAllocated = lastStat?.allocatedBytes;
-    if (this.last !== undefined) this.checkLength(this.last, lastStat, true, clean, log);
+    this.unsyncedDirs = clean || listed.length === 0 ? 'none' : 'directory';
+
+    for (const file of listed) {
+      const { path, start, bytes } = file;
+      const isLast = file === listed.at(-1);
+      if (bytes === 0 && isLast) {
+        log.warn({ path }, 'deleting empty file left by a crash');
+        this.files.remove(path);
+      } else if (bytes < fileSize) {
+        log.warn({ path, bytes, expected: fileSize }, 'extending short file with zeros');
+        if (!isLast) this.holes.push({ from: start, to: start + fileSize });
+        this.open.get(path).truncateSync(fileSize);
+      } else if (bytes > fileSize) {
+        log.warn({ path, bytes, expected: fileSize }, 'truncating oversized file');
+        this.open.get(path).truncateSync(fileSize);
+        this.open.get(path).datasyncSync();
+      }
+    }
     if (!clean && this.starts.length === 0) this.syncEmptied();
   }
 
@@ -179,54 +212,6 @@ export class FileSeries {
     if (chosen === this.directory) this.directoryByStart.delete(start);
     else this.directoryByStart.set(start, chosen);
     this.lastPathStart = -1;
-  }
-
-  private checkLength(start: number, stat: FileStat | undefined, isLast: boolean, clean: boolean, log: Logger): void {
-    const path = this.path(start);
-    const bytes = stat?.bytes ?? 0;
-    if (bytes === this.fileSize) return;
-    if (bytes > this.fileSize) return this.trim(start, bytes);
-    if (clean && !isLast) {
-      throw this.corrupt(fileName(start), `it has ${bytes} bytes, expected ${this.fileSize}`);
-    }
-    if (bytes === 0 && isLast) {
-      log.warn({ path }, 'deleting empty file left by a crash');
-      this.files.remove(path);
-      this.starts.pop();
-      return;
-    }
-    log.warn({ path, bytes, expected: this.fileSize }, 'extending short file with zeros');
-    if (!isLast) this.holes.push({ from: start, to: start + this.fileSize });
-    this.open.get(path).truncateSync(this.fileSize);
-  }
-
-  /**
-   * Cuts what was appended to a repairable file. Only an adjacent file of the configured size proves that the setting
-   * was not lowered, in which case the excess would be data.
-   */
-  private trim(start: number, bytes: number): void {
-    const { fileSize, repairLog } = this;
-    const path = this.path(start);
-    const isSizeProven = this.entries().some(
-      ({ directory, name }) =>
-        Math.abs((startOffsetOf(name) ?? start) - start) === fileSize &&
-        this.files.stat(`${directory}/${name}`)?.bytes === fileSize,
-    );
-    if (repairLog === undefined || !isSizeProven) {
-      throw new StoreError('STORE_CORRUPT', `${path}: it has ${bytes} bytes, expected ${fileSize}`, {
-        hint: `if the configured file size was changed, change it back; otherwise back up the file and run: truncate -s ${fileSize} ${path}`,
-      });
-    }
-    repairLog.warn({ path, bytes, expected: fileSize }, 'truncating oversized file');
-    const file = this.open.get(path);
-    file.truncateSync(fileSize);
-    file.datasyncSync();
-  }
-
-  private corrupt(name: string, what: string): StoreError {
-    return new StoreError('STORE_CORRUPT', `${this.directory}/${name}: ${what}`, {
-      hint: 'check that the configured file size matches the existing files; move any stray file away',
-    });
   }
 
   /** Creates the zero-filled, full-length file that starts at `start`. @throws HostError */

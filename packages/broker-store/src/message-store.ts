@@ -4,12 +4,14 @@ import type { RetentionHolds } from './cleaning/retention-holds';
 import type { StoreDamage } from './damage/store-damage';
 import type { ArrivalListener } from './dispatch/dispatcher';
 import { StoreError } from './errors';
+import type { Inheritance } from './inherited/inheritance';
 import type { LmqCatalog } from './lmq/lmq-catalog';
 import { type ResolvedOptions, type StoreOptions, resolveOptions, DYNAMIC_STORE_OPTIONS } from './options';
 import type { BatchInput, MessageInput, PutResult } from './put/messages';
 import { type QueueEnd, queueEndsBelow, restoreQueueEnd } from './queue/queue-ends';
 import type { TopicDirectories } from './queue/topic-directories';
 import { loadStore } from './recovery/load-store';
+import { validateStore } from './recovery/validate-store';
 import type { ReplicaLog } from './replica-log';
 import { type StoreStatus, statusOf } from './store/status';
 import { StoreServices } from './store/store-services';
@@ -62,6 +64,7 @@ export class MessageStore extends StoreReader implements Lifecycle {
    * @internal
    */
   readonly format: StoreFormat;
+  private isValidated = false;
   private hasDeletedQueues = false;
   private bootTimestamp = 0;
 
@@ -92,6 +95,21 @@ export class MessageStore extends StoreReader implements Lifecycle {
     return this.services.directoryLock.take();
   }
 
+  /**
+   * Makes the checks of `load` ahead of it, for callers that write other files in between. Call it after `takeLock`.
+   * @throws StoreError STORE_CORRUPT, STORE_UNSUPPORTED; HostError
+   * @internal
+   */
+  validate(): void {
+    if (!this.isValidated) validateStore(this.services);
+    this.isValidated = true;
+  }
+
+  /** The deletions of topics that RocketMQ made before this store was taken over. @internal */
+  get inheritance(): Inheritance {
+    return this.services.deps.inheritance;
+  }
+
   /** Known after `takeLock`: false for a new store, and if a Java broker has run on it since we last did. @internal */
   get wasOurs(): boolean {
     return this.services.directoryLock.wasOurs;
@@ -105,13 +123,18 @@ export class MessageStore extends StoreReader implements Lifecycle {
     return this.services.directoryLock.wasJavas;
   }
 
+  /** Known after `takeLock`: `wasJavas`, or BatonMQ has never run on this directory. @internal */
+  get isInherited(): boolean {
+    return this.services.directoryLock.isInherited;
+  }
+
   /** Changes the address in later records and message ids. @param ip 4 or 16 bytes, from `parseIp` @internal */
   setStoreIp(ip: Buffer): void {
     this.services.deps.appender.setStoreIp(ip);
   }
 
   /**
-   * Locks the directory, loads its files and runs recovery.
+   * Locks the directory, loads its files and runs recovery. If the store is refused, no file but `lock` has changed.
    * @param deletions the log end at the last deletion of each topic; recovery does not dispatch its earlier records
    * @throws StoreError STORE_LOCKED, STORE_CORRUPT, STORE_UNSUPPORTED, FORMAT_UNKNOWN; HostError
    */
@@ -122,6 +145,7 @@ export class MessageStore extends StoreReader implements Lifecycle {
     }
     await directoryLock.take();
     try {
+      this.validate();
       await loadStore(this.services, () => {
         for (const [topic, logEnd] of deletions) {
           if (!this.deleteLmq(topic, logEnd)) this.services.deps.table.topic(topic).ignoreBelow = logEnd;

@@ -1,4 +1,4 @@
-import { SYS_FLAG } from '@batonmq/message';
+import { type RecordHeader, SYS_FLAG } from '@batonmq/message';
 import { FOUND } from '@batonmq/message/internals';
 import { AppendCheck } from './damage/append-check';
 import { hasUnit, isFiller } from './damage/filler';
@@ -412,12 +412,12 @@ export class ReplicaLog {
       if (queues.isBatch(topic, (header.sysFlag & SYS_FLAG.innerBatch) !== 0)) {
         const queue = queues.batch.queue(topic.name, header.queueId);
         const count = messagesIn(scanner.cursor.buffer, header);
-        queue.nextOffset = nextAfter(header.queueOffset, queue.nextOffset, count);
+        queue.nextOffset = nextAfter(header, queue, count);
         return;
       }
 
       const queue = queues.queue(topic, header.queueId);
-      queue.nextOffset = nextAfter(header.queueOffset, queue.nextOffset);
+      queue.nextOffset = nextAfter(header, queue);
     });
 
     const { damage } = this.deps;
@@ -425,7 +425,12 @@ export class ReplicaLog {
   }
 }
 
-/** The next queue offset after a record. Offset 0 resets the queue, because the topic was recreated. */
-function nextAfter(queueOffset: number, next: number, count = 1): number {
-  return queueOffset === 0 ? count : Math.max(next, queueOffset + count);
+/** The next queue offset after a record. As in its dispatch, the queue continues from a record that it lacks. */
+function nextAfter(
+  { queueOffset, physicalOffset }: RecordHeader,
+  queue: { readonly nextOffset: number; readonly maxPhysic: number },
+  count = 1,
+): number {
+  const isNew = physicalOffset >= queue.maxPhysic && queueOffset >= 0;
+  return isNew ? queueOffset + count : Math.max(queue.nextOffset, queueOffset + count);
 }

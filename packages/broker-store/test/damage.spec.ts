@@ -83,7 +83,7 @@ describe('an oversized file', () => {
     const { world } = await stopped();
     await expect(world.open({ [key]: bytes / 2 })).rejects.toMatchObject({
       code: 'STORE_CORRUPT',
-      hint: expect.stringContaining('change it back'),
+      hint: `set ${key}=${bytes}`,
     });
     expect(world.disk.content(path)).toHaveLength(bytes);
   });

@@ -26,6 +26,7 @@ type Core = Pick<
   | 'host'
   | 'config'
   | 'store'
+  | 'startChecks'
   | 'metadata'
   | 'metadataLog'
   | 'topics'
@@ -74,14 +75,17 @@ function enable(core: Core, settings: TieredSettings, openObjectStore: OpenObjec
       (error: unknown) => health.failed('probe', error),
     );
   };
+  core.startChecks.push(() => {
+    if (host.files.stat(restoreMarker(config)) !== undefined) {
+      throw new TieredError('TIERED_RESTORE', 'the restore of this store did not finish', {
+        hint: 'empty the store directory and restore it again',
+      });
+    }
+  });
+
   let cancelProbe: Cancel = () => {};
   return {
     async start() {
-      if (host.files.stat(restoreMarker(config)) !== undefined) {
-        throw new TieredError('TIERED_RESTORE', 'the restore of this store did not finish', {
-          hint: 'empty the store directory and restore it again',
-        });
-      }
       await bucket.open(openObjectStore);
       cancelProbe = host.timers.every(PROBE_MS, probe, 0);
     },

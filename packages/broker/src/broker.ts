@@ -199,6 +199,7 @@ export class Broker implements Lifecycle {
 
     const hooks = [...basics, ...inBuildOrder(capabilities)].map((one) => one.build(core));
     rejectWhatIsAbsent(core, capabilities);
+    for (const { check } of capabilities) core.startChecks.push(() => void check?.(core.config, host.files));
     core.requests.intercept(auditChanges(host.log, core.catalog));
 
     const listeners = new ClientListeners(core);

@@ -1,5 +1,11 @@
-import { brokerConfig, remotingServerConfig, type AnySchema, type ConfigSchema } from '@batonmq/config';
-import type { Scope } from '@batonmq/host';
+import {
+  brokerConfig,
+  remotingServerConfig,
+  type AnySchema,
+  type BrokerConfig,
+  type ConfigSchema,
+} from '@batonmq/config';
+import type { Files, Scope } from '@batonmq/host';
 import { requestCatalog, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
 import { contextOf, type CapabilityContext } from './capability-context';
 import type { BrokerCore } from './core/core';
@@ -33,6 +39,12 @@ export interface CapabilityDeclaration<Keys extends AnySchema = AnySchema> {
   readonly requests?: readonly RequestDeclaration[];
   /** Names of the capabilities without which it would misbehave. */
   readonly requires?: readonly string[];
+  /**
+   * Checks the settings and the files that they name, before a start and for `mqbroker -p`. Must not write.
+   * @returns warnings
+   * @internal
+   */
+  readonly check?: (config: BrokerConfig, files: Files) => readonly string[];
 }
 
 /** An optional broker feature. Create it with {@link capability}. */

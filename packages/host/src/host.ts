@@ -268,6 +268,11 @@ export interface Network {
    * @throws HostError ADDRESS_IN_USE, NETWORK
    */
   listen(address: ListenAddress, onConnection: (connection: Connection) => void): Promise<Listener>;
+  /**
+   * Whether a supervisor has bound this port for this process. It passes connections on from the first `listen` on.
+   * @internal
+   */
+  isSupervised?(port: number): boolean;
   /** @throws HostError CONNECT_FAILED, CONNECT_TIMEOUT */
   connect(address: ConnectAddress): Promise<Connection>;
   /**

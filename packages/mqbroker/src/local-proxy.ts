@@ -31,7 +31,8 @@ export class LocalProxy implements Lifecycle {
   readonly metric = (name: string): Metric | undefined =>
     [...(this.running?.monitoring?.metrics ?? [])].find((metric) => metric.name === name);
 
-  async start(): Promise<void> {
+  /** Reads the proxy's settings. Call it before the broker starts, so that a refusal leaves its store unchanged. */
+  async prepare(): Promise<void> {
     const { composeProxy, defaultProxyFile, proxySchemas } = await import('@batonmq/proxy-node');
     const path = this.broker.proxyConfigPath ?? defaultProxyFile(this.host.files, this.machine);
     const loaded = path === undefined ? undefined : loadConfigLines(this.host.files, path, proxySchemas);
@@ -53,7 +54,11 @@ export class LocalProxy implements Lifecycle {
       { map, source, machine: this.machine },
       { local: this.server, nameServers: () => this.broker.namesrvAddr },
     );
-    for (const part of this.running.components) await part.start();
+  }
+
+  async start(): Promise<void> {
+    if (this.running === undefined) await this.prepare();
+    for (const part of this.running?.components ?? []) await part.start();
   }
 
   async stop(): Promise<void> {

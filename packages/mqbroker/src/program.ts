@@ -19,7 +19,7 @@ import {
   schema,
   validateBroker,
 } from '@batonmq/config';
-import type { Host } from '@batonmq/host';
+import { nodeHost, silentLog, type Host } from '@batonmq/host';
 import { isSafeToStop } from '@batonmq/admin-node';
 import type { Composition, Flags, Program, Properties } from '@batonmq/launcher';
 import { LocalProxy } from './local-proxy';
@@ -90,7 +90,7 @@ export const brokerProgram = (capabilities: readonly Capability[], hooks: Messag
     },
     fallback: (host, properties) => brokerFallback(host, withoutOwnKeys(read(properties, capabilities)), capabilities),
   },
-  validate: (properties) => validate(read(properties, capabilities)),
+  validate: (properties) => validate(read(properties, capabilities), capabilities, nodeHost(silentLog).files),
   compose: (host, properties) => compose(host, properties, capabilities, hooks),
 });
 
@@ -124,8 +124,8 @@ function withoutOwnKeys(config: ReturnType<typeof read>): Partial<BrokerSettings
 const hasUnusedProxyFile = (config: ReturnType<typeof read>): boolean =>
   config.proxyConfigPath !== undefined && !config.enableProxy;
 
-function validate(config: ReturnType<typeof read>): void {
-  const warnings = validateBroker(config);
+function validate(config: ReturnType<typeof read>, capabilities: readonly Capability[], files: Host['files']): void {
+  const warnings = [...validateBroker(config), ...capabilities.flatMap(({ check }) => check?.(config, files) ?? [])];
   if (hasUnusedProxyFile(config)) {
     warnings.push(`${config.proxyConfigPath} has no effect without --enable-proxy`);
   }
@@ -149,7 +149,7 @@ function compose(
 ): Composition {
   const config = read(properties, capabilities);
   const { machine } = properties;
-  validate(config);
+  validate(config, capabilities, host.files);
   if (hasUnusedProxyFile(config)) {
     host.diagnostics.addConfigWarnings([
       { kind: 'doubtful', text: 'proxyConfigPath has no effect without --enable-proxy' },
@@ -172,7 +172,8 @@ function compose(
 
   const { metrics } = broker;
   return {
-    components: proxy === undefined ? [broker] : [broker, proxy],
+    components:
+      proxy === undefined ? [broker] : [{ start: () => proxy.prepare(), stop: async () => {} }, broker, proxy],
     monitoring: {
       metrics: proxy === undefined ? metrics : withProxyMetrics(metrics, proxy.metric),
       labels: { node_type: 'broker', cluster: config.brokerClusterName, node_id: config.brokerName },

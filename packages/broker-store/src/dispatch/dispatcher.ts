@@ -225,7 +225,8 @@ export class Dispatcher {
     const { physicalOffset: phy, size, storeTimestamp, queueOffset: base } = header;
     const count = messagesIn(bytes, header);
     if (queue.isEmpty) this.pause -= NEW_BATCH_QUEUE_COST;
-    if (queue.append({ phy, size, tagsCode, storeTimestamp, base, count }) === 'present') return;
+    const result = queue.append({ phy, size, tagsCode, storeTimestamp, base, count });
+    if (!this.isAppended(result, topic.name, header.queueId, base, header)) return;
     this.arrivals.call(topic.name, header.queueId, queue.maxOffset, tagsCode);
   }
 
@@ -273,7 +274,7 @@ export class Dispatcher {
     return false;
   }
 
-  /** Logs a gap in the queue. */
+  /** Logs a queue offset that did not continue its queue. */
   private isAppended(
     result: AppendResult,
     topic: string,
@@ -282,6 +283,13 @@ export class Dispatcher {
     { physicalOffset }: RecordHeader,
   ): boolean {
     if (result === 'appended' || result === 'present') return result === 'appended';
+    if (result === 'replaced') {
+      this.logger.warn(
+        { topic, queueId, queueOffset, physicalOffset },
+        'a queue had older messages at the offset of a new one; it now continues from there',
+      );
+      return true;
+    }
     if (result === 'rejected') this.skippedCount++;
     const maxOffset = this.queues.bounds(topic, queueId)?.maxOffset;
     const fields = { topic, queueId, queueOffset, physicalOffset, maxOffset, result };

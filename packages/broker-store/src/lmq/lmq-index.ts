@@ -1,3 +1,4 @@
+import { codeOf } from '@batonmq/host';
 import { ChurnMap, copyString } from '@batonmq/host/internals';
 import { type AppendResult, MAX_GAP_UNITS } from '../queue/consume-queue';
 import { emptyHead, endingWith, type Head, NONE } from './journal-records';
@@ -98,7 +99,8 @@ export class LmqIndex implements LmqCatalog {
   // ---- dispatch ----
 
   /**
-   * Adds the unit of a record. Offset 0 restarts the queue, because it was deleted.
+   * Adds the unit of a record. Offset 0 restarts the queue, because it was deleted. As in `ConsumeQueue.append`, a
+   * newer record replaces the units of the offsets from its own on.
    * @throws HostError; safe to retry
    */
   append(name: string, offset: number, record: IndexedRecord, tagsCode: number): AppendResult {
@@ -113,10 +115,30 @@ export class LmqIndex implements LmqCatalog {
     const id = table.heads.idOf(name) ?? table.create(name, emptyHead(offset, record.storeTimestamp));
     const { maxOffset, lastPhy } = table.heads.get(id);
     const restart = offset === 0 || lastPhy < this.logStart;
-    if (record.physicalOffset <= lastPhy || (!restart && offset < maxOffset)) return 'present';
+    if (record.physicalOffset <= lastPhy) return 'present';
+    if (!restart && offset < maxOffset) {
+      const isEmptied = !this.removeFrom(id, offset);
+      table.append(id, offset, record, tagsCode, isEmptied);
+      return 'replaced';
+    }
     if (!restart && offset - maxOffset > MAX_GAP_UNITS) return 'rejected';
     table.append(id, offset, record, tagsCode, restart);
     return restart || offset === maxOffset ? 'appended' : 'gap';
+  }
+
+  /** Removes the units from `offset` on. @returns whether earlier ones are left */
+  private removeFrom(id: number, offset: number): boolean {
+    const { table } = this;
+    try {
+      const first = table.chains.earliest(id, table.heads.get(id), (unit) => unit.offset >= offset);
+      const head = this.headBelow(id, first?.phy ?? 0);
+      table.replace(id, head);
+      return head.last !== NONE;
+    } catch (error) {
+      // A corrupt unit must not block dispatch. It has invalidated the index, which the next start rebuilds.
+      if (codeOf(error) === 'STORE_CORRUPT') return false;
+      throw error;
+    }
   }
 
   /** Called after all units of the record that ends at `logEnd` were appended. */

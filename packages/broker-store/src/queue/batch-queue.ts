@@ -55,19 +55,14 @@ export class BatchQueue {
   }
 
   /**
-   * Appends the unit for `unit.count` messages starting at `unit.base`. A new record with base 0 resets the queue,
-   * because its topic was deleted and recreated.
-   * @returns 'present' if the queue already has the unit
+   * Appends the unit for `unit.count` messages starting at `unit.base`. As in `ConsumeQueue.append`, a newer record
+   * replaces the units of the offsets from its own on.
    * @throws HostError
    */
-  append(unit: Readonly<Omit<BatchUnit, 'read'>>): 'appended' | 'present' {
+  append(unit: Readonly<Omit<BatchUnit, 'read'>>): 'appended' | 'present' | 'replaced' {
     if (unit.phy <= this.lastPhy) return 'present';
-    if (unit.base < this.maxOffset) {
-      if (unit.base !== 0) return 'present';
-      this.series.truncate(0, false);
-      this.end = 0;
-      this.firstPhy = -1;
-    }
+    const isTaken = unit.base < this.maxOffset;
+    if (isTaken) this.removeFrom(unit.base);
     this.hasGap ||= unit.base > this.maxOffset && !this.isEmpty;
     const start = this.series.startOf(this.end);
     if (this.series.last !== start) this.series.create(start);
@@ -80,7 +75,14 @@ export class BatchQueue {
     this.lastPhy = unit.phy;
     this.maxPhysic = unit.phy + unit.size;
     this.maxOffset = unit.base + unit.count;
-    return 'appended';
+    return isTaken && unit.base > 0 ? 'replaced' : 'appended';
+  }
+
+  /** Removes the unit that holds `offset` and all later ones, and with them all files if no message is left. */
+  private removeFrom(offset: number): void {
+    this.end = offset > this.minOffset ? this.indexOf(offset) * BATCH_UNIT_BYTES : 0;
+    this.series.truncate(this.end, false);
+    this.firstPhy = -1;
   }
 
   /** Empties the queue before it is rebuilt from the log. */

@@ -11,7 +11,7 @@ const MAX_OPEN_FILES = 64;
 export class BatchTable {
   private readonly topics = new Map<string, Map<number, BatchQueue>>();
   private readonly open: OpenFiles;
-  private readonly fileSize: number;
+  readonly fileSize: number;
   /** A topic deletion has not been synced yet. */
   private removalsUnsynced = false;
 
@@ -59,13 +59,13 @@ export class BatchTable {
     return queue;
   }
 
-  /** @throws StoreError STORE_CORRUPT */
-  load(clean: boolean): void {
+  /** Finds the queues and their files, and changes none. */
+  list(): void {
     for (const name of this.files.list(this.directory)) {
       if (this.files.stat(`${this.directory}/${name}`)?.kind !== 'directory') continue;
       for (const id of this.files.list(`${this.directory}/${name}`)) {
         if (/^\d{1,9}$/.test(id) && this.files.stat(`${this.directory}/${name}/${id}`)?.kind === 'directory') {
-          this.queue(name, Number(id)).series.load(clean, this.log, true);
+          this.queue(name, Number(id)).series.list(this.log, true);
         }
       }
     }

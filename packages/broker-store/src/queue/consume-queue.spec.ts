@@ -17,7 +17,7 @@ let queue: ConsumeQueue;
 function open({ clean = true, fileUnits = FILE_UNITS } = {}): void {
   queue = new ConsumeQueue(node.files, new OpenFiles(node.files, 4), 'T', 0, '/s/queues/T/0', fileUnits * UNIT_BYTES);
   queue.series.load(clean, silentLog, true);
-  queue.recover(clean, view, silentLog);
+  queue.recover(clean, view);
 }
 
 function append(numbers: number[]): void {
@@ -50,7 +50,8 @@ beforeEach(() => {
 
 it.each([
   { offset: 0, record: 0, result: 'present', after: [0, 1] },
-  { offset: 1, record: 2, result: 'present', after: [0, 1] },
+  { offset: 1, record: 1, result: 'present', after: [0, 1] },
+  { offset: 1, record: 2, result: 'replaced', after: [0, 2] },
   { offset: 2, record: 1, result: 'present', after: [0, 1] },
   { offset: 2, record: 2, result: 'appended', after: [0, 1, 2] },
   { offset: 0, record: 2, result: 'appended', after: [2] },
@@ -61,6 +62,34 @@ it.each([
 
   expect(queue.append(offset, record * SIZE, SIZE, 0)).toBe(result);
   expect(records()).toEqual(after);
+});
+
+it.each([
+  { minOffset: 0, offset: 2, after: [0, 1, 20, 21] },
+  { minOffset: 0, offset: FILE_UNITS, after: [0, 1, 2, 3, 20, 21] },
+  { minOffset: 9, offset: 2, after: [20, 21] },
+])(
+  'durably continues from a newer record at offset $offset, from $minOffset on',
+  async ({ minOffset, offset, after }) => {
+    append(range(0, 10));
+    await syncAndReboot();
+    queue.correctMin(minOffset * SIZE, view);
+
+    queue.append(offset, 20 * SIZE, SIZE, 0);
+    append([21]);
+    await syncAndReboot();
+
+    expect(records().filter((one) => one !== 'blank')).toEqual(after);
+    expect(queue.maxOffset).toBe(offset + 2);
+  },
+);
+
+it('continues at any later offset once all its messages have expired', () => {
+  append([0, 1]);
+  queue.correctMin(2 * SIZE, view);
+
+  expect(queue.append(3 + MAX_GAP_UNITS, 2 * SIZE, SIZE, 0)).toBe('appended');
+  expect(records()).toEqual([2]);
 });
 
 it('writes its units instead of buffering more than 2,048, and loses none', () => {
@@ -125,7 +154,7 @@ describe('with six units on disk and three in memory', () => {
   it.each([0, 3, 4, 5, 6, 8, 9])('is truncated durably at record %i', async (kept) => {
     queue.nextOffset = 20;
 
-    expect(queue.truncateAbove(kept * SIZE, view, silentLog)).toBe(kept < 9);
+    expect(queue.truncateAbove(kept * SIZE, view)).toBe(kept < 9);
     expect(queue).toMatchObject({ maxOffset: kept, nextOffset: kept, maxPhysic: kept * SIZE || -1 });
     await syncAndReboot();
 
@@ -133,7 +162,7 @@ describe('with six units on disk and three in memory', () => {
   });
 
   it.each([3, 6, 7])('continues after a truncation at record %i', async (kept) => {
-    queue.truncateAbove(kept * SIZE, view, silentLog);
+    queue.truncateAbove(kept * SIZE, view);
 
     append([20]);
     await syncAndReboot();
@@ -173,7 +202,7 @@ describe('with six units on disk and three in memory', () => {
   it('does not remember a minimum that was truncated', () => {
     queue.correctMin(5 * SIZE, view);
 
-    queue.truncateAbove(3 * SIZE, view, silentLog);
+    queue.truncateAbove(3 * SIZE, view);
     append([5, 6, 7]);
 
     expect([queue.minOffset, queue.findMin(5 * SIZE, view)]).toEqual([3, 3]);
@@ -217,7 +246,7 @@ describe('with six units on disk and three in memory', () => {
       zeroUnit(2);
       open({ clean: false });
 
-      queue.truncateAbove(end * SIZE, view, silentLog);
+      queue.truncateAbove(end * SIZE, view);
       await syncAndReboot();
 
       expect(records()).toEqual(range(0, Math.min(end, 2)));
@@ -229,7 +258,7 @@ describe('with six units on disk and three in memory', () => {
   });
 
   it('zeroes the removed units if its files are known to be whole', async () => {
-    queue.truncateAbove(2 * SIZE, view, silentLog, true);
+    queue.truncateAbove(2 * SIZE, view, true);
     await syncAndReboot();
 
     expect(records()).toEqual([0, 1]);
@@ -238,7 +267,7 @@ describe('with six units on disk and three in memory', () => {
   it('keeps its start when all units of its first file are truncated', async () => {
     await node.finish(queue.removeExpired(FILE_UNITS * SIZE, view));
 
-    queue.truncateAbove(FILE_UNITS * SIZE, view, silentLog);
+    queue.truncateAbove(FILE_UNITS * SIZE, view);
     await syncAndReboot();
 
     expect(queue.maxOffset).toBe(FILE_UNITS);
@@ -268,7 +297,7 @@ it('finds its last record before a gap whose successor was truncated', async () 
   append([0, 1]);
   queue.append(7, 2 * SIZE, SIZE, 0);
 
-  queue.truncateAbove(2 * SIZE, view, silentLog);
+  queue.truncateAbove(2 * SIZE, view);
   expect(queue.lastRecordStart(view)).toBe(SIZE);
   await syncAndReboot();
 
@@ -292,7 +321,7 @@ it('is truncated before a hole that begins in a file older than those that recov
   for (const offset of range(2, FILE_UNITS + 1)) zeroUnit(offset);
   open({ clean: false });
 
-  queue.truncateAbove(2 * SIZE, view, silentLog);
+  queue.truncateAbove(2 * SIZE, view);
 
   expect(records()).toEqual([0, 1]);
 });

@@ -1,4 +1,4 @@
-import type { Files, Logger } from '@batonmq/host';
+import type { Files } from '@batonmq/host';
 import { FileSeries } from '../file-series';
 import { UNIT_BYTES, blankUnits, isBlankUnit, isUnit, unitPhy, unitSize, writeUnit } from '../format/queue-unit';
 import type { OpenFiles } from '../open-files';
@@ -11,8 +11,13 @@ const MAX_TAIL_UNITS = 2048;
 /** The largest gap filled with blank units. A larger one indicates a corrupt queue offset. */
 export const MAX_GAP_UNITS = 1_000_000;
 
-/** 'present' for a duplicate; 'gap' if missing units were filled with blanks; 'rejected' if the gap is too large. */
-export type AppendResult = 'appended' | 'present' | 'gap' | 'rejected';
+/**
+ * - `present`: the queue already has the record
+ * - `replaced`: the queue had older records at this offset and after it, and their units were removed
+ * - `gap`: missing units were filled with blanks
+ * - `rejected`: the gap is too large
+ */
+export type AppendResult = 'appended' | 'present' | 'replaced' | 'gap' | 'rejected';
 
 /** A queue begins at `offset` if the log begins anywhere from `from` to `to`. */
 interface KnownMin {
@@ -73,22 +78,25 @@ export class ConsumeQueue implements ReadableQueue {
   }
 
   /**
-   * Appends the unit of a record. A new record with queue offset 0 resets the queue, because its topic was deleted and
-   * recreated.
+   * Appends the unit of a record. Only its position in the log shows whether the record is a duplicate. If a newer
+   * record has a queue offset that is already taken, the log is right and the queue ends there again. That is expected
+   * at offset 0, where a topic was deleted and recreated. Elsewhere the queue has missed such a deletion, as the queues
+   * of a RocketMQ slave do.
    */
   append(queueOffset: number, phy: number, size: number, tagsCode: number): AppendResult {
-    if (queueOffset < this.maxOffset) {
-      if (queueOffset !== 0 || phy < this.maxPhysic) return 'present';
-      this.resetToEmpty();
-      // Sync the deletion even if this unit is truncated later, or a power loss could restore the old files.
-      this.unsyncedFrom = 0;
-    }
     if (phy + size <= this.maxPhysic) return 'present';
 
-    let result: 'appended' | 'gap' = 'appended';
-    if (queueOffset > this.maxOffset) {
+    let result: AppendResult = 'appended';
+    if (queueOffset < this.maxOffset) {
+      if (phy < this.maxPhysic) return 'present';
+      this.removeFrom(queueOffset);
+      if (queueOffset > 0) result = 'replaced';
+    } else if (queueOffset > this.maxOffset) {
       if (this.maxOffset === 0 && this.series.first === undefined) {
         this.beginAt(queueOffset);
+      } else if (this.isEmpty) {
+        // All messages have expired, so the log cannot show which replica's end was right. The master's decides.
+        this.restartAt(queueOffset);
       } else if (queueOffset - this.maxOffset > MAX_GAP_UNITS) {
         return 'rejected';
       } else {
@@ -133,6 +141,32 @@ export class ConsumeQueue implements ReadableQueue {
     if (!series.has(series.startOf(position))) series.fillGaps([series.startOf(position)]);
     series.write(unit, 0, UNIT_BYTES, position);
     this.unsyncedFrom = Math.min(this.unsyncedFrom, position);
+  }
+
+  /** Removes the units from `queueOffset` on, and with them all files if no message is left. */
+  private removeFrom(queueOffset: number): void {
+    if (queueOffset > this.minOffset) this.endAt(queueOffset, false);
+    else this.restartAt(queueOffset);
+  }
+
+  private restartAt(queueOffset: number): void {
+    this.resetToEmpty();
+    this.beginAt(queueOffset);
+    // Sync the deletion even if the next unit is truncated later, or a power loss could restore the old files.
+    this.unsyncedFrom = 0;
+  }
+
+  /** @param whole see `truncateAbove` */
+  private endAt(end: number, whole: boolean): void {
+    if (end < this.flushed || this.hasDirtyTail) this.truncateFiles(end, whole);
+    if (end <= (this.knownMin?.offset ?? -1)) this.knownMin = undefined;
+    this.maxOffset = end;
+    this.flushed = Math.min(this.flushed, end);
+    if (this.tailStart > end) {
+      this.tail = undefined;
+      this.tailStart = end;
+    }
+    this.minOffset = Math.min(this.minOffset, end);
   }
 
   private beginAt(queueOffset: number): void {
@@ -328,7 +362,7 @@ export class ConsumeQueue implements ReadableQueue {
   }
 
   /** Finds the end of the queue. @param clean the units are contiguous, so a binary search is enough */
-  recover(clean: boolean, view: UnitView, log: Logger): void {
+  recover(clean: boolean, view: UnitView): void {
     const { series } = this;
     const firstFile = series.first;
     this.tail = undefined;
@@ -339,7 +373,7 @@ export class ConsumeQueue implements ReadableQueue {
     const end = clean ? endBySearch(series, view) : endByReading(series);
     this.setEnd(end, -1);
     this.hasDirtyTail = !clean;
-    if (clean && this.somethingAt(end)) this.truncateFiles(end, log);
+    if (clean && this.somethingAt(end)) this.truncateFiles(end);
     this.maxPhysic = this.lastRecordEnd(view);
     this.minOffset = firstFile / UNIT_BYTES;
     const there = this.view(this.minOffset, 1, view) === 1 && !isBlankUnit(view.units, view.at);
@@ -395,6 +429,11 @@ export class ConsumeQueue implements ReadableQueue {
     return this.lastRecordOffset(view) < 0 ? -1 : unitPhy(view.units, view.at) + unitSize(view.units, view.at);
   }
 
+  /** Start of the record at `minOffset`; undefined if there is no such unit. */
+  firstRecordStart(view: UnitView): number | undefined {
+    return this.view(this.minOffset, 1, view) === 1 ? unitPhy(view.units, view.at) : undefined;
+  }
+
   /** Start of the last record that has a unit; -1 if none. */
   lastRecordStart(view: UnitView): number {
     return this.lastRecordOffset(view) < 0 ? -1 : unitPhy(view.units, view.at);
@@ -405,10 +444,10 @@ export class ConsumeQueue implements ReadableQueue {
    * @param whole the files are contiguous and lost nothing in a power failure
    * @returns whether there was anything to remove
    */
-  truncateAbove(phy: number, view: UnitView, log: Logger, whole = false): boolean {
+  truncateAbove(phy: number, view: UnitView, whole = false): boolean {
     // An all-zero last unit is a hole left by a crash, so earlier units may have holes too.
     if (this.maxPhysic <= phy && this.maxPhysic !== 0) {
-      if (this.hasDirtyTail) this.truncateFiles(this.maxOffset, log);
+      if (this.hasDirtyTail) this.truncateFiles(this.maxOffset);
       this.nextOffset = this.maxOffset;
       return false;
     }
@@ -419,17 +458,8 @@ export class ConsumeQueue implements ReadableQueue {
       (units, at) => unitPhy(units, at) >= phy || unitSize(units, at) === 0,
       true,
     );
-    if (end < this.flushed || this.hasDirtyTail) this.truncateFiles(end, log, whole);
-
-    if (end <= (this.knownMin?.offset ?? -1)) this.knownMin = undefined;
-    this.maxOffset = end;
+    this.endAt(end, whole);
     this.nextOffset = end;
-    this.flushed = Math.min(this.flushed, end);
-    if (this.tailStart > end) {
-      this.tail = undefined;
-      this.tailStart = end;
-    }
-    this.minOffset = Math.min(this.minOffset, end);
     this.maxPhysic = this.lastRecordEnd(view);
     return true;
   }
@@ -476,12 +506,11 @@ export class ConsumeQueue implements ReadableQueue {
     this.unsyncedFrom = Math.min(this.unsyncedFrom, this.series.startOf(position));
   }
 
-  private truncateFiles(end: number, log: Logger, whole = false): void {
+  private truncateFiles(end: number, whole = false): void {
     const position = end * UNIT_BYTES;
     this.hasDirtyTail = false;
     if (whole) this.series.clear(position);
     else this.series.truncate(position, position === this.series.first);
     this.unsyncedFrom = Math.min(this.unsyncedFrom, position);
-    log.debug({ topic: this.topic, queueId: this.queueId, end }, 'queue file truncated');
   }
 }

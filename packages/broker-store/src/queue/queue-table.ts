@@ -68,7 +68,7 @@ export class QueueTable {
   /** A topic deletion has not been synced. A power loss could restore its units, even for truncated records. */
   private removalsUnsynced = false;
   readonly unsyncedDeletions: UnsyncedDeletions;
-  private readonly fileSize: number;
+  readonly fileSize: number;
 
   /** @param fileSize rounded up to whole units */
   constructor(
@@ -163,18 +163,22 @@ export class QueueTable {
     this.dirty.push(queue);
   }
 
-  /** Lists `consumequeue/`: topics on the first level, queue ids on the second. @throws StoreError STORE_CORRUPT */
-  load(clean: boolean): void {
+  /**
+   * Lists `consumequeue/`, with topics on the first level and queue ids on the second, and the batch queues. Changes no
+   * file; see `FileSeries.list`.
+   * @throws StoreError STORE_CORRUPT
+   */
+  list(): void {
     for (const name of this.files.list(this.directory)) {
       if (this.files.stat(`${this.directory}/${name}`)?.kind !== 'directory') continue;
       for (const id of this.files.list(`${this.directory}/${name}`)) {
         if (/^\d{1,9}$/.test(id) && this.files.stat(`${this.directory}/${name}/${id}`)?.kind === 'directory') {
           this.files.checkWritable?.(`${this.directory}/${name}`);
-          this.queue(this.topic(name), Number(id)).series.load(clean, this.log, true);
+          this.queue(this.topic(name), Number(id)).series.list(this.log, true);
         }
       }
     }
-    this.batch.load(clean);
+    this.batch.list();
     for (const { topic, series } of this.batch) {
       const plain = this.topics.get(topic)?.queues.values().next().value;
       if (plain === undefined) continue;
@@ -188,7 +192,7 @@ export class QueueTable {
   recover(whole: boolean): void {
     this.batch.recover(whole);
     for (const queue of this) {
-      queue.recover(whole, this.unitView, this.log);
+      queue.recover(whole, this.unitView);
       if (queue.unsyncedFrom !== Infinity) this.unsynced.add(queue);
     }
   }
@@ -321,7 +325,7 @@ export class QueueTable {
     this.limitDeletions(phy);
     this.batch.truncateAbove(phy);
     for (const queue of this) {
-      queue.truncateAbove(phy, this.unitView, this.log);
+      queue.truncateAbove(phy, this.unitView);
       if (queue.unsyncedFrom !== Infinity) this.unsynced.add(queue);
     }
   }
@@ -335,7 +339,7 @@ export class QueueTable {
     this.batch.truncateAbove(phy);
     const emptied: [queue: ConsumeQueue, began: number][] = [];
     for (const queue of this) {
-      const truncated = queue.truncateAbove(phy, this.unitView, this.log, whole);
+      const truncated = queue.truncateAbove(phy, this.unitView, whole);
       if (queue.isEmpty && (truncated || !whole)) emptied.push([queue, queue.resetToEmpty()]);
       if (queue.unsyncedFrom !== Infinity) this.unsynced.add(queue);
     }

@@ -1,48 +1,39 @@
 import { RecordCheck } from '@batonmq/message/internals';
+import { checkInheritedQueues } from '../inherited/check-queues';
 import { recoverLmqs } from '../lmq/recover-lmqs';
 import { adoptProvisionalFiles } from '../log/provisional-files';
 import { logDirectories } from '../options';
-import { queueDirectories } from '../queue/topic-directories';
 import type { DirectoryLock } from '../store/directory-lock';
 import type { StoreComponents } from '../store/store-components';
 import type { StoreServices } from '../store/store-services';
-import { rejectUnsupportedStores } from '../unsupported-stores';
-import { rejectMissingLog } from './missing-log';
 import { recover } from './recover';
+import { fileSizesOf } from './validate-store';
 
 /**
- * Loads the files of a locked store and recovers it.
+ * Recovers a locked store that has passed `validateStore`.
  * @param applyDeletions called when the queues are loaded, before anything is dispatched
- * @throws StoreError STORE_CORRUPT, STORE_UNSUPPORTED, FORMAT_UNKNOWN; HostError
+ * @throws HostError
  */
 export async function loadStore(services: StoreServices, applyDeletions: () => void): Promise<void> {
   const { deps } = services;
-  const { host, options, commitLog, table, checkpoint, index } = deps;
+  const { host, options, commitLog, table, checkpoint, index, format, inheritance } = deps;
   const { directoryLock, failureRecovery } = services;
-  rejectUnsupportedStores(host.files, options.storePathRootDir, host.log);
-  rejectMissingLog(host, options);
-  checkDirectoriesWritable(deps);
-  deps.format.load();
   const clean = directoryLock.wasCleanShutdown;
+  // This comes first, because the later steps remove the signs that RocketMQ was the last to use the store.
+  inheritance.load(directoryLock.isInherited, clean);
+  format.load();
   directoryLock.markRunning();
   if (failureRecovery.unsyncedFrom() !== undefined) directoryLock.setWrittenMark(-1);
+
   adoptProvisionalFiles(host.files, logDirectories(options.storePathCommitLog));
   commitLog.series.load(clean, host.log, options.enableControllerMode);
-  table.load(clean);
+  for (const { series } of table.all()) series.repair(clean, host.log);
   applyDeletions();
-  checkpoint.load();
   resetFutureCheckpoint(deps);
   if (!directoryLock.wasOurs) await takeOver(deps, directoryLock);
+  directoryLock.markOurs(fileSizesOf(deps));
   index?.load(clean, checkpoint.indexTimestamp);
   await recoverAll(deps, services, clean);
-}
-
-/** A message may be the first to need a file in these directories. The log and each queue check their own. */
-function checkDirectoriesWritable({ host, options }: StoreComponents): void {
-  const root = options.storePathRootDir;
-  const directories = [...queueDirectories(root), `${root}/checksums`, `${root}/lmqindex`];
-  if (options.messageIndexEnable) directories.push(`${root}/index`);
-  for (const directory of directories) host.files.checkWritable?.(directory);
 }
 
 /**
@@ -58,7 +49,6 @@ async function takeOver(
   if (directoryLock.wasJavas) manifest.discard();
   await checksums.truncate(0);
   if (checkpoint.lowerDurableEnd(0)) await checkpoint.save();
-  directoryLock.markOurs();
 }
 
 /**
@@ -108,7 +98,10 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   // Called for its side effect: it reports as damage the files of zeros with which an earlier start replaced missing
   // files. Otherwise a read would scan each of those files in full, looking for the next record.
   if (hasReplicas) damage.firstPresentOffset();
-  await recoverLmqs({ ...common, damage, hasReplicas, isLiteTopic }, recovered.lmqFilesCompleteTo);
+  const inherited = checkInheritedQueues({ ...common, damage }, deps.inheritance);
+  const lmqFilesCompleteTo = inherited?.hasStaleLmqs === true ? 0 : recovered.lmqFilesCompleteTo;
+  await recoverLmqs({ ...common, damage, hasReplicas, isLiteTopic }, lmqFilesCompleteTo);
+  await deps.inheritance.afterRecovery(inherited?.deletions, end);
   index?.truncateAbove(end);
 
   dispatchService.beginAt(confirmOffset);

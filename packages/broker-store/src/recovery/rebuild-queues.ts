@@ -1,6 +1,6 @@
 import type { Clock, Logger } from '@batonmq/host';
 import { MIN_FILLER_BYTES } from '../damage/filler';
-import type { LogDamage } from '../damage/log-damage';
+import type { DamagedRange, LogDamage } from '../damage/log-damage';
 import type { Dispatcher } from '../dispatch/dispatcher';
 import type { CommitLog } from '../log/commit-log';
 import { restoreQueueEnd } from '../queue/queue-ends';
@@ -11,49 +11,66 @@ import { queuedTopic } from './queued-topic';
 import type { LogScanner } from './scan-log';
 
 /**
- * Rebuilds queues from the entire log after their files were lost or truncated while the store was stopped.
- * @param names by `topic/id`, the offset at which each continues if all its messages have expired
- * @param end records that end at or below this offset are dispatched
+ * Visits records in log order. Each is available in the scanner during the call.
+ * @param passDamage is called for the damaged ranges in between
  */
-export function rebuildQueues(
+export type RecordSource = (visit: () => void, passDamage: (range: DamagedRange) => void) => void;
+
+/** The records of the entire log that end at or below `end`. */
+export function allRecords(
   deps: {
     readonly log: CommitLog;
-    readonly queues: QueueTable;
-    readonly dispatcher: Dispatcher;
     readonly damage: LogDamage;
     readonly clock: Pick<Clock, 'monotonicMs'>;
     readonly logger: Logger;
   },
   scanner: LogScanner,
-  names: ReadonlyMap<string, ExpectedQueue>,
   end: number,
+): RecordSource {
+  const { log, damage, clock, logger } = deps;
+  return (visit, passDamage) => {
+    const progress = new ProgressLogger(clock, logger, 'rebuilding queues', log.min, end);
+    const visitRecord = (size: number): void => {
+      const { physicalOffset } = scanner.header;
+      progress.at(physicalOffset);
+      if (physicalOffset + size <= end) visit();
+    };
+
+    scanner.cursor.reset();
+    for (let at = log.min; at < end;) {
+      const range = damage.checkRecord(scanner.run(at, end, visitRecord));
+      if (range === undefined || range.from >= end) break;
+      passDamage(range);
+      at = range.to;
+    }
+  };
+}
+
+/**
+ * Rebuilds queues from the log after their files were lost, truncated or left stale while the store was stopped.
+ * @param names by `topic/id`, the offset at which each continues if all its messages have expired
+ * @param records is called when the queues are empty, and must include all their records
+ */
+export function rebuildQueues(
+  deps: { readonly log: CommitLog; readonly queues: QueueTable; readonly dispatcher: Dispatcher },
+  scanner: LogScanner,
+  names: ReadonlyMap<string, ExpectedQueue>,
+  records: RecordSource,
 ): void {
-  const { log, queues, dispatcher, clock, logger } = deps;
-  logger.warn(
-    { queues: names.size, first: [...names.keys()][0] },
-    'queues are missing or incomplete; rebuilding from the log',
-  );
+  const { log, queues, dispatcher } = deps;
   for (const queue of queues.all()) if (names.has(`${queue.topic}/${queue.queueId}`)) queue.resetToEmpty();
 
-  const progress = new ProgressLogger(clock, logger, 'rebuilding queues', log.min, end);
   const damaged: PassedDamage = { lastFrom: -1, bytes: 0 };
-  const visit = (size: number): void => {
+  const visit = (): void => {
     const { header, cursor } = scanner;
-    progress.at(header.physicalOffset);
-    if (header.physicalOffset + size > end) return;
     const expected = damaged.bytes > 0 ? names.get(`${queuedTopic(queues, scanner)}/${header.queueId}`) : undefined;
     if (expected !== undefined) pointAtDamage(queues, expected, header.queueOffset, damaged);
     dispatcher.redispatch(cursor.buffer, header, names);
   };
-
-  scanner.cursor.reset();
-  for (let at = log.min; at < end;) {
-    const range = deps.damage.checkRecord(scanner.run(at, end, visit));
-    if (range === undefined || range.from >= end) break;
-    damaged.lastFrom = range.from;
-    damaged.bytes += range.to - range.from;
-    at = range.to;
-  }
+  records(visit, ({ from, to }) => {
+    damaged.lastFrom = from;
+    damaged.bytes += to - from;
+  });
 
   for (const one of names.values()) {
     if (damaged.bytes > 0) pointAtDamage(queues, one, one.maxOffset, damaged);

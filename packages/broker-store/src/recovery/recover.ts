@@ -31,7 +31,6 @@ import type { RecordCheck } from '@batonmq/message/internals';
 import type { Checkpoint } from '../checkpoint';
 import type { LogDamage } from '../damage/log-damage';
 import { isMissingFile } from '../damage/missing-file';
-import { StoreError } from '../errors';
 import type { Dispatcher } from '../dispatch/dispatcher';
 import type { IndexService } from '../index-file/index-service';
 import type { CommitLog } from '../log/commit-log';
@@ -39,21 +38,20 @@ import { queueEndsBelow } from '../queue/queue-ends';
 import type { QueueTable } from '../queue/queue-table';
 import { type ExpectedQueue, incompleteQueues } from './incomplete-queues';
 import type { Contents, QueueRow } from './manifest';
+import { missingSegments } from './missing-segments';
 import { backUpTail } from './tail-backup';
 import { ProgressLogger } from './progress-logger';
-import { rebuildQueues } from './rebuild-queues';
+import { allRecords, rebuildQueues } from './rebuild-queues';
 import { LogScanner } from './scan-log';
 import { chooseStartFile } from './start-file';
 import type { UnreachedEnds } from './unreached-ends';
-import { restoreUnsyncedFiles } from './unsynced-files';
+import { unsyncedFiles } from './unsynced-files';
 import { verifyWrittenMark } from './verify-written-mark';
 
 /** Initial read size for the first record of each log file. */
 const HEAD_BYTES = 64 << 10;
 /** Dispatched log bytes verified after a clean shutdown. Earlier corruption is detected when it is read. */
 const CLEAN_START_SCAN_BYTES = 64 << 20;
-/** Maximum missing segments to restore from other replicas. */
-const MAX_MISSING = 8;
 
 export interface RecoveryDeps {
   readonly log: CommitLog;
@@ -144,7 +142,7 @@ export async function recover(
   mark: number,
 ): Promise<Recovered> {
   const { log, queues, dispatcher, checkpoint } = deps;
-  if (!clean && mark < 0) restoreUnsyncedFiles(deps);
+  if (!clean && mark < 0) log.series.fillGaps(unsyncedFiles(deps));
   queues.recover(clean || mark >= 0);
   if (log.series.first !== undefined || queues.lastDispatched().end >= 0) closeGaps(deps, controllerMode);
   replaceOldest(deps, controllerMode);
@@ -193,7 +191,11 @@ export async function recover(
   const damaged = listed
     ? incompleteQueues(deps, scanner, listed, dispatcher.position)
     : new Map<string, ExpectedQueue>();
-  if (damaged.size > 0) rebuildQueues(deps, scanner, damaged, dispatcher.position);
+  if (damaged.size > 0) {
+    const fields = { queues: damaged.size, first: [...damaged.keys()][0] };
+    deps.logger.warn(fields, 'queues are missing or incomplete; rebuilding from the log');
+    rebuildQueues(deps, scanner, damaged, allRecords(deps, scanner, dispatcher.position));
+  }
 
   // Rebuilt units are still in memory, where a sync does not reach them.
   queues.flushAll();
@@ -433,39 +435,10 @@ function readLog(
   return { end, dispatched, lastTimestamp };
 }
 
-/**
- * Recreates missing segments as holes to be repaired from another replica. Normal operation never leaves a gap, even
- * after a crash, so a missing segment means data loss. The checkpoint tells whether the last one is missing.
- * @throws StoreError STORE_CORRUPT if there are no replicas, or so many segments are missing that a disk is probably
- *   absent
- */
+/** Recreates missing segments as holes to be repaired from another replica. @throws as `missingSegments` */
 function closeGaps({ log: { series }, checkpoint, logger }: RecoveryDeps, hasReplicas: boolean): void {
-  const { fileSize, directory, starts } = series;
-  const { logStart, durableEnd: markedEnd } = checkpoint;
-  const hasMarks = hasReplicas && markedEnd > logStart;
-  const from = series.first ?? (hasMarks ? logStart : 0);
-  const to = Math.max(series.last ?? 0, hasMarks ? markedEnd : 0);
-
-  const present = new Set(starts);
-  const missing: number[] = [];
-  for (let due = from; due < to && missing.length <= MAX_MISSING; due += fileSize) {
-    if (!present.has(due)) missing.push(due);
-  }
-  const [first] = missing;
-  if (first === undefined) return;
-
-  const next = starts.find((start) => start > first);
-  if (next === undefined && missing.length > MAX_MISSING) {
-    throw new StoreError('STORE_CORRUPT', `${directory}: the log ends at ${first}, but had reached ${to}`, {
-      hint: 'restore the missing segments, or delete the file `checkpoint` to continue without them',
-    });
-  }
-  if (!hasReplicas || missing.length > MAX_MISSING) {
-    throw new StoreError('STORE_CORRUPT', `${directory}: the log has a gap from ${first} to ${next}`, {
-      hint: `restore the missing segments, or move those below ${next} away to continue without them`,
-    });
-  }
-
+  const missing = missingSegments(series, checkpoint, hasReplicas);
+  if (missing.length === 0) return;
   logger.error({ missing }, 'commit log segments are missing and must be restored from another replica');
   series.fillGaps(missing);
 }

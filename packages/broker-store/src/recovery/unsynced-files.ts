@@ -10,32 +10,32 @@ const MAX_UNSYNCED_FILES = 1024;
 
 interface UnsyncedFilesDeps {
   readonly log: CommitLog;
-  readonly checkpoint: Checkpoint;
+  readonly checkpoint: Pick<Checkpoint, 'durableEnd' | 'safeTimestamp'>;
   readonly check: ConstructorParameters<typeof LogScanner>[1];
 }
 
 /**
- * Recreates the log files that a power loss has removed before their first sync. Call it after a power loss.
+ * The start offsets of the log files that a power loss has removed before their first sync. Call it after a power loss.
  *
  * A file's directory entry is synced together with its first data, so an unsynced file can be missing while a later one
  * exists. Recovery would take that gap for damage, and might refuse to start, although only unsynced data is lost. So
- * the file is created again with zeros, and recovery ends the log there. A gap in data that the checkpoint knows as
+ * recovery creates the file again with zeros, and ends the log there. A gap in data that the checkpoint knows as
  * synced is real damage, and is left as it is.
  * @throws HostError
  */
-export function restoreUnsyncedFiles({ log, checkpoint, check }: UnsyncedFilesDeps): void {
+export function unsyncedFiles({ log, checkpoint, check }: UnsyncedFilesDeps): number[] {
   const { series, fileSize } = log;
   const { first, last, starts } = series;
-  if (first === undefined || last === undefined || !series.hasGap) return;
+  if (first === undefined || last === undefined || !series.hasGap) return [];
   const gap = first + fileSize * starts.findIndex((start, index) => start !== first + index * fileSize);
   const count = (last - gap) / fileSize;
-  if (gap < checkpoint.durableEnd || count > MAX_UNSYNCED_FILES) return;
+  if (gap < checkpoint.durableEnd || count > MAX_UNSYNCED_FILES) return [];
   // A Java broker writes no durable end mark, so also check the checkpoint's timestamps. If a file after the gap was
   // synced, the missing file had been synced too.
   log.openAt(last + fileSize);
   for (const { start, record } of new LogScanner(log, check).heads()) {
     if (start < gap) break;
-    if (record !== undefined && record.storeTimestamp <= checkpoint.safeTimestamp) return;
+    if (record !== undefined && record.storeTimestamp <= checkpoint.safeTimestamp) return [];
   }
-  series.fillGaps(Array.from({ length: count }, (_, index) => gap + index * fileSize).filter((at) => !series.has(at)));
+  return Array.from({ length: count }, (_, index) => gap + index * fileSize).filter((at) => !series.has(at));
 }

@@ -17,12 +17,17 @@ beforeEach(async () => {
 });
 
 it('records durably that the store is ours and running', async () => {
-  lock.markOurs();
+  const sizes = {
+    mappedFileSizeCommitLog: 1 << 30,
+    mappedFileSizeConsumeQueue: 20,
+    mapperFileSizeBatchConsumeQueue: 46,
+  };
+  lock.markOurs(sizes);
   node.losePower();
 
   await startProcess();
 
-  expect(lock).toMatchObject({ wasOurs: true, unsyncedTailLost: true });
+  expect(lock).toMatchObject({ wasOurs: true, formerFileSizes: sizes, unsyncedTailLost: true });
 });
 
 it('judges a power loss by the flush mode of the process that it ended', async () => {

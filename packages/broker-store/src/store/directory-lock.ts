@@ -7,6 +7,14 @@ import { WrittenMark } from './written-mark';
 /** Our content of `lock`. A Java broker overwrites it with `lock` at every start (DefaultMessageStore.start). */
 const OURS = Buffer.from('BTMQ');
 const JAVAS = Buffer.from('lock');
+/** `OURS` is followed by the values of these keys, as an u32 each. */
+const SIZE_KEYS = ['mappedFileSizeCommitLog', 'mappedFileSizeConsumeQueue', 'mapperFileSizeBatchConsumeQueue'] as const;
+const SIZE_BYTES = 4;
+const sizePosition = (index: number): number => OURS.length + index * SIZE_BYTES;
+const CONTENT_BYTES = sizePosition(SIZE_KEYS.length);
+
+/** The sizes in bytes of the store's files, by the keys that set them. */
+export type FileSizes = Readonly<Record<(typeof SIZE_KEYS)[number], number>>;
 
 /** Like `MessageStore.wasOurs`, for offline tools. Reading `lock` would release a lock that this process has on it. */
 export function wasLastUsedByUs(files: Files, root: string): boolean {
@@ -18,12 +26,18 @@ export function wasLastUsedByJava(files: Files, root: string): boolean {
   return files.readAll(`${root}/lock`)?.subarray(0, JAVAS.length).equals(JAVAS) === true;
 }
 
-/** Manages the `lock` file (exclusive access, last user) and the `abort` file (unclean shutdown detection). */
+/**
+ * Manages the `lock` file (exclusive access, last user, file sizes) and the `abort` file (unclean shutdown detection).
+ */
 export class DirectoryLock {
   /** Whether the last broker that ran on this directory was BatonMQ. Known after `take`. */
   wasOurs = false;
   /** Whether it was a Java broker. Neither is true of a new store, or if `lock` is missing or damaged. */
   wasJavas = false;
+  /** Like `wasJavas`, but also true if BatonMQ has never run here: a store may be copied without its `lock`. */
+  isInherited = false;
+  /** The sizes that the last broker ran with, if it was BatonMQ. */
+  formerFileSizes: FileSizes | undefined;
   private readonly abortPath: string;
   private lock: FileLock | undefined;
   /** Stays open, because closing any descriptor of a file drops the process's lock on it. */
@@ -48,7 +62,7 @@ export class DirectoryLock {
   async take(): Promise<void> {
     if (this.lock !== undefined) return;
     const { files } = this.host;
-    requireKnownFormat(files, this.root);
+    const format = requireKnownFormat(files, this.root);
     files.makeDirs(this.root);
     const path = `${this.root}/lock`;
     try {
@@ -57,22 +71,36 @@ export class DirectoryLock {
       if (codeOf(cause) !== 'FILE_LOCKED') throw cause;
       throw new StoreError('STORE_LOCKED', textOf(cause), { cause });
     }
-    const head = Buffer.alloc(OURS.length);
+    const content = Buffer.alloc(CONTENT_BYTES);
     this.lockFile = files.open(path, 'create');
-    this.lockFile.readSync(head, 0, head.length, 0);
+    this.lockFile.readSync(content, 0, content.length, 0);
+    const head = content.subarray(0, OURS.length);
     this.wasOurs = head.equals(OURS);
     this.wasJavas = head.equals(JAVAS);
+    this.isInherited = this.wasJavas || (!this.wasOurs && format === 0);
+    const sizes = SIZE_KEYS.map((key, index) => [key, content.readUInt32BE(sizePosition(index))]);
+    this.formerFileSizes = this.wasOurs ? (Object.fromEntries(sizes) as FileSizes) : undefined;
   }
 
   /** Call when nothing remains that a Java broker could have made stale. @throws HostError */
-  markOurs(): void {
-    this.lockFile?.writeSync(OURS, 0, OURS.length, 0);
+  markOurs(sizes: FileSizes): void {
+    if (SIZE_KEYS.every((key) => this.formerFileSizes?.[key] === sizes[key])) return;
+    const content = Buffer.concat([OURS], CONTENT_BYTES);
+    for (const [index, key] of SIZE_KEYS.entries()) content.writeUInt32BE(sizes[key], sizePosition(index));
+    this.lockFile?.writeSync(content, 0, content.length, 0);
     this.lockFile?.datasyncSync();
     this.host.files.syncDir(this.root);
   }
 
   get wasCleanShutdown(): boolean {
     return this.host.files.stat(this.abortPath) === undefined;
+  }
+
+  /** Whether `markRunning` will find a valid `writtenTo`. Changes nothing. @throws HostError */
+  get hasWrittenMark(): boolean {
+    const mark = new WrittenMark(this.host, this.abortPath);
+    mark.take(this.host.files.readAll(this.abortPath)?.toString('latin1'));
+    return mark.offset >= 0;
   }
 
   /**

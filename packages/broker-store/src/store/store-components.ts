@@ -7,6 +7,7 @@ import { RecordChecksums } from '../damage/record-checksums';
 import { type ArrivalListener, Dispatcher, Listeners } from '../dispatch/dispatcher';
 import { parseDelayLevels } from '../format/delay-levels';
 import { IndexService } from '../index-file/index-service';
+import { Inheritance } from '../inherited/inheritance';
 import { LmqDispatch } from '../lmq/lmq-dispatch';
 import { LmqIndex } from '../lmq/lmq-index';
 import { LmqTable } from '../lmq/lmq-table';
@@ -50,6 +51,7 @@ export interface StoreComponents {
   readonly cleaner: Cleaner;
   readonly manifest: Manifest;
   readonly unreachedEnds: UnreachedEnds;
+  readonly inheritance: Inheritance;
 }
 
 export function createComponents(given: Host, options: ResolvedOptions): StoreComponents {
@@ -118,6 +120,7 @@ export function createComponents(given: Host, options: ResolvedOptions): StoreCo
     cleaner,
     manifest,
     unreachedEnds: new UnreachedEnds(host, root, table, commitLog),
+    inheritance: new Inheritance({ host, root, table, checkpoint }),
   };
 }
 

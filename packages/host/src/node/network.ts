@@ -128,6 +128,10 @@ export class NodeNetwork implements Network {
     return this.open(server, address);
   }
 
+  isSupervised(port: number): boolean {
+    return this.options.passedSockets?.has(port) === true;
+  }
+
   private open(server: Server, { host, port }: ListenAddress): Promise<Listener> {
     const { passedSockets } = this.options;
     if (passedSockets?.has(port) === true) {

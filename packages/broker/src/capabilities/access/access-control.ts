@@ -5,6 +5,7 @@ import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
+import { checkAccess } from './check-access';
 import { JavaUsers } from './java-users';
 import { whyNoUsers } from './known-users';
 import { routeUserRequests, userChanges, userQueries } from './user-changes';
@@ -28,7 +29,7 @@ const keys = part(brokerConfig, 'access control', [
   'enableLmq',
 ]);
 
-const declaration = { keys, requests: [...userQueries, ...userChanges, Requests.AuthGetTable] };
+const declaration = { keys, requests: [...userQueries, ...userChanges, Requests.AuthGetTable], check: checkAccess };
 
 const hasHad = (table: { get(name: string): unknown; deletedAt(name: string): unknown }, name: string): boolean =>
   (table.get(name) ?? table.deletedAt(name)) !== undefined;
@@ -53,6 +54,8 @@ type Core = Pick<
   | 'publishers'
   | 'catalog'
   | 'runtimeInfo'
+  | 'store'
+  | 'startChecks'
 >;
 
 /**
@@ -147,15 +150,16 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
     if (migrated !== undefined) users.adopt(migrated.all());
   };
 
+  core.startChecks.push(() => {
+    if (path !== undefined) host.files.checkWritable?.(path);
+    if (settings.migrateAuthFromV1Enabled) readPlainAcl();
+  });
+
   return {
     start: async () => {
       hadUsers = users.size > 0;
-      if (path !== undefined) {
-        host.files.makeDirs(path);
-        host.files.checkWritable?.(path);
-      }
+      if (path !== undefined) host.files.makeDirs(path);
       await access.start();
-      if (settings.migrateAuthFromV1Enabled) readPlainAcl();
       warnOfJavaDatabase();
     },
     lead: () => {

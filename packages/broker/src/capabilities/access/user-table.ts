@@ -25,8 +25,10 @@ export class UserTable {
   private readonly origins: MetadataTable<Origins>;
   private staged: Map<string, Account | undefined> | undefined;
 
-  constructor({ host, config, metadata }: Pick<BrokerCore, 'host' | 'config' | 'metadata'>) {
+  constructor(core: Pick<BrokerCore, 'host' | 'config' | 'metadata' | 'store' | 'startChecks'>) {
+    const { host, config, metadata } = core;
     const file = new SealedFile(host, usersPath(config), { secret: true });
+    core.startChecks.push(() => file.check(core.store));
     metadata.saveAfter(file);
     const save = (): void => {
       const origins = [...this.origins.confirmed];

@@ -57,6 +57,7 @@ type Core = Pick<
   | 'host'
   | 'config'
   | 'store'
+  | 'startChecks'
   | 'topics'
   | 'metadata'
   | 'budgets'
@@ -84,7 +85,8 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   if (!settings.enableCompaction) return {};
   const { host, store, topics, queues, putHooks, checkpointer } = core;
   const { root, compaction: directory } = storePaths(core.config);
-  const marks = new CompactionCheckpoint(new SealedFile(host, `${directory}/position-checkpoint`));
+  const marksFile = new SealedFile(host, `${directory}/position-checkpoint`);
+  const marks = new CompactionCheckpoint(marksFile);
   const parents = [`${directory}/compactionLog`, `${directory}/compactionCq`];
   const byTopic = { ...host, files: new TopicDirectories({ ...host, files: store.reads.files }, root, parents).files };
   const files = new CompactedQueues(byTopic, directory, settings);
@@ -172,10 +174,14 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
     isBehind: () => hasBacklog,
     digest: () => copier.digest(queueIds()),
   });
+  core.startChecks.push(() => {
+    for (const path of [directory, ...parents]) host.files.checkWritable?.(path);
+    marksFile.check(store);
+  });
+
   const stops: (() => void)[] = [];
   return {
     start: () => {
-      for (const path of [directory, ...parents]) host.files.checkWritable?.(path);
       marks.load();
       trash.empty();
       // At once, because a truncation reaches only the open queues.

@@ -18,14 +18,14 @@ const declaration = {
 
 type Core = Pick<
   BrokerCore,
-  'host' | 'store' | 'topics' | 'requests' | 'putHooks' | 'state' | 'runtimeInfo' | 'symptoms' | 'file'
+  'host' | 'store' | 'topics' | 'requests' | 'putHooks' | 'state' | 'runtimeInfo' | 'symptoms' | 'importedFile'
 >;
 
 /** Adds delay levels (`messageDelayLevel`), which also provide the backoff for consumer retries (broker.md 12.2). */
 export const delayLevels = standardCapability(declaration, (core: Core, settings) => {
   const { store } = core;
   const levels = parseDelayLevels(settings.messageDelayLevel);
-  const java = new DelayJava(core.host.clock, store, core.file('delayOffset.json'));
+  const java = new DelayJava(core.host.clock, store, core.importedFile('delayOffset.json'));
   const state: StateHandle<DelayOffsets, unknown> = core.state.add<DelayOffsets>({
     name: 'delayed-messages',
     neededFrom: (offsets) =>

@@ -27,7 +27,7 @@ export function parseKey(json: unknown): MetadataKey {
 
 /** config/metadata.key, readable only by its owner. Every change is durable on return. */
 export class KeyFile {
-  private readonly file: SealedFile;
+  readonly file: SealedFile;
 
   constructor(host: Pick<Host, 'files' | 'checksums' | 'log'>, directory: string) {
     this.file = new SealedFile(host, `${directory}/metadata.key`, { secret: true });

@@ -44,9 +44,9 @@ export class Metadata {
   replayFrom = Infinity;
   /** Whether the store was new, or last used by a Java broker, when this process loaded it. */
   isForeign = false;
+  readonly keyFile: KeyFile;
   private savedMark: SnapshotMark | undefined;
   private readonly markFile: TableFile;
-  private readonly keyFile: KeyFile;
   private readonly preparations: (() => void)[] = [];
   private readonly savers: Saver[] = [];
   private readonly listeners: (() => void)[] = [];

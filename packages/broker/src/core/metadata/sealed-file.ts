@@ -1,4 +1,4 @@
-import { codeOf, errorFields, type Host, type OpenFile } from '@batonmq/host';
+import { codeOf, errorFields, silentLog, type Host, type OpenFile } from '@batonmq/host';
 import { SyncQueue, parentDirectory, replacing, type SyncSteps } from '@batonmq/host/internals';
 import { readJson, writeJson } from '@batonmq/remoting';
 import type { JsonContent } from '@batonmq/remoting/internals';
@@ -13,6 +13,13 @@ const LINE_BYTES = 32;
 const IMPORT_HINT = 'to use an edited file, stop the broker, put the file in place and run mqbroker importMetadata';
 
 type SealHost = Pick<Host, 'files' | 'checksums' | 'log'>;
+
+interface Witnesses {
+  readonly file: Buffer | undefined;
+  readonly copy: Buffer | undefined;
+  readonly sealed: Fingerprint[];
+  readonly content: Buffer | undefined;
+}
 
 /**
  * A JSON file of replicated tables, whose damage would spread to the other replicas. It has three witnesses: the file,
@@ -39,6 +46,17 @@ export class SealedFile {
   }
 
   /**
+   * Fails as `verify` would after `unseal`, but changes nothing.
+   * @throws BrokerError METADATA_UNREADABLE; HostError
+   */
+  check({ wasOurs, wasJavas }: { readonly wasOurs: boolean; readonly wasJavas: boolean }): void {
+    const { host, path } = this;
+    const keepsSeal = wasOurs || (!wasJavas && isOurs(host.files, path));
+    // Damage that can be repaired is reported when `verify` does so.
+    new SealedFile({ ...host, log: silentLog }, path).witnesses(keepsSeal);
+  }
+
+  /**
    * Restores whichever of the three files is wrong or missing. Does nothing after the first call.
    * @returns the fingerprint of the file
    * @throws BrokerError METADATA_UNREADABLE if no two agree; HostError
@@ -46,10 +64,7 @@ export class SealedFile {
   verify(): Fingerprint {
     if (this.current !== undefined) return this.current;
     const { host, path } = this;
-    const file = this.readAll(path);
-    const copy = this.readAll(`${path}.bak`);
-    const sealed = parseSeal(this.readAll(path + SEAL));
-    const content = sealed.length === 0 ? this.unsealed(file, copy) : this.agreed(file, copy, sealed);
+    const { file, copy, sealed, content } = this.witnesses(true);
     const fingerprint = fingerprintOf(content, host.checksums);
     if (content !== undefined) {
       if (file?.equals(content) !== true) this.restore(file, content, sealed.length > 0);
@@ -132,6 +147,15 @@ export class SealedFile {
   /** Stops admitting the previous version. The new one must be durable. */
   settle(): void {
     this.writeSeal([this.verify()]).close();
+  }
+
+  /** Reads the three files, and the content that they prove. */
+  private witnesses(usesSeal: boolean): Witnesses {
+    const file = this.readAll(this.path);
+    const copy = this.readAll(`${this.path}.bak`);
+    const sealed = usesSeal ? parseSeal(this.readAll(this.path + SEAL)) : [];
+    const content = sealed.length === 0 ? this.unsealed(file, copy) : this.agreed(file, copy, sealed);
+    return { file, copy, sealed, content };
   }
 
   private agreed(file: Buffer | undefined, copy: Buffer | undefined, sealed: Fingerprint[]): Buffer | undefined {

@@ -6,6 +6,8 @@ import type { TableFile } from './tables';
 /** The `dataVersion` of a file, by which name servers and Java slaves detect changes. Each replica counts its own. */
 export class TableVersion {
   current: DataVersion = NO_VERSION;
+  /** When the table last changed before this start, in epoch ms; 0 if its file does not say. */
+  loadedTimestamp = 0;
   private isSaved = true;
 
   constructor(
@@ -25,6 +27,7 @@ export class TableVersion {
   load(): void {
     const saved = this.file.read()?.['dataVersion'];
     this.current = saved === undefined ? nextVersion(NO_VERSION, 0, this.clock) : toVersion(saved);
+    if (saved !== undefined) this.loadedTimestamp = this.current.timestamp;
   }
 
   increment(): void {

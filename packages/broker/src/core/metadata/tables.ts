@@ -116,6 +116,16 @@ export class Tables {
   }
 
   /**
+   * Fails as `open` would, but changes nothing.
+   * @param isRecoverable whether a file is gone, and its table will be recovered in another way
+   * @throws HostError; BrokerError METADATA_UNREADABLE
+   */
+  check(lastUser: Parameters<SealedFile['check']>[0], isRecoverable: (name: string) => boolean): void {
+    this.host.files.checkWritable?.(this.directory);
+    for (const [name, { json }] of this.files) if (!isRecoverable(name)) json.check(lastUser);
+  }
+
+  /**
    * Verifies the files and reads the journal. Call with the store lock held, before loading the tables.
    * @throws HostError; BrokerError METADATA_UNREADABLE
    */

@@ -16,6 +16,7 @@ export class Tombstones {
   readonly table: MetadataTable<number>;
   private readonly holds: (() => number)[] = [];
   private readonly listeners: DeletionListener[] = [];
+  private isAdopting = false;
   private covered: { readonly table: MetadataTable<unknown>; isExempt(name: string): boolean } | undefined;
 
   /** @param polled where a master that writes no records lists the covered table */
@@ -32,7 +33,7 @@ export class Tombstones {
     };
     this.table = metadata.journaledTable(fileName, { name, parse: Number, rewind: Math.min, ...(poll && { poll }) });
     this.table.onChange(({ key, value, previous = -1 }) => {
-      if (value === undefined || value <= previous) return;
+      if (value === undefined || value <= previous || this.isAdopting) return;
       if (this.covered?.table.confirmed.has(key) === true) this.covered.table.apply(key, null, value);
       else this.notify(key, value);
     });
@@ -76,6 +77,20 @@ export class Tombstones {
         ...(covered ? [covered.table.change(name, undefined)] : []),
       ]),
     ];
+  }
+
+  /**
+   * Records a deletion that has already had its effects, so the covered row, if any, belongs to a later creation.
+   * No listener is called, and no metadata record is written.
+   */
+  adopt(name: string, deletedAt: number): void {
+    if (deletedAt <= (this.table.confirmed.get(name) ?? 0)) return;
+    this.isAdopting = true;
+    try {
+      this.table.apply(name, deletedAt, deletedAt);
+    } finally {
+      this.isAdopting = false;
+    }
   }
 
   /** A polled table has no history: a row that it lacks was deleted at about `logEnd`. */

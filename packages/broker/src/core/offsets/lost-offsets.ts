@@ -74,10 +74,15 @@ export class LostOffsets {
     if (this.areLost) this.merge.notFound(topic, group, queueId);
   }
 
+  /** Whether this is a file of offsets that is gone. The start then goes on without it. */
+  isLostFile(name: string): boolean {
+    return [this.fileName, 'consumerOffset.json'].includes(name) && this.isGone(name);
+  }
+
   /** Call before the tables are opened. @throws HostError */
   detect(): void {
-    const { host, config, tables } = this.deps;
-    const name = config.enableLmq ? 'lmqConsumerOffset.json' : 'consumerOffset.json';
+    const { host, tables } = this.deps;
+    const name = this.fileName;
     if (this.wasDeleted(name)) host.files.replace(this.marker, host.random.bytes(8).toString('hex'));
     // The seal of a deleted file would reject the start. With LMQs, both files may be read.
     for (const one of [name, 'consumerOffset.json']) {
@@ -128,6 +133,10 @@ export class LostOffsets {
       ResponseCode.SYSTEM_BUSY,
       `the master has lost its consumer offsets and must first fetch those of ${replica}`,
     );
+  }
+
+  private get fileName(): string {
+    return this.deps.config.enableLmq ? 'lmqConsumerOffset.json' : 'consumerOffset.json';
   }
 
   private has(name: string): boolean {

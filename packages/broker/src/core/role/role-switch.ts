@@ -4,6 +4,7 @@ import { durabilityAdvice } from '@batonmq/protocol/internals';
 import type { LifecycleHooks } from '../../capability';
 import { generateKey } from '../metadata/metadata-key';
 import { OffsetClamp } from '../offsets/offset-clamp';
+import { InheritedDeletions } from '../topics/inherited-deletions';
 import { recoverTopics } from '../topics/recover-topics';
 import type { BrokerCore } from '../core';
 import { ClassicMasterWatch } from './classic-master-watch';
@@ -26,6 +27,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   private mastership: Scope | undefined;
   private readonly offsetClamp: OffsetClamp;
   private readonly classicMaster: ClassicMasterWatch;
+  private readonly inheritedDeletions: InheritedDeletions;
   private isStopping = false;
   private hasWarnedOfLoss = false;
 
@@ -37,6 +39,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   ) {
     this.offsetClamp = new OffsetClamp(core);
     this.classicMaster = new ClassicMasterWatch(core);
+    this.inheritedDeletions = new InheritedDeletions(core);
     core.group.setRoleListener(this);
     // oxlint-disable-next-line batonmq/no-own-recovery -- ends the role, and keeps no state
     core.store.onTruncate(() => {
@@ -94,6 +97,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
 
     // Dispatch all confirmed messages first, so that consumers never see a queue shrink.
     await change.wait(this.whenConfirmedIsDispatched());
+    await change.wait(this.inheritedDeletions.lead());
     await this.prepareMetadata(change);
     change.throwIfEnded();
     await change.wait(this.offsetClamp.beforeLeading());
@@ -128,6 +132,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     if (knowsMaster) {
       this.scope = new Scope(host, `a slave of ${masterAddress}`);
       this.core.admission.follow(masterAddress, this.scope);
+      this.inheritedDeletions.follow(masterAddress, this.scope);
       this.warnOfLoss(2);
     }
     registration.activate();

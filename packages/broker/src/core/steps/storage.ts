@@ -1,5 +1,6 @@
 import { MessageStore } from '@batonmq/broker-store';
 import { storePaths } from '@batonmq/config';
+import { silentLog } from '@batonmq/host';
 import { JsonFile } from '../metadata/json-file';
 import { SealedFile } from '../metadata/sealed-file';
 import { Tables } from '../metadata/tables';
@@ -17,10 +18,17 @@ export interface WithStorage extends Foundation {
   readonly offsets: ConsumerOffsets;
   /** Periodically saves state that must not get ahead of the durable log. */
   readonly checkpointer: Checkpointer;
+  /**
+   * Whatever can refuse the start. The checks run when the store is locked, before any of its files is written, and
+   * must not write themselves.
+   */
+  readonly startChecks: (() => void | Promise<void>)[];
   /** Returns one of RocketMQ's `config/*.json` files. For small tables: every write replaces the file. */
   file(name: string): JsonFile;
   /** Like `file`, for the rows of a metadata table: damage is repaired instead of reaching the other replicas. */
   sealedFile(name: string): SealedFile;
+  /** Like `file`, for progress that is imported when a store is taken over from RocketMQ. */
+  importedFile(name: string): JsonFile;
 }
 
 /**
@@ -40,13 +48,29 @@ export function addStorage(earlier: Foundation, lookUpTopic: (name: string) => T
     isLiteTopic: (topic) => lookUpTopic(topic)?.attributes['message.type'] === 'LITE',
   });
 
+  const startChecks: WithStorage['startChecks'] = [];
+  const file = (name: string): JsonFile => new JsonFile(host, `${tables.directory}/${name}`);
+  const sealedFile = (name: string): SealedFile => {
+    const sealed = new SealedFile(host, `${tables.directory}/${name}`);
+    startChecks.push(() => sealed.check(store));
+    return sealed;
+  };
+  const importedFile = (name: string): JsonFile => {
+    startChecks.push(() => {
+      if (store.isInherited) new JsonFile({ ...host, log: silentLog }, `${tables.directory}/${name}`).read();
+    });
+    return file(name);
+  };
+
   return {
     ...earlier,
     store,
     tables,
     offsets,
     checkpointer: new Checkpointer(host, store),
-    file: (name) => new JsonFile(host, `${tables.directory}/${name}`),
-    sealedFile: (name) => new SealedFile(host, `${tables.directory}/${name}`),
+    startChecks,
+    file,
+    sealedFile,
+    importedFile,
   };
 }

@@ -32,6 +32,7 @@ const DERIVED = [
   'checksums',
   'checkpoint',
   'manifest.json',
+  'inherited.json',
   'queue-ends.json',
   'unsynced',
   'timerlog',

@@ -4,6 +4,7 @@ import { codeOf } from '@batonmq/host';
 import { BrokerError } from '../../errors';
 import { LOST_TABLES_HINT, hasLostTables } from '../metadata/lost-tables';
 import { unseal } from '../metadata/sealed-file';
+import { checkPorts } from '../network/check-ports';
 import type { WithDerivedState } from '../steps/derived-state';
 import { discardLogIfDue } from './discard-log';
 
@@ -14,7 +15,8 @@ export interface ExpiredLog {
 }
 
 /**
- * Loads the tables and starts the store, which rejects writes until this broker is master.
+ * Loads the tables and starts the store, which rejects writes until this broker is master. Everything that can refuse
+ * the start is checked first, so that a refused store still works with the broker and the settings that it had.
  *
  * @param expiredLog is discarded first
  * @throws StoreError; HaError HA_IDENTITY_MISMATCH; BrokerError BAD_CONFIG, METADATA_UNREADABLE
@@ -23,12 +25,17 @@ export async function openStore(core: WithDerivedState, expiredLog: ExpiredLog |
   const { host, config, store, metadata } = core;
   await claimDirectory(core);
   checkEpochFilePath(core);
+  checkTables(core);
+  for (const check of core.startChecks) await check();
+  await checkPorts(host, config);
+
   await discardLogIfDue(host, storePaths(config), {
     isExpired: expiredLog !== undefined,
     heldFrom: expiredLog?.heldFrom ?? 0,
     reservedHours: config.fileReservedTime,
     wasJavas: store.wasJavas,
   });
+  store.validate();
 
   // Topics come before the log, because its recovery needs their queue types.
   openTables(core);
@@ -49,7 +56,7 @@ export async function openStore(core: WithDerivedState, expiredLog: ExpiredLog |
 
 /** Locks the store's directory, if it belongs to this broker and this release can read it. */
 async function claimDirectory({ host, config, store, replication }: WithDerivedState): Promise<void> {
-  // The format comes first, because the identity check may already repair a file.
+  // The format comes first, because a later release may keep its identity in another way.
   requireKnownFormat(host.files, storePaths(config).root);
   try {
     replication?.checkIdentity();
@@ -72,7 +79,7 @@ function checkEpochFilePath({ host, config, replication }: WithDerivedState): vo
   }
 }
 
-function openTables({ host, config, store, tables, lostOffsets }: WithDerivedState): void {
+function checkTables({ host, config, store, tables, metadata, lostOffsets }: WithDerivedState): void {
   const paths = storePaths(config);
   // A classic slave can receive records before it has any table.
   const mayLead = config.enableControllerMode || config.brokerRole !== 'SLAVE';
@@ -81,9 +88,13 @@ function openTables({ host, config, store, tables, lostOffsets }: WithDerivedSta
       hint: LOST_TABLES_HINT,
     });
   }
+  tables.check(store, (name) => lostOffsets.isLostFile(name));
+  metadata.keyFile.file.check(store);
+}
 
+function openTables({ host, config, store, tables, lostOffsets }: WithDerivedState): void {
   if (!store.wasOurs) {
-    for (const directory of [tables.directory, paths.compaction]) unseal(host, directory, store.wasJavas);
+    for (const directory of [tables.directory, storePaths(config).compaction]) unseal(host, directory, store.wasJavas);
   }
   lostOffsets.detect();
   tables.open();

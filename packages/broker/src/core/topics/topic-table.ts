@@ -198,6 +198,11 @@ export class TopicTable {
     return this.version.current;
   }
 
+  /** See `TableVersion.loadedTimestamp`. */
+  get loadedTimestamp(): number {
+    return this.version.loadedTimestamp;
+  }
+
   /** @throws RequestRejected if the file system cannot store a topic that is new, or cannot tell it from another */
   requireStorable(names: readonly string[]): void {
     const added = names.filter((name) => this.get(name) === undefined);

@@ -20,7 +20,7 @@ export interface Client {
 const pairs = (args: ProgramArguments): string[] => Object.entries(args).map(([name, value]) => `${name}=${value}`);
 
 /** RocketMQ 4.9's store unmaps its files by reflection; its start scripts open the same packages. */
-const OPENED = ['java.nio', 'java.lang', 'jdk.internal.ref', 'sun.nio.ch'].map(
+export const OPENED = ['java.nio', 'java.lang', 'jdk.internal.ref', 'sun.nio.ch'].map(
   (name) => `--add-opens=java.base/${name}=ALL-UNNAMED`,
 );
 

@@ -118,6 +118,7 @@ function sourcesFor(artifacts: JavaArtifacts): string[] {
       .flatMap((directory) => readdirSync(directory).map((name) => join(directory, name)))
       .filter((path) => path.endsWith('.java'));
   const ground = COMMON_SOURCES.map((name) => join(JAVA, 'programs', PACKAGE, name));
+  if (artifacts === 'server-4.9.7') return [...ground, ...filesIn(artifacts)];
   if (artifacts.startsWith('server-')) return [...ground, ...filesIn('admin')];
   if (artifacts.startsWith('grpc-')) {
     return [...ground, ...filesIn('grpc'), ...filesIn('rounds'), ...filesIn(artifacts)];

@@ -8,8 +8,8 @@ export const MANDATORY_SUITES = [
   /^deployment\/controller-mode$/,
   /^examples\//,
   /^failover\/mixed-groups$/,
-  // The rehearsal of a whole migration takes too long for every run.
-  /^upgrade\/(?!migration$)/,
+  // The rehearsals of a whole installation take too long for every run.
+  /^upgrade\/(?!migration$|from-rocketmq-4$)/,
   /^quick\/peers$/,
 ];
 

@@ -13,6 +13,8 @@ type Step = { readonly entries: readonly Entry[]; next: number } | { readonly ru
 export class ApplyQueue {
   /** Index of the last applied entry or restored snapshot. */
   appliedIndex = 0;
+  /** Index of the entry that is being applied. It stays set if that throws. */
+  applyingIndex: number | undefined;
   private readonly queue: Step[] = [];
   private scheduled = false;
   private left = SLICE;
@@ -51,7 +53,9 @@ export class ApplyQueue {
       while (step.next < end) {
         const entry = step.entries[step.next++] as Entry;
         this.appliedIndex = entry.index;
+        this.applyingIndex = entry.index;
         this.apply(entry);
+        this.applyingIndex = undefined;
       }
       if (step.next === step.entries.length && this.queue[0] === step) this.queue.shift();
     }

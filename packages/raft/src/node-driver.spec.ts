@@ -158,6 +158,19 @@ describe('a leader', () => {
     expect(n1.transport.send.mock.lastCall).toMatchObject(['n2', { entries: [{ data: ORDER }] }]);
   });
 
+  it('logs the index and the stack when its state machine fails', async () => {
+    const n1 = await DrivenNode.leader();
+    const logged = jest.spyOn(n1.host.log, 'error');
+    const error = new Error('broken');
+    jest.spyOn(n1.journal, 'apply').mockImplementation(() => {
+      throw error;
+    });
+    void n1.node.propose(ORDER).catch(() => {});
+    await n1.acknowledge('n2');
+    expect(logged.mock.lastCall?.[0]).toMatchObject({ index: n1.node.status().lastIndex, stack: error.stack });
+    logged.mockRestore();
+  });
+
   it('hands over to the most up-to-date voter when its state machine fails, then disconnects', async () => {
     const n1 = await DrivenNode.leader();
     void n1.node.addLearner(member('n4'));

@@ -298,7 +298,7 @@ export class NodeDriver {
   private fail(error: unknown): void {
     if (this.phase !== 'running') return;
     const { host, transport } = this.options;
-    this.logger.fatal(error);
+    this.logger.fatal(error, this.applyQueue.applyingIndex);
     this.notifySuccessor();
     this.halt(new RaftError('STOPPED', `the raft node stopped itself: ${textOf(error)}`, { cause: error }));
     // Delay the shutdown, so that TimeoutNow is still sent.

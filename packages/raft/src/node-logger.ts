@@ -57,7 +57,9 @@ export class NodeLogger {
     this.host.log.warn({ ...this.self, ...errorFields(error) }, what);
   }
 
-  fatal(error: unknown): void {
-    this.host.log.error({ ...this.self, ...errorFields(error) }, 'raft node failed; stopping');
+  /** @param index of the entry whose `apply` has thrown, if that is the cause */
+  fatal(error: unknown, index: number | undefined): void {
+    const stack = (error as Partial<Error> | undefined)?.stack;
+    this.host.log.error({ ...this.self, ...errorFields(error), index, stack }, 'raft node failed; stopping');
   }
 }

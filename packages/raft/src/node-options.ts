@@ -96,7 +96,10 @@ export interface RaftStatus {
   readonly appliedIndex: number;
   readonly lastIndex: number;
   readonly snapshotIndex: number;
-  /** True on a leader that has committed an entry of its own term, and with it all entries of earlier leaders. */
+  /**
+   * True on a leader that has committed an entry of its own term, and with it all entries of earlier leaders. Always
+   * false on a follower.
+   */
   readonly ready: boolean;
   /** True on the group's first leader. */
   readonly isFounding: boolean;

@@ -4,7 +4,8 @@
  */
 export interface StateMachine {
   /**
-   * Applies a committed entry. `data` may be retained but not modified.
+   * Applies a committed entry. `data` may be retained but not modified. It must not throw, not even for an invalid
+   * command: that would stop every member. Return the error as the result instead.
    * @returns the result of `propose`; may be empty
    */
   apply(data: Buffer, index: number): Buffer;

@@ -1,7 +1,8 @@
 import { BatonError } from '@batonmq/host';
 
 /**
- * NO_SUCH_NODE: unknown node name. TIMEOUT: a wait expired. BAD_OPTION: a node is already running or failed to stop.
+ * NO_SUCH_NODE: unknown node name. TIMEOUT: a wait expired. BAD_OPTION: an option is invalid, or a node is already
+ * running or failed to stop.
  */
 export type TestingErrorCode = 'NO_SUCH_NODE' | 'TIMEOUT' | 'BAD_OPTION';
 

@@ -143,15 +143,24 @@ export class LiveCluster {
   /**
    * Returns all consumable messages of a topic, oldest first, without changing consumer offsets.
    * @param atLeast the number of messages to wait for
-   * @throws TestingError TIMEOUT
+   * @param options.timeoutMs default 120,000. Keep it below your test runner's timeout, to see how many have arrived
+   * @throws TestingError TIMEOUT with the number of messages so far; BAD_OPTION for a negative timeout
    */
-  async messages(topic: string, atLeast = 0): Promise<Delivery[]> {
+  async messages(
+    topic: string,
+    atLeast = 0,
+    { timeoutMs = LIMIT_MS }: { readonly timeoutMs?: number } = {},
+  ): Promise<Delivery[]> {
+    if (!(timeoutMs >= 0)) {
+      throw new TestingError('BAD_OPTION', `expected a timeoutMs of 0 or more, found ${timeoutMs}`);
+    }
     let messages: Delivery[] = [];
     const read = async (): Promise<boolean> => {
       messages = (await this.admin.messages.all(topic)).sort((a, b) => a.storeTimestamp - b.storeTimestamp);
       return messages.length >= atLeast;
     };
-    if (atLeast > 0) await this.until(`there are ${atLeast} messages in ${topic}`, read);
+    const what = (): string => `there are ${atLeast} messages in ${topic} (${messages.length} arrived)`;
+    if (atLeast > 0) await this.until(what, read, timeoutMs);
     else await read();
     return messages;
   }
@@ -179,9 +188,14 @@ export class LiveCluster {
     return this.admin.replicaGroup(BROKER_NAME);
   }
 
-  private async until(what: string, condition: () => Promise<boolean>): Promise<void> {
+  private async until(
+    what: string | (() => string),
+    condition: () => Promise<boolean>,
+    limitMs = LIMIT_MS,
+  ): Promise<void> {
+    const describe = (): string => (typeof what === 'string' ? what : what());
     const { clock, timers } = this.machine;
-    const deadlineMs = clock.monotonicMs() + LIMIT_MS;
+    const deadlineMs = clock.monotonicMs() + limitMs;
     let problem = '';
     while (!this.stopped) {
       try {
@@ -190,11 +204,11 @@ export class LiveCluster {
         problem = `: ${textOf(error)}`;
       }
       if (clock.monotonicMs() > deadlineMs) {
-        throw new TestingError('TIMEOUT', `not within ${LIMIT_MS} ms: ${what}${problem}`);
+        throw new TestingError('TIMEOUT', `not within ${limitMs} ms: ${describe()}${problem}`);
       }
       await new Promise<void>((resolve) => void timers.after(POLL_MS, resolve));
     }
-    throw new TestingError('TIMEOUT', `the cluster was stopped before ${what}`);
+    throw new TestingError('TIMEOUT', `the cluster was stopped before ${describe()}`);
   }
 
   private nameServer(name: string, port: number): LiveNode {

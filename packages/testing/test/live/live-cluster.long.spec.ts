@@ -33,6 +33,16 @@ describe('a cluster in a test', () => {
   );
 
   it(
+    'says how many messages have arrived when a wait for more times out',
+    async () => {
+      await send('one');
+      await mq.messages('orders', 1);
+      await expect(mq.messages('orders', 2, { timeoutMs: 0 })).rejects.toThrow('2 messages in orders (1 arrived)');
+    },
+    LIMIT_MS,
+  );
+
+  it(
     'elects a new master during a partition, and the old one rejoins',
     async () => {
       await send('one');

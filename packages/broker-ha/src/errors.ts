@@ -36,6 +36,8 @@ export type HaErrorCode =
   | 'HA_NOT_MASTER'
   /** A write was rejected, because the SyncStateSet is smaller than `minInSyncReplicas`. */
   | 'HA_NOT_ENOUGH_IN_SYNC'
+  /** The log refused a write, for example because it is too large or the disk is full. `cause` is the log's result. */
+  | 'HA_APPEND_REFUSED'
   /** A write was appended but not acknowledged. It may or may not be kept. */
   | 'HA_OUTCOME_UNKNOWN'
   /** A replica was started again after it had stopped. */

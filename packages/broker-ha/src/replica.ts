@@ -164,12 +164,12 @@ export class Replica implements Lifecycle {
   /**
    * Appends on the master, and resolves once the group has the record as the settings require.
    * @param append must add whole records to the log before it returns. It is not called if the write is rejected.
+   *   If the log refuses the record, return its `{ status, reason }`, as `MessageStore.put` does, or throw.
    * @returns the end offset of the record
-   * @throws HaError HA_NOT_MASTER or HA_NOT_ENOUGH_IN_SYNC: nothing was appended. HA_OUTCOME_UNKNOWN: the record was
-   *   appended,
-   *   and may or may not be kept, so a retry can duplicate it.
+   * @throws HaError HA_NOT_MASTER, HA_NOT_ENOUGH_IN_SYNC or HA_APPEND_REFUSED: nothing was appended.
+   *   HA_OUTCOME_UNKNOWN: the record was appended, and may or may not be kept, so a retry can duplicate it.
    */
-  async write(append: () => void): Promise<number> {
+  async write(append: () => unknown): Promise<number> {
     const { log, service } = this;
     const acceptance = this.stopping === undefined ? service.canAccept() : 'not-master';
     if (acceptance === 'not-master') {
@@ -183,13 +183,9 @@ export class Replica implements Lifecycle {
     }
 
     const start = log.maxOffset();
-    append();
+    const result = append();
     const end = log.maxOffset();
-    if (end <= start) {
-      throw new HaError('HA_BAD_LOG', 'the log did not grow', {
-        hint: 'the argument of write must append synchronously',
-      });
-    }
+    if (end <= start) throw notAppended(result);
 
     // A log with `durableOffset` reports no power loss, so the master's own copy counts only once it is synced.
     const [outcome] = await Promise.all([service.whenReplicated(end), log.durableOffset && log.sync()]);
@@ -203,6 +199,17 @@ export class Replica implements Lifecycle {
       hint: 'write it again',
     });
   }
+}
+
+/** @param result what the argument of `write` has returned */
+function notAppended(result: unknown): HaError {
+  const { status, reason } = (result ?? {}) as { readonly status?: unknown; readonly reason?: unknown };
+  if (typeof status === 'string' && typeof reason === 'string') {
+    return new HaError('HA_APPEND_REFUSED', `the log refused the record with ${status}: ${reason}`, { cause: result });
+  }
+  return new HaError('HA_BAD_LOG', 'the log did not grow', {
+    hint: "the argument of write must append synchronously, and return the log's result if it refuses the record",
+  });
 }
 
 function readKeys(host: Host, options: ReplicaOptions) {

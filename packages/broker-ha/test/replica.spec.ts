@@ -84,6 +84,13 @@ it('does not acknowledge an append that has not happened yet', async () => {
   await expect(replica.write(() => {})).rejects.toEqual(code('HA_BAD_LOG'));
 });
 
+it("gives the log's reason for a refusal", async () => {
+  const { replica } = await member(1);
+  const written = replica.write(() => ({ status: 'MESSAGE_ILLEGAL', reason: 'the body is too large' }));
+  await expect(written).rejects.toEqual(code('HA_APPEND_REFUSED'));
+  await expect(written).rejects.toThrow('MESSAGE_ILLEGAL: the body is too large');
+});
+
 it('acknowledges a write under SYNC_FLUSH only after its own sync', async () => {
   const end = 10;
   const machine = world.machine('b1');

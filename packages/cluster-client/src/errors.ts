@@ -39,6 +39,8 @@ export type ClientErrorCode =
   | 'OFFSET_MOVED'
   /** A warning: members of a consumer group have different topics or filters. */
   | 'SUBSCRIPTIONS_DIFFER'
+  /** A warning: a popped message was acknowledged after its invisible time, so it is probably delivered again. */
+  | 'ACK_TOO_LATE'
   /** Too many sends are pending. */
   | 'BUFFER_FULL'
   /** There is no such topic, group, broker or message. */

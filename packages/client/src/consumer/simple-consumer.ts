@@ -21,6 +21,7 @@ import { REQUEST_TIMEOUT_MS } from '../session/session';
 import { connectionProblems } from '../session/status';
 import { validate } from '../validation';
 import { FailedMessages } from './failed-messages';
+import { LateAcks } from './late-acks';
 import {
   consumerDataOf,
   receiveOptions,
@@ -62,6 +63,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
   private readonly data: ConsumerData;
   private readonly heartbeats: HeartbeatSender;
   private readonly failed: FailedMessages;
+  private readonly lateAcks: LateAcks;
   private readonly subscriptionCheck: SubscriptionCheck;
   private readonly subscription: SubscriptionData;
   private readonly matches: ReturnType<typeof tagMatcher>;
@@ -78,6 +80,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
     this.data = consumerDataOf(options, 'CONSUME_POP', this.session.host.clock.wallMs());
     this.heartbeats = new HeartbeatSender(this.session, { consumer: this.data });
     this.failed = new FailedMessages(this.session, options);
+    this.lateAcks = new LateAcks(this.session, options);
     this.subscriptionCheck = new SubscriptionCheck(this.session, this.data);
     this.subscription = this.data.subscriptionDataSet[0] as SubscriptionData;
     this.matches = tagMatcher(this.subscription);
@@ -130,13 +133,15 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
   }
 
   /**
-   * Acknowledges messages, also across a failover. One whose invisible time has expired may still be redelivered.
+   * Acknowledges messages, also across a failover. After its invisible time, a message is still acknowledged, but it
+   * is probably redelivered, and the event `warning` reports ACK_TOO_LATE.
    * @throws ClientError, RemotingError
    */
   acknowledge(...messages: readonly LeasedDelivery[]): Promise<void> {
     return this.track(async () => {
       const { group, topic } = this.options;
       const receipts = messages.map((message) => this.receiptOf(message));
+      for (const { bname, extraInfo } of receipts) this.lateAcks.check(bname, parsePopHandle(extraInfo) as PopHandle);
       for (const brokerName of new Set(receipts.map(({ bname }) => bname))) {
         for (const batch of inBatches(receipts.filter(({ bname }) => bname === brokerName))) {
           const request =
@@ -175,6 +180,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
         request,
       );
       const { reviveQid: reviveQueueId, ...times } = type.response.header.of(succeeded(response, 'extending'));
+      this.lateAcks.issued(receipt.bname, times.popTime);
       const next = {
         ...(parsePopHandle(message.handle) as PopHandle),
         ...times,
@@ -271,6 +277,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
     if (NO_MESSAGE_CODES.has(response.code)) return [];
 
     const header = Requests.PopMessage.response.header.of(succeeded(response, `popping ${topic}`));
+    this.lateAcks.issued(brokerName, header.popTime);
     const messages = decodeMessages(unshared(Requests.PopMessage.response.body.of(response)));
     return withHandles(messages, header, brokerName).map(({ message, handle, reconsumeTimes }) => ({
       ...toDelivery({ ...message, reconsumeTimes }, brokerName, compression),

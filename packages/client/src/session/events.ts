@@ -12,8 +12,9 @@ export interface ClientEvents {
    */
   error: ClientError;
   /**
-   * Nothing has failed, but messages wait or are skipped: HANDLER_SLOW, QUEUE_LOCKED, OFFSET_MOVED or
-   * SUBSCRIPTIONS_DIFFER. Repeated about every 30 s while the condition lasts, and logged if there is no listener.
+   * Nothing has failed, but messages wait, are skipped or are repeated: HANDLER_SLOW, QUEUE_LOCKED, OFFSET_MOVED,
+   * SUBSCRIPTIONS_DIFFER or ACK_TOO_LATE. Repeated about every 30 s while the condition lasts, and logged if there is
+   * no listener.
    */
   warning: ClientError;
   /** A connection to a broker or name server was opened. */

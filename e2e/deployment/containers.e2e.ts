@@ -142,7 +142,7 @@ interopSuite('containers', ['buildah', 'helm', 'haproxy'], () => {
     const expected = { maxMessageSize: 8388608, fileReservedTime: 5, zoneName: 'zone-1', machineName: 'node-of-shop' };
     for (const [key, value] of Object.entries(expected)) expect(keys).toMatch(new RegExp(`${key} += +${value}`));
     expect(await mqadmin('doctor')).toMatch(
-      /^Warning: .* can lose .*\n.*\n.* set minInSyncReplicas=2 .*\n.*\nLearner .*\nNot checked: proxies .*\nRelease: BatonMQ .*\nChecked .* 0 problems/,
+      /^Learner .*\nNot checked: proxies .*\nRelease: BatonMQ .*\nChecked .* 0 problems/,
     );
     const page = "fetch('http://127.0.0.1:8088/').then(({ ok }) => process.exit(ok ? 0 : 1))";
     await host.untilAll(['shop-console-0'], 'serves', () => ['node', '-e', page]);

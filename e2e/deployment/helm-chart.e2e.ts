@@ -111,6 +111,16 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     expect(keysOf(all, 'proxy')).toMatchObject({ flag: 'true', count: '5', remotingAccessAddr: 'mq.example.com' });
   });
 
+  it.each([
+    [{}, '2'],
+    [{ replicas: 5 }, '2'],
+    [{ replicas: 2, learners: 1 }, '1'],
+    [{ replicas: 1 }, '1'],
+    [{ properties: { minInSyncReplicas: 1 } }, '1'],
+  ])('gives the brokers %j a minInSyncReplicas of %s', async (brokers, minInSyncReplicas) => {
+    expect(keysOf(await renderChart({ brokers }), 'broker-a')).toMatchObject({ minInSyncReplicas });
+  });
+
   it("applies the common patch before a component's, and spreads each group", async () => {
     const all = await renderChart(EVERYTHING);
     const { nodeSelector, tolerations, priorityClassName } = EVERYTHING.podPatch.spec;

@@ -66,8 +66,8 @@ brokers:
   properties:
     # Acknowledge a send only when every replica that could be elected has it.
     allAckInSyncStateSet: true
-    # With three replicas, this rejects sends rather than acknowledge a single copy. Without it, mqadmin doctor warns.
-    # minInSyncReplicas: 2
+    # minInSyncReplicas is 2 with three or more replicas, which rejects sends rather than acknowledge a single copy.
+    # With fewer replicas it is 1. A value given here replaces that default.
   # Timeout of the preStop hook, which waits until another replica can take over.
   handOverSeconds: 120
   storage: { persistent: true, size: 100Gi, className: '' }

@@ -37,3 +37,10 @@ export const proxyKeys = (namesrvAddr: string, bindAddress: string, port: number
 /** The remoting address of a proxy that runs with `proxyKeys`. */
 export const remotingAddressOf = (grpcEndpoint: string): string =>
   grpcEndpoint.replace(/(?<=:)\d+$/, (port) => String(Number(port) + 1));
+
+/**
+ * The recommended key that depends on the number of replicas (docs/durability.md). With fewer than three, it would
+ * turn the failure of one replica into an outage.
+ */
+export const durabilityKeys = (replicas: number): Record<string, string> =>
+  replicas >= 3 ? { minInSyncReplicas: '2' } : {};

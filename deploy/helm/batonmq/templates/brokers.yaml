@@ -11,7 +11,8 @@
   "enableControllerMode" true
   "controllerAddr" (include "batonmq.controllers" (list $ 9877 false)) }}
 {{- if $isLearner }}{{ $_ := set $fixed "asyncLearner" true }}{{ end }}
-{{- $conf := include "batonmq.conf" (list $ $.Values.brokers dict $fixed) }}
+{{- $defaults := dict "minInSyncReplicas" (ternary 2 1 (ge (int $.Values.brokers.replicas) 3)) }}
+{{- $conf := include "batonmq.conf" (list $ $.Values.brokers $defaults $fixed) }}
 {{- $part := dict "root" $ "id" $id "component" "broker" "values" $.Values.brokers "conf" $conf }}
 ---
 {{ include "batonmq.secret" $part }}

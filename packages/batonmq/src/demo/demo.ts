@@ -1,3 +1,4 @@
+import { durabilityKeys } from '../development-settings';
 import { LocalCluster, replicaName } from '../local-cluster';
 import { failOver, type Failover } from './failover';
 import { MessageCounts } from './message-counts';
@@ -48,7 +49,7 @@ export class Demo {
   private view: LiveView | undefined;
 
   constructor(private readonly options: DemoOptions) {
-    this.cluster = new LocalCluster(options);
+    this.cluster = new LocalCluster({ ...options, brokerProperties: durabilityKeys(options.brokers) });
   }
 
   /** @throws ClusterError NODE_FAILED, TIMEOUT */

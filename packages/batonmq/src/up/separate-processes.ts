@@ -1,4 +1,5 @@
 import { printStart } from '../demo/view';
+import { durabilityKeys } from '../development-settings';
 import { LocalCluster } from '../local-cluster';
 import { RestartPrompt } from '../restart-prompt';
 import type { ClusterSettings, DevelopmentCluster } from './development-cluster';
@@ -14,7 +15,7 @@ export function separateProcesses(settings: ClusterSettings, nameServers: number
     proxy: true,
     address: advertised,
     bindAddress: listen,
-    brokerProperties: brokerKeys,
+    brokerProperties: { ...durabilityKeys(brokers), ...brokerKeys },
   });
   let prompt: RestartPrompt | undefined;
   return {

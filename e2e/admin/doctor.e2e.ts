@@ -184,7 +184,8 @@ describe('doctor with what the servers report', () => {
       for (const id of [1, 2]) await admin.electMaster('DefaultCluster', GROUP, id).catch(() => {});
       return controller.output.includes('raft node failed');
     });
-    await doctor(new RegExp(`evidence: +${controllers} .*the disk is full[^]*${controllers} keeps logging errors`));
+    const { stdout } = await doctor(new RegExp(`evidence: +${controllers} logged .*the disk is full.* \\d+ times`));
+    expect(stdout).not.toContain(`${controllers} keeps logging errors`);
   });
 
   it('hears from every kind of server, and none reveals a password from its file', async () => {
@@ -242,9 +243,6 @@ describe('doctor with what the servers report', () => {
     await groupWhen(admin, 'a failover', inSync(1), LIMIT_MS);
     await master.start();
     const { stdout } = await doctor(/2 brokers.* 0 problems/, '--probe', '--proxyAddress', proxy.address);
-    expect(stdout.match(/^(Warning:|Not checked| +evidence).*/gm)).toEqual([
-      expect.stringContaining('holds the whole SyncStateSet'),
-      expect.stringContaining('holds so many controllers'),
-    ]);
+    expect(stdout.match(/^(Warning:|Not checked| +evidence).*/gm)).toBeNull();
   });
 });

@@ -95,6 +95,7 @@ describe('the page "the first ten minutes"', () => {
     expect(masterOf(after)).not.toBe(masterOf(before));
     expect(progress).toMatch(/Consume Diff Total: 0\n/);
     expect(doctor).toMatch(/replica \d of broker-a at \S+ is down[^]*exit 1$/);
+    expect(doctor).not.toContain('Warning:');
     expect(await up.kill('SIGINT')).toBe(0);
   });
 });

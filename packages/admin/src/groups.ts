@@ -8,6 +8,7 @@ import type {
   ConsumerConnection,
   ConsumerRunningInfo,
   QueueBacklog,
+  QueueTrend,
 } from '@batonmq/protocol/internals';
 import { ResponseCode, type Reply, type RequestType, type RequestHeader } from '@batonmq/remoting';
 import type { AdminRpc } from './admin-rpc';
@@ -30,6 +31,8 @@ export interface QueueProgress extends MessageQueue {
   readonly waitedMs?: number | undefined;
   /** In health checks: the longest recent wait after which the group did move on. */
   readonly usualWaitMs?: number | undefined;
+  /** In health checks: how the online group's backlog has developed. RocketMQ's brokers do not report it. */
+  readonly trend?: QueueTrend | undefined;
 }
 
 /**
@@ -230,7 +233,7 @@ export class GroupAdmin {
     return this.consumeStats(address, { consumerGroup, topic, topicList: topic });
   }
 
-  /** Like `progress`, at one broker. @param withWaits asks for `waitedMs` and `usualWaitMs` */
+  /** Like `progress`, at one broker. @param withWaits asks for `waitedMs`, `usualWaitMs` and `trend` */
   progressAt(address: string, consumerGroup: string, topic?: string, withWaits?: true): Promise<ConsumeProgress> {
     return this.consumeStats(address, { consumerGroup, topic, withWaits });
   }

@@ -87,6 +87,7 @@ export class ReplicaRequests {
       slave,
       inSync: set?.ids.includes(slave.slaveId) === true,
       behindMs: set?.behindMs(slave.slaveId, nowMs),
+      slaveId: slave.slaveId < 0 ? undefined : slave.slaveId,
     }));
     return runtimeInfoBody(this.clock, {
       master,

@@ -43,6 +43,8 @@ export interface RuntimeInfo {
     readonly inSync: boolean;
     /** Time since the slave was last caught up, if known. */
     readonly behindMs?: number | undefined;
+    /** A classic slave does not tell its id. */
+    readonly slaveId?: number | undefined;
   }[];
   readonly haAddress: string;
   readonly link: Pick<MasterLink, 'rate' | 'lastReadMs' | 'lastWriteMs'> | undefined;
@@ -57,13 +59,14 @@ export function runtimeInfoBody(clock: Clock, facts: RuntimeInfo): Buffer {
     master,
     masterCommitLogMaxOffset: master ? maxOffset : 0,
     inSyncSlaveNums: inSyncSlaves,
-    haConnectionInfo: links.map(({ slave, inSync, behindMs }) => ({
+    haConnectionInfo: links.map(({ slave, inSync, behindMs, slaveId }) => ({
       addr: slave.remote,
       slaveAckOffset: slave.ack,
       diff: maxOffset - slave.ack,
       inSync,
-      // BatonMQ extension; Java tools ignore it.
+      // These two are BatonMQ extensions, which Java tools ignore.
       behindMs: behindMs && Math.round(behindMs),
+      slaveId,
       transferredByteInSecond: slave.rate.perSecond(),
       transferFromWhere: slave.next,
     })),

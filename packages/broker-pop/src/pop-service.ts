@@ -34,6 +34,7 @@ import { RetryTopics, type RetryTopicDeps, type RetryTopicSettings } from './rev
 export interface PopDeps
   extends
     Pick<PopRequestDeps, 'compile' | 'traffic' | 'consumeHooks' | 'whenConfirmed' | 'loadWaits'>,
+    Pick<RedeliveryDeps, 'redeliveries'>,
     Pick<OrderInfoDeps, 'state' | 'orderFile'> {
   readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'log' | 'checksums' | 'limits'>;
   readonly store: MessageStore;

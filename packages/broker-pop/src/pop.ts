@@ -107,6 +107,7 @@ type Core = Pick<
   | 'remoting'
   | 'acks'
   | 'traffic'
+  | 'symptoms'
   | 'consumeHooks'
   | 'clients'
   | 'popSubscriptions'
@@ -223,6 +224,7 @@ function partsOf(core: Core): PopDeps {
     groups,
     offsets,
     traffic,
+    redeliveries: core.symptoms.redeliveries,
     tenants,
     budgets,
     limits: core.limits,

@@ -166,6 +166,7 @@ export class PopFixture {
         priorityFactor: () => 0,
         compile: () => undefined,
         traffic: { out: () => {} },
+        redeliveries: { add: () => {} },
         consumeHooks: { delivering: () => {} },
         whenConfirmed: (_logEnd, done) => done(),
         whenSafe: () => Promise.resolve({ code: 0 }),

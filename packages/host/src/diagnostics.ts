@@ -1,5 +1,6 @@
 import type { Clock, Fields, FixedText, Logger } from './host';
 import { loggedCode } from './logged-code';
+import { Rejections, type RejectionSummary } from './rejections';
 
 /** Per level, so that the warnings that clients can cause never displace an error. */
 const MAX_LOG_ENTRIES = 32;
@@ -45,6 +46,8 @@ export interface LogSummary {
 export interface DiagnosticsReport {
   readonly config: readonly ConfigWarning[];
   readonly log: readonly LogSummary[];
+  /** The requests of applications that it keeps rejecting. */
+  readonly rejections: readonly RejectionSummary[];
 }
 
 interface Entry extends Pick<LogSummary, 'level' | 'text' | 'code'> {
@@ -57,15 +60,19 @@ interface Entry extends Pick<LogSummary, 'level' | 'text' | 'code'> {
   pauseMs: number;
 }
 
-/** Collects the configuration warnings of a process, and the warnings and errors of its log, for `mqadmin doctor`. */
+/** Collects a process's configuration warnings, logged warnings and errors, and rejections, for `mqadmin doctor`. */
 export class Diagnostics {
   /** How many lines have been logged, including those that the log's level or rate limit has dropped. @internal */
   readonly lineCounts = { warn: 0, error: 0 };
+  /** @internal */
+  readonly rejections: Rejections;
   /** The least recently logged first. */
   private readonly entries = { warn: new Map<string, Entry>(), error: new Map<string, Entry>() };
   private readonly config: ConfigWarning[] = [];
 
-  constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
+  constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {
+    this.rejections = new Rejections(clock);
+  }
 
   /** Returns a logger that writes to `log`, and whose warnings and errors are collected. */
   watch(log: Logger): Logger {
@@ -98,7 +105,7 @@ export class Diagnostics {
     }
   }
 
-  /** The configuration warnings, and the 32 most recent kinds of line of each level. */
+  /** The configuration warnings, the 32 most recent kinds of line of each level, and 32 recurring rejections. */
   report(): DiagnosticsReport {
     const nowMs = this.clock.monotonicMs();
     const entries = [...this.entries.error.values(), ...this.entries.warn.values()];
@@ -108,7 +115,7 @@ export class Diagnostics {
       const isRecurring = occasions >= RECURRING_OCCASIONS && agoMs <= 2 * pauseMs + SLACK_MS;
       return { level, text, code, count, agoMs, isRecurring };
     });
-    return { config: [...this.config], log };
+    return { config: [...this.config], log, rejections: this.rejections.recurring() };
   }
 
   private collect(

@@ -1,5 +1,6 @@
 export { parseAddress, type HostAndPort } from './address';
 export { Diagnostics, type ConfigWarning, type DiagnosticsReport, type LogSummary } from './diagnostics';
+export type { Rejection, RejectionSummary } from './rejections';
 export { BatonError, HostError, codeOf, errorFields, textOf, type HostErrorCode } from './errors';
 export { freePorts } from './node/free-ports';
 export { declareLimit, type LimitName } from './limit-name';

@@ -3,7 +3,7 @@ import { mqadmin } from './command-line';
 
 const LIMIT_MS = 120_000;
 const HEALTHY: unknown = expect.stringMatching(
-  /^Warning: the machine \S+ holds the whole SyncStateSet[^✗]*\nRelease: BatonMQ \S+, format version \d+, on \d+ servers\.\nChecked .* 1 replica group, \d brokers, .*: 0 problems\.\n$/,
+  /^Not checked: proxies .*\nRelease: BatonMQ \S+, format version \d+, on \d+ servers\.\nChecked .* 1 replica group, \d brokers, .*: 0 problems\.\n$/,
 );
 
 describe('mqadmin doctor', () => {

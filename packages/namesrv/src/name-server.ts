@@ -3,7 +3,7 @@ import { errorFields, type Cancel, type FixedText, type Host, type Lifecycle } f
 import { TaskScheduler, parentDirectory } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import { Requests, standardRequests } from '@batonmq/protocol';
-import { auditChanges, isFromApplication } from '@batonmq/protocol/internals';
+import { auditChanges, isFromApplication, watchRejections } from '@batonmq/protocol/internals';
 import {
   RemotingClient,
   RemotingServer,
@@ -100,6 +100,7 @@ export class NameServer implements Lifecycle {
     handleBrokerRequests(this.server.router, deps);
     handleQueryRequests(this.server.router, deps);
     handleOperatorRequests(this.server.router, deps);
+    watchRejections(this.server.router, host.diagnostics);
     this.server.onPeerClosed((peer) => this.connectionLost(peer));
   }
 

@@ -1,6 +1,7 @@
 import type { DiagnosticsReport } from '@batonmq/host';
 import * as v from 'valibot';
 import { jsonBody } from './bodies/codecs';
+import { rejectionSummary } from './bodies/rejections';
 import { boolean, integer, lenient, list, maybe, object, string } from './bodies/schemas';
 
 // A newer release may have more kinds and levels.
@@ -13,6 +14,7 @@ const report = jsonBody(
     log: list(
       object({ level, text: string, code: maybe(string), count: integer, agoMs: integer, isRecurring: boolean }),
     ),
+    rejections: list(rejectionSummary),
   }),
 );
 

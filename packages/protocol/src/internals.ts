@@ -41,9 +41,11 @@ export { auditChanges } from './audit-changes';
 export { isReplicatedChange } from './is-replicated-change';
 export { onlyForChanges } from './permissions';
 export { isFromApplication } from './is-from-application';
-export type { QueueBacklog } from './bodies/stats';
+export type { QueueBacklog, QueueTrend } from './bodies/stats';
 export { isInternalGroup } from './internal-groups';
 export { diagnosticsField, readDiagnostics } from './diagnostics-field';
+export { readSymptoms, symptomsField, type RedeliveryReport, type SlowSendsReport } from './symptom-fields';
+export { validNames, watchRejections } from './watch-rejections';
 export { durabilityAdvice } from './durability-advice';
 export { OWN_RELEASE } from './own-release';
 export {

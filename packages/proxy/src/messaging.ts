@@ -37,6 +37,7 @@ import { isLiteClient } from './lite/lite-groups';
 import { litePopper } from './lite/lite-popper';
 import { SyncLiteSubscription } from './lite/sync-lite-subscription';
 import { OperatorRequests } from './operators/operator-requests';
+import { RejectionReporter } from './operators/rejection-reporter';
 import { ClientCommands } from './operators/client-commands';
 import type { Endpoints } from './proto/messaging.gen';
 import type { RemotingPortDeps } from './remoting-port/remoting-port';
@@ -77,6 +78,7 @@ export class Messaging implements Lifecycle {
   private readonly renewals: Renewals;
   private readonly transactions: TransactionProducers;
   private readonly subscriptions: SubscriptionReporter;
+  private readonly rejections: RejectionReporter | undefined;
   private readonly liteConsumers: LiteConsumers;
   private readonly receiving: ReceiveMessage;
 
@@ -139,6 +141,8 @@ export class Messaging implements Lifecycle {
     const transactions = new TransactionProducers(shared);
     this.transactions = transactions;
     this.subscriptions = new SubscriptionReporter(shared);
+    // A broker in the same process has the same diagnostics, and reports them itself.
+    this.rejections = local === undefined ? new RejectionReporter(shared) : undefined;
     const liteConsumers = new LiteConsumers({ ...shared, memory });
     this.liteConsumers = liteConsumers;
     sessions.onLeave((session, isSilent) => void (isSilent || liteConsumers.remove(session)));
@@ -231,6 +235,7 @@ export class Messaging implements Lifecycle {
     this.renewals.start();
     this.transactions.start();
     this.subscriptions.start();
+    this.rejections?.start();
     this.liteConsumers.start();
   }
 
@@ -247,6 +252,7 @@ export class Messaging implements Lifecycle {
     await this.renewals.stop();
     this.transactions.stop();
     this.subscriptions.stop();
+    this.rejections?.stop();
     this.liteConsumers.stop();
     await this.access?.stop();
     this.brokers.stop();

@@ -13,6 +13,7 @@ import {
 } from './command';
 import { RemotingError } from './errors';
 import { nextPeerId, responseToFailure, type Peer } from './peer';
+import { ResponseCode } from './response-code';
 import type { RequestRouter } from './router';
 import { UnreadResponses } from './unread-responses';
 
@@ -133,6 +134,7 @@ export class LocalPeer implements Peer {
     const tookMs = this.host.clock.monotonicMs() - (request.arrivedMs ?? 0);
     const result = isOneway(request) ? 'oneway' : this.closed ? 'cancelled' : 'success';
     this.router.counts.record(request.code, code, tookMs, result, request.wasSuspended);
+    if (code !== ResponseCode.SUCCESS) this.router.onUnsuccessful?.(request, code);
     if (result !== 'success') return;
 
     const whole = joined(body);

@@ -234,6 +234,7 @@ export class RemotingPeer implements Peer, FrameReceiver {
     const tookMs = this.host.clock.monotonicMs() - (request.arrivedMs ?? 0);
     const result = isOneway(request) ? 'oneway' : this.closed ? 'cancelled' : 'success';
     this.router.counts.record(request.code, response.code, tookMs, result, request.wasSuspended);
+    if (response.code !== ResponseCode.SUCCESS) this.router.onUnsuccessful?.(request, response.code);
     request.onResponse?.(response);
     if (isOneway(request) || this.closed) return;
 

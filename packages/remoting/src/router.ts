@@ -58,6 +58,8 @@ export class RequestRouter {
 
   /** The number and latency of responses, by request code. @internal */
   counts = new RequestStats();
+  /** Called for each response whose code is not SUCCESS. @internal */
+  onUnsuccessful: ((request: RemotingCommand, responseCode: number) => void) | undefined;
 
   /**
    * Registers the handler for a request. It is decoded after the interceptors have run.
@@ -161,6 +163,7 @@ export class RequestRouter {
   withInterceptor(intercept: RequestInterceptor): RequestRouter {
     const port = new RequestRouter();
     port.counts = this.counts;
+    port.onUnsuccessful = (request, responseCode) => this.onUnsuccessful?.(request, responseCode);
     port.types = this.types;
     port.identifyWith(
       (request, peer) => this.identify(request, peer),

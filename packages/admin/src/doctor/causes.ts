@@ -14,6 +14,7 @@ const OF_REPLICA_GROUP: readonly Kind[] = [
   'wrong-route',
   'no-route',
   'too-few-in-sync',
+  'too-few-joined',
   'too-few-copies',
 ];
 /** These stop the group only if they concern the broker that shows the symptom. */

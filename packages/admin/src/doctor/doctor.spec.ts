@@ -418,8 +418,8 @@ it('shows recent log entries only under a finding about their server, and warns 
     ...healthy(),
     brokers: [broker(0, MASTER), { ...broker(2, SLAVE), status: new Map([['commitLogDiskRatio', '0.99']]) }],
     serverReports: [
-      { address: SLAVE, log, config: [{ kind: 'harmless', text: 'a key has no effect' }] },
-      { address: MASTER, log: [{ ...entry, text: 'failing', isRecurring: true }], config: [] },
+      { address: SLAVE, log, config: [{ kind: 'harmless', text: 'a key has no effect' }], rejections: [] },
+      { address: MASTER, log: [{ ...entry, text: 'failing', isRecurring: true }], config: [], rejections: [] },
     ],
   };
   expect(withEvidence(cluster, findingsOf(cluster)).flatMap(({ evidence }) => evidence)).toEqual([
@@ -427,4 +427,70 @@ it('shows recent log entries only under a finding about their server, and warns 
     `${SLAVE} logged "slow" 3 times, last 2 s ago`,
   ]);
   expect(warningsOf(cluster).map(({ what }) => what)).toEqual([`${MASTER} keeps logging errors: "failing" (3×)`]);
+});
+
+it('does not repeat as a warning what it shows as evidence', () => {
+  const log = [{ level: 'error', text: 'failing', count: 3, agoMs: 2000, isRecurring: true }] as const;
+  const config = [{ kind: 'doubtful', text: 'a doubt' }] as const;
+  const cluster: Snapshot = {
+    ...slave(healthy(), { status: new Map([['commitLogDiskRatio', '0.99']]) }),
+    serverReports: [MASTER, SLAVE].map((address) => ({ address, log, config, rejections: [] })),
+  };
+  const findings = withEvidence(cluster, findingsOf(cluster));
+  expect(findings[0]?.evidence).toHaveLength(2);
+  expect(warningsOf(cluster, findings).map(({ values }) => values['addresses'])).toEqual([MASTER, MASTER]);
+});
+
+it.each([
+  [true, 'too-few-joined', 'haStatus'],
+  [false, 'too-few-in-sync', 'updateBrokerConfig'],
+])('offers fewer copies only if the missing replica does not run (alive: %s)', (alive, kind, command) => {
+  const master = broker(0, MASTER);
+  const brokers = [{ ...master, config: new Map([...master.config!, ['minInSyncReplicas', '2']]) }];
+  const [first] = findingsOf({ ...group(healthy(), { inSync: own, notInSync: replicas(alive) }), brokers });
+  expect([first?.kind, first?.commands.map(([name]) => name)]).toEqual([kind, [command]]);
+});
+
+it.each([
+  ['127.0.0.1', []],
+  ['10.0.0.1', ['replicas-together', 'controllers-together']],
+])('judges the placement of a cluster that is entirely at %s', (ip, kinds) => {
+  const inSync = [1, 2].map((brokerId) => ({ brokerId, brokerAddress: `${ip}:${brokerId}`, alive: true }));
+  const cluster = {
+    ...group(healthy(), { inSync }),
+    brokers: inSync.map(({ brokerAddress }, at) => broker(at, brokerAddress)),
+    controllers: [{ address: `${ip}:9877` }],
+  };
+  expect(warningsOf(cluster).map(({ kind }) => kind)).toEqual(kinds);
+});
+
+describe('rejected requests', () => {
+  const rejected = (code: string, request = 'SEND_MESSAGE_V2'): Snapshot => {
+    const rejections = [{ request, code, topic: 'orders', count: 40, spanMs: 20_000 }];
+    const serverReports = [MASTER, SLAVE].map((address) => ({ address, log: [], config: [], rejections }));
+    return { ...healthy(), serverReports };
+  };
+
+  it.each([
+    ['UNAUTHORIZED', 'requests-denied'],
+    ['TOPIC_NOT_EXIST', 'topics-not-found'],
+    ['CONSUMER_GROUP_NOT_FOUND', 'groups-not-found'],
+    ['ILLEGAL_FILTER_EXPRESSION', 'filters-rejected'],
+    ['SYSTEM_BUSY', 'requests-throttled'],
+    ['MESSAGE_PROPERTY_CONFLICT_WITH_TYPE', 'requests-invalid'],
+    ['PROXY_TIMEOUT', 'requests-failing'],
+  ])('with %s are one warning for all servers', (code, kind) => {
+    const requests = `SEND_MESSAGE_V2 topic=orders → ${code} (40× / 20 s)`;
+    expect(warningsOf(rejected(code))).toMatchObject([{ kind, values: { requests, topics: 'orders' } }]);
+  });
+
+  it('are left to the problem that causes them', () => {
+    const cluster = group(rejected('SERVICE_NOT_AVAILABLE'), { masterAddress: undefined, masterBrokerId: undefined });
+    expect(warningsOf(cluster, findingsOf(cluster))).toEqual([]);
+  });
+
+  it('for a route end as soon as the topic exists', () => {
+    const cluster = rejected('TOPIC_NOT_EXIST', 'GET_ROUTEINFO_BY_TOPIC');
+    expect(warningsOf(slave(cluster, { topics: [{ topicName: 'orders' } as never] }))).toEqual([]);
+  });
 });

@@ -13,6 +13,7 @@ import { formerlyUnreachable, unfitReplicas } from './checks/fitness';
 import { gaps } from './checks/gaps';
 import { groupSettings } from './checks/group-settings';
 import { completeness, registeredGroups } from './checks/inventory';
+import { growingLag, offsetsBeyondQueues } from './checks/lag';
 import { reachedLimits, reachedProxyLimits } from './checks/limits';
 import { olderDiscards, pastLossesIn, recentLosses } from './checks/losses';
 import { missingFiles } from './checks/missing-files';
@@ -20,6 +21,8 @@ import { mixedModes } from './checks/mixed-modes';
 import { nameServersAgree } from './checks/name-servers';
 import { controllerPlacement, replicaPlacement } from './checks/placement';
 import { twoMasters } from './checks/two-masters';
+import { redeliveries } from './checks/redeliveries';
+import { rejectedRequests } from './checks/rejected-requests';
 import { mixedReleases, releasesOf, unknownFormats, type ReleaseUse } from './checks/releases';
 import {
   enoughInSync,
@@ -35,6 +38,7 @@ import { replicaUsers } from './checks/replica-users';
 import { closedReplicationPorts, unknownReplicationPorts } from './checks/replication-ports';
 import { configWarnings, recurringErrors, unknownReports } from './checks/reports';
 import { configurations, otherSettings } from './checks/settings';
+import { slowSends } from './checks/slow-sends';
 import { staleReplicas } from './checks/stale-replicas';
 import { frozenStoreTimes } from './checks/store-times';
 import { failingSends, overdueWork, proxiesUp, rejections, replays } from './checks/symptoms';
@@ -43,7 +47,7 @@ import { duplicateClientIds, expiringCertificates, unwritableTopics } from './ch
 import { unlistedBrokers } from './checks/unlisted';
 import { differingUsers } from './checks/users';
 import { writable, writableRoutes } from './checks/write-permissions';
-import { withEvidence } from './evidence';
+import { withEvidence, withoutEvidence } from './evidence';
 import type { Check, Finding } from './finding';
 import { probeCluster } from './probe';
 import type { Snapshot } from './snapshot';
@@ -99,8 +103,12 @@ const CHECKS: readonly Check[] = [
   completeness,
 ];
 
-/** States that may be intended, or that need no action now. */
+/** What applications suffer, and then states that may be intended, or that need no action now. */
 const WARNINGS: readonly Check[] = [
+  slowSends,
+  redeliveries,
+  growingLag,
+  offsetsBeyondQueues,
   recurringErrors,
   configWarnings,
   possiblyDeniedControllers,
@@ -129,8 +137,12 @@ export function findingsOf(cluster: Snapshot, probed: readonly Finding[] = []): 
   return joinCauses([...found.filter((one) => !isPastLoss(one)), ...probed]);
 }
 
-export function warningsOf(cluster: Snapshot): Finding[] {
-  return [...WARNINGS.flatMap((check) => check(cluster)), ...consumerGroups(cluster).filter(pastLossesIn(cluster))];
+/** @param reported what the report has already, with its evidence, so that one cause is not reported twice */
+export function warningsOf(cluster: Snapshot, reported: readonly Finding[] = []): Finding[] {
+  const rest = withoutEvidence(cluster, reported);
+  const pastLosses = consumerGroups(cluster).filter(pastLossesIn(cluster));
+  const warnings = [...WARNINGS.flatMap((check) => check(rest)), ...pastLosses];
+  return [...rejectedRequests(cluster, [...reported, ...warnings]), ...warnings];
 }
 
 /** Whether some backlog of an online group has not moved since `sinceMs`. It may yet turn out to be stalled. */
@@ -158,7 +170,10 @@ export interface DoctorReport {
   readonly findings: readonly Finding[];
   /** What the checks cannot tell in this cluster, or with these options. A request that failed is in `findings`. */
   readonly notChecked: readonly Finding[];
-  /** Not problems: states that may be intended, such as one zone or a read-only topic, and losses of over a day ago. */
+  /**
+   * Not problems: what applications suffer, such as rejected requests or a growing lag; states that may be intended,
+   * such as one zone or a read-only topic; and losses of over a day ago.
+   */
   readonly warnings: readonly Finding[];
   /** Not problems: learners are never in sync. */
   readonly learners: readonly LearnerStatus[];
@@ -196,6 +211,7 @@ export async function diagnose(
 
   const probed = probe ? await probeCluster(session, last) : undefined;
   const findings = withEvidence(last, findingsOf(last, probed?.findings));
+  const probeWarnings = withEvidence(last, probed?.warnings ?? []);
   const checked = {
     nameServers: last.nameServers.length,
     controllers: last.controllers.length,
@@ -214,7 +230,7 @@ export async function diagnose(
       ...unknownReports(last),
       ...(probed?.notChecked ?? []),
     ],
-    warnings: [...withEvidence(last, probed?.warnings ?? []), ...warningsOf(last)],
+    warnings: [...probeWarnings, ...warningsOf(last, [...findings, ...probeWarnings])],
     learners: learnersOf(last),
     releases: releasesOf(last),
     checked,

@@ -7,7 +7,7 @@ const MAX_LINES = 5;
 /** The values of a finding that name the servers which it is about. */
 const SUBJECTS = ['address', 'addresses', 'slave', 'classic', 'controller', 'controllers', 'nameServer', 'proxy'];
 const ABOUT_ALL_CONTROLLERS: readonly Finding['kind'][] = ['no-leader', 'no-quorum'];
-/** The likeliest causes come first. A misspelt key is also a warning by itself. */
+/** The likeliest causes come first. */
 const ORDER = ['error', 'doubtful', 'warn', 'misspelt', 'unknown'];
 
 const MEANINGS: Readonly<Record<string, string>> = {
@@ -41,6 +41,17 @@ export function withEvidence(cluster: Snapshot, findings: readonly Finding[]): F
   });
 }
 
+/** Leaves out of the servers' reports what these findings show as evidence, so that no warning repeats it. */
+export function withoutEvidence(cluster: Snapshot, findings: readonly Finding[]): Snapshot {
+  const shown = new Set(findings.flatMap(({ evidence }) => evidence));
+  const serverReports = (cluster.serverReports ?? []).map((report) => ({
+    ...report,
+    config: report.config.filter((one) => !shown.has(settingLine(report.address, one))),
+    log: report.log.filter((one) => !shown.has(logLine(report.address, one))),
+  }));
+  return { ...cluster, serverReports };
+}
+
 function subjectsOf({ kind, severity, values }: Finding, { controllers, brokers }: Snapshot): string[] {
   if (ABOUT_ALL_CONTROLLERS.includes(kind)) return controllers.map(({ address }) => address);
   const named = SUBJECTS.flatMap((key) => values[key]?.toString().split(', ') ?? []);
@@ -52,13 +63,18 @@ function subjectsOf({ kind, severity, values }: Finding, { controllers, brokers 
 function linesOf({ address, config, log }: ServerReport) {
   const settings = config
     .filter(({ kind }) => kind !== 'harmless')
-    .map((one) => ({ kind: one.kind, agoMs: 0, text: `${address} at its start: ${describeSetting(one)}` }));
+    .map((one) => ({ kind: one.kind, agoMs: 0, text: settingLine(address, one) }));
   const logged = log
     .filter(({ agoMs }) => agoMs < RECENT_MS)
-    .map((one) => {
-      const times = one.count === 1 ? 'once,' : `${one.count} times, last`;
-      const text = `${address} logged ${describeLogLine(one)} ${times} ${Math.round(one.agoMs / 1000)} s ago`;
-      return { kind: one.level, agoMs: one.agoMs, text };
-    });
+    .map((one) => ({ kind: one.level, agoMs: one.agoMs, text: logLine(address, one) }));
   return [...settings, ...logged];
+}
+
+function settingLine(address: string, warning: ConfigWarning): string {
+  return `${address} at its start: ${describeSetting(warning)}`;
+}
+
+function logLine(address: string, entry: LogSummary): string {
+  const times = entry.count === 1 ? 'once,' : `${entry.count} times, last`;
+  return `${address} logged ${describeLogLine(entry)} ${times} ${Math.round(entry.agoMs / 1000)} s ago`;
 }

@@ -6,6 +6,7 @@ import { MIGRATION_KINDS } from './kinds/migration-kinds';
 import { RELEASE_KINDS } from './kinds/release-kinds';
 import { REPLICA_KINDS } from './kinds/replica-kinds';
 import { REPORT_KINDS } from './kinds/report-kinds';
+import { SIGNAL_KINDS } from './kinds/signal-kinds';
 import { SYMPTOM_KINDS } from './kinds/symptom-kinds';
 import { TRAP_KINDS } from './kinds/trap-kinds';
 import { USER_KINDS } from './kinds/user-kinds';
@@ -24,6 +25,7 @@ export const FINDING_KINDS = {
   ...CONSUMER_KINDS,
   ...USER_KINDS,
   ...SYMPTOM_KINDS,
+  ...SIGNAL_KINDS,
   ...TRAP_KINDS,
   ...REPORT_KINDS,
   ...GAP_KINDS,

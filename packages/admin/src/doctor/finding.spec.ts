@@ -30,7 +30,8 @@ it('links each kind to a section of the troubleshooting page', () => {
 });
 
 it('has the same placeholders in the Chinese texts of the console', () => {
-  const [, ...entries] = read('packages/console/ui/i18n/chinese-findings.ts').split(/^ {2}'?([a-z-]+)'?: \[/m);
+  const texts = ['findings', 'signals'].map((name) => read(`packages/console/ui/i18n/chinese-${name}.ts`));
+  const [, ...entries] = texts.join('').split(/^ {2}'?([a-z-]+)'?: \[/m);
   for (const [kind, { what, why, remedy }] of Object.entries(FINDING_KINDS)) {
     expect([kind, placeholdersOf(entries[entries.indexOf(kind) + 1] ?? '')]).toEqual([
       kind,
@@ -46,4 +47,10 @@ it('leaves no placeholder in any text, and puts no plural after the number 1', (
     const { what, why, remedy } = finding(kind as keyof typeof FINDING_KINDS, 'key', values as never);
     expect([what, why, remedy].join('\n')).not.toMatch(/[{}]|\b1 [a-z]{3,}s\b/);
   }
+});
+
+it('begins no remedy with a step that lowers safety or deletes state', () => {
+  const risky = /\$(elect|remove|delete|acceptFewer)|cleanBrokerMetadata|\bmove\b|\blower\b/;
+  const firstSteps = Object.entries(FINDING_KINDS).map(([kind, { remedy }]) => `${kind}: ${remedy.split('; ')[0]}`);
+  expect(firstSteps.filter((step) => risky.test(step))).toEqual([]);
 });

@@ -5,6 +5,7 @@ import { withObservedWaits } from '../queue-waits';
 import { mergeConnections, readMembers } from '../views/group-detail';
 import type { Reachability } from '../views/reachability';
 import { stalledQueues } from './checks/consumers';
+import { laggingQueues } from './checks/lag';
 import type { BrokerSnapshot, GroupSnapshot, Snapshot } from './snapshot';
 
 /** Reads the consumer groups from the masters that respond. */
@@ -52,7 +53,8 @@ export async function inspectGroups(
     };
     // Asking every member is costly, so it is done only for what the brokers cannot tell.
     const mustCompare = connection?.differingTopics === undefined && (connection?.connectionSet.length ?? 0) > 1;
-    if (!mustCompare && stalledQueues(snapshot).length === 0) return snapshot;
+    const isBehind = stalledQueues(snapshot).length > 0 || laggingQueues(snapshot).length > 0;
+    if (!mustCompare && !isBehind) return snapshot;
     return { ...snapshot, members: await readMembers(admin, reach, group, online) };
   });
 }

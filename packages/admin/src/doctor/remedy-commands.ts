@@ -16,6 +16,7 @@ export const REMEDY_COMMANDS = {
   $listDamage: 'listDamage -b {address}',
   $haStatus: 'haStatus -b {address}',
   $brokerStatus: 'brokerStatus -b {address}',
+  $topicList: 'topicList',
   $createGroup: 'updateSubGroup -b {address} -g {group}',
   $groupConfig: 'getConsumerConfig -g {group}',
   $deleteGroup: 'deleteSubGroup -c {cluster} -g {group} -r true',

@@ -13,6 +13,7 @@ const FOREIGN_STORE: DiagnosticsReport = {
     { kind: 'doubtful', text: 'brokerClusterName or brokerName is not that of the store, so the broker has exited' },
   ],
   log: [],
+  rejections: [],
 };
 
 const diagnosticsIn = (status: Values | undefined) => readDiagnostics(status?.get('batonmqDiagnostics'));
@@ -50,10 +51,10 @@ export function collectServerReports(
 
   return mapLimited(sources, async ([address, read]) => {
     try {
-      const { config = [], log = [] } = (await read()) ?? {};
-      return { address, config, log };
+      const { config = [], log = [], rejections = [] } = (await read()) ?? {};
+      return { address, config, log, rejections };
     } catch (error) {
-      return { address, config: [], log: [], problem: textOf(error) };
+      return { address, config: [], log: [], rejections: [], problem: textOf(error) };
     }
   });
 }

@@ -29,6 +29,7 @@ export interface RedeliveryDeps extends Pick<RetryTopicDeps, 'topics' | 'groups'
   /** Called when a checkpoint no longer covers a message. @param logEnd of the record that replaces it; 0 if none */
   readonly onRevived: (point: CheckPoint, offset: number, logEnd: number) => void;
   readonly counts: PopCounts;
+  readonly redeliveries: Pick<BrokerCore['symptoms']['redeliveries'], 'add'>;
   /** Creates a topic, or adds queues to it. */
   readonly makeTopic: (name: string, queues: number) => void;
   /** Called when a message that `revive` was waiting for has been loaded, or has failed to load. */
@@ -223,6 +224,8 @@ export class Redelivery {
 
     this.count++;
     counts.countReturned({ topic: original, group });
+    // A suspended message was returned without having failed.
+    if (point.suspend !== true) this.deps.redeliveries.add(original, group, retry.reconsumeTimes);
     return result.endOffset;
   }
 

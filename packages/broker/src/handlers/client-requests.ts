@@ -1,5 +1,5 @@
 import { Requests } from '@batonmq/protocol';
-import { ForwardingHeader, type ConsumerData, type HeartbeatData } from '@batonmq/protocol/internals';
+import { ForwardingHeader, validNames, type ConsumerData, type HeartbeatData } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import { isSignedByNode } from '@batonmq/remoting/internals';
 import { RETRY_PREFIX } from '@batonmq/message';
@@ -12,7 +12,17 @@ import type { ReplicatedLocks } from '../core/locks/replicated-locks';
 
 export type ClientRequestDeps = Pick<
   BrokerCore,
-  'host' | 'clients' | 'groups' | 'topics' | 'role' | 'filters' | 'tenants' | 'budgets' | 'limits' | 'popSubscriptions'
+  | 'host'
+  | 'clients'
+  | 'groups'
+  | 'topics'
+  | 'role'
+  | 'filters'
+  | 'tenants'
+  | 'budgets'
+  | 'limits'
+  | 'popSubscriptions'
+  | 'symptoms'
 >;
 
 /**
@@ -44,6 +54,7 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
 
   router.handle(Requests.ReportSubscriptions, ({ body, peer, request }) => {
     const payer = budgets.payerOf(request);
+    if (body.rejections !== undefined) deps.symptoms.proxyRejections.report(peer, body.rejections);
     for (const { group, topics, members } of body.groups) {
       deps.popSubscriptions.report(peer, group, topics, payer, members);
       // RocketMQ's tools find a group, and the brokers to ask about it, by its retry topic.
@@ -66,6 +77,14 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
   router.handle(Requests.GetConsumerListByGroup, ({ header: { consumerGroup, comparedTopic }, reply }) => {
     const state = clients.consumerGroup(consumerGroup);
     if (state === undefined) {
+      // A push consumer of a missing group gets no further than this, and the response is the same as after a restart.
+      if (deps.groups.get(consumerGroup) === undefined) {
+        deps.host.diagnostics.rejections.add({
+          request: Requests.GetConsumerListByGroup.name,
+          code: 'SUBSCRIPTION_GROUP_NOT_EXIST',
+          ...validNames(undefined, consumerGroup),
+        });
+      }
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `no consumer for this group, ${consumerGroup}`);
     }
     const consumerIdList = [...new Set([...state.connections.values()].map((one) => one.clientId))];

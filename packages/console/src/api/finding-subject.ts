@@ -18,7 +18,7 @@ export function concerns(finding: Finding, subject: v.InferOutput<typeof subject
     [finding, ...finding.symptoms].flatMap(({ values }) =>
       keys.flatMap((key) => values[key]?.toString().split(', ') ?? []),
     );
-  if (subject.group !== undefined) return named('group').includes(subject.group);
+  if (subject.group !== undefined) return named('group', 'groups').includes(subject.group);
   if (subject.topic !== undefined) return named('topic', 'topics').includes(subject.topic);
   if (subject.address !== undefined) return named('address', 'addresses', 'master').includes(subject.address);
   return subject.servers !== true || named('group').length === 0;

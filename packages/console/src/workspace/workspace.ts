@@ -106,10 +106,18 @@ export class Workspace {
       } else {
         void watch.current.get().then(
           (reading) => watch.add(reading),
-          () => watch.add(undefined),
+          () => this.missSample(name, watch),
         );
       }
     }
+  }
+
+  /** A topic that was deleted is no longer sampled, or `doctor` would report a client that keeps asking for it. */
+  private async missSample(name: string, watch: TopicWatch): Promise<void> {
+    watch.add(undefined);
+    const list = await this.topics.get().catch(() => undefined);
+    const isComplete = list !== undefined && list.unreachable.length === 0 && list.items.length > 0;
+    if (isComplete && !list.items.some((topic) => topic.name === name)) this.watchedTopics.delete(name);
   }
 
   private async sample(): Promise<void> {

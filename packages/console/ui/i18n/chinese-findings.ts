@@ -1,7 +1,9 @@
 import type { Finding } from '@batonmq/admin';
+import { chineseSignals } from './chinese-signals';
 
 /** The findings of `mqadmin doctor` in Simplified Chinese, with the placeholders of the English texts. */
 export const chineseFindings: Record<Finding['kind'], readonly [what: string, why: string, remedy: string]> = {
+  ...chineseSignals,
   'name-server-down': [
     'NameServer {nameServer} 无响应：{problem}',
     '只使用该 NameServer 的客户端拿不到路由，其余客户端失去冗余',
@@ -50,7 +52,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'other-history': [
     '{controllers} 的存储与 {others} 的存储属于不同的 Raft 组',
     '两个组永远不会合并，并且可能选出不同的主节点',
-    '停止 {controllers}，移走其 controllerStorePath 后重新启动；如果要保留它们的状态，见 docs/operations.md 中的 “Two controller groups”',
+    '先查明 Broker 跟随的是哪个组，并备份存储；然后停止 {controllers}，移走其 controllerStorePath 后重新启动；如果要保留它们的状态，见 docs/operations.md 中的 “Two controller groups”',
   ],
   'states-differ': [
     '在索引 {index} 处，Controller {controllers} 的状态与 {reference} 的不同',
@@ -100,12 +102,12 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'stale-master': [
     '{name} 的副本 {staleId} 缺少副本 {id}（{address}）上已确认的消息；它是从备份恢复的吗？',
     '消费者读不到这些消息',
-    '如要找回它们：{$elect}，这会丢失纪元 {epoch} 中偏移量 {offset} 之后的全部消息，即主节点此后接收的消息；如要放弃它们：以 haTruncateBelowConfirm=true 重启 {address}',
+    '先备份两者的存储；如要找回这些消息：{$elect}，这会丢失纪元 {epoch} 中偏移量 {offset} 之后的全部消息，即主节点此后接收的消息；如要放弃它们：以 haTruncateBelowConfirm=true 重启 {address}',
   ],
   'stale-candidates': [
     '{name} 的副本 {staleId} 缺少副本 {id}（{address}）上已确认的消息；它是从备份恢复的吗？',
     '{name} 没有主节点：Controller 不会选举其中任何一个副本',
-    '选举拥有这些消息的副本：{$elect}',
+    '确认副本 {id} 的存储正是所期望的那一份，再选举它：{$elect}',
   ],
   'two-masters': [
     '{name} 有两个正在运行的主节点：路由指向 {routed}，而 {address} 也注册为它的主节点',
@@ -145,7 +147,12 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'too-few-in-sync': [
     '{name} 的 SyncStateSet 有 {count} 个成员，但 minInSyncReplicas 为 {needed}',
     'Master 会拒绝发送请求',
-    '启动或添加副本；如果可以接受更少的副本：{$acceptFewerCopies}，事后再改回 {needed}',
+    '启动或添加副本；如果 {name} 本不该存在，请更正 {address} 的 brokerName；万不得已时才接受更少的副本，此时一次故障就可能丢失消息：{$acceptFewerCopies}，事后再改回 {needed}',
+  ],
+  'too-few-joined': [
+    '{name} 的 SyncStateSet 有 {count} 个成员，但 minInSyncReplicas 为 {needed}；在其之外运行的有：{addresses}',
+    'Master 会拒绝发送请求',
+    '如果 {$haStatus} 显示它们正在追赶，请等待；否则查看它们的日志，并确认它们能连接主节点，且 TLS 设置和凭据与主节点一致',
   ],
   'wrong-route': [
     'Controller 已选 {address} 为 {name} 的主节点，但客户端被路由到 {routed}',
@@ -170,12 +177,12 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'disk-full': [
     '{address} 的磁盘已使用 {percent} %',
     'Broker 拒绝发送',
-    '{$deleteExpiredLog}；或扩容磁盘，或缩短 fileReservedTime',
+    '扩容磁盘；如果消费者不再需要旧消息，也可缩短 fileReservedTime，再运行 {$deleteExpiredLog}',
   ],
   'disk-filling': [
     '{address} 的磁盘已使用 {percent} %',
     '消息会被提前删除；达到 diskSpaceWarningLevelRatio（默认 90 %）时 Broker 拒绝发送',
-    '{$deleteExpiredLog}；或扩容磁盘，或缩短 fileReservedTime',
+    '扩容磁盘；如果消费者不再需要旧消息，也可缩短 fileReservedTime，再运行 {$deleteExpiredLog}',
   ],
   corruption: [
     '{address} 的 CommitLog 有 {count} 处损坏',
@@ -205,7 +212,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'replica-expired': [
     '{name} 的副本 {id}（{address}）无法追平：主节点已删除它接下来需要的日志',
     '该副本组少了一份副本',
-    '如果它没有自动重新复制，请停止它，将其存储目录移到别处，只放回 brokerIdentity，再启动它',
+    '先等一分钟，它通常会自动重新复制；否则请停止它，将其存储目录移到别处，只放回 brokerIdentity，再启动它',
   ],
   'replica-behind': [
     '{name} 的副本 {id}（{address}）在线，但未同步',
@@ -215,7 +222,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'replica-down': [
     '{name} 的副本 {id}（{address}）已宕机',
     '不计该副本，{name} 的 SyncStateSet 中有 {count} 个存活的成员',
-    '启动它；如果它已永久丢失：{$removeReplica}',
+    '启动它，如果它再次退出，请查看其输出；仅当它已永久丢失：{$removeReplica}',
   ],
   'replica-unregistered': [
     '{name} 的副本 {id}（{address}）在线，但未向 NameServer 注册',
@@ -303,7 +310,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '用 {$groupConfig} 查看；用 mqadmin updateSubGroup 为整个集群统一设置，然后重启它的 gRPC 消费者',
   ],
   'group-stuck': [
-    '消费者组 {group} 在线，但在 {queues} 中已有 {seconds} 秒没有进展',
+    '消费者组 {group} 在线，但在 {queues} 中已有 {seconds} 秒没有进展（成员：{members}）',
     '堆积会增长；通常是处理函数挂起或在某条消息上反复失败，或消费者无法读取该队列',
     '{$consumerStatus}；查看该消息：{$showMessage}',
   ],
@@ -385,7 +392,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'replica-replaced': [
     '{name} 的副本 {id}（{address}）已停止，其地址已被另一个 ID 的副本使用',
     '该副本组重启后，Controller 可能会等待它',
-    '如果它的存储已被替换：{$removeReplica}',
+    '确认那里挂载的存储卷无误；仅当它的存储是有意替换的：{$removeReplica}',
   ],
   'master-unreachable': [
     '{name} 的主节点 {address} 在路由中，但无响应：{problem}',
@@ -532,7 +539,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'missing-files': [
     '{name} 的 {address} 缺少 {source} 上的 {count} 个尚未过期的 CommitLog 文件',
     '它担任主节点期间，消费者会跳过其中的消息，尚未投递的定时消息会丢失',
-    '在 {source} 担任主节点时补全它：停止它，用 mqadmin cleanBrokerMetadata 将其移除，再以空存储和 syncFromLastFile=false 启动；或者等这些文件过期',
+    '让 {source} 一直担任主节点，直到这些文件过期；或者在此期间补全该副本：停止它，用 mqadmin cleanBrokerMetadata 将其移除，再以空存储和 syncFromLastFile=false 启动',
   ],
   'replica-unfit': [
     '{name} 的 {address} 报告自己不适合担任主节点：{reason}',
@@ -575,7 +582,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '用 mqadmin brokerStatus 比较主节点和从节点的 commitLogMaxOffset',
   ],
   'symptoms-unknown': [
-    '{addresses} 上失败的发送和等待中的刷盘',
+    '{addresses} 上被拒绝或缓慢的请求、等待中的刷盘、增长的堆积和重复投递的消息',
     'RocketMQ 的 Broker 不报告这些信息',
     'mqadmin doctor --probe 可试发一条消息',
   ],

@@ -93,6 +93,8 @@ export const haStatus = object({
       transferredByteInSecond: count,
       transferFromWhere: count,
       behindMs: maybe(number),
+      /** BatonMQ extension: the slave's replica id, in controller mode. */
+      slaveId: maybe(number),
     }),
   ),
   /** On a slave: its connection to the master. */

@@ -27,6 +27,20 @@ const queueBacklog = object({
 /** A group's lag in one queue, as its broker counts it. */
 export type QueueBacklog = Decoded<typeof queueBacklog>;
 
+const queueTrend = object({
+  /** The messages that wait for a consumer: about 45 s ago, about 25 s ago, and now. Popped ones do not count. */
+  waitedFirst: count,
+  waitedThen: count,
+  waiting: count,
+  /** The time since `waitedFirst`. */
+  spanMs: count,
+  /** The age of the oldest waiting message, and how much it has grown since `waitedThen`. 0 if the backlog shrinks. */
+  ageMs: count,
+  olderByMs: count,
+});
+/** How an online group's backlog in one queue has developed. */
+export type QueueTrend = Decoded<typeof queueTrend>;
+
 /** @source ConsumeStats */
 export const consumeStats = object({
   consumeTps: count,
@@ -41,6 +55,8 @@ export const consumeStats = object({
       waitedMs: maybe(number),
       /** BatonMQ extension: the longest recent wait after which the group did move on. */
       usualWaitMs: maybe(number),
+      /** BatonMQ extension, with `withWaits`, for a queue that has recently had a backlog. */
+      trend: maybe(queueTrend),
       /** BatonMQ extension, with `withBacklog`. */
       backlog: maybe(queueBacklog),
     }),

@@ -9,6 +9,7 @@ import {
   subscriptionData,
 } from '../bodies/clients';
 import { bytesBody, jsonBody } from '../bodies/codecs';
+import { rejectionSummary } from '../bodies/rejections';
 import { boolean, list, maybe, object, or, string, table, unknown } from '../bodies/schemas';
 import { count } from '../bodies/stats';
 import { defineRequest } from '../define-request';
@@ -38,13 +39,16 @@ export const Heartbeat = defineRequest({
 
 /**
  * BatonMQ extension: a proxy's gRPC consumers and their topics. For a minute, a broker counts lag by the topics, and
- * shows the members to admin tools.
+ * shows the members to admin tools. It also passes on the proxy's `rejections` to `doctor`, which cannot find proxies.
  */
 export const ReportSubscriptions = defineRequest({
   code: RequestCode.REPORT_SUBSCRIPTIONS,
   kind: 'control',
   body: jsonBody(
-    object({ groups: list(object({ group: string, topics: list(string), members: maybe(consumerConnection) })) }),
+    object({
+      groups: list(object({ group: string, topics: list(string), members: maybe(consumerConnection) })),
+      rejections: maybe(list(rejectionSummary)),
+    }),
   ),
   servedBy: 'broker',
   retry: 'idempotent',

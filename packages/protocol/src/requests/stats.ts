@@ -24,7 +24,7 @@ export const GetConsumeStats = defineRequest({
     consumerGroup: text(),
     topic: optional(text()),
     topicList: optional(text()),
-    /** BatonMQ extension: also returns `waitedMs` and `usualWaitMs`. RocketMQ ignores it. */
+    /** BatonMQ extension: also returns `waitedMs`, `usualWaitMs` and `trend`. RocketMQ ignores it. */
     withWaits: optional(flag(false)),
     /**
      * BatonMQ extension: also returns `backlog`, the queues beyond the read queues that have one, and the group's pop

@@ -16,7 +16,7 @@ export class AdmissionControl {
   private readonly memory: ReturnType<typeof clientMemoryOf>;
 
   constructor(
-    readonly host: Pick<Host, 'clock' | 'log' | 'limits'>,
+    readonly host: Pick<Host, 'clock' | 'log' | 'limits' | 'diagnostics'>,
     /** Undefined if authentication is off. */
     private readonly identity: Pick<ClientAuthenticator, 'check'> | undefined,
     readonly kind: CallKind,

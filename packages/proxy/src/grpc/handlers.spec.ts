@@ -1,12 +1,27 @@
 import { REQUEST_BYTES, clientMemoryOf } from '@batonmq/remoting/internals';
 import { World } from '@batonmq/simulator';
+import { StatusError } from '../errors';
 import { AdmissionControl } from './admission-control';
 import { CallLatencies } from './call-latencies';
 import { telemetry, unary } from './handlers';
+import { codecOf } from './service';
 import type { GrpcMethod } from './transport';
 
 const host = new World({ seed: 1 }).machine('proxy').boot();
 const identity = { check: async (accessKey: string) => ({ accessKey, secretKey: '' }) };
+
+it.each([
+  ['MESSAGE_PROPERTY_CONFLICT_WITH_TYPE', 1],
+  ['MESSAGE_NOT_FOUND', 0],
+] as const)('counts the status %s for doctor %i times, with its topic', async (code, times) => {
+  const counted = jest.spyOn(host.diagnostics.rejections, 'add').mockClear();
+  const admission = new AdmissionControl(host, undefined, 'ordinary');
+  const reject = () => Promise.reject(new StatusError(code, 'no'));
+  const method = unary('SendMessage', admission, reject, new CallLatencies(host.clock));
+  const request = codecOf('SendMessageRequest').encode({ messages: [{ topic: { name: 'orders' } }] });
+  await (method as GrpcMethod & { requestStream: false }).respond({ header: () => 'id' } as never, request);
+  expect(counted.mock.calls).toEqual(Array(times).fill([{ request: 'SendMessage', code, topic: 'orders' }, false]));
+});
 
 it('works on a unary call for at most a minute', async () => {
   const nowMs = host.clock.monotonicMs();

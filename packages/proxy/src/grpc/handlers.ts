@@ -5,6 +5,7 @@ import { statusOf } from '../errors';
 import type { TelemetryCommand } from '../proto/messaging.gen';
 import type { AdmissionControl } from './admission-control';
 import type { CallLatencies } from './call-latencies';
+import { countRejection } from './count-rejection';
 import { readerOf, writerOf } from './service';
 import { GrpcStatus, type GrpcMethod, type GrpcStream } from './transport';
 
@@ -17,6 +18,10 @@ const MAX_UNREAD_BYTES = 16 * 1024;
 const STALLED_MS = 10_000;
 /** A call is retried until its deadline, even after it was cancelled, and a client can set one of years. */
 const MAX_UNARY_MS = 60_000;
+
+interface WithStatus {
+  readonly status?: { readonly code: number };
+}
 
 /**
  * Adapts a unary handler. Errors go in the response status, because clients treat gRPC errors as connection failures.
@@ -35,15 +40,20 @@ export function unary<Q>(
     identify: admission.identify,
     async respond(call, request) {
       const done = latencies.start(name);
-      let response: { readonly status?: { readonly code: number } };
+      let response: WithStatus;
+      let decoded: Q | undefined;
       try {
         const admitted = admission.admit(call, MAX_UNARY_MS);
         const caller = 'then' in admitted ? await admitted : admitted;
-        response = await admission.decode(caller, read, request, handle);
+        response = await admission.decode(caller, read, request, (one) => {
+          decoded = one;
+          return handle(one, caller);
+        });
       } catch (error) {
         response = { status: statusOf(error) };
       }
       done(response.status?.code ?? 0);
+      countRejection(admission.host, name, response.status, decoded);
       return [encode(response)];
     },
   };
@@ -62,10 +72,17 @@ export function streaming<Q>(
     identify: admission.identify,
     async respond(call, request) {
       const elements: Buffer[] = [];
-      const write = (element: object): void => void elements.push(encode(element));
+      let decoded: Q | undefined;
+      const write = (element: WithStatus): void => {
+        countRejection(admission.host, name, element.status, decoded);
+        elements.push(encode(element));
+      };
       try {
         const caller = await admission.admit(call);
-        await admission.decode(caller, read, request, (decoded) => handle(decoded, caller, write));
+        await admission.decode(caller, read, request, (one) => {
+          decoded = one;
+          return handle(one, caller, write);
+        });
       } catch (error) {
         write({ status: statusOf(error) });
       }
@@ -87,14 +104,21 @@ export function telemetry(admission: AdmissionControl, handler: TelemetryHandler
     async open(stream) {
       const channel = channelOf(new WeakRef(stream), encode, admission.host.clock);
       const caller = await admission.authenticate(stream).catch((error: unknown) => {
-        channel.send({ status: statusOf(error) });
+        const status = statusOf(error);
+        countRejection(admission.host, 'Telemetry', status);
+        channel.send({ status });
         channel.end();
       });
       return async (command) => {
         if (!caller) return;
+        let decoded: TelemetryCommand | undefined;
         try {
-          await admission.decode(caller, read, command, (decoded) => handler.take(decoded, caller, channel));
+          await admission.decode(caller, read, command, (one) => {
+            decoded = one;
+            return handler.take(one, caller, channel);
+          });
         } catch (error) {
+          countRejection(admission.host, 'Telemetry', statusOf(error), decoded);
           fail(stream, admission, error);
         }
       };

@@ -57,8 +57,13 @@ export class SiblingRequests {
       });
     const timeout = new Promise<[]>((resolve) => void this.host.timers.after(DIAGNOSTICS_WAIT_MS, () => resolve([])));
     const others = await Promise.race([this.diagnosticsQuery, timeout]);
-    const { config, log } = this.host.diagnostics.report();
-    return { config, log: addUp([...log, ...others.flatMap((one) => readDiagnostics(one?.remark).log)]) };
+    const own = this.host.diagnostics.report();
+    const all = [own, ...others.map((one) => readDiagnostics(one?.remark))];
+    return {
+      config: own.config,
+      log: addUp(all.flatMap(({ log }) => log)),
+      rejections: all.flatMap(({ rejections }) => rejections),
+    };
   }
 
   /** Returns undefined for other kinds of request, and resolves to undefined if no worker has such a client. */

@@ -3,6 +3,7 @@ import type { Connection, Host, Lifecycle } from '@batonmq/host';
 import { expiringCertificateMs } from '@batonmq/host/internals';
 import type { Distribution } from '@batonmq/metrics';
 import type { RequestCatalog } from '@batonmq/protocol';
+import { watchRejections } from '@batonmq/protocol/internals';
 import { RemotingServer, RequestCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
 import {
   type SilentConnections,
@@ -118,6 +119,7 @@ export class RemotingPort implements Lifecycle {
     this.server.router.declare(deps.catalog.values());
     this.server.handleDefault((request, peer) => void this.serve(request, peer));
     const { router } = this.server;
+    watchRejections(router, host.diagnostics);
     this.backpressures = [this.sendWindow, this.memory.sends].map((rule) => new Backpressure(host, router, rule));
     for (const { intercept } of this.backpressures) router.intercept(intercept);
     if (deps.access !== undefined) this.server.router.intercept(deps.access.interceptor);

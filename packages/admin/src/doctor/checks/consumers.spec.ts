@@ -71,3 +71,13 @@ it.each([
 ])('adds up its own readings of an offset that %s', (_, before, waitedMs) => {
   expect(withObservedWaits([queue({ waitedMs: undefined })], [queue(before)], 3000)).toMatchObject([{ waitedMs }]);
 });
+
+it.each<[string, GroupMember[], string]>([
+  ['the owner', [member({ clientId: 'a' }), { ...silent, clientId: 'b' }], 'a'],
+  ['a frozen member', [member({ clientId: 'a', queues: [] }), { ...silent, clientId: 'b' }], 'b'],
+  ['all pop consumers', ['a', 'b'].map((clientId) => member({ clientId, queues: [] })), 'a, b'],
+  ['the address for an id that is any text', [member({ clientId: 'a\nb', clientAddr: '10.0.0.1:5' })], '10.0.0.1:5'],
+])('names %s for a stalled queue', (_, members, expected) => {
+  const group = { group: 'g', cluster: 'c', isDisabled: false, queues: [queue()], members, connection: online() };
+  expect(checkConsumerGroup(group)[0]?.values['members']).toBe(expected);
+});

@@ -5,6 +5,7 @@ import { queueKey } from '../../queue-waits';
 import { finding, type Check, type Finding } from '../finding';
 import { shortList } from '../short-list';
 import type { GroupSnapshot } from '../snapshot';
+import { readersOf } from './queue-readers';
 
 /** The interval at which Java consumers commit their offsets. */
 const COMMIT_INTERVAL_MS = 5000;
@@ -128,7 +129,9 @@ function stalled(one: GroupSnapshot): Finding[] {
   const offset = longest.backlog?.oldestOffset ?? longest.consumerOffset;
   const seconds = Math.round(waitedMs / 1000);
   const topics = topicsOf(still).join(', ');
-  const values = { group, seconds, topics, queues: shortList(still.map(queueKey)), topic, brokerName, queueId, offset };
+  const queues = shortList(still.map(queueKey));
+  const members = readersOf(one, still);
+  const values = { group, seconds, topics, queues, members, topic, brokerName, queueId, offset };
   return [finding('group-stuck', `progress of ${group}`, values), ...causesOfStall(one, still)];
 }
 

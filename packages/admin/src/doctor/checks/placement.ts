@@ -1,7 +1,15 @@
+import { parseAddress } from '@batonmq/host';
 import { placeOf, type Place } from '../../placement/place';
 import { finding, type Check, type Finding } from '../finding';
+import type { Snapshot } from '../snapshot';
 
 const DOMAINS = ['machine', 'zone'] as const;
+
+const LOOPBACK = /^(127(\.\d+){3}|\[?::1\]?|localhost)$/;
+
+/** A cluster that no other machine can reach is for development, and is meant to be on one machine. */
+const isOnLoopback = ({ brokers, controllers }: Snapshot): boolean =>
+  [...brokers, ...controllers].every(({ address }) => LOOPBACK.test(parseAddress(address)?.host ?? ''));
 
 /** The machine, or else the zone, that holds at least `count` of the places, as in `the zone eu-1a`. */
 function domainWith(count: number, places: readonly Place[]): string | undefined {
@@ -14,7 +22,9 @@ function domainWith(count: number, places: readonly Place[]): string | undefined
 }
 
 /** Reports SyncStateSets that are entirely on one machine or in one zone. */
-export const replicaPlacement: Check = ({ replicaGroups, brokers }) => {
+export const replicaPlacement: Check = (cluster) => {
+  if (isOnLoopback(cluster)) return [];
+  const { replicaGroups, brokers } = cluster;
   const configs = new Map(brokers.map(({ address, config }) => [address, config]));
   return [...(replicaGroups ?? [])].flatMap(([name, { inSync }]): Finding[] => {
     const places = inSync.map(({ brokerAddress }) => placeOf(brokerAddress, configs.get(brokerAddress)));
@@ -25,7 +35,9 @@ export const replicaPlacement: Check = ({ replicaGroups, brokers }) => {
 };
 
 /** Reports a machine or zone without which too few controllers are left to elect masters. */
-export const controllerPlacement: Check = ({ controllers }) => {
+export const controllerPlacement: Check = (cluster) => {
+  if (isOnLoopback(cluster)) return [];
+  const { controllers } = cluster;
   const usesEtcd = controllers.some(({ metadata }) => metadata?.consensus === 'etcd');
   const needed = usesEtcd ? 1 : Math.floor(controllers.length / 2) + 1;
   const places = controllers.map(({ address, config }) => placeOf(address, config));

@@ -124,16 +124,23 @@ export const inSync: Check = (snapshot) =>
 
 /** Reports masters that reject sends because their SyncStateSet is too small, even if no known replica is down. */
 export const enoughInSync: Check = ({ replicaGroups, brokers }) =>
-  [...(replicaGroups ?? [])].flatMap(([name, { masterAddress: address = '', inSync: members }]): Finding[] => {
-    const config = brokers.find((one) => one.address === address)?.config;
-    const count = members.length;
-    const key = `SyncStateSet of ${name}`;
-    const explains = [`rejection at ${address}`];
-    const copies = config?.get('allAckInSyncStateSet') === 'false' ? Number(config.get('inSyncReplicas')) : 0;
-    if (count < copies) return [finding('too-few-copies', key, { name, count, needed: copies }, explains)];
-    const needed = Number(config?.get('minInSyncReplicas'));
-    return count < needed ? [finding('too-few-in-sync', key, { name, address, count, needed }, explains)] : [];
-  });
+  [...(replicaGroups ?? [])].flatMap(
+    ([name, { masterAddress: address = '', inSync: members, notInSync }]): Finding[] => {
+      const config = brokers.find((one) => one.address === address)?.config;
+      const count = members.length;
+      const key = `SyncStateSet of ${name}`;
+      const explains = [`rejection at ${address}`];
+      const copies = config?.get('allAckInSyncStateSet') === 'false' ? Number(config.get('inSyncReplicas')) : 0;
+      if (count < copies) return [finding('too-few-copies', key, { name, count, needed: copies }, explains)];
+      const needed = Number(config?.get('minInSyncReplicas') ?? 0);
+      if (count >= needed) return [];
+      // Accepting fewer copies is not advised while enough replicas run, and only have to join.
+      const running = notInSync.filter(({ alive, learner }) => alive && !learner).map((one) => one.brokerAddress);
+      const values = { name, address, count, needed };
+      if (count + running.length < needed) return [finding('too-few-in-sync', key, values, explains)];
+      return [finding('too-few-joined', key, { ...values, addresses: running.join(', ') }, explains)];
+    },
+  );
 
 /** Reports in-sync slaves that clients could not find after a failover. {@link masters} covers the master. */
 export const registeredReplicas: Check = ({ replicaGroups, brokers, nameServers, nameServerList }) => {

@@ -47,14 +47,16 @@ export const BROKER_KINDS = {
     section: 'full-disk',
     what: 'the disk of {address} is {percent} % full',
     why: 'the broker rejects sends',
-    remedy: '{$deleteExpiredLog}; or a larger disk, or a shorter fileReservedTime',
+    remedy:
+      'enlarge the disk; or, if the consumers no longer need old messages, shorten fileReservedTime, and run {$deleteExpiredLog}',
   },
   'disk-filling': {
     severity: 'major',
     section: 'full-disk',
     what: 'the disk of {address} is {percent} % full',
     why: 'messages are deleted early; at diskSpaceWarningLevelRatio (default 90 %) the broker rejects sends',
-    remedy: '{$deleteExpiredLog}; or a larger disk, or a shorter fileReservedTime',
+    remedy:
+      'enlarge the disk; or, if the consumers no longer need old messages, shorten fileReservedTime, and run {$deleteExpiredLog}',
   },
   corruption: {
     severity: 'major',

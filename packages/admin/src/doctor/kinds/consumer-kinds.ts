@@ -40,7 +40,7 @@ export const CONSUMER_KINDS = {
   'group-stuck': {
     severity: 'major',
     section: 'growing-lag',
-    what: 'the group {group} is online, but has made no progress for {seconds} s in {queues}',
+    what: 'the group {group} is online, but has made no progress for {seconds} s in {queues} (members: {members})',
     why: 'the backlog grows; usually a handler hangs or keeps failing on one message, or the consumers cannot read the queue',
     remedy: '{$consumerStatus}; the message: {$showMessage}',
   },

@@ -58,7 +58,7 @@ export const CONTROLLER_KINDS = {
     what: 'the stores of {controllers} belong to another Raft group than those of {others}',
     why: 'the groups never merge, and may elect different masters',
     remedy:
-      'stop {controllers}, move their controllerStorePath away and start them again; to keep their state instead, see "Two controller groups" in docs/operations.md',
+      'find out which group the brokers follow, and back up the stores; then stop {controllers}, move their controllerStorePath away and start them again; to keep their state instead, see "Two controller groups" in docs/operations.md',
   },
   'states-differ': {
     severity: 'critical',
@@ -123,7 +123,7 @@ export const CONTROLLER_KINDS = {
     section: 'no-failover',
     what: 'the controller {id}:{controller} is still a learner',
     why: 'it adds no fault tolerance until it has caught up',
-    remedy: 'start it with controllerDLegerSelfId={id}, or remove it: {$removeController}',
+    remedy: 'start it with controllerDLegerSelfId={id}; or, if it is not needed, remove it: {$removeController}',
   },
   'controllers-together': {
     severity: 'minor',

@@ -10,7 +10,7 @@ export const GAP_KINDS = {
   'symptoms-unknown': {
     severity: 'minor',
     section: 'what-was-not-checked',
-    what: 'failing sends and waiting syncs at {addresses}',
+    what: 'rejected and slow requests, waiting syncs, growing lag and repeated messages at {addresses}',
     why: "RocketMQ's brokers do not report them",
     remedy: 'mqadmin doctor --probe tries a send',
   },

@@ -6,14 +6,14 @@ export const REPLICA_KINDS = {
     what: 'replica {staleId} of {name} lacks acknowledged messages that replica {id} at {address} has; was it restored from a backup?',
     why: 'consumers cannot read these messages',
     remedy:
-      'to get them back: {$elect}; this loses all messages after offset {offset} of epoch {epoch}, that is, what the master has accepted since; to discard them: restart {address} with haTruncateBelowConfirm=true',
+      'back up both stores first; to get the messages back: {$elect}; this loses all messages after offset {offset} of epoch {epoch}, that is, what the master has accepted since; to discard them: restart {address} with haTruncateBelowConfirm=true',
   },
   'stale-candidates': {
     severity: 'critical',
     section: 'no-master',
     what: 'replica {staleId} of {name} lacks acknowledged messages that replica {id} at {address} has; was it restored from a backup?',
     why: '{name} has no master: the controllers elect neither replica',
-    remedy: 'elect the replica that has them: {$elect}',
+    remedy: 'check that replica {id} has the store that you expect; then elect it: {$elect}',
   },
   'two-masters': {
     severity: 'critical',
@@ -71,7 +71,15 @@ export const REPLICA_KINDS = {
     what: 'the SyncStateSet of {name} has {count} {count|member|members}, but minInSyncReplicas is {needed}',
     why: 'sends to the master fail',
     remedy:
-      'start or add replicas; or, to accept fewer copies: {$acceptFewerCopies}; set it back to {needed} afterwards',
+      'start or add replicas; if {name} should not exist, correct the brokerName of {address}; only as a last resort, accept fewer copies, with which a failure can lose messages: {$acceptFewerCopies}; set it back to {needed} afterwards',
+  },
+  'too-few-joined': {
+    severity: 'critical',
+    section: 'failing-sends',
+    what: 'the SyncStateSet of {name} has {count} {count|member|members}, but minInSyncReplicas is {needed}; running outside it: {addresses}',
+    why: 'sends to the master fail',
+    remedy:
+      'wait if they are catching up, which {$haStatus} shows; otherwise read their logs, and check that they reach the master and have its TLS settings and credentials',
   },
   'replica-expired': {
     severity: 'major',
@@ -79,7 +87,7 @@ export const REPLICA_KINDS = {
     what: 'replica {id} of {name} at {address} cannot catch up: the master has deleted the log that it needs next',
     why: 'the group has one copy fewer',
     remedy:
-      'unless it starts over by itself, stop it, move its store directory aside, and start it with only brokerIdentity',
+      'wait a minute, because it normally starts over by itself; otherwise stop it, move its store directory aside, and start it with only brokerIdentity',
   },
   'replica-behind': {
     severity: 'major',
@@ -93,7 +101,7 @@ export const REPLICA_KINDS = {
     section: 'a-replica-does-not-rejoin',
     what: 'replica {id} of {name} at {address} is down',
     why: 'the SyncStateSet of {name} has {count} live {count|member|members} without it',
-    remedy: 'start it; or, if it is permanently lost: {$removeReplica}',
+    remedy: 'start it, and read its output if it exits again; only if it is permanently lost: {$removeReplica}',
   },
   'replica-unregistered': {
     severity: 'major',
@@ -190,6 +198,6 @@ export const REPLICA_KINDS = {
     section: 'a-replica-does-not-rejoin',
     what: 'replica {id} of {name} at {address} is down, and a replica with another id has its address',
     why: 'after a restart of the group, the controllers may wait for it',
-    remedy: 'if its store was replaced: {$removeReplica}',
+    remedy: 'check that the right volume is mounted there; only if its store was replaced on purpose: {$removeReplica}',
   },
 } as const;

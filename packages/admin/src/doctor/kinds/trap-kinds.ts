@@ -63,7 +63,7 @@ export const TRAP_KINDS = {
     what: '{address} of {name} lacks {count} of the unexpired commit log files that {source} has',
     why: 'while it is master, consumers skip the messages in them, and pending timer messages are lost',
     remedy:
-      'refill it while {source} is master: stop it, remove it with mqadmin cleanBrokerMetadata, and start it with an empty store and syncFromLastFile=false; or wait until those files expire',
+      'keep {source} master until those files expire; or refill the replica meanwhile: stop it, remove it with mqadmin cleanBrokerMetadata, and start it with an empty store and syncFromLastFile=false',
   },
   'replica-unfit': {
     severity: 'major',

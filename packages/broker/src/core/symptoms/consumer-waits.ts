@@ -1,4 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
+import type { QueueTrend } from '@batonmq/protocol/internals';
 import type { ClientRegistry } from '../clients/client-registry';
 import type { PopSubscriptions } from '../clients/pop-subscriptions';
 import type { SubscriptionGroups } from '../groups/subscription-groups';
@@ -6,6 +7,7 @@ import type { ConsumerLag } from '../offsets/consumer-lag';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets';
 import type { TopicTable } from '../topics/topic-table';
 import type { Traffic } from '../traffic/traffic';
+import { BacklogHistory, type Waiting } from './backlog-history';
 import { OffsetWait } from './offset-wait';
 
 /** Keeps a sample well below a millisecond. With more queues, a round takes several samples. */
@@ -28,6 +30,7 @@ interface TopicWaits {
   readonly hasFinishedSome: boolean;
   readonly hasOffsets: boolean;
   readonly isPopped: boolean;
+  readonly history: BacklogHistory;
 }
 
 interface GroupWaits {
@@ -84,6 +87,30 @@ export class ConsumerWaits {
       waitedMs: watched && (wait?.offset === offset ? wait.waitedMs : 0),
       usualWaitMs: Math.max(usual?.waitMs ?? 0, watched?.isPopped ? USUAL_POP_WAIT_MS : 0),
     };
+  }
+
+  /**
+   * The field `trend` of GET_CONSUME_STATS; undefined if the queue has had no backlog, or was not watched long enough.
+   * @throws NotCached
+   */
+  trendOf(group: string, topic: string, queueId: number): QueueTrend | undefined {
+    const { first, middle } = this.groups.get(group)?.topics.get(topic)?.history.earlier() ?? {};
+    if (first === undefined || middle === undefined) return undefined;
+    const now = this.waitingIn(group, topic, queueId);
+    const then = middle.queues.get(queueId);
+    const waitedFirst = first.queues.get(queueId)?.count ?? 0;
+    if (now === undefined && then === undefined && waitedFirst === 0) return undefined;
+
+    const counts = { waitedFirst, waitedThen: then?.count ?? 0, waiting: now?.count ?? 0 };
+    const spanMs = this.nowMs - first.atMs;
+    // The ages may have to be read from the disk, and do not matter for a backlog that shrinks.
+    if (now === undefined || then === undefined || now.count < then.count) {
+      return { ...counts, spanMs, ageMs: 0, olderByMs: 0 };
+    }
+    const ageOf = ({ offset }: Waiting): number => this.deps.lag.ageMs({ topic, group, queueId }, offset);
+    const ageMs = ageOf(now);
+    const ageThenMs = ageOf(then) - (this.nowMs - middle.atMs);
+    return { ...counts, spanMs, ageMs: Math.round(ageMs), olderByMs: Math.round(ageMs - ageThenMs) };
   }
 
   /** The topics in which messages wait for the group although it has no offsets, with the start of each backlog. */
@@ -153,6 +180,8 @@ export class ConsumerWaits {
     const isPopped = hasReceived && given?.next === undefined && groups.get(group)?.consumeMessageOrderly !== true;
     const hasProgressed = (isPopped || !hasOffsets) && (delivered !== before?.delivered || before.hasFinishedSome);
 
+    const history = before?.history ?? new BacklogHistory();
+    const backlogs = hasOffsets && history.isDue(this.nowMs) ? new Map<number, Waiting>() : undefined;
     let held = 0;
     const queues = new Map<number, OffsetWait>();
     for (let queueId = 0; queueId < (topics.get(topic)?.readQueueNums ?? 0); queueId++) {
@@ -171,8 +200,12 @@ export class ConsumerWaits {
       wait.sample(this.nowMs, offset, end + heldHere);
       waits.longestMs = Math.max(waits.longestMs, wait.waitedMs);
       if (offset < end + heldHere || !hasOffsets) queues.set(queueId, wait);
+
+      const waiting = backlogs && this.waitingIn(group, topic, queueId);
+      if (waiting !== undefined) backlogs?.set(queueId, waiting);
     }
 
+    if (backlogs !== undefined) history.add(this.nowMs, backlogs);
     this.room -= queues.size;
     waits.topics.set(topic, {
       queues,
@@ -181,7 +214,17 @@ export class ConsumerWaits {
       hasFinishedSome: held < (before?.held ?? 0),
       hasOffsets,
       isPopped,
+      history,
     });
+  }
+
+  /** Undefined without a backlog. Popped messages do not count, because they may use their whole invisible time. */
+  private waitingIn(group: string, topic: string, queueId: number): Waiting | undefined {
+    const { offsets, store, lag } = this.deps;
+    const next = lag.pops?.nextOffset({ topic, group, queueId }) ?? offsets.query(topic, group, queueId);
+    const offset = next ?? store.minOffsetInQueue(topic, queueId);
+    const count = store.maxOffsetInQueue(topic, queueId) - offset;
+    return count > 0 ? { offset, count } : undefined;
   }
 
   /** Broadcasting members keep their own offsets, and lite consumers do not read the parent topic's queues. */

@@ -1,7 +1,7 @@
 import type { Cancel, Host } from '@batonmq/host';
 import { expiringCertificateMs } from '@batonmq/host/internals';
 import type { Metric, MetricRegistry } from '@batonmq/metrics';
-import { diagnosticsField } from '@batonmq/protocol/internals';
+import { diagnosticsField, symptomsField, watchRejections } from '@batonmq/protocol/internals';
 import type { RequestRouter } from '@batonmq/remoting';
 import { differingTopics } from '../clients/differing-topics';
 import type { RuntimeInfo } from '../metrics/runtime-info';
@@ -12,11 +12,14 @@ import type { AckWaiter } from '../write/ack-waiter';
 import { ConsumerWaits, type ConsumerWaitDeps } from './consumer-waits';
 import { ExpiredUnread } from './expired-unread';
 import { OffsetWait } from './offset-wait';
+import { ProxyRejections } from './proxy-rejections';
+import { Redeliveries } from './redeliveries';
 import { SendFailures } from './send-failures';
+import { SendLatency, type SendLatencyDeps } from './send-latency';
 
 const SAMPLE_MS = 1000;
 
-interface SymptomDeps extends ConsumerWaitDeps {
+interface SymptomDeps extends ConsumerWaitDeps, Pick<SendLatencyDeps, 'group'> {
   readonly host: Pick<Host, 'clock' | 'timers' | 'limits' | 'network' | 'diagnostics'>;
   readonly queues: Queues;
   readonly config: BrokerSettings;
@@ -28,12 +31,15 @@ interface SymptomDeps extends ConsumerWaitDeps {
 }
 
 /**
- * Measures what clients suffer from, whatever the cause: sends that fail, and work that waits. `mqadmin doctor` reads
- * the values from the runtime info, and the alert rules from the metrics. Those two decide how long is too long.
+ * Measures what clients suffer from, whatever the cause: requests that fail or are slow, and work that waits or is
+ * repeated. `mqadmin doctor` reads the values from the runtime info, and the alert rules from the metrics.
  */
 export class Symptoms {
   readonly consumers: ConsumerWaits;
   readonly sends: SendFailures;
+  readonly redeliveries: Redeliveries;
+  readonly proxyRejections: ProxyRejections;
+  private readonly latency: SendLatency;
   private readonly expired: ExpiredUnread;
   private readonly acknowledgement = new OffsetWait();
   private readonly dispatch = new OffsetWait();
@@ -50,6 +56,10 @@ export class Symptoms {
         .lastReached()
         .some(({ limit, agoMs }) => limit.startsWith('quota.sent') && agoMs < 2 * SAMPLE_MS),
     );
+    this.redeliveries = new Redeliveries(deps.host.clock, deps.traffic);
+    this.proxyRejections = new ProxyRejections(deps.host.clock);
+    this.latency = new SendLatency(deps);
+    watchRejections(deps.requests, deps.host.diagnostics);
     this.expired = new ExpiredUnread(deps);
     deps.store.onExpiry(() => this.expired.check());
     this.waits.set('sync', () => deps.store.syncingMs());
@@ -70,6 +80,7 @@ export class Symptoms {
 
   stop(): void {
     this.cancel();
+    this.latency.stop();
     this.expired.stop();
   }
 
@@ -78,9 +89,11 @@ export class Symptoms {
     const { log } = this.deps.store;
     this.nowMs += SAMPLE_MS;
     this.sends.sample(this.nowMs);
+    this.latency.sample();
     if (isMaster !== this.wasMaster) {
       this.wasMaster = isMaster;
       this.sends.streak = undefined;
+      this.latency.slow.clear();
       this.consumers.clear();
     }
     this.acknowledgement.sample(this.nowMs, log.confirmOffset(), isMaster ? log.maxOffset() : -1);
@@ -94,10 +107,13 @@ export class Symptoms {
     const { host, role, acks, store } = this.deps;
     const expiresMs = expiringCertificateMs(host);
     const waits = Array.from(this.waits, ([name, waitedMs]) => [`waitedMs_${name}`, waitedMs().toFixed(0)] as const);
+    const own = host.diagnostics.report();
+    const symptoms = { slowSends: this.latency.slow.report(), redeliveries: this.redeliveries.report() };
     return {
       ...Object.fromEntries(waits),
       ...this.expired.runtimeInfo(),
-      ...diagnosticsField(host.diagnostics.report()),
+      ...diagnosticsField({ ...own, rejections: [...own.rejections, ...this.proxyRejections.recent()] }),
+      ...(role.isMaster && symptomsField(symptoms)),
       ...(expiresMs !== undefined && { certificateExpiresMs: String(expiresMs) }),
       sendsFailingMs: String(this.sends.failingMs),
       sendsFailedCount: String(this.sends.streak?.count ?? 0),

@@ -1,6 +1,6 @@
 import { brokerAddresses } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
-import { originalTopic, type QueueBacklog } from '@batonmq/protocol/internals';
+import { originalTopic, type QueueBacklog, type QueueTrend } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { Backlogs } from '../../core/offsets/backlogs';
@@ -35,6 +35,7 @@ interface ConsumeRow {
   readonly pullOffset: number;
   readonly backlog: QueueBacklog | undefined;
   lastTimestamp: number;
+  trend?: QueueTrend | undefined;
 }
 
 /** More cannot fit in a frame, and would only take memory. */
@@ -129,6 +130,7 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
 
       await store.reads.forEach(offsetTable, ([{ topic, queueId }, row]) => {
         row.lastTimestamp = timeBefore(topic, queueId, row.consumerOffset);
+        if (header.withWaits) row.trend = symptoms.consumers.trendOf(header.consumerGroup, topic, queueId);
       });
       return reply({}, { consumeTps, offsetTable });
     }),

@@ -53,6 +53,7 @@ export class SendBack {
       | 'budgets'
       | 'limits'
       | 'popRedrive'
+      | 'symptoms'
     >,
   ) {}
 
@@ -117,10 +118,12 @@ export class SendBack {
     return { code };
   }
 
-  private count({ topic, properties, body }: MessageInput, group: string): void {
+  private count({ topic, properties, body, reconsumeTimes }: MessageInput, group: string): void {
     const { sentBack, deadLettered } = this.deps.traffic;
-    const counts = topic.startsWith(DLQ_PREFIX) ? deadLettered : sentBack;
-    counts.add(propertyOf(properties, 'RETRY_TOPIC') ?? '', group, 1, body.length);
+    const original = propertyOf(properties, 'RETRY_TOPIC') ?? '';
+    const isDead = topic.startsWith(DLQ_PREFIX);
+    (isDead ? deadLettered : sentBack).add(original, group, 1, body.length);
+    if (!isDead) this.deps.symptoms.redeliveries.add(original, group, reconsumeTimes);
   }
 
   /** @returns the records to copy, none if the group has retries disabled, and their retry limit */

@@ -1,0 +1,43 @@
+import { Rejections } from './rejections';
+
+const DENIED = { request: 'SEND_MESSAGE', code: 'NO_PERMISSION', topic: 'orders' };
+const every = (step: number, from: number, to: number): number[] =>
+  Array.from({ length: Math.floor((to - from) / step) + 1 }, (_, at) => from + at * step);
+
+function setUp() {
+  const clock = { nowMs: 0, monotonicMs: () => clock.nowMs };
+  return { clock, rejections: new Rejections(clock) };
+}
+
+it.each<[string, number[], number, boolean, boolean]>([
+  ['one a second', every(1, 0, 20), 21, false, true],
+  ['a job that runs each minute', every(60, 0, 120), 170, false, true],
+  ['a burst', every(0.125, 0, 8), 8, false, false],
+  ['two bursts', [...every(1, 0, 3), ...every(1, 30, 33)], 33, false, false],
+  ['a series that has stopped', every(1, 0, 60), 68, false, false],
+  ['one more after such a series', [...every(1, 0, 60), 90], 90, false, false],
+  ['a long failover', every(1, 0, 25), 25, true, false],
+  ['a rolling restart', [...every(1, 0, 6), ...every(1, 20, 26), ...every(1, 40, 46)], 46, true, false],
+  ['a failure that outlasts a failover', every(3, 0, 33), 34, true, true],
+])('judges %s', (_, seconds, readAt, isTransient, isReported) => {
+  const { clock, rejections } = setUp();
+  for (const second of seconds) {
+    clock.nowMs = second * 1000;
+    rejections.add(DENIED, isTransient);
+  }
+  clock.nowMs = readAt * 1000;
+  expect(rejections.recurring()).toMatchObject(isReported ? [{ ...DENIED, count: seconds.length }] : []);
+});
+
+it('counts without names once its table is full, and keeps the entries that it has', () => {
+  const { clock, rejections } = setUp();
+  for (const second of every(1, 0, 20)) {
+    clock.nowMs = second * 1000;
+    rejections.add(DENIED);
+    for (let at = 0; at < 1000; at++) rejections.add({ ...DENIED, topic: `t${second}-${at}` });
+  }
+  expect(rejections.recurring().map(({ topic, count }) => [topic, count])).toEqual([
+    [undefined, 21_000 - 255],
+    ['orders', 21],
+  ]);
+});

@@ -7,6 +7,8 @@ import { CLUSTER_USER } from '../scenario/settings';
 
 /** These workloads change users in the first replica group only, which `doctor` rightly reports. */
 const WITH_LOCAL_USERS = ['users', 'hostile-tenant'];
+/** The sections of the warnings about what applications suffer. */
+const SIGNALS = ['rejected-requests', 'slow-sends', 'growing-lag', 'repeated-messages'];
 
 /** Runs tools on a machine that no partition includes. Whatever fails here fails because of the servers. */
 export class OperatorMachine {
@@ -38,8 +40,11 @@ export class OperatorMachine {
     return task(admin).finally(() => admin.stop());
   }
 
-  /** Runs the production `doctor`. @returns its major and critical findings */
-  async doctor({ probe = false } = {}): Promise<Finding[]> {
+  /**
+   * Runs the production `doctor`.
+   * @returns its major and critical findings, and with `withSignals` its warnings about what applications suffer
+   */
+  async doctor({ probe = false, withSignals = false } = {}): Promise<Finding[]> {
     const { cluster, groups, plan } = this.environment;
     const report = await this.withAdmin(async (admin) => {
       const first = await admin.doctor({ gracePeriodMs: 0, probe });
@@ -51,9 +56,14 @@ export class OperatorMachine {
       cluster.world.note(`doctor: ${severity}: ${what} => ${remedy}`);
     }
     const usersDiffer = WITH_LOCAL_USERS.some((name) => plan.workloads.includes(name));
-    return report.findings.filter(
+    const problems = report.findings.filter(
       ({ severity, kind }) => severity !== 'minor' && !(usersDiffer && kind === 'users-differ'),
     );
+    // A loss of more than a day ago is a warning in one of these sections too, and is no symptom.
+    const signals = report.warnings.filter(
+      ({ section, kind }) => SIGNALS.includes(section) && kind !== 'messages-expired',
+    );
+    return withSignals ? [...problems, ...signals] : problems;
   }
 
   /** Sends a valid message to the group's own topic, by its current route. @returns whether it was acknowledged */

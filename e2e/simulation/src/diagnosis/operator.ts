@@ -80,13 +80,13 @@ export class Operator {
   async expectNoFindings(): Promise<void> {
     const { environment, machine } = this;
     const deadlineMs = environment.cluster.world.now() + SETTLE_MS;
-    let findings = await machine.doctor({ probe: true });
+    let findings = await machine.doctor({ probe: true, withSignals: true });
     while (findings.length > 0 && environment.cluster.world.now() < deadlineMs) {
       const replaced = findings.filter(({ kind }) => kind === 'replica-replaced');
       // The controllers refuse while the replica may still be alive, which the next attempt outlasts.
       const outcomes = await Promise.allSettled(replaced.map((one) => this.apply(one)));
       if (!outcomes.some(({ status }) => status === 'fulfilled')) await environment.sleep(RETRY_MS);
-      findings = await machine.doctor({ probe: true });
+      findings = await machine.doctor({ probe: true, withSignals: true });
     }
     if (findings.length > 0) {
       environment.fail(`false alarm: in a settled cluster, doctor reports ${summaryOf(findings)}`);

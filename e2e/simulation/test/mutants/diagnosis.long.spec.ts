@@ -33,3 +33,13 @@ it.each<[string, Mutation, RegExp]>([
   const { violations } = await runScenario(planOutage('lastMemberLost'));
   expect(violations).toContainEqual(expect.stringMatching(expected));
 });
+
+it('a doctor that keeps warning of slow sends is detected', async () => {
+  const { doctor } = Admin.prototype;
+  const slow = { kind: 'sends-slow', section: 'slow-sends', what: 'sends to broker-a have taken long' } as Finding;
+  jest.spyOn(Admin.prototype, 'doctor').mockImplementation(async function (this: Admin, options) {
+    return { ...(await doctor.call(this, options)), warnings: [slow] };
+  });
+  const { violations } = await runScenario(planOutage('lastMemberLost'));
+  expect(violations).toContainEqual(expect.stringMatching(/^false alarm: .* sends to broker-a have taken/));
+});

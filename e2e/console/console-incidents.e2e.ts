@@ -116,9 +116,11 @@ interopSuite('the console names the cause and the loss of', ['chromium'], () => 
 
   it('a broker on its own page, but connects to no other address', async () => {
     const { tab } = scene;
-    const { master } = await roles();
+    const { master, slaveId } = await roles();
     await tab.click(master.address, tab.card('SyncStateSet changes'));
-    await soon('its slave', async () => expect(await tab.rows('Connected slaves')).toHaveLength(1));
+    await soon('its slave', async () =>
+      expect((await tab.rows('Connected slaves')).map(([slave]) => slave)).toEqual([`Replica ${slaveId}`]),
+    );
     await tab.fill({ 'Search keys': 'haTruncate' });
     await soon('its key', async () =>
       expect(await tab.rows('Configuration')).toEqual([['haTruncateBelowConfirm', 'true']]),

@@ -58,6 +58,7 @@ interopSuite('the web console against RocketMQ', ['chromium', 'jdk', 'maven'], (
     await tab.sees('the last acknowledged messages may be lost');
     await tab.click('Cancel');
     await tab.click('Access control');
+    await tab.sees('Access control is off');
     await tab.sees(/^(No users|These brokers do not manage users)$/);
   });
 

@@ -141,6 +141,7 @@ interopSuite('the web console on a cluster with access control', ['chromium'], (
       );
       expect(await tab.rows('Policies')).toContainEqual(['viewer', 'Topic:payments', 'Sub', '127.0.0.0/8', 'Deny', '']);
     });
+    await tab.sees('Access control is on');
     await tab.check('access');
     expect(await tab.perform('Delete intern', { 'Type intern to confirm': 'intern' })).toBe('Deleted intern');
     expect(JSON.stringify(await mqadmin('listUser -c DefaultCluster'))).not.toContain('intern');

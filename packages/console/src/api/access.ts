@@ -36,7 +36,27 @@ function ifUnsupported(error: unknown): undefined {
   if (responseCodeOf(error) !== REQUEST_CODE_NOT_SUPPORTED) throw error;
 }
 
+/** Whether the responding brokers check passwords and policies. Undefined if the user may not read their keys. */
+async function readEnforcement(admin: Admin) {
+  const { brokers } = await admin.views.sources();
+  try {
+    const configs = await Promise.all(brokers.map(({ address }) => admin.brokers.config(address)));
+    const lacking = (key: string): string[] =>
+      brokers.filter((_, at) => configs[at]?.get(key) !== 'true').map(({ brokerName }) => brokerName);
+    return {
+      groupCount: brokers.length,
+      withoutAuthentication: lacking('authenticationEnabled'),
+      withoutAuthorization: lacking('authorizationEnabled'),
+    };
+  } catch (error) {
+    if (isDenied(error)) return undefined;
+    throw error;
+  }
+}
+
 export const accessQueries = {
+  accessEnforcement: endpoint(noInput, async ({ admin }) => ({ enforcement: await readEnforcement(admin) })),
+
   /** As one broker has them. Undefined if it has no user management. */
   access: endpoint(noInput, async ({ admin }) => {
     const [broker] = (await admin.views.sources()).brokers;

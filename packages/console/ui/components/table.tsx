@@ -39,12 +39,14 @@ interface TableProps<Row> {
   readonly empty?: ReactNode;
   /** Default: the table sorts and pages its rows. */
   readonly paging?: Paging;
+  /** On a phone, shows each row as a block of labelled lines, for columns that cannot be left out. */
+  readonly isStacked?: boolean;
 }
 
 const PAGE_SIZE = 50;
 const SORT_STATES = { asc: ['ascending', ArrowUp], desc: ['descending', ArrowDown] } as const;
 
-export function Table<Row>({ label, rows, columns, rowKey, empty, paging }: TableProps<Row>) {
+export function Table<Row>({ label, rows, columns, rowKey, empty, paging, isStacked }: TableProps<Row>) {
   const table = useReactTable({
     data: rows as Row[],
     columns: columns.map(({ sort }, at): ColumnDef<Row> => (sort ? { accessorKey: sort } : { id: String(at) })),
@@ -87,7 +89,7 @@ export function Table<Row>({ label, rows, columns, rowKey, empty, paging }: Tabl
   });
   return (
     <>
-      <div className="table" tabIndex={0} role="group" aria-label={label}>
+      <div className={isStacked ? 'table stacked' : 'table'} tabIndex={0} role="group" aria-label={label}>
         <table aria-label={label}>
           <thead>
             <tr>{headers}</tr>
@@ -95,8 +97,8 @@ export function Table<Row>({ label, rows, columns, rowKey, empty, paging }: Tabl
           <tbody>
             {table.getRowModel().rows.map(({ id, original }) => (
               <tr key={id}>
-                {columns.map(({ cell, className, isSecondary }, at) => (
-                  <td key={at} className={className} data-secondary={isSecondary}>
+                {columns.map(({ header, cell, className, isSecondary }, at) => (
+                  <td key={at} className={className} data-label={header} data-secondary={isSecondary}>
                     {cell(original)}
                   </td>
                 ))}

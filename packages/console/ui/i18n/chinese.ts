@@ -73,6 +73,10 @@ export const chinese = {
     '已检查 {brokers} 个 Broker、{controllers} 个 Controller、{nameServers} 个 NameServer 和 {consumerGroups} 个消费者组。',
   Impact: '影响',
   Remedy: '处理',
+  Copy: '复制',
+  'Copy {command}': '复制 {command}',
+  Copied: '已复制',
+  'The command is selected. Copy it with the keyboard.': '命令已选中，请用键盘复制。',
   'Show more': '显示更多',
   'mqadmin doctor lists the other {count}.': '其余 {count} 个问题请用 mqadmin doctor 查看。',
   'Brokers up': '在线 Broker',
@@ -266,7 +270,6 @@ export const chinese = {
   'Pending timers': '待投递的定时消息',
   'Connected slaves': '已连接的从节点',
   'No slave is connected': '没有从节点连接',
-  Connection: '连接',
   Producers: '生产者',
   'No producer has registered': '没有已注册的生产者',
   'Producer group': '生产者组',
@@ -438,8 +441,15 @@ export const chinese = {
   'Messages redriven: {count}': '已重新投递 {count} 条消息',
 
   // Access control
-  'Users and policies apply only if the brokers have access control enabled':
-    '用户和策略仅在 Broker 开启权限控制时生效',
+  'Access control is on': '权限控制已开启',
+  'Access control is off': '权限控制未开启',
+  'Access control is off at {names}': '{names} 未开启权限控制',
+  'Policies are not checked at {names}': '{names} 不检查策略',
+  'The brokers check passwords and policies.': 'Broker 会检查密码和策略。',
+  'No password is checked. To turn it on, set authenticationEnabled and authorizationEnabled.':
+    '不会检查任何密码。如要开启，请设置 authenticationEnabled 和 authorizationEnabled。',
+  'Passwords are checked, but every user may do everything. Set authorizationEnabled.':
+    '会检查密码，但每个用户都可以执行任何操作。请设置 authorizationEnabled。',
   'These brokers do not manage users': '这些 Broker 不支持用户管理',
   User: '用户',
   Users: '用户',

@@ -10,6 +10,7 @@ import { t } from '../../i18n';
 import { useUrlState } from '../../links';
 import { PolicyForm, UserForm, type Accounts } from './access-forms';
 import { useActionColumn } from './action-column';
+import { Enforcement } from './enforcement';
 import { Quotas } from './quotas';
 
 export function AccessPage() {
@@ -19,9 +20,9 @@ export function AccessPage() {
   return (
     <Page
       title={t('Access control')}
-      subtitle={t('Users and policies apply only if the brokers have access control enabled')}
       actions={<SearchBox label={t('Search users')} value={search} onChange={(value) => setState({ search: value })} />}
     >
+      <Enforcement />
       <Loaded query={useApi('access', {})}>
         {({ accounts }) =>
           accounts === undefined ? (

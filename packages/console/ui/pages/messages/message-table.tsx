@@ -27,6 +27,7 @@ export function MessageTable({
       rows={rows}
       rowKey={(row) => (row.isHeld ? row.messageId : positionOf(row))}
       empty={empty}
+      isStacked
       columns={[
         {
           header: t('Position'),

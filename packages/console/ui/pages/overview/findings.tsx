@@ -3,6 +3,7 @@ import { CircleAlert, Info, TriangleAlert } from 'lucide-react';
 import { useState } from 'react';
 import { Link } from 'wouter';
 import { useApi, type InputOf, type OutputOf } from '../../api';
+import { WithCommands } from '../../components/commands';
 import { HelpLink } from '../../components/help-link';
 import { Badge, Card } from '../../components/page';
 import { Loaded, Notice } from '../../components/states';
@@ -130,7 +131,7 @@ function List({ findings, total }: { findings: readonly Shown[]; total: number }
 
 function Item({ finding }: { finding: Shown }) {
   const { tone, label, Icon } = finding.isWarning ? WARNING : SEVERITIES[finding.severity];
-  const [what, why, remedy] = textsOf(finding);
+  const [what, why, remedy = ''] = textsOf(finding);
   const page = pageOf(finding);
   const message = firstUnconsumed(finding);
   return (
@@ -145,7 +146,9 @@ function Item({ finding }: { finding: Shown }) {
           <dt>{t('Impact')}</dt>
           <dd>{why}</dd>
           <dt>{t('Remedy')}</dt>
-          <dd>{remedy}</dd>
+          <dd>
+            <WithCommands text={remedy} known={commandsOf(finding)} />
+          </dd>
           {finding.evidence.length > 0 && (
             <>
               <dt>{t('Evidence')}</dt>
@@ -166,6 +169,10 @@ function Item({ finding }: { finding: Shown }) {
     </li>
   );
 }
+
+/** The values whose names begin with `$` are the command lines of the remedy. */
+const commandsOf = ({ values }: Finding): string[] =>
+  Object.entries(values).flatMap(([name, value]) => (name.startsWith('$') ? String(value) : []));
 
 /** The URL of the message at which a stalled group stands. */
 function firstUnconsumed(finding: Finding): string | undefined {

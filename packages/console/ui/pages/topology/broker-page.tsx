@@ -138,7 +138,12 @@ function Slaves({ address }: { address: string }) {
             rowKey={({ addr }) => addr}
             empty={<Empty title={t('No slave is connected')} />}
             columns={[
-              { header: t('Connection'), cell: ({ addr }) => addr, className: 'mono' },
+              {
+                header: t('Slave'),
+                // RocketMQ's masters and classic ones know a slave only by its connection.
+                cell: ({ slaveId, addr }) =>
+                  slaveId === undefined ? <span className="mono">{addr}</span> : t('Replica {id}', { id: slaveId }),
+              },
               { header: t('State'), cell: ({ inSync }) => t(inSync ? 'In sync' : 'Out of sync') },
               { header: t('Replica lag'), cell: ({ diff }) => formatBytes(diff), className: 'number' },
             ]}

@@ -102,11 +102,13 @@ export function failoverTests(scene: Scene<LocalCluster>, shop: () => Shop): voi
 
     await tab.click('Overview');
     const findings = (await mqadmin<Finding[]>('doctor')).filter((one) => !('isNotChecked' in one));
-    await tab.card('Health').getByRole('button', { name: 'Show more' }).click();
     expect(findings[0]?.what).toBe(`replica ${from} of broker-a at ${master.address} is down`);
-    await soon('the findings', async () =>
-      expect(await tab.card('Health').locator('li strong').allInnerTexts()).toEqual(findings.map(({ what }) => what)),
-    );
+    await soon('the findings', async () => {
+      // The card shows three findings at first, and a cluster on loopback may have no more than that.
+      const more = tab.card('Health').getByRole('button', { name: 'Show more' });
+      if (await more.isVisible()) await more.click();
+      expect(await tab.card('Health').locator('li strong').allInnerTexts()).toEqual(findings.map(({ what }) => what));
+    });
     await soon('the totals and charts', async () => {
       expect(await tab.value('Brokers up')).toBe('2 / 3');
       expect(await tab.card('Throughput').innerText()).toMatch(

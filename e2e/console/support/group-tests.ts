@@ -39,6 +39,10 @@ export function groupTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
         expect([await tab.value('Lag'), await tab.value('Members')]).toEqual([shown(lag), '1']);
       });
       await tab.check('group');
+      await tab.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+      await tab.click('Copy mqadmin consumerStatus -g shipping');
+      await tab.sees('Copied');
+      expect(await tab.page.evaluate('navigator.clipboard.readText()')).toBe('mqadmin consumerStatus -g shipping');
       await tab.page.getByRole('link', { name: 'Open the first unconsumed message' }).click();
       await tab.sees('"customer": "c-3"');
 

@@ -159,7 +159,12 @@ export class Tab {
       .filter((th) => (th.matches('.end') ? ['State', '状态'] : ['Lag', '堆积']).includes(th.textContent))
       .filter((th) => th.getBoundingClientRect().right > th.closest('.table').getBoundingClientRect().right + 1)
       .map((th) => th.textContent)`);
-    expect({ name, found, overflow, hiddenColumns }).toEqual({ name, found: [], overflow: false, hiddenColumns: [] });
+    // On a phone, so must everything in a list of messages.
+    const cutMessages = await this.page.evaluate(`innerWidth < 600 &&
+      [...document.querySelectorAll('.table:is([aria-label="Messages"], [aria-label="消息"])')]
+        .some((list) => list.scrollWidth > list.clientWidth + 1)`);
+    const expected = { name, found: [], overflow: false, hiddenColumns: [], cutMessages: false };
+    expect({ name, found, overflow, hiddenColumns, cutMessages }).toEqual(expected);
   }
 
   private async screenshot(name: string): Promise<void> {

@@ -94,6 +94,8 @@ public final class LegacyShop implements TransactionListener {
             boolean fails = !isReleased && (maxRetries == 0 || body.startsWith("retry"));
             events.emit(fails ? "failed" : "consumed", "body", body);
             context.setDelayLevelWhenNextConsume(2);
+            // If the broker is down, the client sends the retry itself, and its delay grows with this count up to 2 h.
+            messages.get(0).setReconsumeTimes(0);
             return fails ? ConsumeConcurrentlyStatus.RECONSUME_LATER : ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
         consumer.start();

@@ -12,7 +12,7 @@ describe('a relayed request under access control', () => {
 
   it.each([
     [RequestCode.GET_CONSUMER_RUNNING_INFO, ['clientId', 'consumerGroup', 'jstackEnable']],
-    [RequestCode.CONSUME_MESSAGE_DIRECTLY, ['brokerName', 'clientId', 'consumerGroup', 'msgId']],
+    [RequestCode.CONSUME_MESSAGE_DIRECTLY, ['brokerName', 'clientId', 'consumerGroup', 'groupSysFlag', 'msgId']],
   ])('%i reaches a client, and returns, with only declared fields', async (code, declared) => {
     let received: ExtFields = {};
     work.client.handle(code, ({ extFields }) => {

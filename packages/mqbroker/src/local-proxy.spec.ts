@@ -27,7 +27,7 @@ async function startThenStop(proxy: { start(): Promise<void>; stop(): Promise<vo
 
 async function startAndStop(file: object, brokerKeys = {}): Promise<void> {
   writeFileSync(proxyConfigPath, JSON.stringify({ grpcServerPort: 0, ...file }));
-  const [, proxy] = compose(program, brokerKeys).components;
+  const proxy = compose(program, brokerKeys).components.at(-1);
   await startThenStop(proxy);
 }
 
@@ -38,12 +38,18 @@ describe("a proxy in its broker's process", () => {
   it('fails to start with a misspelled security key', () =>
     expect(startAndStop({ authenticationEnable: true })).rejects.toThrow(/did you mean authenticationEnabled/));
 
+  it('refuses its settings before the broker starts, which would change the store', async () => {
+    writeFileSync(proxyConfigPath, JSON.stringify({ authenticationEnable: true }));
+    const [first] = compose(program).components;
+    await expect(startThenStop(first)).rejects.toThrow(/did you mean authenticationEnabled/);
+  });
+
   it('reads conf/rmq-proxy.json by default', async () => {
     mkdirSync(join(directory, 'conf'));
     writeFileSync(join(directory, 'conf/rmq-proxy.json'), '{"grpcServerPort":0,"authenticationEnabled":true}');
     const map = new Map(Object.entries({ namesrvAddr: '127.0.0.1:1', enableProxy: 'true' }));
     const machine = { ...anyMachine, rocketmqHome: directory };
-    const [, proxy] = program.compose(nodeHost(silentLog), { map, source: 'test', machine }).components;
+    const proxy = program.compose(nodeHost(silentLog), { map, source: 'test', machine }).components.at(-1);
     await expect(startThenStop(proxy)).rejects.toThrow(/needs its own credentials/);
   });
 

@@ -46,7 +46,7 @@ describe('mqbroker', () => {
 
   it('runs an in-process proxy if enabled', () => {
     const { components, monitoring } = compose(`${GUIDE}enableProxy=true`);
-    expect(components).toHaveLength(2);
+    expect(components).toHaveLength(3);
     expect([...(monitoring?.metrics ?? [])].map(({ name }) => name)).toContain('rocketmq_proxy_up');
   });
 

@@ -334,6 +334,7 @@ describe('doctor checks', () => {
   it("state that RocketMQ's brokers report no symptoms", () => {
     expect(gaps(healthy()).map(({ kind }) => kind)).toEqual([
       'symptoms-unknown',
+      'replication-unknown',
       'inventory-unknown',
       'proxies-unknown',
     ]);

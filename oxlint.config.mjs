@@ -24,7 +24,7 @@ export default defineConfig({
   categories: { correctness: 'off' },
   env: { builtin: true, node: true },
   // The patterns of .gitignore apply too.
-  ignorePatterns: ['**/*.gen.js', '**/*.gen.d.ts', 'packages/broker-sql/src/syntax/sql.gen.ts'],
+  ignorePatterns: ['**/*.gen.js', '**/*.gen.d.ts', 'packages/broker/src/capabilities/sql/syntax/sql.gen.ts'],
   overrides: [
     { files: ['**/*.{ts,tsx,mjs}'], rules: generalRules },
     {
@@ -110,7 +110,7 @@ export default defineConfig({
         'packages/broker*/src/**/*-leader.ts',
         'packages/broker/src/capabilities/timer/{*-timers,slot-delivery,timer-output}.ts',
         'packages/broker/src/capabilities/transaction/{open-transactions,transaction-check}.ts',
-        'packages/broker-pop/src/revive/*.ts',
+        'packages/broker/src/capabilities/pop/revive/*.ts',
       ],
       excludeFiles: [SPECS],
       rules: {

@@ -1,6 +1,5 @@
 // Argument: a directory.
-import { Broker, type BrokerOptions } from '@batonmq/broker';
-import { capabilities } from '@batonmq/capabilities';
+import { Broker, capabilities, type BrokerOptions } from '@batonmq/broker';
 import { Producer, PullConsumer } from '@batonmq/client';
 import { Controller, raftConsensus } from '@batonmq/controller';
 import { consoleLog, freePorts, nodeHost, startAll, textOf } from '@batonmq/host';

@@ -87,15 +87,8 @@ export const ${name} = capability(keys, ({ host }) => ({
 }));
 `,
   );
-  console.log(
-    `To have it in every broker, add ${name} to the list in packages/capabilities/src/index.ts, and the package`,
-  );
-  console.log(
-    `to the dependencies in its package.json and tsconfig.lib.json. An example of all a capability can do is in`,
-  );
-  console.log(
-    `packages/capabilities/README.md; e2e/integration/capabilities/custom-capability.spec.ts takes it through a failover.`,
-  );
+  console.log('A feature needs a package only if it has dependencies of its own, as broker-tiered has.');
+  console.log('packages/broker/src/capabilities/README.md says where the others go, and shows all that one can do.');
 } else {
   write('src/index.ts', `${placeholders(named)}\nexport {};\n`);
 }

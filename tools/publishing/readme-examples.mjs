@@ -36,8 +36,6 @@ const PROGRAMS = {
   admin: { prints: /queueId/ },
   auth: { then: 'console.log(await example())', prints: /admin/ },
   broker: { then: `console.log(await example('store'))`, prints: /code 0, queue offset 0/ },
-  'broker-pop': { then: `console.log(await example(${BROKER_KEYS}, 'TBW102'))`, prints: /code \d+, 0 messages/ },
-  'broker-sql': { then: 'console.log(example())', prints: /^true, at character 8/ },
   'broker-tiered': { then: `const broker = tieredBroker(${BROKER_KEYS}); await broker.start(); await broker.stop();` },
   client: { ready: /^hello$/m },
   'cluster-client': { prints: /^\d+$/m },

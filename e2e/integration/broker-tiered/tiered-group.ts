@@ -1,6 +1,5 @@
-import type { Capability } from '@batonmq/broker';
+import { capabilities as standard, type Capability } from '@batonmq/broker';
 import { restoreGroup, tieredStorage, type OpenObjectStore, type RestoreOptions } from '@batonmq/broker-tiered';
-import { capabilities as standard } from '@batonmq/capabilities';
 import { decodeMessages, type ReceivedMessage } from '@batonmq/message';
 import { RequestCode, ResponseCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
 import type { SimulatedCluster } from '@batonmq/testing';

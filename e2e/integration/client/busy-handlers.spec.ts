@@ -1,6 +1,6 @@
 import { Consumer, LiteConsumer, PullConsumer } from '@batonmq/client';
 import type { Host } from '@batonmq/host';
-import { EXCLUSIVE, PARENT, liteFixture } from '../broker-lite-topics/fixture';
+import { EXCLUSIVE, PARENT, liteFixture } from '../broker/lite-topics/fixture';
 import { clientFixture, recordingLog } from '../support/client-fixture';
 
 /** Gives a host a clock that `work` advances by 50 ms, and counts the calls between two turns of the event loop. */

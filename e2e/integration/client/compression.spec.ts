@@ -1,6 +1,6 @@
 import { Consumer, LiteConsumer, PullConsumer, SimpleConsumer, type Delivery } from '@batonmq/client';
 import { PROPERTY, pair } from '@batonmq/message';
-import { PARENT, liteFixture } from '../broker-lite-topics/fixture';
+import { PARENT, liteFixture } from '../broker/lite-topics/fixture';
 import { clientFixture, recordingLog, text } from '../support/client-fixture';
 import { RawClient } from '../support/raw-client';
 

@@ -1,6 +1,6 @@
 import { BatchConsumer, LiteConsumer } from '@batonmq/client';
 import { z } from 'zod';
-import { EXCLUSIVE, PARENT, liteFixture } from '../broker-lite-topics/fixture';
+import { EXCLUSIVE, PARENT, liteFixture } from '../broker/lite-topics/fixture';
 import { abortCodeOf, clientFixture, never, recordingLog, text } from '../support/client-fixture';
 
 describe('a handler that does not return', () => {

@@ -1,5 +1,5 @@
 import { LiteConsumer, Producer, PullConsumer, json } from '@batonmq/client';
-import { PARENT, liteFixture } from '../broker-lite-topics/fixture';
+import { PARENT, liteFixture } from '../broker/lite-topics/fixture';
 import { clientFixture, never, text } from '../support/client-fixture';
 
 const KIB = 1024;

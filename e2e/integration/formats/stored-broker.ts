@@ -1,7 +1,6 @@
 import { Admin } from '@batonmq/admin';
-import type { Broker, Capability } from '@batonmq/broker';
+import { capabilities, type Broker, type Capability } from '@batonmq/broker';
 import { restoreGroup, tieredStorage, type RestoreOptions, type OpenObjectStore } from '@batonmq/broker-tiered';
-import { capabilities } from '@batonmq/capabilities';
 import { LiteConsumer } from '@batonmq/client';
 import { RequestCode, type ExtFields } from '@batonmq/remoting';
 import { SimulatedObjectStore } from '@batonmq/simulation';

@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Broker } from '@batonmq/broker';
+import { Broker, capabilities } from '@batonmq/broker';
 import { openS3, tieredKeys, tieredStorage } from '@batonmq/broker-tiered';
-import { capabilities } from '@batonmq/capabilities';
 import { brokerConfig, readConfig, remotingServerConfig } from '@batonmq/config';
 import { Controller, raftConsensus } from '@batonmq/controller';
 import { etcdConsensus } from '@batonmq/controller-etcd';

@@ -1,4 +1,4 @@
-import { InheritedInFlight } from '@batonmq/broker-pop/internals';
+import { InheritedInFlight } from '@batonmq/broker/internals';
 import { repeatedIn, runProxied } from '../support/proxied-run';
 
 /** The bug shows only if the master fails while a batch is in flight, as it does with this seed. */

@@ -1,5 +1,4 @@
-import { Broker } from '@batonmq/broker';
-import { capabilities } from '@batonmq/capabilities';
+import { Broker, capabilities } from '@batonmq/broker';
 import { Producer } from '@batonmq/client';
 import { brokerConfig, readConfig, remotingServerConfig } from '@batonmq/config';
 import type { Clock } from '@batonmq/host';

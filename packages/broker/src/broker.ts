@@ -62,8 +62,8 @@ export class Broker implements Lifecycle {
 
   /**
    * @param config RocketMQ's keys; those that are left out have their defaults
-   * @param capabilities features in addition to send and pull, at least `delayLevels`; `@batonmq/capabilities` has the
-   * standard list. A message that needs an absent one is rejected.
+   * @param capabilities features in addition to send and pull, at least `delayLevels`; this package exports the
+   * standard list as `capabilities`. A message that needs an absent one is rejected.
    * @throws ConfigError for an unknown key or an invalid value; BrokerError BAD_CONFIG; StoreError BAD_OPTION;
    * RemotingError DUPLICATE_HANDLER if two capabilities handle the same request code
    */

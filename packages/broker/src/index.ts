@@ -31,18 +31,23 @@ export { BrokerError, type BrokerErrorCode } from './errors';
 export { brokerFallback, type BrokerFallback } from './fallback';
 export { StoppedStore } from './stopped-store';
 
-// `@batonmq/capabilities` lists these in the right order, with those of other packages.
+export { capabilities } from './capabilities/standard-list';
 export { accessControl } from './capabilities/access/access-control';
 export { coldReads } from './capabilities/cold-reads/cold-reads';
 export { compaction } from './capabilities/compaction/compaction';
 export { delayLevels } from './capabilities/delay/delay-levels';
 export { forwarding } from './capabilities/forwarding/forwarding';
+export { liteTopics } from './capabilities/lite-topics/lite-topics';
 export { operators } from './capabilities/operators/operators';
+export { pop } from './capabilities/pop/pop';
 export { priorities } from './capabilities/priority/priorities';
 export { quotas } from './capabilities/quotas/quotas';
 export { recall } from './capabilities/recall/recall-messages';
 export { repair } from './capabilities/repair/repair';
 export { replies } from './capabilities/replies/replies';
+export { SqlError, type SqlErrorCode } from './capabilities/sql/errors';
+export { SqlFilter } from './capabilities/sql/sql-filter';
+export { sqlFilters } from './capabilities/sql/sql-filters';
 export { staticTopics } from './capabilities/static-topics/static-topics';
 export { timers } from './capabilities/timer/timers';
 export { traceTopic } from './capabilities/trace-topic/trace-topic';

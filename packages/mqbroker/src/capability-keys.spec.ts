@@ -3,11 +3,12 @@ import { program } from './program';
 
 const mockSeen: number[] = [];
 
-jest.mock('@batonmq/capabilities', () => {
-  const { capability, delayLevels } = jest.requireActual<typeof import('@batonmq/broker')>('@batonmq/broker');
+jest.mock('@batonmq/broker', () => {
+  const broker = jest.requireActual<typeof import('@batonmq/broker')>('@batonmq/broker');
   const { int, schema } = jest.requireActual<typeof import('@batonmq/config')>('@batonmq/config');
   const keys = schema('extra', { extraCount: int(1, { doc: 'a key of a custom capability' }) });
-  return { capabilities: [delayLevels, capability(keys, (_core, { extraCount }) => void mockSeen.push(extraCount))] };
+  const extra = broker.capability(keys, (_core, { extraCount }) => void mockSeen.push(extraCount));
+  return { ...broker, capabilities: [broker.delayLevels, extra] };
 });
 
 it('reads the keys of every listed capability', () => {

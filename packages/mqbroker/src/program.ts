@@ -1,13 +1,13 @@
 import {
   Broker,
   brokerFallback,
+  capabilities as standardCapabilities,
   keysOf,
   type BrokerSettings,
   type Capability,
   type MessageHooks,
 } from '@batonmq/broker';
 import { openS3, tieredStorage } from '@batonmq/broker-tiered';
-import { capabilities as standardCapabilities } from '@batonmq/capabilities';
 import {
   brokerAddresses,
   brokerConfig,

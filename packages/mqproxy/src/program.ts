@@ -1,5 +1,4 @@
-import { catalogOf } from '@batonmq/broker';
-import { capabilities } from '@batonmq/capabilities';
+import { capabilities, catalogOf } from '@batonmq/broker';
 import { ConfigError, readConfig } from '@batonmq/config';
 import type { Flags, Program, Properties } from '@batonmq/launcher';
 import { siblingWorkers, type WorkerOptions } from '@batonmq/launcher/internals';

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { hostOnlyImports } from './host-only.mjs';
 
 /** What every app may import. */
-const libraries = ['ground', 'testkit', 'engine', 'service', 'consensus', 'capability', 'capabilities', 'runtime'].map(
+const libraries = ['ground', 'testkit', 'engine', 'service', 'consensus', 'capability', 'runtime'].map(
   (layer) => `type:${layer}`,
 );
 
@@ -38,10 +38,6 @@ const boundaryOptions = (more) => ({
       onlyDependOnLibsWithTags: ['type:ground', 'type:testkit', 'type:engine', 'service:broker', ...more],
     },
     {
-      sourceTag: 'type:capabilities',
-      onlyDependOnLibsWithTags: ['type:ground', 'type:engine', 'type:capability', 'service:broker'],
-    },
-    {
       sourceTag: 'type:runtime',
       onlyDependOnLibsWithTags: ['type:ground', 'type:testkit', 'type:engine', 'type:service', 'type:runtime', ...more],
     },
@@ -60,10 +56,14 @@ const boundaryOptions = (more) => ({
 /** The allowed dependencies between layers. @param more extra tags that tests may import */
 export const moduleBoundaries = (...more) => ({ '@nx/enforce-module-boundaries': ['error', boundaryOptions(more)] });
 
-const brokerCapabilities = readdirSync(new URL('../../../packages/broker/src/capabilities', import.meta.url));
+const brokerCapabilities = readdirSync(new URL('../../../packages/broker/src/capabilities', import.meta.url), {
+  withFileTypes: true,
+})
+  .filter((entry) => entry.isDirectory())
+  .map(({ name }) => name);
 const restrictedFolders = (folders) =>
   hostOnlyImports({
-    regex: `^(\\.\\.?/)+(${folders.join('|')})/`,
+    regex: `^(\\.\\.?/)+((${folders.join('|')})/|standard-list$)`,
     message: 'Do not import capabilities; they register with the core: docs/decisions/0011-capabilities.md.',
   });
 
@@ -71,8 +71,8 @@ const restrictedFolders = (folders) =>
 export const capabilityOverrides = [
   {
     files: ['packages/broker/src/**/*.ts'],
-    // The entry points export the capabilities, and the fallback composes two of them.
-    excludeFiles: ['packages/broker/src/{index,internals,fallback}.ts', '**/*.spec.ts'],
+    // The entry points export the capabilities, their order is that of the list, and the fallback composes two of them.
+    excludeFiles: ['packages/broker/src/{index,internals,capability-order,fallback}.ts', '**/*.spec.ts'],
     rules: restrictedFolders(['capabilities']),
   },
   ...brokerCapabilities.map((own) => ({

@@ -1,6 +1,5 @@
 // Deployment 3: a broker with a custom capability that adds a key and a request.
-import { Broker, capability } from '@batonmq/broker';
-import { capabilities } from '@batonmq/capabilities';
+import { Broker, capabilities, capability } from '@batonmq/broker';
 import { brokerConfig, int, readConfig, remotingServerConfig, schema } from '@batonmq/config';
 
 export const HOW_MANY = 9101;

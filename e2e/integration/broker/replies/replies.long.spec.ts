@@ -1,5 +1,4 @@
-import { capability } from '@batonmq/broker';
-import { capabilities } from '@batonmq/capabilities';
+import { capabilities, capability } from '@batonmq/broker';
 import { part, brokerConfig } from '@batonmq/config';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { kinds, seeds } from '../../support/depth';

@@ -1,4 +1,4 @@
-import { compaction, delayLevels, liteTopics, pop, timers, transactions } from '@batonmq/capabilities';
+import { compaction, delayLevels, liteTopics, pop, timers, transactions } from '@batonmq/broker';
 import { decodeMessages, pair, propertyOf, type StoredMessage } from '@batonmq/message';
 import { HALF_TOPIC, TIMER_TOPIC } from '@batonmq/message/internals';
 import { RequestCode, type ExtFields } from '@batonmq/remoting';

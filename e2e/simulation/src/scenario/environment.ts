@@ -1,5 +1,4 @@
-import type { Broker } from '@batonmq/broker';
-import { capabilities } from '@batonmq/capabilities';
+import { capabilities, type Broker } from '@batonmq/broker';
 import { BROKER_NAME, SimulatedCluster, type SimulatedNode } from '@batonmq/testing';
 import { History } from '../history';
 import { Disruptions } from '../model/disruptions';

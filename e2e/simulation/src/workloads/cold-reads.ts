@@ -1,4 +1,4 @@
-import * as capability from '@batonmq/capabilities';
+import * as capability from '@batonmq/broker';
 import { RequestCode } from '@batonmq/remoting';
 import { TestTopic } from '../clients/test-topic';
 import { expectOk } from '../clients/wire-client';

@@ -1,4 +1,4 @@
-import * as capability from '@batonmq/capabilities';
+import * as capability from '@batonmq/broker';
 import { consumeByPop } from '../clients/pop-consumer';
 import { consumeByPull } from '../clients/pull-consumer';
 import { TestTopic } from '../clients/test-topic';

@@ -1,4 +1,4 @@
-import { sqlFilters } from '@batonmq/capabilities';
+import { sqlFilters } from '@batonmq/broker';
 import { consumeByPullOrPop } from '../clients/pop-consumer';
 import { TestTopic } from '../clients/test-topic';
 import type { Workload } from './workload';

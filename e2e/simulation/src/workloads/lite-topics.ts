@@ -1,4 +1,4 @@
-import { liteTopics as capability } from '@batonmq/capabilities';
+import { liteTopics as capability } from '@batonmq/broker';
 import { LiteConsumer, Producer, SuspendError } from '@batonmq/client';
 import { decodeMessages } from '@batonmq/message';
 import { RequestCode } from '@batonmq/remoting';

@@ -1,4 +1,4 @@
-import { operators } from '@batonmq/capabilities';
+import { operators } from '@batonmq/broker';
 import { RequestCode } from '@batonmq/remoting';
 import { popMessages } from '../clients/pop-consumer';
 import { expectOk, type Reply } from '../clients/wire-client';

@@ -1,4 +1,4 @@
-import * as capability from '@batonmq/capabilities';
+import * as capability from '@batonmq/broker';
 import { RequestCode } from '@batonmq/remoting';
 import { reportedLag } from '../clients/check-lag';
 import { consumeByPop, popMessages } from '../clients/pop-consumer';

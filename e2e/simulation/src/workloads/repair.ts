@@ -1,4 +1,4 @@
-import * as capability from '@batonmq/capabilities';
+import * as capability from '@batonmq/broker';
 import { parseOffsetMessageId } from '@batonmq/message';
 import { TestTopic } from '../clients/test-topic';
 import type { Workload } from './workload';

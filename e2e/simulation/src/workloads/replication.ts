@@ -1,4 +1,4 @@
-import { forwarding } from '@batonmq/capabilities';
+import { forwarding } from '@batonmq/broker';
 import { Consumer, Producer } from '@batonmq/client';
 import { parseOffsetMessageId } from '@batonmq/message';
 import { TestTopic } from '../clients/test-topic';

@@ -1,4 +1,4 @@
-import { replies } from '@batonmq/capabilities';
+import { replies } from '@batonmq/broker';
 import { Consumer, Producer } from '@batonmq/client';
 import { TestTopic } from '../clients/test-topic';
 import type { Workload } from './workload';

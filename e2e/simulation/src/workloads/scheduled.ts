@@ -1,4 +1,4 @@
-import * as capability from '@batonmq/capabilities';
+import * as capability from '@batonmq/broker';
 import { RequestCode } from '@batonmq/remoting';
 import { consumeByPullOrPop } from '../clients/pop-consumer';
 import { TestTopic } from '../clients/test-topic';

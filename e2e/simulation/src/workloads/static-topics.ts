@@ -1,4 +1,4 @@
-import * as capability from '@batonmq/capabilities';
+import * as capability from '@batonmq/broker';
 import { RequestCode } from '@batonmq/remoting';
 import { BROKER_NAME } from '@batonmq/testing';
 import { expectOk, topicHeader, type Reply } from '../clients/wire-client';

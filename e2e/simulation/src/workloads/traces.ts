@@ -1,4 +1,4 @@
-import { traceTopic } from '@batonmq/capabilities';
+import { traceTopic } from '@batonmq/broker';
 import { TRACE_TOPIC } from '@batonmq/message/internals';
 import { expectOk } from '../clients/wire-client';
 import { MessageModel } from '../model/message-model';

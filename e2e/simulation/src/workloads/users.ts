@@ -1,4 +1,4 @@
-import { accessControl } from '@batonmq/capabilities';
+import { accessControl } from '@batonmq/broker';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { expectOk } from '../clients/wire-client';
 import { modelEntities } from '../model/entity-model';

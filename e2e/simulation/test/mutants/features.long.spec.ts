@@ -1,5 +1,4 @@
-import { Countdown, ensureTopic, type BrokerCore } from '@batonmq/broker/internals';
-import { Cursors, DeletionLog, GroupSession } from '@batonmq/broker-lite-topics/internals';
+import { Countdown, Cursors, DeletionLog, GroupSession, ensureTopic, type BrokerCore } from '@batonmq/broker/internals';
 import { decodeMessage, isSystemTopic, propertyOf } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { ForwardingHeader } from '@batonmq/protocol/internals';

@@ -1,4 +1,4 @@
-import { capabilities } from '@batonmq/capabilities';
+import { capabilities } from '@batonmq/broker';
 import { runScenario, workloads } from '../../src';
 
 describe.each(capabilities.map((capability) => [capability.keys.name, capability] as const))(

@@ -51,7 +51,7 @@ export interface BrokerOptions extends ServerOptions, MessageHooks {
   readonly startTimeoutMs?: number;
   /** RocketMQ's configuration keys. Unlike in RocketMQ, the defaults are SYNC_FLUSH and `allAckInSyncStateSet`. */
   readonly config?: Partial<BrokerConfig & CommonConfig>;
-  /** Which of `@batonmq/capabilities` to use, in the order of that list. Default: all. `delayLevels` is required. */
+  /** Which of the standard `capabilities` of `@batonmq/broker` to use. Default: all. `delayLevels` is required. */
   readonly standardCapabilities?: readonly Capability[];
   /** Added to the standard capabilities. */
   readonly capabilities?: readonly Capability[];

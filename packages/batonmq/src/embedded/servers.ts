@@ -1,7 +1,6 @@
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Broker } from '@batonmq/broker';
-import { capabilities as everyCapability } from '@batonmq/capabilities';
+import { Broker, capabilities as everyCapability } from '@batonmq/broker';
 import { networkConfig } from '@batonmq/config';
 import { consoleLog, freePorts, nodeHost, startAll, type Host, type Lifecycle } from '@batonmq/host';
 import { withChildLoggers } from '@batonmq/host/internals';

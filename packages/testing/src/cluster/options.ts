@@ -24,7 +24,7 @@ export interface SimulatedClusterOptions extends WorldOptions {
   readonly brokerProperties?: Readonly<Record<string, string>>;
   /** Keys of the broker with this IP address, read at each start. They override `brokerProperties`. */
   readonly brokerPropertiesAt?: (address: string) => Readonly<Record<string, string>>;
-  /** Broker capabilities. Default: the list in `@batonmq/capabilities`. */
+  /** Broker capabilities. Default: the standard list, `capabilities` of `@batonmq/broker`. */
   readonly capabilities?: readonly Capability[];
   /** The send and consume hooks of every broker. */
   readonly hooks?: MessageHooks;

@@ -1,5 +1,4 @@
-import { Broker, keysOf } from '@batonmq/broker';
-import { capabilities } from '@batonmq/capabilities';
+import { Broker, capabilities, keysOf } from '@batonmq/broker';
 import { Admin } from '@batonmq/admin';
 import { brokerConfig, controllerConfig, namesrvConfig, readConfig, remotingServerConfig } from '@batonmq/config';
 import { Controller, raftConsensus } from '@batonmq/controller';

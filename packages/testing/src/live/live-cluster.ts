@@ -1,5 +1,4 @@
-import { Broker, keysOf } from '@batonmq/broker';
-import { capabilities } from '@batonmq/capabilities';
+import { Broker, capabilities, keysOf } from '@batonmq/broker';
 import { Admin, type ReplicaGroup } from '@batonmq/admin';
 import type { Delivery } from '@batonmq/client';
 import { brokerConfig, controllerConfig, namesrvConfig, readConfig, remotingServerConfig } from '@batonmq/config';

@@ -1,1 +1,0 @@
-export { liteTopics } from './lite-topics';

@@ -1,1 +1,0 @@
-module.exports = require('../../jest.with-integration.cjs')(__dirname);

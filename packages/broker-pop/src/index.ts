@@ -1,1 +1,0 @@
-export { pop } from './pop';

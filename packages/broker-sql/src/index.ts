@@ -1,3 +1,0 @@
-export { sqlFilters } from './sql-filters';
-export { SqlFilter } from './sql-filter';
-export { SqlError, type SqlErrorCode } from './errors';

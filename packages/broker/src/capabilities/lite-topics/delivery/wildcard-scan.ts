@@ -1,0 +1,168 @@
+import { ChurnMap, copyString } from '@batonmq/host/internals';
+import { PROPERTY, decodeMessages } from '@batonmq/message';
+import { Pool, type Payer, type Reservation } from '@batonmq/remoting/internals';
+import type { BrokerCore } from '../../../core/core';
+import { MAX_LMQ_NAME, type GroupRecords } from '../cursors/group-records';
+import type { BoundGroup } from '../topics/catalog';
+
+/** The name under which the scan's position is stored. No lite topic can have it. */
+export const WILDCARD = '*';
+
+/** Lite topics with unacknowledged messages per group. Further ones wait. */
+const MAX_OPEN = 100_000;
+/** One full pop. A group can open so many even if other groups have used up the budget for backlogs. */
+const MIN_OPEN = 32;
+/** An open lite topic without its name: the entries here and in the inbox, and the timer of its batch. */
+const OPEN_BYTES = 1024;
+const READ_COUNT = 256;
+const READ_BYTES = 1 << 20;
+const SAVE_MS = 1000;
+
+/** The next offset by queue id of the parent; absent if 0. */
+type Offsets = Record<number, number>;
+
+/** A lite topic that is not finished, with the position from which a scan finds it again. */
+interface Open {
+  readonly name: string;
+  readonly queueId: number;
+  readonly from: number;
+  readonly reservation: Reservation;
+}
+
+/** The client whose request advances the scan. */
+interface Consumer {
+  readonly payer: Payer;
+}
+
+/**
+ * Finds the lite topics that have work for a wildcard group by reading the parent's own queues, which list every
+ * message. A new master continues at the oldest unfinished one, however many lite topics there are.
+ */
+export class WildcardScan {
+  /** Whether the last read stopped at a lite topic for which there was no memory. */
+  isPaused = false;
+  private readonly offsets: Offsets;
+  /** One more than the highest queue id that the parent has had. */
+  private width = 0;
+  private saved: string;
+  private savedMs = -Infinity;
+  private nextQueue = 0;
+  private readonly open = new ChurnMap<string, Open>();
+
+  /** @throws HostError */
+  constructor(
+    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics'>,
+    private readonly records: GroupRecords,
+    private readonly group: BoundGroup,
+    private readonly backlogs: Pool,
+  ) {
+    const record = records.get<Offsets>(group, WILDCARD);
+    const isCurrent = record !== undefined && record.logEnd >= (core.topics.deletedAt(group.parent) ?? 0);
+    this.offsets = isCurrent ? { ...record.value } : {};
+    this.width = Number(Object.keys(this.offsets).at(-1) ?? -1) + 1 || 0;
+    this.saved = JSON.stringify(this.offsets);
+  }
+
+  /**
+   * Reads some messages of the next queue that has any.
+   * @returns their lite topics; undefined if it made no progress
+   * @throws NotCached, after which the same queue is next
+   */
+  advance(consumer: Consumer): string[] | undefined {
+    // Lite topics expire with the local log, so the scan does not read the archive.
+    const { store, topics } = this.core;
+    const { parent } = this.group;
+    const { readQueueNums = 0, writeQueueNums = 0 } = topics.get(parent) ?? {};
+    const length = Math.max(readQueueNums, writeQueueNums, this.width);
+    this.width = length;
+
+    const openBefore = this.open.size;
+    for (let tried = 0; tried < length && this.open.size < MAX_OPEN; tried++) {
+      const queueId = this.nextQueue % length;
+      const from = this.offsets[queueId] ?? 0;
+      if (from >= store.maxOffsetInQueue(parent, queueId)) {
+        this.nextQueue++;
+        continue;
+      }
+
+      const count = this.isPaused ? MIN_OPEN : READ_COUNT;
+      const { status, chunks, nextBeginOffset, release } = store.reads.attempt(() =>
+        store.scan(parent, queueId, from, count, READ_BYTES),
+      );
+      this.nextQueue++;
+      if (status === 'DAMAGED') continue;
+
+      const decoded = chunks.flatMap(decodeMessages);
+      const names: string[] = [];
+      const waiting = decoded.find(({ properties }) => {
+        const name = properties.get(PROPERTY.liteTopic);
+        // A send is validated by the first occurrence of the property, and this is the last.
+        if (name === undefined || name.length > MAX_LMQ_NAME) return false;
+        if (!this.open.has(name) && !this.tryOpen(name, queueId, from, consumer)) return true;
+        names.push(name);
+        return false;
+      });
+
+      const next = waiting?.queueOffset ?? Math.max(from + 1, nextBeginOffset);
+      release?.();
+      this.isPaused = waiting !== undefined;
+      this.offsets[queueId] = Math.max(from, next);
+      if (next > from || this.open.size > openBefore) return names;
+
+      // This queue keeps its turn, or the others could take all the room that becomes free.
+      this.nextQueue--;
+      return undefined;
+    }
+    return undefined;
+  }
+
+  private tryOpen(liteTopic: string, queueId: number, from: number, { payer }: Consumer): boolean {
+    const bytes = OPEN_BYTES + 2 * liteTopic.length;
+    const reservation =
+      this.backlogs.payer(payer.user).tryReserve(bytes) ??
+      (this.open.size < MIN_OPEN ? payer.tryReserve(bytes) : undefined);
+    if (reservation === undefined) return false;
+    // A copy: a slice would keep all properties of the message in memory.
+    const name = copyString(liteTopic);
+    this.open.set(name, { name, queueId, from, reservation });
+    return true;
+  }
+
+  get openCount(): number {
+    return this.open.size;
+  }
+
+  /** The copy of the name that has been charged for; undefined unless the lite topic is open. */
+  openName(liteTopic: string): string | undefined {
+    return this.open.get(liteTopic)?.name;
+  }
+
+  /** Call when all messages of a lite topic are acknowledged. */
+  finish(liteTopic: string): void {
+    this.open.get(liteTopic)?.reservation.release();
+    this.open.delete(liteTopic);
+  }
+
+  close(): void {
+    for (const { reservation } of this.open.values()) reservation.release();
+  }
+
+  /** Stores the position, at most once a second. */
+  save({ payer }: Consumer): void {
+    const nowMs = this.core.host.clock.monotonicMs();
+    if (nowMs - this.savedMs < SAVE_MS) return;
+    this.savedMs = nowMs;
+    // With its last queue, so that the next master reads all of them even if the parent has fewer by then.
+    const oldest: Offsets = { [Math.max(0, this.width - 1)]: 0, ...this.offsets };
+    for (const { queueId, from } of this.open.values()) oldest[queueId] = Math.min(from, oldest[queueId] ?? 0);
+    const json = JSON.stringify(oldest);
+    if (json === this.saved) return;
+    try {
+      this.records.charge(this.group, WILDCARD, payer.user);
+      this.records.set(this.group, WILDCARD, oldest);
+      this.saved = json;
+    } catch {
+      // The log is not writable, or the user has no room. An older position only makes the next scan longer.
+    }
+  }
+}

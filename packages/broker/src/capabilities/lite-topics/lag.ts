@@ -1,0 +1,174 @@
+import { errorFields } from '@batonmq/host';
+import { awaitInSteps, TaskScheduler, runToCompletion, type WaitingSteps } from '@batonmq/host/internals';
+import { liteQueueName } from '@batonmq/message/internals';
+import type { BrokerCore } from '../../core/core';
+import type { ReaderPosition } from '../../core/offsets/consumer-lag';
+import { committedOf } from './cursors/cursor';
+import type { MasterState } from './delivery/master-state';
+import type { LiteSettings } from './settings';
+import type { BoundGroup } from './topics/catalog';
+
+/** A parent with more lite topics is measured in the background. */
+const MAX_MEASURED_ON_REQUEST = 2000;
+const MAX_MEASURED_FOR_ALL = 10_000;
+/** The pause between two such measurements of a group. */
+const REFRESH_MS = 60_000;
+const EXAMINED_PER_STEP = 100;
+
+interface LiteLag {
+  readonly liteTopic: string;
+  readonly lagCount: number;
+  readonly earliestUnconsumedTimestamp: number;
+}
+
+export interface GroupLag {
+  readonly totalLagCount: number;
+  /** Epoch ms; -1 without lag. */
+  readonly earliestUnconsumedTimestamp: number;
+  readonly lagCountTopK: readonly LiteLag[];
+  readonly lagTimestampTopK: readonly LiteLag[];
+  /** Epoch ms; 0 if there is no measurement yet. */
+  readonly measuredAt: number;
+}
+
+const UNMEASURED: GroupLag = {
+  totalLagCount: 0,
+  earliestUnconsumedTimestamp: -1,
+  lagCountTopK: [],
+  lagTimestampTopK: [],
+  measuredAt: 0,
+};
+
+/**
+ * The unacknowledged messages of a lite topic; undefined if the group neither subscribes to it nor has ever read it.
+ */
+export function lagOf(
+  state: MasterState,
+  group: BoundGroup,
+  liteTopic: string,
+): { count: number; from: number } | undefined {
+  const { cursor, end, isKnown } = state.cursors.get(group, liteTopic);
+  if (!isKnown && !group.isWildcard && !state.sessionOf(group.name)?.subscribersOf(liteTopic).size) return undefined;
+  return { count: end - committedOf(cursor), from: committedOf(cursor) };
+}
+
+/** Measures the lag of lite groups, for one period as master. Nothing is measured unless it is asked for. */
+export class LagMeter {
+  private readonly scheduler: TaskScheduler;
+  private readonly latest = new Map<string, { lag: GroupLag; dueMs: number }>();
+
+  constructor(
+    private readonly core: Pick<BrokerCore, 'host' | 'store'>,
+    private readonly settings: LiteSettings,
+    private readonly state: MasterState,
+  ) {
+    this.scheduler = new TaskScheduler(core.host.timers);
+  }
+
+  /** Loads what `of` and `ofEach` read at once, so that they do not wait for the disk. @throws HostError */
+  async load(groups: readonly BoundGroup[]): Promise<void> {
+    const { store } = this.core;
+    let left = MAX_MEASURED_FOR_ALL;
+    for (const group of groups) {
+      const count = this.state.catalog.count(group.parent);
+      if (left > 0 && count <= MAX_MEASURED_ON_REQUEST) {
+        await store.reads.forEach(store.lmqs.list(liteQueueName(group.parent, '')), ({ name }) =>
+          this.lagIn(group, name),
+        );
+      }
+      left -= Math.min(count, MAX_MEASURED_ON_REQUEST);
+    }
+  }
+
+  /** The current lag or, for a large parent, the latest measurement. @throws HostError */
+  of(group: BoundGroup): GroupLag {
+    if (this.state.catalog.count(group.parent) > MAX_MEASURED_ON_REQUEST) return this.inBackground(group);
+    return runToCompletion(this.measure(group, false));
+  }
+
+  /** Like `of` for each group. After some, the others get their latest measurement. @throws HostError */
+  *ofEach(groups: readonly BoundGroup[]): Generator<[BoundGroup, GroupLag]> {
+    let left = MAX_MEASURED_FOR_ALL;
+    for (const group of groups) {
+      yield [group, left > 0 ? this.of(group) : this.inBackground(group)];
+      left -= Math.min(this.state.catalog.count(group.parent), MAX_MEASURED_ON_REQUEST);
+    }
+  }
+
+  /** Yields the position of each group in each lite topic of its parent. */
+  *positions(groups: readonly BoundGroup[]): Generator<ReaderPosition> {
+    for (const group of groups) {
+      const prefix = liteQueueName(group.parent, '');
+      for (const { name } of this.core.store.lmqs.list(prefix)) {
+        const offset = (): number | undefined => lagOf(this.state, group, name.slice(prefix.length))?.from;
+        yield { group: group.name, topic: group.parent, queueName: name, queueId: 0, offset };
+      }
+    }
+  }
+
+  forget(group: string): void {
+    this.latest.delete(group);
+  }
+
+  private inBackground(group: BoundGroup): GroupLag {
+    const { clock, log } = this.core.host;
+    const entry = this.latest.get(group.name) ?? { lag: UNMEASURED, dueMs: 0 };
+    this.latest.set(group.name, entry);
+    if (clock.monotonicMs() < entry.dueMs) return entry.lag;
+    entry.dueMs = Infinity;
+    void this.scheduler
+      .run(this.measure(group, true), () => !this.state.isClosed && this.latest.get(group.name) === entry)
+      .then((lag) => {
+        entry.lag = lag ?? entry.lag;
+      })
+      .catch((error: unknown) =>
+        log.warn({ group: group.name, ...errorFields(error) }, 'failed to measure the lag of a lite group'),
+      )
+      .finally(() => {
+        entry.dueMs = clock.monotonicMs() + REFRESH_MS;
+      });
+    return entry.lag;
+  }
+
+  private lagIn(group: BoundGroup, queue: string): LiteLag | undefined {
+    const liteTopic = queue.slice(liteQueueName(group.parent, '').length);
+    const { count = 0, from = 0 } = lagOf(this.state, group, liteTopic) ?? {};
+    if (count <= 0) return undefined;
+    return { liteTopic, lagCount: count, earliestUnconsumedTimestamp: this.core.store.timeAt(queue, 0, from) };
+  }
+
+  private *measure(group: BoundGroup, isInBackground: boolean): WaitingSteps<GroupLag> {
+    const { store, host } = this.core;
+    const prefix = liteQueueName(group.parent, '');
+    const measuredAt = host.clock.wallMs();
+    let largest: LiteLag[] = [];
+    let oldest: LiteLag[] = [];
+    let totalLagCount = 0;
+    let examined = 0;
+
+    const trim = (): void => {
+      const { liteLagLatencyTopK: topK } = this.settings;
+      largest = largest.sort((a, b) => b.lagCount - a.lagCount).slice(0, topK);
+      oldest = oldest.sort((a, b) => a.earliestUnconsumedTimestamp - b.earliestUnconsumedTimestamp).slice(0, topK);
+    };
+
+    for (const { name } of store.lmqs.list(prefix)) {
+      const lag = isInBackground
+        ? yield* awaitInSteps(store.reads.complete(() => this.lagIn(group, name)))
+        : this.lagIn(group, name);
+      if (lag !== undefined) {
+        totalLagCount += lag.lagCount;
+        largest.push(lag);
+        oldest.push(lag);
+      }
+
+      if (++examined % EXAMINED_PER_STEP !== 0) continue;
+      trim();
+      yield;
+    }
+
+    trim();
+    const earliestUnconsumedTimestamp = oldest[0]?.earliestUnconsumedTimestamp ?? -1;
+    return { totalLagCount, earliestUnconsumedTimestamp, lagCountTopK: largest, lagTimestampTopK: oldest, measuredAt };
+  }
+}

@@ -1,33 +1,10 @@
+import { capabilities as standardList } from './capabilities/standard-list';
 import type { Capability } from './capability';
 import { readsAccessKeys } from './core/access/require-access-control';
 import { BrokerError } from './errors';
 
-/**
- * The standard capabilities, by name, in the one order in which they are correct. Access control must see a request
- * before forwarding signs it with the cluster credentials, a quota counts only what this broker serves, and a
- * transactional message must be held back before its delay applies.
- */
-const STANDARD_ORDER = [
-  'access control',
-  'forwarding',
-  'quotas',
-  'static topics',
-  'cold reads',
-  'operators',
-  'transactions',
-  'delay levels',
-  'timers',
-  'recall',
-  'repair',
-  'replies',
-  'compaction',
-  'pop',
-  'priorities',
-  'liteTopics',
-  'sqlFilters',
-  'traces',
-  'tiered storage',
-];
+/** The names of the standard capabilities, in order. Tiered storage is in a package that this one cannot import. */
+const STANDARD_ORDER = [...standardList.map(({ keys }) => keys.name), 'tiered storage'];
 
 const ACCESS_CONTROL_RANK = -1;
 

@@ -19,8 +19,11 @@ import { traceTopic } from './trace-topic/trace-topic';
 import { transactions } from './transaction/transactions';
 
 /**
- * The standard capabilities of a broker, in addition to send and pull. A broker runs them in this order, however they
- * are listed.
+ * The standard capabilities of a broker, in addition to send and pull.
+ *
+ * A broker runs them in this order, however they are listed, because only this order is correct. Access control must
+ * see a request before forwarding signs it with the cluster credentials, a quota counts only what this broker serves,
+ * and a transactional message must be held back before its delay applies.
  * @example
  * const broker = new Broker(host, config, capabilities);
  */

@@ -1,9 +1,8 @@
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { TIMER_TOPIC, decodeMessage } from '@batonmq/message';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { MessageStore } from '@batonmq/broker-store';
 import { nodeHost, silentLog } from '@batonmq/host';
-import { decodeMessage } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { RemotingClient } from '@batonmq/remoting';
 import { ServerProcess } from '../harness/deployment';

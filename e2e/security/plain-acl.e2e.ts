@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeHost, silentLog } from '@batonmq/host';
-import { TRACE_TOPIC } from '@batonmq/message/internals';
+import { TRACE_TOPIC } from '@batonmq/message';
 import { RemotingClient, RequestCode, signWith, writeJson, type OutgoingRequest } from '@batonmq/remoting';
 import { eventually } from '../harness/deadline';
 import { Deployment, type ServerProcess } from '../harness/deployment';

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { examplePolicies, exampleRequest } from '@batonmq/auth/internals';
+import { examplePolicies, exampleRequest } from '@batonmq/auth';
 import { LocalCluster } from 'batonmq';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { messagingService } from '@batonmq/proxy';

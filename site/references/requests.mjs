@@ -1,5 +1,4 @@
-import { standardRequests, textBody } from '@batonmq/protocol';
-import { Action } from '@batonmq/protocol/internals';
+import { standardRequests, textBody, Action } from '@batonmq/protocol';
 import { noBody } from '../../packages/protocol/dist/bodies/codecs.js';
 import * as unsupportedRequests from '../../packages/protocol/dist/requests/unsupported.js';
 import { code, page, table } from './markdown.mjs';

@@ -1,8 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { actionNames } from '@batonmq/auth/internals';
-import type { RequestDeclaration } from '@batonmq/protocol';
-import { resourceNames } from '@batonmq/protocol/internals';
+import { actionNames } from '@batonmq/auth';
+import { resourceNames, type RequestDeclaration } from '@batonmq/protocol';
 import { encodeFrame, type OutgoingRequest } from '@batonmq/remoting';
 import { ACCESS_KEY, commandOf } from '@batonmq/remoting/internals';
 import { javaClassPath, javaFlags } from '../java-programs';

@@ -1,6 +1,5 @@
 import { decodeMessages, pair } from '@batonmq/message';
-import { Requests as R, standardRequests, withHandles, type RequestDeclaration } from '@batonmq/protocol';
-import { batchAcksOf } from '@batonmq/protocol/internals';
+import { Requests as R, standardRequests, withHandles, batchAcksOf, type RequestDeclaration } from '@batonmq/protocol';
 import {
   decodeReply,
   writeJson,

@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { Metadata, type Client, type ClientDuplexStream } from '@grpc/grpc-js';
-import { messagingService } from '@batonmq/proxy';
-import type { MethodDefinition } from '@batonmq/proxy/internals';
+import { messagingService, type MethodDefinition } from '@batonmq/proxy';
 import { SKIPPED, type Observation } from './observation';
 import type { Operation } from './operations';
 import { GRPC_OK, INVISIBLE_MS, POPPERS, TIMEOUT_MS, type Subject } from './subject';

@@ -1,7 +1,5 @@
-import { decodeMessages, encodeBatch, encodeProperties } from '@batonmq/message';
-import { lmqOffsetOf } from '@batonmq/message/internals';
-import { Requests as R, parsePopHandle, withHandles, type PopHandle } from '@batonmq/protocol';
-import { formatPopHandle } from '@batonmq/protocol/internals';
+import { decodeMessages, encodeBatch, encodeProperties, lmqOffsetOf } from '@batonmq/message';
+import { Requests as R, parsePopHandle, withHandles, formatPopHandle, type PopHandle } from '@batonmq/protocol';
 import { ResponseCode, decodeReply, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import { SKIPPED, masked, withJson, withMessages, type Observation } from './observation';
 import { MOVED_OFFSET, type Operation } from './operations';

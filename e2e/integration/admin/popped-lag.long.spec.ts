@@ -1,7 +1,6 @@
 import { Admin } from '@batonmq/admin';
 import { prometheusText } from '@batonmq/metrics';
-import { formatPopHandle } from '@batonmq/protocol/internals';
-import { parsePopHandle } from '@batonmq/protocol';
+import { formatPopHandle, parsePopHandle } from '@batonmq/protocol';
 import { RequestCode } from '@batonmq/remoting';
 import { PopScenario, type Delivery } from '../support/pop-scenario';
 import { settle } from '../support/traffic';

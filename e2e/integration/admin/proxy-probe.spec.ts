@@ -1,7 +1,6 @@
 import { Admin } from '@batonmq/admin';
 import { prometheusText } from '@batonmq/metrics';
-import { Proxy, type GrpcTransport } from '@batonmq/proxy';
-import { CallLatencies } from '@batonmq/proxy/internals';
+import { Proxy, CallLatencies, type GrpcTransport } from '@batonmq/proxy';
 import { RemotingServer, RequestCode, ResponseCode } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
 import { settle } from '../support/traffic';

@@ -1,6 +1,6 @@
 import { Admin } from '@batonmq/admin';
 import { Producer, SimpleConsumer } from '@batonmq/client';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { TIMER_TOPIC } from '@batonmq/message';
 import { RequestCode } from '@batonmq/remoting';
 import { PopScenario } from '../support/pop-scenario';
 import { roundTrip } from '../support/proxied-run';

@@ -1,5 +1,4 @@
-import { decodeMessages } from '@batonmq/message';
-import { javaHash } from '@batonmq/message/internals';
+import { decodeMessages, javaHash } from '@batonmq/message';
 import { RequestCode } from '@batonmq/remoting';
 import { Prng } from '@batonmq/simulator';
 import {

@@ -2,7 +2,7 @@ import { Admin } from '@batonmq/admin';
 import type { ConsumeMessageHook, MessageHooks, SendMessageHook } from '@batonmq/broker';
 import { Consumer, LiteConsumer, Producer, SimpleConsumer, type Message } from '@batonmq/client';
 import { pair } from '@batonmq/message';
-import { RESEND_FLAG, SEND_ID } from '@batonmq/protocol/internals';
+import { RESEND_FLAG, SEND_ID } from '@batonmq/protocol';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
 import { allowErrorLogs } from '../support/error-logs';

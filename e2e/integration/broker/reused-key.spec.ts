@@ -1,5 +1,5 @@
 import { pair, parseOffsetMessageId } from '@batonmq/message';
-import { RESEND_FLAG, SEND_ID } from '@batonmq/protocol/internals';
+import { RESEND_FLAG, SEND_ID } from '@batonmq/protocol';
 import { RequestCode, type ExtFields } from '@batonmq/remoting';
 import type { SimulatedCluster } from '@batonmq/testing';
 import { RawClient, bodiesOf, settle, startOrders } from '../support/raw-client';

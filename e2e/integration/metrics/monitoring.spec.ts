@@ -5,8 +5,7 @@ import { openS3, tieredKeys, tieredStorage } from '@batonmq/broker-tiered';
 import { brokerConfig, readConfig, remotingServerConfig } from '@batonmq/config';
 import { Controller, raftConsensus } from '@batonmq/controller';
 import { etcdConsensus } from '@batonmq/controller-etcd';
-import type { Metric } from '@batonmq/metrics';
-import { CertificateExpiry, LoopDelay, limitMetrics, prometheusName } from '@batonmq/metrics/internals';
+import { CertificateExpiry, LoopDelay, limitMetrics, prometheusName, type Metric } from '@batonmq/metrics';
 import { World } from '@batonmq/simulator';
 
 const host = new World({ seed: 1 }).machine('node').boot();

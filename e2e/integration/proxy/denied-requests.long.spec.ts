@@ -1,4 +1,4 @@
-import { ClusterUsers } from '@batonmq/auth/internals';
+import { ClusterUsers } from '@batonmq/auth';
 import { RemotingClient, RequestCode, ResponseCode, signWith } from '@batonmq/remoting';
 import { clientMemoryOf } from '@batonmq/remoting/internals';
 import { send, startTenants } from './tenants';

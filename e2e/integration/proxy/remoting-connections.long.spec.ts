@@ -1,6 +1,5 @@
 import { decodeMessages } from '@batonmq/message';
-import { Requests } from '@batonmq/protocol';
-import { OWN_RELEASE } from '@batonmq/protocol/internals';
+import { Requests, OWN_RELEASE } from '@batonmq/protocol';
 import { RemotingClient, ResponseCode } from '@batonmq/remoting';
 import { settle } from '../support/raw-client';
 import { A, B, RelayedCluster, consumerGroup, heartbeat, pull, send, topic } from '../support/relayed-cluster';

@@ -1,5 +1,5 @@
 import { pair } from '@batonmq/message';
-import type { Call } from '@batonmq/proxy/internals';
+import type { Call } from '@batonmq/proxy';
 import {
   RemotingClient,
   RequestCode,

@@ -1,5 +1,4 @@
-import { decodeMessages, pair, parseOffsetMessageId } from '@batonmq/message';
-import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC } from '@batonmq/message/internals';
+import { decodeMessages, pair, parseOffsetMessageId, HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC } from '@batonmq/message';
 import { RequestCode, ResponseCode, writeJson, type OutgoingRequest } from '@batonmq/remoting';
 import { queueOf, send, startTenants } from './tenants';
 

@@ -1,6 +1,5 @@
 import { decodeMessages, encodeProperties, type ReceivedMessage } from '@batonmq/message';
-import { Requests, parsePopHandle, withHandles } from '@batonmq/protocol';
-import { markedTopic } from '@batonmq/protocol/internals';
+import { Requests, parsePopHandle, withHandles, markedTopic } from '@batonmq/protocol';
 import { RemotingClient, RequestCode, signWith, writeJson, type RemotingCommand } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
 import { ENDS } from './proxied-run';

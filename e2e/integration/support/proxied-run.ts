@@ -1,8 +1,7 @@
 import { Admin } from '@batonmq/admin';
 import { defaultsOf } from '@batonmq/config';
 import type { RequestCatalog } from '@batonmq/protocol';
-import { messagingService, proxyConfig, type ProxySettings } from '@batonmq/proxy';
-import { Messaging, RemotingPort, type Call } from '@batonmq/proxy/internals';
+import { messagingService, proxyConfig, Messaging, RemotingPort, type ProxySettings, type Call } from '@batonmq/proxy';
 import { SimulatedCluster } from '@batonmq/testing';
 
 export const TOPIC = { name: 'Orders' };

@@ -1,7 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { codeOf, type Host } from '@batonmq/host';
-import type { ProxySettings } from '@batonmq/proxy';
-import type { Call, Messaging } from '@batonmq/proxy/internals';
+import type { ProxySettings, Call, Messaging } from '@batonmq/proxy';
 import { RemotingClient, RequestCode, signWith, writeJson, type OutgoingRequest } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
 import { OK, TOPIC, createProxy, roundTrip, type GrpcResponse } from './proxied-run';

@@ -1,5 +1,5 @@
 import type { ClientOptions } from '@batonmq/admin/internals';
-import type { EnvironmentSettings } from '@batonmq/config/internals';
+import type { EnvironmentSettings } from '@batonmq/config';
 import { BatonError, nodeHost, silentLog, type TlsClientOptions } from '@batonmq/host';
 
 /** Credentials and TLS options for a secured cluster. */
@@ -54,7 +54,7 @@ async function readUser(path: string): Promise<AccessFlags> {
 
 async function tlsOf(given: ReadonlyMap<string, string>): Promise<TlsClientOptions | undefined> {
   // Loaded lazily to speed up startup without TLS.
-  const { ConfiguredTls, readNetworkConfig } = await import('@batonmq/config/internals');
+  const { ConfiguredTls, readNetworkConfig } = await import('@batonmq/config');
   const host = nodeHost(silentLog);
   // The file may be shared with a server whose private key the operator cannot read.
   return ConfiguredTls.load(host, {

@@ -1,4 +1,4 @@
-import type { AuthKeys } from '@batonmq/auth/internals';
+import type { AuthKeys } from '@batonmq/auth';
 import { textOf, type Host } from '@batonmq/host';
 
 /** The process that `isSafeToStop` checks, and how to reach its cluster. */
@@ -29,7 +29,7 @@ export function isSafeToStop(host: Host, node: StoppedNode): () => Promise<strin
 }
 
 async function risksOf(host: Host, node: StoppedNode): Promise<string | undefined> {
-  const [{ Admin }, { nodeSigner }] = await Promise.all([import('@batonmq/admin'), import('@batonmq/auth/internals')]);
+  const [{ Admin }, { nodeSigner }] = await Promise.all([import('@batonmq/admin'), import('@batonmq/auth')]);
   const admin = new Admin({
     host,
     nameServers: node.nameServers ?? '',

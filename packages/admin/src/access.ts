@@ -1,6 +1,5 @@
 import { ClientError } from '@batonmq/cluster-client';
-import { Requests } from '@batonmq/protocol';
-import type { AclInfo, Quota, UserInfo } from '@batonmq/protocol/internals';
+import { Requests, type AclInfo, type Quota, type UserInfo } from '@batonmq/protocol';
 import type { AdminRpc } from './admin-rpc';
 import { BrokerAdmin } from './brokers';
 import type { BrokerLocation } from './cluster';

@@ -1,13 +1,13 @@
 import { ClientError } from '@batonmq/cluster-client';
 import type { DiagnosticsReport } from '@batonmq/host';
-import { Requests } from '@batonmq/protocol';
 import {
+  Requests,
   readDiagnostics,
   type Damage,
   type EpochCache,
   type HaStatus,
   type MissingFiles,
-} from '@batonmq/protocol/internals';
+} from '@batonmq/protocol';
 import { decodeReply, type Reply } from '@batonmq/remoting';
 import { readProperties, type AdminRpc } from './admin-rpc';
 import { mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';

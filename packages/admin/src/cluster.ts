@@ -1,8 +1,7 @@
 import { ClientError, succeeded } from '@batonmq/cluster-client';
 import type { DiagnosticsReport } from '@batonmq/host';
-import { DEFAULT_TOPIC } from '@batonmq/message/internals';
-import { Requests } from '@batonmq/protocol';
-import { readDiagnostics } from '@batonmq/protocol/internals';
+import { DEFAULT_TOPIC } from '@batonmq/message';
+import { Requests, readDiagnostics } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import type { AdminRpc } from './admin-rpc';
 import { isDenied } from './errors';

@@ -1,8 +1,7 @@
 import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
 import { textOf } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
-import { Requests } from '@batonmq/protocol';
-import type { Election, ElectionPreview, UnlistedBroker } from '@batonmq/protocol/internals';
+import { Requests, type Election, type ElectionPreview, type UnlistedBroker } from '@batonmq/protocol';
 import { ResponseCode, type HeaderOf } from '@batonmq/remoting';
 import { readProperties, type AdminRpc } from './admin-rpc';
 import { discoverControllers } from './address-discovery';

@@ -8,12 +8,10 @@ import {
   type Delivery,
   type Session,
 } from '@batonmq/client/internals';
-import { ClientError, succeeded } from '@batonmq/cluster-client';
-import { canRead } from '@batonmq/cluster-client/internals';
+import { ClientError, succeeded, canRead } from '@batonmq/cluster-client';
 import { codeOf } from '@batonmq/host';
 import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
-import { Requests } from '@batonmq/protocol';
-import { originalTopic } from '@batonmq/protocol/internals';
+import { Requests, originalTopic } from '@batonmq/protocol';
 import { notReadable } from './errors';
 import { filterAccepts } from './filter-accepts';
 import type { GroupAdmin } from './groups';

@@ -1,4 +1,4 @@
-import type { ElectionPreview } from '@batonmq/protocol/internals';
+import type { ElectionPreview } from '@batonmq/protocol';
 import type { AdminApis } from './admin-apis';
 import { mapLimited } from './concurrency';
 

@@ -2,14 +2,15 @@ import { inBatches, type MessageQueue } from '@batonmq/client/internals';
 import { responseCodeOf } from '@batonmq/cluster-client';
 import { textOf } from '@batonmq/host';
 import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
-import { Requests, type GroupConfig } from '@batonmq/protocol';
-import type {
-  ClientConnection,
-  ConsumerConnection,
-  ConsumerRunningInfo,
-  QueueBacklog,
-  QueueTrend,
-} from '@batonmq/protocol/internals';
+import {
+  Requests,
+  type GroupConfig,
+  type ClientConnection,
+  type ConsumerConnection,
+  type ConsumerRunningInfo,
+  type QueueBacklog,
+  type QueueTrend,
+} from '@batonmq/protocol';
 import { ResponseCode, type Reply, type RequestType, type RequestHeader } from '@batonmq/remoting';
 import type { AdminRpc } from './admin-rpc';
 import { mastersOf, type BrokerSelector } from './cluster';

@@ -1,5 +1,5 @@
 import type { Delivery } from '@batonmq/client/internals';
-import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC } from '@batonmq/message/internals';
+import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC } from '@batonmq/message';
 
 /** The system topics in which brokers hold a message before it enters its own topic. */
 export const HOLDING_TOPICS: readonly string[] = [TIMER_TOPIC, SCHEDULE_TOPIC, HALF_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC];

@@ -1,4 +1,4 @@
-import type { Election } from '@batonmq/protocol/internals';
+import type { Election } from '@batonmq/protocol';
 import { incidentsOf, lossOf } from './incidents';
 
 const election = (fields: object): Election =>

@@ -1,4 +1,4 @@
-import type { Election, SyncStateChange } from '@batonmq/protocol/internals';
+import type { Election, SyncStateChange } from '@batonmq/protocol';
 
 /** What the controllers have recorded, newest first. */
 export interface History {

@@ -8,7 +8,7 @@ export type {
   Damage,
   HaStatus,
   SyncStateChange,
-} from '@batonmq/protocol/internals';
+} from '@batonmq/protocol';
 export type { BrokerOverview, BrokerTraffic } from './broker-status';
 export { changeEach } from './change-each';
 export type { Candidate } from './controller-admin';

@@ -1,6 +1,6 @@
 import type { MessageQueue } from '@batonmq/client/internals';
 import { ClientError } from '@batonmq/cluster-client';
-import { isInternalGroup, type ConsumerConnection } from '@batonmq/protocol/internals';
+import { isInternalGroup, type ConsumerConnection } from '@batonmq/protocol';
 import type { AdminApis } from './admin-apis';
 import { mapLimited } from './concurrency';
 import type { QueueProgress } from './groups';

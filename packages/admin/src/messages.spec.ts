@@ -1,6 +1,5 @@
 import { nodeHost, silentLog } from '@batonmq/host';
-import { RecordEncoder, encodeProperties } from '@batonmq/message';
-import { hostBytes } from '@batonmq/message/internals';
+import { RecordEncoder, encodeProperties, hostBytes } from '@batonmq/message';
 import type { AdminRpc } from './admin-rpc';
 import { MessageAdmin } from './messages';
 

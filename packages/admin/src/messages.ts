@@ -9,10 +9,22 @@ import {
   type Delivery,
   type MessageQueue,
 } from '@batonmq/client/internals';
-import { ClientError, responseCodeOf, type TopicRoute } from '@batonmq/cluster-client';
-import { canRead, queueOfHash, readableQueues } from '@batonmq/cluster-client/internals';
-import { PROPERTY, decodeMessages, encodeProperties } from '@batonmq/message';
-import { DecompressionQueue, TRACE_TOPIC, lmqOffsetOf } from '@batonmq/message/internals';
+import {
+  ClientError,
+  responseCodeOf,
+  canRead,
+  queueOfHash,
+  readableQueues,
+  type TopicRoute,
+} from '@batonmq/cluster-client';
+import {
+  PROPERTY,
+  decodeMessages,
+  encodeProperties,
+  DecompressionQueue,
+  TRACE_TOPIC,
+  lmqOffsetOf,
+} from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
 import { textOf } from '@batonmq/host';

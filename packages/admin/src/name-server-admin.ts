@@ -1,5 +1,4 @@
-import { responseCodeOf } from '@batonmq/cluster-client';
-import { formatOrderList, parseOrderList } from '@batonmq/cluster-client/internals';
+import { responseCodeOf, formatOrderList, parseOrderList } from '@batonmq/cluster-client';
 import { Requests, type TopicConfig } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { readProperties, type AdminRpc } from './admin-rpc';

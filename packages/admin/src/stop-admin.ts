@@ -1,7 +1,6 @@
 import { ClientError } from '@batonmq/cluster-client';
 import { codeOf, textOf } from '@batonmq/host';
-import { Requests } from '@batonmq/protocol';
-import { controllerMembers } from '@batonmq/protocol/internals';
+import { Requests, controllerMembers } from '@batonmq/protocol';
 import { AccessAdmin } from './access';
 import { BrokerAdmin } from './brokers';
 import type { AdminRpc } from './admin-rpc';

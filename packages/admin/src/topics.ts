@@ -2,7 +2,7 @@ import { inBatches, type MessageQueue } from '@batonmq/client/internals';
 import { ClientError, responseCodeOf, type TopicRoute } from '@batonmq/cluster-client';
 import { Requests, type TopicConfig } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
-import { DEFAULT_TOPIC } from '@batonmq/message/internals';
+import { DEFAULT_TOPIC } from '@batonmq/message';
 import { readProperties, type AdminRpc } from './admin-rpc';
 import { mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';
 import { countDelayed, sumOfDelayed, type DelayedCount } from './delayed-count';

@@ -1,4 +1,4 @@
-import { ForwardingHeader } from '@batonmq/protocol/internals';
+import { ForwardingHeader } from '@batonmq/protocol';
 import { RequestCode, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { host, request } from '../test/requests';
 import { readPolicies } from './acl-json';

@@ -1,6 +1,12 @@
 import type { Host } from '@batonmq/host';
-import { Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
-import { Action, ForwardingHeader, isReplicatedChange } from '@batonmq/protocol/internals';
+import {
+  Requests,
+  standardRequests,
+  Action,
+  ForwardingHeader,
+  isReplicatedChange,
+  type RequestCatalog,
+} from '@batonmq/protocol';
 import { RequestCode, ResponseCode, readJson, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { RequestSigner, accessKeyOf, commandOf, entryBytes } from '@batonmq/remoting/internals';
 import { actionNames } from './action';

@@ -1,4 +1,4 @@
-import { Action } from '@batonmq/protocol/internals';
+import { Action } from '@batonmq/protocol';
 import { readAction } from './action';
 import { readPolicies } from './acl-json';
 import { readAddress } from './addresses';

@@ -1,4 +1,4 @@
-import { Action, type ActionName } from '@batonmq/protocol/internals';
+import { Action, type ActionName } from '@batonmq/protocol';
 
 const names = Object.keys(Action) as ActionName[];
 export const EVERY_ACTION = names.reduce((all, name) => all | Action[name], 0);

@@ -1,4 +1,4 @@
-import { parseIp } from '@batonmq/message/internals';
+import { parseIp } from '@batonmq/message';
 import { AuthError } from './errors';
 
 /** The segments of an IP address: 4 × 8 bits or 8 × 16 bits. */

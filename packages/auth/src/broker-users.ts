@@ -1,5 +1,4 @@
-import { Requests } from '@batonmq/protocol';
-import { listedAccounts } from '@batonmq/protocol/internals';
+import { Requests, listedAccounts } from '@batonmq/protocol';
 import { decodeReply, type OutgoingRequest, type RemotingCommand, type RequestType } from '@batonmq/remoting';
 import type { UserSource } from './cluster-users';
 import { readAccount } from './directory';

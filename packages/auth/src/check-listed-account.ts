@@ -1,5 +1,5 @@
 import { textOf } from '@batonmq/host';
-import type { ListedAccount } from '@batonmq/protocol/internals';
+import type { ListedAccount } from '@batonmq/protocol';
 import { readAccount } from './directory';
 import { AuthError } from './errors';
 

@@ -1,5 +1,4 @@
-import { Requests, standardRequests } from '@batonmq/protocol';
-import { onlyForChanges } from '@batonmq/protocol/internals';
+import { Requests, standardRequests, onlyForChanges } from '@batonmq/protocol';
 import type { RemotingCommand } from '@batonmq/remoting';
 import type { Account } from './directory';
 

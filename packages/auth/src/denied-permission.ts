@@ -1,4 +1,4 @@
-import { Action, resourceNames, type RequiredPermission } from '@batonmq/protocol/internals';
+import { Action, resourceNames, type RequiredPermission } from '@batonmq/protocol';
 import { RemotingError, RequestCode, type RemotingCommand } from '@batonmq/remoting';
 import { RETRY_PREFIX } from '@batonmq/message';
 import type { AddressSegments } from './addresses';

@@ -1,5 +1,4 @@
-import { standardRequests } from '@batonmq/protocol';
-import type { RequiredPermission } from '@batonmq/protocol/internals';
+import { standardRequests, type RequiredPermission } from '@batonmq/protocol';
 import { writeJson } from '@batonmq/remoting';
 import { actionNames } from './action';
 

@@ -1,8 +1,6 @@
-import { sendRequests } from '@batonmq/protocol';
-import { replyRequests, variantOf } from '@batonmq/protocol/internals';
+import { sendRequests, replyRequests, variantOf } from '@batonmq/protocol';
 import type { RemotingCommand } from '@batonmq/remoting';
-import { PROPERTY, RETRY_PREFIX } from '@batonmq/message';
-import { LMQ_PREFIX } from '@batonmq/message/internals';
+import { PROPERTY, RETRY_PREFIX, LMQ_PREFIX } from '@batonmq/message';
 
 const WITH_PROPERTIES = [...sendRequests, ...replyRequests];
 const KEY = `${PROPERTY.lmqNames}\u0001`;

@@ -1,7 +1,6 @@
-import { Action } from '@batonmq/protocol/internals';
+import { Action } from '@batonmq/protocol';
 import { parse } from 'yaml';
-import { RETRY_PREFIX } from '@batonmq/message';
-import { TRACE_TOPIC } from '@batonmq/message/internals';
+import { RETRY_PREFIX, TRACE_TOPIC } from '@batonmq/message';
 import type { Policies, PolicyEntry } from './acl';
 import { EVERY_ACTION } from './action';
 import { addressOf, isInside, readWhitelist, type AddressRange } from './addresses';

@@ -1,8 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeHost, silentLog } from '@batonmq/host';
-import { standardRequests, type RequestDeclaration } from '@batonmq/protocol';
-import type { RequiredPermission } from '@batonmq/protocol/internals';
+import { standardRequests, type RequestDeclaration, type RequiredPermission } from '@batonmq/protocol';
 import { RemotingClient, RemotingServer, RequestCode, signWith } from '@batonmq/remoting';
 import { AccessInterceptor, Directory, readAuthSettings } from '../src';
 import { actionNames } from '../src/action';

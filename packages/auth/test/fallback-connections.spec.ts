@@ -1,6 +1,5 @@
 import { nodeHost, silentLog } from '@batonmq/host';
-import { Requests } from '@batonmq/protocol';
-import { internalAddressFallback } from '@batonmq/protocol/internals';
+import { Requests, internalAddressFallback } from '@batonmq/protocol';
 import { RemotingClient, RemotingServer, RequestCode, signWith } from '@batonmq/remoting';
 import { AccessInterceptor } from '../src/access-interceptor';
 import { Directory } from '../src/directory';

@@ -1,4 +1,4 @@
-import { TRACE_TOPIC } from '@batonmq/message/internals';
+import { TRACE_TOPIC } from '@batonmq/message';
 import { RequestCode } from '@batonmq/remoting';
 import { AccessInterceptor } from '../src/access-interceptor';
 import { Directory, type Accounts } from '../src/directory';

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { textOf } from '@batonmq/host';
 import { ignoreClosedPipes } from '@batonmq/host/internals';
-import { version } from '@batonmq/launcher/internals';
+import { version } from '@batonmq/launcher';
 import { NAMESRV_PORT } from './development-settings';
 import { Up, type UpOptions } from './up/up';
 

@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatProperties } from '@batonmq/config';
-import { requestStop } from '@batonmq/launcher/internals';
+import { requestStop } from '@batonmq/launcher';
 import { ClusterError } from './errors';
 
 /** The program that a node runs. A 'namesrv' node includes a controller. */

@@ -1,5 +1,5 @@
 import type { Host, OpenFile } from '@batonmq/host';
-import { readInt64, writeInt64 } from '@batonmq/message/internals';
+import { readInt64, writeInt64 } from '@batonmq/message';
 
 const FILE_BYTES = 4096;
 /** Our fields leave room for RocketMQ's to grow, and share their sector, so that all are written atomically. */

@@ -1,4 +1,4 @@
-import { parseIp } from '@batonmq/message/internals';
+import { parseIp } from '@batonmq/message';
 import { StoreError } from './errors';
 
 /** Store options, with RocketMQ's key names, meanings and defaults (store-format.md 17). Sizes are in bytes. */

@@ -1,5 +1,4 @@
-import { type RecordHeader, SYS_FLAG } from '@batonmq/message';
-import { FOUND } from '@batonmq/message/internals';
+import { SYS_FLAG, FOUND, type RecordHeader } from '@batonmq/message';
 import { AppendCheck } from './damage/append-check';
 import { hasUnit, isFiller } from './damage/filler';
 import { VerifiedReads } from './damage/verified-reads';

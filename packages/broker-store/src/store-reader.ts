@@ -1,5 +1,4 @@
-import { decodeMessage, type StoredMessage } from '@batonmq/message';
-import type { TrustedOffset, UntrustedOffset } from '@batonmq/message/internals';
+import { decodeMessage, type StoredMessage, type TrustedOffset, type UntrustedOffset } from '@batonmq/message';
 import type { BackgroundReads } from './loading/background-reads';
 import type { NotCached } from './loading/not-loaded';
 import { NO_TRANSFER_LIMITS } from './read/get-messages';

@@ -1,7 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeMessage, decodeProperties } from '@batonmq/message';
-import { javaHash } from '@batonmq/message/internals';
+import { decodeMessage, decodeProperties, javaHash } from '@batonmq/message';
 import { type MessageInput, type StoreOptions } from '../src/index';
 import { Fixture, accepted, message, removeTempRoots, tempRoot } from './store-fixture';
 

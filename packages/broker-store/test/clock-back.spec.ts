@@ -1,6 +1,5 @@
 import { nodeHost, silentLog, type Host } from '@batonmq/host';
-import { decodeMessage, decodeProperties } from '@batonmq/message';
-import { SCHEDULE_TOPIC, TIMER_TOPIC } from '@batonmq/message/internals';
+import { decodeMessage, decodeProperties, SCHEDULE_TOPIC, TIMER_TOPIC } from '@batonmq/message';
 import { CLOCK_AT_PUT, putTime } from '../src/format/put-time';
 import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
 

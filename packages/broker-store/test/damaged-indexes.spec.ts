@@ -1,5 +1,4 @@
-import { pair, SYS_FLAG } from '@batonmq/message';
-import { javaHash } from '@batonmq/message/internals';
+import { pair, SYS_FLAG, javaHash } from '@batonmq/message';
 import type { MessageStore } from '../src/index';
 import { EdgeWorld, numbered } from './edges/edge-world';
 import { message } from './store-fixture';

@@ -1,7 +1,6 @@
 import { mkdirSync, readFileSync, readdirSync, writeFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeMessage } from '@batonmq/message';
-import { javaHash } from '@batonmq/message/internals';
+import { decodeMessage, javaHash } from '@batonmq/message';
 import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
 
 /** A unit of consumequeue_ext as store-format.md 3.5 has it. */

@@ -1,5 +1,4 @@
-import { nodeHost, silentLog } from '@batonmq/host';
-import type { Files } from '@batonmq/host';
+import { nodeHost, silentLog, type Files } from '@batonmq/host';
 import { inspectStore, reportText } from '../src/index';
 import { MemoryDisk } from '@batonmq/simulator';
 import { Fixture, message } from './store-fixture';

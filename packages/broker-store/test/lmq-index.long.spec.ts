@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Host, nodeHost, type OpenFile, silentLog } from '@batonmq/host';
-import { PropertyOffsets } from '@batonmq/message/internals';
+import { PropertyOffsets } from '@batonmq/message';
 import { exportLmqs } from '../src/index';
 import { EXPIRING, LONG, numbers, QUIET, read, to } from './lmq-fixture';
 import { Fixture, accepted, message, removeTempRoots, tempRoot } from './store-fixture';

@@ -1,7 +1,7 @@
 import { closeSync, ftruncateSync, mkdirSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeHost, silentLog, type Host } from '@batonmq/host';
-import { MAGIC_BLANK } from '@batonmq/message/internals';
+import { MAGIC_BLANK } from '@batonmq/message';
 import { bodiesOf } from './check-store';
 import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
 

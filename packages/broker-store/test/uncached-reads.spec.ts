@@ -1,5 +1,4 @@
-import { pair } from '@batonmq/message';
-import { javaHash } from '@batonmq/message/internals';
+import { pair, javaHash } from '@batonmq/message';
 import { PageCache, World } from '@batonmq/simulator';
 import { MessageStore, type StoreOptions } from '../src/index';
 import { NotCached, ProgressGuard } from '../src/internals';

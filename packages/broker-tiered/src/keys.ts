@@ -1,5 +1,15 @@
-import { choice, flag, int, long, optionalText, ratio, schema, text, type ValuesOf } from '@batonmq/config';
-import { onlyDefault } from '@batonmq/config/internals';
+import {
+  choice,
+  flag,
+  int,
+  long,
+  optionalText,
+  ratio,
+  schema,
+  text,
+  onlyDefault,
+  type ValuesOf,
+} from '@batonmq/config';
 
 /** The configuration keys of tiered storage. @source org.apache.rocketmq.tieredstore.MessageStoreConfig */
 export const tieredKeys = schema('tiered storage', {

@@ -1,6 +1,5 @@
 import { DLQ_PREFIX, PROPERTY, RETRY_PREFIX, SYS_FLAG, propertyOf } from '@batonmq/message';
-import { Requests } from '@batonmq/protocol';
-import { replyRequests } from '@batonmq/protocol/internals';
+import { Requests, replyRequests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import type { MessageInput } from '@batonmq/broker-store';
 import type { CapabilityDeclaration } from './capability';

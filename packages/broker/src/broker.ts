@@ -6,12 +6,12 @@ import {
   readOptions,
   remotingServerConfig,
   validateBroker,
+  brokerWarnings,
   type Options,
 } from '@batonmq/config';
-import { brokerWarnings } from '@batonmq/config/internals';
 import { errorFields, startAll, type Host, type Lifecycle } from '@batonmq/host';
 import type { Metric } from '@batonmq/metrics';
-import { auditChanges } from '@batonmq/protocol/internals';
+import { auditChanges } from '@batonmq/protocol';
 import { RequestRouter, ResponseCode, type LocalServer, type Peer } from '@batonmq/remoting';
 import { rejectWhatIsAbsent } from './absent-capabilities';
 import { basics } from './basics';

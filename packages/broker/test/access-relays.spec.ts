@@ -1,4 +1,4 @@
-import { ForwardingHeader } from '@batonmq/protocol/internals';
+import { ForwardingHeader } from '@batonmq/protocol';
 import { RequestCode, writeJson, type ExtFields } from '@batonmq/remoting';
 import { commandOf } from '@batonmq/remoting/internals';
 import { operators } from '../src/capabilities/operators/operators';

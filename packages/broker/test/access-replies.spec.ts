@@ -1,7 +1,6 @@
 import { deflateSync } from 'node:zlib';
 import { RequestCode, writeJson } from '@batonmq/remoting';
-import { pair } from '@batonmq/message';
-import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
+import { pair, SCHEDULE_TOPIC } from '@batonmq/message';
 import { replies } from '../src/capabilities/replies/replies';
 import { AuthBrokerFixture } from './auth-broker-fixture';
 

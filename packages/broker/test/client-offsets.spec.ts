@@ -1,5 +1,4 @@
-import { decodeMessages, pair, parseOffsetMessageId } from '@batonmq/message';
-import { HALF_TOPIC } from '@batonmq/message/internals';
+import { decodeMessages, pair, parseOffsetMessageId, HALF_TOPIC } from '@batonmq/message';
 import { RequestCode, ResponseCode, writeJson, type RemotingCommand } from '@batonmq/remoting';
 import { operators } from '../src/capabilities/operators/operators';
 import { BrokerFixture } from './broker-fixture';

@@ -2,8 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DYNAMIC_STORE_OPTIONS, MessageStore } from '@batonmq/broker-store';
-import { brokerConfig } from '@batonmq/config';
-import { liveKeys } from '@batonmq/config/internals';
+import { brokerConfig, liveKeys } from '@batonmq/config';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { BrokerFixture } from './broker-fixture';
 

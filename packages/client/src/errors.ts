@@ -1,2 +1,2 @@
 export { ClientError, responseCodeOf, succeeded, type ClientErrorCode } from '@batonmq/cluster-client';
-export { abortedError, checkAborted } from '@batonmq/cluster-client/internals';
+export { abortedError, checkAborted } from '@batonmq/cluster-client';

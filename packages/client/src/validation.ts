@@ -1,5 +1,4 @@
-import { groupNameProblem, topicNameProblem } from '@batonmq/message';
-import { liteTopicProblem } from '@batonmq/message/internals';
+import { groupNameProblem, topicNameProblem, liteTopicProblem } from '@batonmq/message';
 import * as v from 'valibot';
 import { ClientError } from './errors';
 

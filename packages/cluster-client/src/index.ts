@@ -1,7 +1,36 @@
-export { ClientError, responseCodeOf, succeeded, type ClientErrorCode, type ClientErrorDetails } from './errors';
+export {
+  ClientError,
+  responseCodeOf,
+  succeeded,
+  abortedError,
+  checkAborted,
+  type ClientErrorCode,
+  type ClientErrorDetails,
+} from './errors';
 export type { CallResult, MasterCall, MasterLookup, MasterTarget, RetryRules } from './master-call';
 export { MasterCaller } from './master-caller';
 export { MasterTable } from './master-table';
 export { NameServers } from './name-servers';
 export { Routes } from './routes';
-export { masterOf, writableQueues, type BrokerRoute, type QueueRoute, type TopicRoute } from './topic-route';
+export {
+  masterOf,
+  writableQueues,
+  canRead,
+  canWrite,
+  mastersOf,
+  readableQueues,
+  writableCount,
+  writableQueueAt,
+  type BrokerRoute,
+  type QueueRoute,
+  type TopicRoute,
+  type WritableQueue,
+} from './topic-route';
+export { LiteSubscriptions, type InvokeBroker } from './lite-subscriptions';
+export { LiteTopicSelector } from './lite-topic-selector';
+export { NameServerChoice } from './name-server-choice';
+export { OwnCluster } from './own-cluster';
+export { queueOfHash } from './queue-of-hash';
+export { RefreshingCache, type RefreshingCacheOptions } from './refreshing-cache';
+export { isNotMaster } from './retry-rules';
+export { formatOrderList, orderedRoute, parseOrderList } from './order-list';

@@ -1,6 +1,5 @@
 import { ChurnSet } from '@batonmq/host/internals';
-import { Requests } from '@batonmq/protocol';
-import type { LiteOffsetOption, LiteSubscriptionChange } from '@batonmq/protocol/internals';
+import { Requests, type LiteOffsetOption, type LiteSubscriptionChange } from '@batonmq/protocol';
 import type { OutgoingRequest } from '@batonmq/remoting';
 import { ClientError } from './errors';
 import { queueOfHash } from './queue-of-hash';

@@ -1,4 +1,4 @@
-import { RESEND_FLAG, SEND_ID } from '@batonmq/protocol/internals';
+import { RESEND_FLAG, SEND_ID } from '@batonmq/protocol';
 import {
   RemotingError,
   RequestCode,

@@ -1,7 +1,7 @@
 import { codeOf, textOf, type Cancel, type Host, type Timers } from '@batonmq/host';
 import { Backoff, InFlight } from '@batonmq/host/internals';
-import { standardRequests, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
 import {
+  standardRequests,
   HOP,
   RESEND_FLAG,
   SEND_ID,
@@ -9,7 +9,9 @@ import {
   outlivesCaller,
   pollTimeOf,
   remainingPollTime,
-} from '@batonmq/protocol/internals';
+  type RequestCatalog,
+  type RequestDeclaration,
+} from '@batonmq/protocol';
 import {
   RemotingError,
   ResponseCode,

@@ -1,7 +1,6 @@
 import { textOf } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
-import { Requests, type TopicRouteData } from '@batonmq/protocol';
-import type { BrokerData } from '@batonmq/protocol/internals';
+import { Requests, type TopicRouteData, type BrokerData } from '@batonmq/protocol';
 import {
   ResponseCode,
   type OutgoingRequest,

@@ -1,5 +1,4 @@
-import { Requests } from '@batonmq/protocol';
-import type { BrokerData } from '@batonmq/protocol/internals';
+import { Requests, type BrokerData } from '@batonmq/protocol';
 import { ResponseCode, writeJson, type RemotingClient, type RemotingCommand } from '@batonmq/remoting';
 import { formatOrderList, parseOrderList } from './order-list';
 

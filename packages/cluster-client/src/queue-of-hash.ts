@@ -1,4 +1,4 @@
-import { javaHash } from '@batonmq/message/internals';
+import { javaHash } from '@batonmq/message';
 import { writableCount, writableQueueAt, type TopicRoute, type WritableQueue } from './topic-route';
 
 /**

@@ -1,10 +1,21 @@
 export { ConfigError, type ConfigErrorCode, type ConfigErrorDetails } from './config-error';
 export { formatProperties, parseProperties } from './properties';
-export { loadConfigFile } from './load-config-file';
-export { readEnvironment } from './java-options';
-export { choice, flag, int, long, optionalText, ratio, text } from './key-spec';
-export { part, schema } from './schema';
-export { defaultsOf, readConfig } from './read-config';
+export { loadConfigFile, loadConfigLines } from './load-config-file';
+export { readEnvironment, type EnvironmentSettings } from './java-options';
+export {
+  choice,
+  flag,
+  int,
+  long,
+  optionalText,
+  ratio,
+  text,
+  onlyDefault,
+  type KeyOptions,
+  type KeySpec,
+} from './key-spec';
+export { part, schema, liveKeys, type AnySchema, type ConfigSchema, type ValuesOf } from './schema';
+export { defaultsOf, readConfig, defaultOf, readValue, type ConfigResult } from './read-config';
 export { readOptions, type Options } from './read-options';
 export { anyMachine, type Defaults } from './machine-defaults';
 export {
@@ -17,11 +28,23 @@ export {
   remotingClientConfig,
   remotingServerConfig,
   storeConfig,
+  type AccessConfig,
+  type BrokerConfig,
+  type ControllerConfig,
+  type NamesrvConfig,
+  type RemotingServerConfig,
+  type MonitoringConfig,
+  type NetworkConfig,
+  type StoreConfig,
 } from './schemas';
 export { brokerAddresses } from './broker-addresses';
-export { storePaths } from './store-paths';
-export { validateBroker } from './validate-broker';
-export type { KeyOptions, KeySpec } from './key-spec';
-export type { AnySchema, ConfigSchema, ValuesOf } from './schema';
-export type { ConfigResult } from './read-config';
-export type { AccessConfig, BrokerConfig, ControllerConfig, NamesrvConfig, RemotingServerConfig } from './schemas';
+export { storePaths, controllerRaftPath, controllerStorePath, type StorePaths } from './store-paths';
+export { validateBroker, checkNameServers, brokerWarnings } from './validate-broker';
+export { asAddressList, asHost } from './address-keys';
+export { controllerEtcd, type EtcdSettings } from './controller-etcd';
+export { ConfiguredTls } from './host-tls';
+export { LiveConfig, type LiveUpdate } from './live-config';
+export { nearestKey } from './nearest-key';
+export { controllerPeers, type ControllerPeers, type Peer } from './peers';
+export { readNetworkConfig } from './read-network-config';
+export { updatedNameServers } from './updated-name-servers';

@@ -2,8 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { textOf } from '@batonmq/host';
 import { ignoreClosedPipes } from '@batonmq/host/internals';
-import { pinoLog } from '@batonmq/launcher';
-import { reportOnQuit, version } from '@batonmq/launcher/internals';
+import { pinoLog, reportOnQuit, version } from '@batonmq/launcher';
 import { accessOf, environmentOf, type AccessFlags } from '@batonmq/admin-node';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { ConsoleError } from './errors';

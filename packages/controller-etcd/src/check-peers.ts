@@ -1,4 +1,4 @@
-import type { ControllerPeers } from '@batonmq/config/internals';
+import type { ControllerPeers } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient } from '@batonmq/remoting';
 import { EtcdError } from './etcd-error';

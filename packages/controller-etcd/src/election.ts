@@ -1,4 +1,4 @@
-import type { Peer } from '@batonmq/config/internals';
+import type { Peer } from '@batonmq/config';
 import type { Cancel, Host } from '@batonmq/host';
 import type { EtcdClient, KeyValue } from './etcd-client';
 import { decodeRecord, encodeRecord, type LeaderRecord } from './records';

@@ -3,10 +3,12 @@ import {
   controllerConfig,
   readOptions,
   remotingServerConfig,
+  controllerEtcd,
+  controllerPeers,
   type ControllerConfig,
   type Options,
+  type ControllerPeers,
 } from '@batonmq/config';
-import { controllerEtcd, controllerPeers, type ControllerPeers } from '@batonmq/config/internals';
 import type {
   Consensus,
   ConsensusFactory,

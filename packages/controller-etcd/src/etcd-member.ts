@@ -1,4 +1,4 @@
-import type { EtcdSettings } from '@batonmq/config/internals';
+import type { EtcdSettings } from '@batonmq/config';
 import type { Clock } from '@batonmq/host';
 import { Client, Metadata, status, type ChannelCredentials, type ServiceError } from '@grpc/grpc-js';
 import { etcdApi, type Method } from './etcd-api';

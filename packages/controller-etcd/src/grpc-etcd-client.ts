@@ -1,4 +1,4 @@
-import type { EtcdSettings } from '@batonmq/config/internals';
+import type { EtcdSettings } from '@batonmq/config';
 import { HostError, textOf, type Host } from '@batonmq/host';
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { etcdApi, type Compare, type Method, type RequestOp } from './etcd-api';

@@ -1,5 +1,4 @@
-import type { ControllerConfig } from '@batonmq/config';
-import { controllerRaftPath } from '@batonmq/config/internals';
+import { controllerRaftPath, type ControllerConfig } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import { EtcdError } from './etcd-error';
 

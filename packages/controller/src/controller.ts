@@ -1,6 +1,5 @@
-import { auditChanges, internalAddressFallback, isFromApplication } from '@batonmq/protocol/internals';
-import type { Options } from '@batonmq/config';
-import { controllerPeers, type ControllerPeers } from '@batonmq/config/internals';
+import { auditChanges, internalAddressFallback, isFromApplication } from '@batonmq/protocol';
+import { controllerPeers, type Options, type ControllerPeers } from '@batonmq/config';
 import {
   Scope,
   errorFields,

@@ -1,4 +1,4 @@
-import { controllerPeers } from '@batonmq/config/internals';
+import { controllerPeers } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import type { ControllerMember } from '../src/consensus';

@@ -1,5 +1,13 @@
-export { launch, type Composition, type Program, type Properties } from './launch';
+export { launch, composeProgram, type Composition, type Program, type Properties } from './launch';
 export { loadOptionalPeer } from './load-optional-peer';
 export { pinoLog } from './log/pino-log';
 export type { Flags } from './read-flags';
 export type { HealthCheck, MonitoringOptions } from './monitoring/monitoring';
+export { paceHttpInput } from './pace-http-input';
+export { loadProperties } from './read-properties';
+export { requestStop } from './shutdown/stop-request';
+export { supervise } from './supervisor/supervise';
+export { version } from './version';
+export { siblingWorkers } from './workers/worker';
+export type { WorkerOptions } from './workers/worker-pool';
+export { reportOnQuit } from './diagnostic-report';

@@ -1,8 +1,7 @@
-import { formatProperties, readConfig, readEnvironment, type AnySchema } from '@batonmq/config';
-import type { Defaults } from '@batonmq/config/internals';
+import { formatProperties, readConfig, readEnvironment, type AnySchema, type Defaults } from '@batonmq/config';
 import { codeOf, nodeHost, silentLog, startAll, textOf, type Host, type Lifecycle } from '@batonmq/host';
 import { checkClientTls, ignoreClosedPipes, nodeWatchdog, type PassedSockets } from '@batonmq/host/internals';
-import { CertificateExpiry } from '@batonmq/metrics/internals';
+import { CertificateExpiry } from '@batonmq/metrics';
 import { reportOnQuit } from './diagnostic-report';
 import { forgottenFileFlag } from './forgotten-file-flag';
 import { surviveHangup } from './hangup';

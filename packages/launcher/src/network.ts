@@ -1,5 +1,5 @@
 import { getHeapStatistics } from 'node:v8';
-import { ConfiguredTls, readNetworkConfig } from '@batonmq/config/internals';
+import { ConfiguredTls, readNetworkConfig } from '@batonmq/config';
 import { Limits, nodeNetwork, type Host, type Network } from '@batonmq/host';
 import { defaultClientMemory, splitAddresses, type PassedSockets } from '@batonmq/host/internals';
 import type { Properties } from './launch';

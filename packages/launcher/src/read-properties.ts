@@ -6,10 +6,13 @@ import {
   networkConfig,
   readConfig,
   readEnvironment,
+  loadConfigLines,
+  readValue,
   type AnySchema,
   type KeySpec,
+  type Defaults,
+  type EnvironmentSettings,
 } from '@batonmq/config';
-import { loadConfigLines, readValue, type Defaults, type EnvironmentSettings } from '@batonmq/config/internals';
 import type { ConfigWarning, Host } from '@batonmq/host';
 import type { Program, Properties } from './launch';
 import type { Flags } from './read-flags';

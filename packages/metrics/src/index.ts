@@ -1,4 +1,18 @@
-export { MetricRegistry } from './metric';
-export { prometheusText, type PrometheusOptions } from './prometheus';
+export {
+  MetricRegistry,
+  type Distribution,
+  type Histogram,
+  type Labels,
+  type Metric,
+  type MetricDescriptor,
+  type Point,
+  type ScalarMetric,
+  type Unit,
+} from './metric';
+export { prometheusText, labelText, prometheusName, type PrometheusOptions } from './prometheus';
 export { HistogramRecorder } from './histogram-recorder';
-export type { Distribution, Histogram, Labels, Metric, MetricDescriptor, Point, ScalarMetric, Unit } from './metric';
+export { LoopDelay } from './loop-delay';
+export { readPairs } from './pairs';
+export { COLLECTION_SLICE_MS, histogramSeries, scalarSeries } from './series';
+export { limitMetrics } from './limit-metrics';
+export { CertificateExpiry } from './certificate-expiry';

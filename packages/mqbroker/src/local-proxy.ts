@@ -1,5 +1,4 @@
-import { readConfig } from '@batonmq/config';
-import { loadConfigLines } from '@batonmq/config/internals';
+import { readConfig, loadConfigLines } from '@batonmq/config';
 import { BatonError, type Host, type Lifecycle } from '@batonmq/host';
 import type { Composition, Properties } from '@batonmq/launcher';
 import type { Metric } from '@batonmq/metrics';

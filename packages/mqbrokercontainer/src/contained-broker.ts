@@ -9,14 +9,14 @@ import {
   remotingServerConfig,
   storePaths,
   validateBroker,
+  updatedNameServers,
   type BrokerConfig,
   type RemotingServerConfig,
+  type MonitoringConfig,
 } from '@batonmq/config';
-import { updatedNameServers, type MonitoringConfig } from '@batonmq/config/internals';
 import { codeOf, startAll, textOf, type Host } from '@batonmq/host';
 import { isSafeToStop } from '@batonmq/admin-node';
-import type { HealthCheck } from '@batonmq/launcher';
-import { loadProperties, supervise } from '@batonmq/launcher/internals';
+import { loadProperties, supervise, type HealthCheck } from '@batonmq/launcher';
 import { program as mqbroker } from '@batonmq/mqbroker';
 import type { Claims } from './conflicts';
 import { ContainerError } from './errors';

@@ -8,11 +8,11 @@ import {
   namesrvConfig,
   schema,
   text,
+  asAddressList,
   type ValuesOf,
   type AccessConfig,
   type RemotingServerConfig,
 } from '@batonmq/config';
-import { asAddressList } from '@batonmq/config/internals';
 
 const perBroker = { accepted: 'no effect', reason: 'each broker finds the name servers by its own keys' } as const;
 

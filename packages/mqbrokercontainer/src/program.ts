@@ -1,4 +1,4 @@
-import { NodeAccess } from '@batonmq/auth/internals';
+import { NodeAccess } from '@batonmq/auth';
 import {
   accessConfig,
   monitoringConfig,
@@ -8,7 +8,7 @@ import {
 } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import type { Composition, Program, Properties, MonitoringOptions } from '@batonmq/launcher';
-import { auditChanges } from '@batonmq/protocol/internals';
+import { auditChanges } from '@batonmq/protocol';
 import { RemotingServer } from '@batonmq/remoting';
 import { BrokerContainer } from './broker-container';
 import { KILL_AFTER_MS, monitoringPorts } from './contained-broker';

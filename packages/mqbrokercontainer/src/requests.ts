@@ -1,10 +1,8 @@
 import { dirname } from 'node:path';
-import { remotingServerConfig } from '@batonmq/config';
-import { LiveConfig } from '@batonmq/config/internals';
+import { remotingServerConfig, LiveConfig } from '@batonmq/config';
 import { codeOf, textOf, type Host } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
-import { Requests, standardRequests } from '@batonmq/protocol';
-import { diagnosticsField } from '@batonmq/protocol/internals';
+import { Requests, standardRequests, diagnosticsField } from '@batonmq/protocol';
 import { RequestRouter, ResponseCode, writeJson, type Peer, type Response } from '@batonmq/remoting';
 import type { BrokerContainer } from './broker-container';
 import { containerConfig, pathsOf, type ContainerConfig } from './keys';

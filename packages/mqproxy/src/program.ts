@@ -1,7 +1,6 @@
 import { capabilities, catalogOf } from '@batonmq/broker';
 import { ConfigError, readConfig } from '@batonmq/config';
-import type { Flags, Program, Properties } from '@batonmq/launcher';
-import { siblingWorkers, type WorkerOptions } from '@batonmq/launcher/internals';
+import { siblingWorkers, type Flags, type Program, type Properties, type WorkerOptions } from '@batonmq/launcher';
 import { composeProxy, defaultProxyFile, proxySchemas, rejectLocalWorkers } from '@batonmq/proxy-node';
 
 /**

@@ -1,5 +1,5 @@
-import type { DataVersion } from '@batonmq/message/internals';
-import { NO_TOPICS } from '@batonmq/protocol/internals';
+import type { DataVersion } from '@batonmq/message';
+import { NO_TOPICS } from '@batonmq/protocol';
 import type { QueueEntry } from './topic-table';
 
 /** A registered broker. It is a member of exactly one group, under one id, for as long as it is registered. */

@@ -1,7 +1,6 @@
 import type { Host } from '@batonmq/host';
 import type { Steps } from '@batonmq/host/internals';
-import { Requests } from '@batonmq/protocol';
-import { NO_TOPICS } from '@batonmq/protocol/internals';
+import { Requests, NO_TOPICS } from '@batonmq/protocol';
 import {
   RequestRejected,
   ResponseCode,
@@ -10,7 +9,7 @@ import {
   type Response,
   type RequestHeader,
 } from '@batonmq/remoting';
-import { sameVersion, toVersion } from '@batonmq/message/internals';
+import { sameVersion, toVersion } from '@batonmq/message';
 import type { AwaitedMasters } from './awaited-masters';
 import { callerOf } from './caller';
 import { ORDER_TOPIC_CONFIG, type KvConfig } from './kv-config';

@@ -2,8 +2,7 @@ import type { Options } from '@batonmq/config';
 import { errorFields, type Cancel, type FixedText, type Host, type Lifecycle } from '@batonmq/host';
 import { TaskScheduler, parentDirectory } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
-import { Requests, standardRequests } from '@batonmq/protocol';
-import { auditChanges, isFromApplication, watchRejections } from '@batonmq/protocol/internals';
+import { Requests, standardRequests, auditChanges, isFromApplication, watchRejections } from '@batonmq/protocol';
 import {
   RemotingClient,
   RemotingServer,

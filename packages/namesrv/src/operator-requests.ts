@@ -1,5 +1,4 @@
-import { formatProperties, parseProperties } from '@batonmq/config';
-import type { LiveUpdate } from '@batonmq/config/internals';
+import { formatProperties, parseProperties, type LiveUpdate } from '@batonmq/config';
 import { codeOf, textOf } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import {

@@ -1,7 +1,6 @@
 import type { Host } from '@batonmq/host';
 import { expiringCertificateMs } from '@batonmq/host/internals';
-import { Requests } from '@batonmq/protocol';
-import { OWN_RELEASE, diagnosticsField } from '@batonmq/protocol/internals';
+import { Requests, OWN_RELEASE, diagnosticsField } from '@batonmq/protocol';
 import { ResponseCode, type RequestRouter, type Response, type RequestHeader } from '@batonmq/remoting';
 import { ORDER_TOPIC_CONFIG, type KvConfig } from './kv-config';
 import { routeBody, zoneKey, type RouteView } from './route-responses';

@@ -2,7 +2,7 @@ import type { Compression } from '@batonmq/host';
 import type { Steps } from '@batonmq/host/internals';
 import { readJson } from '@batonmq/remoting';
 import { MAX_SYNC_JSON_BYTES, makeSparse, memberNames } from '@batonmq/remoting/internals';
-import { toVersion } from '@batonmq/message/internals';
+import { toVersion } from '@batonmq/message';
 import { NamesrvError } from './errors';
 import type { TopicMapping, TopicRegistration, TopicTableRegistration } from './registration';
 

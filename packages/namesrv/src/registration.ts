@@ -1,4 +1,4 @@
-import type { DataVersion } from '@batonmq/message/internals';
+import type { DataVersion } from '@batonmq/message';
 
 /** A decoded REGISTER_BROKER (103) request. */
 export interface Registration {

@@ -1,5 +1,5 @@
-import { type DataVersion, sameVersion } from '@batonmq/message/internals';
-import { NO_TOPICS } from '@batonmq/protocol/internals';
+import { type DataVersion, sameVersion } from '@batonmq/message';
+import { NO_TOPICS } from '@batonmq/protocol';
 import { runToCompletion, type Steps } from '@batonmq/host/internals';
 import { BrokerGroup, type RegisteredBroker } from './broker-group';
 import { isSameBroker, type Caller } from './caller';

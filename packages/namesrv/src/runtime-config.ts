@@ -2,11 +2,11 @@ import {
   namesrvConfig,
   readOptions,
   remotingServerConfig,
+  LiveConfig,
   type NamesrvConfig,
   type Options,
   type RemotingServerConfig,
 } from '@batonmq/config';
-import { LiveConfig } from '@batonmq/config/internals';
 import type { Host } from '@batonmq/host';
 import { splitAddresses as splitItems } from '@batonmq/host/internals';
 

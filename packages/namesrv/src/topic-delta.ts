@@ -1,4 +1,4 @@
-import { NO_TOPICS } from '@batonmq/protocol/internals';
+import { NO_TOPICS } from '@batonmq/protocol';
 import type { Steps } from '@batonmq/host/internals';
 import type { BrokerGroup } from './broker-group';
 import type { TopicDelta, TopicTableRegistration } from './registration';

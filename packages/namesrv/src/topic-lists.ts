@@ -1,4 +1,4 @@
-import { internalAddressOf, type BrokerData } from '@batonmq/protocol/internals';
+import { internalAddressOf, type BrokerData } from '@batonmq/protocol';
 import { ResponseCode, type Response } from '@batonmq/remoting';
 import { bodyOfFragments } from '@batonmq/remoting/internals';
 import type { Timers } from '@batonmq/host';

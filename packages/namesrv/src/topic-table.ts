@@ -1,4 +1,4 @@
-import { type DataVersion, sameVersion } from '@batonmq/message/internals';
+import { type DataVersion, sameVersion } from '@batonmq/message';
 import type { Steps } from '@batonmq/host/internals';
 import { type BrokerGroup } from './broker-group';
 import { PERM_READ, PERM_WRITE, type TopicMapping, type TopicRegistration } from './registration';

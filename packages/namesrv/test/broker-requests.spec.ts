@@ -1,5 +1,4 @@
-import { Requests } from '@batonmq/protocol';
-import { NO_TOPICS } from '@batonmq/protocol/internals';
+import { Requests, NO_TOPICS } from '@batonmq/protocol';
 import { ResponseCode, decodeReply } from '@batonmq/remoting';
 import { ADDRESS, HEARTBEAT_TIMEOUT_MS, MANY_TOPICS, SimulatedNameServer, registration } from './simulated-name-server';
 

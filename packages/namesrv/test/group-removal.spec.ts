@@ -1,5 +1,5 @@
 import { runToCompletion, type Steps } from '@batonmq/host/internals';
-import { NO_TOPICS } from '@batonmq/protocol/internals';
+import { NO_TOPICS } from '@batonmq/protocol';
 import type { TopicDelta } from '../src/registration';
 import { routeBody } from '../src/route-responses';
 import { RouteTable } from '../src/route-table';

@@ -1,6 +1,5 @@
 import { nodeCompression, runToCompletion, type Steps } from '@batonmq/host/internals';
-import { Requests } from '@batonmq/protocol';
-import { NO_TOPICS } from '@batonmq/protocol/internals';
+import { Requests, NO_TOPICS } from '@batonmq/protocol';
 import { RemotingClient, RequestCode, readJson, writeJson } from '@batonmq/remoting';
 import { World } from '@batonmq/simulator';
 import { NameServer } from '../src';

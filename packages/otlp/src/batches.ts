@@ -1,7 +1,13 @@
 import type { Host } from '@batonmq/host';
 import { TimeSlice } from '@batonmq/host/internals';
-import type { Metric, Labels } from '@batonmq/metrics';
-import { COLLECTION_SLICE_MS, histogramSeries, labelText, scalarSeries } from '@batonmq/metrics/internals';
+import {
+  COLLECTION_SLICE_MS,
+  histogramSeries,
+  labelText,
+  scalarSeries,
+  type Metric,
+  type Labels,
+} from '@batonmq/metrics';
 import { emptyResource } from '@opentelemetry/resources';
 import {
   AggregationTemporality,

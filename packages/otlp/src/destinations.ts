@@ -1,6 +1,6 @@
-import type { MonitoringConfig } from '@batonmq/config/internals';
+import type { MonitoringConfig } from '@batonmq/config';
 import { BatonError, type Host } from '@batonmq/host';
-import { readPairs } from '@batonmq/metrics/internals';
+import { readPairs } from '@batonmq/metrics';
 import { Metadata } from '@grpc/grpc-js';
 import { ExportResultCode } from '@opentelemetry/core';
 import { OTLPMetricExporter } from '@opentelemetry/exporter-metrics-otlp-grpc';

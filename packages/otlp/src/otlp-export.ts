@@ -1,4 +1,4 @@
-import type { MonitoringConfig } from '@batonmq/config/internals';
+import type { MonitoringConfig } from '@batonmq/config';
 import { errorFields, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
 import { Batches, type MetricSource } from './batches';
 import { collector, logOf, type Destination } from './destinations';

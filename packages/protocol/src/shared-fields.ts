@@ -1,4 +1,4 @@
-import type { UntrustedOffset } from '@batonmq/message/internals';
+import type { UntrustedOffset } from '@batonmq/message';
 import { type Field, flag, header, int64 } from '@batonmq/remoting';
 import { sentAs } from '@batonmq/remoting/internals';
 

@@ -1,10 +1,8 @@
-import { choice, int, optionalText, readConfig, schema } from '@batonmq/config';
-import { readValue, type Defaults } from '@batonmq/config/internals';
+import { choice, int, optionalText, readConfig, schema, readValue, type Defaults } from '@batonmq/config';
 import { BatonError, type Files, type Host } from '@batonmq/host';
 import { warnOfSetting } from '@batonmq/host/internals';
 import type { Composition, Properties } from '@batonmq/launcher';
-import { proxyConfig, type ProxyOptions } from '@batonmq/proxy';
-import { unusedProxyConfig } from '@batonmq/proxy/internals';
+import { proxyConfig, unusedProxyConfig, type ProxyOptions } from '@batonmq/proxy';
 import { NodeProxy } from './node-proxy';
 
 const modeKeys = schema('proxy mode', {

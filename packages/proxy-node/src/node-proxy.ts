@@ -1,10 +1,7 @@
-import { networkConfig, readConfig, readOptions, type Options } from '@batonmq/config';
-import { ConfiguredTls } from '@batonmq/config/internals';
+import { networkConfig, readConfig, readOptions, ConfiguredTls, type Options } from '@batonmq/config';
 import { BatonError, textOf, type Host, type Lifecycle, type TlsServerOptions } from '@batonmq/host';
-import type { Metric } from '@batonmq/metrics';
-import { Proxy, proxyConfig, type ProxyOptions, type ProxySettings } from '@batonmq/proxy';
-import { CallLatencies, proxyMetrics } from '@batonmq/proxy/internals';
-import { CertificateExpiry } from '@batonmq/metrics/internals';
+import { CertificateExpiry, type Metric } from '@batonmq/metrics';
+import { Proxy, proxyConfig, CallLatencies, proxyMetrics, type ProxyOptions, type ProxySettings } from '@batonmq/proxy';
 import { GrpcServer } from './grpc/grpc-server';
 import { nodeAcceptor, nodeNetworkOf } from './node-acceptor';
 

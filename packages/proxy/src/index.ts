@@ -1,5 +1,5 @@
 export { Proxy, type ProxyOptions } from './proxy';
-export { proxyConfig, type ProxySettings } from './settings';
+export { proxyConfig, unusedProxyConfig, type ProxySettings } from './settings';
 export {
   GrpcStatus,
   type GrpcCall,
@@ -8,4 +8,9 @@ export {
   type GrpcStream,
   type GrpcTransport,
 } from './grpc/transport';
-export { messagingService } from './grpc/service';
+export { messagingService, type MethodDefinition } from './grpc/service';
+export type { Call } from './call';
+export { CallLatencies } from './grpc/call-latencies';
+export { Messaging } from './messaging';
+export { proxyMetrics } from './metrics';
+export { RemotingPort } from './remoting-port/remoting-port';

@@ -1,11 +1,8 @@
-import { NameServers } from '@batonmq/cluster-client';
-import { NameServerChoice, OwnCluster } from '@batonmq/cluster-client/internals';
+import { NameServers, NameServerChoice, OwnCluster } from '@batonmq/cluster-client';
 import type { Host, Lifecycle } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
-import { Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
-import { internalAddressFallback } from '@batonmq/protocol/internals';
-import { RemotingClient } from '@batonmq/remoting';
-import type { LocalServer } from '@batonmq/remoting';
+import { Requests, standardRequests, internalAddressFallback, type RequestCatalog } from '@batonmq/protocol';
+import { RemotingClient, type LocalServer } from '@batonmq/remoting';
 import { SilentConnections, clientMemoryOf, signAsNode } from '@batonmq/remoting/internals';
 import type { ClientAuthenticator } from './access/client-authenticator';
 import { CallAuthorizer } from './access/call-authorizer';

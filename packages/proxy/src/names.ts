@@ -1,5 +1,4 @@
-import { isSystemTopic } from '@batonmq/message';
-import { liteTopicProblem } from '@batonmq/message/internals';
+import { isSystemTopic, liteTopicProblem } from '@batonmq/message';
 import { StatusError, type StatusName } from './errors';
 import type { Resource } from './proto/messaging.gen';
 

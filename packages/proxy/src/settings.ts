@@ -6,10 +6,12 @@ import {
   optionalText,
   schema,
   text,
+  asAddressList,
+  asHost,
   type KeySpec,
   type ValuesOf,
+  type Defaults,
 } from '@batonmq/config';
-import { asAddressList, asHost, type Defaults } from '@batonmq/config/internals';
 
 const DELAY_LEVELS = '1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h';
 

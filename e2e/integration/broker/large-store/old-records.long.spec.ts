@@ -1,7 +1,6 @@
 import { NotCached } from '@batonmq/broker-store/internals';
-import { pair } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
-import { ForwardingHeader } from '@batonmq/protocol/internals';
+import { pair, TIMER_TOPIC } from '@batonmq/message';
+import { ForwardingHeader } from '@batonmq/protocol';
 import { RequestCode } from '@batonmq/remoting';
 import { limitPageCache } from '@batonmq/testing';
 import { switchMaster } from '../../support/raw-client';

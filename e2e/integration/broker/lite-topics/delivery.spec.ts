@@ -1,6 +1,5 @@
 import { SuspendError } from '@batonmq/client';
-import { Requests } from '@batonmq/protocol';
-import { poppedLiteMessages } from '@batonmq/protocol/internals';
+import { Requests, poppedLiteMessages } from '@batonmq/protocol';
 import { RemotingClient, type OutgoingRequest } from '@batonmq/remoting';
 import { EXCLUSIVE, PARENT, liteFixture, never, numbers } from './fixture';
 

@@ -1,6 +1,6 @@
 import { Admin } from '@batonmq/admin';
 import { LiteConsumer, Producer, type LiteConsumerOptions, type LiteDelivery, type LiteHandler } from '@batonmq/client';
-import { liteQueueName } from '@batonmq/message/internals';
+import { liteQueueName } from '@batonmq/message';
 import { SimulatedCluster } from '@batonmq/testing';
 import { settle } from '../../support/raw-client';
 

@@ -1,5 +1,4 @@
-import { encodeBatch, pair } from '@batonmq/message';
-import { liteQueueName } from '@batonmq/message/internals';
+import { encodeBatch, pair, liteQueueName } from '@batonmq/message';
 import { prometheusText } from '@batonmq/metrics';
 import { Requests } from '@batonmq/protocol';
 import { RemotingClient, RequestCode, type OutgoingRequest } from '@batonmq/remoting';

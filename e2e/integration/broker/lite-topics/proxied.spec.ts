@@ -1,5 +1,5 @@
 import { codeOf } from '@batonmq/host';
-import type { Messaging } from '@batonmq/proxy/internals';
+import type { Messaging } from '@batonmq/proxy';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { GROUP, OK, TOPIC, createProxy, roundTrip } from '../../support/proxied-run';
 import { SecuredProxy } from '../../support/secured-proxy';

@@ -1,6 +1,6 @@
 import { Admin } from '@batonmq/admin';
 import { exportUsers, importUsers } from '@batonmq/admin/internals';
-import { readAccount } from '@batonmq/auth/internals';
+import { readAccount } from '@batonmq/auth';
 import type { Broker } from '@batonmq/broker';
 import { RequestCode, ResponseCode, writeJson } from '@batonmq/remoting';
 import { SimulatedCluster, type SimulatedNode } from '@batonmq/testing';

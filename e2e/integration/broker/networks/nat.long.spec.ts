@@ -1,6 +1,5 @@
 import { NameServers } from '@batonmq/cluster-client';
-import { Requests } from '@batonmq/protocol';
-import { internalAddressFallback } from '@batonmq/protocol/internals';
+import { Requests, internalAddressFallback } from '@batonmq/protocol';
 import { RemotingClient, RequestCode, type OutgoingRequest } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
 import { RawClient, bodiesOf, settle } from '../../support/raw-client';

@@ -1,6 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { Requests, parsePopHandle, withHandles, type PoppedMessage } from '@batonmq/protocol';
-import { markedTopic } from '@batonmq/protocol/internals';
+import { Requests, parsePopHandle, withHandles, markedTopic, type PoppedMessage } from '@batonmq/protocol';
 import { RemotingClient, RequestCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
 import { Producer } from '@batonmq/client';
 import { decodeMessages } from '@batonmq/message';

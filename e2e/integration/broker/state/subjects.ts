@@ -1,6 +1,5 @@
 import { compaction, delayLevels, liteTopics, pop, timers, transactions } from '@batonmq/broker';
-import { decodeMessages, pair, propertyOf, type StoredMessage } from '@batonmq/message';
-import { HALF_TOPIC, TIMER_TOPIC } from '@batonmq/message/internals';
+import { decodeMessages, pair, propertyOf, HALF_TOPIC, TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
 import { RequestCode, type ExtFields } from '@batonmq/remoting';
 import type { StateSubject, TestBroker } from '@batonmq/testing';
 import { isDeep } from '../../support/depth';

@@ -1,6 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { messagingService } from '@batonmq/proxy';
-import type { Messaging } from '@batonmq/proxy/internals';
+import { messagingService, type Messaging } from '@batonmq/proxy';
 import type { Credentials } from '@batonmq/remoting';
 
 export const GRPC_OK = 20000;

@@ -1,5 +1,4 @@
-import { RETRY_PREFIX, type ReceivedMessage } from '@batonmq/message';
-import { MAGIC_V1, OP_TOPIC } from '@batonmq/message/internals';
+import { RETRY_PREFIX, MAGIC_V1, OP_TOPIC, type ReceivedMessage } from '@batonmq/message';
 import { RequestCode } from '@batonmq/remoting';
 import { BROKER_NAME } from '@batonmq/testing';
 import type { WorkloadContext } from '../scenario/workload-context';

@@ -1,6 +1,5 @@
 import { decodeMessages, type ReceivedMessage } from '@batonmq/message';
-import { Requests, parsePopHandle, withHandles, type PopHandle } from '@batonmq/protocol';
-import { markedTopic } from '@batonmq/protocol/internals';
+import { Requests, parsePopHandle, withHandles, markedTopic, type PopHandle } from '@batonmq/protocol';
 import { RequestCode } from '@batonmq/remoting';
 import { BROKER_NAME } from '@batonmq/testing';
 import { expectNoLag } from './check-lag';

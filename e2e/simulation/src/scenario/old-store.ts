@@ -2,7 +2,7 @@
 import type { Broker } from '@batonmq/broker';
 import { EpochFile } from '@batonmq/broker-ha/internals';
 import { MessageStore } from '@batonmq/broker-store';
-import { HALF_TOPIC, MAGIC_BLANK, OP_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC } from '@batonmq/message/internals';
+import { HALF_TOPIC, MAGIC_BLANK, OP_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC } from '@batonmq/message';
 import { Prng } from '@batonmq/simulator';
 import { CLUSTER_NAME, type SimulatedNode } from '@batonmq/testing';
 import type { Environment } from './environment';

@@ -1,5 +1,11 @@
-import { decodeMessages, type ReceivedMessage } from '@batonmq/message';
-import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC } from '@batonmq/message/internals';
+import {
+  decodeMessages,
+  HALF_TOPIC,
+  SCHEDULE_TOPIC,
+  TIMER_TOPIC,
+  TRANS_CHECK_MAX_TIME_TOPIC,
+  type ReceivedMessage,
+} from '@batonmq/message';
 import { RequestCode } from '@batonmq/remoting';
 import { FORGED, INTRUDER, Intruder, targetOf, type Target } from '../clients/intruder';
 import { consumeByPop } from '../clients/pop-consumer';

@@ -1,7 +1,6 @@
 import { defaultsOf } from '@batonmq/config';
 import { DLQ_PREFIX } from '@batonmq/message';
-import { proxyConfig, type ProxySettings } from '@batonmq/proxy';
-import { Messaging } from '@batonmq/proxy/internals';
+import { proxyConfig, Messaging, type ProxySettings } from '@batonmq/proxy';
 import { BROKER_NAME } from '@batonmq/testing';
 import { GRPC_OK, callProxy, type GrpcResponse } from '../clients/grpc-client';
 import { TestTopic } from '../clients/test-topic';

@@ -1,5 +1,5 @@
 import { Consumer, Producer } from '@batonmq/client';
-import { Messaging, RemotingPort } from '@batonmq/proxy/internals';
+import { Messaging, RemotingPort } from '@batonmq/proxy';
 import { TestTopic } from '../clients/test-topic';
 import type { WireClient } from '../clients/wire-client';
 import { proxySettings } from './proxy';

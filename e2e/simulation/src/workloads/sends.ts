@@ -1,5 +1,4 @@
-import { encodeBatch } from '@batonmq/message';
-import { LMQ_PREFIX } from '@batonmq/message/internals';
+import { encodeBatch, LMQ_PREFIX } from '@batonmq/message';
 import { consumeByPullOrPop } from '../clients/pop-consumer';
 import { pullQueue } from '../clients/pull-consumer';
 import { TestTopic } from '../clients/test-topic';

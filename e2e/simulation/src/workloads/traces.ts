@@ -1,5 +1,5 @@
 import { traceTopic } from '@batonmq/broker';
-import { TRACE_TOPIC } from '@batonmq/message/internals';
+import { TRACE_TOPIC } from '@batonmq/message';
 import { expectOk } from '../clients/wire-client';
 import { MessageModel } from '../model/message-model';
 import type { Workload } from './workload';

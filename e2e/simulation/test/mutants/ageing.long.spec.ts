@@ -1,6 +1,6 @@
 import type { Broker } from '@batonmq/broker';
 import { DistantSlots, LogReader } from '@batonmq/broker/internals';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { TIMER_TOPIC } from '@batonmq/message';
 import type { SimulatedCluster } from '@batonmq/testing';
 import { runScenario } from '../../src';
 import { SWITCH, at, planScript, round, type Script } from '../../src/mutants/script';

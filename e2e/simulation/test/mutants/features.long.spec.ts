@@ -1,7 +1,6 @@
 import { Countdown, Cursors, DeletionLog, GroupSession, ensureTopic, type BrokerCore } from '@batonmq/broker/internals';
 import { decodeMessage, isSystemTopic, propertyOf } from '@batonmq/message';
-import { Requests } from '@batonmq/protocol';
-import { ForwardingHeader } from '@batonmq/protocol/internals';
+import { Requests, ForwardingHeader } from '@batonmq/protocol';
 import { SWITCH, at, isolate, kill, repeat, round } from '../../src/mutants/script';
 import type { Scene } from '../../src/scenario/incidents';
 import { inBrokers, itDetects, type Mutant } from './it-detects';

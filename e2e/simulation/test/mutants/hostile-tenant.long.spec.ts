@@ -1,5 +1,5 @@
 import type { BrokerCore } from '@batonmq/broker/internals';
-import { HALF_TOPIC, type TrustedOffset } from '@batonmq/message/internals';
+import { HALF_TOPIC, type TrustedOffset } from '@batonmq/message';
 import { runScenario } from '../../src';
 import { INTRUDER, Intruder, targetOf } from '../../src/clients/intruder';
 import { round } from '../../src/mutants/script';

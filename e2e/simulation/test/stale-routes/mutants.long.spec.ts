@@ -1,7 +1,6 @@
 import { MessageStore } from '@batonmq/broker-store';
 import { Forwarder, hopRule } from '@batonmq/broker/internals';
-import { Requests } from '@batonmq/protocol';
-import { HOP } from '@batonmq/protocol/internals';
+import { Requests, HOP } from '@batonmq/protocol';
 import { RemotingClient, RequestCode } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
 import type { PlannedFault } from '../../src';

@@ -1,4 +1,4 @@
-import { HOP } from '@batonmq/protocol/internals';
+import { HOP } from '@batonmq/protocol';
 import { RequestCode, type OutgoingRequest } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
 import type { ScenarioPlan } from '../../src';

@@ -1,5 +1,5 @@
 import { textOf, type DiagnosticsReport } from '@batonmq/host';
-import { readDiagnostics } from '@batonmq/protocol/internals';
+import { readDiagnostics } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
 import { mapLimited } from '../concurrency';
 import type { Reachability } from '../views/reachability';

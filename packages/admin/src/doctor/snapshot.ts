@@ -1,6 +1,5 @@
 import type { DiagnosticsReport } from '@batonmq/host';
-import type { GroupConfig, TopicConfig } from '@batonmq/protocol';
-import type { ElectionPreview, EpochCache, HaStatus } from '@batonmq/protocol/internals';
+import type { GroupConfig, TopicConfig, ElectionPreview, EpochCache, HaStatus } from '@batonmq/protocol';
 import type { BrokerLocation, ClusterInfo } from '../cluster';
 import type { StateComparison } from '../compare-controllers';
 import type { ControllerMetadata, ReplicaGroup } from '../controller-admin';

@@ -1,6 +1,6 @@
 import { textOf, type Clock } from '@batonmq/host';
 import { DLQ_PREFIX } from '@batonmq/message';
-import { controllerMembers } from '@batonmq/protocol/internals';
+import { controllerMembers } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
 import { locationsOf, type BrokerLocation } from '../cluster';
 import { compareControllers } from '../compare-controllers';

@@ -1,5 +1,5 @@
 import { ClientError } from '@batonmq/cluster-client';
-import { DEFAULT_TOPIC } from '@batonmq/message/internals';
+import { DEFAULT_TOPIC } from '@batonmq/message';
 import { Requests, type TopicConfig } from '@batonmq/protocol';
 import type { AdminRpc } from '../admin-rpc';
 import { clusterInfo, mastersOf, type BrokerLocation } from '../cluster';

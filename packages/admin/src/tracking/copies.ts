@@ -1,7 +1,6 @@
 import type { Delivery } from '@batonmq/client/internals';
-import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
-import { SCHEDULE_TOPIC, TIMER_TOPIC } from '@batonmq/message/internals';
-import { popRetryTopic } from '@batonmq/protocol/internals';
+import { DLQ_PREFIX, RETRY_PREFIX, SCHEDULE_TOPIC, TIMER_TOPIC } from '@batonmq/message';
+import { popRetryTopic } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
 import type { BrokerLocation } from '../cluster';
 import { isHeldFor, newestFirst } from '../held-messages';

@@ -1,7 +1,6 @@
 import type { MessageQueue } from '@batonmq/client/internals';
 import { DLQ_PREFIX } from '@batonmq/message';
-import { Requests, type SubscriptionData } from '@batonmq/protocol';
-import type { ConsumerConnection } from '@batonmq/protocol/internals';
+import { Requests, type SubscriptionData, type ConsumerConnection } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
 import type { AdminRpc } from '../admin-rpc';
 import { mapLimited } from '../concurrency';

@@ -1,4 +1,4 @@
-import { HALF_TOPIC, OP_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC } from '@batonmq/message/internals';
+import { HALF_TOPIC, OP_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC } from '@batonmq/message';
 import { HOLDING_TOPICS, isHeldFor, isRecall } from '../held-messages';
 import { follows, type Copies, type Copy } from './copies';
 import type { TrackDeps } from './group-track';

@@ -1,5 +1,5 @@
 import { textOf } from '@batonmq/host';
-import { javaUserStores } from '@batonmq/protocol/internals';
+import { javaUserStores } from '@batonmq/protocol';
 import { finding, type Finding } from '../doctor/finding';
 import { shortList } from '../doctor/short-list';
 import { differencesOf, isJava, readUserTable, type DescribedBroker, type UserApis } from './read-user-table';

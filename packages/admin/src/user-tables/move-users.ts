@@ -1,5 +1,5 @@
 import { ClientError } from '@batonmq/cluster-client';
-import { USER_FIELDS, entriesOf, policiesOf, type ListedAccount } from '@batonmq/protocol/internals';
+import { USER_FIELDS, entriesOf, policiesOf, type ListedAccount } from '@batonmq/protocol';
 import {
   describeBroker,
   differencesOf,

@@ -5,7 +5,7 @@ import {
   javaUserStores,
   listedAccounts,
   type ListedAccount,
-} from '@batonmq/protocol/internals';
+} from '@batonmq/protocol';
 import type { AccessAdmin } from '../access';
 import type { BrokerAdmin } from '../brokers';
 import { brokerReleaseOf } from '../release';

@@ -1,7 +1,7 @@
 import type { MessageQueue } from '@batonmq/client/internals';
 import { responseCodeOf } from '@batonmq/cluster-client';
 import { textOf } from '@batonmq/host';
-import { canonicalFilter, type ClientConnection, type ConsumerConnection } from '@batonmq/protocol/internals';
+import { canonicalFilter, type ClientConnection, type ConsumerConnection } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import type { AdminApis } from '../admin-apis';
 import { mapLimited } from '../concurrency';

@@ -1,5 +1,5 @@
 import { textOf } from '@batonmq/host';
-import { controllerMembers } from '@batonmq/protocol/internals';
+import { controllerMembers } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
 import { summarize, type BrokerSummary } from '../broker-status';
 import { locationsOf, type BrokerLocation } from '../cluster';

@@ -1,8 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { monitoringConfig, networkConfig, readConfig } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
-import type { Composition, Program, Properties } from '@batonmq/launcher';
-import { composeProgram } from '@batonmq/launcher/internals';
+import { composeProgram, type Composition, type Program, type Properties } from '@batonmq/launcher';
 import { ClusterError } from '../errors';
 
 const SOURCE = 'the options';

@@ -6,8 +6,9 @@ import type {
   NamesrvConfig,
   AccessConfig,
   RemotingServerConfig,
+  MonitoringConfig,
+  NetworkConfig,
 } from '@batonmq/config';
-import type { MonitoringConfig, NetworkConfig } from '@batonmq/config/internals';
 import * as v from 'valibot';
 import { isWildcard } from '../address';
 import { ClusterError } from '../errors';

@@ -1,6 +1,6 @@
 import { parseAddress } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
-import { controllerMembers } from '@batonmq/protocol/internals';
+import { controllerMembers } from '@batonmq/protocol';
 
 const MAX_PEERS = 16;
 

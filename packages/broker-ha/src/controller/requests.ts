@@ -1,5 +1,4 @@
-import { Requests } from '@batonmq/protocol';
-import { internalAddressOf } from '@batonmq/protocol/internals';
+import { Requests, internalAddressOf } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import type { ElectionResponse, RoleAssignment } from '../core/role-machine';
 import type { Proposal, ProposalOutcome } from '../core/sync-state-set';

@@ -1,4 +1,4 @@
-import { storeTimestampPosition } from '@batonmq/message/internals';
+import { storeTimestampPosition } from '@batonmq/message';
 import type { CommitLog } from '../log/commit-log';
 
 const SYS_FLAG_POSITION = 36;

@@ -1,5 +1,4 @@
-import { RecordHeader } from '@batonmq/message';
-import { BLANK_BYTES, FOUND, readInt64, type RecordCheck } from '@batonmq/message/internals';
+import { RecordHeader, BLANK_BYTES, FOUND, readInt64, type RecordCheck } from '@batonmq/message';
 import { StoreError } from '../errors';
 import { formatOfMark } from '../format/system-mark';
 import type { CommitLog } from '../log/commit-log';

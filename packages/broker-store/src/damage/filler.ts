@@ -1,6 +1,13 @@
 import type { Checksums } from '@batonmq/host';
-import { type RecordHeader, SYS_FLAG } from '@batonmq/message';
-import { MAGIC_V1, MAGIC_V2, readInt64, takesQueueOffset, writeInt64 } from '@batonmq/message/internals';
+import {
+  SYS_FLAG,
+  MAGIC_V1,
+  MAGIC_V2,
+  readInt64,
+  takesQueueOffset,
+  writeInt64,
+  type RecordHeader,
+} from '@batonmq/message';
 
 const PREPARED_AT = 76;
 const BODY_AT = 88;

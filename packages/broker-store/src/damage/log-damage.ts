@@ -1,5 +1,5 @@
 import type { Logger } from '@batonmq/host';
-import { FOUND } from '@batonmq/message/internals';
+import { FOUND } from '@batonmq/message';
 import { Listeners } from '../dispatch/dispatcher';
 import type { CommitLog } from '../log/commit-log';
 import { isMissingFile } from './missing-file';

@@ -1,5 +1,4 @@
-import { RecordHeader } from '@batonmq/message';
-import { BLANK_BYTES, FOUND, MAGIC_BLANK } from '@batonmq/message/internals';
+import { RecordHeader, BLANK_BYTES, FOUND, MAGIC_BLANK } from '@batonmq/message';
 import type { StoreComponents } from '../store/store-components';
 import { MIN_FILLER_BYTES, type Place, filler } from './filler';
 import type { DamagedRange } from './log-damage';

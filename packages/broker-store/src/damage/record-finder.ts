@@ -1,5 +1,4 @@
-import { RecordHeader, SYS_FLAG } from '@batonmq/message';
-import { BLANK_BYTES, FOUND, MAGIC_V1, MAGIC_V2 } from '@batonmq/message/internals';
+import { RecordHeader, SYS_FLAG, BLANK_BYTES, FOUND, MAGIC_V1, MAGIC_V2 } from '@batonmq/message';
 import type { CommitLog } from '../log/commit-log';
 import { LogCursor } from '../log/log-cursor';
 import type { RecordChecksums } from './record-checksums';

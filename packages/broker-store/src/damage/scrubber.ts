@@ -1,7 +1,6 @@
 import { codeOf, errorFields, type OpenFile } from '@batonmq/host';
 import { yieldToEventLoop } from '@batonmq/host/internals';
-import { RecordHeader } from '@batonmq/message';
-import { FOUND, MAGIC_V1, MAGIC_V2 } from '@batonmq/message/internals';
+import { RecordHeader, FOUND, MAGIC_V1, MAGIC_V2 } from '@batonmq/message';
 import type { StoreComponents } from '../store/store-components';
 import type { TagsScrub } from './tags-scrub';
 

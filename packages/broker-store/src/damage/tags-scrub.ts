@@ -1,5 +1,4 @@
-import type { RecordHeader } from '@batonmq/message';
-import { SCHEDULE_TOPIC, takesQueueOffset } from '@batonmq/message/internals';
+import { SCHEDULE_TOPIC, takesQueueOffset, type RecordHeader } from '@batonmq/message';
 import { messagesIn } from '../format/message-count';
 import { UNIT_BYTES } from '../format/queue-unit';
 import { BatchQueue } from '../queue/batch-queue';

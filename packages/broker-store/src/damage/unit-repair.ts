@@ -1,7 +1,6 @@
 import { errorFields } from '@batonmq/host';
 import { type Steps, TaskScheduler } from '@batonmq/host/internals';
-import type { RecordHeader } from '@batonmq/message';
-import { SCHEDULE_TOPIC, takesQueueOffset } from '@batonmq/message/internals';
+import { SCHEDULE_TOPIC, takesQueueOffset, type RecordHeader } from '@batonmq/message';
 import type { BatchUnit } from '../format/batch-unit';
 import { messagesIn } from '../format/message-count';
 import { isBlankUnit, isUnit, unitPhy, unitSize } from '../format/queue-unit';

@@ -1,4 +1,4 @@
-import { FOUND } from '@batonmq/message/internals';
+import { FOUND } from '@batonmq/message';
 import { LRUCache } from 'lru-cache';
 import type { BorrowedBytes, CommitLog } from '../log/commit-log';
 import type { LogDamage } from './log-damage';

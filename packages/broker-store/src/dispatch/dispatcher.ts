@@ -1,6 +1,5 @@
 import { errorFields, type Logger } from '@batonmq/host';
-import { RecordHeader, SYS_FLAG } from '@batonmq/message';
-import { FOUND, PropertyOffsets, SCHEDULE_TOPIC, takesQueueOffset } from '@batonmq/message/internals';
+import { RecordHeader, SYS_FLAG, FOUND, PropertyOffsets, SCHEDULE_TOPIC, takesQueueOffset } from '@batonmq/message';
 import type { LogDamage } from '../damage/log-damage';
 import type { RecordChecksums } from '../damage/record-checksums';
 import { hasUnit } from '../damage/filler';

@@ -1,4 +1,4 @@
-import { readInt64, writeInt64 } from '@batonmq/message/internals';
+import { readInt64, writeInt64 } from '@batonmq/message';
 
 /**
  * A batch consume queue unit, which refers to one record with one or more messages. Big-endian. `base` is the queue

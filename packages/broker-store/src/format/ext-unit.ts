@@ -1,4 +1,4 @@
-import { readInt64 } from '@batonmq/message/internals';
+import { readInt64 } from '@batonmq/message';
 
 /**
  * Size of an ext unit without its filter bitmap, which only RocketMQ writes and reads.

@@ -1,4 +1,4 @@
-import { javaHash } from '@batonmq/message/internals';
+import { javaHash } from '@batonmq/message';
 import { indexHash } from './index-hash';
 
 it('maps the minimum hash to index hash 0', () => {

@@ -2,8 +2,7 @@ import { closeSync, mkdtempSync, openSync, readdirSync, rmSync, writeSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeHost, silentLog } from '@batonmq/host';
-import { RecordHeader } from '@batonmq/message';
-import { javaHashOfBytes, PropertyOffsets } from '@batonmq/message/internals';
+import { RecordHeader, javaHashOfBytes, PropertyOffsets } from '@batonmq/message';
 import { indexHash } from '../format/index-hash';
 import { Topic } from '../queue/queue-table';
 import { IndexFile } from './index-file';

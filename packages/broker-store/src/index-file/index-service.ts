@@ -1,7 +1,6 @@
 import { codeOf, errorFields, type Host } from '@batonmq/host';
 import { CheckedFile, parentDirectory, replaceFile, type Steps } from '@batonmq/host/internals';
-import { type RecordHeader, SYS_FLAG } from '@batonmq/message';
-import { javaHashOfBytes, type PropertyOffsets } from '@batonmq/message/internals';
+import { SYS_FLAG, javaHashOfBytes, type RecordHeader, type PropertyOffsets } from '@batonmq/message';
 import type { RecordIndexer } from '../dispatch/dispatcher';
 import { indexHash } from '../format/index-hash';
 import { NotCached } from '../loading/not-loaded';

@@ -9,7 +9,7 @@
  * A queue is suspect if its last unit is not that of its last offset, or if the log has one of its records that no unit
  * points to. Suspects are rebuilt, for which only their own records are read.
  */
-import type { RecordCheck } from '@batonmq/message/internals';
+import type { RecordCheck } from '@batonmq/message';
 import type { Dispatcher } from '../dispatch/dispatcher';
 import { messagesIn } from '../format/message-count';
 import { BatchQueue } from '../queue/batch-queue';

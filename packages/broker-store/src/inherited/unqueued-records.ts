@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '@batonmq/host';
-import { FOUND } from '@batonmq/message/internals';
+import { FOUND } from '@batonmq/message';
 import type { LogDamage } from '../damage/log-damage';
 import type { CommitLog } from '../log/commit-log';
 import type { QueueTable } from '../queue/queue-table';

@@ -1,5 +1,5 @@
 import { type Checksums, type Files, silentLog, textOf } from '@batonmq/host';
-import { RecordCheck, readInt64 } from '@batonmq/message/internals';
+import { RecordCheck, readInt64 } from '@batonmq/message';
 import { Checkpoint } from '../checkpoint';
 import { RecordChecksums } from '../damage/record-checksums';
 import { StoreError } from '../errors';

@@ -1,6 +1,5 @@
 import type { Files } from '@batonmq/host';
-import { RecordHeader } from '@batonmq/message';
-import { FOUND, type RecordCheck } from '@batonmq/message/internals';
+import { RecordHeader, FOUND, type RecordCheck } from '@batonmq/message';
 import type { SegmentReport, StoreProblem } from './report';
 
 const WINDOW_BYTES = 16 << 20;

@@ -1,6 +1,5 @@
 import type { Checksums, Files, OpenFile } from '@batonmq/host';
-import { RecordHeader } from '@batonmq/message';
-import { FOUND, MAGIC_V1, MAGIC_V2, RecordCheck } from '@batonmq/message/internals';
+import { RecordHeader, FOUND, MAGIC_V1, MAGIC_V2, RecordCheck } from '@batonmq/message';
 
 const WINDOW_BYTES = 8 << 20;
 /** A larger size field is treated as corrupt. */

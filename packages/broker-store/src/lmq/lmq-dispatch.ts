@@ -1,5 +1,10 @@
-import { DLQ_PREFIX, pair, PROPERTY, propertyOf, RETRY_PREFIX, withoutProperty } from '@batonmq/message';
 import {
+  DLQ_PREFIX,
+  pair,
+  PROPERTY,
+  propertyOf,
+  RETRY_PREFIX,
+  withoutProperty,
   appendProperties,
   TRANS_CHECK_MAX_TIME_TOPIC,
   HALF_TOPIC,
@@ -7,7 +12,7 @@ import {
   SCHEDULE_TOPIC,
   SYSTEM_PREFIX,
   splitLmqNames,
-} from '@batonmq/message/internals';
+} from '@batonmq/message';
 import type { LmqIndex } from './lmq-index';
 import { isLmqName } from './lmq-name';
 

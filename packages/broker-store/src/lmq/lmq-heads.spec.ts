@@ -1,4 +1,4 @@
-import { LITE_PREFIX } from '@batonmq/message/internals';
+import { LITE_PREFIX } from '@batonmq/message';
 import { LmqHeads } from './lmq-heads';
 
 it('lists the LMQs of lite topics without examining the others', () => {

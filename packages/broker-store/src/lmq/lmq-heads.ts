@@ -1,5 +1,5 @@
 import { ChurnMap } from '@batonmq/host/internals';
-import { LITE_PREFIX, LMQ_PREFIX } from '@batonmq/message/internals';
+import { LITE_PREFIX, LMQ_PREFIX } from '@batonmq/message';
 import { HEAD_RECORD_BYTES, type Head } from './journal-records';
 
 const CELLS = 7;

@@ -1,4 +1,4 @@
-import { LMQ_PREFIX } from '@batonmq/message/internals';
+import { LMQ_PREFIX } from '@batonmq/message';
 import { isStorableName, isUsableTopic } from '../queue/topic-name';
 
 /** Whether the name has the `%LMQ%` prefix of a light message queue (LMQ). */

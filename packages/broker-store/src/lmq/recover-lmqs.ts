@@ -1,6 +1,5 @@
 import { type Clock, codeOf, type Files, type Logger } from '@batonmq/host';
-import { RecordHeader } from '@batonmq/message';
-import { FOUND, LITE_PREFIX } from '@batonmq/message/internals';
+import { RecordHeader, FOUND, LITE_PREFIX } from '@batonmq/message';
 import type { LogDamage } from '../damage/log-damage';
 import type { Dispatcher } from '../dispatch/dispatcher';
 import type { CommitLog } from '../log/commit-log';

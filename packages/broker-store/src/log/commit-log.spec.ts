@@ -1,5 +1,5 @@
 import { silentLog } from '@batonmq/host';
-import { BLANK_BYTES } from '@batonmq/message/internals';
+import { BLANK_BYTES } from '@batonmq/message';
 import { ObservedMachine } from '../../test/observed-machine';
 import { PROVISIONAL, fileName } from '../format/file-name';
 import { BackgroundReads } from '../loading/background-reads';

@@ -1,5 +1,5 @@
 import { errorFields, textOf, type Files, type Logger } from '@batonmq/host';
-import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message/internals';
+import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message';
 import { StoreError } from '../errors';
 import { FileSeries } from '../file-series';
 import type { BackgroundReads } from '../loading/background-reads';

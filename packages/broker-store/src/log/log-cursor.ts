@@ -1,5 +1,4 @@
-import type { RecordHeader } from '@batonmq/message';
-import { FOUND } from '@batonmq/message/internals';
+import { FOUND, type RecordHeader } from '@batonmq/message';
 import type { CommitLog } from './commit-log';
 import type { Segment } from './tail-cache';
 

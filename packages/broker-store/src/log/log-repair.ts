@@ -1,5 +1,5 @@
 import type { Files } from '@batonmq/host';
-import type { RecordCheck } from '@batonmq/message/internals';
+import type { RecordCheck } from '@batonmq/message';
 import { StoreError } from '../errors';
 import { LogScanner } from '../recovery/scan-log';
 import type { CommitLog } from './commit-log';

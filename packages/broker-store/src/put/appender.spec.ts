@@ -1,5 +1,4 @@
-import { SYS_FLAG, encodeBatch, pair } from '@batonmq/message';
-import { BLANK_BYTES, MAX_PROPERTIES_BYTES, PROPERTY_CRC } from '@batonmq/message/internals';
+import { SYS_FLAG, encodeBatch, pair, BLANK_BYTES, MAX_PROPERTIES_BYTES, PROPERTY_CRC } from '@batonmq/message';
 import { FILE, ObservedStore, RECORD, letter } from '../../test/observed-store';
 import { Fixture, message, removeTempRoots, tempRoot } from '../../test/store-fixture';
 import { MAX_BATCH_COUNT } from '../format/batch-unit';

@@ -1,6 +1,6 @@
 import type { Files, Logger } from '@batonmq/host';
 import { ChurnMap, unshared } from '@batonmq/host/internals';
-import { javaHash, javaHashOfBytes } from '@batonmq/message/internals';
+import { javaHash, javaHashOfBytes } from '@batonmq/message';
 import { StoreError } from '../errors';
 import type { LmqIndex } from '../lmq/lmq-index';
 import { OpenFiles } from '../open-files';

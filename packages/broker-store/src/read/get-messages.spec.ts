@@ -1,5 +1,4 @@
-import { pair } from '@batonmq/message';
-import { javaHash } from '@batonmq/message/internals';
+import { pair, javaHash } from '@batonmq/message';
 import { FILE, ObservedStore, RECORD, REPLICA, queueFile } from '../../test/observed-store';
 import { UNIT_BYTES, writeUnit } from '../format/queue-unit';
 

@@ -1,4 +1,4 @@
-import { takesQueueOffset } from '@batonmq/message/internals';
+import { takesQueueOffset } from '@batonmq/message';
 import type { UnitRepair, Verdict } from '../damage/unit-repair';
 import { BLANK_UNIT_SIZE, UNIT_BYTES, unitExtPosition, unitPhy, unitSize, unitTagsCode } from '../format/queue-unit';
 import { NotCached } from '../loading/not-loaded';

@@ -1,5 +1,4 @@
-import { decodeMessage, decodeProperties, PROPERTY, SYS_FLAG } from '@batonmq/message';
-import { javaHash } from '@batonmq/message/internals';
+import { decodeMessage, decodeProperties, PROPERTY, SYS_FLAG, javaHash } from '@batonmq/message';
 import { indexHash } from '../format/index-hash';
 import type { ChainWalk } from '../index-file/index-file';
 import type { IndexService } from '../index-file/index-service';

@@ -1,6 +1,5 @@
 import { codeOf } from '@batonmq/host';
-import { PROPERTY, decodeMessage, propertyOf } from '@batonmq/message';
-import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message/internals';
+import { PROPERTY, decodeMessage, propertyOf, BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message';
 import { LmqRepair } from '../damage/lmq-repair';
 import { UnitRepair } from '../damage/unit-repair';
 import { StoreError } from '../errors';

@@ -1,5 +1,4 @@
-import { SYS_FLAG } from '@batonmq/message';
-import { MAGIC_V2, readInt64, storeTimestampPosition } from '@batonmq/message/internals';
+import { SYS_FLAG, MAGIC_V2, readInt64, storeTimestampPosition } from '@batonmq/message';
 import type { RecordReader } from './record-reader';
 
 /** Up to the body, with two IPv6 hosts. */

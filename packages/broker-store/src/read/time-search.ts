@@ -1,4 +1,4 @@
-import { readInt64, storeTimestampPosition } from '@batonmq/message/internals';
+import { readInt64, storeTimestampPosition } from '@batonmq/message';
 import { isBlankUnit, unitPhy } from '../format/queue-unit';
 import type { CommitLog } from '../log/commit-log';
 import { LogCursor } from '../log/log-cursor';

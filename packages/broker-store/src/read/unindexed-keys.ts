@@ -1,7 +1,6 @@
 import type { Checksums } from '@batonmq/host';
 import { ChurnMap } from '@batonmq/host/internals';
-import { PROPERTY, propertyOf, RecordHeader } from '@batonmq/message';
-import { FOUND } from '@batonmq/message/internals';
+import { PROPERTY, propertyOf, RecordHeader, FOUND } from '@batonmq/message';
 import type { CommitLog } from '../log/commit-log';
 import { LogCursor } from '../log/log-cursor';
 

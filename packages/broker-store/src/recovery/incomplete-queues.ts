@@ -1,4 +1,4 @@
-import { takesQueueOffset } from '@batonmq/message/internals';
+import { takesQueueOffset } from '@batonmq/message';
 import type { LogDamage } from '../damage/log-damage';
 import { messagesIn } from '../format/message-count';
 import type { CommitLog } from '../log/commit-log';

@@ -1,4 +1,4 @@
-import { RecordCheck } from '@batonmq/message/internals';
+import { RecordCheck } from '@batonmq/message';
 import { checkInheritedQueues } from '../inherited/check-queues';
 import { recoverLmqs } from '../lmq/recover-lmqs';
 import { adoptProvisionalFiles } from '../log/provisional-files';

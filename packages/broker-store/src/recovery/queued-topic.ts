@@ -1,5 +1,4 @@
-import { SYS_FLAG } from '@batonmq/message';
-import { takesQueueOffset } from '@batonmq/message/internals';
+import { SYS_FLAG, takesQueueOffset } from '@batonmq/message';
 import type { QueueTable } from '../queue/queue-table';
 import type { LogScanner } from './scan-log';
 

@@ -27,7 +27,7 @@
  * evidence describes.
  */
 import type { Clock, Files, Logger } from '@batonmq/host';
-import type { RecordCheck } from '@batonmq/message/internals';
+import type { RecordCheck } from '@batonmq/message';
 import type { Checkpoint } from '../checkpoint';
 import type { LogDamage } from '../damage/log-damage';
 import { isMissingFile } from '../damage/missing-file';

@@ -1,5 +1,4 @@
-import { RecordHeader } from '@batonmq/message';
-import { FOUND, type RecordCheck } from '@batonmq/message/internals';
+import { RecordHeader, FOUND, type RecordCheck } from '@batonmq/message';
 import type { CommitLog } from '../log/commit-log';
 import { LogCursor } from '../log/log-cursor';
 import type { FileHead } from './start-file';

@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { RecordCheck } from '@batonmq/message/internals';
+import { RecordCheck } from '@batonmq/message';
 import { Checkpoint } from '../checkpoint';
 import { Cleaner } from '../cleaning/cleaner';
 import { LogDamage } from '../damage/log-damage';

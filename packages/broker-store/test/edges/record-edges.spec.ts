@@ -1,8 +1,7 @@
 import * as fc from 'fast-check';
 import { deflateSync } from 'node:zlib';
 import { nodeChecksums } from '@batonmq/host/internals';
-import { decodeMessage, RecordEncoder } from '@batonmq/message';
-import { hostBytes, javaHash, parseIp } from '@batonmq/message/internals';
+import { decodeMessage, RecordEncoder, hostBytes, javaHash, parseIp } from '@batonmq/message';
 import { indexHash } from '../../src/format/index-hash';
 import { type MessageInput } from '../../src/index';
 import { readQueue } from '../check-store';

@@ -1,5 +1,4 @@
-import { decodeMessage, type StoredMessage } from '@batonmq/message';
-import { javaHash } from '@batonmq/message/internals';
+import { decodeMessage, javaHash, type StoredMessage } from '@batonmq/message';
 import type { MessageStore } from '../../src/index';
 import type { Entry, History } from './history';
 import { InvariantViolation } from './invariant-violation';

@@ -1,6 +1,5 @@
 import type { Prng } from '@batonmq/simulator';
-import { RecordEncoder, SYS_FLAG } from '@batonmq/message';
-import { hostBytes, MAGIC_BLANK, parseIp } from '@batonmq/message/internals';
+import { RecordEncoder, SYS_FLAG, hostBytes, MAGIC_BLANK, parseIp } from '@batonmq/message';
 import type { MessageInput } from '../../src/index';
 import { message } from '../store-fixture';
 import type { Entry, History } from './history';

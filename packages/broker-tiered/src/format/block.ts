@@ -1,4 +1,4 @@
-import { readInt64, storeTimestampPosition } from '@batonmq/message/internals';
+import { readInt64, storeTimestampPosition } from '@batonmq/message';
 
 const QUEUE_OFFSET_AT = 20;
 const LOG_OFFSET_AT = 28;

@@ -1,4 +1,4 @@
-import { javaHash } from '@batonmq/message/internals';
+import { javaHash } from '@batonmq/message';
 import type { Extent } from '../object-store';
 import type { Trail } from './trail';
 

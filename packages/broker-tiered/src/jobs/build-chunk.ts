@@ -1,6 +1,5 @@
 import type { Checksums } from '@batonmq/host';
-import { RecordHeader } from '@batonmq/message';
-import { FOUND, RecordCheck } from '@batonmq/message/internals';
+import { RecordHeader, FOUND, RecordCheck } from '@batonmq/message';
 import { ChunkBuilder, type EncodedChunk } from './chunk-builder';
 
 /** Offsets are those of the commit log. */

@@ -1,13 +1,13 @@
 import { isLmqTopic, keyPrefixHash, messagesIn } from '@batonmq/broker-store/internals';
 import type { Checksums } from '@batonmq/host';
-import type { RecordHeader } from '@batonmq/message';
 import {
   PropertyOffsets,
   javaHashOfBytes,
   parseLiteQueueName,
   takesQueueOffset,
   splitLmqNames,
-} from '@batonmq/message/internals';
+  type RecordHeader,
+} from '@batonmq/message';
 import { FRAME_HEADER_BYTES, sealFrame } from '../format/frame';
 import type { Run } from '../format/segment-index';
 

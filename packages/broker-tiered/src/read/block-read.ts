@@ -1,7 +1,6 @@
 import type { MessageFilter } from '@batonmq/broker-store';
 import { filterBudget, skipCost } from '@batonmq/broker-store/internals';
-import { RecordHeader } from '@batonmq/message';
-import { PropertyOffsets } from '@batonmq/message/internals';
+import { RecordHeader, PropertyOffsets } from '@batonmq/message';
 import type { Block } from '../format/block';
 import { endOf, type Run } from '../format/segment-index';
 

@@ -1,8 +1,7 @@
 import type { KeyQuery } from '@batonmq/broker/internals';
 import { hasKey, keyPrefixHash, type KeyQueryBudget } from '@batonmq/broker-store/internals';
 import { unshared } from '@batonmq/host/internals';
-import { decodeMessage } from '@batonmq/message';
-import { javaHash } from '@batonmq/message/internals';
+import { decodeMessage, javaHash } from '@batonmq/message';
 import type { RemoteSegment } from '../catalog';
 import { logOffsetOf, storeTimestampOf, type Block } from '../format/block';
 import type { SegmentReader } from './segment-reader';

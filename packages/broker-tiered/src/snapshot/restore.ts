@@ -4,7 +4,7 @@ import { EpochFile } from '@batonmq/broker-ha/internals';
 import { storePaths } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import { runToCompletion } from '@batonmq/host/internals';
-import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message/internals';
+import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message';
 import { Bucket } from '../bucket';
 import { TABLES, type CatalogState, type RemoteSegment } from '../catalog';
 import { TieredError } from '../errors';

@@ -2,7 +2,7 @@ import type { MetadataChange } from '@batonmq/broker';
 import type { BrokerCore } from '@batonmq/broker/internals';
 import type { QueueEnd } from '@batonmq/broker-store/internals';
 import type { Steps } from '@batonmq/host/internals';
-import { LITE_PREFIX } from '@batonmq/message/internals';
+import { LITE_PREFIX } from '@batonmq/message';
 import type { Bucket } from '../bucket';
 import type { Catalog } from '../catalog';
 import { snapshotName, snapshotsFolder } from '../format/paths';

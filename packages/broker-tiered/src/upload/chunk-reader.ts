@@ -1,5 +1,5 @@
 import type { BrokerCore } from '@batonmq/broker/internals';
-import { BLANK_BYTES } from '@batonmq/message/internals';
+import { BLANK_BYTES } from '@batonmq/message';
 import type { Bucket } from '../bucket';
 import { TieredError } from '../errors';
 import type { Chunk, ChunkInput } from '../jobs/build-chunk';

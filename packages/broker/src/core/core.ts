@@ -1,4 +1,4 @@
-import type { Publishers } from '@batonmq/auth/internals';
+import type { Publishers } from '@batonmq/auth';
 import type { Host, Lifecycle } from '@batonmq/host';
 import { coreLifecycle } from './core-lifecycle';
 import { MessageFilters } from './filters/message-filters';

@@ -1,5 +1,4 @@
-import { Requests } from '@batonmq/protocol';
-import { ForwardingHeader, validNames, type ConsumerData, type HeartbeatData } from '@batonmq/protocol/internals';
+import { Requests, ForwardingHeader, validNames, type ConsumerData, type HeartbeatData } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import { isSignedByNode } from '@batonmq/remoting/internals';
 import { RETRY_PREFIX } from '@batonmq/message';

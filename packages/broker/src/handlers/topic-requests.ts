@@ -6,8 +6,7 @@ import {
   type RequestRouter,
   type Response,
 } from '@batonmq/remoting';
-import { RETRY_PREFIX, topicNameProblem } from '@batonmq/message';
-import { NO_VERSION } from '@batonmq/message/internals';
+import { RETRY_PREFIX, topicNameProblem, NO_VERSION } from '@batonmq/message';
 import type { BrokerCore } from '../core/core';
 import type { BrokerRole } from '../core/role/role';
 import { fullTableResponse } from '../core/sync/replicated-table';

@@ -1,8 +1,7 @@
 import { StoreError, type MessageStore } from '@batonmq/broker-store';
 import { HostError, errorFields, type Host } from '@batonmq/host';
 import { jsonSlices, runToCompletion, type Steps } from '@batonmq/host/internals';
-import type { StoredMessage } from '@batonmq/message';
-import { SYSTEM_PREFIX } from '@batonmq/message/internals';
+import { SYSTEM_PREFIX, type StoredMessage } from '@batonmq/message';
 import { isSystemRecord } from '../core/records/record-marks';
 import { LogReader, endOf, readQueue, tryReadQueue } from './log-reader';
 import type { Position, SavedState } from './snapshot-file';

@@ -1,8 +1,7 @@
 import { MessageStore, type MessageInput, type PutResult } from '@batonmq/broker-store';
 import { Scope, type Host } from '@batonmq/host';
 import { silentLimits } from '@batonmq/host/internals';
-import { Requests, parsePopHandle, withHandles, type PoppedMessage } from '@batonmq/protocol';
-import { markedTopic } from '@batonmq/protocol/internals';
+import { Requests, parsePopHandle, withHandles, markedTopic, type PoppedMessage } from '@batonmq/protocol';
 import {
   RequestRejected,
   decodeRequest,

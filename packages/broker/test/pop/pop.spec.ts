@@ -1,5 +1,4 @@
-import { Requests, type PoppedMessage } from '@batonmq/protocol';
-import { batchAcksOf, encodeBatchAcks, type BatchAck } from '@batonmq/protocol/internals';
+import { Requests, batchAcksOf, encodeBatchAcks, type PoppedMessage, type BatchAck } from '@batonmq/protocol';
 import { ResponseCode, decodeRequest, type Peer, type Response } from '@batonmq/remoting';
 import { commandOf } from '@batonmq/remoting/internals';
 import { Reviver } from '../../src/capabilities/pop/revive/reviver';

@@ -1,4 +1,4 @@
-import { MAGIC_V1 } from '@batonmq/message/internals';
+import { MAGIC_V1 } from '@batonmq/message';
 
 /** A stored record of the topic `T`. */
 export function recordOf(body: Buffer, properties: string): Buffer {

@@ -1,5 +1,5 @@
 import type { Cancel } from '@batonmq/host';
-import type { ConsumerData } from '@batonmq/protocol/internals';
+import type { ConsumerData } from '@batonmq/protocol';
 import { isPermanent } from '../session/events';
 import type { Session } from '../session/session';
 import { callSettingsOf } from './handler-call';

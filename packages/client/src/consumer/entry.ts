@@ -1,5 +1,5 @@
 import { codeOf, textOf } from '@batonmq/host';
-import { isCompressed } from '@batonmq/message/internals';
+import { isCompressed } from '@batonmq/message';
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { parseValue } from '../message/json';
 import { unreadableBodyError, type Delivery } from '../message/received';

@@ -1,6 +1,5 @@
 import { codeOf, textOf } from '@batonmq/host';
-import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
-import { isCompressed } from '@batonmq/message/internals';
+import { DLQ_PREFIX, RETRY_PREFIX, isCompressed } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { ClientError, responseCodeOf, succeeded } from '../errors';
 import { FAILURE_REASON, unreadableBodyError, type Delivery } from '../message/received';

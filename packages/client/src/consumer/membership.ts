@@ -1,9 +1,7 @@
-import { masterOf, type TopicRoute } from '@batonmq/cluster-client';
-import { mastersOf, readableQueues } from '@batonmq/cluster-client/internals';
+import { masterOf, mastersOf, readableQueues, type TopicRoute } from '@batonmq/cluster-client';
 import type { Cancel } from '@batonmq/host';
 import { RETRY_PREFIX } from '@batonmq/message';
-import { Requests } from '@batonmq/protocol';
-import type { ConsumerData } from '@batonmq/protocol/internals';
+import { Requests, type ConsumerData } from '@batonmq/protocol';
 import { ClientError } from '../errors';
 import { HeartbeatSender } from '../session/heartbeat-sender';
 import type { Session } from '../session/session';

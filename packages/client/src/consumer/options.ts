@@ -1,5 +1,5 @@
 import { RETRY_PREFIX } from '@batonmq/message';
-import type { ConsumerData } from '@batonmq/protocol/internals';
+import type { ConsumerData } from '@batonmq/protocol';
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import * as v from 'valibot';
 import { ClientError } from '../errors';

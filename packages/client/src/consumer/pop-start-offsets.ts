@@ -1,5 +1,4 @@
-import { masterOf, type TopicRoute } from '@batonmq/cluster-client';
-import { readableQueues } from '@batonmq/cluster-client/internals';
+import { masterOf, readableQueues, type TopicRoute } from '@batonmq/cluster-client';
 import type { SubscriptionData } from '@batonmq/protocol';
 import type { HeartbeatSender } from '../session/heartbeat-sender';
 import type { Session } from '../session/session';

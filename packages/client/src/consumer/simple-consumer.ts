@@ -1,15 +1,18 @@
 import { masterOf } from '@batonmq/cluster-client';
 import { unshared } from '@batonmq/host/internals';
-import { decodeMessages } from '@batonmq/message';
-import { isCompressed } from '@batonmq/message/internals';
-import { Requests, parsePopHandle, withHandles, type PopHandle, type SubscriptionData } from '@batonmq/protocol';
+import { decodeMessages, isCompressed } from '@batonmq/message';
 import {
+  Requests,
+  parsePopHandle,
+  withHandles,
   batchAcksOf,
   formatPopHandle,
   markedTopic,
   releasePopped,
+  type PopHandle,
+  type SubscriptionData,
   type ConsumerData,
-} from '@batonmq/protocol/internals';
+} from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import { ClientError, checkAborted, succeeded } from '../errors';
 import { inBatches } from '../in-batches';

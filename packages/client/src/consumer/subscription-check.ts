@@ -1,7 +1,6 @@
 import { textOf } from '@batonmq/host';
 import { RETRY_PREFIX } from '@batonmq/message';
-import { Requests } from '@batonmq/protocol';
-import { canonicalFilter, type ConsumerData } from '@batonmq/protocol/internals';
+import { Requests, canonicalFilter, type ConsumerData } from '@batonmq/protocol';
 import { ClientError } from '../errors';
 import type { Session } from '../session/session';
 

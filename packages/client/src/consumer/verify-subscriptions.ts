@@ -1,7 +1,6 @@
-import { mastersOf } from '@batonmq/cluster-client/internals';
+import { mastersOf } from '@batonmq/cluster-client';
 import { RETRY_PREFIX } from '@batonmq/message';
-import { Requests, type SubscriptionData } from '@batonmq/protocol';
-import type { ConsumerData } from '@batonmq/protocol/internals';
+import { Requests, type SubscriptionData, type ConsumerData } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { responseCodeOf } from '../errors';
 import { failureOf, isPermanent } from '../session/events';

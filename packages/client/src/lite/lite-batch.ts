@@ -1,6 +1,5 @@
 import { codeOf } from '@batonmq/host';
-import type { ReceivedMessage } from '@batonmq/message';
-import { isCompressed } from '@batonmq/message/internals';
+import { isCompressed, type ReceivedMessage } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import type { OutgoingRequest } from '@batonmq/remoting';
 import type { FailedMessages } from '../consumer/failed-messages';

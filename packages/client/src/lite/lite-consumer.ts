@@ -1,8 +1,6 @@
-import type { TopicRoute } from '@batonmq/cluster-client';
-import { LiteSubscriptions, canRead, type InvokeBroker } from '@batonmq/cluster-client/internals';
+import { LiteSubscriptions, canRead, type TopicRoute, type InvokeBroker } from '@batonmq/cluster-client';
 import type { Cancel } from '@batonmq/host';
-import { Requests } from '@batonmq/protocol';
-import { poppedLiteMessages, releasePopped } from '@batonmq/protocol/internals';
+import { Requests, poppedLiteMessages, releasePopped } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import * as v from 'valibot';
 import { FailedMessages } from '../consumer/failed-messages';

@@ -1,4 +1,4 @@
-import { LITE_POLICY, type LiteOffsetOption } from '@batonmq/protocol/internals';
+import { LITE_POLICY, type LiteOffsetOption } from '@batonmq/protocol';
 import * as v from 'valibot';
 import type { HandlerContext } from '../consumer/handler-call';
 import { byteLimit, handlerOptions, retryDelay, type HandlerOptions } from '../consumer/options';

@@ -7,15 +7,13 @@ import {
   decodeMessages,
   decodeProperties,
   decompressBody,
-  type ReceivedMessage,
-} from '@batonmq/message';
-import {
   MAX_DECOMPRESSED_BYTES,
   countBatch,
   decompressInSteps,
   decompressStart,
   withoutCompression,
-} from '@batonmq/message/internals';
+  type ReceivedMessage,
+} from '@batonmq/message';
 import { ClientError } from '../errors';
 
 /** A received message, with its body decompressed. */

@@ -1,6 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { encodeProperties } from '@batonmq/message';
-import { DEFAULT_TOPIC } from '@batonmq/message/internals';
+import { encodeProperties, DEFAULT_TOPIC } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import type { OutgoingRequest } from '@batonmq/remoting';
 import { NEW_TOPIC_QUEUES } from '../session/session';

@@ -1,4 +1,4 @@
-import { mastersOf } from '@batonmq/cluster-client/internals';
+import { mastersOf } from '@batonmq/cluster-client';
 import { Requests } from '@batonmq/protocol';
 import * as v from 'valibot';
 import { ClientError } from '../errors';

@@ -1,7 +1,5 @@
-import type { TopicRoute } from '@batonmq/cluster-client';
-import { LiteTopicSelector } from '@batonmq/cluster-client/internals';
-import { encodeBatch } from '@batonmq/message';
-import { MAX_DECOMPRESSED_BYTES } from '@batonmq/message/internals';
+import { LiteTopicSelector, type TopicRoute } from '@batonmq/cluster-client';
+import { encodeBatch, MAX_DECOMPRESSED_BYTES } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { MAX_FRAME_BYTES } from '@batonmq/remoting/internals';
 import { LRUCache } from 'lru-cache';

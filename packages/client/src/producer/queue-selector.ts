@@ -1,6 +1,13 @@
-import { masterOf, writableQueues, type QueueRoute, type TopicRoute } from '@batonmq/cluster-client';
-import { canWrite, orderedRoute, type WritableQueue } from '@batonmq/cluster-client/internals';
-import { javaHash } from '@batonmq/message/internals';
+import {
+  masterOf,
+  writableQueues,
+  canWrite,
+  orderedRoute,
+  type QueueRoute,
+  type TopicRoute,
+  type WritableQueue,
+} from '@batonmq/cluster-client';
+import { javaHash } from '@batonmq/message';
 
 export interface Target {
   readonly address: string;

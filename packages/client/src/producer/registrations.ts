@@ -1,4 +1,4 @@
-import { mastersOf } from '@batonmq/cluster-client/internals';
+import { mastersOf } from '@batonmq/cluster-client';
 import { ClientError } from '../errors';
 import { failureOf, isPermanent } from '../session/events';
 import type { HeartbeatSender } from '../session/heartbeat-sender';

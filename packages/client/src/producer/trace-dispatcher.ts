@@ -1,4 +1,4 @@
-import { TRACE_TOPIC } from '@batonmq/message/internals';
+import { TRACE_TOPIC } from '@batonmq/message';
 import type { Session } from '../session/session';
 import { isDelayed, type Message } from '../message/message';
 import type { SendReceipt } from './options';

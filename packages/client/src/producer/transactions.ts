@@ -1,4 +1,4 @@
-import { isCompressed } from '@batonmq/message/internals';
+import { isCompressed } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import type { Incoming } from '@batonmq/remoting';
 import { ClientError } from '../errors';

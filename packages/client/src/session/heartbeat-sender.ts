@@ -1,7 +1,6 @@
-import { mastersOf } from '@batonmq/cluster-client/internals';
+import { mastersOf } from '@batonmq/cluster-client';
 import type { Cancel } from '@batonmq/host';
-import { Requests } from '@batonmq/protocol';
-import type { ConsumerData } from '@batonmq/protocol/internals';
+import { Requests, type ConsumerData } from '@batonmq/protocol';
 import { LRUCache } from 'lru-cache';
 import type { Session } from './session';
 

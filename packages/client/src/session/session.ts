@@ -1,8 +1,16 @@
-import { MasterCaller, NameServers, Routes, masterOf, type MasterCall, type TopicRoute } from '@batonmq/cluster-client';
-import { NameServerChoice, OwnCluster } from '@batonmq/cluster-client/internals';
+import {
+  MasterCaller,
+  NameServers,
+  Routes,
+  masterOf,
+  NameServerChoice,
+  OwnCluster,
+  type MasterCall,
+  type TopicRoute,
+} from '@batonmq/cluster-client';
 import { codeOf, type Host } from '@batonmq/host';
 import { TimeSlice } from '@batonmq/host/internals';
-import { DEFAULT_TOPIC } from '@batonmq/message/internals';
+import { DEFAULT_TOPIC } from '@batonmq/message';
 import {
   RemotingClient,
   decodeReply,

@@ -1,6 +1,6 @@
-import { mastersOf } from '@batonmq/cluster-client/internals';
+import { mastersOf } from '@batonmq/cluster-client';
 import { codeOf, textOf } from '@batonmq/host';
-import { DEFAULT_TOPIC } from '@batonmq/message/internals';
+import { DEFAULT_TOPIC } from '@batonmq/message';
 import { ClientError, type ClientErrorCode } from '../errors';
 import type { HeartbeatSender } from './heartbeat-sender';
 import type { Session } from './session';

@@ -1,5 +1,5 @@
 import { textOf, type Logger } from '@batonmq/host';
-import { paceHttpInput } from '@batonmq/launcher/internals';
+import { paceHttpInput } from '@batonmq/launcher';
 import fastify, { type FastifyInstance } from 'fastify';
 import { failureOf } from '../errors';
 import type { ConsoleOptions } from '../options';

@@ -1,5 +1,5 @@
 import { textOf, type Logger } from '@batonmq/host';
-import { version } from '@batonmq/launcher/internals';
+import { version } from '@batonmq/launcher';
 import cookie from '@fastify/cookie';
 import rateLimit from '@fastify/rate-limit';
 import type { FastifyInstance, FastifyRequest } from 'fastify';

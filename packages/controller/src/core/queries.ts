@@ -1,5 +1,4 @@
-import { Requests } from '@batonmq/protocol';
-import type { UnlistedBroker } from '@batonmq/protocol/internals';
+import { Requests, type UnlistedBroker } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { masterAddressOf, type ReplicaGroupState, type ReplicaGroups } from './replica-group-state';
 import { syncStateSetBody, type Outcome } from './decision';

@@ -1,4 +1,4 @@
-import { controllerPeers } from '@batonmq/config/internals';
+import { controllerPeers } from '@batonmq/config';
 import type { RaftStatus } from '@batonmq/raft';
 import { MINUTE_MS, VirtualTime } from '../../test/virtual-time';
 import { readSettings } from '../shell/controller-configuration';

@@ -1,4 +1,4 @@
-import type { ControllerPeers } from '@batonmq/config/internals';
+import type { ControllerPeers } from '@batonmq/config';
 import { errorFields, type Cancel, type Host } from '@batonmq/host';
 import { replaceFile } from '@batonmq/host/internals';
 import type { RaftStatus } from '@batonmq/raft';

@@ -1,12 +1,14 @@
-import { ConfigError, type ControllerConfig, type Options } from '@batonmq/config';
 import {
+  ConfigError,
   controllerEtcd,
   controllerPeers,
   controllerRaftPath,
   controllerStorePath,
+  type ControllerConfig,
+  type Options,
   type ControllerPeers,
   type Peer,
-} from '@batonmq/config/internals';
+} from '@batonmq/config';
 import { codeOf, errorFields, parseAddress, textOf, type Host, type TlsClientOptions } from '@batonmq/host';
 import { Backoff } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';

@@ -1,4 +1,4 @@
-import type { ControllerPeers, Peer } from '@batonmq/config/internals';
+import type { ControllerPeers, Peer } from '@batonmq/config';
 import { errorFields, parseAddress, type Cancel, type Fields, type FixedText, type Host } from '@batonmq/host';
 import { replaceFile } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';

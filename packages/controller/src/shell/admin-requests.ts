@@ -1,8 +1,7 @@
-import type { ControllerPeers, Peer } from '@batonmq/config/internals';
+import type { ControllerPeers, Peer } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import { expiringCertificateMs } from '@batonmq/host/internals';
-import { Requests } from '@batonmq/protocol';
-import { OWN_RELEASE, diagnosticsField } from '@batonmq/protocol/internals';
+import { Requests, OWN_RELEASE, diagnosticsField } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import type { Consensus } from '../consensus';
 import type { Outcome } from '../core/decision';

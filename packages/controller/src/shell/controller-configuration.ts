@@ -2,11 +2,11 @@ import {
   controllerConfig,
   readOptions,
   remotingServerConfig,
+  LiveConfig,
   type ControllerConfig,
   type Options,
   type RemotingServerConfig,
 } from '@batonmq/config';
-import { LiveConfig } from '@batonmq/config/internals';
 import { codeOf, textOf, type Host } from '@batonmq/host';
 import { splitAddresses as splitItems } from '@batonmq/host/internals';
 import { ResponseCode, type Response } from '@batonmq/remoting';

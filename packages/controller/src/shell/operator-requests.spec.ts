@@ -1,4 +1,4 @@
-import { controllerPeers } from '@batonmq/config/internals';
+import { controllerPeers } from '@batonmq/config';
 import { BatonError } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';

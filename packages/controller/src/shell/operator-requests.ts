@@ -1,4 +1,4 @@
-import type { ControllerPeers } from '@batonmq/config/internals';
+import type { ControllerPeers } from '@batonmq/config';
 import { codeOf, parseAddress, textOf, type Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient, type RequestHeader } from '@batonmq/remoting';

@@ -1,5 +1,5 @@
 import type { Clock } from '@batonmq/host';
-import type { UnlistedBroker } from '@batonmq/protocol/internals';
+import type { UnlistedBroker } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { LRUCache } from 'lru-cache';
 import type { Outcome } from '../core/decision';

@@ -1,4 +1,4 @@
-import { controllerStorePath } from '@batonmq/config/internals';
+import { controllerStorePath } from '@batonmq/config';
 import type { RemotingClient } from '@batonmq/remoting';
 import type { ReplicaGroups } from '../core/replica-group-state';
 import type { ControllerSettings } from './controller-configuration';

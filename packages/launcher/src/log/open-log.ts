@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { multistream } from 'pino';
-import { choice } from '@batonmq/config';
-import { readValue } from '@batonmq/config/internals';
+import { choice, readValue } from '@batonmq/config';
 import { silentLog, type Logger } from '@batonmq/host';
 import { LogFile } from './log-file';
 import { descriptorOutput, logTo, pinoLog } from './pino-log';

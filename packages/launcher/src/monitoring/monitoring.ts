@@ -1,8 +1,7 @@
 import { monitoringConfig, readConfig } from '@batonmq/config';
 import type { Host, Lifecycle } from '@batonmq/host';
 import { FORMAT_VERSION, RELEASE, missingPeer } from '@batonmq/host/internals';
-import { MetricRegistry, type Metric, type Labels } from '@batonmq/metrics';
-import { LoopDelay, limitMetrics, readPairs } from '@batonmq/metrics/internals';
+import { MetricRegistry, LoopDelay, limitMetrics, readPairs, type Metric, type Labels } from '@batonmq/metrics';
 import type { Properties } from '../launch';
 import { droppedLogLines } from '../log/pino-log';
 import { version } from '../version';

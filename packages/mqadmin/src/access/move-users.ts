@@ -1,7 +1,7 @@
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { ClientError } from '@batonmq/admin';
 import { exportUsers as readUsers, importUsers as writeUsers, type UserExport } from '@batonmq/admin/internals';
-import { checkListedAccount } from '@batonmq/auth/internals';
+import { checkListedAccount } from '@batonmq/auth';
 import { requiredText } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { done } from '../output/view';

@@ -228,7 +228,7 @@ export const unsupportedCommands: Readonly<Record<string, string>> = {
 
 /** Suggests the closest subcommand name. The config package is loaded only after a typo. */
 export const nearest = (name: string): string | undefined => {
-  const { nearestKey } = require('@batonmq/config/internals') as typeof import('@batonmq/config/internals');
+  const { nearestKey } = require('@batonmq/config') as typeof import('@batonmq/config');
   return nearestKey(
     name,
     allEntries().map((entry) => entry.name),

@@ -1,5 +1,4 @@
-import { PROPERTY, decodeMessages } from '@batonmq/message';
-import { parseLiteQueueName, splitLmqNames } from '@batonmq/message/internals';
+import { PROPERTY, decodeMessages, parseLiteQueueName, splitLmqNames } from '@batonmq/message';
 import type { RemotingCommand } from '@batonmq/remoting';
 import { PopLiteMessage } from '../requests/lite';
 import { ORDERED, formatPopHandle } from './handle';

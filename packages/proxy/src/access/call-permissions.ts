@@ -1,5 +1,4 @@
-import { PROPERTY } from '@batonmq/message';
-import { LMQ_PREFIX } from '@batonmq/message/internals';
+import { PROPERTY, LMQ_PREFIX } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import type { RemotingCommand, RequestType, RequestBody, RequestHeader } from '@batonmq/remoting';
 import { commandOf } from '@batonmq/remoting/internals';

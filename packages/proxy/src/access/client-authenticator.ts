@@ -1,4 +1,4 @@
-import { Audit, findAlternative, noUsersRemark, type Accounts } from '@batonmq/auth/internals';
+import { Audit, findAlternative, noUsersRemark, type Accounts } from '@batonmq/auth';
 import { textOf, type Host } from '@batonmq/host';
 import type { Credentials } from '@batonmq/remoting';
 import { MAX_KEY_LENGTH, constantTimeEquals } from '@batonmq/remoting/internals';

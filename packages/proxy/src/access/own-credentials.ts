@@ -1,5 +1,4 @@
-import { AuthError, readAuthSettings } from '@batonmq/auth';
-import type { AuthKeys } from '@batonmq/auth/internals';
+import { AuthError, readAuthSettings, type AuthKeys } from '@batonmq/auth';
 import type { Credentials } from '@batonmq/remoting';
 import type { ProxySettings } from '../settings';
 

@@ -1,8 +1,6 @@
-import { readAuthSettings, type Account } from '@batonmq/auth';
-import { ClusterUsers, NodeAccess, brokerUsers, findAlternative } from '@batonmq/auth/internals';
+import { readAuthSettings, ClusterUsers, NodeAccess, brokerUsers, findAlternative, type Account } from '@batonmq/auth';
 import type { Host, Lifecycle } from '@batonmq/host';
-import { standardRequests, type RequestCatalog } from '@batonmq/protocol';
-import { ForwardingHeader } from '@batonmq/protocol/internals';
+import { standardRequests, ForwardingHeader, type RequestCatalog } from '@batonmq/protocol';
 import type { Credentials, RemotingCommand, RequestInterceptor } from '@batonmq/remoting';
 import {
   RequestSigner,

@@ -1,6 +1,5 @@
 import { textOf, type Cancel, type Host } from '@batonmq/host';
-import { Requests } from '@batonmq/protocol';
-import type { ConsumerConnection } from '@batonmq/protocol/internals';
+import { Requests, type ConsumerConnection } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { mapInWindows } from '../batches';
 import type { Brokers } from '../cluster/brokers';

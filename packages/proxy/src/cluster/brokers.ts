@@ -1,7 +1,6 @@
 import { MasterCaller, MasterTable, type NameServers } from '@batonmq/cluster-client';
 import { codeOf, errorFields, type Host } from '@batonmq/host';
-import { standardRequests, type RequestCatalog } from '@batonmq/protocol';
-import { ForwardingHeader, releasePopped } from '@batonmq/protocol/internals';
+import { standardRequests, ForwardingHeader, releasePopped, type RequestCatalog } from '@batonmq/protocol';
 import {
   ResponseCode,
   type Credentials,

@@ -1,4 +1,4 @@
-import { liteGroupOf, type LiteGroup } from '@batonmq/protocol/internals';
+import { liteGroupOf, type LiteGroup } from '@batonmq/protocol';
 
 /** The consumer group settings that gRPC clients need. */
 export interface GroupSettings {

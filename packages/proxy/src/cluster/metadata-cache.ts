@@ -1,7 +1,6 @@
-import { masterOf } from '@batonmq/cluster-client';
-import { RefreshingCache, type RefreshingCacheOptions } from '@batonmq/cluster-client/internals';
+import { masterOf, RefreshingCache, type RefreshingCacheOptions } from '@batonmq/cluster-client';
 import type { Host } from '@batonmq/host';
-import { splitTopicGroup } from '@batonmq/message/internals';
+import { splitTopicGroup } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import { StatusError, brokerError } from '../errors';

@@ -1,5 +1,9 @@
-import type { NameServers, TopicRoute } from '@batonmq/cluster-client';
-import { RefreshingCache, type RefreshingCacheOptions } from '@batonmq/cluster-client/internals';
+import {
+  RefreshingCache,
+  type NameServers,
+  type TopicRoute,
+  type RefreshingCacheOptions,
+} from '@batonmq/cluster-client';
 import { codeOf, type Host } from '@batonmq/host';
 import { StatusError } from '../errors';
 

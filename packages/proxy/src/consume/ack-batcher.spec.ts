@@ -1,5 +1,4 @@
-import { Requests } from '@batonmq/protocol';
-import { ORDERED } from '@batonmq/protocol/internals';
+import { Requests, ORDERED } from '@batonmq/protocol';
 import { RequestCode, ResponseCode, type OutgoingRequest, type Response } from '@batonmq/remoting';
 import { commandOf } from '@batonmq/remoting/internals';
 import type { CallContext } from '../access/call-context';

@@ -1,6 +1,5 @@
 import type { Timers } from '@batonmq/host';
-import { Requests } from '@batonmq/protocol';
-import { ORDERED } from '@batonmq/protocol/internals';
+import { Requests, ORDERED } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import type { CallContext } from '../access/call-context';
 import { userOf } from '../call';

@@ -1,7 +1,6 @@
 import type { Host } from '@batonmq/host';
 import type { Steps } from '@batonmq/host/internals';
-import type { ReceivedMessage } from '@batonmq/message';
-import { DecompressionQueue, decompressInSteps } from '@batonmq/message/internals';
+import { DecompressionQueue, decompressInSteps, type ReceivedMessage } from '@batonmq/message';
 import { clientMemoryOf } from '@batonmq/remoting/internals';
 import { userOf, type Call } from '../call';
 import { Encoding } from '../proto/messaging.gen';

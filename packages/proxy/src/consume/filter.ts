@@ -1,5 +1,5 @@
 import { copyString } from '@batonmq/host/internals';
-import { MAX_EXPRESSION_LENGTH } from '@batonmq/protocol/internals';
+import { MAX_EXPRESSION_LENGTH } from '@batonmq/protocol';
 import { StatusError } from '../errors';
 import { FilterType, type FilterExpression } from '../proto/messaging.gen';
 

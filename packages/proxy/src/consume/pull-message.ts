@@ -1,8 +1,7 @@
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
-import { decodeMessages, encodeProperties, type ReceivedMessage } from '@batonmq/message';
-import { lmqOffsetOf } from '@batonmq/message/internals';
+import { decodeMessages, encodeProperties, lmqOffsetOf, type ReceivedMessage } from '@batonmq/message';
 import { pullFrom, revokedError } from '../access/call-permissions';
 import type { ProxyAccess } from '../access/proxy-access';
 import { pollContext, type Call } from '../call';

@@ -1,4 +1,4 @@
-import type { RetryMark } from '@batonmq/protocol/internals';
+import type { RetryMark } from '@batonmq/protocol';
 import { readHandle, storedTopic, writeHandle } from './receipt-handle';
 
 const TEXT = '42 1767225600000 60000 3 0 broker-a 2 44 918273';

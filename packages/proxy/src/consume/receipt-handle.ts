@@ -1,6 +1,5 @@
 import { copyString } from '@batonmq/host/internals';
-import { parsePopHandle, type PopHandle } from '@batonmq/protocol';
-import { formatPopHandle, markedTopic } from '@batonmq/protocol/internals';
+import { parsePopHandle, formatPopHandle, markedTopic, type PopHandle } from '@batonmq/protocol';
 import { StatusError } from '../errors';
 
 /**

@@ -1,7 +1,5 @@
-import { decodeMessages, type ReceivedMessage } from '@batonmq/message';
-import { TIMER_TOPIC, SYSTEM_PREFIX } from '@batonmq/message/internals';
-import { Requests } from '@batonmq/protocol';
-import { ackKey, renewalKey } from '@batonmq/protocol/internals';
+import { decodeMessages, TIMER_TOPIC, SYSTEM_PREFIX, type ReceivedMessage } from '@batonmq/message';
+import { Requests, ackKey, renewalKey } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import type { CallContext } from '../access/call-context';
 import { userOf } from '../call';

@@ -1,4 +1,4 @@
-import { canRead } from '@batonmq/cluster-client/internals';
+import { canRead } from '@batonmq/cluster-client';
 import { errorFields, type Host } from '@batonmq/host';
 import { ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import { withDeadline } from '../access/call-context';

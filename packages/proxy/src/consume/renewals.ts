@@ -1,6 +1,6 @@
 import { codeOf, textOf, declareLimit, type Cancel, type Host } from '@batonmq/host';
 import { ChurnMap, yieldToEventLoop } from '@batonmq/host/internals';
-import { ORDERED } from '@batonmq/protocol/internals';
+import { ORDERED } from '@batonmq/protocol';
 import { Pool } from '@batonmq/remoting/internals';
 import type { ProxySettings } from '../settings';
 import type { Deliveries, Delivery } from './deliveries';

@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { ORDERED } from '@batonmq/protocol/internals';
+import { ORDERED } from '@batonmq/protocol';
 import { clientKeyOf, type Call } from '../call';
 import { StatusError } from '../errors';
 import type { ProxySettings } from '../settings';

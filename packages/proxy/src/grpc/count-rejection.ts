@@ -1,5 +1,5 @@
 import type { Diagnostics } from '@batonmq/host';
-import { validNames } from '@batonmq/protocol/internals';
+import { validNames } from '@batonmq/protocol';
 import { Code } from '../proto/messaging.gen';
 
 type Named = { readonly name?: string } | null;

@@ -1,4 +1,4 @@
-import { LiteSubscriptions, type InvokeBroker } from '@batonmq/cluster-client/internals';
+import { LiteSubscriptions, type InvokeBroker } from '@batonmq/cluster-client';
 import type { Cancel, Host } from '@batonmq/host';
 import { ChurnMap, yieldToEventLoop } from '@batonmq/host/internals';
 import { ResponseCode } from '@batonmq/remoting';

@@ -1,5 +1,5 @@
 import { codeOf } from '@batonmq/host';
-import type { LiteGroup } from '@batonmq/protocol/internals';
+import type { LiteGroup } from '@batonmq/protocol';
 import { prevailing, type GroupSettings } from '../cluster/group-settings';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import { StatusError } from '../errors';

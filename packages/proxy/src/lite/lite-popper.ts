@@ -1,6 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { Requests } from '@batonmq/protocol';
-import { poppedLiteMessages } from '@batonmq/protocol/internals';
+import { Requests, poppedLiteMessages } from '@batonmq/protocol';
 import type { Brokers } from '../cluster/brokers';
 import type { Routes } from '../cluster/routes';
 import { newAttemptId, type Popper } from '../consume/poppers';

@@ -1,5 +1,5 @@
 import { declareLimit, type Host } from '@batonmq/host';
-import type { LiteOffsetOption } from '@batonmq/protocol/internals';
+import type { LiteOffsetOption } from '@batonmq/protocol';
 import { userOf, type Call } from '../call';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import type { Routes } from '../cluster/routes';

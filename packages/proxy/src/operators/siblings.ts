@@ -1,7 +1,14 @@
 import type { DiagnosticsReport, Host, LogSummary } from '@batonmq/host';
-import { diagnosticsField, readDiagnostics } from '@batonmq/protocol/internals';
-import { RequestCode, RequestRejected, ResponseCode, readJson, writeJson } from '@batonmq/remoting';
-import type { RemotingCommand, Response } from '@batonmq/remoting';
+import { diagnosticsField, readDiagnostics } from '@batonmq/protocol';
+import {
+  RequestCode,
+  RequestRejected,
+  ResponseCode,
+  readJson,
+  writeJson,
+  type RemotingCommand,
+  type Response,
+} from '@batonmq/remoting';
 import { MAX_FRAME_BYTES, commandOf, relayedRequest, retainedBytes } from '@batonmq/remoting/internals';
 import type { Sessions } from '../clients/sessions';
 import { ABOUT_CLIENTS, type OperatorRequests } from './operator-requests';

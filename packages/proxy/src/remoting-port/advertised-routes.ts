@@ -1,7 +1,6 @@
 import type { NameServers } from '@batonmq/cluster-client';
 import type { DiagnosticsReport, Host } from '@batonmq/host';
-import { Requests } from '@batonmq/protocol';
-import { OWN_RELEASE, diagnosticsField, type BrokerData } from '@batonmq/protocol/internals';
+import { Requests, OWN_RELEASE, diagnosticsField, type BrokerData } from '@batonmq/protocol';
 import { ResponseCode, writeJson, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { relayedResponse } from '@batonmq/remoting/internals';
 

@@ -1,7 +1,13 @@
-import { isNotMaster } from '@batonmq/cluster-client/internals';
+import { isNotMaster } from '@batonmq/cluster-client';
 import { codeOf, textOf, type FixedText, type Host } from '@batonmq/host';
-import { defineRequest, sendRequests, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
-import { ForwardingHeader, variantOf } from '@batonmq/protocol/internals';
+import {
+  defineRequest,
+  sendRequests,
+  ForwardingHeader,
+  variantOf,
+  type RequestCatalog,
+  type RequestDeclaration,
+} from '@batonmq/protocol';
 import {
   RemotingClient,
   ResponseCode,

@@ -2,8 +2,7 @@ import type { NameServers } from '@batonmq/cluster-client';
 import type { Connection, Host, Lifecycle } from '@batonmq/host';
 import { expiringCertificateMs } from '@batonmq/host/internals';
 import type { Distribution } from '@batonmq/metrics';
-import type { RequestCatalog } from '@batonmq/protocol';
-import { watchRejections } from '@batonmq/protocol/internals';
+import { watchRejections, type RequestCatalog } from '@batonmq/protocol';
 import { RemotingServer, RequestCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
 import {
   type SilentConnections,

@@ -1,5 +1,4 @@
-import { ClientError, succeeded, type NameServers } from '@batonmq/cluster-client';
-import { RefreshingCache } from '@batonmq/cluster-client/internals';
+import { ClientError, succeeded, RefreshingCache, type NameServers } from '@batonmq/cluster-client';
 import type { Host } from '@batonmq/host';
 import { Requests, type RequestDeclaration } from '@batonmq/protocol';
 import { ResponseCode, type RemotingCommand } from '@batonmq/remoting';

@@ -1,4 +1,4 @@
-import { canRead } from '@batonmq/cluster-client/internals';
+import { canRead } from '@batonmq/cluster-client';
 import type { Timers } from '@batonmq/host';
 import { yieldToEventLoop } from '@batonmq/host/internals';
 import type { MetadataCache } from '../cluster/metadata-cache';

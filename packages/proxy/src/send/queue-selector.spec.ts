@@ -1,4 +1,4 @@
-import { queueOfHash } from '@batonmq/cluster-client/internals';
+import { queueOfHash } from '@batonmq/cluster-client';
 import { RoundRobinSelector } from './queue-selector';
 
 const routeOf = (...queues: (readonly [string, number])[]) => ({

@@ -1,5 +1,4 @@
-import type { TopicRoute } from '@batonmq/cluster-client';
-import { writableCount, writableQueueAt, type WritableQueue } from '@batonmq/cluster-client/internals';
+import { writableCount, writableQueueAt, type TopicRoute, type WritableQueue } from '@batonmq/cluster-client';
 import type { Clock } from '@batonmq/host';
 
 /** As many messages as one pop returns. */

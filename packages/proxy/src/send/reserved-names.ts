@@ -1,4 +1,4 @@
-import { SEND_ID_PROPERTY } from '@batonmq/protocol/internals';
+import { SEND_ID_PROPERTY } from '@batonmq/protocol';
 
 /**
  * System properties. Users cannot set them, and they are not returned as user properties. The suite `tables` compares

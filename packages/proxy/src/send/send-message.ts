@@ -1,16 +1,15 @@
-import type { TopicRoute } from '@batonmq/cluster-client';
 import {
   LiteTopicSelector,
   canWrite,
   orderedRoute,
   queueOfHash,
+  type TopicRoute,
   type WritableQueue,
-} from '@batonmq/cluster-client/internals';
+} from '@batonmq/cluster-client';
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { RequestCode, ResponseCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
-import { encodeProperties } from '@batonmq/message';
-import { DEFAULT_TOPIC } from '@batonmq/message/internals';
+import { encodeProperties, DEFAULT_TOPIC } from '@batonmq/message';
 import { withDeadline, type CallContext } from '../access/call-context';
 import { checkBatchSize, mapInWindows } from '../batches';
 import { clientKeyOf, type Call } from '../call';

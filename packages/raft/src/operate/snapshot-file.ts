@@ -1,6 +1,5 @@
-import type { Files } from '@batonmq/host';
+import { codeOf, textOf, type Files, type Checksums } from '@batonmq/host';
 import { parentDirectory, nodeChecksums } from '@batonmq/host/internals';
-import { codeOf, textOf, type Checksums } from '@batonmq/host';
 import type { Configuration, Snapshot } from '../core/types';
 import { RaftError } from '../errors';
 import { checkImage } from '../validation';

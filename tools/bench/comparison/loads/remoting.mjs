@@ -2,8 +2,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
 import { encodeBatch } from '@batonmq/message';
-import { Requests } from '@batonmq/protocol';
-import { encodeBatchAcks } from '@batonmq/protocol/internals';
+import { Requests, encodeBatchAcks } from '@batonmq/protocol';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { numberAt } from '../../pull-load.mjs';
 import { BACKLOG, QUEUES, allowanceOf, closedLoop, laneOf } from './closed-loop.mjs';
@@ -195,7 +194,7 @@ function ackOf(fields) {
   const [retry, , startOffset] = startOffsetInfo.split(' ');
   const offsets = msgOffsetInfo.split(' ')[2].split(',').map(Number);
   return {
-    retry: /** @type {import('@batonmq/protocol/internals').RetryMark} */ (retry),
+    retry: /** @type {import('@batonmq/protocol').RetryMark} */ (retry),
     startOffset: Number(startOffset),
     reviveQueueId: reviveQid,
     popTime,

@@ -1,4 +1,4 @@
-import { controllerMembers } from '@batonmq/protocol/internals';
+import { controllerMembers } from '@batonmq/protocol';
 import { finding, type Check } from '../finding';
 
 /** Reports controllers that cannot use etcd, and controllers that disagree on whether to use it. */

@@ -1,4 +1,4 @@
-import { durabilityAdvice } from '@batonmq/protocol/internals';
+import { durabilityAdvice } from '@batonmq/protocol';
 import { finding, type Check, type Finding } from '../finding';
 import { shortList } from '../short-list';
 import type { BrokerSnapshot, Snapshot } from '../snapshot';

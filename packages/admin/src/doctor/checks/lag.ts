@@ -1,4 +1,4 @@
-import type { QueueTrend } from '@batonmq/protocol/internals';
+import type { QueueTrend } from '@batonmq/protocol';
 import type { QueueProgress } from '../../groups';
 import { queueKey } from '../../queue-waits';
 import { finding, type Check, type Finding } from '../finding';

@@ -1,4 +1,4 @@
-import { TRANS_CHECK_MAX_TIME_TOPIC, splitTopicGroup } from '@batonmq/message/internals';
+import { TRANS_CHECK_MAX_TIME_TOPIC, splitTopicGroup } from '@batonmq/message';
 import type { AdminApis } from '../../admin-apis';
 import { mapLimited } from '../../concurrency';
 import type { TopicStatus } from '../../topics';

@@ -1,4 +1,4 @@
-import { readSymptoms } from '@batonmq/protocol/internals';
+import { readSymptoms } from '@batonmq/protocol';
 import { finding, type Check } from '../finding';
 import { shortList } from '../short-list';
 

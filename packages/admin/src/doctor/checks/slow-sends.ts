@@ -1,4 +1,4 @@
-import { readSymptoms } from '@batonmq/protocol/internals';
+import { readSymptoms } from '@batonmq/protocol';
 import { finding, type Check, type Finding } from '../finding';
 
 const KINDS = { disk: 'sends-slow-disk', process: 'sends-slow-process', unknown: 'sends-slow' } as const;

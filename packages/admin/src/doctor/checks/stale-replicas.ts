@@ -1,4 +1,4 @@
-import type { EpochCache } from '@batonmq/protocol/internals';
+import type { EpochCache } from '@batonmq/protocol';
 import { finding, type Check, type Finding } from '../finding';
 
 /** The SyncStateSet has all acknowledged messages. It does not after its members were restored from an older backup. */

@@ -1,4 +1,4 @@
-import { USER_FIELDS, entriesOf, listedAccounts, type AccountEntries } from '@batonmq/protocol/internals';
+import { USER_FIELDS, entriesOf, listedAccounts, type AccountEntries } from '@batonmq/protocol';
 import type { AdminApis } from '../../admin-apis';
 import { mapLimited } from '../../concurrency';
 import { finding, type Check } from '../finding';

@@ -1,5 +1,4 @@
-import { userRequests, type PlainAcl } from '@batonmq/auth';
-import { NodeAccess, noUsersRemark, readAclFiles, trustedAddresses } from '@batonmq/auth/internals';
+import { userRequests, NodeAccess, noUsersRemark, readAclFiles, trustedAddresses, type PlainAcl } from '@batonmq/auth';
 import { brokerAddresses, brokerConfig, part, storePaths } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';

@@ -1,4 +1,4 @@
-import { aclDirectory, hasAclFiles, readAclFiles, readAuthSettings } from '@batonmq/auth/internals';
+import { aclDirectory, hasAclFiles, readAclFiles, readAuthSettings } from '@batonmq/auth';
 import type { BrokerConfig } from '@batonmq/config';
 import type { Files } from '@batonmq/host';
 import { BrokerError } from '../../errors';

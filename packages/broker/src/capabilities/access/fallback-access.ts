@@ -1,5 +1,4 @@
-import { Directory, type Account } from '@batonmq/auth';
-import { NodeAccess } from '@batonmq/auth/internals';
+import { Directory, NodeAccess, type Account } from '@batonmq/auth';
 import { brokerAddresses, type BrokerConfig } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';

@@ -1,10 +1,8 @@
-import { AuthError } from '@batonmq/auth';
-import { checkListedAccount } from '@batonmq/auth/internals';
+import { AuthError, checkListedAccount } from '@batonmq/auth';
 import { parseProperties } from '@batonmq/config';
 import { textOf } from '@batonmq/host';
 import type { Steps } from '@batonmq/host/internals';
-import { Requests } from '@batonmq/protocol';
-import { entriesOf, javaUserStores, listedAccounts, type ListedAccount } from '@batonmq/protocol/internals';
+import { Requests, entriesOf, javaUserStores, listedAccounts, type ListedAccount } from '@batonmq/protocol';
 import { decodeReply, type Reply, type RequestType } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import type { SyncSession } from '../../core/sync/sync-session';

@@ -1,12 +1,5 @@
-import { Directory, type Account } from '@batonmq/auth';
-import { accountJson, readAccount } from '@batonmq/auth/internals';
-import {
-  USER_FIELDS,
-  entriesOf,
-  policiesOf,
-  type AccountEntries,
-  type ListedAccount,
-} from '@batonmq/protocol/internals';
+import { Directory, accountJson, readAccount, type Account } from '@batonmq/auth';
+import { USER_FIELDS, entriesOf, policiesOf, type AccountEntries, type ListedAccount } from '@batonmq/protocol';
 import type { BrokerCore } from '../../core/core';
 import { SealedFile } from '../../core/metadata/sealed-file';
 import type { Json, MetadataChange, MetadataTable, Rows } from '../../core/metadata/metadata-table';

@@ -1,7 +1,6 @@
 import { brokerConfig, part } from '@batonmq/config';
 import { declareLimit } from '@batonmq/host';
-import { Requests, pullRequests } from '@batonmq/protocol';
-import { variantOf } from '@batonmq/protocol/internals';
+import { Requests, pullRequests, variantOf } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestInterceptor } from '@batonmq/remoting';
 import { entryBytes } from '@batonmq/remoting/internals';
 import { standardCapability } from '../../capability';

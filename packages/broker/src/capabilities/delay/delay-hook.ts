@@ -1,6 +1,5 @@
 import type { MessageInput } from '@batonmq/broker-store';
-import { propertyOf, withProperty } from '@batonmq/message';
-import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
+import { propertyOf, withProperty, SCHEDULE_TOPIC } from '@batonmq/message';
 import { isUndecided, type PutMessageHook } from '../../core/write/put-hooks';
 import { withoutTimerRequests } from '../../core/records/timed-properties';
 import { withDestination } from '../../core/records/destination';

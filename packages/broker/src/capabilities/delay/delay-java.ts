@@ -1,6 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Clock } from '@batonmq/host';
-import { NO_VERSION, SCHEDULE_TOPIC, nextVersion } from '@batonmq/message/internals';
+import { NO_VERSION, SCHEDULE_TOPIC, nextVersion } from '@batonmq/message';
 import { RequestCode, readJson } from '@batonmq/remoting';
 import type { JsonFile } from '../../core/metadata/json-file';
 import type { JavaAdapter } from '../../state/state-machine';

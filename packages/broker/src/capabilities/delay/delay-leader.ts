@@ -1,8 +1,7 @@
 import type { MessageInput, MessageStore } from '@batonmq/broker-store';
 import { NotCached, CLOCK_AT_PUT, putTime } from '@batonmq/broker-store/internals';
 import type { Logger } from '@batonmq/host';
-import { numberOf, propertyOf, withoutProperty, type StoredMessage } from '@batonmq/message';
-import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
+import { numberOf, propertyOf, withoutProperty, SCHEDULE_TOPIC, type StoredMessage } from '@batonmq/message';
 import { contentOf } from '../../core/records/content-of';
 import { isForDeletedTopic, withoutDeletedLmqs, type TopicDeletions } from '../../core/records/destination';
 import { Countdown } from '../../state/countdown';

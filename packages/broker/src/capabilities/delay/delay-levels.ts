@@ -2,7 +2,7 @@ import { parseDelayLevels } from '@batonmq/broker-store/internals';
 import { brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, writeJson } from '@batonmq/remoting';
-import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
+import { SCHEDULE_TOPIC } from '@batonmq/message';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import type { StateHandle } from '../../state/derived-state';

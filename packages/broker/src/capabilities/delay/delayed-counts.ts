@@ -1,6 +1,5 @@
 import { copyString, yieldToEventLoop } from '@batonmq/host/internals';
-import { propertyOf } from '@batonmq/message';
-import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
+import { propertyOf, SCHEDULE_TOPIC } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
 
 /** Of each level, only so many of the messages that are due first are counted. */

@@ -1,5 +1,5 @@
 import { brokerConfig, readConfig, remotingServerConfig } from '@batonmq/config';
-import { HOP } from '@batonmq/protocol/internals';
+import { HOP } from '@batonmq/protocol';
 import { RemotingClient, RequestCode, RemotingServer, writeJson } from '@batonmq/remoting';
 import { World } from '@batonmq/simulator';
 import { fallbackAccess } from '../access/fallback-access';

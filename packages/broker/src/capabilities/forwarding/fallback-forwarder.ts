@@ -1,9 +1,14 @@
-import type { NodeAccess } from '@batonmq/auth/internals';
+import type { NodeAccess } from '@batonmq/auth';
 import { NameServers } from '@batonmq/cluster-client';
-import { brokerAddresses, type BrokerConfig, type RemotingServerConfig } from '@batonmq/config';
+import { brokerAddresses, updatedNameServers, type BrokerConfig, type RemotingServerConfig } from '@batonmq/config';
 import type { Host, Lifecycle } from '@batonmq/host';
-import { Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
-import { ForwardingHeader, internalAddressFallback } from '@batonmq/protocol/internals';
+import {
+  Requests,
+  standardRequests,
+  ForwardingHeader,
+  internalAddressFallback,
+  type RequestCatalog,
+} from '@batonmq/protocol';
 import {
   RemotingClient,
   RemotingServer,
@@ -15,7 +20,6 @@ import {
   type Response,
 } from '@batonmq/remoting';
 import { clientMemoryOf, isSignedByNode, understandsGoAway } from '@batonmq/remoting/internals';
-import { updatedNameServers } from '@batonmq/config/internals';
 import { Forwarder } from './forwarder';
 import { NameServerWatch } from './name-server-watch';
 import { ConnectionDrain } from './connection-drain';

@@ -1,5 +1,5 @@
 import { silentLimits } from '@batonmq/host/internals';
-import { HOP, RESEND_FLAG, SEND_ID } from '@batonmq/protocol/internals';
+import { HOP, RESEND_FLAG, SEND_ID } from '@batonmq/protocol';
 import { RemotingError, RequestCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
 import { SIGNATURE } from '@batonmq/remoting/internals';
 import { Forwarder, type MasterWatch } from './forwarder';

@@ -1,8 +1,8 @@
 import { MasterCaller, type MasterLookup, type MasterTarget } from '@batonmq/cluster-client';
 import { codeOf, declareLimit, type Cancel, type Host } from '@batonmq/host';
 import type { LimitName } from '@batonmq/host/internals';
-import { standardRequests, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
 import {
+  standardRequests,
   ForwardingHeader,
   SEND_ID,
   SendIds,
@@ -11,7 +11,9 @@ import {
   pollTimeOf,
   releasePopped,
   remainingPollTime,
-} from '@batonmq/protocol/internals';
+  type RequestCatalog,
+  type RequestDeclaration,
+} from '@batonmq/protocol';
 import {
   ResponseCode,
   type OutgoingRequest,

@@ -1,6 +1,6 @@
 import type { RetryRules } from '@batonmq/cluster-client';
 import { codeOf, textOf } from '@batonmq/host';
-import { ForwardingHeader } from '@batonmq/protocol/internals';
+import { ForwardingHeader } from '@batonmq/protocol';
 import type { RemotingCommand } from '@batonmq/remoting';
 import { isOneway, limitOf } from '@batonmq/remoting/internals';
 

@@ -1,6 +1,12 @@
 import { brokerConfig, part, remotingServerConfig, schema } from '@batonmq/config';
-import { Requests, pullRequests, sendRequests } from '@batonmq/protocol';
-import { ForwardingHeader, isReplicatedChange, variantOf } from '@batonmq/protocol/internals';
+import {
+  Requests,
+  pullRequests,
+  sendRequests,
+  ForwardingHeader,
+  isReplicatedChange,
+  variantOf,
+} from '@batonmq/protocol';
 import {
   RequestCode,
   ResponseCode,

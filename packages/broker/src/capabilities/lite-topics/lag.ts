@@ -1,6 +1,6 @@
 import { errorFields } from '@batonmq/host';
 import { awaitInSteps, TaskScheduler, runToCompletion, type WaitingSteps } from '@batonmq/host/internals';
-import { liteQueueName } from '@batonmq/message/internals';
+import { liteQueueName } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
 import type { ReaderPosition } from '../../core/offsets/consumer-lag';
 import { committedOf } from './cursors/cursor';

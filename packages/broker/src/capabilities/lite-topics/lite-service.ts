@@ -1,6 +1,6 @@
 import { errorFields, type Scope } from '@batonmq/host';
 import { TaskScheduler } from '@batonmq/host/internals';
-import { LITE_PREFIX } from '@batonmq/message/internals';
+import { LITE_PREFIX } from '@batonmq/message';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { LifecycleHooks } from '../../capability';
 import type { BrokerCore } from '../../core/core';

@@ -1,6 +1,5 @@
 import { yieldToEventLoop } from '@batonmq/host/internals';
-import { Requests, pullRequests } from '@batonmq/protocol';
-import { StaticTopicHeader, variantOf } from '@batonmq/protocol/internals';
+import { Requests, pullRequests, StaticTopicHeader, variantOf } from '@batonmq/protocol';
 import {
   RequestCode,
   RequestRejected,

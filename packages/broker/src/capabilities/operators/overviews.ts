@@ -1,8 +1,7 @@
 import { brokerAddresses } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
-import { groupNameProblem, propertyOf } from '@batonmq/message';
-import { javaHash } from '@batonmq/message/internals';
+import { groupNameProblem, propertyOf, javaHash } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
 import { Backlogs } from '../../core/offsets/backlogs';
 import type { StartOffset } from '../../core/offsets/consumer-offsets';

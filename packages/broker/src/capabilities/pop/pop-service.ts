@@ -1,6 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Host, Scope } from '@batonmq/host';
-import { originalTopic } from '@batonmq/protocol/internals';
+import { originalTopic } from '@batonmq/protocol';
 import type { Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import type { StateHandle } from '../../state/derived-state';

@@ -24,8 +24,7 @@
  * This file connects pop to the broker. `PopService` connects the parts of pop to each other.
  */
 import { isLmqTopic } from '@batonmq/broker-store/internals';
-import { NameServers, Routes } from '@batonmq/cluster-client';
-import { readableQueues } from '@batonmq/cluster-client/internals';
+import { NameServers, Routes, readableQueues } from '@batonmq/cluster-client';
 import { brokerConfig, part } from '@batonmq/config';
 import { yieldToEventLoop } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';

@@ -1,6 +1,5 @@
 import { declareLimit } from '@batonmq/host';
-import { Requests, pullRequests, type RequestDeclaration } from '@batonmq/protocol';
-import { remainingPollTime, variantOf } from '@batonmq/protocol/internals';
+import { Requests, pullRequests, remainingPollTime, variantOf, type RequestDeclaration } from '@batonmq/protocol';
 import {
   RequestCode,
   ResponseCode,

@@ -1,6 +1,5 @@
 import { readAuthSettings } from '@batonmq/auth';
-import { Requests } from '@batonmq/protocol';
-import { DEFAULT_QUOTA, QUOTA_RATES, type Quota } from '@batonmq/protocol/internals';
+import { Requests, DEFAULT_QUOTA, QUOTA_RATES, type Quota } from '@batonmq/protocol';
 import { brokerConfig, part } from '@batonmq/config';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { standardCapability } from '../../capability';

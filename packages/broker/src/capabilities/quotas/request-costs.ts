@@ -1,7 +1,5 @@
-import { DLQ_PREFIX, RETRY_PREFIX, SYS_FLAG } from '@batonmq/message';
-import { countBatch } from '@batonmq/message/internals';
-import { Requests, sendRequests } from '@batonmq/protocol';
-import { variantOf } from '@batonmq/protocol/internals';
+import { DLQ_PREFIX, RETRY_PREFIX, SYS_FLAG, countBatch } from '@batonmq/message';
+import { Requests, sendRequests, variantOf } from '@batonmq/protocol';
 import { RequestCode, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { contentBytesOf } from '@batonmq/remoting/internals';
 

@@ -1,4 +1,4 @@
-import type { Quota } from '@batonmq/protocol/internals';
+import type { Quota } from '@batonmq/protocol';
 
 export type Rate = keyof Quota;
 

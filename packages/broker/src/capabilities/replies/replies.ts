@@ -1,6 +1,5 @@
 import { brokerConfig, part } from '@batonmq/config';
-import { Requests, sendRequests } from '@batonmq/protocol';
-import { ForwardingHeader, replyRequests, variantOf } from '@batonmq/protocol/internals';
+import { Requests, sendRequests, ForwardingHeader, replyRequests, variantOf } from '@batonmq/protocol';
 import {
   RequestRejected,
   ResponseCode,
@@ -11,8 +10,17 @@ import {
   type RequestHeader,
 } from '@batonmq/remoting';
 import { entryBytes } from '@batonmq/remoting/internals';
-import { PROPERTY, SYS_FLAG, propertyOf, withProperty, withoutProperty } from '@batonmq/message';
-import { DecompressionQueue, decompressInSteps, withProperties, withoutCompression } from '@batonmq/message/internals';
+import {
+  PROPERTY,
+  SYS_FLAG,
+  propertyOf,
+  withProperty,
+  withoutProperty,
+  DecompressionQueue,
+  decompressInSteps,
+  withProperties,
+  withoutCompression,
+} from '@batonmq/message';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { bornHostOf } from '../../core/write/born-host';

@@ -5,8 +5,8 @@ import { pair } from '@batonmq/message';
 import { filterOf } from './sql-filters';
 
 // In this test, a message consists of its properties alone.
-jest.mock('@batonmq/message/internals', () => ({
-  ...jest.requireActual<object>('@batonmq/message/internals'),
+jest.mock('@batonmq/message', () => ({
+  ...jest.requireActual<object>('@batonmq/message'),
   propertiesOf: (message: Buffer) => message.toString(),
 }));
 

@@ -2,7 +2,7 @@ import { type MessageFilter } from '@batonmq/broker-store';
 import { brokerConfig, part } from '@batonmq/config';
 import { codeOf, textOf } from '@batonmq/host';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
-import { propertiesOf } from '@batonmq/message/internals';
+import { propertiesOf } from '@batonmq/message';
 import { capability } from '../../capability';
 import type { SqlErrorCode } from './errors';
 import { SqlFilter } from './sql-filter';

@@ -1,6 +1,5 @@
 import { yieldToEventLoop } from '@batonmq/host/internals';
-import { Requests, sendRequests } from '@batonmq/protocol';
-import { StaticTopicHeader, variantOf } from '@batonmq/protocol/internals';
+import { Requests, sendRequests, StaticTopicHeader, variantOf } from '@batonmq/protocol';
 import {
   RequestCode,
   RequestRejected,

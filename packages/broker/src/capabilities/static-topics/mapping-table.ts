@@ -1,5 +1,5 @@
 import { declareLimit } from '@batonmq/host';
-import { type DataVersion, nextVersion, NO_VERSION, toVersion } from '@batonmq/message/internals';
+import { type DataVersion, nextVersion, NO_VERSION, toVersion } from '@batonmq/message';
 import { RequestCode, RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import type { MetadataChange, MetadataTable } from '../../core/metadata/metadata-table';

@@ -1,7 +1,6 @@
 import type { Routes } from '@batonmq/cluster-client';
 import { groupNameProblem } from '@batonmq/message';
-import { Requests } from '@batonmq/protocol';
-import { ForwardingHeader, StaticTopicHeader } from '@batonmq/protocol/internals';
+import { Requests, ForwardingHeader, StaticTopicHeader } from '@batonmq/protocol';
 import {
   RequestCode,
   RequestRejected,

@@ -1,4 +1,4 @@
-import { LMQ_PREFIX } from '@batonmq/message/internals';
+import { LMQ_PREFIX } from '@batonmq/message';
 
 /**
  * The name under which a topic's timer messages are counted. All LMQs share one, because nothing limits their names.

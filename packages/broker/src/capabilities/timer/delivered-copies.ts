@@ -1,6 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { numberOf, type StoredMessage, propertyOf } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { numberOf, propertyOf, TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
 import { messagesWithKey } from '../../core/records/messages-with-key';
 import { DELETE_BODY_CRC, deleteKey } from '../../core/records/timed-properties';
 import { originMarkOf, originOf } from '../../core/records/record-marks';

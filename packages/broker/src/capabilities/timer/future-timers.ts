@@ -1,6 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { decodeMessage, numberOf, propertyOf, TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
 import { isForDeletedTopic, type TopicDeletions } from '../../core/records/destination';
 import type { EarlyReader } from '../../core/storage/timer-sources';
 import { Countdown, aheadByMs } from '../../state/countdown';

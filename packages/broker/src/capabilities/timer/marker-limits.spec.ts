@@ -1,6 +1,5 @@
 import { silentLimits } from '@batonmq/host/internals';
-import { pair } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { pair, TIMER_TOPIC } from '@batonmq/message';
 import { MarkerLimits } from './marker-limits';
 
 it('gives a user most of the delete markers of each slot, until that slot is past', () => {

@@ -1,7 +1,6 @@
 import type { MessageInput } from '@batonmq/broker-store';
 import { declareLimit, type Limits } from '@batonmq/host';
-import { SYS_FLAG, numberOf, propertyOf } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { SYS_FLAG, numberOf, propertyOf, TIMER_TOPIC } from '@batonmq/message';
 import { Pool } from '@batonmq/remoting/internals';
 import { DELETE_BODY_CRC } from '../../core/records/timed-properties';
 

@@ -1,7 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Logger } from '@batonmq/host';
-import type { StoredMessage } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
 import type { LeaderLog, StateFiles, StateMachine } from '../../state/state-machine';
 import type { TimerSnapshot, TimerStore } from './files/timer-store';
 import { timedRecordOf } from './timer-copy';

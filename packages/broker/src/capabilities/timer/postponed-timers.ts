@@ -2,8 +2,7 @@
 // ones. It is postponed instead: a placeholder, which is itself a timer message, records its position in the log. When
 // the placeholder is due, the original is read again, and is delivered or postponed once more.
 import type { MessageInput } from '@batonmq/broker-store';
-import { pair, type StoredMessage } from '@batonmq/message';
-import { SYSTEM_PREFIX, TIMER_TOPIC } from '@batonmq/message/internals';
+import { pair, SYSTEM_PREFIX, TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
 import { isSystemRecord } from '../../core/records/record-marks';
 import { systemRecord } from '../../state/system-record';
 import type { TimerEntry } from './slot-entries';

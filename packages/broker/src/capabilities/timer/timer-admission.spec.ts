@@ -1,6 +1,5 @@
 import { silentLimits } from '@batonmq/host/internals';
-import { pair } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { pair, TIMER_TOPIC } from '@batonmq/message';
 import type { Random } from '@batonmq/host';
 import { TimerAdmission } from './timer-admission';
 

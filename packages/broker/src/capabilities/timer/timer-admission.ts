@@ -1,7 +1,6 @@
 import type { MessageInput } from '@batonmq/broker-store';
 import { declareLimit, type Host } from '@batonmq/host';
-import { numberOf } from '@batonmq/message';
-import { HALF_TOPIC, TIMER_TOPIC } from '@batonmq/message/internals';
+import { numberOf, HALF_TOPIC, TIMER_TOPIC } from '@batonmq/message';
 import { ResponseCode } from '@batonmq/remoting';
 import { LimitExceeded } from '@batonmq/remoting/internals';
 import { wantsTimer } from '../../core/records/timed-properties';

@@ -2,7 +2,7 @@ import type { MessageStore } from '@batonmq/broker-store';
 import type { TimerStore } from './files/timer-store';
 import type { Clock } from '@batonmq/host';
 import { HistogramRecorder, type Metric } from '@batonmq/metrics';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { TIMER_TOPIC } from '@batonmq/message';
 import type { TimerMetrics } from './timer-metrics';
 import type { TimerStatus } from './timer-status';
 

@@ -1,8 +1,7 @@
 import { StoreError, type MessageStore } from '@batonmq/broker-store';
 import { errorFields, type Host } from '@batonmq/host';
 import { runInTicks } from '@batonmq/host/internals';
-import { decodeMessage } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { decodeMessage, TIMER_TOPIC } from '@batonmq/message';
 import { RequestCode } from '@batonmq/remoting';
 import type { BrokerRole } from '../../core/role/role';
 import type { JavaAdapter } from '../../state/state-machine';

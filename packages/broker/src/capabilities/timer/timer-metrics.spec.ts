@@ -1,4 +1,4 @@
-import { javaHash } from '@batonmq/message/internals';
+import { javaHash } from '@batonmq/message';
 import { topicKey } from './counted-topic';
 import { TimerMetrics } from './timer-metrics';
 

@@ -1,5 +1,5 @@
 import type { Clock } from '@batonmq/host';
-import { LMQ_PREFIX, NO_VERSION, javaHash, nextVersion } from '@batonmq/message/internals';
+import { LMQ_PREFIX, NO_VERSION, javaHash, nextVersion } from '@batonmq/message';
 import type { JsonFile } from '../../core/metadata/json-file';
 import { countedTopic, topicKey, type TopicKey } from './counted-topic';
 

@@ -1,7 +1,6 @@
 import { type MessageInput } from '@batonmq/broker-store';
 import { ResponseCode } from '@batonmq/remoting';
-import { pair, propertyOf } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { pair, propertyOf, TIMER_TOPIC } from '@batonmq/message';
 import { wantsTimer } from '../../core/records/timed-properties';
 import { redirectTimed } from './timer-request';
 

@@ -1,6 +1,5 @@
 import { brokerConfig, part, storePaths } from '@batonmq/config';
-import { numberOf, propertyOf } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { numberOf, propertyOf, TIMER_TOPIC } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { standardCapability } from '../../capability';

@@ -1,6 +1,5 @@
 import type { MessageInput } from '@batonmq/broker-store';
-import { propertyOf, type StoredMessage } from '@batonmq/message';
-import { HALF_TOPIC } from '@batonmq/message/internals';
+import { propertyOf, HALF_TOPIC, type StoredMessage } from '@batonmq/message';
 import { isTransactional } from '../../core/records/transactional';
 import { halfOf, offsetsOf, opMessage, toHalf, toReal } from './half-message';
 

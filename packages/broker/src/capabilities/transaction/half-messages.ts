@@ -1,8 +1,7 @@
 import type { MessageInput, PutResult } from '@batonmq/broker-store';
 import { ResponseCode, type Response } from '@batonmq/remoting';
 import { entryBytes, type Payer } from '@batonmq/remoting/internals';
-import { propertyOf, SYS_FLAG } from '@batonmq/message';
-import { HALF_TOPIC, MAX_PROPERTIES_BYTES } from '@batonmq/message/internals';
+import { propertyOf, SYS_FLAG, HALF_TOPIC, MAX_PROPERTIES_BYTES } from '@batonmq/message';
 import type { PutHooks, PutMessageHook } from '../../core/write/put-hooks';
 import type { TopicTable } from '../../core/topics/topic-table';
 import { isTransactional } from '../../core/records/transactional';

@@ -1,5 +1,4 @@
-import type { StoredMessage } from '@batonmq/message';
-import { HALF_TOPIC, OP_TOPIC } from '@batonmq/message/internals';
+import { HALF_TOPIC, OP_TOPIC, type StoredMessage } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
 import type { JavaAdapter, Leader, LeaderLog, StateMachine } from '../../state/state-machine';
 import { TRANSACTION_GROUP, halfOf, offsetsOf, type Half } from './half-message';

@@ -6,9 +6,9 @@ import {
   parseOffsetMessageId,
   propertyOf,
   withoutProperty,
+  TRANS_CHECK_MAX_TIME_TOPIC,
   type StoredMessage,
 } from '@batonmq/message';
-import { TRANS_CHECK_MAX_TIME_TOPIC } from '@batonmq/message/internals';
 import type { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type Incoming, type Response } from '@batonmq/remoting';
 import { contentOf } from '../../core/records/content-of';

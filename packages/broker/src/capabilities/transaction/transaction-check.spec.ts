@@ -1,6 +1,5 @@
 import { silentLog } from '@batonmq/host';
-import { pair } from '@batonmq/message';
-import { HALF_TOPIC, MAGIC_V1 } from '@batonmq/message/internals';
+import { pair, HALF_TOPIC, MAGIC_V1 } from '@batonmq/message';
 import { TransactionCheck } from './transaction-check';
 
 const reads = { attempt: (read: () => unknown) => read() };

@@ -2,14 +2,19 @@ import { NotCached, dispatchTicks } from '@batonmq/broker-store/internals';
 import { codeOf, errorFields, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
-import { decodeMessage, numberOf, pair, propertyOf, withoutProperty, type StoredMessage } from '@batonmq/message';
 import {
+  decodeMessage,
+  numberOf,
+  pair,
+  propertyOf,
+  withoutProperty,
   HALF_TOPIC,
   TRANS_CHECK_MAX_TIME_TOPIC,
   readdressed,
   withEditedProperties,
   withMoreProperties,
-} from '@batonmq/message/internals';
+  type StoredMessage,
+} from '@batonmq/message';
 import type { ClientConnection } from '../../core/clients/client-registry';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';

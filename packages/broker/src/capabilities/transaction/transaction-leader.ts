@@ -1,5 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { HALF_TOPIC } from '@batonmq/message/internals';
+import { HALF_TOPIC } from '@batonmq/message';
 import { Countdown } from '../../state/countdown';
 import type { Leader, LeaderLog } from '../../state/state-machine';
 import { opMessage, type Half } from './half-message';

@@ -1,5 +1,5 @@
 import { declareLimit, type Scope } from '@batonmq/host';
-import { HALF_TOPIC, OP_TOPIC } from '@batonmq/message/internals';
+import { HALF_TOPIC, OP_TOPIC } from '@batonmq/message';
 import { Pool, type Reservation } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';

@@ -1,7 +1,6 @@
 import { brokerConfig, part } from '@batonmq/config';
-import { propertyOf, withProperty } from '@batonmq/message';
+import { propertyOf, withProperty, TRANS_CHECK_MAX_TIME_TOPIC, HALF_TOPIC, OP_TOPIC } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
-import { TRANS_CHECK_MAX_TIME_TOPIC, HALF_TOPIC, OP_TOPIC } from '@batonmq/message/internals';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { EndTransaction } from './end-transaction';

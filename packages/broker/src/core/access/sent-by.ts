@@ -1,5 +1,5 @@
-import type { Publishers } from '@batonmq/auth/internals';
-import { ForwardingHeader } from '@batonmq/protocol/internals';
+import type { Publishers } from '@batonmq/auth';
+import { ForwardingHeader } from '@batonmq/protocol';
 import type { RemotingCommand } from '@batonmq/remoting';
 
 /**

@@ -1,6 +1,5 @@
 import { silentLimits } from '@batonmq/host/internals';
-import { Requests } from '@batonmq/protocol';
-import type { HeartbeatData } from '@batonmq/protocol/internals';
+import { Requests, type HeartbeatData } from '@batonmq/protocol';
 import type { Peer } from '@batonmq/remoting';
 import { Pool } from '@batonmq/remoting/internals';
 import { FanOutQueue } from '../limits/fan-out-queue';

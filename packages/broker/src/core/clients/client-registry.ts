@@ -1,12 +1,16 @@
 import type { Principal } from '@batonmq/auth';
 import type { Clock } from '@batonmq/host';
 import { ChurnMap, ChurnSet } from '@batonmq/host/internals';
-import { Requests, type SubscriptionData } from '@batonmq/protocol';
-import { canonicalFilter, type ConsumerData, type HeartbeatData } from '@batonmq/protocol/internals';
+import {
+  Requests,
+  canonicalFilter,
+  type SubscriptionData,
+  type ConsumerData,
+  type HeartbeatData,
+} from '@batonmq/protocol';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import { commandOf, retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
-import { groupNameProblem } from '@batonmq/message';
-import { javaHash } from '@batonmq/message/internals';
+import { groupNameProblem, javaHash } from '@batonmq/message';
 import type { FanOutQueue } from '../limits/fan-out-queue';
 import { ProducersById } from './producers-by-id';
 

@@ -1,7 +1,7 @@
 import type { Host } from '@batonmq/host';
 import { ChurnMap, copyString } from '@batonmq/host/internals';
 import { groupNameProblem } from '@batonmq/message';
-import type { ConsumerConnection } from '@batonmq/protocol/internals';
+import type { ConsumerConnection } from '@batonmq/protocol';
 import type { Peer } from '@batonmq/remoting';
 import { retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
 import { LRUCache } from 'lru-cache';

@@ -1,5 +1,5 @@
 import type { MessageFilter } from '@batonmq/broker-store';
-import { MAX_EXPRESSION_LENGTH } from '@batonmq/protocol/internals';
+import { MAX_EXPRESSION_LENGTH } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { tagFilter } from './tag-filter';
 

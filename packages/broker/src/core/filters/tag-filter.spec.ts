@@ -1,4 +1,4 @@
-import { javaHash } from '@batonmq/message/internals';
+import { javaHash } from '@batonmq/message';
 import { tagFilter } from './tag-filter';
 
 it.each([undefined, '', ' ', '*', ' * ', '||'])('matches everything with %p', (expression) => {

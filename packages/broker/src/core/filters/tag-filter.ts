@@ -1,5 +1,5 @@
 import { type MessageFilter } from '@batonmq/broker-store';
-import { javaHash } from '@batonmq/message/internals';
+import { javaHash } from '@batonmq/message';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 
 const MAX_TAGS = 10_000;

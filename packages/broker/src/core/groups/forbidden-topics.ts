@@ -1,6 +1,5 @@
-import { parseLiteQueueName } from '@batonmq/message/internals';
-import { Requests } from '@batonmq/protocol';
-import { popRetryTopic } from '@batonmq/protocol/internals';
+import { parseLiteQueueName } from '@batonmq/message';
+import { Requests, popRetryTopic } from '@batonmq/protocol';
 import { RequestCode, RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { Metadata } from '../metadata/metadata';
 import type { MetadataChange, MetadataTable } from '../metadata/metadata-table';

@@ -1,8 +1,7 @@
 import { isImplicitLmq } from '@batonmq/broker-store/internals';
 import { RequestCode } from '@batonmq/remoting';
 import type { JsonContent } from '@batonmq/remoting/internals';
-import { groupNameProblem } from '@batonmq/message';
-import type { DataVersion } from '@batonmq/message/internals';
+import { groupNameProblem, type DataVersion } from '@batonmq/message';
 import { rowsOf } from '../sync/replicated-table';
 import type { MetadataChange, MetadataTable } from '../metadata/metadata-table';
 import { tableOf } from '../metadata/patch';

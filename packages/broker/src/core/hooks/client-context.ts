@@ -1,4 +1,4 @@
-import { ForwardingHeader } from '@batonmq/protocol/internals';
+import { ForwardingHeader } from '@batonmq/protocol';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import type { Tenants } from '../limits/tenants';
 import type { ClientContext } from './message-hooks';

@@ -1,6 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { RecordHeader, decodeMessages } from '@batonmq/message';
-import { LMQ_PREFIX, splitRecord } from '@batonmq/message/internals';
+import { RecordHeader, decodeMessages, LMQ_PREFIX, splitRecord } from '@batonmq/message';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import type { Tenants } from '../limits/tenants';
 import { clientOf } from './client-context';

@@ -1,6 +1,11 @@
 import type { Compression } from '@batonmq/host';
-import { MessageError, decompressBody } from '@batonmq/message';
-import { MAX_DECOMPRESSED_BYTES, isCompressed, withoutCompression } from '@batonmq/message/internals';
+import {
+  MessageError,
+  decompressBody,
+  MAX_DECOMPRESSED_BYTES,
+  isCompressed,
+  withoutCompression,
+} from '@batonmq/message';
 
 /** What one call of a hook may decompress: a full response of 32 messages of the default `maxMessageSize`. */
 const MAX_TOTAL_BYTES = 128 * 1024 * 1024;

@@ -1,5 +1,4 @@
-import type { Principal } from '@batonmq/auth';
-import type { NodeAccess } from '@batonmq/auth/internals';
+import type { Principal, NodeAccess } from '@batonmq/auth';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 
 /** Bounds how long a revoked user receives messages. RocketMQ's clients and proxy wait no longer by default. */

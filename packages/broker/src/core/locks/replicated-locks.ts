@@ -1,5 +1,5 @@
 import { ChurnSet } from '@batonmq/host/internals';
-import { SYSTEM_PREFIX } from '@batonmq/message/internals';
+import { SYSTEM_PREFIX } from '@batonmq/message';
 import type { MessageQueue } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { Payer } from '@batonmq/remoting/internals';

@@ -1,6 +1,5 @@
 import { lockStore, requireKnownFormat, wasLastUsedByJava, wasLastUsedByUs } from '@batonmq/broker-store/internals';
-import { storePaths } from '@batonmq/config';
-import type { StoreConfig } from '@batonmq/config/internals';
+import { storePaths, type StoreConfig } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import { checkpointOffline } from './offline-checkpoint';
 import { acceptEdits, unseal } from './sealed-file';

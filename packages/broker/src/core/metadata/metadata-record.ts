@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { SYSTEM_PREFIX } from '@batonmq/message/internals';
+import { SYSTEM_PREFIX } from '@batonmq/message';
 import type { MetadataKey } from './metadata-key';
 import type { MetadataChange } from './metadata-table';
 

@@ -1,5 +1,5 @@
 import type { Clock } from '@batonmq/host';
-import { NO_VERSION, nextVersion, toVersion, type DataVersion } from '@batonmq/message/internals';
+import { NO_VERSION, nextVersion, toVersion, type DataVersion } from '@batonmq/message';
 import type { Metadata } from './metadata';
 import type { TableFile } from './tables';
 

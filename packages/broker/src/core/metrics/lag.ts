@@ -1,6 +1,6 @@
 import { RETRY_PREFIX } from '@batonmq/message';
 import type { Metric, Labels } from '@batonmq/metrics';
-import type { QueueBacklog } from '@batonmq/protocol/internals';
+import type { QueueBacklog } from '@batonmq/protocol';
 import type { BrokerCore } from '../core';
 import { Backlogs } from '../offsets/backlogs';
 import { isSystemPair, pairLabels } from './names';

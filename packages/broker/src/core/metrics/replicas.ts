@@ -1,6 +1,5 @@
 import type { Metric, Unit } from '@batonmq/metrics';
-import { Requests } from '@batonmq/protocol';
-import type { HaStatus } from '@batonmq/protocol/internals';
+import { Requests, type HaStatus } from '@batonmq/protocol';
 import type { BrokerCore } from '../core';
 
 type Slave = HaStatus['haConnectionInfo'][number];

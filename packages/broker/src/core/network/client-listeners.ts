@@ -1,7 +1,6 @@
 import { brokerAddresses } from '@batonmq/config';
 import type { Lifecycle } from '@batonmq/host';
-import type { RequestCatalog } from '@batonmq/protocol';
-import { isFromApplication } from '@batonmq/protocol/internals';
+import { isFromApplication, type RequestCatalog } from '@batonmq/protocol';
 import { RemotingServer, ResponseCode, type RequestInterceptor } from '@batonmq/remoting';
 import type { BrokerCore } from '../core';
 

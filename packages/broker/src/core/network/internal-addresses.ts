@@ -1,6 +1,6 @@
 import type { ReplicationService } from '@batonmq/broker-ha';
 import { NameServers } from '@batonmq/cluster-client';
-import { internalAddressOf } from '@batonmq/protocol/internals';
+import { internalAddressOf } from '@batonmq/protocol';
 import type { RemotingClient } from '@batonmq/remoting';
 import type { BrokerRole } from '../role/role';
 

@@ -1,7 +1,7 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import { errorFields, parseAddress, type Cancel, type Host } from '@batonmq/host';
 import { isHostName, resolveServers } from '@batonmq/host/internals';
-import { parseIp } from '@batonmq/message/internals';
+import { parseIp } from '@batonmq/message';
 
 const REFRESH_MS = 30_000;
 

@@ -1,6 +1,6 @@
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { RETRY_PREFIX } from '@batonmq/message';
-import { isInternalGroup } from '@batonmq/protocol/internals';
+import { isInternalGroup } from '@batonmq/protocol';
 import type { BrokerCore } from '../core';
 import { MAX_REPORTED_LMQ_PAIRS, type ConsumerOffsets } from './consumer-offsets';
 

@@ -1,6 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
-import type { QueueBacklog } from '@batonmq/protocol/internals';
+import type { QueueBacklog } from '@batonmq/protocol';
 import type { Queues } from '../read/queues';
 import type { Traffic } from '../traffic/traffic';
 

@@ -28,14 +28,7 @@ import { isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
 import { ChurnMap, ChurnSet, copyString } from '@batonmq/host/internals';
 import type { JsonContent } from '@batonmq/remoting/internals';
-import {
-  type DataVersion,
-  LITE_PREFIX,
-  nextVersion,
-  NO_VERSION,
-  toVersion,
-  splitTopicGroup,
-} from '@batonmq/message/internals';
+import { type DataVersion, LITE_PREFIX, nextVersion, NO_VERSION, toVersion, splitTopicGroup } from '@batonmq/message';
 import { LRUCache } from 'lru-cache';
 import type { Pages } from '../metadata/change-log';
 import { tableOf } from '../metadata/patch';

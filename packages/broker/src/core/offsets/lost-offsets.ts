@@ -2,7 +2,7 @@ import type { ReplicationService } from '@batonmq/broker-ha';
 import type { MessageStore } from '@batonmq/broker-store';
 import { textOf, type Scope, type Host } from '@batonmq/host';
 import { Backoff, replaceFile } from '@batonmq/host/internals';
-import { splitTopicGroup } from '@batonmq/message/internals';
+import { splitTopicGroup } from '@batonmq/message';
 import { RequestCode, RequestRejected, ResponseCode, type RemotingClient } from '@batonmq/remoting';
 import type { BrokerSettings } from '../settings';
 import type { Tables } from '../metadata/tables';

@@ -1,4 +1,4 @@
-import { splitTopicGroup } from '@batonmq/message/internals';
+import { splitTopicGroup } from '@batonmq/message';
 import type { ChangeLog } from '../metadata/change-log';
 import type { OffsetTable } from './offset-table';
 

@@ -3,8 +3,7 @@ import type { MessageStore } from '@batonmq/broker-store';
 import { errorFields, type Host } from '@batonmq/host';
 import { SharedTask } from '@batonmq/host/internals';
 import { decodeMessages } from '@batonmq/message';
-import { Requests } from '@batonmq/protocol';
-import { StaticTopicHeader } from '@batonmq/protocol/internals';
+import { Requests, StaticTopicHeader } from '@batonmq/protocol';
 import {
   RequestRejected,
   ResponseCode,

@@ -2,8 +2,7 @@ import type { MessageFilter, MessageStore, KeyQueryResult } from '@batonmq/broke
 import { type GetResult, KeyQueryBudget, NotCached, NotLoaded } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
 import { TaskScheduler, awaitInSteps, type WaitingSteps } from '@batonmq/host/internals';
-import { decodeMessage } from '@batonmq/message';
-import type { UntrustedOffset } from '@batonmq/message/internals';
+import { decodeMessage, type UntrustedOffset } from '@batonmq/message';
 import { RequestRejected, ResponseCode, type Peer, type RemotingCommand } from '@batonmq/remoting';
 import { entryBytes, type Payer } from '@batonmq/remoting/internals';
 import { BrokerError } from '../../errors';

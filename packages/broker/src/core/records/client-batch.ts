@@ -1,6 +1,5 @@
 import type { MessageInput } from '@batonmq/broker-store';
-import { ClientBatchReader, SYS_FLAG } from '@batonmq/message';
-import { countBatch } from '@batonmq/message/internals';
+import { ClientBatchReader, SYS_FLAG, countBatch } from '@batonmq/message';
 
 /** Marks an inner batch, which the consumer unpacks. */
 export const INNER_BATCH_FLAGS = SYS_FLAG.innerBatch | SYS_FLAG.needsUnwrap;

@@ -1,5 +1,4 @@
-import { offsetMessageId, type StoredMessage } from '@batonmq/message';
-import { messageIdPrefix, parseIp } from '@batonmq/message/internals';
+import { offsetMessageId, messageIdPrefix, parseIp, type StoredMessage } from '@batonmq/message';
 
 /** The offset message id of a stored message: the address of the broker that stored it and its commit log offset. */
 export function offsetIdOf({ host, port }: StoredMessage['storeHost'], physicalOffset: number): string {

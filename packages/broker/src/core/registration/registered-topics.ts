@@ -1,6 +1,6 @@
 import type { Timers } from '@batonmq/host';
-import { NO_VERSION, type DataVersion } from '@batonmq/message/internals';
-import { NO_TOPICS, TOPICS_MORE, TOPICS_SINCE, TOPICS_UP_TO } from '@batonmq/protocol/internals';
+import { NO_VERSION, type DataVersion } from '@batonmq/message';
+import { NO_TOPICS, TOPICS_MORE, TOPICS_SINCE, TOPICS_UP_TO } from '@batonmq/protocol';
 import { writeJson, type ExtFields } from '@batonmq/remoting';
 import { chunksPerTick } from '@batonmq/remoting/internals';
 import type { BrokerRole } from '../role/role';

@@ -1,6 +1,6 @@
 import { nodeHost, silentLog } from '@batonmq/host';
-import { sameVersion, toVersion, type DataVersion } from '@batonmq/message/internals';
-import { NO_TOPICS, TOPICS_SINCE, TOPICS_UP_TO } from '@batonmq/protocol/internals';
+import { sameVersion, toVersion, type DataVersion } from '@batonmq/message';
+import { NO_TOPICS, TOPICS_SINCE, TOPICS_UP_TO } from '@batonmq/protocol';
 import { RequestCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
 import { memoryTables } from '../../../test/memory-tables';
 import { MetadataTable } from '../metadata/metadata-table';

@@ -1,6 +1,5 @@
-import { sameVersion, type DataVersion } from '@batonmq/message/internals';
-import { Requests } from '@batonmq/protocol';
-import { NO_TOPICS, TOPICS_UP_TO } from '@batonmq/protocol/internals';
+import { sameVersion, type DataVersion } from '@batonmq/message';
+import { Requests, NO_TOPICS, TOPICS_UP_TO } from '@batonmq/protocol';
 import { RequestCode, ResponseCode, writeJson, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
 import type { RegisteredTopics, TopicDelta } from './registered-topics';
 

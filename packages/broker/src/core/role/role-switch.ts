@@ -1,6 +1,6 @@
 import type { RoleListener } from '@batonmq/broker-ha';
 import { Scope, errorFields, type Lifecycle } from '@batonmq/host';
-import { durabilityAdvice } from '@batonmq/protocol/internals';
+import { durabilityAdvice } from '@batonmq/protocol';
 import type { LifecycleHooks } from '../../capability';
 import { generateKey } from '../metadata/metadata-key';
 import { OffsetClamp } from '../offsets/offset-clamp';

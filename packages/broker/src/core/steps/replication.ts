@@ -1,5 +1,5 @@
 import type { ReplicaGroup, ReplicationService } from '@batonmq/broker-ha';
-import { internalAddressFallback } from '@batonmq/protocol/internals';
+import { internalAddressFallback } from '@batonmq/protocol';
 import { RemotingClient } from '@batonmq/remoting';
 import { clientMemoryOf } from '@batonmq/remoting/internals';
 import { Admission } from '../admission/admission';

@@ -1,8 +1,15 @@
 import { isHostName } from '@batonmq/host/internals';
 import type { HaOptions } from '@batonmq/broker-ha';
 import type { StoreOptions } from '@batonmq/broker-store';
-import { anyMachine, brokerAddresses, brokerConfig, defaultsOf, storePaths, type BrokerConfig } from '@batonmq/config';
-import { liveKeys } from '@batonmq/config/internals';
+import {
+  anyMachine,
+  brokerAddresses,
+  brokerConfig,
+  defaultsOf,
+  storePaths,
+  liveKeys,
+  type BrokerConfig,
+} from '@batonmq/config';
 
 /** Derives the store options from the broker configuration. `ownIp` replaces a host name until it resolves. */
 export function storeOptions(config: BrokerConfig, ownIp: string): StoreOptions {

@@ -1,7 +1,6 @@
 import { inspectStore, type StoreProblem } from '@batonmq/broker-store';
 import { lockStore, requireKnownFormat, wasLastUsedByUs } from '@batonmq/broker-store/internals';
-import { storePaths } from '@batonmq/config';
-import type { StoreConfig } from '@batonmq/config/internals';
+import { storePaths, type StoreConfig } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import { LOST_TABLES_HINT, hasLostTables } from '../metadata/lost-tables';
 import { changedFiles } from '../metadata/sealed-file';

@@ -1,5 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import type { QueueTrend } from '@batonmq/protocol/internals';
+import type { QueueTrend } from '@batonmq/protocol';
 import type { ClientRegistry } from '../clients/client-registry';
 import type { PopSubscriptions } from '../clients/pop-subscriptions';
 import type { SubscriptionGroups } from '../groups/subscription-groups';

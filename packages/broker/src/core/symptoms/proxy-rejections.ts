@@ -1,6 +1,6 @@
 import { parseAddress, type Clock, type RejectionSummary } from '@batonmq/host';
 import { MAX_REPORTED_REJECTIONS, copyString } from '@batonmq/host/internals';
-import { validNames } from '@batonmq/protocol/internals';
+import { validNames } from '@batonmq/protocol';
 import type { Peer } from '@batonmq/remoting';
 import { LRUCache } from 'lru-cache';
 

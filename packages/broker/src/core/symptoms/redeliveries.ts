@@ -1,6 +1,6 @@
 import type { Clock } from '@batonmq/host';
 import { Recurrence, copyString } from '@batonmq/host/internals';
-import { validNames, type RedeliveryReport } from '@batonmq/protocol/internals';
+import { validNames, type RedeliveryReport } from '@batonmq/protocol';
 import { LRUCache } from 'lru-cache';
 import type { Traffic } from '../traffic/traffic';
 

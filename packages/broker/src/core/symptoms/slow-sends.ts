@@ -1,4 +1,4 @@
-import type { SlowSendsReport } from '@batonmq/protocol/internals';
+import type { SlowSendsReport } from '@batonmq/protocol';
 
 /** Far above a replicated and synced write, even across zones. */
 const SLOW_MS = 200;

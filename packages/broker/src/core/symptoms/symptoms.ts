@@ -1,7 +1,7 @@
 import type { Cancel, Host } from '@batonmq/host';
 import { expiringCertificateMs } from '@batonmq/host/internals';
 import type { Metric, MetricRegistry } from '@batonmq/metrics';
-import { diagnosticsField, symptomsField, watchRejections } from '@batonmq/protocol/internals';
+import { diagnosticsField, symptomsField, watchRejections } from '@batonmq/protocol';
 import type { RequestRouter } from '@batonmq/remoting';
 import { differingTopics } from '../clients/differing-topics';
 import type { RuntimeInfo } from '../metrics/runtime-info';

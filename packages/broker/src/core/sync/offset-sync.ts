@@ -1,4 +1,4 @@
-import { splitTopicGroup } from '@batonmq/message/internals';
+import { splitTopicGroup } from '@batonmq/message';
 import { RequestCode, ResponseCode, type Response } from '@batonmq/remoting';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets';
 import { bodyOf, rowsOf } from './replicated-table';

@@ -1,4 +1,4 @@
-import { sameVersion, type DataVersion } from '@batonmq/message/internals';
+import { sameVersion, type DataVersion } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { readJson, type RemotingCommand } from '@batonmq/remoting';
 import { pageResponse } from './table-pages';

@@ -1,4 +1,4 @@
-import { sameVersion, toVersion, type DataVersion } from '@batonmq/message/internals';
+import { sameVersion, toVersion, type DataVersion } from '@batonmq/message';
 import type { Requests } from '@batonmq/protocol';
 import { ResponseCode, readJson, type Response, type RequestHeader } from '@batonmq/remoting';
 

@@ -1,4 +1,4 @@
-import { DEFAULT_TOPIC } from '@batonmq/message/internals';
+import { DEFAULT_TOPIC } from '@batonmq/message';
 import { PERM_INHERIT, PERM_READ, PERM_WRITE, topicConfig, type TopicConfig } from './topic-config';
 
 export interface BuiltInTopicOptions {

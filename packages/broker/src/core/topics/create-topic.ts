@@ -1,5 +1,4 @@
-import { RETRY_PREFIX } from '@batonmq/message';
-import { DEFAULT_TOPIC } from '@batonmq/message/internals';
+import { RETRY_PREFIX, DEFAULT_TOPIC } from '@batonmq/message';
 import type { Charges } from '../limits/table-limits';
 import { MAX_RETRY_QUEUES, PERM_INHERIT, PERM_READ, PERM_WRITE, topicConfig, type TopicConfig } from './topic-config';
 import type { TopicTable } from './topic-table';

@@ -2,8 +2,7 @@ import { isImplicitLmq, type TopicDirectories } from '@batonmq/broker-store/inte
 import type { Host } from '@batonmq/host';
 import { RequestCode, RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { JsonContent } from '@batonmq/remoting/internals';
-import { isSystemTopic } from '@batonmq/message';
-import { type DataVersion, isForbiddenToSend, TRACE_TOPIC } from '@batonmq/message/internals';
+import { isSystemTopic, isForbiddenToSend, TRACE_TOPIC, type DataVersion } from '@batonmq/message';
 import { rowsOf } from '../sync/replicated-table';
 import type { Metadata } from '../metadata/metadata';
 import type { MetadataWriter } from '../metadata/metadata-log';

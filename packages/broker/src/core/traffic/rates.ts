@@ -1,6 +1,6 @@
 import { errorFields, type Cancel, type Host } from '@batonmq/host';
 import { TimeSlice } from '@batonmq/host/internals';
-import { COLLECTION_SLICE_MS } from '@batonmq/metrics/internals';
+import { COLLECTION_SLICE_MS } from '@batonmq/metrics';
 import type { Count } from './count';
 import type { Traffic } from './traffic';
 

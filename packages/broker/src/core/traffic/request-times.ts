@@ -1,5 +1,4 @@
-import { pullRequests, sendRequests } from '@batonmq/protocol';
-import { variantOf } from '@batonmq/protocol/internals';
+import { pullRequests, sendRequests, variantOf } from '@batonmq/protocol';
 import { ResponseCode, type RequestType } from '@batonmq/remoting';
 import { percentileOf, type RequestStats } from '@batonmq/remoting/internals';
 

@@ -1,6 +1,6 @@
 import type { MessageInput } from '@batonmq/broker-store';
 import { parseAddress } from '@batonmq/host';
-import { ForwardingHeader } from '@batonmq/protocol/internals';
+import { ForwardingHeader } from '@batonmq/protocol';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 
 /** The store caches born hosts, and any client can name one. */

@@ -1,6 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { pair, propertyOf, withoutProperty, withProperty } from '@batonmq/message';
-import { appendProperties } from '@batonmq/message/internals';
+import { pair, propertyOf, withoutProperty, withProperty, appendProperties } from '@batonmq/message';
 import { UniqueKeys } from './unique-keys';
 
 /**

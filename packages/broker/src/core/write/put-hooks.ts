@@ -1,8 +1,7 @@
 import type { MessageInput, PutResult } from '@batonmq/broker-store';
 import { ResponseCode, type ExtFields, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { Payer } from '@batonmq/remoting/internals';
-import { SYS_FLAG } from '@batonmq/message';
-import { isPropertyValue } from '@batonmq/message/internals';
+import { SYS_FLAG, isPropertyValue } from '@batonmq/message';
 
 /**
  * Routes one kind of message, such as delayed, timer, transactional or priority messages. It sees neither the messages

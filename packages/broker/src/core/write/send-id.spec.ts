@@ -1,5 +1,5 @@
 import { pair } from '@batonmq/message';
-import { ForwardingHeader } from '@batonmq/protocol/internals';
+import { ForwardingHeader } from '@batonmq/protocol';
 import { findEarlierAttempt } from './send-id';
 
 it('stores a retried send again only after a complete search', () => {

@@ -1,9 +1,7 @@
 import type { MessageInput, MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
-import { pair, propertyOf, withoutProperty, type StoredMessage } from '@batonmq/message';
-import { appendProperties } from '@batonmq/message/internals';
-import { sendRequests } from '@batonmq/protocol';
-import { ForwardingHeader, SEND_ID_PROPERTY, variantOf } from '@batonmq/protocol/internals';
+import { pair, propertyOf, withoutProperty, appendProperties, type StoredMessage } from '@batonmq/message';
+import { sendRequests, ForwardingHeader, SEND_ID_PROPERTY, variantOf } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import { MAX_COPIES, searchByKey } from '../records/messages-with-key';
 

@@ -1,5 +1,4 @@
-import { brokerConfig, remotingServerConfig } from '@batonmq/config';
-import { LiveConfig, checkNameServers, type LiveUpdate } from '@batonmq/config/internals';
+import { brokerConfig, remotingServerConfig, LiveConfig, checkNameServers, type LiveUpdate } from '@batonmq/config';
 import { codeOf, textOf } from '@batonmq/host';
 import { splitAddresses as splitItems } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';

@@ -1,6 +1,5 @@
 import { DLQ_PREFIX } from '@batonmq/message';
-import { Requests } from '@batonmq/protocol';
-import type { MissingFiles } from '@batonmq/protocol/internals';
+import { Requests, type MissingFiles } from '@batonmq/protocol';
 import type { BrokerCore } from '../../core/core';
 import { Backlogs } from '../../core/offsets/backlogs';
 import type { ReaderPosition } from '../../core/offsets/consumer-lag';

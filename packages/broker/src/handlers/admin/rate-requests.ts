@@ -1,4 +1,4 @@
-import { splitTopicGroup } from '@batonmq/message/internals';
+import { splitTopicGroup } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';

@@ -1,6 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import { usedRatio } from '@batonmq/broker-store/internals';
-import type { StorePaths } from '@batonmq/config/internals';
+import type { StorePaths } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import { FORMAT_VERSION, RELEASE } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';

@@ -1,6 +1,5 @@
 import { brokerAddresses } from '@batonmq/config';
-import { Requests } from '@batonmq/protocol';
-import { originalTopic, type QueueBacklog, type QueueTrend } from '@batonmq/protocol/internals';
+import { Requests, originalTopic, type QueueBacklog, type QueueTrend } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { Backlogs } from '../../core/offsets/backlogs';

@@ -1,5 +1,5 @@
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
-import { javaHash } from '@batonmq/message/internals';
+import { javaHash } from '@batonmq/message';
 import { SuspendedPulls, type SuspendedPull } from './suspended-pulls';
 import { tagFilter } from '../../core/filters/tag-filter';
 

@@ -1,5 +1,12 @@
-import { RETRY_PREFIX, decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
-import { lmqOffsetOf, splitRecord, type UntrustedOffset } from '@batonmq/message/internals';
+import {
+  RETRY_PREFIX,
+  decodeMessage,
+  propertyOf,
+  lmqOffsetOf,
+  splitRecord,
+  type StoredMessage,
+  type UntrustedOffset,
+} from '@batonmq/message';
 import { RequestRejected, ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { isForeignRetry } from '../../core/read/retry-owner';

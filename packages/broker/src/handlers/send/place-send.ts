@@ -1,6 +1,13 @@
 import type { MessageInput } from '@batonmq/broker-store';
-import { PROPERTY, SYS_FLAG, numberOf, propertyOf } from '@batonmq/message';
-import { MAX_PROPERTIES_BYTES, countBatch, splitLmqNames } from '@batonmq/message/internals';
+import {
+  PROPERTY,
+  SYS_FLAG,
+  numberOf,
+  propertyOf,
+  MAX_PROPERTIES_BYTES,
+  countBatch,
+  splitLmqNames,
+} from '@batonmq/message';
 import { ResponseCode, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { INNER_BATCH_FLAGS } from '../../core/records/client-batch';

@@ -10,9 +10,9 @@ import {
   encodeProperties,
   propertyOf,
   RETRY_PREFIX,
+  MAX_PROPERTIES_BYTES,
   type ReceivedMessage,
 } from '@batonmq/message';
-import { MAX_PROPERTIES_BYTES } from '@batonmq/message/internals';
 import { bornHost } from '../../core/write/born-host';
 import type { BrokerCore } from '../../core/core';
 import { FIRST_POP_TIME } from '../../core/read/retry-owner';

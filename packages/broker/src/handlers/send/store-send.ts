@@ -1,8 +1,7 @@
-import { lmqNamesOf } from '@batonmq/auth/internals';
+import { lmqNamesOf } from '@batonmq/auth';
 import type { PutResult } from '@batonmq/broker-store';
 import { isImplicitLmq } from '@batonmq/broker-store/internals';
-import { propertyOf, withProperty } from '@batonmq/message';
-import { countBatch } from '@batonmq/message/internals';
+import { propertyOf, withProperty, countBatch } from '@batonmq/message';
 import { ResponseCode, type ExtFields, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { INNER_BATCH_FLAGS } from '../../core/records/client-batch';

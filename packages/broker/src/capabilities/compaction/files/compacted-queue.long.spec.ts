@@ -1,7 +1,6 @@
 import { World, CrashingFiles, type SimMachine } from '@batonmq/simulator';
 import { nodeChecksums } from '@batonmq/host/internals';
-import { RecordEncoder, decodeMessage, propertyOf } from '@batonmq/message';
-import { hostBytes, propertiesOf } from '@batonmq/message/internals';
+import { RecordEncoder, decodeMessage, propertyOf, hostBytes, propertiesOf } from '@batonmq/message';
 import type { CompactedQueue } from './compacted-queue';
 import { CompactedQueues } from './compacted-queues';
 

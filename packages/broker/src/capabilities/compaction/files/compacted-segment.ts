@@ -1,6 +1,6 @@
 import type { Files, Host, OpenFile } from '@batonmq/host';
 import { type SyncSteps } from '@batonmq/host/internals';
-import { BLANK_BYTES, FOUND, MAGIC_BLANK, readInt64 } from '@batonmq/message/internals';
+import { BLANK_BYTES, FOUND, MAGIC_BLANK, readInt64 } from '@batonmq/message';
 import { BATCH_UNIT_BYTES, BatchUnit, writeBatchUnit, fileName, type OpenFiles } from '@batonmq/broker-store/internals';
 import { BrokerError } from '../../../errors';
 import { KeyedRecord, eachKeyedRecord } from './keyed-record';

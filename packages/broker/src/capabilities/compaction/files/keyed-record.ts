@@ -1,6 +1,5 @@
 import type { Checksums } from '@batonmq/host';
-import { RecordHeader } from '@batonmq/message';
-import { PropertyOffsets } from '@batonmq/message/internals';
+import { RecordHeader, PropertyOffsets } from '@batonmq/message';
 
 /** The record fields needed for compaction. An instance is reused across records. */
 export class KeyedRecord {

@@ -1,5 +1,5 @@
 import { ChurnMap } from '@batonmq/host/internals';
-import { MAX_LITE_TOPIC_LENGTH, SYSTEM_PREFIX, liteQueueName, parseLiteQueueName } from '@batonmq/message/internals';
+import { MAX_LITE_TOPIC_LENGTH, SYSTEM_PREFIX, liteQueueName, parseLiteQueueName } from '@batonmq/message';
 import type { BrokerCore } from '../../../core/core';
 import { appendRecord, busy, readRecord, type SystemRecord } from '../system-record';
 import { invalid, type BoundGroup } from '../topics/catalog';

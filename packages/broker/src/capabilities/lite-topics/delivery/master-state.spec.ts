@@ -1,6 +1,6 @@
 import { Routes } from '@batonmq/cluster-client';
 import { silentLimits } from '@batonmq/host/internals';
-import { liteQueueName } from '@batonmq/message/internals';
+import { liteQueueName } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { routeAdminRequests } from '../requests/admin-requests';
 import { MasterState } from './master-state';

@@ -1,5 +1,5 @@
 import type { Timers } from '@batonmq/host';
-import { parseLiteQueueName } from '@batonmq/message/internals';
+import { parseLiteQueueName } from '@batonmq/message';
 import { ResponseCode, type Peer } from '@batonmq/remoting';
 import { Pool, type Payer } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../../core/core';

@@ -1,7 +1,6 @@
 import { NotCached } from '@batonmq/broker-store/internals';
 import { errorFields } from '@batonmq/host';
-import { decodeMessage } from '@batonmq/message';
-import { lmqOffsetOf } from '@batonmq/message/internals';
+import { decodeMessage, lmqOffsetOf } from '@batonmq/message';
 import type { BrokerCore } from '../../../core/core';
 import { nowOf, type Now } from '../../../state/state-machine';
 import {

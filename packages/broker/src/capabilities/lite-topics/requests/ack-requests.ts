@@ -1,5 +1,4 @@
-import { parsePopHandle, type Requests } from '@batonmq/protocol';
-import { ORDERED } from '@batonmq/protocol/internals';
+import { parsePopHandle, ORDERED, type Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type Incoming, type Response, type RequestHeader } from '@batonmq/remoting';
 import { nowOf } from '../../../state/state-machine';
 import { acknowledge, blockedMs, hide, standingOf, suspend, type Cursor } from '../cursors/cursor';

@@ -1,7 +1,6 @@
-import { NameServers, Routes } from '@batonmq/cluster-client';
-import { queueOfHash } from '@batonmq/cluster-client/internals';
+import { NameServers, Routes, queueOfHash } from '@batonmq/cluster-client';
 import { yieldToEventLoop } from '@batonmq/host/internals';
-import { liteQueueName } from '@batonmq/message/internals';
+import { liteQueueName } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { commandOf } from '@batonmq/remoting/internals';

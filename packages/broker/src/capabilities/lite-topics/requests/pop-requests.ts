@@ -1,7 +1,6 @@
 import { NotCached } from '@batonmq/broker-store/internals';
 import { declareLimit, type Cancel } from '@batonmq/host';
-import { Requests } from '@batonmq/protocol';
-import { ORDERED } from '@batonmq/protocol/internals';
+import { Requests, ORDERED } from '@batonmq/protocol';
 import {
   RequestRejected,
   ResponseCode,

@@ -1,9 +1,8 @@
 import { NotCached } from '@batonmq/broker-store/internals';
 import { declareLimit } from '@batonmq/host';
 import { yieldToEventLoop, type LimitName } from '@batonmq/host/internals';
-import { liteQueueName, liteTopicProblem } from '@batonmq/message/internals';
-import type { Requests } from '@batonmq/protocol';
-import { LITE_POLICY, type LiteOffsetOption, type LiteSubscriptionChange } from '@batonmq/protocol/internals';
+import { liteQueueName, liteTopicProblem } from '@batonmq/message';
+import { LITE_POLICY, type Requests, type LiteOffsetOption, type LiteSubscriptionChange } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type Incoming, type Peer, type Response } from '@batonmq/remoting';
 import { entryBytes, type Payer } from '@batonmq/remoting/internals';
 import { committedOf, movedTo } from '../cursors/cursor';

@@ -1,5 +1,5 @@
-import { liteQueueName } from '@batonmq/message/internals';
-import { liteGroupOf, type LiteGroup } from '@batonmq/protocol/internals';
+import { liteQueueName } from '@batonmq/message';
+import { liteGroupOf, type LiteGroup } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../../core/core';
 

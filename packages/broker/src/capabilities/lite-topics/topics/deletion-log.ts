@@ -1,6 +1,6 @@
 import { errorFields, type Scope } from '@batonmq/host';
 import { ChurnSet, TaskScheduler, type Steps } from '@batonmq/host/internals';
-import { LITE_PREFIX, SYSTEM_PREFIX } from '@batonmq/message/internals';
+import { LITE_PREFIX, SYSTEM_PREFIX } from '@batonmq/message';
 import type { BrokerCore } from '../../../core/core';
 import { appendRecord, readRecord } from '../system-record';
 

@@ -1,6 +1,6 @@
 import { NotCached } from '@batonmq/broker-store/internals';
 import type { LmqInfo } from '@batonmq/broker-store';
-import { LITE_PREFIX, parseLiteQueueName } from '@batonmq/message/internals';
+import { LITE_PREFIX, parseLiteQueueName } from '@batonmq/message';
 import { awaitInSteps, type WaitingSteps } from '@batonmq/host/internals';
 import type { BrokerCore } from '../../../core/core';
 import { parseCursorQueueName } from '../cursors/group-records';

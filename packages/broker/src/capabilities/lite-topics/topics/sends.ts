@@ -1,10 +1,18 @@
 import type { MessageInput } from '@batonmq/broker-store';
 import { declareLimit } from '@batonmq/host';
 import { ChurnSet } from '@batonmq/host/internals';
-import { DLQ_PREFIX, PROPERTY, RETRY_PREFIX, SYS_FLAG, propertyOf } from '@batonmq/message';
-import { LITE_PREFIX, liteQueueName, liteTopicProblem, parseLiteQueueName } from '@batonmq/message/internals';
-import { sendRequests } from '@batonmq/protocol';
-import { variantOf } from '@batonmq/protocol/internals';
+import {
+  DLQ_PREFIX,
+  PROPERTY,
+  RETRY_PREFIX,
+  SYS_FLAG,
+  propertyOf,
+  LITE_PREFIX,
+  liteQueueName,
+  liteTopicProblem,
+  parseLiteQueueName,
+} from '@batonmq/message';
+import { sendRequests, variantOf } from '@batonmq/protocol';
 import { ResponseCode, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { LimitExceeded } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../../core/core';

@@ -1,6 +1,5 @@
 import type { MessageInput } from '@batonmq/broker-store';
-import type { PopHandle } from '@batonmq/protocol';
-import { formatPopHandle, renewalKey } from '@batonmq/protocol/internals';
+import { formatPopHandle, renewalKey, type PopHandle } from '@batonmq/protocol';
 import { MAX_CLOCK_SKEW_MS, aheadByMs } from '../../../state/countdown';
 import type { UnackedMessages } from '../lag/unacked-messages';
 import type { PopCounts } from '../pop-metrics';

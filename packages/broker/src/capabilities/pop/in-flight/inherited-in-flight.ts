@@ -1,5 +1,5 @@
 import type { MessageFilter } from '@batonmq/broker-store';
-import { readInt64 } from '@batonmq/message/internals';
+import { readInt64 } from '@batonmq/message';
 import { narrowFilter } from '../../../core/read/retry-owner';
 import type { CheckPoint } from '../records/check-point';
 import { keyOf, type GroupOffsets } from './in-flight-batches';

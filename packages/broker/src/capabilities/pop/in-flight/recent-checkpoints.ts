@@ -1,6 +1,5 @@
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
-import { decodeMessage, propertyOf } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { decodeMessage, propertyOf, TIMER_TOPIC } from '@batonmq/message';
 import { decodeCheckPoint, type CheckPoint } from '../records/check-point';
 import { recordsOf } from '../read/pop-accumulator';
 import { generationOf, type History } from '../history';

@@ -1,6 +1,5 @@
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
-import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { decodeMessage, propertyOf, TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
 import type { BrokerCore } from '../../../core/core';
 import type { LeaderLog, Now } from '../../../state/state-machine';
 import type { GroupOffsets } from '../in-flight/in-flight-batches';

@@ -1,7 +1,7 @@
 import { declareLimit, type Cancel, type Clock, type Limits, type Timers } from '@batonmq/host';
 import { ChurnMap, TimeSlice, type LimitName } from '@batonmq/host/internals';
-import { LMQ_PREFIX } from '@batonmq/message/internals';
-import { popRetryTopic } from '@batonmq/protocol/internals';
+import { LMQ_PREFIX } from '@batonmq/message';
+import { popRetryTopic } from '@batonmq/protocol';
 import type { Payer, Reservation } from '@batonmq/remoting/internals';
 import { FanOutQueue } from '../../../core/limits/fan-out-queue';
 

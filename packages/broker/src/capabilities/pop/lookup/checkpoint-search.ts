@@ -1,7 +1,6 @@
 import { yieldToEventLoop } from '@batonmq/host/internals';
-import { decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
-import { renewalKey } from '@batonmq/protocol/internals';
+import { decodeMessage, numberOf, propertyOf, TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
+import { renewalKey } from '@batonmq/protocol';
 import type { BrokerCore } from '../../../core/core';
 import type { GroupMessage, PopState } from '../../../core/read/pop-lookup';
 import type { PopService } from '../pop-service';

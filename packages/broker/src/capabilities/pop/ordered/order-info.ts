@@ -1,5 +1,5 @@
 import { ChurnMap } from '@batonmq/host/internals';
-import { SYSTEM_PREFIX, splitTopicGroup } from '@batonmq/message/internals';
+import { SYSTEM_PREFIX, splitTopicGroup } from '@batonmq/message';
 import type { BrokerCore } from '../../../core/core';
 import { LockJournal } from '../../../core/locks/lock-journal';
 import type { Now } from '../../../state/state-machine';

@@ -1,8 +1,10 @@
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
 import { type GetResult, filterBudget, skipCost } from '@batonmq/broker-store/internals';
 import type { Checksums } from '@batonmq/host';
-import { RecordHeader, SYS_FLAG, withoutProperty } from '@batonmq/message';
 import {
+  RecordHeader,
+  SYS_FLAG,
+  withoutProperty,
   LMQ_PREFIX,
   lmqOffsetOf,
   propertiesOf,
@@ -11,7 +13,7 @@ import {
   splitRecord,
   withEditedProperties,
   writeInt64,
-} from '@batonmq/message/internals';
+} from '@batonmq/message';
 import { recordsOf } from './pop-accumulator';
 
 export type QueueReader = Pick<MessageStore, 'getMessages' | 'minOffsetInQueue' | 'maxOffsetInQueue'>;

@@ -1,5 +1,5 @@
 import type { MessageFilter } from '@batonmq/broker-store';
-import { OffsetInfo } from '@batonmq/protocol/internals';
+import { OffsetInfo } from '@batonmq/protocol';
 
 /** The parameters of one pop. */
 export interface PopCall {

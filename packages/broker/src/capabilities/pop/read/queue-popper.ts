@@ -1,7 +1,7 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { GetResult } from '@batonmq/broker-store/internals';
-import { readdressed, withMoreProperties } from '@batonmq/message/internals';
-import { formatPopHandle, retryMark } from '@batonmq/protocol/internals';
+import { readdressed, withMoreProperties } from '@batonmq/message';
+import { formatPopHandle, retryMark } from '@batonmq/protocol';
 import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
 import type { InFlightBatches, GroupOffsets } from '../in-flight/in-flight-batches';
 import type { InheritedInFlight } from '../in-flight/inherited-in-flight';

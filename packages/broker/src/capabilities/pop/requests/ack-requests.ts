@@ -1,5 +1,4 @@
-import { Requests, parsePopHandle, type PopHandle } from '@batonmq/protocol';
-import { ORDERED, markedTopic, type BatchAck } from '@batonmq/protocol/internals';
+import { Requests, parsePopHandle, ORDERED, markedTopic, type PopHandle, type BatchAck } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type Incoming, type Response } from '@batonmq/remoting';
 import type { Tenants } from '../../../core/limits/tenants';
 import type { CheckpointWriter } from '../in-flight/checkpoint-writer';

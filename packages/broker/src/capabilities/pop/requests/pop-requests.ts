@@ -1,7 +1,6 @@
 import type { MessageFilter } from '@batonmq/broker-store';
 import { declareLimit, type Clock } from '@batonmq/host';
-import { Requests } from '@batonmq/protocol';
-import { ORDERED } from '@batonmq/protocol/internals';
+import { Requests, ORDERED } from '@batonmq/protocol';
 import {
   RequestRejected,
   ResponseCode,

@@ -1,4 +1,4 @@
-import { ORDERED, popRetryTopic } from '@batonmq/protocol/internals';
+import { ORDERED, popRetryTopic } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { Charges } from '../../../core/limits/table-limits';
 import type { QueueReader } from '../read/message-reader';

@@ -1,7 +1,6 @@
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
 import { NotCached } from '@batonmq/broker-store/internals';
-import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { decodeMessage, propertyOf, TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
 import { recordsOf } from '../read/pop-accumulator';
 import type { CheckPoint } from '../records/check-point';
 import { decodeReviveRecord } from '../records/revive-message';

@@ -1,6 +1,6 @@
 import { NotCached } from '@batonmq/broker-store/internals';
 import { errorFields } from '@batonmq/host';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { TIMER_TOPIC } from '@batonmq/message';
 import type { BrokerCore } from '../../../core/core';
 import type { LongLivedState } from '../../../state/long-lived-state';
 import type { PopDeps, PopService } from '../pop-service';

@@ -1,6 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { numberOf, propertyOf, TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
 import { Countdown, MAX_CLOCK_SKEW_MS, aheadByMs } from '../../../state/countdown';
 import { tryReadQueue } from '../../../state/log-reader';
 import type { LeaderLog, Now } from '../../../state/state-machine';

@@ -2,7 +2,7 @@ import { NotCached, NotLoaded } from '@batonmq/broker-store/internals';
 import type { MessageStore } from '@batonmq/broker-store';
 import { textOf, type Host } from '@batonmq/host';
 import { decodeMessage, withoutProperty, type StoredMessage } from '@batonmq/message';
-import { originalTopic } from '@batonmq/protocol/internals';
+import { originalTopic } from '@batonmq/protocol';
 import type { BrokerCore } from '../../../core/core';
 import { ifRoom } from '../../../core/limits/table-limits';
 import { isForeignRetry } from '../../../core/read/retry-owner';

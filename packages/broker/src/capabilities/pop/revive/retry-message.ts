@@ -1,6 +1,6 @@
 import type { MessageInput } from '@batonmq/broker-store';
 import { DLQ_PREFIX, decodeProperties, encodeProperties, type StoredMessage } from '@batonmq/message';
-import { ownAttempts } from '@batonmq/protocol/internals';
+import { ownAttempts } from '@batonmq/protocol';
 import { retryOwnerMark } from '../../../core/records/record-marks';
 import type { CheckPoint } from '../records/check-point';
 

@@ -1,7 +1,6 @@
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
-import { RETRY_PREFIX } from '@batonmq/message';
-import { readInt64 } from '@batonmq/message/internals';
-import { originalTopic, popRetryTopic } from '@batonmq/protocol/internals';
+import { RETRY_PREFIX, readInt64 } from '@batonmq/message';
+import { originalTopic, popRetryTopic } from '@batonmq/protocol';
 import { narrowFilter, withoutForeignRetries } from '../../../core/read/retry-owner';
 import type { History } from '../history';
 

@@ -1,6 +1,6 @@
 import type { Files } from '@batonmq/host';
 import { parentDirectory, replaceFile } from '@batonmq/host/internals';
-import { readInt64, writeInt64 } from '@batonmq/message/internals';
+import { readInt64, writeInt64 } from '@batonmq/message';
 
 const FILE_BYTES = 4096;
 const USED_BYTES = 56;

@@ -1,5 +1,5 @@
 import { runToCompletion } from '@batonmq/host/internals';
-import { javaHash } from '@batonmq/message/internals';
+import { javaHash } from '@batonmq/message';
 import { decodeTimerCheckpoint, encodeTimerCheckpoint } from './timer-checkpoint';
 import { NODE_BIT, NodeView, blankNode, lastNodePosition, writeNode } from './timer-node';
 import { WHEEL_SLOTS, assignSlot, wheelShape } from './slot-assignment';

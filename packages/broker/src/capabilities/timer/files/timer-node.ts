@@ -1,4 +1,4 @@
-import { readInt64, writeInt64 } from '@batonmq/message/internals';
+import { readInt64, writeInt64 } from '@batonmq/message';
 
 /**
  * A timer log node: one message, linked to the previous node of its slot (-1 for the first). The slot time is

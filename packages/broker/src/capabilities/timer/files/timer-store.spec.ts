@@ -1,5 +1,5 @@
 import { silentLog } from '@batonmq/host';
-import { javaHash } from '@batonmq/message/internals';
+import { javaHash } from '@batonmq/message';
 import { MemoryDisk } from '@batonmq/simulator';
 import * as fc from 'fast-check';
 import { partOfSlot, wholeSlot, withRange, type TimerProgress } from '../timer-progress';

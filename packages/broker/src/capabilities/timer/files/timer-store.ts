@@ -1,7 +1,7 @@
 import { NotCached } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
 import { ChurnMap } from '@batonmq/host/internals';
-import { javaHash } from '@batonmq/message/internals';
+import { javaHash } from '@batonmq/message';
 import { countedTopic, topicKey, type TopicKey } from '../counted-topic';
 import { ALL_SLOTS, doneBelow, isBegun, type TimerProgress } from '../timer-progress';
 import { assignSlot, isAtWindowEnd, slotTime, type SlotAssignment, type WheelShape } from './slot-assignment';

@@ -1,5 +1,5 @@
 import type { Steps } from '@batonmq/host/internals';
-import { writeInt64 } from '@batonmq/message/internals';
+import { writeInt64 } from '@batonmq/message';
 import type { WheelShape } from './slot-assignment';
 import { changeOf, hashOf, sumOf, type TimerNode } from './timer-node';
 

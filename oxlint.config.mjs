@@ -133,7 +133,7 @@ export default defineConfig({
     },
     ...capabilityOverrides,
     {
-      files: ['e2e/*/*.e2e.ts', 'e2e/harness/**/*.ts'],
+      files: ['e2e/{suites,harness}/**/*.ts'],
       excludeFiles: ['e2e/harness/test-process.ts'],
       rules: {
         'no-restricted-imports': [

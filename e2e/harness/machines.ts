@@ -1,6 +1,6 @@
 import type { LocalClusterOptions } from 'batonmq';
 
-/** Hosts with separate addresses that can be partitioned. Implemented in e2e/raft/network.mjs. */
+/** Hosts with separate addresses that can be partitioned. Implemented in e2e/harness/network.mjs. */
 export interface Machines {
   readonly hostAddress: string;
   hostOf(index: number): string;

@@ -17,16 +17,15 @@ export const isMandatory = ({ name }) => MANDATORY_SUITES.some((pattern) => patt
 
 /** Lists the e2e suites as steps. The area of a suite is its folder. @returns {import('./runner.mjs').Step[]} */
 export function listSuites() {
-  const areas = readdirSync('e2e', { withFileTypes: true }).filter((entry) => entry.isDirectory());
-  return areas.flatMap(({ name: area }) =>
-    readdirSync(`e2e/${area}`)
+  return readdirSync('e2e/suites').flatMap((area) =>
+    readdirSync(`e2e/suites/${area}`)
       .filter((file) => file.endsWith('.e2e.ts'))
       .map((file) => ({
         name: `${area}/${file.replace('.e2e.ts', '')}`,
         area,
         // Without --forceExit, Jest waits forever for a server that a failed test has left behind. The runner ends that
         // server.
-        command: `npm run e2e --silent --workspace @batonmq/e2e -- --forceExit --runTestsByPath ${area}/${file}`,
+        command: `npm run e2e --silent --workspace @batonmq/e2e -- --forceExit --runTestsByPath suites/${area}/${file}`,
         mayRepeat: true,
         // Some of these suites build images or create a Kubernetes cluster.
         hungMinutes: area === 'deployment' ? 150 : undefined,

@@ -1,4 +1,4 @@
-// The suites in e2e/examples run these source files, so the guides may show only code that they contain.
+// The suites in e2e/suites/examples run these source files, so the guides may show only code that they contain.
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
@@ -7,7 +7,7 @@ import { stableExports } from '../support/stable-exports.mjs';
 const read = (file) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
 const SPRING = 'e2e/programs/java/spring-boot-starter-2.3.6';
 const SOURCES = {
-  ts: read('e2e/examples/shop.ts') + read('e2e/examples/service.ts'),
+  ts: read('e2e/suites/examples/shop.ts') + read('e2e/suites/examples/service.ts'),
   java: read(`${SPRING}/batonmq/e2e/Shop.java`),
   properties: read(`${SPRING}/shop.properties`),
   xml: read(`${SPRING}/pom.xml`),

@@ -10,9 +10,9 @@ const libraries = ['ground', 'testkit', 'engine', 'service', 'consensus', 'capab
 const boundaryOptions = (more) => ({
   // The e2e areas share these folders and dependencies of their parent project.
   allow: [
-    '../harness/**',
     '../../harness/**',
-    '../support/**',
+    '../../../harness/**',
+    '../../../../harness/**',
     '../examples/**',
     'rocketmq-client-nodejs',
     'playwright-core',

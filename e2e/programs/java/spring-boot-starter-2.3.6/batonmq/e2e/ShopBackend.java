@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
-/** Reports each call as an "effect" event. It behaves like RecordingBackend in e2e/examples, which describes the rules. */
+/** Reports each call as an "effect" event. It behaves like RecordingBackend in e2e/suites/examples, which describes the rules. */
 final class ShopBackend {
     static final ShopBackend INSTANCE = new ShopBackend();
 

@@ -1,0 +1,144 @@
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventually } from '../../harness/deadline';
+import { javaClassPath, javaFlags } from '../../harness/java-programs';
+import { E2E_ROOT, removeTemporaryDirectory, temporaryDirectory } from '../../harness/paths';
+import { mustRun } from '../../harness/run-command';
+import { Sandbox } from '../../harness/sandbox';
+import { shellSectionsOf } from '../../harness/shell-sections';
+import { interopSuite } from '../../harness/jest/interop-suite';
+import { proceduresUnderTraffic } from './operations-under-traffic';
+
+const ROOT = join(E2E_ROOT, '..');
+const SECTIONS = shellSectionsOf('docs/operations.md');
+const TROUBLESHOOTING = shellSectionsOf('docs/troubleshooting.md');
+const SEND = 'mqadmin sendMessage -t Orders -p';
+const DOCTOR = 'mqadmin doctor -a "$CONTROLLERS" --grace-period 0';
+
+it('covers every section of the operations manual that has commands', () => {
+  const files = [__filename, join(__dirname, 'operations-under-traffic.ts')];
+  const source = files.map((file) => readFileSync(file, 'utf8')).join();
+  expect(
+    [...SECTIONS.keys()].filter((heading) => SECTIONS.get(heading) !== '' && !source.includes(`'${heading}'`)),
+  ).toEqual([]);
+});
+
+interopSuite('the operations manual, under traffic', ['namespaces'], proceduresUnderTraffic);
+
+interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
+  let directory: string;
+  let sandbox: Sandbox;
+  let sequence = 0;
+  const sent: string[] = [];
+
+  async function run(commands: string): Promise<string> {
+    const { code, stdout, stderr } = await sandbox.run(
+      `set -e; ROCKETMQ='${directory}/java'\n${SECTIONS.get('Shell setup')}${commands}`,
+    );
+    if (code !== 0) throw new Error(`exit code ${code}:\n${commands}\n${stdout}${stderr}`);
+    return stdout + stderr;
+  }
+
+  function follow(heading: string): Promise<string> {
+    return run(SECTIONS.get(heading) ?? TROUBLESHOOTING.get(heading)!);
+  }
+
+  const until = (command: string, expected: RegExp): Promise<boolean> =>
+    eventually(
+      15_000,
+      command,
+      async () => {
+        expect(await run(`${command} || true`)).toMatch(expected);
+        return true;
+      },
+      2000,
+    );
+
+  async function sendAndReadAll(): Promise<void> {
+    sent.push(`order-${++sequence}`);
+    await until(`${SEND} ${sent.at(-1)}`, /SEND_OK/);
+    expect(new Set((await run('mqadmin printMsg -t Orders')).match(/order-\d+/g))).toEqual(new Set(sent));
+  }
+
+  async function followAndCheck(heading: string): Promise<void> {
+    await follow(heading);
+    expect(await follow('Check health')).toMatch(/3 controllers, 1 replica group.*: 0 problems/);
+    await sendAndReadAll();
+  }
+
+  beforeAll(async () => {
+    directory = await temporaryDirectory('operations');
+    const build = [join(ROOT, 'tools/distribution/build.mjs'), '--out', directory, '--skip-packages'];
+    await mustRun(process.execPath, build, { limitMs: 60_000 });
+    // Maven has RocketMQ's classes, but not its start script.
+    const java = join(directory, 'java');
+    const command = `java ${javaFlags(java, '512m').join(' ')} org.apache.rocketmq.broker.BrokerStartup "$@"`;
+    const script = `#!/bin/sh\nROCKETMQ_HOME='${java}' CLASSPATH='${await javaClassPath('server-5.5.0')}' ${command}\n`;
+    mkdirSync(join(java, 'bin'), { recursive: true });
+    writeFileSync(join(java, 'bin/mqbroker'), script, { mode: 0o755 });
+  });
+  beforeEach(async () => {
+    sent.length = 0;
+    // updateBrokerConfig in an earlier case has rewritten the files.
+    cpSync(join(ROOT, 'deploy/conf'), join(directory, 'batonmq/conf'), { recursive: true });
+    sandbox = await Sandbox.open(join(directory, 'batonmq'));
+    await run('rm -rf backup; mkdir -p data; mount -t tmpfs -o size=2g tmpfs data');
+    // Java cannot detect its address if there is only a loopback interface.
+    await run("printf 'brokerIP1=127.0.0.1\\nbrokerIP2=127.0.0.1\\n' >>$CONF/broker-n1.conf");
+    await followAndCheck('Start the practice cluster');
+  });
+  afterEach(() => sandbox.close());
+  afterAll(() => removeTemporaryDirectory(directory));
+
+  it('restarts, adds and replaces replicas, backs up and restores', async () => {
+    for (const heading of ['Restart the brokers', 'Add a replica', 'Replace a replica', 'Back up']) {
+      await followAndCheck(heading);
+    }
+    // This one was sent after the backup.
+    sent.pop();
+    await followAndCheck('Restore');
+  });
+
+  it('recovers from a full disk and a lost quorum, and retires the group', async () => {
+    await run('fallocate -l 100m data/filler; mount -o remount,size=$(($(du -sk data | cut -f1) * 100 / 95))k data');
+    await until(DOCTOR, /30911 is 9\d % full/);
+    await follow('Full disk');
+    // Nothing has expired, so only a larger volume helps.
+    await until(`${SEND} rejected`, /code 14/);
+    await run('rm data/filler; mount -o remount,size=2g data');
+    await followAndCheck('Full disk');
+
+    await followAndCheck('Damaged disk');
+
+    await run('mkdir backup; mqadmin saveControllerState -f backup/controllers.json');
+    await run('for n in n1 n2; do stop controller-$n; rm -r $DATA/controller-$n; done');
+    await until(DOCTOR, /no controller is active; 1 of 3/);
+    await sendAndReadAll();
+    await followAndCheck('Lost controller quorum');
+
+    await follow('Retire a group');
+    await until('replicas', /does not know the broker name/);
+  });
+
+  it('adds a group', async () => {
+    await run('mqadmin updateSubGroup -c DefaultCluster -g billing');
+    await run('mqadmin resetOffsetByTime -g billing -t Orders -s 0');
+    await follow('Add a group');
+    expect(await run('mqadmin getConsumerConfig -g billing')).toContain('DefaultCluster:broker-b');
+    // The group has no consumers here. Applying the remedy leaves no problem.
+    await until(DOCTOR, /no member of the group billing is online.*: 1 problem\./s);
+    await run('mqadmin deleteSubGroup -c DefaultCluster -g billing -r true');
+    expect(await follow('Check health')).toMatch(/2 replica groups.*: 0 problems/);
+    sent.push('order-0');
+    await until(`${SEND} order-0 -b broker-b -i 0`, /broker-b.*SEND_OK/);
+    await sendAndReadAll();
+  });
+
+  it('migrates to Java and back', async () => {
+    await followAndCheck('Migrate to Java');
+    await run('stop broker-n0; start mqbroker broker-n0; wait_in_sync 2');
+    expect(await run('replicas')).toMatch(/MasterAddr\s+\S+:30921/);
+    await sendAndReadAll();
+    await followAndCheck('Migrate from Java');
+  });
+});

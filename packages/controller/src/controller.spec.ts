@@ -9,13 +9,14 @@ import {
   type RequestHeader,
   type RequestType,
 } from '@batonmq/remoting';
+import { VirtualTime } from '@batonmq/simulator';
 import { jsonReply } from '../test/fake-client';
 import { FakeConsensus } from '../test/fake-consensus';
 import { Group } from '../test/group';
 import { CLUSTER, NAME, addressOf, groupState, liveView } from '../test/group-states';
 import { keyOf } from '../test/heartbeats';
 import { snapshotOf } from '../test/snapshot-of';
-import { DRAIN_MS, MINUTE_MS, VirtualTime } from '../test/virtual-time';
+import { DRAIN_MS, MINUTE_MS } from '../test/durations';
 import type { ReplicatedState } from './consensus';
 import { Controller, type ControllerOptions } from './controller';
 import { encodeCommand } from './core/command';

@@ -1,11 +1,11 @@
 import { controllerPeers } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
+import { VirtualTime } from '@batonmq/simulator';
 import type { ControllerMember } from '../src/consensus';
 import { Readmission, type RaftMembership } from '../src/raft/readmission';
 import { readSettings } from '../src/shell/controller-configuration';
 import { FakeClient } from './fake-client';
-import { VirtualTime } from './virtual-time';
 
 type Status = ReturnType<RaftMembership['status']>;
 

@@ -8,6 +8,7 @@ import {
   type RequestType,
   type Response,
 } from '@batonmq/remoting';
+import { VirtualTime } from '@batonmq/simulator';
 import type { Heartbeat } from '../src/core/liveness-table';
 import type { ReplicaGroupState } from '../src/core/replica-group-state';
 import { ControllerStateMachine } from '../src/core/state-machine';
@@ -24,7 +25,7 @@ import { FakeConsensus } from './fake-consensus';
 import { CLUSTER, NAME, addressOf } from './group-states';
 import { fakePeer, heartbeatOf } from './heartbeats';
 import { snapshotOf } from './snapshot-of';
-import { MINUTE_MS, VirtualTime } from './virtual-time';
+import { MINUTE_MS } from './durations';
 
 /** The id of the connection on which `TestShell.send` delivers its requests. */
 const REQUESTER_CONNECTION = 99;

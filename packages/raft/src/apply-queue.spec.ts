@@ -1,5 +1,5 @@
 import type { Timers } from '@batonmq/host';
-import { ManualHost } from '../test/manual-host';
+import { VirtualTime } from '@batonmq/simulator';
 import { ApplyQueue } from './apply-queue';
 import type { Entry } from './core/types';
 
@@ -56,13 +56,14 @@ it('throws state machine errors synchronously, or reports them from a later tick
   expect(() => applyQueue.entries(entries(300, 1))).toThrow('broken');
 });
 
-it('stops scheduling ticks when it is idle', () => {
-  const host = new ManualHost();
+it('stops scheduling ticks when it is idle', async () => {
+  const time = new VirtualTime();
+  const { host } = time;
   const endOfTick = jest.spyOn(host.timers, 'endOfTick');
   const applyQueue = new ApplyQueue(host.timers, jest.fn(), jest.fn());
 
   applyQueue.entries(entries(1, 1));
-  host.endTick();
+  await time.pass();
 
   expect(endOfTick).toHaveBeenCalledTimes(1);
 });

@@ -1,5 +1,5 @@
 import { retainedEntries } from '@batonmq/simulator/internals';
-import { ManualHost } from '../test/manual-host';
+import { VirtualTime } from '@batonmq/simulator';
 import { Outcome } from '../test/outcome';
 import { TERM, configEntry, configuration, entry } from '../test/samples';
 import { MembershipChanges } from './membership-changes';
@@ -8,7 +8,7 @@ const TIMEOUT_MS = 100;
 
 it('does not complete a change with an earlier configuration that is applied late', () => {
   const index = 5;
-  const changes = new MembershipChanges(new ManualHost());
+  const changes = new MembershipChanges(new VirtualTime().host);
   const change = new Outcome();
   changes.add(TIMEOUT_MS, change.resolve, change.reject);
   changes.accepted(index, TERM, index - 1);
@@ -25,7 +25,8 @@ it.each<[string, (changes: MembershipChanges) => void]>([
   ["replaced by another leader's entry", (changes) => changes.applied(entry(1, TERM + 1))],
   ['covered by a snapshot', (changes) => changes.skipped(1)],
 ])('keeps nothing of a change that is %s', (_how, end) => {
-  const host = new ManualHost();
+  const time = new VirtualTime();
+  const { host } = time;
   const changes = new MembershipChanges(host);
   changes.add(TIMEOUT_MS, jest.fn(), jest.fn());
   changes.accepted(1, TERM, 0);

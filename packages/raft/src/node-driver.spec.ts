@@ -1,5 +1,5 @@
 import { DrivenNode } from '../test/driven-node';
-import { settle } from '../test/manual-host';
+import { settle } from '../test/settle';
 import { Outcome } from '../test/outcome';
 import {
   ELECTION_TIMEOUT_MS,
@@ -160,7 +160,7 @@ describe('a leader', () => {
 
   it('logs the index and the stack when its state machine fails', async () => {
     const n1 = await DrivenNode.leader();
-    const logged = jest.spyOn(n1.host.log, 'error');
+    const logged = jest.spyOn(n1.time.host.log, 'error');
     const error = new Error('broken');
     jest.spyOn(n1.journal, 'apply').mockImplementation(() => {
       throw error;

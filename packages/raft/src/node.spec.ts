@@ -1,5 +1,5 @@
 import { DrivenNode } from '../test/driven-node';
-import { settle } from '../test/manual-host';
+import { settle } from '../test/settle';
 import { Outcome } from '../test/outcome';
 import {
   ELECTION_TIMEOUT_MS,

@@ -1,11 +1,12 @@
-import { ManualHost } from '../test/manual-host';
+import { VirtualTime } from '@batonmq/simulator';
 import type { RaftNodeOptions } from './node-options';
 import { PendingCalls } from './pending-calls';
 
 const TIMEOUT_MS = 10;
 
-it('forgets a read that has resolved or timed out', () => {
-  const host = new ManualHost();
+it('forgets a read that has resolved or timed out', async () => {
+  const time = new VirtualTime();
+  const { host } = time;
   const options: Partial<RaftNodeOptions> = { host };
   const calls = new PendingCalls(options as RaftNodeOptions, jest.fn());
   const resolved = calls.addRead(TIMEOUT_MS, jest.fn(), jest.fn());
@@ -15,6 +16,6 @@ it('forgets a read that has resolved or timed out', () => {
   expect(calls.read(resolved)).toBeUndefined();
   expect(calls.read(late)).toBeDefined();
 
-  host.pass(TIMEOUT_MS);
+  await time.pass(TIMEOUT_MS);
   expect(calls.read(late)).toBeUndefined();
 });

@@ -1,4 +1,5 @@
-import { ManualHost, settle } from '../test/manual-host';
+import { VirtualTime } from '@batonmq/simulator';
+import { settle } from '../test/settle';
 import { entry } from '../test/samples';
 import { StorageWriter } from './storage-writer';
 import { MemoryDisk, MemoryStorage } from './storage/memory';
@@ -7,7 +8,8 @@ const DISK_TIMEOUT_MS = 100;
 const SYNC_MS = 2.5 * DISK_TIMEOUT_MS;
 
 async function slowWrite() {
-  const host = new ManualHost();
+  const time = new VirtualTime();
+  const { host } = time;
   const disk = new MemoryDisk();
   const storage = new MemoryStorage(disk, { timers: host.timers, syncMs: SYNC_MS });
   await storage.open();
@@ -15,41 +17,38 @@ async function slowWrite() {
   const writer = new StorageWriter({ host, storage, diskTimeoutMs: DISK_TIMEOUT_MS }, owner);
   writer.add({ entries: [entry(1)] });
   writer.maybeWrite();
-  return { host, disk, owner };
+  return { time, disk, owner };
 }
 
 it('reports a hanging write after each timeout, until it is complete', async () => {
-  const { host, disk, owner } = await slowWrite();
+  const { time, disk, owner } = await slowWrite();
   await settle();
   expect(disk.isBlank).toBe(true);
 
-  host.pass(SYNC_MS);
-  await settle();
+  await time.pass(SYNC_MS);
 
   expect(disk.isBlank).toBe(false);
   expect(owner.timedOut).toHaveBeenCalledTimes(2);
   expect(owner.written).toHaveBeenCalledTimes(1);
-  expect(host.timerCount).toBe(0);
+  expect(time.pendingTimers()).toBe(0);
 });
 
 it('reports a failed write, and stops watching the disk', async () => {
-  const { host, disk, owner } = await slowWrite();
+  const { time, disk, owner } = await slowWrite();
   disk.failure = new Error('disk full');
 
-  host.pass(SYNC_MS);
-  await settle();
+  await time.pass(SYNC_MS);
 
   expect(owner.failed.mock.calls).toMatchObject([[{ code: 'STORAGE', cause: disk.failure }]]);
   expect(owner.written).not.toHaveBeenCalled();
-  expect(host.timerCount).toBe(0);
+  expect(time.pendingTimers()).toBe(0);
 });
 
 it('reports nothing to a node that has stopped', async () => {
-  const { host, owner } = await slowWrite();
+  const { time, owner } = await slowWrite();
   owner.isRunning.mockReturnValue(false);
 
-  host.pass(SYNC_MS);
-  await settle();
+  await time.pass(SYNC_MS);
 
   expect(owner.timedOut).not.toHaveBeenCalled();
   expect(owner.written).not.toHaveBeenCalled();

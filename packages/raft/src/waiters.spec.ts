@@ -1,33 +1,34 @@
-import { ManualHost } from '../test/manual-host';
+import { VirtualTime } from '@batonmq/simulator';
 import { Waiters } from './waiters';
 
-let host: ManualHost;
+let time: VirtualTime;
 let waiters: Waiters<void>;
 
 beforeEach(() => {
-  host = new ManualHost();
-  waiters = new Waiters(host, () => new Error('timed out'));
+  time = new VirtualTime();
+  waiters = new Waiters(time.host, () => new Error('timed out'));
 });
 
-it('expires each waiter at its own deadline, with one timer', () => {
-  const startMs = host.nowMs;
+it('expires each waiter at its own deadline, with one timer', async () => {
+  const startMs = time.world.now();
   const waitedMs: number[] = [];
 
-  for (const timeoutMs of [20, 10, 30]) waiters.add(timeoutMs, jest.fn(), () => waitedMs.push(host.nowMs - startMs));
-  expect(host.timerCount).toBe(1);
+  for (const timeoutMs of [20, 10, 30])
+    waiters.add(timeoutMs, jest.fn(), () => waitedMs.push(time.world.now() - startMs));
+  expect(time.pendingTimers()).toBe(1);
 
-  host.pass(30);
+  await time.pass(30);
   expect(waitedMs).toEqual([10, 20, 30]);
-  expect(host.timerCount).toBe(0);
+  expect(time.pendingTimers()).toBe(0);
 });
 
-it('expires a waiter that is added after all others have expired', () => {
+it('expires a waiter that is added after all others have expired', async () => {
   const reject = jest.fn();
   waiters.add(10, jest.fn(), jest.fn());
-  host.pass(10);
+  await time.pass(10);
 
   waiters.add(10, jest.fn(), reject);
-  host.pass(10);
+  await time.pass(10);
 
   expect(reject).toHaveBeenCalled();
 });

@@ -1,7 +1,15 @@
-import { MemoryDisk, RaftNode } from '../src/index';
-import type { Message, RaftNodeOptions, TransportIdentity, TransportReceiver, WriteBatch } from '../src/index';
+import { VirtualTime } from '@batonmq/simulator';
+import {
+  MemoryDisk,
+  RaftNode,
+  type Message,
+  type RaftNodeOptions,
+  type TransportIdentity,
+  type TransportReceiver,
+  type WriteBatch,
+} from '../src/index';
 import { Journal } from './journal';
-import { ManualHost, settle } from './manual-host';
+import { settle } from './settle';
 import {
   ELECTION_TIMEOUT_MS,
   HEARTBEAT_MS,
@@ -16,7 +24,7 @@ import {
 /** The real node n1 of the group n1, n2, n3. The test plays its clock, its disk and its peers. */
 export class DrivenNode {
   readonly node: RaftNode;
-  readonly host = new ManualHost();
+  readonly time = new VirtualTime();
   readonly journal = new Journal();
   /** Initially one entry of term 1. */
   readonly disk = new MemoryDisk();
@@ -41,8 +49,10 @@ export class DrivenNode {
 
   constructor(options: Partial<RaftNodeOptions> = {}) {
     this.disk.apply({ hardState: { term: TERM - 1, votedFor: undefined, history: HISTORY }, entries: [entry(1, 1)] });
+    const { host } = this.time;
+    const withoutJitter = { next: () => 0, bytes: (length: number) => host.random.bytes(length) };
     this.node = new RaftNode({
-      host: this.host,
+      host: { ...host, random: withoutJitter },
       id: 'n1',
       group: 'g',
       peers: ['n1', 'n2', 'n3'].map(member),
@@ -89,14 +99,11 @@ export class DrivenNode {
   }
 
   async pass(ms: number): Promise<void> {
-    await settle();
-    this.host.pass(ms);
-    await settle();
+    await this.time.pass(ms);
   }
 
   async endTick(): Promise<void> {
-    this.host.endTick();
-    await settle();
+    await this.time.pass(0);
   }
 
   /** The peers to which a message of this kind was sent, in order. */

@@ -1,6 +1,6 @@
 import type { RaftNode } from '../src/index';
 import { DrivenNode } from './driven-node';
-import { settle } from './manual-host';
+import { settle } from './settle';
 import { Outcome } from './outcome';
 import { ELECTION_TIMEOUT_MS, TERM, append, entriesBetween, entry, heartbeat, member } from './samples';
 
@@ -10,14 +10,14 @@ const LONG_LOG = 300;
 
 describe('stop', () => {
   it('rejects every pending call, and leaves no timer', async () => {
-    const { node, host } = await DrivenNode.leader();
+    const { node, time } = await DrivenNode.leader();
     const promises = [node.propose(ORDER), node.readIndex(), node.addLearner(member('n4')), node.transferLeadership()];
     const calls = promises.map(Outcome.of);
 
     await node.stop();
 
     expect(calls.map(({ state }) => state)).toEqual(['STOPPED', 'STOPPED', 'STOPPED', 'STOPPED']);
-    expect(host.timerCount).toBe(0);
+    expect(time.pendingTimers()).toBe(0);
   });
 
   it('closes the storage only after the write in flight, and sends nothing more', async () => {
@@ -69,7 +69,7 @@ describe('stop', () => {
 
     await Promise.all([n1.node.stop(), resumeDisk()]);
 
-    expect(n1.host.timerCount).toBe(0);
+    expect(n1.time.pendingTimers()).toBe(0);
   });
 
   it('applies no further entries, and ignores messages', async () => {
@@ -87,7 +87,7 @@ describe('stop', () => {
   it('waits for a transport that is still starting, and leaves no timer', async () => {
     const startMs = 10;
     const n1 = new DrivenNode();
-    n1.transport.start.mockReturnValue(new Promise((resolve) => n1.host.timers.after(startMs, resolve)));
+    n1.transport.start.mockReturnValue(new Promise((resolve) => n1.time.host.timers.after(startMs, resolve)));
     void n1.node.start();
     await settle();
 
@@ -97,7 +97,7 @@ describe('stop', () => {
 
     await n1.pass(startMs);
     expect(n1.transport.stop).toHaveBeenCalled();
-    expect(n1.host.timerCount).toBe(0);
+    expect(n1.time.pendingTimers()).toBe(0);
   });
 
   it.each<[string, (n1: DrivenNode) => Promise<void>]>([
@@ -110,6 +110,6 @@ describe('stop', () => {
     await changeRole(n1);
 
     expect(n1.node.status().role).toBe('stopped');
-    expect(n1.host.timerCount).toBe(0);
+    expect(n1.time.pendingTimers()).toBe(0);
   });
 });

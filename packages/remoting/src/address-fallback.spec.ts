@@ -46,7 +46,7 @@ it('uses an advertised address that connects in time, and leaves no timer', asyn
 
   expect(await connect(FALLBACK_DELAY_MS - 1)).toBe(ADVERTISED);
   expect(dialed).toEqual([ADVERTISED]);
-  expect(host.timerCount).toBe(0);
+  expect(host.pendingTimers()).toBe(0);
 });
 
 it('uses the second address at once if the advertised one is refused, and again the next time', async () => {
@@ -55,7 +55,7 @@ it('uses the second address at once if the advertised one is refused, and again 
   expect(await connect(0)).toBe(SECOND);
   expect(await connect(0)).toBe(SECOND);
   expect(fallback.isUsedFor(ADVERTISED)).toBe(true);
-  expect(host.timerCount).toBe(0);
+  expect(host.pendingTimers()).toBe(0);
 });
 
 it.each([

@@ -63,12 +63,12 @@ it('holds memory, a timer and the peer only while requests wait', async () => {
   send('second');
   await host.pass(A_WHILE_MS);
   expect(host.usedBytes).toBeGreaterThan(LARGE.length);
-  expect(host.timerCount).toBe(1);
+  expect(host.pendingTimers()).toBe(1);
   expect(backpressure.delayedPeers).toEqual([peer]);
   expect(backpressure.isDelaying(peer)).toBe(true);
 
   await recover();
-  expect([host.usedBytes, host.timerCount]).toEqual([0, 0]);
+  expect([host.usedBytes, host.pendingTimers()]).toEqual([0, 0]);
   expect(backpressure.delayedPeers).toEqual([]);
   expect(backpressure.isDelaying(peer)).toBe(false);
 });

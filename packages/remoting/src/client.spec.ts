@@ -42,7 +42,7 @@ describe('a connection', () => {
 
     connection.answer();
 
-    expect(host.timerCount).toBe(0);
+    expect(host.pendingTimers()).toBe(0);
   });
 
   it('is attempted again after a failure', async () => {

@@ -99,7 +99,7 @@ describe('the places for handshakes', () => {
     await host.pass(2 * HANDSHAKE_MS);
 
     expect(connect).toHaveBeenCalledTimes(MAX_RUNNING + 1);
-    expect(host.timerCount).toBe(0);
+    expect(host.pendingTimers()).toBe(0);
     expect(queue.isAdvancing('broker:1', 'shop')).toBe(false);
   });
 

@@ -115,12 +115,12 @@ describe('a budget that is full of frames', () => {
   it('closes stalled frames until the rest fits, and then stops checking', async () => {
     await host.pass(STALLED_MS - 1);
     expect(filler.abort).not.toHaveBeenCalled();
-    expect(host.timerCount).toBe(1);
+    expect(host.pendingTimers()).toBe(1);
 
     await host.pass(1);
     expect(filler.abort).toHaveBeenCalledWith(expect.objectContaining({ code: 'FRAME_UNFINISHED' }));
     expect(budget.used).toBe(MAX_FINISHING * LARGE_BYTES);
-    expect(host.timerCount).toBe(0);
+    expect(host.pendingTimers()).toBe(0);
   });
 });
 

@@ -44,7 +44,7 @@ describe('the charge and the timer of a parsed body', () => {
 
     request.onResponse?.({ code: 0 });
 
-    expect([host.usedBytes, host.timerCount]).toEqual([0, 0]);
+    expect([host.usedBytes, host.pendingTimers()]).toEqual([0, 0]);
   });
 
   it('end soon after the connection', async () => {
@@ -55,7 +55,7 @@ describe('the charge and the timer of a parsed body', () => {
     isWanted.mockReturnValue(false);
     await host.pass(CHECK_HOLD_MS);
 
-    expect([host.usedBytes, host.timerCount]).toEqual([0, 0]);
+    expect([host.usedBytes, host.pendingTimers()]).toEqual([0, 0]);
   });
 
   it('end after a limited time without a response', async () => {
@@ -65,7 +65,7 @@ describe('the charge and the timer of a parsed body', () => {
     expect(parsed.usedBy('shop')).toBeGreaterThan(0);
 
     await host.pass(1);
-    expect([host.usedBytes, host.timerCount]).toEqual([0, 0]);
+    expect([host.usedBytes, host.pendingTimers()]).toEqual([0, 0]);
   });
 
   it('end at once if the body is that of a response', async () => {
@@ -73,7 +73,7 @@ describe('the charge and the timer of a parsed body', () => {
 
     await host.pass(0);
 
-    expect([host.usedBytes, host.timerCount]).toEqual([0, 0]);
+    expect([host.usedBytes, host.pendingTimers()]).toEqual([0, 0]);
   });
 });
 

@@ -33,7 +33,7 @@ it('answers only the call that a response belongs to, and frees its timer', asyn
 
   expect(await first()).toBe('pending');
   expect(await second()).toBe('resolved');
-  expect(host.timerCount).toBe(1);
+  expect(host.pendingTimers()).toBe(1);
 });
 
 it('passes the response to a one-way request to its listener, and not to the client', () => {
@@ -75,7 +75,7 @@ describe.each([
 
     expect(await pending()).toBe('CONNECTION_CLOSED');
     expect(fixture.serverEnd.oneway({ code: 1 })).toBe(false);
-    expect(fixture.host.timerCount).toBe(0);
+    expect(fixture.host.pendingTimers()).toBe(0);
     expect(fixture.onClosed).toHaveBeenCalledTimes(1);
     expect(fixture.server.peerClosed).toHaveBeenCalledTimes(1);
   });

@@ -25,7 +25,7 @@ describe('a call', () => {
     call();
 
     connection.answer();
-    expect(host.timerCount).toBe(0);
+    expect(host.pendingTimers()).toBe(0);
 
     const next = call();
     expect(await next()).toBe('pending');
@@ -49,7 +49,7 @@ describe('a call', () => {
     const response = peer.invoke({ code: SEND, header: { text: 'x'.repeat(MIB) } }, TIMEOUT_MS);
 
     await expect(response).rejects.toMatchObject({ code: 'HEADER_TOO_LARGE' });
-    expect(host.timerCount).toBe(0);
+    expect(host.pendingTimers()).toBe(0);
   });
 });
 
@@ -67,7 +67,7 @@ describe.each([
     close(peer);
 
     expect(await pending()).toBe('CONNECTION_CLOSED');
-    expect(host.timerCount).toBe(0);
+    expect(host.pendingTimers()).toBe(0);
     expect(connection).toMatchObject(socket);
   });
 
@@ -116,7 +116,7 @@ describe('a call in a pipeline', () => {
     connection.answer(1);
 
     expect(await second()).toBe('resolved');
-    expect(host.timerCount).toBe(0);
+    expect(host.pendingTimers()).toBe(0);
   });
 
   it.each([

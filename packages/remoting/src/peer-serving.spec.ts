@@ -278,6 +278,6 @@ describe('a request with a large JSON body', () => {
     await host.pass(0);
 
     expect(handled).toEqual([]);
-    expect([host.usedBytes, host.timerCount]).toEqual([0, 0]);
+    expect([host.usedBytes, host.pendingTimers()]).toEqual([0, 0]);
   });
 });

@@ -66,7 +66,7 @@ describe('stop', () => {
 
     await host.pass(1);
     expect(await stopping()).toBe('resolved');
-    expect(host.timerCount).toBe(0);
+    expect(host.pendingTimers()).toBe(0);
   });
 
   it('lets unsent responses drain for a limited time', async () => {

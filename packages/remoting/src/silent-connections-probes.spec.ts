@@ -47,7 +47,7 @@ it.each([
 
   expect(peer.closed).toBe(isReset);
   expect(host.dialed).toMatchObject([{ state: 'destroyed' }]);
-  expect(host.timerCount).toBe(0);
+  expect(host.pendingTimers()).toBe(0);
 });
 
 it('probes a server once for all its connections, and again after a later timeout', async () => {
@@ -78,7 +78,7 @@ it('stops probing when the connection has closed', async () => {
   peer.closed = true;
   await host.pass(PROBE_INTERVAL_MS);
 
-  expect(host.timerCount).toBe(0);
+  expect(host.pendingTimers()).toBe(0);
 });
 
 it('stops probing a server that stays unreachable', async () => {
@@ -87,7 +87,7 @@ it('stops probing a server that stays unreachable', async () => {
 
   await host.pass((MAX_FAILED_PROBES + 1) * PROBE_INTERVAL_MS);
 
-  expect(host.timerCount).toBe(0);
+  expect(host.pendingTimers()).toBe(0);
 });
 
 describe('after a fault', () => {

@@ -1,5 +1,6 @@
 import { codeOf, silentLog, type ConnectAddress, type Connection, type Network, type Timers } from '@batonmq/host';
 import { silentLimits, type TimeOwner, type TimeShares } from '@batonmq/host/internals';
+import { VirtualTime } from '@batonmq/simulator';
 import { FLAG_RESPONSE, type RemotingCommand } from '../src/command';
 import { FrameReader, encodeFrame, type OutgoingFrame } from '../src/frame';
 
@@ -107,16 +108,15 @@ export class FakeShares implements TimeShares {
   }
 }
 
-/** A host whose time passes only in `pass`, and whose network connects at once. Each memory part has 32 MiB. */
-export class FakeHost {
+/** A host in virtual time, whose network connects at once. Each memory part has 32 MiB. */
+export class FakeHost extends VirtualTime {
   readonly log = { ...silentLog };
   readonly limits = silentLimits(0);
-  readonly clock = { monotonicMs: () => this.nowMs, wallMs: () => this.nowMs };
+  readonly clock = this.host.clock;
   readonly timers: Timers = {
-    after: (delayMs, task) => this.schedule(delayMs, task),
-    every: (periodMs, task) => this.schedule(periodMs, task, periodMs),
+    ...this.host.timers,
     // A tick lasts one millisecond.
-    endOfTick: (task) => void this.schedule(1, task),
+    endOfTick: (task) => void this.host.timers.after(1, task),
   };
   /** The outbound connections, oldest first. */
   readonly dialed: FakeConnection[] = [];
@@ -129,14 +129,7 @@ export class FakeHost {
       return { host, port, close: this.closeListener };
     },
   };
-  /** Not zero, so that an instant differs from a duration. */
-  private nowMs = 1_000_000;
-  private readonly scheduled = new Set<{ dueMs: number; task: () => void; periodMs: number | undefined }>();
   private onConnection: ((connection: Connection) => void) | undefined;
-
-  get timerCount(): number {
-    return this.scheduled.size;
-  }
 
   /** Of all memory parts together. */
   get usedBytes(): number {
@@ -154,31 +147,5 @@ export class FakeHost {
     const connection = new FakeConnection(`${host}:${port}`);
     this.dialed.push(connection);
     return connection;
-  }
-
-  sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.schedule(ms, resolve));
-  }
-
-  /** Runs the timers of the next `ms` in order, each followed by its promise callbacks. */
-  async pass(ms: number): Promise<void> {
-    const endMs = this.nowMs + ms;
-    for (;;) {
-      await settle();
-      const [next] = [...this.scheduled].sort((one, other) => one.dueMs - other.dueMs);
-      if (next === undefined || next.dueMs > endMs) break;
-
-      this.nowMs = next.dueMs;
-      if (next.periodMs === undefined) this.scheduled.delete(next);
-      else next.dueMs += next.periodMs;
-      next.task();
-    }
-    this.nowMs = endMs;
-  }
-
-  private schedule(delayMs: number, task: () => void, periodMs?: number): () => void {
-    const timer = { dueMs: this.nowMs + delayMs, task, periodMs };
-    this.scheduled.add(timer);
-    return () => void this.scheduled.delete(timer);
   }
 }

@@ -7,3 +7,4 @@ export { MemoryDisk } from './disk/memory-disk';
 export { CrashingFiles } from './disk/crashing-files';
 export { type NetworkFaults } from './net/wire';
 export { Prng } from './prng';
+export { VirtualTime } from './virtual-time';

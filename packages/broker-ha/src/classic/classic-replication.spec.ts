@@ -1,6 +1,6 @@
 import type { Scope } from '@batonmq/host';
 import { holdNext, resultOf, withCode } from '../../test/stubs/calls';
-import { loneHost } from '../../test/stubs/lone-host';
+import { brokerMachine } from '../../test/stubs/broker-machine';
 import { stubLog } from '../../test/stubs/stub-log';
 import { stubNetwork } from '../../test/stubs/stub-network';
 import { ClassicReplication, type ClassicOptions } from './classic-replication';
@@ -12,15 +12,15 @@ const MESSAGE_END = LOG_END + BODY.length;
 const SILENCE_MS = 1000;
 
 function brokerWith(role: Partial<ClassicOptions>) {
-  const lone = loneHost();
-  const network = stubNetwork(lone.host.network);
+  const broker = brokerMachine();
+  const network = stubNetwork(broker.host.network);
   const releaseHold = jest.fn();
   const log = { ...stubLog(LOG_END), holdForSlaves: jest.fn((_offset: () => number) => releaseHold) };
   const options = { brokerAddr: 'own:10911', haServerAddr: 'own:10912', haHousekeepingInterval: SILENCE_MS, ...role };
-  const service = new ClassicReplication({ ...lone.host, network }, options, log, { invoke: jest.fn() });
+  const service = new ClassicReplication({ ...broker.host, network }, options, log, { invoke: jest.fn() });
   const listener = { becomeMaster: jest.fn(async (_epoch: number, _scope: Scope) => {}), becomeSlave: async () => {} };
   service.setRoleListener(listener);
-  return { ...lone, network, log, releaseHold, listener, service };
+  return { ...broker, network, log, releaseHold, listener, service };
 }
 
 describe('a SYNC_MASTER', () => {

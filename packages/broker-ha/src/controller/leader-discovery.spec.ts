@@ -1,6 +1,6 @@
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { holdNext, resultOf } from '../../test/stubs/calls';
-import { loneHost } from '../../test/stubs/lone-host';
+import { brokerMachine } from '../../test/stubs/broker-machine';
 import { command, failure, stubRemoting } from '../../test/stubs/stub-remoting';
 import { ControllerClient } from './controller-client';
 
@@ -9,10 +9,10 @@ const FIRST = 'first:9878';
 const SECOND = 'second:9878';
 
 async function clientOf(firstLeader: string) {
-  const lone = loneHost();
+  const broker = brokerMachine();
   const { remoting, peers } = stubRemoting();
   const client = new ControllerClient(
-    lone.host,
+    broker.host,
     remoting,
     { controllerAddr: `${FIRST};${SECOND}`, silenceMs: 3000 },
     () => {},
@@ -24,7 +24,7 @@ async function clientOf(firstLeader: string) {
   };
   setLeader(firstLeader);
   await client.findLeader();
-  return { ...lone, peers, client, setLeader };
+  return { ...broker, peers, client, setLeader };
 }
 
 it.each<[string, (poll: jest.Mock) => unknown]>([

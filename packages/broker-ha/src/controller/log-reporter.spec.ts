@@ -1,11 +1,11 @@
-import { loneHost } from '../../test/stubs/lone-host';
+import { brokerMachine } from '../../test/stubs/broker-machine';
 import { stubLog } from '../../test/stubs/stub-log';
 import { LogReporter } from './log-reporter';
 
 const CONFIRMED = 60;
 
 function startedReporter(hasLostTail = false) {
-  const { host, world } = loneHost();
+  const { host, world } = brokerMachine();
   const log = stubLog(100, CONFIRMED);
   log.unsyncedTailLost.mockReturnValue(hasLostTail);
   const reporter = new LogReporter(host, log);

@@ -1,6 +1,6 @@
 import { ResponseCode } from '@batonmq/remoting';
 import { holdNext, withCode } from '../../test/stubs/calls';
-import { loneHost } from '../../test/stubs/lone-host';
+import { brokerMachine } from '../../test/stubs/broker-machine';
 import { OWN_ID, command, failure, stubRemoting } from '../../test/stubs/stub-remoting';
 import { OPTIONS } from '../../test/world/group';
 import { ControllerClient } from './controller-client';
@@ -10,7 +10,7 @@ const PATH = OPTIONS.storePathBrokerIdentity;
 const IDENTITY = `DefaultCluster#broker-a#${OWN_ID}`;
 
 function setUp() {
-  const { host, machine, settle } = loneHost();
+  const { host, machine, settle } = brokerMachine();
   const { remoting, peers } = stubRemoting();
   const registrationOn = (process: typeof host): Registration => {
     const controller = new ControllerClient(process, remoting, { ...OPTIONS, silenceMs: 1000 }, () => {});

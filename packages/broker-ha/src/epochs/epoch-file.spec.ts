@@ -1,7 +1,7 @@
 import { nodeChecksums } from '@batonmq/host/internals';
 import { World } from '@batonmq/simulator';
 import { withCode } from '../../test/stubs/calls';
-import { loneHost } from '../../test/stubs/lone-host';
+import { brokerMachine } from '../../test/stubs/broker-machine';
 import { EpochFile } from './epoch-file';
 import { decodeEpochs, encodeEpochs } from './epoch-file-format';
 
@@ -136,12 +136,12 @@ describe('EpochFile', () => {
 
 describe('an EpochFile with three epochs', () => {
   function threeEpochs(seed?: number) {
-    const lone = loneHost(seed);
-    const file = open(lone.host);
+    const broker = brokerMachine(seed);
+    const file = open(broker.host);
     file.append(1, 0);
     file.append(2, 100);
     file.append(4, 200);
-    return { ...lone, file };
+    return { ...broker, file };
   }
 
   it.each([1, 2, 3, 4, 5, 6])(

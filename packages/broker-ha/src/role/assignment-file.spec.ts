@@ -1,5 +1,5 @@
 import { resultOf } from '../../test/stubs/calls';
-import { loneHost } from '../../test/stubs/lone-host';
+import { brokerMachine } from '../../test/stubs/broker-machine';
 import type { RoleAssignment } from '../core/role-machine';
 import { AssignmentFile } from './assignment-file';
 
@@ -11,7 +11,7 @@ const DISK_MS = 1000;
 const SEEDS = [1, 2, 3, 4, 5, 6];
 
 function setUp(seed?: number) {
-  const { world, machine, host } = loneHost(seed);
+  const { world, machine, host } = brokerMachine(seed);
   const file = new AssignmentFile(host, PATH);
   const save = async (assignment: RoleAssignment): Promise<boolean | undefined> => {
     const result = resultOf(file.save(assignment));

@@ -1,5 +1,5 @@
 import { World } from '@batonmq/simulator';
-import { loneHost } from '../../test/stubs/lone-host';
+import { brokerMachine } from '../../test/stubs/broker-machine';
 import { DeclinedElection } from './declined-election';
 
 // The fixture of a whole store lacks this file. See docs/decisions/0042-format-version.md before changing the bytes.
@@ -16,7 +16,7 @@ it('reads and writes the file of format 1', () => {
 });
 
 it('applies only to the epoch that was given up, even if the disk fails', () => {
-  const { host, machine } = loneHost();
+  const { host, machine } = brokerMachine();
   const declined = new DeclinedElection(host, '/declined');
   machine.disk.failWrites('FILE_IO');
 
@@ -26,7 +26,7 @@ it('applies only to the epoch that was given up, even if the disk fails', () => 
 });
 
 it('stays cleared after a power loss', () => {
-  const { host, machine } = loneHost();
+  const { host, machine } = brokerMachine();
   const declined = new DeclinedElection(host, '/declined');
   declined.save(3, 100);
 

@@ -1,10 +1,10 @@
-import { loneHost } from '../../test/stubs/lone-host';
+import { brokerMachine } from '../../test/stubs/broker-machine';
 import { TakeoverWatch } from './takeover-watch';
 
 const LIMIT_MS = 5000;
 
 function watchingEpochOne() {
-  const { host, world } = loneHost();
+  const { host, world } = brokerMachine();
   const watch = new TakeoverWatch(host, () => 0);
   const stalled = jest.fn();
   watch.start(1, stalled);

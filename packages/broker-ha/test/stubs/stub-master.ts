@@ -3,7 +3,7 @@ import type { Proposal, ProposalOutcome } from '../../src/core/sync-state-set';
 import type { HaOptions } from '../../src/options';
 import { Mastership } from '../../src/role/mastership';
 import { OPTIONS } from '../world/group';
-import { loneHost } from './lone-host';
+import { brokerMachine } from './broker-machine';
 import { stubLog } from './stub-log';
 
 export const LOG_END = 100;
@@ -37,10 +37,10 @@ export function mastershipPorts() {
 
 /** Broker 1 serves as master. Its slaves are members and have the confirmed log. A slave's link has the slave's id. */
 export function masterOf(slaveIds: number[], changes: Partial<HaOptions> = {}, log = stubLog(LOG_END, LOG_END)) {
-  const lone = loneHost();
+  const broker = brokerMachine();
   const ports = mastershipPorts();
   const options = { ...OPTIONS, ...changes };
-  const mastership = new Mastership(lone.host, new Scope(lone.host, 'master'), options, log, ports);
+  const mastership = new Mastership(broker.host, new Scope(broker.host, 'master'), options, log, ports);
   const ack = (id: number, offset: number): boolean => mastership.reported(id, id, offset);
   const connect = (id: number, offset = log.confirmOffset()): void => {
     mastership.connected(id, id, false, log.maxOffset());
@@ -68,7 +68,7 @@ export function masterOf(slaveIds: number[], changes: Partial<HaOptions> = {}, l
   for (const id of slaveIds) connect(id);
 
   return {
-    ...lone,
+    ...broker,
     mastership,
     options,
     ports,

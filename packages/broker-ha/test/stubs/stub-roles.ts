@@ -5,7 +5,7 @@ import { DeclinedElection } from '../../src/role/declined-election';
 import { Mastership } from '../../src/role/mastership';
 import { RoleChanger, type RoleChangerDeps } from '../../src/role/role-changer';
 import { OPTIONS } from '../world/group';
-import { loneHost } from './lone-host';
+import { brokerMachine } from './broker-machine';
 import { stubLog } from './stub-log';
 import { mastershipPorts } from './stub-master';
 
@@ -24,8 +24,8 @@ export const noMaster = (epoch: number): RoleAssignment => ({ epoch, masterId: u
 
 /** A `RoleChanger` whose log was written in epoch 1. The controller confirms every election of this broker. */
 export function unregisteredBroker(changes: Partial<HaOptions> = {}) {
-  const lone = loneHost();
-  const { host, settle } = lone;
+  const broker = brokerMachine();
+  const { host, settle } = broker;
   const options = { ...OPTIONS, ...changes };
   const log = {
     ...stubLog(LOG_END, CONFIRMED),
@@ -59,7 +59,7 @@ export function unregisteredBroker(changes: Partial<HaOptions> = {}) {
     roles.offer(assignment);
     await settle();
   };
-  return { ...lone, ...stubs, listener, roles, assign };
+  return { ...broker, ...stubs, listener, roles, assign };
 }
 
 export function registeredBroker(changes: Partial<HaOptions> = {}) {

@@ -12,7 +12,7 @@ import {
 } from '../../src/wire/ha-codec';
 import { MasterMessageReader } from '../../src/wire/master-message-reader';
 import { OPTIONS } from '../world/group';
-import { loneHost } from './lone-host';
+import { brokerMachine } from './broker-machine';
 import { stubLog } from './stub-log';
 import { stubNetwork, type StubConnection } from './stub-network';
 
@@ -35,8 +35,8 @@ export function sentTo(connection: StubConnection) {
 
 /** The `HaServer` of the master of epoch 1. The test acts as its slaves. */
 export async function serverWith(changes: Partial<HaServerOptions> = {}, log = stubLog(LOG_END, CONFIRMED)) {
-  const lone = loneHost();
-  const { host } = lone;
+  const broker = brokerMachine();
+  const { host } = broker;
   const network = stubNetwork(host.network);
   const epochs = new EpochFile(host, '/store/epochs');
   epochs.append(1, 0);
@@ -67,7 +67,7 @@ export async function serverWith(changes: Partial<HaServerOptions> = {}, log = s
   const echoLastProof = (connection: StubConnection): void =>
     connection.deliver(encodeLinkProof(probe.mock.lastCall![1]));
   return {
-    ...lone,
+    ...broker,
     network,
     log,
     epochs,

@@ -3,7 +3,7 @@ import { ReplicationService, type HaOptions } from '../../src';
 import { EpochFile } from '../../src/epochs/epoch-file';
 import { encodeHandshakeResponse, encodePacketHeader } from '../../src/wire/ha-codec';
 import { OPTIONS } from '../world/group';
-import { loneHost } from './lone-host';
+import { brokerMachine } from './broker-machine';
 import { stubLog } from './stub-log';
 import { stubNetwork } from './stub-network';
 import { OWN_ID, masterIs, stubRemoting } from './stub-remoting';
@@ -18,8 +18,8 @@ export const AS_SLAVE = masterIs(1, EPOCH);
 
 /** The `ReplicationService` of a restarted broker, whose log was written in epoch 1. */
 export function newService(assignment = AS_SLAVE, changes: Partial<HaOptions> = {}) {
-  const lone = loneHost();
-  const { host, world, settle } = lone;
+  const broker = brokerMachine();
+  const { host, world, settle } = broker;
   const stubs = stubRemoting(assignment);
   const network = stubNetwork(host.network);
   const log = stubLog(LOG_END, CONFIRMED);
@@ -37,7 +37,7 @@ export function newService(assignment = AS_SLAVE, changes: Partial<HaOptions> = 
   const options = { ...OPTIONS, brokerAddr: 'broker-2:10911', haServerAddr: 'broker-2:10912', ...changes };
   const service = new ReplicationService({ ...host, network }, options, log, stubs.remoting, listener);
   return {
-    ...lone,
+    ...broker,
     ...stubs,
     network,
     log,

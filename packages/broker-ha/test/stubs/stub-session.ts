@@ -1,11 +1,11 @@
 import { ControllerSession } from '../../src/controller/controller-session';
 import type { HaOptions } from '../../src/options';
 import { OPTIONS } from '../world/group';
-import { loneHost } from './lone-host';
+import { brokerMachine } from './broker-machine';
 import { stubRemoting } from './stub-remoting';
 
 export function newSession(changes: Partial<HaOptions> = {}) {
-  const lone = loneHost();
+  const broker = brokerMachine();
   const stubs = stubRemoting();
   const watchdog = { setHeartbeat: jest.fn(), stop: jest.fn() };
   const ports = {
@@ -17,13 +17,13 @@ export function newSession(changes: Partial<HaOptions> = {}) {
     unreachable: jest.fn(),
     objectionToFounding: jest.fn(async (): Promise<string | undefined> => undefined),
   };
-  const host = { ...lone.host, watchdog: () => watchdog };
+  const host = { ...broker.host, watchdog: () => watchdog };
   const session = new ControllerSession(host, { ...OPTIONS, ...changes }, stubs.remoting, ports);
   const start = async (): Promise<void> => {
     session.start();
-    await lone.settle();
+    await broker.settle();
   };
-  return { ...lone, ...stubs, watchdog, ports, session, start };
+  return { ...broker, ...stubs, watchdog, ports, session, start };
 }
 
 /** A session that has registered and polled once. */

@@ -6,7 +6,7 @@ import { HaClient, type HaInfo } from '../../src/replication/ha-client';
 import { encodeHandshakeResponse, encodePacketHeader, type PacketHeader } from '../../src/wire/ha-codec';
 import { readInt64 } from '../../src/wire/int64';
 import { OPTIONS } from '../world/group';
-import { loneHost } from './lone-host';
+import { brokerMachine } from './broker-machine';
 import { FILE_SIZE, stubLog } from './stub-log';
 import { stubNetwork } from './stub-network';
 
@@ -43,8 +43,8 @@ function clientPorts() {
 
 /** The `HaClient` of broker 2, whose log was written in epoch 1. The test acts as its master. */
 export function slaveWith(changes: Partial<HaOptions> = {}, log = stubLog(LOG_END, CONFIRMED)) {
-  const lone = loneHost();
-  const { host, settle } = lone;
+  const broker = brokerMachine();
+  const { host, settle } = broker;
   const network = stubNetwork(host.network);
   const ports = { ...clientPorts(), guaranteedEnd: () => log.confirmedEnd() };
   const epochs = new EpochFile(host, '/store/epochs');
@@ -57,7 +57,7 @@ export function slaveWith(changes: Partial<HaOptions> = {}, log = stubLog(LOG_EN
     await settle();
   };
   return {
-    ...lone,
+    ...broker,
     network,
     log,
     epochs,

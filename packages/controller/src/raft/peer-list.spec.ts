@@ -1,6 +1,7 @@
 import { controllerPeers } from '@batonmq/config';
 import type { RaftStatus } from '@batonmq/raft';
-import { MINUTE_MS, VirtualTime } from '../../test/virtual-time';
+import { VirtualTime } from '@batonmq/simulator';
+import { MINUTE_MS } from '../../test/durations';
 import { readSettings } from '../shell/controller-configuration';
 import { PeerList, type PeerListDeps } from './peer-list';
 

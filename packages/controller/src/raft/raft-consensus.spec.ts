@@ -1,8 +1,9 @@
 import { LevelStorage, MemoryDisk, MemoryStorage, RaftError, RaftNode } from '@batonmq/raft';
 import { FramedTransport } from '@batonmq/raft/internals';
 import { RemotingClient, ResponseCode } from '@batonmq/remoting';
+import { VirtualTime } from '@batonmq/simulator';
 import { asReceived } from '../../test/fake-client';
-import { DRAIN_MS, VirtualTime } from '../../test/virtual-time';
+import { DRAIN_MS } from '../../test/durations';
 import { ControllerError } from '../controller-error';
 import { RaftConsensus, type RaftConsensusOptions } from './raft-consensus';
 import { Readmission } from './readmission';

@@ -3,7 +3,7 @@ import { retainedEntries } from '@batonmq/simulator/internals';
 import { NAME } from '../../test/group-states';
 import { fakePeer, heartbeatOf, keyOf } from '../../test/heartbeats';
 import { TestShell } from '../../test/test-shell';
-import { MINUTE_MS } from '../../test/virtual-time';
+import { MINUTE_MS } from '../../test/durations';
 import { BrokerLiveness } from './broker-liveness';
 
 const TIMEOUT_MS = 1000;

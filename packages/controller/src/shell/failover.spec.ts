@@ -5,7 +5,7 @@ import { NAME, groupState } from '../../test/group-states';
 import { keyOf } from '../../test/heartbeats';
 import { snapshotOf } from '../../test/snapshot-of';
 import { TestShell } from '../../test/test-shell';
-import { MINUTE_MS } from '../../test/virtual-time';
+import { MINUTE_MS } from '../../test/durations';
 import { DEFAULT_HEARTBEAT_TIMEOUT_MS } from '../core/liveness-table';
 import type { ReplicaGroupState } from '../core/replica-group-state';
 import { Failover } from './failover';

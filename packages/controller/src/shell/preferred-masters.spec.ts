@@ -6,7 +6,7 @@ import { Group } from '../../test/group';
 import { addressOf, groupState, liveView } from '../../test/group-states';
 import { snapshotOf } from '../../test/snapshot-of';
 import { TestShell } from '../../test/test-shell';
-import { MINUTE_MS } from '../../test/virtual-time';
+import { MINUTE_MS } from '../../test/durations';
 import { PreferredMasters, type PreferredMastersDeps } from './preferred-masters';
 
 it('waits longer after each transfer attempt, and less again after hours without one', async () => {

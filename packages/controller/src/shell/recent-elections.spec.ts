@@ -1,4 +1,4 @@
-import { VirtualTime } from '../../test/virtual-time';
+import { VirtualTime } from '@batonmq/simulator';
 import { RecentElections } from './recent-elections';
 
 const REMEMBERED_MS = 10_000;

@@ -1,7 +1,7 @@
 import { silentLog } from '@batonmq/host';
 import type { OutgoingRequest } from '@batonmq/remoting';
+import { VirtualTime } from '@batonmq/simulator';
 import { groupState } from '../../test/group-states';
-import { VirtualTime } from '../../test/virtual-time';
 import type { ReplicaGroupState } from '../core/replica-group-state';
 import { RoleNotifier } from './role-notifier';
 

@@ -4,7 +4,7 @@ import { addressOf, groupState } from '../../test/group-states';
 import { keyOf } from '../../test/heartbeats';
 import { snapshotOf } from '../../test/snapshot-of';
 import { TestShell } from '../../test/test-shell';
-import { MINUTE_MS } from '../../test/virtual-time';
+import { MINUTE_MS } from '../../test/durations';
 
 const REMEMBERED_MS = 10_000;
 const HOUR_MS = 60 * MINUTE_MS;

@@ -1,5 +1,6 @@
 import { nodeHost, silentLog } from '@batonmq/host';
-import { ManualHost, settle } from '../../test/manual-host';
+import { VirtualTime } from '@batonmq/simulator';
+import { settle } from '../../test/settle';
 import type { Hello } from '../proto/codec';
 import { Admission } from './admission';
 import { helloTo } from './handshake';
@@ -67,12 +68,12 @@ it('does not accept the response to a query as a ticket', async () => {
 
 /** b verifies the hello of `id` by queries, which only that node answers. */
 function calledBy(id: string) {
-  const manual = new ManualHost();
-  const caller = new Admission(manual, async () => fail('unexpected query from the caller'));
+  const time = new VirtualTime();
+  const caller = new Admission(time.host, async () => fail('unexpected query from the caller'));
   const hello = { ...caller.hello(identityOf(id), 'b'), address: 'claimed:1', peersIndex: 9 };
   const response = caller.handle(identityOf(id), { ...helloTo(identityOf('b'), id), isQuery: true }) as Hello;
   const query = jest.fn(async (_: Peer) => response);
-  return { manual, caller, hello, response, query, b: new Admission(manual, query) };
+  return { time, caller, hello, response, query, b: new Admission(time.host, query) };
 }
 
 it('presents the same ticket on each connection, and reveals it in no response', () => {
@@ -105,14 +106,11 @@ it.each([
   [3, true],
   [4, false],
 ])('tries a query four times: after %d failures, accepted is %s', async (failures, accepted) => {
-  const { manual, b, hello, query } = calledBy('a');
+  const { time, b, hello, query } = calledBy('a');
   for (let count = 0; count < failures; count++) query.mockRejectedValueOnce(new Error('refused'));
 
   const verdict = b.authenticate(identityOf('b'), hello);
-  for (let count = 0; count < failures; count++) {
-    await settle();
-    manual.pass(1000);
-  }
+  for (let count = 0; count < failures; count++) await time.pass(1000);
 
   expect(await verdict).toMatchObject({ accepted });
 });

@@ -1,4 +1,5 @@
-import { ManualHost, settle } from '../../test/manual-host';
+import { VirtualTime } from '@batonmq/simulator';
+import { settle } from '../../test/settle';
 import { append, entry, heartbeat, member, snapshotChunk } from '../../test/samples';
 import type { PeerLink } from './peer-link';
 import { PeerLinks } from './peer-links';
@@ -20,7 +21,8 @@ class FakeChannel {
 }
 
 function fixture() {
-  const host = new ManualHost();
+  const time = new VirtualTime();
+  const { host } = time;
   const channels: FakeChannel[] = [];
   const connect = jest.fn(async (peer: Peer) => {
     const channel = new FakeChannel(peer);
@@ -34,7 +36,7 @@ function fixture() {
     await settle();
     return channels.filter(({ closed }) => !closed).map(({ peer }) => peer);
   }
-  return { host, links, channels, connect, dropped, connectedPeers };
+  return { time, links, channels, connect, dropped, connectedPeers };
 }
 
 async function linkedToN2() {
@@ -168,7 +170,7 @@ describe('the queue of a link', () => {
   });
 
   it('is emptied when the connection is lost', async () => {
-    const { host, link, channel, channels } = await linkedToN2();
+    const { time, link, channel, channels } = await linkedToN2();
     channel.ready = false;
     for (let count = 0; count < LIMIT_MIB; count++) link.send(snapshotChunk({ data }));
 
@@ -178,7 +180,7 @@ describe('the queue of a link', () => {
     await settle();
 
     expect(channels[1]?.send).toHaveBeenCalledTimes(1);
-    expect(host.timerCount).toBe(0);
+    expect(time.pendingTimers()).toBe(0);
   });
 });
 
@@ -196,16 +198,16 @@ describe('stop', () => {
   });
 
   it('cancels a backoff', async () => {
-    const { host, links, link, channel } = await linkedToN2();
+    const { time, links, link, channel } = await linkedToN2();
     link.lost(channel, 'reset');
 
     links.stop();
 
-    expect(host.timerCount).toBe(0);
+    expect(time.pendingTimers()).toBe(0);
   });
 
   it('starts no backoff for an attempt that fails afterwards', async () => {
-    const { host, links, connect } = fixture();
+    const { time, links, connect } = fixture();
     connect.mockRejectedValue(new Error('refused'));
     links.set([N2], 0);
     await settle();
@@ -215,6 +217,6 @@ describe('stop', () => {
     await settle();
 
     expect(connect).toHaveBeenCalledTimes(2);
-    expect(host.timerCount).toBe(0);
+    expect(time.pendingTimers()).toBe(0);
   });
 });

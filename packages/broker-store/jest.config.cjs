@@ -1,1 +1,1 @@
-module.exports = require('../../jest.with-integration.cjs')(__dirname);
+module.exports = require('../../tools/jest/with-integration.cjs')(__dirname);

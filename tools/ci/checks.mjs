@@ -35,7 +35,7 @@ const allPortabilitySpecs = PORTABILITY_PROJECTS.map((name) => `(cd packages/${n
 
 /** Has only the short specs, because CI runs the long and the integration tests on this version anyway. */
 export const imageNode = portability(IMAGE_NODE_VERSION, [
-  `npx jest --config jest.short.cjs ${PORTABILITY_PROJECTS.map((name) => `packages/${name}/`).join(' ')}`,
+  `npx jest --config tools/jest/short.config.cjs ${PORTABILITY_PROJECTS.map((name) => `packages/${name}/`).join(' ')}`,
 ]);
 
 const onOldestNode = (step) => ({

@@ -24,7 +24,7 @@ async function runPart(name, args, onOutput) {
 }
 
 const [packages, smokeTests] = await Promise.all([
-  runPart('packages', [jest, '--config', 'jest.short.cjs'], (text) => process.stdout.write(text)),
+  runPart('packages', [jest, '--config', 'tools/jest/short.config.cjs'], (text) => process.stdout.write(text)),
   // npm names its own script in `npm_execpath`, which needs no shell on Windows.
   runPart('smoke tests', [process.env.npm_execpath, 'test', '--silent', '--workspace', '@batonmq/e2e']),
 ]);

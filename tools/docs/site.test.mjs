@@ -1,10 +1,10 @@
 // The parts of the documentation site that need none of its dependencies. CI builds the whole site.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { tokenize } from '../../site/.vitepress/search.mjs';
-import { allPages } from '../../site/all-pages.mjs';
-import { brokenLinks } from '../../site/broken-links.mjs';
-import { stagePages } from '../../site/stage-pages.mjs';
+import { tokenize } from '../site/.vitepress/search.mjs';
+import { allPages } from '../site/all-pages.mjs';
+import { brokenLinks } from '../site/broken-links.mjs';
+import { stagePages } from '../site/stage-pages.mjs';
 
 const stage = (contents) => stagePages({ files: Object.keys(contents), read: (file) => contents[file] });
 

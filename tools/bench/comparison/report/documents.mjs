@@ -24,8 +24,8 @@ const PAGES = {
   'docs/capacity.md': { costs: costPerMessage },
   'README.md': { speed: readme, failover: failoverCaption('docs') },
   'README.zh-CN.md': { speed: chineseReadme, failover: chineseFailoverCaption('docs') },
-  'site/home/en.md': { failover: failoverCaption('../../docs') },
-  'site/home/zh.md': { failover: chineseFailoverCaption('../../docs') },
+  'tools/site/home/en.md': { failover: failoverCaption('../../docs') },
+  'tools/site/home/zh.md': { failover: chineseFailoverCaption('../../docs') },
 };
 
 /** Where results go that are not for the documentation. */

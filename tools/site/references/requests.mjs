@@ -1,6 +1,6 @@
 import { standardRequests, textBody, Action } from '@batonmq/protocol';
-import { noBody } from '../../packages/protocol/dist/bodies/codecs.js';
-import * as unsupportedRequests from '../../packages/protocol/dist/requests/unsupported.js';
+import { noBody } from '../../../packages/protocol/dist/bodies/codecs.js';
+import * as unsupportedRequests from '../../../packages/protocol/dist/requests/unsupported.js';
 import { code, page, table } from './markdown.mjs';
 
 /** By `servedBy`: the title and introduction of a section. */

@@ -1,5 +1,5 @@
 const { availableParallelism } = require('node:os');
-const preset = require('./jest.preset.cjs');
+const preset = require('../../jest.preset.cjs');
 
 /**
  * The short specs of all packages, for `npm test`. They form one project, because Jest resolves and compiles the shared
@@ -7,6 +7,7 @@ const preset = require('./jest.preset.cjs');
  */
 module.exports = {
   ...preset,
+  rootDir: '../..',
   roots: ['<rootDir>/packages', '<rootDir>/e2e/simulation'],
   testPathIgnorePatterns: [...preset.testPathIgnorePatterns, '\\.long\\.spec\\.ts$'],
   setupFilesAfterEnv: ['<rootDir>/tools/jest/project-setup.cjs'],

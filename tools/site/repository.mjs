@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { sourceFiles } from '../tools/support/source-files.mjs';
+import { sourceFiles } from '../support/source-files.mjs';
 import { ROOT } from './paths.mjs';
 
 /** The source files, with paths relative to the repository's root. */

@@ -1,4 +1,4 @@
-import { slugOf } from '../../tools/docs/citations.mjs';
+import { slugOf } from '../../docs/citations.mjs';
 
 /** The pages are GitHub's Markdown, so Vue's and VitePress's additions to the syntax must not apply. */
 export const markdown = {

@@ -1,4 +1,4 @@
-import { commandRegistry, unsupportedCommands } from '../../packages/mqadmin/dist/cli/command-registry.js';
+import { commandRegistry, unsupportedCommands } from '../../../packages/mqadmin/dist/cli/command-registry.js';
 import { code, page, plain, sentence, table } from './markdown.mjs';
 
 /** Every subcommand with its options, from the definitions that `mqadmin help` prints. */

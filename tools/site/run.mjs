@@ -1,4 +1,4 @@
-// Builds the documentation site into site/dist/html: node site/run.mjs [--serve]
+// Builds the documentation site into tools/site/dist/html: node tools/site/run.mjs [--serve]
 import { execSync } from 'node:child_process';
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -17,7 +17,7 @@ const REFERENCES = { configuration: configurationReference, mqadmin: mqadminRefe
 /** @throws if a link or anchor is broken, a page loads anything from another site, or the search misses a guide */
 export async function buildSite() {
   rmSync(join(SITE, 'dist'), { recursive: true, force: true });
-  const staged = stagePages(repository).set('public/logo.svg', repository.read('site/logo.svg'));
+  const staged = stagePages(repository).set('public/logo.svg', repository.read('tools/site/logo.svg'));
   for (const [name, generate] of Object.entries(REFERENCES)) {
     const page = await generate();
     // Each language has its own search index and sidebar.

@@ -1,4 +1,4 @@
-import { schemasOf } from '../../packages/launcher/dist/read-properties.js';
+import { schemasOf } from '../../../packages/launcher/dist/read-properties.js';
 import { program as broker } from '@batonmq/mqbroker';
 import { program as container } from '@batonmq/mqbrokercontainer';
 import { program as controller } from '@batonmq/mqcontroller';

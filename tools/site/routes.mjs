@@ -1,8 +1,8 @@
 const RENAMED = new Map([
   ['README.md', 'introduction'],
   ['README.zh-CN.md', 'zh/introduction'],
-  ['site/home/en.md', 'index'],
-  ['site/home/zh.md', 'zh/index'],
+  ['tools/site/home/en.md', 'index'],
+  ['tools/site/home/zh.md', 'zh/index'],
 ]);
 
 /**

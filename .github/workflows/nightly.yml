@@ -22,7 +22,7 @@ jobs:
       fail-fast: false
       matrix:
         command:
-          - BATONMQ_PROPERTY_SEED=${{ github.run_number }} npm run test:deep
+          - BATONMQ_PROPERTY_SEED=${{ github.run_number }} BATONMQ_DEPTH=20 npx nx run-many -t test test-long
           - npm run simulate -- --from ${{ github.run_number }}000 --seeds 1000
           - npm audit --omit=dev
     steps:
@@ -57,6 +57,6 @@ jobs:
           ETCD: ${{ matrix.etcd }}
           GH_TOKEN: ${{ github.token }}
       - run: npm ci
-      - run: npm run test:interop -- failover/etcd-
+      - run: npm run e2e -- failover/etcd-
         env:
           BATONMQ_E2E_REQUIRED: '1'

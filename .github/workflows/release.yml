@@ -23,7 +23,7 @@ jobs:
       - name: Check that the tag matches the version
         run: test "$GITHUB_REF_NAME" = "v$(jq -r .version package.json)"
       - run: npm ci
-      - run: npm run release:pack
+      - run: npx nx release-pack tools
       - run: node tools/distribution/build.mjs --skip-packages && mv dist/*.tar.gz dist/release/
       - run: helm package dist/release/chart --destination dist/release
       - name: Build the image
@@ -63,7 +63,7 @@ jobs:
         with:
           name: release
           path: dist/release
-      - run: npm run release:publish -- --provenance
+      - run: node tools/release/publish.mjs --provenance
       - name: Publish the image and the chart
         id: image
         working-directory: dist/release

@@ -70,5 +70,5 @@ jobs:
       - run: npm ci
       - run: npm run demo
       # The demo and `npm start`, and then topic names on the real file system.
-      - run: npm run test:interop -- quick/failover quick/topic-names
+      - run: npm run e2e -- quick/failover quick/topic-names
         shell: bash

@@ -54,14 +54,14 @@ const emulated = (emulator) => ({
 
 const workspace = (name, command) => ({ name, area: 'workspace', command });
 
-export const longTests = workspace('long tests', 'npm run test:long');
+export const longTests = workspace('long tests', 'npx nx run-many -t test-long');
 
 /** These need a build, and are independent of each other. Longest first. */
 export const workspaceChecks = [
-  workspace('integration tests', 'npm run test:integration'),
+  workspace('integration tests', 'npx nx test integration'),
   workspace('lint', 'npm run lint'),
   workspace('types', 'npm run typecheck'),
-  workspace('tests of the tools', 'npm run test:tools'),
+  workspace('tests of the tools', 'npx nx test tools'),
   workspace('lint rules', 'node tools/lint/check-boundaries.mjs'),
   workspace('same replay', 'node tools/ci/same-replay.mjs'),
 ];
@@ -73,11 +73,11 @@ export const listAllSteps = () => [
   longTests,
   ...workspaceChecks,
   workspace('all crash points', 'cd e2e/integration && BATONMQ_DEPTH=2 npx jest broker/state/conformance'),
-  { name: 'search', area: 'search', command: 'npm run search', hungMinutes: 300 },
+  { name: 'search', area: 'search', command: 'npx nx search simulation', hungMinutes: 300 },
   packaging('release', 'node --test tools/publishing/rehearsal.test.mjs'),
   packaging('installation', 'node tools/publishing/alone.test.mjs'),
   examples,
-  packaging('site', 'npm run docs:build'),
+  packaging('site', 'npx nx docs-build tools'),
   onOldestNode({ name: 'simulation', command: 'cd e2e/simulation && npx jest' }),
   onOldestNode({ name: 'integration tests', command: 'npm test --workspace @batonmq/integration' }),
   onOldestNode(listSuites().find(({ name }) => name === 'deployment/controller-mode')),

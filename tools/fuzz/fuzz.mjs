@@ -1,4 +1,4 @@
-// Fuzzes all decoders and listeners with 10,000,000 inputs: npm run fuzz [-- INPUTS [SPEC...]]. FUZZ_SEED sets the
+// Fuzzes all decoders and listeners with 10,000,000 inputs: npx nx fuzz tools [-- INPUTS [SPEC...]]. FUZZ_SEED sets the
 // seed. Each input must be accepted or rejected within 50 ms of CPU time, with the heap limited to 512 MB.
 import { spawnSync } from 'node:child_process';
 import { dirname, join } from 'node:path';

@@ -14,7 +14,7 @@ const build = ['tools/build/tsc.mjs', 'build'];
 const oxfmt = ['node_modules/oxfmt/bin/oxfmt', ...paths];
 const oxlint = ['node_modules/oxlint/bin/oxlint', '--config=oxlint.config.mjs', '--format=unix', ...paths];
 /** The boundary rule reads Nx's cached project graph, and is skipped without one. In a task of Nx, it is up to date. */
-const refreshGraph = process.env.NX_TASK_TARGET_PROJECT ? [] : [['tools/build/nx.mjs', 'show', 'projects']];
+const refreshGraph = process.env.NX_TASK_TARGET_PROJECT ? [] : [['node_modules/nx/dist/bin/nx.js', 'show', 'projects']];
 
 /** Returns the parts, which run concurrently. The commands of one part run in sequence. */
 function selectParts() {

@@ -11,7 +11,7 @@ import { TARGETS } from './targets.mjs';
 const STRYKER = '@stryker-mutator/core@10.3.0';
 /** Besides the long specs, these take seconds for each test or read the sources as text. */
 const UNSUITABLE_SPEC = /(?:\.long|fuzz|readme|mutants)\.spec\.ts$/;
-const USAGE = `Usage: npm run mutate -- PACKAGE [FILE...] [--specs REGEXP] [--minutes 30] [--mutant-ms 500]
+const USAGE = `Usage: npx nx mutate tools -- PACKAGE [FILE...] [--specs REGEXP] [--minutes 30] [--mutant-ms 500]
 
   PACKAGE      ${Object.keys(TARGETS).join(', ')}
   FILE         a pattern in the package's src, without .ts; by default those of tools/mutation/targets.mjs

@@ -35,7 +35,7 @@ async function copyClone() {
   await run('git', ['remote', 'add', 'origin', 'git@github.com:Example/batonmq.git'], { cwd: clone });
 }
 
-/** Runs `release:publish` with settings that can reach no other registry. */
+/** Runs `release-publish` with settings that can reach no other registry. */
 function publish() {
   const userconfig = join(directory, 'publisher.npmrc');
   fs.writeFileSync(
@@ -137,7 +137,7 @@ describe('a release', { skip }, () => {
     fs.symlinkSync(downloads, join(directory, 'cache/_cacache'));
     registry = await startVerdaccio(join(directory, 'verdaccio'));
     await copyClone();
-    await run('npm', ['run', 'release:version', '--', VERSION], { cwd: clone });
+    await run(process.execPath, ['tools/release/version.mjs', VERSION], { cwd: clone });
     await run(process.execPath, ['tools/release/pack.mjs'], { cwd: clone });
     await publish();
   });

@@ -1,4 +1,4 @@
-// Publishes the tarballs of release:pack, dependencies first. Arguments go to `npm publish`, such as --dry-run.
+// Publishes the tarballs of release-pack, dependencies first. Arguments go to `npm publish`, such as --dry-run.
 // It needs no installed package, so the job that may publish runs no third-party code.
 import { spawnSync } from 'node:child_process';
 import { OUT, readJson } from './workspace.mjs';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 
 export const ROOT = resolve(import.meta.dirname, '../..');
-/** What `release:pack` writes and `release:publish` reads. */
+/** What `release-pack` writes and `release-publish` reads. */
 export const OUT = join(ROOT, 'dist/release');
 
 /** The versions outside the workspace's manifests. The chart's `appVersion` is the tag of its image. */

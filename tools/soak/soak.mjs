@@ -1,6 +1,6 @@
 // Runs a three-replica cluster and its proxy with mixed traffic, retention and failovers, while topics, groups and
 // clients come and go. It uses the image's version of Node.js, which it fetches if necessary, and supervisors:
-//   npm run soak -- [--minutes 30] [--rate 6] [--keep DIR] [--chaos SEED] [--inject-loss] [--report]
+//   npx nx soak tools -- [--minutes 30] [--rate 6] [--keep DIR] [--chaos SEED] [--inject-loss] [--report]
 // Exits with 0 only if no acknowledged message was lost. From 10 minutes on, heap, buffers, metric series and
 // descriptors must have levelled off. From 30 minutes on, so must process memory and disk use, and a run that passes
 // rewrites tools/soak/results.json and the section of docs/benchmarks.md. Needs Linux.

@@ -10,10 +10,10 @@ import { incidents } from './incidents';
 import { BROKERS, run, type Observation, type Servers } from './run';
 import { tableOf } from './table';
 
-const USAGE = `usage: npm run transparent-failover -- [--json] [--incidents ${Object.keys(incidents).join(',')}]
+const USAGE = `usage: npx nx transparent-failover e2e-failover -- [--json] [--incidents ${Object.keys(incidents).join(',')}]
        [--clients ${Object.keys(clients).join(',')}] [--repeat 1] [--apart 35] [--control] [--servers batonmq|java]
        [--floating]
-       npm run transparent-failover -- --table     what all runs have measured so far
+       npx nx transparent-failover e2e-failover -- --table     what all runs have measured so far
 
 Unmodified clients with default settings send ordered and unordered messages while incidents hit the master.
   --apart         seconds between incidents

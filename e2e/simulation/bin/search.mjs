@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util';
 
 const { ACK_RULES, search } = createRequire(import.meta.url)('../dist/search/search.js');
 
-const USAGE = `usage: npm run search -- [--replicas N] [--faults N] [--sends N] [--unclean] [--rule NAME]
+const USAGE = `usage: npx nx search simulation -- [--replicas N] [--faults N] [--sends N] [--unclean] [--rule NAME]
 
 Checks the election and replication rules in every state that a replica group can reach (docs/replication.md).
 Without --replicas, it runs the bounds that the page lists, which takes a quarter of an hour.

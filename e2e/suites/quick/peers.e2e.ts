@@ -104,7 +104,7 @@ interopSuite('Java', ['jdk', 'maven'], () => {
     expect(sets).toContain((await masterOf(cluster)).address);
   });
 
-  // Known loss `clients-wait-30s`; all of it is in `npm run transparent-failover`.
+  // Known loss `clients-wait-30s`; all of it is in `npx nx transparent-failover e2e-failover`.
   it('its producer on default settings fails no send when the broker process of the master is killed', async () => {
     const start = await javaProgram('client-5.4.0', home('default'));
     const brokerProperties = { keepAddress: 'true' };

@@ -1,4 +1,4 @@
-/** `npm run test:deep` looks at more seeds and cases than `npm test` (CONTRIBUTING.md). */
+/** With `BATONMQ_DEPTH=20`, specs look at more seeds and cases than by default (CONTRIBUTING.md). */
 export const isDeep = Number(process.env['BATONMQ_DEPTH'] ?? 1) > 1;
 
 /** 1, 2, ...: `few` of them, or `many`. */

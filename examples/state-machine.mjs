@@ -1,5 +1,5 @@
 // A capability with replicated state: messages with the property PACED leave at most ten times a second, in order.
-// Failovers, power losses and truncations are handled by the runtime (docs/architecture.md, "Derived state").
+// Failovers, power losses and truncations are handled by the runtime (docs/internals/architecture.md, "Derived state").
 import { capability, originMarkOf, readQueue } from '@batonmq/broker';
 import { brokerConfig, part } from '@batonmq/config';
 import { numberOf, propertyOf, withProperty, withoutProperty } from '@batonmq/message';

@@ -1,4 +1,4 @@
-# docs/releasing.md describes the procedure and the one-time setup.
+# docs/internals/releasing.md describes the procedure and the one-time setup.
 name: Release
 on:
   push:

@@ -1,4 +1,4 @@
-# compose.yaml with the controllers on a three-member etcd (docs/etcd.md). The name servers then store no controller state.
+# compose.yaml with the controllers on a three-member etcd (docs/deployment/etcd.md). The name servers then store no controller state.
 #   docker compose -f deploy/compose/compose.yaml -f deploy/compose/compose-etcd.yaml up --build
 x-etcd: &etcd
   image: gcr.io/etcd-development/etcd:v3.7.5

@@ -1,4 +1,4 @@
-# compose.yaml with tiered storage on SeaweedFS (docs/tiered-storage.md). Messages are kept there for a month.
+# compose.yaml with tiered storage on SeaweedFS (docs/operations/tiered-storage.md). Messages are kept there for a month.
 #   docker compose -f deploy/compose/compose.yaml -f deploy/compose/compose-tiered.yaml up --build
 x-broker: &broker
   command: mqbroker -c /conf/broker-tiered.conf

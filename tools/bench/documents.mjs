@@ -1,4 +1,4 @@
-// Writes results, and the generated parts of docs/benchmarks.md.
+// Writes results, and the generated parts of docs/evaluation/benchmarks.md.
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { cpus, totalmem } from 'node:os';
@@ -37,9 +37,9 @@ export function writeResults(path, results) {
   return writeFormatted(path, JSON.stringify(results, rounded));
 }
 
-/** @param directory has benchmarks.md and images/ @param images SVG text by file name */
+/** @param directory has evaluation/benchmarks.md and images/ @param images SVG text by file name */
 export async function writeSection(directory, name, text, images) {
-  const page = join(directory, 'benchmarks.md');
+  const page = join(directory, 'evaluation/benchmarks.md');
   await writeFormatted(page, withSection(readFileSync(page, 'utf8'), name, text));
   for (const [file, svg] of Object.entries(images)) writeFileSync(join(directory, 'images', file), svg);
 }

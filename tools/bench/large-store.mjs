@@ -4,7 +4,7 @@
 //
 //   node tools/bench/large-store.mjs [--gib 10] [--without-java]
 //
-// Only a run without options rewrites large-store/results.json and its section of docs/benchmarks.md.
+// Only a run without options rewrites large-store/results.json and its section of docs/evaluation/benchmarks.md.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir, totalmem } from 'node:os';

@@ -1,4 +1,5 @@
-// Measures a broker with more and more lite topics, and writes the tables and the plot of docs/benchmarks.md:
+// Measures a broker with more and more lite topics, and writes the tables and the plot of
+// docs/evaluation/benchmarks.md:
 //   node tools/bench/lite-topics.mjs [--side batonmq] [--side java] [--counts 1000,10000,100000,1000000] [--messages
 //   100000]
 // A side that is not measured keeps its results, in lite-topics/results.json; `--side none` only writes the documents.
@@ -15,7 +16,7 @@ import { sideOf } from './sides.mjs';
 
 const SIDES = { batonmq: 'BatonMQ', java: 'RocketMQ 5.5.0 with RocksDB' };
 const RESULTS = 'lite-topics/results.json';
-const PAGE = '../../docs/benchmarks.md';
+const PAGE = '../../docs/evaluation/benchmarks.md';
 const GENERATED = /(?<=<!-- lite-topics -->\n)[^]*(?=<!-- \/lite-topics -->)/;
 
 const values = optionsOf(import.meta.url, {
@@ -63,7 +64,8 @@ const saved = readResults();
 const results = Object.fromEntries(
   Object.entries(SIDES).flatMap(([name, title]) => (name in saved ? [[title, saved[name]]] : [])),
 );
-if (!GENERATED.test(read(PAGE))) throw new Error('docs/benchmarks.md lacks the markers of the generated tables');
+if (!GENERATED.test(read(PAGE)))
+  throw new Error('docs/evaluation/benchmarks.md lacks the markers of the generated tables');
 await writeFormatted(PAGE, read(PAGE).replace(GENERATED, `\n${tables(results)}\n\n`));
 writeFileSync(pathOf('../../docs/images/lite-topics.svg'), plot(results));
 process.exit(0);

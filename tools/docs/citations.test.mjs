@@ -47,7 +47,7 @@ test('every known loss that is cited has its row', () => {
 
 test('every known loss has a test that names it', () => {
   const tests = files
-    .filter(({ file }) => /\.(spec|e2e)\.ts$|\/test\/|^packages\/testing\/|^e2e\/raft\//.test(file))
+    .filter(({ file }) => /\.(spec|e2e)\.ts$|\/test\/|^packages\/testing\/|^e2e\/programs\/raft\//.test(file))
     .map(({ text }) => text);
   assert.deepEqual(
     [...losses].filter((name) => !tests.some((text) => text.includes(name))),

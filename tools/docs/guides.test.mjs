@@ -22,7 +22,7 @@ const untestedBlocksOf = (page) =>
     .filter(([, language, code]) => !linesOf(SOURCES[language] ?? '').includes(linesOf(code)))
     .map(([block]) => block);
 
-const page = read('docs/client-guide.md');
+const page = read('docs/applications/send-and-consume.md');
 
 test('every code block of the application guide is quoted from a tested file', () => {
   assert.deepEqual(untestedBlocksOf(page), []);
@@ -40,13 +40,13 @@ test('every program of the composing guide is a tested file', () => {
   const programs = readdirSync(new URL('../../examples/compose', import.meta.url))
     .filter((file) => /(?<!\.test)\.ts$/.test(file))
     .map((file) => read(`examples/compose/${file}`));
-  const shown = [...read('docs/composing.md').matchAll(/^```ts\n([^]*?)^```/gm)].map(([, code]) => code);
+  const shown = [...read('docs/applications/composing.md').matchAll(/^```ts\n([^]*?)^```/gm)].map(([, code]) => code);
   assert.deepEqual(shown.sort(), programs.sort());
 });
 
 test('the composing guide and the README import only stable values, and nothing from /internals', () => {
   const stable = stableExports();
-  const pages = read('docs/composing.md') + read('README.md');
+  const pages = read('docs/applications/composing.md') + read('README.md');
   const imports = [...pages.matchAll(/\{([^{}]+)\} from '@batonmq\/([\w/-]+)'/g)];
   assert.notEqual(imports.length, 0);
   for (const [line, list, entry] of imports) {

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 
 const root = new URL('../../', import.meta.url);
 const read = (file) => readFileSync(new URL(file, root), 'utf8');
-const page = read('docs/quotas.md');
+const page = read('docs/operations/quotas.md');
 
 const sources = readdirSync(new URL('packages', root), { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
@@ -14,7 +14,7 @@ const sources = readdirSync(new URL('packages', root), { withFileTypes: true })
       .map((file) => read(`packages/${name}/src/${file}`)),
   );
 
-test('docs/quotas.md names every limit that a package declares', () => {
+test('docs/operations/quotas.md names every limit that a package declares', () => {
   // An argument that is not a string literal is reported too, because the page cannot contain it.
   const declared = sources.flatMap((source) => source.match(/(?<=declareLimit\()[^)]*/g) ?? []);
   const memory = read('packages/host/src/limit-name.ts').match(/'memory\.\w+'/g);
@@ -23,7 +23,7 @@ test('docs/quotas.md names every limit that a package declares', () => {
   assert.deepEqual(missing, []);
 });
 
-test('docs/quotas.md has at most 1,000 words', () => {
+test('docs/operations/quotas.md has at most 1,000 words', () => {
   const words = page.split(/\s+/).filter((word) => /\w/.test(word));
   assert.ok(words.length <= 1000, `found ${words.length}`);
 });

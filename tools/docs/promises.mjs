@@ -1,6 +1,6 @@
-// Fills in the tests of each guarantee in the appendix of docs/testing.md and of its Chinese version. A test covers a
-// guarantee if its name starts with the number from the deployment guide (`G7: ...`) or with comma-separated names of
-// known losses (`cut-off-master: ...`). The sentences are written by hand, in the pages.
+// Fills in the tests of each guarantee in the appendix of docs/evaluation/testing.md and of its Chinese version. A test
+// covers a guarantee if its name starts with the number from the deployment guide (`G7: ...`) or with comma-separated
+// names of known losses (`cut-off-master: ...`). The sentences are written by hand, in the pages.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,7 +8,7 @@ import { formatted } from '../support/formatted.mjs';
 import { sourceFiles } from '../support/source-files.mjs';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-export const PAGES = ['docs/testing.md', 'docs/zh/testing.md'];
+export const PAGES = ['docs/evaluation/testing.md', 'docs/zh/evaluation/testing.md'];
 /** The notes on RocketMQ that define the guarantees. */
 const SOURCES = ['docs/protocol/deployment-guide.md', 'docs/protocol/known-losses.md'];
 export const read = (path) => readFileSync(`${ROOT}/${path}`, 'utf8');

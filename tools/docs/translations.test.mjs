@@ -26,13 +26,13 @@ function untranslatedPartsOf(page) {
 }
 
 const translated = new Set([
-  'access-control.md',
-  'client-guide.md',
-  'durability.md',
-  'failover.md',
-  'first-ten-minutes.md',
-  'operations.md',
-  'upgrade.md',
+  'operations/access-control.md',
+  'applications/send-and-consume.md',
+  'evaluation/durability.md',
+  'evaluation/failover.md',
+  'start/first-ten-minutes.md',
+  'operations/manual.md',
+  'operations/upgrade.md',
   ...pagesIn('docs/deployment').map((file) => `deployment/${file}`),
   ...pagesIn('docs/zh').map((file) => file.replaceAll('\\', '/')),
 ]);

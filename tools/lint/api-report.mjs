@@ -111,7 +111,7 @@ function reportOf({ specifier, config }) {
 }
 
 const STABLE = stableExports();
-/** Stable only as a value to pass on, so its members may name any type (docs/upgrade.md). */
+/** Stable only as a value to pass on, so its members may name any type (docs/operations/upgrade.md). */
 const OPAQUE = 'Capability';
 
 const reports = new Map(
@@ -153,7 +153,7 @@ function hiddenTypesOf(directory, names) {
   return [...new Set(hidden)];
 }
 
-/** Says what keeps a package from fulfilling the promise of docs/upgrade.md. */
+/** Says what keeps a package from fulfilling the promise of docs/operations/upgrade.md. */
 function stabilityProblemsOf(directory) {
   const names = STABLE.get(basename(directory)) ?? [];
   const missing = names === 'all' ? [] : names.filter((name) => !isExported(directory, name));

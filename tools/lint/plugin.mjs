@@ -25,9 +25,9 @@ export default {
     }),
     'no-own-recovery': forbid({
       'CallExpression > MemberExpression.callee[property.name=/^(on|before)Truncate$/]':
-        'Use core.state, which handles truncation: docs/architecture.md, "Derived state".',
+        'Use core.state, which handles truncation: docs/internals/architecture.md, "Derived state".',
       'CallExpression > MemberExpression.callee[property.name="hold"]:matches([object.name="retention"], [object.property.name="retention"])':
-        'Use core.state, which handles retention: docs/architecture.md, "Derived state".',
+        'Use core.state, which handles retention: docs/internals/architecture.md, "Derived state".',
     }),
     'no-raw-header-fields': forbid({
       'Identifier[name="extFields"], Literal[value="extFields"]':

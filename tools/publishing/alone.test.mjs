@@ -130,9 +130,9 @@ async function testAlone(one) {
   if (program !== undefined) await runProgram(project, program);
 }
 
-/** Runs the commands of docs/install.md, with a registry that has no packages. */
+/** Runs the commands of docs/start/install.md, with a registry that has no packages. */
 async function testRecipe(manager) {
-  const page = readFileSync(join(ROOT, 'docs/install.md'), 'utf8');
+  const page = readFileSync(join(ROOT, 'docs/start/install.md'), 'utf8');
   const blocks = [...page.matchAll(/^```sh\n([^]*?)^```/gm)].map(([, script]) => script);
   const recipe = [/tarballs\.mjs/, new RegExp(`^${manager} .*vendor`, 'm')].map((step) =>
     blocks.find((one) => step.test(one)),

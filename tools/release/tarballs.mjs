@@ -1,5 +1,5 @@
 // Writes the tarballs of some packages, and of the BatonMQ packages that they depend on, to vendor/batonmq in the
-// current directory: node tools/release/tarballs.mjs <package>... Needs a build. See docs/install.md.
+// current directory: node tools/release/tarballs.mjs <package>... Needs a build. See docs/start/install.md.
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, packInto, publicPackages, readJson, withDependencies } from './workspace.mjs';
@@ -63,4 +63,6 @@ const tarballs = packInto(
   VENDOR,
   packages.map((one) => ({ ...one, manifest: withoutLookups(one.manifest) })),
 );
-console.log(`${tarballs.length} tarballs are in ${VENDOR}; install them as ${join(ROOT, 'docs/install.md')} describes`);
+console.log(
+  `${tarballs.length} tarballs are in ${VENDOR}; install them as ${join(ROOT, 'docs/start/install.md')} describes`,
+);

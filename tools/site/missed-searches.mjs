@@ -7,13 +7,13 @@ import { search } from './.vitepress/search.mjs';
 /** By locale: what readers type, and the section that must be the first result. */
 const EXPECTED = {
   root: {
-    'graceful shutdown': '/client-guide.html#graceful-shutdown-and-locks',
-    'where is my message': '/troubleshooting.html#where-is-my-message',
+    'graceful shutdown': '/applications/send-and-consume.html#graceful-shutdown-and-locks',
+    'where is my message': '/operations/troubleshooting.html#where-is-my-message',
   },
   zh: {
-    消息堆积: '/zh/troubleshooting.html#消息堆积',
-    消息积压: '/zh/troubleshooting.html#消息堆积',
-    优雅停机: '/zh/client-guide.html#优雅停机与队列锁',
+    消息堆积: '/zh/operations/troubleshooting.html#消息堆积',
+    消息积压: '/zh/operations/troubleshooting.html#消息堆积',
+    优雅停机: '/zh/applications/send-and-consume.html#优雅停机与队列锁',
   },
 };
 

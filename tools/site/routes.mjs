@@ -6,7 +6,8 @@ const RENAMED = new Map([
 ]);
 
 /**
- * Where the site has a Markdown file: `docs/limits.md` is `limits`, `packages/raft/README.md` is `packages/raft/index`.
+ * Where the site has a Markdown file: `docs/operations/resource-bounds.md` is `limits`, `packages/raft/README.md` is
+ * `packages/raft/index`.
  */
 export const routeOf = (file) =>
   RENAMED.get(file) ??

@@ -31,7 +31,7 @@ export function markdown({ minutes, environment, node, load, failovers, features
       `acknowledged messages were lost in ${minutes} minutes, with ${kills}, ${stops} and ${others}.\n` +
       `Retention deleted at least ${deletedLogFiles} commit log ` +
       `files on each broker. Commit ${environment.commit}, Node.js ${node}, ${environment.cores} cores, mean load average ${number(load)}.`,
-    '![The resources that each server uses during the soak test](images/soak.svg)',
+    '![The resources that each server uses during the soak test](../images/soak.svg)',
     'The 90th percentile in the middle third of the run → in the last third:',
     table(['server', 'restarts', ...Object.values(RESOURCES).map(({ title }) => title)], levels),
     table(['feature', 'acknowledged', 'lost', 'duplicates', 'failed sends'], deliveries),

@@ -3,7 +3,7 @@
 //   npx nx soak tools -- [--minutes 30] [--rate 6] [--keep DIR] [--chaos SEED] [--inject-loss] [--report]
 // Exits with 0 only if no acknowledged message was lost. From 10 minutes on, heap, buffers, metric series and
 // descriptors must have levelled off. From 30 minutes on, so must process memory and disk use, and a run that passes
-// rewrites tools/soak/results.json and the section of docs/benchmarks.md. Needs Linux.
+// rewrites tools/soak/results.json and the section of docs/evaluation/benchmarks.md. Needs Linux.
 //   --rate         sends per second of each feature
 //   --keep         keeps stores, logs, results and the plot in DIR; a failed run keeps them anyway
 //   --chaos        kills, stops and freezes random nodes every few seconds, two at a time. Only loss is judged, because

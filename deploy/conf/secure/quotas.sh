@@ -1,5 +1,5 @@
 #!/bin/sh
-# Adds quotas to the running secure example (docs/quotas.md). Run it in the directory where setup.sh ran.
+# Adds quotas to the running secure example (docs/operations/quotas.md). Run it in the directory where setup.sh ran.
 # Usage: sh quotas.sh [NAME_SERVERS]
 set -eu
 bin=$(cd "$(dirname "$0")/../../bin" && pwd)

@@ -79,7 +79,7 @@ brokers:
 proxy:
   replicas: 2
   properties: {}
-  # A proxy sizes its buffers by this limit (docs/quotas.md#memory).
+  # A proxy sizes its buffers by this limit (docs/operations/quotas.md#memory).
   resources: { requests: { cpu: 500m, memory: 512Mi }, limits: { memory: 1Gi } }
   podPatch: {}
   # For the clients' Service. Another `spec.type` exposes the cluster: enable access control first.

@@ -45,7 +45,7 @@ const java =
     return start('SteadyClient', { ...named, settings }, onEvent);
   };
 
-/** Lets a producer reach a live replica within its retry budget and keep using it. See docs/failover.md. */
+/** Lets a producer reach a live replica within its retry budget and keep using it. See docs/evaluation/failover.md. */
 const SHORT_TIMEOUTS = [
   'sendMsgMaxTimeoutPerRequest:1000,sendLatencyFaultEnable:true',
   ['-Dcom.rocketmq.remoting.client.connect.timeout=1000'],

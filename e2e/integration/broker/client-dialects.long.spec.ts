@@ -4,7 +4,7 @@ import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { A, RelayedCluster, consumerGroup, pull, send, topic } from '../support/relayed-cluster';
 import { SecuredProxy } from '../support/secured-proxy';
 
-// What other clients than Java's send (docs/clients.md).
+// What other clients than Java's send (docs/applications/connect-a-client.md).
 
 const { HEART_BEAT, SEND_MESSAGE, SEND_MESSAGE_V2, SEND_BATCH_MESSAGE } = RequestCode;
 const beat = (json: string) => ({ code: HEART_BEAT, body: Buffer.from(json) });

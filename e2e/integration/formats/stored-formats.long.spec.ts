@@ -1,4 +1,5 @@
-// The guard of the broker's formats: docs/decisions/0042-format-version.md. `npx nx fixtures integration` writes the fixture.
+// The guard of the broker's formats: docs/decisions/0042-format-version.md. `npx nx fixtures integration` writes the
+// fixture.
 import { join } from 'node:path';
 import { FORMAT_VERSION } from '@batonmq/host/internals';
 import { FEATURES } from './features';

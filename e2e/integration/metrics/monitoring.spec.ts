@@ -9,7 +9,8 @@ import { CertificateExpiry, LoopDelay, limitMetrics, prometheusName, type Metric
 import { World } from '@batonmq/simulator';
 
 const host = new World({ seed: 1 }).machine('node').boot();
-const read = (name: string): string => readFileSync(join(__dirname, '../../../docs/monitoring', name), 'utf8');
+const read = (name: string): string =>
+  readFileSync(join(__dirname, '../../../docs/operations/monitoring', name), 'utf8');
 
 /** The Prometheus names of all exported metrics. */
 function exportedNames(): Set<string> {

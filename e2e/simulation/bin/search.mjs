@@ -5,7 +5,7 @@ const { ACK_RULES, search } = createRequire(import.meta.url)('../dist/search/sea
 
 const USAGE = `usage: npx nx search simulation -- [--replicas N] [--faults N] [--sends N] [--unclean] [--rule NAME]
 
-Checks the election and replication rules in every state that a replica group can reach (docs/replication.md).
+Checks the election and replication rules in every state that a replica group can reach (docs/internals/replication.md).
 Without --replicas, it runs the bounds that the page lists, which takes a quarter of an hour.
 
   --replicas N  2 or 3

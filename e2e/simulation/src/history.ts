@@ -18,7 +18,10 @@ export interface BrokerAck {
   readonly endOffset: number;
   readonly acceptedMs: number;
   readonly ackedMs: number;
-  /** The master went on without the controllers, under the only settings for which docs/replication.md allows that. */
+  /**
+   * The master went on without the controllers, under the only settings for which docs/internals/replication.md allows
+   * that.
+   */
   readonly isCutOff: boolean;
   /** The master acknowledges alone, and had seen no connection close that would fence it before its lease ends. */
   readonly reliesOnLease: boolean;

@@ -8,7 +8,7 @@ import { TestProcess } from '../../harness/test-process';
 import { interopSuite } from '../../harness/jest/interop-suite';
 
 const ALERT = 'BatonMQGroupWithoutMaster';
-const RULES = join(__dirname, '../../../docs/monitoring');
+const RULES = join(__dirname, '../../../docs/operations/monitoring');
 
 interopSuite('alerts with the real Prometheus', ['prometheus'], () => {
   let directory: string;

@@ -124,7 +124,7 @@ interopSuite('every subcommand of mqadmin 5.4.0, at RocketMQ and at BatonMQ', ['
   });
 
   it('the documentation lists the differences', () => {
-    const page = new MarkedTable(join(E2E_ROOT, '..', 'docs', 'compatibility.md'), 'mqadmin');
+    const page = new MarkedTable(join(E2E_ROOT, '../docs/evaluation/compatibility.md'), 'mqadmin');
     if (process.env['BATONMQ_E2E_WRITE'] === '1') page.write(exceptions());
     expect(page.read()).toEqual(exceptions());
   });

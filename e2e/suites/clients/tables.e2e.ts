@@ -38,7 +38,7 @@ it.each([
   ['differences', [['difference', 'reason'], ...differenceRows]],
   ['rejected-keys', [['key', 'reason and remedy'], ...rejectedKeys().map(([key, remedy]) => [code(key), remedy])]],
 ])('the compatibility page has the table of %s (else: BATONMQ_E2E_WRITE=1)', (name, rows) => {
-  const table = new MarkedTable(join(E2E_ROOT, '..', 'docs', 'compatibility.md'), name);
+  const table = new MarkedTable(join(E2E_ROOT, '../docs/evaluation/compatibility.md'), name);
   if (process.env['BATONMQ_E2E_WRITE'] === '1') table.write(rows);
   expect(table.read()).toEqual(rows);
 });

@@ -19,7 +19,7 @@ const ACCESS = {
   innerClientAuthenticationCredentials: JSON.stringify({ accessKey: 'cluster', secretKey: 'cluster-password' }),
   initAuthenticationUser: JSON.stringify({ username: ADMIN.accessKey, password: ADMIN.secretKey }),
 };
-/** The read-only user of docs/console.md. */
+/** The read-only user of docs/operations/console.md. */
 const VIEWER_POLICIES = {
   'Cluster:*': ['Get', 'List'],
   'Topic:*': ['Sub', 'Get', 'List'],

@@ -50,7 +50,7 @@ interopSuite('the unpacked distribution', ['namespaces', 'script'], () => {
       "grep -rhoE --include='*.js' 'docs/[a-z0-9/-]+[.]md' lib/node_modules/@batonmq | sort -u",
     );
     const cited = stdout.trim().split(/\s+/);
-    expect(cited).toContain('docs/troubleshooting.md');
+    expect(cited).toContain('docs/operations/troubleshooting.md');
     expect(cited.filter((page) => !existsSync(join(home, page)))).toEqual([]);
   });
 
@@ -107,7 +107,9 @@ interopSuite('the unpacked distribution', ['namespaces', 'script'], () => {
   );
 
   it('the secure example replicates, fails over, and serves only known users with a certificate', async () => {
-    const section = readFileSync(join(ROOT, 'docs/access-control.md'), 'utf8').split('## A secure example\n')[1]!;
+    const section = readFileSync(join(ROOT, 'docs/operations/access-control.md'), 'utf8').split(
+      '## A secure example\n',
+    )[1]!;
     const [, start, , createTopic] = section.split(/```(?:sh)?\n/);
     const admin = (command: string, user = 'ROCKETMQ_HOME=secure', tls = '--tlsConfig secure/client.conf') =>
       `${user} sh bin/mqadmin ${command} ${tls}`;

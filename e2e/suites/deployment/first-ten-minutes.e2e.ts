@@ -8,7 +8,7 @@ import { eventually, within } from '../../harness/deadline';
 import { TestProcess, cliOf } from '../../harness/test-process';
 
 const ROOT = join(__dirname, '../../..');
-const PAGE = readFileSync(join(ROOT, 'docs/first-ten-minutes.md'), 'utf8');
+const PAGE = readFileSync(join(ROOT, 'docs/start/first-ten-minutes.md'), 'utf8');
 
 /** Blocks of code in the order of the page; files are named in the paragraph before them. */
 const blocks = [...PAGE.matchAll(/(?:`([\w.]+)`[^`]*\n\n)?```(\w+)\n([^]*?)```/g)].map(

@@ -8,7 +8,7 @@ import { Sandbox } from '../../harness/sandbox';
 import { shellBlocksOf } from '../../harness/shell-sections';
 import type { TestProcess } from '../../harness/test-process';
 
-const BLOCKS = shellBlocksOf('docs/operations.md');
+const BLOCKS = shellBlocksOf('docs/operations/manual.md');
 const LIMIT_MS = 45_000;
 const ACCESS = `authenticationEnabled=true
 authorizationEnabled=true

@@ -10,8 +10,8 @@ import { interopSuite } from '../../harness/jest/interop-suite';
 import { proceduresUnderTraffic } from './operations-under-traffic';
 
 const ROOT = join(E2E_ROOT, '..');
-const SECTIONS = shellSectionsOf('docs/operations.md');
-const TROUBLESHOOTING = shellSectionsOf('docs/troubleshooting.md');
+const SECTIONS = shellSectionsOf('docs/operations/manual.md');
+const TROUBLESHOOTING = shellSectionsOf('docs/operations/troubleshooting.md');
 const SEND = 'mqadmin sendMessage -t Orders -p';
 const DOCTOR = 'mqadmin doctor -a "$CONTROLLERS" --grace-period 0';
 

@@ -26,7 +26,7 @@ it('the compatibility page has the results (else: BATONMQ_E2E_WRITE=1)', () => {
       (refusal ? `${refusal.description}; then ` : '') + resultOf(lost.batonmq),
     ]),
   ];
-  const table = new MarkedTable(join(E2E_ROOT, '..', 'docs', 'compatibility.md'), 'operator-scenarios');
+  const table = new MarkedTable(join(E2E_ROOT, '../docs/evaluation/compatibility.md'), 'operator-scenarios');
   if (process.env['BATONMQ_E2E_WRITE'] === '1') table.write(rows);
   expect(table.read()).toEqual(rows);
 });

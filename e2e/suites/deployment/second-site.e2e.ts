@@ -8,7 +8,7 @@ import { Sandbox } from '../../harness/sandbox';
 import { interopSuite } from '../../harness/jest/interop-suite';
 
 interopSuite('the procedure for a second site', ['namespaces'], () => {
-  const sections = shellSectionsOf('docs/second-site.md');
+  const sections = shellSectionsOf('docs/deployment/second-site.md');
   const followed = ['Shell setup'];
   let directory: string;
   let sandbox: Sandbox;

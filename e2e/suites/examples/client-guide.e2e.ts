@@ -24,7 +24,7 @@ const BROKER = { transactionTimeOut: '1000', transactionCheckInterval: '1000', m
 
 type Command = 'place' | 'ship' | 'remind' | 'checkOut' | 'beginCheckOut' | 'payments';
 
-/** The shop of docs/client-guide.md in either language. */
+/** The shop of docs/applications/send-and-consume.md in either language. */
 interface RunningShop {
   /** @param number the price in cents, the step of a shipment, or a delay in ms */
   run(command: Command, id: string, number?: number): Promise<unknown>;

@@ -1,5 +1,5 @@
-// Runs the programs of docs/composing.md as its reader does: as separate processes, through their ports and their
-// output.
+// Runs the programs of docs/applications/composing.md as its reader does: as separate processes, through their ports
+// and their output.
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { eventually } from '../../harness/deadline';

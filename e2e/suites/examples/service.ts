@@ -1,4 +1,4 @@
-// The examples of "Node.js in production" in docs/client-guide.md.
+// The examples of "Node.js in production" in docs/applications/send-and-consume.md.
 // client-guide.e2e.ts runs them.
 import { createServer } from 'node:http';
 import { Consumer, Producer } from '@batonmq/client';

@@ -1,4 +1,4 @@
-// The TypeScript examples of docs/client-guide.md. client-guide.e2e.ts runs
+// The TypeScript examples of docs/applications/send-and-consume.md. client-guide.e2e.ts runs
 // them, and tools/docs/guides.test.mjs checks that the page quotes them
 // exactly. The lines are short so that they fit the site's code blocks.
 import { Consumer, Producer, json } from '@batonmq/client';

@@ -31,7 +31,7 @@ interopSuite('Consensus on a real etcd', ['etcd', 'etcdctl'], () => {
 
   beforeAll(async () => {
     directory = await temporaryDirectory('etcd');
-    // The smallest limit that docs/etcd.md allows.
+    // The smallest limit that docs/deployment/etcd.md allows.
     etcd = await EtcdCluster.start(directory, { flags: ['--max-request-bytes=524288'] });
   });
   afterAll(async () => {

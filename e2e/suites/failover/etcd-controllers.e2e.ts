@@ -11,7 +11,7 @@ import { allowErrorLogs } from '../../harness/jest/error-logs';
 import { interopSuite } from '../../harness/jest/interop-suite';
 
 const LIMIT_MS = 60_000;
-const PAGE = join(E2E_ROOT, '../docs/etcd.md');
+const PAGE = join(E2E_ROOT, '../docs/deployment/etcd.md');
 
 /** The arguments of each `program` command in a section of the page. */
 function documented(heading: string, program: string): string[][] {

@@ -9,7 +9,7 @@ import { E2E_ROOT, withTemporaryDirectory } from '../../harness/paths';
 import { interopSuite } from '../../harness/jest/interop-suite';
 
 const CONSUMERS = 4;
-const guide = readFileSync(join(E2E_ROOT, '../docs/clients.md'), 'utf8');
+const guide = readFileSync(join(E2E_ROOT, '../docs/applications/connect-a-client.md'), 'utf8');
 
 it('the settings in the guide are those of the program', () => {
   const source = readFileSync(join(E2E_ROOT, 'programs/java/programs/batonmq/e2e/TunedClient.java'), 'utf8');

@@ -19,7 +19,7 @@ const ENFORCING = {
 /** Long enough that the producer still uses a stopping master after its successor has taken over. */
 const ROUTE_REFRESH_MS = 10_000;
 
-// Follows "In a running cluster" in docs/access-control.md, for a cluster without proxies.
+// Follows "In a running cluster" in docs/operations/access-control.md, for a cluster without proxies.
 interopSuite('enabling access control in a running cluster', ['jdk', 'maven'], () => {
   let directory: string;
   let deployment: Deployment;

@@ -20,7 +20,7 @@ const KEYS = {
   initAuthenticationUser: JSON.stringify({ username: FIRST.accessKey, password: FIRST.secretKey }),
 };
 
-// Follows "Changing passwords" in docs/access-control.md.
+// Follows "Changing passwords" in docs/operations/access-control.md.
 describe('changing passwords', () => {
   let directory: string;
   let deployment: Deployment;

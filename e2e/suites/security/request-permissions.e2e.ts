@@ -10,9 +10,9 @@ import { E2E_ROOT, removeTemporaryDirectory, temporaryDirectory } from '../../ha
 
 /**
  * Sends every request code to every service, as authorized and unauthorized users, and compares the results with
- * docs/access-by-service.md. REWRITE=1 regenerates that page.
+ * docs/operations/required-permissions.md. REWRITE=1 regenerates that page.
  */
-const PAGE = join(E2E_ROOT, '../docs/access-by-service.md');
+const PAGE = join(E2E_ROOT, '../docs/operations/required-permissions.md');
 /** Name servers serve all clusters, so a permission on one cluster is not enough. */
 const CLUSTER = '*';
 const LIMIT_MS = 600_000;

@@ -19,7 +19,7 @@ const KEYS = {
 
 /** The arguments of each `mqadmin` command in "While too few replicas are in sync". */
 function commandsOfGuide(master: string): string[][] {
-  const page = readFileSync(join(__dirname, '../../../docs/access-control.md'), 'utf8');
+  const page = readFileSync(join(__dirname, '../../../docs/operations/access-control.md'), 'utf8');
   const [, script = ''] = /### While too few replicas are in sync.*?```sh\n(.*?)\n```/s.exec(page) ?? [];
   return script.split('\n').map((line) => line.replaceAll('"$MASTER"', master).split(' ').slice(1));
 }

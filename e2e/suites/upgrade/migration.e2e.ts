@@ -6,7 +6,7 @@ import { interopSuite } from '../../harness/jest/interop-suite';
 import { JavaInstallation, PAIRS, type Pair, type Replica } from './support/java-installation';
 import { ShopWorkload, TOPICS } from './support/shop-workload';
 
-const MANUAL = shellSectionsOf('docs/operations.md');
+const MANUAL = shellSectionsOf('docs/operations/manual.md');
 const IN_PLACE = shellBlocksOf('docs/deployment/controller-mode.md').get('Upgrade from master-slave')!;
 const LIMIT_MS = 15_000;
 /** The offsets of a group without consumers, which therefore must not change at all. */

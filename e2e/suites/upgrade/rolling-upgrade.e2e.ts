@@ -189,7 +189,8 @@ test(`a rolling upgrade from ${origin} and its rollback lose nothing`, () =>
           if (index === 1) await killMaster();
         }
       };
-      // The order of docs/upgrade.md. Within a step, a leader or master need not be last, because any may fail early.
+      // The order of docs/operations/upgrade.md. Within a step, a leader or master need not be last, because any may
+      // fail early.
       const steps = [replaceControllers, replaceNameServer, replaceBrokers];
       for (const isRollback of [false, true]) {
         const by = isRollback ? build : undefined;

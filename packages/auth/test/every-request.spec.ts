@@ -75,6 +75,6 @@ it('denies each request to exactly the unauthorized users', async () => {
   await server.stop();
   expect(wrong).toEqual([]);
 
-  checkTable('access-control.md', '| code | request | needs |', rows);
-  checkTable('zh/access-control.md', '| 请求码 | 请求 | 所需权限 |', rows.map(inChinese));
+  checkTable('operations/access-control.md', '| code | request | needs |', rows);
+  checkTable('zh/operations/access-control.md', '| 请求码 | 请求 | 所需权限 |', rows.map(inChinese));
 }, 120_000);

@@ -39,8 +39,8 @@ export const remotingAddressOf = (grpcEndpoint: string): string =>
   grpcEndpoint.replace(/(?<=:)\d+$/, (port) => String(Number(port) + 1));
 
 /**
- * The recommended key that depends on the number of replicas (docs/durability.md). With fewer than three, it would
- * turn the failure of one replica into an outage.
+ * The recommended key that depends on the number of replicas (docs/evaluation/durability.md). With fewer than three, it
+ * would turn the failure of one replica into an outage.
  */
 export const durabilityKeys = (replicas: number): Record<string, string> =>
   replicas >= 3 ? { minInSyncReplicas: '2' } : {};

@@ -39,7 +39,7 @@ type Core = Pick<
 
 /**
  * Creates the capability that keeps the commit log in an object store beyond its local retention
- * (docs/tiered-storage.md). It registers nothing unless `tieredStorageLevel` enables it.
+ * (docs/operations/tiered-storage.md). It registers nothing unless `tieredStorageLevel` enables it.
  * @throws BrokerError BAD_CONFIG, when the broker is constructed
  * @example
  * const broker = new Broker(host, config, [...capabilities, tieredStorage(openS3)]);

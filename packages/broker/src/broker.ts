@@ -209,8 +209,8 @@ export class Broker implements Lifecycle {
   }
 
   /**
-   * Restarts this slave without its log (docs/replication.md, "Retention"). Every component is built again, so that
-   * none needs a way to forget the old log, and the slave takes the same path as a new replica.
+   * Restarts this slave without its log (docs/internals/replication.md, "Retention"). Every component is built again,
+   * so that none needs a way to forget the old log, and the slave takes the same path as a new replica.
    */
   private startOver(): void {
     if (this.isStopping || this.restart !== undefined) return;

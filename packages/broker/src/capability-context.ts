@@ -80,8 +80,8 @@ export interface CapabilityContext {
   };
   readonly state: {
     /**
-     * Adds state that is derived from the log, and work that only the master does (docs/architecture.md, "Derived
-     * state").
+     * Adds state that is derived from the log, and work that only the master does (docs/internals/architecture.md,
+     * "Derived state").
      * @throws BrokerError BAD_CONFIG if the name is taken or not in kebab case
      */
     add<Progress = never, Snapshot = undefined, L extends Leader<Progress> = Leader<Progress>>(

@@ -1,9 +1,9 @@
-// Renders docs/troubleshooting.md for the console, so that its findings can link to it without a network.
+// Renders docs/operations/troubleshooting.md for the console, so that its findings can link to it without a network.
 import { readFileSync } from 'node:fs';
 import { join, posix, resolve } from 'node:path';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
-const PAGES = { en: 'docs/troubleshooting.md', 'zh-CN': 'docs/zh/troubleshooting.md' };
+const PAGES = { en: 'docs/operations/troubleshooting.md', 'zh-CN': 'docs/zh/operations/troubleshooting.md' };
 
 export const HELP_SOURCES = Object.values(PAGES).map((page) => join(ROOT, page));
 

@@ -14,6 +14,7 @@ export function checkNoRaftStore(
 ) {
   const path = controllerRaftPath(config, machine.homeDir, id);
   if (files.list(path).length === 0) return;
-  const hint = 'save the state, then move this directory away: see "Moving between Raft and etcd" in docs/etcd.md';
+  const hint =
+    'save the state, then move this directory away: see "Moving between Raft and etcd" in docs/deployment/etcd.md';
   throw new EtcdError('RAFT_IN_USE', `this controller has a Raft store in ${path}`, { hint });
 }

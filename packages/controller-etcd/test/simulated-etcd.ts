@@ -10,7 +10,9 @@ const MAX_REQUEST_BYTES = 512 << 10;
 /** What happens to one request. `late` requests take effect after their caller has timed out. */
 export type Fault = 'none' | 'request-lost' | 'response-lost' | 'late';
 
-/** An etcd cluster in virtual time. e2e/suites/failover/etcd-conformance.e2e.ts runs the same suite against a real one. */
+/**
+ * An etcd cluster in virtual time. e2e/suites/failover/etcd-conformance.e2e.ts runs the same suite against a real one.
+ */
 export class SimulatedEtcd {
   keys = new Map<string, KeyValue & { readonly leaseId?: string | undefined }>();
   /** Decides on each request; `transaction` is undefined for leases. */

@@ -1,4 +1,5 @@
-// The guard of the records in etcd: docs/decisions/0042-format-version.md. `npx nx fixtures integration` writes the fixture.
+// The guard of the records in etcd: docs/decisions/0042-format-version.md. `npx nx fixtures integration` writes the
+// fixture.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FORMAT_VERSION } from '@batonmq/host/internals';

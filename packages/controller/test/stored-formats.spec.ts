@@ -1,4 +1,5 @@
-// The guard of the controller's formats: docs/decisions/0042-format-version.md. `npx nx fixtures integration` writes the fixture.
+// The guard of the controller's formats: docs/decisions/0042-format-version.md. `npx nx fixtures integration` writes
+// the fixture.
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';

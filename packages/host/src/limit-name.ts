@@ -18,6 +18,7 @@ export type LimitName = MemoryName | (string & { readonly isDeclaredLimit: true 
 /**
  * Declares a limit, in the feature that enforces it. `Limits.reached` accepts no other string, because each name
  * becomes a label of a metric.
- * @param name a string literal: the limit's configuration key, if it has one. docs/quotas.md explains BatonMQ's own
+ * @param name a string literal: the limit's configuration key, if it has one. docs/operations/quotas.md explains
+ * BatonMQ's own
  */
 export const declareLimit = (name: string): LimitName => name as LimitName;

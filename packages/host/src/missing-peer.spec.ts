@@ -6,7 +6,7 @@ it.each(['MODULE_NOT_FOUND', 'ERR_MODULE_NOT_FOUND'])('names the package after %
     code: 'PACKAGE_MISSING',
     message:
       'export=true needs an optional package that is not installed ' +
-      '(install exporter@1.2.3; see docs/install.md#optional-packages)',
+      '(install exporter@1.2.3; see docs/start/install.md#optional-packages)',
     cause,
   });
 });

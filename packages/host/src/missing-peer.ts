@@ -10,7 +10,7 @@ import { BatonError, codeOf } from './errors';
 export function missingPeer(cause: unknown, spec: string, neededFor: string): unknown {
   if (!['MODULE_NOT_FOUND', 'ERR_MODULE_NOT_FOUND'].includes(codeOf(cause) ?? '')) return cause;
   // The hint names no command, because a package must come from the same source as the others: a registry or tarballs.
-  const hint = `install ${spec}; see docs/install.md#optional-packages`;
+  const hint = `install ${spec}; see docs/start/install.md#optional-packages`;
   return new BatonError('PACKAGE_MISSING', `${neededFor} needs an optional package that is not installed`, {
     hint,
     cause,

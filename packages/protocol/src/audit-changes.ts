@@ -14,8 +14,9 @@ const shortened = (text: string): string =>
   text.length <= MAX_CHARACTERS ? text : `${text.slice(0, MAX_CHARACTERS)}... (${text.length} characters)`;
 
 /**
- * Writes one audit record for each administrative change, when it is answered (docs/access-control.md, "Audit log").
- * Add it as the last interceptor: a request that is forwarded then gets its record only on the node that serves it.
+ * Writes one audit record for each administrative change, when it is answered (docs/operations/access-control.md,
+ * "Audit log"). Add it as the last interceptor: a request that is forwarded then gets its record only on the node that
+ * serves it.
  */
 export function auditChanges(log: Logger, catalog: RequestCatalog = standardRequests): RequestInterceptor {
   return (request, peer) => {

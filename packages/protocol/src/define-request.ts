@@ -54,7 +54,7 @@ export type ServedBy =
 export type RetryRule = 'idempotent' | 'deduplicate' | 'at-least-once' | 'never';
 
 /**
- * How limits treat a request (docs/quotas.md). A request without a kind counts towards no quota.
+ * How limits treat a request (docs/operations/quotas.md). A request without a kind counts towards no quota.
  * - `send`: adds messages. It waits during an overload, and counts as messages and bytes sent.
  * - `read`: returns messages, which count as bytes read.
  * - `change`: an administrative change of a replicated table.

@@ -6,7 +6,7 @@ interface Acknowledgements {
 }
 
 /**
- * The settings that a replica needs so that a failover loses no acknowledged message (docs/durability.md).
+ * The settings that a replica needs so that a failover loses no acknowledged message (docs/evaluation/durability.md).
  * @param replicas the size of its group, without learners
  * @returns `key=value` for each; empty if nothing is missing
  */

@@ -29,9 +29,9 @@ const GRACE_MS = 250;
 const MAX_GRACE_MS = 2000;
 
 /**
- * Resets connections that a network fault has left silent (docs/replication.md, "Silent connections"). TCP doubles its
- * retransmission delay during a fault, so such a connection would stay silent for up to as long again, and would then
- * deliver sends that have long timed out.
+ * Resets connections that a network fault has left silent (docs/internals/replication.md, "Silent connections"). TCP
+ * doubles its retransmission delay during a fault, so such a connection would stay silent for up to as long again, and
+ * would then deliver sends that have long timed out.
  *
  * A timeout alone proves nothing: long polls, a slow server and backpressure look the same. But their server's kernel
  * still accepts connections. So a timeout starts one **probe** a second, which is an attempt to connect, and the

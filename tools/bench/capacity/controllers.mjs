@@ -1,4 +1,4 @@
-// Load on real controllers from many groups of three brokers, for docs/capacity.md. Needs a build and Linux.
+// Load on real controllers from many groups of three brokers, for docs/evaluation/capacity.md. Needs a build and Linux.
 //   node tools/bench/capacity/controllers.mjs [--groups 334] [--controllers 3] [--all-ack] [--etcd]
 // --all-ack sets allAckInSyncStateSet=true. --etcd starts a three-member etcd and puts the controllers on it.
 import { mkdtempSync, rmSync } from 'node:fs';

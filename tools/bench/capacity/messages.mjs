@@ -1,4 +1,5 @@
-// CPU time and bytes per message in a group of three replicas, for docs/capacity.md. Needs a build and Linux.
+// CPU time and bytes per message in a group of three replicas, for docs/evaluation/capacity.md. Needs a build and
+// Linux.
 //   node tools/bench/capacity/messages.mjs
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,4 +1,5 @@
-// Cost of registrations and route queries at a real name server, for docs/capacity.md. Needs a build and Linux.
+// Cost of registrations and route queries at a real name server, for docs/evaluation/capacity.md. Needs a build and
+// Linux.
 //   node tools/bench/capacity/name-server.mjs [--groups 334] [--topics 1000]
 // Every group has three brokers and all topics.
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -100,6 +100,6 @@ export async function compare(options, say) {
     await writeResults(output.file, results);
   }
   await report(output);
-  say(`${elapsed()} wrote ${join(output.root, 'docs/benchmarks.md')}`);
+  say(`${elapsed()} wrote ${join(output.root, 'docs/evaluation/benchmarks.md')}`);
   return missingRowsOf(results).filter((id) => ids.includes(id));
 }

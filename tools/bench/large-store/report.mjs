@@ -1,5 +1,5 @@
-// The section on the large store in docs/benchmarks.md. Results are { environment, node, gib, sides }, and `sides` has
-// the figures of each load by the name of the side and of the load.
+// The section on the large store in docs/evaluation/benchmarks.md. Results are { environment, node, gib, sides }, and
+// `sides` has the figures of each load by the name of the side and of the load.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isClearlyBetter } from '../comparison/report/results.mjs';

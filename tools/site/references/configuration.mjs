@@ -23,7 +23,7 @@ export function configurationReference() {
 
   return page(
     '# Configuration keys',
-    'Generated from the schemas of the servers. [Configuration sources](/configuration.html) describes files, flags and precedence.',
+    'Generated from the schemas of the servers. [Configuration sources](/deployment/configuration.html) describes files, flags and precedence.',
     Object.entries(sections).map(([title, members]) => [`## ${title}`, members.map(describe)]),
     '## Keys without effect',
     "These keys are accepted and validated, so that RocketMQ's configuration files can be reused.",

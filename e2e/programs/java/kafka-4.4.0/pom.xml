@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Kafka's server, for the comparison in docs/benchmarks.md. -->
+<!-- Kafka's server, for the comparison in docs/evaluation/benchmarks.md. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>batonmq.e2e</groupId>

@@ -4,8 +4,8 @@ import type { SimulatedCluster } from '@batonmq/testing';
 import { controllerLeader } from '../faults/targets';
 
 /**
- * Watches the connections whose end fences a master (docs/replication.md, "Fencing"). It looks at the network and not
- * at the broker's lease, so that a broker that ignores a close is detected.
+ * Watches the connections whose end fences a master (docs/internals/replication.md, "Fencing"). It looks at the network
+ * and not at the broker's lease, so that a broker that ignores a close is detected.
  * @returns whether the broker's connection to the controller leader or to a member has closed since it last heard from
  * that leader
  */

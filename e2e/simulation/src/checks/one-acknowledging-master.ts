@@ -1,7 +1,7 @@
 import type { BrokerAck } from '../history';
 import { firstFew, type Check } from './check';
 
-/** Invariant 3 of docs/replication.md. */
+/** Invariant 3 of docs/internals/replication.md. */
 const OVERLAP_LIMIT_MS = 1000;
 
 /**

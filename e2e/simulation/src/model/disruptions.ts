@@ -42,8 +42,8 @@ const KEEPS_MASTER: readonly Fault['kind'][] = ['clock', 'slow-link'];
 const PLANNED: readonly Fault['kind'][] = ['switch', 'stop'];
 
 /**
- * Replicas that start this close together report within the wait of docs/replication.md, whenever the controllers
- * return.
+ * Replicas that start this close together report within the wait of docs/internals/replication.md, whenever the
+ * controllers return.
  */
 const TOGETHER_MS = 5000;
 

@@ -5,8 +5,8 @@ import { GUARANTEES, HAZARDS, type Hazard } from './guarantees';
 const ACK_RULES = { one: 'inSyncReplicas=1', several: 'inSyncReplicas = k ≥ 2', all: 'allAckInSyncStateSet=true' };
 const VISIBLE = { one: "the master's log", several: 'what k members have', all: 'what all members have' };
 
-it('docs/durability.md shows the table that the simulation uses', () => {
-  const page = readFileSync(join(__dirname, '../../../../docs/durability.md'), 'utf8');
+it('docs/evaluation/durability.md shows the table that the simulation uses', () => {
+  const page = readFileSync(join(__dirname, '../../../../docs/evaluation/durability.md'), 'utf8');
   const [header, , ...rows] = (/(^\|.*\n)+/m.exec(page)?.[0] ?? '')
     .replace(/[`*]| \(default\)/g, '')
     .trim()

@@ -2,7 +2,7 @@
 export type AckRule = 'one' | 'several' | 'all';
 export type Flush = 'ASYNC_FLUSH' | 'SYNC_FLUSH';
 
-/** The events after which acknowledged messages may be missing, with their titles in docs/durability.md. */
+/** The events after which acknowledged messages may be missing, with their titles in docs/evaluation/durability.md. */
 export const HAZARDS = {
   'planned-switch': 'planned switch, graceful stop',
   failover: 'failover',
@@ -27,7 +27,7 @@ const row = (ack: AckRule, flush: Flush, failover: Loss, powerLoss: Loss): Guara
 });
 
 /**
- * The table of docs/durability.md; a spec compares the two. What consumers have seen is as safe as what was
+ * The table of docs/evaluation/durability.md; a spec compares the two. What consumers have seen is as safe as what was
  * acknowledged. The simulation excuses a missing message only by a cell of this table.
  */
 export const GUARANTEES: readonly Guarantee[] = [

@@ -62,7 +62,7 @@ export class Losses {
   }
 
   /**
-   * Whether a replaced master has acknowledged this message while it continued cut off (docs/replication.md,
+   * Whether a replaced master has acknowledged this message while it continued cut off (docs/internals/replication.md,
    * "Fencing"). Such a message is lost, but `includes` finds that only while the successor serves.
    */
   isFromReplacedMaster({ brokerAcks }: History, topic: string, body: string): boolean {

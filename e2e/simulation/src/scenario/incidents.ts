@@ -1,5 +1,5 @@
-// Faults after which the specification promises more than an eventual recovery (docs/replication.md). Each begins on a
-// healthy group under load, and is judged before anything is healed.
+// Faults after which the specification promises more than an eventual recovery (docs/internals/replication.md). Each
+// begins on a healthy group under load, and is judged before anything is healed.
 import type { Broker } from '@batonmq/broker';
 import type { Prng } from '@batonmq/simulator';
 import type { SimulatedNode } from '@batonmq/testing';

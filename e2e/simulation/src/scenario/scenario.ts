@@ -41,7 +41,7 @@ export interface ScenarioReport {
   readonly faults: number;
   /** Records that were lost as the table of guarantees allows. */
   readonly lost: number;
-  /** How often the group recovered only after a remedy that docs/durability.md leaves to an operator. */
+  /** How often the group recovered only after a remedy that docs/evaluation/durability.md leaves to an operator. */
   readonly operatorActs: number;
   /** The outages that lasted long enough for a check of what `doctor` says about them. */
   readonly outages: number;

@@ -20,9 +20,9 @@ export const MAX_BACKOFF_MS = 120_000;
 export const ROUND_TRIPS_MS = 1500;
 /** A request whose response is lost is repeated after this time. No key changes it. */
 const REQUEST_TIMEOUT_MS = 3000;
-/** Sends wait for a late slave for this long (docs/durability.md). */
+/** Sends wait for a late slave for this long (docs/evaluation/durability.md). */
 const LATE_SLAVE_LEAVES_MS = 5000;
-/** Without messages, a late slave returns after this time (docs/failover.md). */
+/** Without messages, a late slave returns after this time (docs/evaluation/failover.md). */
 export const LATE_SLAVE_RETURNS_MS = 30_000;
 
 /** The time to detect a lasting fault, and to act on it. */
@@ -44,7 +44,7 @@ export function recoveryLimitMs(timeouts: Timeouts): number {
   return stepsMs + 3 * REQUEST_TIMEOUT_MS + ROUND_TRIPS_MS;
 }
 
-/** The longest lease of a master that acknowledges alone, under any timeout keys (docs/replication.md). */
+/** The longest lease of a master that acknowledges alone, under any timeout keys (docs/internals/replication.md). */
 export const LEASE_MS = 800;
 
 const masterSilenceMs = (timeouts: Timeouts): number =>

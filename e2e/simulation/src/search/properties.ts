@@ -1,4 +1,4 @@
-// The properties of docs/replication.md. They read the disks and `Facts`, and trust none of the controller's
+// The properties of docs/internals/replication.md. They read the disks and `Facts`, and trust none of the controller's
 // conclusions.
 import { lastEpochOf, replicaOf, withFacts, type Bounds, type Replica, type State, type Step } from './state';
 

@@ -169,7 +169,7 @@ async function unreadable(testTopic: TestTopic, reader: WireClient, sent: readon
     if (oldest === undefined) continue;
     const admin = context.admin.to(address);
     const range = { maxNum: 32, beginTimestamp: 0, endTimestamp: Number.MAX_SAFE_INTEGER };
-    // A power loss can drop keys from the local index (docs/durability.md), but not from an uploaded one.
+    // A power loss can drop keys from the local index (docs/evaluation/durability.md), but not from an uploaded one.
     const isLocal = oldest.logOffset >= (service?.core.store.log.minOffset() ?? Infinity);
     const hasLostPower = context.disruptions.since(0, 'crash') || context.disruptions.since(0, 'crash-all');
     const mayLackKey = context.has('no-key-index') || (isLocal && hasLostPower);

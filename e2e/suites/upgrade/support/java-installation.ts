@@ -25,7 +25,7 @@ export const PAIRS: readonly [Pair, Pair] = [
   { brokerName: 'broker-b', master: { name: 'b0', port: 31911 }, slave: { name: 'b1', port: 31921 } },
 ];
 
-const SETUP = shellSectionsOf('docs/operations.md').get('Shell setup')!;
+const SETUP = shellSectionsOf('docs/operations/manual.md').get('Shell setup')!;
 const CONTROLLER = '127.0.0.1:9878';
 const CREDENTIALS = '{"accessKey":"cluster","secretKey":"cluster-secret"}';
 const PROXY = {

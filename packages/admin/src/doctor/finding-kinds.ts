@@ -12,9 +12,9 @@ import { TRAP_KINDS } from './kinds/trap-kinds';
 import { USER_KINDS } from './kinds/user-kinds';
 
 /**
- * Every kind of finding. `section` is an anchor in docs/troubleshooting.md. In the texts, `{name}` stands for a value,
- * `{count|one|many}` for the word that agrees with one, and `{$name}` for one of `REMEDY_COMMANDS`. The console has the
- * Chinese texts.
+ * Every kind of finding. `section` is an anchor in docs/operations/troubleshooting.md. In the texts, `{name}` stands
+ * for a value, `{count|one|many}` for the word that agrees with one, and `{$name}` for one of `REMEDY_COMMANDS`. The
+ * console has the Chinese texts.
  */
 export const FINDING_KINDS = {
   ...CONTROLLER_KINDS,

@@ -24,7 +24,7 @@ it('makes the text of a remedy from its commands, quoted for a shell', () => {
 });
 
 it('links each kind to a section of the troubleshooting page', () => {
-  const headings = read('docs/troubleshooting.md').match(/(?<=^## ).*/gm) ?? [];
+  const headings = read('docs/operations/troubleshooting.md').match(/(?<=^## ).*/gm) ?? [];
   const anchors = headings.map((heading) => heading.toLowerCase().replaceAll(' ', '-'));
   expect(Object.values(FINDING_KINDS).filter(({ section }) => !anchors.includes(section))).toEqual([]);
 });

@@ -16,7 +16,7 @@ export interface Finding {
    * - minor: needs attention, but not at once.
    */
   readonly severity: 'critical' | 'major' | 'minor';
-  /** The anchor of the section in docs/troubleshooting.md. */
+  /** The anchor of the section in docs/operations/troubleshooting.md. */
   readonly section: string;
   /** The problem, followed by its `symptoms`. */
   readonly what: string;

@@ -47,7 +47,7 @@ export async function importUsers(
   const broker = await describeBroker(apis, address);
   if (!isJava(broker) && !(await apis.brokers.haStatus(address)).master) {
     throw new ClientError('BAD_OPTION', `${address} is not a master, and gets its users only from one`, {
-      hint: 'import them at the master of its group; see "Move the users" in docs/operations.md',
+      hint: 'import them at the master of its group; see "Move the users" in docs/operations/manual.md',
     });
   }
   const wanted = { accounts: new Map(users.map((user) => [user.username, user])), hasPolicies, hasPasswords: true };

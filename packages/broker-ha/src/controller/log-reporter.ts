@@ -2,8 +2,8 @@ import { errorFields, type Host } from '@batonmq/host';
 import { acknowledgedEnd, type ReplicaLog } from '../replica-log';
 
 /**
- * The heartbeat fields that tell the controllers how far this replica's log can be trusted (docs/replication.md,
- * "Reports").
+ * The heartbeat fields that tell the controllers how far this replica's log can be trusted
+ * (docs/internals/replication.md, "Reports").
  */
 export interface LogReport {
   /** End of the last message that this replica knows to be acknowledged. */

@@ -99,7 +99,7 @@ export class Registration {
 function rejected(what: string, response: RemotingCommand): HaError {
   const hint =
     response.code === ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED
-      ? 'the controller does not know this id; was its data lost, or the id cleaned? Keep this store, check controllerAddr, and run mqadmin doctor. See "Lost controller quorum" and "An empty broker has taken over" in docs/operations.md'
+      ? 'the controller does not know this id; was its data lost, or the id cleaned? Keep this store, check controllerAddr, and run mqadmin doctor. See "Lost controller quorum" and "An empty broker has taken over" in docs/operations/manual.md'
       : undefined;
   return new HaError('HA_CONTROLLER', `cannot ${what}: ${response.code} ${response.remark ?? ''}`.trim(), { hint });
 }

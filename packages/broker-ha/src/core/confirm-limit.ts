@@ -3,7 +3,9 @@
 import type { Contact, Lease } from './lease';
 import type { SyncStateSet } from './sync-state-set';
 
-/** The offset beyond which nothing may be acknowledged or shown to consumers (docs/replication.md, "Fencing"). */
+/**
+ * The offset beyond which nothing may be acknowledged or shown to consumers (docs/internals/replication.md, "Fencing").
+ */
 export function confirmLimit(set: SyncStateSet, lease: Lease, contact: Contact): number {
   return lease.needsAllMembers(contact) ? Math.min(set.confirmOffset, set.replicatedToAll()) : set.confirmOffset;
 }

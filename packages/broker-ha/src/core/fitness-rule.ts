@@ -1,4 +1,4 @@
-/** Why a broker is unfit (docs/replication.md, "An unfit master"). */
+/** Why a broker is unfit (docs/internals/replication.md, "An unfit master"). */
 export interface Problem {
   readonly kind: 'disk-failed' | 'disk-hung' | 'disk-full' | 'cannot-write' | 'unreachable' | 'deleting';
   /** For the log. */

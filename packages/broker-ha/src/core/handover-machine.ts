@@ -1,4 +1,5 @@
-// The one way in which a master gives up its role without losing a message (docs/replication.md, "A handover").
+// The one way in which a master gives up its role without losing a message (docs/internals/replication.md, "A
+// handover").
 
 /** The states in which a handover waits. Sends are paused in all of them. */
 export type HandoverStep =

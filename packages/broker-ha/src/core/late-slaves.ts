@@ -7,7 +7,8 @@ export interface LateRule extends ShrinkRule {
 }
 
 /**
- * Updates which slaves are late (docs/replication.md). Call before deciding who leaves or joins the SyncStateSet.
+ * Updates which slaves are late (docs/internals/replication.md). Call before deciding who leaves or joins the
+ * SyncStateSet.
  *
  * A slave is compared with the members that sends would have to wait for without it. A slow master, or a delay that all
  * slaves have, therefore makes none late. Without enough such members the slave is needed, however late it is.

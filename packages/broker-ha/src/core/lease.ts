@@ -45,8 +45,8 @@ export function hasShortLease(options: LeaseOptions): boolean {
 }
 
 /**
- * Decides whether a master may acknowledge messages that some members of its SyncStateSet lack (docs/replication.md,
- * "Fencing"). Performs no I/O.
+ * Decides whether a master may acknowledge messages that some members of its SyncStateSet lack
+ * (docs/internals/replication.md, "Fencing"). Performs no I/O.
  *
  * The controllers may have elected any member without this master's knowledge. The master therefore acknowledges
  * without a member only while its last contact with the controllers is too recent for that. Afterwards it waits for all

@@ -23,8 +23,8 @@ const CONNECT_LIMIT_MS = 5000;
 const PROGRESS_LIMIT_MS = 10_000;
 
 /**
- * Decides whether a master's slaves cannot reach it (docs/replication.md, "An unfit master"). Performs no I/O; times
- * are monotonic ms.
+ * Decides whether a master's slaves cannot reach it (docs/internals/replication.md, "An unfit master"). Performs no
+ * I/O; times are monotonic ms.
  *
  * A shortage alone proves nothing, because the slaves may be down, cut off or catching up. So the time counts only
  * while a controller confirms that one of them runs, and it starts again whenever one makes progress. It already counts

@@ -2,7 +2,8 @@ import type { Scope } from '@batonmq/host';
 
 /**
  * Tracks whether the process that responds at the master's address is the one whose log this slave has accepted. Only
- * then may the slave copy tables and offsets from that address (docs/replication.md, "Lost controller state").
+ * then may the slave copy tables and offsets from that address (docs/internals/replication.md, "Lost controller
+ * state").
  *
  * The handshake of an HA connection compares the logs, so the acceptance ends with that connection. That alone is not
  * enough: a machine that loses power closes no connection, and may return with an empty disk while the old connection

@@ -12,9 +12,9 @@ interface ExpiredLog {
 }
 
 /**
- * Decides whether a slave whose log ends before the master's begins may discard it (docs/replication.md, "Retention").
- * The logs have no record in common that could be compared, so the history id must show that the epochs are those of
- * one installation. A member keeps its log, because it could be elected at any moment.
+ * Decides whether a slave whose log ends before the master's begins may discard it (docs/internals/replication.md,
+ * "Retention"). The logs have no record in common that could be compared, so the history id must show that the epochs
+ * are those of one installation. A member keeps its log, because it could be elected at any moment.
  * @throws HaError HA_LOG_EXPIRED if it may not
  */
 export function requireDiscardable(log: ExpiredLog): void {

@@ -46,7 +46,7 @@ const UNREACHABLE: Problem = {
 };
 const DELETING: Problem = { kind: 'deleting', reason: 'the disk is so full that unexpired files must be deleted' };
 
-/** Finds a broker's problems, and does what `decideFitness` says (docs/replication.md, "An unfit master"). */
+/** Finds a broker's problems, and does what `decideFitness` says (docs/internals/replication.md, "An unfit master"). */
 export class FitnessMonitor {
   private problem: Problem | undefined;
   private hasSteppedDown = false;

@@ -1,4 +1,4 @@
-// How a broker that is being stopped gives up the master role (docs/replication.md, "Planned stops").
+// How a broker that is being stopped gives up the master role (docs/internals/replication.md, "Planned stops").
 //
 // Other replicas may be stopping at the same moment, and an election makes its winner the only member of the
 // SyncStateSet. A winner that simply exited would therefore leave no candidate. So a stopping broker completes any

@@ -4,7 +4,8 @@ import type { StoredMessage } from '@batonmq/message';
 
 /**
  * State that every replica derives from the commit log. The runtime reads the log for it, saves and verifies its
- * snapshots, and handles truncation, promotion, retention and admission (docs/architecture.md, "Derived state").
+ * snapshots, and handles truncation, promotion, retention and admission (docs/internals/architecture.md, "Derived
+ * state").
  *
  * Everything but `lead` and `java` must be deterministic: no clock, no randomness, no writes to the log.
  *

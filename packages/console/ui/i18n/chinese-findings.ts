@@ -17,7 +17,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'mixed-consensus': [
     '部分 Controller 使用 etcd，而 {controllers} 使用 Raft',
     '它们不属于同一个组，Broker 可能无法切换',
-    '为所有 Controller 设置相同的 controllerConsensus：见 docs/etcd.md 中的 “Moving between Raft and etcd”',
+    '为所有 Controller 设置相同的 controllerConsensus：见 docs/deployment/etcd.md 中的 “Moving between Raft and etcd”',
   ],
   'etcd-unusable': [
     'Controller {controller} 无法使用 etcd：{problem}',
@@ -42,7 +42,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'controller-damaged': [
     'Controller {controller} 不参与投票：{problem}',
     'Controller 组能容忍的故障变少',
-    '启动其他 Controller，它会从中复制存储；如果它是新增的，运行 mqadmin addControllerPeer；如果多数存储已丢失，请保持 Broker 运行，并以空存储启动所有 Controller：见 docs/operations.md 中的 “Lost controller quorum”',
+    '启动其他 Controller，它会从中复制存储；如果它是新增的，运行 mqadmin addControllerPeer；如果多数存储已丢失，请保持 Broker 运行，并以空存储启动所有 Controller：见 docs/operations/manual.md 中的 “Lost controller quorum”',
   ],
   'controller-unsigned': [
     'Broker 启用了访问控制，但以下 Controller 不对请求签名：{controllers}',
@@ -52,7 +52,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'other-history': [
     '{controllers} 的存储与 {others} 的存储属于不同的 Raft 组',
     '两个组永远不会合并，并且可能选出不同的主节点',
-    '先查明 Broker 跟随的是哪个组，并备份存储；然后停止 {controllers}，移走其 controllerStorePath 后重新启动；如果要保留它们的状态，见 docs/operations.md 中的 “Two controller groups”',
+    '先查明 Broker 跟随的是哪个组，并备份存储；然后停止 {controllers}，移走其 controllerStorePath 后重新启动；如果要保留它们的状态，见 docs/operations/manual.md 中的 “Two controller groups”',
   ],
   'states-differ': [
     '在索引 {index} 处，Controller {controllers} 的状态与 {reference} 的不同',
@@ -232,7 +232,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'epoch-ahead': [
     '{address} 处于 {name} 的纪元 {epoch}，而 Controller 处于纪元 {masterEpoch}',
     'Controller 丢失了状态，可能选出缺少消息的副本',
-    '不要重启 Broker；如果 controllerStorePath 有误，请更正；如果存储是旧的副本，停止所有 Controller，移走它们的存储后以空存储启动：见 docs/operations.md 中的 “Restore a controller”',
+    '不要重启 Broker；如果 controllerStorePath 有误，请更正；如果存储是旧的副本，停止所有 Controller，移走它们的存储后以空存储启动：见 docs/operations/manual.md 中的 “Restore a controller”',
   ],
   'epoch-behind': [
     '{address} 处于 {name} 的纪元 {epoch}，而 Controller 处于纪元 {masterEpoch}',
@@ -362,7 +362,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'history-replaced': [
     '{address} 在 {name} 之外运行，主节点 {master} 的日志不是它的日志的延续；是否有空的 Broker 接管了该组？',
     '消费者无法读取该日志中的消息',
-    '保留 {address} 的存储；若要恢复它的日志，请停止新的 Broker、移走它们的存储（它们已接收的消息只保存在其中）、对该副本组运行 mqadmin cleanBrokerMetadata -l，再重启旧副本：见 docs/operations.md 中的 “An empty broker has taken over”',
+    '保留 {address} 的存储；若要恢复它的日志，请停止新的 Broker、移走它们的存储（它们已接收的消息只保存在其中）、对该副本组运行 mqadmin cleanBrokerMetadata -l，再重启旧副本：见 docs/operations/manual.md 中的 “An empty broker has taken over”',
   ],
   'modes-mixed': [
     '{name} 中既有 Controller 模式的 Broker（{controlled}），也有未启用该模式的 Broker（{classic}）',
@@ -372,12 +372,12 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'replica-users-differ': [
     '{users} 的账号或策略在 {name} 的主节点 {master} 与从节点 {address} 上不一致',
     '故障切换会拒绝合法用户，或恢复已撤销的权限',
-    '在内容正确的 Broker 上执行 mqadmin exportUsers，再在另一个上执行 mqadmin importUsers；参见 docs/operations.md 的“Move the users”',
+    '在内容正确的 Broker 上执行 mqadmin exportUsers，再在另一个上执行 mqadmin importUsers；参见 docs/operations/manual.md 的“Move the users”',
   ],
   'replica-users-uncopied': [
     '无法确认 {name} 的从节点 {address} 已有主节点 {master} 的用户：{problem}',
     '故障切换可能拒绝合法用户，或恢复已撤销的权限',
-    '排除该原因，并为两个 Broker 配置相同的 innerClientAuthenticationCredentials；参见 docs/operations.md 的“Move the users”',
+    '排除该原因，并为两个 Broker 配置相同的 innerClientAuthenticationCredentials；参见 docs/operations/manual.md 的“Move the users”',
   ],
   'broker-unlisted': [
     'Broker {address} 正在运行，但不是 {name} 的副本：{problem}',

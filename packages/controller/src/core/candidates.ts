@@ -1,4 +1,4 @@
-// Which replica may become master (docs/replication.md, "Who is elected").
+// Which replica may become master (docs/internals/replication.md, "Who is elected").
 //
 // Every rule here uses only what replicas report about their own logs. Whether a replica seems alive decides when an
 // election starts and which reports exist, but never who is assumed to have a message: a controller that has just

@@ -13,7 +13,7 @@ import { uncleanElection, waitFor } from './without-candidate';
 /** The id in a request that names no broker. */
 export const ANY_BROKER = -1;
 
-/** Decides an election request (docs/replication.md; controller.md 5.1, ReplicasInfoManager.electMaster). */
+/** Decides an election request (docs/internals/replication.md; controller.md 5.1, ReplicasInfoManager.electMaster). */
 export function decideElection(group: ReplicaGroupState | undefined, command: ElectionCommand): Decision {
   if (group === undefined) {
     return reject(ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED, "Broker hasn't been registered");

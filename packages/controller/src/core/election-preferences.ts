@@ -1,5 +1,5 @@
-// Which of the safe options an election takes (docs/replication.md, "Who is elected"). Nothing here decides whether a
-// replica may be elected.
+// Which of the safe options an election takes (docs/internals/replication.md, "Who is elected"). Nothing here decides
+// whether a replica may be elected.
 import { preferredOf } from './compare-logs';
 import { lacksFilesOf } from './fitness';
 import type { LiveBroker, LiveView } from './live-view';

@@ -27,7 +27,7 @@ export type ElectionCause =
   | 'adopted';
 
 /**
- * Why the new master may lack acknowledged messages (docs/durability.md).
+ * Why the new master may lack acknowledged messages (docs/evaluation/durability.md).
  * - forced: an unclean election, or an operator's choice among too few replicas.
  * - power-loss: so many replicas lost power that none provably had every acknowledged message.
  * - unreplicated: the last master acknowledged messages without waiting for a slave.

@@ -1,4 +1,4 @@
-// Compares how well two replicas would serve as master (docs/replication.md, "Reports").
+// Compares how well two replicas would serve as master (docs/internals/replication.md, "Reports").
 import type { FitnessReport } from './live-view';
 
 /**

@@ -1,7 +1,9 @@
 import type { ReplicaGroupState } from './replica-group-state';
 import type { Departure } from './departure';
 
-/** How well a replica could serve as master (docs/replication.md, "Reports"). Java brokers report none of it. */
+/**
+ * How well a replica could serve as master (docs/internals/replication.md, "Reports"). Java brokers report none of it.
+ */
 export interface FitnessReport {
   /** Why it could not acknowledge sends, or `deleting` for a master that is about to delete unexpired files. */
   readonly unfit?: string | undefined;

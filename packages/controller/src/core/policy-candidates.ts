@@ -1,4 +1,4 @@
-// How an operator's election policy takes part in an election (docs/replication.md, "Who is elected").
+// How an operator's election policy takes part in an election (docs/internals/replication.md, "Who is elected").
 //
 // Every controller evaluates every command, but a policy is arbitrary code that may differ between controllers.
 // Therefore only the leader runs the policy, before it proposes the command, and writes the result into the command's

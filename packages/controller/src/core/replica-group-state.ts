@@ -24,7 +24,7 @@ export type ElectionSettings = Pick<
 >;
 
 /**
- * Where a replica group is between two masters (docs/replication.md, "States").
+ * Where a replica group is between two masters (docs/internals/replication.md, "States").
  *
  * RocketMQ shrinks the SyncStateSet to the elected broker at once, so the group has no candidate left if that broker
  * fails before it serves. The two middle phases remember the previous SyncStateSet until that can no longer happen.

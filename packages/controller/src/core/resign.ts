@@ -1,4 +1,4 @@
-// Replaces a master at its own request (docs/replication.md, "Planned stops" and "An unfit master").
+// Replaces a master at its own request (docs/internals/replication.md, "Planned stops" and "An unfit master").
 //
 // The master resigns only when every member has acknowledged its whole log. That is newer than the members' heartbeats,
 // so the choice assumes that they all have the master's position. The election is provisional like any other, and its

@@ -1,5 +1,5 @@
-// The replicas among which an election may choose without risking a message (docs/replication.md, "Who is elected").
-// Nothing here prefers one of them; `election-preferences.ts` does.
+// The replicas among which an election may choose without risking a message (docs/internals/replication.md, "Who is
+// elected"). Nothing here prefers one of them; `election-preferences.ts` does.
 import { allSendReports, groundOf, passedOverIn } from './candidates';
 import { electable, liveBrokers, type LiveBroker, type LiveView } from './live-view';
 import { candidatesOf, lastSyncStateSet, type ReplicaGroupState } from './replica-group-state';

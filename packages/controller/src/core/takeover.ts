@@ -1,5 +1,5 @@
 // The second half of an election: the elected broker accepts it, gives it up, or is passed over
-// (docs/replication.md, "An election").
+// (docs/internals/replication.md, "An election").
 import { ResponseCode } from '@batonmq/remoting';
 import { candidatesOf, lastSyncStateSet, type ReplicaGroupState, type EligibleReplicas } from './replica-group-state';
 import { ackReplicasOf, groundOf, chooseByReports, finalReports, lacksSyncedLog } from './candidates';

@@ -96,7 +96,7 @@ export class PeerList {
     if (own === undefined || others.length * 2 < reports.length + 1) return undefined;
     const ids = others.map((report) => report?.selfId).join(', ');
     const found = `the store of this controller has history ${own}, but that of ${ids} has ${others[0]?.historyId}: they are two groups`;
-    const hint = `to join the other group, move ${this.deps.storePath} away and start again; to keep this state instead, see "Two controller groups" in docs/operations.md`;
+    const hint = `to join the other group, move ${this.deps.storePath} away and start again; to keep this state instead, see "Two controller groups" in docs/operations/manual.md`;
     return new ControllerError('OTHER_HISTORY', found, { hint });
   }
 
@@ -109,7 +109,7 @@ export class PeerList {
     if (dropped.length === 0 || listed.length * 2 > voters.length || hasLeader) return undefined;
     const found = `the list of controllers no longer names ${dropped.join(', ')}, but the stored voters are ${voters.join(', ')}: the rest are no majority`;
     const hint =
-      'start them all with the former list, add new ones with mqadmin addControllerPeer, remove old ones with mqadmin removeControllerPeer, and then edit the list; if they are lost, keep the brokers running and start all controllers with empty stores: see "Lost controller quorum" in docs/operations.md';
+      'start them all with the former list, add new ones with mqadmin addControllerPeer, remove old ones with mqadmin removeControllerPeer, and then edit the list; if they are lost, keep the brokers running and start all controllers with empty stores: see "Lost controller quorum" in docs/operations/manual.md';
     return new ControllerError('PEERS_CHANGED', found, { hint });
   }
 

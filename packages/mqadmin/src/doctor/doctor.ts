@@ -74,7 +74,7 @@ const linesOf =
     ...evidence.map((line) => `  evidence:       ${line}`),
     `  why it matters: ${why}`,
     `  what to do:     ${remedy}`,
-    `  severity:       ${severity}; see docs/troubleshooting.md#${section}`,
+    `  severity:       ${severity}; see docs/operations/troubleshooting.md#${section}`,
   ];
 
 function releaseLine({ release, addresses }: ReleaseUse): string {

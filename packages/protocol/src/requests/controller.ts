@@ -48,7 +48,9 @@ export const BrokerHeartbeat = defineRequest({
     assignedEpoch: optional(int32()),
     /** BatonMQ extension: the broker's log has damage that is not repaired yet. */
     isDamaged: optional(flag(false)),
-    /** BatonMQ extension: why the broker could not serve as master (docs/replication.md, "An unfit master"). */
+    /**
+     * BatonMQ extension: why the broker could not serve as master (docs/internals/replication.md, "An unfit master").
+     */
     unfit: optional(text()),
     /** BatonMQ extension: no slave reached the broker when it was last master. */
     wasUnreachable: optional(flag(false)),

@@ -1,4 +1,4 @@
-// The cost per message in docs/capacity.md.
+// The cost per message in docs/evaluation/capacity.md.
 import { table } from '../../documents.mjs';
 import { METRICS, OURS, figure, rowsOf } from './results.mjs';
 

@@ -55,7 +55,7 @@ export function sweepSection(results) {
   const lines = offered.map((perSecond, at) => [number(perSecond), ...sides.map(({ steps }) => cell(steps, at))]);
   return [
     '### Latency against offered load',
-    '![p99 latency of sends against the offered rate, for BatonMQ and RocketMQ](images/latency.svg)',
+    '![p99 latency of sends against the offered rate, for BatonMQ and RocketMQ](../images/latency.svg)',
     ...(lines.length > 0
       ? [
           'p50 / p99 in ms, counted from the time for which a send was scheduled. Bold refers to p99.',

@@ -16,16 +16,16 @@ export const PUBLISHED = { file: join(import.meta.dirname, '..', 'results.json')
 
 /** The generated sections of each page, as functions of the comparison's and the large store's results. */
 const PAGES = {
-  'docs/benchmarks.md': {
+  'docs/evaluation/benchmarks.md': {
     opening,
     comparison: tables,
     'large-store': (_, largeStore) => largeStoreSection(largeStore),
   },
-  'docs/capacity.md': { costs: costPerMessage },
+  'docs/evaluation/capacity.md': { costs: costPerMessage },
   'README.md': { speed: readme, failover: failoverCaption('docs') },
   'README.zh-CN.md': { speed: chineseReadme, failover: chineseFailoverCaption('docs') },
-  'tools/site/home/en.md': { failover: failoverCaption('../../docs') },
-  'tools/site/home/zh.md': { failover: chineseFailoverCaption('../../docs') },
+  'tools/site/home/en.md': { failover: failoverCaption('../../../docs') },
+  'tools/site/home/zh.md': { failover: chineseFailoverCaption('../../../docs') },
 };
 
 /** Where results go that are not for the documentation. */

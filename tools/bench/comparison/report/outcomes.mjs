@@ -1,4 +1,4 @@
-// Wins, ties and losses. The READMEs and docs/benchmarks.md all take them from here.
+// Wins, ties and losses. The READMEs and docs/evaluation/benchmarks.md all take them from here.
 import { METRICS, OURS, contestedRowsOf, isClearlyBetter, systemsOf } from './results.mjs';
 
 /** A row with a fixed rate is compared by its latency. */

@@ -89,7 +89,7 @@ const ENGLISH = {
   loss: (title, figures, name) => `- ${title}: ${figures.join(', and ')} (${name})`,
   score: scoreText,
   uncounted:
-    'That leaves out the failovers and a separate run on [a large store](docs/benchmarks.md#a-large-store-that-is-not-cached).',
+    'That leaves out the failovers and a separate run on [a large store](docs/evaluation/benchmarks.md#a-large-store-that-is-not-cached).',
   lossesHeading: "These are all of BatonMQ's losses to any system, in throughput or in latency at a fixed rate:",
 };
 
@@ -109,7 +109,8 @@ const CHINESE = {
   loss: (title, figures, name) => `- ${title}：${figures.join('，')}（${name}）`,
   score: ({ name, wins, ties, losses, total }) =>
     `在双方都测试过的全部 ${total} 种负载中，BatonMQ 对 ${name} **${wins} 胜 ${ties} 平 ${losses} 负**。`,
-  uncounted: '其中不含主从切换，也不含单独测试的[大容量存储](docs/benchmarks.md#a-large-store-that-is-not-cached)。',
+  uncounted:
+    '其中不含主从切换，也不含单独测试的[大容量存储](docs/evaluation/benchmarks.md#a-large-store-that-is-not-cached)。',
   lossesHeading: '以下是 BatonMQ 在吞吐量或固定速率下的延迟方面落后于任一系统的全部负载：',
 };
 
@@ -177,7 +178,7 @@ export const readme = (results, largeStore) =>
     `All servers and clients shared ${results.environment.cores} cores, so expect other ratios on a larger machine, where the other ` +
       `systems use more cores per broker. The machine's speed varied, so compare figures only within a row. ` +
       `In most rows, BatonMQ and RocketMQ get raw frames, which cost less CPU time than the client libraries of Kafka and NATS. ` +
-      `The [benchmarks](docs/benchmarks.md) have the method and all workloads.`,
+      `The [benchmarks](docs/evaluation/benchmarks.md) have the method and all workloads.`,
   ].join('\n\n');
 
 export const chineseReadme = (results, largeStore) =>
@@ -188,5 +189,5 @@ export const chineseReadme = (results, largeStore) =>
     `所有服务端和客户端共用 ${results.environment.cores} 个 CPU 核心。在更大的机器上，其他系统的单个 Broker 能利用更多核心，比例会有所不同。` +
       `机器的速度在测试期间有波动，因此只能比较同一行的数字。` +
       `多数负载对 BatonMQ 和 RocketMQ 直接发送协议帧，CPU 开销低于 Kafka 和 NATS 所用的客户端 SDK。` +
-      `测试方法和全部负载见[性能测试](docs/benchmarks.md)。`,
+      `测试方法和全部负载见[性能测试](docs/evaluation/benchmarks.md)。`,
   ].join('\n\n');

@@ -1,4 +1,4 @@
-// The summary in docs/benchmarks.md, and the captions. Every figure, and who wins, comes from the results.
+// The summary in docs/evaluation/benchmarks.md, and the captions. Every figure, and who wins, comes from the results.
 import { liveSummary } from './live.mjs';
 import { scoreText, scoresOf } from './outcomes.mjs';
 import { METRICS, OURS, TIE_RULE, figure, list, ratioOf, systemsOf, trialCountOf, trialsText } from './results.mjs';
@@ -41,7 +41,7 @@ export function opening(results) {
     .map(([id, what]) => `${ofReference(id)} ${what}`);
   const applications = rates.length > 0 ? [`- The ratio of its rate to ${reference}'s is ${list(rates)}.`] : [];
   return [
-    '![Throughput, latency and failover of BatonMQ, RocketMQ, Kafka and NATS JetStream](images/comparison.svg)\n',
+    '![Throughput, latency and failover of BatonMQ, RocketMQ, Kafka and NATS JetStream](../images/comparison.svg)\n',
     `- With three replicas and 64 sends of 1 KB in flight, BatonMQ acknowledges ${ours(rate, 'three/send')} messages per second ` +
       `(${theirs(rate, 'three/send').join(', ')}) with a p99 of ${ours(p99, 'three/send')} ms (${theirs(p99, 'three/send').join(', ')}).`,
     `- ${TIE_RULE.en} These counts leave out the failovers and the large store, and take the worst of the offered rates:`,
@@ -61,13 +61,13 @@ export function opening(results) {
 /** The caption of the failover plot. @param docs the path from the page to docs/ */
 export const failoverCaption = (docs) => (results) =>
   `The plot shows ${trialsText(results)} with default server timeouts, and with a proxy in front of BatonMQ and RocketMQ ` +
-  `([method](${docs}/benchmarks.md#method)).`;
+  `([method](${docs}/evaluation/benchmarks.md#method)).`;
 
 export const chineseFailoverCaption = (docs) => (results) => {
   const count = trialCountOf(results);
   const source = count === '1' ? '数据来自一次试验' : `数据为 ${count} 次试验的中位数和范围`;
   return (
     `图中是发送中断的秒数（左：主节点卡死；右：主节点被杀掉）。${source}，服务端使用默认的超时时间，` +
-    `BatonMQ 和 RocketMQ 都经 Proxy 接入（[测试方法](${docs}/benchmarks.md#method)）。`
+    `BatonMQ 和 RocketMQ 都经 Proxy 接入（[测试方法](${docs}/evaluation/benchmarks.md#method)）。`
   );
 };

@@ -1,4 +1,4 @@
-/** Differences from RocketMQ 5.5.0 that have one reason. docs/compatibility.md is generated from them. */
+/** Differences from RocketMQ 5.5.0 that have one reason. docs/evaluation/compatibility.md is generated from them. */
 export interface KnownDifference {
   readonly what: string;
   readonly reason: string;
@@ -70,7 +70,7 @@ const TABLES: readonly KnownDifference[] = [
   {
     what: 'Keys of tiered storage that are reported as unknown',
     reason:
-      '[Tiered storage](tiered-storage.md) has its own format and keys, and is off unless `tieredStorageLevel` is set.',
+      '[Tiered storage](../operations/tiered-storage.md) has its own format and keys, and is off unless `tieredStorageLevel` is set.',
     tables: {
       key: ['tiered*', 'readAhead*', 'commitLogRolling*', 'recordGetMessageResult'],
       default: ['tieredStorageLevel'],
@@ -270,7 +270,7 @@ const REQUESTS: readonly KnownDifference[] = [
   },
   {
     what: 'Other permissions',
-    reason: 'See [access control](access-control.md).',
+    reason: 'See [access control](../operations/access-control.md).',
     permissions: {
       GET_MAX_OFFSET: ALSO_SUB,
       GET_MIN_OFFSET: ALSO_SUB,

@@ -59,11 +59,11 @@ function inChinese(cell: string): string {
   return phrases.join('，').replace(/ s$/, ' 秒');
 }
 
-/** Rewrites the table and the plot of docs/failover.md and of its translation. */
+/** Rewrites the table and the plot of docs/evaluation/failover.md and of its translation. */
 export function writeReport(incidents: readonly Incident[], streams: readonly Stream[]): void {
   const table = tableOf(incidents, streams);
-  new MarkedTable(join(DOCS, 'failover.md'), 'zones').write(table);
-  new MarkedTable(join(DOCS, 'zh/failover.md'), 'zones').write(table.map((row) => row.map(inChinese)));
+  new MarkedTable(join(DOCS, 'evaluation/failover.md'), 'zones').write(table);
+  new MarkedTable(join(DOCS, 'zh/evaluation/failover.md'), 'zones').write(table.map((row) => row.map(inChinese)));
   writeFileSync(join(DOCS, 'images/zones.svg'), plotOf(incidents, streams));
 }
 

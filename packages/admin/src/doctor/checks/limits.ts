@@ -8,7 +8,7 @@ const recent = (reached: readonly (readonly [limit: string, agoMs: number])[]) =
     .filter(([, agoMs]) => agoMs < RECENT_MS)
     .map(([limit, agoMs]) => ({ limit, seconds: Math.round(agoMs / 1000) }));
 
-/** The limits of docs/quotas.md that a broker has reached recently. RocketMQ's brokers report none. */
+/** The limits of docs/operations/quotas.md that a broker has reached recently. RocketMQ's brokers report none. */
 export const reachedLimits: Check = ({ brokers }) =>
   brokers.flatMap(({ address, status = new Map<string, string>() }) =>
     recent(

@@ -5,7 +5,7 @@ export const CONTROLLER_KINDS = {
     section: 'no-failover',
     what: 'some controllers use etcd, but {controllers} use Raft',
     why: 'they do not form one group, so brokers may be unable to fail over',
-    remedy: 'give all the same controllerConsensus: see "Moving between Raft and etcd" in docs/etcd.md',
+    remedy: 'give all the same controllerConsensus: see "Moving between Raft and etcd" in docs/deployment/etcd.md',
   },
   'etcd-unusable': {
     severity: 'critical',
@@ -43,7 +43,7 @@ export const CONTROLLER_KINDS = {
     what: 'the controller {controller} does not vote: {problem}',
     why: 'the controller group tolerates fewer failures',
     remedy:
-      'start the other controllers, from which it copies the store; if it is new, run mqadmin addControllerPeer; if most stores are lost, keep the brokers running and start all controllers with empty stores: see "Lost controller quorum" in docs/operations.md',
+      'start the other controllers, from which it copies the store; if it is new, run mqadmin addControllerPeer; if most stores are lost, keep the brokers running and start all controllers with empty stores: see "Lost controller quorum" in docs/operations/manual.md',
   },
   'controller-unsigned': {
     severity: 'major',
@@ -58,7 +58,7 @@ export const CONTROLLER_KINDS = {
     what: 'the stores of {controllers} belong to another Raft group than those of {others}',
     why: 'the groups never merge, and may elect different masters',
     remedy:
-      'find out which group the brokers follow, and back up the stores; then stop {controllers}, move their controllerStorePath away and start them again; to keep their state instead, see "Two controller groups" in docs/operations.md',
+      'find out which group the brokers follow, and back up the stores; then stop {controllers}, move their controllerStorePath away and start them again; to keep their state instead, see "Two controller groups" in docs/operations/manual.md',
   },
   'states-differ': {
     severity: 'critical',

@@ -14,7 +14,7 @@ export const MIGRATION_KINDS = {
     what: 'the master {master} of {name} and its slave {address} differ in the accounts or policies of {users}',
     why: 'a failover would lock out valid users, or restore revoked access',
     remedy:
-      'run mqadmin exportUsers at the broker that is right, and mqadmin importUsers at the other; see "Move the users" in docs/operations.md',
+      'run mqadmin exportUsers at the broker that is right, and mqadmin importUsers at the other; see "Move the users" in docs/operations/manual.md',
   },
   'replica-users-uncopied': {
     severity: 'critical',
@@ -22,6 +22,6 @@ export const MIGRATION_KINDS = {
     what: 'the users of the master {master} of {name} are not known to be on its slave {address}: {problem}',
     why: 'a failover could lock out valid users, or restore revoked access',
     remedy:
-      'remove that cause, and give both brokers the same innerClientAuthenticationCredentials; see "Move the users" in docs/operations.md',
+      'remove that cause, and give both brokers the same innerClientAuthenticationCredentials; see "Move the users" in docs/operations/manual.md',
   },
 } as const;

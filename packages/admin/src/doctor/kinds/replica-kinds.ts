@@ -116,7 +116,7 @@ export const REPLICA_KINDS = {
     what: '{address} is in epoch {epoch} of {name}, the controllers in {masterEpoch}',
     why: 'the controllers have lost state and may elect a replica that lacks messages',
     remedy:
-      'do not restart brokers; correct controllerStorePath if it is wrong; if the store is an old copy, stop all controllers, move their stores away and start them empty: see "Restore a controller" in docs/operations.md',
+      'do not restart brokers; correct controllerStorePath if it is wrong; if the store is an old copy, stop all controllers, move their stores away and start them empty: see "Restore a controller" in docs/operations/manual.md',
   },
   'epoch-behind': {
     severity: 'major',
@@ -176,7 +176,7 @@ export const REPLICA_KINDS = {
     what: '{address} is running outside {name}, and has a log that the master {master} does not continue; has an empty broker taken over?',
     why: 'consumers cannot read the messages in that log',
     remedy:
-      'keep the store of {address}; to return to its log, stop the new brokers, move their stores aside (the messages that they have accepted remain only there), run mqadmin cleanBrokerMetadata -l for the group and restart the old replicas: see "An empty broker has taken over" in docs/operations.md',
+      'keep the store of {address}; to return to its log, stop the new brokers, move their stores aside (the messages that they have accepted remain only there), run mqadmin cleanBrokerMetadata -l for the group and restart the old replicas: see "An empty broker has taken over" in docs/operations/manual.md',
   },
   'broker-unlisted': {
     severity: 'major',

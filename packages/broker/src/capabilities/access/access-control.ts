@@ -127,7 +127,7 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
     if (!users.list().every(({ user }) => isInitial(user.username))) return;
     host.log.warn(
       { path: database },
-      `RocketMQ's user database cannot be read, and this broker has no users but the initial ones: a slave copies them from its master; a master needs mqadmin importUsers (see "Move the users" in docs/operations.md)`,
+      `RocketMQ's user database cannot be read, and this broker has no users but the initial ones: a slave copies them from its master; a master needs mqadmin importUsers (see "Move the users" in docs/operations/manual.md)`,
     );
   };
 

@@ -21,8 +21,8 @@ const UNSET = -1;
 const invalid = (remark: string): RequestRejected => new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
 
 /**
- * Adds rate quotas per user (docs/quotas.md). The table is replicated, and each broker measures the requests that it
- * serves. It runs after `accessControl` and `forwarding`, so that a request is counted once, and only if it is
+ * Adds rate quotas per user (docs/operations/quotas.md). The table is replicated, and each broker measures the requests
+ * that it serves. It runs after `accessControl` and `forwarding`, so that a request is counted once, and only if it is
  * authorized.
  */
 export const quotas = standardCapability(declaration, (core: Core) => {

@@ -53,7 +53,7 @@ const isOfGroup = ({ topicName }: TopicConfig): boolean =>
   topicName.startsWith(RETRY_PREFIX) || topicName.startsWith(DLQ_PREFIX);
 const rowOf = (topic: TopicConfig) => [topic.topicName, topicEntries(topic)] as const;
 
-/** The shares of users in the broker's own tables (docs/quotas.md). They apply only with access control. */
+/** The shares of users in the broker's own tables (docs/operations/quotas.md). They apply only with access control. */
 export class TableLimits {
   readonly topics: SharedTable;
   /** Retry and dead-letter topics. They are created during an outage, so other topics must not take their room. */

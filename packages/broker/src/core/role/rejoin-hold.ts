@@ -3,7 +3,7 @@ import type { Scope } from '@batonmq/host';
 const LIMIT_MS = 2000;
 
 /**
- * A new master's hold on writes (docs/replication.md, "An election").
+ * A new master's hold on writes (docs/internals/replication.md, "An election").
  *
  * Every election removes the slaves from the SyncStateSet. Until the controller has recorded `minInSyncReplicas`
  * members again, but for at most `LIMIT_MS`, the master holds the writes that it would otherwise reject. A proposal

@@ -8,7 +8,7 @@ import { checkPorts } from '../network/check-ports';
 import type { WithDerivedState } from '../steps/derived-state';
 import { discardLogIfDue } from './discard-log';
 
-/** A slave's commit log, none of which its master still has (docs/replication.md, "Retention"). */
+/** A slave's commit log, none of which its master still has (docs/internals/replication.md, "Retention"). */
 export interface ExpiredLog {
   /** The offset from which that log had pending work. */
   readonly heldFrom: number;

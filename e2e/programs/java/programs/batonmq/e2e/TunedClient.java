@@ -11,7 +11,7 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 
 /**
- * A producer and four consumers with the settings of docs/clients.md.
+ * A producer and four consumers with the settings of docs/applications/connect-a-client.md.
  *
  * <p>Arguments: namesrv, topic. Events: consumed {group, sentMs}; failed {error}.
  */

@@ -18,7 +18,7 @@ import org.springframework.messaging.support.MessageBuilder;
 import org.springframework.stereotype.Component;
 
 /**
- * The Java examples of docs/client-guide.md. ShopDriver runs them, and tools/docs/guides.test.mjs checks that the page
+ * The Java examples of docs/applications/send-and-consume.md. ShopDriver runs them, and tools/docs/guides.test.mjs checks that the page
  * quotes them exactly.
  */
 @Configuration

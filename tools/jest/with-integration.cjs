@@ -1,7 +1,9 @@
 // This file is outside e2e/integration, because Nx would otherwise see a dependency of each package on that project.
 const { basename } = require('node:path');
-const { testTimeout, ...preset } = require('../../jest.preset.cjs');
+const fullPreset = require('../../jest.preset.cjs');
 const { displayName, rootDir, testMatch, setupFilesAfterEnv } = require('../../e2e/integration/jest.config.cjs');
+
+const { testTimeout, ...preset } = fullPreset;
 
 /**
  * Returns the Jest configuration for the package in `directory`: its own specs, and those in

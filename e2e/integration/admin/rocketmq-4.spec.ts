@@ -1,6 +1,6 @@
 import { Admin } from '@batonmq/admin';
 import { Producer } from '@batonmq/client';
-import { RequestCode, ResponseCode } from '@batonmq/remoting';
+import { RemotingServer, RequestCode, ResponseCode } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
 import { coreOf } from '../support/metadata-group';
 import { settle } from '../support/traffic';
@@ -54,6 +54,19 @@ it.each([
   const risks = await settle(cluster, admin.stopRisks(slave.address));
 
   expect(risks.map(({ kind }) => kind)).toEqual(kinds);
+});
+
+it('judges the stop of a name server that ignores the requests that it does not know', async () => {
+  const { cluster, admin } = await oldPair('ASYNC_MASTER');
+  const host = cluster.client('old name server');
+  const server = new RemotingServer(host, { host: '0.0.0.0', port: 9876 });
+  server.handle(RequestCode.GET_BROKER_CONFIG, () => new Promise(() => {}));
+  server.handle(RequestCode.GET_BROKER_CLUSTER_INFO, () => ({ code: ResponseCode.SUCCESS, body: Buffer.from('{}') }));
+  await settle(cluster, server.start());
+
+  const risks = await settle(cluster, admin.stopRisks(`${host.machine.address}:9876`));
+
+  expect(risks).toEqual(await settle(cluster, admin.stopRisks(cluster.namesrvAddress)));
 });
 
 it('finds the settings of a topic in the list of all topics', async () => {

@@ -28,6 +28,8 @@ const KEYS = [
   'transactionCheckInterval=2000',
   'transactionCheckMax=10000',
   'mappedFileSizeCommitLog=16777216',
+  // Only BatonMQ gets this key. Under RocketMQ, the last level takes two hours, so its message waits for the upgrade.
+  'messageDelayLevel=1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 1s',
 ];
 const CREDENTIALS = 'innerClientAuthenticationCredentials={"accessKey":"cluster","secretKey":"cluster-secret"}';
 
@@ -126,7 +128,7 @@ interopSuite(
       await current().until("mqadmin topicStatus -t '%DLQ%fragile'", /broker-a\s+0\s+0\s+1\s/);
       // Releases up to 4.9.1 have created dead-letter topics with this permission.
       await current().run(3, "mqadmin updateTopicPerm -c DefaultCluster -t '%DLQ%fragile' -p 2");
-      await shop.send('send Orders', ['delayed'], '4');
+      await shop.send('send Orders', ['delayed'], '18');
     }
 
     async function checkOldPair(): Promise<void> {

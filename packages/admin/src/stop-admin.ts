@@ -62,7 +62,14 @@ export class StopAdmin {
    * @throws ClientError, RemotingError if a node needed for the check is unreachable
    */
   async risks(address: string, options: StopOptions = {}): Promise<StopRisk[]> {
-    const broker = await unlessUnsupported(this.brokers.config(address));
+    let broker: Keys | undefined;
+    try {
+      broker = await unlessUnsupported(this.brokers.config(address));
+    } catch (error) {
+      // A name server of RocketMQ 4 does not respond to a request that it does not know.
+      if (codeOf(error) === 'REQUEST_TIMEOUT' && (await this.isNameServer(address))) return this.ofNameServer();
+      throw error;
+    }
     if (broker !== undefined) return this.ofBroker(address, broker, options);
     const metadata = await unlessUnsupported(this.controllers.metadata(address));
     return metadata !== undefined ? this.ofController(address) : this.ofNameServer();

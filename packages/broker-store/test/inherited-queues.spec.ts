@@ -228,6 +228,22 @@ it.each([
   expect(await java.bodies(0, 1)).toEqual([['in0', 'in0'], ['in1']]);
 });
 
+it.each([
+  ['their directories', (): void => {}],
+  [
+    'only lost+found',
+    (files: Files): void => files.rename(`${ROOT}/consumequeue/T`, `${ROOT}/consumequeue/lost+found`),
+  ],
+])('rebuilds all queues if their files were removed, and %s stayed', async (_, change) => {
+  const java = await new JavaStore().begin();
+  for (const body of ['first', 'second']) await java.send('T', 0, [body]);
+  await java.stopAsMaster();
+  java.files.remove(`${ROOT}/consumequeue/T/0/${FIRST_FILE}`);
+  change(java.files);
+
+  expect(await java.bodies(0)).toEqual([['first', 'second']]);
+});
+
 it('rebuilds a batch queue to which a slave has appended the messages of a new topic', async () => {
   const java = await new JavaStore({ isBatchTopic: (topic) => topic === 'T' }).begin();
   const path = `${ROOT}/batchconsumequeue/T/0/${FIRST_FILE}`;

@@ -75,12 +75,15 @@ function enable(core: Core, settings: TieredSettings, openObjectStore: OpenObjec
       (error: unknown) => health.failed('probe', error),
     );
   };
-  core.startChecks.push(() => {
+  core.startChecks.push(async () => {
     if (host.files.stat(restoreMarker(config)) !== undefined) {
       throw new TieredError('TIERED_RESTORE', 'the restore of this store did not finish', {
         hint: 'empty the store directory and restore it again',
       });
     }
+    // This fails if the SDK is not installed, and sends no request. A later refusal would leave its thread running.
+    await bucket.open(openObjectStore);
+    bucket.close();
   });
 
   let cancelProbe: Cancel = () => {};

@@ -57,3 +57,4 @@ export { diskProbe } from './watchdog/disk-probe';
 export { WatchdogLoop, TICK_MS } from './watchdog/watchdog-loop';
 export { identifyNode } from './identify-node';
 export { jsonSlices } from './json-slices';
+export { probePort } from './probe-port';

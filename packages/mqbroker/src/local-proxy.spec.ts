@@ -38,10 +38,24 @@ describe("a proxy in its broker's process", () => {
   it('fails to start with a misspelled security key', () =>
     expect(startAndStop({ authenticationEnable: true })).rejects.toThrow(/did you mean authenticationEnabled/));
 
-  it('refuses its settings before the broker starts, which would change the store', async () => {
-    writeFileSync(proxyConfigPath, JSON.stringify({ authenticationEnable: true }));
+  it.each([
+    ['a misspelled key', { authenticationEnable: true }, /did you mean authenticationEnabled/],
+    ['a missing certificate', { tlsCertPath: '/none.pem', tlsKeyPath: '/none.key' }, /certificate cannot be read/],
+  ])('refuses %s before the broker starts, which would change the store', async (_, file, error) => {
+    writeFileSync(proxyConfigPath, JSON.stringify(file));
     const [first] = compose(program).components;
-    await expect(startThenStop(first)).rejects.toThrow(/did you mean authenticationEnabled/);
+    await expect(startThenStop(first)).rejects.toThrow(error);
+  });
+
+  it('refuses a port that is taken before the broker starts', async () => {
+    const taken = await nodeHost(silentLog).network.listen({ host: '127.0.0.1', port: 0 }, () => {});
+    writeFileSync(proxyConfigPath, JSON.stringify({ bindAddress: '127.0.0.1', grpcServerPort: taken.port }));
+    const [first] = compose(program).components;
+    try {
+      await expect(startThenStop(first)).rejects.toMatchObject({ code: 'ADDRESS_IN_USE' });
+    } finally {
+      await taken.close();
+    }
   });
 
   it('reads conf/rmq-proxy.json by default', async () => {

@@ -30,7 +30,10 @@ export class LocalProxy implements Lifecycle {
   readonly metric = (name: string): Metric | undefined =>
     [...(this.running?.monitoring?.metrics ?? [])].find((metric) => metric.name === name);
 
-  /** Reads the proxy's settings. Call it before the broker starts, so that a refusal leaves its store unchanged. */
+  /**
+   * Checks the proxy's settings, certificate and port. Call it before the broker starts, so that a refusal leaves its
+   * store unchanged.
+   */
   async prepare(): Promise<void> {
     const { composeProxy, defaultProxyFile, proxySchemas } = await import('@batonmq/proxy-node');
     const path = this.broker.proxyConfigPath ?? defaultProxyFile(this.host.files, this.machine);
@@ -48,11 +51,13 @@ export class LocalProxy implements Lifecycle {
     this.host.diagnostics.addConfigWarnings(reportable);
     for (const line of [...warnings, ...hints]) process.stderr.write(`mqbroker: ${line}\n`);
     const map = localProxyKeys(file, { ...this.broker, proxyConfigPath: path });
-    this.running = composeProxy(
+    const composition = composeProxy(
       this.host,
       { map, source, machine: this.machine },
       { local: this.server, nameServers: () => this.broker.namesrvAddr },
     );
+    for (const proxy of composition.components) await proxy.check();
+    this.running = composition;
   }
 
   async start(): Promise<void> {

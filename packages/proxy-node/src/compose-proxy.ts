@@ -50,7 +50,7 @@ export function composeProxy(
   host: Host,
   { map, source, machine }: Properties,
   options: Pick<ProxyOptions, 'remoting' | 'local' | 'catalog' | 'siblings' | 'nameServers'> = {},
-): Composition {
+): Omit<Composition, 'components'> & { readonly components: readonly NodeProxy[] } {
   if (options.local !== undefined) rejectLocalWorkers({ map, source, machine });
 
   // RocketMQ silently ignores a configured certificate unless test mode is also turned off.

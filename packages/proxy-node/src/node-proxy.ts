@@ -1,5 +1,6 @@
 import { networkConfig, readConfig, readOptions, ConfiguredTls, type Options } from '@batonmq/config';
 import { BatonError, textOf, type Host, type Lifecycle, type TlsServerOptions } from '@batonmq/host';
+import { probePort } from '@batonmq/host/internals';
 import { CertificateExpiry, type Metric } from '@batonmq/metrics';
 import { Proxy, proxyConfig, CallLatencies, proxyMetrics, type ProxyOptions, type ProxySettings } from '@batonmq/proxy';
 import { GrpcServer } from './grpc/grpc-server';
@@ -44,6 +45,16 @@ export class NodeProxy implements Lifecycle {
   /** Undefined unless the `remoting` option is set. */
   get remotingPort(): number | undefined {
     return this.proxy?.remotingPort;
+  }
+
+  /**
+   * Fails as `start` would for its certificate or its gRPC port, but serves no client.
+   * @internal
+   */
+  async check(): Promise<void> {
+    const { host, config } = this;
+    if (!config.tlsTestModeEnable) certificateFrom(host, config);
+    await probePort(host.network, { host: config.bindAddress, port: config.grpcServerPort });
   }
 
   /**

@@ -19,16 +19,24 @@ const withoutTopic =
     files.replace(TOPICS, JSON.stringify({ ...table, dataVersion: { counter: 9, timestamp: changedAtMs } }));
   };
 
+/** Without controller mode, RocketMQ has neither epochs nor a confirm offset. */
+const classic: Leftover = (files) => {
+  for (const name of files.list('/store')) if (name.startsWith('epochFileCheckpoint')) files.remove(`/store/${name}`);
+  files.replace('/store/checkpoint', Buffer.from(files.readAll('/store/checkpoint') as Buffer).fill(0, 24));
+};
+const killed: Leftover = (files) => files.replace('/store/abort', '4711');
+
 /** A stopped pair whose topic `Returns` has had one message, with stores as RocketMQ would have left them. */
-async function inheritedPair() {
+async function inheritedPair({ hasLaterMessage = true } = {}) {
   const group = await Group.start({}, 3);
   const { cluster, master } = group;
   const [slave, spare] = cluster.brokers.filter((node) => node !== master) as [Node, Node];
   await group.createTopic('Returns');
   const beforeMs = coreOf(master).host.clock.wallMs() - 1000;
+  await group.send('Orders', 'first');
   await group.send('Returns', 'old');
   await cluster.world.run(2000);
-  await group.send('Orders', 'last');
+  if (hasLaterMessage) await group.send('Orders', 'last');
   await cluster.world.run(2000);
   const afterMs = coreOf(master).host.clock.wallMs();
 
@@ -71,6 +79,21 @@ it('a deleted topic stays deleted on the master, its former slave and a new repl
   await group.createTopic('Returns');
   await group.send('Returns', 'new');
   await group.until(() => bodies().every((found) => found.join() === 'new'));
+});
+
+it.each([
+  ['stopped', []],
+  ['was killed', [killed]],
+])('a deleted topic with the last messages of a classic master that %s stays deleted', async (_, leftovers) => {
+  const { group, master, afterMs, leave } = await inheritedPair({ hasLaterMessage: false });
+  leave(master, classic, withoutQueues, withoutTopic(afterMs), ...leftovers);
+
+  master.start();
+  await group.until(() => master.service?.role.isMaster === true);
+  await group.cluster.world.run(2000);
+
+  expect(coreOf(master).topics.get('Returns')).toBeUndefined();
+  expect(coreOf(master).store.read('Returns', 0, 0).messages).toEqual([]);
 });
 
 it('a topic that was created again keeps its settings, but not its old messages', async () => {

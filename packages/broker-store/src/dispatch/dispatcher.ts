@@ -293,7 +293,7 @@ export class Dispatcher {
     const maxOffset = this.queues.bounds(topic, queueId)?.maxOffset;
     const fields = { topic, queueId, queueOffset, physicalOffset, maxOffset, result };
     this.logger.error(fields, 'gap in consume queue offsets');
-    return result === 'gap';
+    return result !== 'rejected';
   }
 
   private tagsCode(topic: Topic, bytes: Buffer, header: RecordHeader, properties = this.properties): number {

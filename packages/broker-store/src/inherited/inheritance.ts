@@ -1,6 +1,7 @@
 import type { Host } from '@batonmq/host';
 import { CheckedFile } from '@batonmq/host/internals';
 import type { Checkpoint } from '../checkpoint';
+import type { CommitLog } from '../log/commit-log';
 import type { QueueTable } from '../queue/queue-table';
 
 /** The queues as RocketMQ left them. Recovery adds others, so this is saved before it begins. */
@@ -25,6 +26,7 @@ type Content = { readonly unchecked: InheritedQueues } | { readonly deletions: r
 interface InheritanceDeps {
   readonly host: Pick<Host, 'files' | 'checksums' | 'log'>;
   readonly root: string;
+  readonly commitLog: CommitLog;
   readonly table: QueueTable;
   readonly checkpoint: Checkpoint;
 }
@@ -44,6 +46,8 @@ export class Inheritance {
    * Without an owner, a topic counts as deleted if RocketMQ has removed its queues.
    */
   mayBeDeleted: ((topic: string, lastStoreTimestamp: number) => boolean) | undefined;
+  /** Set before `MessageStore.load` by an owner that knows that RocketMQ ran the store without controller mode. */
+  wasClassic = false;
   private readonly file: CheckedFile<Content>;
   private saving = Promise.resolve();
 
@@ -51,21 +55,29 @@ export class Inheritance {
     this.file = new CheckedFile(deps.host, `${deps.root}/inherited.json`, 'inheritance');
   }
 
-  /** Call when the queues are listed and the checkpoint is loaded, before any other file is written. */
+  /**
+   * Whether recovery may dispatch the whole log, also in controller mode. A classic broker has no confirm offset, and
+   * shows every record. Its queues do not tell how far that was: the last records may be those of a deleted topic, and
+   * the check would miss the deletion if they were dispatched after it.
+   */
+  get isAllConfirmed(): boolean {
+    return this.wasClassic && this.unchecked !== undefined;
+  }
+
+  /** Call when the files are listed and the checkpoint is loaded, before any other file is written. */
   load(isInherited: boolean, clean: boolean): void {
-    const { host, root, table, checkpoint } = this.deps;
+    const { host, table, checkpoint, commitLog } = this.deps;
     const found = this.file.read();
     if (!isInherited && found === 'missing') return;
     if (!isInherited && typeof found === 'object') return this.take(found);
 
+    if (commitLog.series.first === undefined) return host.files.remove(this.file.path);
     const names = [...table.all()]
       .filter(({ series }) => series.first !== undefined)
       .map(({ topic, queueId }) => `${topic}/${queueId}`);
-    // RocketMQ's operators empty this directory to have all queues rebuilt, which recovery does.
-    if (names.length === 0 && host.files.list(`${root}/consumequeue`).length === 0) {
-      return host.files.remove(this.file.path);
-    }
-    const dispatchedTimestamp = clean ? checkpoint.queuesTimestamp : checkpoint.safeTimestamp;
+    // RocketMQ's operators remove all queue files to have them rebuilt. A missing queue then shows no deletion.
+    const dispatched = clean ? checkpoint.queuesTimestamp : checkpoint.safeTimestamp;
+    const dispatchedTimestamp = names.length === 0 ? -1 : dispatched;
     const content = { unchecked: { names, dispatchedTimestamp } };
     host.files.replace(this.file.path, this.file.encode(content));
     this.take(content);

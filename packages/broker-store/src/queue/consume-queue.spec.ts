@@ -2,7 +2,8 @@ import { silentLog } from '@batonmq/host';
 import { ObservedMachine } from '../../test/observed-machine';
 import { UNIT_BYTES, isBlankUnit, unitPhy } from '../format/queue-unit';
 import { OpenFiles } from '../open-files';
-import { ConsumeQueue, MAX_GAP_UNITS } from './consume-queue';
+import { ConsumeQueue } from './consume-queue';
+import { MAX_GAP_UNITS } from './offset-jump';
 import { syncQueueFiles } from './sync-queues';
 import { UnitView } from './unit-view';
 
@@ -83,6 +84,29 @@ it.each([
     expect(queue.maxOffset).toBe(offset + 2);
   },
 );
+
+describe('in a log that is long enough for a jump of the queue offset', () => {
+  const FAR = 1e9;
+
+  it('durably begins again after a gap that is too large to fill', async () => {
+    append([0, 1]);
+    await syncAndReboot();
+
+    expect(queue.append(3 + MAX_GAP_UNITS, FAR * SIZE, SIZE, 0)).toBe('restarted');
+    append([FAR + 1]);
+    await syncAndReboot();
+
+    expect(records().filter((one) => one !== 'blank')).toEqual([FAR, FAR + 1]);
+    expect(queue.maxOffset).toBe(5 + MAX_GAP_UNITS);
+  });
+
+  it.each([20, 25, 40])('keeps its messages if bit %d of an offset has flipped', (bit) => {
+    append([0, 1]);
+
+    expect(queue.append(2 + 2 ** bit, FAR * SIZE, SIZE, 0)).toBe('rejected');
+    expect(records()).toEqual([0, 1]);
+  });
+});
 
 it('continues at any later offset once all its messages have expired', () => {
   append([0, 1]);

@@ -3,21 +3,21 @@ import { FileSeries } from '../file-series';
 import { UNIT_BYTES, blankUnits, isBlankUnit, isUnit, unitPhy, unitSize, writeUnit } from '../format/queue-unit';
 import type { OpenFiles } from '../open-files';
 import { endByReading, endBySearch } from './find-end';
+import { MAX_GAP_UNITS, isCorruptJump } from './offset-jump';
 import type { ReadableQueue } from './readable-queue';
 import type { UnitView } from './unit-view';
 
 const FIRST_TAIL_UNITS = 32;
 const MAX_TAIL_UNITS = 2048;
-/** The largest gap filled with blank units. A larger one indicates a corrupt queue offset. */
-export const MAX_GAP_UNITS = 1_000_000;
 
 /**
  * - `present`: the queue already has the record
  * - `replaced`: the queue had older records at this offset and after it, and their units were removed
  * - `gap`: missing units were filled with blanks
- * - `rejected`: the gap is too large
+ * - `restarted`: the gap was too large to fill, so the queue now begins with the record
+ * - `rejected`: the record's queue offset is corrupt
  */
-export type AppendResult = 'appended' | 'present' | 'replaced' | 'gap' | 'rejected';
+export type AppendResult = 'appended' | 'present' | 'replaced' | 'gap' | 'restarted' | 'rejected';
 
 /** A queue begins at `offset` if the log begins anywhere from `from` to `to`. */
 interface KnownMin {
@@ -97,8 +97,11 @@ export class ConsumeQueue implements ReadableQueue {
       } else if (this.isEmpty) {
         // All messages have expired, so the log cannot show which replica's end was right. The master's decides.
         this.restartAt(queueOffset);
-      } else if (queueOffset - this.maxOffset > MAX_GAP_UNITS) {
+      } else if (isCorruptJump(queueOffset, queueOffset - this.maxOffset, phy)) {
         return 'rejected';
+      } else if (queueOffset - this.maxOffset > MAX_GAP_UNITS) {
+        this.restartAt(queueOffset);
+        result = 'restarted';
       } else {
         this.fillUpTo(queueOffset);
         result = 'gap';

@@ -70,6 +70,8 @@ export interface RecoveryDeps {
   readonly listed: Contents | undefined;
   readonly unreachedEnds: UnreachedEnds;
   readonly index: IndexService | undefined;
+  /** See `Inheritance.isAllConfirmed`. */
+  readonly isAllConfirmed: boolean;
   /** Invalidates the written mark, so that the next start does not trust it. @throws HostError */
   readonly invalidateMark: () => void;
   /** Records that possibly acknowledged data is about to be truncated. @throws HostError */
@@ -299,7 +301,7 @@ function chooseStart(
   // lost or the oldest files are missing, the confirm offset may be lower, so that position counts as confirmed too.
   const needsManifest = earliest > log.min || (clean && checkpoint.confirmOffset === 0);
   const saved = Math.max(checkpoint.confirmOffset, needsManifest ? (deps.listed?.position ?? 0) : 0);
-  const confirmed = controllerMode ? Math.max(saved, last.end) : Infinity;
+  const confirmed = controllerMode && !deps.isAllConfirmed ? Math.max(saved, last.end) : Infinity;
   const from = chooseStartFile(
     new LogScanner(log, deps.check, HEAD_BYTES).heads(),
     earliest,

@@ -120,7 +120,7 @@ export function createComponents(given: Host, options: ResolvedOptions): StoreCo
     cleaner,
     manifest,
     unreachedEnds: new UnreachedEnds(host, root, table, commitLog),
-    inheritance: new Inheritance({ host, root, table, checkpoint }),
+    inheritance: new Inheritance({ host, root, commitLog, table, checkpoint }),
   };
 }
 

@@ -1,5 +1,6 @@
 import { aclDirectory, hasAclFiles, readAclFiles, readAuthSettings } from '@batonmq/auth';
-import type { BrokerConfig } from '@batonmq/config';
+import { requireKnownFormat } from '@batonmq/broker-store/internals';
+import { storePaths, type BrokerConfig } from '@batonmq/config';
 import type { Files } from '@batonmq/host';
 import { BrokerError } from '../../errors';
 import { usersPath } from './users-file';
@@ -9,33 +10,44 @@ import { usersPath } from './users-file';
  * Both are typical of an upgrade from RocketMQ 4: the accounts stay in RocketMQ's directory, and its brokers trusted
  * each other by address. Changes no file.
  * @returns warnings
- * @throws BrokerError BAD_CONFIG; AuthError BAD_SETTING, BAD_ACL_FILE; HostError
+ * @throws BrokerError BAD_CONFIG; AuthError BAD_SETTING, BAD_ACL_FILE; StoreError FORMAT_UNKNOWN; HostError
  */
 export function checkAccess(config: BrokerConfig, files: Files): string[] {
   const { isOn, inner, readsAclFiles, firstUser } = readAuthSettings(config);
   const warnings: string[] = [];
+  const isInGroup = config.enableControllerMode || config.brokerRole === 'SLAVE';
 
   if (readsAclFiles) {
     const directory = aclDirectory(config.rocketmqHome);
-    readAclFiles(files, directory);
+    const accounts = readAclFiles(files, directory).size;
+    // A new or refilled replica gets the users from its master. The first start on a store of RocketMQ may lead at
+    // once.
+    const mayCopyUsers = isInGroup && inner !== undefined && !hasStoreOfRocketmq(config, files);
+    const hasOtherUsers = config.authenticationEnabled || firstUser !== undefined || hasStoredUsers(config, files);
     if (!hasAclFiles(files, directory)) {
       const problem = `aclEnable is set, but ${directory} has neither plain_acl.yml nor acl/*.yml`;
       const hint = "copy them from RocketMQ's conf directory, or set rocketmqHome to the directory above it";
-      const hasOtherUsers = config.authenticationEnabled || firstUser !== undefined || hasStoredUsers(config, files);
-      if (!hasOtherUsers) {
+      if (!hasOtherUsers && !mayCopyUsers) {
         throw new BrokerError('BAD_CONFIG', `${problem}, so every client would be rejected`, { hint });
       }
       warnings.push(`${problem}; ${hint}`);
+    } else if (accounts === 0 && !hasOtherUsers) {
+      warnings.push(`aclEnable is set, but the files in ${directory} have no accounts`);
     }
   }
 
-  if (isOn && inner === undefined && (config.enableControllerMode || config.brokerRole === 'SLAVE')) {
+  if (isOn && inner === undefined && isInGroup) {
     warnings.push(
       'with access control, slaves cannot join their master without innerClientAuthenticationCredentials, even from a ' +
         'whitelisted address: set it to the same value on all brokers and controllers',
     );
   }
   return warnings;
+}
+
+function hasStoreOfRocketmq(config: BrokerConfig, files: Files): boolean {
+  const { root, commitLogs } = storePaths(config);
+  return requireKnownFormat(files, root) === 0 && commitLogs.some((directory) => files.list(directory).length > 0);
 }
 
 /** A damaged file counts, because the start repairs or reports it. */

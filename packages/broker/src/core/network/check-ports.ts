@@ -1,5 +1,6 @@
 import { brokerAddresses } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
+import { probePort } from '@batonmq/host/internals';
 import type { BrokerSettings } from '../settings';
 import { haOptions } from '../storage/engine-options';
 
@@ -16,9 +17,5 @@ export async function checkPorts({ network }: Pick<Host, 'network'>, config: Bro
     { host: config.bindAddress, port: fastPort },
     { host: haBindAddress, port: haListenPort },
   ];
-  for (const address of addresses) {
-    if (network.isSupervised?.(address.port) === true) continue;
-    const listener = await network.listen({ ...address, tls: 'host' }, (connection) => connection.destroy());
-    await listener.close();
-  }
+  for (const address of addresses) await probePort(network, address);
 }

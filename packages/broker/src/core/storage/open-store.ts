@@ -1,6 +1,7 @@
 import { requireKnownFormat } from '@batonmq/broker-store/internals';
 import { storePaths } from '@batonmq/config';
-import { codeOf } from '@batonmq/host';
+import { codeOf, textOf } from '@batonmq/host';
+import { parentDirectory } from '@batonmq/host/internals';
 import { BrokerError } from '../../errors';
 import { LOST_TABLES_HINT, hasLostTables } from '../metadata/lost-tables';
 import { unseal } from '../metadata/sealed-file';
@@ -74,6 +75,14 @@ function checkEpochFilePath({ host, config, replication }: WithDerivedState): vo
       hint: `set storePathEpochFile=${path}/epochFileCheckpoint`,
     });
   }
+  try {
+    if (replication !== undefined) host.files.checkWritable?.(parentDirectory(path));
+  } catch (cause) {
+    throw new BrokerError('BAD_CONFIG', `cannot save the epochs in ${path}: ${textOf(cause)}`, {
+      hint: 'correct storePathEpochFile, or the permissions of its directory',
+      cause,
+    });
+  }
   if ((config.storePathEpochFile ?? path) !== path) {
     host.log.warn({ path }, 'storePathEpochFile names a directory of the store; using the default');
   }
@@ -100,7 +109,9 @@ function openTables({ host, config, store, tables, lostOffsets }: WithDerivedSta
   tables.open();
 }
 
-async function recoverLog({ store, metadata, topics }: WithDerivedState): Promise<void> {
+async function recoverLog({ host, config, store, metadata, topics }: WithDerivedState): Promise<void> {
+  // Only controller mode has epochs.
+  store.inheritance.wasClassic = host.files.stat(storePaths(config).epochFile) === undefined;
   const deletions = topics.tombstones.table.confirmed;
   await store.load(deletions);
   metadata.limitTo(store.log.maxOffset());

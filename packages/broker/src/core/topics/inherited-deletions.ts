@@ -83,7 +83,10 @@ export class InheritedDeletions {
   private async finish(deletions: readonly InheritedDeletion[]): Promise<void> {
     const { host, store } = this.deps;
     for (const { topic, logEnd } of deletions) {
-      host.log.info({ topic, logEnd }, 'this topic was deleted under RocketMQ; its earlier messages stay deleted');
+      host.log.warn(
+        { topic, logEnd },
+        "RocketMQ's store shows that this topic was deleted; its earlier messages stay deleted",
+      );
       store.forgetTopic(topic, logEnd);
     }
     await store.syncQueues();

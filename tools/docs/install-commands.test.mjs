@@ -73,7 +73,7 @@ test('local commands are accepted', () => {
     'npm install ./vendor/batonmq/*.tgz',
     'npx jest admin/mqadmin',
     'npx nx run broker-store:simulate',
-    'npx nx test-install tools -- mqbroker',
+    'npm run e2e -- mqbroker',
     'Do not let `npx` download `mqbroker`.',
   ];
   assert.deepEqual(commands.flatMap(fetchingCommandsOf), []);

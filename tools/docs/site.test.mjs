@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { tokenize } from '../site/.vitepress/search.mjs';
-import { allPages } from '../site/all-pages.mjs';
 import { brokenLinks } from '../site/broken-links.mjs';
 import { stagePages } from '../site/stage-pages.mjs';
 
@@ -10,31 +9,31 @@ const stage = (contents) => stagePages({ files: Object.keys(contents), read: (fi
 
 test('links lead to pages, directory listings and copies of source files', () => {
   const staged = stage({
-    'docs/limits.md': '[a](../packages/raft#api) [b](../README.md) [c](../deploy) `[d](code)` [e](https://example.org)',
+    'docs/glossary.md':
+      '[a](../packages/raft#api) [b](../README.md) [c](../deploy) `[d](code)` [e](https://example.org)',
     'README.md': '# BatonMQ',
     'packages/raft/README.md': '# Raft',
     'deploy/broker.conf': 'brokerName=a',
   });
   assert.equal(
-    staged.get('limits.md'),
+    staged.get('glossary.md'),
     '[a](/packages/raft/index.html#api) [b](/introduction.html) [c](/deploy/index.html) `[d](code)` [e](https://example.org)',
   );
   assert.match([...staged.values()].join(), /\(\/source\/deploy\/broker\.conf\.txt\)/);
   assert.match(staged.get('public/source/deploy/broker.conf.txt'), /brokerName=a/);
 });
 
-test('the protocol notes can be linked to, but are neither searched nor listed', () => {
+test('the protocol notes can be linked to, but are not searched', () => {
   const staged = stage({
-    'docs/zones.md': '# Zones\n[a](protocol/broker.md#pull)',
+    'docs/glossary.md': '# Glossary\n[a](protocol/broker.md#pull)',
     'docs/protocol/broker.md': '# Broker',
   });
-  assert.equal(staged.get('zones.md'), '# Zones\n[a](/protocol/broker.html#pull)');
+  assert.equal(staged.get('glossary.md'), '# Glossary\n[a](/protocol/broker.html#pull)');
   assert.match(staged.get('protocol/broker.md'), /^---\nsearch: false\n/);
-  assert.deepEqual(allPages(staged).get('contents').match(/^- .*/gm), ['- [Zones](/zones.html)']);
 });
 
 test('a link to a missing file is an error', () => {
-  assert.throws(() => stage({ 'docs/limits.md': '[a](../gone.ts)' }), /links to \.\.\/gone\.ts/);
+  assert.throws(() => stage({ 'docs/glossary.md': '[a](../gone.ts)' }), /links to \.\.\/gone\.ts/);
 });
 
 test('missing files, missing anchors and resources of other sites are reported', () => {

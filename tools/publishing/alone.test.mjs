@@ -150,10 +150,10 @@ async function testRecipe(manager) {
   assert.deepEqual(empty.requests, []);
 }
 
-/** Follows the README's section on controllers, with a registry that has no packages. */
-async function testControllersOfReadme() {
-  const [section] = /^## Run a controller[^]*?^## /m.exec(readFileSync(join(ROOT, 'README.md'), 'utf8'));
-  const blocks = [...section.matchAll(/^```\w+\n([^]*?)^```/gm)].map(([, code]) => code);
+/** Follows the page on running a controller, with a registry that has no packages. */
+async function testControllersOfGuide() {
+  const page = readFileSync(join(ROOT, 'docs/start/run-a-controller.md'), 'utf8');
+  const blocks = [...page.matchAll(/^```\w+\n([^]*?)^```/gm)].map(([, code]) => code);
   const [install, config, commands, program] = blocks;
   const empty = await startTarballRegistry(directory, []);
   const project = emptyProject('readme', empty.url);
@@ -211,6 +211,6 @@ describe('installation', { skip: process.platform === 'win32' && 'needs process 
       it(manager, () => testRecipe(manager));
       it(`${manager}, in a project that names a package by version`, () => testProjectWithDependencies(manager));
     }
-    it("npm and npx, for the README's controllers", testControllersOfReadme);
+    it('npm and npx, for the controllers of the guide', testControllersOfGuide);
   });
 });

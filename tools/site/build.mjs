@@ -1,7 +1,6 @@
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'vitepress';
-import { allPages } from './all-pages.mjs';
 import { brokenLinks } from './broken-links.mjs';
 import { missedSearches } from './missed-searches.mjs';
 import { HTML, SITE, STAGED } from './paths.mjs';
@@ -23,7 +22,6 @@ export async function buildSite() {
     // Each language has its own search index and sidebar.
     for (const prefix of ['', 'zh/']) staged.set(`${prefix}reference/${name}.md`, page);
   }
-  for (const [route, page] of allPages(staged)) staged.set(`${route}.md`, page);
   for (const [path, contents] of staged) {
     mkdirSync(dirname(join(STAGED, path)), { recursive: true });
     writeFileSync(join(STAGED, path), contents);

@@ -66,7 +66,7 @@ it.each(['alerts.yml', 'grafana.json'])('%s uses only exported metrics', (file) 
 });
 
 it('every alert is explained', () => {
-  const page = read('../monitoring.md');
+  const page = readFileSync(join(__dirname, '../../../docs/operations/monitoring.md'), 'utf8');
   const alerts = [...read('alerts.yml').matchAll(/alert: (\w+)/g)].map(([, name]) => name as string);
   expect(alerts.filter((name) => !page.includes(`| ${name} `))).toEqual([]);
 });

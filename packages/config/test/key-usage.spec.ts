@@ -83,8 +83,8 @@ describe('keys', () => {
   it.each([
     ['Unsupported', UNSUPPORTED],
     ['Not configurable', FIXED],
-  ])('are listed under "%s" in docs/operations/resource-bounds.md', (title, reason) => {
-    const page = readFileSync(join(PACKAGES, '../docs/operations/resource-bounds.md'), 'utf8');
+  ])('are listed under "%s" in docs/evaluation/limitations.md', (title, reason) => {
+    const page = readFileSync(join(PACKAGES, '../docs/evaluation/limitations.md'), 'utf8');
     expect(page.split(`- **${title}:**`)[1]?.split('\n- ')[0]?.match(/\w+/g)).toEqual(UNUSED[reason]);
   });
 

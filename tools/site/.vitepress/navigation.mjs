@@ -1,4 +1,4 @@
-// The sidebars have only the pages for a user's main tasks. The page `contents` lists all others (all-pages.mjs).
+// The sidebars have only the pages for a user's main tasks. The page `contents` is docs/README.md, and lists all.
 
 /** Links from labels by route. */
 const items = (labels) =>
@@ -43,12 +43,13 @@ export const english = {
       'operations/upgrade': 'Upgrade and rollback',
     }),
     group('Evaluate BatonMQ', {
+      'evaluation/index': 'Compared with RocketMQ',
       'evaluation/testing': 'How BatonMQ is tested',
       'evaluation/durability': 'Durability',
       'evaluation/failover': 'Clients during a failover',
       'evaluation/compatibility': 'Compatibility with RocketMQ',
       'evaluation/benchmarks': 'Benchmarks',
-      'operations/resource-bounds': 'Limits',
+      'evaluation/limitations': 'Known limitations',
     }),
     group('Understand and contribute', {
       'internals/architecture': 'Architecture',
@@ -59,6 +60,7 @@ export const english = {
     group('Look up', {
       'reference/configuration': 'Configuration keys',
       'reference/mqadmin': 'mqadmin commands',
+      'reference/requests': 'Requests',
       contents: 'All pages',
     }),
   ],
@@ -98,6 +100,7 @@ export const chinese = {
       'zh/operations/upgrade': '滚动升级与回滚',
     }),
     group('选型评估', {
+      'zh/evaluation/index': '与 RocketMQ 的对比',
       'zh/evaluation/testing': 'BatonMQ 是如何测试的',
       'zh/evaluation/durability': '消息可靠性',
       'zh/evaluation/failover': '主从切换对客户端的影响',
@@ -113,6 +116,7 @@ export const chinese = {
     group('参考', {
       'zh/reference/configuration': '配置项（英文）',
       'zh/reference/mqadmin': 'mqadmin 命令（英文）',
+      'zh/reference/requests': '请求（英文）',
       'zh/contents': '全部文档',
     }),
   ],

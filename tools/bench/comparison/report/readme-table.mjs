@@ -1,8 +1,8 @@
-// The speed section of the READMEs: a table of fixed workloads, the score over all workloads, and every loss.
+// The speed section of the READMEs: a table of fixed workloads, the score over all workloads, and the names of the lost ones.
 import { table } from '../../documents.mjs';
 import { largeStoreLosses } from '../../large-store/report.mjs';
 import { outcomeOf, scoreText, scoresOf } from './outcomes.mjs';
-import { METRICS, OURS, TIE_RULE, figure, isClearlyBetter, rowsOf, systemsOf } from './results.mjs';
+import { METRICS, figure, isClearlyBetter, list, rowsOf, systemsOf } from './results.mjs';
 
 /** What most applications do. The table has the rates of these rows, whatever the results are. */
 const SHOWN_ROWS = [
@@ -79,18 +79,13 @@ const ENGLISH = {
   against: (name) => `Against ${name}`,
   outcomes: { win: 'win', tie: 'tie', loss: 'loss' },
   failed: 'failed',
-  figures: {
-    rate: (ours, theirs) => `${ours} against ${theirs}`,
-    p99: (ours, theirs) => `a p99 latency of ${ours} against ${theirs} ms`,
-    backlog: (ours, theirs) => `${ours} against ${theirs} MB/s of backlog`,
-    duration: (ours, theirs) => `${ours} against ${theirs} s`,
-  },
+  caption: (cores) =>
+    `Messages per second on ${cores} shared cores, with 1 KB messages and three replicas unless a row says otherwise. ` +
+    'The [benchmarks](docs/evaluation/benchmarks.md) have the method, the rule for ties, and all workloads.',
   onLargeStore: (title) => `${title}, on a large store`,
-  loss: (title, figures, name) => `- ${title}: ${figures.join(', and ')} (${name})`,
   score: scoreText,
-  uncounted:
-    'That leaves out the failovers and a separate run on [a large store](docs/evaluation/benchmarks.md#a-large-store-that-is-not-cached).',
-  lossesHeading: "These are all of BatonMQ's losses to any system, in throughput or in latency at a fixed rate:",
+  lossesTo: (name, titles) => `to ${name} in ${list(titles.map((title) => `_${title}_`))}`,
+  losses: (parts) => `It loses ${parts.join('; ')}.`,
 };
 
 const CHINESE = {
@@ -99,19 +94,14 @@ const CHINESE = {
   against: (name) => `对比 ${name}`,
   outcomes: { win: '胜', tie: '平', loss: '负' },
   failed: '失败',
-  figures: {
-    rate: (ours, theirs) => `${ours} 对 ${theirs}`,
-    p99: (ours, theirs) => `p99 延迟 ${ours} 对 ${theirs} ms`,
-    backlog: (ours, theirs) => `读取积压 ${ours} 对 ${theirs} MB/s`,
-    duration: (ours, theirs) => `${ours} 对 ${theirs} 秒`,
-  },
+  caption: (cores) =>
+    `表中为每秒消息数，所有进程共用 ${cores} 个 CPU 核心；除另有注明外，消息大小为 1 KB，三副本。` +
+    '测试方法、持平的判定规则和全部负载见[性能测试](docs/evaluation/benchmarks.md)。',
   onLargeStore: (title) => `${title}，大容量存储`,
-  loss: (title, figures, name) => `- ${title}：${figures.join('，')}（${name}）`,
   score: ({ name, wins, ties, losses, total }) =>
     `在双方都测试过的全部 ${total} 种负载中，BatonMQ 对 ${name} **${wins} 胜 ${ties} 平 ${losses} 负**。`,
-  uncounted:
-    '其中不含主从切换，也不含单独测试的[大容量存储](docs/evaluation/benchmarks.md#a-large-store-that-is-not-cached)。',
-  lossesHeading: '以下是 BatonMQ 在吞吐量或固定速率下的延迟方面落后于任一系统的全部负载：',
+  lossesTo: (name, titles) => `落后于 ${name} 的是${titles.map((title) => `“${title}”`).join('')}`,
+  losses: (parts) => `${parts.join('；')}。`,
 };
 
 const titleOf = (row, { language }) => titlesOf(row)?.[language] ?? `${row.title}, ${row.group}`;
@@ -144,50 +134,26 @@ function speedTable(results, words) {
   return table([...textColumns, ...systems.map(({ name }) => name)], lines, textColumns.length);
 }
 
-function lossLine(row, winner, words) {
-  const ours = row.sides[OURS];
-  const theirs = row.sides[winner.id];
-  const figures = row.lostMetrics.map((metric) => {
-    const { of } = METRICS[metric];
-    return ours.error ? words.failed : words.figures[metric](figure(of(ours)), figure(of(theirs)));
-  });
-  return words.loss(titleOf(row, words), figures, winner.name);
-}
-
-function largeStoreLossLine({ load, metric, ours, theirs }, words) {
-  const title = words.onLargeStore(LARGE_STORE_TITLES[load]?.[words.language] ?? load);
-  return words.loss(title, [words.figures[metric](figure(ours), figure(theirs))], 'RocketMQ');
-}
-
-/** The score against the reference, and the losses to all systems. */
+/** The score against the reference, and one sentence that names the losses to all systems. */
 function scoreAndLosses(results, largeStore, words) {
+  const loads = new Set(largeStoreLosses(largeStore).map(({ load }) => load));
+  const onLargeStore = [...loads].map((load) => words.onLargeStore(LARGE_STORE_TITLES[load]?.[words.language] ?? load));
+
   const scores = scoresOf(results);
+  const losses = scores.flatMap((side) => {
+    const titles = [...side.lost.map((row) => titleOf(row, words)), ...(isReference(side) ? onLargeStore : [])];
+    return titles.length > 0 ? [words.lossesTo(side.name, titles)] : [];
+  });
   const sentences = scores.filter(isReference).map(words.score);
-  const losses = scores.flatMap((side) => side.lost.map((row) => lossLine(row, side, words)));
-  losses.push(...largeStoreLosses(largeStore).map((loss) => largeStoreLossLine(loss, words)));
-  const listed = losses.length > 0 ? [words.lossesHeading, '', ...losses] : [];
-  return [...sentences, words.uncounted, ...listed].join('\n');
+  return [...sentences, ...(losses.length > 0 ? [words.losses(losses)] : [])].join('\n');
 }
 
-export const readme = (results, largeStore) =>
+const sectionIn = (words) => (results, largeStore) =>
   [
-    `The figures are messages per second, with 1 KB messages and three replicas unless a row says otherwise. ` +
-      `${TIE_RULE.en} A bold figure beats all others in its row, and a dash means that it was not measured.`,
-    speedTable(results, ENGLISH),
-    scoreAndLosses(results, largeStore, ENGLISH),
-    `All servers and clients shared ${results.environment.cores} cores, so expect other ratios on a larger machine, where the other ` +
-      `systems use more cores per broker. The machine's speed varied, so compare figures only within a row. ` +
-      `In most rows, BatonMQ and RocketMQ get raw frames, which cost less CPU time than the client libraries of Kafka and NATS. ` +
-      `The [benchmarks](docs/evaluation/benchmarks.md) have the method and all workloads.`,
+    words.caption(results.environment.cores),
+    speedTable(results, words),
+    scoreAndLosses(results, largeStore, words),
   ].join('\n\n');
 
-export const chineseReadme = (results, largeStore) =>
-  [
-    `除另有注明外，表中数字为每秒消息数，消息大小为 1 KB，三副本。${TIE_RULE.zh}粗体表示胜过同一行的所有其他结果，短横线表示未测试。`,
-    speedTable(results, CHINESE),
-    scoreAndLosses(results, largeStore, CHINESE),
-    `所有服务端和客户端共用 ${results.environment.cores} 个 CPU 核心。在更大的机器上，其他系统的单个 Broker 能利用更多核心，比例会有所不同。` +
-      `机器的速度在测试期间有波动，因此只能比较同一行的数字。` +
-      `多数负载对 BatonMQ 和 RocketMQ 直接发送协议帧，CPU 开销低于 Kafka 和 NATS 所用的客户端 SDK。` +
-      `测试方法和全部负载见[性能测试](docs/evaluation/benchmarks.md)。`,
-  ].join('\n\n');
+export const readme = sectionIn(ENGLISH);
+export const chineseReadme = sectionIn(CHINESE);

@@ -14,7 +14,14 @@ const FAILED = { error: 'timeout' };
 const row = (batonmq, rocketmq, kafka) => ({ sides: { batonmq, rocketmq, ...(kafka && { kafka }) } });
 const resultsOf = (rows) => ({ environment: { cores: 2 }, sides: SIDES, rows });
 const tableOf = (rows) => readme(resultsOf(rows)).match(/^\|.*/gm).slice(2);
-const lossesOf = (rows) => readme(resultsOf(rows)).match(/^- .*/gm);
+const lossesOf = (rows, largeStore) => readme(resultsOf(rows), largeStore).match(/^It loses .*/m)?.[0];
+/** The third column of the full list on the benchmarks page. */
+const lostResultsOf = (rows) =>
+  [
+    ...lossSection(resultsOf(rows))
+      .at(-1)
+      .matchAll(/^\| _.*?\|.*?\| (.*?) \|/gm),
+  ].map(([, cell]) => cell);
 
 const MIXED = {
   'three/send': row(result(3), result(2)),
@@ -58,12 +65,13 @@ test('a p99, or a rate beside a backlog, wins only by a factor of two, but that 
 });
 
 test('every loss is named, also outside the table, and no tie is', () => {
-  assert.deepEqual(lossesOf(MIXED), [
-    '- Send beside reads from disk: 10 against 20 MB/s of backlog (RocketMQ)',
-    '- From producer to consumer at 1,000/s: a p99 latency of 12 against 6 ms (RocketMQ)',
-    '- Pop and acknowledge: failed (RocketMQ)',
-    '- Send batches of 32: 10 against 20 (Kafka)',
-  ]);
+  assert.equal(
+    lossesOf(MIXED),
+    'It loses to RocketMQ in _Send beside reads from disk_, _From producer to consumer at 1,000/s_ and ' +
+      '_Pop and acknowledge_; to Kafka in _Send batches of 32_.',
+  );
+  assert.deepEqual(lostResultsOf(MIXED), ["the backlog's rate × 0.5", 'p99 × 2', 'failed', 'rate × 0.5']);
+  assert.equal(lossesOf({}), undefined);
 });
 
 test('both READMEs and the benchmarks page have the same score and losses', () => {
@@ -72,7 +80,7 @@ test('both READMEs and the benchmarks page have the same score and losses', () =
   assert.match(readme(results), score);
   assert.match(opening(results), score);
   assert.match(chineseReadme(results), /全部 6 种.*1 胜 2 平 3 负/);
-  assert.equal(chineseReadme(results).match(/^- /gm).length, 4);
+  assert.equal(chineseReadme(results).match(/“/g).length, 4);
   assert.equal(lossSection(results).at(-1).match(/^\| _/gm).length, 4);
 });
 
@@ -80,10 +88,9 @@ test('the offered rates are judged by the worst one that RocketMQ sustains', () 
   const step = (offered, rate, p99) => ({ offered, rate, latencyMs: { p99 } });
   const batonmq = { steps: [step(100, 100, 3), step(200, 200, 8), step(300, 250, 900)] };
   const rocketmq = { steps: [step(100, 100, 2), step(200, 200, 2), step(300, 250, 2)] };
-  assert.deepEqual(lossesOf({ 'three/offered': row(batonmq, rocketmq) }), [
-    '- Send at 200/s: a p99 latency of 8 against 2 ms (RocketMQ)',
-  ]);
-  assert.deepEqual(lossesOf({ 'three/offered': row(FAILED, rocketmq) }), ['- Send at 100/s: failed (RocketMQ)']);
+  assert.equal(lossesOf({ 'three/offered': row(batonmq, rocketmq) }), 'It loses to RocketMQ in _Send at 200/s_.');
+  assert.deepEqual(lostResultsOf({ 'three/offered': row(batonmq, rocketmq) }), ['p99 × 4']);
+  assert.equal(lossesOf({ 'three/offered': row(FAILED, rocketmq) }), 'It loses to RocketMQ in _Send at 100/s_.');
 });
 
 test('the losses on the large store are named by the same rule', () => {
@@ -91,8 +98,8 @@ test('the losses on the large store are named by the same rule', () => {
     BatonMQ: { start: { seconds: 8 }, idle: { sendP99Ms: 5.9 }, expiry: { sendP99Ms: 6 }, failover: { seconds: 9 } },
     RocketMQ: { start: { seconds: 2 }, idle: { sendP99Ms: 3 }, expiry: { sendP99Ms: 3 } },
   };
-  assert.deepEqual(readme(resultsOf({}), { sides }).match(/^- .*/gm), [
-    '- Start, on a large store: 8 against 2 s (RocketMQ)',
-    '- Send while a log file expires, on a large store: a p99 latency of 6 against 3 ms (RocketMQ)',
-  ]);
+  assert.equal(
+    lossesOf({}, { sides }),
+    'It loses to RocketMQ in _Start, on a large store_ and _Send while a log file expires, on a large store_.',
+  );
 });

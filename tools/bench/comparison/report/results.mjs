@@ -63,12 +63,9 @@ const NOISE_RATIO = 4 / 3;
 const VOLATILE_NOISE_RATIO = 2;
 
 /** States both ratios for the reader. */
-export const TIE_RULE = {
-  en:
-    'A difference within the noise between runs is a tie: less than a third, ' +
-    'or less than a factor of two for a p99 latency. Sends beside a backlog also need that factor for a win.',
-  zh: '差距在多次测试的误差之内时算作持平：一般为高出不足三分之一；对于 p99 延迟，为不到两倍。处理积压期间的发送也要达到两倍才算获胜。',
-};
+export const TIE_RULE =
+  'A difference within the noise between runs is a tie: less than a third, ' +
+  'or less than a factor of two for a p99 latency. Sends beside a backlog also need that factor for a win.';
 
 /** Whether `one` is better than `other` beyond the noise. False if either has no figure. */
 export function isClearlyBetter({ of, isCost, isVolatile = false }, one, other) {

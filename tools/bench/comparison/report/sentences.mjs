@@ -44,7 +44,7 @@ export function opening(results) {
     '![Throughput, latency and failover of BatonMQ, RocketMQ, Kafka and NATS JetStream](../images/comparison.svg)\n',
     `- With three replicas and 64 sends of 1 KB in flight, BatonMQ acknowledges ${ours(rate, 'three/send')} messages per second ` +
       `(${theirs(rate, 'three/send').join(', ')}) with a p99 of ${ours(p99, 'three/send')} ms (${theirs(p99, 'three/send').join(', ')}).`,
-    `- ${TIE_RULE.en} These counts leave out the failovers and the large store, and take the worst of the offered rates:`,
+    `- ${TIE_RULE} These counts leave out the failovers and the large store, and take the worst of the offered rates:`,
     ...scoresOf(results).map(scoreLine),
     ...liveSummary(results),
     `- Through the recommended proxy it sends at ${ofDirect} times its direct rate and ${ofReference('three/proxy')} times ` +
@@ -52,7 +52,7 @@ export function opening(results) {
     ...applications,
     `- When the master hangs, sends through that proxy resume after ${ours(outage, 'failover/hang')} s ` +
       `(${theirs(outage, 'failover/hang', ' s').join(', ')}; ${trialsText(results, 'median')}, default server timeouts), ` +
-      'but a directly connected Java client can need [30 s](failover.md#machine-failure).',
+      'but a directly connected Java client can need [30 s](../evaluation/failover.md#machine-failure).',
     `- All servers and clients shared ${cores} cores and one disk. **RocketMQ uses more cores per broker:** it has threads, ` +
       'and a BatonMQ broker has one event loop. Expect the ratios to move in its favour on larger machines.',
   ].join('\n');

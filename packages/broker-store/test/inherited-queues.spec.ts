@@ -2,6 +2,7 @@ import { type Files, nodeHost, silentLog } from '@batonmq/host';
 import { MemoryDisk } from '@batonmq/simulator';
 import { UNIT_BYTES, writeUnit } from '../src/format/queue-unit';
 import type { StoreOptions } from '../src/index';
+import { MAX_GAP_UNITS } from '../src/queue/offset-jump';
 import { bodiesOf } from './check-store';
 import { Fixture, accepted, message } from './store-fixture';
 
@@ -9,6 +10,10 @@ const ROOT = '/store';
 const LOG_FILE_BYTES = 64 << 10;
 const QUEUE_FILE_BYTES = 2000;
 const FIRST_FILE = '0'.repeat(20);
+const QUEUE_OFFSET_POSITION = 20;
+
+const logFileAt = (phy: number): string =>
+  `${ROOT}/commitlog/${String(phy - (phy % LOG_FILE_BYTES)).padStart(20, '0')}`;
 
 interface Written {
   readonly queue: string;
@@ -30,7 +35,12 @@ class JavaStore {
 
   constructor(private readonly options: Partial<StoreOptions> = {}) {}
 
-  async begin(): Promise<this> {
+  /** @param logStart where the log begins, as if earlier files had expired */
+  async begin({ logStart = 0 } = {}): Promise<this> {
+    if (logStart > 0) {
+      this.files.makeDirs(`${ROOT}/commitlog`);
+      this.files.replace(logFileAt(logStart), Buffer.alloc(LOG_FILE_BYTES));
+    }
     this.master = await this.open();
     return this;
   }
@@ -73,6 +83,15 @@ class JavaStore {
       }
       this.files.makeDirs(`${ROOT}/consumequeue/${queue}`);
       this.files.replace(`${ROOT}/consumequeue/${queue}/${FIRST_FILE}`, units);
+    }
+  }
+
+  /** Gives the records from `index` on, which must be in one queue, consecutive queue offsets from `first` on. */
+  renumber(index: number, first: number): void {
+    for (const [n, { phy }] of this.written.slice(index).entries()) {
+      const bytes = Buffer.from(this.files.readAll(logFileAt(phy)) as Buffer);
+      bytes.writeBigInt64BE(BigInt(first + n), (phy % LOG_FILE_BYTES) + QUEUE_OFFSET_POSITION);
+      this.files.replace(logFileAt(phy), bytes);
     }
   }
 
@@ -172,6 +191,25 @@ describe('the queue of a slave that has missed the deletion of its topic', () =>
 
     expect(store.read('T', 0, 2)).toMatchObject({ minOffset: 2, maxOffset: 3, messages: [{ queueOffset: 2 }] });
     expect(store.maxOffsetInQueue('Idle', 0)).toBe(3);
+    await store.stop();
+  });
+
+  it.each([
+    { oldEnd: 10, minOffset: 0 },
+    { oldEnd: 10 + MAX_GAP_UNITS, minOffset: 10 + MAX_GAP_UNITS },
+  ])('keeps what it has accepted as master from its old end at $oldEnd on', async ({ oldEnd, minOffset }) => {
+    const java = await new JavaStore().begin({ logStart: 2 ** 30 });
+    await java.send('T', 0, named('old', 2));
+    java.deleteTopic('T');
+    await java.send('T', 0, named('new', 3));
+    await java.send('T', 0, named('order', 2));
+    await java.stopAsSlave();
+    java.renumber(-2, oldEnd);
+
+    const { store } = await java.open();
+
+    expect(store.minOffsetInQueue('T', 0)).toBe(minOffset);
+    expect(store.read('T', 0, oldEnd).messages.map(({ body }) => String(body))).toEqual(named('order', 2));
     await store.stop();
   });
 

@@ -178,7 +178,10 @@ class QueueCheck {
     const name = nameOf(queue.topic, queue.queueId);
     const wasRemoved =
       !this.inheritedNames.has(name) && this.lastStoreTimestamp(queue) <= this.inherited.dispatchedTimestamp;
-    return { from: this.startOf(queue), to: queue.maxPhysic, formerEnd: this.formerEnds.get(name) ?? 0, wasRemoved };
+    const formerEnd = this.formerEnds.get(name) ?? 0;
+    // After a jump of its offsets, a queue no longer has its record with offset 0. That record came after `formerEnd`.
+    const from = formerEnd > 0 ? Math.max(formerEnd, this.startOf(queue)) : this.startOf(queue);
+    return { from, to: queue.maxPhysic, formerEnd, wasRemoved };
   }
 
   /** See `QueueSpan.from`. */

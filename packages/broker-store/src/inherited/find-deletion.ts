@@ -1,6 +1,6 @@
 /** Where the messages of one queue are in the commit log, after the queue was made to agree with the log. */
 export interface QueueSpan {
-  /** Start of the record with queue offset 0; -Infinity if that has expired. */
+  /** Start of the record with queue offset 0; -Infinity if that has expired. Never below a positive `formerEnd`. */
   readonly from: number;
   /** End of the last record. */
   readonly to: number;

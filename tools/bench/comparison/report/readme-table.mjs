@@ -1,4 +1,5 @@
-// The speed section of the READMEs: a table of fixed workloads, the score over all workloads, and the names of the lost ones.
+// The speed section of the READMEs: a table of fixed workloads, the score over all workloads, and the names of the lost
+// ones.
 import { table } from '../../documents.mjs';
 import { largeStoreLosses } from '../../large-store/report.mjs';
 import { outcomeOf, scoreText, scoresOf } from './outcomes.mjs';

@@ -64,8 +64,9 @@ const saved = readResults();
 const results = Object.fromEntries(
   Object.entries(SIDES).flatMap(([name, title]) => (name in saved ? [[title, saved[name]]] : [])),
 );
-if (!GENERATED.test(read(PAGE)))
+if (!GENERATED.test(read(PAGE))) {
   throw new Error('docs/evaluation/benchmarks.md lacks the markers of the generated tables');
+}
 await writeFormatted(PAGE, read(PAGE).replace(GENERATED, `\n${tables(results)}\n\n`));
 writeFileSync(pathOf('../../docs/images/lite-topics.svg'), plot(results));
 process.exit(0);

@@ -1,8 +1,9 @@
-// This file is outside e2e/integration, because Nx would otherwise see a dependency of each package on that project.
-const { basename } = require('node:path');
+const { basename, join } = require('node:path');
 const fullPreset = require('../../jest.preset.cjs');
-const { displayName, rootDir, testMatch, setupFilesAfterEnv } = require('../../e2e/integration/jest.config.cjs');
 
+// The path is computed, because Nx would otherwise see a dependency of each package on the integration tests.
+const integrationConfig = join(__dirname, '../../e2e/integration/jest.config.cjs');
+const { displayName, rootDir, testMatch, setupFilesAfterEnv } = require(integrationConfig);
 const { testTimeout, ...preset } = fullPreset;
 
 /**

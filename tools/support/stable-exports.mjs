@@ -9,8 +9,9 @@ const namesIn = (cell) => [...cell.matchAll(/`([\w-]+)`/g)].map(([, name]) => na
 export function stableExports() {
   const page = readFileSync(new URL('../../docs/operations/upgrade.md', import.meta.url), 'utf8');
   const table = /^\| Packages +\| Stable exports .*(?:\r?\n\|.*)+/m.exec(page);
-  if (table === null)
+  if (table === null) {
     throw new Error('expected a table with the column "Stable exports" in docs/operations/upgrade.md');
+  }
 
   const stable = new Map();
   for (const row of table[0].split('\n').slice(2)) {

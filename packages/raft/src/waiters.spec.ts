@@ -13,8 +13,9 @@ it('expires each waiter at its own deadline, with one timer', async () => {
   const startMs = time.world.now();
   const waitedMs: number[] = [];
 
-  for (const timeoutMs of [20, 10, 30])
+  for (const timeoutMs of [20, 10, 30]) {
     waiters.add(timeoutMs, jest.fn(), () => waitedMs.push(time.world.now() - startMs));
+  }
   expect(time.pendingTimers()).toBe(1);
 
   await time.pass(30);

@@ -14,6 +14,7 @@ const boundaryOptions = (more) => ({
     '../../../harness/**',
     '../../../../harness/**',
     '../examples/**',
+    '@grpc/grpc-js',
     'rocketmq-client-nodejs',
     'playwright-core',
     'axe-core',

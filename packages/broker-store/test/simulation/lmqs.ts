@@ -5,7 +5,7 @@ import { InvariantViolation } from './invariant-violation';
 import type { Harness } from './harness';
 import type { Entry, History } from './history';
 
-export const LMQS = ['%LMQ%x', '%LMQ%$A$1', '%LMQ%$A$2', '%LMQ%$B$1'];
+const LMQS = ['%LMQ%x', '%LMQ%$A$1', '%LMQ%$A$2', '%LMQ%$B$1'];
 
 /** The LMQs of a message; the last one is rarely used, so that all its messages expire. */
 export function drawLmqs(prng: Prng, topic: string): string[] {

@@ -1,6 +1,5 @@
 import { nodeHost, silentLog } from '@batonmq/host';
 import { VirtualTime } from '@batonmq/simulator';
-import { settle } from '../../test/settle';
 import type { Hello } from '../proto/codec';
 import { Admission } from './admission';
 import { helloTo } from './handshake';

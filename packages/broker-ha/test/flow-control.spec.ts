@@ -6,7 +6,7 @@ const LIMITED = { haFlowControlEnable: true, maxHaTransferByteInSecond: LIMIT };
 const BACKLOG = 'x'.repeat(5 * LIMIT);
 
 /** A group whose third replica has just reconnected, and lacks `BACKLOG`. */
-async function catchingUp(options: ConstructorParameters<typeof Group>[2]): Promise<Group> {
+async function catchingUp(options: ConstructorParameters<typeof Group>[2], asyncLearner = false): Promise<Group> {
   // A retransmission would look like an uneven rate.
   const group = new Group({ seed: 1, network: { lossRate: 0 } }, 3, options);
   await group.form();
@@ -14,7 +14,7 @@ async function catchingUp(options: ConstructorParameters<typeof Group>[2]): Prom
   group.byId(3).machine.kill();
   await group.until('it has left the set', () => group.state.set.length === 2, 5000);
   await group.world.run(1000);
-  void group.byId(3).boot();
+  void group.byId(3).boot({ asyncLearner });
   await group.until('it follows', () => group.byId(3).service.state().transferring, 5000);
   return group;
 }
@@ -60,14 +60,16 @@ describe('flow control in controller mode', () => {
     await group.until('an ack', () => group.acks.length === 2, 500);
   });
 
-  it.each([{ minInSyncReplicas: 2 }, { allAckInSyncStateSet: false, inSyncReplicas: 2 }])(
-    'is lifted when sends need the slave: %j',
-    async (rule) => {
-      const group = await catchingUp({ ...LIMITED, ...rule });
-      await group.world.run(500);
-      expect(group.byId(3).log.maxOffset()).toBeLessThan(LIMIT);
-      group.byId(2).machine.kill();
-      await group.until('it has the log', () => group.byId(3).log.maxOffset() > BACKLOG.length, 1000);
-    },
-  );
+  // An empty replica connects as a learner until it is complete.
+  it.each([
+    [{ minInSyncReplicas: 2 }, 'slave'],
+    [{ allAckInSyncStateSet: false, inSyncReplicas: 2 }, 'slave'],
+    [{ minInSyncReplicas: 2 }, 'learner'],
+  ])('is lifted when sends with %j need the %s', async (rule, kind) => {
+    const group = await catchingUp({ ...LIMITED, ...rule }, kind === 'learner');
+    await group.world.run(500);
+    expect(group.byId(3).log.maxOffset()).toBeLessThan(LIMIT);
+    group.byId(2).machine.kill();
+    await group.until('it has the log', () => group.byId(3).log.maxOffset() > BACKLOG.length, 1000);
+  });
 });

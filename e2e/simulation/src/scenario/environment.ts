@@ -174,7 +174,18 @@ export class Environment {
     const lateMs = isSlow && brokerConfig?.allAckInSyncStateSet ? LATE_SLAVE_RETURNS_MS : 0;
     // A classic slave learns where its master is when it registers with a name server.
     const registrationMs = this.has('classic') ? this.timeouts.registerNameServerPeriod : 0;
-    return this.until(what, () => haveFaultsEnded() && this.isHealthy(), lateMs + registrationMs);
+    return this.until(what, () => haveFaultsEnded() && this.isHealthy(), lateMs + registrationMs + this.catchUpMs());
+  }
+
+  /** With flow control, a slave that sends do not need copies what it lacks at the configured rate. */
+  private catchUpMs(): number {
+    const { brokerConfig } = this;
+    if (brokerConfig?.haFlowControlEnable !== true) return 0;
+    const lacking = [...this.groups.values()].map((replicas) => {
+      const ends = replicas.flatMap(({ service }) => service?.store.log.maxOffset() ?? []);
+      return ends.length === 0 ? 0 : Math.max(...ends) - Math.min(...ends);
+    });
+    return Math.ceil((1000 * Math.max(0, ...lacking)) / brokerConfig.maxHaTransferByteInSecond);
   }
 
   /** The replicas that consider themselves master; a deposed one may be among them. */

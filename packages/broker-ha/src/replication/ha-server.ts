@@ -25,7 +25,7 @@ export interface SlaveListener {
   reported(slaveId: number, link: number, offset: number): boolean;
   closed(slaveId: number, link: number): void;
   /** Whether sends depend on this slave, which exempts it from flow control. */
-  isNeeded(slaveId: number, learner: boolean): boolean;
+  isNeeded(slaveId: number): boolean;
 }
 
 export interface HaServerOptions extends Pick<
@@ -222,7 +222,7 @@ export class HaServer implements Lifecycle {
       log,
       batchBytes: Math.max(1, options.haTransferBatchSize),
       flowControl: options,
-      isNeeded: (link) => this.serving?.watcher.isNeeded(link.slaveId, link.learner) === true,
+      isNeeded: (link) => this.serving?.watcher.isNeeded(link.slaveId) === true,
       epochs: () => this.epochs.entries,
       written: () => this.writtenEnd,
       confirmOffset: () => log.confirmOffset(),

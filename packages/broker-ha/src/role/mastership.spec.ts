@@ -274,14 +274,13 @@ it('the slaves of a master that is elected again are awaited again at once', () 
 });
 
 it.each([
-  ['a member', 2, false, 2, true],
-  ['another slave', 3, false, 2, false],
-  ['another slave, if the set is too small', 3, false, 3, true],
-  ['a learner, if the set is too small', 3, true, 3, false],
-])('decides whether sends need %s', (_name, id, isLearner, minInSyncReplicas, isNeeded) => {
+  ['a member', 2, 2, true],
+  ['another slave', 3, 2, false],
+  ['another slave, if the set is too small', 3, 3, true],
+])('decides whether sends need %s', (_name, id, minInSyncReplicas, isNeeded) => {
   const { mastership } = masterOf([2], { minInSyncReplicas });
 
-  expect(mastership.isNeeded(id, isLearner)).toBe(isNeeded);
+  expect(mastership.isNeeded(id)).toBe(isNeeded);
 });
 
 it('a send times out at once if a million are waiting', () => {

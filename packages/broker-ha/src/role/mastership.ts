@@ -213,9 +213,12 @@ export class Mastership implements SlaveListener {
     this.set.connected(slaveId, link, learner, advertisedEnd);
   }
 
-  /** A member, a slave that is joining, or any slave but a learner while the set is too small for sends. */
-  isNeeded(slaveId: number, learner: boolean): boolean {
-    return this.set.union.includes(slaveId) || (!learner && this.set.ids.length < requiredMembers(this.options));
+  /**
+   * A member, a slave that is joining, or any slave while the set is too small for sends. That includes learners,
+   * because an empty replica connects as one until it is complete.
+   */
+  isNeeded(slaveId: number): boolean {
+    return this.set.union.includes(slaveId) || this.set.ids.length < requiredMembers(this.options);
   }
 
   sent(slaveId: number, link: number, sent: number): void {

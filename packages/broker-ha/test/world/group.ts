@@ -68,7 +68,7 @@ export class SimulatedReplica {
     return this.machine.running;
   }
 
-  async boot(): Promise<void> {
+  async boot(changed: Partial<HaOptions> = {}): Promise<void> {
     this.booted++;
     const host = this.machine.boot();
     this.host = host;
@@ -78,7 +78,7 @@ export class SimulatedReplica {
     const options = { ...OPTIONS, brokerAddr: `${address}:10911`, haServerAddr: `${address}:10912`, ...this.options };
     const server = new RemotingServer(host, { host: '0.0.0.0', port: 10911 });
     const client = new RemotingClient(host);
-    const service = new ReplicationService(host, options, this.log, client);
+    const service = new ReplicationService(host, { ...options, ...changed }, this.log, client);
     service.setRoleListener(this.listener());
     this.service = service;
     this.group.eachReplica(this);

@@ -73,9 +73,18 @@ interface Receive {
   readonly write: (element: object) => void;
 }
 
+/** The messages of a pop that are meant for the client. */
+interface Batch {
+  readonly messages: readonly Popped[];
+  /** The bodies of the first messages. There are fewer than messages if they exceed what one call may decompress. */
+  readonly bodies: readonly ClientBody[];
+  /** Whether the client may still read the topic; undefined without access control. */
+  readonly isAllowed: (() => boolean) | undefined;
+}
+
 /** What became of the messages of a pop. */
 interface Outcome {
-  /** False if they were returned for lack of memory, so that the receive goes on. */
+  /** False if they were put back for lack of memory, so that the receive goes on. */
   readonly isFinal: boolean;
   /** Requests to the broker that the receive must wait for. */
   readonly cleanup?: Promise<void>;
@@ -132,10 +141,7 @@ export class ReceiveMessage {
     const receive = { request, call, params, popper, write };
     const popParams = { ...params, clientId: call.clientId, attemptId };
     const onLate = (response: RemotingCommand, brokerName: string): void =>
-      void this.release(
-        popper.decode(response, brokerName).map((one) => deliveryOf(one, params)),
-        call,
-      );
+      void this.abandon(popper.decode(response, brokerName), params, call);
 
     while (!this.isStopped) {
       const watches = this.watches.retain(brokerNames, params, popper, call);
@@ -163,61 +169,78 @@ export class ReceiveMessage {
   }
 
   /**
-   * Never awaits a broker while it holds decoded messages, which are charged to nobody and can take 15 times their
-   * size.
+   * Delivers the messages of a pop. They are already invisible, so each one that the client does not get is
+   * - discarded, if no client of the group should get it;
+   * - abandoned, if this call cannot deliver anything: its permission was revoked, it failed, or it was cancelled; or
+   * - put back, if the response has no room for it.
+   *
+   * Decoded messages are charged to no user, and can take 15 times their size. This method therefore never awaits a
+   * broker, but leaves that to its caller, as the outcome's `cleanup`.
    */
-  private async deliver(receive: Receive, { response, brokerName }: PopResult): Promise<Outcome> {
-    const { request, call, params, popper, write } = receive;
+  private async deliver(receive: Receive, result: PopResult): Promise<Outcome> {
+    const { call, params, popper, write } = receive;
+    const { response, brokerName } = result;
     if (response.code !== ResponseCode.SUCCESS) throw brokerError(response, `messages of ${params.topic}`);
-
-    const release = (unsent: readonly Popped[], afterMs?: number): Promise<void> =>
-      this.release(
-        unsent.map((one) => deliveryOf(one, params)),
-        call,
-        afterMs,
-      );
 
     const isAllowed = this.deps.access?.receiveCheck(call, params);
     if (isAllowed?.() === false) {
-      void release(popper.decode(response, brokerName));
+      void this.abandon(popper.decode(response, brokerName), params, call);
       throw revokedError(params.topic);
     }
 
-    const { popped, discarded } = this.forThisClient(() => popper.decode(response, brokerName), params, call);
-    const messages = popped.map(({ message }) => message);
-    const bodies = await this.deps.clientBodies.of(messages, call).catch((error: unknown) => {
-      void release(popped);
-      throw error;
-    });
-
-    if (call.cancelled) return { isFinal: true, cleanup: release(popped) };
-    if (popped.length === 0) {
+    const { messages, discarded } = this.decodeAndDiscard(receive, result);
+    const bodies = await this.bodiesOrAbandon(messages, params, call);
+    if (call.cancelled) return { isFinal: true, cleanup: this.abandon(messages, params, call) };
+    if (messages.length === 0) {
       write({ status: statusOf(noMessageError(params)) });
       return { isFinal: true, cleanup: discarded };
     }
 
-    const bodyBytes = bodies.reduce((sum, { body }) => sum + body.length, 0);
-    const bytes = Math.max(bodyBytes, response.body?.length ?? 0);
-    if (!this.memory.hold({ brokerName, topic: params.topic, group: params.group }, call, bodies.length, bytes)) {
-      return { isFinal: false, cleanup: release(popped, 0) };
-    }
-    void release(popped.splice(bodies.length), 0);
+    return this.sendWhatFits(receive, result, { messages, bodies, isAllowed });
+  }
 
-    // Renewals end with the session, so none may start after it has ended during the wait.
-    const isRenewed = params.isRenewed && this.deps.sessions.of(clientKeyOf(call)) !== undefined;
-    write({ status: OK });
-    for (const [index, one] of popped.entries()) {
-      const given = writeHandle(one.handle);
-      const attempt = one.reconsumeTimes + 1;
-      if (isRenewed) {
-        this.deps.renewals.add(clientKeyOf(call), given, deliveryOf(one, params), attempt, userOf(call), isAllowed);
-      }
-      const topic = request.messageQueue?.topic;
-      write({
-        message: receivedMessage(this.deps.host, one.message, topic, given, attempt, bodies[index] as ClientBody),
-      });
+  private bodiesOrAbandon(messages: readonly Popped[], params: ReceiveParams, call: Call): Promise<ClientBody[]> {
+    const stored = messages.map(({ message }) => message);
+    return this.deps.clientBodies.of(stored, call).catch((error: unknown) => {
+      void this.abandon(messages, params, call);
+      throw error;
+    });
+  }
+
+  /** Sends the messages that have a body, if there is memory for the response, and puts back all others. */
+  private sendWhatFits(receive: Receive, { response, brokerName }: PopResult, batch: Batch): Outcome {
+    const { call, params } = receive;
+    const { messages, bodies } = batch;
+    const source = { brokerName, topic: params.topic, group: params.group };
+    const bodyBytes = bodies.reduce((sum, { body }) => sum + body.length, 0);
+    // A body that was not decompressed is a slice of the broker's response, and keeps all of that in memory.
+    const heldBytes = Math.max(bodyBytes, response.body?.length ?? 0);
+    if (!this.memory.hold(source, call, bodies.length, heldBytes)) {
+      return { isFinal: false, cleanup: this.putBack(messages, params, call) };
     }
+
+    const withoutBody = messages.slice(bodies.length);
+    void this.putBack(withoutBody, params, call);
+    this.send(receive, batch);
     return { isFinal: true };
+  }
+
+  /** Writes the status and each message that has a body, and starts their renewals. */
+  private send({ request, call, params, write }: Receive, { messages, bodies, isAllowed }: Batch): void {
+    const { host, sessions, renewals } = this.deps;
+    // Renewals end with the session, so none may start after it has ended during the wait.
+    const isRenewed = params.isRenewed && sessions.of(clientKeyOf(call)) !== undefined;
+    const topic = request.messageQueue?.topic;
+    write({ status: OK });
+    for (const [index, body] of bodies.entries()) {
+      const popped = messages[index] as Popped;
+      const handle = writeHandle(popped.handle);
+      const attempt = popped.reconsumeTimes + 1;
+      if (isRenewed) {
+        renewals.add(clientKeyOf(call), handle, deliveryOf(popped, params), attempt, userOf(call), isAllowed);
+      }
+      write({ message: receivedMessage(host, popped.message, topic, handle, attempt, body) });
+    }
   }
 
   private async read(request: ReceiveMessageRequest): Promise<ReceiveParams> {
@@ -255,28 +278,28 @@ export class ReceiveMessage {
   }
 
   /**
-   * Starts to ack messages that matched only by tag hash and to dead-letter those past maxAttempts, and returns the
-   * rest.
+   * Decodes a pop, starts to ack the messages that matched only by tag hash and to dead-letter those past maxAttempts,
+   * and returns the rest. Decoding here keeps the discarded messages out of `deliver`, which would hold them while it
+   * waits.
    */
-  private forThisClient(
-    decode: () => readonly Popped[],
-    params: ReceiveParams,
-    call: Call,
-  ): { popped: Popped[]; discarded: Promise<void> } {
+  private decodeAndDiscard(
+    { call, params, popper }: Receive,
+    { response, brokerName }: PopResult,
+  ): { messages: Popped[]; discarded: Promise<void> } {
     const matches = matcherOf(params.filter);
-    const popped: Popped[] = [];
+    const messages: Popped[] = [];
     const discards: Discard[] = [];
-    for (const one of decode()) {
+    for (const one of popper.decode(response, brokerName)) {
       const { properties } = one.message;
       if (!matches(properties.get('TAGS'))) {
         discards.push({ delivery: deliveryOf(one, params) });
       } else if (one.reconsumeTimes >= params.settings.maxAttempts) {
         discards.push({ delivery: deliveryOf(one, params), deadLetterId: properties.get('UNIQ_KEY') ?? '' });
       } else {
-        popped.push(one);
+        messages.push(one);
       }
     }
-    return { popped, discarded: this.discard(discards, call) };
+    return { messages, discarded: this.discard(discards, call) };
   }
 
   private discard(discards: readonly Discard[], call: Call): Promise<void> {
@@ -292,12 +315,23 @@ export class ReceiveMessage {
     });
   }
 
-  /** Returns messages that no client has seen, without counting a delivery attempt. */
-  private release(
-    unsent: readonly Delivery[],
-    call: Call,
-    afterMs = this.deps.config.invisibleTimeMillisWhenClear,
-  ): Promise<void> {
+  /** Releases messages that this call cannot deliver. They are visible again after `invisibleTimeMillisWhenClear`. */
+  private abandon(messages: readonly Popped[], params: ReceiveParams, call: Call): Promise<void> {
+    const unsent = messages.map((one) => deliveryOf(one, params));
+    return this.release(unsent, call, this.deps.config.invisibleTimeMillisWhenClear);
+  }
+
+  /** Releases messages that only lacked room in this response, so that the next pop can take them at once. */
+  private putBack(messages: readonly Popped[], params: ReceiveParams, call: Call): Promise<void> {
+    const unsent = messages.map((one) => deliveryOf(one, params));
+    return this.release(unsent, call, 0);
+  }
+
+  /**
+   * Makes messages that no client has seen visible after `afterMs`, without counting a delivery attempt. If that fails,
+   * they are redelivered when their invisible time ends.
+   */
+  private release(unsent: readonly Delivery[], call: Call, afterMs: number): Promise<void> {
     const context = withDeadline(call, this.deps.host.clock.monotonicMs() + CALL_MS);
     return mapInBackground(call, unsent, (one) =>
       this.deps.deliveries.changeInvisibleTime(one, afterMs, context, true).catch(() => {}),

@@ -1,12 +1,19 @@
+import type { GroupConfig } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
 import { mapLimited } from '../concurrency';
 import { isBuiltInGroup } from '../groups';
 import { withObservedWaits } from '../queue-waits';
-import { mergeConnections, readMembers } from '../views/group-detail';
+import { mergeConnections, readMembers, type OnlineAt } from '../views/group-detail';
 import type { Reachability } from '../views/reachability';
 import { stalledQueues } from './checks/consumers';
 import { laggingQueues } from './checks/lag';
 import type { BrokerSnapshot, GroupSnapshot, Snapshot } from './snapshot';
+
+/** A master, and the settings of its consumer groups by name. */
+interface GroupTable {
+  readonly master: BrokerSnapshot;
+  readonly configs: ReadonlyMap<string, GroupConfig>;
+}
 
 /** Reads the consumer groups from the masters that respond. */
 export async function inspectGroups(
@@ -16,45 +23,80 @@ export async function inspectGroups(
   previous: Snapshot | undefined,
   atMs: number,
 ): Promise<GroupSnapshot[]> {
-  const tables = await mapLimited(masters, async ({ address }) => {
-    const configs = await admin.groups.configs(address);
-    return new Map(configs.map((config) => [config.groupName, config]));
-  });
-  const names = [...new Set(tables.flatMap((table) => [...table.keys()]))].filter((group) => !isBuiltInGroup(group));
-  const earlier = new Map(
-    previous?.groups.filter(({ connection }) => connection).map((one) => [one.group, one.queues]),
-  );
+  const tables = await mapLimited(masters, (master) => readGroupTable(admin, master));
+  const earlierQueues = queuesOfOnlineGroups(previous);
   const elapsedMs = atMs - (previous?.atMs ?? atMs);
-  return mapLimited(names.sort(), async (group) => {
-    const [{ queues }, online] = await Promise.all([
+
+  return mapLimited(groupNamesIn(tables), async (group) => {
+    const [progress, online] = await Promise.all([
       admin.groups.progressAmong(masters, { consumerGroup: group, withWaits: true }),
-      Promise.all(
-        masters.map(async ({ address }) => ({
-          address,
-          connection: await admin.groups.connectionAt(address, group, true),
-        })),
-      ),
+      readConnections(admin, masters, group),
     ]);
     const connection = mergeConnections(online);
     const snapshot: GroupSnapshot = {
       group,
-      cluster: masters.find((_, index) => tables[index]?.has(group))?.cluster ?? '',
       connection,
       clients: connection?.connectionSet,
-      queues: withObservedWaits(queues, earlier.get(group) ?? [], elapsedMs),
-      isDisabled: tables.some((table) => table.get(group)?.consumeEnable === false),
-      copies: masters.flatMap(({ cluster, brokerName }, index) => {
-        const config = tables[index]?.get(group);
-        return config === undefined ? [] : { cluster, brokerName, config };
-      }),
-      missingAt: masters.filter(
-        ({ config }, index) => config?.get('autoCreateSubscriptionGroup') === 'false' && !tables[index]?.has(group),
-      ),
+      queues: withObservedWaits(progress.queues, earlierQueues.get(group) ?? [], elapsedMs),
+      ...settingsOf(group, tables),
     };
-    // Asking every member is costly, so it is done only for what the brokers cannot tell.
-    const mustCompare = connection?.differingTopics === undefined && (connection?.connectionSet.length ?? 0) > 1;
-    const isBehind = stalledQueues(snapshot).length > 0 || laggingQueues(snapshot).length > 0;
-    if (!mustCompare && !isBehind) return snapshot;
+    if (!needsMemberReports(snapshot)) return snapshot;
     return { ...snapshot, members: await readMembers(admin, reach, group, online) };
   });
+}
+
+async function readGroupTable(admin: AdminApis, master: BrokerSnapshot): Promise<GroupTable> {
+  const configs = await admin.groups.configs(master.address);
+  return { master, configs: new Map(configs.map((config) => [config.groupName, config])) };
+}
+
+/** The sorted names of the groups that any master has, except the built-in ones. */
+function groupNamesIn(tables: readonly GroupTable[]): string[] {
+  const names = new Set(tables.flatMap(({ configs }) => [...configs.keys()]));
+  return [...names].filter((group) => !isBuiltInGroup(group)).sort();
+}
+
+/** The queues by group. A group without members is left out, because it could not be expected to make progress. */
+function queuesOfOnlineGroups(snapshot: Snapshot | undefined): Map<string, GroupSnapshot['queues']> {
+  const online = snapshot?.groups.filter(({ connection }) => connection !== undefined) ?? [];
+  return new Map(online.map(({ group, queues }) => [group, queues]));
+}
+
+/** Asks each master which members of the group are connected to it. */
+function readConnections(admin: AdminApis, masters: readonly BrokerSnapshot[], group: string): Promise<OnlineAt[]> {
+  return Promise.all(
+    masters.map(async ({ address }) => ({
+      address,
+      connection: await admin.groups.connectionAt(address, group, true),
+    })),
+  );
+}
+
+/** Where the group is configured, and how. */
+function settingsOf(
+  group: string,
+  tables: readonly GroupTable[],
+): Pick<GroupSnapshot, 'cluster' | 'isDisabled' | 'copies' | 'missingAt'> {
+  const copies = tables.flatMap(({ master: { cluster, brokerName }, configs }) => {
+    const config = configs.get(group);
+    return config === undefined ? [] : { cluster, brokerName, config };
+  });
+  const mastersWithout = tables.filter(({ configs }) => !configs.has(group)).map(({ master }) => master);
+  return {
+    cluster: copies[0]?.cluster ?? '',
+    isDisabled: copies.some(({ config }) => config.consumeEnable === false),
+    copies,
+    missingAt: mastersWithout.filter(({ config }) => config?.get('autoCreateSubscriptionGroup') === 'false'),
+  };
+}
+
+/**
+ * Asking every member is costly, so it is done only for what the brokers cannot tell: why the group is behind, and
+ * whether its members' subscriptions differ, if no broker has compared them.
+ */
+function needsMemberReports(snapshot: GroupSnapshot): boolean {
+  const { connection, clients = [] } = snapshot;
+  const mustCompare = connection?.differingTopics === undefined && clients.length > 1;
+  const isBehind = stalledQueues(snapshot).length > 0 || laggingQueues(snapshot).length > 0;
+  return mustCompare || isBehind;
 }

@@ -45,7 +45,7 @@ export interface GroupDetail {
 }
 
 /** What one broker knows of a group's members. */
-interface OnlineAt {
+export interface OnlineAt {
   readonly address: string;
   readonly connection: ConsumerConnection | undefined;
 }

@@ -4,25 +4,38 @@ import { disk } from './brokers';
 import { closedReplicationPorts } from './replication-ports';
 import { overdueWork, rejections } from './symptoms';
 
-/** The running replicas that have told the controllers that they cannot serve as master. */
-function unfitIn({ replicaGroups }: Snapshot, isCurrent: boolean): Finding[] {
+/** A running replica that has told the controllers that it cannot serve as master. */
+interface UnfitReplica {
+  readonly address: string;
+  /** The name of its replica group. */
+  readonly name: string;
+  readonly reason: string;
+  readonly isMaster: boolean;
+}
+
+function unfitIn({ replicaGroups }: Snapshot): UnfitReplica[] {
   return [...(replicaGroups ?? [])].flatMap(([name, { inSync, notInSync, masterAddress }]) =>
     [...inSync, ...notInSync].flatMap(({ brokerAddress: address, alive, unfit: reason }) => {
       if (!alive || reason === undefined) return [];
-      // A former master that its slaves did not reach stays unfit for up to an hour, even if the cause is gone.
-      const mayBeOver = reason === 'unreachable' && address !== masterAddress;
-      return mayBeOver === isCurrent
-        ? []
-        : finding('replica-unfit', `fitness of ${address}`, { address, name, reason });
+      return { address, name, reason, isMaster: address === masterAddress };
     }),
   );
 }
 
-/** Reports unfit replicas, unless another check names the cause. */
+/** A former master that its slaves did not reach stays unfit for up to an hour, even if the cause is gone. */
+const isFormerlyUnreachable = ({ reason, isMaster }: UnfitReplica): boolean => reason === 'unreachable' && !isMaster;
+
+const findingOf = ({ address, name, reason }: UnfitReplica): Finding =>
+  finding('replica-unfit', `fitness of ${address}`, { address, name, reason });
+
+/** Reports the replicas that are unfit now, unless another check names the cause. */
 export const unfitReplicas: Check = (cluster) => {
   const causes = [disk, rejections, overdueWork, closedReplicationPorts].flatMap((check) => check(cluster));
   const explained = new Set(causes.map(({ values }) => values['address']));
-  return unfitIn(cluster, true).filter(({ values }) => !explained.has(values['address']));
+  return unfitIn(cluster)
+    .filter((replica) => !isFormerlyUnreachable(replica) && !explained.has(replica.address))
+    .map(findingOf);
 };
 
-export const formerlyUnreachable: Check = (cluster) => unfitIn(cluster, false);
+/** Reports the replicas that count as unfit because of a fault that may be over. */
+export const formerlyUnreachable: Check = (cluster) => unfitIn(cluster).filter(isFormerlyUnreachable).map(findingOf);

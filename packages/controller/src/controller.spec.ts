@@ -12,7 +12,7 @@ import {
 import { VirtualTime } from '@batonmq/simulator';
 import { jsonReply } from '../test/fake-client';
 import { FakeConsensus } from '../test/fake-consensus';
-import { Group } from '../test/group';
+import { ALL_ACK, Group } from '../test/group';
 import { CLUSTER, NAME, addressOf, groupState, liveView } from '../test/group-states';
 import { keyOf } from '../test/heartbeats';
 import { snapshotOf } from '../test/snapshot-of';
@@ -124,7 +124,7 @@ describe('a committed election', () => {
 
   it('is passed over if its broker does not accept it', async () => {
     const acceptMs = 5000;
-    await start({}, {}, new Group(undefined).state);
+    await start({}, {}, new Group(ALL_ACK).state);
     await hear(2);
     await hear(3);
 
@@ -324,7 +324,7 @@ describe('access control', () => {
 
 it('replaces a master whose watchdog stops', async () => {
   const hungMasterTimeoutMills = 1000;
-  await start({ hungMasterTimeoutMills }, {}, new Group(undefined, 2).state);
+  await start({ hungMasterTimeoutMills }, {}, new Group(ALL_ACK, 2).state);
   await hear(1);
   await send(Requests.BrokerWatchdogHeartbeat, keyOf(1));
 
@@ -369,7 +369,7 @@ it('notifies a broker at its internal address if the advertised one is unreachab
   await time.settle(broker.start());
 
   oneway.mockRestore();
-  await start({}, {}, new Group(undefined, 2, { 2: { internalAddress: `${machine.address}:${PORT}` } }).state);
+  await start({}, {}, new Group(ALL_ACK, 2, { 2: { internalAddress: `${machine.address}:${PORT}` } }).state);
   await hear(2);
 
   await commitElection();

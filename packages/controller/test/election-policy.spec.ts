@@ -2,11 +2,10 @@ import { decideElection, electionCommand } from '../src/core/elect-master';
 import type { Command, ElectMasterCommand } from '../src/core/command';
 import { policyCandidates } from '../src/core/policy-candidates';
 import type { Election, ElectionChoice, ElectionPolicy } from '../src';
-import { Group, lostPower } from './group';
+import { ALL_ACK, Group, lostPower } from './group';
 import { IDS, TestCluster } from './test-cluster';
 
 type Ends = Parameters<Group['view']>[0];
-const ALL_ACK = undefined;
 
 function offered(group: Group, ends: Ends, unclean = false): number[] {
   const decide = (command: Command) => decideElection(group.state, command as ElectMasterCommand);

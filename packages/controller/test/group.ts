@@ -30,10 +30,18 @@ type Asked = Partial<ElectionRequest> & { readonly isForced?: boolean };
 export const restarted = (maxOffset: number, sinceRestartMs = 0) => ({ maxOffset, sinceRestartMs });
 export const lostPower = (maxOffset: number, sinceRestartMs = 0) => ({ maxOffset, sinceRestartMs, hasLostTail: true });
 
+/** The `ackReplicas` of brokers with `allAckInSyncStateSet=true`: every member must have a message. */
+export const ALL_ACK = undefined;
+
 /** BatonMQ brokers that are all in sync, with broker 1 as master of epoch 2. Each request checks the invariants. */
 export class Group {
   state: ReplicaGroupState;
 
+  /**
+   * @param ackReplicas how many replicas must have a message before it is acknowledged, or `ALL_ACK`
+   * @param size the number of brokers, whose ids begin at 1
+   * @param changes how single brokers differ, by id
+   */
   constructor(
     private readonly ackReplicas: number | undefined,
     size = 3,

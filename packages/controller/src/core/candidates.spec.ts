@@ -1,10 +1,10 @@
-import { Group, lostPower } from '../../test/group';
+import { ALL_ACK, Group, lostPower } from '../../test/group';
 import type { ReplicaGroupState } from './replica-group-state';
 import { quorumOf } from './candidates';
-import { preferredOver } from './preference';
+import { preferredOver } from './master-priority';
 
 it.each([
-  [undefined, 3, 1],
+  [ALL_ACK, 3, 1],
   [1, 3, 1],
   [2, 2, 1],
   [2, 3, 2],
@@ -108,14 +108,14 @@ it('with inSyncReplicas=1, a shorter log can replace a broker that gives up', ()
 });
 
 it('with allAckInSyncStateSet, nothing is compared', () => {
-  const group = new Group(undefined);
+  const group = new Group(ALL_ACK);
   group.elect({ 2: [100], 3: [100] });
   group.accept({ 2: 100, 3: 150 });
   expect(group.serving).toBe(2);
 });
 
 describe('a damaged replica', () => {
-  it.each([undefined, 1, 2])('is not elected while an undamaged one has as much (inSyncReplicas=%s)', (rule) => {
+  it.each([ALL_ACK, 1, 2])('is not elected while an undamaged one has as much (inSyncReplicas=%s)', (rule) => {
     const group = new Group(rule);
     group.elect({ 2: { maxOffset: 120, isDamaged: true }, 3: [100] });
     group.accept({ 2: { maxOffset: 120, isDamaged: true }, 3: 120 });

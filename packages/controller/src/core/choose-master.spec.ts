@@ -1,11 +1,10 @@
-import { Group, lostPower, restarted, type Ends } from '../../test/group';
+import { ALL_ACK, Group, lostPower, restarted, type Ends } from '../../test/group';
 import { liveView } from '../../test/group-states';
 import { ackReplicasOf, finalReports, groundOf, type Ground } from './candidates';
 import { chooseMaster } from './choose-master';
 import { preferredOf } from './compare-logs';
 import { liveBroker, type LiveBroker } from './live-view';
 
-const ALL_ACK = undefined;
 const JAVA = { acceptsElections: false };
 const STOPPING = { isStopping: true };
 const UNFIT = { unfit: 'disk-full' };

@@ -1,9 +1,8 @@
-import { Group, lostPower, restarted, type Ends } from '../../test/group';
+import { ALL_ACK, Group, lostPower, restarted, type Ends } from '../../test/group';
 
 const TWO = { brokerId: 2, designateElect: true };
 const FORCE_TWO = { ...TWO, isForced: true };
 const STALE = { isStale: true };
-const ALL_ACK = undefined;
 
 describe('an operator who names a member', () => {
   it.each<[string, number | undefined, Ends]>([

@@ -1,5 +1,5 @@
-import { Group, lostPower, type Ends } from '../../test/group';
-import { preferredOver } from './preference';
+import { ALL_ACK, Group, lostPower, type Ends } from '../../test/group';
+import { preferredOver } from './master-priority';
 
 const FULL = { unfit: 'disk-full' };
 const DELETING = { unfit: 'deleting', unexpiredStart: 0 };
@@ -17,7 +17,7 @@ describe('an election', () => {
     ['prefers unfitness to a lost tail', { 2: FULL, 3: lostPower(100) }, 2],
     ['elects an unfit replica if there is no other', { 2: FULL }, 2],
   ])('%s', (_, ends, elected) => {
-    expect(new Group(undefined).failOver(ends)).toBe(elected);
+    expect(new Group(ALL_ACK).failOver(ends)).toBe(elected);
   });
 
   it.each([1, 2])('with inSyncReplicas=%i, prefers the longer log of an unfit replica', (copies) => {
@@ -58,7 +58,7 @@ describe('the resignation of an unfit master', () => {
   });
 
   it('elects no Java broker', () => {
-    const group = new Group(undefined, 2, { 2: { acceptsElections: false } });
+    const group = new Group(ALL_ACK, 2, { 2: { acceptsElections: false } });
     expect(group.elect({ 1: FULL, 2: 100 }, RESIGNATION).events).toEqual([]);
   });
 
@@ -66,7 +66,7 @@ describe('the resignation of an unfit master', () => {
     [100, 2],
     [99, 1],
   ])('elects an eligible replica only if it reaches the held offset: %i', (end, master) => {
-    const group = new Group(undefined, 2);
+    const group = new Group(ALL_ACK, 2);
     group.state = { ...group.state, syncStateSet: [1], eligible: { ids: [2], confirmOffset: 100 } };
     group.elect({ 1: { unfit: 'unreachable', maxOffset: 120 }, 2: end }, RESIGNATION);
     expect(group.master).toBe(master);
@@ -79,7 +79,7 @@ it.each([
   [FEWER_FILES, undefined],
   [{ wasUnreachable: true }, undefined],
 ])('a preferred replica that reports %j replaces the master: %s', (report, successor) => {
-  const group = new Group(undefined, 2);
+  const group = new Group(ALL_ACK, 2);
   expect(preferredOver(group.state, group.view({ 1: ALL_FILES, 2: { ...report, electionPriority: 0 } }))).toBe(
     successor,
   );

@@ -1,4 +1,4 @@
-import { Group } from '../../test/group';
+import { ALL_ACK, Group } from '../../test/group';
 import { groupState } from '../../test/group-states';
 import { replicaInfo } from './queries';
 import type { ReplicaGroupState } from './replica-group-state';
@@ -15,7 +15,7 @@ it.each([
   ['compare logs among BatonMQ brokers', true],
   ['do not compare logs if a Java broker has been a member', false],
 ])('a broker learns that elections %s', (_rule, acceptsElections) => {
-  const { state } = new Group(undefined, 3, { 3: { acceptsElections } });
+  const { state } = new Group(ALL_ACK, 3, { 3: { acceptsElections } });
 
   expect(String(extendedInfo(state)?.['comparesLogs'])).toBe(String(acceptsElections));
 });

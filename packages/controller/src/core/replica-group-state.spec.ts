@@ -1,4 +1,4 @@
-import { Group } from '../../test/group';
+import { ALL_ACK, Group } from '../../test/group';
 import { NAME, addressOf, groupState } from '../../test/group-states';
 import { brokenInvariant, internalAddressIn } from './replica-group-state';
 
@@ -14,7 +14,7 @@ it.each<[string, Parameters<typeof groupState>[0]]>([
 });
 
 it('an advertised address leads to the internal address of its newest replica', () => {
-  const { state } = new Group(undefined, 3, {
+  const { state } = new Group(ALL_ACK, 3, {
     1: { internalAddress: 'old:10911' },
     2: { address: addressOf(1), internalAddress: 'new:10911' },
   });
@@ -25,7 +25,7 @@ it('an advertised address leads to the internal address of its newest replica', 
 describe('the eligible replicas', () => {
   let group: Group;
   beforeEach(() => {
-    group = new Group(undefined);
+    group = new Group(ALL_ACK);
     group.alter([1], 100);
   });
 

@@ -1,7 +1,7 @@
-import { Group, lostPower, restarted } from '../../test/group';
+import { ALL_ACK, Group, lostPower, restarted } from '../../test/group';
 import { RESTART_WAIT_MS } from './candidates';
 
-const RULES = [undefined, 1, 2];
+const RULES = [ALL_ACK, 1, 2];
 const LATER = 10 * RESTART_WAIT_MS;
 
 describe('known-losses: lazy-flush, members lost their unsynced tails with the power', () => {
@@ -19,7 +19,7 @@ describe('known-losses: lazy-flush, members lost their unsynced tails with the p
     expect(group.state.lossyEpoch).toBe(group.state.masterEpoch);
   });
 
-  it.each([undefined, 2])(
+  it.each([ALL_ACK, 2])(
     'no timeout ends the wait for the last member, but its removal does (inSyncReplicas=%s)',
     (rule) => {
       const group = new Group(rule);
@@ -36,13 +36,13 @@ describe('known-losses: lazy-flush, members lost their unsynced tails with the p
   );
 
   it('one intact member of an all-ack set suffices, and nothing counts as lost', () => {
-    const group = new Group(undefined);
+    const group = new Group(ALL_ACK);
     expect(group.failOver({ 2: lostPower(50), 3: restarted(100) })).toBe(3);
     expect(group.state.lossyEpoch).toBeUndefined();
   });
 
   it('an emptied store is not intact', () => {
-    expect(new Group(undefined).failOver({ 2: { ...restarted(0, LATER), epoch: -1 } })).toBeUndefined();
+    expect(new Group(ALL_ACK).failOver({ 2: { ...restarted(0, LATER), epoch: -1 } })).toBeUndefined();
   });
 
   it('with inSyncReplicas=2, a slave that lost power and one that lagged wait for the master', () => {
@@ -57,7 +57,7 @@ describe('known-losses: lazy-flush, members lost their unsynced tails with the p
     ['has a longer log of an earlier epoch', { ...restarted(120), epoch: 1 }, 1],
     ['has a later epoch than any of this group', { ...restarted(120), epoch: 9 }, 1],
   ])('the only member lost power, and a former member %s', (_name, report, master) => {
-    const group = new Group(undefined, 2);
+    const group = new Group(ALL_ACK, 2);
     group.alter([1]);
     group.register(1);
     expect(group.failOver({ 1: lostPower(100), 2: report })).toBe(master);
@@ -65,7 +65,7 @@ describe('known-losses: lazy-flush, members lost their unsynced tails with the p
 });
 
 it('a restored sole member is elected after the wait, but the other replicas may not truncate for it', () => {
-  const group = new Group(undefined, 2);
+  const group = new Group(ALL_ACK, 2);
   group.alter([1]);
   group.register(1);
   expect([group.failOver({ 1: lostPower(40, LATER) }), group.state.lossyEpoch]).toEqual([1, undefined]);
@@ -112,7 +112,7 @@ describe('with inSyncReplicas=1', () => {
 
 describe('the last to leave a set that fell below minInSyncReplicas', () => {
   function shrunk(): Group {
-    const group = new Group(undefined);
+    const group = new Group(ALL_ACK);
     group.alter([1, 3]);
     expect(group.alter([1], 100).outcome.body).toMatchObject({ syncStateSet: [1], eligibleReplicas: [3] });
     group.restoreFromSnapshot();

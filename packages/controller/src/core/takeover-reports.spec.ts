@@ -1,4 +1,4 @@
-import { Group, lostPower, type Ends } from '../../test/group';
+import { ALL_ACK, Group, lostPower, type Ends } from '../../test/group';
 import { PROVISIONAL, groupState, liveView } from '../../test/group-states';
 import { RESTART_WAIT_MS, passedOverIn } from './candidates';
 import type { Phase } from './replica-group-state';
@@ -6,7 +6,6 @@ import { reportWaitMs } from './takeover';
 
 const NEEDED_MS = 1000;
 const OPTIONAL_MS = 100;
-const ALL_ACK = undefined;
 const SLAVES = { 2: 100, 3: 100 };
 const HOLDING = { holdsConfirmOffset: true };
 

@@ -1,4 +1,4 @@
-import { Group, lostPower } from '../../test/group';
+import { ALL_ACK, Group, lostPower } from '../../test/group';
 import { NAME } from '../../test/group-states';
 
 const TWO_THREE = { 2: 100, 3: 100 };
@@ -7,7 +7,7 @@ const provisional = (previousSet: number[]) => ({ phase: { kind: 'provisional', 
 
 /** With allAckInSyncStateSet, broker 1 has died and broker 2 is elected. */
 function elected(): Group {
-  const group = new Group(undefined);
+  const group = new Group(ALL_ACK);
   group.elect(TWO_THREE);
   expect(group.state).toMatchObject({ masterBrokerId: 2, syncStateSet: [2], ...provisional([1, 2, 3]) });
   return group;
@@ -71,7 +71,7 @@ describe('an election is provisional until the winner accepts', () => {
     expect(group.serving).toBe(1);
   });
   test('the election of a Java broker is final immediately', () => {
-    const group = new Group(undefined, 3, { 2: { acceptsElections: false } });
+    const group = new Group(ALL_ACK, 3, { 2: { acceptsElections: false } });
     group.elect(TWO_THREE);
     expect(group.serving).toBe(2);
   });

@@ -1,4 +1,4 @@
-import { Group, restarted } from '../../test/group';
+import { ALL_ACK, Group, restarted } from '../../test/group';
 
 it.each([1, 2, undefined])('no replica truncates for a last master that was restored (ackReplicas %s)', (copies) => {
   const group = new Group(copies);
@@ -13,7 +13,7 @@ it.each([
   ['may have been a member under other controllers', [1], true, 'lossyEpoch'],
   ['is new', [1], false, 'unprovenEpoch'],
 ] as const)('marks the unclean election of a replica that %s', (_name, everInSync, isAdopted, field) => {
-  const group = new Group(undefined, 3, { 3: { isAdopted } });
+  const group = new Group(ALL_ACK, 3, { 3: { isAdopted } });
   group.alter([1]);
   group.state = { ...group.state, everInSync };
   group.elect({ 3: 50 }, { unclean: true });

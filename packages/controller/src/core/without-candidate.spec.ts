@@ -1,4 +1,4 @@
-import { Group, restarted, type Ends } from '../../test/group';
+import { ALL_ACK, Group, restarted, type Ends } from '../../test/group';
 import { CLUSTER, groupState, liveView } from '../../test/group-states';
 import { RESTART_WAIT_MS } from './candidates';
 import { automaticElection } from './elect-master';
@@ -39,7 +39,7 @@ describe('an unclean election', () => {
     ['another replica that has just restarted', { 3: restarted(100) }],
     ['a member that lacks acknowledged messages', { 2: { isStale: true } }],
   ])('does not elect %s', (_whom, ends) => {
-    expect(electedBy(new Group(undefined).view(ends))).toBeUndefined();
+    expect(electedBy(new Group(ALL_ACK).view(ends))).toBeUndefined();
   });
 
   it.each([

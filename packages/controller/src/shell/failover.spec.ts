@@ -1,6 +1,6 @@
 import { Requests } from '@batonmq/protocol';
 import { retainedEntries } from '@batonmq/simulator/internals';
-import { Group, restarted } from '../../test/group';
+import { ALL_ACK, Group, restarted } from '../../test/group';
 import { NAME, groupState } from '../../test/group-states';
 import { keyOf } from '../../test/heartbeats';
 import { snapshotOf } from '../../test/snapshot-of';
@@ -189,7 +189,7 @@ it('elections beyond the limit wait, and none is forgotten', async () => {
 
 describe('a broker that an earlier leader has elected', () => {
   beforeEach(() => {
-    const group = new Group(undefined);
+    const group = new Group(ALL_ACK);
     group.elect({ 2: 100, 3: 100 });
     lead(group.state);
     shell.hear([2, 3], { assignedEpoch: 3 });
@@ -224,7 +224,7 @@ describe('a broker that an earlier leader has elected', () => {
 
   it('does not prolong the time for the next failover once it has accepted', async () => {
     await shell.send(Requests.ControllerElectMaster, { ...keyOf(2), acceptedEpoch: 3 });
-    const next = new Group(undefined);
+    const next = new Group(ALL_ACK);
     next.state = { ...next.state, masterEpoch: 3 };
     next.elect({ 2: 100, 3: 100 });
 

@@ -1,5 +1,5 @@
 import { Requests } from '@batonmq/protocol';
-import { Group } from '../../test/group';
+import { ALL_ACK, Group } from '../../test/group';
 import { groupState } from '../../test/group-states';
 import { keyOf } from '../../test/heartbeats';
 import { snapshotOf } from '../../test/snapshot-of';
@@ -23,7 +23,7 @@ async function isMasterAliveAfter(ms: number): Promise<boolean> {
 }
 
 beforeEach(async () => {
-  shell = new TestShell(new Group(undefined, 2).state);
+  shell = new TestShell(new Group(ALL_ACK, 2).state);
   timeoutMs = TIMEOUT_MS;
   detector = new HungMasterDetector(shell.host, { ...shell.deps, timeoutMs: () => timeoutMs });
   detector.register(shell.table);

@@ -2,7 +2,7 @@ import { Scope, silentLog } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { World } from '@batonmq/simulator';
-import { Group } from '../../test/group';
+import { ALL_ACK, Group } from '../../test/group';
 import { addressOf, groupState, liveView } from '../../test/group-states';
 import { snapshotOf } from '../../test/snapshot-of';
 import { TestShell } from '../../test/test-shell';
@@ -37,7 +37,7 @@ it('waits longer after each transfer attempt, and less again after hours without
 const FIRST_TRANSFER_MS = 5000 + 30_000;
 
 function lead({ isEnabled = true } = {}) {
-  const shell = new TestShell(new Group(undefined, 2).state);
+  const shell = new TestShell(new Group(ALL_ACK, 2).state);
   const transfer = shell.client.on(addressOf(1), Requests.TransferMastership, { code: ResponseCode.SUCCESS });
   shell.hear([1]);
   shell.hear([2], { electionPriority: 1 });

@@ -2,7 +2,7 @@ import type { Host, Scope } from '@batonmq/host';
 import { Backoff } from '@batonmq/host/internals';
 import { ResponseCode, type RemotingClient } from '@batonmq/remoting';
 import type { ReplicaGroupState } from '../core/replica-group-state';
-import { preferredOver } from '../core/preference';
+import { preferredOver } from '../core/master-priority';
 import type { ControllerStateMachine } from '../core/state-machine';
 import type { BrokerLiveness } from './broker-liveness';
 import type { CommandExecutor } from './command-executor';

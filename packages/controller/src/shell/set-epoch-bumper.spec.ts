@@ -1,4 +1,4 @@
-import { Group } from '../../test/group';
+import { ALL_ACK, Group } from '../../test/group';
 import { groupState } from '../../test/group-states';
 import { TestShell } from '../../test/test-shell';
 import type { ReplicaGroupState } from '../core/replica-group-state';
@@ -33,7 +33,7 @@ it('doubles the epoch of a set that a Java master has ignored between two checks
 
 it.each([
   ['its master has changed the set', { isUnchangedSinceAdoption: undefined }, [1, 2]],
-  ['its master is a BatonMQ broker', { replicas: new Group(undefined).state.replicas }, [1, 2]],
+  ['its master is a BatonMQ broker', { replicas: new Group(ALL_ACK).state.replicas }, [1, 2]],
   ['its epoch has reached the limit', { syncStateSetEpoch: HIGHEST_EPOCH }, [1, 2]],
   ['its master is dead', {}, [2, 3]],
   ['no slave could join', {}, [1]],

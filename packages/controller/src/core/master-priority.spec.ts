@@ -1,6 +1,6 @@
-import { Group } from '../../test/group';
+import { ALL_ACK, Group } from '../../test/group';
 import { groupState, liveView, PROVISIONAL } from '../../test/group-states';
-import { preferredOver } from './preference';
+import { preferredOver } from './master-priority';
 
 const all = { syncStateSet: [1, 2, 3] };
 const withPriorities = (...priorities: (number | undefined)[]) =>
@@ -27,7 +27,7 @@ test.each([
 ])('%s', (_name, group, live, expected) => expect(preferredOver(group, live)).toBe(expected));
 
 test.each([{ isStopping: true }, { isDamaged: true }])('a broker that reports %j is not preferred', (report) => {
-  const group = new Group(undefined, 2);
+  const group = new Group(ALL_ACK, 2);
   const live = group.view({ 1: 100, 2: { electionPriority: 0, ...report } });
 
   expect(preferredOver(group.state, live)).toBeUndefined();

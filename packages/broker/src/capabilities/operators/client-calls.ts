@@ -97,11 +97,11 @@ export function clientCalls(
     const members = membersOf(group).filter(({ clientId }) => !clientAddr || clientId === clientAddr);
     if (members.length === 0) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `no consumer of ${group} is online`);
     const request = Requests.GetConsumerStatusFromClient.request({ topic, group });
-    const holder = budgets.holderOf(incoming.request);
-    const held = [holder.reserve(entryBytes(incoming.request) + CALL_BYTES * members.length)];
+    const payer = budgets.waitPayerOf(incoming.request);
+    const held = [payer.reserve(entryBytes(incoming.request) + CALL_BYTES * members.length)];
     const tables = members.map(async ({ clientId, peer }) => {
       const response = await peer.invoke(request, STATUS_TIMEOUT_MS);
-      held.push(holder.reserve(PARSED_BYTES * (response.body?.length ?? 0)));
+      held.push(payer.reserve(PARSED_BYTES * (response.body?.length ?? 0)));
       return [clientId, await offsetsIn(response, incoming.peer.user)] as const;
     });
     void Promise.allSettled(tables).then(() => held.forEach((one) => one.release()));

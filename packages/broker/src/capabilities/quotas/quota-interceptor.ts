@@ -90,7 +90,7 @@ export class QuotaInterceptor {
     const exceeded = SEND_RATES.find((rate) => this.isOver(user, rate));
     if (exceeded !== undefined && !isOneway(request)) throw this.rejection(user, exceeded);
     if (!isOneway(request) || !this.onewaySends.mustWait(user)) return record();
-    const reservation = this.core.budgets.holderOf(request).reserve(entryBytes(request));
+    const reservation = this.core.budgets.waitPayerOf(request).reserve(entryBytes(request));
     const resumeReading = peer.pause?.();
     if (exceeded !== undefined) this.reportDelay(user, exceeded);
     const end = (): void => {

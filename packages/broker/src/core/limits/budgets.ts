@@ -44,16 +44,16 @@ export class Budgets {
    * small and has no response yet, so its connection applies no backpressure. The budget is separate, so that a full
    * `memory.state` stops no consumer.
    */
-  holderOf(request: RemotingCommand): Payer {
+  waitPayerOf(request: RemotingCommand): Payer {
     return this.memory.requests.payer(this.tenants.userOf(request), this.isControl(request));
   }
 
   /**
-   * Charges `holderOf` for the request and `extraBytes` until `work` ends.
+   * Charges `waitPayerOf` for the request and `extraBytes` until `work` ends.
    * @throws RequestRejected SYSTEM_BUSY; what `work` throws
    */
   async holding<T>(request: RemotingCommand, work: () => T | Promise<T>, extraBytes = 0): Promise<T> {
-    const held = this.holderOf(request).reserve(entryBytes(request) + extraBytes);
+    const held = this.waitPayerOf(request).reserve(entryBytes(request) + extraBytes);
     try {
       return await work();
     } finally {

@@ -19,7 +19,7 @@ export class DispatchWaits {
   constructor(
     private readonly timers: Pick<Host['timers'], 'after'>,
     private readonly store: Store,
-    private readonly holderOf: (request: RemotingCommand) => Payer,
+    private readonly waitPayerOf: (request: RemotingCommand) => Payer,
   ) {}
 
   /**
@@ -30,7 +30,7 @@ export class DispatchWaits {
   until(offset: number, request: RemotingCommand): Promise<void> | undefined {
     const { store, timers } = this;
     if (offset < store.dispatchedOffset() || offset >= store.log.maxOffset()) return undefined;
-    const reservation = this.holderOf(request).reserve(OVERHEAD_BYTES + contentBytesOf(request));
+    const reservation = this.waitPayerOf(request).reserve(OVERHEAD_BYTES + contentBytesOf(request));
     return new Promise((resolve, reject) => {
       const fail = (reason: string): void => reject(busy(`the message at offset ${offset} ${reason}`));
       const cancelTimer = timers.after(TIMEOUT_MS, () => fail(`was not dispatched within ${TIMEOUT_MS} ms`));

@@ -58,7 +58,7 @@ export class LoadWaits {
       readonly timers: Pick<Timers, 'after' | 'endOfTick'>;
     },
     private readonly reads: Pick<BackgroundReads, 'onBehalfOf'>,
-    private readonly holderOf: (request: RemotingCommand) => Payer,
+    private readonly waitPayerOf: (request: RemotingCommand) => Payer,
   ) {}
 
   /**
@@ -106,7 +106,7 @@ export class LoadWaits {
           return busy();
         }
 
-        const held = this.holderOf(request).reserve(entryBytes(request));
+        const held = this.waitPayerOf(request).reserve(entryBytes(request));
         const repeat = (giveUp?: () => Response): void => {
           held.release();
           respond(read, giveUp ?? attempt);
@@ -139,7 +139,7 @@ export class LoadWaits {
 
   private report({ peer, request }: Read, build: () => Promise<Response>): undefined {
     const user = peer.user ?? peer;
-    const held = this.holderOf(request).reserve(entryBytes(request));
+    const held = this.waitPayerOf(request).reserve(entryBytes(request));
     const ended: Promise<unknown> = Promise.resolve(this.reportsByUser.get(user))
       .then(() => (peer.closed || peer.busy ? undefined : build()))
       .then((response) => {

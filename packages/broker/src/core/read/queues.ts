@@ -39,9 +39,9 @@ export class Queues {
     timers: Host['timers'],
     private readonly store: MessageStore,
     private readonly deletedAt: (topic: string) => number | undefined,
-    private readonly holderOf: (request: RemotingCommand) => Payer,
+    private readonly waitPayerOf: (request: RemotingCommand) => Payer,
   ) {
-    this.dispatchWaits = new DispatchWaits(timers, store, holderOf);
+    this.dispatchWaits = new DispatchWaits(timers, store, waitPayerOf);
     this.longQueries = new TaskScheduler(timers);
   }
 
@@ -215,7 +215,7 @@ export class Queues {
     const indexed = this.attemptStep(this.queryIndex(query));
     if (!(indexed instanceof NotCached) && indexed.resume === undefined) return this.withArchived(query, indexed);
     // It starts again when the earlier long queries have ended, so that it holds no matches while it waits.
-    const reservation = this.holderOf(request).reserve(entryBytes(request));
+    const reservation = this.waitPayerOf(request).reserve(entryBytes(request));
     return this.longQueries
       .run(this.queryInSteps(query, peer))
       .finally(() => reservation.release())

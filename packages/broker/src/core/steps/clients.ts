@@ -24,9 +24,9 @@ export interface WithClients extends WithWrites {
 
 export function addClients(earlier: WithWrites): WithClients {
   const { host, config, budgets, traffic, store, topics, groups } = earlier;
-  const holderOf = budgets.holderOf.bind(budgets);
-  const loadWaits = new LoadWaits(host, store.reads, holderOf);
-  const queues = new Queues(host.timers, store, (topic) => topics.deletedAt(topic), holderOf);
+  const waitPayerOf = budgets.waitPayerOf.bind(budgets);
+  const loadWaits = new LoadWaits(host, store.reads, waitPayerOf);
+  const queues = new Queues(host.timers, store, (topic) => topics.deletedAt(topic), waitPayerOf);
   const lag = new ConsumerLag({ host, store, queues, traffic });
 
   const clients = new ClientRegistry(host.clock, groupNotifier(host, { config, groups }), config);

@@ -37,7 +37,7 @@ function applying(action: string) {
     core: {
       host: { timers },
       store: { reads: { attempt: (read: () => unknown) => read() } },
-      budgets: { payerOf: () => payer, holderOf: () => payer },
+      budgets: { payerOf: () => payer, waitPayerOf: () => payer },
     },
     settings: { maxLiteSubscriptionCount: 10_000 },
     requireConsumer: () => ({ state, session }),

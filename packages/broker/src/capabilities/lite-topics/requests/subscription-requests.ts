@@ -59,7 +59,7 @@ export class SubscriptionRequests {
 
     const payer = core.budgets.payerOf(request);
     // Each entry can wait for the replicas.
-    const held = core.budgets.holderOf(request).reserve(entryBytes(request));
+    const held = core.budgets.waitPayerOf(request).reserve(entryBytes(request));
     try {
       for (const [index, change] of body.subscriptionSet.entries()) {
         if (index > 0) await yieldToEventLoop(this.service.core.host.timers);

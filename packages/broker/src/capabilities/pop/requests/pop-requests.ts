@@ -175,7 +175,7 @@ export class PopRequests {
     const withdraw = (): void => popped.locked.forEach((id) => ordered.withdraw(topic, group, id, call.popTime));
     let held: Reservation;
     try {
-      held = this.deps.budgets.holderOf(request).reserve(entryBytes(request) + popped.bytes);
+      held = this.deps.budgets.waitPayerOf(request).reserve(entryBytes(request) + popped.bytes);
     } catch (error) {
       withdraw();
       throw error;

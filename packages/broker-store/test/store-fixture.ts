@@ -21,6 +21,8 @@ export function testOptions(root: string, more: Partial<StoreOptions> = {}): Sto
     storePathRootDir: root,
     mappedFileSizeCommitLog: 64 << 10,
     mappedFileSizeConsumeQueue: 2000,
+    // The simulated disk copies a whole file at each sync, and the default is 13.8 MB.
+    mapperFileSizeBatchConsumeQueue: 46_000,
     maxHashSlotNum: 100,
     maxIndexNum: 400,
     diskSpaceWarningLevelRatio: 90,

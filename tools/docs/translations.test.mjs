@@ -7,7 +7,7 @@ const read = (file) => readFileSync(new URL(file, root), 'utf8');
 const pagesIn = (folder) =>
   readdirSync(new URL(folder, root), { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.md'));
 
-const FENCE = /^```[^]*?^```/gm;
+const FENCE = /^ *```[^]*?^ *```/gm;
 const COMMENT = /(^| +)(#|\/\/) .*$/gm;
 
 /**

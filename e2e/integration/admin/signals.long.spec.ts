@@ -174,6 +174,18 @@ describe('lag', () => {
     expect(await signals()).toEqual([]);
   });
 
+  it('is reported at every reading for a producer that sends in batches', async () => {
+    const { world, sleep, sendMany, consume, signals } = await start();
+    await consume(() => sleep(1000), { concurrency: 1 });
+    const kinds: string[] = [];
+    for (let reading = 0; reading < 16; reading++) {
+      if (reading % 4 === 0) await sendMany(200);
+      await world.run(15_000);
+      kinds.push((await signals()).map(({ kind }) => kind).join());
+    }
+    expect(kinds.slice(8)).toEqual(Array(8).fill('group-behind'));
+  });
+
   it('is reported for a slow pop consumer', async () => {
     const { world, keepSending, pop, signals } = await start();
     pop(30_000, () => 1000, 1);

@@ -56,7 +56,7 @@ export const chineseSignals = {
     '通常是 CPU 限额在限制它，或所在机器过载或在使用交换空间；请给它更多 CPU 或内存，或让另一个同步中的副本担任主节点',
   ],
   'group-behind': [
-    '消费者组 {group} 在 {topics} 上越落越远：最早的消息已等待 {age} 秒，堆积在 {seconds} 秒内增加了 {growth} 条，达到 {lag} 条，涉及 {queues}（成员：{members}）',
+    '消费者组 {group} 在 {topics} 上越落越远：最早的消息已等待 {age} 秒，堆积在 {seconds} 秒内从 {before} 条变为 {lag} 条，涉及 {queues}（成员：{members}）',
     '消息的处理越来越晚，还可能在消费之前就被保留策略删除',
     '通常是处理函数或它调用的服务过慢、消费者太少，或大部分消息集中在一个队列；{$consumerStatus} 可显示各成员',
   ],

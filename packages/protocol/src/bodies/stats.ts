@@ -1,6 +1,6 @@
 import type { Decoded } from './codecs';
 import { messageQueue } from './routes';
-import { boolean, maybe, number, object, objectMap, or, string, table } from './schemas';
+import { boolean, list, maybe, number, object, objectMap, or, string, table } from './schemas';
 
 export const count = or(number, 0);
 
@@ -28,17 +28,18 @@ const queueBacklog = object({
 export type QueueBacklog = Decoded<typeof queueBacklog>;
 
 const queueTrend = object({
-  /** The messages that wait for a consumer: about 45 s ago, about 25 s ago, and now. Popped ones do not count. */
-  waitedFirst: count,
-  waitedThen: count,
-  waiting: count,
-  /** The time since `waitedFirst`. */
-  spanMs: count,
-  /** The age of the oldest waiting message, and how much it has grown since `waitedThen`. 0 if the backlog shrinks. */
+  /** The messages that waited for a consumer every 10 s, the oldest value first. Popped ones do not count. */
+  waiting: list(number),
+  /** The messages that were consumed meanwhile. */
+  consumed: count,
+  /** The age of the oldest waiting message, and how much it has grown in the last `spanMs`. 0 without a backlog. */
   ageMs: count,
   olderByMs: count,
+  spanMs: count,
+  /** Whether the oldest waiting message was over a minute old at any of those times. */
+  wasOld: or(boolean, false),
 });
-/** How an online group's backlog in one queue has developed. */
+/** How an online group's backlog in one queue has developed, for up to 15 minutes. */
 export type QueueTrend = Decoded<typeof queueTrend>;
 
 /** @source ConsumeStats */

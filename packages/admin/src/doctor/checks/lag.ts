@@ -1,6 +1,6 @@
-import type { QueueTrend } from '@batonmq/protocol';
 import type { QueueProgress } from '../../groups';
 import { queueKey } from '../../queue-waits';
+import { STEP_SECONDS, stepsBehind } from '../backlog-trend';
 import { finding, type Check, type Finding } from '../finding';
 import { shortList } from '../short-list';
 import type { GroupSnapshot } from '../snapshot';
@@ -8,48 +8,74 @@ import { stalledQueues, waitingQueues } from './consumers';
 import { readersOf } from './queue-readers';
 
 const OLD_MS = 60_000;
+/** An age that has been over a minute must fall below this, so that one near the limit does not flap. */
+const STILL_OLD_MS = 30_000;
 
-const sumOf = (queues: readonly QueueProgress[], field: keyof QueueTrend): number =>
-  queues.reduce((sum, { trend }) => sum + (trend?.[field] ?? 0), 0);
-const maxOf = (queues: readonly QueueProgress[], field: keyof QueueTrend): number =>
-  queues.reduce((max, { trend }) => Math.max(max, trend?.[field] ?? 0), 0);
+/** The queues whose oldest message is over a minute old and getting older. A burst may be the cause. */
+export const laggingQueues = (one: GroupSnapshot): QueueProgress[] =>
+  waitingQueues(one).filter(
+    ({ trend }) => trend && trend.ageMs > (trend.wasOld ? STILL_OLD_MS : OLD_MS) && trend.olderByMs > 0,
+  );
 
-/**
- * The age alone does not show that a group falls behind: the messages of a burst also get older while the group works
- * them off. So the backlog of the whole topic must have grown too, in two periods in a row. A further burst makes it
- * grow in only one.
- */
-export function laggingQueues(one: GroupSnapshot): QueueProgress[] {
-  const ageing = waitingQueues(one).filter(({ trend }) => trend && trend.ageMs > OLD_MS && trend.olderByMs > 0);
-  const growing = [...new Set(ageing.map(({ topic }) => topic))].filter((topic) => {
-    const queues = one.queues.filter((queue) => queue.topic === topic);
-    const waitedThen = sumOf(queues, 'waitedThen');
-    return sumOf(queues, 'waitedFirst') < waitedThen && waitedThen < sumOf(queues, 'waiting');
+/** Reports an online group that makes progress, but too little. One that makes none is a problem already. */
+export function fallingBehind(one: GroupSnapshot): Finding[] {
+  const lagging = new Set(laggingQueues(one));
+  if (lagging.size === 0 || stalledQueues(one).length > 0) return [];
+  const behind = sharesOf(one).flatMap((share) => {
+    const old = share.filter((queue) => lagging.has(queue));
+    if (old.length === 0) return [];
+    const steps = stepsBehind({
+      waiting: waitingIn(share),
+      consumed: share.reduce((sum, { trend }) => sum + (trend?.consumed ?? 0), 0),
+      ageing: maxOf(old.map(({ trend }) => (trend ? trend.olderByMs / trend.spanMs : 0))),
+    });
+    return steps === undefined ? [] : { share, old, steps };
   });
-  return ageing.filter(({ topic }) => growing.includes(topic));
+  if (behind.length === 0) return [];
+
+  const queues = behind.flatMap(({ old }) => old);
+  const steps = maxOf(behind.map((share) => share.steps));
+  const waiting = waitingIn(behind.flatMap(({ share }) => share));
+  return [
+    finding('group-behind', `lag of ${one.group}`, {
+      group: one.group,
+      topics: shortList([...new Set(queues.map(({ topic }) => topic))]),
+      age: Math.round(maxOf(queues.map(({ trend }) => trend?.ageMs ?? 0)) / 1000),
+      before: waiting.at(-1 - steps) ?? 0,
+      lag: waiting.at(-1) ?? 0,
+      seconds: steps * STEP_SECONDS,
+      queues: shortList(queues.map(queueKey)),
+      members: readersOf(one, queues),
+    }),
+  ];
 }
 
-/** Reports online groups that make progress, but too little. One that makes none is a problem already. */
-export const growingLag: Check = ({ groups }) =>
-  groups.flatMap((one): Finding[] => {
-    const lagging = laggingQueues(one);
-    if (lagging.length === 0 || stalledQueues(one).length > 0) return [];
-    const topics = [...new Set(lagging.map(({ topic }) => topic))];
-    const ofTopics = one.queues.filter(({ topic }) => topics.includes(topic));
-    const lag = sumOf(ofTopics, 'waiting');
-    return [
-      finding('group-behind', `lag of ${one.group}`, {
-        group: one.group,
-        topics: shortList(topics),
-        age: Math.round(maxOf(lagging, 'ageMs') / 1000),
-        lag,
-        growth: lag - sumOf(ofTopics, 'waitedFirst'),
-        seconds: Math.round(maxOf(lagging, 'spanMs') / 1000),
-        queues: shortList(lagging.map(queueKey)),
-        members: readersOf(one, lagging),
-      }),
-    ];
-  });
+const maxOf = (values: readonly number[]): number => values.reduce((max, value) => Math.max(max, value), 0);
+
+/**
+ * The queues of each member in each topic. They are judged together, because a member may work off one after another,
+ * and apart from those of other members, which may catch up meanwhile. Pop consumers share all queues.
+ */
+function sharesOf({ queues, members = [] }: GroupSnapshot): QueueProgress[][] {
+  const owners = new Map(members.flatMap((member, at) => member.queues.map((queue) => [queueKey(queue), at] as const)));
+  const shares = new Map<string, QueueProgress[]>();
+  for (const queue of queues) {
+    const key = `${queue.topic} ${owners.get(queueKey(queue))}`;
+    const share = shares.get(key) ?? [];
+    share.push(queue);
+    shares.set(key, share);
+  }
+  return [...shares.values()];
+}
+
+/** Adds up the histories, which all end now, but may differ in length. */
+function waitingIn(queues: readonly QueueProgress[]): number[] {
+  const histories = queues.map(({ trend }) => trend?.waiting ?? []);
+  const length = maxOf(histories.map((history) => history.length));
+  return Array.from({ length }, (_, at) => histories.reduce((sum, history) => sum + (history.at(at - length) ?? 0), 0));
+}
+
+export const growingLag: Check = ({ groups }) => groups.flatMap(fallingBehind);
 
 /** Such a group shows no lag, and skips messages whether or not it is online now. */
 export const offsetsBeyondQueues: Check = ({ groups }) =>

@@ -95,7 +95,7 @@ export const SIGNAL_KINDS = {
   'group-behind': {
     severity: 'minor',
     section: 'growing-lag',
-    what: 'the group {group} falls further behind in {topics}: its oldest message has waited {age} s, and its backlog has grown by {growth} to {lag} in {seconds} s, in {queues} (members: {members})',
+    what: 'the group {group} falls further behind in {topics}: its oldest message has waited {age} s, and its backlog has gone from {before} to {lag} in {seconds} s, in {queues} (members: {members})',
     why: 'messages are handled ever later, and retention may delete them unconsumed',
     remedy:
       'usually a handler or what it calls is slow, there are too few consumers, or one queue gets most messages; {$consumerStatus} shows the members',

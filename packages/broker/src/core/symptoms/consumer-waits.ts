@@ -14,11 +14,16 @@ import { OffsetWait } from './offset-wait';
 const STEPS_PER_SAMPLE = 1000;
 /** Beyond this many queues, `doctor` relies on its own readings. */
 const MAX_WAITING_QUEUES = 100_000;
+/** Beyond this many remembered backlogs, further topics get a short history. */
+const MAX_BACKLOGS = 500_000;
 /** A group's longest completed wait counts as usual for this long. */
 const REMEMBER_MS = 15 * 60_000;
 
 /** A pop consumer may work on one batch for its whole invisible time before it asks for the next. */
 const USUAL_POP_WAIT_MS = 30_000;
+
+/** A trend as the encoder takes it. */
+export type OwnTrend = QueueTrend & { readonly waiting: number[] };
 
 interface TopicWaits {
   /** By queue id: those with a backlog, and all of a topic without offsets. */
@@ -65,12 +70,15 @@ export class ConsumerWaits {
   private nowMs = 0;
   /** How many more queues the present round may keep. */
   private room = 0;
+  private historyRoom = 0;
 
   constructor(private readonly deps: ConsumerWaitDeps) {
     // A wait that an operator has ended says nothing about the usual speed of the group.
-    deps.offsets.onReset(({ group, topic, queueId }) =>
-      this.groups.get(group)?.topics.get(topic)?.queues.delete(queueId),
-    );
+    deps.offsets.onReset(({ group, topic, queueId }) => {
+      const watched = this.groups.get(group)?.topics.get(topic);
+      watched?.queues.delete(queueId);
+      watched?.history.clear();
+    });
   }
 
   /** The fields of GET_CONSUME_STATS for a queue at this offset. `waitedMs` is undefined for unwatched topics. */
@@ -90,27 +98,21 @@ export class ConsumerWaits {
   }
 
   /**
-   * The field `trend` of GET_CONSUME_STATS; undefined if the queue has had no backlog, or was not watched long enough.
+   * The field `trend` of GET_CONSUME_STATS; undefined unless the group has been behind in this topic for a minute.
    * @throws NotCached
    */
-  trendOf(group: string, topic: string, queueId: number): QueueTrend | undefined {
-    const { first, middle } = this.groups.get(group)?.topics.get(topic)?.history.earlier() ?? {};
-    if (first === undefined || middle === undefined) return undefined;
-    const now = this.waitingIn(group, topic, queueId);
-    const then = middle.queues.get(queueId);
-    const waitedFirst = first.queues.get(queueId)?.count ?? 0;
-    if (now === undefined && then === undefined && waitedFirst === 0) return undefined;
-
-    const counts = { waitedFirst, waitedThen: then?.count ?? 0, waiting: now?.count ?? 0 };
+  trendOf(group: string, topic: string, queueId: number): OwnTrend | undefined {
+    const history = this.groups.get(group)?.topics.get(topic)?.history.of(queueId);
+    if (history === undefined) return undefined;
+    const { first, ...counts } = history;
     const spanMs = this.nowMs - first.atMs;
-    // The ages may have to be read from the disk, and do not matter for a backlog that shrinks.
-    if (now === undefined || then === undefined || now.count < then.count) {
-      return { ...counts, spanMs, ageMs: 0, olderByMs: 0 };
-    }
-    const ageOf = ({ offset }: Waiting): number => this.deps.lag.ageMs({ topic, group, queueId }, offset);
-    const ageMs = ageOf(now);
-    const ageThenMs = ageOf(then) - (this.nowMs - middle.atMs);
-    return { ...counts, spanMs, ageMs: Math.round(ageMs), olderByMs: Math.round(ageMs - ageThenMs) };
+    const now = this.waitingIn(group, topic, queueId);
+    if (now === undefined) return { ...counts, spanMs, ageMs: 0, olderByMs: 0 };
+
+    const ageOf = (offset: number): number => this.deps.lag.ageMs({ topic, group, queueId }, offset);
+    const ageMs = ageOf(now.offset);
+    const firstAgeMs = ageOf(first.offset) - spanMs;
+    return { ...counts, spanMs, ageMs: Math.round(ageMs), olderByMs: Math.round(ageMs - firstAgeMs) };
   }
 
   /** The topics in which messages wait for the group although it has no offsets, with the start of each backlog. */
@@ -148,6 +150,7 @@ export class ConsumerWaits {
     const registered = Array.from(clients.consumerGroups(), ({ group }) => group);
     const groups = new Map<string, GroupWaits>();
     this.room = MAX_WAITING_QUEUES;
+    this.historyRoom = MAX_BACKLOGS;
     for (const group of new Set([...registered, ...popSubscriptions.reportedGroups()])) {
       const before = this.groups.get(group);
       const isRecent = this.nowMs - (before?.usual?.endedMs ?? 0) < REMEMBER_MS;
@@ -205,7 +208,8 @@ export class ConsumerWaits {
       if (waiting !== undefined) backlogs?.set(queueId, waiting);
     }
 
-    if (backlogs !== undefined) history.add(this.nowMs, backlogs);
+    if (backlogs !== undefined) history.add(this.nowMs, backlogs, this.historyRoom);
+    this.historyRoom -= history.size;
     this.room -= queues.size;
     waits.topics.set(topic, {
       queues,

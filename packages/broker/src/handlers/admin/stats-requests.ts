@@ -1,5 +1,6 @@
 import { brokerAddresses } from '@batonmq/config';
-import { Requests, originalTopic, type QueueBacklog, type QueueTrend } from '@batonmq/protocol';
+import { Requests, originalTopic, type QueueBacklog } from '@batonmq/protocol';
+import type { OwnTrend } from '../../core/symptoms/consumer-waits';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { Backlogs } from '../../core/offsets/backlogs';
@@ -34,7 +35,7 @@ interface ConsumeRow {
   readonly pullOffset: number;
   readonly backlog: QueueBacklog | undefined;
   lastTimestamp: number;
-  trend?: QueueTrend | undefined;
+  trend?: OwnTrend | undefined;
 }
 
 /** More cannot fit in a frame, and would only take memory. */

@@ -117,6 +117,8 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     [{ replicas: 2, learners: 1 }, '1'],
     [{ replicas: 1 }, '1'],
     [{ properties: { minInSyncReplicas: 1 } }, '1'],
+    [{ properties: { minInSyncReplicas: null } }, '2'],
+    [{ replicas: 1, properties: { minInSyncReplicas: null } }, '1'],
   ])('gives the brokers %j a minInSyncReplicas of %s', async (brokers, minInSyncReplicas) => {
     expect(keysOf(await renderChart({ brokers }), 'broker-a')).toMatchObject({ minInSyncReplicas });
   });

@@ -1,14 +1,16 @@
 {{/*
 A properties file: (list $ .Values.brokers defaults fixed). The chart's objects depend on the fixed keys and the ports.
-Not `merge`, which would not let false, 0 or "" override a value.
+Not `merge`, which would not let false, 0 or "" override a value. Null restores the chart's default, if it has one.
 */}}
 {{- define "batonmq.conf" -}}
 {{- $root := index . 0 }}{{ $fixed := set (index . 3) "operatorPort" 9870 -}}
-{{- $keys := merge (index . 2) (include "batonmq.tlsDefaults" $root | fromYaml) -}}
+{{- $defaults := merge (index . 2) (include "batonmq.tlsDefaults" $root | fromYaml) -}}
+{{- $keys := deepCopy $defaults -}}
 {{- $reserved := list "listenPort" "haListenPort" "remotingListenPort" "enableRemotingLocalProxyGrpc" "storePathRootDir" "brokerIP1" "machineName" "controllerDLegerSelfId" "asyncLearner" -}}
 {{- range $properties := list $root.Values.properties (index . 1).properties -}}
 {{- range $key, $value := $properties -}}
 {{- if or (hasKey $fixed $key) (has $key $reserved) }}{{ fail (printf "the chart sets %s: remove it from properties" $key) }}{{ end -}}
+{{- if and (kindIs "invalid" $value) (hasKey $defaults $key) }}{{ $value = get $defaults $key }}{{ end -}}
 {{- $_ := set $keys $key $value -}}
 {{- end -}}
 {{- end -}}

@@ -80,6 +80,14 @@ describe('errors', () => {
     expect(await signals()).toEqual([]);
   });
 
+  it('are reported for a rare send that needs a feature that is off, while other sends succeed', async () => {
+    const { world, keepSending, signals } = await start({ brokerProperties: { timerWheelEnable: 'false' } });
+    keepSending(1000);
+    keepSending(90_000, { delayMs: 5000 });
+    await world.run(330_000);
+    expect(await signals()).toMatchObject([{ kind: 'requests-failing', values: { topics: topic } }]);
+  });
+
   it('are reported for a consumer of a misspelt topic, with its group', async () => {
     const { world, consume, signals } = await start();
     await consume(ignore, { topic: 'ordres' });
@@ -232,6 +240,19 @@ describe('wasted work', () => {
 });
 
 describe('no signal is raised by', () => {
+  it('outages that have ended', async () => {
+    const brokerProperties = { allAckInSyncStateSet: 'true', minInSyncReplicas: '2' };
+    const { cluster, world, keepSending, expectQuietFor } = await start({ brokers: 2, brokerProperties });
+    const slave = cluster.brokers.find((node) => node !== cluster.master)!;
+    keepSending(300);
+    for (let round = 0; round < 3; round++) {
+      slave.kill();
+      await world.run(60_000);
+      slave.start();
+      await expectQuietFor(30_000);
+    }
+  });
+
   it('bursts that a group works off for minutes while more messages arrive', async () => {
     const { sleep, sendMany, keepSending, consume, expectQuietFor } = await start();
     await consume(() => sleep(400), { concurrency: 1 });

@@ -4,7 +4,12 @@ const OCCASION_MS = 5000;
 const REGULAR_OCCASIONS = 3;
 const SLACK_MS = 5000;
 
-/** Follows an event that repeats, and tells whether it still does. Times are monotonic ms. */
+/**
+ * Follows an event that repeats, and tells whether it still does. Times are monotonic ms.
+ *
+ * A symptom may come in runs with long pauses, such as those of a job. A second Recurrence then follows the starts of
+ * those runs, and the symptom lasts through the pauses while that one `isRegular`.
+ */
 export class Recurrence {
   /** The events of the present series. */
   count = 0;
@@ -42,6 +47,11 @@ export class Recurrence {
   isOngoing(nowMs: number): boolean {
     const expectedMs = 2 * Math.max(this.pauseMs, this.earlierPauseMs) + SLACK_MS;
     return nowMs - this.lastMs <= Math.min(expectedMs, this.maxPauseMs);
+  }
+
+  /** Whether the series has shown its rhythm, and still keeps it. */
+  isRegular(nowMs: number): boolean {
+    return this.occasions >= REGULAR_OCCASIONS && this.isOngoing(nowMs);
   }
 
   /** Whether a further event would start a new series. */

@@ -12,6 +12,11 @@ function setUp() {
 it.each<[string, number[], number, boolean, boolean]>([
   ['one a second', every(1, 0, 20), 21, false, true],
   ['a job that runs each minute', every(60, 0, 120), 170, false, true],
+  ['a job that runs every five minutes', every(300, 0, 600), 890, false, true],
+  ['a job that takes 12 s of each minute', [0, 60, 120].flatMap((at) => every(1, at, at + 12)), 170, false, true],
+  ['a job that has missed two runs', every(300, 0, 600), 1210, false, false],
+  ['one an hour', every(3600, 0, 7200), 7200, false, false],
+  ['a failover every two minutes', every(120, 0, 1200), 1200, true, false],
   ['a burst', every(0.125, 0, 8), 8, false, false],
   ['two bursts', [...every(1, 0, 3), ...every(1, 30, 33)], 33, false, false],
   ['a series that has stopped', every(1, 0, 60), 68, false, false],
@@ -40,4 +45,25 @@ it('counts without names once its table is full, and keeps the entries that it h
     [undefined, 21_000 - 255],
     ['orders', 21],
   ]);
+});
+
+it('makes room for a new rejection when those in its full table have paused', () => {
+  const { clock, rejections } = setUp();
+  for (let at = 0; at < 1000; at++) rejections.add({ ...DENIED, topic: `t${at}` });
+  for (const second of every(1, 70, 90)) {
+    clock.nowMs = second * 1000;
+    rejections.add(DENIED);
+  }
+  expect(rejections.recurring()).toMatchObject([DENIED]);
+});
+
+it('forgets only the transient rejections when an outage has ended', () => {
+  const { clock, rejections } = setUp();
+  for (const second of every(1, 0, 40)) {
+    clock.nowMs = second * 1000;
+    rejections.add(DENIED);
+    rejections.add({ ...DENIED, code: 'SYSTEM_ERROR' }, true);
+  }
+  rejections.forgetTransient();
+  expect(rejections.recurring()).toMatchObject([DENIED]);
 });

@@ -6,10 +6,10 @@ import { Recurrence } from './recurrence';
 const MAX_NAMED_ENTRIES = 256;
 /** The most frequent ones are reported. */
 export const MAX_REPORTED_REJECTIONS = 32;
-const MIN_OCCASIONS = 3;
 const SWEEP_MS = 1000;
 
-/** A job that runs once a minute is still noticed. */
+/** A job that runs this rarely is still noticed, at its third run. */
+const MAX_SILENCE_MS = 16 * 60_000;
 const LASTING = { minSpanMs: 15_000, maxPauseMs: 65_000 };
 /** These must outlast any failover, and the failovers of a rolling restart must not add up. */
 const TRANSIENT = { minSpanMs: 30_000, maxPauseMs: 10_000 };
@@ -35,8 +35,14 @@ export interface RejectionSummary extends Rejection {
 
 interface Entry {
   readonly rejection: Rejection;
+  readonly isTransient: boolean;
   readonly series: Recurrence;
-  readonly minSpanMs: number;
+  /** The starts of the series. Those of transient responses are not counted, because each may be a failover. */
+  readonly runs: Recurrence;
+  /** The rejections since the first of those runs, and the times of the first and the last. */
+  count: number;
+  firstMs: number;
+  lastMs: number;
 }
 
 /** Finds the requests of applications that a process rejects again and again. */
@@ -54,34 +60,69 @@ export class Rejections {
     const entry =
       this.entryOf(rejection, isTransient, MAX_NAMED_ENTRIES) ??
       this.entryOf({ request, code }, isTransient, 2 * MAX_NAMED_ENTRIES);
-    entry?.series.add(nowMs);
+    if (entry === undefined) return;
+
+    if (entry.series.hasEnded(nowMs)) {
+      if (entry.runs.hasEnded(nowMs)) {
+        entry.count = 0;
+        entry.firstMs = nowMs;
+      }
+      if (!isTransient) entry.runs.add(nowMs);
+    }
+    entry.series.add(nowMs);
+    entry.count += 1;
+    entry.lastMs = nowMs;
+  }
+
+  /** Call when an outage of this process has ended, which explains the transient responses so far. */
+  forgetTransient(): void {
+    for (const [key, { isTransient }] of this.entries) if (isTransient) this.entries.delete(key);
   }
 
   /** The rejections that have lasted and have not ended, the most frequent first. */
   recurring(): RejectionSummary[] {
     const nowMs = this.clock.monotonicMs();
     return [...this.entries.values()]
-      .filter(({ series, minSpanMs }) => series.occasions >= MIN_OCCASIONS && series.spanMs >= minSpanMs)
-      .filter(({ series }) => series.isOngoing(nowMs))
-      .map(({ rejection, series }) => ({ ...rejection, count: series.count, spanMs: Math.round(series.spanMs) }))
+      .flatMap((entry) => summaryOf(entry, nowMs) ?? [])
       .sort((a, b) => b.count - a.count)
       .slice(0, MAX_REPORTED_REJECTIONS);
   }
 
   private entryOf({ request, code, topic, group }: Rejection, isTransient: boolean, limit: number): Entry | undefined {
-    const key = `${request} ${code} ${topic ?? ''} ${group ?? ''}`;
+    const key = `${request} ${code} ${topic ?? ''} ${group ?? ''} ${isTransient}`;
     const known = this.entries.get(key);
     if (known !== undefined || this.entries.size >= limit) return known;
-    const { minSpanMs, maxPauseMs } = isTransient ? TRANSIENT : LASTING;
+    const { maxPauseMs } = isTransient ? TRANSIENT : LASTING;
     // The names are copied, because a slice would keep the whole header of its request.
     const rejection = { request, code, topic: topic && copyString(topic), group: group && copyString(group) };
-    const entry = { rejection, series: new Recurrence(maxPauseMs), minSpanMs };
+    const entry = {
+      rejection,
+      isTransient,
+      series: new Recurrence(maxPauseMs),
+      runs: new Recurrence(MAX_SILENCE_MS),
+      count: 0,
+      firstMs: 0,
+      lastMs: 0,
+    };
     this.entries.set(copyString(key), entry);
     return entry;
   }
 
   private sweep(nowMs: number): void {
     this.sweptMs = nowMs;
-    for (const [key, { series }] of this.entries) if (series.hasEnded(nowMs)) this.entries.delete(key);
+    // Rejections that may never return must not keep present ones out of a full table.
+    const isFull = this.entries.size >= MAX_NAMED_ENTRIES;
+    for (const [key, { series, runs }] of this.entries) {
+      const mayReturn = isFull ? runs.isRegular(nowMs) : !runs.hasEnded(nowMs);
+      if (series.hasEnded(nowMs) && !mayReturn) this.entries.delete(key);
+    }
   }
+}
+
+function summaryOf(entry: Entry, nowMs: number): RejectionSummary | undefined {
+  const { rejection, isTransient, series, runs, count, firstMs, lastMs } = entry;
+  if (runs.isRegular(nowMs)) return { ...rejection, count, spanMs: Math.round(lastMs - firstMs) };
+  const { minSpanMs } = isTransient ? TRANSIENT : LASTING;
+  if (!series.isRegular(nowMs) || series.spanMs < minSpanMs) return undefined;
+  return { ...rejection, count: series.count, spanMs: Math.round(series.spanMs) };
 }

@@ -72,8 +72,15 @@ const TRANSIENT = new Set<number>([
 /** The sender may not be authenticated, so a larger body is not parsed for its names. */
 const MAX_PARSED_BYTES = 4096;
 
-/** Counts the requests of applications that a server rejects, for `mqadmin doctor`. A success costs nothing. */
-export function watchRejections(router: RequestRouter, { rejections }: Pick<Diagnostics, 'rejections'>): void {
+/**
+ * Counts the requests of applications that a server rejects, for `mqadmin doctor`. A success costs nothing.
+ * @param isSettled whether the server knows that it is not in a failover, so that a SYSTEM_ERROR has another cause
+ */
+export function watchRejections(
+  router: RequestRouter,
+  { rejections }: Pick<Diagnostics, 'rejections'>,
+  isSettled = (): boolean => false,
+): void {
   router.onUnsuccessful = (request, responseCode) => {
     const type = ROUTINE.has(responseCode) ? undefined : WATCHED_BY_CODE.get(request.code);
     if (type === undefined) return;
@@ -81,7 +88,8 @@ export function watchRejections(router: RequestRouter, { rejections }: Pick<Diag
     if (type === GetRouteInfoByTopic && isOptionalTopic(topic ?? '')) return;
     const names = validNames(topic, onlyName(type, request, 'Group'));
     // Any replica can check a filter, so no failover explains that error.
-    const isTransient = TRANSIENT.has(responseCode) && type !== CheckClientConfig;
+    const isLasting = type === CheckClientConfig || (responseCode === ResponseCode.SYSTEM_ERROR && isSettled());
+    const isTransient = TRANSIENT.has(responseCode) && !isLasting;
     rejections.add({ request: type.name, code: CODE_NAMES.get(responseCode) ?? 'UNKNOWN', ...names }, isTransient);
   };
 }

@@ -28,3 +28,25 @@ it.each<[string, Failures, number, boolean]>([
   }
   expect(redeliveries.report()).toMatchObject(isReported ? [{ topic: 'orders', group: 'billing' }] : []);
 });
+
+/** The minute at which a message is scheduled again, and its failures. */
+type Repeat = readonly [minute: number, failures: number];
+
+const returning = (minutes: number[]): Repeat[] => minutes.map((minute, at) => [minute, 5 + at]);
+
+it.each<[string, Repeat[], number, boolean]>([
+  ['an invisible time of seven minutes', returning([0, 7, 14]), 20, true],
+  ['an invisible time of an hour', returning([0, 60, 120]), 179, true],
+  ['the end of the default backoff', returning([0, 10, 30, 60, 120]), 239, true],
+  ['a message that has not returned twice', returning([0, 7, 14]), 29, false],
+  ['separate messages that fail five times', [0, 20, 40, 60].map((minute) => [minute, 5]), 60, false],
+])('judges long pauses with %s', (_, repeats, readAt, isReported) => {
+  const clock = { nowMs: 0, monotonicMs: () => clock.nowMs };
+  const redeliveries = new Redeliveries(clock, new Traffic());
+  for (const [minute, failures] of repeats) {
+    clock.nowMs = minute * 60_000;
+    redeliveries.add('orders', 'billing', failures);
+  }
+  clock.nowMs = readAt * 60_000;
+  expect(redeliveries.report()).toMatchObject(isReported ? [{ count: repeats.length }] : []);
+});

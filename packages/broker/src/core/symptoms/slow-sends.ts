@@ -1,3 +1,4 @@
+import { Recurrence } from '@batonmq/host/internals';
 import type { SlowSendsReport } from '@batonmq/protocol';
 
 /** Far above a replicated and synced write, even across zones. */
@@ -7,8 +8,10 @@ const LASTING_MS = 30_000;
 const MIN_SLOW_SAMPLES = 5;
 /** This many fast samples in a row end a streak. */
 const RECOVERED_SAMPLES = 5;
-/** Without a slow send for this long, the broker no longer knows whether sends are slow. */
-const FORGET_AFTER_MS = 30_000;
+/** A longer time without a slow send separates two runs, such as those of a job. */
+const RUN_PAUSE_MS = 30_000;
+/** A job that runs this rarely is still noticed, at its third run. */
+const MAX_SILENCE_MS = 16 * 60_000;
 /** A cause that was seen less often may be chance. */
 const MIN_SIGHTINGS = 3;
 
@@ -28,6 +31,9 @@ export interface SendSample {
 interface Streak {
   readonly firstMs: number;
   lastMs: number;
+  /** The starts of the runs, and that of the last one. */
+  readonly runs: Recurrence;
+  runFirstMs: number;
   slowSamples: number;
   fastSamples: number;
   fastInARow: number;
@@ -37,9 +43,10 @@ interface Streak {
   readonly sightings: Map<string, { wait: SendWait; count: number }>;
 }
 
-/** Decides whether sends stay slow: they were slow in most samples of the last 30 s or more. */
+/** Decides whether sends stay slow: they were slow in most samples of the last 30 s or more, or of three runs. */
 export class SlowSends {
   private streak: Streak | undefined;
+  private nowMs = 0;
 
   /** Whether the last sends were slow, so that it is worth finding out what the next ones wait for. */
   get isSuspected(): boolean {
@@ -47,7 +54,8 @@ export class SlowSends {
   }
 
   add(nowMs: number, sample: SendSample): void {
-    if (this.streak !== undefined && nowMs - this.streak.lastMs > FORGET_AFTER_MS) this.clear();
+    this.nowMs = nowMs;
+    if (this.hasPaused() && this.streak?.runs.hasEnded(nowMs)) this.clear();
     if (sample.count > 0) {
       const meanMs = sample.totalMs / sample.count + sample.unreadMs;
       // The moment falls into the middle of a pause on average, and a producer waits for all of it.
@@ -64,8 +72,10 @@ export class SlowSends {
 
   report(): SlowSendsReport | undefined {
     if (this.streak === undefined) return undefined;
-    const { firstMs, lastMs, slowSamples, fastSamples, count, sumOfMeansMs, sightings } = this.streak;
-    if (lastMs - firstMs < LASTING_MS || slowSamples < MIN_SLOW_SAMPLES || slowSamples <= fastSamples) return undefined;
+    const { firstMs, lastMs, runs, runFirstMs, slowSamples, fastSamples, count, sumOfMeansMs, sightings } = this.streak;
+    const isLongRun = !this.hasPaused() && lastMs - runFirstMs >= LASTING_MS && slowSamples >= MIN_SLOW_SAMPLES;
+    const isLasting = isLongRun || runs.isRegular(this.nowMs);
+    if (!isLasting || slowSamples <= fastSamples) return undefined;
     const [likeliest] = [...sightings.values()].sort((a, b) => b.count - a.count);
     const wait = likeliest !== undefined && likeliest.count >= MIN_SIGHTINGS ? likeliest.wait : undefined;
     return {
@@ -78,10 +88,17 @@ export class SlowSends {
     };
   }
 
+  private hasPaused(): boolean {
+    return this.nowMs - (this.streak?.lastMs ?? -Infinity) > RUN_PAUSE_MS;
+  }
+
   private addSlow(nowMs: number, count: number, meanMs: number): void {
+    const isNewRun = this.hasPaused();
     this.streak ??= {
       firstMs: nowMs,
       lastMs: nowMs,
+      runs: new Recurrence(MAX_SILENCE_MS),
+      runFirstMs: nowMs,
       slowSamples: 0,
       fastSamples: 0,
       fastInARow: 0,
@@ -89,6 +106,10 @@ export class SlowSends {
       sumOfMeansMs: 0,
       sightings: new Map(),
     };
+    if (isNewRun) {
+      this.streak.runs.add(nowMs);
+      this.streak.runFirstMs = nowMs;
+    }
     this.streak.lastMs = nowMs;
     this.streak.slowSamples += 1;
     this.streak.fastInARow = 0;

@@ -18,6 +18,8 @@ import { SendFailures } from './send-failures';
 import { SendLatency, type SendLatencyDeps } from './send-latency';
 
 const SAMPLE_MS = 1000;
+/** A master that has accepted sends for this long is past its failover. */
+const SETTLED_MS = 10_000;
 
 interface SymptomDeps extends ConsumerWaitDeps, Pick<SendLatencyDeps, 'group'> {
   readonly host: Pick<Host, 'clock' | 'timers' | 'limits' | 'network' | 'diagnostics'>;
@@ -47,6 +49,8 @@ export class Symptoms {
   /** Counted in samples, so that a pause of the whole process does not look like a wait for something else. */
   private nowMs = 0;
   private wasMaster = false;
+  /** For how long this broker has accepted sends. */
+  private acceptingMs = 0;
   private cancel: Cancel = () => {};
 
   constructor(private readonly deps: SymptomDeps) {
@@ -59,7 +63,7 @@ export class Symptoms {
     this.redeliveries = new Redeliveries(deps.host.clock, deps.traffic);
     this.proxyRejections = new ProxyRejections(deps.host.clock);
     this.latency = new SendLatency(deps);
-    watchRejections(deps.requests, deps.host.diagnostics);
+    watchRejections(deps.requests, deps.host.diagnostics, () => this.acceptingMs >= SETTLED_MS && this.acceptsSends());
     this.expired = new ExpiredUnread(deps);
     deps.store.onExpiry(() => this.expired.check());
     this.waits.set('sync', () => deps.store.syncingMs());
@@ -84,12 +88,18 @@ export class Symptoms {
     this.expired.stop();
   }
 
+  private acceptsSends(): boolean {
+    return this.deps.role.isMaster && this.deps.acks.rejection() === undefined;
+  }
+
   private sample(): void {
     const { isMaster } = this.deps.role;
     const { log } = this.deps.store;
     this.nowMs += SAMPLE_MS;
     this.sends.sample(this.nowMs);
     this.latency.sample();
+    this.acceptingMs = this.acceptsSends() ? this.acceptingMs + SAMPLE_MS : 0;
+    if (this.acceptingMs === SAMPLE_MS) this.deps.host.diagnostics.rejections.forgetTransient();
     if (isMaster !== this.wasMaster) {
       this.wasMaster = isMaster;
       this.sends.streak = undefined;

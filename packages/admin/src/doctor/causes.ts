@@ -3,7 +3,7 @@ import { bySeverity, type Finding } from './finding';
 type Kind = Finding['kind'];
 
 /** These stop a whole replica group. Causes that lead to others come first. */
-const OF_REPLICA_GROUP: readonly Kind[] = [
+export const OF_REPLICA_GROUP: readonly Kind[] = [
   'group-down',
   'group-unadopted',
   'stale-candidates',
@@ -28,6 +28,8 @@ const OUTAGE_SYMPTOMS: readonly Kind[] = [
   'probe-failed',
   'timers-overdue',
 ];
+/** The findings that make the requests of clients fail. */
+export const OUTAGES: readonly Kind[] = [...OF_REPLICA_GROUP, ...OF_BROKER, ...OUTAGE_SYMPTOMS];
 const OF_CONSUMER_GROUP: readonly Kind[] = [
   'group-disabled',
   'subscriptions-differ',

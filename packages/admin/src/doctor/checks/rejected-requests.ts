@@ -1,4 +1,5 @@
-import type { RejectionSummary } from '@batonmq/host';
+import { parseAddress, type RejectionSummary } from '@batonmq/host';
+import { OF_REPLICA_GROUP, OUTAGES } from '../causes';
 import { finding, type Finding } from '../finding';
 import type { REJECTION_KINDS } from '../kinds/signal-kinds';
 import { shortList } from '../short-list';
@@ -21,12 +22,13 @@ const KINDS: readonly (readonly [Kind, RegExp])[] = [
   ['requests-invalid', /ILLEGAL|INVALID|BAD_REQUEST|TOO_LARGE|^MESSAGE_/],
 ];
 
-/** The findings that already name the cause of such rejections. A critical one explains all failures and timeouts. */
+/** The findings that already name the cause of such rejections, if they concern the same server, topic and group. */
 const CAUSES: Readonly<Partial<Record<Kind, readonly Finding['kind'][]>>> = {
   'requests-denied': ['read-only', 'write-revoked', 'not-readable', 'topics-unwritable', 'group-disabled'],
   'topics-not-found': ['no-brokers', 'group-down', 'no-route', 'master-unregistered', 'routes-differ'],
   'groups-not-found': ['group-missing'],
   'requests-throttled': ['limit-reached', 'proxy-limit-reached'],
+  'requests-failing': ['no-brokers', 'proxy-probe-failed', ...OUTAGES],
 };
 const ROUTE_LOOKUPS = ['GET_ROUTEINFO_BY_TOPIC', 'QueryRoute', 'QueryAssignment'];
 
@@ -35,7 +37,10 @@ const ROUTE_LOOKUPS = ['GET_ROUTEINFO_BY_TOPIC', 'QueryRoute', 'QueryAssignment'
  * @param others all other problems and warnings
  */
 export function rejectedRequests(cluster: Snapshot, others: readonly Finding[]): Finding[] {
-  const rejected = collect(cluster).filter((one) => !isOver(one, cluster) && !isExplained(one, others));
+  const causes = others.flatMap((one) => [one, ...one.symptoms]);
+  const all = collect(cluster).filter((one) => !isOver(one, cluster));
+  const explained = all.filter((one) => causes.some((cause) => explains(cause, one, cluster)));
+  const rejected = all.filter((one) => !explained.includes(one) && !isRelayed(one, explained, cluster));
   return [...new Set(rejected.map(({ kind }) => kind))].map((kind) => {
     const own = rejected.filter((one) => one.kind === kind);
     const requests = shortList(mostFrequent(own).map((one) => describe(one, cluster)));
@@ -68,18 +73,46 @@ function isOver({ kind, request, topic }: Rejected, { brokers }: Snapshot): bool
   return topic === undefined || brokers.some(({ topics }) => topics?.some(({ topicName }) => topicName === topic));
 }
 
-function isExplained({ kind, topic, group }: Rejected, others: readonly Finding[]): boolean {
-  if (kind === 'requests-failing') return others.some(({ severity }) => severity === 'critical');
-  const causes = others.filter((one) => CAUSES[kind]?.includes(one.kind));
-  return causes.some(({ values }) => {
-    const isOtherGroup = values['group'] !== undefined && values['group'] !== group;
-    const isOtherTopic =
-      values['topics']
-        ?.toString()
-        .split(', ')
-        .includes(topic ?? '') === false;
-    return !isOtherGroup && !isOtherTopic;
-  });
+function explains(cause: Finding, rejected: Rejected, cluster: Snapshot): boolean {
+  if (CAUSES[rejected.kind]?.includes(cause.kind) !== true) return false;
+  const { group, topics } = cause.values;
+  const isOtherGroup = group !== undefined && group !== rejected.group;
+  const isOtherTopic =
+    topics !== undefined &&
+    !String(topics)
+      .split(', ')
+      .includes(rejected.topic ?? '');
+  return !isOtherGroup && !isOtherTopic && concernsServer(cause, rejected, cluster);
+}
+
+/** Whether a finding concerns the server that has rejected the requests. */
+function concernsServer(cause: Finding, { kind, server, topic }: Rejected, { brokers }: Snapshot): boolean {
+  const { proxy, address } = cause.values;
+  if (proxy !== undefined) return server === proxy || server === parseAddress(String(proxy))?.host;
+  if (address === server) return true;
+  // A finding about a master concerns its whole replica group, and one about a slave only that slave.
+  const subject = brokers.find((one) => one.address === address);
+  if (subject !== undefined && subject.brokerId !== 0 && !OF_REPLICA_GROUP.includes(cause.kind)) return false;
+  const name = cause.values['name'] ?? subject?.brokerName;
+  if (name === undefined) return address === undefined;
+
+  const replicas = brokers.filter(({ brokerName }) => brokerName === name);
+  if (brokers.some((one) => one.address === server)) return replicas.some((one) => one.address === server);
+  // Proxies and name servers fail for the topics of a stopped replica group, which may be unknown while it is down.
+  if (kind !== 'requests-failing' && kind !== 'topics-not-found') return false;
+  const served = replicas.flatMap(({ topics = [] }) => topics);
+  return topic === undefined || served.length === 0 || served.some(({ topicName }) => topicName === topic);
+}
+
+/** Whether a proxy only passes on what a broker rejects for a known cause. */
+function isRelayed(
+  { kind, topic, group, server }: Rejected,
+  explained: readonly Rejected[],
+  { brokers }: Snapshot,
+): boolean {
+  const isBroker = (address: string): boolean => brokers.some((one) => one.address === address);
+  const same = explained.filter((one) => one.kind === kind && one.topic === topic && one.group === group);
+  return !isBroker(server) && same.some((one) => isBroker(one.server));
 }
 
 /** A proxy counts what a broker has rejected too, and each broker repeats its report, so counts are not added up. */

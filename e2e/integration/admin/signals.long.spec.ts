@@ -211,6 +211,8 @@ describe('lag', () => {
     await settle(cluster, admin.groups.save(address, { groupName: group }));
     await commit(1000);
     expect(await signals()).toMatchObject([{ kind: 'offsets-beyond', values: { group, offset: 1000 } }]);
+    const detail = await settle(cluster, admin.views.group(group));
+    expect(admin.views.groupWarnings(group, detail)).toMatchObject([{ kind: 'offsets-beyond' }]);
     await commit(0);
     expect(await signals()).toEqual([]);
   });

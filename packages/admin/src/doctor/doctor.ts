@@ -13,7 +13,7 @@ import { formerlyUnreachable, unfitReplicas } from './checks/fitness';
 import { gaps } from './checks/gaps';
 import { groupSettings } from './checks/group-settings';
 import { completeness, registeredGroups } from './checks/inventory';
-import { growingLag, offsetsBeyondQueues } from './checks/lag';
+import { lagWarnings } from './checks/lag';
 import { reachedLimits, reachedProxyLimits } from './checks/limits';
 import { olderDiscards, pastLossesIn, recentLosses } from './checks/losses';
 import { missingFiles } from './checks/missing-files';
@@ -38,7 +38,7 @@ import { replicaUsers } from './checks/replica-users';
 import { closedReplicationPorts, unknownReplicationPorts } from './checks/replication-ports';
 import { configWarnings, recurringErrors, unknownReports } from './checks/reports';
 import { configurations, otherSettings } from './checks/settings';
-import { slowSends } from './checks/slow-sends';
+import { isAboutHungDisk, slowSends } from './checks/slow-sends';
 import { staleReplicas } from './checks/stale-replicas';
 import { frozenStoreTimes } from './checks/store-times';
 import { failingSends, overdueWork, proxiesUp, rejections, replays } from './checks/symptoms';
@@ -107,8 +107,7 @@ const CHECKS: readonly Check[] = [
 const WARNINGS: readonly Check[] = [
   slowSends,
   redeliveries,
-  growingLag,
-  offsetsBeyondQueues,
+  lagWarnings,
   recurringErrors,
   configWarnings,
   possiblyDeniedControllers,
@@ -141,7 +140,8 @@ export function findingsOf(cluster: Snapshot, probed: readonly Finding[] = []): 
 export function warningsOf(cluster: Snapshot, reported: readonly Finding[] = []): Finding[] {
   const rest = withoutEvidence(cluster, reported);
   const pastLosses = consumerGroups(cluster).filter(pastLossesIn(cluster));
-  const warnings = [...WARNINGS.flatMap((check) => check(rest)), ...pastLosses];
+  const found = WARNINGS.flatMap((check) => check(rest)).filter((one) => !isAboutHungDisk(one, reported));
+  const warnings = [...found, ...pastLosses];
   return [...rejectedRequests(cluster, [...reported, ...warnings]), ...warnings];
 }
 

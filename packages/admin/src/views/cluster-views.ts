@@ -3,6 +3,7 @@ import type { AdminApis } from '../admin-apis';
 import { mapLimited } from '../concurrency';
 import { joinCauses } from '../doctor/causes';
 import { checkConsumerGroup } from '../doctor/checks/consumers';
+import { lagWarningsOf } from '../doctor/checks/lag';
 import type { Finding } from '../doctor/finding';
 import { listGroups, listTopics, type GroupEntry, type TopicEntry } from './catalog';
 import { readGroup, type GroupDetail } from './group-detail';
@@ -89,5 +90,10 @@ export class ClusterViews {
   /** Runs the checks of `admin.doctor` on one consumer group. It needs no permission for the rest of the cluster. */
   groupFindings(group: string, detail: GroupDetail, config?: GroupConfig): Finding[] {
     return joinCauses(checkConsumerGroup({ ...detail, group, isDisabled: config?.consumeEnable === false }));
+  }
+
+  /** Like `groupFindings`, for the warnings about the group's lag and offsets. */
+  groupWarnings(group: string, detail: GroupDetail): Finding[] {
+    return lagWarningsOf({ ...detail, group, isDisabled: false });
   }
 }

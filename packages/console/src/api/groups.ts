@@ -59,7 +59,9 @@ export const groupQueries = {
       throw new ConsoleError('NOT_FOUND', `there is no consumer group ${name}`);
     }
     const committedTps = workspace.commitRates.rateOf(name);
-    return { ...detail, config, committedTps, findings: workspace.admin.views.groupFindings(name, detail, config) };
+    const { views } = workspace.admin;
+    const warnings = views.groupWarnings(name, detail).map((warning) => ({ ...warning, isWarning: true }));
+    return { ...detail, config, committedTps, findings: [...views.groupFindings(name, detail, config), ...warnings] };
   }),
 
   resetPreview: endpoint(resetInput, async (workspace, { group, topic, to }) => {

@@ -69,6 +69,7 @@ export const chinese = {
   'replica {ids}': '副本 {ids}',
   'replicas {ids}': '副本 {ids}',
   'No problems found': '未发现问题',
+  'Only warnings found': '仅发现警告',
   'Checked brokers: {brokers}, controllers: {controllers}, name servers: {nameServers}, consumer groups: {consumerGroups}.':
     '已检查 {brokers} 个 Broker、{controllers} 个 Controller、{nameServers} 个 NameServer 和 {consumerGroups} 个消费者组。',
   Impact: '影响',

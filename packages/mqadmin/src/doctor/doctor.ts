@@ -83,7 +83,7 @@ function releaseLine({ release, addresses }: ReleaseUse): string {
   return `Release: ${name}, on ${counted(addresses.length, 'server')}.`;
 }
 
-function summaryOf({ checked, findings }: DoctorReport): string {
+function summaryOf({ checked, findings, warnings }: DoctorReport): string {
   const counts = [
     counted(checked.nameServers, 'name server'),
     counted(checked.controllers, 'controller'),
@@ -93,5 +93,6 @@ function summaryOf({ checked, findings }: DoctorReport): string {
   ];
   if (checked.proxies > 0) counts.push(counted(checked.proxies, 'proxy', 'proxies'));
   if (checked.probes > 0) counts.push(counted(checked.probes, 'test message'));
-  return `Checked ${counts.join(', ')}: ${counted(findings.length, 'problem')}.`;
+  const summary = `Checked ${counts.join(', ')}: ${counted(findings.length, 'problem')}.`;
+  return warnings.length === 0 ? summary : `${summary} See ${counted(warnings.length, 'warning')} above.`;
 }

@@ -1,6 +1,6 @@
 import type { QueueProgress } from '../../groups';
 import type { GroupSnapshot } from '../snapshot';
-import { fallingBehind } from './lag';
+import { lagWarningsOf } from './lag';
 
 /** The messages that arrive in a second, or that a consumer can handle in it. */
 type Rate = (second: number) => number;
@@ -61,7 +61,7 @@ function watch(flows: readonly Flow[], ownerOf = (queueId: number) => `member-${
       queues: queues.filter(({ queueId }) => ownerOf(queueId) === clientId),
     }));
     const group = { group: 'billing', connection: { subscriptionTable: {} }, queues, members };
-    const [found] = fallingBehind(group as unknown as GroupSnapshot);
+    const [found] = lagWarningsOf(group as unknown as GroupSnapshot);
     if (found !== undefined) named.add(found.values['members']);
     if ((found !== undefined) !== (changes.length % 2 === 1)) changes.push(at * 10);
   }

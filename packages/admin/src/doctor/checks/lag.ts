@@ -18,7 +18,7 @@ export const laggingQueues = (one: GroupSnapshot): QueueProgress[] =>
   );
 
 /** Reports an online group that makes progress, but too little. One that makes none is a problem already. */
-export function fallingBehind(one: GroupSnapshot): Finding[] {
+function fallingBehind(one: GroupSnapshot): Finding[] {
   const lagging = new Set(laggingQueues(one));
   if (lagging.size === 0 || stalledQueues(one).length > 0) return [];
   const behind = sharesOf(one).flatMap((share) => {
@@ -75,21 +75,23 @@ function waitingIn(queues: readonly QueueProgress[]): number[] {
   return Array.from({ length }, (_, at) => histories.reduce((sum, history) => sum + (history.at(at - length) ?? 0), 0));
 }
 
-export const growingLag: Check = ({ groups }) => groups.flatMap(fallingBehind);
-
 /** Such a group shows no lag, and skips messages whether or not it is online now. */
-export const offsetsBeyondQueues: Check = ({ groups }) =>
-  groups.flatMap(({ group, connection, queues }): Finding[] => {
-    const beyond = queues.filter(({ consumerOffset, brokerOffset }) => consumerOffset > brokerOffset);
-    const [first] = beyond;
-    if (first === undefined || connection?.messageModel === 'BROADCASTING') return [];
-    return [
-      finding('offsets-beyond', `offsets of ${group}`, {
-        group,
-        topic: first.topic,
-        queues: shortList(beyond.map(queueKey)),
-        offset: first.consumerOffset,
-        end: first.brokerOffset,
-      }),
-    ];
-  });
+function offsetsBeyondQueues({ group, connection, queues }: GroupSnapshot): Finding[] {
+  const beyond = queues.filter(({ consumerOffset, brokerOffset }) => consumerOffset > brokerOffset);
+  const [first] = beyond;
+  if (first === undefined || connection?.messageModel === 'BROADCASTING') return [];
+  return [
+    finding('offsets-beyond', `offsets of ${group}`, {
+      group,
+      topic: first.topic,
+      queues: shortList(beyond.map(queueKey)),
+      offset: first.consumerOffset,
+      end: first.brokerOffset,
+    }),
+  ];
+}
+
+/** The warnings about one consumer group. The console shows them to a user who may read only that group. */
+export const lagWarningsOf = (one: GroupSnapshot): Finding[] => [...fallingBehind(one), ...offsetsBeyondQueues(one)];
+
+export const lagWarnings: Check = ({ groups }) => groups.flatMap(lagWarningsOf);

@@ -16,3 +16,13 @@ export const slowSends: Check = ({ brokers, replicaGroups }) =>
     const slave = replica?.brokerAddress ?? slow.slaveAddress ?? '?';
     return [finding('sends-slow-replica', key, { ...values, slave })];
   });
+
+/** Whether a warning about slow sends only repeats a problem with the same broker's disk. */
+export function isAboutHungDisk({ kind, values }: Finding, problems: readonly Finding[]): boolean {
+  const own = problems
+    .flatMap((one) => [one, ...one.symptoms])
+    .filter((one) => one.values['address'] === values['address']);
+  return (
+    kind === 'sends-slow-disk' && own.some((one) => one.kind === 'sync-overdue' || one.values['reason'] === 'disk-hung')
+  );
+}

@@ -82,7 +82,10 @@ function Result({ report: { findings, total, problemCount, checked, notChecked }
   return (
     <>
       {problemCount === 0 && (
-        <Notice tone={total === 0 ? 'good' : 'neutral'} title={t('No problems found')}>
+        <Notice
+          tone={total === 0 ? 'good' : 'neutral'}
+          title={t(total === 0 ? 'No problems found' : 'Only warnings found')}
+        >
           <p>
             {t(
               'Checked brokers: {brokers}, controllers: {controllers}, name servers: {nameServers}, consumer groups: {consumerGroups}.',

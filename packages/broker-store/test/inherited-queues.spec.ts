@@ -2,7 +2,7 @@ import { type Files, nodeHost, silentLog } from '@batonmq/host';
 import { MemoryDisk } from '@batonmq/simulator';
 import { UNIT_BYTES, writeUnit } from '../src/format/queue-unit';
 import type { StoreOptions } from '../src/index';
-import { MAX_GAP_UNITS } from '../src/queue/offset-jump';
+import { MAX_GAP_UNITS } from '../src/queue/consume-queue';
 import { bodiesOf } from './check-store';
 import { Fixture, accepted, message } from './store-fixture';
 
@@ -35,12 +35,7 @@ class JavaStore {
 
   constructor(private readonly options: Partial<StoreOptions> = {}) {}
 
-  /** @param logStart where the log begins, as if earlier files had expired */
-  async begin({ logStart = 0 } = {}): Promise<this> {
-    if (logStart > 0) {
-      this.files.makeDirs(`${ROOT}/commitlog`);
-      this.files.replace(logFileAt(logStart), Buffer.alloc(LOG_FILE_BYTES));
-    }
+  async begin(): Promise<this> {
     this.master = await this.open();
     return this;
   }
@@ -198,7 +193,7 @@ describe('the queue of a slave that has missed the deletion of its topic', () =>
     { oldEnd: 10, minOffset: 0 },
     { oldEnd: 10 + MAX_GAP_UNITS, minOffset: 10 + MAX_GAP_UNITS },
   ])('keeps what it has accepted as master from its old end at $oldEnd on', async ({ oldEnd, minOffset }) => {
-    const java = await new JavaStore().begin({ logStart: 2 ** 30 });
+    const java = await new JavaStore().begin();
     await java.send('T', 0, named('old', 2));
     java.deleteTopic('T');
     await java.send('T', 0, named('new', 3));

@@ -1,7 +1,6 @@
 import { codeOf } from '@batonmq/host';
 import { ChurnMap, copyString } from '@batonmq/host/internals';
-import type { AppendResult } from '../queue/consume-queue';
-import { isCorruptJump } from '../queue/offset-jump';
+import { type AppendResult, MAX_GAP_UNITS } from '../queue/consume-queue';
 import { emptyHead, endingWith, type Head, NONE } from './journal-records';
 import type { LmqCatalog, LmqInfo } from './lmq-catalog';
 import { LmqDeletions } from './lmq-deletions';
@@ -122,7 +121,7 @@ export class LmqIndex implements LmqCatalog {
       table.append(id, offset, record, tagsCode, isEmptied);
       return 'replaced';
     }
-    if (!restart && isCorruptJump(offset, offset - maxOffset, record.physicalOffset)) return 'rejected';
+    if (!restart && offset - maxOffset > MAX_GAP_UNITS) return 'rejected';
     table.append(id, offset, record, tagsCode, restart);
     return restart || offset === maxOffset ? 'appended' : 'gap';
   }

@@ -2,8 +2,7 @@ import { silentLog } from '@batonmq/host';
 import { ObservedMachine } from '../../test/observed-machine';
 import { UNIT_BYTES, isBlankUnit, unitPhy } from '../format/queue-unit';
 import { OpenFiles } from '../open-files';
-import { ConsumeQueue } from './consume-queue';
-import { MAX_GAP_UNITS } from './offset-jump';
+import { ConsumeQueue, MAX_GAP_UNITS } from './consume-queue';
 import { syncQueueFiles } from './sync-queues';
 import { UnitView } from './unit-view';
 
@@ -85,26 +84,28 @@ it.each([
   },
 );
 
-describe('in a log that is long enough for a jump of the queue offset', () => {
-  const FAR = 1e9;
+describe('after an offset that is too far ahead to fill the gap', () => {
+  const FAR = 10 + MAX_GAP_UNITS;
 
-  it('durably begins again after a gap that is too large to fill', async () => {
+  beforeEach(async () => {
     append([0, 1]);
     await syncAndReboot();
-
-    expect(queue.append(3 + MAX_GAP_UNITS, FAR * SIZE, SIZE, 0)).toBe('restarted');
-    append([FAR + 1]);
-    await syncAndReboot();
-
-    expect(records().filter((one) => one !== 'blank')).toEqual([FAR, FAR + 1]);
-    expect(queue.maxOffset).toBe(5 + MAX_GAP_UNITS);
+    queue.append(FAR, 2 * SIZE, SIZE, 0);
   });
 
-  it.each([20, 25, 40])('keeps its messages if bit %d of an offset has flipped', (bit) => {
-    append([0, 1]);
+  it('durably begins again if the next record continues it', async () => {
+    expect(queue.append(FAR + 1, 3 * SIZE, SIZE, 0)).toBe('restarted');
+    await syncAndReboot();
 
-    expect(queue.append(2 + 2 ** bit, FAR * SIZE, SIZE, 0)).toBe('rejected');
-    expect(records()).toEqual([0, 1]);
+    expect(records().filter((one) => one !== 'blank')).toEqual([2, 3]);
+    expect(queue.maxOffset).toBe(FAR + 2);
+  });
+
+  it('keeps its messages if the next records do not', () => {
+    expect(queue.append(2 * FAR, 3 * SIZE, SIZE, 0)).toBe('rejected');
+    queue.append(4, 4 * SIZE, SIZE, 0);
+
+    expect(records()).toEqual([0, 1, 'blank', 'blank', 4]);
   });
 });
 

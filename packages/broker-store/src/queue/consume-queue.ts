@@ -3,21 +3,29 @@ import { FileSeries } from '../file-series';
 import { UNIT_BYTES, blankUnits, isBlankUnit, isUnit, unitPhy, unitSize, writeUnit } from '../format/queue-unit';
 import type { OpenFiles } from '../open-files';
 import { endByReading, endBySearch } from './find-end';
-import { MAX_GAP_UNITS, isCorruptJump } from './offset-jump';
 import type { ReadableQueue } from './readable-queue';
 import type { UnitView } from './unit-view';
 
 const FIRST_TAIL_UNITS = 32;
 const MAX_TAIL_UNITS = 2048;
+/** The largest gap that is filled with blank units, which take 20 MB then. */
+export const MAX_GAP_UNITS = 1_000_000;
 
 /**
  * - `present`: the queue already has the record
  * - `replaced`: the queue had older records at this offset and after it, and their units were removed
  * - `gap`: missing units were filled with blanks
- * - `restarted`: the gap was too large to fill, so the queue now begins with the record
- * - `rejected`: the record's queue offset is corrupt
+ * - `rejected`: the gap is too large to fill
+ * - `restarted`: the record continues a rejected one, so the queue now begins with these two
  */
 export type AppendResult = 'appended' | 'present' | 'replaced' | 'gap' | 'restarted' | 'rejected';
+
+interface JumpedRecord {
+  readonly queueOffset: number;
+  readonly phy: number;
+  readonly size: number;
+  readonly tagsCode: number;
+}
 
 /** A queue begins at `offset` if the log begins anywhere from `from` to `to`. */
 interface KnownMin {
@@ -61,6 +69,8 @@ export class ConsumeQueue implements ReadableQueue {
   private hasDirtyTail = false;
   /** The last result of `findMin`. Cleared when units change in any other way than by an append. */
   private knownMin: KnownMin | undefined;
+  /** The last record that `followJump` has seen. */
+  private jumped: JumpedRecord | undefined;
 
   constructor(
     files: Files,
@@ -97,10 +107,8 @@ export class ConsumeQueue implements ReadableQueue {
       } else if (this.isEmpty) {
         // All messages have expired, so the log cannot show which replica's end was right. The master's decides.
         this.restartAt(queueOffset);
-      } else if (isCorruptJump(queueOffset, queueOffset - this.maxOffset, phy)) {
-        return 'rejected';
       } else if (queueOffset - this.maxOffset > MAX_GAP_UNITS) {
-        this.restartAt(queueOffset);
+        if (!this.followJump({ queueOffset, phy, size, tagsCode })) return 'rejected';
         result = 'restarted';
       } else {
         this.fillUpTo(queueOffset);
@@ -115,6 +123,23 @@ export class ConsumeQueue implements ReadableQueue {
     if (queueOffset === 0) this.noteFirstUnit(phy);
     this.maxPhysic = phy + size;
     return result;
+  }
+
+  /**
+   * Decides on a record whose queue offset is too far ahead to fill the gap. One such offset is probably damaged,
+   * because RocketMQ's checksum does not cover it, and must not cost the queue its messages. But if the next record
+   * continues it, the jump is real: a slave of RocketMQ 4 keeps the queue of a deleted topic, and continues at its end
+   * if an operator makes it master. Rejecting those records would lose all later messages of the queue.
+   * @returns whether the queue has begun again, with the previous record
+   */
+  private followJump(record: JumpedRecord): boolean {
+    const first = this.jumped;
+    this.jumped = record;
+    if (first?.queueOffset !== record.queueOffset - 1) return false;
+
+    this.restartAt(first.queueOffset);
+    this.append(first.queueOffset, first.phy, first.size, first.tagsCode);
+    return true;
   }
 
   /**

@@ -4,7 +4,6 @@ import { checkAccess } from './check-access';
 
 const SHOP = 'accounts: [{ accessKey: shop-user, secretKey: shop-secret }]';
 const ACCOUNTS = { '/home/conf/plain_acl.yml': SHOP };
-const LOG = { '/store/commitlog/00000000000000000000': 'records' };
 const CREDENTIALS = '{"accessKey":"cluster","secretKey":"cluster-secret"}';
 const GROUP = { enableControllerMode: true, innerClientAuthenticationCredentials: CREDENTIALS };
 const NO_FILE = expect.stringContaining('/home/conf has neither plain_acl.yml');
@@ -12,7 +11,7 @@ const NO_CREDENTIALS = expect.stringContaining('innerClientAuthenticationCredent
 
 function check(keys: Partial<BrokerConfig>, contents: Record<string, string> = {}): string[] {
   const files = new MemoryDisk().boot();
-  for (const directory of ['/home/conf/acl', '/store/config', '/store/commitlog']) files.makeDirs(directory);
+  for (const directory of ['/home/conf/acl', '/store/config']) files.makeDirs(directory);
   for (const [path, text] of Object.entries(contents)) files.replace(path, text);
   const paths = { rocketmqHome: '/home', storePathRootDir: '/store' };
   return checkAccess({ ...defaultsOf(brokerConfig, anyMachine), ...paths, aclEnable: true, ...keys }, files);
@@ -21,7 +20,7 @@ function check(keys: Partial<BrokerConfig>, contents: Record<string, string> = {
 it.each([
   ['nothing else', {}, {}],
   ['only the cluster credentials', { innerClientAuthenticationCredentials: CREDENTIALS }, {}],
-  ["a group's store of RocketMQ", GROUP, LOG],
+  ['an empty store in a group', GROUP, {}],
   ['an empty table of users', {}, { '/store/config/authUsers.json': '{"users":[]}' }],
 ])('refuses aclEnable without an account file, and with %s', (_, keys, contents) => {
   expect(() => check(keys, contents)).toThrow(/has neither plain_acl.yml.*set rocketmqHome/);
@@ -35,9 +34,12 @@ it.each([
   ['no account file, but stored users', {}, { '/store/config/authUsers.json': '{"users":[{}]}' }, [NO_FILE]],
   ['a group without credentials', { enableControllerMode: true }, ACCOUNTS, [NO_CREDENTIALS]],
   ['a group with them', GROUP, ACCOUNTS, []],
-  ['no account file on a new replica', GROUP, {}, [NO_FILE]],
-  ['no account file on a replica that is being refilled', GROUP, { ...LOG, '/store/batonmq-format-1': '' }, [NO_FILE]],
-  ['a file without accounts', {}, { '/home/conf/plain_acl.yml': '' }, [expect.stringContaining('have no accounts')]],
+  [
+    'a new replica with an empty file',
+    GROUP,
+    { '/home/conf/plain_acl.yml': '' },
+    [expect.stringContaining('have no accounts')],
+  ],
 ])('accepts %s', (_, keys, contents, warnings) => {
   expect(check(keys, contents)).toEqual(warnings);
 });

@@ -1,6 +1,5 @@
 import { aclDirectory, hasAclFiles, readAclFiles, readAuthSettings } from '@batonmq/auth';
-import { requireKnownFormat } from '@batonmq/broker-store/internals';
-import { storePaths, type BrokerConfig } from '@batonmq/config';
+import type { BrokerConfig } from '@batonmq/config';
 import type { Files } from '@batonmq/host';
 import { BrokerError } from '../../errors';
 import { usersPath } from './users-file';
@@ -10,7 +9,7 @@ import { usersPath } from './users-file';
  * Both are typical of an upgrade from RocketMQ 4: the accounts stay in RocketMQ's directory, and its brokers trusted
  * each other by address. Changes no file.
  * @returns warnings
- * @throws BrokerError BAD_CONFIG; AuthError BAD_SETTING, BAD_ACL_FILE; StoreError FORMAT_UNKNOWN; HostError
+ * @throws BrokerError BAD_CONFIG; AuthError BAD_SETTING, BAD_ACL_FILE; HostError
  */
 export function checkAccess(config: BrokerConfig, files: Files): string[] {
   const { isOn, inner, readsAclFiles, firstUser } = readAuthSettings(config);
@@ -20,15 +19,16 @@ export function checkAccess(config: BrokerConfig, files: Files): string[] {
   if (readsAclFiles) {
     const directory = aclDirectory(config.rocketmqHome);
     const accounts = readAclFiles(files, directory).size;
-    // A new or refilled replica gets the users from its master. The first start on a store of RocketMQ may lead at
-    // once.
-    const mayCopyUsers = isInGroup && inner !== undefined && !hasStoreOfRocketmq(config, files);
     const hasOtherUsers = config.authenticationEnabled || firstUser !== undefined || hasStoredUsers(config, files);
     if (!hasAclFiles(files, directory)) {
       const problem = `aclEnable is set, but ${directory} has neither plain_acl.yml nor acl/*.yml`;
       const hint = "copy them from RocketMQ's conf directory, or set rocketmqHome to the directory above it";
-      if (!hasOtherUsers && !mayCopyUsers) {
-        throw new BrokerError('BAD_CONFIG', `${problem}, so every client would be rejected`, { hint });
+      if (!hasOtherUsers) {
+        // A new replica cannot know whether its master has stored users. It does not copy the accounts of the master's
+        // files, so without them it would join, and reject every client after a failover.
+        throw new BrokerError('BAD_CONFIG', `${problem}, so every client would be rejected`, {
+          hint: isInGroup ? `${hint}; if the group's users were all made with createUser, an empty file will do` : hint,
+        });
       }
       warnings.push(`${problem}; ${hint}`);
     } else if (accounts === 0 && !hasOtherUsers) {
@@ -43,11 +43,6 @@ export function checkAccess(config: BrokerConfig, files: Files): string[] {
     );
   }
   return warnings;
-}
-
-function hasStoreOfRocketmq(config: BrokerConfig, files: Files): boolean {
-  const { root, commitLogs } = storePaths(config);
-  return requireKnownFormat(files, root) === 0 && commitLogs.some((directory) => files.list(directory).length > 0);
 }
 
 /** A damaged file counts, because the start repairs or reports it. */

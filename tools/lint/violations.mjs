@@ -94,6 +94,19 @@ const inSources = [
   },
   {
     project: 'broker',
+    folder: 'capabilities/sql/',
+    rule: 'no-restricted-imports',
+    what: 'a capability imports another one through an entry point',
+    code: `import { GroupSession } from '../../internals';\nexport const violation = GroupSession;\n`,
+  },
+  {
+    project: 'broker-tiered',
+    rule: 'no-restricted-imports',
+    what: 'a capability in a package of its own imports another one',
+    code: `import { pop } from '@batonmq/broker';\nexport const violation = pop;\n`,
+  },
+  {
+    project: 'broker',
     folder: 'core/',
     rule: 'no-restricted-imports',
     what: 'the core of the broker imports a capability',

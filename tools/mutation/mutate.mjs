@@ -36,7 +36,11 @@ const { values, positionals } = parseArgs({
 const [name, ...files] = positionals;
 const minutes = Number(values.minutes);
 const mutantMs = Number(values['mutant-ms']);
-if (values.help || !Object.hasOwn(TARGETS, name) || !(minutes > 0 && mutantMs > 0)) fail(USAGE);
+if (values.help) {
+  console.log(USAGE);
+  process.exit(0);
+}
+if (!Object.hasOwn(TARGETS, name) || !(minutes > 0 && mutantMs > 0)) fail(USAGE);
 if (Number.parseInt(process.versions.node, 10) < 24) fail(`expected Node.js 24 or later, found ${process.version}`);
 
 process.chdir(fileURLToPath(new URL('../..', import.meta.url)));

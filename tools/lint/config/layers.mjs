@@ -1,5 +1,5 @@
 // What may import what: the layers of CONTRIBUTING.md, and the capabilities inside the broker.
-import { readdirSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
 import { hostOnlyImports } from './host-only.mjs';
 
 /** What every app may import. */
@@ -57,16 +57,25 @@ const boundaryOptions = (more) => ({
 /** The allowed dependencies between layers. @param more extra tags that tests may import */
 export const moduleBoundaries = (...more) => ({ '@nx/enforce-module-boundaries': ['error', boundaryOptions(more)] });
 
-const brokerCapabilities = readdirSync(new URL('../../../packages/broker/src/capabilities', import.meta.url), {
-  withFileTypes: true,
-})
+const brokerSource = new URL('../../../packages/broker/src/', import.meta.url);
+const brokerCapabilities = readdirSync(new URL('capabilities', brokerSource), { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name);
+const message = 'Do not import capabilities; they register with the core: docs/decisions/0011-capabilities.md.';
+
+/** The broker's entry points and the standard list would lead to all capabilities. */
 const restrictedFolders = (folders) =>
-  hostOnlyImports({
-    regex: `^(\\.\\.?/)+((${folders.join('|')})/|standard-list$)`,
-    message: 'Do not import capabilities; they register with the core: docs/decisions/0011-capabilities.md.',
-  });
+  hostOnlyImports(
+    { regex: `^(\\.\\.?/)+(${folders.join('|')})/`, message },
+    { regex: '^(\\.\\.?/)*(\\.\\.?|(index|internals|standard-list)(\\.js)?)$', message },
+  );
+
+/** The names that an entry point of the broker exports from the capabilities. */
+function capabilityExportsOf(entryPoint) {
+  const source = readFileSync(new URL(entryPoint, brokerSource), 'utf8');
+  const lists = source.match(/(?<=\{)[^}]*(?=\} from '\.\/capabilities\/)/g);
+  return lists.join().replaceAll('type ', '').match(/\w+/g);
+}
 
 /** Neither the core of `broker` nor another capability may import a capability's folder. */
 export const capabilityOverrides = [
@@ -81,4 +90,13 @@ export const capabilityOverrides = [
     excludeFiles: ['**/*.spec.ts'],
     rules: restrictedFolders(['capabilities', ...brokerCapabilities.filter((other) => other !== own)]),
   })),
+  {
+    files: ['packages/broker-tiered/src/**/*.ts'],
+    // These two may import Node.js modules, and import nothing of the broker.
+    excludeFiles: ['packages/broker-tiered/src/jobs/{job-thread,thread-runner}.ts', '**/*.spec.ts'],
+    rules: hostOnlyImports(
+      { group: ['@batonmq/broker'], importNames: capabilityExportsOf('index.ts'), message },
+      { group: ['@batonmq/broker/internals'], importNames: capabilityExportsOf('internals.ts'), message },
+    ),
+  },
 ];

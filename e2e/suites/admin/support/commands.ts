@@ -1,6 +1,6 @@
 /**
  * An mqadmin command line and how strictly its output is compared. `{…}` is a placeholder for a cluster-specific value
- * (see admin/state.ts); `-n` is added.
+ * (see state.ts); `-n` is added.
  */
 export interface AdminCommand {
   readonly line: string;

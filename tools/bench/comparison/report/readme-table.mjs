@@ -83,7 +83,7 @@ const ENGLISH = {
   caption: (cores) =>
     `Messages per second on ${cores} shared cores, with 1 KB messages and three replicas unless a row says otherwise. ` +
     'The [benchmarks](docs/evaluation/benchmarks.md) have the method, the rule for ties, and all workloads.',
-  onLargeStore: (title) => `${title}, on a large store`,
+  onLargeStore: (title) => `${title}, in a separate run on a large store`,
   score: scoreText,
   lossesTo: (name, titles) => `to ${name} in ${list(titles.map((title) => `_${title}_`))}`,
   losses: (parts) => `It loses ${parts.join('; ')}.`,
@@ -98,7 +98,7 @@ const CHINESE = {
   caption: (cores) =>
     `表中为每秒消息数，所有进程共用 ${cores} 个 CPU 核心；除另有注明外，消息大小为 1 KB，三副本。` +
     '测试方法、持平的判定规则和全部负载见[性能测试](docs/evaluation/benchmarks.md)。',
-  onLargeStore: (title) => `${title}，大容量存储`,
+  onLargeStore: (title) => `${title}，单独测试的大容量存储`,
   score: ({ name, wins, ties, losses, total }) =>
     `在双方都测试过的全部 ${total} 种负载中，BatonMQ 对 ${name} **${wins} 胜 ${ties} 平 ${losses} 负**。`,
   lossesTo: (name, titles) => `落后于 ${name} 的是${titles.map((title) => `“${title}”`).join('')}`,

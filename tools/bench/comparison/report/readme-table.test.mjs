@@ -100,6 +100,7 @@ test('the losses on the large store are named by the same rule', () => {
   };
   assert.equal(
     lossesOf({}, { sides }),
-    'It loses to RocketMQ in _Start, on a large store_ and _Send while a log file expires, on a large store_.',
+    'It loses to RocketMQ in _Start, in a separate run on a large store_ and ' +
+      '_Send while a log file expires, in a separate run on a large store_.',
   );
 });

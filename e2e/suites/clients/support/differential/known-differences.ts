@@ -155,10 +155,8 @@ const TABLES: readonly KnownDifference[] = [
   },
   {
     what: 'Header fields that are ignored',
-    reason: 'The end of a queue is always its confirmed end; the others do not change a response.',
-    tables: {
-      field: ['GET_MAX_OFFSET.committed', 'CONSUME_MESSAGE_DIRECTLY.*SysFlag'],
-    },
+    reason: 'The end of a queue is always its confirmed end.',
+    tables: { field: ['GET_MAX_OFFSET.committed'] },
   },
   {
     what: 'Response fields that are not declared',

@@ -3,6 +3,8 @@ import { Rejections } from './rejections';
 const DENIED = { request: 'SEND_MESSAGE', code: 'NO_PERMISSION', topic: 'orders' };
 const every = (step: number, from: number, to: number): number[] =>
   Array.from({ length: Math.floor((to - from) / step) + 1 }, (_, at) => from + at * step);
+/** Three rejections at each of these seconds. */
+const runsAt = (seconds: number[]): number[] => seconds.flatMap((at) => [at, at, at]);
 
 function setUp() {
   const clock = { nowMs: 0, monotonicMs: () => clock.nowMs };
@@ -12,11 +14,13 @@ function setUp() {
 it.each<[string, number[], number, boolean, boolean]>([
   ['one a second', every(1, 0, 20), 21, false, true],
   ['a job that runs each minute', every(60, 0, 120), 170, false, true],
-  ['a job that runs every five minutes', every(300, 0, 600), 890, false, true],
+  ['a job that runs every five minutes', runsAt(every(300, 0, 600)), 890, false, true],
   ['a job that takes 12 s of each minute', [0, 60, 120].flatMap((at) => every(1, at, at + 12)), 170, false, true],
-  ['a job that has missed two runs', every(300, 0, 600), 1210, false, false],
-  ['one an hour', every(3600, 0, 7200), 7200, false, false],
-  ['a failover every two minutes', every(120, 0, 1200), 1200, true, false],
+  ['a job that has missed two runs', runsAt(every(300, 0, 600)), 1210, false, false],
+  ['an occasional bad message', [10, 610, 1450], 1460, false, false],
+  ['a fixed incident after two bad messages', [0, 600, ...every(1, 1200, 1260)], 1280, false, false],
+  ['a job that runs each hour', runsAt(every(3600, 0, 7200)), 7200, false, false],
+  ['a failover every two minutes', runsAt(every(120, 0, 1200)), 1200, true, false],
   ['a burst', every(0.125, 0, 8), 8, false, false],
   ['two bursts', [...every(1, 0, 3), ...every(1, 30, 33)], 33, false, false],
   ['a series that has stopped', every(1, 0, 60), 68, false, false],

@@ -10,6 +10,8 @@ const SWEEP_MS = 1000;
 
 /** A job that runs this rarely is still noticed, at its third run. */
 const MAX_SILENCE_MS = 16 * 60_000;
+/** A shorter series is a stray bad message, and not a run of a job. */
+const MIN_RUN_COUNT = 3;
 const LASTING = { minSpanMs: 15_000, maxPauseMs: 65_000 };
 /** These must outlast any failover, and the failovers of a rolling restart must not add up. */
 const TRANSIENT = { minSpanMs: 30_000, maxPauseMs: 10_000 };
@@ -37,7 +39,7 @@ interface Entry {
   readonly rejection: Rejection;
   readonly isTransient: boolean;
   readonly series: Recurrence;
-  /** The starts of the series. Those of transient responses are not counted, because each may be a failover. */
+  /** The series that are long enough. Those of transient responses are not counted, because each may be a failover. */
   readonly runs: Recurrence;
   /** The rejections since the first of those runs, and the times of the first and the last. */
   count: number;
@@ -62,14 +64,12 @@ export class Rejections {
       this.entryOf({ request, code }, isTransient, 2 * MAX_NAMED_ENTRIES);
     if (entry === undefined) return;
 
-    if (entry.series.hasEnded(nowMs)) {
-      if (entry.runs.hasEnded(nowMs)) {
-        entry.count = 0;
-        entry.firstMs = nowMs;
-      }
-      if (!isTransient) entry.runs.add(nowMs);
+    if (entry.series.hasEnded(nowMs) && entry.runs.hasEnded(nowMs)) {
+      entry.count = 0;
+      entry.firstMs = nowMs;
     }
     entry.series.add(nowMs);
+    if (!isTransient && entry.series.count === MIN_RUN_COUNT) entry.runs.add(nowMs);
     entry.count += 1;
     entry.lastMs = nowMs;
   }

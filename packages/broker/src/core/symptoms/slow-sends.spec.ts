@@ -12,6 +12,7 @@ it.each<[string, SendSample[], string | undefined]>([
   ['a few slow sends a minute', times(6, SLOW, ...times(9, IDLE)), 'unknown'],
   ['a slow batch every 40 s', times(3, SLOW, ...times(39, IDLE)), 'unknown'],
   ['a slow batch every five minutes', times(3, SLOW, ...times(299, IDLE)), 'unknown'],
+  ['single sends that meet a hiccup', times(3, { ...SLOW, count: 1 }, ...times(299, IDLE)), undefined],
   ['two bursts', times(2, ...times(100, IDLE), ...times(25, SLOW)), undefined],
   ['bursts between fast sends', times(5, ...times(60, FAST), ...times(5, SLOW)), undefined],
   [

@@ -12,6 +12,8 @@ const RECOVERED_SAMPLES = 5;
 const RUN_PAUSE_MS = 30_000;
 /** A job that runs this rarely is still noticed, at its third run. */
 const MAX_SILENCE_MS = 16 * 60_000;
+/** Fewer slow sends are a hiccup, and not a run of a job. */
+const MIN_RUN_COUNT = 3;
 /** A cause that was seen less often may be chance. */
 const MIN_SIGHTINGS = 3;
 
@@ -31,9 +33,11 @@ export interface SendSample {
 interface Streak {
   readonly firstMs: number;
   lastMs: number;
-  /** The starts of the runs, and that of the last one. */
+  /** The runs that have had enough sends. */
   readonly runs: Recurrence;
+  /** The start of the last run, and its slow sends. */
   runFirstMs: number;
+  runCount: number;
   slowSamples: number;
   fastSamples: number;
   fastInARow: number;
@@ -99,6 +103,7 @@ export class SlowSends {
       lastMs: nowMs,
       runs: new Recurrence(MAX_SILENCE_MS),
       runFirstMs: nowMs,
+      runCount: 0,
       slowSamples: 0,
       fastSamples: 0,
       fastInARow: 0,
@@ -107,9 +112,12 @@ export class SlowSends {
       sightings: new Map(),
     };
     if (isNewRun) {
-      this.streak.runs.add(nowMs);
       this.streak.runFirstMs = nowMs;
+      this.streak.runCount = 0;
     }
+    const wasRun = this.streak.runCount >= MIN_RUN_COUNT;
+    this.streak.runCount += count;
+    if (!wasRun && this.streak.runCount >= MIN_RUN_COUNT) this.streak.runs.add(nowMs);
     this.streak.lastMs = nowMs;
     this.streak.slowSamples += 1;
     this.streak.fastInARow = 0;

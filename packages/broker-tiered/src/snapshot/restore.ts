@@ -108,10 +108,11 @@ async function restore(core: BrokerCore, bucket: Bucket, options: RestoreOptions
     ...(await missingObjects(bucket, segments)),
   ];
 
-  host.files.makeDirs(storePaths(config).root);
-  host.files.replace(restoreMarker(config), '');
+  // The marker would refuse this start too. Until the marker is durable, the store is empty.
   await core.start();
   try {
+    host.files.replace(restoreMarker(config), '');
+    await host.files.syncDirs([storePaths(config).root]);
     store.format.raiseTo(snapshot.header.storeFormat);
     installTables(core, point);
     await copyLog(

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { eventually } from '../../harness/deadline';
 import { MACHINES, SECTIONS, useMachines, type GuideMachines } from '../../harness/jest/guide-machines';
 import { CLUSTER_CREDENTIALS, JAVA_ACL_KEYS } from '../../harness/java-acl';
@@ -6,7 +7,8 @@ import { javaClassPath, javaFlags } from '../../harness/java-programs';
 import { interopSuite } from '../../harness/jest/interop-suite';
 
 it('covers every section of the page that has commands', () => {
-  const source = readFileSync(__filename, 'utf8');
+  const files = [__filename, join(__dirname, '../../harness/jest/guide-machines.ts')];
+  const source = files.map((file) => readFileSync(file, 'utf8')).join();
   expect([...SECTIONS].filter(([heading, commands]) => commands && !source.includes(`'${heading}'`))).toEqual([]);
 });
 
@@ -88,7 +90,9 @@ interopSuite('upgrades to controller mode', ['namespaces', 'jdk', 'maven'], () =
 
   beforeEach(async () => {
     current().profile = CLUSTER_CREDENTIALS;
-    for (const machine of MACHINES) await current().run(machine, `echo '${JAVA_ACL_KEYS}' >>broker.conf`);
+    // Step 4 of "Before an upgrade".
+    const configure = `echo '${JAVA_ACL_KEYS}' >>broker.conf; grep ^innerClient broker.conf >>controller.conf`;
+    for (const machine of MACHINES) await current().run(machine, configure);
     await current().follow('Start embedded controllers');
   });
 

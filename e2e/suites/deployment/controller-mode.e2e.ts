@@ -66,9 +66,11 @@ interopSuite('upgrades to controller mode', ['namespaces', 'jdk', 'maven'], () =
     await current().run(3, 'mqadmin createUser -b 10.0.0.1:10911 -u shop -p shop-secret');
     await current().run(3, 'mqadmin createAcl -b 10.0.0.1:10911 -s User:shop -r Topic:Orders -a Pub -d Allow');
     await current().until('mqadmin sendMessage -t Orders -p old', /SEND_OK/);
-    // `exportUsers` asks for the status, and a new JVM on a busy machine can be too slow the first time.
-    await current().until('mqadmin brokerStatus -b 10.0.0.1:10911', /commitLogMaxOffset/);
   }
+
+  /** `exportUsers` asks for the broker's status, which a JVM on a busy machine may not compute within the timeout. */
+  const saveUsers = (heading: string): Promise<string> =>
+    eventually(30_000, 'the users are saved', () => current().follow(heading, 0, 1), 2000);
 
   async function stopJava(machine: number): Promise<void> {
     await current().run(machine, `pkill -f '${JVM}'`);
@@ -100,9 +102,9 @@ interopSuite('upgrades to controller mode', ['namespaces', 'jdk', 'maven'], () =
     await startJava(1, 'brokerId=0 brokerRole=ASYNC_MASTER');
     await startJava(2, 'brokerId=1 brokerRole=SLAVE');
     await fill();
-    await current().follow('Upgrade from master-slave', 0, 1);
+    await saveUsers('Upgrade from master-slave');
     const aligned = async () => / (\d+)\n.* \1\n/.test(await current().follow('Upgrade from master-slave', 1, 2));
-    await eventually(15_000, 'the offsets are equal', aligned, 2000);
+    await eventually(30_000, 'the offsets are equal', aligned, 2000);
     for (const machine of [1, 2]) await stopJava(machine);
     await current().follow('Upgrade from master-slave', 2);
     expect(await afterSwitch()).toContain('BODY: old');
@@ -112,7 +114,7 @@ interopSuite('upgrades to controller mode', ['namespaces', 'jdk', 'maven'], () =
     await startJava(1, 'enableDLegerCommitLog=true dLegerGroup=a dLegerPeers=n0-10.0.0.1:40911 dLegerSelfId=n0');
     for (const machine of [2, 3]) await current().run(machine, 'mkdir store');
     await fill();
-    expect(await current().follow('Upgrade from DLedger', 0, 1)).toContain('Diff Total: 0');
+    expect(await saveUsers('Upgrade from DLedger')).toContain('Diff Total: 0');
     await stopJava(1);
     await current().follow('Upgrade from DLedger', 1);
     expect(await afterSwitch()).not.toContain('BODY: old');

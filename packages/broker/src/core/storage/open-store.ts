@@ -1,6 +1,6 @@
 import { requireKnownFormat } from '@batonmq/broker-store/internals';
 import { storePaths } from '@batonmq/config';
-import { codeOf, textOf } from '@batonmq/host';
+import { HostError, codeOf, textOf } from '@batonmq/host';
 import { parentDirectory } from '@batonmq/host/internals';
 import { BrokerError } from '../../errors';
 import { LOST_TABLES_HINT, hasLostTables } from '../metadata/lost-tables';
@@ -20,7 +20,7 @@ export interface ExpiredLog {
  * the start is checked first, so that a refused store still works with the broker and the settings that it had.
  *
  * @param expiredLog is discarded first
- * @throws StoreError; HaError HA_IDENTITY_MISMATCH; BrokerError BAD_CONFIG, METADATA_UNREADABLE
+ * @throws StoreError; HaError HA_IDENTITY_MISMATCH; BrokerError BAD_CONFIG, METADATA_UNREADABLE; HostError
  */
 export async function openStore(core: WithDerivedState, expiredLog: ExpiredLog | undefined): Promise<void> {
   const { host, config, store, metadata } = core;
@@ -78,7 +78,7 @@ function checkEpochFilePath({ host, config, replication }: WithDerivedState): vo
   try {
     if (replication !== undefined) host.files.checkWritable?.(parentDirectory(path));
   } catch (cause) {
-    throw new BrokerError('BAD_CONFIG', `cannot save the epochs in ${path}: ${textOf(cause)}`, {
+    throw new HostError('FILE_IO', `cannot save the epochs in ${path}: ${textOf(cause)}`, {
       hint: 'correct storePathEpochFile, or the permissions of its directory',
       cause,
     });

@@ -9,8 +9,7 @@ import { CertificateExpiry, LoopDelay, limitMetrics, prometheusName, type Metric
 import { World } from '@batonmq/simulator';
 
 const host = new World({ seed: 1 }).machine('node').boot();
-const read = (name: string): string =>
-  readFileSync(join(__dirname, '../../../docs/operations/monitoring', name), 'utf8');
+const read = (name: string): string => readFileSync(join(__dirname, '../../../docs', name), 'utf8');
 
 /** The Prometheus names of all exported metrics. */
 function exportedNames(): Set<string> {
@@ -42,7 +41,7 @@ function exportedNames(): Set<string> {
 
 /** RocketMQ's Prometheus names from sections 3 to 6, excluding unsupported store types. */
 function rocketmqNames(): string[] {
-  const page = read('../protocol/metrics.md');
+  const page = read('protocol/metrics.md');
   const part = page.slice(page.indexOf('## 3. Broker'), page.indexOf('## 7. Proxy'));
   const rows = part.matchAll(/^\| (\w+) \| ([CHGU]) \| (\w*) ?\|/gm);
   // Section 3.3 and others have the value in the third column: a text of several words is none of Prometheus' suffixes.
@@ -66,7 +65,9 @@ it.each(['alerts.yml', 'grafana.json'])('%s uses only exported metrics', (file) 
 });
 
 it('every alert is explained', () => {
-  const page = readFileSync(join(__dirname, '../../../docs/operations/monitoring.md'), 'utf8');
-  const alerts = [...read('alerts.yml').matchAll(/alert: (\w+)/g)].map(([, name]) => name as string);
+  const page = read('operations/monitoring.md');
+  const alerts = [...read('operations/monitoring/alerts.yml').matchAll(/alert: (\w+)/g)].map(
+    ([, name]) => name as string,
+  );
   expect(alerts.filter((name) => !page.includes(`| ${name} `))).toEqual([]);
 });

@@ -58,7 +58,7 @@ it("RocketMQ's names are all there, with the same units", () => {
 
 it.each(['alerts.yml', 'grafana.json'])('%s uses only exported metrics', (file) => {
   const names = exportedNames();
-  const asked = read(file).match(/\b(rocketmq|batonmq)_[a-z_]+\b/g) ?? [];
+  const asked = read(`operations/monitoring/${file}`).match(/\b(rocketmq|batonmq)_[a-z_]+\b/g) ?? [];
   expect(asked.length).toBeGreaterThan(10);
   const unknown = asked.filter((name) => !names.has(name) && !names.has(name.replace(/_(bucket|sum|count)$/, '')));
   expect(unknown).toEqual([]);

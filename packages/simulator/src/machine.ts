@@ -12,6 +12,7 @@ import { simWatchdog } from './watchdog';
 import { simTimers } from './timers';
 import type { Trace } from './trace';
 
+const MAX_CLOCK_LEAD_MS = 100;
 const MEMORY_BYTES = 8 * 2 ** 30;
 
 /** Options for `World.machine`. */
@@ -73,6 +74,11 @@ export class SimMachine implements NetworkNode {
   /** Whether a process is running on this machine. */
   get running(): boolean {
     return this.process?.alive === true;
+  }
+
+  /** How much longer the process is held by blocking calls that it has already made, such as syncs of a slow disk. */
+  get blockedMs(): number {
+    return this.running ? Math.max(0, (this.process?.blockedUntil ?? 0) - this.world.loop.now()) : 0;
   }
 
   /** Starts a process and returns its Host, first killing any running process. */
@@ -192,7 +198,8 @@ export class SimMachine implements NetworkNode {
 
   /**
    * Virtual time plus the steps of recent readings, and the time that this tick has waited for uncached reads. The lead
-   * disappears as virtual time catches up.
+   * disappears as virtual time catches up. A process that has computed for long waits for that, because an overloaded
+   * machine falls behind with its work; its clock does not run ahead of all others.
    */
   private readClock(): number {
     const { loop, clockStepMs } = this.world;
@@ -207,6 +214,7 @@ export class SimMachine implements NetworkNode {
     }
     if (this.lastReadingMs < now) this.lastReadingMs = now;
     this.lastReadingMs += this.prng.next() * clockStepMs;
+    if (this.lastReadingMs > now + MAX_CLOCK_LEAD_MS) this.process?.block(loop.now(), 0, this.lastReadingMs);
     return this.lastReadingMs;
   }
 

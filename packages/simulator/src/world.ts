@@ -15,7 +15,7 @@ export interface WorldOptions {
   startWallMs?: number;
   /**
    * Each reading advances a machine's clocks by a random amount up to this, as computing time does on a real machine.
-   * Default 0: clocks stand still within an event.
+   * Beyond a lead of 100 ms, the process waits for virtual time. Default 0: clocks stand still within an event.
    */
   clockStepMs?: number;
   /** Lines kept in the trace; default 10,000. */

@@ -219,3 +219,31 @@ it('shows the wait of an uncached read on a clock that many readings have put ah
   files.open('/old', 'read').readSync(Buffer.alloc(4), 0, 4, 0);
   expect(clock.monotonicMs() - beganMs).toBeCloseTo(1, 1);
 });
+
+it('delays a process that computes for long, instead of letting its clock run ahead', async () => {
+  const world = new World({ seed: 1, clockStepMs: 1 });
+  const busy = world.machine('busy').boot();
+  const idle = world.machine('idle').boot();
+  const leads: number[] = [];
+  busy.timers.every(10, () => {
+    leads.push(busy.clock.wallMs() - idle.clock.wallMs());
+    for (let count = 0; count < 100; count++) busy.clock.monotonicMs();
+  });
+
+  await world.run(5000);
+
+  expect(leads.length).toBeGreaterThan(50);
+  expect(Math.max(...leads)).toBeLessThanOrEqual(101);
+});
+
+it('tells how long the syncs of a slow disk still hold a process', async () => {
+  const world = new World({ seed: 1 });
+  const machine = world.machine('a');
+  const { files } = machine.boot();
+  machine.disk.slow(100);
+  for (let count = 0; count < 3; count++) files.syncDir('/');
+
+  await world.run(50);
+
+  expect(machine.blockedMs).toBe(250);
+});

@@ -174,7 +174,10 @@ export class Environment {
     const lateMs = isSlow && brokerConfig?.allAckInSyncStateSet ? LATE_SLAVE_RETURNS_MS : 0;
     // A classic slave learns where its master is when it registers with a name server.
     const registrationMs = this.has('classic') ? this.timeouts.registerNameServerPeriod : 0;
-    return this.until(what, () => haveFaultsEnded() && this.isHealthy(), lateMs + registrationMs + this.catchUpMs());
+    // A start makes all its blocking syncs within one event, so each takes as long as the disk needed at that moment.
+    const blockedMs = Math.ceil(Math.max(...this.cluster.nodes.map(({ machine }) => machine.blockedMs)));
+    const extraMs = lateMs + registrationMs + blockedMs + this.catchUpMs();
+    return this.until(what, () => haveFaultsEnded() && this.isHealthy(), extraMs);
   }
 
   /** With flow control, a slave that sends do not need copies what it lacks at the configured rate. */

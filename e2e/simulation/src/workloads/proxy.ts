@@ -80,6 +80,9 @@ export const proxy: Workload = {
     await expectOk(context.admin.createGroup(deadLetters.consumerGroup));
     let offset = 0;
     context.consume(async () => {
+      // A real consumer has no route until the first dead letter, and `doctor` reports one that pulls regardless.
+      const exists = context.cluster.brokers.some(({ service }) => service?.core.topics.get(deadLetters.topic));
+      if (!exists) return context.sleep(800);
       const { messages, next } = await context.admin.pull(deadLetters, offset);
       offset = next;
       for (const { body } of messages) {

@@ -1,4 +1,5 @@
-import { Group } from '../support/replica-group';
+import { RequestCode } from '@batonmq/remoting';
+import { Group, type BrokerNode } from '../support/replica-group';
 
 describe.each(['10000', '30000'])('with one copy and controllerHeartBeatTimeoutMills=%s', (timeoutMs) => {
   const keys = { allAckInSyncStateSet: 'false', controllerHeartBeatTimeoutMills: timeoutMs };
@@ -54,4 +55,22 @@ describe.each([3000, 10_000])('with a heartbeat timeout of %i ms, the master kee
     }
     expect(cluster.groupState()?.masterEpoch).toBe(1);
   });
+});
+
+// Regression: the notification stalled the connection on which the controller probes a new member (seed 122000238).
+it('a slave that a role notification did not reach rejoins soon after a long partition', async () => {
+  const group = await Group.start({}, { brokers: 3, pace: 'default', network: { maxBackoffMs: 120_000 } });
+  const { cluster, master, slave } = group;
+  const [cutOff] = cluster.brokers.filter((node) => node !== master && node !== slave) as [BrokerNode];
+  const others = cluster.nodes.filter((node) => node !== cutOff).map(({ name }) => name);
+
+  // The controller has just probed this slave, so it keeps their connection for the notification.
+  cluster.partition([cutOff.name], others);
+  const brokerId = String(cluster.brokerIdOf(slave.name));
+  const designation = { clusterName: 'DefaultCluster', brokerName: 'broker-a', brokerId, designateElect: 'true' };
+  await group.invoke(RequestCode.CONTROLLER_ELECT_MASTER, designation, '', cluster.controllerAddress);
+  await cluster.world.run(60_000);
+  cluster.heal();
+
+  await cluster.until('the slave is in sync', 10_000, () => cluster.groupState()?.syncStateSet.length === 3);
 });

@@ -90,6 +90,11 @@ export class Controller implements Lifecycle {
   private readonly server: RemotingServer;
   private readonly fallback: AddressFallback;
   private readonly client: RemotingClient;
+  /**
+   * One-way requests have no timeout that would reveal a connection that a network fault has left silent. On the
+   * connections of `client`, one of them could delay the probes after the fault by as long as the fault has lasted.
+   */
+  private readonly notificationClient: RemotingClient;
   private readonly users: Lifecycle | undefined;
   private readonly notifier: RoleNotifier;
   private readonly recent: RecentElections;
@@ -123,14 +128,16 @@ export class Controller implements Lifecycle {
     this.consensus = consensus(this.machine, options.sign);
 
     this.fallback = internalAddressFallback(host.timers, (address) => internalAddressIn(this.machine.groups, address));
-    this.client = new RemotingClient(host, { tls: options.clientTls, sign: options.sign, fallback: this.fallback });
+    const clientOptions = { tls: options.clientTls, sign: options.sign, fallback: this.fallback };
+    this.client = new RemotingClient(host, clientOptions);
+    this.notificationClient = new RemotingClient(host, clientOptions);
     this.users = options.trackUsers?.({
       usersPath: usersPathOf(config, host.machine.homeDir, this.controllers.selfId),
       client: this.client,
       groups: () => groupsOf(this.machine.groups),
     });
 
-    this.notifier = new RoleNotifier(host, this.client);
+    this.notifier = new RoleNotifier(host, this.notificationClient);
     this.probe = new BrokerProbe(this.client);
     this.recent = new RecentElections(host);
     this.failoverStats = new FailoverStats(host.clock);
@@ -242,6 +249,7 @@ export class Controller implements Lifecycle {
     await this.server.stop();
     await this.users?.stop();
     await this.client.stop();
+    await this.notificationClient.stop();
     await this.consensus.stop();
   }
 

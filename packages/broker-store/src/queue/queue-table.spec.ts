@@ -1,5 +1,6 @@
 import { ObservedStore, PERIOD_MS, QUEUES, RECORD, REPLICA, ROOT, queueFile } from '../../test/observed-store';
 import { LmqIndex } from '../lmq/lmq-index';
+import type { StoreServices } from '../store/store-services';
 import { ConsumeQueue } from './consume-queue';
 import { Topic } from './queue-table';
 
@@ -19,6 +20,18 @@ it('keeps topics apart whose names have the same hash', async () => {
   await node.send('b', { topic: 'BB' });
 
   expect([node.letters('Aa'), node.letters('BB')]).toEqual(['a', 'b']);
+});
+
+it('forgets all but the latest 10,000 deleted topics once the log starts after their deletion', async () => {
+  const { store } = await ObservedStore.with('');
+  const { table } = (store as unknown as { services: StoreServices }).services.deps;
+  for (let logEnd = 1; logEnd <= 10_500; logEnd++) table.deleteTopic(`deleted-at-${logEnd}`, logEnd);
+
+  table.correctMin(200);
+  expect([table.topics.has('deleted-at-200'), table.topics.has('deleted-at-201')]).toEqual([false, true]);
+
+  table.correctMin(20_000);
+  expect(table.topics.size).toBe(10_000);
 });
 
 it('syncs the files of all queues, whatever their kind', async () => {

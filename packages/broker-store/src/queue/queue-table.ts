@@ -22,6 +22,8 @@ const FLUSH_PER_TICK = 64;
 const CACHED_TOPICS = 1 << 16;
 /** As many as a broker remembers across a restart. */
 const MAX_DELETED_TOPICS = 210_000;
+/** A broker remembers this many deletions across a restart even if the log has expired past them. */
+const KEPT_DELETED_TOPICS = 10_000;
 const never = (): boolean => false;
 
 /** A topic and its queues, found by name or by the bytes of its name. */
@@ -303,6 +305,16 @@ export class QueueTable {
   correctMin(minPhy: number): void {
     for (const queue of this) queue.correctMin(minPhy, this.unitView);
     this.batch.correctMin(minPhy);
+    this.forgetExpiredDeletions(minPhy);
+  }
+
+  /** A deletion takes about 1 KB of memory, and has no records left to hide once the log starts after it. */
+  private forgetExpiredDeletions(logStart: number): void {
+    for (const name of this.deleted) {
+      const deletedAt = this.topics.get(name)?.ignoreBelow ?? 0;
+      if (this.deleted.size <= KEPT_DELETED_TOPICS || deletedAt > logStart) return;
+      this.forgetDeletion(name);
+    }
   }
 
   /**
@@ -381,8 +393,12 @@ export class QueueTable {
     this.deleted.delete(name);
     if (this.deleted.add(name).size <= MAX_DELETED_TOPICS) return;
     const [oldest = ''] = this.deleted;
-    this.deleted.delete(oldest);
-    if (this.topics.get(oldest)?.queues.size === 0 && !this.batch.has(oldest)) this.remove(oldest);
+    this.forgetDeletion(oldest);
+  }
+
+  private forgetDeletion(name: string): void {
+    this.deleted.delete(name);
+    if (this.topics.get(name)?.queues.size === 0 && !this.batch.has(name)) this.remove(name);
   }
 
   /**

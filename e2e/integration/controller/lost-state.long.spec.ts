@@ -144,6 +144,18 @@ it('an adopted group compares logs in a failover, although a slave has never reg
   expect(group.count('Orders')).toBe(8);
 });
 
+it('a serving master whose own registration causes the adoption is not taken for a restarted one', async () => {
+  await start({});
+  const { cluster, master, slave } = group;
+  cluster.partition([slave.name], [CONTROLLER]);
+  loseController();
+  await cluster.world.run(10_000);
+
+  const { elections } = await settle(cluster, admin.controllers.history('broker-a'));
+  expect(elections.map(({ cause }) => cause)).toEqual(['adopted']);
+  expect(cluster.master).toBe(master);
+});
+
 it('a group that is founded does not end the adoption of another one', async () => {
   const cluster = Group.cluster({}, { pace: 'default' });
   const others = cluster.addReplicaGroup('broker-b', 2);

@@ -276,7 +276,7 @@ export class ControllerSession implements Contact {
   /** Registers, waits until a heartbeat is recorded, and requests an election if there is no master. */
   private async join(): Promise<void> {
     const sentMs = this.now();
-    const assignment = await this.registration.register(this.id);
+    const assignment = await this.registration.register(this.id, this.isRegistered);
     this.isRegistered = true;
     // Only after registration: a delayed assignment for the previous process must not make this one master.
     this.ports.identified(this.id);

@@ -65,11 +65,12 @@ export class Registration {
   }
 
   /**
+   * @param isRepeated whether this process has registered before, so that the controller does not assume a restart
    * @returns the role assignment, if there is a live master
    * @throws HaError HA_CONTROLLER
    */
-  async register(id: number): Promise<RoleAssignment | undefined> {
-    const request = registerRequest(this.options, id, this.host.clock.wallMs());
+  async register(id: number, isRepeated: boolean): Promise<RoleAssignment | undefined> {
+    const request = registerRequest(this.options, id, this.host.clock.wallMs(), isRepeated);
     const response = await this.controller.call(request);
     if (response.code !== ResponseCode.SUCCESS) throw rejected('register at the controller', response);
     const assignment = assignmentOf(response);

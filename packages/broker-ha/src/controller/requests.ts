@@ -95,10 +95,16 @@ export function electionSettings(options: Names & Settings) {
   };
 }
 
-export function registerRequest(names: Names & Settings, brokerId: number, invokeTime: number): OutgoingRequest {
+/** @param isRepeated whether this process has registered before */
+export function registerRequest(
+  names: Names & Settings,
+  brokerId: number,
+  invokeTime: number,
+  isRepeated = false,
+): OutgoingRequest {
   const { brokerClusterName: clusterName, brokerName, brokerAddr: brokerAddress } = names;
   const values = { clusterName, brokerName, brokerId, brokerAddress, invokeTime, ...electionSettings(names) };
-  return Requests.ControllerRegisterBroker.request(values);
+  return Requests.ControllerRegisterBroker.request({ ...values, isRepeated: isRepeated || undefined });
 }
 
 export function electRequest(

@@ -103,6 +103,8 @@ export interface RegisterBrokerCommand {
   readonly internalAddress?: string | undefined;
   readonly ackReplicas?: number | undefined;
   readonly learner?: boolean | undefined;
+  /** The same process has registered before, so the broker has not restarted. */
+  readonly isRepeated?: boolean | undefined;
   readonly live: LiveView;
 }
 

@@ -71,6 +71,19 @@ describe('a restarted master registers', () => {
   });
 });
 
+test('a master whose process has registered before keeps its role', () => {
+  const broker = { brokerName: NAME, brokerId: 1, brokerAddress: addressOf(1), isRepeated: true };
+
+  const { outcome, events } = registerBroker(groupState(), {
+    kind: 'registerBroker',
+    ...broker,
+    live: liveView([1, 2]),
+  });
+
+  expect(events).toEqual([]);
+  expect(outcome.header).toMatchObject(named);
+});
+
 describe('1004', () => {
   test('names the recorded master, dead or alive', () => {
     expect(replicaInfo(groupState())).toEqual({

@@ -14,6 +14,9 @@ import { mayBeAlive } from './live-view';
  * If the recorded master registers, it has restarted. RocketMQ keeps it as master in the old epoch, although it may
  * have lost its log tail, which creates two histories in one epoch. Here another live candidate is elected.
  * If there is none, the broker requests an election and becomes master in a new epoch.
+ *
+ * A running broker registers again when the controllers have lost its group. That is no restart, and the master that
+ * an adoption or an operator has elected meanwhile keeps its role.
  */
 export function registerBroker(group: ReplicaGroupState | undefined, command: RegisterBrokerCommand): Decision {
   const { clusterName, brokerName, brokerId, brokerAddress, live } = command;
@@ -35,10 +38,7 @@ export function registerBroker(group: ReplicaGroupState | undefined, command: Re
     events.push({ kind: 'replicaUpdated', brokerName, replica: { ...replica, ...reported, acceptsElections } });
   }
 
-  if ('passedOver' in group.phase && group.phase.passedOver.includes(brokerId)) {
-    events.push({ kind: 'replicaRestarted', brokerName, brokerId });
-  }
-  if (group.masterBrokerId === brokerId) events.push(successorEvent(group, command));
+  if (command.isRepeated !== true) events.push(...restartEvents(group, command));
 
   const next = events.reduce<ReplicaGroupState | undefined>(applyEvent, group) as ReplicaGroupState;
   const { masterBrokerId } = next;
@@ -56,6 +56,16 @@ export function registerBroker(group: ReplicaGroupState | undefined, command: Re
       : {}),
   });
   return succeed({ header, body: syncStateSetBody(next) }, ...events);
+}
+
+function restartEvents(group: ReplicaGroupState, command: RegisterBrokerCommand): Event[] {
+  const { brokerName, brokerId } = command;
+  const events: Event[] = [];
+  if ('passedOver' in group.phase && group.phase.passedOver.includes(brokerId)) {
+    events.push({ kind: 'replicaRestarted', brokerName, brokerId });
+  }
+  if (group.masterBrokerId === brokerId) events.push(successorEvent(group, command));
+  return events;
 }
 
 function successorEvent(group: ReplicaGroupState, { brokerId, live }: RegisterBrokerCommand): Event {

@@ -73,8 +73,9 @@ export class RegistrationRequests {
       const hasOtherConnection = liveness.hasOtherConnection(key, peer);
       const rejection = hasOtherConnection ? await this.rejectIfDuplicate(group, header, peer) : undefined;
       if (rejection !== undefined) return rejection;
-      // Rebind the broker to this connection. A master that registers has restarted; see core/register-broker.ts.
-      if (hasOtherConnection || group.masterBrokerId === brokerId) liveness.forget(key);
+      // The heartbeats so far are those of an earlier connection or process; see core/register-broker.ts.
+      const isRestartedMaster = group.masterBrokerId === brokerId && !header.isRepeated;
+      if (hasOtherConnection || isRestartedMaster) liveness.forget(key);
     }
 
     const { invokeTime: _, ...registration } = header;

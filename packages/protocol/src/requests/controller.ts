@@ -168,6 +168,8 @@ export const ControllerRegisterBroker = defineRequest({
     ackReplicas: optional(int32()),
     /** BatonMQ extension: the broker's asyncLearner. */
     learner: optional(flag(false)),
+    /** BatonMQ extension: this process has registered before, and has since found its group to be unknown. */
+    isRepeated: optional(flag(false)),
     /** BatonMQ extension: the broker has no id, and only reports why it does not apply for one yet. */
     waitReason: optional(text()),
     /** BatonMQ extension: the broker is about to exit, because its store belongs to another cluster or group. */

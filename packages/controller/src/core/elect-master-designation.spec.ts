@@ -36,6 +36,16 @@ describe('an operator who names a member', () => {
     expect(new Group(ackReplicas).elect({ 1: 100, 2: 50, 3: 100 }, request).events).toMatchObject([terms]);
   });
 
+  it('gets the longer log if that member has lost power, also with inSyncReplicas=1', () => {
+    const group = new Group(1);
+    const ends = { 2: lostPower(50), 3: 100 };
+
+    group.elect(ends, TWO);
+    group.accept(ends);
+
+    expect(group.master).toBe(3);
+  });
+
   it('permits no truncation by forcing a restored store with allAckInSyncStateSet', () => {
     const group = new Group(ALL_ACK);
 

@@ -132,8 +132,9 @@ function designate(group: ReplicaGroupState, { brokerId, unclean, mode, live }: 
     return unclean || candidates.length === 0 ? forced : waitFor(group, live, 'no-live-candidate');
   }
 
-  // With inSyncReplicas=1 nothing is promised that a comparison could protect, so the operator's choice stands.
-  if (ackReplicasOf(group) === 1 && broker.isStale !== true) {
+  // With inSyncReplicas=1, a replica may lag, so the operator's choice stands. But one that has lost its tail would
+  // make the others discard messages that it once had too, which an operator cannot be expected to know.
+  if (ackReplicasOf(group) === 1 && broker.isStale !== true && broker.hasLostTail !== true) {
     const terms = { because, ground: 'best-effort', acceptance: 'unchecked', isLossy: true } as const;
     return elect(group, electionEvent(group, brokerId, live, terms));
   }

@@ -43,6 +43,10 @@ public final class BatchMessages {
         });
         DefaultMQProducer producer = new DefaultMQProducer(options.text("group") + "-p");
         producer.setNamesrvAddr(options.text("namesrv"));
+        // A failed send cannot be repeated, because the test checks offsets. The default of 3 s also covers the JVM's class
+        // loading, the route and the connection, which a busy machine can exceed.
+        producer.setSendMsgTimeout(60_000);
+        producer.setMqClientApiTimeout(60_000);
         producer.start();
         int size = options.number("size", 1);
         for (int batch = 0; batch < options.number("batches", 0); batch++) {

@@ -15,6 +15,8 @@ const MIN_SHARE_OF_VISITS = 0.5;
 const LIMIT_MS = 120_000;
 /** The topic of one of the features. */
 const STANDING_TOPIC = 'batch';
+/** Without a timeout, the last visit would wait forever for a message after the features have stopped sending. */
+const BRIEFLY = { timeoutMs: 5000 };
 const CLUSTER = { cluster: 'DefaultCluster' };
 
 /**
@@ -37,12 +39,12 @@ const CLIENT_KINDS = [
     // The group starts at the end, because a steady supply of pops of the oldest message would keep it from expiring.
     const standing = { topic: STANDING_TOPIC, from: /** @type {const} */ ('last') };
     const guest = own(new SimpleConsumer({ nameServers, ...standing, group, invisibleMs: INVISIBLE_MS }));
-    await guest.acknowledge(...(await guest.receive()));
+    await guest.acknowledge(...(await guest.receive(BRIEFLY)));
     await guest.stop();
     const producer = own(new Producer({ nameServers }));
     const consumer = own(new SimpleConsumer({ nameServers, topic, group, invisibleMs: INVISIBLE_MS }));
     async function receive() {
-      const messages = await consumer.receive();
+      const messages = await consumer.receive(BRIEFLY);
       await consumer.acknowledge(...messages);
       return messages.length > 0;
     }

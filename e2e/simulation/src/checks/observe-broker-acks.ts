@@ -13,7 +13,8 @@ export function observeBrokerAcks(cluster: SimulatedCluster, history: History): 
       const hasSeenClose = observeCloses(cluster, broker);
       const inner = replication.onReplicated.bind(replication);
       replication.onReplicated = (endOffset, callback) => {
-        const { epoch } = broker.role;
+        // A master that is elected again writes in its new epoch before its role has changed (seed 122000491).
+        const epoch = Math.max(broker.role.epoch, replication.epochAt(endOffset - 1));
         const acceptedMs = world.now();
         // After a failed write the response is an error, although later records may still carry the log past this
         // offset.

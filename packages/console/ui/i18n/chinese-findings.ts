@@ -366,17 +366,17 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   ],
   'modes-mixed': [
     '{name} 中既有 Controller 模式的 Broker（{controlled}），也有未启用该模式的 Broker（{classic}）',
-    '两种模式之间不会复制，也无法故障切换',
+    '两种模式之间不会复制，也无法主从切换',
     '以 Controller 模式重启 {classic}，先重启主节点；如果该组有两个主节点，请先停止它的生产者',
   ],
   'replica-users-differ': [
     '{users} 的账号或策略在 {name} 的主节点 {master} 与从节点 {address} 上不一致',
-    '故障切换会拒绝合法用户，或恢复已撤销的权限',
+    '主从切换会拒绝合法用户，或恢复已撤销的权限',
     '在内容正确的 Broker 上执行 mqadmin exportUsers，再在另一个上执行 mqadmin importUsers；参见 docs/operations/manual.md 的“Move the users”',
   ],
   'replica-users-uncopied': [
     '无法确认 {name} 的从节点 {address} 已有主节点 {master} 的用户：{problem}',
-    '故障切换可能拒绝合法用户，或恢复已撤销的权限',
+    '主从切换可能拒绝合法用户，或恢复已撤销的权限',
     '排除该原因，并为两个 Broker 配置相同的 innerClientAuthenticationCredentials；参见 docs/operations/manual.md 的“Move the users”',
   ],
   'broker-unlisted': [
@@ -465,7 +465,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '在它的日志中搜索该文本，日志行中有详细信息',
   ],
   'failover-can-lose': [
-    '按当前配置，{names} 的故障切换可能丢失已确认的消息',
+    '按当前配置，{names} 的主从切换可能丢失已确认的消息',
     '生产者可能已收到存储成功的确认，而只有主节点有这条消息；设置了 allAckInSyncStateSet 时，这只发生在所有从节点都退出 SyncStateSet 之后',
     '除非可以接受，否则请设置 {settings}',
   ],

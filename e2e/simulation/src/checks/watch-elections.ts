@@ -53,7 +53,9 @@ export function watchElections(environment: Environment): void {
     // These continue an election that was judged before.
     const lackedReports = cause === 'broker-request' && former === elected && mayLoseMessages;
     if (former === undefined || lackedReports || cause === 'longer-log' || cause === 'election-not-accepted') return;
-    if (!disruptions.mayDepose(former)) environment.fail(`needless election: ${what}`);
+    // A connection to a controller is replaced only after the heartbeat timeout ("Silent connections").
+    const silenceMs = cause === 'master-unresponsive' ? environment.timeouts.controllerHeartBeatTimeoutMills : 0;
+    if (!disruptions.mayDepose(former, silenceMs)) environment.fail(`needless election: ${what}`);
   };
   for (const node of cluster.controllers) {
     node.onCreated((controller) => {

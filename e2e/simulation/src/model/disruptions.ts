@@ -37,6 +37,7 @@ const OF_ALL_NODES: readonly Fault['kind'][] = [
 ];
 /** On a controller, these look like the failure of a broker. */
 const DISCONNECTS: readonly Fault['kind'][] = ['isolate', 'reset'];
+const PARTITIONS: readonly Fault['kind'][] = ['isolate', 'split'];
 /** A master that is healthy and reachable must keep its role despite these. */
 const KEEPS_MASTER: readonly Fault['kind'][] = ['clock', 'slow-link'];
 const PLANNED: readonly Fault['kind'][] = ['switch', 'stop'];
@@ -111,11 +112,15 @@ export class Disruptions {
     return this.periods.some((one) => one.toMs === Infinity && one.kind === kind && one.node?.kind === 'controller');
   }
 
-  /** Whether a fault in effect is a reason to replace this master. */
-  mayDepose(master: string): boolean {
+  /**
+   * Whether a fault in effect is a reason to replace this master.
+   * @param silenceMs for so long after a partition, heartbeats may still wait for TCP's next retransmission
+   */
+  mayDepose(master: string, silenceMs: number): boolean {
     return this.periods.some((period) => {
       const { kind, node, toMs } = period;
-      if (toMs !== Infinity || KEEPS_MASTER.includes(kind)) return false;
+      const endMs = PARTITIONS.includes(kind) ? toMs + silenceMs : toMs;
+      if (endMs <= this.now() || KEEPS_MASTER.includes(kind)) return false;
       const isByOperator = kind === 'switch' || kind === 'replace-disk' || kind === 'damage';
       return isByOperator || affects(period, master) || (DISCONNECTS.includes(kind) && node?.kind === 'controller');
     });

@@ -4,6 +4,7 @@ import { ForwardingHeader } from '@batonmq/protocol';
 import { RequestCode } from '@batonmq/remoting';
 import { limitPageCache } from '@batonmq/testing';
 import { switchMaster } from '../../support/raw-client';
+import { COMPACTED } from '../../support/replica-group';
 import { ColdGroup, range } from './cold-group';
 
 /** Restarts the slave with an empty page cache, as if RocketMQ had used its store last. */
@@ -35,6 +36,27 @@ it('the takeover of a store replays its timers only from the oldest pending one'
   await cold.cluster.world.run(40_000);
   expect(read.mock.calls.find(([topic]) => topic === TIMER_TOPIC)?.[2]).toBe(1000);
   expect(cold.broker.store.maxOffsetInQueue('Orders', 0)).toBe(1002);
+});
+
+// Regression: seed 122000955.
+it('a new slave fills a compacted queue from an uncached log without waiting for the disk', async () => {
+  const cold = await ColdGroup.start(1);
+  const { cluster, group } = cold;
+  await group.createTopic('Prices', COMPACTED);
+  // Records that lie this far apart take a read each.
+  for (const index of range(100)) {
+    await cold.run(cold.send('Prices', 0, { KEYS: `price-${index}` }, 0, 'm'));
+    await cold.run(cold.send('Orders', 0, {}, 0, 'x'.repeat(20_000)));
+  }
+  await cold.age();
+  limitPageCache(cluster, 512 << 10, (violation) => cold.violations.push(violation));
+
+  await group.replaceDisk();
+  await group.inSync(2);
+  await cluster.world.run(5000);
+
+  expect(cold.violations).toEqual([]);
+  expect(group.slave.service!.core.state.digests()).toEqual(cold.broker.core.state.digests());
 });
 
 describe('a group with 12,000 timer messages', () => {

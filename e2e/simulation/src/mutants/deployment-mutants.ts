@@ -173,7 +173,7 @@ export const deploymentMutants: readonly DeploymentMutant[] = [
       const original = Object.getOwnPropertyDescriptors(prototype);
       prototype.catchUp = function (this: QueueCopier, ...queue) {
         original.catchUp.value?.apply(this, queue);
-        return false;
+        return 'none';
       };
       // Readers got only what had been copied, not the rest from the log.
       prototype.caughtUpQueue = function (this: QueueCopier, ...queue) {

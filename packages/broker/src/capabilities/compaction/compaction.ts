@@ -34,7 +34,7 @@ import type { BrokerCore } from '../../core/core';
 import { SealedFile } from '../../core/metadata/sealed-file';
 import { WorkPace } from '../../state/work-pace';
 import { Compactor } from './compactor';
-import { QueueCopier, SLICE_MS } from './queue-copier';
+import { QueueCopier, SLICE_MS, type Backlog } from './queue-copier';
 import { QueueRepair } from './queue-repair';
 import { serveCompacted, transferCompacted } from './compacted-transfer';
 import { compactedQueueCount, compactedQueueIds, hasKeys, isCompactedTopic } from './compacted-topics';
@@ -49,6 +49,8 @@ const keys = part(brokerConfig, 'compaction', [
 ]);
 
 const COPY_MS = 1000;
+/** About as long as a read from the disk takes. */
+const LOAD_POLL_MS = 2;
 /** With access control. Each queue, even an empty one, is opened, polled and listed in the checkpoint. */
 const MAX_QUEUES = 8192;
 
@@ -148,21 +150,22 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   let cancelCopy = (): void => {};
   let hasBacklog = false;
   /** A pass visits every queue once. */
-  let pass: { readonly left: ReturnType<typeof queueIds>; hasMore: boolean } | undefined;
+  let pass: { readonly left: ReturnType<typeof queueIds>; readonly found: Set<Backlog> } | undefined;
   /** @returns the milliseconds until the next slice */
   const copySlice = (): number => {
-    pass ??= { left: queueIds().reverse(), hasMore: false };
+    pass ??= { left: queueIds().reverse(), found: new Set() };
     const untilMs = host.clock.monotonicMs() + SLICE_MS;
     for (let id = pass.left.pop(); id !== undefined; id = pass.left.pop()) {
-      if (isCompacted(id[0]) && copier.catchUp(...id, undefined, untilMs)) {
-        hasBacklog = true;
-        pass.hasMore = true;
-      }
+      const backlog = isCompacted(id[0]) ? copier.catchUp(...id, undefined, untilMs) : 'none';
+      pass.found.add(backlog);
+      hasBacklog ||= backlog !== 'none';
       if (pass.left.length > 0 && host.clock.monotonicMs() >= untilMs) return 0;
     }
-    hasBacklog = pass.hasMore;
+    const { found } = pass;
     pass = undefined;
-    return hasBacklog ? 0 : COPY_MS;
+    hasBacklog = found.has('ready') || found.has('loading');
+    if (found.has('ready')) return 0;
+    return hasBacklog ? LOAD_POLL_MS : COPY_MS;
   };
   const copyAfter = (delayMs: number): void => {
     cancelCopy = host.timers.after(delayMs, () => copyAfter(pace.run(copySlice)));
@@ -186,7 +189,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
       trash.empty();
       // At once, because a truncation reaches only the open queues.
       copier.openAll(queueIds());
-      hasBacklog = queueIds().filter((id) => copier.catchUpBriefly(...id)).length > 0;
+      hasBacklog = queueIds().filter((id) => copier.catchUpBriefly(...id) !== 'none').length > 0;
       copyAfter(hasBacklog ? 0 : COPY_MS);
       stops.push(
         () => cancelCopy(),

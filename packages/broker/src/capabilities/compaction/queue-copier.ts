@@ -1,5 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import type { Trash } from '@batonmq/broker-store/internals';
+import { NotCached, type Trash } from '@batonmq/broker-store/internals';
 import type { CompactedQueue, QueueObserver } from './files/compacted-queue';
 import type { CompactedQueues } from './files/compacted-queues';
 import { errorFields, type Host } from '@batonmq/host';
@@ -37,6 +37,14 @@ export interface QueueCopy extends CopiedQueue {
   readonly queueId: number;
   position: number;
 }
+
+/**
+ * What is left of a queue's backlog.
+ * - `none`: nothing that can be copied for now.
+ * - `ready`: another call can copy more right away.
+ * - `loading`: the next messages are being read from the disk.
+ */
+export type Backlog = 'none' | 'ready' | 'loading';
 
 /** Copies confirmed messages from the log to the compacted queues. */
 export class QueueCopier {
@@ -176,29 +184,31 @@ export class QueueCopier {
   /**
    * Like `catchUp`, for callers that visit many queues in one tick. Once its time is used up, it only opens the queue.
    */
-  catchUpBriefly(topic: string, queueId: number): boolean {
+  catchUpBriefly(topic: string, queueId: number): Backlog {
     if (this.fanOut.isSpent) return this.catchUp(topic, queueId, 0);
-    let hasMore = false;
+    let backlog: Backlog = 'none';
     this.fanOut.charge(() => {
-      hasMore = this.catchUp(topic, queueId, MAX_READS, this.deps.host.clock.monotonicMs() + SLICE_MS);
+      backlog = this.catchUp(topic, queueId, MAX_READS, this.deps.host.clock.monotonicMs() + SLICE_MS);
     });
-    return hasMore;
+    return backlog;
   }
 
   /**
-   * Copies new messages to a queue. Logs failures.
+   * Copies new messages to a queue, without waiting for old parts of the log. Logs failures.
    * @param untilMs the monotonic time after which no further read begins
-   * @returns whether another call can copy more right away
    */
-  catchUp(topic: string, queueId: number, maxReads = MAX_READS, untilMs = Infinity): boolean {
+  catchUp(topic: string, queueId: number, maxReads = MAX_READS, untilMs = Infinity): Backlog {
     try {
-      return !this.isRemoving(topic) && this.copy(this.open(topic, queueId), maxReads, untilMs);
+      const hasMore = !this.isRemoving(topic) && this.copy(this.open(topic, queueId), maxReads, untilMs);
+      return hasMore ? 'ready' : 'none';
     } catch (error) {
+      if (error instanceof NotCached) return 'loading';
       this.deps.host.log.error({ topic, queueId, ...errorFields(error) }, 'failed to copy messages to compacted queue');
-      return false;
+      return 'none';
     }
   }
 
+  /** @returns whether more can be copied @throws NotCached between two appends */
   private copy(copy: QueueCopy, maxReads: number, untilMs: number): boolean {
     const { host, store, admission, marks } = this.deps;
     const { name, topic, queueId, queue } = copy;
@@ -209,7 +219,8 @@ export class QueueCopier {
     copy.position = Math.max(copy.position, first);
     const end = store.maxOffsetInQueue(topic, queueId);
     for (let reads = 0; reads < maxReads && copy.position < end; reads++) {
-      const { chunks, nextBeginOffset } = store.scan(topic, queueId, copy.position, READ_MESSAGES, READ_BYTES);
+      const read = () => store.scan(topic, queueId, copy.position, READ_MESSAGES, READ_BYTES);
+      const { chunks, nextBeginOffset } = store.reads.attempt(read);
       for (const records of chunks) queue.append(records);
       if (nextBeginOffset <= copy.position) return false;
       copy.position = nextBeginOffset;

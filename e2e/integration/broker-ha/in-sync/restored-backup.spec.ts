@@ -10,13 +10,15 @@ function copyTree(files: Files, from: string, to: string): void {
   for (const name of files.list(from)) copyTree(files, `${from}/${name}`, `${to}/${name}`);
 }
 
+const logEnd = (node: BrokerNode): number => node.service!.store.log.maxOffset();
+
 /** Both replicas are stopped. The only member of the SyncStateSet has 20 of 40 messages; the other replica has all. */
 async function restoreMaster(allAckInSyncStateSet = 'true') {
   const group = await Group.start({ allAckInSyncStateSet, fileReservedTime: '72' });
   const { cluster, master, slave } = group;
   const sendAndCopy = async (from: string, to: string): Promise<void> => {
     await group.send('Orders', 20);
-    await cluster.world.run(100);
+    await cluster.until('the slave has all', 5000, () => logEnd(slave) === logEnd(master));
     await settle(cluster, slave.stop());
     await group.inSync(1);
     await settle(cluster, master.stop());

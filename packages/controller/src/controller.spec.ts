@@ -82,13 +82,16 @@ describe('the stop', () => {
     await start({}, { trackUsers: () => users });
     await hear(1);
     await time.settle(client.stop());
-    const stops = [users.stop, jest.spyOn(consensus, 'stop'), jest.spyOn(RemotingClient.prototype, 'stop')];
+    const stops = [users.stop, jest.spyOn(consensus, 'stop')];
+    const stopClient = jest.spyOn(RemotingClient.prototype, 'stop');
 
     await time.settle(controller.stop());
     consensus.become(NEXT_TERM);
     await time.pass(DRAIN_MS);
 
     for (const stop of stops) expect(stop).toHaveBeenCalledTimes(1);
+    // Probes and role notifications have a client each.
+    expect(new Set(stopClient.mock.contexts).size).toBe(2);
     expect(time.computer.ports.size).toBe(0);
     expect(await time.staysIdle()).toBe(true);
   });

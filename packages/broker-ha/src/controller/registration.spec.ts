@@ -146,7 +146,7 @@ it('a rejected registration is an error', async () => {
   const { registration, peers } = setUp();
   peers.register.mockResolvedValue(failure(ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED));
 
-  await expect(registration.register(OWN_ID)).rejects.toEqual(withCode('HA_CONTROLLER'));
+  await expect(registration.register(OWN_ID, false)).rejects.toEqual(withCode('HA_CONTROLLER'));
 });
 
 it('the report of a foreign store closes its connection, even if it fails', async () => {

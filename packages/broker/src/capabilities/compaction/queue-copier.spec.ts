@@ -1,6 +1,7 @@
 import { QueueCopier } from './queue-copier';
 
-const reads = { blocking: (work: () => unknown) => work() };
+const atOnce = (work: () => unknown) => work();
+const reads = { attempt: atOnce, blocking: atOnce };
 
 it.each([0, 50])(
   'copies for a limited time per tick, and reads the other queues from a log that starts at %d',

@@ -49,8 +49,6 @@ const keys = part(brokerConfig, 'compaction', [
 ]);
 
 const COPY_MS = 1000;
-/** About as long as a read from the disk takes. */
-const LOAD_POLL_MS = 2;
 /** With access control. Each queue, even an empty one, is opened, polled and listed in the checkpoint. */
 const MAX_QUEUES = 8192;
 
@@ -95,7 +93,14 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   const trash = new Trash(byTopic, `${directory}/trash`);
   const isCompacted = (topic: string): boolean => isCompactedTopic(topics.get(topic));
   const queueIds = compactedQueueIds(topics);
-  const copier = new QueueCopier({ ...core, files, trash, marks, onDamage: () => repair.wake() });
+  const copier = new QueueCopier({
+    ...core,
+    files,
+    trash,
+    marks,
+    onDamage: () => repair.wake(),
+    onLoaded: () => resumeCopying(),
+  });
   const peers = async (): Promise<string[]> => (await core.replication?.replicasWith(store.log.minOffset())) ?? [];
   const repair: QueueRepair = new QueueRepair({ ...core, copier, marks, peers });
   const compactor = new Compactor(host, files, marks, () => settings.maxOffsetMapSize);
@@ -147,6 +152,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   });
 
   const pace = new WorkPace(host.clock);
+  const stops: (() => void)[] = [];
   let cancelCopy = (): void => {};
   let hasBacklog = false;
   /** A pass visits every queue once. */
@@ -164,11 +170,21 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
     const { found } = pass;
     pass = undefined;
     hasBacklog = found.has('ready') || found.has('loading');
-    if (found.has('ready')) return 0;
-    return hasBacklog ? LOAD_POLL_MS : COPY_MS;
+    return found.has('ready') ? 0 : COPY_MS;
   };
   const copyAfter = (delayMs: number): void => {
     cancelCopy = host.timers.after(delayMs, () => copyAfter(pace.run(copySlice)));
+  };
+  const resumeCopying = (): void => {
+    const isStopped = stops.length === 0;
+    if (isStopped) return;
+    // A pass that is under way may have visited the queue already, so another one must follow it.
+    if (pass !== undefined) {
+      pass.found.add('ready');
+      return;
+    }
+    cancelCopy();
+    copyAfter(0);
   };
   core.state.addLongLived({
     name: 'compacted-queues',
@@ -182,7 +198,6 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
     marksFile.check(store);
   });
 
-  const stops: (() => void)[] = [];
   return {
     start: () => {
       marks.load();

@@ -17,6 +17,8 @@ const READ_MESSAGES = 200;
 const MAX_READS = 32;
 /** For how long copying may keep the event loop. */
 export const SLICE_MS = 2;
+/** Loads of a backlog take their own turns, so that they do not delay timer messages and other background work. */
+const COPYING = Symbol('copying to compacted queues');
 
 export interface QueueCopierDeps {
   readonly host: Pick<Host, 'log' | 'checksums' | 'clock' | 'timers'>;
@@ -30,6 +32,8 @@ export interface QueueCopierDeps {
   readonly marks: CompactionCheckpoint;
   /** Called when a queue turns out to be damaged, possibly in the middle of a read. */
   readonly onDamage: () => void;
+  /** Called when a queue whose backlog was `loading` can continue. */
+  readonly onLoaded: () => void;
 }
 
 export interface QueueCopy extends CopiedQueue {
@@ -53,6 +57,8 @@ export class QueueCopier {
   readonly widths = new Map<string, number>();
   /** Deleted topics that still have files and checkpoint entries. */
   private deleted = new Set<string>();
+  /** A queue has one load at a time, or a stalled disk would let the repeated attempts pile up. */
+  private readonly loading = new WeakSet<QueueCopy>();
   private readonly fanOut: FanOutQueue;
   readonly removals: TopicRemovals;
 
@@ -199,12 +205,27 @@ export class QueueCopier {
    */
   catchUp(topic: string, queueId: number, maxReads = MAX_READS, untilMs = Infinity): Backlog {
     try {
-      const hasMore = !this.isRemoving(topic) && this.copy(this.open(topic, queueId), maxReads, untilMs);
-      return hasMore ? 'ready' : 'none';
+      return this.isRemoving(topic) ? 'none' : this.copyOrLoad(this.open(topic, queueId), maxReads, untilMs);
     } catch (error) {
-      if (error instanceof NotCached) return 'loading';
       this.deps.host.log.error({ topic, queueId, ...errorFields(error) }, 'failed to copy messages to compacted queue');
       return 'none';
+    }
+  }
+
+  private copyOrLoad(copy: QueueCopy, maxReads: number, untilMs: number): Backlog {
+    const { store, onLoaded } = this.deps;
+    if (this.loading.has(copy)) return 'loading';
+    try {
+      const hasMore = store.reads.onBehalfOf(COPYING, () => this.copy(copy, maxReads, untilMs));
+      return hasMore ? 'ready' : 'none';
+    } catch (error) {
+      if (!(error instanceof NotCached)) throw error;
+      this.loading.add(copy);
+      void error.loaded.then(() => {
+        this.loading.delete(copy);
+        onLoaded();
+      });
+      return 'loading';
     }
   }
 

@@ -60,6 +60,8 @@ interface Period {
   readonly kind: Fault['kind'];
   readonly node: { readonly name: string; readonly kind: string } | undefined;
   readonly fromMs: number;
+  /** When the network was whole again, at the latest. */
+  healedMs: number;
   toMs: number;
 }
 
@@ -75,7 +77,7 @@ export class Disruptions {
   constructor(private readonly now: () => number) {}
 
   begin(kind: Fault['kind'], node?: Period['node']): void {
-    this.periods.push({ kind, node, fromMs: this.now(), toMs: Infinity });
+    this.periods.push({ kind, node, fromMs: this.now(), healedMs: Infinity, toMs: Infinity });
   }
 
   /** The machines of a site that is going down will start within `spreadMs`, after `downMs`. */
@@ -88,7 +90,12 @@ export class Disruptions {
     return this.now() >= this.startsTogetherFromMs;
   }
 
+  networkHealed(): void {
+    for (const period of this.periods) period.healedMs = Math.min(period.healedMs, this.now());
+  }
+
   recovered(): void {
+    this.networkHealed();
     this.startsTogetherFromMs = Infinity;
     this.calmSinceMs = this.now();
     for (const period of this.periods) period.toMs = Math.min(period.toMs, this.now());
@@ -114,12 +121,14 @@ export class Disruptions {
 
   /**
    * Whether a fault in effect is a reason to replace this master.
-   * @param silenceMs for so long after a partition, heartbeats may still wait for TCP's next retransmission
+   * @param silenceMs after a partition, heartbeats may wait for TCP's next retransmission: for as long again as the
+   * partition has lasted, but at most for this time
    */
   mayDepose(master: string, silenceMs: number): boolean {
     return this.periods.some((period) => {
-      const { kind, node, toMs } = period;
-      const endMs = PARTITIONS.includes(kind) ? toMs + silenceMs : toMs;
+      const { kind, node, fromMs, healedMs, toMs } = period;
+      const backoffMs = PARTITIONS.includes(kind) ? Math.min(healedMs - fromMs, silenceMs) : 0;
+      const endMs = Math.max(toMs, healedMs + backoffMs);
       if (endMs <= this.now() || KEEPS_MASTER.includes(kind)) return false;
       const isByOperator = kind === 'switch' || kind === 'replace-disk' || kind === 'damage';
       return isByOperator || affects(period, master) || (DISCONNECTS.includes(kind) && node?.kind === 'controller');

@@ -200,6 +200,7 @@ class Scenario {
     if (round.outage !== undefined) await OUTAGES[round.outage](sceneOf(parts));
     if (round.steps !== undefined) await round.steps(sceneOf(parts));
     runner.end();
+    disruptions.networkHealed();
     // The load goes on during the first part of the recovery, which is when most elections happen.
     const stopLoad = cluster.world.after(1500, () => this.enter('drain'));
     await environment.untilHealthy('the group is complete again', () => {

@@ -39,7 +39,9 @@ it.each([0, 50])(
 
 it('starts no second load for a queue, and reports the end of the first', async () => {
   let endLoad = (): void => {};
-  const load = new Promise<void>((resolve) => (endLoad = resolve));
+  const load = new Promise<void>((resolve) => {
+    endLoad = resolve;
+  });
   const notCached = new NotCached(() => load, false);
   const scan = jest.fn(() => ({ chunks: [], nextBeginOffset: 100 }));
   scan.mockImplementationOnce(() => {

@@ -91,6 +91,7 @@ describe('the stop', () => {
 
     for (const stop of stops) expect(stop).toHaveBeenCalledTimes(1);
     // Probes and role notifications have a client each.
+    expect(stopClient).toHaveBeenCalledTimes(2);
     expect(new Set(stopClient.mock.contexts).size).toBe(2);
     expect(time.computer.ports.size).toBe(0);
     expect(await time.staysIdle()).toBe(true);

@@ -122,7 +122,7 @@ export class Disruptions {
   /**
    * Whether a fault in effect is a reason to replace this master.
    * @param silenceMs after a partition, heartbeats may wait for TCP's next retransmission: for as long again as the
-   * partition has lasted, but at most for this time
+   * partition can have lasted, which is until the end of the round's faults, but at most for this time
    */
   mayDepose(master: string, silenceMs: number): boolean {
     return this.periods.some((period) => {

@@ -117,6 +117,13 @@ export function proceduresUnderTraffic(): void {
     await Promise.all(checks);
   }
 
+  async function endOffsetsAt(brokerName: string): Promise<number[]> {
+    const { queues } = JSON.parse(await run('mqadmin topicStatus -t Orders --json')) as TopicStatus;
+    const offsets = queues.filter((queue) => queue.brokerName === brokerName).map(({ maxOffset }) => maxOffset);
+    expect(offsets).not.toEqual([]);
+    return offsets;
+  }
+
   function configure(conf: string): void {
     for (const file of readdirSync(conf)) appendFileSync(join(conf, file), ACCESS + FIRST_USER);
     // With this ratio no message counts as recent, so a group without an offset would skip its backlog.
@@ -200,6 +207,10 @@ export function proceduresUnderTraffic(): void {
   it('retires a group', async () => {
     await run('mqadmin updateOrderConf -m put -t Strict -v broker-b:4');
     await run(block('Retire a group', 0));
+    // A message that arrives after the drain is lost only if the brokers stop before its delivery, which is rare.
+    const drained = await endOffsetsAt('broker-a');
+    await everyStreamSends(ROUND);
+    expect(await endOffsetsAt('broker-a')).toEqual(drained);
     await run(block('Retire a group', 1));
     await everyStreamSends(ROUND);
     await expectNoLoss();

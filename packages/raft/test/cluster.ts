@@ -1,104 +1,140 @@
-import { freePorts, nodeHost, silentLog, type Host } from '@batonmq/host';
-import { RaftNode, type Peer, type RaftNodeOptions, type RaftStorage, type RaftTransport } from '../src/index';
+import { World } from '@batonmq/simulator';
+import { LevelStorage, RSocketTransport, RaftNode, type RaftNodeOptions, type RaftStorage } from '../src/index';
 import { Journal } from './journal';
+import { member } from './samples';
 
-export const host: Host = nodeHost(silentLog);
-
-/** Resolves when `condition` holds. Fails after `limitMs`, with what was waited for. */
-export async function eventually(what: string, condition: () => boolean, limitMs = 15_000): Promise<void> {
-  const end = host.clock.monotonicMs() + limitMs;
-  while (!condition()) {
-    if (host.clock.monotonicMs() > end) throw new Error(`not within ${limitMs} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-}
+/** How much virtual time a test may wait for one condition. */
+const LIMIT_MS = 15_000;
+/** The port in the addresses of `member`. */
+const LISTEN = { host: '0.0.0.0', port: 1 };
 
 export interface Member {
   readonly id: string;
-  node: RaftNode;
-  journal: Journal;
+  readonly node: RaftNode;
+  readonly journal: Journal;
 }
 
-export interface Deps {
+export interface ClusterOptions {
+  /** Opens the same data again for the same id. */
   readonly storage: (id: string) => RaftStorage;
-  readonly transport: (port: number) => RaftTransport;
   readonly options?: Partial<RaftNodeOptions>;
 }
 
-/** A real group in this process. */
+/**
+ * Whole Raft nodes with the RSocket transport, each on a simulated machine. Time passes only in `until` and `settle`,
+ * and stands still while LevelDB works. A test can therefore use LevelDB, and still not depend on the real clock.
+ */
 export class Cluster {
-  readonly members: Member[] = [];
+  readonly world = new World({ seed: 1, traceLevel: 'none', network: { lossRate: 0 } });
+  private readonly byId = new Map<string, Member>();
+  private readonly storageCalls = new Set<Promise<unknown>>();
 
-  private constructor(
-    private readonly deps: Deps,
-    private readonly ports: readonly number[],
+  /** @param founders the initial voters; any other node that is started joins them */
+  constructor(
+    private readonly founders: readonly string[],
+    private readonly setup: ClusterOptions,
   ) {}
 
-  /** @param present which of `size` members are started; all by default */
-  static async start(size: number, deps: Deps, present = Array.from({ length: size }, (_, i) => i)): Promise<Cluster> {
-    const cluster = new Cluster(deps, await freePorts(size));
-    for (const i of present) cluster.members.push(cluster.make(i));
-    await Promise.all(cluster.members.map(({ node }) => node.start()));
+  /** Starts a group whose members are n0, n1 and so on. */
+  static async start(size: number, setup: ClusterOptions): Promise<Cluster> {
+    const founders = Array.from({ length: size }, (_, index) => `n${index}`);
+    const cluster = new Cluster(founders, setup);
+    for (const id of founders) await cluster.start(id);
     return cluster;
   }
 
-  private make(i: number): Member {
-    const peers: Peer[] = this.ports.map((port, n) => ({ id: `n${n}`, address: `127.0.0.1:${port}` }));
+  get members(): Member[] {
+    return [...this.byId.values()];
+  }
+
+  get(id: string): Member {
+    return this.byId.get(id) as Member;
+  }
+
+  /** Starts a node, or a new node on the storage of one that has stopped. */
+  async start(id: string, options: Partial<RaftNodeOptions> = {}): Promise<Member> {
+    const machine = this.world.machine(id);
+    if (this.byId.has(id)) machine.kill();
+    const host = machine.boot();
+    const join = !this.founders.includes(id);
     const journal = new Journal();
-    const id = `n${i}`;
+    const storage = this.setup.storage(id);
+
     const node = new RaftNode({
       host,
       id,
       group: 'test',
-      peers,
-      storage: this.deps.storage(id),
-      transport: this.deps.transport(this.ports[i] as number),
+      peers: (join ? [...this.founders, id] : this.founders).map(member),
+      join,
+      storage: storage instanceof LevelStorage ? this.stoppingTime(storage) : storage,
+      transport: new RSocketTransport(host, { listen: LISTEN }),
       machine: journal,
       electionTimeoutMs: 300,
       heartbeatMs: 50,
-      ...this.deps.options,
+      ...this.setup.options,
+      ...options,
     });
-    return { id, node, journal };
+    this.byId.set(id, { id, node, journal });
+    await this.settle(node.start());
+    return this.get(id);
   }
 
-  get leader(): Member | undefined {
-    return this.members.find(({ node }) => node.status().ready);
+  /** Stops the given nodes; by default, all. */
+  async stop(...ids: string[]): Promise<void> {
+    const members = ids.length === 0 ? this.members : ids.map((id) => this.get(id));
+    await this.settle(Promise.all(members.map(({ node }) => node.stop())));
   }
 
-  async waitForLeader(): Promise<Member> {
-    await eventually('a ready leader', () => this.leader !== undefined);
-    return this.leader as Member;
+  async waitForLeader(among: readonly string[] = [...this.byId.keys()]): Promise<Member> {
+    const leader = (): Member | undefined => among.map((id) => this.get(id)).find(({ node }) => node.status().ready);
+    await this.until('a ready leader', () => leader() !== undefined);
+    return leader() as Member;
   }
 
-  /** Proposes at the current leader with retries; the entry may be appended more than once. */
-  async propose(data: Buffer): Promise<void> {
-    for (;;) {
-      const { node } = await this.waitForLeader();
-      const done = await node.propose(data).then(
-        () => true,
-        () => false,
-      );
-      if (done) return;
-    }
+  /** Proposes a line at one node, and returns the state machine's result. */
+  async propose({ node }: Member, line: string): Promise<string> {
+    const result = await this.settle(node.propose(Buffer.from(line)));
+    return result.toString();
   }
 
-  /** All have applied the same. */
+  /** Whether all nodes have applied the same lines. */
   agree(): boolean {
     const [first, ...others] = this.members.map(({ journal }) => journal.lines);
     return others.every((lines) => lines.length === first?.length && lines.every((line, i) => line === first[i]));
   }
 
-  /** A new process on the same storage. */
-  async restart(member: Member): Promise<Member> {
-    await member.node.stop();
-    const i = this.members.indexOf(member);
-    const fresh = this.make(i);
-    this.members[i] = fresh;
-    await fresh.node.start();
-    return fresh;
+  /** Lets time pass until `condition` holds. */
+  async until(what: string, condition: () => boolean): Promise<void> {
+    const deadlineMs = this.world.now() + LIMIT_MS;
+    while (!condition()) {
+      const leftMs = deadlineMs - this.world.now();
+      const hasStoppedEarly = await this.world.run(leftMs, () => this.storageCalls.size > 0 || condition());
+      if (!hasStoppedEarly) throw new Error(`not within ${LIMIT_MS} virtual ms: ${what}`);
+      await Promise.allSettled(this.storageCalls);
+    }
   }
 
-  async stop(): Promise<void> {
-    await Promise.all(this.members.map(({ node }) => node.stop()));
+  /** Lets time pass until `work` has ended, and returns its result. */
+  async settle<T>(work: Promise<T>): Promise<T> {
+    let hasEnded = false;
+    const end = (): void => {
+      hasEnded = true;
+    };
+    work.then(end, end);
+    await this.until('the end of a call', () => hasEnded);
+    return work;
+  }
+
+  /** Wraps a storage that works in real time, so that `until` waits for each of its calls. */
+  private stoppingTime(storage: RaftStorage): RaftStorage {
+    const track = <T>(call: Promise<T>): Promise<T> => {
+      this.storageCalls.add(call);
+      return call.finally(() => this.storageCalls.delete(call));
+    };
+    return {
+      open: () => track(storage.open()),
+      write: (batch) => track(storage.write(batch)),
+      close: () => track(storage.close()),
+    };
   }
 }

@@ -7,7 +7,7 @@ import type { Channel, PeerLink } from './peer-link';
 import { PeerLinks } from './peer-links';
 import type { Peer, TransportIdentity, TransportReceiver } from './transport';
 
-/** State common to all transports: the local identity, the peer links and the receiver. */
+/** The part of a transport that is independent of its protocol: the identity, the peer links and the receiver. */
 export class Peers {
   private identity: TransportIdentity | undefined;
   private receiver: TransportReceiver | undefined;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts, nodeHost, silentLog, type Logger } from '@batonmq/host';
 import type { Message } from '../core/message';
-import { eventually } from '../../test/cluster';
+import { LONG_TIMEOUTS, eventually } from '../../test/real-time';
 import { RSocketTransport } from './rsocket';
 
 const local = '127.0.0.1';
@@ -81,7 +81,11 @@ if (!hasOpenssl) process.stderr.write('OpenSSL 3 is missing: TLS of the RSocket 
     const make = async (id: string, tls: Partial<Credentials>): Promise<RSocketTransport> => {
       const port = ports[id === 'a' ? 0 : 1] as number;
       const server = { ...papers['a'], ...tls, ca, requireClientCertificate: true } as Credentials & { ca: string };
-      const transport = new RSocketTransport(host, { listen: { host: local, port, tls: server }, tls: { ...tls, ca } });
+      const transport = new RSocketTransport(host, {
+        ...LONG_TIMEOUTS,
+        listen: { host: local, port, tls: server },
+        tls: { ...tls, ca },
+      });
       running.push(transport);
       const receiver = { message: () => void got++, unreachable: () => void dropped++ };
       await transport.start({ group: 'g', id, peers }, receiver);

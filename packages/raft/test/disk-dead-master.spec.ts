@@ -1,7 +1,6 @@
 import type { RaftStorage, WriteBatch } from '../src/index';
 import { MemoryDisk, MemoryStorage } from '../src/index';
-import { FramedTransport } from '../src/transport/framed';
-import { Cluster, eventually, host, type Member } from './cluster';
+import { Cluster, type Member } from './cluster';
 
 /** A disk that can break: writes fail, or never end. */
 class FragileStorage implements RaftStorage {
@@ -12,7 +11,7 @@ class FragileStorage implements RaftStorage {
   open = (): ReturnType<RaftStorage['open']> => this.inner.open();
   close = (): Promise<void> => this.inner.close();
 
-  handle(): void {
+  recover(): void {
     this.broken = 'no';
     for (const write of this.waiting.splice(0)) write();
   }
@@ -44,11 +43,10 @@ describe('disk-dead-master', () => {
         disks.set(id, disk);
         return disk;
       },
-      transport: (port) => new FramedTransport(host, { listen: { host: '127.0.0.1', port } }),
       options: { electionTimeoutMs, heartbeatMs: 50, diskTimeoutMs: 200 },
     });
     leader = await cluster.waitForLeader();
-    await leader.node.propose(Buffer.from('a'));
+    await cluster.propose(leader, 'a');
   });
 
   const diskOf = ({ id }: Member): FragileStorage => disks.get(id) as FragileStorage;
@@ -56,29 +54,27 @@ describe('disk-dead-master', () => {
 
   it('transfers leadership and stops when its disk fails', async () => {
     diskOf(leader).broken = 'fails';
-    const began = host.clock.monotonicMs();
+    const began = cluster.world.now();
     // The other two may have committed it before the disk failed; both outcomes are valid.
-    await leader.node
-      .propose(Buffer.from('b'))
-      .catch((error: unknown) => expect(error).toMatchObject({ code: 'STOPPED' }));
-    await eventually('it stops itself', () => leader.node.status().role === 'stopped');
-    await eventually('another leads', () => successor() !== undefined);
-    expect(host.clock.monotonicMs() - began).toBeLessThan(electionTimeoutMs);
-    await successor()?.node.propose(Buffer.from('c'));
+    await cluster.propose(leader, 'b').catch((error: unknown) => expect(error).toMatchObject({ code: 'STOPPED' }));
+    await cluster.until('it stops itself', () => leader.node.status().role === 'stopped');
+    await cluster.until('another leads', () => successor() !== undefined);
+    expect(cluster.world.now() - began).toBeLessThan(electionTimeoutMs);
+    await cluster.propose(successor() as Member, 'c');
     await cluster.stop();
   });
 
   it('transfers leadership and becomes follower when its disk hangs', async () => {
     diskOf(leader).broken = 'hangs';
-    const began = host.clock.monotonicMs();
+    const began = cluster.world.now();
     // Committed by the two others: its own disk is not needed for that.
-    await leader.node.propose(Buffer.from('b'));
-    await eventually('another leads', () => successor() !== undefined);
-    expect(host.clock.monotonicMs() - began).toBeLessThan(electionTimeoutMs);
+    await cluster.propose(leader, 'b');
+    await cluster.until('another leads', () => successor() !== undefined);
+    expect(cluster.world.now() - began).toBeLessThan(electionTimeoutMs);
     expect(leader.node.status().role).toBe('follower');
-    await successor()?.node.propose(Buffer.from('c'));
-    diskOf(leader).handle();
-    await eventually('it catches up when its disk responds again', () => leader.journal.lines.join('') === 'abc');
+    await cluster.propose(successor() as Member, 'c');
+    diskOf(leader).recover();
+    await cluster.until('it catches up when its disk responds again', () => leader.journal.lines.join('') === 'abc');
     await cluster.stop();
   });
 });

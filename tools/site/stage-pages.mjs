@@ -7,7 +7,7 @@ const IMAGE = /\.(png|jpe?g|svg|webp)$/;
 /** Static servers rarely declare the encoding of text files. */
 const BYTE_ORDER_MARK = '\uFEFF';
 /** The npm page of @batonmq/config lists some of the keys. The site has the complete reference instead. */
-const KEY_TABLES = /<!-- Tables: written by npm run tables -->[^]*<!-- oxfmt-ignore-end -->/;
+const KEY_TABLES = /<!-- Tables: written by npm run fix -->[^]*<!-- oxfmt-ignore-end -->/;
 /** These notes describe RocketMQ, and would outrank the guides. They are built only so that links to them work. */
 const UNSEARCHED = /^docs\/protocol\//;
 

@@ -6,21 +6,20 @@ import { namesrvKeys } from './keys/namesrv-keys';
 import { networkKeys } from './keys/network-keys';
 import { remotingClientKeys, remotingServerKeys } from './keys/remoting-keys';
 import { storeKeys } from './keys/store-keys';
-import { markUnused } from './keys/unused-keys';
 import { schema, type ValuesOf } from './schema';
 
 /** Name server keys. @source NamesrvConfig */
-export const namesrvConfig = schema('namesrv', markUnused(namesrvKeys));
+export const namesrvConfig = schema('namesrv', namesrvKeys);
 /** Controller keys, including the jRaft keys. @source ControllerConfig, JraftConfig */
-export const controllerConfig = schema('controller', markUnused(controllerKeys));
+export const controllerConfig = schema('controller', controllerKeys);
 /** Broker, store, replication, authentication and metrics, flat as in RocketMQ's file. */
-export const brokerConfig = schema('broker', markUnused({ ...brokerKeys, ...storeKeys }));
+export const brokerConfig = schema('broker', { ...brokerKeys, ...storeKeys });
 /** The store's part of {@link brokerConfig}, replication included. */
-export const storeConfig = schema('store', markUnused(storeKeys));
+export const storeConfig = schema('store', storeKeys);
 /** Keys for inbound remoting connections. @source NettyServerConfig */
-export const remotingServerConfig = schema('remoting-server', markUnused(remotingServerKeys));
+export const remotingServerConfig = schema('remoting-server', remotingServerKeys);
 /** Keys for outbound remoting connections. @source NettyClientConfig */
-export const remotingClientConfig = schema('remoting-client', markUnused(remotingClientKeys));
+export const remotingClientConfig = schema('remoting-client', remotingClientKeys);
 /** Health check and metrics keys. The broker and controller schemas also include the metrics keys. */
 export const monitoringConfig = schema('monitoring', monitoringKeys);
 /** Access control keys of nodes that do not store users. Also included in {@link brokerConfig}. */

@@ -8,7 +8,6 @@ import {
   remotingServerConfig,
   type AnySchema,
 } from '../src';
-import { FIXED, UNSUPPORTED, UNUSED, unusedKeys } from '../src/keys/unused-keys';
 
 const PACKAGES = join(__dirname, '..', '..');
 
@@ -77,15 +76,10 @@ describe('keys', () => {
   );
 
   it('that are read do not claim to be without effect', () => {
-    expect([...unusedKeys].filter((key) => readSomewhere.has(key))).toEqual([]);
-  });
-
-  it.each([
-    ['Unsupported', UNSUPPORTED],
-    ['Not configurable', FIXED],
-  ])('are listed under "%s" in docs/evaluation/limitations.md', (title, reason) => {
-    const page = readFileSync(join(PACKAGES, '../docs/evaluation/limitations.md'), 'utf8');
-    expect(page.split(`- **${title}:**`)[1]?.split('\n- ')[0]?.match(/\w+/g)).toEqual(UNUSED[reason]);
+    const marked = schemas.flatMap(({ keys }) => Object.keys(keys).filter((key) => keys[key]?.accepted !== undefined));
+    // The tools read these two from the configuration of a Java broker, where they do have an effect.
+    const ofJavaBrokers = ['authenticationMetadataProvider', 'authorizationMetadataProvider'];
+    expect(marked.filter((key) => readSomewhere.has(key))).toEqual(ofJavaBrokers);
   });
 
   it('of a consumer group are used, except those that RocketMQ only stores', () => {

@@ -1,5 +1,13 @@
 import { choice, flag, int, long } from '../key-spec';
-import { noFilterBitmaps, noRocksDb } from './no-effect';
+import {
+  noFilterBitmaps,
+  noRequestQueues,
+  noRocksDb,
+  noStatistics,
+  notConfigurable,
+  notNeeded,
+  unsupported,
+} from './no-effect';
 
 /** Consumers, offsets and filters. @source BrokerConfig */
 export const brokerConsumerKeys = {
@@ -13,26 +21,37 @@ export const brokerConsumerKeys = {
     doc: 'suspend time of an empty pull when long polling is disabled',
   }),
   litePullMessageEnable: flag(true, { live: true, doc: 'allows lite pulls' }),
-  rejectPullConsumerEnable: flag(false, { doc: 'rejects pulls of unknown consumers' }),
-  flushConsumerOffsetInterval: int(5000, { min: 1, unit: 'ms', doc: 'interval for saving consumer offsets' }),
+  rejectPullConsumerEnable: flag(false, { ...unsupported, doc: 'rejects pulls of unknown consumers' }),
+  flushConsumerOffsetInterval: int(5000, {
+    ...notConfigurable,
+    min: 1,
+    unit: 'ms',
+    doc: 'interval for saving consumer offsets',
+  }),
   flushConsumerOffsetHistoryInterval: int(60000, {
+    ...notNeeded,
     min: 1,
     unit: 'ms',
     doc: 'interval for saving the consumer offset history',
   }),
   consumerOffsetUpdateVersionStep: long(500, {
+    ...notNeeded,
     min: 1,
     unit: 'updates',
     doc: 'updates between versions of the offset table',
   }),
   delayOffsetUpdateVersionStep: long(200, {
+    ...notNeeded,
     min: 1,
     unit: 'updates',
     doc: 'updates between versions of the delay offsets',
   }),
-  useServerSideResetOffset: flag(true, { doc: 'resets offsets on the broker instead of in the consumers' }),
+  useServerSideResetOffset: flag(true, {
+    ...notConfigurable,
+    doc: 'resets offsets on the broker instead of in the consumers',
+  }),
   notifyConsumerIdsChangedEnable: flag(true, { live: true, doc: 'notifies consumers when group membership changes' }),
-  realTimeNotifyConsumerChange: flag(true, { doc: 'sends membership notifications immediately' }),
+  realTimeNotifyConsumerChange: flag(true, { ...notConfigurable, doc: 'sends membership notifications immediately' }),
   maxTopicEntries: int(600_000, {
     min: 1,
     doc: 'topics, weighted by queues and attributes; applies with access control',
@@ -56,17 +75,30 @@ export const brokerConsumerKeys = {
     doc: 'heartbeat timeout after which a client is unregistered',
   }),
   subscriptionExpiredTimeout: long(600000, {
+    ...notConfigurable,
     min: 1,
     unit: 'ms',
     doc: 'idle time after which a subscription expires',
   }),
-  enableBroadcastOffsetStore: flag(true, { doc: 'keeps offsets of broadcasting consumers' }),
-  broadcastOffsetExpireSecond: long(120, { min: 1, unit: 's', doc: 'idle time after which broadcast offsets expire' }),
-  broadcastOffsetExpireMaxSecond: long(300, { min: 1, unit: 's', doc: 'maximum retention of idle broadcast offsets' }),
+  enableBroadcastOffsetStore: flag(true, { ...unsupported, doc: 'keeps offsets of broadcasting consumers' }),
+  broadcastOffsetExpireSecond: long(120, {
+    ...unsupported,
+    min: 1,
+    unit: 's',
+    doc: 'idle time after which broadcast offsets expire',
+  }),
+  broadcastOffsetExpireMaxSecond: long(300, {
+    ...unsupported,
+    min: 1,
+    unit: 's',
+    doc: 'maximum retention of idle broadcast offsets',
+  }),
   disableConsumeIfConsumerReadSlowly: flag(false, {
+    ...unsupported,
     doc: 'disables groups whose lag exceeds consumerFallbehindThreshold',
   }),
   consumerFallbehindThreshold: long(16 * 1024 ** 3, {
+    ...unsupported,
     min: 0,
     unit: 'B',
     doc: 'lag limit for disableConsumeIfConsumerReadSlowly',
@@ -96,7 +128,7 @@ export const brokerConsumerKeys = {
     live: true,
     doc: 'how long filters of absent consumers are kept',
   }),
-  filterSupportRetry: flag(false, { doc: 'filters apply to retries too' }),
+  filterSupportRetry: flag(false, { ...unsupported, doc: 'filters apply to retries too' }),
   serverLoadBalancerEnable: flag(true, { live: true, doc: 'enables server-side queue assignment' }),
   defaultMessageRequestMode: choice(['PULL', 'POP'], 'PULL', {
     live: true,
@@ -104,11 +136,12 @@ export const brokerConsumerKeys = {
   }),
   defaultPopShareQueueNum: int(-1, { unit: 'queues', live: true, doc: 'queues that pop consumers share; -1: all' }),
   loadBalancePollNameServerInterval: long(30000, {
+    ...unsupported,
     min: 1,
     unit: 'ms',
     doc: 'route refresh interval for server-side queue assignment',
   }),
-  useStaticSubscription: flag(false, { doc: 'subscriptions come from the group configuration' }),
+  useStaticSubscription: flag(false, { ...unsupported, doc: 'subscriptions come from the group configuration' }),
   coldCtrStrategyEnable: flag(false, {
     live: true,
     doc: 'adapts per-group cold read limits to the total cold read rate',
@@ -126,17 +159,31 @@ export const brokerConsumerKeys = {
     live: true,
     doc: 'cold read limit for all groups, per 5 s',
   }),
-  enableFastChannelEventProcess: flag(false, { doc: 'looks clients up by connection when it closes' }),
-  printChannelGroups: flag(false, { doc: 'logs the groups of connections' }),
-  printChannelGroupsMinNum: int(5, { unit: 'groups', doc: 'minimum number of groups for a connection to be logged' }),
-  estimateAccumulation: flag(true, { doc: 'estimates backlogs of filtered consumers' }),
+  enableFastChannelEventProcess: flag(false, { ...notNeeded, doc: 'looks clients up by connection when it closes' }),
+  printChannelGroups: flag(false, { ...noStatistics, doc: 'logs the groups of connections' }),
+  printChannelGroupsMinNum: int(5, {
+    ...noStatistics,
+    unit: 'groups',
+    doc: 'minimum number of groups for a connection to be logged',
+  }),
+  estimateAccumulation: flag(true, { ...notConfigurable, doc: 'estimates backlogs of filtered consumers' }),
 };
 
 /** Pop consumption. @source BrokerConfig */
 export const brokerPopKeys = {
   popPollingSize: int(1024, { min: 1, unit: 'requests', live: true, doc: 'maximum suspended pop requests per queue' }),
-  popPollingMapSize: int(100000, { min: 1, unit: 'queues', doc: 'maximum queues with suspended pop requests' }),
-  popPollingMapExpireTimeSeconds: int(600, { min: 1, unit: 's', doc: 'TTL of an unused pop polling entry' }),
+  popPollingMapSize: int(100000, {
+    ...notNeeded,
+    min: 1,
+    unit: 'queues',
+    doc: 'maximum queues with suspended pop requests',
+  }),
+  popPollingMapExpireTimeSeconds: int(600, {
+    ...notNeeded,
+    min: 1,
+    unit: 's',
+    doc: 'TTL of an unused pop polling entry',
+  }),
   maxPopPollingSize: long(100000, {
     min: 1,
     unit: 'requests',
@@ -145,11 +192,11 @@ export const brokerPopKeys = {
   }),
   reviveQueueNum: int(8, { min: 1, unit: 'queues', doc: 'queues of the revive topic' }),
   reviveInterval: long(1000, { min: 1, unit: 'ms', live: true, doc: 'interval between revive scans' }),
-  reviveMaxSlow: long(3, { min: 1, doc: 'rounds behind that count as slow' }),
-  reviveScanTime: long(10000, { min: 1, unit: 'ms', doc: 'maximum duration of a revive scan' }),
-  enableSkipLongAwaitingAck: flag(false, { doc: 'skips checkpoints that wait too long for acks' }),
-  reviveAckWaitMs: long(180000, { min: 1, unit: 'ms', doc: 'ack timeout for enableSkipLongAwaitingAck' }),
-  enablePopLog: flag(false, { doc: 'logs every pop' }),
+  reviveMaxSlow: long(3, { ...notNeeded, min: 1, doc: 'rounds behind that count as slow' }),
+  reviveScanTime: long(10000, { ...notNeeded, min: 1, unit: 'ms', doc: 'maximum duration of a revive scan' }),
+  enableSkipLongAwaitingAck: flag(false, { ...unsupported, doc: 'skips checkpoints that wait too long for acks' }),
+  reviveAckWaitMs: long(180000, { ...notNeeded, min: 1, unit: 'ms', doc: 'ack timeout for enableSkipLongAwaitingAck' }),
+  enablePopLog: flag(false, { ...noStatistics, doc: 'logs every pop' }),
   enablePopBufferMerge: flag(false, { live: true, doc: 'merges acks in memory' }),
   popCkStayBufferTime: int(10000, {
     min: 1,
@@ -170,15 +217,19 @@ export const brokerPopKeys = {
     live: true,
     doc: 'maximum buffered checkpoints per queue',
   }),
-  enablePopBatchAck: flag(false, { doc: 'stores acks in batches' }),
+  enablePopBatchAck: flag(false, { ...notNeeded, doc: 'stores acks in batches' }),
   popLongPollingForceNotifyInterval: long(800, {
     min: 1,
     unit: 'ms',
     live: true,
     doc: 'interval for waking suspended pop requests',
   }),
-  enableNotifyBeforePopCalculateLag: flag(true, { doc: 'wakes suspended pop requests before computing lag' }),
+  enableNotifyBeforePopCalculateLag: flag(true, {
+    ...notNeeded,
+    doc: 'wakes suspended pop requests before computing lag',
+  }),
   enableNotifyAfterPopOrderLockRelease: flag(true, {
+    ...notNeeded,
     doc: 'wakes suspended pop requests when an ordered queue is unlocked',
   }),
   initPopOffsetByCheckMsgInMem: flag(true, {
@@ -210,13 +261,26 @@ export const brokerPopKeys = {
     live: true,
     doc: 'pop responses carry the actual retry topic name',
   }),
-  popInflightMessageThreshold: long(10000, { min: 1, unit: 'messages', doc: 'maximum in-flight messages per queue' }),
-  enablePopMessageThreshold: flag(false, { doc: 'enforces popInflightMessageThreshold' }),
+  popInflightMessageThreshold: long(10000, {
+    ...unsupported,
+    min: 1,
+    unit: 'messages',
+    doc: 'maximum in-flight messages per queue',
+  }),
+  enablePopMessageThreshold: flag(false, { ...unsupported, doc: 'enforces popInflightMessageThreshold' }),
   skipWhenCKRePutReachMaxTimes: flag(false, { live: true, doc: 'drops checkpoints that were stored too often' }),
-  appendAckAsync: flag(false, { doc: 'does not wait for acks to be stored' }),
-  appendCkAsync: flag(false, { doc: 'does not wait for checkpoints to be stored' }),
-  popReviveMaxReturnSizePerRead: int(16384, { min: 1, unit: 'B', doc: 'bytes of one read while reviving' }),
-  popReviveMaxAttemptTimes: int(16, { min: 1, doc: 'attempts to revive a message' }),
-  popConsumerFSServiceInit: flag(true, { doc: 'initializes the pop service that stores its state in topics' }),
+  appendAckAsync: flag(false, { ...noRequestQueues, doc: 'does not wait for acks to be stored' }),
+  appendCkAsync: flag(false, { ...noRequestQueues, doc: 'does not wait for checkpoints to be stored' }),
+  popReviveMaxReturnSizePerRead: int(16384, {
+    ...notNeeded,
+    min: 1,
+    unit: 'B',
+    doc: 'bytes of one read while reviving',
+  }),
+  popReviveMaxAttemptTimes: int(16, { ...notConfigurable, min: 1, doc: 'attempts to revive a message' }),
+  popConsumerFSServiceInit: flag(true, {
+    ...unsupported,
+    doc: 'initializes the pop service that stores its state in topics',
+  }),
   popConsumerKVServiceLog: flag(false, { ...noRocksDb, doc: 'enables logging in the RocksDB pop service' }),
 };

@@ -1,6 +1,6 @@
 import { asAdvertisedHost } from '../address-keys';
 import { clamped, flag, int, long, optionalText, text } from '../key-spec';
-import { noThreads } from './no-effect';
+import { noRequestQueues, noThreads, notConfigurable, notNeeded, unsupported } from './no-effect';
 import { placementKeys } from './placement-keys';
 
 /** Broker identity and addresses. @source BrokerConfig, BrokerIdentity; listenPort from BrokerStartup */
@@ -47,21 +47,34 @@ export const brokerIdentityKeys = {
 
 export const registrationKeys = {
   fetchNameSrvAddrByDnsLookup: flag(false, { doc: 'registers with every address of the names in namesrvAddr' }),
-  fetchNamesrvAddrByAddressServer: flag(false, { doc: 'fetches name server addresses from an address server' }),
-  rmqAddressServerDomain: text('jmenv.tbsite.net', { doc: 'domain of the address server' }),
-  rmqAddressServerSubGroup: text('nsaddr', { doc: 'URL path on the address server' }),
-  fetchNamesrvAddrInterval: long(10000, { min: 1, unit: 'ms', doc: 'polling interval of the address server' }),
+  fetchNamesrvAddrByAddressServer: flag(false, {
+    ...unsupported,
+    doc: 'fetches name server addresses from an address server',
+  }),
+  rmqAddressServerDomain: text('jmenv.tbsite.net', { ...unsupported, doc: 'domain of the address server' }),
+  rmqAddressServerSubGroup: text('nsaddr', { ...unsupported, doc: 'URL path on the address server' }),
+  fetchNamesrvAddrInterval: long(10000, {
+    ...unsupported,
+    min: 1,
+    unit: 'ms',
+    doc: 'polling interval of the address server',
+  }),
   updateNameServerAddrPeriod: int(120000, { min: 1, unit: 'ms', doc: 'longest DNS refresh interval for namesrvAddr' }),
   registerNameServerPeriod: clamped(int(30000, { unit: 'ms', doc: 'name server registration interval' }), 10000, 60000),
-  registerBrokerTimeoutMills: int(24000, { min: 1, unit: 'ms', doc: 'timeout for registering with a name server' }),
-  forceRegister: flag(true, { doc: 'registers even when nothing changed' }),
-  compressedRegister: flag(false, { doc: 'compresses registrations' }),
-  enableSplitRegistration: flag(false, { doc: 'registers topics in batches' }),
-  splitRegistrationSize: int(800, { min: 1, unit: 'topics', doc: 'registration batch size' }),
-  enableSingleTopicRegister: flag(false, { doc: 'registers a changed topic alone' }),
-  compatibleWithOldNameSrv: flag(true, { doc: 'uses requests that 4.x name servers support' }),
-  enableSplitMetadata: flag(true, { doc: 'sends metadata to slaves in pages' }),
-  splitMetadataSize: int(2000, { min: 1, unit: 'entries', doc: 'metadata page size' }),
+  registerBrokerTimeoutMills: int(24000, {
+    ...notConfigurable,
+    min: 1,
+    unit: 'ms',
+    doc: 'timeout for registering with a name server',
+  }),
+  forceRegister: flag(true, { ...notNeeded, doc: 'registers even when nothing changed' }),
+  compressedRegister: flag(false, { ...notConfigurable, doc: 'compresses registrations' }),
+  enableSplitRegistration: flag(false, { ...unsupported, doc: 'registers topics in batches' }),
+  splitRegistrationSize: int(800, { ...unsupported, min: 1, unit: 'topics', doc: 'registration batch size' }),
+  enableSingleTopicRegister: flag(false, { ...unsupported, doc: 'registers a changed topic alone' }),
+  compatibleWithOldNameSrv: flag(true, { ...unsupported, doc: 'uses requests that 4.x name servers support' }),
+  enableSplitMetadata: flag(true, { ...notNeeded, doc: 'sends metadata to slaves in pages' }),
+  splitMetadataSize: int(2000, { ...notNeeded, min: 1, unit: 'entries', doc: 'metadata page size' }),
   regionId: text('DefaultRegion', { live: true, doc: 'region reported in message traces' }),
   clusterTopicEnable: flag(true, { doc: 'creates a topic named after the cluster' }),
   brokerTopicEnable: flag(true, { doc: 'creates a topic named after the broker' }),
@@ -71,11 +84,11 @@ export const registrationKeys = {
   autoCreateTopicEnable: flag(true, { live: true, doc: 'creates an unknown topic on the first send' }),
   autoCreateSubscriptionGroup: flag(true, { live: true, doc: 'creates an unknown consumer group on first use' }),
   defaultTopicQueueNums: int(8, { min: 1, unit: 'queues', doc: 'queue count of auto-created topics' }),
-  validateSystemTopicWhenUpdateTopic: flag(true, { doc: 'rejects changes of system topics' }),
+  validateSystemTopicWhenUpdateTopic: flag(true, { ...notConfigurable, doc: 'rejects changes of system topics' }),
   clearRetryTopicWhenDeleteTopic: flag(true, { live: true, doc: 'deletes pop retry topics together with a topic' }),
-  enableMixedMessageType: flag(false, { doc: 'topics may hold messages of every type' }),
-  enableCreateSysGroup: flag(true, { doc: 'creates the system consumer groups' }),
-  enableRegisterProducer: flag(true, { doc: 'tracks connected producers' }),
+  enableMixedMessageType: flag(false, { ...unsupported, doc: 'topics may hold messages of every type' }),
+  enableCreateSysGroup: flag(true, { ...notConfigurable, doc: 'creates the system consumer groups' }),
+  enableRegisterProducer: flag(true, { ...notConfigurable, doc: 'tracks connected producers' }),
   recoverConcurrently: flag(false, { ...noThreads, doc: 'recovers queues with several threads' }),
 };
 
@@ -91,8 +104,14 @@ export const brokerModeKeys = {
     unit: 'ms',
     doc: 'interval for heartbeats to controllers and name servers',
   }),
-  sendHeartbeatTimeoutMillis: int(1000, { min: 1, unit: 'ms', doc: 'timeout for sending a heartbeat' }),
+  sendHeartbeatTimeoutMillis: int(1000, {
+    ...notConfigurable,
+    min: 1,
+    unit: 'ms',
+    doc: 'timeout for sending a heartbeat',
+  }),
   brokerNotActiveTimeoutMillis: long(10000, {
+    ...notConfigurable,
     min: 1,
     unit: 'ms',
     doc: 'heartbeat timeout after which a name server unregisters the broker',
@@ -119,18 +138,28 @@ export const brokerModeKeys = {
   }),
   brokerElectionPriority: int(2147483647, { live: true, doc: 'election tie-breaker; the lower value wins' }),
   syncBrokerMemberGroupPeriod: int(1000, {
+    ...notNeeded,
     min: 1,
     unit: 'ms',
     doc: 'interval for fetching the group members from the name servers',
   }),
   enableSlaveActingMaster: flag(false, {
+    ...unsupported,
     doc: 'the slave with the lowest id acts as read-only master while the group has no master',
   }),
-  enableRemoteEscape: flag(false, { doc: 'an acting master forwards the messages it generates to another broker' }),
-  skipPreOnline: flag(false, { doc: 'skips the pre-online synchronization' }),
-  lockInStrictMode: flag(false, { doc: 'queue locks need every member of the group' }),
-  cleanOfflineBrokerInterval: int(30000, { min: 1, unit: 'ms', doc: 'interval for removing offline brokers' }),
-  asyncSendEnable: flag(true, { doc: 'handles sends asynchronously' }),
+  enableRemoteEscape: flag(false, {
+    ...unsupported,
+    doc: 'an acting master forwards the messages it generates to another broker',
+  }),
+  skipPreOnline: flag(false, { ...unsupported, doc: 'skips the pre-online synchronization' }),
+  lockInStrictMode: flag(false, { ...unsupported, doc: 'queue locks need every member of the group' }),
+  cleanOfflineBrokerInterval: int(30000, {
+    ...unsupported,
+    min: 1,
+    unit: 'ms',
+    doc: 'interval for removing offline brokers',
+  }),
+  asyncSendEnable: flag(true, { ...noRequestQueues, doc: 'handles sends asynchronously' }),
   forwardTimeout: long(3000, {
     min: 0,
     unit: 'ms',

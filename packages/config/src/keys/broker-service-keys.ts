@@ -1,6 +1,6 @@
 import { flag, int, long, optionalFlag } from '../key-spec';
 import { metricsKeys } from './metrics-keys';
-import { noOpBatches } from './no-effect';
+import { noOpBatches, noStatistics, notNeeded } from './no-effect';
 
 /** Transactions, replies, recalls. @source BrokerConfig */
 export const brokerTransactionKeys = {
@@ -13,7 +13,12 @@ export const brokerTransactionKeys = {
   }),
   transactionCheckMax: int(15, { min: 0, live: true, doc: 'maximum checks before a transaction is discarded' }),
   transactionCheckInterval: long(30000, { min: 1, unit: 'ms', live: true, doc: 'interval between transaction checks' }),
-  transactionMetricFlushInterval: long(10000, { min: 1, unit: 'ms', doc: 'interval for saving the metrics' }),
+  transactionMetricFlushInterval: long(10000, {
+    ...notNeeded,
+    min: 1,
+    unit: 'ms',
+    doc: 'interval for saving the metrics',
+  }),
   transactionOpMsgMaxSize: int(4096, {
     ...noOpBatches,
     min: 1,
@@ -45,17 +50,23 @@ export const brokerMetricsKeys = {
   enableStatsMetrics: flag(true, { doc: 'metrics of rates' }),
   enableRequestMetrics: flag(true, { doc: 'metrics of requests' }),
   enableLagAndDlqMetrics: flag(true, { doc: 'metrics of backlogs and dead letters' }),
-  accountStatsEnable: flag(true, { doc: 'statistics by account' }),
-  accountStatsPrintZeroValues: flag(true, { doc: 'also logs account statistics that are zero' }),
-  enableDetailStat: flag(true, { doc: 'statistics by queue' }),
-  enableLmqStats: flag(false, { doc: 'LMQ statistics' }),
-  autoDeleteUnusedStats: flag(true, { doc: 'drops statistics of deleted topics and groups' }),
+  accountStatsEnable: flag(true, { ...noStatistics, doc: 'statistics by account' }),
+  accountStatsPrintZeroValues: flag(true, { ...noStatistics, doc: 'also logs account statistics that are zero' }),
+  enableDetailStat: flag(true, { ...noStatistics, doc: 'statistics by queue' }),
+  enableLmqStats: flag(false, { ...noStatistics, doc: 'LMQ statistics' }),
+  autoDeleteUnusedStats: flag(true, { ...noStatistics, doc: 'drops statistics of deleted topics and groups' }),
   maxStatsIdleTimeInMinutes: int(-1, {
+    ...noStatistics,
     unit: 'min',
     doc: 'idle time after which statistics are dropped; -1: never',
   }),
-  commercialBaseCount: int(1, { doc: 'unit of the account statistics' }),
-  commercialSizePerMsg: int(4096, { min: 1, unit: 'B', doc: 'size of a unit in the account statistics' }),
+  commercialBaseCount: int(1, { ...noStatistics, doc: 'unit of the account statistics' }),
+  commercialSizePerMsg: int(4096, {
+    ...noStatistics,
+    min: 1,
+    unit: 'B',
+    doc: 'size of a unit in the account statistics',
+  }),
   isolateLogEnable: flag(false, {
     accepted: 'no effect',
     reason: 'each broker is a process with its own log',

@@ -1,6 +1,6 @@
 import { flag, int, long } from '../key-spec';
 import { type Defaults } from '../machine-defaults';
-import { noThreads } from './no-effect';
+import { noRequestQueues, noThreads, unsupported } from './no-effect';
 
 const cores = (machine: Defaults) => machine.cores ?? 1;
 const atMostFour = (machine: Defaults) => Math.min(cores(machine), 4);
@@ -46,52 +46,114 @@ export const brokerThreadKeys = {
     defaultText: '8 + 2 cores',
     doc: 'threads for END_TRANSACTION requests',
   }),
-  sendThreadPoolQueueCapacity: int(10000, { min: 1, unit: 'requests', doc: 'queue capacity for sends' }),
-  putThreadPoolQueueCapacity: int(10000, { min: 1, unit: 'requests', doc: 'queue capacity for send responses' }),
-  pullThreadPoolQueueCapacity: int(100000, { min: 1, unit: 'requests', doc: 'queue capacity for pulls' }),
-  litePullThreadPoolQueueCapacity: int(100000, { min: 1, unit: 'requests', doc: 'queue capacity for lite pulls' }),
-  ackThreadPoolQueueCapacity: int(100000, { min: 1, unit: 'requests', doc: 'queue capacity for acks' }),
+  sendThreadPoolQueueCapacity: int(10000, {
+    ...noRequestQueues,
+    min: 1,
+    unit: 'requests',
+    doc: 'queue capacity for sends',
+  }),
+  putThreadPoolQueueCapacity: int(10000, {
+    ...noRequestQueues,
+    min: 1,
+    unit: 'requests',
+    doc: 'queue capacity for send responses',
+  }),
+  pullThreadPoolQueueCapacity: int(100000, {
+    ...noRequestQueues,
+    min: 1,
+    unit: 'requests',
+    doc: 'queue capacity for pulls',
+  }),
+  litePullThreadPoolQueueCapacity: int(100000, {
+    ...noRequestQueues,
+    min: 1,
+    unit: 'requests',
+    doc: 'queue capacity for lite pulls',
+  }),
+  ackThreadPoolQueueCapacity: int(100000, {
+    ...noRequestQueues,
+    min: 1,
+    unit: 'requests',
+    doc: 'queue capacity for acks',
+  }),
   endTransactionPoolQueueCapacity: int(100000, {
+    ...noRequestQueues,
     min: 1,
     unit: 'requests',
     doc: 'queue capacity for END_TRANSACTION requests',
   }),
   loadBalanceThreadPoolQueueCapacity: int(100000, {
+    ...noRequestQueues,
     min: 1,
     unit: 'requests',
     doc: 'queue capacity for load balancing requests',
   }),
-  replyThreadPoolQueueCapacity: int(10000, { min: 1, unit: 'requests', doc: 'queue capacity for replies' }),
-  queryThreadPoolQueueCapacity: int(20000, { min: 1, unit: 'requests', doc: 'queue capacity for queries' }),
+  replyThreadPoolQueueCapacity: int(10000, {
+    ...noRequestQueues,
+    min: 1,
+    unit: 'requests',
+    doc: 'queue capacity for replies',
+  }),
+  queryThreadPoolQueueCapacity: int(20000, {
+    ...noRequestQueues,
+    min: 1,
+    unit: 'requests',
+    doc: 'queue capacity for queries',
+  }),
   clientManagerThreadPoolQueueCapacity: int(1000000, {
+    ...noRequestQueues,
     min: 1,
     unit: 'requests',
     doc: 'queue capacity for client requests',
   }),
   consumerManagerThreadPoolQueueCapacity: int(1000000, {
+    ...noRequestQueues,
     min: 1,
     unit: 'requests',
     doc: 'queue capacity for consumer requests',
   }),
-  heartbeatThreadPoolQueueCapacity: int(50000, { min: 1, unit: 'requests', doc: 'queue capacity for heartbeats' }),
+  heartbeatThreadPoolQueueCapacity: int(50000, {
+    ...noRequestQueues,
+    min: 1,
+    unit: 'requests',
+    doc: 'queue capacity for heartbeats',
+  }),
   adminBrokerThreadPoolQueueCapacity: int(10000, {
+    ...noRequestQueues,
     min: 1,
     unit: 'requests',
     doc: 'queue capacity for administration requests',
   }),
-  brokerFastFailureEnable: flag(true, { doc: 'rejects requests that waited too long' }),
-  waitTimeMillsInSendQueue: long(200, { min: 0, unit: 'ms', doc: 'queue timeout for a send' }),
-  waitTimeMillsInPullQueue: long(5000, { min: 0, unit: 'ms', doc: 'queue timeout for a pull' }),
-  waitTimeMillsInLitePullQueue: long(5000, { min: 0, unit: 'ms', doc: 'queue timeout for a lite pull' }),
-  waitTimeMillsInHeartbeatQueue: long(31000, { min: 0, unit: 'ms', doc: 'queue timeout for a heartbeat' }),
-  waitTimeMillsInTransactionQueue: long(3000, { min: 0, unit: 'ms', doc: 'queue timeout for END_TRANSACTION' }),
-  waitTimeMillsInAckQueue: long(3000, { min: 0, unit: 'ms', doc: 'queue timeout for an ack' }),
+  brokerFastFailureEnable: flag(true, { ...noRequestQueues, doc: 'rejects requests that waited too long' }),
+  waitTimeMillsInSendQueue: long(200, { ...noRequestQueues, min: 0, unit: 'ms', doc: 'queue timeout for a send' }),
+  waitTimeMillsInPullQueue: long(5000, { ...noRequestQueues, min: 0, unit: 'ms', doc: 'queue timeout for a pull' }),
+  waitTimeMillsInLitePullQueue: long(5000, {
+    ...noRequestQueues,
+    min: 0,
+    unit: 'ms',
+    doc: 'queue timeout for a lite pull',
+  }),
+  waitTimeMillsInHeartbeatQueue: long(31000, {
+    ...noRequestQueues,
+    min: 0,
+    unit: 'ms',
+    doc: 'queue timeout for a heartbeat',
+  }),
+  waitTimeMillsInTransactionQueue: long(3000, {
+    ...noRequestQueues,
+    min: 0,
+    unit: 'ms',
+    doc: 'queue timeout for END_TRANSACTION',
+  }),
+  waitTimeMillsInAckQueue: long(3000, { ...noRequestQueues, min: 0, unit: 'ms', doc: 'queue timeout for an ack' }),
   waitTimeMillsInAdminBrokerQueue: long(5000, {
+    ...noRequestQueues,
     min: 0,
     unit: 'ms',
     doc: 'queue timeout for an administration request',
   }),
   startAcceptSendRequestTimeStamp: long(0, {
+    ...unsupported,
     min: 0,
     unit: 'ms since 1970',
     doc: 'sends before this moment are rejected',

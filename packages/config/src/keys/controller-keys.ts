@@ -1,7 +1,7 @@
 import { choice, flag, int, long, optionalText, text } from '../key-spec';
 import { consensusKeys } from './etcd-keys';
 import { metricsKeys } from './metrics-keys';
-import { noThreads } from './no-effect';
+import { noRequestQueues, noThreads, notConfigurable, notNeeded } from './no-effect';
 import { placementKeys } from './placement-keys';
 
 /** @source JraftConfig; the Helm chart of RocketMQ configures controllers with these */
@@ -17,8 +17,13 @@ export const jRaftKeys = {
     doc: 'RPC addresses of all controllers, in jRaftInitConf order; BatonMQ also uses them for Raft',
   }),
   jRaftElectionTimeoutMs: int(1000, { min: 1, unit: 'ms', doc: 'Raft election timeout' }),
-  jRaftSnapshotIntervalSecs: int(3600, { min: 1, unit: 's', doc: 'interval for snapshots' }),
-  jRaftScanWaitTimeoutMs: int(1000, { min: 1, unit: 'ms', doc: 'timeout of a scan for inactive brokers' }),
+  jRaftSnapshotIntervalSecs: int(3600, { ...notNeeded, min: 1, unit: 's', doc: 'interval for snapshots' }),
+  jRaftScanWaitTimeoutMs: int(1000, {
+    ...notNeeded,
+    min: 1,
+    unit: 'ms',
+    doc: 'timeout of a scan for inactive brokers',
+  }),
 };
 
 /** @source ControllerConfig */
@@ -67,7 +72,10 @@ export const controllerKeys = {
     doc: 'adopts brokers whose ids were assigned by other controllers; always on while the controllers have no replica groups of their own',
   }),
   notifyBrokerRoleChanged: flag(true, { live: true, doc: 'notifies brokers immediately of a new master' }),
-  processReadEvent: flag(false, { doc: 'reads go through consensus; RocketMQ prints this key as isProcessReadEvent' }),
+  processReadEvent: flag(false, {
+    ...notConfigurable,
+    doc: 'reads go through consensus; RocketMQ prints this key as isProcessReadEvent',
+  }),
   scanNotActiveBrokerInterval: long(5000, { min: 1, unit: 'ms', doc: 'interval between scans for inactive brokers' }),
   scanInactiveMasterInterval: long(5000, {
     min: 1,
@@ -76,6 +84,7 @@ export const controllerKeys = {
   }),
   controllerThreadPoolNums: int(16, { ...noThreads, min: 1, doc: 'threads for requests' }),
   controllerRequestThreadPoolQueueCapacity: int(50000, {
+    ...noRequestQueues,
     min: 1,
     unit: 'requests',
     doc: 'queue capacity for requests',

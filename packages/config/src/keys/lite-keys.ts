@@ -1,5 +1,5 @@
 import { flag, int, long } from '../key-spec';
-import { liteLagOnDemand, noLiteEvents } from './no-effect';
+import { liteLagOnDemand, noLiteEvents, noStatistics } from './no-effect';
 
 /** Lite topics (news-5.5.md 2.5). @source BrokerConfig, MessageStoreConfig */
 export const liteKeys = {
@@ -30,7 +30,7 @@ export const liteKeys = {
   }),
   liteLagLatencyTopK: int(50, { min: 1, live: true, doc: 'lite topics listed per group in lag reports' }),
   liteLagLatencyCollectEnable: flag(false, { ...liteLagOnDemand, doc: 'collects the age of unread lite messages' }),
-  enableLitePopLog: flag(false, { doc: 'logs every pop of a lite consumer' }),
+  enableLitePopLog: flag(false, { ...noStatistics, doc: 'logs every pop of a lite consumer' }),
   maxClientEventCount: int(100, { ...noLiteEvents, doc: "length of a lite consumer's event queue" }),
   liteEventCapacityCacheTtlMs: long(5000, { ...noLiteEvents, unit: 'ms', doc: 'cache time of that length' }),
   liteEventCheckInterval: long(10000, { ...noLiteEvents, unit: 'ms', doc: 'interval for checking event queues' }),

@@ -1,5 +1,5 @@
 import { flag, int, long, optionalText, text } from '../key-spec';
-import { noThreads } from './no-effect';
+import { noRequestQueues, noThreads, unsupported } from './no-effect';
 
 /** @source NamesrvConfig; listenPort from NamesrvStartup */
 export const namesrvKeys = {
@@ -21,8 +21,8 @@ export const namesrvKeys = {
     defaultText: '`<home>/namesrv/namesrv.properties`',
     doc: 'file that stores runtime updates and is read at startup; with -c, that file is used instead',
   }),
-  productEnvName: text('center', { doc: 'environment name for clusterTest lookups' }),
-  clusterTest: flag(false, { doc: 'looks up unknown topics in another environment' }),
+  productEnvName: text('center', { ...unsupported, doc: 'environment name for clusterTest lookups' }),
+  clusterTest: flag(false, { ...unsupported, doc: 'looks up unknown topics in another environment' }),
   orderMessageEnable: flag(false, { live: true, doc: 'puts the order configuration of a topic into its route' }),
   returnOrderTopicConfigToBroker: flag(true, {
     live: true,
@@ -30,14 +30,21 @@ export const namesrvKeys = {
   }),
   clientRequestThreadPoolNums: int(8, { ...noThreads, min: 1, doc: 'threads for route requests' }),
   clientRequestThreadPoolQueueCapacity: int(50000, {
+    ...noRequestQueues,
     min: 1,
     unit: 'requests',
     doc: 'queue capacity for route requests',
   }),
   defaultThreadPoolNums: int(16, { ...noThreads, min: 1, doc: 'threads for all other requests' }),
-  defaultThreadPoolQueueCapacity: int(10000, { min: 1, unit: 'requests', doc: 'queue capacity for other requests' }),
+  defaultThreadPoolQueueCapacity: int(10000, {
+    ...noRequestQueues,
+    min: 1,
+    unit: 'requests',
+    doc: 'queue capacity for other requests',
+  }),
   scanNotActiveBrokerInterval: long(5000, { min: 1, unit: 'ms', doc: 'interval between scans for inactive brokers' }),
   unRegisterBrokerQueueCapacity: int(3000, {
+    ...noRequestQueues,
     min: 1,
     unit: 'brokers',
     doc: 'queue capacity for broker unregistrations',

@@ -1,8 +1,16 @@
-/** Marks a key that is parsed and validated but not used by BatonMQ. */
+/**
+ * Marks a key that is parsed and validated but not used by BatonMQ. Setting it produces a hint with the reason.
+ * `test/key-usage.spec.ts` checks these marks against the source code.
+ */
 function noEffect(reason: string) {
   return { accepted: 'no effect', reason } as const;
 }
 
+export const unsupported = noEffect('BatonMQ does not support this feature');
+export const notConfigurable = noEffect('this behavior is not configurable in BatonMQ');
+export const notNeeded = noEffect('BatonMQ implements this differently and needs no setting');
+export const noStatistics = noEffect('controls a RocketMQ-specific log or statistic; use the metrics instead');
+export const noRequestQueues = noEffect('requests run on one event loop, without request queues');
 export const noThreads = noEffect('requests run on one event loop, not in thread pools');
 export const noNetty = noEffect('there is no Netty here; the event loop and the kernel do this');
 export const noMmap = noEffect('files are written, not mapped into memory');

@@ -1,6 +1,6 @@
 import { asHost } from '../address-keys';
 import { flag, int, long, onlyDefault, text } from '../key-spec';
-import { noNetty, noThreads } from './no-effect';
+import { noNetty, noRequestQueues, noThreads, notConfigurable, notNeeded } from './no-effect';
 
 /** @source NettyServerConfig. `listenPort` is 0 in the class; components set their own. */
 export const remotingServerKeys = {
@@ -15,11 +15,17 @@ export const remotingServerKeys = {
   serverCallbackExecutorThreads: int(0, { ...noThreads, doc: 'threads of the default executor' }),
   serverSelectorThreads: int(3, { ...noThreads, doc: 'threads that read sockets' }),
   serverOnewaySemaphoreValue: int(256, {
+    ...noRequestQueues,
     min: 1,
     unit: 'requests',
     doc: 'maximum in-flight one-way requests to peers',
   }),
-  serverAsyncSemaphoreValue: int(64, { min: 1, unit: 'requests', doc: 'maximum in-flight requests to peers' }),
+  serverAsyncSemaphoreValue: int(64, {
+    ...noRequestQueues,
+    min: 1,
+    unit: 'requests',
+    doc: 'maximum in-flight requests to peers',
+  }),
   serverChannelMaxIdleTimeSeconds: int(120, { min: 1, unit: 's', doc: 'idle timeout of inbound connections' }),
   serverSocketSndBufSize: int(0, {
     ...noNetty,
@@ -34,11 +40,13 @@ export const remotingServerKeys = {
     doc: 'receive buffer of a socket; 0: OS default',
   }),
   writeBufferHighWaterMark: int(0, {
+    ...notNeeded,
     min: 0,
     unit: 'B',
     doc: 'unsent bytes that make a connection unwritable; 0: the default',
   }),
   writeBufferLowWaterMark: int(0, {
+    ...notNeeded,
     min: 0,
     unit: 'B',
     doc: 'buffered bytes below which a connection is writable again; 0: the default',
@@ -46,7 +54,7 @@ export const remotingServerKeys = {
   serverSocketBacklog: int(1024, { ...noNetty, min: 0, doc: 'listen backlog' }),
   serverNettyWorkerGroupEnable: flag(true, { ...noNetty, doc: 'uses a separate worker group' }),
   serverPooledByteBufAllocatorEnable: flag(true, { ...noNetty, doc: 'pooled buffers' }),
-  enableShutdownGracefully: flag(false, { doc: 'sends GO_AWAY to clients before shutdown' }),
+  enableShutdownGracefully: flag(false, { ...notConfigurable, doc: 'sends GO_AWAY to clients before shutdown' }),
   shutdownWaitTimeSeconds: int(30, { min: 0, unit: 's', doc: 'drain timeout of a graceful shutdown' }),
   useEpollNativeSelector: flag(false, { ...noNetty, doc: 'native epoll' }),
 };
@@ -59,14 +67,30 @@ export const remotingClientKeys = {
     defaultText: 'cores',
     doc: 'threads of callbacks',
   }),
-  clientOnewaySemaphoreValue: int(65535, { min: 1, unit: 'requests', doc: 'maximum in-flight one-way requests' }),
-  clientAsyncSemaphoreValue: int(65535, { min: 1, unit: 'requests', doc: 'maximum in-flight requests' }),
-  connectTimeoutMillis: int(3000, { min: 1, unit: 'ms', doc: 'connect timeout' }),
+  clientOnewaySemaphoreValue: int(65535, {
+    ...noRequestQueues,
+    min: 1,
+    unit: 'requests',
+    doc: 'maximum in-flight one-way requests',
+  }),
+  clientAsyncSemaphoreValue: int(65535, {
+    ...noRequestQueues,
+    min: 1,
+    unit: 'requests',
+    doc: 'maximum in-flight requests',
+  }),
+  connectTimeoutMillis: int(3000, { ...notConfigurable, min: 1, unit: 'ms', doc: 'connect timeout' }),
   channelNotActiveInterval: long(60000, { ...noNetty, unit: 'ms', doc: 'interval between scans for idle connections' }),
   scanAvailableNameSrv: flag(true, {
+    ...notNeeded,
     doc: 'looks for name servers that can be reached; RocketMQ prints this key as isScanAvailableNameSrv',
   }),
-  clientChannelMaxIdleTimeSeconds: int(120, { min: 0, unit: 's', doc: 'idle timeout of outbound connections' }),
+  clientChannelMaxIdleTimeSeconds: int(120, {
+    ...notConfigurable,
+    min: 0,
+    unit: 's',
+    doc: 'idle timeout of outbound connections',
+  }),
   clientSocketSndBufSize: int(0, {
     ...noNetty,
     min: 0,
@@ -80,24 +104,26 @@ export const remotingClientKeys = {
     doc: 'receive buffer of a socket; 0: OS default',
   }),
   clientPooledByteBufAllocatorEnable: flag(false, { ...noNetty, doc: 'pooled buffers' }),
-  clientCloseSocketIfTimeout: flag(true, { doc: 'closes the connection on which a request timed out' }),
+  clientCloseSocketIfTimeout: flag(true, { ...notNeeded, doc: 'closes the connection on which a request timed out' }),
   useTLS: flag(false, { securitySensitive: true, defaultText: '`tls.enable`', doc: 'TLS towards peers' }),
   socksProxyConfig: onlyDefault(
     text('{}', { doc: 'SOCKS5 proxies: JSON from CIDR to addr, username, password', secret: true }),
     'connections would bypass the proxy; route them in the network, and remove the key',
   ),
   writeBufferHighWaterMark: int(0, {
+    ...notNeeded,
     min: 0,
     unit: 'B',
     doc: 'unsent bytes that make a connection unwritable; 0: the default',
   }),
   writeBufferLowWaterMark: int(0, {
+    ...notNeeded,
     min: 0,
     unit: 'B',
     doc: 'buffered bytes below which a connection is writable again; 0: the default',
   }),
   disableCallbackExecutor: flag(false, { ...noThreads, doc: 'runs callbacks on the I/O thread' }),
   disableNettyWorkerGroup: flag(false, { ...noNetty, doc: 'disables the separate worker group' }),
-  maxReconnectIntervalTimeSeconds: long(60, { min: 0, unit: 's', doc: 'maximum reconnect backoff' }),
-  enableReconnectForGoAway: flag(true, { doc: 'reconnects after a GO_AWAY response' }),
+  maxReconnectIntervalTimeSeconds: long(60, { ...notNeeded, min: 0, unit: 's', doc: 'maximum reconnect backoff' }),
+  enableReconnectForGoAway: flag(true, { ...notNeeded, doc: 'reconnects after a GO_AWAY response' }),
 };

@@ -1,6 +1,16 @@
 import { choice, clamped, flag, int, long, optionalFlag, optionalText, ratio, text } from '../key-spec';
 import { haKeys } from './ha-keys';
-import { noFilterBitmaps, noLocks, noMmap, noRocksDb, noThreads, unusedInRocketMq } from './no-effect';
+import {
+  noFilterBitmaps,
+  noLocks,
+  noMmap,
+  noRocksDb,
+  noThreads,
+  notConfigurable,
+  notNeeded,
+  unsupported,
+  unusedInRocketMq,
+} from './no-effect';
 import { timerKeys } from './timer-keys';
 
 const pathKeys = {
@@ -38,7 +48,10 @@ const sizeKeys = {
     doc: 'maximum body size of a message that a client sends',
   }),
   maxTopicLength: int(127, { ...unusedInRocketMq, doc: 'maximum topic name' }),
-  autoMessageVersionOnTopicLen: flag(true, { doc: 'records with a two-byte topic length for long topics' }),
+  autoMessageVersionOnTopicLen: flag(true, {
+    ...notConfigurable,
+    doc: 'records with a two-byte topic length for long topics',
+  }),
   enabledAppendPropCRC: flag(false, { doc: 'puts the CRC of each record into its properties' }),
   forceVerifyPropCRC: flag(false, {
     doc: 'verifies the property CRC of records that have one when the log is re-read',
@@ -60,7 +73,12 @@ const flushKeys = {
     unit: 'ms',
     doc: 'interval for commit log syncs with ASYNC_FLUSH; 16 MiB of unsynced data start one earlier',
   }),
-  flushCommitLogLeastPages: int(4, { min: 0, unit: 'pages', doc: 'minimum dirty pages for a commit log flush' }),
+  flushCommitLogLeastPages: int(4, {
+    ...notNeeded,
+    min: 0,
+    unit: 'pages',
+    doc: 'minimum dirty pages for a commit log flush',
+  }),
   flushCommitLogThoroughInterval: int(10000, {
     min: 1,
     unit: 'ms',
@@ -71,7 +89,12 @@ const flushKeys = {
   wakeFlushWhenPutMessage: flag(false, { ...noThreads, doc: 'a put wakes the flush thread' }),
   wakeCommitWhenPutMessage: flag(true, { ...noThreads, doc: 'a put wakes the commit thread' }),
   flushIntervalConsumeQueue: int(1000, { min: 1, unit: 'ms', doc: 'interval for consume queue syncs' }),
-  flushConsumeQueueLeastPages: int(2, { min: 0, unit: 'pages', doc: 'minimum dirty pages for a consume queue flush' }),
+  flushConsumeQueueLeastPages: int(2, {
+    ...notNeeded,
+    min: 0,
+    unit: 'pages',
+    doc: 'minimum dirty pages for a consume queue flush',
+  }),
   flushConsumeQueueThoroughInterval: int(60000, {
     min: 1,
     unit: 'ms',
@@ -87,7 +110,7 @@ const flushKeys = {
   writeWithoutMmap: flag(false, { ...noMmap, doc: 'writes files instead of mapping them' }),
   warmMapedFileEnable: flag(false, { ...noMmap, doc: 'touches every page of a new file' }),
   flushLeastPagesWhenWarmMapedFile: int(4096, { ...noMmap, unit: 'pages', doc: 'pages touched between syncs' }),
-  enableRunningFlagsInFlush: flag(false, { doc: 'a failed sync makes the store unwritable' }),
+  enableRunningFlagsInFlush: flag(false, { ...notNeeded, doc: 'a failed sync makes the store unwritable' }),
   dataReadAheadEnable: flag(true, { doc: 'enables read-ahead for cold reads' }),
 };
 
@@ -97,6 +120,7 @@ const appendKeys = {
   spinLockCollisionRetreatOptimalDegree: int(1000, { ...noLocks, doc: 'spins before the spin lock backs off' }),
   topicQueueLockNum: int(32, { ...noLocks, doc: 'locks that queues share' }),
   osPageCacheBusyTimeOutMills: long(1000, {
+    ...notConfigurable,
     min: 0,
     unit: 'ms',
     doc: 'a put that takes longer counts as a busy page cache',
@@ -114,14 +138,17 @@ const appendKeys = {
 };
 
 const dispatchKeys = {
-  readUnCommitted: flag(false, { doc: 'consumers may read beyond the confirm offset' }),
+  readUnCommitted: flag(false, { ...unsupported, doc: 'consumers may read beyond the confirm offset' }),
   putConsumeQueueDataByFileChannel: flag(true, { ...noMmap, doc: 'writes consume queues instead of mapping them' }),
   enableBuildConsumeQueueConcurrently: flag(false, { ...noThreads, doc: 'dispatch by several threads' }),
   batchDispatchRequestThreadPoolNums: int(16, { ...noThreads, doc: 'number of dispatch threads' }),
   messageIndexEnable: flag(true, { doc: 'index by key and unique id' }),
-  messageIndexSafe: flag(false, { doc: 'recovery goes back as far as the index was flushed' }),
-  checkCRCOnRecover: flag(true, { doc: 'recovery checks body checksums' }),
-  recheckReputOffsetFromCq: flag(false, { doc: 'derives the dispatch offset from the consume queues at startup' }),
+  messageIndexSafe: flag(false, { ...notNeeded, doc: 'recovery goes back as far as the index was flushed' }),
+  checkCRCOnRecover: flag(true, { ...notConfigurable, doc: 'recovery checks body checksums' }),
+  recheckReputOffsetFromCq: flag(false, {
+    ...notNeeded,
+    doc: 'derives the dispatch offset from the consume queues at startup',
+  }),
   enableLogConsumeQueueRepeatedlyBuildWhenRecover: flag(false, {
     ...unusedInRocketMq,
     doc: 'logs units that recovery builds again',
@@ -143,8 +170,13 @@ const cleaningKeys = {
   }),
   fileReservedTime: int(72, { min: 0, unit: 'h', live: true, doc: 'how long commit log files are kept' }),
   deleteFileBatchMax: int(10, { min: 1, unit: 'files', live: true, doc: 'maximum files deleted per run' }),
-  deleteCommitLogFilesInterval: int(100, { min: 0, unit: 'ms', doc: 'pause between commit log files' }),
-  deleteConsumeQueueFilesInterval: int(100, { min: 0, unit: 'ms', doc: 'pause between consume queue files' }),
+  deleteCommitLogFilesInterval: int(100, { ...notNeeded, min: 0, unit: 'ms', doc: 'pause between commit log files' }),
+  deleteConsumeQueueFilesInterval: int(100, {
+    ...notNeeded,
+    min: 0,
+    unit: 'ms',
+    doc: 'pause between consume queue files',
+  }),
   destroyMapedFileIntervalForcibly: int(120000, {
     ...noMmap,
     unit: 'ms',
@@ -173,14 +205,23 @@ const cleaningKeys = {
     doc: 'free space above which the three disk ratios do not apply, for disks with other data; 0: they always apply',
   }),
   cleanFileForciblyEnable: flag(true, { live: true, doc: 'allows deletion before expiry' }),
-  replicasPerDiskPartition: int(1, { min: 1, unit: 'brokers', doc: 'brokers that share the disk' }),
-  logicalDiskSpaceCleanForciblyThreshold: ratio(0.8, { doc: 'threshold for brokers that share a disk' }),
+  replicasPerDiskPartition: int(1, { ...unsupported, min: 1, unit: 'brokers', doc: 'brokers that share the disk' }),
+  logicalDiskSpaceCleanForciblyThreshold: ratio(0.8, {
+    ...notConfigurable,
+    doc: 'threshold for brokers that share a disk',
+  }),
   correctLogicMinOffsetForceInterval: int(300000, {
+    ...notNeeded,
     min: 1,
     unit: 'ms',
     doc: 'interval for correcting the start of batch queues',
   }),
-  correctLogicMinOffsetSleepInterval: int(1, { min: 0, unit: 'ms', doc: 'pause between minimum offset corrections' }),
+  correctLogicMinOffsetSleepInterval: int(1, {
+    ...notNeeded,
+    min: 0,
+    unit: 'ms',
+    doc: 'pause between minimum offset corrections',
+  }),
   maxBatchDeleteFilesNum: int(50, { ...unusedInRocketMq, doc: 'maximum files deleted per run' }),
   enableCleanExpiredOffset: flag(false, { ...unusedInRocketMq, doc: 'cleaning of offsets' }),
   mappedFileSwapEnable: flag(true, { ...unusedInRocketMq, doc: 'unmaps cold files' }),
@@ -223,21 +264,40 @@ const readKeys = {
     live: true,
     doc: 'how much of the log counts as recent',
   }),
-  accessMessageInMemoryHotRatio: int(26, { unit: '% of memory', doc: 'how much of the log counts as hot' }),
+  accessMessageInMemoryHotRatio: int(26, {
+    ...notNeeded,
+    unit: '% of memory',
+    doc: 'how much of the log counts as hot',
+  }),
   maxFilterMessageSize: int(16000, {
     min: 20,
     unit: 'B',
     live: true,
     doc: 'consume queue bytes scanned per filtered pull',
   }),
-  travelCqFileNumWhenGetMessage: int(1, { min: 1, unit: 'files', doc: 'consume queue files scanned per pull' }),
+  travelCqFileNumWhenGetMessage: int(1, {
+    ...notNeeded,
+    min: 1,
+    unit: 'files',
+    doc: 'consume queue files scanned per pull',
+  }),
   maxMsgsNumBatch: int(64, { min: 1, unit: 'messages', live: true, doc: 'maximum messages per query by key' }),
   defaultQueryMaxNum: int(32, { min: 1, unit: 'messages', live: true, doc: 'default result limit of a query' }),
-  maxConsumeQueueScan: int(20000, { min: 1, unit: 'units', doc: 'consume queue units scanned to estimate lag' }),
-  sampleCountThreshold: int(5000, { min: 1, unit: 'units', doc: 'matches after which a lag estimate stops' }),
-  offsetCheckInSlave: flag(false, { doc: 'a slave corrects offsets beyond its queues' }),
-  diskFallRecorded: flag(true, { doc: 'counts how far consumers read behind' }),
-  searchBcqByCacheEnable: flag(true, { doc: 'caches the search in batch queues' }),
+  maxConsumeQueueScan: int(20000, {
+    ...notNeeded,
+    min: 1,
+    unit: 'units',
+    doc: 'consume queue units scanned to estimate lag',
+  }),
+  sampleCountThreshold: int(5000, {
+    ...notNeeded,
+    min: 1,
+    unit: 'units',
+    doc: 'matches after which a lag estimate stops',
+  }),
+  offsetCheckInSlave: flag(false, { ...notConfigurable, doc: 'a slave corrects offsets beyond its queues' }),
+  diskFallRecorded: flag(true, { ...notNeeded, doc: 'counts how far consumers read behind' }),
+  searchBcqByCacheEnable: flag(true, { ...notNeeded, doc: 'caches the search in batch queues' }),
   coldDataFlowControlEnable: flag(false, { live: true, doc: 'limits the cold read rate per group' }),
   coldDataScanEnable: flag(false, { ...noMmap, doc: 'scans page cache residency' }),
   timerColdDataCheckIntervalMs: int(60000, { ...noMmap, unit: 'ms', doc: 'interval between page cache scans' }),

@@ -1,7 +1,7 @@
 import { FakeConnection, FakeHost, MIB } from '../test/fakes';
 import { Backpressure } from './backpressure';
 import { inputBudgetOf } from './client-memory';
-import { RemotingPeer } from './peer';
+import { RemotingPeer } from './remoting-peer';
 import { commandOf } from './relay';
 import { ResponseCode } from './response-code';
 import { RequestRouter } from './router';

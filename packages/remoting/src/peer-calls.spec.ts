@@ -1,7 +1,8 @@
 import { FakeConnection, FakeHost, KIB, MIB, stateOf } from '../test/fakes';
 import { BufferBudget } from './buffer-budget';
 import { FLAG_ONEWAY } from './command';
-import { RemotingPeer, type PeerOptions } from './peer';
+import type { PeerOptions } from './peer';
+import { RemotingPeer } from './remoting-peer';
 import { Pool } from './pool';
 import { commandOf } from './relay';
 import { ResponseCode } from './response-code';

@@ -6,7 +6,7 @@ import { silentLimits } from '@batonmq/host/internals';
 import { hostWithManualClock } from '../test/raw-client';
 import { BufferBudget } from './buffer-budget';
 import { encodeFrame } from './frame';
-import { RemotingPeer } from './peer';
+import { RemotingPeer } from './remoting-peer';
 import { Pool } from './pool';
 import { commandOf } from './relay';
 import { RequestRouter } from './router';

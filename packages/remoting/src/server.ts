@@ -11,7 +11,8 @@ import { clientMemoryOf, inputBudgetOf } from './client-memory';
 import type { RemotingCommand } from './command';
 import { RemotingError } from './errors';
 import { LargeBodyParser } from './large-body-parser';
-import { RemotingPeer, type Peer, type PeerOptions } from './peer';
+import type { Peer, PeerOptions } from './peer';
+import { RemotingPeer } from './remoting-peer';
 import { HELD, RequestRouter, type RequestHandler } from './router';
 
 /** Detects another protocol by a connection's first bytes and takes over the connection. */

@@ -1,6 +1,6 @@
 import { parseAddress, type Host } from '@batonmq/host';
 import { RemotingError } from './errors';
-import type { RemotingPeer } from './peer';
+import type { RemotingPeer } from './remoting-peer';
 
 type WatchedPeer = Pick<RemotingPeer, 'local' | 'remote' | 'closed' | 'lastReceivedMs' | 'discard'>;
 

@@ -8,7 +8,7 @@ const SLACK_MS = 5000;
  * Follows an event that repeats, and tells whether it still does. Times are monotonic ms.
  *
  * A symptom may come in runs with long pauses, such as those of a job. A second Recurrence then follows the starts of
- * those runs, and the symptom lasts through the pauses while that one `isRegular`.
+ * those runs; see `JobRuns`.
  */
 export class Recurrence {
   /** The events of the present series. */

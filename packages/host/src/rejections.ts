@@ -1,5 +1,6 @@
 import { copyString } from './copy-string';
 import type { Clock } from './host';
+import { JobRuns } from './job-runs';
 import { Recurrence } from './recurrence';
 
 /** Further rejections are counted without their names, for which as many entries are kept again. */
@@ -8,10 +9,6 @@ const MAX_NAMED_ENTRIES = 256;
 export const MAX_REPORTED_REJECTIONS = 32;
 const SWEEP_MS = 1000;
 
-/** A job that runs this rarely is still noticed, at its third run. */
-const MAX_SILENCE_MS = 16 * 60_000;
-/** A shorter series is a stray bad message, and not a run of a job. */
-const MIN_RUN_COUNT = 3;
 const LASTING = { minSpanMs: 15_000, maxPauseMs: 65_000 };
 /** These must outlast any failover, and the failovers of a rolling restart must not add up. */
 const TRANSIENT = { minSpanMs: 30_000, maxPauseMs: 10_000 };
@@ -39,8 +36,8 @@ interface Entry {
   readonly rejection: Rejection;
   readonly isTransient: boolean;
   readonly series: Recurrence;
-  /** The series that are long enough. Those of transient responses are not counted, because each may be a failover. */
-  readonly runs: Recurrence;
+  /** Each series is a run. Those of transient responses are not counted, because each may be a failover. */
+  readonly runs: JobRuns;
   /** The rejections since the first of those runs, and the times of the first and the last. */
   count: number;
   firstMs: number;
@@ -68,8 +65,9 @@ export class Rejections {
       entry.count = 0;
       entry.firstMs = nowMs;
     }
+    if (entry.series.hasEnded(nowMs)) entry.runs.beginRun();
     entry.series.add(nowMs);
-    if (!isTransient && entry.series.count === MIN_RUN_COUNT) entry.runs.add(nowMs);
+    if (!isTransient) entry.runs.add(nowMs);
     entry.count += 1;
     entry.lastMs = nowMs;
   }
@@ -99,7 +97,7 @@ export class Rejections {
       rejection,
       isTransient,
       series: new Recurrence(maxPauseMs),
-      runs: new Recurrence(MAX_SILENCE_MS),
+      runs: new JobRuns(),
       count: 0,
       firstMs: 0,
       lastMs: 0,

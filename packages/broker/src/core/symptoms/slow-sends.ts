@@ -1,4 +1,4 @@
-import { Recurrence } from '@batonmq/host/internals';
+import { JobRuns } from '@batonmq/host/internals';
 import type { SlowSendsReport } from '@batonmq/protocol';
 
 /** Far above a replicated and synced write, even across zones. */
@@ -10,10 +10,6 @@ const MIN_SLOW_SAMPLES = 5;
 const RECOVERED_SAMPLES = 5;
 /** A longer time without a slow send separates two runs, such as those of a job. */
 const RUN_PAUSE_MS = 30_000;
-/** A job that runs this rarely is still noticed, at its third run. */
-const MAX_SILENCE_MS = 16 * 60_000;
-/** Fewer slow sends are a hiccup, and not a run of a job. */
-const MIN_RUN_COUNT = 3;
 /** A cause that was seen less often may be chance. */
 const MIN_SIGHTINGS = 3;
 
@@ -33,11 +29,9 @@ export interface SendSample {
 interface Streak {
   readonly firstMs: number;
   lastMs: number;
-  /** The runs that have had enough sends. */
-  readonly runs: Recurrence;
-  /** The start of the last run, and its slow sends. */
+  readonly runs: JobRuns;
+  /** The start of the last run. */
   runFirstMs: number;
-  runCount: number;
   slowSamples: number;
   fastSamples: number;
   fastInARow: number;
@@ -101,9 +95,8 @@ export class SlowSends {
     this.streak ??= {
       firstMs: nowMs,
       lastMs: nowMs,
-      runs: new Recurrence(MAX_SILENCE_MS),
+      runs: new JobRuns(),
       runFirstMs: nowMs,
-      runCount: 0,
       slowSamples: 0,
       fastSamples: 0,
       fastInARow: 0,
@@ -113,11 +106,9 @@ export class SlowSends {
     };
     if (isNewRun) {
       this.streak.runFirstMs = nowMs;
-      this.streak.runCount = 0;
+      this.streak.runs.beginRun();
     }
-    const wasRun = this.streak.runCount >= MIN_RUN_COUNT;
-    this.streak.runCount += count;
-    if (!wasRun && this.streak.runCount >= MIN_RUN_COUNT) this.streak.runs.add(nowMs);
+    this.streak.runs.add(nowMs, count);
     this.streak.lastMs = nowMs;
     this.streak.slowSamples += 1;
     this.streak.fastInARow = 0;

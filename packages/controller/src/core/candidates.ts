@@ -34,16 +34,19 @@ export type Choice =
  */
 export const RESTART_WAIT_MS = 10_000;
 
+/** A value of `ackReplicasOf`: every candidate had each confirmed message, however many candidates there are. */
+export const ALL_CANDIDATES = Infinity;
+
 /**
- * The number of candidates that had each message when the last master confirmed it. undefined if all had it. Java
- * brokers send no reports, so a group with one is treated like that too, which elects by heartbeats as RocketMQ does.
+ * The number of candidates that had each message when the last master confirmed it, or `ALL_CANDIDATES`. Java brokers
+ * send no reports, so a group with one is treated as if all had it, which elects by heartbeats as RocketMQ does.
  */
-export function ackReplicasOf(group: ReplicaGroupState): number | undefined {
-  if (!allSendReports(group)) return undefined;
-  if (group.lastMaster !== undefined) return group.lastMaster.ackReplicas;
+export function ackReplicasOf(group: ReplicaGroupState): number {
+  if (!allSendReports(group)) return ALL_CANDIDATES;
+  if (group.lastMaster !== undefined) return group.lastMaster.ackReplicas ?? ALL_CANDIDATES;
   // The last master of an adopted group is unknown, so the weakest rule among the candidates counts.
-  const rules = candidatesOf(group).flatMap((id) => group.replicas.get(id)?.ackReplicas ?? []);
-  return rules.length === 0 ? undefined : Math.min(...rules);
+  const rules = candidatesOf(group).map((id) => group.replicas.get(id)?.ackReplicas ?? ALL_CANDIDATES);
+  return Math.min(ALL_CANDIDATES, ...rules);
 }
 
 /** Whether no candidate is a Java broker. */
@@ -59,8 +62,10 @@ const sizeOf = (group: ReplicaGroupState): number =>
  * message.
  */
 export function quorumOf(group: ReplicaGroupState): number {
-  const copies = ackReplicasOf(group) ?? 1;
-  return copies > 1 ? Math.max(1, sizeOf(group) - copies + 1) : 1;
+  const copies = ackReplicasOf(group);
+  // If all had each message, any one has it. If only the master had it, no number of others proves anything.
+  if (copies === ALL_CANDIDATES || copies <= 1) return 1;
+  return Math.max(1, sizeOf(group) - copies + 1);
 }
 
 /**
@@ -94,7 +99,7 @@ export function chooseByReports(group: ReplicaGroupState, live: LiveView, report
   return { kind: 'elect', brokerId: best.brokerId, ground };
 }
 
-/** Why `broker` may be elected, given these reports; undefined if it may not. */
+/** The strongest ground on which `broker` may be elected, given these reports; undefined if there is none. */
 export function groundOf(
   group: ReplicaGroupState,
   broker: LiveBroker,
@@ -102,27 +107,67 @@ export function groundOf(
   reports: readonly LiveBroker[],
 ): Ground | undefined {
   if (mayBeEarlierMaster(group, broker)) return undefined;
-  const candidates = candidatesOf(group);
-  const isCandidate = candidates.includes(broker.brokerId);
-  const isCovered = (other: LiveBroker): boolean => compareLogs(broker, other) >= 0;
-  const reachesHold = broker.maxOffset >= (group.eligible?.confirmOffset ?? -Infinity);
-  if (isCandidate && reachesHold && includeCompleteLog(group, reports.filter(isCovered))) return 'complete';
+  if (isProvenComplete(group, broker, reports)) return 'complete';
+  if (isBestOfAllReports(group, broker, live, reports)) return 'all-reported';
+  if (isBestAvailable(group, broker, live)) return 'best-effort';
+  return undefined;
+}
 
-  const rivals = liveBrokers(live, group).filter(({ brokerId }) => candidates.includes(brokerId));
+/**
+ * The ground `complete`: the broker has all that some reported logs have, and one of those must have every confirmed
+ * message. It must also reach the offset at which the master held the confirm offset, if it did.
+ */
+function isProvenComplete(group: ReplicaGroupState, broker: LiveBroker, reports: readonly LiveBroker[]): boolean {
+  if (!isCandidate(group, broker)) return false;
+  if (group.eligible !== undefined && broker.maxOffset < group.eligible.confirmOffset) return false;
+  const covered = reports.filter((other) => covers(broker, other));
+  return includeCompleteLog(group, covered);
+}
+
+/**
+ * The ground `all-reported`: every member of the SyncStateSet has reported, none of the reports proves a complete log,
+ * and the broker has all that any running candidate has. Waiting could not produce a better log.
+ */
+function isBestOfAllReports(
+  group: ReplicaGroupState,
+  broker: LiveBroker,
+  live: LiveView,
+  reports: readonly LiveBroker[],
+): boolean {
   const members = lastSyncStateSet(group);
-  const haveAllReported = members.length > 0 && members.every((id) => reports.some(({ brokerId }) => brokerId === id));
-  if (haveAllReported && !includeCompleteLog(group, reports) && rivals.every(isCovered)) {
-    // A restored member's real store may still exist, so only an operator may replace it from outside the SyncStateSet.
-    const isAhead = rivals.every((rival) => rival.isStale !== true && compareLogs(broker, rival) > 0);
-    if (isCandidate || (isAhead && followedLastMaster(group, broker))) return 'all-reported';
-  }
+  const hasReported = (id: number): boolean => reports.some(({ brokerId }) => brokerId === id);
+  if (members.length === 0 || !members.every(hasReported)) return false;
+  if (includeCompleteLog(group, reports)) return false;
 
-  if (ackReplicasOf(group) !== 1 || !isCandidate) return undefined;
-  // Nothing is promised here, so a broker with the longest log that fails to take over must not block the others.
+  const rivals = liveCandidates(group, live);
+  if (isCandidate(group, broker)) return rivals.every((rival) => covers(broker, rival));
+
+  // A replica outside the SyncStateSet must be strictly ahead. A restored member's real store may still exist, so only
+  // an operator may replace that member from outside.
+  const isAhead = rivals.every((rival) => rival.isStale !== true && compareLogs(broker, rival) > 0);
+  return isAhead && followedLastMaster(group, broker);
+}
+
+/**
+ * The ground `best-effort`: the last master acknowledged alone, and no candidate that could serve has a more complete
+ * log. Nothing is promised here, so a broker with the longest log that fails to take over must not block the others.
+ */
+function isBestAvailable(group: ReplicaGroupState, broker: LiveBroker, live: LiveView): boolean {
+  if (ackReplicasOf(group) !== 1 || !isCandidate(group, broker)) return false;
   const mayServe = ({ brokerId }: LiveBroker): boolean =>
     electable(live, group, brokerId) !== undefined && !passedOverIn(group).includes(brokerId);
-  return rivals.filter(mayServe).every(isCovered) ? 'best-effort' : undefined;
+  const rivals = liveCandidates(group, live).filter(mayServe);
+  return rivals.every((rival) => covers(broker, rival));
 }
+
+/** Whether the log of `broker` is at least as complete as that of `other`. */
+const covers = (broker: LiveBroker, other: LiveBroker): boolean => compareLogs(broker, other) >= 0;
+
+const isCandidate = (group: ReplicaGroupState, { brokerId }: LiveBroker): boolean =>
+  candidatesOf(group).includes(brokerId);
+
+const liveCandidates = (group: ReplicaGroupState, live: LiveView): LiveBroker[] =>
+  liveBrokers(live, group).filter((one) => isCandidate(group, one));
 
 /**
  * Whether a replica outside the SyncStateSet has not learned of the last final election, and so may still be serving as
@@ -146,7 +191,7 @@ function mayBeEarlierMaster(
 function includeCompleteLog(group: ReplicaGroupState, reports: readonly LiveBroker[]): boolean {
   const intact = reports.filter((one) => isIntactCandidate(group, one));
   if (intact.some(({ brokerId }) => brokerId === group.lastMaster?.brokerId)) return true;
-  return intact.length > 0 && sizeOf(group) - intact.length < (ackReplicasOf(group) ?? Infinity);
+  return intact.length > 0 && sizeOf(group) - intact.length < ackReplicasOf(group);
 }
 
 /** Whether a candidate still has everything that it acknowledged. If not, it counts as missing. */

@@ -1,6 +1,6 @@
 import { ResponseCode } from '@batonmq/remoting';
 import { candidatesOf, type ReplicaGroupState } from './replica-group-state';
-import { ackReplicasOf, groundOf } from './candidates';
+import { ALL_CANDIDATES, ackReplicasOf, groundOf } from './candidates';
 import { chooseMaster } from './choose-master';
 import type { DesignateMasterCommand, ElectionCommand, ElectMasterCommand, PassOverMasterCommand } from './command';
 import { reject, type Decision } from './decision';
@@ -150,7 +150,7 @@ function designate(group: ReplicaGroupState, { brokerId, unclean, mode, live }: 
   }
   if (unclean) return forced;
   // RocketMQ's mqadmin has no --unclean, and RocketMQ would elect this member.
-  return broker.hasLostTail === true || ackReplicasOf(group) === undefined
+  return broker.hasLostTail === true || ackReplicasOf(group) === ALL_CANDIDATES
     ? waitFor(group, live, 'too-few-reports')
     : forced;
 }

@@ -1,7 +1,7 @@
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { candidatesOf, masterAddressOf, type ReplicaGroupState } from './replica-group-state';
-import { ackReplicasOf } from './candidates';
+import { ALL_CANDIDATES, ackReplicasOf } from './candidates';
 import { succeed, syncStateSetBody, type Decision } from './decision';
 import { applyEvent, type Event, type MasterElected } from './event';
 import { liveBrokers, type LiveBroker, type LiveView } from './live-view';
@@ -49,7 +49,7 @@ export function forcedElection(
     because,
     ground: 'forced',
     acceptance: isCandidate ? 'unchecked' : 'none',
-    isLossy: ackReplicasOf(group) !== undefined || (isCandidate && broker.hasLostTail === true),
+    isLossy: ackReplicasOf(group) !== ALL_CANDIDATES || (isCandidate && broker.hasLostTail === true),
   });
 }
 

@@ -1,5 +1,5 @@
 import { lastSyncStateSet, type ReplicaGroupState } from './replica-group-state';
-import { ackReplicasOf, lacksSyncedLog, RESTART_WAIT_MS } from './candidates';
+import { ALL_CANDIDATES, ackReplicasOf, lacksSyncedLog, RESTART_WAIT_MS } from './candidates';
 import { liveBroker, type LiveView } from './live-view';
 import type { Heartbeat } from './liveness-table';
 
@@ -49,7 +49,7 @@ function showsLoss(group: ReplicaGroupState, brokerId: number, own: LogReport, o
   // The surplus of an earlier epoch may have been discarded by a later election.
   if (other.epoch < Math.max(own.epoch, group.lossyEpoch ?? -1)) return false;
   // Unless every member acknowledges, a slave may lack the end of the epoch that it joined in.
-  return ackReplicasOf(group) === undefined || brokerId === group.lastMaster?.brokerId || own.epoch < other.epoch;
+  return ackReplicasOf(group) === ALL_CANDIDATES || brokerId === group.lastMaster?.brokerId || own.epoch < other.epoch;
 }
 
 /** The view for an election, in which a stale replica can be neither elected nor trusted. */

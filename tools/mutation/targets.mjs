@@ -33,9 +33,11 @@ export const TARGETS = {
     '{replica,replication-service}',
     'controller/{controller-session,identity-file,log-reporter,registration}',
     'replication/{accepted-master,alignment,expired-log,ha-client,ha-server,log-pump,master-link,slave-link}',
+    'replication/{log-matcher,same-settings}',
   ],
   remoting: [
     '{address-fallback,client,local-peer,peer,pool,relay,router,server,signature,silent-connections,unread-responses}',
     '{backpressure,buffer-budget,client-memory,frame,handshake-queue,input-budget,large-body-parser,partial-frame}',
+    '{inbound-requests,pending-calls,remoting-peer,unread-output}',
   ],
 };

@@ -6,7 +6,17 @@ import { A, B, RelayedCluster, consumerGroup, send, topic } from '../support/rel
 import { roundTrip } from '../support/proxied-run';
 import { settle } from '../support/traffic';
 
-/** Only broker-a has the consumer group, with offset 0. Two messages wait at the named broker. */
+/** Values of the protocols: a bit of a pull's `sysFlag`, and a gRPC `ClientType`. */
+const PULL_HAS_SUBSCRIPTION = 4;
+const PUSH_CONSUMER = 2;
+
+const BACKLOG = 2;
+const COUNTED = { group: BACKLOG, broker: BACKLOG, metric: BACKLOG };
+const NOT_COUNTED = { group: 0, broker: 0, metric: 0 };
+/** A broker that lacks the group counts nothing for it while no member asks for the messages. */
+const COUNTED_ONLY_FOR_GROUP = { group: BACKLOG, broker: 0, metric: 0 };
+
+/** Only broker-a has the consumer group, with offset 0. `BACKLOG` messages wait at the named broker. */
 async function backlogAt(brokerName: string) {
   const relayed = await RelayedCluster.start({
     replicas: 2,
@@ -19,7 +29,7 @@ async function backlogAt(brokerName: string) {
   const { address, service } = relayed.master(brokerName);
   await run(admin.groups.save(relayed.master(A).address, { groupName: consumerGroup }));
   await run(admin.groups.commit(relayed.master(A).address, consumerGroup, { topic, brokerName: A, queueId: 0 }, 0));
-  for (const body of 'ab') await relayed.call(send(brokerName, body));
+  for (let index = 0; index < BACKLOG; index++) await relayed.call(send(brokerName, String(index)));
   async function metric(): Promise<number> {
     let text = '';
     for await (const piece of prometheusText(host, service!.core.metrics)) text += piece;
@@ -48,7 +58,7 @@ async function backlogAt(brokerName: string) {
     /** Connects a gRPC consumer to the proxy, and waits for the proxy's next report. */
     async joinByProxy(name: string) {
       const subscription = { group: { name: consumerGroup }, subscriptions: [{ topic: { name } }] };
-      const command = roundTrip('Telemetry', { settings: { clientType: 2, subscription } });
+      const command = roundTrip('Telemetry', { settings: { clientType: PUSH_CONSUMER, subscription } });
       const call = {
         clientId: name,
         language: 'JAVA',
@@ -60,25 +70,25 @@ async function backlogAt(brokerName: string) {
       await run(relayed.proxy.messaging.telemetry.take(command as never, call, { send: () => true, end() {} }));
       await cluster.world.run(20_000);
     },
-    /** The lag of the group, that of the broker, the metric, and the doctor's findings. */
-    seen: async () => [
-      (await run(admin.lag.of(consumerGroup))).lag,
-      (await run(admin.lag.atBroker(address))).totalDiff,
-      await run(metric()),
-      ...(await run(admin.doctor({ gracePeriodMs: 1000 }))).findings.map(({ kind }) => kind),
-    ],
+    /** The backlog as the group's report, the broker's report and the metric show it, and the doctor's findings. */
+    seen: async () => ({
+      group: (await run(admin.lag.of(consumerGroup))).lag,
+      broker: (await run(admin.lag.atBroker(address))).totalDiff,
+      metric: await run(metric()),
+      findings: (await run(admin.doctor({ gracePeriodMs: 1000 }))).findings.map(({ kind }) => kind),
+    }),
   };
 }
 
 it('counts a topic only while the group is offline or some member subscribes to it', async () => {
   const { admin, run, join, seen } = await backlogAt(A);
-  expect(await seen()).toEqual([2, 2, 2, 'no-consumers']);
+  expect(await seen()).toEqual({ ...COUNTED, findings: ['no-consumers'] });
   await join('Other');
-  expect(await seen()).toEqual([0, 0, 0]);
-  expect((await run(admin.offsets.planClone(consumerGroup, 'successor', topic))).lag).toBe(2);
+  expect(await seen()).toEqual({ ...NOT_COUNTED, findings: [] });
+  expect((await run(admin.offsets.planClone(consumerGroup, 'successor', topic))).lag).toBe(BACKLOG);
   await join(topic);
   await join('Third');
-  expect(await seen()).toEqual([2, 2, 2, 'subscriptions-differ']);
+  expect(await seen()).toEqual({ ...COUNTED, findings: ['subscriptions-differ'] });
   const { findings } = await run(admin.doctor());
   expect(findings[0]?.symptoms.map(({ kind }) => kind)).toEqual(['group-stuck']);
 });
@@ -87,16 +97,16 @@ it('counts a topic that a member pulls without naming it in its heartbeats', asy
   const { relayed, address, join, seen } = await backlogAt(A);
   await join('Other');
   const position = { consumerGroup, topic, queueId: 0, queueOffset: 0, commitOffset: 0, maxMsgNums: 1 };
-  const subscription = { sysFlag: 4, subscription: '*', subVersion: 0, suspendTimeoutMillis: 0 };
+  const subscription = { sysFlag: PULL_HAS_SUBSCRIPTION, subscription: '*', subVersion: 0, suspendTimeoutMillis: 0 };
   await relayed.call(Requests.PullMessage.request({ ...position, ...subscription }), address);
-  expect((await seen()).slice(0, 3)).toEqual([2, 2, 2]);
+  expect(await seen()).toMatchObject(COUNTED);
 });
 
 it('counts the backlog at a broker that lacks the group', async () => {
   const { admin, address, run, join, seen } = await backlogAt(B);
-  expect(await seen()).toEqual([2, 0, 0, 'group-missing', 'no-consumers']);
+  expect(await seen()).toEqual({ ...COUNTED_ONLY_FOR_GROUP, findings: ['group-missing', 'no-consumers'] });
   await join(topic);
-  expect(await seen()).toEqual([2, 2, 2, 'group-missing']);
+  expect(await seen()).toEqual({ ...COUNTED, findings: ['group-missing'] });
   expect(await run(admin.groups.connectionAt(address, consumerGroup))).toBeUndefined();
 });
 
@@ -104,9 +114,9 @@ it('counts that backlog for as long as a consumer without heartbeats tries to po
   const { relayed, address, seen } = await backlogAt(B);
   const pop = { consumerGroup, topic, queueId: -1, maxMsgNums: 1, invisibleTime: 30_000, pollTime: 0 };
   await relayed.call(Requests.PopMessage.request({ ...pop, bornTime: 0, initMode: 0, order: false }), address);
-  expect((await seen()).slice(0, 4)).toEqual([2, 2, 2, 'group-missing']);
+  expect(await seen()).toEqual({ ...COUNTED, findings: ['group-missing', 'no-consumers'] });
   await relayed.cluster.world.run(120_000);
-  expect((await seen()).slice(0, 4)).toEqual([2, 0, 0, 'group-missing']);
+  expect(await seen()).toEqual({ ...COUNTED_ONLY_FOR_GROUP, findings: ['group-missing', 'no-consumers'] });
 });
 
 describe('for gRPC consumers', () => {
@@ -115,16 +125,16 @@ describe('for gRPC consumers', () => {
     await relayed.cluster.createTopic('Other', 1);
     await run(admin.groups.commit(address, consumerGroup, { topic: 'Other', brokerName: A, queueId: 0 }, 0));
     await joinByProxy('Other');
-    expect(await seen()).toEqual([0, 0, 0]);
+    expect(await seen()).toEqual({ ...NOT_COUNTED, findings: [] });
     for (const replica of relayed.cluster.brokers) {
       expect((await run(admin.lag.atBroker(replica.address))).totalDiff).toBe(0);
     }
     expect((await run(admin.groups.connectionAt(address, consumerGroup)))?.connectionSet).toHaveLength(1);
     await relayed.cluster.world.run(200_000);
-    expect((await seen()).slice(0, 3)).toEqual([2, 2, 2]);
+    expect(await seen()).toMatchObject(COUNTED);
     await joinByProxy('Other');
     await joinByProxy(topic);
-    expect((await seen()).slice(0, 3)).toEqual([2, 2, 2]);
+    expect(await seen()).toMatchObject(COUNTED);
   });
 
   it('counts a topic that a member pops through a proxy that reports nothing', async () => {
@@ -132,20 +142,20 @@ describe('for gRPC consumers', () => {
     await joinByProxy('Other');
     const pop = { consumerGroup, topic, queueId: -1, maxMsgNums: 1, invisibleTime: 30_000, pollTime: 0 };
     await relayed.call(Requests.PopMessage.request({ ...pop, bornTime: 0, initMode: 0, order: false }), address);
-    expect((await seen())[1]).toBeGreaterThan(0);
+    expect((await seen()).broker).toBeGreaterThan(0);
   });
 
   it('counts the backlog at a broker that lacks the group', async () => {
     const { joinByProxy, seen } = await backlogAt(B);
     await joinByProxy(topic);
-    expect((await seen()).slice(0, 4)).toEqual([2, 2, 2, 'group-missing']);
+    expect(await seen()).toEqual({ ...COUNTED, findings: ['group-missing'] });
   });
 });
 
 it('neither counts nor resets the offsets of a broadcasting group', async () => {
   const { admin, address, run, join, seen } = await backlogAt(A);
   await join(topic, 'BROADCASTING');
-  expect(await seen()).toEqual([0, 0, 0]);
+  expect(await seen()).toEqual({ ...NOT_COUNTED, findings: [] });
   await expect(run(admin.groups.reset(address, consumerGroup, topic, 0))).rejects.toThrow('keep their own offsets');
   await join(topic);
   expect(await run(admin.groups.reset(address, consumerGroup, topic, 0))).toHaveLength(1);

@@ -88,9 +88,9 @@ export class ReplicationParts {
     });
 
     this.plaintextPolicy = new PlaintextPolicy(host.network, remoting);
-    this.client = this.makeHaClient();
-    this.session = this.makeSession();
-    this.roles = this.makeRoleChanger();
+    this.client = this.createHaClient();
+    this.session = this.createSession();
+    this.roles = this.createRoleChanger();
 
     this.disk = new DiskWatch(host.clock, log);
     this.handover = new Handover(host, log, this.session);
@@ -111,7 +111,7 @@ export class ReplicationParts {
     });
   }
 
-  private makeHaClient(): HaClient {
+  private createHaClient(): HaClient {
     const { host, options, log, remoting } = this;
     return new HaClient(host, options, log, this.epochs, () => this.session.brokerId, {
       fetchHaInfo: (address) => fetchHaInfo(remoting, address),
@@ -120,9 +120,9 @@ export class ReplicationParts {
       isComplete: (uncopiedBytes) =>
         !this.plannedStop.hasResigned && (this.listener?.isComplete?.(uncopiedBytes) ?? true),
       guaranteedEnd: () => this.declined.offsetIn(this.epochs.lastEpoch()) ?? log.confirmedEnd(),
-      elections: () => this.session.extensions ?? { comparesLogs: true },
-      refreshElections: () => this.session.refreshExtensions(),
-      isDiskHung: () => this.fitness.isHung,
+      extensions: () => this.session.extensions ?? { comparesLogs: true },
+      refreshExtensions: () => this.session.refreshExtensions(),
+      isDiskHung: () => this.fitness.isDiskHung,
       onCaughtUp: () => {
         if (this.logReporter.caughtUp()) this.session.heartbeat();
       },
@@ -135,11 +135,11 @@ export class ReplicationParts {
         this.mayBeMember = true;
         this.session.readSoon();
       },
-      onTruncated: (truncation) => this.truncations.add(truncation),
+      recordTruncation: (truncation) => this.truncations.recordTruncation(truncation),
     });
   }
 
-  private makeRoleChanger(): RoleChanger {
+  private createRoleChanger(): RoleChanger {
     const { host, options, log } = this;
     return new RoleChanger(host, {
       log,
@@ -149,11 +149,11 @@ export class ReplicationParts {
       assignments: this.assignments,
       server: this.server,
       client: this.client,
-      createMastership: (scope) => this.makeMastership(scope),
-      listener: () => this.requireListener(),
+      createMastership: (scope) => this.createMastership(scope),
+      requireListener: () => this.requireListener(),
       elect: () => this.session.elect(),
-      respond: (response) => this.session.requestElection(response),
-      report: () => this.session.heartbeat(),
+      requestElection: (response) => this.session.requestElection(response),
+      heartbeat: () => this.session.heartbeat(),
       changed: (masterScope) => {
         this.wasMember ||= masterScope !== undefined;
         if (masterScope !== undefined) this.logReporter.caughtUp();
@@ -164,13 +164,13 @@ export class ReplicationParts {
     });
   }
 
-  private makeMastership(scope: Scope): Mastership {
+  private createMastership(scope: Scope): Mastership {
     const { host, options, log, remoting } = this;
     return new Mastership(host, scope, options, log, {
       propose: (proposal) => this.session.propose(proposal),
-      refreshAssignment: () => this.session.readSoon(),
+      readSoon: () => this.session.readSoon(),
       contact: this.session,
-      memberClosed: () => this.session.connectionClosed(),
+      connectionClosed: () => this.session.connectionClosed(),
       syncForAcks: () => this.disk.watch(log.sync()),
       isOnlyVoter: () => this.session.extensions?.isOnlyVoter === true,
       highestEpochOfReplicas: () => {
@@ -178,15 +178,15 @@ export class ReplicationParts {
         return highestEpochAt(remoting, addresses, options.brokerName);
       },
       withdrawnChanged: (isWithdrawn) => this.listener?.withdrawnChanged?.(isWithdrawn),
-      setAdopted: (ids, setEpoch) => this.listener?.syncStateSetChanged?.(ids, setEpoch),
+      syncStateSetChanged: (ids, setEpoch) => this.listener?.syncStateSetChanged?.(ids, setEpoch),
       notifySlaves: () => this.server.notifySlaves(),
     });
   }
 
-  private makeSession(): ControllerSession {
+  private createSession(): ControllerSession {
     const { host, log } = this;
     return new ControllerSession(host, this.options, this.remoting, {
-      heartbeat: () => ({
+      heartbeatFields: () => ({
         epoch: this.epochs.lastEpoch(),
         assignedEpoch: this.assignments.durableEpoch,
         maxOffset: log.maxOffset(),
@@ -201,7 +201,7 @@ export class ReplicationParts {
         this.roles.registered(id);
       },
       objectionToFounding: async () => this.listener?.objectionToFounding?.(),
-      unreachable: (id) => this.followLastMaster(id),
+      followLastMaster: (id) => this.followLastMaster(id),
       assignment: (assignment, readSentMs) => {
         this.mayBeMember = assignment.set?.includes(this.session.brokerId) ?? true;
         // The set may still list the previous process, so membership counts only once this one has caught up.

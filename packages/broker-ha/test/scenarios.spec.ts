@@ -217,7 +217,9 @@ describe('scenarios', () => {
   it('set-check-dies: a listener that throws does not end the checks', async () => {
     const group = await formed(17);
     const { service } = group.byId(1);
-    (service as never as { mastership: { ports: { setAdopted(): void } } }).mastership.ports.setAdopted = () => {
+    (
+      service as never as { mastership: { ports: { syncStateSetChanged(): void } } }
+    ).mastership.ports.syncStateSetChanged = () => {
       throw new Error('injected');
     };
     group.byId(3).machine.kill();

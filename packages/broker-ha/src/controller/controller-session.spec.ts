@@ -18,7 +18,7 @@ describe('joining', () => {
 
     expect(peers.heartbeat).not.toHaveBeenCalled();
     expect(ports.identified).not.toHaveBeenCalled();
-    expect(ports.unreachable).not.toHaveBeenCalled();
+    expect(ports.followLastMaster).not.toHaveBeenCalled();
   });
 
   it.each([
@@ -79,7 +79,7 @@ describe('joining', () => {
     await start();
     await world.run(2 * ONE_ROUND_MS);
 
-    expect(ports.unreachable.mock.calls).toEqual([[OWN_ID]]);
+    expect(ports.followLastMaster.mock.calls).toEqual([[OWN_ID]]);
   });
 });
 

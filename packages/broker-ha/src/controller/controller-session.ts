@@ -34,7 +34,7 @@ export interface PollExtensions {
 
 export interface SessionPorts {
   /** Values of the next heartbeat. */
-  heartbeat(): Omit<HeartbeatValues, 'id' | 'timeoutMs' | 'priority'>;
+  heartbeatFields(): Omit<HeartbeatValues, 'id' | 'timeoutMs' | 'priority'>;
   /** This process has registered; earlier assignments were meant for the previous process. May be called again. */
   identified(id: number): void;
   /** @param readSentMs send time of the poll, if the assignment came from one */
@@ -42,8 +42,8 @@ export interface SessionPorts {
   /** A broker without a role polls more often. */
   hasRole(): boolean;
   isMaster(): boolean;
-  /** No controller has responded since the start, so this broker cannot register for now. */
-  unreachable(id: number): void;
+  /** Called if no controller has responded since the start, so that this broker cannot register for now. */
+  followLastMaster(id: number): void;
   /** See `RoleListener.objectionToFounding`. */
   objectionToFounding?(): Promise<string | undefined>;
 }
@@ -248,7 +248,7 @@ export class ControllerSession implements Contact {
     const cancelWait = this.host.timers.every(UNREACHABLE_AFTER_MS, () => {
       if (this.controller.leader !== undefined || this.isRegistered || this.stopped) return;
       cancelWait();
-      this.ports.unreachable(this.id);
+      this.ports.followLastMaster(this.id);
     });
     await this.retryUntilDone('register', () => this.join());
     cancelWait();
@@ -310,7 +310,7 @@ export class ControllerSession implements Contact {
   private buildHeartbeat(leaving = this.leaving): OutgoingRequest {
     const { controllerHeartBeatTimeoutMills: timeoutMs, brokerElectionPriority: priority } = this.options;
     const { id } = this;
-    return heartbeatRequest(this.options, { ...this.ports.heartbeat(), id, timeoutMs, priority, leaving });
+    return heartbeatRequest(this.options, { ...this.ports.heartbeatFields(), id, timeoutMs, priority, leaving });
   }
 
   private periodMs(): number {

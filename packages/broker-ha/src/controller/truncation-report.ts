@@ -24,7 +24,7 @@ export class TruncationReport {
     return this.last && this.clock.monotonicMs() - this.last.atMs < REPEAT_MS ? this.last.truncation : undefined;
   }
 
-  add(truncation: Truncation): void {
+  recordTruncation(truncation: Truncation): void {
     const isInconclusive = this.hasLostTail || (this.current?.bytes ?? 0) > 0;
     this.hasLostTail = false;
     if (truncation.bytes === 0 && isInconclusive) return;

@@ -7,8 +7,8 @@ const LATE_MS = 400;
 function groupOfThree(options: Partial<SyncStateSetOptions> = {}) {
   const fixture = new Fixture([1, 2, 3], options);
   const { set } = fixture;
-  fixture.connect(2, set.written);
-  fixture.connect(3, set.written);
+  fixture.connect(2, { ack: set.written });
+  fixture.connect(3, { ack: set.written });
 
   const review = (): readonly number[] => {
     const proposal = set.takeProposal(fixture.nowMs);
@@ -58,7 +58,7 @@ it.each([
 });
 
 it.each<[string, (fixture: Fixture) => unknown]>([
-  ['the other slave disconnects', ({ set }) => set.closed(2, 20)],
+  ['the other slave disconnects', (fixture) => fixture.disconnect(2)],
   ['nothing is written for 30 s', (fixture) => fixture.advance(30_000)],
 ])('a late slave returns if %s', (_name, change) => {
   const { fixture, review, membersAfter } = groupOfThree();

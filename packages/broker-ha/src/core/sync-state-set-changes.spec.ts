@@ -1,22 +1,19 @@
-import { Fixture } from '../../test/sync-state-fixture';
+import { Fixture, LOG_END, MASTER_EPOCH, MESSAGE_END, SET_EPOCH } from '../../test/sync-state-fixture';
 import { LOST_PROPOSAL_MS, RETRY_PROPOSAL_MS } from './sync-state-set';
 
-const LOG_END = 1000;
-const MESSAGE_END = 1100;
-const SET_EPOCH = 7;
 const PAST_STALL_MS = 2501;
 const TWO_COPIES = { allAckInSyncStateSet: false, inSyncReplicas: 2 };
 
 function connected(ids: number[], options = {}): Fixture {
   const fixture = new Fixture(ids, options);
-  for (const id of ids.slice(1)) fixture.connect(id, LOG_END);
+  for (const id of ids.slice(1)) fixture.connect(id, { ack: LOG_END });
   return fixture;
 }
 
 describe('with two copies, a send is not acknowledged by', () => {
   it('a slave whose addition is only proposed', () => {
     const fixture = connected([1, 2], TWO_COPIES);
-    fixture.connect(3, LOG_END);
+    fixture.connect(3, { ack: LOG_END });
     fixture.propose();
 
     fixture.write(MESSAGE_END);
@@ -28,9 +25,9 @@ describe('with two copies, a send is not acknowledged by', () => {
   it('a member that the controller may have removed', () => {
     const fixture = connected([1, 2, 3], TWO_COPIES);
     const { set } = fixture;
-    set.closed(3, 30);
+    fixture.disconnect(3);
     set.proposalCompleted(fixture.propose(), { kind: 'unknown' }, fixture.nowMs);
-    fixture.advance(RETRY_PROPOSAL_MS).connect(3, LOG_END);
+    fixture.advance(RETRY_PROPOSAL_MS).connect(3, { ack: LOG_END });
     expect(set.takeProposal(fixture.nowMs)).toBeUndefined();
 
     fixture.write(MESSAGE_END);
@@ -44,13 +41,13 @@ describe('with two copies, a send is not acknowledged by', () => {
   it('a member that is about to leave, until it is clear that it stays', () => {
     const fixture = new Fixture([1, 2, 3], TWO_COPIES);
     const { set, nowMs } = fixture;
-    fixture.connect(2, LOG_END - 1);
-    fixture.connect(3, LOG_END);
-    set.closed(3, 30);
+    fixture.connect(2, { ack: LOG_END - 1 });
+    fixture.connect(3, { ack: LOG_END });
+    fixture.disconnect(3);
     expect(set.takeProposal(nowMs)).toBeUndefined();
 
     fixture.write(MESSAGE_END);
-    fixture.connect(3, MESSAGE_END);
+    fixture.connect(3, { ack: MESSAGE_END });
     expect(set.ackedOffset).toBe(LOG_END);
 
     set.takeProposal(nowMs);
@@ -61,7 +58,7 @@ describe('with two copies, a send is not acknowledged by', () => {
 describe('a proposal with an unknown outcome', () => {
   function afterLostAddition(): Fixture {
     const fixture = connected([1]);
-    fixture.connect(2, LOG_END);
+    fixture.connect(2, { ack: LOG_END });
     fixture.set.proposalCompleted(fixture.propose(), { kind: 'unknown' }, fixture.nowMs);
     return fixture.advance(LOST_PROPOSAL_MS);
   }
@@ -99,9 +96,9 @@ describe('a proposal with an unknown outcome', () => {
 
 it('the late rejection of a proposal of an earlier epoch leaves the present one in flight', () => {
   const fixture = connected([1]);
-  fixture.connect(2, LOG_END);
+  fixture.connect(2, { ack: LOG_END });
   const earlier = fixture.propose();
-  fixture.begin([1], 5, SET_EPOCH + 1, LOG_END, true);
+  fixture.renew({ members: [1], masterEpoch: MASTER_EPOCH + 1, setEpoch: SET_EPOCH + 1, confirmOffset: LOG_END });
   const present = fixture.propose();
 
   fixture.set.proposalCompleted(earlier, { kind: 'rejected' }, fixture.nowMs);
@@ -141,7 +138,7 @@ describe('a joining slave that lacks confirmed messages', () => {
   it('starts again in a new epoch', () => {
     const fixture = joining();
 
-    fixture.begin([1], 5, SET_EPOCH + 1, LOG_END, true);
+    fixture.renew({ members: [1], masterEpoch: MASTER_EPOCH + 1, setEpoch: SET_EPOCH + 1, confirmOffset: LOG_END });
 
     expect(fixture.set.union).toEqual([1]);
   });
@@ -159,7 +156,7 @@ describe('a joining slave that lacks confirmed messages', () => {
 it('a member that reconnects as a learner leaves', () => {
   const fixture = connected([1, 2]);
 
-  fixture.connect(2, LOG_END, 21, true);
+  fixture.reconnect(2, { ack: LOG_END, isLearner: true });
 
   expect(fixture.propose().ids).toEqual([1]);
 });
@@ -168,7 +165,7 @@ it('a stalled member stays if the only other slave leaves', () => {
   const fixture = connected([1, 2, 3]);
   fixture.write(MESSAGE_END);
 
-  fixture.advance(PAST_STALL_MS).set.closed(3, 30);
+  fixture.advance(PAST_STALL_MS).disconnect(3);
 
   expect(fixture.propose().ids).toEqual([1, 2]);
 });
@@ -189,7 +186,7 @@ it.each([
 
 it('a rejected removal is repeated only after a delay', () => {
   const fixture = connected([1, 2]);
-  fixture.set.closed(2, 20);
+  fixture.disconnect(2);
 
   fixture.set.proposalCompleted(fixture.propose(), { kind: 'rejected' }, fixture.nowMs);
 
@@ -199,9 +196,14 @@ it('a rejected removal is repeated only after a delay', () => {
 
 it('a new epoch does not lower the confirm offset, on which the next removal relies', () => {
   const fixture = connected([1, 2]);
-  fixture.set.closed(2, 20);
+  fixture.disconnect(2);
 
-  fixture.begin([1, 2], 5, SET_EPOCH + 1, LOG_END - 1, true);
+  fixture.renew({
+    members: [1, 2],
+    masterEpoch: MASTER_EPOCH + 1,
+    setEpoch: SET_EPOCH + 1,
+    confirmOffset: LOG_END - 1,
+  });
 
   expect(fixture.set.confirmOffset).toBe(LOG_END);
 });

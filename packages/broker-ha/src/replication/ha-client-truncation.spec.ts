@@ -17,7 +17,7 @@ describe('a confirmed byte that the master lacks', () => {
     ['if the master may lack any part of the history', ONE_COPY, { unprovenEpoch: 2 }],
   ])('is kept %s', async (_name, options, elections) => {
     const { log, ports, handshake, connection } = slaveWith(options);
-    ports.elections.mockReturnValue(elections);
+    ports.extensions.mockReturnValue(elections);
 
     await handshake(CONFIRMED - 1);
 
@@ -32,20 +32,20 @@ describe('a confirmed byte that the master lacks', () => {
     ['with haTruncateBelowConfirm', { haTruncateBelowConfirm: true }, {}, 1],
   ])('is truncated and reported %s', async (_name, options, elections, confirmedBytes) => {
     const { log, ports, handshake } = slaveWith(options);
-    ports.elections.mockReturnValue(elections);
+    ports.extensions.mockReturnValue(elections);
 
     await handshake(CONFIRMED - 1);
 
     expect(log.maxOffset()).toBe(CONFIRMED - 1);
-    expect(ports.onTruncated).toHaveBeenCalledWith({ epoch: 1, bytes: LOG_END - log.maxOffset(), confirmedBytes });
+    expect(ports.recordTruncation).toHaveBeenCalledWith({ epoch: 1, bytes: LOG_END - log.maxOffset(), confirmedBytes });
   });
 
   it('is kept if only a fresh poll shows that the master is unproven', async () => {
     const { log, ports, handshake, settle } = slaveWith(ONE_COPY);
-    const finishPoll = holdNext(ports.refreshElections);
+    const finishPoll = holdNext(ports.refreshExtensions);
     await handshake(CONFIRMED - 1);
 
-    ports.elections.mockReturnValue({ unprovenEpoch: MASTER.epoch });
+    ports.extensions.mockReturnValue({ unprovenEpoch: MASTER.epoch });
     finishPoll();
     await settle();
 
@@ -57,7 +57,7 @@ describe('a confirmed byte that the master lacks', () => {
     ['differs from an unconfirmed one, which is truncated', CONFIRMED, CONFIRMED],
   ])('%s while no controller responds', async (_name, commonEnd, end) => {
     const { log, ports, handshake } = slaveWith(ONE_COPY);
-    ports.refreshElections.mockRejectedValue(new Error('timeout'));
+    ports.refreshExtensions.mockRejectedValue(new Error('timeout'));
 
     await handshake(commonEnd);
 

@@ -1,31 +1,24 @@
-import { Scope, codeOf, errorFields, parseAddress, type Host } from '@batonmq/host';
+import { Scope, codeOf, errorFields, parseAddress, type Connection, type Host } from '@batonmq/host';
 import { Backoff, isScopeEnded } from '@batonmq/host/internals';
-import type { PollExtensions } from '../controller/controller-session';
-import type { Truncation } from '../controller/truncation-report';
 import type { EpochFile } from '../epochs/epoch-file';
 import { HaError } from '../errors';
 import type { HaOptions } from '../options';
 import type { ReplicaLog } from '../replica-log';
-import type { HandshakeResponse } from '../wire/ha-codec';
+import type { PacketHeader } from '../wire/ha-codec';
 import { AcceptedMaster } from './accepted-master';
-import { alignWith } from './alignment';
 import { connectToMaster } from './connect-to-master';
-import { requireDiscardable } from './expired-log';
+import { LogMatcher, type LogMatcherOptions, type LogMatcherPorts } from './log-matcher';
 import { MasterLink } from './master-link';
+import type { HaInfo } from './master-queries';
 import { OncePerMinute } from './once-per-minute';
 import type { LinkSecurity } from './plaintext-policy';
+import { requireSameSettings } from './same-settings';
 
-export type HaClientOptions = Pick<
-  HaOptions,
-  | 'allAckInSyncStateSet'
-  | 'inSyncReplicas'
-  | 'haTruncateBelowConfirm'
-  | 'sharedSettings'
-  | 'asyncLearner'
-  | 'syncFromLastFile'
-  | 'haSendHeartbeatInterval'
-  | 'haHousekeepingInterval'
->;
+export type HaClientOptions = LogMatcherOptions &
+  Pick<
+    HaOptions,
+    'sharedSettings' | 'asyncLearner' | 'syncFromLastFile' | 'haSendHeartbeatInterval' | 'haHousekeepingInterval'
+  >;
 
 /** The master assigned by the controller. */
 export interface Master {
@@ -35,60 +28,42 @@ export interface Master {
   readonly epoch: number;
 }
 
-export interface HaInfo {
-  readonly haAddress: string;
-  /** It sends a `syncFromLastFile` slave the older files with pending messages too. */
-  readonly sendsHeldLog: boolean;
-  /** Undefined for a Java master, which cannot be asked for checksums either. */
-  readonly commitLogFileSize: number | undefined;
-  readonly sharedSettings?: string | undefined;
-  /** Start of its log; undefined for a Java master. */
-  readonly logStart?: number | undefined;
-  readonly historyId?: string | undefined;
-}
-
-export interface HaClientPorts {
+/** How a slave reaches its master's HA port. */
+interface ConnectionPorts {
   /** Asks the broker at `address` about its HA port; undefined if it is not the master. */
   fetchHaInfo(address: string): Promise<HaInfo | undefined>;
-  /** Asks the master for `ReplicaLog.checksumBefore`. */
-  fetchChecksum(address: string, offset: number): Promise<number | undefined>;
   securityFor(haAddress: string, brokerAddress: string): Promise<LinkSecurity>;
+  /** See `FitnessMonitor.isDiskHung`. */
+  isDiskHung(): boolean;
   /** An established connection was lost. */
   onLost(): void;
-  /** The log has been aligned with a master of a later epoch. */
-  onTruncated(truncation: Truncation): void;
-  /** The end of the confirmed log, which every later master has if the ack rule guarantees that. */
-  guaranteedEnd(): number;
-  /** What the controller has said about the group's elections. */
-  elections(): PollExtensions;
-  /** Asks the controller again. @throws HaError HA_CONTROLLER */
-  refreshElections(): Promise<void>;
-  /** See `FitnessMonitor.isHung`. */
-  isDiskHung(): boolean;
-  /** The log now has all that the master had when this connection began. */
-  onCaughtUp(): void;
+}
+
+/** What the rest of the broker decides or learns about the copying of the log. */
+interface TransferPorts {
   /** See `RoleListener.beforeTransfer`. */
   beforeTransfer(masterAddress: string, epoch: number, accepted: Scope): Promise<void> | undefined;
   /** See `RoleListener.isComplete`. */
   isComplete(uncopiedBytes: number): boolean;
-  /** See `RoleListener.historyId`. */
-  historyId(): string | undefined;
-  /** False only if a controller has said that this replica is outside the SyncStateSet. */
-  mayBeMember(): boolean;
   /** See `RoleListener.startOver`. */
   startOver(): void;
+  /** The log now has all that the master had when this connection began. */
+  onCaughtUp(): void;
 }
+
+export type HaClientPorts = ConnectionPorts & LogMatcherPorts & TransferPorts;
 
 const FIRST_RETRY_MS = 50;
 const MAX_RETRY_MS = 1000;
 /** How often an incomplete replica checks whether it may reconnect as a full member. */
 const COMPLETE_POLL_MS = 20;
-/** After this long, a master that lacks the assigned epoch is assumed not to record empty epochs. */
-const UNRECORDED_EPOCH_MS = 1000;
 /** Packets that are read closer together than this may all have waited in the network's buffers. */
 const BACKLOG_GAP_MS = 1000;
 
-/** Replicates from the assigned master. Failures are retried indefinitely with backoff. */
+/**
+ * Replicates from the assigned master. Failures are retried indefinitely with backoff. For each connection, a
+ * `LogMatcher` decides where the two logs diverge, and a `MasterLink` speaks the HA protocol.
+ */
 export class HaClient {
   private master: Master | undefined;
   /** Lasts while this replica follows one master. */
@@ -209,30 +184,22 @@ export class HaClient {
       // broker from forwarding its clients' requests.
       if (!this.ports.isDiskHung()) {
         const attempt = scope.child('one HA connection');
-        await this.session(attempt).catch(
-          (error: unknown) => isScopeEnded(error) || scope.hasEnded || this.logFailure(error),
-        );
+        await this.replicate(attempt).catch((error: unknown) => {
+          if (!isScopeEnded(error) && !scope.hasEnded) this.logFailure(error);
+        });
         attempt.end();
       }
       await scope.sleep(this.backoff.next());
     }
   }
 
-  private async session(scope: Scope): Promise<void> {
+  /** Connects to the master, and copies its log until the connection or `scope` ends. */
+  private async replicate(scope: Scope): Promise<void> {
     const master = this.master as Master;
-    const haInfo = await this.ports.fetchHaInfo(master.address).catch(() => undefined);
-    const address = haInfo?.haAddress ?? this.givenHaAddress;
+    const info = await this.ports.fetchHaInfo(master.address).catch(() => undefined);
     scope.throwIfEnded();
-    const target = address === undefined ? undefined : parseAddress(address);
-    if (target === undefined) {
-      throw new HaError('HA_NO_ADDRESS', `broker ${master.id} at ${master.address} did not report its HA address`, {
-        hint: 'it may not be master yet',
-      });
-    }
-
-    this.haAddress = address as string;
-    requireSameFileSize(haInfo?.commitLogFileSize, this.log.fileSize);
-    requireSameSettings(haInfo?.sharedSettings, this.options.sharedSettings);
+    const target = this.chooseHaAddress(master, info);
+    requireSameSettings(info, this.log.fileSize, this.options.sharedSettings);
 
     const security = await this.ports.securityFor(this.haAddress, master.address);
     scope.throwIfEnded();
@@ -241,75 +208,87 @@ export class HaClient {
     const connection = await connectToMaster(this.host.network, target, security);
     if (scope.hasEnded) return connection.destroy();
 
-    const promisedEnd = this.isConfirmGuaranteed() ? this.ports.guaranteedEnd() : 0;
-    const accepted = new AcceptedMaster(scope);
-    this.accepted = accepted;
-    const link: MasterLink = new MasterLink(this.host, connection, this.log, this.epochs, {
-      handshake: {
-        brokerId: this.ownId(),
-        syncFromLastFile: this.maySkipOldFiles(haInfo),
-        asyncLearner: this.isLearner(),
-      },
-      heartbeatMs: this.options.haSendHeartbeatInterval,
-      silenceMs: this.options.haHousekeepingInterval,
-      masterStart: haInfo?.logStart,
-      align: (response) => {
-        const common = this.align(response, haInfo);
-        // Rejects a store that must be kept before anything is truncated.
-        if (this.hasExpired(haInfo, common.point)) this.requireDiscardable(haInfo, common.point);
-        return common;
-      },
-      verify: async (point, response) => {
-        if (point < this.ports.guaranteedEnd() && this.options.haTruncateBelowConfirm !== true) {
-          // The last poll may be older than the election that decides whether confirmed records may be given up.
-          await this.ports.refreshElections();
-          this.align(response, haInfo);
-        }
-        return haInfo?.commitLogFileSize === undefined ? point : (this.compare(master, point) ?? point);
-      },
-      isLearner: () => this.isLearner(),
-      beforeTransfer: ({ lastEpoch }) =>
-        this.hasExpired(haInfo, this.log.maxOffset())
-          ? this.startOver(link, haInfo)
-          : accepted.accept((period) => this.ports.beforeTransfer(master.address, lastEpoch, period)),
-      onTransfer: () => this.onTransfer(master),
-      onCaughtUp: () => this.ports.onCaughtUp(),
-      onTruncated: (point, { epoch, end }) => {
-        const bytes = Math.max(0, end - point);
-        const confirmedBytes = Math.max(0, Math.min(end, promisedEnd) - point);
-        if (epoch > 0 && epoch < master.epoch) this.ports.onTruncated({ epoch, bytes, confirmedBytes });
-      },
-      onPacket: ({ confirmOffset, offset, bodyBytes }) => {
-        accepted.heard()?.catch((error: Error) => isScopeEnded(error) || link.close(error));
-        this.masterConfirm = confirmOffset;
-        const end = bodyBytes > 0 ? offset + bodyBytes : this.log.maxOffset();
-        if (bodyBytes > 0) this.bodyAtMs = link.lastReadMs;
-        if (end >= confirmOffset) this.caughtUpAtMs = link.lastReadMs;
-        this.backoff.reset();
-      },
-    });
-
+    const link = this.createLink(connection, master, info, scope);
     this.link = link;
     link.open();
     await this.untilClosed(link, scope);
   }
 
-  /** Whether the master has deleted what follows `end` in this log. An empty log can begin anywhere. */
-  private hasExpired(master: HaInfo | undefined, end: number): master is HaInfo {
-    return this.log.minOffset() >= 0 && end < (master?.logStart ?? 0);
+  /** Prefers the address that the master has reported to the one from a name server. @throws HaError HA_NO_ADDRESS */
+  private chooseHaAddress(master: Master, info: HaInfo | undefined): { host: string; port: number } {
+    const address = info?.haAddress ?? this.givenHaAddress ?? '';
+    const target = parseAddress(address);
+    if (target === undefined) {
+      throw new HaError('HA_NO_ADDRESS', `broker ${master.id} at ${master.address} did not report its HA address`, {
+        hint: 'it may not be master yet',
+      });
+    }
+    this.haAddress = address;
+    return target;
   }
 
-  private requireDiscardable({ logStart: masterStart = 0, historyId: masterHistory }: HaInfo, commonEnd: number): void {
-    const ownHistory = this.ports.historyId();
-    const mayBeMember = this.ports.mayBeMember();
-    requireDiscardable({ commonEnd, masterStart, ownHistory, masterHistory, mayBeMember });
+  /** The callbacks are in the order in which the link calls them. */
+  private createLink(connection: Connection, master: Master, info: HaInfo | undefined, scope: Scope): MasterLink {
+    const matcher = this.createMatcher(master, info);
+    const accepted = new AcceptedMaster(scope);
+    this.accepted = accepted;
+
+    const link: MasterLink = new MasterLink(this.host, connection, this.log, this.epochs, {
+      handshake: {
+        brokerId: this.ownId(),
+        syncFromLastFile: this.maySkipOldFiles(info),
+        asyncLearner: this.isLearner(),
+      },
+      heartbeatMs: this.options.haSendHeartbeatInterval,
+      silenceMs: this.options.haHousekeepingInterval,
+      masterStart: info?.logStart,
+      align: (response) => matcher.align(response),
+      verify: (point, response) => matcher.verify(point, response),
+      onTruncated: (point, before) => matcher.onTruncated(point, before),
+      beforeTransfer: ({ lastEpoch }) => {
+        if (matcher.hasExpired(this.log.maxOffset())) return this.startOver(link, matcher, info);
+        return accepted.accept((period) => this.ports.beforeTransfer(master.address, lastEpoch, period));
+      },
+      onTransfer: () => this.onTransfer(master),
+      onPacket: (header) => this.onPacket(header, link, accepted),
+      onCaughtUp: () => this.ports.onCaughtUp(),
+      isLearner: () => this.isLearner(),
+    });
+    return link;
+  }
+
+  private createMatcher({ address, epoch }: Master, info: HaInfo | undefined): LogMatcher {
+    const master = {
+      address,
+      epoch,
+      info,
+      assignedEpoch: () => this.master?.epoch ?? -1,
+      followedMs: () => this.host.clock.monotonicMs() - this.followedSinceMs,
+    };
+    return new LogMatcher(this.options, this.log, this.epochs, master, this.ports);
+  }
+
+  private onPacket(
+    { confirmOffset, offset, bodyBytes }: PacketHeader,
+    link: MasterLink,
+    accepted: AcceptedMaster,
+  ): void {
+    accepted.heard()?.catch((error: Error) => {
+      if (!isScopeEnded(error)) link.close(error);
+    });
+
+    this.masterConfirm = confirmOffset;
+    const end = bodyBytes > 0 ? offset + bodyBytes : this.log.maxOffset();
+    if (bodyBytes > 0) this.bodyAtMs = link.lastReadMs;
+    if (end >= confirmOffset) this.caughtUpAtMs = link.lastReadMs;
+    this.backoff.reset();
   }
 
   /** Called after the truncation, which has backed up whatever was never part of the master's log. */
-  private async startOver(link: MasterLink, master: HaInfo): Promise<void> {
+  private async startOver(link: MasterLink, matcher: LogMatcher, master: HaInfo | undefined): Promise<void> {
     const end = this.log.maxOffset();
-    this.requireDiscardable(master, end);
-    const fields = { from: this.log.minOffset(), to: end, masterStart: master.logStart };
+    matcher.requireDiscardable(end);
+    const fields = { from: this.log.minOffset(), to: end, masterStart: master?.logStart };
     this.host.log.warn(fields, 'the master no longer has any of this log; discarding it and copying again');
     link.close();
     this.ports.startOver();
@@ -325,15 +304,6 @@ export class HaClient {
       );
     }
     return false;
-  }
-
-  /**
-   * An election by heartbeats, as with a Java broker or controller, keeps what all members have, but not what only k
-   * have.
-   */
-  private isConfirmGuaranteed(): boolean {
-    const { allAckInSyncStateSet, inSyncReplicas } = this.options;
-    return allAckInSyncStateSet || (inSyncReplicas > 1 && this.ports.elections().comparesLogs === true);
   }
 
   private isLearner(): boolean {
@@ -367,45 +337,6 @@ export class HaClient {
     if (reason !== undefined) throw reason;
   }
 
-  private align(response: HandshakeResponse, haInfo: HaInfo | undefined): { point: number; epoch: number } {
-    const histories = [this.ports.historyId(), haInfo?.historyId];
-    const { log, options } = this;
-    const graceElapsed = this.host.clock.monotonicMs() - this.followedSinceMs > UNRECORDED_EPOCH_MS;
-    return alignWith(response, {
-      epochs: this.epochs.entries,
-      minOffset: log.minOffset(),
-      maxOffset: log.maxOffset(),
-      confirmOffset: this.ports.guaranteedEnd(),
-      assignedEpoch: this.master?.epoch ?? -1,
-      acceptUnrecorded: haInfo !== undefined && graceElapsed,
-      confirmIsGuaranteed: this.isConfirmGuaranteed(),
-      lossyEpoch: this.ports.elections().lossyEpoch,
-      unprovenEpoch: this.ports.elections().unprovenEpoch,
-      hasOtherHistory: !histories.includes(undefined) && histories[0] !== histories[1],
-      mayTruncateConfirmed: options.haTruncateBelowConfirm === true,
-    });
-  }
-
-  /**
-   * Equal epochs prove nothing between installations: every log begins with epoch 1 at offset 0. A difference above the
-   * confirmed end is only a tail that this replica once truncated, and that a disk has brought back.
-   */
-  private compare({ address }: Master, point: number): Promise<number> | undefined {
-    const own = this.log.checksumBefore(point);
-    if (own === undefined) return undefined;
-    const confirmed = this.log.confirmedEnd();
-    const ownConfirmed = confirmed < point ? this.log.checksumBefore(confirmed) : undefined;
-    return this.ports.fetchChecksum(address, point).then(async (theirs) => {
-      if (theirs === undefined || theirs === own) return point;
-      if (ownConfirmed !== undefined && ownConfirmed === (await this.ports.fetchChecksum(address, confirmed))) {
-        return confirmed;
-      }
-      throw new HaError('HA_FOREIGN_HISTORY', `the epochs are equal up to ${point}, but the records there differ`, {
-        hint: 'one of the two stores is damaged or from another installation; if the master is right, move this one away',
-      });
-    });
-  }
-
   private onTransfer(master: Master): void {
     this.host.log.info({ master: master.id, ha: this.haAddress, from: this.log.maxOffset() }, 'following the master');
   }
@@ -421,18 +352,4 @@ export class HaClient {
     };
     this.host.log.warn(fields, 'failed to replicate from the master; retrying');
   }
-}
-
-function requireSameSettings(masters: string | undefined, own: string | undefined): void {
-  if (masters === undefined || masters === own) return;
-  throw new HaError('HA_SETTINGS_DIFFER', `the settings are ${own}, but ${masters} on the master`, {
-    hint: "use the master's values; to change them, stop all replicas of the group",
-  });
-}
-
-function requireSameFileSize(masters: number | undefined, own: number): void {
-  if (masters === undefined || masters === own) return;
-  throw new HaError('HA_SETTINGS_DIFFER', `mappedFileSizeCommitLog is ${own}, but ${masters} on the master`, {
-    hint: "use the master's value; if this store has log files of the other size, move its directory aside",
-  });
 }

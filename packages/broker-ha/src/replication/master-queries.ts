@@ -1,9 +1,21 @@
 // What a slave asks its master before it connects to the HA port. Both use EXCHANGE_BROKER_HA_INFO (906).
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, decodeReply, type RemotingClient } from '@batonmq/remoting';
-import type { HaInfo } from './ha-client';
 
 type Remoting = Pick<RemotingClient, 'invoke'>;
+
+/** What a master reports about its HA port and its log. */
+export interface HaInfo {
+  readonly haAddress: string;
+  /** It sends a `syncFromLastFile` slave the older files with pending messages too. */
+  readonly sendsHeldLog: boolean;
+  /** Undefined for a Java master, which cannot be asked for checksums either. */
+  readonly commitLogFileSize: number | undefined;
+  readonly sharedSettings?: string | undefined;
+  /** Start of its log; undefined for a Java master. */
+  readonly logStart?: number | undefined;
+  readonly historyId?: string | undefined;
+}
 
 const TIMEOUT_MS = 1000;
 

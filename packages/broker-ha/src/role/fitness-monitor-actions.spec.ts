@@ -106,7 +106,7 @@ describe('a dead disk', () => {
     await world.run(2 * ONE_CHECK_MS);
 
     expect(session.suspendHeartbeats.mock.calls).toEqual(suspensions);
-    expect(monitor.isHung).toBe(false);
+    expect(monitor.isDiskHung).toBe(false);
   });
 
   it('is assumed while a sync for acknowledgements is overdue', async () => {
@@ -114,10 +114,10 @@ describe('a dead disk', () => {
     const finishSync = holdNext(log.sync);
     void disk.watch(log.sync());
     await world.run(PAST_PATIENCE_MS);
-    expect(monitor.isHung).toBe(false);
+    expect(monitor.isDiskHung).toBe(false);
 
     await world.run(PAST_SLOW_LIMIT_MS);
-    expect(monitor.isHung).toBe(true);
+    expect(monitor.isDiskHung).toBe(true);
     expect(session.resumeHeartbeats).not.toHaveBeenCalled();
 
     finishSync();
@@ -133,7 +133,7 @@ describe('a dead disk', () => {
     machine.freeze(PAST_SLOW_LIMIT_MS);
     await world.run(PAST_SLOW_LIMIT_MS + PAST_PATIENCE_MS);
 
-    expect(monitor.isHung).toBe(false);
+    expect(monitor.isDiskHung).toBe(false);
   });
 
   it('is reported for a slow background sync only by a slave', async () => {

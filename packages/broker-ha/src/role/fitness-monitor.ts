@@ -77,7 +77,7 @@ export class FitnessMonitor {
   }
 
   /** Whether this broker has stepped down for a disk that still does not respond. */
-  get isHung(): boolean {
+  get isDiskHung(): boolean {
     return this.hasSteppedDown && this.deps.disk.failure() === undefined;
   }
 

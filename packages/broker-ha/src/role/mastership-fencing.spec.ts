@@ -79,7 +79,7 @@ describe('a mastership that has ended', () => {
     await settle();
 
     expect(ports.propose).not.toHaveBeenCalled();
-    expect(ports.setAdopted).not.toHaveBeenCalled();
+    expect(ports.syncStateSetChanged).not.toHaveBeenCalled();
   });
 });
 
@@ -89,10 +89,10 @@ describe('the lease', () => {
     mastership.connected(3, 3, true, LOG_END);
 
     disconnect(3);
-    expect(ports.memberClosed).not.toHaveBeenCalled();
+    expect(ports.connectionClosed).not.toHaveBeenCalled();
 
     disconnect(2);
-    expect(ports.memberClosed).toHaveBeenCalled();
+    expect(ports.connectionClosed).toHaveBeenCalled();
   });
 
   it('is needed to acknowledge or confirm what a member lacks', () => {

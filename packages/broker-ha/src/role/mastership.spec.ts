@@ -134,8 +134,8 @@ describe('a change of the set', () => {
 
     finishSync();
     await settle();
-    expect(ports.setAdopted.mock.calls).toEqual([[[1], SET_EPOCH + 1]]);
-    expect(ports.refreshAssignment).not.toHaveBeenCalled();
+    expect(ports.syncStateSetChanged.mock.calls).toEqual([[[1], SET_EPOCH + 1]]);
+    expect(ports.readSoon).not.toHaveBeenCalled();
   });
 
   it.each([
@@ -178,11 +178,11 @@ describe('a change of the set', () => {
     ports.propose.mockResolvedValue({ kind: 'unknown' });
     connect(2);
     await settle();
-    expect(ports.refreshAssignment).toHaveBeenCalled();
+    expect(ports.readSoon).toHaveBeenCalled();
 
     mastership.adopt({ ids: [1, 2], setEpoch: SET_EPOCH + 1 });
     mastership.adopt({ ids: [1, 2], setEpoch: SET_EPOCH + 1 });
-    expect(ports.setAdopted.mock.calls).toEqual([[[1, 2], SET_EPOCH + 1]]);
+    expect(ports.syncStateSetChanged.mock.calls).toEqual([[[1, 2], SET_EPOCH + 1]]);
   });
 
   it('holds the confirm offset at the end of a whole message', async () => {

@@ -19,11 +19,11 @@ export interface MastershipPorts {
   /** Asks the controller for a set. Never throws. */
   propose(proposal: Proposal): Promise<ProposalOutcome>;
   /** Polls the controller immediately. */
-  refreshAssignment(): void;
+  readSoon(): void;
   /** A live view, whose getters read the clock only when they are needed. */
   readonly contact: Contact;
   /** The connection to a member has closed, perhaps because that member was elected. */
-  memberClosed(): void;
+  connectionClosed(): void;
   /** Syncs the log on behalf of acknowledgements, which wait for it. */
   syncForAcks(): Promise<void>;
   /** Whether that leader is the only voter among the controllers. */
@@ -32,7 +32,8 @@ export interface MastershipPorts {
   highestEpochOfReplicas(): Promise<number>;
   /** See `RoleListener.withdrawnChanged`. */
   withdrawnChanged(isWithdrawn: boolean): void;
-  setAdopted(ids: readonly number[], setEpoch: number): void;
+  /** See `RoleListener.syncStateSetChanged`. */
+  syncStateSetChanged(ids: readonly number[], setEpoch: number): void;
   /** Confirm offset or epoch changed. */
   notifySlaves(): void;
 }
@@ -234,7 +235,7 @@ export class Mastership implements SlaveListener {
 
   closed(slaveId: number, link: number): void {
     this.set.closed(slaveId, link);
-    if (this.set.union.includes(slaveId)) this.ports.memberClosed();
+    if (this.set.union.includes(slaveId)) this.ports.connectionClosed();
     this.settle();
     this.check();
   }
@@ -363,7 +364,7 @@ export class Mastership implements SlaveListener {
     );
     this.set.proposalCompleted(proposal, outcome, this.now());
     if (this.set.epoch !== before) this.adopted();
-    if (outcome.kind !== 'accepted') this.ports.refreshAssignment();
+    if (outcome.kind !== 'accepted') this.ports.readSoon();
     this.settle();
     this.check();
   }
@@ -389,7 +390,7 @@ export class Mastership implements SlaveListener {
     const { ids, epoch } = this.set;
     this.host.log.info({ set: ids, setEpoch: epoch }, 'SyncStateSet adopted');
     try {
-      this.ports.setAdopted(ids, epoch);
+      this.ports.syncStateSetChanged(ids, epoch);
     } catch (error) {
       this.host.log.error({ ...errorFields(error) }, 'a listener to the SyncStateSet failed');
     }

@@ -21,11 +21,11 @@ describe('fencing', () => {
   it.each([elected(SELF, 3), elected(THIRD, 3), noMaster(3)])(
     'precedes the report of a slave, given %j',
     async (assignment) => {
-      const { assign, roles, client, report } = registeredBroker();
+      const { assign, roles, client, heartbeat } = registeredBroker();
       await assign(elected(OTHER, 2));
       const calls: string[] = [];
       client.detach.mockImplementation(() => calls.push('detach'));
-      report.mockImplementation(() => calls.push('report'));
+      heartbeat.mockImplementation(() => calls.push('report'));
 
       roles.offer(assignment);
 
@@ -57,15 +57,15 @@ describe('fencing', () => {
   });
 
   it('is reported again once the assignment is durable', async () => {
-    const { assign, assignments, report, settle } = registeredBroker();
+    const { assign, assignments, heartbeat, settle } = registeredBroker();
     assignments.save.mockResolvedValue(true);
     const finishSave = holdNext(assignments.save);
     await assign(elected(OTHER, 2));
-    expect(report).toHaveBeenCalledTimes(1);
+    expect(heartbeat).toHaveBeenCalledTimes(1);
 
     finishSave();
     await settle();
-    expect(report).toHaveBeenCalledTimes(2);
+    expect(heartbeat).toHaveBeenCalledTimes(2);
   });
 
   it('is saved again at each poll, until it is durable', async () => {

@@ -11,7 +11,7 @@ const STEPS_BEFORE_ACCEPTANCE: [string, Step][] = [
 ];
 const STEPS: [string, Step][] = [
   ...STEPS_BEFORE_ACCEPTANCE,
-  ['the acceptance', ({ respond }) => respond],
+  ['the acceptance', ({ requestElection }) => requestElection],
   ['the dispatch', ({ log }) => log.whenDispatched],
   ['the listener', ({ listener }) => listener.becomeMaster],
 ];
@@ -21,20 +21,20 @@ describe('an elected broker', () => {
     const broker = registeredBroker();
     const finish = holdNext(step(broker));
     await broker.assign(elected(SELF, 2));
-    expect(broker.respond).not.toHaveBeenCalled();
+    expect(broker.requestElection).not.toHaveBeenCalled();
 
     finish();
     await broker.settle();
-    expect(broker.respond.mock.calls).toEqual([[{ acceptedEpoch: 2, syncedOffset: LOG_END }]]);
+    expect(broker.requestElection.mock.calls).toEqual([[{ acceptedEpoch: 2, syncedOffset: LOG_END }]]);
   });
 
   it('does not accept its election while the assignment is being saved', async () => {
-    const { assign, assignments, respond } = registeredBroker();
+    const { assign, assignments, requestElection } = registeredBroker();
     assignments.save.mockReturnValue(new Promise(() => {}));
 
     await assign(elected(SELF, 2));
 
-    expect(respond).not.toHaveBeenCalled();
+    expect(requestElection).not.toHaveBeenCalled();
   });
 
   it.each(STEPS)('never serves if it is replaced during %s', async (_name, step) => {
@@ -77,8 +77,8 @@ describe('an elected broker', () => {
     ['another master in that epoch', elected(OTHER, 2), 'slave'],
     ['a successor', elected(OTHER, 3), 'slave'],
   ])('leaves its log alone if the response to its acceptance names %s', async (_name, response, role) => {
-    const { assign, respond, roles, epochs, log } = registeredBroker();
-    respond.mockResolvedValue(response);
+    const { assign, requestElection, roles, epochs, log } = registeredBroker();
+    requestElection.mockResolvedValue(response);
 
     await assign(elected(SELF, 2));
 
@@ -88,8 +88,8 @@ describe('an elected broker', () => {
   });
 
   it('serves only in the later epoch if it has been elected again meanwhile', async () => {
-    const { assign, respond, listener, roles } = registeredBroker();
-    respond.mockResolvedValue(elected(SELF, 3));
+    const { assign, requestElection, listener, roles } = registeredBroker();
+    requestElection.mockResolvedValue(elected(SELF, 3));
 
     await assign(elected(SELF, 2));
 
@@ -114,8 +114,8 @@ describe('an elected broker', () => {
   });
 
   it("resumes its epoch after a restart with the controller's set, and confirms nothing without it", async () => {
-    const { assign, respond, log, epochs, roles, server } = registeredBroker();
-    respond.mockResolvedValue({ ...elected(SELF, 1), set: [SELF, OTHER], setEpoch: 5 });
+    const { assign, requestElection, log, epochs, roles, server } = registeredBroker();
+    requestElection.mockResolvedValue({ ...elected(SELF, 1), set: [SELF, OTHER], setEpoch: 5 });
 
     await assign(elected(SELF, 1));
 
@@ -127,12 +127,12 @@ describe('an elected broker', () => {
   });
 
   it('holds its confirm offset for the eligible replicas if it cannot serve alone', async () => {
-    const { assign, respond, roles } = registeredBroker({ minInSyncReplicas: 2 });
-    respond.mockResolvedValue({ ...elected(SELF, 2), hasEligibleReplicas: true });
+    const { assign, requestElection, roles } = registeredBroker({ minInSyncReplicas: 2 });
+    requestElection.mockResolvedValue({ ...elected(SELF, 2), hasEligibleReplicas: true });
 
     await assign(elected(SELF, 2));
 
-    expect(respond).toHaveBeenCalledWith(expect.objectContaining({ holdsConfirmOffset: true }));
+    expect(requestElection).toHaveBeenCalledWith(expect.objectContaining({ holdsConfirmOffset: true }));
     expect(roles.mastership?.set.isHeld).toBe(true);
   });
 
@@ -146,7 +146,7 @@ describe('an elected broker', () => {
   });
 
   it('abandons the takeover when it retires', async () => {
-    const { assign, log, roles, respond, world } = registeredBroker();
+    const { assign, log, roles, requestElection, world } = registeredBroker();
     const finishSync = holdNext(log.sync);
     await assign(elected(SELF, 2));
 
@@ -154,40 +154,40 @@ describe('an elected broker', () => {
     finishSync();
     await world.run(RETRY_MS);
 
-    expect(respond).not.toHaveBeenCalled();
+    expect(requestElection).not.toHaveBeenCalled();
   });
 });
 
 describe('a takeover without progress', () => {
   it('is given up for good, and only the inherited confirm offset counts as guaranteed', async () => {
-    const { assign, log, respond, declined, listener, world } = registeredBroker();
+    const { assign, log, requestElection, declined, listener, world } = registeredBroker();
     const finishDispatch = holdNext(log.whenDispatched);
     await assign(elected(SELF, 2));
-    respond.mockRejectedValue(new Error('timeout'));
+    requestElection.mockRejectedValue(new Error('timeout'));
 
     await world.run(PAST_TAKEOVER_LIMIT_MS);
     finishDispatch();
     await world.run(RETRY_MS);
 
-    expect(respond).toHaveBeenLastCalledWith({ declinedEpoch: 2 });
+    expect(requestElection).toHaveBeenLastCalledWith({ declinedEpoch: 2 });
     expect(declined.offsetIn(2)).toBe(CONFIRMED);
     expect(listener.becomeMaster).not.toHaveBeenCalled();
   });
 
   it('is given up although it keeps being retried', async () => {
-    const { assign, log, respond, world } = registeredBroker();
+    const { assign, log, requestElection, world } = registeredBroker();
     log.sync.mockRejectedValue(new Error('EIO'));
 
     await assign(elected(SELF, 2));
     await world.run(PAST_TAKEOVER_LIMIT_MS);
 
-    expect(respond).toHaveBeenCalledWith({ declinedEpoch: 2 });
+    expect(requestElection).toHaveBeenCalledWith({ declinedEpoch: 2 });
   });
 
   it('lowers no guarantee if its epoch has not begun', async () => {
-    const { assign, log, respond, declined, roles, world } = registeredBroker();
+    const { assign, log, requestElection, declined, roles, world } = registeredBroker();
     holdNext(log.sync);
-    respond.mockResolvedValue(elected(OTHER, 3));
+    requestElection.mockResolvedValue(elected(OTHER, 3));
 
     await assign(elected(SELF, 2));
     await world.run(PAST_TAKEOVER_LIMIT_MS);
@@ -208,14 +208,14 @@ describe('a takeover without progress', () => {
   });
 
   it('is not suspected while the dispatch advances', async () => {
-    const { assign, log, respond, world } = registeredBroker();
+    const { assign, log, requestElection, world } = registeredBroker();
     log.dispatchedOffset = () => world.now();
     holdNext(log.whenDispatched);
 
     await assign(elected(SELF, 2));
     await world.run(PAST_TAKEOVER_LIMIT_MS);
 
-    expect(respond).toHaveBeenCalledTimes(1);
+    expect(requestElection).toHaveBeenCalledTimes(1);
   });
 
   it('is not suspected of a broker that serves', async () => {
@@ -231,7 +231,7 @@ describe('a takeover without progress', () => {
 describe('a master that is elected again', () => {
   it('acknowledges only synced sends meanwhile, and begins the epoch after them', async () => {
     const messageEnd = LOG_END + 10;
-    const { assign, respond, roles, log, epochs, settle } = registeredBroker();
+    const { assign, requestElection, roles, log, epochs, settle } = registeredBroker();
     await assign(elected(SELF, 2));
     const mastership = roles.mastership!;
     const finishSync = holdNext(log.sync);
@@ -246,7 +246,7 @@ describe('a master that is elected again', () => {
     finishSync();
     await settle();
     expect(outcome).toHaveBeenCalledWith('ok');
-    expect(respond).toHaveBeenLastCalledWith({ acceptedEpoch: 3, syncedOffset: LOG_END });
+    expect(requestElection).toHaveBeenLastCalledWith({ acceptedEpoch: 3, syncedOffset: LOG_END });
     expect(epochs.entries.at(-1)).toEqual({ epoch: 3, startOffset: messageEnd });
     expect(mastership.set).toMatchObject({ masterEpoch: 3, epoch: 3 });
   });
@@ -266,9 +266,9 @@ describe('a master that is elected again', () => {
   });
 
   it('keeps serving if its acceptance fails', async () => {
-    const { assign, respond, roles } = registeredBroker();
+    const { assign, requestElection, roles } = registeredBroker();
     await assign(elected(SELF, 2));
-    respond.mockRejectedValue(new Error('timeout'));
+    requestElection.mockRejectedValue(new Error('timeout'));
 
     await assign(elected(SELF, 3));
 
@@ -276,9 +276,9 @@ describe('a master that is elected again', () => {
   });
 
   it('is fenced at once if the response names a successor', async () => {
-    const { assign, respond, roles, listener } = registeredBroker();
+    const { assign, requestElection, roles, listener } = registeredBroker();
     await assign(elected(SELF, 2));
-    respond.mockResolvedValue(elected(OTHER, 4));
+    requestElection.mockResolvedValue(elected(OTHER, 4));
     holdNext(listener.becomeSlave);
 
     await assign(elected(SELF, 3));

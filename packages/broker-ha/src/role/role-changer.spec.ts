@@ -56,12 +56,12 @@ describe('an assignment', () => {
   });
 
   it.each([SELF, OTHER])('of broker %i is not executed if the log has a later epoch', async (masterId) => {
-    const { assign, epochs, respond, client } = registeredBroker();
+    const { assign, epochs, requestElection, client } = registeredBroker();
     epochs.append(3, 0);
 
     await assign(elected(masterId, 2));
 
-    expect(respond).not.toHaveBeenCalled();
+    expect(requestElection).not.toHaveBeenCalled();
     expect(client.follow).not.toHaveBeenCalled();
   });
 
@@ -215,7 +215,7 @@ describe('stopping', () => {
   });
 
   it('abandons a takeover, and leaves no timer', async () => {
-    const { assign, roles, log, respond, world, pendingTimers } = registeredBroker();
+    const { assign, roles, log, requestElection, world, pendingTimers } = registeredBroker();
     const finishSync = holdNext(log.sync);
     await assign(elected(SELF, 2));
 
@@ -223,7 +223,7 @@ describe('stopping', () => {
     finishSync();
     await world.run(RETRY_MS);
 
-    expect(respond).not.toHaveBeenCalled();
+    expect(requestElection).not.toHaveBeenCalled();
     expect(pendingTimers()).toBe(0);
   });
 

@@ -24,16 +24,16 @@ export interface RoleChangerDeps {
   readonly client: HaClient;
   createMastership(scope: Scope): Mastership;
   /** Set before the first assignment arrives. */
-  listener(): RoleListener;
+  requireListener(): RoleListener;
   /**
    * Requests an election.
    * @returns the assignment, if there is a master now
    */
   elect(): Promise<RoleAssignment | undefined>;
   /** Accepts this broker's election of that epoch, or gives it up. */
-  respond(response: ElectionResponse): Promise<RoleAssignment | undefined>;
+  requestElection(response: ElectionResponse): Promise<RoleAssignment | undefined>;
   /** The controllers should receive a new report of this replica's log. */
-  report(): void;
+  heartbeat(): void;
   /** @param masterScope set if the role is master */
   changed(masterScope: Scope | undefined): void;
 }
@@ -156,13 +156,13 @@ export class RoleChanger {
     const isNewEpoch = assignment.epoch !== this.latest?.epoch;
     this.latest = assignment;
     // With inSyncReplicas=1, the election does not wait long for the final report, and this one has the same log end.
-    if (isNewEpoch) this.deps.report();
+    if (isNewEpoch) this.deps.heartbeat();
     this.saveLatest();
   }
 
   private saveLatest(): void {
     if (this.latest === undefined || this.stopped) return;
-    void this.deps.assignments.save(this.latest).then((hasGrown) => hasGrown && !this.stopped && this.deps.report());
+    void this.deps.assignments.save(this.latest).then((hasGrown) => hasGrown && !this.stopped && this.deps.heartbeat());
   }
 
   /**
@@ -244,7 +244,7 @@ export class RoleChanger {
   ): Promise<RoleAssignment> {
     const syncedOffset = this.current?.set.written ?? this.deps.log.maxOffset();
     await attempt.wait(Promise.all([this.deps.log.sync(), this.deps.assignments.save(assignment)]));
-    const response = this.deps.respond({ acceptedEpoch: assignment.epoch, syncedOffset, holdsConfirmOffset });
+    const response = this.deps.requestElection({ acceptedEpoch: assignment.epoch, syncedOffset, holdsConfirmOffset });
     return this.requireOwn(assignment, await attempt.wait(this.watch.excusing(response)), attempt);
   }
 
@@ -263,7 +263,11 @@ export class RoleChanger {
 
   /** Our controllers respond with a later epoch. RocketMQ's cannot elect another broker, so this one tries again. */
   private async decline(assignment: RoleAssignment, attempt: Scope): Promise<void> {
-    this.requireOwn(assignment, await attempt.wait(this.deps.respond({ declinedEpoch: assignment.epoch })), attempt);
+    this.requireOwn(
+      assignment,
+      await attempt.wait(this.deps.requestElection({ declinedEpoch: assignment.epoch })),
+      attempt,
+    );
     this.deps.declined.clear();
     this.declinedEpoch = undefined;
     this.next ??= assignment;
@@ -370,7 +374,7 @@ export class RoleChanger {
   }
 
   private async notifyMaster({ set, scope }: Mastership, attempt: Scope): Promise<void> {
-    const listener = this.deps.listener();
+    const listener = this.deps.requireListener();
     listener.syncStateSetChanged?.(set.ids, set.epoch);
     await attempt.wait(listener.becomeMaster(set.masterEpoch, scope));
     attempt.throwIfEnded();
@@ -392,14 +396,14 @@ export class RoleChanger {
   private async updateMaster(assignment: RoleAssignment): Promise<void> {
     const masterId = assignment.masterId as number;
     this.deps.client.follow({ id: masterId, address: assignment.masterAddress, epoch: assignment.epoch });
-    await this.deps.listener().becomeSlave(masterId, assignment.masterAddress, assignment.epoch);
+    await this.deps.requireListener().becomeSlave(masterId, assignment.masterAddress, assignment.epoch);
     this.setRole({ role: 'slave', epoch: assignment.epoch, masterId, masterAddress: assignment.masterAddress });
   }
 
   /** Stops writes, disconnects the slaves, then waits for this tick's appends to reach the log. */
   private async leaveMastership(masterId: number, address: string, epoch: number): Promise<void> {
     this.leaveRole();
-    await this.deps.listener().becomeSlave(masterId, address, epoch);
+    await this.deps.requireListener().becomeSlave(masterId, address, epoch);
     this.current?.scope.end();
     await new Promise<void>((resolve) => this.host.timers.endOfTick(resolve));
   }

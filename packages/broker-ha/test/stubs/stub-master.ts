@@ -23,14 +23,14 @@ export function mastershipPorts() {
         hasEligibleReplicas: heldConfirmOffset !== undefined,
       };
     }),
-    refreshAssignment: jest.fn(),
+    readSoon: jest.fn(),
     contact: { msSinceContact: 0, hasSeenClose: false },
-    memberClosed: jest.fn(),
+    connectionClosed: jest.fn(),
     syncForAcks: jest.fn(async () => {}),
     isOnlyVoter: () => false,
     highestEpochOfReplicas: jest.fn(async () => EPOCH),
     withdrawnChanged: jest.fn(),
-    setAdopted: jest.fn(),
+    syncStateSetChanged: jest.fn(),
     notifySlaves: jest.fn(),
   };
 }

@@ -41,10 +41,10 @@ export function unregisteredBroker(changes: Partial<HaOptions> = {}) {
     server: { serve: jest.fn(), notifySlaves: jest.fn(), disconnectSlaves: jest.fn() },
     client: { transferring: false, follow: jest.fn(), detach: jest.fn(), whenIdle: jest.fn(async () => {}) },
     elect: jest.fn(async (): Promise<RoleAssignment | undefined> => undefined),
-    respond: jest.fn(async (response: ElectionResponse): Promise<RoleAssignment | undefined> => {
+    requestElection: jest.fn(async (response: ElectionResponse): Promise<RoleAssignment | undefined> => {
       return elected(SELF, 'acceptedEpoch' in response ? response.acceptedEpoch : response.declinedEpoch);
     }),
-    report: jest.fn(),
+    heartbeat: jest.fn(),
     changed: jest.fn(),
   };
   stubs.epochs.append(1, 0);
@@ -52,7 +52,7 @@ export function unregisteredBroker(changes: Partial<HaOptions> = {}) {
   const roles = new RoleChanger(host, {
     ...(stubs as unknown as RoleChangerDeps),
     rule: options,
-    listener: () => listener,
+    requireListener: () => listener,
     createMastership: (scope) => new Mastership(host, scope, options, log, mastershipPorts()),
   });
   const assign = async (assignment: RoleAssignment): Promise<void> => {

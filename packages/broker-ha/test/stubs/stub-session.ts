@@ -9,12 +9,12 @@ export function newSession(changes: Partial<HaOptions> = {}) {
   const stubs = stubRemoting();
   const watchdog = { setHeartbeat: jest.fn(), stop: jest.fn() };
   const ports = {
-    heartbeat: () => ({ epoch: 1, assignedEpoch: 1, maxOffset: 100, confirmOffset: 100 }),
+    heartbeatFields: () => ({ epoch: 1, assignedEpoch: 1, maxOffset: 100, confirmOffset: 100 }),
     identified: jest.fn(),
     assignment: jest.fn(),
     hasRole: jest.fn(() => true),
     isMaster: jest.fn(() => true),
-    unreachable: jest.fn(),
+    followLastMaster: jest.fn(),
     objectionToFounding: jest.fn(async (): Promise<string | undefined> => undefined),
   };
   const host = { ...broker.host, watchdog: () => watchdog };

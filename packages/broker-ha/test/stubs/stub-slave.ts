@@ -2,7 +2,8 @@ import type { Scope } from '@batonmq/host';
 import type { PollExtensions } from '../../src/controller/controller-session';
 import { EpochFile } from '../../src/epochs/epoch-file';
 import type { HaOptions } from '../../src/options';
-import { HaClient, type HaInfo } from '../../src/replication/ha-client';
+import { HaClient } from '../../src/replication/ha-client';
+import type { HaInfo } from '../../src/replication/master-queries';
 import { encodeHandshakeResponse, encodePacketHeader, type PacketHeader } from '../../src/wire/ha-codec';
 import { readInt64 } from '../../src/wire/int64';
 import { OPTIONS } from '../world/group';
@@ -28,9 +29,9 @@ function clientPorts() {
     fetchChecksum: jest.fn(async (_address: string, offset: number): Promise<number | undefined> => offset),
     securityFor: jest.fn(async () => ({})),
     onLost: jest.fn(),
-    onTruncated: jest.fn(),
-    elections: jest.fn((): PollExtensions => ({ comparesLogs: true })),
-    refreshElections: jest.fn(async () => {}),
+    recordTruncation: jest.fn(),
+    extensions: jest.fn((): PollExtensions => ({ comparesLogs: true })),
+    refreshExtensions: jest.fn(async () => {}),
     isDiskHung: jest.fn(() => false),
     onCaughtUp: jest.fn(),
     beforeTransfer: jest.fn(async (_address: string, _epoch: number, _accepted: Scope) => {}),

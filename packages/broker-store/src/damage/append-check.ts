@@ -35,36 +35,25 @@ export class AppendCheck {
    * @throws StoreError INVALID_RECORD, FORMAT_UNKNOWN; HostError
    */
   verify(offset: number, bytes: Buffer): { from: number; to: number } {
-    const { log, header } = this;
     const end = offset + bytes.length;
-    let at = offset === this.end ? this.next : offset === log.min ? offset : this.endOfWholeRecords();
     const begun = { from: end, to: end };
+    let at = this.firstUnverified(offset);
 
     while (at + BLANK_BYTES <= end) {
-      const left = log.fileSize - (at % log.fileSize);
-      let [buffer, start] = at < offset ? [this.joined(at, BLANK_BYTES, offset, bytes), 0] : [bytes, at - offset];
-      const found = header.read(buffer, start, BLANK_BYTES);
-      const size = buffer.readInt32BE(start);
-      if (found === FOUND.blank ? size !== left : found === FOUND.bad || size + BLANK_BYTES > left) {
-        throw invalid(at, `it has ${size} bytes, and ${left} are left in the file`);
+      const size = this.verifySize(at, offset, bytes);
+      if (size === FOUND.blank) {
+        at += this.leftInFile(at);
+        continue;
       }
 
-      if (found !== FOUND.blank) {
-        if (at >= offset) {
-          begun.from = Math.min(begun.from, at);
-          begun.to = at + size;
-        }
-
-        if (at + size > end) break;
-        if (at < offset) {
-          buffer = this.joined(at, size, offset, bytes);
-          start = 0;
-        }
-
-        if (this.check.size(header, buffer, start, size, at) !== size) throw invalid(at, 'its checks fail');
-        const format = formatOfMark(readInt64(buffer, header.bodyStart - MARK_BEFORE_BODY));
-        if (format > this.format.written) this.format.accept(format, `the replicated record at ${at}`);
+      if (at >= offset) {
+        begun.from = Math.min(begun.from, at);
+        begun.to = at + size;
       }
+      // A later call completes this record.
+      if (at + size > end) break;
+
+      this.verifyRecord(at, size, offset, bytes);
       at += size;
     }
 
@@ -76,6 +65,47 @@ export class AppendCheck {
   /** Call after a truncation. */
   reset(): void {
     this.end = -1;
+  }
+
+  /** Where the first record starts that has not been validated, in a log that ends at `logEnd`. */
+  private firstUnverified(logEnd: number): number {
+    if (logEnd === this.end) return this.next;
+    const isEmpty = logEnd === this.log.min;
+    return isEmpty ? logEnd : this.endOfWholeRecords();
+  }
+
+  private leftInFile(at: number): number {
+    return this.log.fileSize - (at % this.log.fileSize);
+  }
+
+  /**
+   * Validates the first bytes of the record at `at`, which hold its size and its magic code.
+   * @returns the size, or `FOUND.blank` for the blank record that ends a file
+   */
+  private verifySize(at: number, offset: number, bytes: Buffer): number {
+    const beginsInLog = at < offset;
+    const buffer = beginsInLog ? this.joined(at, BLANK_BYTES, offset, bytes) : bytes;
+    const start = beginsInLog ? 0 : at - offset;
+    const found = this.header.read(buffer, start, BLANK_BYTES);
+    const size = buffer.readInt32BE(start);
+    const left = this.leftInFile(at);
+
+    // A blank record fills the rest of its file, and every message leaves room for one.
+    if (found === FOUND.blank && size === left) return FOUND.blank;
+    const isMessage = found !== FOUND.blank && found !== FOUND.bad;
+    if (isMessage && size + BLANK_BYTES <= left) return size;
+    throw invalid(at, `it has ${size} bytes, and ${left} are left in the file`);
+  }
+
+  /** Validates a message that ends within `bytes`, and its format. */
+  private verifyRecord(at: number, size: number, offset: number, bytes: Buffer): void {
+    const beginsInLog = at < offset;
+    const buffer = beginsInLog ? this.joined(at, size, offset, bytes) : bytes;
+    const start = beginsInLog ? 0 : at - offset;
+    if (this.check.size(this.header, buffer, start, size, at) !== size) throw invalid(at, 'its checks fail');
+
+    const format = formatOfMark(readInt64(buffer, this.header.bodyStart - MARK_BEFORE_BODY));
+    if (format > this.format.written) this.format.accept(format, `the replicated record at ${at}`);
   }
 
   /** `size` bytes from `at`, which is in the log, on into `bytes`. Valid until the next call. */

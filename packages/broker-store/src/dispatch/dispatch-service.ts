@@ -27,7 +27,7 @@ export class DispatchService {
     return this.deps.options.enableControllerMode ? this.confirm : this.putService.durableEnd;
   }
 
-  setConfirm(offset: number): void {
+  setConfirmOffset(offset: number): void {
     const { commitLog, host } = this.deps;
     if (offset > commitLog.end) host.halt(`the confirm offset ${offset} is beyond the log end ${commitLog.end}`);
     this.confirm = offset;

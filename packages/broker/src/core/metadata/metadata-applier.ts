@@ -58,12 +58,12 @@ export class MetadataApplier implements Lifecycle {
   }
 
   /** Suspends applying while a snapshot is installed. */
-  pause(): void {
+  pauseApplying(): void {
     this.saveRest();
     this.isPaused = true;
   }
 
-  resume(): void {
+  resumeApplying(): void {
     this.isPaused = false;
     this.reader.restart();
     this.catchUp();

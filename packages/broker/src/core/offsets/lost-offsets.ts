@@ -101,7 +101,7 @@ export class LostOffsets {
    * Call on a slave before it applies a page of offsets. Resolves when the master's loss, if any, is recorded durably.
    * @throws HostError
    */
-  async inherit(loss: string | undefined): Promise<void> {
+  async inheritOffsetLoss(loss: string | undefined): Promise<void> {
     const { host, metadataSync } = this.deps;
     while (this.inheriting !== undefined) await this.inheriting.catch(() => {});
     this.mastersLoss = loss;

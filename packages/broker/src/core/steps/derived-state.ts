@@ -22,9 +22,9 @@ export function addDerivedState(earlier: WithClients): WithDerivedState {
   // Two cycles: the components below register with the sync, which calls them back once it follows a master.
   const metadataSync: MetadataSync = new MetadataSync({
     ...earlier,
-    pauseApplying: () => metadataApplier.pause(),
-    resumeApplying: () => metadataApplier.resume(),
-    inheritOffsetLoss: (loss) => lostOffsets.inherit(loss),
+    pauseApplying: () => metadataApplier.pauseApplying(),
+    resumeApplying: () => metadataApplier.resumeApplying(),
+    inheritOffsetLoss: (loss) => lostOffsets.inheritOffsetLoss(loss),
   });
   const withSync = { ...earlier, metadataSync };
 

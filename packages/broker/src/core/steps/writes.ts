@@ -21,8 +21,8 @@ export function addWrites(earlier: WithMetadata): WithWrites {
   const acks = new AckWaiter({
     canAccept: () => group.canAccept(),
     cutOffReason: () => group.cutOffReason?.(),
-    whenDurable: (endOffset, done) => waitForFlush(earlier, endOffset, done),
-    whenReplicated: (endOffset, done) => group.onReplicated(endOffset, done),
+    waitForFlush: (endOffset, done) => waitForFlush(earlier, endOffset, done),
+    onReplicated: (endOffset, done) => group.onReplicated(endOffset, done),
   });
 
   const putHooks = new PutHooks();

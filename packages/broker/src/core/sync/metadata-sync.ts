@@ -162,7 +162,7 @@ export class MetadataSync {
         return metadata.position > position;
       },
       isChangedSince: (...offset) => offsetChanges.isChangedSince(...offset),
-      inheritLoss: (loss) => this.deps.inheritOffsetLoss(loss),
+      inheritOffsetLoss: (loss) => this.deps.inheritOffsetLoss(loss),
     };
     const isComplete = await copyOffsets(session, offsets, changes, whenLogReaches, brokerAddresses(config).address);
     if (isComplete) for (const listener of this.offsetListeners) listener();

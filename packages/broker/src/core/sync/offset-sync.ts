@@ -32,7 +32,7 @@ export interface AppliedChanges {
   isPast(position: number): Promise<boolean>;
   isChangedSince(position: number, topic: string, group: string, queueId: number): boolean;
   /** See `LostOffsets.inherit`. */
-  inheritLoss?(loss: string | undefined): Promise<void>;
+  inheritOffsetLoss?(loss: string | undefined): Promise<void>;
 }
 
 /**
@@ -55,7 +55,7 @@ export async function copyOffsets(
   for (let since = offsets.share.token; ;) {
     const response = await session.fetch(RequestCode.GET_ALL_CONSUMER_OFFSET, PageRequest.encode({ since, replica }));
     const { upTo: token, more, generation: theirs, position, logEnd = 0, loss } = PageResponse.of(response);
-    await changes.inheritLoss?.(loss);
+    await changes.inheritOffsetLoss?.(loss);
     await whenLogReaches(logEnd);
     session.checkOpen();
     const isSame = (): boolean => theirs === undefined || theirs === changes.generation();

@@ -10,10 +10,10 @@ const { SUCCESS, FLUSH_DISK_TIMEOUT, FLUSH_SLAVE_TIMEOUT, SERVICE_NOT_AVAILABLE,
 class Ports implements AckWaiterPorts {
   disk: (result: Disk) => void = () => {};
   replicas: ((result: Replicas) => void) | undefined;
-  readonly whenDurable: AckWaiterPorts['whenDurable'] = (_end, done) => {
+  readonly waitForFlush: AckWaiterPorts['waitForFlush'] = (_end, done) => {
     this.disk = done;
   };
-  readonly whenReplicated: AckWaiterPorts['whenReplicated'] = (_end, done) => {
+  readonly onReplicated: AckWaiterPorts['onReplicated'] = (_end, done) => {
     this.replicas = done;
   };
   readonly canAccept = () => 'ok' as const;
@@ -62,6 +62,6 @@ it.each([
   ['not-master' as const, SERVICE_NOT_AVAILABLE],
   ['not-enough-in-sync' as const, SYSTEM_ERROR],
 ])('before the append, %s results in %p', (state, code) => {
-  const ackWaiter = new AckWaiter({ whenDurable: jest.fn(), whenReplicated: jest.fn(), canAccept: () => state });
+  const ackWaiter = new AckWaiter({ waitForFlush: jest.fn(), onReplicated: jest.fn(), canAccept: () => state });
   expect(ackWaiter.rejection()?.code).toBe(code);
 });

@@ -32,9 +32,9 @@ const STORE_FAILED: SendOutcome = {
 /** The store and replication operations that acknowledgements depend on. */
 export interface AckWaiterPorts {
   /** Calls back when the log is written up to `endOffset`, or flushed with SYNC_FLUSH. */
-  readonly whenDurable: (endOffset: number, done: (result: 'ok' | 'timeout' | 'failed') => void) => void;
+  readonly waitForFlush: (endOffset: number, done: (result: 'ok' | 'timeout' | 'failed') => void) => void;
   /** Calls back when enough replicas have it. */
-  readonly whenReplicated: (endOffset: number, done: (result: 'ok' | 'timeout' | 'not-master') => void) => void;
+  readonly onReplicated: (endOffset: number, done: (result: 'ok' | 'timeout' | 'not-master') => void) => void;
   readonly canAccept: () => 'ok' | 'not-master' | 'not-enough-in-sync';
   /** See `ReplicaGroup.cutOffReason`. */
   readonly cutOffReason?: () => string | undefined;
@@ -74,12 +74,12 @@ export class AckWaiter {
     const settle = (): void => {
       if (disk !== undefined && replicas !== undefined) done(outcomeOf(disk, replicas));
     };
-    this.ports.whenDurable(endOffset, (result) => {
+    this.ports.waitForFlush(endOffset, (result) => {
       disk = result;
       settle();
     });
     if (!waitForReplicas) return;
-    this.ports.whenReplicated(endOffset, (result) => {
+    this.ports.onReplicated(endOffset, (result) => {
       replicas = result;
       settle();
     });

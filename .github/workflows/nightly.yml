@@ -24,6 +24,7 @@ jobs:
         command:
           - BATONMQ_PROPERTY_SEED=${{ github.run_number }} BATONMQ_DEPTH=20 npx nx run-many -t test test-long
           - npm run simulate -- --from ${{ github.run_number }}000 --seeds 1000
+          - node tools/ci/with-pauses.mjs --command 'npm test'
           - npm audit --omit=dev
     steps:
       - uses: actions/checkout@v6

@@ -19,6 +19,20 @@ const NEEDS_BASH = { skip: !hasBash && 'needs bash' };
 const steps = listAllSteps();
 const workflow = (name) => readFileSync(`.github/workflows/${name}.yml`, 'utf8');
 
+test('with-pauses.mjs suspends a server that the command has detached, and exits with its code', NEEDS_BASH, () => {
+  // Exits with 7 once it has seen a gap as long as a pause.
+  const watchClock = 'for (let last = Date.now(), now = last; now - last < 250; last = now, now = Date.now());';
+  const server = `['--eval', '${watchClock} process.exit(7)']`;
+  const start = `require('node:child_process').spawn(process.execPath, ${server}, { detached: true })`;
+  const command = `"${process.execPath}" --eval "${start}.on('exit', (code) => process.exit(code))"`;
+  const args = ['tools/ci/with-pauses.mjs', '--run-ms=100', '--pause-ms=300', `--command=${command}`];
+
+  const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 300_000 });
+
+  assert.equal(status, 7);
+  assert.match(stdout, /^Paused [1-9]\d* times/);
+});
+
 function temporaryFile(t) {
   const directory = mkdtempSync(join(tmpdir(), 'ci-test-'));
   t.after(() => rmSync(directory, { recursive: true }));

@@ -95,4 +95,4 @@ export const ${name} = capability(keys, ({ host }) => ({
 write('README.md', `# @batonmq/${folder}\n`);
 write('LICENSE', readFileSync('LICENSE', 'utf8'));
 execFileSync(process.execPath, ['node_modules/oxfmt/bin/oxfmt', root]);
-console.log('Run `npm install`, and `npm run api` to record the API of the package. List it in packages/README.md.');
+console.log('Run `npm install`, and list the package in packages/README.md.');

@@ -1,11 +1,11 @@
-// Compares each package's public API with its api.txt: node tools/lint/api-report.mjs [--write] [package
-// directories...]
-// Reads the build output. The reports are API Extractor's; they are not Markdown files, because they are no
-// documentation.
+// Compares what each package promises with its api.txt: node tools/lint/api-report.mjs [--write] [directories...]
+// That is its stable exports, and its types that any package's stable exports name. A package without either has no
+// api.txt. Directories replace the workspace's packages, for tests. Reads the build output. The reports are API
+// Extractor's; they are not Markdown files, because they are no documentation.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join, resolve } from 'node:path';
+import { basename, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { CompilerState, Extractor, ExtractorConfig, ExtractorLogLevel } from '@microsoft/api-extractor';
@@ -58,7 +58,7 @@ function entriesOf(directory) {
     }));
 }
 
-const packages = directories.map((directory) => ({ directory, entries: entriesOf(directory) }));
+const packages = directories.map((directory) => ({ directory: resolve(directory), entries: entriesOf(directory) }));
 const configs = packages.flatMap(({ entries }) => entries.map(({ config }) => config));
 // One program for all packages is much faster than one for each.
 const compilerState = CompilerState.create(configs[0], {
@@ -107,19 +107,39 @@ function reportOf({ specifier, config }) {
     .slice(markdown.indexOf('```ts') + '```ts'.length, markdown.lastIndexOf('```'))
     // Without these notes, a change of comments alone does not change the report.
     .replace(/^ *\/\/ (@public|\(undocumented\)|\(No @packageDocumentation).*\n/gm, '');
-  return `// The public API of ${specifier}. Written by \`npm run api\`.\n\n${reachableIn(declarations).trim()}\n`;
+  return { specifier, declarations: `${reachableIn(declarations).trim()}\n` };
 }
 
 const STABLE = stableExports();
 /** Stable only as a value to pass on, so its members may name any type (docs/operations/upgrade.md). */
 const OPAQUE = 'Capability';
 
-const reports = new Map(
-  packages.map(({ directory, entries }) => [resolve(directory), entries.map(reportOf).join('\n')]),
-);
+/** The reports of a package's entry points, by its directory. A report takes long, so each is made on demand. */
+const reports = new Map();
 
-/** The new report of a package, or the recorded one if it is not among those to check. */
-const reportIn = (directory) => reports.get(directory) ?? readFileSync(join(directory, 'api.txt'), 'utf8');
+function reportsIn(directory) {
+  const { entries } = packages.find((one) => one.directory === directory);
+  if (!reports.has(directory)) reports.set(directory, entries.map(reportOf));
+  return reports.get(directory);
+}
+
+/** The name under which a declaration is exported; undefined if it is not. */
+function exportedNameOf(block) {
+  if (block.startsWith('export { ')) return block.match(/(\w+) \}/)[1];
+  return /^(export|declare namespace) /.test(block) ? nameOf(block) : undefined;
+}
+
+/** The declarations of some exports, and of what they refer to. @param {'all' | string[]} names */
+function partOf(declarations, names) {
+  if (names === 'all') return declarations;
+  return reachableIn(declarations, (block) => names.includes(exportedNameOf(block)), OPAQUE);
+}
+
+function isExported(directory, name) {
+  const blocks = reportsIn(directory).flatMap(({ declarations }) => declarations.split(DECLARATION));
+  // A type whose name a global also has is declared as `Name_2`, and then exported as `Name`.
+  return blocks.some((block) => exportedNameOf(block) === name || block.startsWith(`export { ${name} as `));
+}
 
 /** The names that a package exports from `/internals`. */
 function internalsOf(directory) {
@@ -129,21 +149,25 @@ function internalsOf(directory) {
   return new Set(lists?.join().match(/\w+/g));
 }
 
-const isExported = (directory, name) => new RegExp(`^export (\\{ |[a-z ]+ )${name}\\b`, 'm').test(reportIn(directory));
+/** The exports that the stable API includes or names, by the directory of their package. */
+const promised = new Map();
 
 /**
- * The types that some exports need but that users cannot import, directly or through the public types of other
- * packages. A private alias is allowed, because it only abbreviates other types.
+ * Adds some exports to `promised`, and the types of other packages that they name.
  * @param {'all' | string[]} names exports of the package in `directory`
+ * @returns the types that they need but that users cannot import. A private alias is allowed, because it only
+ * abbreviates other types
  */
-function hiddenTypesOf(directory, names) {
+function promise(directory, names) {
+  const earlier = promised.get(directory) ?? [];
+  promised.set(directory, names === 'all' || earlier === 'all' ? 'all' : [...earlier, ...names]);
+
   const internals = internalsOf(directory);
-  const report = reportIn(directory);
-  const declarations = names === 'all' ? report : reachableIn(report, (one) => names.includes(nameOf(one)), OPAQUE);
-  const hidden = declarations.split(DECLARATION).flatMap((block) => {
+  const blocks = reportsIn(directory).flatMap(({ declarations }) => partOf(declarations, names).split(DECLARATION));
+  const hidden = blocks.flatMap((block) => {
     const [, name, from, path] = block.match(/^import (?:type )?\{ (\w+).* from '@batonmq\/([\w-]+)(.*)'/) ?? [];
     if (path === '/internals') return [`${name} of ${from}`];
-    if (name !== undefined) return hiddenTypesOf(resolve(directory, '..', from), [name]);
+    if (name !== undefined) return promise(resolve(directory, '..', from), [name]);
     if (block.startsWith('import ')) return [];
 
     const declared = nameOf(block);
@@ -153,32 +177,51 @@ function hiddenTypesOf(directory, names) {
   return [...new Set(hidden)];
 }
 
-/** Says what keeps a package from fulfilling the promise of docs/operations/upgrade.md. */
-function stabilityProblemsOf(directory) {
-  const names = STABLE.get(basename(directory)) ?? [];
-  const missing = names === 'all' ? [] : names.filter((name) => !isExported(directory, name));
-  return [
-    ...missing.map((name) => `${name} is promised to be stable, but is not exported.`),
-    ...hiddenTypesOf(directory, names).map(
-      (type) => `the stable API needs ${type}. Export it, or mark the member @internal.`,
-    ),
-  ];
-}
-
-for (const { directory } of packages) {
-  const file = join(directory, 'api.txt');
-  const report = reportIn(resolve(directory));
-  for (const problem of stabilityProblemsOf(resolve(directory))) {
-    console.error(`${directory}: ${problem}`);
-    process.exitCode = 1;
-  }
-  if (existsSync(file) && readFileSync(file, 'utf8').replaceAll('\r\n', '\n') === report) continue;
-  if (values.write) {
-    writeFileSync(file, report);
-    continue;
-  }
-  writeFileSync(join(scratch, 'api.txt'), report);
-  spawnSync('git', ['--no-pager', 'diff', '--no-index', file, join(scratch, 'api.txt')], { stdio: 'inherit' });
-  console.error(`${file} does not match the package's API. If the change is intended, run: npm run api`);
+function fail(message) {
+  console.error(message);
   process.exitCode = 1;
 }
+
+/** Reports what keeps a package from fulfilling the promise of docs/operations/upgrade.md. */
+function checkStableExports(directory) {
+  const names = STABLE.get(basename(directory));
+  if (names === undefined) return;
+
+  const label = relative('.', directory);
+  const missing = names === 'all' ? [] : names.filter((name) => !isExported(directory, name));
+  for (const name of missing) fail(`${label}: ${name} is promised to be stable, but is not exported.`);
+  for (const type of promise(directory, names)) {
+    fail(`${label}: the stable API needs ${type}. Export it, or mark the member @internal.`);
+  }
+}
+
+/** The text of a package's api.txt; empty if it promises nothing. */
+function recordOf(directory) {
+  const names = promised.get(directory);
+  if (names === undefined) return '';
+
+  const opaqueMembers = new RegExp(`^export interface ${OPAQUE}\\b[^]*?^\\}`, 'm');
+  const opaque = `export interface ${OPAQUE} {\n    // Its members are not stable.\n}`;
+  const records = reportsIn(directory).flatMap(({ specifier, declarations }) => {
+    const part = partOf(declarations, names).replace(opaqueMembers, opaque).trim();
+    return part === '' ? [] : [`// The stable API of ${specifier}. Written by \`npm run fix\`.\n\n${part}\n`];
+  });
+  return records.join('\n');
+}
+
+function checkRecord(directory) {
+  const file = relative('.', join(directory, 'api.txt'));
+  const written = existsSync(file) ? readFileSync(file, 'utf8').replaceAll('\r\n', '\n') : '';
+  const current = recordOf(directory);
+  if (written === current) return;
+  if (values.write) return current === '' ? rmSync(file) : writeFileSync(file, current);
+
+  writeFileSync(join(scratch, 'written'), written);
+  writeFileSync(join(scratch, 'current'), current);
+  spawnSync('git', ['--no-pager', 'diff', '--no-index', 'written', 'current'], { cwd: scratch, stdio: 'inherit' });
+  fail(`${file} does not match the package's stable API. If the change is intended, run: npm run fix`);
+}
+
+// One package's record depends on the stable exports of all the others.
+for (const { directory } of packages) checkStableExports(directory);
+for (const { directory } of packages) checkRecord(directory);

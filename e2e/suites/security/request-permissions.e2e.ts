@@ -10,7 +10,7 @@ import { E2E_ROOT, removeTemporaryDirectory, temporaryDirectory } from '../../ha
 
 /**
  * Sends every request code to every service, as authorized and unauthorized users, and compares the results with
- * docs/operations/required-permissions.md. REWRITE=1 regenerates that page.
+ * docs/operations/required-permissions.md. `npm run fix` sets REWRITE=1, which rewrites that page.
  */
 const PAGE = join(E2E_ROOT, '../docs/operations/required-permissions.md');
 /** Name servers serve all clusters, so a permission on one cluster is not enough. */
@@ -130,8 +130,7 @@ it(
     const calls = await callRows(broker, endpoint);
     const wrong: string[] = [];
     const cells = new Map<number, string[]>();
-    const order = [...codes].sort(([, one], [, other]) => LAST.indexOf(one) - LAST.indexOf(other));
-    for (const [name, code] of order) {
+    async function fillRow([name, code]: readonly [string, number]): Promise<void> {
       const request = exampleRequest(code);
       const allowed = rich.get(JSON.stringify(examplePolicies(code, CLUSTER)));
       const row: string[] = [];
@@ -148,6 +147,9 @@ it(
       }
       cells.set(code, row);
     }
+    // Name servers and proxies delay a denial while they fetch the users again, so these wait side by side.
+    await Promise.all(codes.filter(([, code]) => !LAST.includes(code)).map(fillRow));
+    for (const entry of codes.filter(([, code]) => LAST.includes(code))) await fillRow(entry);
     expect(wrong).toEqual([]);
 
     const namesByRow = new Map<string, string[]>();
@@ -158,7 +160,7 @@ it(
       namesByRow.set(text, [...(namesByRow.get(text) ?? []), name]);
     }
     const rows = [...namesByRow].map(([text, names]) => `| ${text} | ${names.join(', ')} |`);
-    const page = `<!-- Generated: REWRITE=1 npx jest security/request-permissions in e2e -->
+    const page = `<!-- Written by npm run fix, with the suite security/request-permissions -->
 
 # Required permissions by service
 

@@ -51,14 +51,14 @@ export class BrokerSession {
       watchdogProbeFile: 'unused',
     };
     this.session = new ControllerSession({ ...base, files, watchdog }, options, this.#client, {
-      heartbeat: () => ({ epoch: this.role?.epoch ?? 0, assignedEpoch: 0, maxOffset: 0, confirmOffset: 0 }),
+      heartbeatFields: () => ({ epoch: this.role?.epoch ?? 0, assignedEpoch: 0, maxOffset: 0, confirmOffset: 0 }),
       assignment: (role) => {
         this.role = role;
       },
       hasRole: () => this.role?.masterId !== undefined,
       isMaster: () => this.isMaster,
       identified() {},
-      unreachable() {},
+      followLastMaster() {},
     });
     this.session.start();
   }

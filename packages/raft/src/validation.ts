@@ -88,7 +88,7 @@ export function checkTransportOptions(
     }
   }
   if (options.listen === undefined) return;
-  checkKeys('listen', options.listen, ['host', 'port', ...known.filter((key) => key === 'tls')]);
+  checkKeys('listen', options.listen, ['host', 'port', 'tls']);
   const { port } = options.listen;
   check(Number.isInteger(port) && port >= 0 && port <= 65_535, 'listen.port', 'an integer from 0 to 65535', port);
 }

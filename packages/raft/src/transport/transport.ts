@@ -61,12 +61,3 @@ export function addressOf(peer: Peer): HostAndPort {
   }
   return address;
 }
-
-/** @throws RaftError CONFIG */
-export function selfOf(identity: TransportIdentity): Peer {
-  const self = identity.peers.find((peer) => peer.id === identity.id);
-  if (self === undefined) {
-    throw new RaftError('CONFIG', `node ${identity.id} is not among the peers of ${identity.group}`);
-  }
-  return self;
-}

@@ -4,12 +4,17 @@ import { formatOrderList, parseOrderList } from './order-list';
 
 type NameServerClient = Pick<RemotingClient, 'invoke' | 'resolveAhead'>;
 
+/** The part of a route that only static topics have, by broker name. */
+interface MappedRoute {
+  readonly topicQueueMappingByBroker?: Readonly<Record<string, unknown>> | null;
+}
+
 const MAX_REMEMBERED_GROUPS = 10_000;
 
 /**
  * Removes other clusters from the responses of the name servers. Each cluster has its own users, but several may
- * accept the same credentials. Every broker address comes from a name server, so with this filter no request of a proxy
- * or tool reaches a cluster for which it was not meant.
+ * accept the same credentials. Every broker address comes from a name server, so with this filter no request of a
+ * broker, proxy or tool reaches a cluster for which it was not meant.
  */
 export class OwnCluster {
   /** The other clusters that have been reported. */
@@ -36,18 +41,36 @@ export class OwnCluster {
     };
   }
 
+  /** Whether a filtered response has shown that this replica group belongs to another cluster. */
+  isOther(brokerName: string): boolean {
+    return this.isOwn.get(brokerName) === false;
+  }
+
   private route(response: RemotingCommand): RemotingCommand {
     const route = Requests.GetRouteInfoByTopic.response.body.of(response);
     const brokerDatas = this.ownOf(route.brokerDatas);
     const orderTopicConf = this.ownOrderList(route.orderTopicConf);
-    if (brokerDatas.length === route.brokerDatas.length && orderTopicConf === route.orderTopicConf) return response;
+
+    // One static mapping makes clients ignore all ordinary queues. The route of a zone has the mappings of groups that
+    // it does not list, so a mapping stays only if its group is known to be of this cluster.
+    const mappings = Object.entries((route as MappedRoute).topicQueueMappingByBroker ?? {});
+    const ownMappings = mappings.filter(([brokerName]) => this.isOwn.get(brokerName) === true);
+
+    const isUnchanged =
+      brokerDatas.length === route.brokerDatas.length &&
+      ownMappings.length === mappings.length &&
+      orderTopicConf === route.orderTopicConf;
+    if (isUnchanged) return response;
     if (brokerDatas.length === 0) {
       const remark = `the topic is not in the cluster ${this.name}, the only one that is served here`;
       return { ...response, code: ResponseCode.TOPIC_NOT_EXIST, remark, body: undefined };
     }
+
     const names = new Set(brokerDatas.map(({ brokerName }) => brokerName));
     const queueDatas = route.queueDatas.filter(({ brokerName }) => names.has(brokerName));
-    return { ...response, body: writeJson({ ...route, brokerDatas, queueDatas, orderTopicConf }) };
+    const topicQueueMappingByBroker = ownMappings.length === 0 ? undefined : Object.fromEntries(ownMappings);
+    const body = writeJson({ ...route, brokerDatas, queueDatas, orderTopicConf, topicQueueMappingByBroker });
+    return { ...response, body };
   }
 
   /**
@@ -55,7 +78,7 @@ export class OwnCluster {
    * a group that has never been seen stays, because it may be a stopped one of this cluster, whose keys must not move.
    */
   private ownOrderList(list: string | undefined): string | undefined {
-    const entries = [...parseOrderList(list)].filter(([brokerName]) => this.isOwn.get(brokerName) !== false);
+    const entries = [...parseOrderList(list)].filter(([brokerName]) => !this.isOther(brokerName));
     return entries.some(([brokerName]) => this.isOwn.has(brokerName)) ? formatOrderList(entries) : undefined;
   }
 

@@ -235,6 +235,11 @@ export class ReplicationService implements ReplicaGroup {
     return this.requests.handleRoleChanged(request);
   }
 
+  /** Reads this replica's role from the controllers now, instead of at the next poll. @internal */
+  askControllers(): void {
+    this.parts.session.readSoon();
+  }
+
   /**
    * Handles request 30008, sent before a planned election: pauses sends until the successor has caught up. Resumes as
    * master if no new epoch follows within 3 s.

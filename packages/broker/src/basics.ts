@@ -142,7 +142,7 @@ const clients: Basic = {
 
 const operators: Basic = {
   build(core) {
-    const { requests, config, group, replication } = core;
+    const { requests, config } = core;
     core.metrics.add(...brokerMetrics(core));
     routeQueryRequests(requests, core);
     routeDamageRequests(requests, core);
@@ -150,7 +150,7 @@ const operators: Basic = {
     routeStatsRequests(requests, core);
     routeRateRequests(core);
     routeConfigRequests(core);
-    routeReplicationRequests(requests, group, replication);
+    routeReplicationRequests(core);
     const rates = routeRuntimeInfo(core, storePaths(config));
     // Java slaves request this from every master, even one without the pop capability.
     requests.handleFallback(RequestCode.GET_ALL_MESSAGE_REQUEST_MODE, () => ({

@@ -1,4 +1,3 @@
-import type { Routes } from '@batonmq/cluster-client';
 import { groupNameProblem } from '@batonmq/message';
 import { Requests, ForwardingHeader, StaticTopicHeader } from '@batonmq/protocol';
 import {
@@ -11,6 +10,7 @@ import {
 } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import type { Charges } from '../../core/limits/table-limits';
+import type { GroupAddresses } from './group-addresses';
 import type { LogicQueueMappingItem } from './mapping';
 
 /** Header field that marks a request as targeting a physical queue. */
@@ -20,7 +20,7 @@ export const PHYSICAL = StaticTopicHeader.encode({ logical: false });
 type QueueLocation = Pick<LogicQueueMappingItem, 'bname' | 'queueId'>;
 type Deps = Pick<BrokerCore, 'store' | 'queues' | 'offsets' | 'offsetChanges' | 'slaveCommits' | 'groups'> & {
   readonly remoting: Pick<RemotingClient, 'forUser'>;
-  readonly addresses: Pick<Routes, 'masterOf' | 'invalidate'>;
+  readonly addresses: Pick<GroupAddresses, 'masterOf' | 'invalidate'>;
   readonly brokerName: string;
   /** ms */
   readonly timeout: () => number;
@@ -48,7 +48,7 @@ export class PhysicalQueues {
 
   /**
    * Sends a request to the queue's broker.
-   * @throws RemotingError; Error if the broker's address is unknown
+   * @throws RemotingError; the errors of {@link GroupAddresses.masterOf}
    */
   async invoke(topic: string, queue: QueueLocation, code: number, header: ExtFields): Promise<RemotingCommand> {
     const { addresses, remoting, timeout } = this.deps;

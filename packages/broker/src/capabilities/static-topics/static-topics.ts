@@ -1,4 +1,3 @@
-import { NameServers, Routes } from '@batonmq/cluster-client';
 import { brokerConfig, part } from '@batonmq/config';
 import { yieldToEventLoop } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
@@ -7,6 +6,7 @@ import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { commitTopics, masterOnly, whenRegistered } from '../../handlers/topic-requests';
 import { dropExpired } from './expired-items';
+import { GroupAddresses } from './group-addresses';
 import { LogicalQueues } from './logical-queues';
 import { toMapping } from './mapping';
 import { MappingTable } from './mapping-table';
@@ -48,10 +48,10 @@ type Core = Pick<
  * @source TopicQueueMappingManager
  */
 export const staticTopics = standardCapability(declaration, (core: Core, settings) => {
-  const { host, requests, topics, role, remoting } = core;
+  const { host, requests, topics, role } = core;
   const { brokerName } = settings;
   const table = new MappingTable(core, brokerName);
-  const addresses = new Routes(host, new NameServers(remoting, () => settings.namesrvAddr, { timeoutMs: 3000 }));
+  const addresses = new GroupAddresses(core, () => settings.namesrvAddr);
   core.topics.onDeleted((topic) => addresses.invalidate(topic));
   const timeout = (): number => settings.forwardTimeout;
   const physical = new PhysicalQueues({ ...core, addresses, brokerName, timeout });
@@ -60,8 +60,6 @@ export const staticTopics = standardCapability(declaration, (core: Core, setting
     whenRegistered(
       core,
       core.budgets.holding(request, async () => {
-        masterOnly(role);
-
         const wanted = toMapping(body);
         if (wanted.topic !== topic) {
           throw new RequestRejected(
@@ -69,6 +67,9 @@ export const staticTopics = standardCapability(declaration, (core: Core, setting
             `a mapping of "${wanted.topic}" for the topic ${topic}`,
           );
         }
+        await addresses.checkMoves(table.get(topic), wanted);
+
+        masterOnly(role);
         const mapping = table.update(wanted, force === true, core.limits.of(request).user);
         const attributes = { ...topics.get(topic)?.attributes };
         const topicFilterType = header.topicFilterType ?? 'SINGLE_TAG';

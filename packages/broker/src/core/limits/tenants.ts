@@ -1,4 +1,5 @@
 import type { Principal, NodeAccess } from '@batonmq/auth';
+import { ForwardingHeader } from '@batonmq/protocol';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 
 /** Bounds how long a revoked user receives messages. RocketMQ's clients and proxy wait no longer by default. */
@@ -9,7 +10,9 @@ const ANYONE: Principal = { username: undefined, isStillAllowed: () => true };
 /** Tells who sent a request, and whether what the broker keeps for that sender is still allowed. */
 export class Tenants {
   /** Set by access control, if it is enabled. */
-  access: Pick<NodeAccess['authorizer'], 'principalOf' | 'originOf' | 'alsoAllows' | 'hasUser'> | undefined;
+  access:
+    | Pick<NodeAccess['authorizer'], 'principalOf' | 'signerOf' | 'originOf' | 'alsoAllows' | 'hasUser'>
+    | undefined;
 
   get hasAccessControl(): boolean {
     return this.access !== undefined;
@@ -23,6 +26,13 @@ export class Tenants {
   /** The user for whom an admitted request was sent; undefined without access control. */
   userOf(request: RemotingCommand): string | undefined {
     return this.access?.originOf(request);
+  }
+
+  /** Whether a user has signed the request, or a node has for a user. False for a node's own and for unsigned ones. */
+  isFromUser(request: RemotingCommand): boolean {
+    const signer = this.access?.signerOf(request);
+    if (signer === undefined || typeof signer === 'string') return false;
+    return signer.isNode !== true || ForwardingHeader.field(request, 'sentBy') !== undefined;
   }
 
   /** How long a poll that asks for `wantedMs` may be suspended. It is authorized only on arrival. */

@@ -1,17 +1,20 @@
-import type { ReplicaGroup, ReplicationService } from '@batonmq/broker-ha';
 import { Requests } from '@batonmq/protocol';
-import { ResponseCode, type RequestRouter } from '@batonmq/remoting';
+import { ResponseCode } from '@batonmq/remoting';
+import type { BrokerCore } from '../../core/core';
 
-/**
- * Registers the handlers for role changes and replication status.
- * @param replication undefined outside controller mode
- */
+/** Registers the handlers for role changes and replication status. */
 export function routeReplicationRequests(
-  requests: RequestRouter,
-  group: ReplicaGroup,
-  replication: ReplicationService | undefined,
+  core: Pick<BrokerCore, 'requests' | 'group' | 'replication' | 'tenants'>,
 ): void {
-  requests.handle(Requests.NotifyBrokerRoleChanged, ({ request }) => group.handleRoleChanged(request));
+  const { requests, group, replication, tenants } = core;
+  requests.handle(Requests.NotifyBrokerRoleChanged, ({ request }) => {
+    if (replication === undefined || !tenants.isFromUser(request)) return group.handleRoleChanged(request);
+    // A slave fetches its master's users and forwards changes to it, with the cluster credentials. A user must not
+    // choose that address, which could be a broker of another cluster. The notification is not rejected, because a
+    // controller may sign as a stored user.
+    replication.askControllers();
+    return { code: ResponseCode.SUCCESS, remark: 'only the cluster credentials assign a role: asking the controllers' };
+  });
   requests.handle(Requests.ExchangeBrokerHaInfo, ({ request }) => group.exchangeHaInfo(request));
   requests.handle(Requests.GetBrokerEpochCache, () => {
     const body = group.epochCache();

@@ -42,6 +42,7 @@ export { repeating } from './repeating';
 export { resolveAhead, resolveServers } from './resolve';
 export { isScopeEnded } from './scope';
 export { SharedTask } from './shared-task';
+export { shellQuoted, shellWord } from './shell-word';
 export { SyncQueue, replaceFile, replacing, type SyncSteps } from './sync-queue';
 export {
   TaskScheduler,

@@ -2,9 +2,17 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { finding } from './finding';
 import { FINDING_KINDS } from './finding-kinds';
+import { REMEDY_COMMANDS } from './remedy-commands';
 
 const read = (path: string): string => readFileSync(join(__dirname, '../../../..', path), 'utf8');
 const placeholdersOf = (text: string) => [...new Set(text.match(/(?<=\{)\$?\w+/g))].sort();
+
+/** The source text of a kind's entry in the console. */
+const chineseTextsOf = (() => {
+  const texts = ['findings', 'signals'].map((name) => read(`packages/console/ui/i18n/chinese-${name}.ts`));
+  const [, ...entries] = texts.join('').split(/^ {2}'?([a-z-]+)'?: \[/m);
+  return (kind: string): string => entries[entries.indexOf(kind) + 1] ?? '';
+})();
 
 it('fills in the values, and the words that agree with them', () => {
   const what = (count: number) => finding('corruption', 'key', { address: '{count}', count }).what;
@@ -23,6 +31,24 @@ it('makes the text of a remedy from its commands, quoted for a shell', () => {
   expect(remedy).toBe("mqadmin printMsg -t '%DLQ%a|b'; fix the cause; then mqadmin redriveDeadLetters -g 'a|b'");
 });
 
+it('quotes every name in a command, for all kinds and in both languages', () => {
+  const hostile = "a|id'$(id)";
+  // A sentence may mention a command, which then ends at a punctuation mark or a Chinese word.
+  const valueInSentence = /(\bmq[a-z]+ [^,;\u3000-\uffff\n]*| --?[a-zA-Z]+[ =])\{\w+\}/g;
+
+  for (const [kind, { what, why, remedy }] of Object.entries(FINDING_KINDS)) {
+    const texts = [what, why, remedy, chineseTextsOf(kind)].join('\n');
+    expect([kind, texts.match(valueInSentence)]).toEqual([kind, null]);
+
+    // All other commands are values whose names begin with `$`, and both languages show the same ones.
+    const names = placeholdersOf(what + why + remedy + Object.values(REMEDY_COMMANDS).join());
+    const given = Object.fromEntries(names.map((name) => [name, hostile]));
+    const { values } = finding(kind as keyof typeof FINDING_KINDS, 'key', given as never);
+    const lines = (remedy.match(/\$\w+/g) ?? []).map((name) => String(values[name]));
+    for (const line of lines) expect(line.replace(/'[^']*'|\\'/g, '')).toMatch(/^mqadmin [\w .:-]+$/);
+  }
+});
+
 it('links each kind to a section of the troubleshooting page', () => {
   const headings = read('docs/operations/troubleshooting.md').match(/(?<=^## ).*/gm) ?? [];
   const anchors = headings.map((heading) => heading.toLowerCase().replaceAll(' ', '-'));
@@ -30,13 +56,8 @@ it('links each kind to a section of the troubleshooting page', () => {
 });
 
 it('has the same placeholders in the Chinese texts of the console', () => {
-  const texts = ['findings', 'signals'].map((name) => read(`packages/console/ui/i18n/chinese-${name}.ts`));
-  const [, ...entries] = texts.join('').split(/^ {2}'?([a-z-]+)'?: \[/m);
   for (const [kind, { what, why, remedy }] of Object.entries(FINDING_KINDS)) {
-    expect([kind, placeholdersOf(entries[entries.indexOf(kind) + 1] ?? '')]).toEqual([
-      kind,
-      placeholdersOf(what + why + remedy),
-    ]);
+    expect([kind, placeholdersOf(chineseTextsOf(kind))]).toEqual([kind, placeholdersOf(what + why + remedy)]);
   }
 });
 

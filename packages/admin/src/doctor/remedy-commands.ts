@@ -1,3 +1,5 @@
+import { shellQuoted, shellWord } from '@batonmq/host/internals';
+
 /**
  * The `mqadmin` commands that remedies consist of. A remedy's text names one as `{$name}`, so the command that an
  * operator reads is the one that a program gets from `Finding.commands`. Each word is one argument.
@@ -19,6 +21,7 @@ export const REMEDY_COMMANDS = {
   $topicList: 'topicList',
   $createGroup: 'updateSubGroup -b {address} -g {group}',
   $groupConfig: 'getConsumerConfig -g {group}',
+  $rewindQueue: 'resetOffsetByTime -g {group} -t {topic} -b {address} -q {queueId} -s 0',
   $deleteGroup: 'deleteSubGroup -c {cluster} -g {group} -r true',
   $consumerStatus: 'consumerStatus -g {group}',
   $showMessage: 'queryMsgByOffset -t {topic} -b {brokerName} -i {queueId} -o {offset}',
@@ -30,11 +33,10 @@ export const REMEDY_COMMANDS = {
 /** Address lists are always quoted, so that a command still works after the operator has added `;` and an address. */
 const LIST_FLAGS = ['-a', '-n'];
 
-/** Formats a command for a POSIX shell. Names of topics and groups can contain `|`, and settings anything. */
+/** Formats a command for a POSIX shell. */
 export function commandLine(command: readonly string[]): string {
-  const words = command.map((word, index) => {
-    const isPlain = /^[\w.:-]+$/.test(word) && !LIST_FLAGS.includes(command[index - 1] ?? '');
-    return isPlain ? word : `'${word.replaceAll("'", "'\\''")}'`;
-  });
+  const words = command.map((word, index) =>
+    LIST_FLAGS.includes(command[index - 1] ?? '') ? shellQuoted(word) : shellWord(word),
+  );
   return ['mqadmin', ...words].join(' ');
 }

@@ -302,7 +302,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'group-missing': [
     '{name} 上没有消费者组 {group}，那里有 {lag} 条消息在等待该组',
     '其消费者在那里会被拒绝，保留期满后，这些消息会在未被消费的情况下被删除',
-    '{$createGroup}，各项设置参照 {$groupConfig}；消费者随后可能从队尾开始消费，因此请对每个队列执行 mqadmin resetOffsetByTime -g {group} -t <topic> -b {address} -q <queue> -s 0',
+    '{$createGroup}，各项设置参照 {$groupConfig}；消费者随后可能从队尾开始消费，因此请逐个重置它在那里的队列，首先执行 {$rewindQueue}',
   ],
   'group-settings-differ': [
     '消费者组 {group} 在 {names} 上的 {keys} 不一致',

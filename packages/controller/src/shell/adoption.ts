@@ -1,4 +1,5 @@
 import { errorFields, type Fields, type FixedText, type Host, type Scope } from '@batonmq/host';
+import { shellWord } from '@batonmq/host/internals';
 import { LRUCache } from 'lru-cache';
 import { compareLogs } from '../core/compare-logs';
 import { MAX_LISTED } from '../core/election-record';
@@ -118,7 +119,7 @@ export class Adoption {
     const found = logs
       .slice(0, MAX_LISTED)
       .map((one) => `broker ${one.brokerId} (epoch ${one.epoch}, offset ${one.maxOffset})`);
-    const remedy = `mqadmin electMaster -a <controllers> -c ${best.clusterName} -bn ${brokerName} -b ${best.brokerId} --unclean`;
+    const remedy = `mqadmin electMaster -a <controllers> -c ${shellWord(best.clusterName)} -bn ${shellWord(brokerName)} -b ${best.brokerId} --unclean`;
     const advice = this.isAllowed(brokerName) ? 'start its other replicas' : ENABLE_HINT;
     return `${brokerName} is not adopted yet, but has logs on ${found.join(', ')}; ${advice}; or, if no other store is left, run ${remedy}`;
   }

@@ -1,4 +1,5 @@
 import type { Scope } from '@batonmq/host';
+import { shellWord } from '@batonmq/host/internals';
 import type { Requests } from '@batonmq/protocol';
 import { ResponseCode, type Peer, type RemotingClient, type RequestHeader } from '@batonmq/remoting';
 import type { Outcome } from '../core/decision';
@@ -170,6 +171,6 @@ const electionFailed = (remark: string): Outcome => ({ code: ResponseCode.CONTRO
 
 function staleReplicaAdvice(group: ReplicaGroupState, { brokerId, aheadId }: StaleReplica): string {
   const reason = `replica ${brokerId} lacks acknowledged messages that replica ${aheadId} has`;
-  const remedy = `mqadmin electMaster -a <controllers> -c ${group.clusterName} -bn ${group.brokerName} -b ${aheadId} --unclean`;
+  const remedy = `mqadmin electMaster -a <controllers> -c ${shellWord(group.clusterName)} -bn ${shellWord(group.brokerName)} -b ${aheadId} --unclean`;
   return `${reason}: to keep them, run ${remedy}`;
 }

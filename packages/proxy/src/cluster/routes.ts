@@ -5,6 +5,7 @@ import {
   type RefreshingCacheOptions,
 } from '@batonmq/cluster-client';
 import { codeOf, type Host } from '@batonmq/host';
+import { shellWord } from '@batonmq/host/internals';
 import { StatusError } from '../errors';
 
 /** The route cache, with the status that gRPC clients expect for an unknown topic. */
@@ -20,7 +21,7 @@ export class Routes extends RefreshingCache<TopicRoute> {
     return this.refresh(topic).catch((error: unknown) => {
       if (codeOf(error) !== 'NO_ROUTE') throw error;
       throw new StatusError('TOPIC_NOT_FOUND', `there is no topic ${topic}`, {
-        hint: `create it: mqadmin updateTopic -n <name servers> -c <cluster> -t ${topic} -a +message.type=<NORMAL, FIFO, DELAY or TRANSACTION>`,
+        hint: `create it: mqadmin updateTopic -n <name servers> -c <cluster> -t ${shellWord(topic)} -a +message.type=<NORMAL, FIFO, DELAY or TRANSACTION>`,
       });
     });
   }

@@ -1,4 +1,5 @@
 import { codeOf } from '@batonmq/host';
+import { shellWord } from '@batonmq/host/internals';
 import type { LiteGroup } from '@batonmq/protocol';
 import { prevailing, type GroupSettings } from '../cluster/group-settings';
 import type { MetadataCache } from '../cluster/metadata-cache';
@@ -31,7 +32,7 @@ export async function requireLiteGroup(
     throw new StatusError('ILLEGAL_TOPIC', `the group ${name} is bound to ${lite.parent}, not to ${topic}`);
   }
   throw new StatusError('ILLEGAL_CONSUMER_GROUP', `${name} is not a lite group`, {
-    hint: `mqadmin updateSubGroup ... -g ${name} --attributes +lite.bind.topic=${topic}`,
+    hint: `mqadmin updateSubGroup ... -g ${shellWord(name)} --attributes +lite.bind.topic=${shellWord(topic)}`,
   });
 }
 

@@ -7,6 +7,7 @@ import {
   type WritableQueue,
 } from '@batonmq/cluster-client';
 import type { Host } from '@batonmq/host';
+import { shellWord } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { RequestCode, ResponseCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
 import { encodeProperties, DEFAULT_TOPIC } from '@batonmq/message';
@@ -155,7 +156,7 @@ function checkTypes(topic: string, messages: readonly OutgoingMessage[], types: 
   throw new StatusError(
     'MESSAGE_PROPERTY_CONFLICT_WITH_TYPE',
     `the topic ${topic} takes ${types.map(nameOf).join(', ')}, and this message is ${name}`,
-    { hint: `mqadmin updateTopic ... -t ${topic} -a +message.type=${name}` },
+    { hint: `mqadmin updateTopic ... -t ${shellWord(topic)} -a +message.type=${name}` },
   );
 }
 

@@ -79,8 +79,11 @@ export function consumerGaps(one: GroupSnapshot): Finding[] {
 
 function missingAtMasters({ group, queues, missingAt = [] }: GroupSnapshot): Finding[] {
   return missingAt.flatMap(({ brokerName: name, address }): Finding[] => {
-    const lag = lagOf(queues.filter(({ brokerName }) => brokerName === name));
-    return lag === 0 ? [] : [finding('group-missing', `${group} at ${name}`, { group, name, address, lag })];
+    const waiting = queues.filter((queue) => queue.brokerName === name && lagOf([queue]) > 0);
+    if (waiting[0] === undefined) return [];
+    const { topic, queueId } = waiting[0];
+    const values = { group, name, address, lag: lagOf(waiting), topic, queueId };
+    return [finding('group-missing', `${group} at ${name}`, values)];
   });
 }
 

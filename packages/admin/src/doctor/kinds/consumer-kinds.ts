@@ -27,7 +27,7 @@ export const CONSUMER_KINDS = {
     what: '{name} lacks the consumer group {group}, for which {lag} {lag|message waits|messages wait} there',
     why: 'its consumers are rejected there, so the messages will be deleted unconsumed when retention expires',
     remedy:
-      '{$createGroup}, with the settings that {$groupConfig} shows; its consumers may then start at the end, so run for each queue: mqadmin resetOffsetByTime -g {group} -t <topic> -b {address} -q <queue> -s 0',
+      '{$createGroup}, with the settings that {$groupConfig} shows; its consumers may then start at the end, so reset each of its queues there, beginning with: {$rewindQueue}',
   },
   'group-settings-differ': {
     severity: 'major',

@@ -1,6 +1,6 @@
 import { Consumer, Producer } from '@batonmq/client';
 import { startCluster, type LiveCluster } from '@batonmq/testing';
-import { mqadmin } from './command-line';
+import { mqadmin, mqadminOnTerminal } from './command-line';
 
 const LIMIT_MS = 120_000;
 const TOPIC = 'orders';
@@ -50,6 +50,36 @@ describe('mqadmin against a cluster', () => {
     ],
   ])('runs the line of a script: %s', async (line, printed, error) => {
     expect(await run(...line.split(' '))).toEqual({ code: 0, out: expect.stringMatching(printed), error });
+  });
+
+  describe('with control characters from a client', () => {
+    const text = '订单\u001b[2J\u009b\nforged';
+    const escaped = '订单\\u001b[2J\\u009b\\nforged';
+    beforeAll(async () => {
+      await mq.createTopic('hostile', 1);
+      await producer.send({ topic: 'hostile', body: text, tags: text });
+    }, LIMIT_MS);
+
+    it.each(['printMsg', 'consumeMessage', 'queryMsgByOffset -b broker-a -i 0 -o 0'])(
+      '%s escapes them, except in a body that is piped',
+      async (line) => {
+        const argv = [...line.split(' '), '-t', 'hostile', '-n', mq.nameServers];
+        const piped = (await mqadmin(...argv)).out;
+        expect(piped.split(text)).toEqual([expect.stringContaining(escaped), '\n']);
+        expect((await mqadminOnTerminal(...argv)).out).toBe(piped.replace(text, escaped));
+      },
+    );
+
+    it('escapes them in JSON, which keeps its value', async () => {
+      const { out } = await run('printMsg', '-t', 'hostile', '--json');
+      expect(out).toContain(`"body": "${escaped}"`);
+      expect(JSON.parse(out)).toMatchObject([{ body: text, tags: text }]);
+    });
+
+    it('escapes them in an error and in a plan', async () => {
+      expect((await run('queryMsgByKey', '-t', 'hostile', '-k', text)).error).toContain(escaped);
+      expect((await run('deleteUser', '-b', master, '-u', text, '--dry-run')).out).toContain(escaped);
+    });
   });
 
   it(

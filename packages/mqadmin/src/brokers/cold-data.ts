@@ -1,6 +1,7 @@
 import { clusterChange } from '../cli/cluster-change';
 import { brokerOrCluster, requiredText, brokerSelectorOf } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
+import { jsonLines } from '../output/view';
 import { forEachBroker } from './for-each-broker';
 
 const group = requiredText('-g, --consumerGroup <name>', 'consumer group');
@@ -12,10 +13,7 @@ export const getColdDataFlowCtrInfo = subcommand({
     const all = await Promise.all(
       locations.map(async ({ address }) => [address, await admin.brokers.coldDataFlow(address)] as const),
     );
-    const lines = all.flatMap(([address, info]) => [
-      `============${address}============`,
-      JSON.stringify(info, undefined, 2),
-    ]);
+    const lines = all.flatMap(([address, info]) => [`============${address}============`, ...jsonLines(info)]);
     return { json: Object.fromEntries(all), lines };
   },
 });

@@ -1,6 +1,7 @@
 import { Command, CommanderError, Option } from 'commander';
 import { Admin } from '@batonmq/admin';
 import { codeOf, textOf } from '@batonmq/host';
+import { printable } from '../output/printable';
 import type { View } from '../output/view';
 import { accessOf, environmentOf, type Access, type AccessFlags } from '@batonmq/admin-node';
 import { confirm } from './confirmation';
@@ -12,6 +13,8 @@ import type { Context, Subcommand } from './subcommand';
 export interface Streams {
   out(text: string): void;
   error(text: string): void;
+  /** Whether `out` is a terminal. Control characters in message bodies are escaped only then. Default: false. */
+  readonly isTerminal?: boolean;
 }
 
 interface CommonOptions extends AccessFlags {
@@ -50,8 +53,9 @@ export async function run(
     return await repeat(command, options, common, streams);
   } catch (error) {
     const isDryRun = codeOf(error) === 'DRY_RUN';
+    // The text of a dry run has several lines, which `confirmAction` has made printable.
     if (isDryRun) streams.out(`${textOf(error)}\n`);
-    else streams.error(`mqadmin: ${textOf(error)}\n`);
+    else streams.error(`mqadmin: ${printable(textOf(error))}\n`);
     return isDryRun ? ExitCode.DONE : exitCodeOf(error);
   }
 }
@@ -75,7 +79,7 @@ async function repeat(
     const context = contextOf(admin, nameServers, access, common, streams);
     for (;;) {
       const view = await command.run(context, options);
-      if (everyMs > 0 && common.json !== true && process.stdout.isTTY) streams.out(CLEAR);
+      if (everyMs > 0 && common.json !== true && streams.isTerminal === true) streams.out(CLEAR);
       print(view, common.json === true, everyMs > 0, streams);
       if (everyMs <= 0) return view.failed === true ? ExitCode.FAILED : ExitCode.DONE;
       await new Promise((resolve) => setTimeout(resolve, everyMs));
@@ -85,9 +89,9 @@ async function repeat(
   }
 }
 
-function print({ json, lines }: View, asJson: boolean, isRepeated: boolean, { out }: Streams): void {
-  if (asJson) out(`${JSON.stringify(json, plain, isRepeated ? undefined : 2)}\n`);
-  else if (lines.length > 0) out(`${lines.join('\n')}\n`);
+function print({ json, lines }: View, asJson: boolean, isRepeated: boolean, streams: Streams): void {
+  const shown = asJson ? JSON.stringify(json ?? null, plain, isRepeated ? undefined : 2).split('\n') : lines;
+  if (shown.length > 0) streams.out(shown.map((line) => `${printable(line, streams.isTerminal === true)}\n`).join(''));
 }
 
 /** JSON replacer that writes Maps as objects and Buffers as UTF-8 text. */
@@ -124,8 +128,12 @@ const contextOf = (
   admin,
   nameServers,
   access,
-  confirmAction: (...what) => confirm(what, { dryRun: common.dryRun === true, yes: common.yes === true }),
-  printNote: (line) => streams.error(`${line}\n`),
+  confirmAction: (...what) =>
+    confirm(
+      what.map((line) => printable(line)),
+      { dryRun: common.dryRun === true, yes: common.yes === true },
+    ),
+  printNote: (line) => streams.error(`${printable(line)}\n`),
 });
 
 function parserOf(name: string, description: string, command: Subcommand, streams: Streams): Command {

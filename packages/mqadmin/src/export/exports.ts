@@ -3,17 +3,17 @@ import { join } from 'node:path';
 import { ClientError } from '@batonmq/admin';
 import { flag, requiredText, text } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
-import type { View } from '../output/view';
+import { jsonLines, type View } from '../output/view';
 
 const folder = text('-f, --filePath <folder>', 'output directory (default: standard output)');
 
 /** Prints by default, unlike RocketMQ's tool, which writes to /tmp/rocketmq/export. */
 function exported(json: unknown, path: string | undefined, name: string): View {
-  const content = JSON.stringify(json, undefined, 2);
-  if (path === undefined) return { json, lines: [content] };
+  const lines = jsonLines(json);
+  if (path === undefined) return { json, lines };
   mkdirSync(path, { recursive: true });
   const file = join(path, name);
-  writeFileSync(file, `${content}\n`);
+  writeFileSync(file, `${lines.join('\n')}\n`);
   return { json: { file }, lines: [`export ${file} success`] };
 }
 

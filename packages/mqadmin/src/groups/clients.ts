@@ -101,7 +101,8 @@ function describe({ mqTable, statusTable, jstack }: ConsumerRunningInfo): string
   return [
     ...alignedLines(['#Topic', '#Broker Name', '#QID', '#Committed', '#Cached', '#Locked'], queues),
     ...alignedLines(['#Topic', '#Pull RT', '#Pull TPS', '#Consume RT', '#ConsumeOK TPS', '#ConsumeFailed TPS'], rates),
-    ...(jstack === undefined ? [] : jstack.split('\n')),
+    // The client writes these lines, so they are marked, and cannot pass for those of this command.
+    ...(jstack?.split(/\r?\n/) ?? []).map((line) => `| ${line}`),
   ].map((line) => `  ${line}`);
 }
 

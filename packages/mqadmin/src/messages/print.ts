@@ -35,12 +35,10 @@ async function collect(
 }
 
 function print(messages: readonly Delivery[], charset: string | undefined, withBody: boolean): View {
-  const lines = messages.map(
-    ({ messageId, brokerName, queueId, queueOffset, tags, keys, body }) =>
-      `MSGID: ${messageId} ${brokerName}/${queueId}/${queueOffset} TAGS: ${tags ?? ''} KEYS: ${keys.join(' ')} BODY: ${
-        withBody ? bodyText(body, charset) : 'NOT PRINT BODY'
-      }`,
-  );
+  const lines = messages.map(({ messageId, brokerName, queueId, queueOffset, tags, keys, body }) => ({
+    prefix: `MSGID: ${messageId} ${brokerName}/${queueId}/${queueOffset} TAGS: ${tags ?? ''} KEYS: ${keys.join(' ')} BODY: `,
+    body: withBody ? bodyText(body, charset) : 'NOT PRINT BODY',
+  }));
   return { json: messages.map((message) => messageJson(message, withBody)), lines };
 }
 

@@ -3,7 +3,7 @@ import { isHeldFor } from '@batonmq/admin/internals';
 import { flag, requiredText, requiredInteger, text, time, integerOr, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import { messageJson, messagesView } from '../output/message';
-import { table, timeText, type View } from '../output/view';
+import { jsonLines, table, timeText, type View } from '../output/view';
 import { trackedView } from './track';
 
 const topic = requiredText('-t, --topic <name>', 'topic');
@@ -25,7 +25,7 @@ async function redeliver(
   for (const message of messages) results.push(await admin.redeliver(message, group, clientId));
   return {
     json: results.length === 1 ? results[0] : results,
-    lines: results.map((one) => JSON.stringify(one, undefined, 2)),
+    lines: results.flatMap(jsonLines),
   };
 }
 

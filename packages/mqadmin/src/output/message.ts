@@ -1,5 +1,5 @@
 import type { Delivery } from '@batonmq/admin';
-import { timeText, type View } from './view';
+import { timeText, type Line, type View } from './view';
 
 const isText = (body: Buffer): boolean => Buffer.from(body.toString('utf8'), 'utf8').equals(body);
 
@@ -20,7 +20,7 @@ export function messageJson({ body, properties, ...rest }: Delivery, withBody = 
 }
 
 /** With RocketMQ's labels. */
-function messageLines(message: Delivery, format?: string): string[] {
+function messageLines(message: Delivery, format?: string): Line[] {
   const line = (label: string, value: string | number): string => `${`${label}:`.padEnd(20)} ${value}`;
   return [
     line('Message ID', message.messageId),
@@ -37,7 +37,7 @@ function messageLines(message: Delivery, format?: string): string[] {
     line('Born Host', message.bornHost),
     line('System Flag', message.sysFlag),
     line('Properties', JSON.stringify(Object.fromEntries(message.properties))),
-    line('Message Body', bodyText(message.body, format)),
+    { prefix: line('Message Body', ''), body: bodyText(message.body, format) },
   ];
 }
 

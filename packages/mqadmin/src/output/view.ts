@@ -1,8 +1,11 @@
+/** One line of output. A line break in it is printed as an escape. Only a line that ends with a message body has two parts. */
+export type Line = string | { readonly prefix: string; readonly body: string };
+
 /** A subcommand's result, as JSON and as text. */
-export interface View {
+export interface View<L extends Line = Line> {
   /** Printed with --json. An entity has the same shape in all subcommands. */
   readonly json: unknown;
-  readonly lines: readonly string[];
+  readonly lines: readonly L[];
   /** Exit with 1: the command partly failed or found a problem. */
   readonly failed?: boolean;
 }
@@ -44,7 +47,7 @@ function cellByCell(header: readonly string[], row: readonly string[]): string[]
 }
 
 /** One row per item. */
-export function table<T>(items: readonly T[], columns: Columns<T>): View {
+export function table<T>(items: readonly T[], columns: Columns<T>): View<string> {
   const read = Object.values(columns);
   const rows = items.map((item) => read.map((cell) => cell(item)));
   return { json: items, lines: alignedLines(Object.keys(columns), rows) };
@@ -53,6 +56,9 @@ export function table<T>(items: readonly T[], columns: Columns<T>): View {
 /** `key = value`, as RocketMQ's tool prints configurations. */
 export const properties = (values: ReadonlyMap<string, string>): string[] =>
   [...values].sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, value]) => `${key.padEnd(50)}=  ${value}`);
+
+/** Indented JSON. */
+export const jsonLines = (json: unknown): string[] => JSON.stringify(json, undefined, 2).split('\n');
 
 /** A result that lists completed actions. */
 export const done = (lines: readonly string[], json: unknown = { done: lines }): View => ({ json, lines });

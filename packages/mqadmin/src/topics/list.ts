@@ -1,6 +1,6 @@
 import { flag, requiredText, text } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
-import { alignedLines, table, timeText } from '../output/view';
+import { alignedLines, jsonLines, table, timeText } from '../output/view';
 
 export const topicList = subcommand({
   flags: { withClusters: flag('-c, --clusterModel', 'with the clusters and consumer groups of each topic') },
@@ -37,7 +37,7 @@ export const topicRoute = subcommand({
       cluster: clusterOf(brokerName),
     }));
     const json = { brokerDatas, queueDatas: route.queues };
-    if (!asList) return { json, lines: JSON.stringify(json, undefined, 2).split('\n') };
+    if (!asList) return { json, lines: jsonLines(json) };
     const rows = route.queues.map((queue) => [
       clusterOf(queue.brokerName),
       queue.brokerName,

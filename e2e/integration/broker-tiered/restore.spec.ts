@@ -171,6 +171,30 @@ describe('a group that lost all its disks', () => {
     );
   });
 
+  it.each([
+    ['gets its users back from an encrypted snapshot', SECRET, true],
+    ['has uploaded no users without a secret, and has warned of that', {}, false],
+  ])('%s', async (_, keys, hasUsers) => {
+    const { tiered, group, cluster, bucket, node } = await archived(keys);
+    const warn = jest.spyOn(node.service!.core.host.log, 'warn');
+    await cluster.world.run(2000);
+    expect(warn).not.toHaveBeenCalled();
+
+    await group.invoke(RequestCode.AUTH_CREATE_USER, { username: 'shop' }, '{"password":"shop-secret"}');
+    await group.expireLog();
+    await tiered.uploaded();
+    expect([...bucket.objects.values()].filter((object) => object.includes('shop-secret'))).toEqual([]);
+    const warnings = warn.mock.calls.filter(([, text]) => text.includes('set tieredSnapshotSecret'));
+    expect(warnings).toHaveLength(hasUsers ? 0 : 1);
+
+    const report = await tiered.loseDisks(node)({}, { ...SECRET, authenticationEnabled: true });
+    expect(report.lacksUsers).toBe(!hasUsers);
+    expect(report.missing.some((line) => line.startsWith('users and policies'))).toBe(!hasUsers);
+    await startFrom(tiered, node);
+    expect(node.service!.core.metadata.tables.get('users')?.confirmed.has('shop')).toBe(hasUsers);
+    expect(bodies(await tiered.readAll('Orders'))).toEqual(numbered(5));
+  });
+
   it('does not touch its uploads if it is started empty by mistake', async () => {
     const { tiered, group, bucket, cluster, node } = await archived();
     const history = tiered.status()['tieredHistory'];

@@ -134,6 +134,20 @@ const withGroup = (work: (group: TieredGroup) => Promise<void>, keys: Record<str
     }
   });
 
+async function electRestored(admin: Admin): Promise<void> {
+  await eventually(
+    LIMIT_MS,
+    'the restored broker is elected',
+    async () => {
+      const { notInSync = [] } = (await admin.replicaGroup(GROUP)) ?? {};
+      const brokerId = Math.max(...notInSync.map((replica) => replica.brokerId));
+      await admin.controllers.elect('DefaultCluster', GROUP, brokerId, true);
+      return true;
+    },
+    500,
+  );
+}
+
 test('the broker configuration of compose-tiered.yaml is valid', async () => {
   const bin = cliOf('mqbroker');
   const file = join(E2E_ROOT, '../deploy/compose/conf/broker-tiered.conf');
@@ -263,17 +277,7 @@ interopSuite('tiered storage on SeaweedFS', ['weed'], () => {
       expect(stdout).toMatch(/^\d\d? %: .* MiB\n[^]*^100 %/m);
       expect(stdout).toMatch(new RegExp(`Missing:\n {2}- messages stored after .* \\(offset ${end}\\)`));
       await first.start();
-      await eventually(
-        LIMIT_MS,
-        'the restored broker is elected',
-        async () => {
-          const { notInSync = [] } = (await admin.replicaGroup(GROUP)) ?? {};
-          const brokerId = Math.max(...notInSync.map((replica) => replica.brokerId));
-          await admin.controllers.elect('DefaultCluster', GROUP, brokerId, true);
-          return true;
-        },
-        500,
-      );
+      await electRestored(admin);
       await second.start();
       await groupWhen(admin, '2 in sync', inSync(2));
       group.acknowledged.clear();
@@ -284,5 +288,75 @@ interopSuite('tiered storage on SeaweedFS', ['weed'], () => {
         await group.consume('after-restore')
       )([...uploaded.map(([name]) => name), ...group.acknowledged.keys()]);
       expect(await admin.messages.queues('Invoices')).toHaveLength(2);
+    }));
+
+  it('says how to bring back the users of a secured group whose snapshots were not encrypted', () =>
+    withGroup(async (group) => {
+      const { deployment, nameServers, brokers, seaweed } = group;
+      const [restored] = brokers as [ServerProcess];
+      const cluster = { accessKey: 'cluster', secretKey: 'cluster-secret' };
+      const mqadmin = (line: string, { accessKey, secretKey } = cluster) => {
+        const options = ['-n', nameServers, '--accessKey', accessKey, '--secretKey', secretKey];
+        return mustRun(process.execPath, [cliOf('mqadmin'), ...line.split(' '), ...options], { limitMs: LIMIT_MS });
+      };
+      const secured = {
+        authenticationEnabled: true,
+        authorizationEnabled: true,
+        innerClientAuthenticationCredentials: JSON.stringify(cluster),
+      };
+
+      const [other] = (await deployment.brokers(1, nameServers, '', {
+        ...secured,
+        brokerName: 'other',
+        enableControllerMode: false,
+      })) as [ServerProcess];
+      await other.start();
+      for (const { address } of [other, await group.master()]) {
+        await mqadmin(`createUser -b ${address} -u shop -p shop-secret -t Normal`);
+        await mqadmin(`createAcl -b ${address} -s User:shop -r Topic:${TOPIC} -a Pub -d Allow`);
+      }
+      const exported = join(other.directory, 'users.json');
+      await mqadmin(`exportUsers -b ${other.address} -f ${exported}`);
+      await group.send(PER_FILE * 1.5);
+      await group.expireLog();
+      const logEnd = Number(await group.status('commitLogMaxOffset'));
+      await eventually(LIMIT_MS, 'a snapshot', async () =>
+        (await seaweed.keys()).some((key) => key.includes('/snapshots/') && Number(key.slice(-20)) >= logEnd),
+      );
+      await Promise.all(brokers.map((broker) => broker.kill()));
+      rmSync(join(restored.directory, 'store'), { recursive: true });
+
+      restored.configure({ ...secured, tieredSnapshotSecret: 'sixteen characters' });
+      const { bin, file } = restored.prepare();
+      const stdout = await mustRun(process.execPath, [bin, 'restore', '-c', file], { limitMs: LIMIT_MS });
+      expect(stdout).toContain('this group will deny applications');
+      await restored.start();
+      await electRestored(group.admin);
+
+      const blanks: Record<string, string> = {
+        '<master>': other.address,
+        '<file>': exported,
+        '<user>': 'shop',
+        '<password>': 'shop-secret',
+        '<resources>': `Topic:${TOPIC}`,
+        '<actions>': 'Pub',
+      };
+      const ways = stdout.match(/(^ {2}mqadmin .*\n)+/gm) ?? [];
+      expect(ways).toHaveLength(3);
+      const send = () =>
+        mqadmin(`sendMessage -t ${TOPIC} -b ${GROUP} -i 0 -p order`, { accessKey: 'shop', secretKey: 'shop-secret' });
+      for (const way of ways) {
+        await eventually(LIMIT_MS, 'the application is denied', () =>
+          send().then(
+            () => false,
+            (error: unknown) => /NO_PERMISSION|code 16/.test(String(error)),
+          ),
+        );
+        for (const line of way.match(/(?<=mqadmin ).*/g) ?? []) {
+          await mqadmin(line.replace(/<\w+>/g, (blank) => blanks[blank] ?? blank));
+        }
+        expect(await send()).toContain('SEND_OK');
+        await mqadmin(`deleteUser -b ${restored.address} -u shop`);
+      }
     }));
 });

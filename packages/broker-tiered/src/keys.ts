@@ -61,7 +61,7 @@ export const tieredKeys = schema('tiered storage', {
     fileOnly: true,
     secret: true,
     securitySensitive: true,
-    doc: 'random text that encrypts the uploaded metadata, which includes passwords; required with access control',
+    doc: 'random text that encrypts the uploaded metadata; without it, users are left out; required with access control',
   }),
 });
 

@@ -135,8 +135,8 @@ function validate(config: BrokerCore['config'], settings: TieredSettings): void 
     fail('objectStoreAccessKey and objectStoreSecretKey must be set together');
   }
 
-  const hasUsers = config.authenticationEnabled || config.authorizationEnabled || config.aclEnable;
-  if (secret === undefined ? hasUsers : secret.length < MIN_SECRET_LENGTH) {
+  const hasAccessControl = config.authenticationEnabled || config.authorizationEnabled || config.aclEnable;
+  if (secret === undefined ? hasAccessControl : secret.length < MIN_SECRET_LENGTH) {
     fail(
       `expected a tieredSnapshotSecret of at least ${MIN_SECRET_LENGTH} characters: it encrypts the uploaded passwords`,
       'generate one with `openssl rand -hex 32`, use it on all replicas, and keep a copy for a restore',

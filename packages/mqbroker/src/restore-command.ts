@@ -3,6 +3,7 @@ import { keysOf, type Capability } from '@batonmq/broker';
 import { openS3, restoreGroup, tieredKeys, type RestoreReport } from '@batonmq/broker-tiered';
 import {
   anyMachine,
+  brokerAddresses,
   brokerConfig,
   loadConfigFile,
   readConfig,
@@ -10,6 +11,7 @@ import {
   remotingServerConfig,
 } from '@batonmq/config';
 import { codeOf, consoleLog, nodeHost, textOf } from '@batonmq/host';
+import { shellWord } from '@batonmq/host/internals';
 
 const USAGE = `usage: mqbroker restore -c <broker.conf> [--history <name>] [--whole-log]
 
@@ -52,9 +54,10 @@ export async function restoreCommand(args: string[], capabilities: readonly Capa
       if (percent > shown) print(`${percent} %: ${mebibytes(done)} of ${mebibytes(total)} MiB`);
       shown = percent;
     };
-    printReport(
-      await restoreGroup(host, { config, capabilities, openObjectStore: openS3, history, wholeLog, onProgress }),
-    );
+    const options = { config, capabilities, openObjectStore: openS3, history, wholeLog, onProgress };
+    const report = await restoreGroup(host, options);
+    printReport(report);
+    if (report.lacksUsers) printUserRecovery(shellWord(brokerAddresses(config).address));
     return 0;
   } catch (error) {
     const code = codeOf(error);
@@ -72,4 +75,19 @@ function printReport({ history, remoteStart, localStart, end, metadataMs, missin
   for (const line of missing) print(`  - ${line}`);
   print('Start this broker first. If the controllers remember the lost replicas, elect it with');
   print('`mqadmin electMaster --unclean`. Then start the other replicas with empty stores, and restart the consumers.');
+}
+
+/** @param broker its address, as a word for a shell */
+function printUserRecovery(broker: string): void {
+  print('');
+  print('WARNING: no users were restored, so this group will deny applications. Once this broker is master, bring the');
+  print('users back. Sign with the cluster credentials, in MQADMIN_ACCESS_KEY and MQADMIN_SECRET_KEY.');
+  print('Copy them from the master of another group of this cluster:');
+  print(`  mqadmin copyUser -f <master> -t ${broker}`);
+  print(`  mqadmin copyAcl -f <master> -t ${broker}`);
+  print('Or import a file of `mqadmin exportUsers`:');
+  print(`  mqadmin importUsers -b ${broker} -f <file>`);
+  print('Or create each of them again:');
+  print(`  mqadmin createUser -b ${broker} -u <user> -p <password> -t Normal`);
+  print(`  mqadmin createAcl -b ${broker} -s User:<user> -r <resources> -a <actions> -d Allow`);
 }

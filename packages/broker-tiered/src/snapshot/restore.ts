@@ -23,7 +23,8 @@ import {
   type LoadSnapshot,
   type RestorePoint,
 } from './restore-plan';
-import { decodeSnapshot } from './snapshot';
+import { decodeSnapshot, type Snapshot } from './snapshot';
+import { USERS_TABLE } from './user-tables';
 
 /** Options of {@link restoreGroup}. */
 export interface RestoreOptions {
@@ -49,6 +50,8 @@ export interface RestoreReport {
   readonly metadataMs: number;
   /** What could not be restored, one sentence each. */
   readonly missing: readonly string[];
+  /** The broker has access control, and no users were restored. It denies applications until they are back. */
+  readonly lacksUsers: boolean;
 }
 
 /** Exists during a restore. A broker does not start with it, because it would take the partial log for the whole. */
@@ -102,6 +105,7 @@ async function restore(core: BrokerCore, bucket: Bucket, options: RestoreOptions
   const missing = [
     `messages stored after ${timeText(last.lastMs)} (offset ${last.end}); the log had reached offset ${logEnd} at least`,
     `changes of topics, groups and users after ${timeText(takenMs)}`,
+    ...(snapshot.isEncrypted ? [] : ['users and policies, if there were any: only an encrypted snapshot has them']),
     covered === undefined
       ? 'consumer offsets: no snapshot is as old as the uploaded log, so groups start at their oldest message'
       : `consumer offsets after ${timeText(covered.header.takenMs)}; later messages are delivered again`,
@@ -142,7 +146,22 @@ async function restore(core: BrokerCore, bucket: Bucket, options: RestoreOptions
   }
   host.files.remove(restoreMarker(config));
   host.files.syncDir(storePaths(config).root);
-  return { history, remoteStart: segments[0]?.start ?? 0, localStart, end: last.end, metadataMs: takenMs, missing };
+  return {
+    history,
+    remoteStart: segments[0]?.start ?? 0,
+    localStart,
+    end: last.end,
+    metadataMs: takenMs,
+    missing,
+    lacksUsers: lacksUsers(config, snapshot),
+  };
+}
+
+function lacksUsers({ authenticationEnabled, aclEnable }: BrokerSettings, { rows, isEncrypted }: Snapshot): boolean {
+  if (authenticationEnabled) return !rows.some(([table]) => table === USERS_TABLE);
+  // The accounts of ACL 1.0 are in files, so such a group needs no stored users. Only an encrypted snapshot shows
+  // that it had none.
+  return aclEnable && !isEncrypted;
 }
 
 /** Tables come before the log, as on a new replica: dispatch needs the queue types and the deletions. */

@@ -9,6 +9,7 @@ import { snapshotName, snapshotsFolder } from '../format/paths';
 import type { TieredSettings } from '../keys';
 import type { UploadSession } from '../upload/upload-session';
 import { encodePart, encodeSnapshot, type GroupOffsets, type SnapshotPart } from './snapshot';
+import { USERS_TABLE, isUserTable } from './user-tables';
 
 /** About a millisecond of work. */
 const ITEMS_PER_STEP = 250;
@@ -25,6 +26,7 @@ export class SnapshotWriter {
   private sequence = 0;
   /** Identifies the content of the last upload. */
   private written = '';
+  private hasWarnedOfUsers = false;
 
   constructor(
     private readonly deps: SnapshotWriterDeps,
@@ -35,6 +37,8 @@ export class SnapshotWriter {
   async write(): Promise<void> {
     const { core, bucket, catalog, settings } = this.deps;
     const { host, store } = core;
+    this.warnOfOmittedUsers();
+
     // The hold of tiered storage keeps this below the log end, where later pending messages will be.
     // This completes the scans of the holds, which would otherwise claim the whole log.
     await store.retention.findBelow(0);
@@ -62,6 +66,18 @@ export class SnapshotWriter {
     // A new master deletes the snapshots of one that has not learned of the election yet.
     await bucket.putVerified(path, object, true);
     this.written = `${logEnd} ${crc}`;
+  }
+
+  private warnOfOmittedUsers(): void {
+    const { core, settings } = this.deps;
+    if (this.hasWarnedOfUsers || settings.tieredSnapshotSecret !== undefined) return;
+    const users = core.metadata.tables.get(USERS_TABLE)?.confirmed.size ?? 0;
+    if (users === 0) return;
+    this.hasWarnedOfUsers = true;
+    core.host.log.warn(
+      { users },
+      'users and policies are not uploaded, so a restore would lack them: set tieredSnapshotSecret on all replicas',
+    );
   }
 
   /** @returns the CRC-32 of the lines */
@@ -96,8 +112,14 @@ export class SnapshotWriter {
   }
 
   private *rows(): Generator<MetadataChange> {
+    const { core, settings } = this.deps;
+    const isEncrypted = settings.tieredSnapshotSecret !== undefined;
+    const tables = [...core.metadata.tables.values()].filter(
+      ({ definition }) => isEncrypted || !isUserTable(definition.name),
+    );
+
     // Rows are immutable, so copying the references is enough for a consistent view.
-    const copies = [...this.deps.core.metadata.tables.values()].map((table) => ({
+    const copies = tables.map((table) => ({
       table,
       keys: [...table.confirmed.keys()],
       values: [...table.confirmed.values()],

@@ -32,3 +32,21 @@ describe.each([undefined, 'secret'])('a snapshot with the secret %s', (secret) =
     expect(() => decodeSnapshot(host, 'path', truncated, secret)).toThrow('has 0 parts, expected 3');
   });
 });
+
+describe('a snapshot with a user that someone has planted in the bucket', () => {
+  const host = nodeHost();
+  const topic = ['topics', 'Orders', {}] as const;
+  const lines = [encodePart({ rows: [topic, ['users', 'intruder', {}], ['userOrigins', 'intruder', {}]] })];
+  const planted = (secret: string | undefined) => runToCompletion(encodeSnapshot(host, 'path', lines, secret));
+
+  it.each([undefined, 'secret'])('yields all but that user to a restore with the secret %s', (secret) => {
+    expect(decodeSnapshot(host, 'path', planted(undefined), secret)).toMatchObject({
+      isEncrypted: false,
+      rows: [topic],
+    });
+  });
+
+  it('is rejected without a secret if it is encrypted with an empty one', () => {
+    expect(() => decodeSnapshot(host, 'path', planted(''), undefined)).toThrow('cannot be decrypted');
+  });
+});

@@ -4,6 +4,7 @@ import type { Host } from '@batonmq/host';
 import { FORMAT_VERSION, RELEASE, type Steps } from '@batonmq/host/internals';
 import { TieredError, corruptObject } from '../errors';
 import { FRAME_HEADER_BYTES, payloadOf, sealFrame } from '../format/frame';
+import { isUserTable } from './user-tables';
 
 const PLAIN = 1;
 const ENCRYPTED = 2;
@@ -34,8 +35,11 @@ export interface SnapshotPart {
   readonly queueEnds?: readonly QueueEnd[];
 }
 
-/** What a restore needs besides the log: all metadata tables, including the catalog, and the consumers' progress. */
-export type Snapshot = Required<SnapshotPart>;
+/** What a restore needs besides the log: the metadata tables, including the catalog, and the consumers' progress. */
+export interface Snapshot extends Required<SnapshotPart> {
+  /** If not, anyone with access to the bucket may have written it, and `rows` has no users. */
+  readonly isEncrypted: boolean;
+}
 
 type SnapshotHost = Pick<Host, 'checksums' | 'cipher' | 'random'>;
 
@@ -91,11 +95,12 @@ export function decodeSnapshot(host: SnapshotHost, path: string, object: Buffer,
   const head = payloadOf(object);
   if (head[0] !== PLAIN && head[0] !== ENCRYPTED) throw fromLaterRelease(path, `the unknown encoding ${head[0]}`);
 
-  const key = keyOf(host, secret ?? '');
+  const isEncrypted = head[0] === ENCRYPTED;
+  const key = secret === undefined ? undefined : keyOf(host, secret);
   const parts: SnapshotPart[] = [];
   for (let at = FRAME_HEADER_BYTES + head.length; at < object.length;) {
     const payload = payloadOf(object.subarray(at));
-    const line = head[0] === PLAIN ? payload : host.cipher.decrypt(key, nonceOf(host, head, parts.length), payload);
+    const line = isEncrypted ? key && host.cipher.decrypt(key, nonceOf(host, head, parts.length), payload) : payload;
     if (line === undefined) {
       throw new TieredError('TIERED_RESTORE', `snapshot ${path} cannot be decrypted`, {
         hint: 'set tieredSnapshotSecret to the value that the group had',
@@ -114,7 +119,8 @@ export function decodeSnapshot(host: SnapshotHost, path: string, object: Buffer,
   if (parts.length !== count) throw corruptObject(path, `has ${parts.length} parts, expected ${count}`);
   return {
     header: parts[0]?.header as SnapshotHeader,
-    rows: parts.flatMap(({ rows = [] }) => rows),
+    isEncrypted,
+    rows: parts.flatMap(({ rows = [] }) => rows).filter(([table]) => isEncrypted || !isUserTable(table)),
     offsets: parts.flatMap(({ offsets = [] }) => offsets),
     queueEnds: parts.flatMap(({ queueEnds = [] }) => queueEnds),
   };

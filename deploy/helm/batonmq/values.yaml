@@ -97,6 +97,7 @@ balancer:
 console:
   enabled: false
   # Needs access control. Without it the console has no Service, and is reached by kubectl port-forward.
+  # With tlsSecret, a console that has a login serves HTTPS.
   login: false
   # Flags of mqconsole, such as --readOnly. --allowedHosts replaces the names of the Service.
   args: []

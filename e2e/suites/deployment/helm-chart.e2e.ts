@@ -323,6 +323,20 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     ]);
   });
 
+  it('serves the login of the console over HTTPS with the secure values', async () => {
+    const secure = parse(readFileSync(join(CHART, 'values-secure.yaml'), 'utf8')) as { console: object };
+    const all = await renderChart({ ...secure, console: { ...secure.console, enabled: true } });
+    const { containers, volumes } = find(all, 'Deployment', 'console').spec.template!.spec;
+    expect(containers[0].command.join(' ')).toContain(
+      '--httpsCert /etc/rocketmq/tls.crt --httpsKey /etc/rocketmq/tls.key',
+    );
+    expect(containers[0]).toMatchObject({
+      readinessProbe: { httpGet: { scheme: 'HTTPS', port: 'console' } },
+      volumeMounts: expect.arrayContaining([{ name: 'rocketmq', mountPath: '/etc/rocketmq', readOnly: true }]),
+    });
+    expect(volumes).toContainEqual({ name: 'rocketmq', secret: { secretName: 'batonmq-tls' } });
+  });
+
   it('admits trusted peers to the controllers and to replication', async () => {
     const trusted = [{ ipBlock: { cidr: '10.9.0.0/16' } }];
     const all = await renderChart({ networkPolicy: { clients: [], monitoring: [], trusted } });

@@ -188,7 +188,7 @@ interopSuite('Kubernetes', ['kubernetes', 'helm', 'jdk', 'maven'], () => {
     beforeAll(async () => {
       release = await Release.open(cluster, 'secure');
       createCertificate(directory, 'ca');
-      createCertificate(directory, 'tls', 'ca', 'DNS:shop-proxy.secure.svc');
+      createCertificate(directory, 'tls', 'ca', 'DNS:shop-proxy.secure.svc,IP:127.0.0.1');
       await release.shell(`
         cd '${directory}'
         kubectl create secret generic batonmq-tls --type kubernetes.io/tls --from-file tls.crt,tls.key,ca.crt`);
@@ -215,7 +215,8 @@ interopSuite('Kubernetes', ['kubernetes', 'helm', 'jdk', 'maven'], () => {
       const output = await release.shell(`
         kubectl port-forward deployment/shop-console 8088 &
         ${untilListening(8088)}
-        node -e 'fetch("http://127.0.0.1:8088/api/login", ${request}).then((one) => one.text()).then(console.log)'`);
+        NODE_EXTRA_CA_CERTS='${directory}/ca.crt' \\
+          node -e 'fetch("https://127.0.0.1:8088/api/login", ${request}).then((one) => one.text()).then(console.log)'`);
       expect(output).toContain('"user":"admin"');
     });
 

@@ -28,3 +28,8 @@ The TLS properties of the console, the test and mqadmin, or nothing if they use 
 {{- include "batonmq.properties" $client -}}
 {{- end -}}
 {{- end -}}
+
+{{/* Not empty if the console serves HTTPS. Without a login it takes no password, and listens only on loopback. */}}
+{{- define "batonmq.consoleHasHttps" -}}
+{{- if and .Values.tlsSecret .Values.console.login }}true{{ end -}}
+{{- end -}}

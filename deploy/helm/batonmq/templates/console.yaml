@@ -23,12 +23,18 @@ spec:
 {{- $hosts := list $name $qualified (printf "%s.svc" $qualified) (printf "%s.svc.%s" $qualified .root.Values.clusterDomain) }}
 {{- $command = concat $command (list "--login" "--host" "0.0.0.0" "--allowedHosts" (join "," $hosts)) }}
 {{- end }}
+{{- $isHttps := include "batonmq.consoleHasHttps" .root }}
+{{- if $isHttps }}
+{{- $command = concat $command (list "--httpsCert" "/etc/rocketmq/tls.crt" "--httpsKey" "/etc/rocketmq/tls.key") }}
+{{- end }}
 {{ include "batonmq.pod" . }}
   containers:
     - {{- include "batonmq.container" . | nindent 6 }}
       command: {{ concat $command .values.args | toJson }}
       ports: [{ name: console, containerPort: 8088 }]
-      {{- if .values.login }}
+      {{- if $isHttps }}
+      readinessProbe: { httpGet: { scheme: HTTPS, path: /, port: console }, timeoutSeconds: 5 }
+      {{- else if .values.login }}
       readinessProbe: { tcpSocket: { port: console } }
       {{- end }}
       volumeMounts: {{ include "batonmq.mounts" . }}

@@ -13,16 +13,20 @@ jobs:
   build:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
+    outputs:
+      artifact-id: ${{ steps.upload.outputs.artifact-id }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
           node-version: 24
+          # A test job could write to the cache.
+          package-manager-cache: false
       - name: Check that the tag matches the version
         run: test "$GITHUB_REF_NAME" = "v$(jq -r .version package.json)"
-      - run: npm ci
+      - run: npm ci --ignore-scripts
       - run: npx nx release-pack tools
       - run: node tools/distribution/build.mjs --skip-packages && mv dist/*.tar.gz dist/release/
       - run: helm package dist/release/chart --destination dist/release
@@ -33,7 +37,8 @@ jobs:
             --label "org.opencontainers.image.revision=$GITHUB_SHA" .
           test "v$(docker run --rm batonmq mqbroker --version)" = "$GITHUB_REF_NAME"
           docker save --output dist/release/image.tar batonmq
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+        id: upload
         with:
           name: release
           path: dist/release
@@ -52,16 +57,18 @@ jobs:
     env:
       GH_TOKEN: ${{ github.token }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           persist-credentials: false
       # Trusted publishing needs npm 11.5.1, which Node.js 24 includes.
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
           node-version: 24
-      - uses: actions/download-artifact@v7
+          package-manager-cache: false
+      # Any job of this run can upload another artifact of the same name, but that one has another id.
+      - uses: actions/download-artifact@37930b1c2abaa49bbe596cd826c3c89aef350131 # v7.0.0
         with:
-          name: release
+          artifact-ids: ${{ needs.build.outputs.artifact-id }}
           path: dist/release
       - run: node tools/release/publish.mjs --provenance
       - name: Publish the image and the chart
@@ -78,12 +85,12 @@ jobs:
           helm push "batonmq-$version.tgz" "oci://${image%/*}/charts"
           digest=$(docker buildx imagetools inspect "$image:$version" --format '{{json .Manifest}}' | jq -r .digest)
           printf 'name=%s\ndigest=%s\n' "$image" "$digest" >>"$GITHUB_OUTPUT"
-      - uses: actions/attest-build-provenance@v3
+      - uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a # v3.0.0
         with:
           subject-name: ${{ steps.image.outputs.name }}
           subject-digest: ${{ steps.image.outputs.digest }}
           push-to-registry: true
-      - uses: actions/attest-build-provenance@v3
+      - uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a # v3.0.0
         with:
           subject-path: dist/release/batonmq-*
       - name: Publish the tarball

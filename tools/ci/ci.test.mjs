@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
@@ -54,6 +54,29 @@ test('nightly runs and releases verify every area, and call no other workflow', 
   for (const name of ['nightly', 'release']) {
     assert.deepEqual(workflow(name).match(/(?<=workflows\/)\S+/g), ['verify.yml']);
   }
+});
+
+test('a release publishes the artifact of its build job, which runs no install script and restores no cache', () => {
+  const [, build, publish] = workflow('release').split(/^ {2}(?:build|publish):$/m);
+  assert.match(build, /artifact-id: \$\{\{ steps\.upload\.outputs\.artifact-id }}/);
+  assert.match(build, /upload-artifact@.*\n +id: upload\n/);
+  assert.match(
+    publish,
+    /download-artifact@.*\n +with:\n +artifact-ids: \$\{\{ needs\.build\.outputs\.artifact-id }}\n/,
+  );
+  assert.deepEqual((build + publish).match(/npm (ci|install).*/g), ['npm ci --ignore-scripts']);
+  for (const job of [build, publish]) assert.match(job, /package-manager-cache: false/);
+});
+
+test('every action is pinned by commit, and the actions and each lock file get updates', () => {
+  const workflows = readdirSync('.github/workflows').map((file) => workflow(file.replace('.yml', '')));
+  const actions = workflows.join('').match(/(?<=uses: )\w.*/g);
+  const unpinned = actions.filter((action) => !/@[0-9a-f]{40} # v[\d.]+$/.test(action));
+  assert.deepEqual(unpinned, []);
+
+  const updates = readFileSync('.github/dependabot.yml', 'utf8');
+  assert.match(updates, /package-ecosystem: github-actions/);
+  assert.match(updates, /package-ecosystem: npm\n +directories: \[\/, \/tools\/site]/);
 });
 
 test('verify is complete only if all steps have passed on the same commit', (t) => {

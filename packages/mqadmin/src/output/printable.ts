@@ -12,8 +12,8 @@ const escapeOf = (character: string): string =>
   SHORT_ESCAPES[character] ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 
 /**
- * Makes one line safe to print. Clients choose their ids, filters, keys and bodies, and servers quote them in errors, so
- * any line could otherwise clear the screen or forge another line. The escapes are those of JSON, so a line of JSON
+ * Makes one line safe to print. Clients choose their ids, filters, keys and bodies, and servers quote them in errors,
+ * so any line could otherwise clear the screen or forge another line. The escapes are those of JSON, so a line of JSON
  * keeps its value.
  * @param isTerminal if false, a message body stays exact, for the file or program that receives it
  */

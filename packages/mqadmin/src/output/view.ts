@@ -1,4 +1,4 @@
-/** One line of output. A line break in it is printed as an escape. Only a line that ends with a message body has two parts. */
+/** One line of output. A line break in it is printed as an escape. A message body at its end is kept apart. */
 export type Line = string | { readonly prefix: string; readonly body: string };
 
 /** A subcommand's result, as JSON and as text. */

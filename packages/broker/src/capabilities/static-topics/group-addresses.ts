@@ -42,9 +42,9 @@ export class GroupAddresses {
   }
 
   /**
-   * Rejects the move of a queue from another cluster to this broker, after which nobody could read its earlier messages.
-   * A move begins at the new leader, so nothing has changed yet. This check only spares an operator that mistake: it
-   * passes while the name servers are down, and {@link masterOf} is what keeps the clusters apart.
+   * Rejects the move of a queue from another cluster to this broker, after which nobody could read its earlier
+   * messages. A move begins at the new leader, so the old one still has the queue. This check only spares an operator
+   * that mistake: it passes while the name servers are down, and {@link masterOf} keeps the clusters apart.
    * @throws RequestRejected NO_PERMISSION
    */
   async checkMoves(known: Mapping | undefined, wanted: Mapping): Promise<void> {

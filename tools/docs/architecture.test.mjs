@@ -4,7 +4,7 @@ import { test } from 'node:test';
 
 const PAGE = new URL('../../docs/internals/architecture.md', import.meta.url);
 
-test('each class or function that architecture.md links to is declared in that file', () => {
+test('each class or function that the page on the architecture links to is declared in that file', () => {
   const links = [...readFileSync(PAGE, 'utf8').matchAll(/\[`(\w+)(?:\.(\w+))?`\]\(([^)]+\.ts)\)/g)];
   assert.ok(links.length >= 16, `found only ${links.length} links`);
 

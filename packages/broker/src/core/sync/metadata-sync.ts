@@ -21,7 +21,7 @@ interface MetadataSyncDeps extends TableSyncDeps {
   readonly config: BrokerSettings;
   readonly remoting: RemotingClient;
   readonly offsetChanges: OffsetChanges;
-  /** Takes note of whether the master has lost its consumer offsets; see `LostOffsets.inherit`. */
+  /** Takes note of whether the master has lost its consumer offsets; see `LostOffsets.inheritOffsetLoss`. */
   inheritOffsetLoss(loss: string | undefined): Promise<void>;
 }
 

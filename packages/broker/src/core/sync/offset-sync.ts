@@ -31,7 +31,7 @@ export interface AppliedChanges {
   /** Waits for the log up to `position`. @returns whether changes beyond it are applied too */
   isPast(position: number): Promise<boolean>;
   isChangedSince(position: number, topic: string, group: string, queueId: number): boolean;
-  /** See `LostOffsets.inherit`. */
+  /** See `LostOffsets.inheritOffsetLoss`. */
   inheritOffsetLoss?(loss: string | undefined): Promise<void>;
 }
 

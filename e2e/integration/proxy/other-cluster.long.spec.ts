@@ -35,6 +35,24 @@ describe('a proxy whose name server also has another cluster, with the same clus
     expect(await at.invoke('shop', route)).toBe(ResponseCode.TOPIC_NOT_EXIST);
   });
 
+  it('assigns only its own queues to a consumer, which gets those of both clusters if it connects directly', async () => {
+    const query = {
+      topic: 'Orders',
+      consumerGroup: 'billing',
+      messageModel: 'BROADCASTING',
+      clientId: '',
+      strategyName: 'AVG',
+    };
+    const assignedAt = async (address: string | undefined) => {
+      const response = await at.response('cluster', Requests.QueryAssignment.request({}, query), address);
+      const { messageQueueAssignments } = Requests.QueryAssignment.response.body.of(response);
+      return messageQueueAssignments?.map(({ messageQueue }) => messageQueue.brokerName);
+    };
+
+    expect(await assignedAt(at.proxy.nameServer)).toEqual(['broker-a']);
+    expect(await assignedAt(at.cluster.master?.address)).toEqual(['a-second', 'broker-a']);
+  });
+
   it('does not reach a broker of the other cluster that a call names', async () => {
     const queryAt = (name: string) =>
       at.client('shop').invoke('QueryOffset', { messageQueue: { topic: { name: 'Orders' }, broker: { name } } });

@@ -58,10 +58,15 @@ export class SecuredProxy {
     await this.operate(RequestCode.AUTH_CREATE_ACL, { subject: `User:${username}` }, { policies: [{ entries }] });
   }
 
-  /** Returns the response code. The default address is the proxy's port 8080. */
-  async invoke(user: string | undefined, request: OutgoingRequest, address = this.proxy.nameServer): Promise<number> {
+  /** The default address is the proxy's port 8080. */
+  response(user: string | undefined, request: OutgoingRequest, address = this.proxy.nameServer) {
     const signed = user === undefined ? request : signWith(this.clientHost.checksums, credentialsOf(user))(request);
-    return (await this.done(this.remoting.invoke(address, signed, 20_000))).code;
+    return this.done(this.remoting.invoke(address, signed, 20_000));
+  }
+
+  /** Like `response`, but returns only its code. */
+  async invoke(user: string | undefined, request: OutgoingRequest, address?: string): Promise<number> {
+    return (await this.response(user, request, address)).code;
   }
 
   /** A 5.x client whose calls return `OK` or the rejection reason. */

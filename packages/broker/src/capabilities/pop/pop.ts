@@ -24,7 +24,7 @@
  * This file connects pop to the broker. `PopService` connects the parts of pop to each other.
  */
 import { isLmqTopic } from '@batonmq/broker-store/internals';
-import { NameServers, Routes, readableQueues } from '@batonmq/cluster-client';
+import { readableQueues } from '@batonmq/cluster-client';
 import { brokerConfig, part } from '@batonmq/config';
 import { yieldToEventLoop } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
@@ -33,6 +33,7 @@ import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';
 import { CheckpointSearch } from './lookup/checkpoint-search';
+import { AssignedRoutes } from './modes/assigned-routes';
 import { RequestModes } from './modes/request-modes';
 import { popMetrics } from './pop-metrics';
 import { PopService, type PopDeps } from './pop-service';
@@ -144,16 +145,16 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   if (settings.enablePopMetrics) core.metrics.add(...popMetrics(service.counts, service));
 
   const modes = new RequestModes(core);
-  const routes = new Routes(core.host, new NameServers(core.remoting, () => settings.namesrvAddr, { timeoutMs: 3000 }));
+  const routes = new AssignedRoutes(core, () => settings.namesrvAddr);
   core.topics.onDeleted((topic) => routes.invalidate(topic));
   const modeRequests = new ModeRequests(
     {
       ...core,
       modes,
-      queuesOf: async (topic, peer) => {
+      queuesOf: async (topic, { request, peer }) => {
         // An LMQ has no route: its only queue is on the broker that is asked.
         if (core.config.enableLmq && isLmqTopic(topic)) return [{ topic, brokerName: settings.brokerName, queueId: 0 }];
-        const route = await routes.of(topic).catch(() => undefined);
+        const route = await routes.of(topic, request).catch(() => undefined);
 
         // Many requests can wait for the same lookup, and each builds a list of up to 65,536 queues. Yield, so that
         // they do not all run in one event-loop tick.

@@ -35,6 +35,14 @@ export class Tenants {
     return signer.isNode !== true || ForwardingHeader.field(request, 'sentBy') !== undefined;
   }
 
+  /**
+   * Whether a node with access control has passed the request on: a proxy, or for a moment after a failover a slave. A
+   * client that only claims this gains nothing.
+   */
+  isFromSecuredProxy(request: RemotingCommand): boolean {
+    return this.hasAccessControl && ForwardingHeader.field(request, 'sentBy') !== undefined;
+  }
+
   /** How long a poll that asks for `wantedMs` may be suspended. It is authorized only on arrival. */
   waitMs(wantedMs: number): number {
     return this.hasAccessControl ? Math.min(wantedMs, MAX_AUTHORIZED_WAIT_MS) : wantedMs;

@@ -1,15 +1,17 @@
 import type { MessageQueue, Requests } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode, writeJson, type Incoming, type Peer, type Response } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, writeJson, type Incoming, type Response } from '@batonmq/remoting';
 import { RETRY_PREFIX } from '@batonmq/message';
 import type { BrokerCore } from '../../../core/core';
 import type { Charges } from '../../../core/limits/table-limits';
 import { STRATEGIES, allocateForPop, inOrder } from '../modes/allocation';
 import type { RequestMode, RequestModes } from '../modes/request-modes';
 
+type IncomingQuery = Incoming<typeof Requests.QueryAssignment>;
+
 export interface ModeDeps {
   readonly modes: RequestModes;
   /** A topic's queues across all brokers; undefined for an unknown topic. */
-  readonly queuesOf: (topic: string, peer: Peer) => Promise<readonly MessageQueue[] | undefined>;
+  readonly queuesOf: (topic: string, incoming: IncomingQuery) => Promise<readonly MessageQueue[] | undefined>;
   /** Ids of a group's members; undefined when there are none. */
   readonly clientsOf: (group: string) => readonly string[] | undefined;
   readonly topics: { get(name: string): unknown };
@@ -24,7 +26,7 @@ export interface ModeSettings {
   readonly defaultPopShareQueueNum: number;
 }
 
-type AssignmentRequest = Incoming<typeof Requests.QueryAssignment>['body'];
+type AssignmentRequest = IncomingQuery['body'];
 
 /**
  * Handles request mode and queue assignment requests.
@@ -37,13 +39,10 @@ export class ModeRequests {
   ) {}
 
   /** QUERY_ASSIGNMENT. Absent assignments tell the client to keep its queues; an empty list, to release them all. */
-  readonly assign = async ({
-    body: query,
-    peer,
-    reply,
-  }: Incoming<typeof Requests.QueryAssignment>): Promise<Response> => {
+  readonly assign = async (incoming: IncomingQuery): Promise<Response> => {
+    const { body: query, reply } = incoming;
     const mode = this.deps.modes.get(query.topic, query.consumerGroup) ?? this.defaultOf(query);
-    const queues = await this.share(query, mode, peer);
+    const queues = await this.share(incoming, mode);
     const messageQueueAssignments = queues?.map((messageQueue) => ({ messageQueue, mode: mode.mode }));
     return reply({}, { messageQueueAssignments });
   };
@@ -74,9 +73,9 @@ export class ModeRequests {
     return { topic, consumerGroup, mode, popShareQueueNum };
   }
 
-  private async share(request: AssignmentRequest, mode: RequestMode, peer: Peer): Promise<MessageQueue[] | undefined> {
-    const { topic, consumerGroup, clientId, strategyName, messageModel } = request;
-    const known = await this.deps.queuesOf(topic, peer);
+  private async share(incoming: IncomingQuery, mode: RequestMode): Promise<MessageQueue[] | undefined> {
+    const { topic, consumerGroup, clientId, strategyName, messageModel } = incoming.body;
+    const known = await this.deps.queuesOf(topic, incoming);
     if (known === undefined) return undefined;
     const queues = inOrder(known);
     if (messageModel === 'BROADCASTING' || !this.settings().serverLoadBalancerEnable) return queues;

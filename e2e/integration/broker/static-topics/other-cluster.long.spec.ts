@@ -82,15 +82,24 @@ describe('a broker with access control, whose name server also has another clust
   it('neither reads nor commits there for an older range of a static topic', async () => {
     const { map, pull, team, first } = await twoClusters(SECURED);
     expect((await map('broker-a', 'broker-b', 'broker-b')).code).toBe(ResponseCode.SUCCESS);
-    const responses = [
-      await pull(),
-      await team(Requests.UpdateConsumerOffset.request({ ...QUEUE, commitOffset: 1 })),
-      await team(Requests.QueryConsumerOffset.request(QUEUE)),
-      await team(Requests.GetMinOffset.request(QUEUE)),
-      await team(Requests.GetEarliestMsgStoreTime.request(QUEUE)),
-    ];
+    const responses = [await pull(), await team(Requests.UpdateConsumerOffset.request({ ...QUEUE, commitOffset: 1 }))];
     expect(responses.map(({ code }) => code)).toEqual(responses.map(() => ResponseCode.NO_PERMISSION));
     expect(first.service!.core.offsets.query(topic, 'billing', 0)).toBe(0);
+  });
+
+  it('answers queries as if such a range had expired, so that a consumer group can start', async () => {
+    const { map, team } = await twoClusters(SECURED);
+    await map('broker-a', 'broker-b', 'broker-b');
+    const startOfOwnRanges = { code: ResponseCode.SUCCESS, extFields: { offset: '1000' } };
+
+    expect(await team(Requests.QueryConsumerOffset.request(QUEUE))).toMatchObject(startOfOwnRanges);
+    expect(await team(Requests.GetMinOffset.request(QUEUE))).toMatchObject(startOfOwnRanges);
+    expect((await team(Requests.SearchOffsetByTimestamp.request({ ...QUEUE, timestamp: 0 }))).code).toBe(
+      ResponseCode.SUCCESS,
+    );
+    expect(await team(Requests.GetEarliestMsgStoreTime.request(QUEUE))).toMatchObject({
+      extFields: { timestamp: '-1' },
+    });
   });
 
   it('does not follow a master there that its own Super user names', async () => {

@@ -37,6 +37,13 @@ export class GroupAddresses {
     }
   }
 
+  /** Whether {@link masterOf} rejects this group. False while the name servers cannot tell. */
+  async isOutOfReach(topic: string, brokerName: string): Promise<boolean> {
+    if (!this.core.tenants.hasAccessControl) return false;
+    await this.routes.of(topic).catch(() => undefined);
+    return this.ownCluster.isOther(brokerName);
+  }
+
   invalidate(topic: string): void {
     this.routes.invalidate(topic);
   }

@@ -70,11 +70,11 @@ export class LogicalQueues {
         return offsetResponse(toLogical(last, await this.physicalFor(request).maxOffset(queue.topic, last)));
       },
       [RequestCode.GET_MIN_OFFSET]: async (request, _peer, queue) => {
-        const first = readable(queue)[0] ?? queue.leader;
+        const [first = queue.leader] = await this.physical.withinReach(queue);
         return offsetResponse(toLogical(first, await this.physicalFor(request).minOffset(queue.topic, first)));
       },
       [RequestCode.GET_EARLIEST_MSG_STORETIME]: async (request, _peer, queue) => {
-        const first = readable(queue)[0] ?? queue.leader;
+        const [first = queue.leader] = await this.physical.withinReach(queue);
         const timestamp = await this.physicalFor(request).earliestTime(queue.topic, first);
         return {
           code: ResponseCode.SUCCESS,
@@ -138,16 +138,21 @@ export class LogicalQueues {
   /** Returns the group's offset in the newest item that has one. */
   private async queryProgress(request: RemotingCommand, peer: Peer, queue: LeaderQueue): Promise<Response | undefined> {
     const { consumerGroup } = Requests.QueryConsumerOffset.header.of(request);
-    const all = readable(queue);
+    const all = await this.physical.withinReach(queue);
     for (const one of [...all].reverse()) {
       const offset = await this.physicalFor(request).committedOffset(queue.topic, one, consumerGroup);
       if (offset !== undefined) return offsetResponse(toLogical(one, offset));
     }
-    const [only] = all;
+
+    const [oldest] = all;
+    if (oldest !== undefined && all.length < readable(queue).length) {
+      // The group may have an offset in the other cluster. Without one here, it must not skip to the end.
+      return offsetResponse(toLogical(oldest, await this.physicalFor(request).minOffset(queue.topic, oldest)));
+    }
     // Behave like a normal queue, which is consumed from 0 if it still has its first message.
-    if (all.length === 1 && only !== undefined && this.physical.isLocal(only)) {
+    if (all.length === 1 && oldest !== undefined && this.physical.isLocal(oldest)) {
       const fields: ExtFields = {
-        ...Requests.QueryConsumerOffset.header.encodeSome({ queueId: only.queueId }),
+        ...Requests.QueryConsumerOffset.header.encodeSome({ queueId: oldest.queueId }),
         ...PHYSICAL,
       };
       return deliverAs(this.core.requests, request, peer, fields, (response) => response);
@@ -177,7 +182,7 @@ export class LogicalQueues {
   private async byTime(request: RemotingCommand, queue: LeaderQueue): Promise<Response> {
     const { timestamp, boundaryType } = Requests.SearchOffsetByTimestamp.header.of(request);
     const boundary = boundaryType?.toUpperCase() === 'UPPER' ? 'UPPER' : 'LOWER';
-    const all = readable(queue);
+    const all = await this.physical.withinReach(queue);
     for (const one of all) {
       await yieldToEventLoop(this.core.host.timers);
       const offset = await this.physicalFor(request).offsetByTime(queue.topic, one, timestamp, boundary);

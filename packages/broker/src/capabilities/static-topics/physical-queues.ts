@@ -11,7 +11,7 @@ import {
 import type { BrokerCore } from '../../core/core';
 import type { Charges } from '../../core/limits/table-limits';
 import type { GroupAddresses } from './group-addresses';
-import type { LogicQueueMappingItem } from './mapping';
+import { readable, type LeaderQueue, type LogicQueueMappingItem } from './mapping';
 
 /** Header field that marks a request as targeting a physical queue. */
 export const PHYSICAL = StaticTopicHeader.encode({ logical: false });
@@ -20,7 +20,7 @@ export const PHYSICAL = StaticTopicHeader.encode({ logical: false });
 type QueueLocation = Pick<LogicQueueMappingItem, 'bname' | 'queueId'>;
 type Deps = Pick<BrokerCore, 'store' | 'queues' | 'offsets' | 'offsetChanges' | 'slaveCommits' | 'groups'> & {
   readonly remoting: Pick<RemotingClient, 'forUser'>;
-  readonly addresses: Pick<GroupAddresses, 'masterOf' | 'invalidate'>;
+  readonly addresses: Pick<GroupAddresses, 'masterOf' | 'isOutOfReach' | 'invalidate'>;
   readonly brokerName: string;
   /** ms */
   readonly timeout: () => number;
@@ -44,6 +44,19 @@ export class PhysicalQueues {
 
   isLocal({ bname }: QueueLocation): boolean {
     return bname === this.deps.brokerName;
+  }
+
+  /**
+   * The readable items of a queue after the last one in another cluster. A queue may have moved here before access
+   * control was enabled. Queries treat the earlier items as expired, so that new consumer groups can still start.
+   */
+  async withinReach(queue: LeaderQueue): Promise<readonly LogicQueueMappingItem[]> {
+    const items = readable(queue);
+    let first = 0;
+    for (const [index, item] of items.entries()) {
+      if (!this.isLocal(item) && (await this.deps.addresses.isOutOfReach(queue.topic, item.bname))) first = index + 1;
+    }
+    return items.slice(first);
   }
 
   /**

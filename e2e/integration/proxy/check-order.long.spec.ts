@@ -26,7 +26,7 @@ it('starts with the user that has the fewest transactions, also after a failover
       perm: '6',
     };
     await at.operate(RequestCode.UPDATE_AND_CREATE_TOPIC, config);
-    await hostile.invoke(send(config.topic, HALF + pair('BATON_SENDER', id)));
+    await hostile.invoke(send(config.topic, HALF + pair('batonsender', id)));
   }
   for (let count = 0; count < 2; count++) await honest.invoke(send('honest', HALF));
   await world.run(1000);

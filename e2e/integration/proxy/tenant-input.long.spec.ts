@@ -192,7 +192,7 @@ describe('a tenant cannot fill the memory', () => {
     const codes = [];
     for (const properties of [
       marker(LONG),
-      marker('a') + pair('__TIMER_DEL_CRC', LONG),
+      marker('a') + pair('batondeletecrc', LONG),
       marker('a') + half('p'),
       half(escaped),
     ]) {

@@ -10,8 +10,12 @@ import { standardRequests } from './catalog';
  */
 export const SEND_ID = 'batonSendId';
 
-/** The message property in which a master stores the {@link SEND_ID}. */
-export const SEND_ID_PROPERTY = '__SEND_ID';
+/**
+ * The message property in which a master stores the {@link SEND_ID}. Like every property that only BatonMQ sets, its name
+ * has at most 20 lower-case letters and digits. Bridges such as Apache EventMesh turn the properties that RocketMQ does
+ * not know into CloudEvents attributes, and drop a message that has any other name.
+ */
+export const SEND_ID_PROPERTY = 'batonsendid';
 
 /**
  * Header field on a retry after an attempt with an unknown outcome. A master that finds a message with the same

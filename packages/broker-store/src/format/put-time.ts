@@ -3,7 +3,7 @@
  * log. storeTimestamp never decreases, so after the clock steps back it cannot be used to compute a delay. BatonMQ
  * extension; RocketMQ brokers ignore it.
  */
-export const CLOCK_AT_PUT = 'CLOCK_AT_PUT';
+export const CLOCK_AT_PUT = 'batonclockatput';
 
 /** How far the wall clock may lag the latest storeTimestamp before CLOCK_AT_PUT is set. */
 export const CLOCK_TOLERANCE_MS = 1000;

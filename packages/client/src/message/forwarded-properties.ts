@@ -1,10 +1,10 @@
 /** Properties that would delay or reroute a copy, or that the broker sets again. */
 export const NOT_COPIED =
-  /^(DELAY|TIMER_(DEL|OUT|ENQUEUE|DEQUEUE|ROLL).*|REAL_(TOPIC|QID)|TRAN_MSG|PGROUP|INNER_(MULTI_.*|NUM|BASE)|POP_CK|1ST_POP_TIME|MSG_REGION|TRACE_ON|CLUSTER|RETRY_TOPIC|__(SEND_ID|CRC32#|FAILURE_REASON|STARTDELIVERTIME))$/;
+  /^(DELAY|TIMER_(DEL|OUT|ENQUEUE|DEQUEUE|ROLL).*|REAL_(TOPIC|QID)|TRAN_MSG|PGROUP|INNER_(MULTI_.*|NUM|BASE)|POP_CK|1ST_POP_TIME|MSG_REGION|TRACE_ON|CLUSTER|RETRY_TOPIC|__(CRC32#|STARTDELIVERTIME)|baton(sendid|failurereason))$/;
 
 /** The record of earlier deliveries, which a dead letter keeps, but a new message must not inherit. */
 const DELIVERY_HISTORY =
-  /^((MAX_)?RECONSUME_TIMES?|ORIGIN_(MESSAGE_ID|GROUP)|DLQ_ORIGIN_.*|CONSUME_START_TIME|TRANSACTION_CHECK_TIMES|__TIMER_DEL_CRC)$/;
+  /^((MAX_)?RECONSUME_TIMES?|ORIGIN_(MESSAGE_ID|GROUP)|DLQ_ORIGIN_.*|CONSUME_START_TIME|TRANSACTION_CHECK_TIMES|batondeletecrc)$/;
 
 /** Only client libraries and brokers set these, so properties that include one come from a received message. */
 const SET_IN_TRANSIT = ['UNIQ_KEY', 'REAL_TOPIC', 'RETRY_TOPIC', 'ORIGIN_MESSAGE_ID', 'TIMER_OUT_MS', 'POP_CK'];

@@ -33,7 +33,7 @@ export interface Delivery extends ReceivedMessage {
 }
 
 /** The property that holds `failureReason`. */
-export const FAILURE_REASON = '__FAILURE_REASON';
+export const FAILURE_REASON = 'batonfailurereason';
 
 const INNER_BATCH = 0xc0;
 /** The objects of a decoded message. */

@@ -1,11 +1,15 @@
 import type { Checksums } from '@batonmq/host';
 import { PROPERTY, type ReceivedMessage } from '@batonmq/message';
+import { SEND_ID_PROPERTY } from '@batonmq/protocol';
 import { MAX_KEY_LENGTH } from '@batonmq/remoting/internals';
 import { DigestType } from '../proto/messaging.gen';
 import { RESERVED_NAMES } from '../send/reserved-names';
 import { typeOf } from '../send/outgoing-message';
 import { timeOf } from '../time';
 import type { ClientBody } from './client-bodies';
+
+/** The send id is hidden but not reserved: a bridge may send a copy of it, which the broker drops. */
+const isUserProperty = (name: string): boolean => !RESERVED_NAMES.has(name) && name !== SEND_ID_PROPERTY;
 
 /**
  * Converts a stored message to the gRPC format.
@@ -28,7 +32,7 @@ export function receivedMessage(
 
   const userProperties: Record<string, string> = {};
   for (const [name, value] of properties) {
-    if (name.length <= MAX_KEY_LENGTH && !RESERVED_NAMES.has(name)) userProperties[name] = value;
+    if (name.length <= MAX_KEY_LENGTH && isUserProperty(name)) userProperties[name] = value;
   }
 
   return {

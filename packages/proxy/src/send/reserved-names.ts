@@ -1,5 +1,3 @@
-import { SEND_ID_PROPERTY } from '@batonmq/protocol';
-
 /**
  * System properties. Users cannot set them, and they are not returned as user properties. The suite `tables` compares
  * them with RocketMQ's.
@@ -60,5 +58,4 @@ export const RESERVED_NAMES: ReadonlySet<string> = new Set([
   '__CRC32#',
   '_SYS_MSG_PRIORITY_',
   '__LITE_TOPIC',
-  SEND_ID_PROPERTY,
 ]);

@@ -164,11 +164,6 @@ const TABLES: readonly KnownDifference[] = [
     tables: { responseField: ['CHECK_TRANSACTION_STATE.*'] },
   },
   {
-    what: 'One more reserved property',
-    reason: 'It identifies a send that is retried after a failover.',
-    tables: { property: ['__SEND_ID'] },
-  },
-  {
     what: 'Subcommands that BatonMQ’s mqadmin lacks',
     reason: 'They read RocksDB or local files, or run until stopped; each names its alternative.',
     tables: {
@@ -323,9 +318,9 @@ const BEHAVIOR: readonly KnownDifference[] = [
     sequences: [/^lmq (pop|peek) messages\[]\.(topic: %LMQ%T, Java T|queueOffset: \d+, Java \d+)$/],
   },
   {
-    what: 'Remoting consumers see `__SEND_ID` on messages of 5.x producers',
-    reason: 'The proxy sets it, so that a send can be retried after a failover without a duplicate.',
-    sequences: [/ messages\[]\.properties\.__SEND_ID: \S+, Java none$/],
+    what: 'Remoting consumers see `batonsendid` on messages that passed a proxy or a slave, or that BatonMQ’s client sent',
+    reason: 'It lets a send be retried after a failover without a duplicate. Brokers drop or replace a copy of it. Like all properties that only BatonMQ sets, its name is valid in CloudEvents.',
+    sequences: [/ messages\[]\.properties\.batonsendid: \S+, Java none$/],
   },
   {
     what: 'The messages of a batch get `MSG_REGION`, `TRACE_ON` and `CLUSTER` like any other',

@@ -22,4 +22,4 @@ export function withoutTimerRequests(message: MessageInput): MessageInput {
 export const deleteKey = (topic: string, uniqueKey: string): string => `${topic}+${uniqueKey}`;
 
 /** Property of a delete marker: it deletes only messages whose body has this CRC. */
-export const DELETE_BODY_CRC = '__TIMER_DEL_CRC';
+export const DELETE_BODY_CRC = 'batondeletecrc';

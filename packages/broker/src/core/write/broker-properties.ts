@@ -1,11 +1,13 @@
 import type { Host } from '@batonmq/host';
 import { pair, propertyOf, withoutProperty, withProperty, appendProperties } from '@batonmq/message';
+import { SEND_ID_PROPERTY } from '@batonmq/protocol';
 import { UniqueKeys } from './unique-keys';
 
 /**
- * A producer that forwards a consumed message sends these along. Its POP_CK would replace the next consumer's handle.
+ * A producer that forwards a consumed message sends these along. Its POP_CK would replace the next consumer's handle,
+ * and its send id belongs to another request.
  */
-const BROKER_OWNED = ['POP_CK', 'MSG_REGION', 'TRACE_ON', 'CLUSTER'];
+const BROKER_OWNED = ['POP_CK', 'MSG_REGION', 'TRACE_ON', 'CLUSTER', SEND_ID_PROPERTY];
 const ANY_BROKER_OWNED = new RegExp(BROKER_OWNED.join('|'));
 
 export interface BrokerPropertiesOptions {
@@ -37,7 +39,7 @@ export class BrokerProperties {
     return this.made.text;
   }
 
-  /** Sets the broker's properties, removes POP_CK and generates a UNIQ_KEY if there is none. */
+  /** Sets the broker's properties, removes POP_CK and the send id, and generates a UNIQ_KEY if there is none. */
   add(properties: string): string {
     let text = ANY_BROKER_OWNED.test(properties) ? BROKER_OWNED.reduce(withoutProperty, properties) : properties;
     if (propertyOf(text, 'UNIQ_KEY') === undefined) text = withProperty(text, 'UNIQ_KEY', this.uniqueKeys.next());

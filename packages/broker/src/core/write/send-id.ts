@@ -1,6 +1,6 @@
 import type { MessageInput, MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
-import { pair, propertyOf, withoutProperty, appendProperties, type StoredMessage } from '@batonmq/message';
+import { pair, propertyOf, appendProperties, type StoredMessage } from '@batonmq/message';
 import { sendRequests, ForwardingHeader, SEND_ID_PROPERTY, variantOf } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import { MAX_COPIES, searchByKey } from '../records/messages-with-key';
@@ -11,11 +11,11 @@ const MAX_PROPERTIES_BYTES = 31_000;
 /** Maximum age of the first attempt, including clock skew. */
 const MAX_AGE_MS = 60_000;
 
-/** Adds the request's send id, if it has one, to encoded message properties. */
+/** Adds the request's send id, if it has one, to the result of `BrokerProperties.add`, which has none. */
 export function withSendId(properties: string, request: RemotingCommand): string {
   const id = ForwardingHeader.field(request, 'sendId');
   if (id === undefined || !VALID_ID.test(id) || Buffer.byteLength(properties) > MAX_PROPERTIES_BYTES) return properties;
-  return appendProperties(withoutProperty(properties, SEND_ID_PROPERTY), pair(SEND_ID_PROPERTY, id));
+  return appendProperties(properties, pair(SEND_ID_PROPERTY, id));
 }
 
 /** Whether a master can recognize a retry of this request: it sends one message, which has a UNIQ_KEY. */

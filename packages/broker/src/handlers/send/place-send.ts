@@ -15,7 +15,7 @@ import { hasBatchQueues } from '../../core/topics/topic-config';
 import { bornHostOf } from '../../core/write/born-host';
 import { isUndecided } from '../../core/write/put-hooks';
 import { withSendId } from '../../core/write/send-id';
-import { withoutPopHandles } from './batch-properties';
+import { withoutCopiedState } from './batch-properties';
 import type { Send, Target } from './validate-send';
 
 export type PlaceDeps = Pick<BrokerCore, 'store' | 'topics' | 'brokerProperties' | 'putHooks'>;
@@ -51,7 +51,7 @@ export function placeMessage(
 ): Placement | Response {
   const { request } = send;
   const stamped = putHooks.stamped(target.properties, request);
-  const properties = brokerProperties.add(withSendId(stamped, request));
+  const properties = withSendId(brokerProperties.add(stamped), request);
   const message = inputOf(send, target, request.body ?? NO_BODY, properties);
   if (isMalformedBatch(message)) return illegal('the body is not an inner batch of INNER_NUM messages');
   const input = putHooks.rejectionOf(message) ?? putHooks.place(message);
@@ -84,7 +84,7 @@ export function placeBatch(deps: PlaceDeps, send: Send, target: Target): Placeme
   if (target.topic.length > 127) return illegal('the topic of a batch has more than 127 characters');
   const { brokerProperties, topics, putHooks } = deps;
   const { properties } = send.header;
-  const body = withoutPopHandles(send.request.body ?? NO_BODY);
+  const body = withoutCopiedState(send.request.body ?? NO_BODY);
   const input = inputOf(send, target, body, brokerProperties.pairs);
   const requested = { ...input, properties };
   const placed = putHooks.place(requested);

@@ -6,6 +6,7 @@ import { Recall, recallHandleOf } from './recall';
 
 const keys = part(brokerConfig, 'recall', [
   'recallMessageEnable',
+  'appendTopicForTimerDeleteKey',
   'allowRecallWhenBrokerNotWriteable',
   'timerMaxDelaySec',
   'brokerName',

@@ -69,6 +69,7 @@ export interface RecallOptions {
   readonly regionId: string;
   readonly brokerPermission: number;
   readonly recallMessageEnable: boolean;
+  readonly appendTopicForTimerDeleteKey: boolean;
   readonly allowRecallWhenBrokerNotWriteable: boolean;
   readonly timerMaxDelaySec: number;
 }
@@ -97,6 +98,7 @@ export class Recall {
       );
     }
 
+    const key = this.options.appendTopicForTimerDeleteKey ? deleteKey(topic, handle.uniqueKey) : handle.uniqueKey;
     const nowMs = this.deps.host.clock.wallMs();
     const marker = {
       topic,
@@ -110,7 +112,7 @@ export class Recall {
       body: Buffer.from('0'),
       properties:
         pair('TAGS', RECALL_TAG) +
-        pair('TIMER_DEL_UNIQKEY', deleteKey(topic, handle.uniqueKey)) +
+        pair('TIMER_DEL_UNIQKEY', key) +
         (handle.bodyCrc === undefined ? '' : pair(DELETE_BODY_CRC, String(handle.bodyCrc))) +
         pair('UNIQ_KEY', handle.uniqueKey) +
         pair('TIMER_DELIVER_MS', String(handle.dueMs)) +
@@ -134,7 +136,9 @@ export class Recall {
     const reject = (code: number, what: string): never => {
       throw new RequestRejected(code, `recall failed, ${what}`);
     };
-    if (!o.recallMessageEnable) return reject(ResponseCode.NO_PERMISSION, 'operation is forbidden');
+    if (!o.recallMessageEnable) {
+      return reject(ResponseCode.NO_PERMISSION, 'operation is forbidden: set recallMessageEnable=true on the brokers');
+    }
     if (role.current === 'slave') return reject(ResponseCode.SLAVE_NOT_AVAILABLE, 'broker service not available');
     if (!role.isMaster || ((o.brokerPermission & PERM_WRITE) === 0 && !o.allowRecallWhenBrokerNotWriteable)) {
       return reject(ResponseCode.SERVICE_NOT_AVAILABLE, 'broker service not available');

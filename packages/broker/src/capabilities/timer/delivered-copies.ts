@@ -1,7 +1,7 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import { numberOf, propertyOf, TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
 import { messagesWithKey } from '../../core/records/messages-with-key';
-import { DELETE_BODY_CRC, deleteKey } from '../../core/records/timed-properties';
+import { DELETE_BODY_CRC, deleteKeyOf, recalledKeyOf } from '../../core/records/timed-properties';
 import { originMarkOf, originOf } from '../../core/records/record-marks';
 
 /**
@@ -42,13 +42,9 @@ export function isAnyDelivered(store: MessageStore, originals: StoredMessage[], 
   });
 }
 
-/** The `TIMER_DEL_UNIQKEY` of the markers that can refer to a message. */
-export const deleteKeyOf = ({ properties }: StoredMessage): string =>
-  deleteKey(propertyOf(properties, 'REAL_TOPIC') ?? '', propertyOf(properties, 'UNIQ_KEY') ?? '');
-
-/** Whether a record of the timer topic is a delete marker for `message`. */
+/** Whether a delete marker cancels `message`. */
 export const deletes = ({ properties }: Pick<StoredMessage, 'properties'>, message: StoredMessage): boolean =>
-  propertyOf(properties, 'TIMER_DEL_UNIQKEY') === deleteKeyOf(message) &&
+  deleteKeyOf({ properties }) === deleteKeyOf(message) &&
   ['REAL_TOPIC', 'TIMER_OUT_MS'].every(
     (name) => propertyOf(properties, name) === propertyOf(message.properties, name),
   ) &&
@@ -63,7 +59,7 @@ export function targetsOf(
   marker: Pick<StoredMessage, 'properties'>,
   sinceMs = 0,
 ): StoredMessage[] {
-  return messagesWithKey(store, TIMER_TOPIC, propertyOf(marker.properties, 'UNIQ_KEY') ?? '', sinceMs).filter(
+  return messagesWithKey(store, TIMER_TOPIC, recalledKeyOf(marker.properties) ?? '', sinceMs).filter(
     (message) => propertyOf(message.properties, 'TIMER_DEL_UNIQKEY') === undefined && deletes(marker, message),
   );
 }

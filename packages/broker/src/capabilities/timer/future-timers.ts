@@ -1,11 +1,12 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import { decodeMessage, numberOf, propertyOf, TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
 import { isForDeletedTopic, type TopicDeletions } from '../../core/records/destination';
+import { deleteKeyOf } from '../../core/records/timed-properties';
 import type { EarlyReader } from '../../core/storage/timer-sources';
 import { Countdown, aheadByMs } from '../../state/countdown';
 import { readQueue } from '../../state/log-reader';
 import type { LeaderLog, Now } from '../../state/state-machine';
-import { deleteKeyOf, deletes, isDelivered } from './delivered-copies';
+import { deletes, isDelivered } from './delivered-copies';
 import type { TimedRecord } from './files/timer-store';
 import { timedRecordOf } from './timer-copy';
 import type { TimerOutput } from './timer-output';
@@ -132,7 +133,7 @@ export class FutureTimers implements EarlyReader {
   }
 
   private recall(marker: StoredMessage): void {
-    const key = this.output.digest(propertyOf(marker.properties, 'TIMER_DEL_UNIQKEY') ?? '');
+    const key = this.output.digest(deleteKeyOf(marker));
     for (const offset of this.offsetsByKey.get(key) ?? []) {
       const bytes = this.deps.store.recordAtTrustedOffset(offset);
       if (bytes !== undefined && deletes(marker, decodeMessage(bytes))) this.remove(offset);

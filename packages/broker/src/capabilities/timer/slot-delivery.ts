@@ -1,5 +1,5 @@
 import { numberOf, pair, propertyOf, type StoredMessage } from '@batonmq/message';
-import { DELETE_BODY_CRC, deleteKey } from '../../core/records/timed-properties';
+import { DELETE_BODY_CRC, deleteKey, deleteKeyOf } from '../../core/records/timed-properties';
 import type { SlotReader } from './files/slot-reader';
 import { isMarker } from './files/timer-node';
 import { SlotEntries, type TimerEntry } from './slot-entries';
@@ -116,7 +116,7 @@ export class SlotDelivery {
   private addMarker(marker: StoredMessage | undefined): void {
     const own = (name: string): string => propertyOf(marker?.properties ?? '', name) ?? '';
     if (marker !== undefined) {
-      this.deleteKeys.add(this.ports.digest(pair(own('REAL_TOPIC'), own('TIMER_DEL_UNIQKEY')) + own(DELETE_BODY_CRC)));
+      this.deleteKeys.add(this.ports.digest(pair(own('REAL_TOPIC'), deleteKeyOf(marker)) + own(DELETE_BODY_CRC)));
     }
   }
 

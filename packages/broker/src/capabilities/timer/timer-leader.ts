@@ -1,5 +1,6 @@
 import { NotCached, CLOCK_TOLERANCE_MS } from '@batonmq/broker-store/internals';
 import { numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
+import { deleteKeyOf } from '../../core/records/timed-properties';
 import type { EarlyReader } from '../../core/storage/timer-sources';
 import { MAX_CLOCK_SKEW_MS } from '../../state/countdown';
 import type { Leader, LeaderLog, Now } from '../../state/state-machine';
@@ -84,7 +85,7 @@ export class TimerLeader implements Leader<TimerProgress> {
     const { store } = this.deps;
     const slotMs = numberOf(marker.properties, 'TIMER_OUT_MS') ?? 0;
     if (this.round !== undefined && this.dueMs(slotMs) <= this.round.wallMs) return false;
-    if (!this.future.allowsRecall(propertyOf(marker.properties, 'TIMER_DEL_UNIQKEY') ?? '', slotMs)) return false;
+    if (!this.future.allowsRecall(deleteKeyOf(marker), slotMs)) return false;
     const targets = store.reads.attempt(() => this.targetsOf(marker, slotMs));
     const topic = propertyOf(marker.properties, 'REAL_TOPIC') ?? '';
     if (store.reads.attempt(() => isAnyDelivered(store, targets, topic, false))) return false;

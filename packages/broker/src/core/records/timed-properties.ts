@@ -16,10 +16,31 @@ export function withoutTimerRequests(message: MessageInput): MessageInput {
 }
 
 /**
- * The key by which a delete marker identifies a timer message.
+ * Identifies a timer message for its delete markers. It includes the topic, so that permission on one topic cannot
+ * recall the messages of another.
  * @source TimerMessageStore.buildDeleteKey
  */
 export const deleteKey = (topic: string, uniqueKey: string): string => `${topic}+${uniqueKey}`;
+
+/**
+ * The unique key of the message that a delete marker cancels; undefined for a record that is no marker. RocketMQ writes
+ * `TIMER_DEL_UNIQKEY` as that key alone or as its {@link deleteKey}, depending on its release and settings
+ * (news-5.5.md 7.1).
+ * @param properties of a record of the timer topic
+ */
+export function recalledKeyOf(properties: string): string | undefined {
+  const written = propertyOf(properties, 'TIMER_DEL_UNIQKEY');
+  // A producer can choose a unique key that itself looks like the long form. A recall gives its marker that key too.
+  if (written === undefined || written === propertyOf(properties, 'UNIQ_KEY')) return written;
+  const prefix = deleteKey(propertyOf(properties, 'REAL_TOPIC') ?? '', '');
+  return written.startsWith(prefix) ? written.slice(prefix.length) : written;
+}
+
+/** The {@link deleteKey} of a record of the timer topic. For a delete marker, it is that of the message to cancel. */
+export function deleteKeyOf({ properties }: { readonly properties: string }): string {
+  const uniqueKey = recalledKeyOf(properties) ?? propertyOf(properties, 'UNIQ_KEY') ?? '';
+  return deleteKey(propertyOf(properties, 'REAL_TOPIC') ?? '', uniqueKey);
+}
 
 /** Property of a delete marker: it deletes only messages whose body has this CRC. */
 export const DELETE_BODY_CRC = 'batondeletecrc';

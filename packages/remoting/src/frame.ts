@@ -15,6 +15,10 @@ import { UnparsedResponse } from './unparsed-response';
 /** Largest frame, its length field included (com.rocketmq.remoting.frameMaxLength). */
 export const MAX_FRAME_BYTES = 16 * 1024 * 1024;
 
+/** `PRI `, with which every HTTP/2 connection starts, read as the length of a frame. */
+const HTTP2_PREFACE_START = 0x50524920;
+const GRPC_HINT = 'the peer speaks HTTP/2: connect a gRPC client to the grpcServerPort of a proxy, by default 8081';
+
 /**
  * Maximum header size. The largest valid header has 32,767 B of message properties, at up to six bytes each when
  * JSON-escaped. Parsing a header of several MB would block the event loop for a second.
@@ -97,7 +101,7 @@ export class FrameReader {
     const length = bytes.readUInt32BE(at);
     if (length + 4 > this.maxFrameBytes) {
       throw new RemotingError('FRAME_TOO_LARGE', `frame of ${length + 4} B, limit ${this.maxFrameBytes} B`, {
-        hint: 'is the peer a RocketMQ program?',
+        hint: length === HTTP2_PREFACE_START ? GRPC_HINT : 'is the peer a RocketMQ program?',
       });
     }
     if (length < 4) throw new RemotingError('FRAME_MALFORMED', `frame length ${length}, at least 4 expected`);

@@ -29,6 +29,7 @@ import {
   onlyDeclared,
   relayedRequest,
   relayedResponse,
+  withFields,
   type AddressFallback,
   type BufferBudget,
   type HandshakeQueue,
@@ -229,7 +230,10 @@ export class Relay {
     const { groups, host } = this.deps;
     const { request, type, deadlineMs } = call;
     const substitute = groups.substitute(name, type.servedBy !== 'master', this.peer.user);
-    if (substitute === undefined) return this.toMaster(name, call);
+    if (substitute === undefined) {
+      const slave = type.classicSlaveFallback && groups.substitute(name, true, this.peer.user);
+      return slave === undefined ? this.toMaster(name, call) : this.toClassicSlave(name, slave, call);
+    }
     if (changesOnRetry(type)) this.addClientAddress(call);
     try {
       return await this.via(call).invoke(substitute, relayedRequest(request), deadlineMs - host.clock.monotonicMs());
@@ -239,6 +243,23 @@ export class Relay {
       }
       return this.toMaster(name, call);
     }
+  }
+
+  /**
+   * Lets a slave serve what a consumer needs to start, while its group has no master. Routes do not show whether the
+   * slave is in controller mode, where it would hold the request for an election. So the request is marked as one that
+   * must not be forwarded: such a slave then rejects it at once, and it fails like any other that needs the master.
+   */
+  private async toClassicSlave(name: string, slave: string, call: RelayedCall): Promise<RemotingCommand> {
+    const { request, type, signer, deadlineMs } = call;
+    // A further field would invalidate a signature that the proxy cannot renew.
+    const mayMark = signer !== undefined || request.extFields[SIGNATURE] === undefined;
+    const marked = mayMark ? withFields(request, ForwardingHeader.encodeSome({ hop: 0 })) : request;
+    if (mayMark) this.addClientAddress({ ...call, request: marked });
+
+    const leftMs = deadlineMs - this.deps.host.clock.monotonicMs();
+    const response = await this.via(call).invoke(slave, relayedRequest(marked), leftMs);
+    return isNotMaster(type, response) ? this.toMaster(name, call) : response;
   }
 
   private async toMaster(name: string, call: RelayedCall): Promise<RemotingCommand> {

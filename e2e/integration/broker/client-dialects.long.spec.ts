@@ -1,6 +1,6 @@
 import { decodeMessages, encodeBatch, pair } from '@batonmq/message';
-import { Requests } from '@batonmq/protocol';
-import { RequestCode, ResponseCode } from '@batonmq/remoting';
+import { Requests, withHandles } from '@batonmq/protocol';
+import { RequestCode, ResponseCode, decodeReply } from '@batonmq/remoting';
 import { A, RelayedCluster, consumerGroup, pull, send, topic } from '../support/relayed-cluster';
 import { SecuredProxy } from '../support/secured-proxy';
 
@@ -93,4 +93,46 @@ it('a proxy warns once of a client that will fail when there is a second group',
   for (const body of ['one', 'two']) expect(await at.invoke('cluster', send(undefined, body))).toBe(0);
   expect(warn).toHaveBeenCalledTimes(1);
   expect(JSON.stringify(warn.mock.calls)).toMatch(/5\.0\.0.*second replica group/);
+});
+
+describe("NewLife's client for .NET", () => {
+  it('locks and unlocks queue 0, although it leaves zeros out of its JSON', async () => {
+    const run = await RelayedCluster.start();
+    const call = (code: number, clientId: string) => {
+      const body = Buffer.from(JSON.stringify({ consumerGroup, clientId, mqSet: [{ topic, brokerName: A }] }));
+      return run.call({ code, body });
+    };
+    const lock = async (clientId: string) =>
+      Requests.LockBatchMq.response.body.of(await call(RequestCode.LOCK_BATCH_MQ, clientId)).lockOKMQSet;
+
+    expect([await lock('one'), await lock('two')]).toEqual([[{ topic, brokerName: A, queueId: 0 }], []]);
+    expect((await call(RequestCode.UNLOCK_BATCH_MQ, 'one')).code).toBe(ResponseCode.SUCCESS);
+    expect(await lock('two')).toHaveLength(1);
+  });
+
+  it.each(['a proxy', 'the master'])('leaves its group at %s, although it writes `ClientId`', async (where) => {
+    const run = await RelayedCluster.start();
+    const address = where === 'a proxy' ? run.proxy.nameServer : run.master(A).address;
+    await run.call(beat(HEARTBEATS['.NET']), address);
+    expect((await run.registered(A)).consumer).toBe(true);
+    const goodbye = { code: RequestCode.UNREGISTER_CLIENT, header: { ClientId: 'app', consumerGroup } };
+    expect((await run.call(goodbye, address)).code).toBe(ResponseCode.SUCCESS);
+    expect((await run.registered(A)).consumer).toBe(false);
+  });
+});
+
+it('a pop may leave out its zeros, but no ack or offset commit its queue', async () => {
+  const run = await RelayedCluster.start();
+  await run.call(send(A));
+  const call = (code: number, fields: object) =>
+    run.call({ code, header: { consumerGroup, topic, bname: A, ...fields } });
+
+  const popped = await call(RequestCode.POP_MESSAGE, { maxMsgNums: 1, invisibleTime: 60_000 });
+  const { header, body } = decodeReply(Requests.PopMessage, popped);
+  const extraInfo = withHandles(decodeMessages(body), header, A)[0]?.handle;
+  const rejections = [
+    await call(RequestCode.ACK_MESSAGE, { extraInfo, offset: 0 }),
+    await call(RequestCode.UPDATE_CONSUMER_OFFSET, { commitOffset: 1 }),
+  ];
+  for (const { remark } of rejections) expect(remark).toContain('queueId');
 });

@@ -2,9 +2,11 @@ import { join } from 'node:path';
 import { ResponseCode, decodeReply } from '@batonmq/remoting';
 import {
   permissionDifferenceList,
+  requiredFieldList,
   responseDifferenceList,
   sentRequestDifferenceList,
 } from './support/differential/known-differences';
+import { onlyRequiredByUs } from './support/differential/omissions';
 import { requiredPermissions } from './support/differential/permissions';
 import { record, responseDifferences, type Recording } from './support/differential/responses';
 import { sentRequestDifferences } from './support/differential/sent-requests';
@@ -31,6 +33,11 @@ interopSuite('every request, sent to RocketMQ 5.5.0 and to BatonMQ', ['jdk', 'ma
   it("makes the broker send RocketMQ's requests to a client, with their headers and properties", () => {
     expect(java.sentRequests.size).toBe(8);
     expect(sentRequestDifferences(java.sentRequests, ours.sentRequests)).toEqual(sentRequestDifferenceList);
+  });
+
+  it('may leave out each field that RocketMQ does not need, if it comes from a producer or consumer', () => {
+    expect(java.omissions.size).toBeGreaterThan(200);
+    expect(onlyRequiredByUs(java.omissions, ours.omissions)).toEqual(requiredFieldList);
   });
 
   it('gets responses that its declaration decodes', () => {

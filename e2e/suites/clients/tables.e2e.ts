@@ -29,10 +29,16 @@ interopSuite(
 );
 
 const code = (text: string): string => `\`${text}\``;
-const differenceRows = KNOWN_DIFFERENCES.map(({ what, tables = {}, responses, permissions, reason }) => {
-  const subjects = [...Object.values(tables).flat(), ...Object.keys({ ...responses, ...permissions })];
-  return [subjects.length === 0 ? what : `${what}: ${subjects.map(code).join(', ')}`, reason];
-});
+const differenceRows = KNOWN_DIFFERENCES.map(
+  ({ what, tables = {}, responses, permissions, requiredFields = [], reason }) => {
+    const subjects = [
+      ...Object.values(tables).flat(),
+      ...Object.keys({ ...responses, ...permissions }),
+      ...requiredFields,
+    ];
+    return [subjects.length === 0 ? what : `${what}: ${subjects.map(code).join(', ')}`, reason];
+  },
+);
 
 it.each([
   ['differences', [['difference', 'reason'], ...differenceRows]],

@@ -11,9 +11,9 @@ import { standardRequests } from './catalog';
 export const SEND_ID = 'batonSendId';
 
 /**
- * The message property in which a master stores the {@link SEND_ID}. Like every property that only BatonMQ sets, its name
- * has at most 20 lower-case letters and digits. Bridges such as Apache EventMesh turn the properties that RocketMQ does
- * not know into CloudEvents attributes, and drop a message that has any other name.
+ * The message property in which a master stores the {@link SEND_ID}. Like every property that only BatonMQ sets, its
+ * name has at most 20 lower-case letters and digits. Bridges such as Apache EventMesh turn the properties that RocketMQ
+ * does not know into CloudEvents attributes, and drop a message that has any other name.
  */
 export const SEND_ID_PROPERTY = 'batonsendid';
 

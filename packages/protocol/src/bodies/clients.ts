@@ -101,7 +101,7 @@ export const queueLocks = object({
   consumerGroup: name,
   clientId: name,
   onlyThisBroker: maybe(boolean),
-  mqSet: v.array(messageQueue),
+  mqSet: list(messageQueue),
 });
 
 /** @source SetMessageRequestModeRequestBody */

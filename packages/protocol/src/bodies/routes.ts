@@ -1,7 +1,8 @@
 import type { Decoded } from './codecs';
 import { boolean, integer, list, maybe, name, object, or, string, table } from './schemas';
 
-export const messageQueue = object({ brokerName: name, queueId: integer, topic: name });
+/** Some clients, such as NewLife's for .NET, leave zeros out of their JSON. */
+export const messageQueue = object({ brokerName: name, queueId: or(integer, 0), topic: name });
 /** One queue of a topic in one replica group. @source MessageQueue */
 export type MessageQueue = Decoded<typeof messageQueue>;
 

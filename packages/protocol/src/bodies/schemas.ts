@@ -113,7 +113,7 @@ const jsonKey = v.pipe(
 );
 
 /** A map whose keys are JSON objects, as fastjson writes it; empty if absent. */
-export const objectMap = <Key, In, Out>(key: Schema<Key>, value: Schema<In, Out>) =>
+export const objectMap = <Key, In, Out>(key: v.GenericSchema<unknown, Key>, value: Schema<In, Out>) =>
   or(
     entriesOf(v.pipe(jsonKey, key as v.GenericSchema), value) as unknown as Schema<
       ReadonlyMap<Key, In>,

@@ -107,7 +107,13 @@ function ackOf(value: unknown): BatchAck[] {
   const retry = text('r', 'retry');
   const bits = text('b', 'bitSet');
   const startOffset = number('so', 'startOffset');
-  if (group === undefined || topic === undefined || bits === undefined || startOffset < 0) return [];
+  const queueId = number('q', 'queueId');
+  const reviveQueueId = number('rq', 'reviveQueueId');
+  const popTime = number('pt', 'popTime');
+  const invisibleTime = number('it', 'invisibleTime');
+  if (group === undefined || topic === undefined || bits === undefined) return [];
+  // Java reads a missing number as 0, and may then acknowledge other messages than the client means.
+  if (Math.min(startOffset, queueId, reviveQueueId, popTime, invisibleTime) < 0) return [];
   if (retry !== '0' && retry !== '1' && retry !== '2') return [];
 
   return [
@@ -116,10 +122,10 @@ function ackOf(value: unknown): BatchAck[] {
       topic,
       retry,
       startOffset,
-      queueId: number('q', 'queueId'),
-      reviveQueueId: number('rq', 'reviveQueueId'),
-      popTime: number('pt', 'popTime'),
-      invisibleTime: number('it', 'invisibleTime'),
+      queueId,
+      reviveQueueId,
+      popTime,
+      invisibleTime,
       offsets: bitsOf(bits).map((bit) => startOffset + bit),
     },
   ];

@@ -60,7 +60,8 @@ export const UnregisterClient = defineRequest({
   code: RequestCode.UNREGISTER_CLIENT,
   kind: 'control',
   header: {
-    clientID: text(),
+    /** Not read: a broker knows a client by its connection. */
+    clientID: optional(text()),
     producerGroup: optional(text()),
     consumerGroup: optional(text()),
   },

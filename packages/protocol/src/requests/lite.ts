@@ -27,14 +27,16 @@ export const PopLiteMessage = defineRequest({
     /** The parent topic. */
     topic: text(),
     maxMsgNum: int32(),
-    invisibleTime: int64(),
+    invisibleTime: orElse(int64(), 0),
     /** Long-poll timeout, in ms after bornTime. */
-    pollTime: int64(),
+    pollTime: orElse(int64(), 0),
     bornTime: orElse(int64(), 0),
     /** Unchanged on a retry, which then gets the messages of the lost response. */
     attemptId: optional(text()),
     /** BatonMQ extension: the caller has the client's subscriptions, and sends them on `needsSubscriptions`. */
     hasSubscriptions: sentAs('batonHasSubscriptions', optional(flag(false))),
+    /** BatonMQ extension: all messages of the response belong to the same lite topic. */
+    wantsOneLiteTopic: sentAs('batonWantsOneLiteTopic', optional(flag(false))),
   },
   response: {
     header: {

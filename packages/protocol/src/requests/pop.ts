@@ -11,6 +11,8 @@ import { batchAckBody } from '../pop/batch-ack';
 // Requests of pop consumers (broker.md 14.1).
 
 const queue = { consumerGroup: text(), topic: text(), queueId: int32() };
+/** Java gives the numbers of these requests the default 0. An ack must name its queue, like the rest of its message. */
+const polledQueue = { ...queue, queueId: orElse(int32(), 0) };
 
 const popMessageResponseFields = {
   popTime: orElse(int64(), 0),
@@ -27,11 +29,11 @@ export const PopMessage = defineRequest({
   kind: 'read',
   header: {
     /** A negative queueId pops from all queues. */
-    ...queue,
-    maxMsgNums: int32(),
-    invisibleTime: int64(),
+    ...polledQueue,
+    maxMsgNums: orElse(int32(), 0),
+    invisibleTime: orElse(int64(), 0),
     /** Long-poll timeout, in ms after bornTime. */
-    pollTime: int64(),
+    pollTime: orElse(int64(), 0),
     bornTime: orElse(int64(), 0),
     /** Start position of a group without a committed offset: 0 earliest, 1 latest. */
     initMode: orElse(int32(), 0),
@@ -53,7 +55,7 @@ export const PopMessage = defineRequest({
 export const PeekMessage = defineRequest({
   code: RequestCode.PEEK_MESSAGE,
   kind: 'read',
-  header: { ...queue, maxMsgNums: int32() },
+  header: { ...polledQueue, maxMsgNums: orElse(int32(), 0) },
   response: { header: popMessageResponseFields, body: bytesBody },
   servedBy: 'replica',
   retry: 'idempotent',
@@ -125,8 +127,8 @@ export const ChangeMessageInvisibleTime = defineRequest({
 export const Notification = defineRequest({
   code: RequestCode.NOTIFICATION,
   header: {
-    ...queue,
-    pollTime: int64(),
+    ...polledQueue,
+    pollTime: orElse(int64(), 0),
     bornTime: orElse(int64(), 0),
     order: flag(false),
     attemptId: optional(text()),
@@ -158,7 +160,7 @@ export const Notification = defineRequest({
 
 export const PollingInfo = defineRequest({
   code: RequestCode.POLLING_INFO,
-  header: queue,
+  header: polledQueue,
   response: { header: { pollingNum: int32() } },
   servedBy: 'broker',
   retry: 'idempotent',

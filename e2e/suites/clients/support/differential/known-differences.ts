@@ -8,6 +8,8 @@ export interface KnownDifference {
   readonly responses?: Readonly<Record<string, string>>;
   /** Entries of `sentRequestDifferences`, by request. */
   readonly sentRequests?: Readonly<Record<string, string>>;
+  /** Lines of `onlyRequiredByUs`. */
+  readonly requiredFields?: readonly string[];
   /** Lines of `Comparison.differences`, which runs the random sequences. */
   readonly sequences?: readonly RegExp[];
   /** The permissions that BatonMQ and RocketMQ require, by step. */
@@ -55,7 +57,6 @@ const TABLES: readonly KnownDifference[] = [
         'commitLogRecoverMaxNum',
         'enableLiteEventMode',
         'popReviveSkipIfGroupAbsent',
-        'appendTopicForTimerDeleteKey',
         'timerRecallToTimeWheelEnable',
         'timerWheelSnapshotIntervalMs',
         'metricsExportBatchMaxDataPoints',
@@ -235,10 +236,47 @@ const REQUESTS: readonly KnownDifference[] = [
     responses: { DELETE_TOPIC_IN_BROKER_LIST: 'code 0, Java 3', DELETE_SUBSCRIPTION_GROUP_LIST: 'code 0, Java 3' },
   },
   {
-    what: 'A rejected pop has no header fields',
+    what: 'A rejected pop, or an empty pop of lite topics, has no header fields',
     reason: 'RocketMQ sends zeros, which clients do not read.',
     sequences: [/ pop header\.(invisibleTime|popTime|restNum): none, Java 0$/, / pop header\.reviveQid: none, /],
-    responses: { 'POP_MESSAGE, unknown names': 'lacks invisibleTime, popTime, restNum, reviveQid' },
+    responses: {
+      'POP_MESSAGE, unknown names': 'lacks invisibleTime, popTime, restNum, reviveQid',
+      POP_LITE_MESSAGE: 'lacks invisibleTime, orderCountInfo, popTime, reviveQid',
+    },
+  },
+  {
+    what: 'Fields that only BatonMQ requires',
+    reason: 'Permissions are checked on the group and the topic.',
+    requiredFields: [
+      'ACK_MESSAGE.consumerGroup',
+      'BATCH_ACK_MESSAGE.body.acks[].c',
+      'CHANGE_MESSAGE_INVISIBLETIME.consumerGroup',
+      'LITE_SUBSCRIPTION_CTL.body.subscriptionSet[].group',
+      'LITE_SUBSCRIPTION_CTL.body.subscriptionSet[].topic',
+      'LOCK_BATCH_MQ.body.mqSet[].topic',
+      'QUERY_CONSUMER_OFFSET.consumerGroup',
+      'UNLOCK_BATCH_MQ.body.mqSet[].topic',
+    ],
+  },
+  {
+    what: 'Fields that only BatonMQ requires',
+    reason: 'With the default 0, the request could acknowledge other messages.',
+    requiredFields: ['so', 'q', 'rq', 'pt', 'it'].map((name) => `BATCH_ACK_MESSAGE.body.acks[].${name}`),
+  },
+  {
+    what: 'Fields that only BatonMQ requires',
+    reason: 'RocketMQ reports success, but the lock would not keep other consumers from the queue.',
+    requiredFields: [
+      'LOCK_BATCH_MQ.body.clientId',
+      'LOCK_BATCH_MQ.body.mqSet[].brokerName',
+      'UNLOCK_BATCH_MQ.body.clientId',
+      'UNLOCK_BATCH_MQ.body.mqSet[].brokerName',
+    ],
+  },
+  {
+    what: 'Fields that only BatonMQ requires',
+    reason: 'RocketMQ reports no error, but the consumer would never get a message.',
+    requiredFields: ['LITE_SUBSCRIPTION_CTL.body.subscriptionSet[].clientId', 'POP_LITE_MESSAGE.maxMsgNum'],
   },
   {
     what: 'Response fields that are left out',
@@ -319,7 +357,8 @@ const BEHAVIOR: readonly KnownDifference[] = [
   },
   {
     what: 'Remoting consumers see `batonsendid` on messages that passed a proxy or a slave, or that BatonMQ’s client sent',
-    reason: 'It lets a send be retried after a failover without a duplicate. Brokers drop or replace a copy of it. Like all properties that only BatonMQ sets, its name is valid in CloudEvents.',
+    reason:
+      'It lets a send be retried after a failover without a duplicate. Brokers drop or replace a copy of it. Like all properties that only BatonMQ sets, its name is valid in CloudEvents.',
     sequences: [/ messages\[]\.properties\.batonsendid: \S+, Java none$/],
   },
   {
@@ -449,6 +488,7 @@ export const sentRequestDifferenceList = Object.fromEntries(
 export const permissionDifferenceList = Object.fromEntries(
   KNOWN_DIFFERENCES.flatMap(({ permissions = {} }) => Object.entries(permissions)),
 );
+export const requiredFieldList = KNOWN_DIFFERENCES.flatMap(({ requiredFields = [] }) => requiredFields).sort();
 
 export const sequencePatterns = KNOWN_DIFFERENCES.flatMap(({ sequences = [] }) => sequences);
 

@@ -5,8 +5,9 @@ import { LocalCluster } from 'batonmq';
 import { brokersOf, masterOf } from '../../../../harness/cluster';
 import { eventually } from '../../../../harness/deadline';
 import { JavaCluster } from '../../../../harness/java-cluster';
+import { recordOmissions, type Omissions } from './omissions';
 import { QUICK_CHECKS, recordSentRequests, type SentRequests } from './sent-requests';
-import { steps, type Responses } from './steps';
+import { deletionSteps, steps, type Responses, type Step } from './steps';
 
 const TIMEOUT_MS = 60_000;
 
@@ -14,6 +15,7 @@ const TIMEOUT_MS = 60_000;
 export interface Recording {
   readonly responses: Responses;
   readonly sentRequests: SentRequests;
+  readonly omissions: Omissions;
 }
 
 /** Starts a cluster with a master and a slave, sends it all steps and stops it. */
@@ -46,15 +48,19 @@ export async function record(implementation: 'batonmq' | 'java', directory: stri
     const addresses = { master, slave, namesrv: cluster.namesrvAddress, controller: cluster.controllerAddress };
     const sentRequests = await recordSentRequests(master);
     const responses = new Map<string, RemotingCommand>();
-    for (const step of steps) {
+    const run = async (step: Step): Promise<void> => {
       const attempt = async (): Promise<boolean> => {
         const response = await client.invoke(addresses[step.to], step.request(responses), TIMEOUT_MS);
         responses.set(step.name, response);
         return response.code === ResponseCode.SUCCESS;
       };
       await (step.eventually ? eventually(TIMEOUT_MS, `${step.name} at ${implementation}`, attempt) : attempt());
-    }
-    return { responses, sentRequests };
+    };
+
+    for (const step of steps.filter((one) => !deletionSteps.includes(one))) await run(step);
+    const omissions = await recordOmissions(client, addresses, responses);
+    for (const step of deletionSteps) await run(step);
+    return { responses, sentRequests, omissions };
   } finally {
     await client.stop();
     await cluster.stop();

@@ -164,7 +164,7 @@ const messaging: Step[] = [
   step(R.EndTransaction, (earlier) => ({
     topic,
     producerGroup,
-    tranStateTableOffset: 0,
+    tranStateTableOffset: sent(earlier, 'SEND_MESSAGE_V2, half').queueOffset,
     commitLogOffset: logOffset(earlier, 'SEND_MESSAGE_V2, half'),
     commitOrRollback: 8,
     fromTransactionCheck: false,
@@ -317,12 +317,53 @@ const deletions: Step[] = [
   step(R.DeleteTopicInNamesrv, { topic }),
 ];
 
-const scripted = [...messaging, ...administration, ...coordination];
+const liteConsumer = { clientId, consumerGroup: 'sessions', topic: 'Chats' };
+const lite: Step[] = [
+  ...variant(
+    'lite',
+    step(R.UpdateAndCreateTopic, { topic: 'Chats', ...topicSettings, attributes: '+message.type=LITE' }),
+    step(
+      R.UpdateAndCreateSubscriptionGroup,
+      {},
+      { groupName: 'sessions', attributes: { '+lite.bind.topic': 'Chats' } },
+    ),
+  ),
+  step(
+    R.LiteSubscriptionCtl,
+    {},
+    {
+      subscriptionSet: [
+        {
+          action: 'PARTIAL_ADD',
+          clientId,
+          group: 'sessions',
+          topic: 'Chats',
+          liteTopicSet: ['one'],
+          offsetOption: { type: 'POLICY', value: 0 },
+        },
+      ],
+    },
+  ),
+  step(R.PopLiteMessage, () => ({ ...poll(), ...liteConsumer, maxMsgNum: 1, invisibleTime: 600_000 })),
+];
+
+const scripted = [...messaging, ...lite, ...administration, ...coordination];
 const isOwn = (code: number): boolean => code >= 30_000 && code <= 32_767;
 /** All other RocketMQ requests are sent without fields, so a new declaration is compared without being listed here. */
 const remaining = [...standardRequests.values()]
   .filter(({ code, name }) => !isOwn(code) && ![...scripted, ...deletions].some((one) => one.name === name))
   .map((type) => step(type, {}));
 
+/** The steps after which the topics and groups are gone. */
+export const deletionSteps: readonly Step[] = deletions;
+
 /** Every RocketMQ request at least once, in an order in which they succeed. */
 export const steps: readonly Step[] = [...scripted, ...remaining, ...deletions];
+
+const OTHER_CLIENT_STEPS = ['GET_CONSUMER_LIST_BY_GROUP', 'QUERY_MESSAGE', 'VIEW_MESSAGE_BY_ID', 'UNREGISTER_CLIENT'];
+
+/** The requests of producers and consumers, each once. */
+export const clientSteps: readonly Step[] = [
+  ...steps.filter(({ name }) => OTHER_CLIENT_STEPS.includes(name)),
+  ...[...messaging, ...lite].filter(({ name, type }) => name === type.name && type.kind !== 'change'),
+];

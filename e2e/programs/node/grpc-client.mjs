@@ -25,6 +25,10 @@ const consumer = new PushConsumer({
       const text = String(body);
       emit('received', { body: text, attempt, corrupted });
       seen.add(text);
+      if (text === 'in 2 s' && options.slowMs !== undefined) {
+        await new Promise((resolve) => setTimeout(resolve, Number(options.slowMs)));
+        emit('handled');
+      }
       return text === 'rejected once' && attempt === 1 ? ConsumeResult.FAILURE : ConsumeResult.SUCCESS;
     },
   },

@@ -29,6 +29,9 @@ class Listener(MessageListener):
         body = message.body.decode()
         emit("received", body=body, attempt=message.delivery_attempt, corrupted=bool(message.corrupted))
         seen.add(body)
+        if body == "in 2 s" and "slowMs" in options:
+            time.sleep(int(options["slowMs"]) / 1000)
+            emit("handled")
         rejected = body == "rejected once" and message.delivery_attempt == 1
         return ConsumeResult.FAILURE if rejected else ConsumeResult.SUCCESS
 

@@ -19,7 +19,7 @@ export interface Call extends CallContext {
   /** Where the entries of its batches are charged. @internal */
   readonly memory?: Pool | undefined;
   /** @internal */
-  readonly transport?: Pick<GrpcCall, 'whenClosed'> | undefined;
+  readonly transport?: Pick<GrpcCall, 'whenClosed' | 'trackResponse'> | undefined;
 }
 
 /** The memory that a waiting long poll is charged besides its request. */

@@ -7,6 +7,7 @@ export {
   type GrpcMethods,
   type GrpcStream,
   type GrpcTransport,
+  type ResponseTracker,
 } from './grpc/transport';
 export { messagingService, type MethodDefinition } from './grpc/service';
 export type { Call } from './call';

@@ -125,7 +125,7 @@ export class Messaging implements Lifecycle {
 
     const deliveries = new Deliveries(brokers);
     const receiptLookup = new ReceiptLookup(brokers);
-    const renewals = new Renewals(host, deliveries, receiptLookup, config, (key) => sessions.isDisconnected(key));
+    const renewals = new Renewals(host, deliveries, receiptLookup, config);
     this.renewals = renewals;
     sessions.onLeave(({ key }) => renewals.release(key));
 

@@ -49,7 +49,10 @@ describe('auto-renewal of a message', () => {
   it('stops when its user may no longer receive it', async () => {
     const { world, renewals, given } = setUp();
     let isAllowed = true;
-    renewals.add('client', given, { group: 'g', topic: 't', handle: readHandle(given) }, 1, 'u', () => isAllowed);
+    renewals.add('client', given, { group: 'g', topic: 't', handle: readHandle(given) }, 1, {
+      user: 'u',
+      isAllowed: () => isAllowed,
+    });
     await world.run(2 * MINUTE, () => false);
     expect(renewals.size).toBe(1);
     isAllowed = false;
@@ -144,7 +147,7 @@ it('releases the messages of many clients 512 at a time, and stops after that', 
   const endOfTick = jest.spyOn(host.timers, 'endOfTick').mockImplementation(() => {});
   renewals.forget('client', given);
   for (let id = 0; id < 1000; id++) {
-    renewals.add(`c${id}`, given, { group: 'g', topic: 't', handle: readHandle(given) }, 1, 'u');
+    renewals.add(`c${id}`, given, { group: 'g', topic: 't', handle: readHandle(given) }, 1, { user: 'u' });
   }
   const stopped = renewals.stop().then(() => calls.length);
   for (const released of [0, 512]) {

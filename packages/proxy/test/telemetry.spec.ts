@@ -86,18 +86,18 @@ describe('telemetry', () => {
   });
 
   it('tracks a transactional producer until its session times out after two minutes', async () => {
-    const { world, sessions, transactions, take } = setUp();
+    const { world, call, sessions, transactions, take } = setUp();
     await take(publisher);
     await take(publisher);
     expect([...transactions]).toEqual(['t']);
     expect(sessions.producersOf('t')).toHaveLength(1);
     await world.run(MINUTE, () => false);
-    expect(sessions.touch('c')).toBe(true);
+    expect(sessions.touch(call)).toBe(true);
     await world.run(1.5 * MINUTE, () => false);
     expect(sessions.producersOf('t')).toHaveLength(1);
     await world.run(1.5 * MINUTE, () => false);
     expect(sessions.producersOf('t')).toEqual([]);
-    expect(sessions.touch('c')).toBe(false);
+    expect(sessions.touch(call)).toBe(false);
   });
 });
 

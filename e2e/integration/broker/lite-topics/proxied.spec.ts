@@ -27,6 +27,48 @@ async function proxied(...parameters: Parameters<typeof liteFixture>) {
   return { ...fixture, proxy, receiving, receive: () => fixture.run(receiving()), invoke, sync };
 }
 
+describe('a push consumer, which handles the messages of one response in sequence', () => {
+  const NAMES = ['a', 'b', 'c', 'd'];
+
+  async function withBacklog() {
+    const fixture = await proxied();
+    await fixture.sync(COMPLETE_ADD, NAMES);
+    for (const name of NAMES) await fixture.send(name, `${name}0`, `${name}1`);
+    const client = fixture.proxy.client('c');
+    const push = async (attemptId: string): Promise<string> => {
+      const request = { group, messageQueue: { topic, broker: { name: 'broker-a' } }, autoRenew: true, attemptId };
+      const responses = await fixture.run(client.receive(32, request));
+      return responses.flatMap(({ message }) => message?.body.toString() ?? []).join();
+    };
+    return { ...fixture, push };
+  }
+
+  it('gets one lite topic per response', async () => {
+    const { push } = await withBacklog();
+    const responses = [];
+    for (const attemptId of NAMES) responses.push(await push(attemptId));
+    expect(responses.sort()).toEqual(['a0,a1', 'b0,b1', 'c0,c1', 'd0,d1']);
+  });
+
+  it.each(['the same master', 'the next master'])(
+    'gets the same batch when it repeats an attempt at %s',
+    async (at) => {
+      const { push, failover, sync, send } = await withBacklog();
+      for (const attemptId of ['first', 'second']) await push(attemptId);
+      const lost = await push('third');
+      // A lite topic that comes before the lost batch.
+      await sync(COMPLETE_ADD, ['d', 'e', 'a', 'b', 'c']);
+      await send('e', 'e0');
+      if (at === 'the next master') await failover();
+      expect(await push('third')).toBe(lost);
+    },
+  );
+
+  it('differs from a simple consumer, which gets many at once', async () => {
+    expect(await (await withBacklog()).receive()).toHaveLength(8);
+  });
+});
+
 describe('the proxy', () => {
   it('registers the subscriptions with a new master, also during a poll that began before it knew them', async () => {
     const { cluster, receiving, sync, send, run } = await proxied();

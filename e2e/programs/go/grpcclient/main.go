@@ -52,6 +52,10 @@ func main() {
 			body, attempt := string(message.GetBody()), message.GetDeliveryAttempt()
 			wire.Emit(event{"received", body, attempt})
 			seen.Store(body, true)
+			if slowMs := options.Number("slowMs", 0); body == "in 2 s" && slowMs > 0 {
+				time.Sleep(time.Duration(slowMs) * time.Millisecond)
+				wire.Emit(event{Event: "handled"})
+			}
 			if body == "rejected once" && attempt == 1 {
 				return rocketmq.FAILURE
 			}

@@ -6,6 +6,7 @@ import { silentLog } from '@batonmq/host';
 import { silentLimits } from '@batonmq/host/internals';
 import { Pool } from '@batonmq/remoting/internals';
 import { BidirectionalCall } from './bidirectional-call';
+import { Liveness } from './liveness';
 import type { CallOwner } from './server-call';
 
 /** Large enough to be charged to the user: a command of up to 8 KiB is not. */
@@ -30,6 +31,7 @@ afterAll(async () => {
 /** A connection whose commands are charged to `budget`. */
 const connectionOf = (budget: Pool): CallOwner => ({
   remote: '127.0.0.1:1',
+  liveness: new Liveness({ monotonicMs: () => 0, wallMs: () => 0 }, undefined),
   user: 'alice',
   log: silentLog,
   maxMessageBytes: COMMAND_BYTES,

@@ -5,7 +5,7 @@ import { Duplex } from 'node:stream';
 import { silentLimits } from '@batonmq/host/internals';
 import { Client, Metadata, compressionAlgorithms, credentials, status, type ChannelOptions } from '@grpc/grpc-js';
 import { nodeHost, silentLog } from '@batonmq/host';
-import type { GrpcCall, GrpcMethod, GrpcStream } from '@batonmq/proxy';
+import type { GrpcCall, GrpcMethod, GrpcStream, ResponseTracker } from '@batonmq/proxy';
 import { RawGrpcClient, prefixOf } from '../../test/raw-grpc-client';
 import { nodeAcceptor } from '../node-acceptor';
 import { frame } from './framing';
@@ -443,5 +443,43 @@ describe.each(MODES)('a connection, %s', (_mode, setUp) => {
     stream.write(frame(Array(90).fill(Buffer.alloc(100_000))));
     expect(await statusOf(stream)).toBe(status.RESOURCE_EXHAUSTED);
     expect(await statusOf(begin('/echo').end(HELLO))).toBe(status.OK);
+  });
+});
+
+describe.each(MODES)('a tracked response, %s', (_mode, setUp) => {
+  async function respondTo(request: Buffer) {
+    const server = await setUp();
+    const stream = server.begin('/wait');
+    stream.end(frame([request]));
+    const call = await server.entered;
+    const response = call.trackResponse?.() as ResponseTracker;
+    const closed = new Promise<void>((resolve) => call.whenClosed?.(resolve));
+    server.release();
+    return { ...server, stream, response, closed };
+  }
+
+  it('is in doubt only once its connection has closed', async () => {
+    const { stream, response, closed, server } = await respondTo(Buffer.from('hello'));
+    await Promise.all([statusOf(stream), closed]);
+    expect(response.mayBeLost).toBe(false);
+    await server.stop();
+    while (!response.mayBeLost) await new Promise(setImmediate);
+    expect(response.ping()).toBe(0);
+  });
+
+  it('is in doubt if the client resets the call before all is sent', async () => {
+    const { stream, response, closed } = await respondTo(Buffer.alloc(MAX_BYTES));
+    await once(stream, 'response');
+    stream.close(constants.NGHTTP2_CANCEL);
+    await closed;
+    expect(response.mayBeLost).toBe(true);
+  });
+
+  it('tells how long a ping has been unanswered', async () => {
+    const { response, clock } = await respondTo(Buffer.from('hello'));
+    expect(response.ping()).toBe(0);
+    clock.nowMs += 5000;
+    expect(response.ping()).toBe(5000);
+    while (response.ping() > 0) await new Promise(setImmediate);
   });
 });

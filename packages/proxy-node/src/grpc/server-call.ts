@@ -1,9 +1,10 @@
 import { constants, type IncomingHttpHeaders, type OutgoingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import { errorFields, textOf, type Logger } from '@batonmq/host';
-import { GrpcStatus, type GrpcCall } from '@batonmq/proxy';
+import { GrpcStatus, type GrpcCall, type ResponseTracker } from '@batonmq/proxy';
 import type { Payer, Reservation } from '@batonmq/remoting/internals';
 import { GrpcError, MessageReader, frame } from './framing';
 import { CONTENT_TYPE, failureTrailers } from './headers';
+import { TrackedResponse, type Liveness } from './liveness';
 
 /** What a call needs from its connection. */
 export interface CallOwner {
@@ -13,6 +14,7 @@ export interface CallOwner {
   user: string | undefined;
   readonly log: Logger;
   readonly maxMessageBytes: number;
+  readonly liveness: Liveness;
   /** Charges memory to the connection, which may close it. @param bytes negative to release memory */
   charge(bytes: number): void;
   /** Who is charged for the messages that methods are handling. Closing the connection would not release them. */
@@ -59,6 +61,7 @@ export abstract class ServerCall implements GrpcCall {
   /** Set when the call ends. */
   private trailers: OutgoingHttpHeaders | undefined = undefined;
   private closeListener: (() => void) | undefined = undefined;
+  private tracked: TrackedResponse | undefined = undefined;
 
   constructor(
     protected readonly owner: CallOwner,
@@ -101,6 +104,11 @@ export abstract class ServerCall implements GrpcCall {
   whenClosed(listener: () => void): void {
     if (this.stream[CALL] === undefined) listener();
     else this.closeListener = listener;
+  }
+
+  trackResponse(): ResponseTracker {
+    this.tracked ??= new TrackedResponse(this.owner.liveness);
+    return this.tracked;
   }
 
   /** Starts reading the request. */
@@ -162,6 +170,7 @@ export abstract class ServerCall implements GrpcCall {
   }
 
   protected closed(): void {
+    if (this.tracked !== undefined) this.tracked.wasReset = this.stream.rstCode !== constants.NGHTTP2_NO_ERROR;
     this.stream[CALL] = undefined;
     this.reader.clear();
     this.meter();

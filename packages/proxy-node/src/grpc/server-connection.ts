@@ -14,6 +14,7 @@ import { BidirectionalCall } from './bidirectional-call';
 import type { CallBatcher } from './call-batcher';
 import { GrpcError } from './framing';
 import { CONTENT_TYPE, checkEncoding, failureTrailers, timeoutOf } from './headers';
+import { Liveness } from './liveness';
 import { respondWithTrailers, type CallOwner, type ServerCall } from './server-call';
 import { SingleRequestCall } from './single-request-call';
 
@@ -69,6 +70,7 @@ export class ServerConnection implements CallOwner {
   readonly remote: string;
   readonly log: Logger;
   readonly maxMessageBytes: number;
+  readonly liveness: Liveness;
   /** Resolves when the socket has closed. */
   readonly closed: Promise<void>;
   user: string | undefined = undefined;
@@ -97,6 +99,7 @@ export class ServerConnection implements CallOwner {
     this.closed = new Promise((resolve) => socket.on('error', () => socket.destroy()).once('close', resolve)).then(
       () => {
         stopPings();
+        this.liveness.close();
         this.meterSocket();
         this.cancelIdleTimer();
       },
@@ -111,6 +114,7 @@ export class ServerConnection implements CallOwner {
       .on('error', (error) => this.log.debug({ remote: this.remote, error: textOf(error) }, 'HTTP/2 session failed'))
       .on('stream', (stream, headers, _flags, raw: string[] = []) => this.accept(stream, headers, bytesOf(raw)))
       .once('connect', () => this.session.destroyed || this.session.setLocalWindowSize(CONNECTION_WINDOW_BYTES));
+    this.liveness = new Liveness(deps.host.clock, this.session);
     this.checkIdle();
   }
 

@@ -7,7 +7,7 @@ import type { Sessions } from './sessions';
  * @throws StatusError UNRECOGNIZED_CLIENT_TYPE if the client has no session on this proxy
  */
 export async function heartbeat(sessions: Sessions, call: Call): Promise<object> {
-  if (!sessions.touch(clientKeyOf(call))) throw unknown(call);
+  if (!sessions.touch(call)) throw unknown(call);
   return { status: OK };
 }
 
@@ -18,7 +18,7 @@ export function keepingAlive<T extends Readonly<Record<string, Serve>>>(sessions
   const wrapped = Object.entries(all).map(([name, serve]): [string, Serve] => [
     name,
     (request, call, write) => {
-      sessions.touch(clientKeyOf(call));
+      sessions.touch(call);
       return serve(request, call, write);
     },
   ]);

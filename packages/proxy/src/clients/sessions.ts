@@ -32,6 +32,8 @@ export interface Session {
   /** Undefined if the client has sent no settings to this proxy. */
   channel: TelemetryChannel | undefined;
   seenMs: number;
+  /** `ip:port` of its latest call. */
+  latestRemote: string;
   /** Whether a call has arrived since `channel` closed. */
   hasOutlivedChannel?: boolean;
   reservation: Reservation;
@@ -125,7 +127,7 @@ export class Sessions {
     const bytes = entryBytes([key, clientId, session.settings, session.topics]);
     const reservation = this.reserve(described, bytes, before?.reservation);
     if (before !== undefined) this.removeFromIndexes(before);
-    const entered = { ...described, bytes, reservation, seenMs: this.host.clock.monotonicMs() };
+    const entered = { ...described, bytes, reservation, seenMs: this.host.clock.monotonicMs(), latestRemote: remote };
     this.known.set(key, entered);
     if (session.group === undefined) {
       for (const topic of session.topics) this.produces(entered, topic);
@@ -195,11 +197,12 @@ export class Sessions {
     return this.known.get(key);
   }
 
-  /** @returns false when the client is unknown */
-  touch(key: string): boolean {
-    const session = this.known.get(key);
+  /** Records a call. @returns false when the client is unknown */
+  touch(call: Call): boolean {
+    const session = this.known.get(clientKeyOf(call));
     if (session === undefined) return false;
     session.seenMs = this.host.clock.monotonicMs();
+    session.latestRemote = call.remote;
     session.hasOutlivedChannel = session.channel?.isClosed === true;
     return true;
   }

@@ -32,7 +32,7 @@ export class Telemetry {
 
   /** @throws StatusError, which ends the stream */
   async take(command: TelemetryCommand, call: Call, channel: TelemetryChannel): Promise<void> {
-    this.sessions.touch(clientKeyOf(call));
+    this.sessions.touch(call);
     if (!command.settings) return this.clientCommands.take(command, clientKeyOf(call));
     const response = { status: OK, settings: await this.register(command.settings, call, channel) };
     channel.send(response);

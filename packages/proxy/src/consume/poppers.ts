@@ -24,6 +24,8 @@ export interface PopParams extends Subscription {
   readonly brokerName: string;
   readonly count: number;
   readonly invisibleMs: number;
+  /** Whether the client is a push consumer. */
+  readonly isPush: boolean;
   /** The client's, if it sends one and its messages are ordered. */
   readonly attemptId: string | undefined;
 }

@@ -18,6 +18,7 @@ import { millisOf, timeOf } from '../time';
 import type { ClientBodies, ClientBody } from './client-bodies';
 import type { Deliveries, Delivery } from './deliveries';
 import { matcherOf, readFilter, type Filter } from './filter';
+import { mayLackResponse } from './may-lack-response';
 import { PendingReceive, type PopResult, type ReceivePlan } from './pending-receive';
 import type { Popped } from './popped';
 import type { Popper } from './poppers';
@@ -37,7 +38,7 @@ export interface ReceiveDeps {
   readonly host: Pick<Host, 'clock' | 'timers' | 'limits' | 'log' | 'random' | 'checksums'>;
   readonly clientBodies: ClientBodies;
   readonly config: ProxySettings;
-  readonly sessions: Pick<Sessions, 'of' | 'registerReceiver'>;
+  readonly sessions: Pick<Sessions, 'of' | 'registerReceiver' | 'isDisconnected'>;
   readonly popperFor: (call: Call, group: string, settings: GroupSettings) => Popper;
   readonly routes: Pick<Routes, 'of'>;
   readonly metadataCache: Pick<MetadataCache, 'group'>;
@@ -139,7 +140,7 @@ export class ReceiveMessage {
     const nowMs = clock.monotonicMs();
     const endMs = nowMs + this.pollMs(request, call, call.deadlineMs - nowMs);
     const receive = { request, call, params, popper, write };
-    const popParams = { ...params, clientId: call.clientId, attemptId };
+    const popParams = { ...params, clientId: call.clientId, attemptId, isPush: request.autoRenew };
     const onLate = (response: RemotingCommand, brokerName: string): void =>
       void this.abandon(popper.decode(response, brokerName), params, call);
 
@@ -230,15 +231,14 @@ export class ReceiveMessage {
     const { host, sessions, renewals } = this.deps;
     // Renewals end with the session, so none may start after it has ended during the wait.
     const isRenewed = params.isRenewed && sessions.of(clientKeyOf(call)) !== undefined;
+    const recipient = isRenewed && { user: userOf(call), isAllowed, mayLackMessage: mayLackResponse(sessions, call) };
     const topic = request.messageQueue?.topic;
     write({ status: OK });
     for (const [index, body] of bodies.entries()) {
       const popped = messages[index] as Popped;
       const handle = writeHandle(popped.handle);
       const attempt = popped.reconsumeTimes + 1;
-      if (isRenewed) {
-        renewals.add(clientKeyOf(call), handle, deliveryOf(popped, params), attempt, userOf(call), isAllowed);
-      }
+      if (recipient) renewals.add(clientKeyOf(call), handle, deliveryOf(popped, params), attempt, recipient);
       write({ message: receivedMessage(host, popped.message, topic, handle, attempt, body) });
     }
   }

@@ -21,11 +21,21 @@ const minRenewAheadMs = (config: ProxySettings): number =>
 export const maxRenewAheadMs = (config: ProxySettings): number =>
   Math.max(minRenewAheadMs(config), (config.defaultInvisibleTimeMills * 2) / 3);
 
+/** The client to which a response has delivered messages. */
+interface Recipient {
+  readonly user?: string | undefined;
+  /** Whether the user may still receive the messages. The proxy renews them with its own credentials. */
+  readonly isAllowed?: (() => boolean) | undefined;
+  /**
+   * While this is true, the messages are not renewed, because nothing would ever acknowledge one that was lost on its
+   * way. They are not released either: the client may still be processing them, and can acknowledge them at any proxy.
+   */
+  readonly mayLackMessage?: (() => boolean) | undefined;
+}
+
 /** Times are monotonic, because the wall clocks of the proxy and the broker may differ or jump. */
-interface Renewal {
+interface Renewal extends Recipient {
   readonly clientKey: string;
-  readonly user: string | undefined;
-  readonly isAllowed: (() => boolean) | undefined;
   /** The handle that the client has. */
   readonly given: string;
   delivery: Delivery;
@@ -75,11 +85,6 @@ export class Renewals {
     private readonly deliveries: Pick<Deliveries, 'changeInvisibleTime'>,
     private readonly receiptLookup: Pick<ReceiptLookup, 'isHandledElsewhere'>,
     private readonly config: ProxySettings,
-    /**
-     * The messages of such a client are not renewed. They are not released either: it may be reconnecting, here or to
-     * another proxy, and still be processing them.
-     */
-    private readonly isDisconnected: (clientKey: string) => boolean = () => false,
   ) {
     this.count = new Pool(host.limits, declareLimit('renewedMessages'), MAX_MESSAGES);
   }
@@ -108,15 +113,13 @@ export class Renewals {
   /**
    * Call right after the pop.
    * @param given the handle that the client receives
-   * @param isAllowed whether the user may still receive the message. The proxy renews it with its own credentials
    */
   add(
     clientKey: string,
     given: string,
     delivery: Delivery,
     attempt: number,
-    user?: string,
-    isAllowed?: () => boolean,
+    { user, isAllowed, mayLackMessage }: Recipient = {},
   ): void {
     this.forget(clientKey, given);
     if (!this.count.admits(user)) return this.drop({ clientKey, given }, `a proxy renews ${MAX_MESSAGES} messages`);
@@ -135,6 +138,7 @@ export class Renewals {
       clientKey,
       user,
       isAllowed,
+      mayLackMessage,
       given,
       delivery,
       attempt,
@@ -198,11 +202,16 @@ export class Renewals {
     for (const ofClient of this.held.values()) {
       for (const held of ofClient.values()) {
         if (held.renewing !== undefined) continue;
+        // Asked in every round, because the answer can depend on a ping that an earlier round has sent.
+        const isInDoubt = held.mayLackMessage?.() === true;
         if (nowMs > held.lastMs) {
           this.drop(held, 'renewMaxTimeMillis is exceeded');
         } else if (nowMs > held.expiresMs) {
-          this.drop(held, 'the invisible time ended before a renewal');
-        } else if (held.expiresMs - nowMs <= aheadMs && !this.isDisconnected(held.clientKey)) {
+          this.drop(
+            held,
+            isInDoubt ? 'the connection to the client broke' : 'the invisible time ended before a renewal',
+          );
+        } else if (held.expiresMs - nowMs <= aheadMs && !isInDoubt) {
           this.backlogOf(held).due.push(held);
         }
       }

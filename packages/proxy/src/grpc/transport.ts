@@ -10,6 +10,17 @@ export const GrpcStatus = {
   INTERNAL: 13,
 } as const;
 
+/** What a transport knows of a response after its call has ended. It retains neither the call nor its connection. */
+export interface ResponseTracker {
+  /** The client may not have the response: its connection has closed, or its call was reset before all was sent. */
+  readonly mayBeLost: boolean;
+  /**
+   * Pings the connection, unless such a ping is still unanswered.
+   * @returns for how many milliseconds it has been unanswered
+   */
+  ping(): number;
+}
+
 /** One gRPC call, as the transport presents it to a method. */
 export interface GrpcCall {
   /** `ip:port` */
@@ -29,6 +40,8 @@ export interface GrpcCall {
    * this method, unread responses do not delay receives.
    */
   whenClosed?(listener: () => void): void;
+  /** Call before responding. Without this method, messages are renewed for as long as their client is connected. */
+  trackResponse?(): ResponseTracker;
 }
 
 /** A call that streams in both directions. Its methods do nothing once it is `cancelled`. */

@@ -25,13 +25,23 @@ interface Deps {
 export const litePopper = ({ host, brokers, routes, liteConsumers }: Deps): Popper => ({
   isPerClient: true,
   async pop(
-    { clientId, group, topic, brokerName, filter, count, invisibleMs, attemptId = newAttemptId(host) },
+    { clientId, group, topic, brokerName, filter, count, invisibleMs, isPush, attemptId = newAttemptId(host) },
     context,
   ) {
     if (filter.type !== 'TAG') {
       throw new StatusError('ILLEGAL_FILTER_EXPRESSION', 'lite topics cannot be filtered by SQL');
     }
-    const header = { clientId, consumerGroup: group, topic, maxMsgNum: count, invisibleTime: invisibleMs, attemptId };
+    const header = {
+      clientId,
+      consumerGroup: group,
+      topic,
+      maxMsgNum: count,
+      invisibleTime: invisibleMs,
+      attemptId,
+      // Push consumers handle the messages of one response in sequence, with all retries of each, and different
+      // responses concurrently. A lite topic would therefore wait for those before it in the same response.
+      wantsOneLiteTopic: isPush,
+    };
     const pop = (hasSubscriptions: boolean) =>
       brokers.invoke(
         brokerName,

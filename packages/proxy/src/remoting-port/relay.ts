@@ -20,6 +20,7 @@ import {
   type SilentConnections,
   LimitExceeded,
   SIGNATURE,
+  accessKeyOf,
   clientMemoryOf,
   commandOf,
   contentBytesOf,
@@ -253,7 +254,7 @@ export class Relay {
   private async toClassicSlave(name: string, slave: string, call: RelayedCall): Promise<RemotingCommand> {
     const { request, type, signer, deadlineMs } = call;
     // A further field would invalidate a signature that the proxy cannot renew.
-    const mayMark = signer !== undefined || request.extFields[SIGNATURE] === undefined;
+    const mayMark = signer !== undefined || accessKeyOf(request) === undefined;
     const marked = mayMark ? withFields(request, ForwardingHeader.encodeSome({ hop: 0 })) : request;
     if (mayMark) this.addClientAddress({ ...call, request: marked });
 

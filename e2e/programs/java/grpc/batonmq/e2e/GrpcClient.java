@@ -21,7 +21,8 @@ import org.apache.rocketmq.client.apis.producer.TransactionResolution;
  * Sends every kind of message with the official 5.x client, and consumes them, until its standard input ends.
  *
  * <p>Topics: orders (normal), steps (FIFO), later (delayed), payments (transactions), each with {@code suffix}. Events: ready, when the group has a start offset in
- * each topic; received {body, attempt}; asked {body}, for the outcome of a transaction; sent, when all are.
+ * each topic; received {body, attempt}; asked {body}, for the outcome of a transaction; sent, when all are. With {@code slowMs},
+ * the handler of the delayed message runs for that long, and then emits handled.
  */
 public final class GrpcClient {
     private static final String[] TOPICS = {"orders", "steps", "later", "payments"};
@@ -38,8 +39,18 @@ public final class GrpcClient {
         Program.run(() -> new GrpcClient().run(new Options(args)));
     }
 
+    private void handleSlowly(int slowMs) {
+        try {
+            Thread.sleep(slowMs);
+            events.emit("handled");
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     private void run(Options options) throws Exception {
         suffix = options.text("suffix");
+        int slowMs = options.number("slowMs", 0);
         ClientConfiguration configuration = ClientConfiguration.newBuilder()
             .setEndpoints(options.text("endpoint"))
             .setRequestTimeout(Duration.ofSeconds(10))
@@ -57,6 +68,9 @@ public final class GrpcClient {
                 events.emit("received", "body", body, "attempt", message.getDeliveryAttempt());
                 boolean rejected = body.equals("rejected once") && message.getDeliveryAttempt() == 1;
                 seen.add(body);
+                if (body.equals("in 2 s") && slowMs > 0) {
+                    handleSlowly(slowMs);
+                }
                 return rejected ? ConsumeResult.FAILURE : ConsumeResult.SUCCESS;
             })
             .build();

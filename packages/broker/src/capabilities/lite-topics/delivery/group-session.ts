@@ -20,6 +20,8 @@ export interface LiteClient {
   isComplete: boolean;
   /** The ids of its latest pops, oldest first. */
   readonly attemptIds: string[];
+  /** The latest batch that this master has given it. */
+  latestBatch: { readonly liteTopic: string; readonly attemptId: string | undefined } | undefined;
   /** The sender of its first request, who is charged for the client and its subscriptions. */
   readonly payer: Payer;
   reservation: Reservation;
@@ -109,6 +111,7 @@ export class GroupSession {
       seenMs,
       isComplete: this.group.isWildcard,
       attemptIds: [],
+      latestBatch: undefined,
       payer,
       reservation: payer.reserve(CLIENT_BYTES),
     };

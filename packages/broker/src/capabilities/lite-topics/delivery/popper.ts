@@ -32,6 +32,7 @@ export interface PopCall {
   readonly maxCount: number;
   readonly invisibleMs: number;
   readonly attemptId: string | undefined;
+  readonly wantsOneLiteTopic?: boolean | undefined;
 }
 
 /** The next batch of one lite topic. */
@@ -76,6 +77,7 @@ export class Popper {
       try {
         state.cursors.set(session.group, one.liteTopic, cursor, client.payer);
         session.block(one.liteTopic, invisibleMs, attemptId);
+        client.latestBatch = { liteTopic: one.liteTopic, attemptId };
         batches.push(one);
         failures.push(...cursor.leases.slice(0, one.offsets.length).map((lease) => lease.failures));
       } catch (error) {
@@ -129,7 +131,8 @@ export class Popper {
     let count = 0;
     let bytes = 0;
     let examined = 0;
-    for (const liteTopic of candidates) {
+    for (const liteTopic of call.wantsOneLiteTopic ? this.lostBatchFirst(call) : candidates) {
+      if (call.wantsOneLiteTopic && found.length > 0) break;
       if (count >= call.maxCount || bytes >= MAX_RESPONSE_BYTES || examined++ >= MAX_EXAMINED) break;
       try {
         const one = reads.attempt(() =>
@@ -161,6 +164,37 @@ export class Popper {
     if (candidates.size > 0 || scanned !== undefined || session.scan?.openCount !== openCount) inbox.wake();
     else if (session.scan?.isPaused) session.resumeScanLater();
     return found;
+  }
+
+  /**
+   * The candidates, beginning with the one whose batch an earlier attempt of this pop has taken. If a pop of one lite
+   * topic returned another one, the client would go on to its next attempt id, and that batch would wait for the end of
+   * its invisible time.
+   */
+  private *lostBatchFirst(call: PopCall): Iterable<string> {
+    const { candidates } = call.client.inbox;
+    const lost = this.liteTopicOfAttempt(call);
+    if (lost !== undefined && candidates.has(lost)) yield lost;
+    yield* candidates;
+  }
+
+  private liteTopicOfAttempt({ state, session, client, attemptId }: PopCall): string | undefined {
+    const { latestBatch, inbox } = client;
+    if (attemptId === undefined) return undefined;
+    if (latestBatch !== undefined) return latestBatch.attemptId === attemptId ? latestBatch.liteTopic : undefined;
+
+    // The earlier attempt may have been served by the previous master, and then only a cursor has its id.
+    let examined = 0;
+    for (const liteTopic of inbox.candidates) {
+      if (examined++ >= MAX_EXAMINED) break;
+      try {
+        const { cursor } = this.core.store.reads.attempt(() => state.cursors.get(session.group, liteTopic));
+        if (cursor.attemptId === attemptId) return liteTopic;
+      } catch {
+        // A cursor that must be loaded is not recent, and `collect` reports any other failure.
+      }
+    }
+    return undefined;
   }
 
   /** Adds to a load what the next candidates need, so that they are loaded in parallel. */

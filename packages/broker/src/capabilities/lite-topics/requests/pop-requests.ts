@@ -84,7 +84,8 @@ export class PopRequests {
       return popped.batches.length > 0;
     };
 
-    const call = (): PopCall => ({ ...this.consumer(header, request, peer), maxCount, invisibleMs, attemptId });
+    const wanted = { maxCount, invisibleMs, attemptId, wantsOneLiteTopic: header.wantsOneLiteTopic };
+    const call = (): PopCall => ({ ...this.consumer(header, request, peer), ...wanted });
     return this.poll({
       request,
       peer,

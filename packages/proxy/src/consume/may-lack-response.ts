@@ -1,0 +1,27 @@
+import { clientKeyOf, type Call } from '../call';
+import type { Sessions } from '../clients/sessions';
+
+/** A client that makes calls answers a ping much sooner. It is less than the default period of renewals. */
+const MAX_PING_MS = 3000;
+
+/**
+ * Returns a test of whether a client may lack the response to `call`. Call this function before responding, and the
+ * test periodically.
+ *
+ * The protocol does not confirm that messages have arrived, and a client that reconnects does not say which ones it
+ * has. So all responses on a connection are in doubt once it has closed or been replaced.
+ *
+ * A connection that a network has dropped stays open here for up to two minutes. It counts as replaced if the client
+ * calls on another one, and this one answers no ping. Neither sign is enough by itself: a client can use several
+ * connections at once, and a handler that blocks its process also delays the answers to pings.
+ */
+export function mayLackResponse(sessions: Pick<Sessions, 'of' | 'isDisconnected'>, call: Call): () => boolean {
+  const clientKey = clientKeyOf(call);
+  const { remote } = call;
+  const response = call.transport?.trackResponse?.();
+  return () => {
+    if (response?.mayBeLost === true || sessions.isDisconnected(clientKey)) return true;
+    const hasOtherConnection = sessions.of(clientKey)?.latestRemote !== remote;
+    return hasOtherConnection && (response?.ping() ?? 0) >= MAX_PING_MS;
+  };
+}

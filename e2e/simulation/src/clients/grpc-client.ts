@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { messagingService, type Messaging } from '@batonmq/proxy';
+import { messagingService, type Messaging, type ResponseTracker } from '@batonmq/proxy';
 import type { Credentials } from '@batonmq/remoting';
 
 export const GRPC_OK = 20000;
@@ -25,6 +25,7 @@ export async function callProxy(
   user: Credentials | undefined,
   method: string,
   request: object,
+  connection?: ResponseTracker,
 ): Promise<GrpcResponse[]> {
   const codec = messagingService[method];
   if (codec === undefined) throw new Error(`unknown method ${method}`);
@@ -39,6 +40,7 @@ export async function callProxy(
     credentials,
     deadlineMs,
     cancelled: false,
+    transport: connection && { trackResponse: () => connection },
   };
   const stream = proxy.streamingHandlers[method];
   if (stream === undefined) return [(await proxy.unaryHandlers[method]?.(decoded, call)) as GrpcResponse];

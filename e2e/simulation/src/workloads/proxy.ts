@@ -1,6 +1,6 @@
 import { defaultsOf } from '@batonmq/config';
 import { DLQ_PREFIX } from '@batonmq/message';
-import { proxyConfig, Messaging, type ProxySettings } from '@batonmq/proxy';
+import { proxyConfig, Messaging, type ProxySettings, type ResponseTracker } from '@batonmq/proxy';
 import { BROKER_NAME } from '@batonmq/testing';
 import { GRPC_OK, callProxy, type GrpcResponse } from '../clients/grpc-client';
 import { TestTopic } from '../clients/test-topic';
@@ -21,9 +21,11 @@ export const proxySettings = (context: WorkloadContext): ProxySettings => ({
   }),
 });
 
+const QUICK_RENEWALS = { defaultInvisibleTimeMills: 4000, renewAheadTimeMillis: 1000, renewSchedulePeriodMillis: 500 };
+
 /**
  * 5.x clients send, receive and acknowledge through the proxy. A message that is never acknowledged becomes a dead
- * letter.
+ * letter. The consumer is sometimes a push consumer, whose messages the proxy renews until their connection breaks.
  */
 export const proxy: Workload = {
   name: 'proxy',
@@ -34,10 +36,15 @@ export const proxy: Workload = {
     const consumer = await topic.createGroup(group.name, { retryMaxTimes: 1 });
     const model = topic.model.subscribe(group.name);
     const host = context.host('server');
-    const server = new Messaging(host, proxySettings(context), () => 8081);
+    const server = new Messaging(host, { ...proxySettings(context), ...QUICK_RENEWALS }, () => 8081);
     await server.start();
-    const call = async ({ credentials }: WireClient, method: string, request: object): Promise<GrpcResponse[]> =>
-      (await context.attempt(callProxy(server, host, credentials, method, request))) ?? [];
+    const call = async (
+      { credentials }: WireClient,
+      method: string,
+      request: object,
+      connection?: ResponseTracker,
+    ): Promise<GrpcResponse[]> =>
+      (await context.attempt(callProxy(server, host, credentials, method, request, connection))) ?? [];
 
     context.produce(200, async () => {
       const message = topic.model.add();
@@ -51,9 +58,11 @@ export const proxy: Workload = {
     });
 
     const poison = 'm-1';
+    let hasSeenPoison = false;
     const handle = async ({ message }: GrpcResponse): Promise<void> => {
       if (message === undefined) return;
       const consumption = model.deliver(message.body);
+      hasSeenPoison ||= consumption.message.body === poison;
       if (consumption.message.body === poison) return void consumption.failures++;
       consumption.processed = true;
       const { messageId, receiptHandle } = message.systemProperties;
@@ -65,14 +74,19 @@ export const proxy: Workload = {
       if (response?.status?.code === GRPC_OK) model.commit(consumption);
     };
     context.consume(async () => {
-      const responses = await call(consumer, 'ReceiveMessage', {
+      const connection = { mayBeLost: false, ping: () => 0 };
+      const request = {
         group,
         messageQueue: { topic: resource, broker: { name: BROKER_NAME } },
         batchSize: 16,
         invisibleDuration: { seconds: 3 },
         longPollingTimeout: { seconds: 2 },
-      });
+        autoRenew: !hasSeenPoison || context.random.chance(0.5),
+      };
+      const responses = await call(consumer, 'ReceiveMessage', request, connection);
       await Promise.all(responses.map(handle));
+      // The client reconnects at once, and has lost what it has not acknowledged.
+      connection.mayBeLost = true;
     });
 
     // Responses that a fault loses use up attempts too, so any message may end here.

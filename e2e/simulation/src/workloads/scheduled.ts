@@ -54,16 +54,25 @@ export const recall: Workload = {
       const { message, reply } = await sendTimer(topic);
       if (!reply.ok || context.random.chance(0.3)) return reply.ok;
       message.state = 'unknown';
-      const { ok } = await topic.producer.call(RequestCode.RECALL_MESSAGE, {
-        topic: topic.name,
-        recallHandle: reply.fields['recallHandle'],
-      });
+      const recallHandle = String(reply.fields['recallHandle']);
+      // Such a marker would also cancel the other messages with the same key.
+      const isForeign = !context.has('reused-keys') && context.random.chance(0.5);
+      const { ok } = await (isForeign
+        ? sendMarker(topic, recallHandle)
+        : topic.producer.call(RequestCode.RECALL_MESSAGE, { topic: topic.name, recallHandle }));
       context.note(`recall of ${message.body}: ${ok}`);
       if (ok) message.state = 'cancelled';
       return ok;
     });
   },
 };
+
+/** Sends a delete marker as a tool does, or as a RocketMQ master would have left it, with either form of the key. */
+function sendMarker({ name, producer, context }: TestTopic, recallHandle: string) {
+  const [, , , dueMs, id] = String(Buffer.from(recallHandle, 'base64url')).split(' ');
+  const key = context.random.pick([id, `${name}+${id}`]);
+  return producer.send(name, Buffer.from('0'), { TIMER_DELIVER_MS: dueMs, TIMER_DEL_UNIQKEY: key });
+}
 
 async function sendTimer(topic: TestTopic) {
   const { context } = topic;

@@ -1,6 +1,7 @@
 import { Countdown, Cursors, DeletionLog, GroupSession, ensureTopic, type BrokerCore } from '@batonmq/broker/internals';
 import { decodeMessage, isSystemTopic, propertyOf } from '@batonmq/message';
 import { Requests, ForwardingHeader } from '@batonmq/protocol';
+import { Messaging } from '@batonmq/proxy';
 import { SWITCH, at, isolate, kill, repeat, round } from '../../src/mutants/script';
 import type { Scene } from '../../src/scenario/incidents';
 import { inBrokers, itDetects, type Mutant } from './it-detects';
@@ -173,6 +174,28 @@ const mutants: readonly Mutant<BrokerCore>[] = [
     },
     detectedBy: /^lite-exclusive: two owners/,
   },
+  {
+    name: 'a delete marker cancels nothing unless its key has the form that BatonMQ writes',
+    script: { workloads: ['recall'], rounds: [round(8000)] },
+    mutate: ({ putHooks }) => putHooks.addStamp((properties) => properties.replace('+', '-')),
+    detectedBy: /^recall: .* received cancelled message/,
+  },
 ];
+
+itDetects({
+  name: 'a proxy renews the messages of a broken connection for as long as their client is connected',
+  script: { workloads: ['proxy'], rounds: [round(2000)] },
+  patch: () => {
+    const { start } = Messaging.prototype;
+    const spy = jest.spyOn(Messaging.prototype, 'start').mockImplementation(function (this: Messaging) {
+      const { renewals } = this as unknown as { renewals: { add(...parameters: unknown[]): void } };
+      const add = renewals.add.bind(renewals);
+      renewals.add = (clientKey, given, delivery, attempt) => add(clientKey, given, delivery, attempt);
+      return start.call(this);
+    });
+    return () => spy.mockRestore();
+  },
+  detectedBy: /^proxy: .*m-1 was not redelivered/,
+});
 
 for (const mutant of mutants) itDetects({ ...mutant, mutate: inBrokers(({ core }) => mutant.mutate?.(core)) });

@@ -31,6 +31,11 @@ describe('a remoting client behind a proxy, while one of two groups is out', () 
     expect(rejection.code).toBe(ResponseCode.SYSTEM_ERROR);
     expect(rejection.tookMs).toBeLessThan(PROMPT_MS);
     expect((await run.call(pull(A))).code).toBe(ResponseCode.SUCCESS);
+
+    // Unlike a classic slave, it serves no offsets.
+    const offset = await run.call(Requests.QueryConsumerOffset.request({ consumerGroup, topic, queueId: 0, bname: A }));
+    expect(offset.code).toBe(ResponseCode.SYSTEM_ERROR);
+    expect(offset.tookMs).toBeLessThan(PROMPT_MS);
   });
 
   it('does not wait for a group that died while no request was made', async () => {

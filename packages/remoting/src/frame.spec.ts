@@ -154,6 +154,10 @@ describe('bad frames (21.2 to 21.4)', () => {
     expect(codeFrom(() => readAll([...bytes].map((byte) => Buffer.from([byte]))))).toBe(expected);
   });
 
+  it('tells a gRPC client where to connect', () => {
+    expect(() => readAll([Buffer.from('PRI * HTTP/2.0\r\n')])).toThrow(/gRPC client to the grpcServerPort of a proxy/);
+  });
+
   it('a header that fills the frame leaves no body', () => {
     expect(readAll([framed(0, '{}')])[0]).toMatchObject({ code: 0, body: undefined });
   });

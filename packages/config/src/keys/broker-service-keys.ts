@@ -38,7 +38,7 @@ export const brokerTransactionKeys = {
   recallMessageEnable: flag(false, { live: true, doc: 'allows delayed messages to be recalled' }),
   appendTopicForTimerDeleteKey: flag(false, {
     live: true,
-    doc: 'a recall names its message as `topic+id`, which RocketMQ 5.3.2 to 5.4 need; both forms are always read',
+    doc: 'a recall names its message as `topic+id`, which RocketMQ 5.3.2 to 5.3.4 need; both forms are always read',
   }),
   allowRecallWhenBrokerNotWriteable: flag(true, { live: true, doc: 'allows recalls while the broker is not writable' }),
 };

@@ -21,10 +21,11 @@ const PROPERTIES = { ...SIZES, recallMessageEnable: 'true' };
 const COUNT = 600;
 const RECALL_EVERY = 10;
 const PENDING = 60;
+const NOT_RECALLED = Array.from({ length: PENDING }, (_, n) => n).filter((n) => n % RECALL_EVERY !== 0);
 /** Long enough for a clean stop, a copy and the start of the other broker. */
 const PENDING_MS = 75_000;
 /** A message of `PENDING_MS` is rolled after 30 s, and one of `UNROLLED_MS` is not. */
-const ROLLING = { ...SIZES, timerRollWindowSlot: '30' };
+const ROLLING = { ...PROPERTIES, timerRollWindowSlot: '30' };
 const UNROLLED_MS = 27_000;
 /** Delivered before the takeover. */
 const EARLIER = 20;
@@ -92,7 +93,7 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
   });
 
   // Both directions mostly wait for the messages to become due, so they run at the same time.
-  it('pending in our store are delivered by the Java broker 5.4.0, and the reverse', async () => {
+  it('pending in our store are delivered by the Java broker 5.4.0, and the reverse, unless recalled', async () => {
     for (const result of await Promise.allSettled([fromOursToJava(), fromJavaToOurs()])) {
       if (result.status === 'rejected') throw result.reason;
     }
@@ -101,7 +102,7 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
   async function fromOursToJava(): Promise<void> {
     await cluster.createTopic('ours-to-java', 2);
     const sending: ProgramEvent[] = [];
-    const times = { count: PENDING, minMs: PENDING_MS, spreadMs: 10_000 };
+    const times = { count: PENDING, minMs: PENDING_MS, spreadMs: 10_000, recallEvery: RECALL_EVERY };
     const program = run(cluster.namesrvAddress, 'ours-to-java', times, sending);
     await program.first('sent', 60_000);
     await new Promise((resolve) => setTimeout(resolve, 3_000));
@@ -130,13 +131,16 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
         minMs: number,
         spreadMs: number,
         events: ProgramEvent[],
+        more = {},
       ) => {
-        const program = run(java.namesrvAddress, topic, { count, minMs, spreadMs }, events);
+        const program = run(java.namesrvAddress, topic, { count, minMs, spreadMs, ...more }, events);
         await program.first('sent', 60_000);
         return program;
       };
       await (await sendTimed('earlier', EARLIER, 2_000, 0, [])).stop();
-      await (await sendTimed('java-to-ours', PENDING, PENDING_MS, 5_000, sending)).stop();
+      await (
+        await sendTimed('java-to-ours', PENDING, PENDING_MS, 5_000, sending, { recallEvery: RECALL_EVERY })
+      ).stop();
       // Once this message is delivered, those before it have been rolled.
       const clock = await sendTimed('clock', 1, 32_000, 0, []);
       await clock.first('delivered', 120_000);
@@ -145,7 +149,7 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
     } finally {
       await java.stop();
     }
-    const log = await deliverWithOurBroker(store, ['java-to-ours', 'unrolled']);
+    const log = await deliverWithOurBroker(store, { 'java-to-ours': NOT_RECALLED.length, unrolled: PENDING });
     const line = log.split('\n').find((one) => one.includes("replaying RocketMQ's timer messages"));
     const from = Number(/from\W+(\d+)/.exec(line ?? '')?.[1]);
     expect(from).toBeGreaterThan(0);
@@ -154,7 +158,7 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
     expect(await messagesOf(store, 'earlier')).toHaveLength(EARLIER);
     expect(await messagesOf(store, 'unrolled')).toHaveLength(PENDING);
     const stored = await messagesOf(store, 'java-to-ours');
-    expect(stored.map(({ n }) => n).sort((a, b) => a - b)).toEqual(Array.from({ length: PENDING }, (_, n) => n));
+    expect(stored.map(({ n }) => n).sort((a, b) => a - b)).toEqual(NOT_RECALLED);
     for (const { n, storedAt } of stored) {
       const due = Number(sending.find((event) => event.event === 'timed' && event['n'] === n)?.['due']);
       expect(storedAt).toBeGreaterThan(due - 1_000);
@@ -166,8 +170,9 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
     const program = run(namesrv, topic, { count: 0, minMs: 0, spreadMs: 0 }, events);
     try {
       const timed = numbersOf(sending, 'timed');
-      expect(timed.length).toBe(PENDING);
-      await eventually(120_000, 'all messages', () => new Set(numbersOf(events, 'delivered')).size === timed.length);
+      expect(timed.length).toBe(NOT_RECALLED.length);
+      await eventually(120_000, 'all messages', () => timed.every((n) => numbersOf(events, 'delivered').includes(n)));
+      expect(numbersOf(events, 'delivered').filter((n) => !NOT_RECALLED.includes(n))).toEqual([]);
       for (const { due, stored } of events.filter(({ event }) => event === 'delivered')) {
         expect(Number(stored)).toBeGreaterThan(Number(due) - 1_000);
       }
@@ -179,9 +184,10 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
 
   /**
    * Runs a standalone broker on the store until the pending messages are in their topics, then stops it cleanly.
+   * @param expected the number of messages by topic
    * @returns its log
    */
-  async function deliverWithOurBroker(store: string, topics: readonly string[]): Promise<string> {
+  async function deliverWithOurBroker(store: string, expected: Readonly<Record<string, number>>): Promise<string> {
     const port = (await freePorts(4)) + 2;
     const properties = {
       ...ROLLING,
@@ -201,10 +207,10 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
     };
     try {
       await broker.start();
-      for (const topic of topics) {
+      for (const [topic, total] of Object.entries(expected)) {
         await eventually(120_000, `all messages of ${topic}`, async () => {
           const counts = await Promise.all([0, 1, 2, 3].map((queueId) => countIn(topic, queueId)));
-          return counts.reduce((sum, count) => sum + count) >= PENDING;
+          return counts.reduce((sum, count) => sum + count) >= total;
         });
       }
       return broker.output;

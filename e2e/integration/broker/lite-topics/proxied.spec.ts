@@ -32,7 +32,7 @@ describe('a push consumer, which handles the messages of one response in sequenc
 
   async function withBacklog() {
     const fixture = await proxied();
-    await fixture.sync(COMPLETE_ADD, NAMES);
+    await fixture.sync(COMPLETE_ADD, ['late', ...NAMES]);
     for (const name of NAMES) await fixture.send(name, `${name}0`, `${name}1`);
     const client = fixture.proxy.client('c');
     const push = async (attemptId: string): Promise<string> => {
@@ -53,12 +53,11 @@ describe('a push consumer, which handles the messages of one response in sequenc
   it.each(['the same master', 'the next master'])(
     'gets the same batch when it repeats an attempt at %s',
     async (at) => {
-      const { push, failover, sync, send } = await withBacklog();
+      const { push, failover, send } = await withBacklog();
       for (const attemptId of ['first', 'second']) await push(attemptId);
       const lost = await push('third');
-      // A lite topic that comes before the lost batch.
-      await sync(COMPLETE_ADD, ['d', 'e', 'a', 'b', 'c']);
-      await send('e', 'e0');
+      // The next master looks at this lite topic first.
+      await send('late', 'x');
       if (at === 'the next master') await failover();
       expect(await push('third')).toBe(lost);
     },

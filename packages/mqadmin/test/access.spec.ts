@@ -4,8 +4,14 @@ import { join } from 'node:path';
 import { Producer } from '@batonmq/client';
 import { startCluster, type LiveCluster } from '@batonmq/testing';
 import { mqadmin } from './command-line';
+import { virtual } from './virtual-machine';
 
-const LIMIT_MS = 120_000;
+jest.mock('@batonmq/host', () => ({
+  ...jest.requireActual<object>('@batonmq/host'),
+  nodeHost: () => virtual.host,
+  freePorts: async (count: number) => virtual.freePorts(count),
+}));
+
 const ADMIN = ['--accessKey', 'admin', '--secretKey', 'secret'];
 
 describe('mqadmin and the client with access control', () => {
@@ -16,7 +22,6 @@ describe('mqadmin and the client with access control', () => {
     const producer = new Producer({
       nameServers: mq.nameServers,
       credentials: { accessKey, secretKey },
-      sendTimeoutMs: LIMIT_MS,
     });
     try {
       return (await producer.send({ topic: 'orders', body: 'a book' })).brokerName;
@@ -27,33 +32,38 @@ describe('mqadmin and the client with access control', () => {
     }
   };
 
-  beforeAll(async () => {
-    mq = await startCluster({
-      brokerProperties: {
-        authenticationEnabled: 'true',
-        authorizationEnabled: 'true',
-        initAuthenticationUser: '{"username":"admin","password":"secret"}',
-        innerClientAuthenticationCredentials: '{"accessKey":"admin","secretKey":"secret"}',
-      },
-    });
-  }, LIMIT_MS);
-  afterAll(() => mq?.stop(), LIMIT_MS);
+  beforeAll(
+    virtual.run(async () => {
+      mq = await startCluster({
+        brokerProperties: {
+          authenticationEnabled: 'true',
+          authorizationEnabled: 'true',
+          initAuthenticationUser: '{"username":"admin","password":"secret"}',
+          innerClientAuthenticationCredentials: '{"accessKey":"admin","secretKey":"secret"}',
+        },
+      });
+    }),
+  );
+  afterAll(virtual.run(() => mq?.stop()));
 
-  it('sets, lists and deletes a quota', async () => {
-    const update = async (...rates: string[]) => (await run('updateQuota', ...everywhere, '-u', '*', ...rates)).code;
-    expect(await update()).not.toBe(0);
-    expect([
-      await update('--sentBytes', '1000', '--changes', '5'),
-      await update('--readBytes', '0', '--changes', '-1'),
-    ]).toEqual([0, 0]);
-    expect((await run('listQuota', ...everywhere)).out).toMatch(/\* +- +1000 +unlimited +-/);
-    expect((await run('deleteQuota', ...everywhere, '-u', '*')).code).toBe(0);
-    expect((await run('listQuota', ...everywhere)).out).not.toContain('*');
-  }, 120_000);
+  it(
+    'sets, lists and deletes a quota',
+    virtual.run(async () => {
+      const update = async (...rates: string[]) => (await run('updateQuota', ...everywhere, '-u', '*', ...rates)).code;
+      expect(await update()).not.toBe(0);
+      expect([
+        await update('--sentBytes', '1000', '--changes', '5'),
+        await update('--readBytes', '0', '--changes', '-1'),
+      ]).toEqual([0, 0]);
+      expect((await run('listQuota', ...everywhere)).out).toMatch(/\* +- +1000 +unlimited +-/);
+      expect((await run('deleteQuota', ...everywhere, '-u', '*')).code).toBe(0);
+      expect((await run('listQuota', ...everywhere)).out).not.toContain('*');
+    }),
+  );
 
   it(
     'exports the users to a private file, and imports only such a file',
-    async () => {
+    virtual.run(async () => {
       const directory = mkdtempSync(join(tmpdir(), 'users-'));
       const file = join(directory, 'users.json');
       const master = (await mq.admin.replicaGroup('broker-a'))?.masterAddress as string;
@@ -80,13 +90,12 @@ describe('mqadmin and the client with access control', () => {
       } finally {
         rmSync(directory, { recursive: true });
       }
-    },
-    LIMIT_MS,
+    }),
   );
 
   it(
     'grants, shows and revokes the send permission of a user',
-    async () => {
+    virtual.run(async () => {
       expect((await run('updateTopic', '-t', 'orders', ...everywhere)).code).toBe(0);
       expect((await mqadmin('brokerStatus', ...everywhere, '-n', mq.nameServers)).code).toBe(1);
       expect(await sendAs('shop', 'wrong')).toBe('16');
@@ -104,7 +113,6 @@ describe('mqadmin and the client with access control', () => {
       expect((await run('deleteAcl', ...everywhere, '-s', 'User:shop')).code).toBe(0);
       expect((await run('deleteUser', ...everywhere, '-u', 'shop')).code).toBe(0);
       expect(await sendAs('shop', 'sesame')).toBe('16');
-    },
-    LIMIT_MS,
+    }),
   );
 });

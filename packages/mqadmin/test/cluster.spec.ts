@@ -1,8 +1,14 @@
 import { Consumer, Producer } from '@batonmq/client';
 import { startCluster, type LiveCluster } from '@batonmq/testing';
 import { mqadmin, mqadminOnTerminal } from './command-line';
+import { virtual } from './virtual-machine';
 
-const LIMIT_MS = 120_000;
+jest.mock('@batonmq/host', () => ({
+  ...jest.requireActual<object>('@batonmq/host'),
+  nodeHost: () => virtual.host,
+  freePorts: async (count: number) => virtual.freePorts(count),
+}));
+
 const TOPIC = 'orders';
 
 describe('mqadmin against a cluster', () => {
@@ -16,25 +22,29 @@ describe('mqadmin against a cluster', () => {
     return JSON.parse(out);
   };
 
-  beforeAll(async () => {
-    mq = await startCluster({ brokerProperties: { enableLmq: 'true', enableMultiDispatch: 'true' } });
-    await mq.createTopic(TOPIC, 2);
-    producer = new Producer({ nameServers: mq.nameServers, group: 'shop' });
-    for (const number of ['1', '2', '3']) {
-      await producer.send({
-        topic: TOPIC,
-        body: `order ${number}`,
-        keys: [`k${number}`, 'all'],
-        tags: 'new',
-        queueId: 0,
-      });
-    }
-    master = (await mq.master()).address;
-  }, LIMIT_MS);
-  afterAll(async () => {
-    await producer?.stop();
-    await mq?.stop();
-  }, LIMIT_MS);
+  beforeAll(
+    virtual.run(async () => {
+      mq = await startCluster({ brokerProperties: { enableLmq: 'true', enableMultiDispatch: 'true' } });
+      await mq.createTopic(TOPIC, 2);
+      producer = new Producer({ nameServers: mq.nameServers, group: 'shop' });
+      for (const number of ['1', '2', '3']) {
+        await producer.send({
+          topic: TOPIC,
+          body: `order ${number}`,
+          keys: [`k${number}`, 'all'],
+          tags: 'new',
+          queueId: 0,
+        });
+      }
+      master = (await mq.master()).address;
+    }),
+  );
+  afterAll(
+    virtual.run(async () => {
+      await producer?.stop();
+      await mq?.stop();
+    }),
+  );
 
   it.each([
     [
@@ -48,43 +58,54 @@ describe('mqadmin against a cluster', () => {
       /success\.\nSubscriptionGroupConfig\{groupName=spelled, consumeEnable=true, .*retryMaxTimes=3,/,
       '',
     ],
-  ])('runs the line of a script: %s', async (line, printed, error) => {
-    expect(await run(...line.split(' '))).toEqual({ code: 0, out: expect.stringMatching(printed), error });
-  });
+  ])(
+    'runs the line of a script: %s',
+    virtual.run(async (line, printed, error) => {
+      expect(await run(...line.split(' '))).toEqual({ code: 0, out: expect.stringMatching(printed), error });
+    }),
+  );
 
   describe('with control characters from a client', () => {
     const text = '订单\u001b[2J\u009b\nforged';
     const escaped = '订单\\u001b[2J\\u009b\\nforged';
-    beforeAll(async () => {
-      await mq.createTopic('hostile', 1);
-      await producer.send({ topic: 'hostile', body: text, tags: text });
-    }, LIMIT_MS);
+    beforeAll(
+      virtual.run(async () => {
+        await mq.createTopic('hostile', 1);
+        await producer.send({ topic: 'hostile', body: text, tags: text });
+      }),
+    );
 
     it.each(['printMsg', 'consumeMessage', 'queryMsgByOffset -b broker-a -i 0 -o 0'])(
       '%s escapes them, except in a body that is piped',
-      async (line) => {
+      virtual.run(async (line) => {
         const argv = [...line.split(' '), '-t', 'hostile', '-n', mq.nameServers];
         const piped = (await mqadmin(...argv)).out;
         expect(piped.split(text)).toEqual([expect.stringContaining(escaped), '\n']);
         expect((await mqadminOnTerminal(...argv)).out).toBe(piped.replace(text, escaped));
-      },
+      }),
     );
 
-    it('escapes them in JSON, which keeps its value', async () => {
-      const { out } = await run('printMsg', '-t', 'hostile', '--json');
-      expect(out).toContain(`"body": "${escaped}"`);
-      expect(JSON.parse(out)).toMatchObject([{ body: text, tags: text }]);
-    });
+    it(
+      'escapes them in JSON, which keeps its value',
+      virtual.run(async () => {
+        const { out } = await run('printMsg', '-t', 'hostile', '--json');
+        expect(out).toContain(`"body": "${escaped}"`);
+        expect(JSON.parse(out)).toMatchObject([{ body: text, tags: text }]);
+      }),
+    );
 
-    it('escapes them in an error and in a plan', async () => {
-      expect((await run('queryMsgByKey', '-t', 'hostile', '-k', text)).error).toContain(escaped);
-      expect((await run('deleteUser', '-b', master, '-u', text, '--dry-run')).out).toContain(escaped);
-    });
+    it(
+      'escapes them in an error and in a plan',
+      virtual.run(async () => {
+        expect((await run('queryMsgByKey', '-t', 'hostile', '-k', text)).error).toContain(escaped);
+        expect((await run('deleteUser', '-b', master, '-u', text, '--dry-run')).out).toContain(escaped);
+      }),
+    );
   });
 
   it(
     'keeps an order list in step with its topic',
-    async () => {
+    virtual.run(async () => {
       const change = (line: string) => json(...line.split(' '), '-t', 'listed', '-c', 'DefaultCluster');
       const list = () => json('updateOrderConf', '-m', 'get', '-t', 'listed');
       await change('updateTopic -o true');
@@ -96,20 +117,19 @@ describe('mqadmin against a cluster', () => {
       await json('updateOrderConf', '-m', 'put', '-t', 'listed', '-v', 'broker-a:8;other:4');
       await change('deleteTopic -y');
       expect(await list()).toMatchObject({ orderConf: 'other:4' });
-    },
-    LIMIT_MS,
+    }),
   );
 
   it.each(['addWritePerm -b broker-a', 'deleteTopic -t partly -c DefaultCluster -y'])(
     'says where %s is done if a name server is down',
-    async (line) => {
+    virtual.run(async (line) => {
       await mq.createTopic('partly', 1);
       const { code, error } = await mqadmin(...line.split(' '), '-n', `${mq.nameServers};127.0.0.1:1`);
       expect([code, error]).toEqual([
         4,
         expect.stringMatching(`done only at .*${mq.nameServers.replaceAll(';', ', ')}; failed at 127.0.0.1:1:`),
       ]);
-    },
+    }),
   );
 
   it.each([
@@ -133,39 +153,36 @@ describe('mqadmin against a cluster', () => {
     ['allocateMQ', ['-t', TOPIC, '-i', '10.0.0.1,10.0.0.2'], /10\.0\.0\.1.*queueId":0.*10\.0\.0\.2.*queueId":1/],
   ])(
     '%s %j',
-    async (name, argv, expected) => {
+    virtual.run(async (name, argv, expected) => {
       const { code, out, error } = await run(name, ...argv);
       expect([code, error, out]).toEqual([0, '', expect.stringMatching(expected)]);
       expect(JSON.parse((await run(name, ...argv, '--json')).out)).toBeDefined();
-    },
-    LIMIT_MS,
+    }),
   );
 
   it(
     'finds a message by both of its ids',
-    async () => {
+    virtual.run(async () => {
       const { messageId, offsetMessageId } = await producer.send({ topic: TOPIC, body: 'wanted' });
       for (const id of [messageId, offsetMessageId]) {
         expect(await json('queryMsgById', '-t', TOPIC, '-i', id)).toMatchObject([{ body: 'wanted', messageId }]);
       }
-    },
-    LIMIT_MS,
+    }),
   );
 
   it(
     'finds a message by its unique id only within the given times',
-    async () => {
+    virtual.run(async () => {
       const { messageId } = await producer.send({ topic: TOPIC, body: 'wanted' });
       const query = (...times: string[]) => run('queryMsgByUniqueKey', '-t', TOPIC, '-i', messageId, ...times);
       expect((await query('-s', '2020-01-01', '-e', '2200-01-01')).out).toContain('wanted');
       expect([(await query('-e', '2020-01-01')).code, (await query('-s', '2200-01-01')).code]).toEqual([3, 3]);
-    },
-    LIMIT_MS,
+    }),
   );
 
   it(
     'sends a message again, but not to another topic',
-    async () => {
+    virtual.run(async () => {
       await mq.createTopic('resent', 1);
       const { messageId, offsetMessageId } = await producer.send({ topic: 'resent', body: 'again', tags: 'paid' });
       expect((await run('queryMsgById', '-t', TOPIC, '-i', offsetMessageId, '-s', 'true')).error).toMatch(
@@ -175,20 +192,18 @@ describe('mqadmin against a cluster', () => {
       expect((await run('queryMsgById', '-t', 'resent', '-i', messageId, '-s', 'true')).out).toContain('SEND_OK');
       const copy = { messageId, tags: 'paid', body: Buffer.from('again') };
       expect(await mq.messages('resent')).toMatchObject([copy, copy]);
-    },
-    LIMIT_MS,
+    }),
   );
 
   it(
     'reads an LMQ through the route of its parent topic',
-    async () => {
+    virtual.run(async () => {
       await producer.send({ topic: TOPIC, body: 'light', queueId: 0, properties: { INNER_MULTI_DISPATCH: '%LMQ%a' } });
       const expected = [{ body: 'light', queueOffset: 0 }];
       expect(await json('printMsg', '-t', '%LMQ%a', '-l', TOPIC)).toMatchObject(expected);
       const queue = ['-t', '%LMQ%a', '-b', 'broker-a', '-i', '0'];
       expect(await json('queryMsgByOffset', ...queue, '-o', '0', '-r', TOPIC)).toMatchObject(expected);
-    },
-    LIMIT_MS,
+    }),
   );
 
   it.each([
@@ -200,16 +215,15 @@ describe('mqadmin against a cluster', () => {
     [['clusterList', '-c', 'Elsewhere'], /there are: DefaultCluster/],
   ])(
     '%j exits with 3 (not found)',
-    async (argv, text) => {
+    virtual.run(async (argv, text) => {
       const { code, error } = await run(...argv);
       expect([code, error]).toEqual([3, expect.stringMatching(text)]);
-    },
-    LIMIT_MS,
+    }),
   );
 
   it(
     'creates a topic, shows what deleting it would do, and deletes it',
-    async () => {
+    virtual.run(async () => {
       const where = ['-t', 'short', '-c', 'DefaultCluster'];
       expect((await run('updateTopic', ...where, '-r', '3', '-w', '3')).out).toBe(
         `create topic to ${master} success.\nTopicConfig [topicName=short, readQueueNums=3, writeQueueNums=3, perm=RW-, ` +
@@ -222,13 +236,12 @@ describe('mqadmin against a cluster', () => {
       expect(await json('topicList')).toContain('short');
       expect((await run('deleteTopic', ...where)).code).toBe(0);
       expect(await json('topicList')).not.toContain('short');
-    },
-    LIMIT_MS,
+    }),
   );
 
   it(
     'writes a trace, finds it, and shows the queue',
-    async () => {
+    virtual.run(async () => {
       const sent = ['-t', TOPIC, '-p', 'hello', '-b', 'broker-a', '-i', '1', '-k', 'traced'];
       const { messageId } = (await json('sendMessage', ...sent, '-m', 'true')) as { messageId: string };
       const { out } = await run('queryMsgTraceById', '-i', messageId);
@@ -239,13 +252,12 @@ describe('mqadmin against a cluster', () => {
         );
       }
       expect((await run('queryCq', '-t', TOPIC, '-q', '1', '-i', '0', '-b', 'broker-z')).code).toBe(3);
-    },
-    LIMIT_MS,
+    }),
   );
 
   it(
     'shows the offsets and members of a group',
-    async () => {
+    virtual.run(async () => {
       let all: () => void = () => {};
       const done = new Promise<void>((resolve) => {
         all = resolve;
@@ -262,13 +274,12 @@ describe('mqadmin against a cluster', () => {
       expect(await json('consumerProgress', '-g', 'billing', '-t', TOPIC)).toMatchObject({ lag: 0, online: 0 });
       const overview = await run('consumerProgress');
       expect(overview.out).toMatch(/^billing +0 +OFFLINE/m);
-    },
-    LIMIT_MS,
+    }),
   );
 
   it(
     'switches the master and reports the new one',
-    async () => {
+    virtual.run(async () => {
       const group = ['-a', mq.controllers, '-b', 'broker-a'];
       const before = (await json('getSyncStateSet', ...group)) as Record<
         string,
@@ -303,7 +314,6 @@ describe('mqadmin against a cluster', () => {
       );
       const preview = await run('previewElection', '-a', mq.controllers, '-b', 'broker-a');
       expect(preview.out).toMatch(/^ *\d +127\.0\.0\.1:\d+ +true +true +2 +\d+ +0 +clean$/m);
-    },
-    LIMIT_MS,
+    }),
   );
 });

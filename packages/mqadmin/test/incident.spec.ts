@@ -1,8 +1,14 @@
 import { Consumer, Producer } from '@batonmq/client';
 import { startCluster, type LiveCluster } from '@batonmq/testing';
 import { mqadmin } from './command-line';
+import { virtual } from './virtual-machine';
 
-const LIMIT_MS = 120_000;
+jest.mock('@batonmq/host', () => ({
+  ...jest.requireActual<object>('@batonmq/host'),
+  nodeHost: () => virtual.host,
+  freePorts: async (count: number) => virtual.freePorts(count),
+}));
+
 const GROUP = 'billing';
 const TOPIC = 'orders';
 
@@ -18,25 +24,29 @@ describe('mqadmin in an incident', () => {
     const { code, out, error } = await mqadmin(...argv, '-n', mq.nameServers);
     return `${out}${error}exit ${code}`;
   };
-  const test = (name: string, work: () => Promise<void>): void => it(name, work, LIMIT_MS);
+  const test = (name: string, work: () => Promise<void>): void => it(name, virtual.run(work));
 
-  beforeAll(async () => {
-    mq = await startCluster({ brokerProperties: { mappedFileSizeCommitLog: '65536', fileReservedTime: '0' } });
-    await mq.createTopic(TOPIC, 1);
-    producer = new Producer({ nameServers: mq.nameServers, group: 'shop' });
-    for (const body of ['1', '2', '3']) await producer.send({ topic: TOPIC, body });
-    consumer = new Consumer({ nameServers: mq.nameServers, group: GROUP, topic: TOPIC }, ({ body }) => {
-      got.push(String(body));
-      for (const { count, resolve } of waiting) if (got.length >= count) resolve();
-    });
-    await consumer.start();
-    await until(3);
-  }, LIMIT_MS);
-  afterAll(async () => {
-    await consumer?.stop();
-    await producer?.stop();
-    await mq?.stop();
-  }, LIMIT_MS);
+  beforeAll(
+    virtual.run(async () => {
+      mq = await startCluster({ brokerProperties: { mappedFileSizeCommitLog: '65536', fileReservedTime: '0' } });
+      await mq.createTopic(TOPIC, 1);
+      producer = new Producer({ nameServers: mq.nameServers, group: 'shop' });
+      for (const body of ['1', '2', '3']) await producer.send({ topic: TOPIC, body });
+      consumer = new Consumer({ nameServers: mq.nameServers, group: GROUP, topic: TOPIC }, ({ body }) => {
+        got.push(String(body));
+        for (const { count, resolve } of waiting) if (got.length >= count) resolve();
+      });
+      await consumer.start();
+      await until(3);
+    }),
+  );
+  afterAll(
+    virtual.run(async () => {
+      await consumer?.stop();
+      await producer?.stop();
+      await mq?.stop();
+    }),
+  );
 
   test('inspects the consumers of a group', async () => {
     expect(await run('consumerStatus', '-g', GROUP)).toMatch(/^ +orders +broker-a +0 +\d +\d +false$[^]*exit 0$/m);

@@ -1,8 +1,13 @@
 import { LiteConsumer, NonRetryableError, Producer } from '@batonmq/client';
 import { startCluster, type LiveCluster } from '@batonmq/testing';
 import { mqadmin } from './command-line';
+import { virtual } from './virtual-machine';
 
-const LIMIT_MS = 120_000;
+jest.mock('@batonmq/host', () => ({
+  ...jest.requireActual<object>('@batonmq/host'),
+  nodeHost: () => virtual.host,
+  freePorts: async (count: number) => virtual.freePorts(count),
+}));
 
 describe('mqadmin with lite topics', () => {
   let mq: LiveCluster;
@@ -18,28 +23,32 @@ describe('mqadmin with lite topics', () => {
     return out;
   };
 
-  beforeAll(async () => {
-    mq = await startCluster({ brokers: 1 });
-    await run('updateTopic -c DefaultCluster -t replies -a +message.type=LITE,+lite.topic.expiration=30');
-    await run(
-      'updateSubGroup -c DefaultCluster -g gateway --attributes +lite.bind.topic=replies,+lite.sub.model=Exclusive',
-    );
-    const producer = new Producer({ nameServers: mq.nameServers });
-    for (const liteTopic of ['slow', 'slow', 'slow', 'bad']) {
-      await producer.send({ topic: 'replies', liteTopic, body: 'x' });
-    }
-    await producer.stop();
-    const options = { nameServers: mq.nameServers, group: 'gateway', topic: 'replies', stopTimeoutMs: 0 };
-    consumer = new LiteConsumer(options, ({ liteTopic }) => {
-      onMessage();
-      return liteTopic === 'bad' ? Promise.reject(new NonRetryableError('declined')) : new Promise(() => {});
-    }).on('error', () => {});
-    await Promise.all([nextMessage(), consumer.subscribe('slow')]);
-  }, LIMIT_MS);
-  afterAll(async () => {
-    await consumer?.stop();
-    await mq?.stop();
-  }, LIMIT_MS);
+  beforeAll(
+    virtual.run(async () => {
+      mq = await startCluster({ brokers: 1 });
+      await run('updateTopic -c DefaultCluster -t replies -a +message.type=LITE,+lite.topic.expiration=30');
+      await run(
+        'updateSubGroup -c DefaultCluster -g gateway --attributes +lite.bind.topic=replies,+lite.sub.model=Exclusive',
+      );
+      const producer = new Producer({ nameServers: mq.nameServers });
+      for (const liteTopic of ['slow', 'slow', 'slow', 'bad']) {
+        await producer.send({ topic: 'replies', liteTopic, body: 'x' });
+      }
+      await producer.stop();
+      const options = { nameServers: mq.nameServers, group: 'gateway', topic: 'replies', stopTimeoutMs: 0 };
+      consumer = new LiteConsumer(options, ({ liteTopic }) => {
+        onMessage();
+        return liteTopic === 'bad' ? Promise.reject(new NonRetryableError('declined')) : new Promise(() => {});
+      }).on('error', () => {});
+      await Promise.all([nextMessage(), consumer.subscribe('slow')]);
+    }),
+  );
+  afterAll(
+    virtual.run(async () => {
+      await consumer?.stop();
+      await mq?.stop();
+    }),
+  );
 
   it.each([
     ['getBrokerLiteInfo -c DefaultCluster -d', /broker-a +2 +1 +1 +1\n[^]*replies +30 min +gateway/],
@@ -49,27 +58,28 @@ describe('mqadmin with lite topics', () => {
     ['getLiteGroupInfo -p replies -g gateway -l bad', /broker-a +1 /],
     ['getLiteClientInfo -p replies -g gateway -c nobody', /unknown consumer/],
     ['triggerLiteDispatch -p replies -g gateway', /dispatched to gateway/],
-  ])('%s', async (line, expected) => expect(await run(line)).toMatch(expected), LIMIT_MS);
+  ])(
+    '%s',
+    virtual.run(async (line, expected) => expect(await run(line)).toMatch(expected)),
+  );
 
   it(
     'lists the subscriptions of a consumer, and rejects an invalid attribute',
-    async () => {
+    virtual.run(async () => {
       const [{ batonClients }] = JSON.parse(await run('getLiteGroupInfo -p replies -g gateway --json'));
       expect(await run(`getLiteClientInfo -p replies -g gateway -s -c ${batonClients[0]}`)).toMatch(/ slow$/m);
       await expect(run('updateSubGroup -c DefaultCluster -g g --attributes +lite.sub.model=exclusive')).rejects.toThrow(
         'Shared or Exclusive',
       );
-    },
-    LIMIT_MS,
+    }),
   );
 
   it(
     'redrives a dead letter to its lite topic',
-    async () => {
+    virtual.run(async () => {
       await Promise.all([new Promise((resolve) => consumer.once('deadLetter', resolve)), consumer.subscribe('bad')]);
       await mq.messages('%DLQ%gateway', 1);
       await Promise.all([nextMessage(), mq.admin.deadLetters.redrive('gateway', { topic: 'replies' })]);
-    },
-    LIMIT_MS,
+    }),
   );
 });

@@ -27,13 +27,13 @@ class VirtualMachine {
   }
 
   /** Wraps a test or a hook, so that time passes while it runs. It must await no real I/O. */
-  run(body: () => Promise<void>): () => Promise<void> {
-    return async () => {
+  run<Args extends unknown[]>(body: (...args: Args) => Promise<void>): (...args: Args) => Promise<void> {
+    return async (...args) => {
       let hasEnded = false;
       const end = (): void => {
         hasEnded = true;
       };
-      const work = body();
+      const work = body(...args);
       work.then(end, end);
       if (await this.world.run(LIMIT_MS, () => hasEnded)) return work;
       throw new Error(`expected the test to end within ${LIMIT_MS} virtual ms`);

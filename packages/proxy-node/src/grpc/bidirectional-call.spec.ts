@@ -5,6 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import { silentLog } from '@batonmq/host';
 import { silentLimits } from '@batonmq/host/internals';
 import { Pool } from '@batonmq/remoting/internals';
+import { VirtualTime } from '@batonmq/simulator';
 import { BidirectionalCall } from './bidirectional-call';
 import { Liveness } from './liveness';
 import type { CallOwner } from './server-call';
@@ -31,7 +32,7 @@ afterAll(async () => {
 /** A connection whose commands are charged to `budget`. */
 const connectionOf = (budget: Pool): CallOwner => ({
   remote: '127.0.0.1:1',
-  liveness: new Liveness({ monotonicMs: () => 0, wallMs: () => 0 }, undefined),
+  liveness: new Liveness(new VirtualTime().host, undefined),
   user: 'alice',
   log: silentLog,
   maxMessageBytes: COMMAND_BYTES,

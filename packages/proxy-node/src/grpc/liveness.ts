@@ -1,6 +1,15 @@
 import type { Http2Session } from 'node:http2';
-import type { Clock } from '@batonmq/host';
+import type { Cancel, Clock, Timers } from '@batonmq/host';
 import type { ResponseTracker } from '@batonmq/proxy';
+
+/** The pause between two confirmations of a busy connection, which bounds their cost. */
+const CONFIRMATION_GAP_MS = 100;
+
+/** The answer to a ping proves that the client's transport has read all that was written before that ping. */
+interface Confirmation {
+  /** Monotonic; undefined while there is no answer. */
+  answeredMs: number | undefined;
+}
 
 /**
  * Whether a connection still reaches its client. The messages that a proxy renews refer to it, so it does not retain a
@@ -9,9 +18,13 @@ import type { ResponseTracker } from '@batonmq/proxy';
 export class Liveness {
   /** When the unanswered ping was sent. */
   private pingedMs: number | undefined = undefined;
+  /** Shared by the responses that were written since the last confirmation was requested. */
+  private nextConfirmation: Confirmation | undefined = undefined;
+  private isConfirming = false;
+  private cancelGap: Cancel | undefined = undefined;
 
   constructor(
-    private readonly clock: Clock,
+    private readonly host: { readonly clock: Clock; readonly timers: Timers },
     private session: Pick<Http2Session, 'destroyed' | 'ping'> | undefined,
   ) {}
 
@@ -21,11 +34,12 @@ export class Liveness {
 
   close(): void {
     this.session = undefined;
+    this.cancelGap?.();
   }
 
   /** See {@link ResponseTracker.ping}. */
   ping(): number {
-    const nowMs = this.clock.monotonicMs();
+    const nowMs = this.host.clock.monotonicMs();
     if (this.pingedMs !== undefined) return nowMs - this.pingedMs;
     if (this.isClosed) return 0;
     this.pingedMs = nowMs;
@@ -34,17 +48,59 @@ export class Liveness {
     });
     return 0;
   }
+
+  /** Asks the client to confirm all that has been written so far. */
+  confirm(): Confirmation {
+    const confirmation = this.nextConfirmation ?? { answeredMs: undefined };
+    this.nextConfirmation = confirmation;
+    if (!this.isConfirming) this.requestConfirmation();
+    return confirmation;
+  }
+
+  /** Whether a confirmation has missed a deadline. Without one, nothing has been confirmed. */
+  isLate(confirmation: Confirmation | undefined, deadlineMs: number): boolean {
+    return (confirmation?.answeredMs ?? this.host.clock.monotonicMs()) > deadlineMs;
+  }
+
+  private requestConfirmation(): void {
+    const confirmation = this.nextConfirmation;
+    this.nextConfirmation = undefined;
+    this.isConfirming = confirmation !== undefined;
+    if (confirmation === undefined || this.isClosed) return;
+
+    this.session?.ping((error) => {
+      if (this.isClosed) return;
+      if (!error) confirmation.answeredMs = this.host.clock.monotonicMs();
+      this.cancelGap = this.host.timers.after(CONFIRMATION_GAP_MS, () => this.requestConfirmation());
+    });
+  }
 }
 
-/** The response of one call. */
+/**
+ * The response of one call.
+ *
+ * A client discards a response that arrives after its deadline, as one does that a network has held up. The server
+ * sees no reset then, because the stream has closed as soon as the kernel had the response. So a response is in doubt
+ * unless the client has confirmed it by the deadline.
+ */
 export class TrackedResponse implements ResponseTracker {
-  /** The call was reset, for example at the client's deadline, while its response was waiting to be sent. */
-  wasReset = false;
+  private wasReset = false;
+  private confirmation: Confirmation | undefined = undefined;
 
-  constructor(private readonly connection: Liveness) {}
+  /** @param deadlineMs of the call; monotonic */
+  constructor(
+    private readonly connection: Liveness,
+    private readonly deadlineMs: number,
+  ) {}
 
   get mayBeLost(): boolean {
-    return this.wasReset || this.connection.isClosed;
+    return this.wasReset || this.connection.isClosed || this.connection.isLate(this.confirmation, this.deadlineMs);
+  }
+
+  /** @param wasReset the call was reset while its response was waiting to be sent */
+  onStreamClosed(wasReset: boolean): void {
+    this.wasReset = wasReset;
+    if (!wasReset) this.confirmation = this.connection.confirm();
   }
 
   ping(): number {

@@ -107,7 +107,7 @@ export abstract class ServerCall implements GrpcCall {
   }
 
   trackResponse(): ResponseTracker {
-    this.tracked ??= new TrackedResponse(this.owner.liveness);
+    this.tracked ??= new TrackedResponse(this.owner.liveness, this.deadlineMs);
     return this.tracked;
   }
 
@@ -170,7 +170,7 @@ export abstract class ServerCall implements GrpcCall {
   }
 
   protected closed(): void {
-    if (this.tracked !== undefined) this.tracked.wasReset = this.stream.rstCode !== constants.NGHTTP2_NO_ERROR;
+    this.tracked?.onStreamClosed(this.stream.rstCode !== constants.NGHTTP2_NO_ERROR);
     this.stream[CALL] = undefined;
     this.reader.clear();
     this.meter();

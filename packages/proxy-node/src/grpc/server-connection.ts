@@ -114,7 +114,7 @@ export class ServerConnection implements CallOwner {
       .on('error', (error) => this.log.debug({ remote: this.remote, error: textOf(error) }, 'HTTP/2 session failed'))
       .on('stream', (stream, headers, _flags, raw: string[] = []) => this.accept(stream, headers, bytesOf(raw)))
       .once('connect', () => this.session.destroyed || this.session.setLocalWindowSize(CONNECTION_WINDOW_BYTES));
-    this.liveness = new Liveness(deps.host.clock, this.session);
+    this.liveness = new Liveness(deps.host, this.session);
     this.checkIdle();
   }
 

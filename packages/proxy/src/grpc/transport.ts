@@ -12,7 +12,10 @@ export const GrpcStatus = {
 
 /** What a transport knows of a response after its call has ended. It retains neither the call nor its connection. */
 export interface ResponseTracker {
-  /** The client may not have the response: its connection has closed, or its call was reset before all was sent. */
+  /**
+   * The client may not have the response: its connection has closed, its call was reset before all was sent, or it has
+   * not confirmed by the call's deadline that the response has arrived.
+   */
   readonly mayBeLost: boolean;
   /**
    * Pings the connection, unless such a ping is still unanswered.

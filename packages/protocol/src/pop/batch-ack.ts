@@ -1,4 +1,4 @@
-import { writeJson, type BodyCodec } from '@batonmq/remoting';
+import { RemotingError, writeJson, type BodyCodec } from '@batonmq/remoting';
 import { jsonOf } from '../bodies/codecs';
 import { parsePopHandle } from './handle';
 import type { RetryMark } from './retry-topic';
@@ -81,7 +81,7 @@ export function encodeBatchAcks({ brokerName, acks }: BatchAckBody): Buffer {
 
 /**
  * Decodes the body of BATCH_ACK_MESSAGE, skipping invalid entries.
- * @throws RemotingError BODY_MALFORMED if it is not JSON
+ * @throws RemotingError BODY_MALFORMED if it is not JSON, or an entry lacks a number
  */
 export function decodeBatchAcks(body: Buffer | undefined): BatchAckBody {
   const { brokerName, acks } = recordOf(jsonOf(body));
@@ -97,24 +97,26 @@ function ackOf(value: unknown): BatchAck[] {
     const found = json[short] ?? json[long];
     return typeof found === 'string' ? found : undefined;
   };
+  // Java reads a missing number as 0, and may then acknowledge other messages than the client means.
   const number = (short: string, long: string): number => {
     const found = Number(json[short] ?? json[long]);
-    return Number.isSafeInteger(found) ? found : -1;
+    if (Number.isSafeInteger(found)) return found;
+    throw new RemotingError('BODY_MALFORMED', `expected a whole number as ${short} (${long}) in each entry of acks`);
   };
 
   const group = text('c', 'consumerGroup');
   const topic = text('t', 'topic');
   const retry = text('r', 'retry');
   const bits = text('b', 'bitSet');
+  if (group === undefined || topic === undefined || bits === undefined) return [];
+  if (retry !== '0' && retry !== '1' && retry !== '2') return [];
+
   const startOffset = number('so', 'startOffset');
   const queueId = number('q', 'queueId');
   const reviveQueueId = number('rq', 'reviveQueueId');
   const popTime = number('pt', 'popTime');
   const invisibleTime = number('it', 'invisibleTime');
-  if (group === undefined || topic === undefined || bits === undefined) return [];
-  // Java reads a missing number as 0, and may then acknowledge other messages than the client means.
   if (Math.min(startOffset, queueId, reviveQueueId, popTime, invisibleTime) < 0) return [];
-  if (retry !== '0' && retry !== '1' && retry !== '2') return [];
 
   return [
     {

@@ -116,6 +116,12 @@ describe('batch acks', () => {
     expect(decodeBatchAcks(body)).toEqual({ brokerName: 'broker-a', acks });
   });
 
+  it.each(['so', 'q', 'rq', 'pt', 'it'])('are rejected as a whole if one entry lacks %s', (field) => {
+    const complete = { c: 'g', t: 't', r: '0', so: 5, q: 1, rq: 1, pt: 2, it: 3, b: 'Aw==' };
+    const body = Buffer.from(JSON.stringify({ acks: [complete, { ...complete, [field]: undefined }] }));
+    expect(() => decodeBatchAcks(body)).toThrow(`expected a whole number as ${field} `);
+  });
+
   it('accept long field names and skip invalid entries', () => {
     const long = {
       consumerGroup: 'g',

@@ -82,8 +82,13 @@ describe('a broker with access control, whose name server also has another clust
   it('neither reads nor commits there for an older range of a static topic', async () => {
     const { map, pull, team, first } = await twoClusters(SECURED);
     expect((await map('broker-a', 'broker-b', 'broker-b')).code).toBe(ResponseCode.SUCCESS);
-    const responses = [await pull(), await team(Requests.UpdateConsumerOffset.request({ ...QUEUE, commitOffset: 1 }))];
-    expect(responses.map(({ code }) => code)).toEqual(responses.map(() => ResponseCode.NO_PERMISSION));
+
+    const pulled = await pull();
+    expect(pulled).toMatchObject({ code: ResponseCode.PULL_OFFSET_MOVED, extFields: { nextBeginOffset: '1000' } });
+    expect(bodiesOf(pulled)).toEqual([]);
+
+    const committed = await team(Requests.UpdateConsumerOffset.request({ ...QUEUE, commitOffset: 1 }));
+    expect(committed.code).toBe(ResponseCode.NO_PERMISSION);
     expect(first.service!.core.offsets.query(topic, 'billing', 0)).toBe(0);
   });
 

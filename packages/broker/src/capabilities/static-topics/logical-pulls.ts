@@ -54,10 +54,28 @@ export class LogicalPulls {
     if (this.physical.isLocal(from)) return deliverAs(this.core.requests, request, peer, fields, back);
     // The other broker receives it with the cluster's credentials.
     const { header = {} } = relayedRequest(onlyDeclared(request, Requests.PullMessage.header), fields);
-    return this.physical
-      .forUser(this.core.limits.of(request).user)
-      .invoke(queue.topic, from, RequestCode.PULL_MESSAGE, header)
-      .then((response) => back(relayedResponse(response)));
+    const physical = this.physical.forUser(this.core.limits.of(request).user);
+    return physical.isOutOfReach(queue.topic, from).then(async (isOutOfReach) => {
+      if (isOutOfReach) return this.skip(queue, from);
+      return back(relayedResponse(await physical.invoke(queue.topic, from, RequestCode.PULL_MESSAGE, header)));
+    });
+  }
+
+  /** Sends a consumer on to the next item, as if the messages of this one had expired. */
+  private skip(queue: LeaderQueue, from: LogicQueueMappingItem): Response {
+    const { topic, queueId, leader } = queue;
+    const all = readable(queue);
+    const following = all[all.indexOf(from) + 1];
+    if (following === undefined) {
+      return { code: ResponseCode.NO_PERMISSION, remark: `${topic}-${queueId} is still moving from another cluster` };
+    }
+
+    const next = following.logicOffset;
+    const max =
+      leader.logicOffset < 0 ? next : toLogical(leader, this.core.queues.maxOffsetInQueue(topic, leader.queueId));
+    const remark = `the offsets below ${next} are in another cluster, which this broker does not read`;
+    const offsets = { nextBeginOffset: next, minOffset: next, maxOffset: max, suggestWhichBrokerId: 0 };
+    return { code: PULL_OFFSET_MOVED, remark, header: Requests.PullMessage.response.header.encodeSome(offsets) };
   }
 
   /** Translates a physical queue's response to logical offsets. */

@@ -47,16 +47,20 @@ export class PhysicalQueues {
   }
 
   /**
-   * The readable items of a queue after the last one in another cluster. A queue may have moved here before access
-   * control was enabled. Queries treat the earlier items as expired, so that new consumer groups can still start.
+   * Whether the queue is in another cluster, which this broker does not contact. It may have moved from there before
+   * access control was enabled. Its messages there count as expired, so that consumers go on with the later ones.
    */
+  async isOutOfReach(topic: string, queue: QueueLocation): Promise<boolean> {
+    return !this.isLocal(queue) && this.deps.addresses.isOutOfReach(topic, queue.bname);
+  }
+
+  /** The readable items of a queue, without those that are out of reach. */
   async withinReach(queue: LeaderQueue): Promise<readonly LogicQueueMappingItem[]> {
-    const items = readable(queue);
-    let first = 0;
-    for (const [index, item] of items.entries()) {
-      if (!this.isLocal(item) && (await this.deps.addresses.isOutOfReach(queue.topic, item.bname))) first = index + 1;
+    const items: LogicQueueMappingItem[] = [];
+    for (const item of readable(queue)) {
+      if (!(await this.isOutOfReach(queue.topic, item))) items.push(item);
     }
-    return items.slice(first);
+    return items;
   }
 
   /**

@@ -250,6 +250,7 @@ export class Relay {
    * Lets a slave serve what a consumer needs to start, while its group has no master. Routes do not show whether the
    * slave is in controller mode, where it would hold the request for an election. So the request is marked as one that
    * must not be forwarded: such a slave then rejects it at once, and it fails like any other that needs the master.
+   * A Java slave ignores the mark. It serves the request in either mode, as it does for a direct client.
    */
   private async toClassicSlave(name: string, slave: string, call: RelayedCall): Promise<RemotingCommand> {
     const { request, type, signer, deadlineMs } = call;

@@ -6,13 +6,15 @@ import { BatonError } from '@batonmq/host';
  * - CONFIG_BAD_VALUE: a value has the wrong type or is out of range.
  * - CONFIG_INVALID: keys are missing or conflict with each other.
  * - CONFIG_FORBIDDEN: the key cannot be changed at runtime.
+ * - CONFIG_UNWRITABLE: the key needs a restart, and the file cannot be written.
  */
 export type ConfigErrorCode =
   | 'CONFIG_NOT_FOUND'
   | 'CONFIG_UNREADABLE'
   | 'CONFIG_BAD_VALUE'
   | 'CONFIG_INVALID'
-  | 'CONFIG_FORBIDDEN';
+  | 'CONFIG_FORBIDDEN'
+  | 'CONFIG_UNWRITABLE';
 
 /** Structured context of a {@link ConfigError}. */
 export interface ConfigErrorDetails {

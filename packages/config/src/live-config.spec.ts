@@ -70,11 +70,42 @@ describe('LiveConfig', () => {
       throw new HostError('FILE_IO', code, { cause: { code } });
     });
     for (const timeout of [7, 1234567]) {
-      const [{ status }] = await Promise.allSettled([config.update(`timeout=${timeout}`)]);
-      expect([status, config.values.timeout, file()]).toEqual(
-        isUpdated ? ['fulfilled', timeout, `timeout=${timeout}\n`] : ['rejected', 5, 'timeout = 5\n'],
+      const { remark } = await config.update(`timeout=${timeout}`);
+      expect([config.values.timeout, file(), remark]).toEqual(
+        isUpdated
+          ? [timeout, `timeout=${timeout}\n`, undefined]
+          : [timeout, 'timeout = 5\n', expect.stringContaining('a restart undoes')],
       );
     }
+  });
+
+  describe.each(['EROFS', 'EACCES', 'ENOSPC'])('with a file that cannot be written (%s)', (code) => {
+    function setUpUnwritable() {
+      const all = setUp('timeout=5\n');
+      for (const call of ['stage', 'open'] as const) {
+        jest.spyOn(all.files, call).mockImplementation(() => {
+          throw new HostError('FILE_IO', code, { cause: { code } });
+        });
+      }
+      return all;
+    }
+
+    it.each(['timeout=7', 'timeout=7\nport=1'])('applies %j, and names the file to edit', async (update) => {
+      const { config, file } = setUpUnwritable();
+      const { remark } = await config.update(update);
+      expect(remark).toMatch(/^a restart undoes this change/);
+      expect(remark).toContain(`(${code}): to keep it, edit ${directory}/x.conf`);
+      expect([config.values.timeout, file()]).toEqual([7, 'timeout=5\n']);
+    });
+
+    it('refuses the whole update if a key needs a restart', async () => {
+      const { config } = setUpUnwritable();
+      await expect(config.update('timeout=7\nport=2')).rejects.toMatchObject({
+        code: 'CONFIG_UNWRITABLE',
+        message: expect.stringContaining('port would need a restart'),
+      });
+      expect(config.values).toMatchObject({ timeout: 5, port: 1 });
+    });
   });
 
   it('rejects an oversized update and lists at most ten unknown keys', async () => {

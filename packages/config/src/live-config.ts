@@ -1,4 +1,4 @@
-import type { Host } from '@batonmq/host';
+import { codeOf, HostError, type Host } from '@batonmq/host';
 import { SyncQueue, type SyncSteps } from '@batonmq/host/internals';
 import { ConfigError } from './config-error';
 import { type KeySpec } from './key-spec';
@@ -82,8 +82,12 @@ export class LiveConfig<T extends object> {
    * Applies an update in properties format atomically. The file is written before the values take effect; its comments
    * and key order are preserved, and the previous content is saved to `<file>.bak`. Updates take effect in the order
    * of the calls. A file that cannot be replaced, such as one that is mounted singly, is overwritten.
+   *
+   * If the file cannot be written at all, live keys still take effect, as in RocketMQ, and the remark says that a
+   * restart undoes them. Operators need such updates during an outage, also with a read-only file or a full disk.
    * @param text at most 65,536 characters
-   * @throws ConfigError CONFIG_FORBIDDEN, CONFIG_BAD_VALUE, CONFIG_UNREADABLE; HostError if the file cannot be written
+   * @throws ConfigError CONFIG_FORBIDDEN, CONFIG_BAD_VALUE, CONFIG_UNREADABLE; CONFIG_UNWRITABLE if a key needs a
+   * restart and the file cannot be written
    */
   update(text: string): Promise<LiveUpdate> {
     return this.updates.run(this.updating(text));
@@ -128,18 +132,43 @@ export class LiveConfig<T extends object> {
     const changed = [...texts.keys()].filter((key) => this.live.has(key));
     const afterRestart = [...texts.keys()].filter((key) => !this.live.has(key) && isChanged(key));
 
-    const { file } = this.options;
-    if (texts.size > 0 && file !== undefined) {
-      yield* updatingFile(this.host, file, (old) => replaceProperties(old, texts));
-    }
+    const notSaved = yield* this.saving(texts, afterRestart);
     for (const key of changed) (this.options.values as Record<string, unknown>)[key] = values[key];
 
     this.host.log.info({ changed, afterRestart, unknown }, 'configuration updated by request');
     if (warnings.length > 0) this.host.log.warn({ warnings }, 'updated values are probably not what was intended');
-    return { changed, afterRestart, unknown, remark: this.remarkOf(afterRestart, unknown, warnings) };
+    return { changed, afterRestart, unknown, remark: this.remarkOf(notSaved, afterRestart, unknown, warnings) };
+  }
+
+  /** @returns a remark if the update will not survive a restart */
+  private *saving(texts: ReadonlyMap<string, string>, afterRestart: readonly string[]): SyncSteps<string | undefined> {
+    const { file } = this.options;
+    if (file === undefined) return 'there is no configuration file: changes will be lost on restart';
+    if (texts.size === 0) return undefined;
+
+    try {
+      yield* updatingFile(this.host, file, (old) => replaceProperties(old, texts));
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof HostError)) throw error;
+      // The error's own text advises changing the permissions, but most such files are read-only on purpose.
+      const reason = codeOf(error.cause) ?? error.code;
+      const problem = `the configuration file cannot be written (${reason})`;
+      const edit = `edit ${file} or the source that it is generated from`;
+      if (afterRestart.length > 0) {
+        const keys = afterRestart.join(', ');
+        throw new ConfigError('CONFIG_UNWRITABLE', `nothing was changed: ${problem}, and ${keys} would need a restart`, {
+          hint: `${edit}, and restart`,
+          cause: error,
+        });
+      }
+      this.host.log.info({ file, reason }, 'the configuration file cannot be written; a restart undoes the update');
+      return `a restart undoes this change, because ${problem}: to keep it, ${edit}`;
+    }
   }
 
   private remarkOf(
+    notSaved: string | undefined,
     afterRestart: readonly string[],
     unknown: readonly string[],
     warnings: readonly string[],
@@ -153,9 +182,7 @@ export class LiveConfig<T extends object> {
     }
     remarks.push(...warnings);
     if (afterRestart.length > 0) remarks.unshift(`in effect after a restart: ${afterRestart.join(', ')}`);
-    if (this.options.file === undefined) {
-      remarks.unshift('there is no configuration file: changes will be lost on restart');
-    }
+    if (notSaved !== undefined) remarks.unshift(notSaved);
     return remarks.length === 0 ? undefined : remarks.join('; ');
   }
 }

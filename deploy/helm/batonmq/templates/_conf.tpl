@@ -52,13 +52,14 @@ stringData:
 
 {{/*
 The command of a server: (list part "mqbroker" "--property ..."). The existing Secret is appended in /dev/shm, which is
-memory that every pod has. An emptyDir would make `kubectl drain` refuse the node.
+memory that every pod has. An emptyDir would make `kubectl drain` refuse the node. The copy is read-only like its
+sources, so that a server reports that a restart undoes an update. It survives a restart of the container.
 */}}
 {{- define "batonmq.command" -}}
 {{- $script := printf "exec %s -c /conf/server.conf %s" (index . 1) (index . 2) -}}
 {{- if include "batonmq.existingSecret" (index . 0) -}}
-{{- $append := `set -e; (umask 077; for file in /conf/server.conf /conf-secret/*; do cat "$file"; echo; done >/dev/shm/server.conf)` -}}
-{{- $script = printf "%s; exec %s -c /dev/shm/server.conf %s" $append (index . 1) (index . 2) -}}
+{{- $append := `set -e; (umask 077; mkdir -p /dev/shm/conf; chmod -R u+w /dev/shm/conf; for file in /conf/server.conf /conf-secret/*; do cat "$file"; echo; done >/dev/shm/conf/server.conf; chmod -R a-w /dev/shm/conf)` -}}
+{{- $script = printf "%s; exec %s -c /dev/shm/conf/server.conf %s" $append (index . 1) (index . 2) -}}
 {{- end -}}
 command: [sh, -c, {{ trim $script | quote }}]
 {{- end -}}

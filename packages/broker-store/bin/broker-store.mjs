@@ -4,7 +4,7 @@
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import host from '@batonmq/host';
-import { ignoreClosedPipes } from '@batonmq/host/internals';
+import { ignoreClosedPipes, refuseRootOnForeignStore } from '@batonmq/host/internals';
 import store from '../dist/index.js';
 
 const USAGE = `usage: broker-store inspect DIR [--json]
@@ -45,6 +45,7 @@ if (values.help) {
   fail(USAGE);
 } else if (command === 'export-lmq' && !values.json && /^[1-9]\d*$/.test(size ?? '1')) {
   try {
+    refuseRootOnForeignStore(directory, [resolve(directory, 'checkpoint')]);
     const count = await store.exportLmqs(host.nodeHost(host.silentLog), resolve(directory), size && Number(size));
     process.stdout.write(`exported ${count} LMQs\n`);
   } catch (error) {

@@ -7,8 +7,8 @@ import { verifyStore } from './core/storage/verify-store';
 
 /**
  * Maintenance of the files of a broker that is not running. Each method holds the store's lock, and fails with
- * HostError FILE_LOCKED while a broker uses the store, or with StoreError FORMAT_UNKNOWN if a later release has
- * written a newer format to it.
+ * HostError FILE_LOCKED while a broker uses the store, with BrokerError STORE_NOT_FOUND if there is none, or with
+ * StoreError FORMAT_UNKNOWN if a later release has written a newer format to it.
  * @example
  * const problems = await new StoppedStore(nodeHost(), { storePathRootDir: 'store' }).verify();
  */

@@ -33,6 +33,7 @@ export { nodeChecksums, nodeCompression } from './node/machine';
 export { NodeNetwork } from './node/network';
 export { PassedSockets } from './node/passed-sockets';
 export { certificateExpiryMs, isCertificateOf, newKeyPair, selfSigned } from './node/self-signed';
+export { refuseRootOnForeignStore } from './node/store-owner';
 export { NodeTimeShares } from './node/time-shares';
 export { checkClientTls, hasLegacyEncryption, supportsCipherSuite } from './node/tls-support';
 export { nodeWatchdog } from './node/watchdog';

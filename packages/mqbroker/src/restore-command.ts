@@ -12,6 +12,7 @@ import {
 } from '@batonmq/config';
 import { codeOf, consoleLog, nodeHost, textOf } from '@batonmq/host';
 import { shellWord } from '@batonmq/host/internals';
+import { announceStore } from './announce-store';
 
 const USAGE = `usage: mqbroker restore -c <broker.conf> [--history <name>] [--whole-log]
 
@@ -48,6 +49,8 @@ export async function restoreCommand(args: string[], capabilities: readonly Capa
       configFile,
       machine,
     ).values;
+    announceStore(config);
+
     let shown = -1;
     const onProgress = (done: number, total: number): void => {
       const percent = Math.floor((100 * done) / total);

@@ -2,6 +2,7 @@ import { parseArgs } from 'node:util';
 import { StoppedStore } from '@batonmq/broker';
 import { anyMachine, loadConfigFile, readConfig, readEnvironment, storeConfig } from '@batonmq/config';
 import { codeOf, nodeHost, silentLog, textOf } from '@batonmq/host';
+import { announceStore } from './announce-store';
 
 /** @returns the exit code */
 type Work = (store: StoppedStore) => Promise<number>;
@@ -19,6 +20,7 @@ function storeCommand(name: string, purpose: string, work: Work): [string, (args
       if (store !== undefined) map.set('storePathRootDir', store);
       const machine = { ...anyMachine, ...host.machine, ...readEnvironment(process.env).machine };
       const { values } = readConfig([storeConfig], map, configFile ?? '--store', machine);
+      announceStore(values);
       return await work(new StoppedStore(host, { ...values, authConfigPath: map.get('authConfigPath') }));
     } catch (error) {
       const code = codeOf(error);

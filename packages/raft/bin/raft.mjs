@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { nodeHost, silentLog } from '@batonmq/host';
-import { ignoreClosedPipes } from '@batonmq/host/internals';
+import { ignoreClosedPipes, refuseRootOnForeignStore } from '@batonmq/host/internals';
 import raft from '../dist/index.js';
 
 const USAGE = `batonmq-raft inspect <directory>
@@ -61,6 +61,9 @@ try {
     process.stderr.write(USAGE);
     process.exit(2);
   }
+  // Every command ends with the directory. Even `inspect` writes there, because LevelDB does when it opens.
+  const directory = rest.at(-1);
+  refuseRootOnForeignStore(directory, [resolve(directory, 'CURRENT')]);
   process.stdout.write(`${JSON.stringify(await commands[name](rest, values))}\n`);
 } catch (error) {
   process.stderr.write(`${error.message}\n`);

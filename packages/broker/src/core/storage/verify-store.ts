@@ -4,12 +4,14 @@ import { storePaths, type StoreConfig } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import { LOST_TABLES_HINT, hasLostTables } from '../metadata/lost-tables';
 import { changedFiles } from '../metadata/sealed-file';
+import { requireStore } from './require-store';
 
 /**
  * Checks every record, queue unit and sealed metadata file of a stopped store. Changes nothing.
  * @param onProgress called after each commit log file, with the numbers of checked and of all files
  * @returns the problems; at most one per file or queue
- * @throws HostError FILE_LOCKED while a broker uses the store; StoreError STORE_CORRUPT if there is no commit log
+ * @throws HostError FILE_LOCKED while a broker uses the store; BrokerError STORE_NOT_FOUND; StoreError
+ * STORE_CORRUPT if there is no commit log
  */
 export async function verifyStore(
   host: Pick<Host, 'files' | 'checksums' | 'log'>,
@@ -18,6 +20,7 @@ export async function verifyStore(
 ): Promise<StoreProblem[]> {
   const paths = storePaths(config);
   requireKnownFormat(host.files, paths.root);
+  requireStore(host.files, paths);
   const wasOurs = wasLastUsedByUs(host.files, paths.root);
   const lock = host.files.stat(paths.lock) === undefined ? undefined : await lockStore(host.files, paths.lock);
   try {

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { textOf } from '@batonmq/host';
 import { ignoreClosedPipes } from '@batonmq/host/internals';
-import { version } from '@batonmq/launcher';
+import { onNpxExit, version } from '@batonmq/launcher';
 import { NAMESRV_PORT } from './development-settings';
 import { Up, type UpOptions } from './up/up';
 
@@ -69,6 +69,7 @@ async function runUntilSignal(
     requestStop = () => done(130);
   });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => requestStop());
+  onNpxExit('batonmq', () => requestStop());
   let code: number;
   try {
     const running = work();

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { textOf } from '@batonmq/host';
 import { ignoreClosedPipes } from '@batonmq/host/internals';
-import { pinoLog, reportOnQuit, version } from '@batonmq/launcher';
+import { onNpxExit, pinoLog, reportOnQuit, version } from '@batonmq/launcher';
 import { accessOf, environmentOf, type AccessFlags } from '@batonmq/admin-node';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { ConsoleError } from './errors';
@@ -68,9 +68,9 @@ async function run(flags: Flags): Promise<void> {
     log.warn({ host }, 'passwords are sent unencrypted: use --httpsCert, or a proxy that terminates TLS');
   }
   process.stdout.write(`console: ${running.url}\n`);
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    process.once(signal, () => void running.stop().finally(() => process.exit(0)));
-  }
+  const stop = (): void => void running.stop().finally(() => process.exit(0));
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, stop);
+  onNpxExit('mqconsole', stop);
 }
 
 ignoreClosedPipes();

@@ -5,6 +5,7 @@ export type { Flags } from './read-flags';
 export type { HealthCheck, MonitoringOptions } from './monitoring/monitoring';
 export { paceHttpInput } from './pace-http-input';
 export { loadProperties } from './read-properties';
+export { onNpxExit } from './shutdown/npx-exit';
 export { requestStop } from './shutdown/stop-request';
 export { supervise } from './supervisor/supervise';
 export { version } from './version';

@@ -16,6 +16,7 @@ import { withNativeCrc } from './native-crc';
 import { networkFor, tlsFor, withLimits } from './network';
 import { readFlags, type Flags, type OwnFlags } from './read-flags';
 import { configWarnings, readProperties, reportableWarnings, schemasOf } from './read-properties';
+import { onNpxExit } from './shutdown/npx-exit';
 import { onStopRequest } from './shutdown/stop-request';
 import { version } from './version';
 import { currentWorker } from './workers/worker';
@@ -102,7 +103,8 @@ export async function launch(program: Program, argv: readonly string[] = process
   return 1;
 }
 
-async function run(program: Program, flags: Flags): Promise<number> {
+/** @param command the name by which the process was started, which a delegate keeps */
+async function run(program: Program, flags: Flags, command = program.name): Promise<number> {
   let output: ProgramLog | undefined;
   // Exit with the supervisor, even if it is killed.
   if (isSupervised()) process.on('disconnect', () => process.exit(1));
@@ -111,7 +113,7 @@ async function run(program: Program, flags: Flags): Promise<number> {
     const properties =
       (await currentWorker()?.properties()) ?? readProperties(program, nodeHost(silentLog), flags, environment);
     const other = await program.delegate?.(properties, flags);
-    if (other !== undefined) return await run(other.program, other.flags);
+    if (other !== undefined) return await run(other.program, other.flags, command);
     const warnings = [...environment.warnings, ...configWarnings(program, properties, flags)];
     if (!isSupervised()) for (const line of warnings) process.stderr.write(`${program.name}: ${line}\n`);
     if (flags.printConfigItem || flags.printImportantConfig) {
@@ -143,7 +145,7 @@ async function run(program: Program, flags: Flags): Promise<number> {
         : workers !== undefined
           ? superviseWorkers(host, properties, workers, { stopLimitMs, ...program.compose(host, properties) })
           : composeProgram(program, host, properties, connectionsFromSupervisor());
-    return await serve(output, composition, composition.stopLimitMs ?? stopLimitMs);
+    return await serve(command, output, composition, composition.stopLimitMs ?? stopLimitMs);
   } catch (error) {
     const code = codeOf(error);
     // The supervised child has already printed the error.
@@ -202,6 +204,7 @@ function printConfig(program: Program, { map, source, machine }: Properties, all
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
 async function serve(
+  command: string,
   { log, fileLog }: ProgramLog,
   { components, ready }: Composition,
   stopLimitMs: number,
@@ -223,6 +226,7 @@ async function serve(
   }
 
   const stopListening = onStopRequest(log, () => requestStop('request'));
+  const stopWatchingNpx = onNpxExit(command, () => requestStop('npx ended'));
   const stopObservingHeap = keepHeapHeadroom();
   const keepAlive = setInterval(() => {}, 2 ** 30);
 
@@ -252,6 +256,7 @@ async function serve(
   } finally {
     for (const signal of SIGNALS) process.off(signal, requestStop).off(signal, endNow);
     stopListening();
+    stopWatchingNpx();
     stopObservingHeap();
     clearInterval(keepAlive);
   }

@@ -3,6 +3,7 @@ import { codeOf, nodeHost, silentLog, startAll, textOf, type Host, type Lifecycl
 import { checkClientTls, ignoreClosedPipes, nodeWatchdog, type PassedSockets } from '@batonmq/host/internals';
 import { CertificateExpiry } from '@batonmq/metrics';
 import { reportOnQuit } from './diagnostic-report';
+import { failureCode } from './failure-code';
 import { forgottenFileFlag } from './forgotten-file-flag';
 import { surviveHangup } from './hangup';
 import { keepHeapHeadroom } from './heap-headroom';
@@ -10,6 +11,7 @@ import { reportEarlierExits } from './supervisor/earlier-exits';
 import { supervise, type SupervisedProgram } from './supervisor/supervise';
 import { INSTANCE, connectionsFromSupervisor, isSupervised, reportFailure } from './supervisor/supervised';
 import { monitoringOf, type MonitoringOptions } from './monitoring/monitoring';
+import { markedAs } from './log/journal';
 import { openLog, type ProgramLog } from './log/open-log';
 import { printFatal } from './log/pino-log';
 import { withNativeCrc } from './native-crc';
@@ -86,7 +88,7 @@ const STOP_LIMIT_MS = 10_000;
 /**
  * Parses the flags and the configuration file, starts the program and runs it until SIGINT or SIGTERM. A startup
  * failure is reported in one line on stderr.
- * @returns the exit code: 0 after a requested stop, 1 on failure
+ * @returns the exit code: 0 after a requested stop, 1 on failure; under systemd, 78 if a retry cannot help
  * @example
  * process.exit(await launch(program));
  */
@@ -115,7 +117,9 @@ async function run(program: Program, flags: Flags, command = program.name): Prom
     const other = await program.delegate?.(properties, flags);
     if (other !== undefined) return await run(other.program, other.flags, command);
     const warnings = [...environment.warnings, ...configWarnings(program, properties, flags)];
-    if (!isSupervised()) for (const line of warnings) process.stderr.write(`${program.name}: ${line}\n`);
+    if (!isSupervised()) {
+ for (const line of warnings) process.stderr.write(`${markedAs('warning', `${program.name}: ${line}`)}\n`);
+}
     if (flags.printConfigItem || flags.printImportantConfig) {
       printConfig(program, properties, flags.printConfigItem === true);
       program.validate?.(properties);
@@ -149,12 +153,12 @@ async function run(program: Program, flags: Flags, command = program.name): Prom
   } catch (error) {
     const code = codeOf(error);
     // The supervised child has already printed the error.
-    if (code === 'CHILD_FAILED') return 1;
+    if (code === 'CHILD_FAILED') return failureCode(error);
     printFatal(`${program.name}: ${textOf(error)}${code === undefined ? '' : ` [${code}]`}`);
     output?.fileLog.error({ version: version(), code, error: textOf(error) }, 'failed to start');
     if (code === undefined && process.env['BATONMQ_LOG_LEVEL'] === 'debug') console.error(error);
-    await reportFailure(code ?? 'UNEXPECTED', textOf(error));
-    return 1;
+    await reportFailure(error);
+    return failureCode(error);
   } finally {
     await output?.close();
   }

@@ -1,6 +1,7 @@
 import pino, { type DestinationStream, type Logger as Pino } from 'pino';
 import type { Fields, Logger } from '@batonmq/host';
 import { DescriptorWriter } from './descriptor-writer';
+import { isJournal, markedAs, withPriority } from './journal';
 import { prettyPrint } from './pretty-print';
 import { LogRateLimiter } from './log-rate-limiter';
 
@@ -27,7 +28,7 @@ function writerOf(dest: number): DescriptorWriter {
  * Writes why the process is about to exit to stderr, after the log lines that are waiting. Like an audit record, it is
  * dropped last. `process.stderr` would lose the text if its pipe is full at that moment.
  */
-export const printFatal = (text: string): void => writerOf(2).write(`${text}\n`, true);
+export const printFatal = (text: string): void => writerOf(2).write(`${markedAs('error', text)}\n`, true);
 
 /** The number of log lines that this process has lost. */
 export const droppedLogLines = (): number => [...writers.values()].reduce((sum, one) => sum + one.droppedCount, 0);
@@ -44,8 +45,10 @@ export function pinoLog(program: string, isTerminal = process.stderr.isTTY === t
 
 export function descriptorOutput(isTerminal = process.stderr.isTTY === true, dest = 2): DestinationStream {
   const writer = writerOf(dest);
+  const formatJson = isJournal(dest) ? withPriority : (json: string): string => json;
+  const format = isTerminal ? prettyPrint : formatJson;
   // Quotes within a value are escaped, so only a field can match.
-  const write = (json: string): void => writer.write(isTerminal ? prettyPrint(json) : json, json.includes(',"audit":'));
+  const write = (json: string): void => writer.write(format(json), json.includes(',"audit":'));
   const own = pino({ timestamp: pino.stdTimeFunctions.isoTime }, { write });
   writer.onDropped = (count) => own.warn({ count }, 'dropped log lines that could not be written');
   return { write };

@@ -129,7 +129,10 @@ export class RestartingChild implements Lifecycle {
       }
 
       given.onMessage(message);
-      if (message.failed !== undefined) cause = new BatonError(message.failed.code, message.failed.text);
+      if (message.failed !== undefined) {
+        const { code, text, systemCode } = message.failed;
+        cause = new BatonError(code, text, { cause: systemCode && { code: systemCode } });
+      }
       if (message.listening === undefined || this.child !== child) return;
       this.listening.add(message.listening);
       if (this.listening.size === ports.length) this.events.serving?.(true);

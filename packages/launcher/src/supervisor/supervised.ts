@@ -1,4 +1,5 @@
 import { Socket } from 'node:net';
+import { errorFields } from '@batonmq/host';
 import { PassedSockets } from '@batonmq/host/internals';
 
 /** Environment variable in which the supervisor tells its child the ports that it holds. */
@@ -18,7 +19,7 @@ export interface SupervisorMessage {
   /** Id of a socket that the child closed. */
   readonly closed?: number;
   /** The error with which the child's startup failed. */
-  readonly failed?: { readonly code: string; readonly text: string };
+  readonly failed?: { readonly code: string; readonly text: string; readonly systemCode?: string | undefined };
 }
 
 /** Whether this process is the child of a supervisor. */
@@ -29,8 +30,9 @@ function sendToSupervisor(message: SupervisorMessage): void {
 }
 
 /** Tells the supervisor, if there is one, why this process is about to exit. */
-export async function reportFailure(code: string, text: string): Promise<void> {
-  const message: SupervisorMessage = { failed: { code, text } };
+export async function reportFailure(error: unknown): Promise<void> {
+  const { code = 'UNEXPECTED', error: text, systemCode } = errorFields(error);
+  const message: SupervisorMessage = { failed: { code, text, systemCode } };
   if (isSupervised()) await new Promise((resolve) => process.send?.(message, resolve));
 }
 

@@ -6,7 +6,12 @@ import { BatonError } from '@batonmq/host';
  * - QUEUE_DAMAGED: a file of a compacted queue is corrupt
  * - STORE_NOT_FOUND: the directory that a `StoppedStore` was given has no store
  */
-export type BrokerErrorCode = 'BAD_CONFIG' | 'METADATA_UNREADABLE' | 'QUEUE_DAMAGED' | 'STORE_NOT_FOUND' | 'TRANSFER_FAILED';
+export type BrokerErrorCode =
+  | 'BAD_CONFIG'
+  | 'METADATA_UNREADABLE'
+  | 'QUEUE_DAMAGED'
+  | 'STORE_NOT_FOUND'
+  | 'TRANSFER_FAILED';
 
 /** A failure to construct or start a broker. Branch on `code`. */
 export class BrokerError extends BatonError<BrokerErrorCode> {}

@@ -157,10 +157,14 @@ export class LiveConfig<T extends object> {
       const edit = `edit ${file} or the source that it is generated from`;
       if (afterRestart.length > 0) {
         const keys = afterRestart.join(', ');
-        throw new ConfigError('CONFIG_UNWRITABLE', `nothing was changed: ${problem}, and ${keys} would need a restart`, {
-          hint: `${edit}, and restart`,
-          cause: error,
-        });
+        throw new ConfigError(
+          'CONFIG_UNWRITABLE',
+          `nothing was changed: ${problem}, and ${keys} would need a restart`,
+          {
+            hint: `${edit}, and restart`,
+            cause: error,
+          },
+        );
       }
       this.host.log.info({ file, reason }, 'the configuration file cannot be written; a restart undoes the update');
       return `a restart undoes this change, because ${problem}: to keep it, ${edit}`;

@@ -118,8 +118,8 @@ async function run(program: Program, flags: Flags, command = program.name): Prom
     if (other !== undefined) return await run(other.program, other.flags, command);
     const warnings = [...environment.warnings, ...configWarnings(program, properties, flags)];
     if (!isSupervised()) {
- for (const line of warnings) process.stderr.write(`${markedAs('warning', `${program.name}: ${line}`)}\n`);
-}
+      for (const line of warnings) process.stderr.write(`${markedAs('warning', `${program.name}: ${line}`)}\n`);
+    }
     if (flags.printConfigItem || flags.printImportantConfig) {
       printConfig(program, properties, flags.printConfigItem === true);
       program.validate?.(properties);

@@ -23,7 +23,9 @@ async function run(name: string): Promise<{ code: number; output: string }> {
     output += String(chunk);
     return true;
   };
-  const spies = [process.stdout, process.stderr].map((stream) => jest.spyOn(stream, 'write').mockImplementation(collect));
+  const spies = [process.stdout, process.stderr].map((stream) =>
+    jest.spyOn(stream, 'write').mockImplementation(collect),
+  );
   const code = await program.subcommands!.get(name)!(['-c', join(directory, 'broker.conf')]);
   for (const spy of spies) spy.mockRestore();
   return { code, output };

@@ -141,6 +141,8 @@ interopSuite('containers', ['buildah', 'helm', 'haproxy'], () => {
     const keys = await mqadmin(`getBrokerConfig -b ${host.addressOf('shop-broker-a-1')}:10911`);
     const expected = { maxMessageSize: 8388608, fileReservedTime: 5, zoneName: 'zone-1', machineName: 'node-of-shop' };
     for (const [key, value] of Object.entries(expected)) expect(keys).toMatch(new RegExp(`${key} += +${value}`));
+    const update = `updateBrokerConfig -b ${host.addressOf('shop-broker-a-1')}:10911 -k fileReservedTime -v 5`;
+    expect(await mqadmin(update)).toContain('a restart undoes this change');
     expect(await mqadmin('doctor')).toMatch(
       /^Learner .*\nNot checked: proxies .*\nRelease: BatonMQ .*\nChecked .* 0 problems/,
     );

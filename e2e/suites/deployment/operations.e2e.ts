@@ -5,7 +5,7 @@ import { javaClassPath, javaFlags } from '../../harness/java-programs';
 import { E2E_ROOT, removeTemporaryDirectory, temporaryDirectory } from '../../harness/paths';
 import { mustRun } from '../../harness/run-command';
 import { Sandbox } from '../../harness/sandbox';
-import { shellSectionsOf } from '../../harness/shell-sections';
+import { shellBlocksOf, shellSectionsOf } from '../../harness/shell-sections';
 import { interopSuite } from '../../harness/jest/interop-suite';
 import { proceduresUnderTraffic } from './operations-under-traffic';
 
@@ -118,6 +118,15 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
 
     await follow('Retire a group');
     await until('replicas', /does not know the broker name/);
+  });
+
+  it('makes a replica of a retiring group read-only again, and waits again', async () => {
+    // The first wait for the producers is replaced with what a restart does to a replica with a read-only file.
+    const undo = 'mqadmin updateBrokerConfig -b 127.0.0.1:30921 -k brokerPermission -v 6';
+    const sleep = `sleep() { [ "$1" = 60 ] || return 0; echo waited; [ -n "$undone" ] || { undone=1; ${undo}; }; }`;
+    const [drain] = shellBlocksOf('docs/operations/manual.md').get('Retire a group')!;
+    expect((await run(`${sleep}\n${drain}`)).match(/^waited$/gm)).toHaveLength(2);
+    expect(await run('mqadmin getBrokerConfig -b 127.0.0.1:30921')).toMatch(/^brokerPermission *= *4$/m);
   });
 
   it('adds a group', async () => {

@@ -33,12 +33,12 @@ describe('a response that has left the server', () => {
     expect(response.mayBeLost).toBe(false);
   });
 
-  it('is in doubt after a stall that outlasts the deadline, also once the connection has recovered', async () => {
+  it('is in doubt once a stall has ended after the deadline, but not while a handler may be blocking', async () => {
     const { time, respond, answer } = connect();
     const response = respond();
 
     await time.pass(TIMEOUT_MS + 1000);
-    expect(response.mayBeLost).toBe(true);
+    expect(response.mayBeLost).toBe(false);
     answer();
 
     expect(response.mayBeLost).toBe(true);
@@ -50,6 +50,7 @@ describe('a response that has left the server', () => {
 
     answer();
     await time.pass(TIMEOUT_MS + 1000);
+    answer();
 
     expect(responses.map(({ mayBeLost }) => mayBeLost)).toEqual([false, true]);
   });

@@ -57,11 +57,6 @@ export class Liveness {
     return confirmation;
   }
 
-  /** Whether a confirmation has missed a deadline. Without one, nothing has been confirmed. */
-  isLate(confirmation: Confirmation | undefined, deadlineMs: number): boolean {
-    return (confirmation?.answeredMs ?? this.host.clock.monotonicMs()) > deadlineMs;
-  }
-
   private requestConfirmation(): void {
     const confirmation = this.nextConfirmation;
     this.nextConfirmation = undefined;
@@ -81,7 +76,11 @@ export class Liveness {
  *
  * A client discards a response that arrives after its deadline, as one does that a network has held up. The server
  * sees no reset then, because the stream has closed as soon as the kernel had the response. So a response is in doubt
- * unless the client has confirmed it by the deadline.
+ * if the client has confirmed it only after the deadline.
+ *
+ * It is not in doubt while that answer is outstanding, because a handler that blocks its process delays the answer too.
+ * Such a handler acknowledges its message as soon as it ends, which is within the last renewal. If the answer never
+ * comes, the keepalive closes the connection.
  */
 export class TrackedResponse implements ResponseTracker {
   private wasReset = false;
@@ -94,7 +93,8 @@ export class TrackedResponse implements ResponseTracker {
   ) {}
 
   get mayBeLost(): boolean {
-    return this.wasReset || this.connection.isClosed || this.connection.isLate(this.confirmation, this.deadlineMs);
+    const wasLate = (this.confirmation?.answeredMs ?? -Infinity) > this.deadlineMs;
+    return this.wasReset || this.connection.isClosed || wasLate;
   }
 
   /** @param wasReset the call was reset while its response was waiting to be sent */

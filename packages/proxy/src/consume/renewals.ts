@@ -209,7 +209,7 @@ export class Renewals {
         } else if (nowMs > held.expiresMs) {
           this.drop(
             held,
-            isInDoubt ? 'the connection to the client broke' : 'the invisible time ended before a renewal',
+            isInDoubt ? 'the connection to the client broke or stalled' : 'the invisible time ended before a renewal',
           );
         } else if (held.expiresMs - nowMs <= aheadMs && !isInDoubt) {
           this.backlogOf(held).due.push(held);

@@ -14,7 +14,7 @@ export const GrpcStatus = {
 export interface ResponseTracker {
   /**
    * The client may not have the response: its connection has closed, its call was reset before all was sent, or it has
-   * not confirmed by the call's deadline that the response has arrived.
+   * confirmed the response only after the call's deadline.
    */
   readonly mayBeLost: boolean;
   /**

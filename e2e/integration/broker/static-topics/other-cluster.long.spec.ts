@@ -62,8 +62,8 @@ async function twoClusters(brokerProperties: Record<string, string>, userType = 
       const body = writeJson({ topic, bname: 'broker-b', epoch: 1, totalQueues: 1, hostedQueues: { 0: items } });
       return team({ code: RequestCode.UPDATE_AND_CREATE_STATIC_TOPIC, header: TOPIC_FIELDS, body });
     },
-    pull() {
-      const range = { queueOffset: 0, maxMsgNums: 4, commitOffset: 0, suspendTimeoutMillis: 0 };
+    pull(queueOffset = 0) {
+      const range = { queueOffset, maxMsgNums: 4, commitOffset: 0, suspendTimeoutMillis: 0 };
       return team(Requests.PullMessage.request({ ...QUEUE, ...range, sysFlag: 4, subscription: '*', subVersion: 0 }));
     },
   };
@@ -90,6 +90,15 @@ describe('a broker with access control, whose name server also has another clust
     const committed = await team(Requests.UpdateConsumerOffset.request({ ...QUEUE, commitOffset: 1 }));
     expect(committed.code).toBe(ResponseCode.NO_PERMISSION);
     expect(first.service!.core.offsets.query(topic, 'billing', 0)).toBe(0);
+  });
+
+  it('sends a pull past such a range in the middle of a queue, without an offset reset', async () => {
+    const { map, pull } = await twoClusters(SECURED);
+    await map('broker-b', 'broker-a', 'broker-b', 'broker-b');
+
+    const pulled = await pull(1000);
+
+    expect(pulled).toMatchObject({ code: ResponseCode.PULL_RETRY_IMMEDIATELY, extFields: { nextBeginOffset: '2000' } });
   });
 
   it('answers queries as if such a range had expired, so that a consumer group can start', async () => {

@@ -75,7 +75,9 @@ export class LogicalPulls {
       leader.logicOffset < 0 ? next : toLogical(leader, this.core.queues.maxOffsetInQueue(topic, leader.queueId));
     const remark = `the offsets below ${next} are in another cluster, which this broker does not read`;
     const offsets = { nextBeginOffset: next, minOffset: next, maxOffset: max, suggestWhichBrokerId: 0 };
-    return { code: PULL_OFFSET_MOVED, remark, header: Requests.PullMessage.response.header.encodeSome(offsets) };
+    // An offset reset makes a push consumer drop the messages of earlier items that it has not handled yet.
+    const code = from === all[0] ? PULL_OFFSET_MOVED : PULL_RETRY_IMMEDIATELY;
+    return { code, remark, header: Requests.PullMessage.response.header.encodeSome(offsets) };
   }
 
   /** Translates a physical queue's response to logical offsets. */

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { AdminQueries } from './admin-queries';
 import { eventually } from './deadline';
@@ -39,7 +40,8 @@ export class JavaBrokerOnStore {
     properties: Record<string, string>,
     artifacts: Extract<JavaArtifacts, `server-${string}`> = 'server-5.4.0',
   ): Promise<JavaBrokerOnStore> {
-    await checkpointMetadata(store);
+    const isNewStore = !existsSync(join(store, 'config'));
+    if (!isNewStore) await checkpointMetadata(store);
     const classPath = await javaClassPath(artifacts);
     const namesrvPort = await freePorts();
     const port = (await freePorts(4)) + 2;

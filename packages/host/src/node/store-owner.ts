@@ -1,7 +1,9 @@
-import { existsSync, readFileSync, statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
 import { BatonError } from '../errors';
 import { shellWord } from '../shell-word';
+
+// An import would compile to `require`, which fails in an ES module bundle of the client.
+const { existsSync, readFileSync, statSync } = process.getBuiltinModule('node:fs');
+const { dirname, resolve } = process.getBuiltinModule('node:path');
 
 /**
  * Refuses to let root work on a store that another user owns. Whatever root creates there, even a lock file, would keep

@@ -116,7 +116,7 @@ describe('an offset that was committed at the slave', () => {
     ['the slave lacks too', false],
   ])('does not skip new messages at a master that lost messages which %s', async (_which, isCopied) => {
     const pair = await startPair({ brokerRole: 'ASYNC_MASTER' });
-    allowErrorLogs(/commit log is corrupt|truncating the log/);
+    allowErrorLogs(/truncating the log/);
     // Until the first 20 messages are flushed.
     await pair.cluster.world.run(6000);
     const master = pair.node('master').name;

@@ -91,7 +91,8 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   const common = { log, queues: table, dispatcher, checkpoint, check, files, root, logger, clock };
   const pieces = { ...common, bodyCheck, damage, listed, unreachedEnds, index, invalidateMark, markLostTail };
   const { isAllConfirmed } = deps.inheritance;
-  const recovered = await recover({ ...pieces, isAllConfirmed }, clean, hasReplicas, directoryLock.writtenTo);
+  const evidence = { isAllConfirmed, mayLackUnsyncedTail: directoryLock.unsyncedTailLost };
+  const recovered = await recover({ ...pieces, ...evidence }, clean, hasReplicas, directoryLock.writtenTo);
   const { end, confirmOffset, lastTimestamp } = recovered;
 
   await checksums.truncate(end);

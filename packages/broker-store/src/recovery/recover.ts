@@ -72,6 +72,8 @@ export interface RecoveryDeps {
   readonly index: IndexService | undefined;
   /** See `Inheritance.isAllConfirmed`. */
   readonly isAllConfirmed: boolean;
+  /** Whether the machine has restarted under a store that acknowledged messages before it synced them. */
+  readonly mayLackUnsyncedTail: boolean;
   /** Invalidates the written mark, so that the next start does not trust it. @throws HostError */
   readonly invalidateMark: () => void;
   /** Records that possibly acknowledged data is about to be truncated. @throws HostError */
@@ -159,6 +161,7 @@ export async function recover(
 
   const start = chooseStart(deps, scanner, clean, controllerMode, mark, earliestStart(deps, present));
   const { way, from } = start;
+  const syncedTimestamp = checkpoint.safeTimestamp;
   // Lower the checkpoint before any unit is rebuilt. Rebuilt units are not durable until they are synced, so after a
   // power loss during this recovery, the next one would otherwise trust units that are gone.
   if (way !== 'stopped' && checkpoint.lowerTimestamps(trustedTimestamp(deps, start))) await checkpoint.save();
@@ -180,7 +183,14 @@ export async function recover(
 
   const isBelowKnown = end < known && !(way === 'lost' && isInsideRecord(log, end, known));
   if (isBelowKnown || (way === 'stopped' && !isZeroAt(log, end))) {
-    deps.logger.error({ end, known }, 'commit log is corrupt; the rest must be restored from another replica');
+    // With ASYNC_FLUSH, the confirm offset is normally ahead of the syncs. A Java broker writes no durable end mark, so
+    // the time in the checkpoint must agree that everything synced is still there.
+    const hasAllSynced = end >= checkpoint.durableEnd && lastTimestamp >= syncedTimestamp;
+    if (way === 'lost' && deps.mayLackUnsyncedTail && hasAllSynced) {
+      deps.logger.warn({ end, known }, 'the machine stopped before the end of the commit log was synced (ASYNC_FLUSH)');
+    } else {
+      deps.logger.error({ end, known }, 'commit log is corrupt; the rest must be restored from another replica');
+    }
     deps.markLostTail();
   }
   await truncateAfterRecovery(deps, start, end);

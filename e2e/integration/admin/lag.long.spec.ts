@@ -17,6 +17,8 @@ const NOT_COUNTED = { group: 0, broker: 0, metric: 0 };
 const COUNTED_ONLY_FOR_GROUP = { group: BACKLOG, broker: 0, metric: 0 };
 
 /** Only broker-a has the consumer group, with offset 0. `BACKLOG` messages wait at the named broker. */
+const failOn = ['no-consumers', 'subscriptions-differ', 'group-stuck'];
+
 async function backlogAt(brokerName: string) {
   const relayed = await RelayedCluster.start({
     replicas: 2,
@@ -75,7 +77,7 @@ async function backlogAt(brokerName: string) {
       group: (await run(admin.lag.of(consumerGroup))).lag,
       broker: (await run(admin.lag.atBroker(address))).totalDiff,
       metric: await run(metric()),
-      findings: (await run(admin.doctor({ gracePeriodMs: 1000 }))).findings.map(({ kind }) => kind),
+      findings: (await run(admin.doctor({ gracePeriodMs: 1000, failOn }))).findings.map(({ kind }) => kind),
     }),
   };
 }
@@ -89,7 +91,7 @@ it('counts a topic only while the group is offline or some member subscribes to 
   await join(topic);
   await join('Third');
   expect(await seen()).toEqual({ ...COUNTED, findings: ['subscriptions-differ'] });
-  const { findings } = await run(admin.doctor());
+  const { findings } = await run(admin.doctor({ failOn }));
   expect(findings[0]?.symptoms.map(({ kind }) => kind)).toEqual(['group-stuck']);
 });
 

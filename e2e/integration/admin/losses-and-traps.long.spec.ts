@@ -83,7 +83,7 @@ describe('messages that expired unread', () => {
 
   it('are a problem for a day, although the group has moved past them', async () => {
     const { world, report, consumeAll } = await expire();
-    expect(await report()).toEqual(['no-consumers', 'messages-expired']);
+    expect(await report()).toEqual(['messages-expired', 'no-consumers?']);
     await consumeAll();
     expect(await report()).toEqual(['messages-skipped']);
     world.shiftWallClocks(DAY_MS);
@@ -94,7 +94,7 @@ describe('messages that expired unread', () => {
     const { world, report } = await expire();
     await world.run(1000);
     world.shiftWallClocks(DAY_MS);
-    expect(await report()).toEqual(['no-consumers', 'messages-expired?']);
+    expect(await report()).toEqual(['no-consumers?', 'messages-expired?']);
   });
 });
 

@@ -210,11 +210,14 @@ describe('lag', () => {
     await sendMany(4);
     await settle(cluster, admin.groups.save(address, { groupName: group }));
     await commit(1000);
-    expect(await signals()).toMatchObject([{ kind: 'offsets-beyond', values: { group, offset: 1000 } }]);
+    expect(await signals()).toMatchObject([
+      { kind: 'no-consumers' },
+      { kind: 'offsets-beyond', values: { group, offset: 1000 } },
+    ]);
     const detail = await settle(cluster, admin.views.group(group));
-    expect(admin.views.groupWarnings(group, detail)).toMatchObject([{ kind: 'offsets-beyond' }]);
+    expect(admin.views.groupWarnings(group, detail)).toMatchObject([{ kind: 'no-consumers' }, { kind: 'offsets-beyond' }]);
     await commit(0);
-    expect(await signals()).toEqual([]);
+    expect(await signals()).toMatchObject([{ kind: 'no-consumers' }]);
   });
 });
 

@@ -46,6 +46,12 @@ async function start(options: Partial<SimulatedClusterOptions> = {}) {
     /** The kind of each finding, followed by those of its symptoms. */
     kinds: async (more?: DoctorOptions) =>
       (await doctor(more)).findings.map((one) => [one, ...one.symptoms].map(({ kind }) => kind).join(', ')),
+    /** The kinds of the warnings about the consumer group, which must not be a problem of the cluster. */
+    async groupWarnings(): Promise<string[]> {
+      const { findings, warnings } = await doctor();
+      expect(findings).toEqual([]);
+      return warnings.filter(({ values }) => values['group'] === 'billing').map(({ kind }) => kind);
+    },
     async metric(series: string, metrics: Iterable<Metric> = master.service!.metrics): Promise<number> {
       const text = await settle(cluster, scrape(metrics));
       return Number(new RegExp(`^batonmq_${series}.* (\\S+)$`, 'm').exec(text)?.[1]);
@@ -176,25 +182,41 @@ describe('a running broker is reported', () => {
 
 describe('a consumer group', () => {
   it('whose handler hangs is found in one reading', async () => {
-    const { world, send, consume, kinds, metric } = await start();
+    const { world, send, consume, groupWarnings, metric } = await start();
     await consume('one', () => new Promise(() => {}));
     await send();
     await world.run(20_000);
-    expect(await kinds()).toEqual(['group-stuck']);
+    expect(await groupWarnings()).toEqual(['group-stuck']);
     expect(await metric('consumer_stalled')).toBeGreaterThan(10_000);
   });
 
+  it('that is offline is a warning, unless the caller names that kind', async () => {
+    const { cluster, world, send, doctor, groupWarnings } = await start();
+    const options = { host: cluster.client('job'), nameServers: cluster.namesrvAddress, group: 'billing', topic };
+    const job = new Consumer(options, () => {});
+    await settle(cluster, job.start());
+    await send();
+    await world.run(1000);
+    await settle(cluster, job.stop());
+    await send();
+    expect(await groupWarnings()).toEqual(['no-consumers']);
+    expect((await doctor({ failOn: ['group-stuck'] })).findings).toEqual([]);
+    const { findings } = await doctor({ failOn: ['no-consumers'] });
+    expect(findings).toMatchObject([{ kind: 'no-consumers', commands: [['consumerProgress', '-g', 'billing']] }]);
+    await expect(doctor({ failOn: ['no-consumer'] })).rejects.toMatchObject({ code: 'BAD_OPTION' });
+  });
+
   it('that has never been able to read is reported', async () => {
-    const { cluster, world, keepSending, kinds } = await start();
+    const { cluster, world, keepSending, groupWarnings } = await start();
     const options = { host: cluster.client('idle'), nameServers: cluster.namesrvAddress, group: 'billing', topic };
     await settle(cluster, new SimpleConsumer(options).start());
     keepSending();
     await world.run(20_000);
-    expect(await kinds()).toEqual(['group-stuck']);
+    expect(await groupWarnings()).toEqual(['group-stuck']);
   });
 
   it('that pops one queue after another is never reported', async () => {
-    const { cluster, world, send, kinds } = await start();
+    const { cluster, world, send, groupWarnings } = await start();
     await cluster.createTopic(topic, 8);
     const consumer = new SimpleConsumer({
       host: cluster.client('pop'),
@@ -207,39 +229,39 @@ describe('a consumer group', () => {
     for (let batch = 0; batch < 4; batch++) {
       const messages = await settle(cluster, consumer.receive());
       await world.run(16_000);
-      expect(await kinds()).toEqual([]);
+      expect(await groupWarnings()).toEqual([]);
       await settle(cluster, Promise.all(messages.map((message) => consumer.acknowledge(message))));
     }
   });
 
   it.each([500, 15_000])('that catches up with %i ms per message is never reported', async (handlerMs) => {
-    const { world, send, consume, kinds } = await start();
+    const { world, send, consume, groupWarnings } = await start();
     for (let count = 0; count < 150; count++) await send();
     await consume('one', () => new Promise((resolve) => void world.after(handlerMs, resolve)), { concurrency: 1 });
     await world.run(2 * handlerMs);
     for (let reading = 0; reading < 12; reading++) {
-      expect(await kinds()).toEqual([]);
+      expect(await groupWarnings()).toEqual([]);
       await world.run(3000);
     }
   });
 
   it('is reported if its filters differ, but not if only the order of their tags does', async () => {
-    const { consume, kinds, metric } = await start();
+    const { consume, groupWarnings, metric } = await start();
     await consume('one', () => {}, { subscription: 'paid || sent' });
     await consume('two', () => {}, { subscription: 'sent||paid' });
-    expect(await kinds()).toEqual([]);
+    expect(await groupWarnings()).toEqual([]);
     await consume('three', () => {}, { subscription: 'paid' });
-    expect(await kinds()).toEqual(['subscriptions-differ']);
+    expect(await groupWarnings()).toEqual(['subscriptions-differ']);
     expect(await metric('consumer_differing_topics')).toBe(1);
   });
 });
 
-it('advises the safer of two settings', async () => {
+it('lists the values of a setting that differs, without a command that picks one', async () => {
   const { cluster, admin, master, doctor } = await start({ brokerProperties: { minInSyncReplicas: '2' } });
   await settle(cluster, admin.brokers.updateConfig(master.address, 'minInSyncReplicas', '1'));
-  expect((await doctor()).findings.flatMap(({ commands }) => commands)).toEqual([
-    ['updateBrokerConfig', '-b', master.address, '-k', 'minInSyncReplicas', '-v', '2'],
-  ]);
+  const { findings } = await doctor();
+  expect(findings).toMatchObject([{ kind: 'settings-differ', commands: [] }]);
+  expect(findings[0]?.what).toContain(`${master.address} has "1"`);
 });
 
 it('reports queues that can be written but not read', async () => {

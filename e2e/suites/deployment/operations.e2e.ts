@@ -134,8 +134,8 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
     await run('mqadmin resetOffsetByTime -g billing -t Orders -s 0');
     await follow('Add a group');
     expect(await run('mqadmin getConsumerConfig -g billing')).toContain('DefaultCluster:broker-b');
-    // The group has no consumers here. Applying the remedy leaves no problem.
-    await until(DOCTOR, /no member of the group billing is online.*: 1 problem\./s);
+    // The group has no consumers here, which is only a warning.
+    await until(DOCTOR, /no member of the group billing is online.*: 0 problems\./s);
     await run('mqadmin deleteSubGroup -c DefaultCluster -g billing -r true');
     expect(await follow('Check health')).toMatch(/2 replica groups.*: 0 problems/);
     sent.push('order-0');

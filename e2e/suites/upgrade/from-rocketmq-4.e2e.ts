@@ -171,8 +171,8 @@ interopSuite(
         await machines.exited(machine, JVM);
       }
       await machines.follow('Upgrade from master-slave', 2, 4);
-      expect(await machines.follow('Upgrade from master-slave', 4).catch(String)).toMatch(
-        /1 message of the group fragile is in the dead-letter queue[^]*: 1 problem/,
+      expect(await machines.follow('Upgrade from master-slave', 4)).toMatch(
+        /1 message of the group fragile is in the dead-letter queue[^]*: 0 problems/,
       );
       expect(await oldAdmin('clusterList')).toMatch(/^(?![^]*Exception)[^]*10\.0\.0\.3:10911/);
       await shop.send('send Returns', named('after', 1));

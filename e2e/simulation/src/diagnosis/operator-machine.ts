@@ -8,7 +8,9 @@ import { CLUSTER_USER } from '../scenario/settings';
 /** These workloads change users in the first replica group only, which `doctor` rightly reports. */
 const WITH_LOCAL_USERS = ['users', 'hostile-tenant'];
 /** The sections of the warnings about what applications suffer. */
-const SIGNALS = ['rejected-requests', 'slow-sends', 'growing-lag', 'repeated-messages'];
+const SIGNALS = ['rejected-requests', 'slow-sends', 'repeated-messages'];
+const LAG = ['group-behind', 'offsets-beyond'];
+const STALLS = ['group-stuck', 'group-disabled', 'subscriptions-differ', 'queues-unowned', 'topics-dropped'];
 
 /** Runs tools on a machine that no partition includes. Whatever fails here fails because of the servers. */
 export class OperatorMachine {
@@ -56,13 +58,12 @@ export class OperatorMachine {
       cluster.world.note(`doctor: ${severity}: ${what} => ${remedy}`);
     }
     const usersDiffer = WITH_LOCAL_USERS.some((name) => plan.workloads.includes(name));
-    const problems = report.findings.filter(
+    // The clients of the simulation are correct, so a stalled group is a fault of the cluster here.
+    const stalls = report.warnings.filter(({ kind }) => STALLS.includes(kind));
+    const problems = [...report.findings, ...stalls].filter(
       ({ severity, kind }) => severity !== 'minor' && !(usersDiffer && kind === 'users-differ'),
     );
-    // A loss of more than a day ago is a warning in one of these sections too, and is no symptom.
-    const signals = report.warnings.filter(
-      ({ section, kind }) => SIGNALS.includes(section) && kind !== 'messages-expired',
-    );
+    const signals = report.warnings.filter(({ section, kind }) => SIGNALS.includes(section) || LAG.includes(kind));
     return withSignals ? [...problems, ...signals] : problems;
   }
 

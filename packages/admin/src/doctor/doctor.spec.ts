@@ -286,21 +286,20 @@ const faults: [string, (cluster: Snapshot) => Snapshot, RegExp][] = [
     (cluster) => slave(cluster, { problem: 'timeout' }),
     /10\.0\.0\.2:10911 of broker-a is in the routes, but/,
   ],
-  [
-    'consumers that are gone',
-    (cluster) => ({ ...cluster, groups: [billing(9, 7)] }),
-    /no member of the group billing is online, and 2 messages wait in orders/,
-  ],
-  [
-    'dead letters',
-    (cluster) => ({ ...cluster, deadLetters: new Map([['billing', 4]]) }),
-    /4 messages of the group billing are in the dead-letter queue/,
-  ],
 ];
 
 describe('doctor checks', () => {
   it('find nothing in a healthy cluster', () => {
     expect(findingsOf(healthy())).toEqual([]);
+  });
+
+  it.each<[string, Partial<Snapshot>, string]>([
+    ['consumers that are gone', { groups: [billing(9, 7)] }, 'billing is online, and 2 messages wait in orders'],
+    ['dead letters', { deadLetters: new Map([['billing', 4]]) }, '4 messages of the group billing are in the dead'],
+  ])('only warn of %s', (_what, changes, expected) => {
+    const cluster = { ...healthy(), ...changes };
+    expect(findingsOf(cluster)).toEqual([]);
+    expect(warningsOf(cluster).map(({ what }) => what)).toContainEqual(expect.stringContaining(expected));
   });
 
   it.each(faults)('find %s', (_what, injectFault, expected) => {

@@ -4,7 +4,7 @@ import { Reachability } from '../views/reachability';
 import { joinCauses } from './causes';
 import { reachable, readable, clocks, corruption, disk, unreadableQueues } from './checks/brokers';
 import { classicSlaves } from './checks/classic-slaves';
-import { consumerGroups, deadLetters, waitingQueues } from './checks/consumers';
+import { deadLetters, groupProblems, groupWarnings, waitingQueues } from './checks/consumers';
 import { deniedControllers, possiblyDeniedControllers } from './checks/controller-credentials';
 import { appliedCommands, equalStates } from './checks/controller-states';
 import { etcd, oneHistory, oneLeader, quorum, votes } from './checks/controllers';
@@ -48,7 +48,8 @@ import { unlistedBrokers } from './checks/unlisted';
 import { differingUsers } from './checks/users';
 import { writable, writableRoutes } from './checks/write-permissions';
 import { withEvidence, withoutEvidence } from './evidence';
-import type { Check, Finding } from './finding';
+import { bySeverity, type Check, type Finding } from './finding';
+import { hasKindAmong } from './kind-filter';
 import { probeCluster } from './probe';
 import type { Snapshot } from './snapshot';
 import { takeSnapshot } from './take-snapshot';
@@ -96,18 +97,19 @@ const CHECKS: readonly Check[] = [
   writableRoutes,
   readable,
   unreadableQueues,
-  consumerGroups,
+  groupProblems,
   groupSettings,
-  deadLetters,
   recentLosses,
   completeness,
 ];
 
-/** What applications suffer, and then states that may be intended, or that need no action now. */
+/** What applications suffer or do, and then states that may be intended, or that need no action now. */
 const WARNINGS: readonly Check[] = [
   slowSends,
   redeliveries,
+  groupWarnings,
   lagWarnings,
+  deadLetters,
   recurringErrors,
   configWarnings,
   possiblyDeniedControllers,
@@ -139,7 +141,7 @@ export function findingsOf(cluster: Snapshot, probed: readonly Finding[] = []): 
 /** @param reported what the report has already, with its evidence, so that one cause is not reported twice */
 export function warningsOf(cluster: Snapshot, reported: readonly Finding[] = []): Finding[] {
   const rest = withoutEvidence(cluster, reported);
-  const pastLosses = consumerGroups(cluster).filter(pastLossesIn(cluster));
+  const pastLosses = groupProblems(cluster).filter(pastLossesIn(cluster));
   const found = WARNINGS.flatMap((check) => check(rest)).filter((one) => !isAboutHungDisk(one, reported));
   const warnings = [...found, ...pastLosses];
   return [...rejectedRequests(cluster, [...reported, ...warnings]), ...warnings];
@@ -162,6 +164,8 @@ export interface DoctorOptions {
    * it. Otherwise nothing is written. The address that a proxy advertises and its gRPC port are tried too.
    */
   readonly probe?: boolean;
+  /** Kinds of warning that count as problems: they get the grace period, and are reported in `findings`. */
+  readonly failOn?: readonly string[];
 }
 
 /** The result of a health check. */
@@ -171,8 +175,8 @@ export interface DoctorReport {
   /** What the checks cannot tell in this cluster, or with these options. A request that failed is in `findings`. */
   readonly notChecked: readonly Finding[];
   /**
-   * Not problems: what applications suffer, such as rejected requests or a growing lag; states that may be intended,
-   * such as one zone or a read-only topic; and losses of over a day ago.
+   * Not problems: what applications suffer or do, such as rejected requests or a stalled group; states that may be
+   * intended, such as one zone or a read-only topic; and losses of over a day ago.
    */
   readonly warnings: readonly Finding[];
   /** Not problems: learners are never in sync. */
@@ -190,12 +194,18 @@ export interface DoctorReport {
   readonly hasInventory: boolean;
 }
 
-/** Takes snapshots until one is healthy or the grace period ends, and reports the last. */
+/**
+ * Takes snapshots until one is healthy or the grace period ends, and reports the last.
+ * @throws ClientError BAD_OPTION for an unknown kind in `failOn`
+ */
 export async function diagnose(
   admin: AdminApis,
   session: Session,
-  { gracePeriodMs = 10_000, brokerNames = [], proxies = [], probe = false }: DoctorOptions,
+  { gracePeriodMs = 10_000, brokerNames = [], proxies = [], probe = false, failOn = [] }: DoctorOptions,
 ): Promise<DoctorReport> {
+  const isFailing = hasKindAmong(failOn);
+  const hasProblems = (cluster: Snapshot): boolean =>
+    findingsOf(cluster).length > 0 || (failOn.length > 0 && warningsOf(cluster).some(isFailing));
   const { clock } = session.host;
   const reach = new Reachability(admin, session.host);
   const expected = { brokerNames, proxies };
@@ -203,7 +213,7 @@ export async function diagnose(
 
   const deadlineMs = clock.monotonicMs() + gracePeriodMs;
   let last = first;
-  while (clock.monotonicMs() < deadlineMs && (findingsOf(last).length > 0 || hasWaitedSince(first.atMs, last))) {
+  while (clock.monotonicMs() < deadlineMs && (hasProblems(last) || hasWaitedSince(first.atMs, last))) {
     await session.pause(Math.min(gracePeriodMs, PAUSE_MS));
     session.checkRunning();
     last = await takeSnapshot(admin, reach, expected, last);
@@ -212,6 +222,7 @@ export async function diagnose(
   const probed = probe ? await probeCluster(session, last) : undefined;
   const findings = withEvidence(last, findingsOf(last, probed?.findings));
   const probeWarnings = withEvidence(last, probed?.warnings ?? []);
+  const warnings = [...probeWarnings, ...warningsOf(last, [...findings, ...probeWarnings])];
   const checked = {
     nameServers: last.nameServers.length,
     controllers: last.controllers.length,
@@ -223,14 +234,14 @@ export async function diagnose(
   };
 
   return {
-    findings,
+    findings: [...findings, ...warnings.filter(isFailing)].sort(bySeverity),
     notChecked: [
       ...gaps(last),
       ...unknownReplicationPorts(last),
       ...unknownReports(last),
       ...(probed?.notChecked ?? []),
     ],
-    warnings: [...probeWarnings, ...warningsOf(last, [...findings, ...probeWarnings])],
+    warnings: warnings.filter((one) => !isFailing(one)),
     learners: learnersOf(last),
     releases: releasesOf(last),
     checked,

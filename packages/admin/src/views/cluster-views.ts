@@ -1,10 +1,9 @@
 import type { GroupConfig } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
 import { mapLimited } from '../concurrency';
-import { joinCauses } from '../doctor/causes';
-import { checkConsumerGroup } from '../doctor/checks/consumers';
+import { groupProblemsOf, groupWarningsOf } from '../doctor/checks/consumers';
 import { lagWarningsOf } from '../doctor/checks/lag';
-import type { Finding } from '../doctor/finding';
+import { bySeverity, type Finding } from '../doctor/finding';
 import { listGroups, listTopics, type GroupEntry, type TopicEntry } from './catalog';
 import { readGroup, type GroupDetail } from './group-detail';
 import { collect, stateAfter, type PartialList, type Reachability, type Sources } from './reachability';
@@ -87,13 +86,14 @@ export class ClusterViews {
     return readGroup(this.admin, this.reach, name, previous);
   }
 
-  /** Runs the checks of `admin.doctor` on one consumer group. It needs no permission for the rest of the cluster. */
-  groupFindings(group: string, detail: GroupDetail, config?: GroupConfig): Finding[] {
-    return joinCauses(checkConsumerGroup({ ...detail, group, isDisabled: config?.consumeEnable === false }));
+  /** The problems that `admin.doctor` finds in one consumer group. It needs no permission for the rest of the cluster. */
+  groupFindings(group: string, detail: GroupDetail): Finding[] {
+    return groupProblemsOf({ ...detail, group, isDisabled: false }).sort(bySeverity);
   }
 
-  /** Like `groupFindings`, for the warnings about the group's lag and offsets. */
-  groupWarnings(group: string, detail: GroupDetail): Finding[] {
-    return lagWarningsOf({ ...detail, group, isDisabled: false });
+  /** Like `groupFindings`, for the warnings about the group's members, lag and offsets. */
+  groupWarnings(group: string, detail: GroupDetail, config?: GroupConfig): Finding[] {
+    const snapshot = { ...detail, group, isDisabled: config?.consumeEnable === false };
+    return [...groupWarningsOf(snapshot), ...lagWarningsOf(snapshot)];
   }
 }

@@ -60,8 +60,8 @@ export const groupQueries = {
     }
     const committedTps = workspace.commitRates.rateOf(name);
     const { views } = workspace.admin;
-    const warnings = views.groupWarnings(name, detail).map((warning) => ({ ...warning, isWarning: true }));
-    return { ...detail, config, committedTps, findings: [...views.groupFindings(name, detail, config), ...warnings] };
+    const warnings = views.groupWarnings(name, detail, config).map((warning) => ({ ...warning, isWarning: true }));
+    return { ...detail, config, committedTps, findings: [...views.groupFindings(name, detail), ...warnings] };
   }),
 
   resetPreview: endpoint(resetInput, async (workspace, { group, topic, to }) => {

@@ -257,7 +257,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'settings-differ': [
     '{name} 各副本的 {key} 不一致：{settings}',
     '主从切换后，副本组的行为会改变（{impact}）',
-    '统一取值：{$setKey}；如果被拒绝，请修改配置文件并重启',
+    '先确认它们都属于本集群，再选定一个取值；写入各自的配置文件，并通过 mqadmin updateBrokerConfig 或重启使其生效',
   ],
   'read-only': [
     '{address} 不可写：其 brokerPermission 为 {permission}',
@@ -287,7 +287,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'messages-expired': [
     '{topics} 中有 {count} 条消息在消费者组 {group} 读取之前已过期删除',
     '该组再也收不到这些消息；在它越过这些消息之前，它们仍计入堆积',
-    '启动或增加消费者，或者调大 fileReservedTime；如果不再需要该组：{$deleteGroup}',
+    '启动或增加消费者，或者调大 fileReservedTime',
   ],
   'backlog-unreadable': [
     '消费者组 {group} 有 {lag} 条消息留在读队列之外的 {queues} 中',
@@ -297,7 +297,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'no-consumers': [
     '消费者组 {group} 没有在线成员，{topics} 中有 {lag} 条消息在等待',
     '保留期满后，它们会在未被消费的情况下被删除',
-    '启动其消费者；如果不再需要该组：{$deleteGroup}',
+    '启动其消费者，除非它们是定时运行的；{$consumerProgress} 可查看积压',
   ],
   'group-missing': [
     '{name} 上没有消费者组 {group}，那里有 {lag} 条消息在等待该组',

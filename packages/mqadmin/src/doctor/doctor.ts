@@ -11,18 +11,20 @@ export const doctor = subcommand({
     controllerAddress: text('-a, --controllerAddress <list>', 'controllers (default: from the broker configuration)'),
     proxyAddress: text('--proxyAddress <list>', 'remoting ports of the proxies to check, host:port;host:port'),
     probe: flag('--probe', 'also send and read a test message for each replica group, directly and through each proxy'),
+    failOn: text('--fail-on <kinds>', 'kinds of warning that count as problems, such as no-consumers,group-stuck'),
     gracePeriod: integerOr(
       10,
       '--grace-period <seconds>',
       'ignore problems that clear within this time, such as a failover',
     ),
   },
-  async run({ admin, printNote }, { onlyCluster, brokerNames, proxyAddress, probe, gracePeriod }): Promise<View> {
+  async run({ admin, printNote }, { onlyCluster, brokerNames, proxyAddress, probe, failOn, gracePeriod }): Promise<View> {
     const reports = await admin.doctorByCluster({
       gracePeriodMs: gracePeriod * 1000,
       brokerNames: listOf(brokerNames),
       proxies: listOf(proxyAddress),
       probe,
+      failOn: listOf(failOn),
     });
     if (onlyCluster !== undefined && reports[0]?.checked.replicaGroups === 0) {
       printNote(`mqadmin: found no broker of the cluster ${onlyCluster} (mqadmin clusterList shows the clusters)`);
@@ -53,8 +55,8 @@ function reportLines(report: ClusterReport): string[] {
   const { cluster, findings, warnings, notChecked } = report;
   return [
     ...(cluster === undefined ? [] : [`Cluster ${cluster}:`]),
-    ...findings.flatMap(linesOf('✗')),
-    ...warnings.flatMap(linesOf('Warning:')),
+    ...findings.flatMap((one) => linesOf(one, '✗', `severity:       ${one.severity}`)),
+    ...warnings.flatMap((one) => linesOf(one, 'Warning:', `kind:           ${one.kind}`)),
     ...report.learners.map(
       ({ brokerName, brokerId, brokerAddress, lagBytes }) =>
         `Learner ${brokerId} of ${brokerName} at ${brokerAddress}: ${lagBytes === undefined ? 'lag unknown' : `${lagBytes} B behind its master`}.`,
@@ -67,15 +69,13 @@ function reportLines(report: ClusterReport): string[] {
 
 const listOf = (list = ''): string[] => list.split(/[;,\s]/).filter(Boolean);
 
-const linesOf =
-  (mark: string) =>
-  ({ what, why, remedy, severity, section, evidence }: Finding): string[] => [
-    `${mark} ${what}`,
-    ...evidence.map((line) => `  evidence:       ${line}`),
-    `  why it matters: ${why}`,
-    `  what to do:     ${remedy}`,
-    `  severity:       ${severity}; see docs/operations/troubleshooting.md#${section}`,
-  ];
+const linesOf = ({ what, why, remedy, section, evidence }: Finding, mark: string, label: string): string[] => [
+  `${mark} ${what}`,
+  ...evidence.map((line) => `  evidence:       ${line}`),
+  `  why it matters: ${why}`,
+  `  what to do:     ${remedy}`,
+  `  ${label}; see docs/operations/troubleshooting.md#${section}`,
+];
 
 function releaseLine({ release, addresses }: ReleaseUse): string {
   const name =

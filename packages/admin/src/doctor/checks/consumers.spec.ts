@@ -1,9 +1,8 @@
 import type { QueueProgress } from '../../groups';
 import { withObservedWaits } from '../../queue-waits';
 import type { GroupMember } from '../../views/group-detail';
-import { joinCauses } from '../causes';
 import type { GroupSnapshot } from '../snapshot';
-import { checkConsumerGroup, consumerGaps } from './consumers';
+import { consumerGaps, groupProblemsOf, groupWarningsOf } from './consumers';
 
 const queue = (changes: Partial<QueueProgress> = {}): QueueProgress => ({
   topic: 'orders',
@@ -28,8 +27,10 @@ it.each<[string, Partial<GroupSnapshot>, string[]]>([
   ['a large backlog that moves', one({ brokerOffset: 1e9, waitedMs: 4000 }), []],
   ['an offset that may yet move', one({ waitedMs: 9999 }), ['progress-unknown']],
   ["one reading of RocketMQ's broker", one({ waitedMs: undefined }), ['progress-unknown']],
-  ['a handler that is always slow', one({ usualWaitMs: 15_000, waitedMs: 20_000 }), ['progress-unknown']],
-  ['a stall after a long one', one({ usualWaitMs: 3_600_000, waitedMs: 300_000 }), ['group-stuck']],
+  ['a handler that is always slow', one({ usualWaitMs: 15_000, waitedMs: 20_000 }), []],
+  ['a job that takes longer than usual', one({ usualWaitMs: 15_000, waitedMs: 25_000 }), ['progress-unknown']],
+  ['a job of twenty minutes', one({ usualWaitMs: 1_200_000, waitedMs: 1_200_000 }), []],
+  ['a stall after a long one', one({ usualWaitMs: 86_400_000, waitedMs: 3_600_000 }), ['group-stuck']],
   ['messages that a filter may exclude', { connection: online('paid') }, ['progress-unknown']],
   ['messages that have passed the filter', { connection: online('paid'), ...one({ pullOffset: 9 }) }, ['group-stuck']],
   ['no backlog', one({ consumerOffset: 9 }), []],
@@ -60,7 +61,8 @@ it.each<[string, Partial<GroupSnapshot>, string[]]>([
     connection: online(),
     ...changes,
   };
-  const findings = [...joinCauses(checkConsumerGroup(group)), ...consumerGaps(group)];
+  expect(groupProblemsOf(group)).toEqual([]);
+  const findings = [...groupWarningsOf(group), ...consumerGaps(group)];
   expect(findings.map((found) => [found, ...found.symptoms].map(({ kind }) => kind).join(', '))).toEqual(expected);
 });
 
@@ -79,5 +81,5 @@ it.each<[string, GroupMember[], string]>([
   ['the address for an id that is any text', [member({ clientId: 'a\nb', clientAddr: '10.0.0.1:5' })], '10.0.0.1:5'],
 ])('names %s for a stalled queue', (_, members, expected) => {
   const group = { group: 'g', cluster: 'c', isDisabled: false, queues: [queue()], members, connection: online() };
-  expect(checkConsumerGroup(group)[0]?.values['members']).toBe(expected);
+  expect(groupWarningsOf(group)[0]?.values['members']).toBe(expected);
 });

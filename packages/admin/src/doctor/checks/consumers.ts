@@ -2,7 +2,8 @@ import { RETRY_PREFIX } from '@batonmq/message';
 import type { QueueProgress } from '../../groups';
 import { lagOf } from '../../lag';
 import { queueKey } from '../../queue-waits';
-import { finding, type Check, type Finding } from '../finding';
+import { joinCauses } from '../causes';
+import { bySeverity, finding, type Check, type Finding } from '../finding';
 import { shortList } from '../short-list';
 import type { GroupSnapshot } from '../snapshot';
 import { readersOf } from './queue-readers';
@@ -11,22 +12,31 @@ import { readersOf } from './queue-readers';
 const COMMIT_INTERVAL_MS = 5000;
 /** Messages that a filter excludes do not end a long poll, so the offset passes them up to this much later. */
 const LONG_POLL_MS = 30_000;
-/** However slow a group has been, an offset that stands still for this long is reported. */
-const MAX_PATIENCE_MS = 5 * 60_000;
+/** However long the jobs of a group have been, a longer wait is reported. The earlier one may have been a stall. */
+export const MAX_PATIENCE_MS = 60 * 60_000;
 
 const expiredIn = (queues: readonly QueueProgress[]): number =>
   queues.reduce((sum, { backlog }) => sum + (backlog?.expired ?? 0), 0);
 const topicsOf = (queues: readonly QueueProgress[]): string[] => [...new Set(queues.map(({ topic }) => topic))];
 
-/** All checks of one consumer group. The console runs them for a user who may read only that group. */
-export const checkConsumerGroup = (one: GroupSnapshot): Finding[] =>
-  [missingAtMasters, disabled, abandoned, expired, stranded, differingSubscriptions, stalled].flatMap((check) =>
-    check(one),
-  );
+/** The messages that the cluster withholds from one consumer group, or has deleted before the group read them. */
+export const groupProblemsOf = (one: GroupSnapshot): Finding[] =>
+  [missingAtMasters, expired, stranded].flatMap((check) => check(one));
 
-/** A group that has neither members nor a backlog is no problem of the cluster, even if it is disabled. */
-export const consumerGroups: Check = ({ groups }) =>
-  groups.filter(({ connection, queues }) => connection !== undefined || lagOf(queues) > 0).flatMap(checkConsumerGroup);
+/**
+ * What the application behind one consumer group does. Healthy clusters have such groups, like a scheduled job that is
+ * offline between its runs, so these are only warnings.
+ */
+export const groupWarningsOf = (one: GroupSnapshot): Finding[] =>
+  joinCauses([disabled, abandoned, differingSubscriptions, stalled].flatMap((check) => check(one)));
+
+/** A group that has neither members nor a backlog is not reported, even if it is disabled. */
+const isInUse = ({ connection, queues }: GroupSnapshot): boolean => connection !== undefined || lagOf(queues) > 0;
+
+export const groupProblems: Check = ({ groups }) => groups.filter(isInUse).flatMap(groupProblemsOf);
+
+export const groupWarnings: Check = ({ groups }) =>
+  groups.filter(isInUse).flatMap(groupWarningsOf).sort(bySeverity);
 
 export const deadLetters: Check = ({ deadLetters: counts }) =>
   [...counts].map(([group, count]) => finding('dead-letters', `dead letters of ${group}`, { group, count }));
@@ -65,7 +75,7 @@ export function consumerGaps(one: GroupSnapshot): Finding[] {
   const found: Finding[] = [];
   // RocketMQ's brokers do not report waits, so one reading says nothing about their queues.
   const isUndecided = waitingQueues(one).some(
-    ({ waitedMs }) => waitedMs === undefined || waitedMs > COMMIT_INTERVAL_MS,
+    ({ waitedMs, usualWaitMs = 0 }) => waitedMs === undefined || waitedMs > usualWaitMs + COMMIT_INTERVAL_MS,
   );
   if (isUndecided && stalledQueues(one).length === 0) {
     found.push(finding('progress-unknown', `progress of ${group}`, { group }));
@@ -92,17 +102,17 @@ function disabled({ group, isDisabled }: GroupSnapshot): Finding[] {
   return [finding('group-disabled', `permission of ${group}`, { group }, [`consumers of ${group}`])];
 }
 
-function abandoned({ group, cluster, connection, queues }: GroupSnapshot): Finding[] {
+function abandoned({ group, connection, queues }: GroupSnapshot): Finding[] {
   const lag = lagOf(queues) - expiredIn(queues);
   if (connection !== undefined || lag === 0) return [];
   const topics = shortList(topicsOf(queues).filter((topic) => !topic.startsWith('%')));
-  return [finding('no-consumers', `consumers of ${group}`, { group, cluster, lag, topics })];
+  return [finding('no-consumers', `consumers of ${group}`, { group, lag, topics })];
 }
 
-function expired({ group, cluster, queues }: GroupSnapshot): Finding[] {
+function expired({ group, queues }: GroupSnapshot): Finding[] {
   const affected = queues.filter((queue) => expiredIn([queue]) > 0);
   if (affected.length === 0) return [];
-  const values = { group, cluster, count: expiredIn(affected), topics: shortList(topicsOf(affected)) };
+  const values = { group, count: expiredIn(affected), topics: shortList(topicsOf(affected)) };
   return [finding('messages-expired', `expired messages of ${group}`, values)];
 }
 

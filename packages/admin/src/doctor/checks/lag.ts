@@ -4,20 +4,25 @@ import { STEP_SECONDS, stepsBehind } from '../backlog-trend';
 import { finding, type Check, type Finding } from '../finding';
 import { shortList } from '../short-list';
 import type { GroupSnapshot } from '../snapshot';
-import { stalledQueues, waitingQueues } from './consumers';
+import { MAX_PATIENCE_MS, stalledQueues, waitingQueues } from './consumers';
 import { readersOf } from './queue-readers';
 
 const OLD_MS = 60_000;
 /** An age that has been over a minute must fall below this, so that one near the limit does not flap. */
 const STILL_OLD_MS = 30_000;
+/** A message counts as waiting until its job has ended, and a worker that keeps up may have two others before it. */
+const USUAL_JOBS = 3;
 
-/** The queues whose oldest message is over a minute old and getting older. A burst may be the cause. */
+/** The queues whose oldest message is old and getting older. A burst may be the cause. */
 export const laggingQueues = (one: GroupSnapshot): QueueProgress[] =>
-  waitingQueues(one).filter(
-    ({ trend }) => trend && trend.ageMs > (trend.wasOld ? STILL_OLD_MS : OLD_MS) && trend.olderByMs > 0,
-  );
+  waitingQueues(one).filter(({ trend, usualWaitMs = 0 }) => {
+    if (trend === undefined || trend.olderByMs <= 0) return false;
+    const hasLongJobs = usualWaitMs > STILL_OLD_MS;
+    if (hasLongJobs) return trend.ageMs > Math.min(USUAL_JOBS * usualWaitMs, MAX_PATIENCE_MS);
+    return trend.ageMs > (trend.wasOld ? STILL_OLD_MS : OLD_MS);
+  });
 
-/** Reports an online group that makes progress, but too little. One that makes none is a problem already. */
+/** Reports an online group that makes progress, but too little. One that makes none is reported as stalled. */
 function fallingBehind(one: GroupSnapshot): Finding[] {
   const lagging = new Set(laggingQueues(one));
   if (lagging.size === 0 || stalledQueues(one).length > 0) return [];
@@ -91,7 +96,7 @@ function offsetsBeyondQueues({ group, connection, queues }: GroupSnapshot): Find
   ];
 }
 
-/** The warnings about one consumer group. The console shows them to a user who may read only that group. */
+/** The warnings about the lag and the offsets of one consumer group. */
 export const lagWarningsOf = (one: GroupSnapshot): Finding[] => [...fallingBehind(one), ...offsetsBeyondQueues(one)];
 
 export const lagWarnings: Check = ({ groups }) => groups.flatMap(lagWarningsOf);

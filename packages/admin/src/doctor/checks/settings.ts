@@ -42,10 +42,6 @@ const IMPACTS: Readonly<Record<string, string>> = {
 
 const listOf = (value: string): string => value.split(';').sort().join(';');
 
-/** The greater value is the safer one: more replicas or hours, `true` over `false`, SYNC_FLUSH over ASYNC_FLUSH. */
-const safestFirst = (a: { value: string }, b: { value: string }): number =>
-  Number(b.value) - Number(a.value) || (a.value < b.value ? 1 : -1);
-
 interface Difference {
   readonly key: string;
   readonly values: readonly { readonly address: string; readonly value: string }[];
@@ -76,18 +72,18 @@ function differencesOf(brokers: readonly BrokerSnapshot[]): [name: string, Diffe
 const settingsOf = ({ key, values }: Difference): string =>
   isSecretKey(key) ? 'not shown' : values.map(({ address, value }) => `${address} has "${value}"`).join(', ');
 
-/** Reports differences that are known to do harm. */
+/**
+ * Reports differences that are known to do harm. The advice picks no value, because nothing shows which one is right:
+ * a broker of another system can have registered under the group's name.
+ */
 export const configurations: Check = ({ brokers }) =>
   differencesOf(brokers).flatMap(([name, differences]) =>
     differences.flatMap((difference): Finding[] => {
-      const { key, values } = difference;
+      const { key } = difference;
       const impact = IMPACTS[key];
       if (impact === undefined) return [];
-      const [advised] = /^(durability|access control)|retention/.test(impact) ? values.toSorted(safestFirst) : values;
-      const value = advised?.value ?? '';
-      const address = values.find((one) => listOf(one.value) !== listOf(value))?.address ?? '';
       const settings = settingsOf(difference);
-      return [finding('settings-differ', `${key} of ${name}`, { name, key, settings, impact, address, value })];
+      return [finding('settings-differ', `${key} of ${name}`, { name, key, settings, impact })];
     }),
   );
 

@@ -112,7 +112,8 @@ export const BROKER_KINDS = {
     section: 'other-findings',
     what: 'the replicas of {name} differ in {key}: {settings}',
     why: '{impact}',
-    remedy: 'use one value, for example: {$setKey}; if that is rejected, edit the file and restart',
+    remedy: 
+      'check that all of them belong to this cluster, and choose one value; set it in their files, and with mqadmin updateBrokerConfig or a restart',
   },
   'read-only': {
     severity: 'major',

@@ -5,14 +5,14 @@ export const CONSUMER_KINDS = {
     section: 'growing-lag',
     what: 'no member of the group {group} is online, and {lag} {lag|message waits|messages wait} in {topics}',
     why: 'they will be deleted unconsumed when retention expires',
-    remedy: 'start its consumers; or, if it is not needed any more: {$deleteGroup}',
+    remedy: 'start its consumers, unless they run on a schedule; {$consumerProgress} shows the backlog',
   },
   'messages-expired': {
     severity: 'minor',
     section: 'growing-lag',
     what: 'retention has deleted {count} {count|message|messages} of {topics} that the group {group} had not read',
     why: 'the group will never get them, and they count as lag until it has moved past them',
-    remedy: 'start or add consumers, or raise fileReservedTime; if the group is not needed any more: {$deleteGroup}',
+    remedy: 'start or add consumers, or raise fileReservedTime',
   },
   'backlog-unreadable': {
     severity: 'major',

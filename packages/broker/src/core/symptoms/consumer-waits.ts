@@ -9,6 +9,8 @@ import type { TopicTable } from '../topics/topic-table';
 import type { Traffic } from '../traffic/traffic';
 import { BacklogHistory, type Waiting } from './backlog-history';
 import { OffsetWait } from './offset-wait';
+import { Turnaround } from './turnaround';
+import { UsualWait } from './usual-wait';
 
 /** Keeps a sample well below a millisecond. With more queues, a round takes several samples. */
 const STEPS_PER_SAMPLE = 1000;
@@ -16,8 +18,6 @@ const STEPS_PER_SAMPLE = 1000;
 const MAX_WAITING_QUEUES = 100_000;
 /** Beyond this many remembered backlogs, further topics get a short history. */
 const MAX_BACKLOGS = 500_000;
-/** A group's longest completed wait counts as usual for this long. */
-const REMEMBER_MS = 15 * 60_000;
 
 /** A pop consumer may work on one batch for its whole invisible time before it asks for the next. */
 const USUAL_POP_WAIT_MS = 30_000;
@@ -36,12 +36,13 @@ interface TopicWaits {
   readonly hasOffsets: boolean;
   readonly isPopped: boolean;
   readonly history: BacklogHistory;
+  readonly turnaround: Turnaround;
 }
 
 interface GroupWaits {
   readonly topics: Map<string, TopicWaits>;
   longestMs: number;
-  usual: { readonly waitMs: number; readonly endedMs: number } | undefined;
+  readonly usual: UsualWait;
 }
 
 export interface ConsumerWaitDeps {
@@ -78,6 +79,7 @@ export class ConsumerWaits {
       const watched = this.groups.get(group)?.topics.get(topic);
       watched?.queues.delete(queueId);
       watched?.history.clear();
+      watched?.turnaround.clear();
     });
   }
 
@@ -93,7 +95,7 @@ export class ConsumerWaits {
     const wait = watched?.queues.get(queueId);
     return {
       waitedMs: watched && (wait?.offset === offset ? wait.waitedMs : 0),
-      usualWaitMs: Math.max(usual?.waitMs ?? 0, watched?.isPopped ? USUAL_POP_WAIT_MS : 0),
+      usualWaitMs: Math.max(usual?.ms ?? 0, watched?.isPopped ? USUAL_POP_WAIT_MS : 0),
     };
   }
 
@@ -153,8 +155,7 @@ export class ConsumerWaits {
     this.historyRoom = MAX_BACKLOGS;
     for (const group of new Set([...registered, ...popSubscriptions.reportedGroups()])) {
       const before = this.groups.get(group);
-      const isRecent = this.nowMs - (before?.usual?.endedMs ?? 0) < REMEMBER_MS;
-      const waits: GroupWaits = { topics: new Map(), longestMs: 0, usual: isRecent ? before?.usual : undefined };
+      const waits: GroupWaits = { topics: new Map(), longestMs: 0, usual: before?.usual ?? new UsualWait() };
       for (const topic of this.topicsOf(group)) {
         if (this.room > 0) yield* this.visitTopic(group, topic, waits, before?.topics.get(topic));
       }
@@ -186,6 +187,8 @@ export class ConsumerWaits {
     const history = before?.history ?? new BacklogHistory();
     const backlogs = hasOffsets && history.isDue(this.nowMs) ? new Map<number, Waiting>() : undefined;
     let held = 0;
+    let offsetSum = 0;
+    let endSum = 0;
     const queues = new Map<number, OffsetWait>();
     for (let queueId = 0; queueId < (topics.get(topic)?.readQueueNums ?? 0); queueId++) {
       yield;
@@ -194,8 +197,9 @@ export class ConsumerWaits {
       const wait = last === undefined || hasProgressed ? new OffsetWait() : last;
       const end = store.maxOffsetInQueue(topic, queueId);
       const offset = hasOffsets ? (offsets.query(topic, group, queueId) ?? 0) : (wait.offset ?? end);
-      const endedWaitMs = offset === wait.offset ? 0 : (last?.waitedMs ?? 0);
-      if (endedWaitMs > (waits.usual?.waitMs ?? 0)) waits.usual = { waitMs: endedWaitMs, endedMs: this.nowMs };
+      if (offset !== wait.offset) waits.usual.waitEnded(this.nowMs, last?.waitedMs ?? 0);
+      offsetSum += offset;
+      endSum += end;
 
       // A pop has moved the offset past the messages that a handler is still working on.
       const heldHere = lag.pops?.heldCount({ topic, group, queueId }) ?? 0;
@@ -206,6 +210,14 @@ export class ConsumerWaits {
 
       const waiting = backlogs && this.waitingIn(group, topic, queueId);
       if (waiting !== undefined) backlogs?.set(queueId, waiting);
+    }
+
+    const turnaround = before?.turnaround ?? new Turnaround();
+    const turnaroundMs = turnaround.sample(this.nowMs, isPopped ? offsetSum : endSum, offsetSum - held);
+    if (turnaroundMs !== undefined) {
+      // Only for pops does the broker know when a job begins, so only their turnaround is the length of a job.
+      if (isPopped) waits.usual.waitEnded(this.nowMs, turnaroundMs);
+      waits.usual.workFinished(this.nowMs, turnaroundMs);
     }
 
     if (backlogs !== undefined) history.add(this.nowMs, backlogs, this.historyRoom);
@@ -219,6 +231,7 @@ export class ConsumerWaits {
       hasOffsets,
       isPopped,
       history,
+      turnaround,
     });
   }
 

@@ -1,7 +1,7 @@
 // The parts of the documentation site that need none of its dependencies. CI builds the whole site.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { tokenize } from '../site/.vitepress/search.mjs';
+import { processTerm, tokenize } from '../site/.vitepress/search.mjs';
 import { brokenLinks } from '../site/broken-links.mjs';
 import { stagePages } from '../site/stage-pages.mjs';
 
@@ -57,5 +57,10 @@ test('missing files, missing anchors and resources of other sites are reported',
 test('a Chinese phrase is found inside a sentence', () => {
   const indexed = tokenize('触发Broker的主从切换。');
   const isFound = (query) => tokenize(query).every((token) => indexed.includes(token));
-  assert.deepEqual(['主从切换', '切换', '主', 'Broker', '从主'].map(isFound), [true, true, true, true, false]);
+  assert.deepEqual(['主从切换', '什么是主备切换', 'Broker', '从主'].map(isFound), [true, true, true, false]);
+});
+
+test('an English question and its answer have the same terms', () => {
+  const termsOf = (text) => tokenize(text).flatMap((word) => processTerm(word) ?? []);
+  assert.deepEqual(termsOf('How do I delete retried messages?'), termsOf('deleting retry message'));
 });

@@ -9,14 +9,16 @@ const pagesIn = (folder) =>
 
 const FENCE = /^ *```[^]*?^ *```/gm;
 const COMMENT = /(^| +)(#|\/\/) .*$/gm;
+/** The texts of a flowchart are quoted, and those of a sequence diagram end their lines. */
+const DIAGRAM_LABEL = /"[^"\n]*"|(?: as |: ).*$/gm;
 
 /**
- * What a translation must keep. Comments in code may be translated, and sentences may mention things in another order.
+ * What a translation must keep. Comments in code and labels in diagrams may be translated, and sentences may mention things in another order.
  */
 function untranslatedPartsOf(page) {
   const prose = page.replace(FENCE, '');
   return {
-    codeBlocks: (page.match(FENCE) ?? []).map((block) => block.replace(COMMENT, '')),
+    codeBlocks: (page.match(FENCE) ?? []).map((block) => block.replace(block.includes('```mermaid') ? DIAGRAM_LABEL : COMMENT, '')),
     inlineCode: [...new Set(prose.replace(/\s+/g, ' ').match(/`[^`]+`/g))].sort(),
     headingLevels: prose.match(/^#+ /gm),
     listItems: prose.match(/^(-|\d+\.) /gm)?.length,
@@ -27,6 +29,8 @@ function untranslatedPartsOf(page) {
 
 const translated = new Set([
   'operations/access-control.md',
+  'operations/everyday-tasks.md',
+  'start/concepts.md',
   'applications/send-and-consume.md',
   'evaluation/durability.md',
   'evaluation/failover.md',

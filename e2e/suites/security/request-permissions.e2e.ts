@@ -165,7 +165,7 @@ it(
 # Required permissions by service
 
 With \`authenticationEnabled\` and \`authorizationEnabled\`. Every request needs a valid signature. An empty cell means that the
-service does not handle the request. See [the permission definitions](../operations/access-control.md#what-each-request-needs).
+service does not handle the request. See [the permission definitions](../operations/access-control-details.md#what-each-request-needs).
 
 <!-- oxfmt-ignore-start -->
 | ${services.map(([service]) => service).join(' | ')} | requests |

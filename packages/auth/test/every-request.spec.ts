@@ -25,7 +25,7 @@ const inChinese = (row: string): string =>
 /** Compares the table at the end of a page with these rows, or replaces it if REWRITE is 1. */
 function checkTable(page: string, head: string, rows: readonly string[]): void {
   const path = join(DOCS, page);
-  const table = `${START}<!-- oxfmt-ignore-start -->\n${head}\n|${' --- |'.repeat(3)}\n${rows.join('\n')}\n<!-- oxfmt-ignore-end -->\n`;
+  const table = `${START}<!-- oxfmt-ignore-start -->\n${head}\n|${' --- |'.repeat(2)}\n${rows.join('\n')}\n<!-- oxfmt-ignore-end -->\n`;
   const written = readFileSync(path, 'utf8');
   const current = `${written.slice(0, written.indexOf(START))}${table}`;
   if (process.env['REWRITE'] === '1') writeFileSync(path, current);
@@ -43,7 +43,7 @@ it('denies each request to exactly the unauthorized users, as the guide says (el
   server.handleDefault(() => ({ code: 0 }));
   await server.start();
   const client = new RemotingClient(host);
-  const rows: string[] = [];
+  const requestsByNeed = new Map<string, string[]>();
   const wrong: string[] = [];
   for (const [name, code] of Object.entries(RequestCode).sort(([, a], [, b]) => a - b)) {
     const needs = standardRequests.get(code)?.permissions as RequestDeclaration['permissions'];
@@ -69,12 +69,13 @@ it('denies each request to exactly the unauthorized users, as the guide says (el
       typeof needs === 'string'
         ? { authenticated: 'a signature', super: 'a Super' }[needs]
         : needs.map(needText).join('; ');
-    rows.push(`| ${code} | ${name} | ${text} |`);
+    requestsByNeed.set(text, [...(requestsByNeed.get(text) ?? []), name]);
   }
   await client.stop();
   await server.stop();
   expect(wrong).toEqual([]);
 
-  checkTable('operations/access-control.md', '| code | request | needs |', rows);
-  checkTable('zh/operations/access-control.md', '| 请求码 | 请求 | 所需权限 |', rows.map(inChinese));
+  const rows = Array.from(requestsByNeed, ([need, names]) => `| ${names.join(', ')} | ${need} |`);
+  checkTable('operations/access-control-details.md', '| requests | need |', rows);
+  checkTable('zh/operations/access-control-details.md', '| 请求 | 所需权限 |', rows.map(inChinese));
 });

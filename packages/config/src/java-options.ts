@@ -160,7 +160,7 @@ function rejectSecurityOption(name: string, { value, variable }: Setting): void 
   }
   if (/^tls/i.test(name) || (JVM_SECURITY.test(name) && ROCKETMQ_VARIABLES.includes(variable))) {
     reject(
-      'replace it with keys such as tls.server.certPath, tls.server.keyPath and tls.client.trustCertPath; see docs/operations/access-control.md',
+      'replace it with keys such as tls.server.certPath, tls.server.keyPath and tls.client.trustCertPath; see docs/operations/tls.md',
     );
   }
 }

@@ -12,7 +12,7 @@ export const english = {
     ...items({
       'start/first-ten-minutes': 'Quick start',
       'deployment/controller-mode': 'Deploy',
-      'operations/manual': 'Operate',
+      'operations/everyday-tasks': 'Operate',
     }),
     { text: 'Reference', link: '/reference/configuration', activeMatch: '^/reference/' },
     api,
@@ -21,13 +21,16 @@ export const english = {
     group('Get started', {
       introduction: 'Introduction',
       'start/first-ten-minutes': 'Quick start',
+      'start/concepts': 'Concepts',
+      glossary: 'Glossary',
       'start/install': 'Installation',
     }),
     group('Deploy a cluster', {
       'deployment/controller-mode': 'Automatic master/slave switching',
       'deployment/index': 'Other ways to deploy',
       'deployment/kubernetes': 'Kubernetes',
-      'operations/access-control': 'Access control and TLS',
+      'operations/access-control': 'Access control',
+      'operations/tls': 'TLS',
     }),
     group('Write an application', {
       'applications/send-and-consume': 'Send and consume',
@@ -36,6 +39,7 @@ export const english = {
       'applications/composing': 'Embed the servers',
     }),
     group('Operate a cluster', {
+      'operations/everyday-tasks': 'Everyday tasks',
       'operations/manual': 'Operations manual',
       'operations/monitoring': 'Monitoring',
       'operations/console': 'Web console',
@@ -71,7 +75,7 @@ export const chinese = {
     ...items({
       'zh/start/first-ten-minutes': '快速开始',
       'zh/deployment/controller-mode': '部署',
-      'zh/operations/manual': '运维',
+      'zh/operations/everyday-tasks': '运维',
     }),
     { text: '参考', link: '/zh/reference/configuration', activeMatch: '^/zh/reference/' },
     api,
@@ -80,13 +84,16 @@ export const chinese = {
     group('入门', {
       'zh/introduction': '简介',
       'zh/start/first-ten-minutes': '快速开始',
+      'zh/start/concepts': '基本概念',
+      glossary: '术语表（中英对照）',
       'zh/start/install': '安装',
     }),
     group('部署集群', {
       'zh/deployment/controller-mode': '主备自动切换',
       'zh/deployment/index': '其他部署方式',
       'zh/deployment/kubernetes': 'Kubernetes',
-      'zh/operations/access-control': '权限控制与 TLS',
+      'zh/operations/access-control': '权限控制',
+      'zh/operations/tls': 'TLS',
     }),
     group('开发应用', {
       'zh/applications/send-and-consume': '发送与消费消息',
@@ -94,6 +101,7 @@ export const chinese = {
       'zh/applications/composing': '在程序中嵌入服务端',
     }),
     group('运维集群', {
+      'zh/operations/everyday-tasks': '日常操作',
       'zh/operations/manual': '运维手册',
       'operations/monitoring': '监控（英文）',
       'zh/operations/troubleshooting': '故障排查',

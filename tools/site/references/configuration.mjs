@@ -4,6 +4,7 @@ import { program as container } from '@batonmq/mqbrokercontainer';
 import { program as controller } from '@batonmq/mqcontroller';
 import { program as namesrv } from '@batonmq/mqnamesrv';
 import { program as proxy } from '@batonmq/mqproxy';
+import { COMMON_KEYS } from './common-keys.mjs';
 import { code, page, plain, sentence, table } from './markdown.mjs';
 
 /** Every key that a server accepts, from the schemas with which it reads its configuration. */
@@ -24,6 +25,8 @@ export function configurationReference() {
   return page(
     '# Configuration keys',
     'Generated from the schemas of the servers. [Configuration sources](/deployment/configuration.html) describes files, flags and precedence.',
+    '## Keys that most operators set',
+    Object.entries(COMMON_KEYS).map(([purpose, rows]) => [`**${purpose}**`, commonKeysTable(rows, effective)]),
     Object.entries(sections).map(([title, members]) => [`## ${title}`, members.map(describe)]),
     '## Keys without effect',
     "These keys are accepted and validated, so that RocketMQ's configuration files can be reused.",
@@ -34,6 +37,17 @@ export function configurationReference() {
         .map(({ name, programs, spec }) => [code(name), programs.join(', '), plain(spec.reason ?? '')]),
     ),
   );
+}
+
+/** @throws if a key does not exist, or has no effect */
+function commonKeysTable(adviceByName, keys) {
+  const rows = Object.entries(adviceByName).map(([name, advice]) => {
+    const definitions = keys.filter((key) => key.name === name);
+    const { spec } = definitions.find(({ programs }) => programs.includes('mqbroker')) ?? definitions[0] ?? {};
+    if (spec === undefined) throw new Error(`expected a key of a server in common-keys.mjs, found ${name}`);
+    return [`[${name}](#${name.toLowerCase().replaceAll('.', '')})`, advice, defaultOf(spec)];
+  });
+  return table(['Key', 'Meaning', 'Default'], rows);
 }
 
 /** Servers that define a key identically share one entry. */

@@ -26,6 +26,7 @@ export function requestReference() {
   const unknown = served.find(({ servedBy }) => !(servedBy in SERVERS));
   if (unknown) throw new Error(`${unknown.name}: SERVERS has no section for "${unknown.servedBy}"`);
   return page(
+    '---\nsearch: false\n---',
     '# Remoting requests',
     'Generated from the declarations of [@batonmq/protocol](/packages/protocol/index.html#declaring-a-request), and grouped by the node that serves them. Fields have their wire names. A request to a broker may also name its replica group in `bname`.',
     "The retry rule says whether a request may be repeated after an unknown outcome. Permissions apply with [access control](/operations/access-control.html). [RocketMQ's protocols](/protocol/index.html) describes the behaviour and the bodies.",

@@ -1,8 +1,8 @@
 import { USER_FIELDS, differingEntries, type AccountEntries } from '@batonmq/protocol';
 
 // Java brokers do not replicate users, so each has a table of its own, which can be stale or incomplete. These rules
-// decide what a slave takes from such a table (docs/operations/access-control.md, "Users in a group with Java
-// brokers").
+// decide what a slave takes from such a table (docs/operations/access-control-details.md, "Users in a group with
+// Java brokers").
 
 /** What is known about one entry of an account. */
 interface Origin {

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { build } from 'vitepress';
 import { brokenLinks } from './broken-links.mjs';
 import { missedSearches } from './missed-searches.mjs';
-import { HTML, SITE, STAGED } from './paths.mjs';
+import { BASE, HTML, SITE, STAGED } from './paths.mjs';
 import { writeApiReference } from './references/api.mjs';
 import { configurationReference } from './references/configuration.mjs';
 import { mqadminReference } from './references/mqadmin.mjs';
@@ -31,7 +31,7 @@ export async function buildSite() {
   await writeApiReference(join(HTML, 'api'));
 
   const files = readdirSync(HTML, { recursive: true }).map((file) => file.replaceAll('\\', '/'));
-  const broken = brokenLinks(files, (file) => readFileSync(join(HTML, file), 'utf8'));
+  const broken = brokenLinks(files, (file) => readFileSync(join(HTML, file), 'utf8'), BASE);
   if (broken.length > 0) throw new Error(`the site has broken links:\n${broken.join('\n')}`);
   const missed = await missedSearches(HTML);
   if (missed.length > 0) throw new Error(`the search does not lead to the guides:\n${missed.join('\n')}`);

@@ -2,27 +2,20 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import MiniSearch from 'minisearch';
+import { KEYWORDS } from './.vitepress/keywords.mjs';
 import { search } from './.vitepress/search.mjs';
+import { BASE } from './paths.mjs';
+import { QUESTIONS } from './search-questions.mjs';
 
-/** By locale: what readers type, and the section that must be the first result. */
-const EXPECTED = {
-  root: {
-    'graceful shutdown': '/applications/send-and-consume.html#graceful-shutdown-and-locks',
-    'where is my message': '/operations/troubleshooting.html#where-is-my-message',
-  },
-  zh: {
-    消息堆积: '/zh/operations/troubleshooting.html#消息堆积',
-    消息积压: '/zh/operations/troubleshooting.html#消息堆积',
-    优雅停机: '/zh/applications/send-and-consume.html#优雅停机与队列锁',
-  },
-};
+const FOR_CONTRIBUTORS = /^(protocol|decisions|internals|e2e|tools|contributing|(zh\/)?reference\/requests)/;
 
 /** Searches the indexes of the built site, with the defaults of VitePress's search box. @returns one line per miss */
 export async function missedSearches(htmlDirectory) {
   const chunks = join(htmlDirectory, 'assets/chunks');
   const { options, searchOptions } = search.options.miniSearch;
   const missed = [];
-  for (const [locale, queries] of Object.entries(EXPECTED)) {
+  const indexes = [];
+  for (const [locale, queries] of Object.entries(QUESTIONS)) {
     const file = readdirSync(chunks).find((name) => name.startsWith(`@localSearchIndex${locale}.`));
     const { default: json } = await import(pathToFileURL(join(chunks, file)).href);
     const index = MiniSearch.loadJSON(json, {
@@ -30,12 +23,15 @@ export async function missedSearches(htmlDirectory) {
       searchOptions: { fuzzy: 0.2, prefix: true, boost: { title: 4, text: 2, titles: 1 }, ...searchOptions },
       ...options,
     });
-    const notes = index.search('RocketMQ').find(({ id }) => id.startsWith('/protocol/'));
-    if (notes !== undefined) missed.push(`"RocketMQ": expected no protocol notes, found ${notes.id}`);
+    indexes.push(index);
+    const stray = index.search(MiniSearch.wildcard).find(({ id }) => FOR_CONTRIBUTORS.test(id.slice(BASE.length)));
+    if (stray !== undefined) missed.push(`expected no material for contributors in the index, found ${stray.id}`);
     for (const [query, expected] of Object.entries(queries)) {
       const found = index.search(query)[0]?.id ?? 'nothing';
-      if (found !== expected) missed.push(`"${query}": expected ${expected}, found ${found}`);
+      const isAnswer = expected.some((path) => found.startsWith(BASE + path));
+      if (!isAnswer) missed.push(`"${query}": expected ${expected.join(' or ')}, found ${found}`);
     }
   }
-  return missed;
+  const gone = Object.keys(KEYWORDS).filter((path) => !indexes.some((index) => index.has(BASE + path)));
+  return [...missed, ...gone.map((path) => `keywords.mjs names ${path}, which the index lacks`)];
 }

@@ -3,7 +3,7 @@ import { execSync } from 'node:child_process';
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { HTML, SITE } from './paths.mjs';
+import { BASE, HTML, SITE } from './paths.mjs';
 
 const { values } = parseArgs({ options: { serve: { type: 'boolean' } } });
 
@@ -20,6 +20,6 @@ await buildSite();
 
 if (values.serve) {
   const { preview } = await import('vite');
-  const server = await preview({ root: SITE, appType: 'mpa', build: { outDir: HTML }, preview: { host: '127.0.0.1' } });
+  const server = await preview({ root: SITE, base: BASE, appType: 'mpa', build: { outDir: HTML }, preview: { host: '127.0.0.1' } });
   console.log(`Serving ${server.resolvedUrls.local[0]} until Ctrl-C`);
 }

@@ -8,8 +8,9 @@ const IMAGE = /\.(png|jpe?g|svg|webp)$/;
 const BYTE_ORDER_MARK = '\uFEFF';
 /** The npm page of @batonmq/config lists some of the keys. The site has the complete reference instead. */
 const KEY_TABLES = /<!-- Tables: written by npm run fix -->[^]*<!-- oxfmt-ignore-end -->/;
-/** These notes describe RocketMQ, and would outrank the guides. They are built only so that links to them work. */
-const UNSEARCHED = /^docs\/protocol\//;
+/** Material for contributors would outrank the guides, so the search leaves it out. */
+const FOR_CONTRIBUTORS =
+  /^(docs\/(protocol|decisions|internals)\/|e2e\/|tools\/|\.|packages\/[^/]+\/.+\/|CONTRIBUTING|CHANGELOG|CODE_OF)/;
 
 /**
  * Converts the repository's Markdown files to the site's input. Links are written for the repository, so they are
@@ -59,7 +60,7 @@ export function stagePages({ files, read }) {
     if (routes.has(`zh/${route}`) && !text.includes(translation)) {
       text = text.replace(/^# .+$/m, `$&\n\n[简体中文](${translation})`);
     }
-    staged.set(`${route}.md`, UNSEARCHED.test(page) ? `---\nsearch: false\n---\n\n${text}` : text);
+    staged.set(`${route}.md`, FOR_CONTRIBUTORS.test(page) ? `---\nsearch: false\n---\n\n${text}` : text);
   }
   return staged;
 }

@@ -1,18 +1,19 @@
 import { join } from 'node:path';
-import { HTML, SITE, STAGED } from '../paths.mjs';
+import { BASE, HTML, SITE, STAGED } from '../paths.mjs';
 import { markdown } from './markdown.mjs';
 import { chinese, english } from './navigation.mjs';
 import { search } from './search.mjs';
 
 export default {
   title: 'BatonMQ',
+  base: BASE,
   srcDir: STAGED,
   outDir: HTML,
   cacheDir: join(SITE, 'dist/cache'),
   // broken-links.mjs checks the output instead, including anchors, sidebars and the API reference.
   ignoreDeadLinks: true,
   metaChunk: true,
-  head: [['link', { rel: 'icon', href: '/logo.svg' }]],
+  head: [['link', { rel: 'icon', href: `${BASE}logo.svg` }]],
   markdown,
   // The search index and the longest pages exceed the default; they are loaded on demand.
   vite: { build: { chunkSizeWarningLimit: 2000 } },

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { Application, Comment, Converter, TSConfigReader } from 'typedoc';
-import { ROOT, SITE } from '../paths.mjs';
+import { BASE, ROOT, SITE } from '../paths.mjs';
 import { repository } from '../repository.mjs';
 
 const options = {
@@ -17,7 +17,7 @@ const options = {
   excludeExternals: true,
   favicon: join(SITE, 'logo.svg'),
   navigation: { includeFolders: false },
-  navigationLinks: { Documentation: '/' },
+  navigationLinks: { Documentation: BASE },
   useFirstParagraphOfCommentAsSummary: true,
   pretty: false,
   // Links to that page can have anchors that it lacks.

@@ -57,7 +57,7 @@ test('nightly runs and releases verify every area, and call no other workflow', 
 });
 
 test('a release publishes the artifact of its build job, which runs no install script and restores no cache', () => {
-  const [, build, publish] = workflow('release').split(/^ {2}(?:build|publish):$/m);
+  const [, build, publish, buildSite] = workflow('release').split(/^ {2}(?:build|publish)(?:-site)?:$/m);
   assert.match(build, /artifact-id: \$\{\{ steps\.upload\.outputs\.artifact-id }}/);
   assert.match(build, /upload-artifact@.*\n +id: upload\n/);
   assert.match(
@@ -65,7 +65,8 @@ test('a release publishes the artifact of its build job, which runs no install s
     /download-artifact@.*\n +with:\n +artifact-ids: \$\{\{ needs\.build\.outputs\.artifact-id }}\n/,
   );
   assert.deepEqual((build + publish).match(/npm (ci|install).*/g), ['npm ci --ignore-scripts']);
-  for (const job of [build, publish]) assert.match(job, /package-manager-cache: false/);
+  for (const job of [build, publish, buildSite]) assert.match(job, /package-manager-cache: false/);
+  assert.doesNotMatch(buildSite, /permissions:|npm ci(?! --ignore-scripts)/);
 });
 
 test('every action is pinned by commit, and the actions and each lock file get updates', () => {

@@ -29,20 +29,21 @@ export async function until(what, condition) {
 
 /**
  * Starts a server in its own process group, and waits until its output matches `ready`.
- * @returns a function that kills it with its children
+ * @returns a function that kills it with its children; its `interrupt()` is Ctrl-C in the server's terminal
  * @throws with its output if it exits first
  */
 export function startServer(command, args, options, ready) {
   const child = spawn(command, args, { ...options, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
   const closed = new Promise((resolve) => child.once('close', resolve));
-  const kill = () => {
+  const end = (signal) => {
     try {
-      if (groups.delete(kill)) process.kill(-child.pid, 'SIGKILL');
+      if (groups.delete(kill)) process.kill(-child.pid, signal);
     } catch (error) {
       if (error.code !== 'ESRCH') throw error;
     }
     return closed;
   };
+  const kill = Object.assign(() => end('SIGKILL'), { interrupt: () => end('SIGINT') });
   groups.add(kill);
   const timer = setTimeout(kill, TIMEOUT_MS);
   return new Promise((resolve, reject) => {

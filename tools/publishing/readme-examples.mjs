@@ -13,7 +13,7 @@ const SERVER = { ready: /boot success/, flags: `${LOCAL} --property listenPort=$
  * `ready` and keep running, or else print `prints` and exit with 0.
  */
 const COMMANDS = {
-  batonmq: { command: /^node_modules\/.bin\/batonmq up --single/m, flags: '--port 0', ready: /Next: open http/ },
+  batonmq: { command: /^batonmq up/m, flags: '--single --port 0', ready: /Next: open http/ },
   console: { flags: '--port $PORT', ready: /http:\/\/127/ },
   mqadmin: { command: /^mqadmin clusterList/m, prints: /broker-a/ },
   mqbroker: SERVER,
@@ -79,7 +79,7 @@ function commandOf(readme, bin, { command = new RegExp(`^${bin} [^#\\n]*`, 'm'),
   const line = command.exec(readme)?.[0];
   if (line === undefined) throw new Error(`the README has no command that matches ${command}`);
   const configFile = / -c (\S+)/.exec(line)?.[1];
-  const config = /^```properties\n([^]*?)^```/m.exec(readme)?.[1];
+  const config = new RegExp(`^cat >${configFile} <<EOF\n([^]*?)^EOF`, 'm').exec(readme)?.[1];
   if (configFile !== undefined && config === undefined) throw new Error(`the README does not show ${configFile}`);
   return { line: `${line} ${flags}`, configFile, config, ready, prints };
 }

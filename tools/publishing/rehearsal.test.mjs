@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
 import { freePorts } from 'batonmq';
@@ -16,6 +16,7 @@ import { startVerdaccio } from './verdaccio.mjs';
 
 const VERSION = '99.0.0';
 const WEB = 'https://github.com/Example/batonmq';
+const NAMESPACES = ['--map-root-user', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
 const lacks = (command, ...args) => spawnSync(command, args).status !== 0 && `${command} is not installed`;
 const names = publicPackages().map(({ manifest }) => manifest.name);
 let directory;
@@ -66,7 +67,7 @@ function emptyDirectory(name) {
   const options = { cwd, env };
   const write = (file, text) => fs.writeFileSync(join(cwd, file), text);
   return {
-    cwd,
+    ...options,
     write,
     node: (...args) => run(process.execPath, args, options),
     npx: (...args) => run('npx', args, options),
@@ -241,6 +242,47 @@ describe('a release', { skip }, () => {
     await killMaster();
     await stateIs(/#MasterBrokerId\t2\n/);
     assert.equal(await app.node('client.mjs', namesrvAddr, 'after'), 'before after\n');
+  });
+
+  describe("has apps whose pages work for a reader who has only npm", { skip: lacks('unshare', ...NAMESPACES, 'ip', 'link') }, () => {
+    const apps = names.filter((name) => /^(batonmq|@batonmq\/(mq.*|console))$/.test(name));
+    let batonmq;
+
+    // The pages run without a network, so everything that they fetch must be in npm's cache.
+    before(async () => {
+      // Only the scope points at Verdaccio.
+      batonmq = (await published('batonmq')).versions[VERSION].dist.tarball;
+      await emptyDirectory('prefetch').install(...apps.map((name) => (name === 'batonmq' ? batonmq : name)));
+    });
+
+    for (const name of apps) {
+      it(name, async () => {
+        const { cwd, env } = emptyDirectory(`page-${basename(name)}`);
+        const page = `${cwd}.md`;
+        const { readme } = await published(name);
+        fs.writeFileSync(page, readme.replace(/(?<=^npx |^npm install -g )batonmq\b/gm, batonmq));
+        const prefix = `${cwd}-global`;
+        const asReader = {
+          ...env,
+          HOME: cwd,
+          // The commands of this workspace would hide one that the page has not installed.
+          PATH: [join(prefix, 'bin'), ...env.PATH.split(':').filter((path) => !path.includes('node_modules/.bin'))].join(':'),
+          npm_config_prefix: prefix,
+          npm_config_offline: 'true',
+          npm_config_registry: (await run('npm', ['config', 'get', 'registry'], { cwd })).trim(),
+        };
+        const follow = [process.execPath, join(import.meta.dirname, 'follow-page.mjs'), page];
+        const script = 'ip link set lo up && "$@"; exit $?';
+        await run('unshare', [...NAMESPACES, 'sh', '-c', script, 'sh', ...follow], { cwd, env: asReader });
+      });
+    }
+  });
+
+  it('has programs that cite pages by their address', async () => {
+    const { cwd, install } = emptyDirectory('citations');
+    await install('@batonmq/mqadmin');
+    const doctor = fs.readFileSync(join(cwd, 'node_modules/@batonmq/mqadmin/dist/doctor/doctor.js'), 'utf8');
+    assert.ok(doctor.includes(`see ${WEB}/blob/v${VERSION}/docs/operations/troubleshooting.md#`));
   });
 
   it("has a client without install scripts, and an mqadmin with only the store's", async () => {

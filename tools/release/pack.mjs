@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { manifestWithLinks, readmeWithLinks, webAddressOf } from './package-page.mjs';
+import { codeWithLinks, manifestWithLinks, readmeWithLinks, webAddressOf } from './package-page.mjs';
 import { OUT, ROOT, packInto, publicPackages, readJson } from './workspace.mjs';
 
 const web = webAddressOf(execFileSync('git', ['remote', 'get-url', 'origin'], { cwd: ROOT, encoding: 'utf8' }).trim());
@@ -11,10 +11,11 @@ const { version } = readJson(ROOT, 'package.json');
 const edit = (file, change) => writeFileSync(file, change(readFileSync(file, 'utf8')));
 
 function packPackages() {
-  const packages = publicPackages().map((one) => ({
+  const packages = publicPackages().map((one, _, all) => ({
     ...one,
     manifest: manifestWithLinks(one, web),
-    readme: readmeWithLinks(readFileSync(join(ROOT, one.directory, 'README.md'), 'utf8'), one, web),
+    readme: readmeWithLinks(readFileSync(join(ROOT, one.directory, 'README.md'), 'utf8'), one, web, all),
+    editCode: (code) => codeWithLinks(code, one.manifest, web),
   }));
   const tarballs = packInto(join(OUT, 'npm'), packages);
   return tarballs.map(({ name, filename, integrity }) => ({ name, file: `npm/${filename}`, integrity }));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readmeWithLinks, webAddressOf } from './package-page.mjs';
+import { codeWithLinks, readmeWithLinks, webAddressOf } from './package-page.mjs';
 import { ROOT, VERSION_FIELDS, publicPackages, readJson } from './workspace.mjs';
 
 const WEB = 'https://example.com/Shop/mq';
@@ -60,6 +60,24 @@ test("the install command has the packages of the README's example", () => {
   const one = { directory: 'packages/a', manifest: { name: 'a', version: '1.2.3' } };
   const readme = 'Not yet on npm: use `npm start`.\nThe example also needs `b` and `c`.\n\n`d`';
   assert.equal(readmeWithLinks(readme, one, WEB), 'Install it with `npm install a b c`.\n\n`d`');
+});
+
+test("an app's page shows npx and a global installation, with every command that it uses", () => {
+  const apps = packages.filter(({ shortName }) => /^(mq|batonmq$|console$)/.test(shortName));
+  const pageOf = (one) => readmeWithLinks(read(one.directory, 'README.md'), one, WEB, packages);
+  for (const one of apps) {
+    assert.match(pageOf(one), new RegExp(`^npx ${one.manifest.name} [^]*^npm install -g ${one.manifest.name}`, 'm'));
+  }
+  const broker = pageOf(apps.find(({ shortName }) => shortName === 'mqbroker'));
+  assert.match(broker, /^npm install -g .*@batonmq\/mqnamesrv.*@batonmq\/launcher/m);
+});
+
+test('a published program cites pages by their address', () => {
+  const code = 'see docs/operations/manual.md#restore, not https://example.org/docs/a.md';
+  assert.equal(
+    codeWithLinks(code, { version: '1.2.3' }, WEB),
+    `see ${WEB}/blob/v1.2.3/docs/operations/manual.md#restore, not https://example.org/docs/a.md`,
+  );
 });
 
 test('the links of each package page lead to files of the repository, and none says that it is unpublished', () => {

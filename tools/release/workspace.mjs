@@ -51,19 +51,29 @@ export function withDependencies(packages, all) {
   return [...found];
 }
 
+function editBuiltFiles(directory, edit) {
+  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' });
+  for (const file of files.filter((name) => /\.([cm]?js|html)$/.test(name))) {
+    const path = join(directory, file);
+    writeFileSync(path, edit(readFileSync(path, 'utf8')));
+  }
+}
+
 /**
- * Packs copies of the packages, with the given `manifest` and, if there is one, `readme`. The clone is not changed.
+ * Packs copies of the packages, with the given `manifest`. `readme` and `editCode(text)`, which is applied to each built
+ * script and page, are optional. The clone is not changed.
  * @returns `{ name, version, filename, integrity }` for each, in the same order
  */
 export function packInto(destination, packages) {
   const staging = mkdtempSync(join(tmpdir(), 'batonmq-pack-'));
   try {
-    const folders = packages.map(({ directory, manifest, readme }) => {
+    const folders = packages.map(({ directory, manifest, readme, editCode }) => {
       const copy = join(staging, directory);
       const filter = (path) => !['node_modules', 'out-tsc'].includes(basename(path));
       cpSync(join(ROOT, directory), copy, { recursive: true, filter });
       writeFileSync(join(copy, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
       if (readme !== undefined) writeFileSync(join(copy, 'README.md'), readme);
+      if (editCode !== undefined) editBuiltFiles(join(copy, 'dist'), editCode);
       return `./${directory}`;
     });
     const command = `npm pack --json --pack-destination "${resolve(destination)}" ${folders.join(' ')}`;

@@ -11,10 +11,10 @@ import { RemotingClient, RequestCode } from '@batonmq/remoting';
 
 const PORTS_OF_READMES = ['9876', '9877', '9878', '10911'];
 
-/** The configuration that a README shows. */
+/** The last configuration file that a README writes. */
 function fileOf(project: string): string {
   const readme = readFileSync(join(__dirname, '../../../packages', project, 'README.md'), 'utf8');
-  const [, file = ''] = /```properties\n([^]*?)```/.exec(readme) ?? [];
+  const file = readme.match(/(?<=<<EOF\n)[^]*?(?=^EOF)/gm)?.at(-1) ?? '';
   expect(file).not.toBe('');
   return file;
 }

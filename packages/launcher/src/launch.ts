@@ -125,6 +125,10 @@ async function run(program: Program, flags: Flags, command = program.name): Prom
       program.validate?.(properties);
       return 0;
     }
+    // As in RocketMQ, a name server or a broker starts on its defaults, so this is no error.
+    if (properties.map.size === 0 && !isSupervised()) {
+      process.stderr.write(`${program.name}: there is no configuration; pass a file with -c <file>\n`);
+    }
     surviveHangup();
     const { supervisor } = program;
     const addresses = isSupervised() ? undefined : supervisor?.addresses(properties, process.channel !== undefined);

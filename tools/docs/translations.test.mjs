@@ -13,12 +13,15 @@ const COMMENT = /(^| +)(#|\/\/) .*$/gm;
 const DIAGRAM_LABEL = /"[^"\n]*"|(?: as |: ).*$/gm;
 
 /**
- * What a translation must keep. Comments in code and labels in diagrams may be translated, and sentences may mention things in another order.
+ * What a translation must keep. Comments in code and labels in diagrams may be translated, and sentences may mention
+ * things in another order.
  */
 function untranslatedPartsOf(page) {
   const prose = page.replace(FENCE, '');
   return {
-    codeBlocks: (page.match(FENCE) ?? []).map((block) => block.replace(block.includes('```mermaid') ? DIAGRAM_LABEL : COMMENT, '')),
+    codeBlocks: (page.match(FENCE) ?? []).map((block) =>
+      block.replace(block.includes('```mermaid') ? DIAGRAM_LABEL : COMMENT, ''),
+    ),
     inlineCode: [...new Set(prose.replace(/\s+/g, ' ').match(/`[^`]+`/g))].sort(),
     headingLevels: prose.match(/^#+ /gm),
     listItems: prose.match(/^(-|\d+\.) /gm)?.length,

@@ -1,7 +1,6 @@
 // Runs every shell block of a published page in the current directory, as its reader would:
 // node follow-page.mjs <page>. The servers use their default ports and mqshutdown stops all that it sees, so this must
 // run in network and process namespaces of its own.
-import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { run, startServer, until } from './processes.mjs';
 
@@ -31,11 +30,16 @@ for (const command of commands) {
   const [, outputFile] = /^nohup .* >(\S+) 2>&1 &$/.exec(command) ?? [];
   if (command.startsWith('npm install -g')) await pressCtrlC();
 
-  if (variable !== undefined) options.env[variable] = value;
-  else if (command.endsWith('# runs until Ctrl-C')) terminals.push(await startServer('sh', ['-c', command], options, READY));
-  else await run('sh', ['-c', command], options);
+  if (variable !== undefined) {
+    options.env[variable] = value;
+  } else if (command.endsWith('# runs until Ctrl-C')) {
+    terminals.push(await startServer('sh', ['-c', command], options, READY));
+  } else {
+    await run('sh', ['-c', command], options);
+  }
 
   if (outputFile !== undefined) await until(command, async () => READY.test(readFileSync(outputFile, 'utf8')));
 }
 await pressCtrlC();
-assert.deepEqual(runningPrograms(), [], 'the page must stop what it starts');
+// Like RocketMQ's, mqshutdown does not wait for the exit.
+await until('the page has stopped what it started', async () => runningPrograms().length === 0);

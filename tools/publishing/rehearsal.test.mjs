@@ -244,39 +244,54 @@ describe('a release', { skip }, () => {
     assert.equal(await app.node('client.mjs', namesrvAddr, 'after'), 'before after\n');
   });
 
-  describe("has apps whose pages work for a reader who has only npm", { skip: lacks('unshare', ...NAMESPACES, 'ip', 'link') }, () => {
-    const apps = names.filter((name) => /^(batonmq|@batonmq\/(mq.*|console))$/.test(name));
-    let batonmq;
+  describe(
+    'has apps whose pages work for a reader who has only npm',
+    { skip: lacks('unshare', ...NAMESPACES, 'ip', 'link') },
+    () => {
+      const apps = names.filter((name) => /^(batonmq|@batonmq\/(mq.*|console))$/.test(name));
+      let batonmq;
 
-    // The pages run without a network, so everything that they fetch must be in npm's cache.
-    before(async () => {
-      // Only the scope points at Verdaccio.
-      batonmq = (await published('batonmq')).versions[VERSION].dist.tarball;
-      await emptyDirectory('prefetch').install(...apps.map((name) => (name === 'batonmq' ? batonmq : name)));
-    });
-
-    for (const name of apps) {
-      it(name, async () => {
-        const { cwd, env } = emptyDirectory(`page-${basename(name)}`);
-        const page = `${cwd}.md`;
-        const { readme } = await published(name);
-        fs.writeFileSync(page, readme.replace(/(?<=^npx |^npm install -g )batonmq\b/gm, batonmq));
-        const prefix = `${cwd}-global`;
-        const asReader = {
-          ...env,
-          HOME: cwd,
-          // The commands of this workspace would hide one that the page has not installed.
-          PATH: [join(prefix, 'bin'), ...env.PATH.split(':').filter((path) => !path.includes('node_modules/.bin'))].join(':'),
-          npm_config_prefix: prefix,
-          npm_config_offline: 'true',
-          npm_config_registry: (await run('npm', ['config', 'get', 'registry'], { cwd })).trim(),
-        };
-        const follow = [process.execPath, join(import.meta.dirname, 'follow-page.mjs'), page];
-        const script = 'ip link set lo up && "$@"; exit $?';
-        await run('unshare', [...NAMESPACES, 'sh', '-c', script, 'sh', ...follow], { cwd, env: asReader });
+      // The pages run without a network, so everything that they fetch must be in npm's cache.
+      before(async () => {
+        // Only the scope points at Verdaccio.
+        batonmq = (await published('batonmq')).versions[VERSION].dist.tarball;
+        const specs = apps.map((name) => (name === 'batonmq' ? batonmq : name));
+        const { cwd, env, install } = emptyDirectory('prefetch');
+        await install(...specs);
+        // npx asks for the abbreviated metadata, which npm caches separately.
+        await run('npm', ['cache', 'add', ...specs], { cwd, env });
       });
-    }
-  });
+
+      for (const name of apps) {
+        it(name, async () => {
+          const { cwd, env } = emptyDirectory(`page-${basename(name)}`);
+          const page = `${cwd}.md`;
+          const { readme } = await published(name);
+          fs.writeFileSync(page, readme.replace(/(?<=^npx |^npm install -g )batonmq\b/gm, batonmq));
+          const prefix = `${cwd}-global`;
+          // A shell drops the variable that names the scope's registry, so npm needs it in a file.
+          const userconfig = `${cwd}.npmrc`;
+          fs.writeFileSync(userconfig, `@batonmq:registry=${registry}\n`);
+          const asReader = {
+            ...env,
+            HOME: cwd,
+            // The commands of this workspace would hide one that the page has not installed.
+            PATH: [
+              join(prefix, 'bin'),
+              ...env.PATH.split(':').filter((path) => !path.includes('node_modules/.bin')),
+            ].join(':'),
+            npm_config_prefix: prefix,
+            npm_config_userconfig: userconfig,
+            npm_config_offline: 'true',
+            npm_config_registry: (await run('npm', ['config', 'get', 'registry'], { cwd })).trim(),
+          };
+          const follow = [process.execPath, join(import.meta.dirname, 'follow-page.mjs'), page];
+          const script = 'ip link set lo up && "$@"; exit $?';
+          await run('unshare', [...NAMESPACES, 'sh', '-c', script, 'sh', ...follow], { cwd, env: asReader });
+        });
+      }
+    },
+  );
 
   it('has programs that cite pages by their address', async () => {
     const { cwd, install } = emptyDirectory('citations');

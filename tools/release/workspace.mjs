@@ -60,8 +60,8 @@ function editBuiltFiles(directory, edit) {
 }
 
 /**
- * Packs copies of the packages, with the given `manifest`. `readme` and `editCode(text)`, which is applied to each built
- * script and page, are optional. The clone is not changed.
+ * Packs copies of the packages, with the given `manifest`. `readme` and `editCode(text)`, which is applied to each
+ * built script and page, are optional. The clone is not changed.
  * @returns `{ name, version, filename, integrity }` for each, in the same order
  */
 export function packInto(destination, packages) {

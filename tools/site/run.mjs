@@ -20,6 +20,12 @@ await buildSite();
 
 if (values.serve) {
   const { preview } = await import('vite');
-  const server = await preview({ root: SITE, base: BASE, appType: 'mpa', build: { outDir: HTML }, preview: { host: '127.0.0.1' } });
+  const server = await preview({
+    root: SITE,
+    base: BASE,
+    appType: 'mpa',
+    build: { outDir: HTML },
+    preview: { host: '127.0.0.1' },
+  });
   console.log(`Serving ${server.resolvedUrls.local[0]} until Ctrl-C`);
 }

@@ -1,4 +1,4 @@
-/** By locale: what readers type, and the sections that answer it. The first result must begin with one of those paths. */
+/** By locale: what readers type, and the sections that answer it. The first result must be one of those. */
 export const QUESTIONS = {
   root: {
     'what is a topic': ['start/concepts.html#topics'],

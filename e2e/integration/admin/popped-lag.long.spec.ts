@@ -49,7 +49,10 @@ async function popped(keys: Record<string, string> = {}, brokers = 1) {
       await at.pass(ms);
     },
     async findings(): Promise<string[]> {
-      const { findings } = await settle(cluster, admin.doctor({ gracePeriodMs: 0, failOn: ['group-stuck', 'no-consumers'] }));
+      const { findings } = await settle(
+        cluster,
+        admin.doctor({ gracePeriodMs: 0, failOn: ['group-stuck', 'no-consumers'] }),
+      );
       return findings.filter(({ what }) => what.includes('billing')).map(({ kind }) => kind);
     },
   };

@@ -215,7 +215,10 @@ describe('lag', () => {
       { kind: 'offsets-beyond', values: { group, offset: 1000 } },
     ]);
     const detail = await settle(cluster, admin.views.group(group));
-    expect(admin.views.groupWarnings(group, detail)).toMatchObject([{ kind: 'no-consumers' }, { kind: 'offsets-beyond' }]);
+    expect(admin.views.groupWarnings(group, detail)).toMatchObject([
+      { kind: 'no-consumers' },
+      { kind: 'offsets-beyond' },
+    ]);
     await commit(0);
     expect(await signals()).toMatchObject([{ kind: 'no-consumers' }]);
   });

@@ -56,7 +56,12 @@ describe('the page "Everyday tasks"', () => {
     directory = await temporaryDirectory('everyday-tasks');
     cluster = new LocalCluster({ directory, brokers: 2, nameServers: 1 });
     await cluster.start();
-    producer = new Producer({ nameServers: cluster.namesrvAddress, log: silentLog, attemptTimeoutMs: DEADLINE_MS, sendTimeoutMs: DEADLINE_MS });
+    producer = new Producer({
+      nameServers: cluster.namesrvAddress,
+      log: silentLog,
+      attemptTimeoutMs: DEADLINE_MS,
+      sendTimeoutMs: DEADLINE_MS,
+    });
   });
 
   afterAll(async () => {
@@ -82,11 +87,12 @@ describe('the page "Everyday tasks"', () => {
 
   it('replays messages to a running consumer, and skips a backlog', async () => {
     await follow('Reset offsets');
+    await follow('Reset offsets', 1);
     await untilHandled('first', 2);
 
     await consumer?.stop();
     await send('skipped');
-    await follow('Reset offsets', 1);
+    await follow('Reset offsets', 2);
     await startConsumer();
     await send('second');
     await untilHandled('second');

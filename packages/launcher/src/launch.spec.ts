@@ -111,6 +111,17 @@ describe('launch', () => {
     expect(out).toContain('ready: hello\n');
   });
 
+  it('says to pass -c if nothing configures the server, and starts on its defaults', async () => {
+    expect(await launch(program, ['node', 'greeter'])).toBe(0);
+    expect(err).toBe('greeter: there is no configuration; pass a file with -c <file>\n');
+    expect(out).toContain('ready: hello\n');
+  });
+
+  it('does not ask for a file if the command line has the keys', async () => {
+    expect(await launch(program, ['node', 'greeter', '--property', 'times=2'])).toBe(0);
+    expect(err).toBe('');
+  });
+
   it('exits with 1 and one error line if a component fails to start', async () => {
     expect(await run('greeting=fail\n')).toBe(1);
     expect(err).toBe('greeter: the port is taken [PORT_TAKEN]\n');

@@ -9,7 +9,14 @@ import { KEYWORDS } from './keywords.mjs';
  * also found by its parts. A question for a definition gets the title of the page that has the definitions.
  */
 export function tokenize(text) {
-  const synonyms = { 延迟: '延时', 积压: '堆积', 消费组: '消费者组', 偏移量: '位点', 故障转移: '主从切换', 主备: '主从' };
+  const synonyms = {
+    延迟: '延时',
+    积压: '堆积',
+    消费组: '消费者组',
+    偏移量: '位点',
+    故障转移: '主从切换',
+    主备: '主从',
+  };
   const plain = text
     .replace(/^(what(?:'s| is| are)|explain|how does(?=.* work))\b/i, 'concepts')
     .replace(/^什么是|是什么[?？]?$/, ' 概念 ')
@@ -32,7 +39,10 @@ export function processTerm(term) {
   const word = term.toLowerCase();
   if (stopWords.split(' ').includes(word)) return null;
   if (!/^[a-z]{4,}$/.test(word)) return word;
-  return word.replace(/(?<!s)s$/, '').replace(/ation$/, '').replace(/(?<=...)(ing|i?ed?|y)$/, '');
+  return word
+    .replace(/(?<!s)s$/, '')
+    .replace(/ation$/, '')
+    .replace(/(?<=...)(ing|i?ed?|y)$/, '');
 }
 
 /** Runs only while the index is built. */
@@ -55,7 +65,13 @@ export const search = {
     detailedView: true,
     miniSearch: {
       options: { fields: ['title', 'titles', 'keywords', 'text'], extractField, tokenize, processTerm },
-      searchOptions: { combineWith: 'OR', boost: { title: 6, keywords: 8, text: 2, titles: 2 }, fuzzy: 0.15, boostTerm, boostDocument },
+      searchOptions: {
+        combineWith: 'OR',
+        boost: { title: 6, keywords: 8, text: 2, titles: 2 },
+        fuzzy: 0.15,
+        boostTerm,
+        boostDocument,
+      },
     },
     locales: {
       zh: {

@@ -5,7 +5,7 @@ export const COMMON_KEYS = {
     brokerName: 'Its replica group. All replicas have the same name.',
     brokerIP1: 'The address at which clients reach it.',
     brokerIP2: 'The address at which its slaves reach it.',
-    listenPort: 'Its port. It also uses the next one, and the one two below.',
+    listenPort: 'Its port. With the default, it also listens on 10909 and 10912.',
     namesrvAddr: 'All name servers, separated by semicolons.',
   },
   'Fail over without losing messages': {

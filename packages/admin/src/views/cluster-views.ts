@@ -86,7 +86,7 @@ export class ClusterViews {
     return readGroup(this.admin, this.reach, name, previous);
   }
 
-  /** The problems that `admin.doctor` finds in one consumer group. It needs no permission for the rest of the cluster. */
+  /** What `admin.doctor` finds in one consumer group. It needs no permission for the rest of the cluster. */
   groupFindings(group: string, detail: GroupDetail): Finding[] {
     return groupProblemsOf({ ...detail, group, isDisabled: false }).sort(bySeverity);
   }

@@ -18,7 +18,10 @@ export const doctor = subcommand({
       'ignore problems that clear within this time, such as a failover',
     ),
   },
-  async run({ admin, printNote }, { onlyCluster, brokerNames, proxyAddress, probe, failOn, gracePeriod }): Promise<View> {
+  async run(
+    { admin, printNote },
+    { onlyCluster, brokerNames, proxyAddress, probe, failOn, gracePeriod },
+  ): Promise<View> {
     const reports = await admin.doctorByCluster({
       gracePeriodMs: gracePeriod * 1000,
       brokerNames: listOf(brokerNames),

@@ -35,8 +35,7 @@ const isInUse = ({ connection, queues }: GroupSnapshot): boolean => connection !
 
 export const groupProblems: Check = ({ groups }) => groups.filter(isInUse).flatMap(groupProblemsOf);
 
-export const groupWarnings: Check = ({ groups }) =>
-  groups.filter(isInUse).flatMap(groupWarningsOf).sort(bySeverity);
+export const groupWarnings: Check = ({ groups }) => groups.filter(isInUse).flatMap(groupWarningsOf).sort(bySeverity);
 
 export const deadLetters: Check = ({ deadLetters: counts }) =>
   [...counts].map(([group, count]) => finding('dead-letters', `dead letters of ${group}`, { group, count }));

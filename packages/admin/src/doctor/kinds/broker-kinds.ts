@@ -112,7 +112,7 @@ export const BROKER_KINDS = {
     section: 'other-findings',
     what: 'the replicas of {name} differ in {key}: {settings}',
     why: '{impact}',
-    remedy: 
+    remedy:
       'check that all of them belong to this cluster, and choose one value; set it in their files, and with mqadmin updateBrokerConfig or a restart',
   },
   'read-only': {

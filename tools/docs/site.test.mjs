@@ -57,7 +57,8 @@ test('missing files, missing anchors and resources of other sites are reported',
 test('a Chinese phrase is found inside a sentence', () => {
   const indexed = tokenize('触发Broker的主从切换。');
   const isFound = (query) => tokenize(query).every((token) => indexed.includes(token));
-  assert.deepEqual(['主从切换', '什么是主备切换', 'Broker', '从主'].map(isFound), [true, true, true, false]);
+  assert.deepEqual(['主从切换', '如何主备切换', 'Broker', '从主'].map(isFound), [true, true, true, false]);
+  assert.deepEqual(tokenize('什么是主题'), ['概念', '主题']);
 });
 
 test('an English question and its answer have the same terms', () => {

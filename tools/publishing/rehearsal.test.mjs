@@ -278,7 +278,7 @@ describe('a release', { skip }, () => {
             // The commands of this workspace would hide one that the page has not installed.
             PATH: [
               join(prefix, 'bin'),
-              ...env.PATH.split(':').filter((path) => !path.includes('node_modules/.bin')),
+              ...process.env.PATH.split(':').filter((path) => !path.includes('node_modules/.bin')),
             ].join(':'),
             npm_config_prefix: prefix,
             npm_config_userconfig: userconfig,

@@ -73,10 +73,10 @@ test("an app's page shows npx and a global installation, with every command that
 });
 
 test('a published program cites pages by their address', () => {
-  const code = 'see docs/operations/manual.md#restore, not https://example.org/docs/a.md';
+  const page = 'docs/operations/manual.md#restore';
   assert.equal(
-    codeWithLinks(code, { version: '1.2.3' }, WEB),
-    `see ${WEB}/blob/v1.2.3/docs/operations/manual.md#restore, not https://example.org/docs/a.md`,
+    codeWithLinks(`see ${page}, not https://example.org/${page}`, { version: '1.2.3' }, WEB),
+    `see ${WEB}/blob/v1.2.3/${page}, not https://example.org/${page}`,
   );
 });
 

@@ -4,6 +4,7 @@ import { RouteClient } from '../clients/route-client';
 import { WireClient } from '../clients/wire-client';
 import type { Environment } from '../scenario/environment';
 import { CLUSTER_USER } from '../scenario/settings';
+import { WITHHOLDING_SUFFIX } from '../workloads/pop';
 
 /** These workloads change users in the first replica group only, which `doctor` rightly reports. */
 const WITH_LOCAL_USERS = ['users', 'hostile-tenant'];
@@ -11,6 +12,10 @@ const WITH_LOCAL_USERS = ['users', 'hostile-tenant'];
 const SIGNALS = ['rejected-requests', 'slow-sends', 'repeated-messages'];
 const LAG = ['group-behind', 'offsets-beyond'];
 const STALLS = ['group-stuck', 'group-disabled', 'subscriptions-differ', 'queues-unowned', 'topics-dropped'];
+
+/** One group withholds an ack on purpose. After a long outage, the warning of that outlasts the wait for it to end. */
+const isProvoked = ({ kind, values }: Finding): boolean =>
+  kind === 'messages-repeated' && String(values['group']).endsWith(WITHHOLDING_SUFFIX);
 
 /** Runs tools on a machine that no partition includes. Whatever fails here fails because of the servers. */
 export class OperatorMachine {
@@ -63,7 +68,9 @@ export class OperatorMachine {
     const problems = [...report.findings, ...stalls].filter(
       ({ severity, kind }) => severity !== 'minor' && !(usersDiffer && kind === 'users-differ'),
     );
-    const signals = report.warnings.filter(({ section, kind }) => SIGNALS.includes(section) || LAG.includes(kind));
+    const signals = report.warnings
+      .filter(({ section, kind }) => SIGNALS.includes(section) || LAG.includes(kind))
+      .filter((warning) => !isProvoked(warning));
     return withSignals ? [...problems, ...signals] : problems;
   }
 

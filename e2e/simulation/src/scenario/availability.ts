@@ -39,6 +39,7 @@ export class Availability {
   /** Call on a healthy cluster. @param inject starts the fault */
   async during(fault: LastingFault, inject: () => void): Promise<void> {
     await this.prepare();
+    await this.awaitAllVoters(fault);
     this.administrator.start();
     await this.check(fault, inject).finally(() => this.administrator.stop());
   }
@@ -103,6 +104,13 @@ export class Availability {
       }
     }
     await this.route.refresh();
+  }
+
+  /** A controller that has lost its store has no vote until it is readmitted, so one more loss would be a majority. */
+  private async awaitAllVoters({ target, withMinority }: LastingFault): Promise<void> {
+    const { cluster } = this.environment;
+    const hitsMinority = cluster.controllers.length > 2 && (withMinority === true || target === 'controller-leader');
+    if (hitsMinority) await this.environment.until('every controller votes', () => cluster.controllersAreHealthy());
   }
 
   private async probe(): Promise<string | undefined> {

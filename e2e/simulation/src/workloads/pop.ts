@@ -6,11 +6,13 @@ import { TestTopic } from '../clients/test-topic';
 import type { Workload } from './workload';
 
 const LAG_READINGS = 3;
+/** Ends the name of the group that withholds an ack. */
+export const WITHHOLDING_SUFFIX = '-withholding';
 
 /** Starts a group that acknowledges all but one message of each round. Its lag must not be zero in the meantime. */
 async function withholdOneAck(topic: TestTopic): Promise<void> {
   const { context } = topic;
-  const group = `${topic.name}-withholding`;
+  const group = topic.name + WITHHOLDING_SUFFIX;
   const client = await topic.createGroup(group);
   const seen = new Set<string>();
   let withheld: string | undefined;

@@ -13,6 +13,7 @@ import { routeConfigRequests } from './handlers/admin/config-requests';
 import { routeDamageRequests } from './handlers/admin/damage-requests';
 import { routeDeliveryFacts } from './handlers/admin/delivery-facts';
 import { routeMissingFilesRequest } from './handlers/admin/missing-files-request';
+import { routeOwedMessagesRequest } from './handlers/admin/owed-messages-request';
 import { routeQueryRequests } from './handlers/admin/query-requests';
 import { routeRateRequests } from './handlers/admin/rate-requests';
 import { routeReplicationRequests } from './handlers/admin/replication-requests';
@@ -147,6 +148,7 @@ const operators: Basic = {
     routeQueryRequests(requests, core);
     routeDamageRequests(requests, core);
     routeMissingFilesRequest(core);
+    routeOwedMessagesRequest(core);
     routeStatsRequests(requests, core);
     routeRateRequests(core);
     routeConfigRequests(core);

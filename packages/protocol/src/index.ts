@@ -39,6 +39,7 @@ export { LITE_POLICY, type LiteOffsetOption, type LiteSubscriptionChange } from 
 export type {
   Damage,
   MissingFiles,
+  OwedMessages,
   Election,
   ElectionPreview,
   EpochCache,

@@ -171,6 +171,8 @@ export const RequestCode = {
   GET_QUEUE_ENDS: 30030,
   /** BatonMQ extension: what a replica lacks whose commit log begins later. */
   GET_MISSING_FILES: 30031,
+  /** BatonMQ extension: what a replica group still owes to consumers. */
+  GET_OWED_MESSAGES: 30032,
   /** The corrupt ranges of a broker's commit log. */
   GET_DAMAGE: 30040,
   GIVE_UP_DAMAGE: 30041,

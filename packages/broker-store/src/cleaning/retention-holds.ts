@@ -30,6 +30,11 @@ export interface RetentionHold {
    * @internal
    */
   readonly isForCopy?: boolean;
+  /**
+   * Whether the held records are messages that the broker has yet to deliver, such as timers. Default: false.
+   * @internal
+   */
+  readonly isForDelivery?: boolean;
   /** Whether the hold applies only to `fileReservedTime`, so that any forced cleaning overrides it. Default: false. */
   readonly yieldsToForcedCleaning?: boolean;
 }

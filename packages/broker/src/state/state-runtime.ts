@@ -101,6 +101,7 @@ export class StateRuntime implements Lifecycle {
       offset: () => state.neededFrom(),
       refresh: (logOffset) => state.releaseBelow(logOffset),
       yieldsToFullDisk: true,
+      isForDelivery: machine.neededFrom !== undefined,
     });
 
     admission.addReader(name.replaceAll('-', ' '), () => state.isBehind());

@@ -216,3 +216,25 @@ export const missingFiles = object({
 });
 
 export type MissingFiles = Decoded<typeof missingFiles>;
+
+const backlog = object({ group: string, topic: string, count: number });
+
+export const owedMessages = object({
+  /** The messages that groups have not acknowledged, in the log or in the archive; the largest backlog first. */
+  backlogs: list(backlog),
+  /** What the broker has yet to put into queues, as phrases for an operator, such as `timer messages`. */
+  pending: list(string),
+  /** Those that were neither read nor redriven. Like all that follows, they do not go away by waiting. */
+  deadLetters: list(backlog),
+  /** The compacted topics that have messages. */
+  compactedTopics: list(string),
+  /** The other topics with messages in which no group has a position. */
+  topicsWithoutReaders: list(string),
+  /** The online groups that keep their offsets in the clients. */
+  broadcastingGroups: list(string),
+  /** How many entries were left out, because each list has at most 100. */
+  omitted: number,
+});
+
+/** BatonMQ extension. A replica group is drained if `backlogs` and `pending` are empty. */
+export type OwedMessages = Decoded<typeof owedMessages>;

@@ -1,6 +1,14 @@
 import { RequestCode, flag, int32, int64, optional, text } from '@batonmq/remoting';
 import { jsonBody } from '../bodies/codecs';
-import { damage, epochCache, haStatus, missingFiles, queueEnds, syncStateSet } from '../bodies/replication';
+import {
+  damage,
+  epochCache,
+  haStatus,
+  missingFiles,
+  owedMessages,
+  queueEnds,
+  syncStateSet,
+} from '../bodies/replication';
 import { defineRequest } from '../define-request';
 import { manualChange } from '../manual-change';
 import { readCluster, updateCluster } from '../permissions';
@@ -103,6 +111,15 @@ export const GetMissingFiles = defineRequest({
   header: { logStart: int64(), withUnread: flag(false) },
   response: { body: jsonBody(missingFiles) },
   servedBy: 'broker',
+  retry: 'idempotent',
+  permissions: [readCluster],
+});
+
+/** BatonMQ extension: what consumers would never get if the replica group were removed now. */
+export const GetOwedMessages = defineRequest({
+  code: RequestCode.GET_OWED_MESSAGES,
+  response: { body: jsonBody(owedMessages) },
+  servedBy: 'master',
   retry: 'idempotent',
   permissions: [readCluster],
 });

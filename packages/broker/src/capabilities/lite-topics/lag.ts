@@ -95,12 +95,16 @@ export class LagMeter {
     }
   }
 
-  /** Yields the position of each group in each lite topic of its parent. */
+  /**
+   * Yields the position of each group in each lite topic of its parent. Subscriptions end with their consumers, so a
+   * lite topic that no group has read or subscribes to waits for any of them.
+   */
   *positions(groups: readonly BoundGroup[]): Generator<ReaderPosition> {
     for (const group of groups) {
       const prefix = liteQueueName(group.parent, '');
+      const siblings = groups.filter(({ parent }) => parent === group.parent);
       for (const { name } of this.core.store.lmqs.list(prefix)) {
-        const offset = (): number | undefined => lagOf(this.state, group, name.slice(prefix.length))?.from;
+        const offset = (): number | undefined => this.firstUnread(group, siblings, name.slice(prefix.length));
         yield { group: group.name, topic: group.parent, queueName: name, queueId: 0, offset };
       }
     }
@@ -108,6 +112,14 @@ export class LagMeter {
 
   forget(group: string): void {
     this.latest.delete(group);
+  }
+
+  private firstUnread(group: BoundGroup, siblings: readonly BoundGroup[], liteTopic: string): number | undefined {
+    const { state } = this;
+    const lag = lagOf(state, group, liteTopic);
+    if (lag !== undefined) return lag.from;
+    const hasReader = siblings.some((sibling) => lagOf(state, sibling, liteTopic) !== undefined);
+    return hasReader ? undefined : state.catalog.bounds(group.parent, liteTopic).first;
   }
 
   private inBackground(group: BoundGroup): GroupLag {

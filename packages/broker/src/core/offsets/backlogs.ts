@@ -17,17 +17,25 @@ export class Backlogs {
   /** After `all`: the messages in the backlogs of missing groups that it had no room to list. */
   unlistedMessages = 0;
   /** How many more queues `unstartedQueues` may examine. */
-  private unstartedRoom = MAX_UNSERVED_QUEUES;
+  private unstartedRoom: number;
+  private readonly isExhaustive: boolean;
   private readonly subscribed = new Map<string, ReadonlySet<string>>();
   private readonly popped: ReadonlyMap<string, ReadonlySet<string>>;
   private readonly unread = new Map<string, { queues: [queueId: number, offset: number][]; messages: number }>();
 
+  /**
+   * @param options `isExhaustive` is for checks before messages are given up. It lifts the limits on the size of a
+   * report, and adds the online groups that have not committed their first offset in a topic
+   */
   constructor(
     private readonly core: Pick<
       BrokerCore,
       'clients' | 'groups' | 'offsets' | 'queues' | 'store' | 'topics' | 'popSubscriptions'
     >,
+    { isExhaustive = false } = {},
   ) {
+    this.isExhaustive = isExhaustive;
+    this.unstartedRoom = this.limit(MAX_UNSERVED_QUEUES);
     this.popped = core.popSubscriptions.poppedTopics();
   }
 
@@ -59,12 +67,12 @@ export class Backlogs {
   /** Yields every pair of topic and group that counts, with the offset at which the backlog of each queue begins. */
   *all(): ReturnType<ConsumerOffsets['all']> {
     const { clients, offsets, popSubscriptions } = this.core;
-    for (const { topic, group, queues } of offsets.all(MAX_REPORTED_LMQ_PAIRS)) {
+    for (const { topic, group, queues } of offsets.all(this.limit(MAX_REPORTED_LMQ_PAIRS))) {
       if (isInternalGroup(group) || !this.counts(topic, group)) continue;
       const unstarted = this.unstartedQueues(topic, group);
       yield { topic, group, queues: unstarted.length === 0 ? queues : [...queues, ...unstarted] };
     }
-    let room = MAX_UNSERVED_QUEUES;
+    let room = this.limit(MAX_UNSERVED_QUEUES);
     const online = Array.from(clients.reportedGroups(), ({ group }) => group);
     for (const group of new Set([...online, ...popSubscriptions.reportedGroups(), ...this.popped.keys()])) {
       for (const topic of this.unservedTopics(group)) {
@@ -77,6 +85,10 @@ export class Backlogs {
         }
       }
     }
+  }
+
+  private limit(forReports: number): number {
+    return this.isExhaustive ? Infinity : forReports;
   }
 
   /** The queues with messages in which a group has no offset, although it has one in other queues of the topic. */
@@ -105,12 +117,23 @@ export class Backlogs {
     return unread;
   }
 
-  /** The topics without offsets that online members subscribe to or try to pop, if this broker lacks their group. */
+  /**
+   * The topics without offsets that online members subscribe to or try to pop. Reports have them only if this broker
+   * lacks the group.
+   */
   private unservedTopics(group: string): string[] {
     const { groups, offsets } = this.core;
-    if (groups.get(group) !== undefined) return [];
+    const isMissing = groups.get(group) === undefined;
+    if (!isMissing && !this.isExhaustive) return [];
     const wanted = new Set([...this.subscribedBy(group), ...(this.popped.get(group) ?? [])]);
-    return [...wanted].filter((topic) => offsets.width(`${topic}@${group}`) === 0);
+    const unserved = [...wanted].filter((topic) => offsets.width(`${topic}@${group}`) === 0);
+    return isMissing ? unserved : unserved.filter((topic) => this.willCommit(topic, group));
+  }
+
+  /** Broadcasting groups and lite groups keep their progress elsewhere. */
+  private willCommit(topic: string, group: string): boolean {
+    const isLite = this.core.topics.get(topic)?.attributes['message.type'] === 'LITE';
+    return !isLite && !isInternalGroup(group) && this.counts(topic, group);
   }
 
   /**

@@ -1,8 +1,7 @@
-import { DLQ_PREFIX } from '@batonmq/message';
 import { Requests, type MissingFiles } from '@batonmq/protocol';
 import type { BrokerCore } from '../../core/core';
-import { Backlogs } from '../../core/offsets/backlogs';
 import type { ReaderPosition } from '../../core/offsets/consumer-lag';
+import { deadLetterPositions, readerPositions } from '../../core/offsets/reader-positions';
 
 /** The backlogs that a response names. Any further ones are only counted. */
 const MAX_NAMED_BACKLOGS = 5;
@@ -48,7 +47,7 @@ async function examine(core: BrokerCore, logStart: number, withUnread: boolean):
 async function describeUnread(core: BrokerCore, from: number, to: number): Promise<string[]> {
   const { store } = core;
   const counts = new Map<string, number>();
-  await store.reads.forEach(readerPositions(core), ({ group, topic, queueName, queueId, offset }) => {
+  await store.reads.forEach(positionsInLog(core), ({ group, topic, queueName, queueId, offset }) => {
     if (store.logOffsetOf(queueName, queueId, 0) >= to) return;
     const next = offset();
     if (next === undefined || store.logOffsetOf(queueName, queueId, next) >= to) return;
@@ -63,26 +62,10 @@ async function describeUnread(core: BrokerCore, from: number, to: number): Promi
   return counts.size > named.length ? [...named, `and others (${counts.size} backlogs in all)`] : named;
 }
 
-function* readerPositions(core: BrokerCore): Generator<ReaderPosition> {
-  for (const { topic, group, queues } of new Backlogs(core).all()) {
-    for (const [queueId, committed] of queues) {
-      // A compacted queue has its own copy of its messages. Dead letters follow below.
-      if (core.queues.hasSource(topic, queueId) || topic.startsWith(DLQ_PREFIX)) continue;
-      yield { group, topic, queueName: topic, queueId, offset: () => committed };
-    }
+function* positionsInLog(core: BrokerCore): Generator<ReaderPosition> {
+  for (const position of readerPositions(core)) {
+    // A compacted queue has its own copy of its messages.
+    if (!core.queues.hasSource(position.queueName, position.queueId)) yield position;
   }
   yield* deadLetterPositions(core);
-  for (const positions of core.lag.otherReaders) yield* positions();
-}
-
-/** Dead letters wait for an operator, and not for a group. They are unread until someone has read or redriven them. */
-function* deadLetterPositions({ topics, offsets }: BrokerCore): Generator<ReaderPosition> {
-  for (const { topicName: topic, readQueueNums } of topics.all()) {
-    if (!topic.startsWith(DLQ_PREFIX)) continue;
-    for (let queueId = 0; queueId < readQueueNums; queueId++) {
-      const offset = (): number =>
-        Math.max(0, ...offsets.groupsOf(topic).map((reader) => offsets.query(topic, reader, queueId) ?? 0));
-      yield { group: topic.slice(DLQ_PREFIX.length), topic, queueName: topic, queueId, offset };
-    }
-  }
 }

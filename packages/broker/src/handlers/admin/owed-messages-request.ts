@@ -1,0 +1,117 @@
+import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
+import { Requests, type OwedMessages } from '@batonmq/protocol';
+import { RequestRejected, ResponseCode } from '@batonmq/remoting';
+import type { BrokerCore } from '../../core/core';
+import type { ReaderPosition } from '../../core/offsets/consumer-lag';
+import { deadLetterPositions, readerPositions } from '../../core/offsets/reader-positions';
+import { masterOnly } from '../topic-requests';
+
+const MAX_LISTED = 100;
+
+type Backlog = OwedMessages['backlogs'][number];
+
+/**
+ * Tells what consumers would never get if this replica group were removed. Unlike the check for missing files, it
+ * counts expired files, the archive and compacted queues too, because no other replica remains to serve them.
+ */
+export function routeOwedMessagesRequest(core: BrokerCore): void {
+  const { role } = core;
+  core.requests.handle(
+    Requests.GetOwedMessages,
+    core.loadWaits.reporting(async ({ reply }) => {
+      // Only a master knows the positions of lite groups.
+      masterOnly(role);
+      const { epoch } = role;
+      const owed = await examine(core);
+      if (role.isMaster && role.epoch === epoch) return reply({}, owed);
+      throw new RequestRejected(ResponseCode.SERVICE_NOT_AVAILABLE, 'the master has changed meanwhile; ask again');
+    }),
+  );
+}
+
+async function examine(core: BrokerCore): Promise<OwedMessages> {
+  const { read, pending } = await findOwed(core);
+  const deadLetters = await countUnread(core, deadLetterPositions(core));
+  const { compacted, ordinary } = await topicsWithMessages(core);
+  const broadcasting = [...core.clients.reportedGroups()].filter(({ messageModel }) => messageModel === 'BROADCASTING');
+
+  let omitted = 0;
+  const listed = <T>(all: readonly T[]): T[] => {
+    omitted += Math.max(0, all.length - MAX_LISTED);
+    return all.slice(0, MAX_LISTED);
+  };
+  const lists = {
+    backlogs: listed(read.backlogs),
+    deadLetters: listed(deadLetters.backlogs),
+    compactedTopics: listed(compacted),
+    topicsWithoutReaders: listed(ordinary.filter((topic) => !read.topics.has(topic))),
+    broadcastingGroups: listed(broadcasting.map(({ group }) => group)),
+  };
+  return { ...lists, pending, omitted };
+}
+
+/**
+ * A message that fails moves from a queue to a hold, and later to another queue, while this takes several ticks. The
+ * holds are examined last, so a message can escape only by arriving in a queue meanwhile, and that is reported too.
+ */
+async function findOwed(core: BrokerCore): Promise<{ read: Unread; pending: string[] }> {
+  const { store, topics } = core;
+  let hasArrivals = false;
+  const unsubscribe = store.onArrival((topic) => {
+    hasArrivals ||= !topics.isSystem(topic);
+  });
+  try {
+    const read = await countUnread(core, readerPositions(core));
+    const holds = await store.retention.findBelow(Infinity);
+    const pending = holds.filter((hold) => hold.isForDelivery).map(({ name }) => name);
+    if (hasArrivals || store.dispatchedOffset() < store.log.maxOffset()) pending.push('records that were just written');
+    return { read, pending };
+  } finally {
+    unsubscribe();
+  }
+}
+
+interface Unread {
+  /** By group and topic, the largest first. */
+  readonly backlogs: Backlog[];
+  /** The topics in which a group has a position. */
+  readonly topics: ReadonlySet<string>;
+}
+
+async function countUnread(core: BrokerCore, positions: Iterable<ReaderPosition>): Promise<Unread> {
+  const { store, queues, lag } = core;
+  const backlogs = new Map<string, Backlog>();
+  const topics = new Set<string>();
+  await store.reads.forEach(positions, (position) => {
+    const { group, topic, queueName, queueId } = position;
+    const next = position.offset();
+    if (next === undefined) return;
+    topics.add(topic);
+
+    const first = Math.max(next, queues.minOffsetInQueue(queueName, queueId));
+    const unread = Math.max(0, queues.maxOffsetInQueue(queueName, queueId) - first);
+    // A pop moves the offset at the delivery. The holds keep such messages too, but do not name their group.
+    const count = unread + (lag.pops?.unackedBelow({ group, topic: queueName, queueId }, next).count ?? 0);
+    if (count === 0) return;
+
+    const key = `${topic}@${group}`;
+    backlogs.set(key, { group, topic, count: count + (backlogs.get(key)?.count ?? 0) });
+  });
+  return { backlogs: [...backlogs.values()].sort((a, b) => b.count - a.count), topics };
+}
+
+/** The topics of applications that have a message. */
+async function topicsWithMessages(core: BrokerCore): Promise<{ compacted: string[]; ordinary: string[] }> {
+  const { store, queues, topics } = core;
+  const compacted: string[] = [];
+  const ordinary: string[] = [];
+  await store.reads.forEach(topics.all(), ({ topicName: topic, readQueueNums, writeQueueNums }) => {
+    if (topics.isSystem(topic) || topic.startsWith(RETRY_PREFIX) || topic.startsWith(DLQ_PREFIX)) return;
+    for (let queueId = 0; queueId < Math.max(readQueueNums, writeQueueNums); queueId++) {
+      if (queues.maxOffsetInQueue(topic, queueId) <= Math.max(0, queues.minOffsetInQueue(topic, queueId))) continue;
+      (queues.hasSource(topic, queueId) ? compacted : ordinary).push(topic);
+      return;
+    }
+  });
+  return { compacted, ordinary };
+}

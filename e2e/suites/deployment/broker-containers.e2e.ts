@@ -106,7 +106,7 @@ it('addBroker starts a broker, and removeBroker stops it cleanly by the id that 
   const remove = () => mqadmin('removeBroker', '-c', first.address, '-b', 'DefaultCluster:broker-c:1', '-y');
   expect(await remove()).toMatchObject({ code: 0, stdout: `remove broker from ${first.address} success\n` });
   expect([isRunning(pid), existsSync(join(c.store, 'abort'))]).toEqual([false, false]);
-  expect(await remove()).toMatchObject({ code: 1, stderr: expect.stringContaining('BROKER_NOT_FOUND') });
+  expect(await remove()).toMatchObject({ code: 0, stdout: expect.stringContaining('has no broker') });
 
   const other = await brokerFile('broker-d', { storePathRootDir: c.store });
   await expect(admin.containers.addBroker(first.address, other.file)).rejects.toThrow(

@@ -2,6 +2,7 @@ import { Session, type ClientOptions, type Delivery } from '@batonmq/client/inte
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type Sign } from '@batonmq/remoting';
 import { AccessAdmin } from './access';
+import { BrokerWait, type Obstacle } from './broker-wait';
 import { BrokerAdmin } from './brokers';
 import { AdminRpc } from './admin-rpc';
 import { clusterInfo, type BrokerSelector, type ClusterInfo } from './cluster';
@@ -166,6 +167,11 @@ export class Admin {
   /** Finds the replica groups that a change of a whole cluster would miss now. @internal */
   coverageOf(cluster: string): Promise<ClusterCoverage> {
     return coverageOf(this.rpc, cluster);
+  }
+
+  /** Begins the wait for the brokers of one change. @internal */
+  brokerWait(announce: (obstacle: Obstacle) => void): BrokerWait {
+    return new BrokerWait(this.rpc, announce);
   }
 
   /** The broker names of each cluster, according to all name servers that respond. @internal */

@@ -43,6 +43,8 @@ export interface BrokerSummary {
 export interface BrokerOverview extends BrokerLocation {
   /** Raw runtime info; undefined if the broker did not respond. */
   readonly status: ReadonlyMap<string, string> | undefined;
+  /** Whether `status` is missing because the broker has denied the request. */
+  readonly isDenied: boolean;
   readonly summary: BrokerSummary;
 }
 

@@ -7,13 +7,14 @@ import {
   type EpochCache,
   type HaStatus,
   type MissingFiles,
+  type OwedMessages,
 } from '@batonmq/protocol';
 import { decodeReply, type Reply } from '@batonmq/remoting';
 import { readProperties, type AdminRpc } from './admin-rpc';
 import { mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';
 import { summarize, type BrokerOverview } from './broker-status';
 import { mapLimited } from './concurrency';
-import { isUnsupported } from './errors';
+import { isDenied, isUnsupported } from './errors';
 
 /**
  * Statistics for one period: total, rate per second, and average per call.
@@ -49,8 +50,12 @@ export class BrokerAdmin {
   /** Like `find`, with each broker's state. An unreachable broker does not fail the call. */
   async overview(selector: BrokerSelector = {}): Promise<BrokerOverview[]> {
     return mapLimited(await this.find(selector), async (location) => {
-      const status = await this.status(location.address).catch(() => undefined);
-      return { ...location, status, summary: summarize(status) };
+      try {
+        const status = await this.status(location.address);
+        return { ...location, status, isDenied: false, summary: summarize(status) };
+      } catch (error) {
+        return { ...location, status: undefined, isDenied: isDenied(error), summary: summarize(undefined) };
+      }
     });
   }
 
@@ -144,6 +149,11 @@ export class BrokerAdmin {
       if (isUnsupported(error)) return { unexpiredFiles: 0, neededFiles: 0, messages: [] };
       throw error;
     }
+  }
+
+  /** What the replica group of a BatonMQ master still owes to consumers. @internal */
+  owedMessages(address: string): Promise<OwedMessages> {
+    return this.rpc.json(address, 'the owed messages', Requests.GetOwedMessages, {}, { timeoutMs: 60_000 });
   }
 
   /** The corrupt ranges that a BatonMQ broker knows in its commit log, and their messages. */

@@ -90,6 +90,14 @@ export class GroupAdmin {
     return this.configFinder(address)(group);
   }
 
+  /** Whether one of the selected masters has the group. @internal */
+  async exists(group: string, selector: BrokerSelector = {}): Promise<boolean> {
+    const configs = await mapLimited(await mastersOf(this.rpc, selector), ({ address }) =>
+      this.findConfig(address, group),
+    );
+    return configs.some((config) => config !== undefined);
+  }
+
   /**
    * Like `findConfig`, for many groups. The list of all groups is tried first, once, because a Java broker creates a
    * missing group that it is asked for by name.

@@ -1,5 +1,7 @@
 /** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
 export { allocateAveragely, readDeliveries, type ClientOptions } from '@batonmq/client/internals';
+export { responseCodeOf } from '@batonmq/cluster-client';
+export { ResponseCode } from '@batonmq/remoting';
 export type {
   ClientConnection,
   ConsumerConnection,
@@ -7,13 +9,16 @@ export type {
   Election,
   Damage,
   HaStatus,
+  OwedMessages,
   SyncStateChange,
 } from '@batonmq/protocol';
 export type { BrokerOverview, BrokerTraffic } from './broker-status';
+export { BROKER_WAIT_MS, type BrokerWait } from './broker-wait';
 export { changeEach } from './change-each';
 export type { Candidate } from './controller-admin';
 export type { LearnerStatus } from './doctor/checks/replicas';
 export { REMEDY_COMMANDS } from './doctor/remedy-commands';
+export { isDenied, isRejection, isUnsupported } from './errors';
 export type { TopicExpansion } from './expansion/topic-expansion';
 export { isHeldFor } from './held-messages';
 export { incidentsOf } from './incidents';

@@ -51,11 +51,13 @@ export class LagAdmin {
 
   /**
    * Returns one group's lag, queue by queue.
-   * @throws ClientError NOT_FOUND if it has neither offsets nor an online consumer
+   * @throws ClientError NOT_FOUND if it does not exist, and has neither offsets nor an online consumer
    */
   async of(group: string, options: LagOptions = {}): Promise<GroupLag> {
     const lag = await this.read(group, options);
-    if (!isUsed(lag)) throw new ClientError('NOT_FOUND', `the group ${group} has no offsets and no online consumer`);
+    if (!isUsed(lag) && !(await this.admin.groups.exists(group, { cluster: options.cluster }))) {
+      throw new ClientError('NOT_FOUND', `the group ${group} has no offsets and no online consumer`);
+    }
     if (options.withOwners !== true) return lag;
     const owners = new Map<string, string>();
     for (const state of await this.admin.groups.states(group, lag.connection?.connectionSet ?? [], {

@@ -53,6 +53,26 @@ export class NameServerAdmin {
       .value;
   }
 
+  /** Whether any name server has a KV entry. @internal */
+  async hasValue(namespace: string, key: string): Promise<boolean> {
+    const request = Requests.GetKvConfig.request({ namespace, key });
+    const answers = this.addresses.map(async (address) => {
+      try {
+        await this.rpc.invoke(address, `the value of ${key}`, request);
+        return true;
+      } catch (error) {
+        if (responseCodeOf(error) === ResponseCode.QUERY_NOT_FOUND) return false;
+        throw error;
+      }
+    });
+    return (await Promise.all(answers)).includes(true);
+  }
+
+  /** Whether any name server has an order list for a topic. @internal */
+  hasOrder(topic: string): Promise<boolean> {
+    return this.hasValue(ORDER_NAMESPACE, topic);
+  }
+
   /** Writes a KV entry. */
   async setValue(namespace: string, key: string, value: string): Promise<void> {
     const request = Requests.PutKvConfig.request({ namespace, key, value });

@@ -56,8 +56,8 @@ function helpText(): string {
     'mqadmin help <subcommand> shows its options; mqadmin completion bash|zsh|fish prints a script for your shell.',
     ...sections,
     '',
-    'Exit codes: 0 success; 1 request rejected or problem found; 2 invalid command line; 3 not found;',
-    '4 server unreachable; 5 cancelled at the prompt.',
+    'Exit codes: 0 the requested state holds; 1 request rejected or problem found; 2 invalid command line;',
+    '3 not found; 4 server unreachable; 5 cancelled at the prompt.',
     '',
   ].join('\n');
 }

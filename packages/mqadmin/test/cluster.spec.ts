@@ -142,7 +142,7 @@ describe('mqadmin against a cluster', () => {
     ['queryMsgByOffset', ['-t', TOPIC, '-b', 'broker-a', '-i', '0', '-o', '2'], /Message Body: +order 3/],
     ['printMsg', ['-t', TOPIC, '-s', 'new'], /BODY: order 1\n.*BODY: order 2/],
     ['printMsgByQueue', ['-t', TOPIC, '-a', 'broker-a', '-i', '0', '-f', 'true'], /Tag: new +Count: 3/],
-    ['consumeMessage', ['-t', TOPIC, '-c', '1'], /Queue Offset: +0/],
+    ['consumeMessage', ['-t', TOPIC, '-c', '1'], /^MSGID: \w+ broker-a\/0\/0 .* BODY: order 1$/m],
     ['getBrokerConfig', ['-c', 'DefaultCluster'], /allAckInSyncStateSet += {2}true/],
     ['brokerStatus', ['-c', 'DefaultCluster'], /commitLogMaxOffset +: \d+/],
     ['haStatus', ['-c', 'DefaultCluster'], /#InSyncSlaveNum\t1\n#SlaveAddr/],
@@ -210,7 +210,6 @@ describe('mqadmin against a cluster', () => {
     [['topicStatus', '-t', 'nowhere'], /nowhere/],
     [['getConsumerConfig', '-g', 'nobody'], /no broker has the consumer group nobody/],
     [['consumerConnection', '-g', 'nobody'], /online/],
-    [['deleteTopic', '-t', 'nowhere', '-c', 'DefaultCluster'], /no broker of DefaultCluster has the topic/],
     [['queryMsgByOffset', '-t', TOPIC, '-b', 'broker-a', '-i', '1', '-o', '99'], /has no message 99/],
     [['clusterList', '-c', 'Elsewhere'], /there are: DefaultCluster/],
   ])(

@@ -3,6 +3,10 @@ import { join } from 'node:path';
 import { REMEDY_COMMANDS } from '@batonmq/admin/internals';
 import { allEntries, unsupportedCommands } from '../src/cli/command-registry';
 import { mqadmin } from './command-line';
+import { virtual } from './virtual-machine';
+
+// A change waits for a server that is not there.
+jest.mock('@batonmq/host', () => ({ ...jest.requireActual<object>('@batonmq/host'), nodeHost: () => virtual.host }));
 
 /** The subcommands of RocketMQ 5.4.0. */
 const ROCKETMQ =
@@ -29,18 +33,21 @@ describe('the subcommands', () => {
     expect(new Set(names).size).toBe(names.length);
   });
 
-  it.each(Object.values(REMEDY_COMMANDS))("accept doctor's remedy %s", async (template) => {
-    const words = template
-      .replace(/\{(address|\w+List)\}/g, '127.0.0.1:1')
-      .replace(/\{\w+\}/g, '1')
-      .split(' ');
-    const isDestructive =
-      allEntries()
-        .find(({ name }) => name === words[0])
-        ?.load().destructive === true;
-    const { error } = await mqadmin(...words, '-n', '127.0.0.1:1', ...(isDestructive ? ['-y'] : []));
-    expect(error).toContain('127.0.0.1:1');
-  });
+  it.each(Object.values(REMEDY_COMMANDS))(
+    "accept doctor's remedy %s",
+    virtual.run(async (template: string) => {
+      const words = template
+        .replace(/\{(address|\w+List)\}/g, '127.0.0.1:1')
+        .replace(/\{\w+\}/g, '1')
+        .split(' ');
+      const isDestructive =
+        allEntries()
+          .find(({ name }) => name === words[0])
+          ?.load().destructive === true;
+      const { error } = await mqadmin(...words, '-n', '127.0.0.1:1', ...(isDestructive ? ['-y'] : []));
+      expect(error).toContain('127.0.0.1:1');
+    }),
+  );
 
   it.each(names)('%s has help and no duplicate short option', async (name) => {
     const entry = allEntries().find((one) => one.name === name);
@@ -74,23 +81,29 @@ describe('the subcommands', () => {
     expect([code, out]).toEqual([0, expect.stringMatching(/^\d+\.\d+\.\d+\n$/)]);
   });
 
-  it('match their usage in the README', async () => {
-    const text = readFileSync(join(__dirname, '../README.md'), 'utf8');
-    const examples = text.split('\n').filter((line) => /^mqadmin \w/.test(line));
-    expect(examples.length).toBeGreaterThan(5);
-    for (const line of examples) {
-      const unreachable = line.replace(/ --watch \d+/, '').replace(/10\.0\.0\.1:\d+/, '127.0.0.1:1');
-      const [, ...words] = (unreachable.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ''));
-      const quickly = words[0] === 'doctor' ? ['--grace-period', '0'] : [];
-      const { code, error } = await mqadmin(...words, ...quickly, '-n', '127.0.0.1:1');
-      expect(code === 2 ? `${line}: ${error}` : undefined).toBeUndefined();
-    }
-  });
+  it(
+    'match their usage in the README',
+    virtual.run(async () => {
+      const text = readFileSync(join(__dirname, '../README.md'), 'utf8');
+      const examples = text.split('\n').filter((line) => /^mqadmin \w/.test(line));
+      expect(examples.length).toBeGreaterThan(5);
+      for (const line of examples) {
+        const unreachable = line.replace(/ --watch \d+/, '').replace(/10\.0\.0\.1:\d+/, '127.0.0.1:1');
+        const [, ...words] = (unreachable.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ''));
+        const quickly = words[0] === 'doctor' ? ['--grace-period', '0'] : [];
+        const { code, error } = await mqadmin(...words, ...quickly, '-n', '127.0.0.1:1');
+        expect(code === 2 ? `${line}: ${error}` : undefined).toBeUndefined();
+      }
+    }),
+  );
 
-  it('exit promptly with a distinct code if the server is unreachable', async () => {
-    const { code, error } = await mqadmin('clusterList', '-n', '127.0.0.1:1');
-    expect([code, error]).toEqual([4, expect.stringMatching(/none of 127\.0\.0\.1:1 responds/)]);
-  });
+  it(
+    'exit promptly with a distinct code if the server is unreachable',
+    virtual.run(async () => {
+      const { code, error } = await mqadmin('clusterList', '-n', '127.0.0.1:1');
+      expect([code, error]).toEqual([4, expect.stringMatching(/none of 127\.0\.0\.1:1 responds/)]);
+    }),
+  );
 
   it.each([
     [['topicS'], ['topicStatus']],

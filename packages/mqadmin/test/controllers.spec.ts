@@ -63,7 +63,7 @@ describe('mqadmin against running controllers and brokers', () => {
     virtual.run(async () => {
       const peers = async (): Promise<string[]> =>
         (await json('getControllerMetaData', ...controllers()))['peers'] as string[];
-      expect(await run('removeControllerPeer', ...controllers(), '-i', 'n9', '-y')).toMatch(/is not among[^]*exit 1$/);
+      expect(await run('removeControllerPeer', ...controllers(), '-i', 'n9', '-y')).toMatch(/is not among[^]*exit 0$/);
       expect(await run('removeControllerPeer', ...controllers(), '-i', 'n2', '--dry-run')).toMatch(
         /^would remove .*n2/,
       );

@@ -6,6 +6,7 @@ export const mqadminReference = () =>
   page(
     '# mqadmin commands',
     'Generated from the definitions of the subcommands. Each also takes the [common options](/packages/mqadmin/index.html#for-all-subcommands), such as `-n` and `--json`.',
+    'A command [exits with 0](/packages/mqadmin/index.html#exit-codes) if the requested state holds. An empty list is an answer, and so is the deletion of something absent. A denial, a rejection, a partial change and a query for a named thing that is missing are failures. A change waits up to 15 s for a broker that is starting or not yet registered.',
     Object.entries(commandRegistry).map(([subject, entries]) => [`## ${subject}`, entries.map(describe)]),
     '## Unsupported subcommands',
     table(

@@ -1,4 +1,7 @@
-import { ClientError, type Acl } from '@batonmq/admin';
+import { ClientError, type Acl, type Admin, type BrokerLocation } from '@batonmq/admin';
+import { isDenied, isRejection } from '@batonmq/admin/internals';
+import { allLack, lacks, withAbsence } from '../cli/absence';
+import { brokerWait } from '../cli/broker-wait';
 import { brokerOrCluster, requiredText, text, brokerSelectorOf } from '../cli/flags';
 import { clusterChange } from '../cli/cluster-change';
 import { subcommand } from '../cli/subcommand';
@@ -81,6 +84,16 @@ export const updateAcl = clusterChange({
   },
 });
 
+/** Reads the list, because a query by subject is rejected if the user does not exist. */
+async function hasPolicy(admin: Admin, address: string, name: string, resource?: string): Promise<boolean> {
+  const acls = (await admin.access.acls(address, name)).filter((acl) => acl.subject === name);
+  const entries = acls.flatMap(({ policies }) => policies.flatMap((policy) => policy.entries));
+  return entries.some((entry) => resource === undefined || entry.resource.toLowerCase() === resource.toLowerCase());
+}
+
+/** Brokers answer for a missing subject with the code of a denial; only their list of policies tells the two apart. */
+const mayMeanMissing = (error: unknown): boolean => isDenied(error) || isRejection(error);
+
 export const deleteAcl = clusterChange({
   destructive: true,
   flags: {
@@ -88,15 +101,24 @@ export const deleteAcl = clusterChange({
     subject,
     resources: text('-r, --resources <resource>', 'one resource (default: all)'),
   },
-  async run({ admin, confirmAction }, { subject: name, resources, ...where }) {
+  async run({ admin, confirmAction }, { subject: name, resources, ...where }, missed) {
     const locations = await admin.brokers.find(brokerSelectorOf(where));
     await confirmAction(`delete ${resources === undefined ? 'all policies' : `the policy on ${resources}`} of ${name}`);
-    return changeUsers(
-      admin,
-      locations,
-      ({ address }) => admin.access.deleteAcl(address, name, resources),
-      (address) => `delete acl to ${address} success.`,
-    );
+
+    const wasAbsent = await allLack(locations, missed, (address) => hasPolicy(admin, address, name, resources));
+
+    async function remove({ address }: BrokerLocation): Promise<void> {
+      try {
+        await admin.access.deleteAcl(address, name, resources);
+      } catch (error) {
+        // Brokers reject this for a missing user, and RocketMQ's also for a user without policies.
+        const isMissing =
+          name.startsWith('User:') && mayMeanMissing(error) && (await lacks(hasPolicy(admin, address, name)));
+        if (!isMissing) throw error;
+      }
+    }
+    const result = await changeUsers(admin, locations, remove, (address) => `delete acl to ${address} success.`);
+    return withAbsence(result, wasAbsent, `none of these brokers had such a policy of ${name}`);
   },
 });
 
@@ -126,10 +148,17 @@ export const copyAcl = subcommand({
     to: requiredText('-t, --toBroker <address>', 'broker to copy to'),
     subjects: text('-s, --subjects <list>', 'subjects, comma-separated (default: all)'),
   },
-  async run({ admin }, { from, to, subjects }) {
+  async run(context, { from, to, subjects }) {
+    const { admin } = context;
+    const wait = brokerWait(context);
+    await wait.forAddress(from);
+    await wait.forAddress(to, { needsMaster: true });
+
     const wanted = subjects === undefined ? undefined : listOf(subjects);
     const acls = (await admin.access.acls(from)).filter(({ subject: name }) => wanted?.includes(name) ?? true);
-    if (acls.length === 0) throw new ClientError('NOT_FOUND', `${from} has no ACLs for these subjects`);
+    const missing = wanted?.filter((name) => !acls.some((acl) => acl.subject === name)) ?? [];
+    if (missing.length > 0) throw new ClientError('NOT_FOUND', `${from} has no ACL for ${missing.join(', ')}`);
+    if (acls.length === 0) return { json: [], lines: [`${from} has no ACLs`] };
     const there = new Set((await admin.access.acls(to)).map((acl) => acl.subject));
     for (const acl of acls) {
       await (there.has(acl.subject) ? admin.access.updateAcl(to, acl) : admin.access.createAcl(to, acl));

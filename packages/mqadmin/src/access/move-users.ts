@@ -2,6 +2,7 @@ import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { ClientError } from '@batonmq/admin';
 import { exportUsers as readUsers, importUsers as writeUsers, type UserExport } from '@batonmq/admin/internals';
 import { checkListedAccount } from '@batonmq/auth';
+import { brokerWait } from '../cli/broker-wait';
 import { requiredText } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { done } from '../output/view';
@@ -32,8 +33,11 @@ export const exportUsers = subcommand({
 export const importUsers = subcommand({
   destructive: true,
   flags,
-  async run({ admin, confirmAction }, { address, file }) {
-    const result = await writeUsers(admin, address, readExport(file), ({ written, deleted }) =>
+  async run(context, { address, file }) {
+    const { admin, confirmAction } = context;
+    const content = readExport(file);
+    await brokerWait(context).forAddress(address);
+    const result = await writeUsers(admin, address, content, ({ written, deleted }) =>
       confirmAction(`write ${listOf(written)} and delete ${listOf(deleted)} at ${address}`),
     );
     return done([`wrote ${listOf(result.written)} and deleted ${listOf(result.deleted)} at ${address}`], result);

@@ -1,4 +1,5 @@
 import { ClientError } from '@batonmq/admin';
+import { allLack, withAbsence } from '../cli/absence';
 import { brokerOrCluster, brokerSelectorOf, integer, requiredText } from '../cli/flags';
 import { clusterChange } from '../cli/cluster-change';
 import { subcommand } from '../cli/subcommand';
@@ -34,12 +35,17 @@ export const updateQuota = clusterChange({
 
 export const deleteQuota = clusterChange({
   flags: { ...brokerOrCluster, username },
-  async run({ admin }, { username: name, ...where }) {
-    return forEachBroker(
-      await admin.brokers.masters(brokerSelectorOf(where)),
+  async run({ admin }, { username: name, ...where }, missed) {
+    const masters = await admin.brokers.masters(brokerSelectorOf(where));
+    const wasAbsent = await allLack(masters, missed, async (address) =>
+      (await admin.access.quotas(address)).some((quota) => quota.username === name),
+    );
+    const view = await forEachBroker(
+      masters,
       ({ address }) => admin.access.deleteQuota(address, name),
       (address) => `delete quota to ${address} success.`,
     );
+    return withAbsence(view, wasAbsent, `none of these brokers had a quota for ${name}`);
   },
 });
 

@@ -1,4 +1,6 @@
 import { ClientError, type User } from '@batonmq/admin';
+import { allLack, withAbsence } from '../cli/absence';
+import { brokerWait } from '../cli/broker-wait';
 import { brokerOrCluster, requiredText, text, brokerSelectorOf } from '../cli/flags';
 import { clusterChange } from '../cli/cluster-change';
 import { subcommand } from '../cli/subcommand';
@@ -56,15 +58,17 @@ export const updateUser = clusterChange({
 export const deleteUser = clusterChange({
   destructive: true,
   flags: { ...brokerOrCluster, username },
-  async run({ admin, confirmAction }, { username: name, ...where }) {
+  async run({ admin, confirmAction }, { username: name, ...where }, missed) {
     const locations = await admin.brokers.find(brokerSelectorOf(where));
     await confirmAction(`delete the user ${name} from ${locations.map(({ address }) => address).join(', ')}`);
-    return changeUsers(
+    const wasAbsent = await allLack(locations, missed, (address) => admin.access.user(address, name).then(Boolean));
+    const view = await changeUsers(
       admin,
       locations,
       ({ address }) => admin.access.deleteUser(address, name),
       (address) => `delete user to ${address} success.`,
     );
+    return withAbsence(view, wasAbsent, `none of these brokers had the user ${name}`);
   },
 });
 
@@ -90,10 +94,17 @@ export const copyUser = subcommand({
     to: requiredText('-t, --toBroker <address>', 'broker to copy to'),
     usernames: text('-u, --usernames <list>', 'users, comma-separated (default: all)'),
   },
-  async run({ admin }, { from, to, usernames }) {
+  async run(context, { from, to, usernames }) {
+    const { admin } = context;
+    const wait = brokerWait(context);
+    await wait.forAddress(from);
+    await wait.forAddress(to, { needsMaster: true });
+
     const wanted = usernames?.split(',').map((name) => name.trim());
     const users = (await admin.access.users(from)).filter(({ username: name }) => wanted?.includes(name) ?? true);
-    if (users.length === 0) throw new ClientError('NOT_FOUND', `${from} has none of these users`);
+    const missing = wanted?.filter((name) => !users.some((user) => user.username === name)) ?? [];
+    if (missing.length > 0) throw new ClientError('NOT_FOUND', `${from} has no user ${missing.join(', ')}`);
+    if (users.length === 0) return { json: [], lines: [`${from} has no users`] };
     const there = new Set((await admin.access.users(to)).map((user) => user.username));
     for (const user of users) {
       await (there.has(user.username) ? admin.access.updateUser(to, user) : admin.access.createUser(to, user));

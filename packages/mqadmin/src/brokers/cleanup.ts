@@ -1,4 +1,5 @@
 import { ClientError } from '@batonmq/admin';
+import { brokerWait } from '../cli/broker-wait';
 import { clusterChange } from '../cli/cluster-change';
 import { requiredText, requiredInteger, text } from '../cli/flags';
 import { subcommand, type Context, type Subcommand } from '../cli/subcommand';
@@ -18,6 +19,7 @@ const cleaning = (
 ): Subcommand<typeof where> =>
   clusterChange({
     destructive: true,
+    isPerBroker: true,
     flags: where,
     defaultClusters: allClusters,
     async run({ admin, confirmAction }, { brokerAddr, cluster }) {
@@ -47,7 +49,9 @@ export const resetMasterFlushOffset = subcommand({
     brokerAddr: requiredText('-b, --brokerAddr <address>', 'a slave'),
     offset: requiredInteger('-o, --offset <offset>', 'the master flush offset to record'),
   },
-  async run({ admin, confirmAction }, { brokerAddr, offset }) {
+  async run(context, { brokerAddr, offset }) {
+    const { admin, confirmAction } = context;
+    await brokerWait(context).forAddress(brokerAddr);
     await confirmAction(`set the master flush offset of ${brokerAddr} to ${offset}`);
     await admin.brokers.resetMasterFlushOffset(brokerAddr, offset);
     return { json: { brokerAddr, offset }, lines: [`reset master flush offset to ${offset} success`] };
@@ -55,6 +59,7 @@ export const resetMasterFlushOffset = subcommand({
 });
 
 export const setCommitLogReadAheadMode = clusterChange({
+  isPerBroker: true,
   defaultClusters: allClusters,
   flags: {
     brokerAddr: where.brokerAddr,

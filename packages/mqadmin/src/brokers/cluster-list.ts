@@ -1,4 +1,5 @@
 import type { BrokerOverview, BrokerTraffic } from '@batonmq/admin/internals';
+import { emptyWithoutBrokers } from '../cli/absence';
 import { flag, text, integer } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { table, type View } from '../output/view';
@@ -7,19 +8,27 @@ const load = ({ tps, queued, queueWaitMs }: BrokerTraffic): string => `${tps.toF
 const hoursSince = (ms: number | undefined): string =>
   ms === undefined ? '-' : ((Date.now() - ms) / 3_600_000).toFixed(2);
 
+const markOf = ({ isDenied }: BrokerOverview): string => (isDenied ? 'DENIED' : 'UNREACHABLE');
+
+function jsonOf(row: BrokerOverview): object {
+  const { summary: _summary, isDenied: _isDenied, ...fields } = row;
+  return row.status === undefined ? { ...fields, problem: markOf(row) } : fields;
+}
+
+/** Health checks probe a name server with this command, so brokers that are missing or down do not fail it. */
 export const clusterList = subcommand({
   flags: {
     more: flag('-m, --moreStats', 'messages of yesterday and today'),
     interval: integer('-i, --interval <seconds>', 'repeat at this interval'),
     cluster: text('-c, --clusterName <name>', 'one cluster'),
   },
-  async run({ admin }, { more, cluster }): Promise<View> {
-    const rows = await admin.brokers.overview({ cluster });
+  async run(context, { more, cluster }): Promise<View> {
+    const rows = await emptyWithoutBrokers(context, cluster, context.admin.brokers.overview({ cluster }));
     const view = more ? totals(rows) : overview(rows);
     return {
       lines: view.lines,
-      json: rows.map(({ summary: _summary, ...row }) => row),
-      failed: rows.some(({ status }) => status === undefined),
+      json: rows.map(jsonOf),
+      failed: rows.some(({ isDenied }) => isDenied),
     };
   },
 });
@@ -30,7 +39,7 @@ const overview = (rows: readonly BrokerOverview[]): View =>
     '#Broker Name': ({ brokerName }) => brokerName,
     '#BID': ({ brokerId }) => brokerId,
     '#Addr': ({ address }) => address,
-    '#Version': ({ summary }) => summary.version ?? 'UNREACHABLE',
+    '#Version': (row) => row.summary.version ?? markOf(row),
     '#InTPS(LOAD)': ({ summary }) => load(summary.incoming),
     '#OutTPS(LOAD)': ({ summary }) => load(summary.outgoing),
     '#Timer(Progress)': ({ summary }) => `${summary.timerLagSeconds}-${summary.pendingTimers}`,
@@ -45,7 +54,7 @@ const totals = (rows: readonly BrokerOverview[]): View =>
     '#Cluster Name': ({ cluster }) => cluster,
     '#Broker Name': ({ brokerName }) => brokerName,
     '#BID': ({ brokerId }) => brokerId,
-    '#InTotalYest': ({ summary }) => summary.incoming.yesterday,
+    '#InTotalYest': (row) => (row.status === undefined ? markOf(row) : row.summary.incoming.yesterday),
     '#OutTotalYest': ({ summary }) => summary.outgoing.yesterday,
     '#InTotalToday': ({ summary }) => summary.incoming.today,
     '#OutTotalToday': ({ summary }) => summary.outgoing.today,

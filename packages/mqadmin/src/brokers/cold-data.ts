@@ -1,3 +1,4 @@
+import { allLack, withAbsence } from '../cli/absence';
 import { clusterChange } from '../cli/cluster-change';
 import { brokerOrCluster, requiredText, brokerSelectorOf } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
@@ -19,6 +20,7 @@ export const getColdDataFlowCtrInfo = subcommand({
 });
 
 export const updateColdDataFlowCtrGroupConfig = clusterChange({
+  isPerBroker: true,
   flags: {
     ...brokerOrCluster,
     group,
@@ -34,12 +36,19 @@ export const updateColdDataFlowCtrGroupConfig = clusterChange({
 });
 
 export const removeColdDataFlowCtrGroupConfig = clusterChange({
+  isPerBroker: true,
   flags: { ...brokerOrCluster, group },
-  async run({ admin }, { group: name, ...where }) {
-    return forEachBroker(
-      await admin.brokers.find(brokerSelectorOf(where)),
+  async run({ admin }, { group: name, ...where }, missed) {
+    const locations = await admin.brokers.find(brokerSelectorOf(where));
+    const wasAbsent = await allLack(locations, missed, async (address) => {
+      const { configTable } = await admin.brokers.coldDataFlow(address);
+      return Object.hasOwn(configTable ?? {}, name);
+    });
+    const view = await forEachBroker(
+      locations,
       ({ address }) => admin.brokers.unlimitColdReads(address, name),
       (address) => `remove broker cold read threshold success, ${address}`,
     );
+    return withAbsence(view, wasAbsent, `none of these brokers had a cold read limit for ${name}`);
   },
 });

@@ -42,6 +42,7 @@ export const getBrokerConfig = subcommand({
 });
 
 export const updateBrokerConfig = clusterChange({
+  isPerBroker: true,
   flags: {
     ...brokerOrCluster,
     all: trueOrFalse(

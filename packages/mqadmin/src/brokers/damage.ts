@@ -1,5 +1,6 @@
 import { ClientError } from '@batonmq/admin';
 import type { Damage } from '@batonmq/admin/internals';
+import { brokerWait } from '../cli/broker-wait';
 import { integer, requiredText, text } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 
@@ -32,7 +33,8 @@ export const giveUpDamage = subcommand({
     topic: text('-t, --topic <name>', 'instead of -o: a compacted topic that listDamage prints'),
     queueId: integer('-q, --queue <id>', 'with -t: its queue'),
   },
-  async run({ admin, confirmAction }, flags) {
+  async run(context, flags) {
+    const { admin, confirmAction } = context;
     const { offset, topic, queueId } = flags;
     const queue = topic === undefined || queueId === undefined ? undefined : { topic, queueId };
     const what = offset ?? queue;
@@ -43,6 +45,7 @@ export const giveUpDamage = subcommand({
       queue === undefined
         ? [`at commit log offset ${offset}`, 'cut-tail/damaged/']
         : [`in queue ${queueId} of ${topic}`, `compaction/compactionLog/${topic}/${queueId}/damaged/`];
+    await brokerWait(context).forAddress(flags.brokerAddr);
     await confirmAction(`lose the damaged messages ${place} of ${flags.brokerAddr}`);
     await admin.brokers.giveUpDamage(flags.brokerAddr, what);
     return { json: flags, lines: [`gave up the damaged messages ${place}; their bytes are in ${kept}`] };

@@ -1,3 +1,4 @@
+import { emptyWithoutBrokers } from '../cli/absence';
 import { flag, requiredText, text } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { versionText } from '../output/version';
@@ -24,8 +25,8 @@ export const statsAll = subcommand({
     active: flag('-a, --activeTopic', 'only topics with traffic today'),
     topic: text('-t, --topic <name>', 'one topic'),
   },
-  async run({ admin }, { active, topic }) {
-    const rows = await admin.traffic({ topic, active });
+  async run(context, { active, topic }) {
+    const rows = await emptyWithoutBrokers(context, topic, context.admin.traffic({ topic, active }));
     return table(rows, {
       '#Topic': (row) => row.topic,
       '#Consumer Group': ({ group }) => group ?? '',

@@ -6,6 +6,10 @@ import { brokerOrCluster } from './flags';
 const CLUSTER = { clusterName: 'Shop', brokerAddr: undefined };
 const BROKER = { clusterName: undefined, brokerAddr: '10.0.0.1:10911' };
 
+const adminWith = (coverage: object) => ({
+  brokerWait: () => ({ forCluster: async () => coverage, forAddress: async () => {} }),
+});
+
 it.each([
   ['all groups', CLUSTER, { missed: [] }, false, /^$/],
   ['a missed group', CLUSTER, { missed: ['broker-b'] }, true, /not applied to broker-b/],
@@ -13,7 +17,7 @@ it.each([
   ['one broker', BROKER, { missed: ['broker-b'] }, false, /^$/],
 ])('applies a change and reports its outcome, with %s', async (_name, options, coverage, fails, expectedNotes) => {
   const notes: string[] = [];
-  const context = { admin: { coverageOf: async () => coverage }, printNote: (line: string) => notes.push(line) };
+  const context = { admin: adminWith(coverage), printNote: (line: string) => notes.push(line) };
   const command = clusterChange({ flags: brokerOrCluster, run: async () => done(['changed']) });
   const { lines, failed = false } = await command.run(context as never, options);
   expect([lines, failed]).toEqual([['changed'], fails]);
@@ -32,7 +36,7 @@ it('is used by every command that can change a cluster', async () => {
     const [option] = Object.entries(command.flags).find(([, { definition }]) => definition.includes('--cluster')) ?? [];
     if (option === undefined) continue;
     const printNote = jest.fn();
-    const context = { admin: { coverageOf: async () => ({ missed: ['broker-b'] }) }, printNote };
+    const context = { admin: adminWith({ missed: ['broker-b'] }), printNote };
     // The change itself fails, because this client has no other methods.
     await command.run(context as never, { [option]: 'Shop' }).catch(() => {});
     if (!printNote.mock.calls.join().includes('not applied to broker-b')) silent.push(entry.name);

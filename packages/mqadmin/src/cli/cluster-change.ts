@@ -1,19 +1,18 @@
 import type { View } from '../output/view';
+import { brokerWait } from './broker-wait';
 import type { Flags, ValuesOf } from './flags';
 import type { Context, Subcommand } from './subcommand';
 
-/** The options by which commands select their brokers. */
-type Selection = Partial<Record<'cluster' | 'clusterName' | 'clusters' | 'broker' | 'brokerAddr' | 'brokers', string>>;
+/** The options by which commands select their brokers. `brokers` has names, and `clusters` is a list. */
+type Selection = Partial<
+  Record<'cluster' | 'clusterName' | 'clusters' | 'broker' | 'brokerAddr' | 'brokers' | 'topic', string>
+>;
 
-/** @returns undefined if neither brokers nor clusters are selected */
-function selectedClusters(selection: Selection): string[] | undefined {
-  if ((selection.broker ?? selection.brokerAddr ?? selection.brokers) !== undefined) return [];
-  const cluster = selection.cluster ?? selection.clusterName;
-  if (cluster !== undefined) return [cluster];
-  return selection.clusters?.split(',').map((name) => name.trim());
-}
+const listOf = (names: string): string[] => names.split(',').map((name) => name.trim());
 
 interface ClusterChange<F extends Flags> extends Omit<Subcommand<F>, 'run'> {
+  /** Whether each broker applies the change by itself, so that `-b` needs no master. Default: false. */
+  readonly isPerBroker?: boolean;
   /** For a command that needs neither `-b` nor `-c`: the clusters that it changes then. */
   defaultClusters?(context: Context, options: ValuesOf<F>): Promise<readonly string[]>;
   /** @param missed the replica groups of the selected cluster that have no registered master */
@@ -21,16 +20,15 @@ interface ClusterChange<F extends Flags> extends Omit<Subcommand<F>, 'run'> {
 }
 
 /**
- * A subcommand that changes what each replica group stores for itself, such as users or topics. In a cluster, it
- * changes the groups that it can reach, and then fails if the cluster has others: those keep their old state.
+ * A subcommand that changes what each replica group stores for itself, such as users or topics. It first waits for
+ * brokers that are starting. In a cluster, it changes the groups that it can reach, and then fails if the cluster has
+ * others: those keep their old state.
  */
 export const clusterChange = <F extends Flags>(command: ClusterChange<F>): Subcommand<F> => ({
   ...command,
   async run(context, options) {
-    const clusters =
-      selectedClusters(options as Selection) ?? (await command.defaultClusters?.(context, options)) ?? [];
     // This comes first, because the change may revoke the caller's own password.
-    const coverages = await Promise.all(clusters.map((cluster) => context.admin.coverageOf(cluster)));
+    const coverages = await waitForSelection(command, context, options);
     const missed = coverages.flatMap((one) => one.missed);
     const problem = coverages.find((one) => one.problem !== undefined)?.problem;
     try {
@@ -50,3 +48,27 @@ export const clusterChange = <F extends Flags>(command: ClusterChange<F>): Subco
     }
   },
 });
+
+/** @returns the coverage of each selected cluster; none if single brokers are selected */
+async function waitForSelection<F extends Flags>(command: ClusterChange<F>, context: Context, options: ValuesOf<F>) {
+  const { broker, brokerAddr, brokers, cluster, clusterName, clusters, topic } = options as Selection;
+  const wait = brokerWait(context);
+  const forClusters = (names: readonly string[]) => Promise.all(names.map((name) => wait.forCluster(name, topic)));
+
+  const address = broker ?? brokerAddr;
+  if (address !== undefined) {
+    await wait.forAddress(address, { needsMaster: command.isPerBroker !== true });
+    return [];
+  }
+  if (brokers !== undefined) {
+    for (const brokerName of listOf(brokers)) await wait.forRegistration({ brokerName });
+    return [];
+  }
+
+  const named = cluster ?? clusterName;
+  if (named !== undefined) return forClusters([named]);
+  if (clusters !== undefined) return forClusters(listOf(clusters));
+  if (command.defaultClusters === undefined) return [];
+  await wait.forRegistration({ topic });
+  return forClusters(await command.defaultClusters(context, options));
+}

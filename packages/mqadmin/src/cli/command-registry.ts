@@ -28,6 +28,9 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
     ...from(() => require('../doctor/safe-to-stop'), {
       isSafeToStop: 'check whether a broker, controller or name server can be stopped now',
     }),
+    ...from(() => require('../doctor/drained'), {
+      isDrained: 'check whether a replica group still owes messages to consumers, before it is retired',
+    }),
   ],
   Topics: [
     ...from(() => require('../topics/list'), {
@@ -98,7 +101,7 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
     ...from(() => require('../messages/print'), {
       printMsg: 'print the messages of a topic',
       printMsgByQueue: 'print the messages of a queue, or count them by tag',
-      consumeMessage: 'print messages in full without committing offsets',
+      consumeMessage: 'print messages from an offset or a time, without committing offsets',
       queryCq: 'print raw consume queue entries',
     }),
     ...from(() => require('../messages/send'), {

@@ -2,6 +2,7 @@ import { codeOf } from '@batonmq/host';
 
 /** Stable exit codes for scripts. */
 export const ExitCode = {
+  /** The requested state holds. An empty list is an answer, and so is the deletion of something absent. */
   DONE: 0,
   /** A server rejected the request, or the command found a problem. */
   FAILED: 1,

@@ -1,4 +1,6 @@
 import { ClientError, type ReplicaGroup } from '@batonmq/admin';
+import { ResponseCode, responseCodeOf } from '@batonmq/admin/internals';
+import { absent, withAbsence } from '../cli/absence';
 import { flag, requiredText, text, integer } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import type { View } from '../output/view';
@@ -8,6 +10,16 @@ export const controllers = text(
   '-a, --controllerAddress <list>',
   'controllers, host:port;host:port (default: from the broker configuration)',
 );
+
+/**
+ * Whether the controllers that were asked are certainly the intended ones, so that what they lack is absent. Clusters
+ * that share name servers may have different controllers, and discovery finds only those of one cluster.
+ */
+export async function areIntended({ admin }: Context, address: string | undefined, cluster?: string): Promise<boolean> {
+  if (address !== undefined) return true;
+  const names = [...(await admin.clusterInfo()).clusters.keys()];
+  return new Set(cluster === undefined ? names : [...names, cluster]).size <= 1;
+}
 
 /** Returns the given broker name, or all broker names of the cluster. */
 async function namesOf(
@@ -85,7 +97,7 @@ export const electMaster = subcommand({
     allowMissingFiles,
     preview: flag('--preview', 'only list the candidates and the messages each would lose'),
   },
-  async run({ admin, confirmAction }, flags) {
+  async run({ admin, confirmAction, printNote }, flags) {
     const { brokerId, brokerName, cluster, unclean, preview } = flags;
     if (preview) return previewOf(admin, brokerName);
     if (brokerId === undefined || cluster === undefined) {
@@ -101,9 +113,15 @@ export const electMaster = subcommand({
         : lossOf(await admin.controllers.previewElection(brokerName), brokerId);
     await confirmAction(`${what}${unclean ? `; ${await cost()}` : ''}`);
 
-    await admin.controllers.elect(cluster, brokerName, brokerId, unclean, {
-      allowMissingFiles: flags.allowMissingFiles,
-    });
+    try {
+      await admin.controllers.elect(cluster, brokerName, brokerId, unclean, {
+        allowMissingFiles: flags.allowMissingFiles,
+      });
+    } catch (error) {
+      const isKept = responseCodeOf(error) === ResponseCode.CONTROLLER_MASTER_STILL_EXIST;
+      if (!isKept || (await admin.replicaGroup(brokerName))?.masterBrokerId !== brokerId) throw error;
+      printNote(`mqadmin: replica ${brokerId} is already master of ${brokerName}`);
+    }
 
     const group = await admin.replicaGroup(brokerName);
     const members = [...(group?.inSync ?? []), ...(group?.notInSync ?? [])].sort((a, b) => a.brokerId - b.brokerId);
@@ -134,7 +152,8 @@ export const cleanBrokerMetadata = subcommand({
       read: (value: unknown) => value === true,
     },
   },
-  async run({ admin, confirmAction }, { brokerName, ids, cluster, includeAlive }) {
+  async run(context, { controllerAddress, brokerName, ids, cluster, includeAlive }) {
+    const { admin, confirmAction } = context;
     const list = (ids ?? '').split(';').filter(Boolean).map(Number);
     const odd = list.find((id) => !Number.isSafeInteger(id) || id < 1);
     if (odd !== undefined) {
@@ -142,8 +161,20 @@ export const cleanBrokerMetadata = subcommand({
     }
     const who = list.length === 0 ? 'all replicas' : `replicas ${list.join(', ')}`;
     await confirmAction(`remove ${who} of ${brokerName} from the controller metadata`);
-    await admin.controllers.clean(cluster, brokerName, list, includeAlive);
+
+    const before = await admin.replicaGroup(brokerName);
+    try {
+      await admin.controllers.clean(cluster, brokerName, list, includeAlive);
+    } catch (error) {
+      const isRejected = responseCodeOf(error) === ResponseCode.CONTROLLER_INVALID_CLEAN_BROKER_METADATA;
+      if (!isRejected || before !== undefined || !(await areIntended(context, controllerAddress, cluster))) throw error;
+      return absent(`the controllers have no replica group ${brokerName}`);
+    }
+
+    const known = [...(before?.inSync ?? []), ...(before?.notInSync ?? [])].map(({ brokerId }) => brokerId);
+    const unknown = list.filter((id) => !known.includes(id));
     const line = `clear broker ${brokerName} metadata from controller success!`;
-    return { json: { brokerName, ids: list }, lines: [line] };
+    const view = { json: { brokerName, ids: list }, lines: [line] };
+    return withAbsence(view, unknown.length > 0, `${brokerName} had no replica ${unknown.join(', ')}`);
   },
 });

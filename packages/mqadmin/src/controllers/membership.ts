@@ -1,9 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { ClientError } from '@batonmq/admin';
+import { ResponseCode, responseCodeOf } from '@batonmq/admin/internals';
+import { textOf } from '@batonmq/host';
+import { absent } from '../cli/absence';
 import { flag, requiredText } from '../cli/flags';
-import { subcommand } from '../cli/subcommand';
+import { subcommand, type Context } from '../cli/subcommand';
 import { done } from '../output/view';
-import { controllers } from './groups';
+import { areIntended, controllers } from './groups';
 
 const peerId = requiredText('-i, --peerId <id>', 'controllerDLegerSelfId of the controller');
 
@@ -19,12 +22,25 @@ export const addControllerPeer = subcommand({
   },
 });
 
+async function isPeer({ admin }: Context, id: string): Promise<boolean> {
+  const { peers = '' } = await admin.controllers.metadata(await admin.controllers.leader());
+  return peers.split(';').some((peer) => peer.startsWith(`${id}:`));
+}
+
 export const removeControllerPeer = subcommand({
   destructive: true,
   flags: { controllerAddress: controllers, peerId },
-  async run({ admin, confirmAction }, { peerId: id }) {
+  async run(context, { controllerAddress, peerId: id }) {
+    const { admin, confirmAction } = context;
     await confirmAction(`remove the controller ${id} from its group; it will not rejoin automatically`);
-    await admin.controllers.removePeer(id);
+    try {
+      await admin.controllers.removePeer(id);
+    } catch (error) {
+      const isUnknown =
+        responseCodeOf(error) === ResponseCode.CONTROLLER_INVALID_REQUEST && !(await isPeer(context, id));
+      if (!isUnknown || !(await areIntended(context, controllerAddress))) throw error;
+      return absent(`there is no controller ${id}: ${textOf(error)}`);
+    }
     return done([`${id} is no longer a member`], { id });
   },
 });

@@ -12,10 +12,20 @@ const clientColumns = {
   '#Version': ({ version }: ClientConnection) => versionText(version),
 };
 
-async function online(admin: Context['admin'], group: string, address?: string): Promise<ConsumerConnection> {
+/** @returns undefined if the group exists, but has no online member @throws ClientError NOT_FOUND */
+async function online(
+  { admin, printNote }: Context,
+  group: string,
+  address?: string,
+): Promise<ConsumerConnection | undefined> {
   const connection = await admin.groups.connection(group, { address });
   if (connection !== undefined) return connection;
-  throw new ClientError('NOT_FOUND', `no member of the consumer group ${group} is online`);
+  const offline = `no member of the consumer group ${group} is online`;
+  if (!(await admin.groups.exists(group, { address }))) {
+    throw new ClientError('NOT_FOUND', `${offline}, and the group does not exist`);
+  }
+  printNote(`mqadmin: ${offline}`);
+  return undefined;
 }
 
 export const consumerConnection = subcommand({
@@ -23,8 +33,9 @@ export const consumerConnection = subcommand({
     group: requiredText('-g, --consumerGroup <name>', 'consumer group'),
     broker: text('-b, --brokerAddr <address>', 'query this broker'),
   },
-  async run({ admin }, { group, broker }) {
-    const connection = await online(admin, group, broker);
+  async run(context, { group, broker }) {
+    const connection = await online(context, group, broker);
+    if (connection === undefined) return { ...table([], clientColumns), json: { connectionSet: [] } };
     const subscriptions = Object.entries(connection.subscriptionTable).map(([topic, one]) => [topic, one.subString]);
     return {
       json: connection,
@@ -65,7 +76,7 @@ const statusFlags = {
 
 /** Shows each consumer's running info, or the error if it does not respond. */
 async function status(
-  { admin }: Context,
+  context: Context,
   {
     group,
     clientId,
@@ -73,9 +84,12 @@ async function status(
     jstack,
   }: { group: string; clientId?: string | undefined; broker?: string | undefined; jstack: boolean },
 ): Promise<View> {
-  const { connectionSet } = await online(admin, group, broker);
+  const { admin } = context;
+  const { connectionSet = [] } = (await online(context, group, broker)) ?? {};
   const members = connectionSet.filter((one) => clientId === undefined || one.clientId === clientId);
-  if (members.length === 0) throw new ClientError('NOT_FOUND', `${clientId} is not an online member of ${group}`);
+  if (clientId !== undefined && members.length === 0) {
+    throw new ClientError('NOT_FOUND', `${clientId} is not an online member of ${group}`);
+  }
   const states = await admin.groups.states(group, members, { address: broker, jstack });
   const lines = states.flatMap((state) => [
     `${state.clientId}  ${versionText(state.version)}  ${state.clientAddr}`,

@@ -1,3 +1,4 @@
+import { emptyWithoutBrokers } from '../cli/absence';
 import { text, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import { alignedLines, table, timeText, type View } from '../output/view';
@@ -15,7 +16,7 @@ export const consumerProgress = subcommand({
 });
 
 async function oneGroup(
-  { admin }: Context,
+  { admin, printNote }: Context,
   group: string,
   topic: string | undefined,
   withClients: boolean,
@@ -26,6 +27,7 @@ async function oneGroup(
     connection: _connection,
     ...total
   } = await admin.lag.of(group, { topic, cluster, withOwners: withClients });
+  if (queues.length === 0) printNote(`mqadmin: the group ${group} has no offsets yet, so its lag is unknown`);
   const rows = withClients ? queues.map((queue) => ({ ...queue, client: queue.client ?? 'N/A' })) : queues;
   type Row = (typeof rows)[number];
   const { lines } = table(rows, {
@@ -51,8 +53,8 @@ async function oneGroup(
   };
 }
 
-async function allGroups({ admin }: Context, cluster: string | undefined): Promise<View> {
-  const used = await admin.lag.all(cluster);
+async function allGroups(context: Context, cluster: string | undefined): Promise<View> {
+  const used = await emptyWithoutBrokers(context, cluster, context.admin.lag.all(cluster));
   const lines = alignedLines(
     ['#Group', '#Count', '#Version', '#Type', '#Model', '#TPS', '#Diff Total'],
     used.map(({ group, online, connection, consumeTps, lag }) => [

@@ -1,3 +1,4 @@
+import { brokerWait } from '../cli/broker-wait';
 import { integer, requiredText, text } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { counted } from '../output/counted';
@@ -12,7 +13,9 @@ export const redriveDeadLetters = subcommand({
       "publish to this topic, for all its groups (default: only this group's consumers)",
     ),
   },
-  async run({ admin }, { group, max, topic }) {
+  async run(context, { group, max, topic }) {
+    const { admin } = context;
+    await brokerWait(context).forRegistration({ topic: `%DLQ%${group}` });
     const redriven = await admin.deadLetters.redrive(group, { max, topic });
     return done([
       `redrove ${counted(redriven, 'dead letter')} of the group ${group}; ${await admin.deadLetters.count(group)} remain`,

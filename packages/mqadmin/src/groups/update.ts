@@ -1,5 +1,6 @@
 import { ClientError, type GroupConfig } from '@batonmq/admin';
 import { changeEach } from '@batonmq/admin/internals';
+import { absent } from '../cli/absence';
 import { brokerOrCluster, requiredText, text, integer, integerOr, brokerSelectorOf, trueOrFalse } from '../cli/flags';
 import { mayHave } from '../brokers/may-have';
 import { clusterChange } from '../cli/cluster-change';
@@ -128,21 +129,26 @@ export const deleteSubGroup = clusterChange({
     ...brokerOrCluster,
     removeOffset: trueOrFalse('-r, --removeOffset <true|false>', 'also delete its offsets (default: false)'),
   },
-  async run({ admin, confirmAction, printNote }, { group, removeOffset = false, ...where }) {
+  async run({ admin, confirmAction, printNote }, { group, removeOffset = false, ...where }, missed) {
     const which = brokerSelectorOf(where);
-    const masters = await mayHave(await admin.brokers.masters(which), (address) =>
-      admin.groups.findConfig(address, group),
-    );
-    const there = masters.map(({ address }) => address);
-    if (there.length === 0) throw new ClientError('NOT_FOUND', `none of these brokers has the group ${group}`);
+    const masters = await admin.brokers.masters(which);
+    const holders = await mayHave(masters, (address) => admin.groups.findConfig(address, group));
+    const there = holders.map(({ address }) => address);
+    const what =
+      there.length === 0
+        ? `what remains of the consumer group ${group}`
+        : `the consumer group ${group} from ${there.join(', ')}`;
     const offsets = removeOffset ? ', with its offsets' : '';
-    await confirmAction(
-      `delete the consumer group ${group} from ${there.join(', ')}${offsets}, with its retry and dead-letter topics`,
+    await confirmAction(`delete ${what}${offsets}, with its retry and dead-letter topics`);
+
+    // An earlier deletion may have left the offsets or the topics behind.
+    await changeEach(removeOffset ? masters : holders, ({ address }) =>
+      admin.groups.delete(address, group, removeOffset),
     );
-    await changeEach(masters, ({ address }) => admin.groups.delete(address, group, removeOffset));
     await admin.groups.deleteTopics(group, which, (topic) =>
       printNote(`warning: if the topic ${topic} exists, it remains, because you have no rights on it`),
     );
+    if (there.length === 0 && missed.length === 0) return absent(`none of these brokers has the group ${group}`);
     return done(there.map((address) => `delete subscription group [${group}] from broker [${address}] success.`));
   },
 });

@@ -2,7 +2,7 @@ import { ClientError, type Delivery } from '@batonmq/admin';
 import type { RoutedQueue } from '@batonmq/admin/internals';
 import { requiredText, requiredInteger, text, time, integer, integerOr, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
-import { bodyText, messageJson, messagesView } from '../output/message';
+import { bodyText, messageJson } from '../output/message';
 import { table, type View } from '../output/view';
 
 const shared = {
@@ -109,7 +109,7 @@ export const consumeMessage = subcommand({
       const to = end === undefined ? queue.maxOffset : await admin.messages.offsetAt(queue, end + 1);
       for await (const message of admin.messages.read(queue, from, Math.min(to, from + count))) messages.push(message);
     }
-    return messagesView(messages);
+    return print(messages, undefined, true);
   },
 });
 

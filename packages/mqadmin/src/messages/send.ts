@@ -1,4 +1,5 @@
 import { Producer, type SendReceipt } from '@batonmq/client';
+import { brokerWait } from '../cli/broker-wait';
 import { requiredText, text, integer, integerOr, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import { alignedLines, table, type View } from '../output/view';
@@ -65,7 +66,9 @@ export const sendMessage = subcommand({
     queueId: integer('-i, --qid <id>', 'to this queue'),
     trace: trueOrFalse('-m, --msgTraceEnable <true|false>', 'also write a trace, for queryMsgTraceById'),
   },
-  async run({ nameServers, access }, { topic, body, keys, tags, broker, queueId, trace = false }) {
+  async run(context, { topic, body, keys, tags, broker, queueId, trace = false }) {
+    const { nameServers, access } = context;
+    await brokerWait(context).forRegistration({ brokerName: broker, topic });
     const producer = new Producer({ ...access, nameServers, group: 'TOOLS_PRODUCER', trace });
     let receipt: SendReceipt;
     try {

@@ -1,3 +1,6 @@
+import { ClientError } from '@batonmq/admin';
+import { lacks, withAbsence } from '../cli/absence';
+import { brokerWait } from '../cli/broker-wait';
 import { requiredText } from '../cli/flags';
 import { subcommand, type Subcommand } from '../cli/subcommand';
 import { done, properties } from '../output/view';
@@ -43,8 +46,10 @@ export const deleteKvConfig = subcommand({
   flags: { namespace, key },
   async run({ admin, confirmAction }, { namespace: space, key: name }) {
     await confirmAction(`delete ${name} from the namespace ${space} at ${admin.nameServers.addresses.join(', ')}`);
+    const wasAbsent = await lacks(admin.nameServers.hasValue(space, name));
     await admin.nameServers.deleteValue(space, name);
-    return done(['delete kv config from namespace success.']);
+    const view = done(['delete kv config from namespace success.']);
+    return withAbsence(view, wasAbsent, `no name server had ${name} in the namespace ${space}`);
   },
 });
 
@@ -53,8 +58,13 @@ const brokerName = { brokerName: requiredText('-b, --brokerName <name>', 'broker
 const writePerm = (isWritable: boolean): Subcommand<typeof brokerName> =>
   subcommand({
     flags: brokerName,
-    async run({ admin }, { brokerName: name }) {
+    async run(context, { brokerName: name }) {
+      const { admin } = context;
+      await brokerWait(context).forRegistration({ brokerName: name });
       const counts = await admin.nameServers.setWritable(name, isWritable);
+      if (isWritable && [...counts.values()].every((count) => count === 0)) {
+        throw new ClientError('NOT_FOUND', `no name server has a route to the broker ${name}`);
+      }
       const verb = isWritable ? 'add' : 'wipe';
       const lines = [...counts].map(
         ([address, count]) => `${verb} write perm of broker[${name}] in name server[${address}] OK, ${count}`,

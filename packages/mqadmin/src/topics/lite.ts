@@ -1,5 +1,6 @@
 import type { BrokerLocation } from '@batonmq/admin';
 import { forEachBroker } from '../brokers/for-each-broker';
+import { brokerWait } from '../cli/broker-wait';
 import { brokerOrCluster, brokerSelectorOf, flag, integerOr, requiredText, text } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { table, timeText } from '../output/view';
@@ -143,7 +144,9 @@ export const triggerLiteDispatch = subcommand({
     clientId: text('-c, --clientId <id>', 'one consumer'),
     brokerName: text('-b, --brokerName <name>', 'one replica group'),
   },
-  async run({ admin }, { parent, group, clientId, brokerName }) {
+  async run(context, { parent, group, clientId, brokerName }) {
+    const { admin } = context;
+    await brokerWait(context).forRegistration({ brokerName, topic: parent });
     return forEachBroker(
       await admin.topics.masters(parent, { brokerName }),
       ({ address }) => admin.liteTopics.dispatch(address, group, clientId),

@@ -11,6 +11,7 @@ import {
   trueOrFalse,
 } from '../cli/flags';
 import { mayHave } from '../brokers/may-have';
+import { absent, lacks, withAbsence } from '../cli/absence';
 import { clusterChange } from '../cli/cluster-change';
 import { subcommand } from '../cli/subcommand';
 import { counted } from '../output/counted';
@@ -142,11 +143,12 @@ export const deleteTopic = clusterChange({
     topic: requiredText('-t, --topic <name>', 'topic'),
     clusterName: requiredText('-c, --clusterName <name>', 'the cluster to delete it from'),
   },
-  async run({ admin, confirmAction }, { topic, clusterName }) {
+  async run({ admin, confirmAction }, { topic, clusterName }, missed) {
     const masters = await admin.brokers.masters({ cluster: clusterName }, topic);
     const there = await mayHave(masters, (address) => admin.topics.findConfig(address, topic));
     if (there.length === 0 && !(await admin.topics.isRouted(topic, clusterName))) {
-      throw new ClientError('NOT_FOUND', `no broker of ${clusterName} has the topic ${topic}`);
+      // `clusterChange` reports the replica groups that may still have it.
+      return missed.length > 0 ? done([]) : absent(`no broker of ${clusterName} has the topic ${topic}`);
     }
     const statuses = await Promise.all(
       there.map(({ address }) => admin.topics.statusAt(address, topic).catch(() => undefined)),
@@ -202,9 +204,12 @@ export const updateOrderConf = subcommand({
         if (queues === undefined) throw new ClientError('BAD_OPTION', 'put needs -v, --orderConf');
         await admin.nameServers.setOrder(topic, queues);
         return done([`update orderConf success. topic=[${topic}], orderConf=[${queues}]`]);
-      case 'delete':
+      case 'delete': {
+        const wasAbsent = await lacks(admin.nameServers.hasOrder(topic));
         await admin.nameServers.deleteOrder(topic);
-        return done([`delete orderConf success. topic=[${topic}]`]);
+        const view = done([`delete orderConf success. topic=[${topic}]`]);
+        return withAbsence(view, wasAbsent, `no name server had an order list for ${topic}`);
+      }
       default:
         throw new ClientError('BAD_OPTION', `--method is put, get or delete, not ${method}`);
     }

@@ -1,0 +1,54 @@
+import { ClientError } from '@batonmq/admin';
+import { isUnsupported, type OwedMessages } from '@batonmq/admin/internals';
+import { shellQuoted } from '@batonmq/host/internals';
+import { requiredText } from '../cli/flags';
+import { subcommand } from '../cli/subcommand';
+import { counted } from '../output/counted';
+
+/** Exits with 0 only if the master has answered, and its replica group owes nothing to a consumer. */
+export const isDrained = subcommand({
+  flags: { address: requiredText('-b, --brokerAddr <address>', 'the master of the replica group, host:port') },
+  async run({ admin }, { address }) {
+    const owed = await admin.brokers.owedMessages(address).catch((cause: unknown) => {
+      if (!isUnsupported(cause)) throw cause;
+      throw new ClientError('REQUEST_FAILED', `${address} is not a BatonMQ broker, and cannot tell what it owes`, {
+        hint: 'make a BatonMQ replica master, or use brokerConsumeStats, which omits delayed and lite messages',
+        cause,
+      });
+    });
+    const waits = waitsOf(owed);
+    const isEmpty = waits.length === 0;
+    const verdict = `the replica group of ${address} is ${isEmpty ? 'drained' : 'not drained'}`;
+    return {
+      json: { address, isDrained: isEmpty, ...owed },
+      lines: [...waits, ...remarksOf(owed), verdict],
+      failed: !isEmpty,
+    };
+  },
+});
+
+const waitsOf = ({ backlogs, pending }: OwedMessages): string[] => [
+  ...backlogs.map(
+    ({ group, topic, count }) => `waiting for: ${counted(count, 'message')} of the group ${group} in ${topic}`,
+  ),
+  ...pending.map((what) => `waiting for: ${what}`),
+];
+
+/** What the replica group takes with it even when it is drained, and what this check cannot see. */
+function remarksOf(owed: OwedMessages): string[] {
+  const { deadLetters, compactedTopics, topicsWithoutReaders, broadcastingGroups, omitted } = owed;
+  const online = broadcastingGroups.length === 0 ? '' : ` (online: ${broadcastingGroups.join(', ')})`;
+  return [
+    ...deadLetters.map(
+      ({ group, topic, count }) =>
+        `will be lost: ${counted(count, 'dead letter')} of the group ${group}; deliver them with mqadmin redriveDeadLetters -g ${shellQuoted(group)}, or save them with mqadmin printMsg -t ${shellQuoted(topic)}`,
+    ),
+    ...compactedTopics.map(
+      (topic) =>
+        `will be lost: this replica group's values of the compacted topic ${topic}; send the current value of each key again, so that other replica groups store it`,
+    ),
+    ...topicsWithoutReaders.map((topic) => `not checked: ${topic}, which has messages, but no known consumer group`),
+    `not checked: broadcasting consumers, which keep their own offsets${online}`,
+    ...(omitted > 0 ? [`${omitted} more are not shown`] : []),
+  ];
+}

@@ -129,6 +129,27 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
     expect(await run('mqadmin getBrokerConfig -b 127.0.0.1:30921')).toMatch(/^brokerPermission *= *4$/m);
   });
 
+  it('retires a group only when it owes nothing, and not because a query has failed', async () => {
+    await run('mqadmin updateSubGroup -c DefaultCluster -g billing');
+    await run('mqadmin resetOffsetByTime -g billing -t Orders -s 0');
+    // The first query fails, and the second finds a backlog, which is given up during the next pause.
+    const steps = `
+      mqadmin() {
+        if [ "$1" = isDrained ] && [ -z "$round" ]; then set -- isDrained -b 127.0.0.1:1; fi
+        command mqadmin "$@"
+      }
+      sleep() {
+        [ "$1" = 2 ] || return 0
+        round=$((round + 1))
+        [ $round != 2 ] || mqadmin deleteSubGroup -b "$(master)" -g billing -r true
+      }`;
+    const [drain] = shellBlocksOf('docs/operations/manual.md').get('Retire a group')!;
+    const printed = await run(`${steps}\n${drain}`);
+    expect(printed).toMatch(/^waiting for: 1 message of the group billing in Orders$[^]*is not drained[^]*is drained/m);
+    expect(printed).toContain('not checked: broadcasting consumers');
+    expect(printed).toContain('127.0.0.1:1');
+  });
+
   it('adds a group', async () => {
     await run('mqadmin updateSubGroup -c DefaultCluster -g billing');
     await run('mqadmin resetOffsetByTime -g billing -t Orders -s 0');

@@ -10,7 +10,7 @@ import { settle } from '../support/traffic';
 const DRAINED: string[] = [];
 
 function observer(cluster: SimulatedCluster) {
-  const admin = new Admin({ host: cluster.client('operator'), nameServers: cluster.namesrvAddress });
+  const admin = new Admin({ host: cluster.client('observer'), nameServers: cluster.namesrvAddress });
   async function owed(afterMs = 6000, address = cluster.master!.address) {
     await cluster.world.run(afterMs);
     return settle(cluster, admin.brokers.owedMessages(address));
@@ -52,6 +52,15 @@ describe('groups that pull', () => {
     await consume({ ordered: true }, () => {});
     await send('a');
     expect(await waits(30_000)).toEqual(DRAINED);
+  });
+
+  it('have their backlog named, but not waited for, in a topic that their members have dropped', async () => {
+    const { cluster, consume, send, owed } = await caughtUp();
+    await cluster.createTopic('returns', 1);
+    await consume({ topic: 'returns' }, () => {});
+    await send('a');
+    const unsubscribedBacklogs = [{ group: 'billing', topic: 'orders', count: 1 }];
+    expect(await owed()).toMatchObject({ backlogs: [], unsubscribedBacklogs });
   });
 
   it('are owed a scheduled retry, before and after it is due', async () => {

@@ -36,12 +36,17 @@ const waitsOf = ({ backlogs, pending }: OwedMessages): string[] => [
 
 /** What the replica group takes with it even when it is drained, and what this check cannot see. */
 function remarksOf(owed: OwedMessages): string[] {
-  const { deadLetters, compactedTopics, topicsWithoutReaders, broadcastingGroups, omitted } = owed;
+  const { deadLetters, unsubscribedBacklogs, compactedTopics, topicsWithoutReaders, broadcastingGroups, omitted } =
+    owed;
   const online = broadcastingGroups.length === 0 ? '' : ` (online: ${broadcastingGroups.join(', ')})`;
   return [
     ...deadLetters.map(
       ({ group, topic, count }) =>
         `will be lost: ${counted(count, 'dead letter')} of the group ${group}; deliver them with mqadmin redriveDeadLetters -g ${shellQuoted(group)}, or save them with mqadmin printMsg -t ${shellQuoted(topic)}`,
+    ),
+    ...unsubscribedBacklogs.map(
+      ({ group, topic, count }) =>
+        `will be lost: ${counted(count, 'message')} of the group ${group} in ${topic}, to which its online members do not subscribe; start one that does`,
     ),
     ...compactedTopics.map(
       (topic) =>

@@ -226,6 +226,8 @@ export const owedMessages = object({
   pending: list(string),
   /** Those that were neither read nor redriven. Like all that follows, they do not go away by waiting. */
   deadLetters: list(backlog),
+  /** Unread messages in topics to which the group's online members no longer subscribe. */
+  unsubscribedBacklogs: list(backlog),
   /** The compacted topics that have messages. */
   compactedTopics: list(string),
   /** The other topics with messages in which no group has a position. */

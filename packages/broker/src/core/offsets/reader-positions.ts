@@ -1,5 +1,6 @@
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
+import { isInternalGroup } from '@batonmq/protocol';
 import type { BrokerCore } from '../core';
 import { Backlogs } from './backlogs';
 import type { ReaderPosition } from './consumer-lag';
@@ -28,6 +29,18 @@ export function* readerPositions(core: BrokerCore): Generator<ReaderPosition> {
   }
 
   for (const positions of core.lag.otherReaders) yield* positions();
+}
+
+/** The offsets that `readerPositions` leaves out, because the group's online members will not advance them. */
+export function* unsubscribedPositions(core: BrokerCore): Generator<ReaderPosition> {
+  const backlogs = new Backlogs(core);
+  for (const { topic, group, queues } of core.offsets.all()) {
+    if (isInternalGroup(group) || backlogs.counts(topic, group)) continue;
+    if (core.clients.reportedGroup(group)?.messageModel === 'BROADCASTING') continue;
+    for (const [queueId, committed] of queues) {
+      yield { group, topic, queueName: topic, queueId, offset: () => committed };
+    }
+  }
 }
 
 /** Dead letters wait for an operator, and not for a group. They are unread until someone has read or redriven them. */

@@ -3,7 +3,7 @@ import { Requests, type OwedMessages } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import type { ReaderPosition } from '../../core/offsets/consumer-lag';
-import { deadLetterPositions, readerPositions } from '../../core/offsets/reader-positions';
+import { deadLetterPositions, readerPositions, unsubscribedPositions } from '../../core/offsets/reader-positions';
 import { masterOnly } from '../topic-requests';
 
 const MAX_LISTED = 100;
@@ -32,6 +32,7 @@ export function routeOwedMessagesRequest(core: BrokerCore): void {
 async function examine(core: BrokerCore): Promise<OwedMessages> {
   const { read, pending } = await findOwed(core);
   const deadLetters = await countUnread(core, deadLetterPositions(core));
+  const unsubscribed = await countUnread(core, unsubscribedPositions(core));
   const { compacted, ordinary } = await topicsWithMessages(core);
   const broadcasting = [...core.clients.reportedGroups()].filter(({ messageModel }) => messageModel === 'BROADCASTING');
 
@@ -43,6 +44,7 @@ async function examine(core: BrokerCore): Promise<OwedMessages> {
   const lists = {
     backlogs: listed(read.backlogs),
     deadLetters: listed(deadLetters.backlogs),
+    unsubscribedBacklogs: listed(unsubscribed.backlogs),
     compactedTopics: listed(compacted),
     topicsWithoutReaders: listed(ordinary.filter((topic) => !read.topics.has(topic))),
     broadcastingGroups: listed(broadcasting.map(({ group }) => group)),

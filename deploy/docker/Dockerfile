@@ -20,11 +20,20 @@ ENV ROCKETMQ_HOME=/home/rocketmq/batonmq \
     NODE_ENV=production
 ENV PATH=${ROCKETMQ_HOME}/bin:${PATH}
 COPY --from=build /src/dist/batonmq ${ROCKETMQ_HOME}
-# The store is the only writable directory.
-RUN mkdir -p /home/rocketmq/store && chown 3000:3000 /home/rocketmq/store
+COPY deploy/docker/docker-entrypoint.sh ${ROCKETMQ_HOME}/bin/
+# The user owns its home and the configuration, but not the programs. Not every base image has useradd.
+# The link puts the name server's default kvConfigPath on the volume, which is writable even if the root is not.
+RUN echo 'rocketmq:*:3000:3000::/home/rocketmq:/bin/sh' >>/etc/passwd \
+ && echo 'rocketmq:*:3000:' >>/etc/group \
+ && chmod 755 ${ROCKETMQ_HOME}/bin/docker-entrypoint.sh \
+ && mkdir /home/rocketmq/store \
+ && ln -s store /home/rocketmq/namesrv \
+ && chown 3000:3000 /home/rocketmq /home/rocketmq/store \
+ && chown -R 3000:3000 ${ROCKETMQ_HOME}/conf
+# Kubernetes can verify runAsNonRoot only for a number.
 USER 3000:3000
 WORKDIR ${ROCKETMQ_HOME}/bin
 VOLUME /home/rocketmq/store
 # 9876 name server; 9877 controller; 10909, 10911, 10912 broker; 8080, 8081 proxy; 9870 health and metrics
 EXPOSE 9876 9877 10909 10911 10912 8080 8081 9870
-CMD ["mqadmin", "help"]
+ENTRYPOINT ["/home/rocketmq/batonmq/bin/docker-entrypoint.sh"]

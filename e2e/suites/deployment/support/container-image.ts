@@ -16,6 +16,7 @@ export interface ContainerImage {
   /** Path of the root file system. */
   readonly root: string;
   readonly env: readonly string[];
+  readonly entrypoint: readonly string[];
   readonly workingDirectory: string;
   /** `uid:gid` */
   readonly user: string;
@@ -54,11 +55,24 @@ export async function buildImage(): Promise<ContainerImage> {
   const container = (await buildah('from', '--pull-never', 'localhost/batonmq')).trim();
   const root = (await buildah('mount', container)).trim();
   const { config } = (JSON.parse(await buildah('inspect', '--type', 'image', 'localhost/batonmq')) as Inspection).OCIv1;
-  return { root, env: config.Env, workingDirectory: config.WorkingDir, user: config.User };
+  return {
+    root,
+    env: config.Env,
+    entrypoint: config.Entrypoint,
+    workingDirectory: config.WorkingDir,
+    user: config.User,
+  };
 }
 
 interface Inspection {
-  readonly OCIv1: { readonly config: { readonly Env: string[]; readonly WorkingDir: string; readonly User: string } };
+  readonly OCIv1: {
+    readonly config: {
+      readonly Env: string[];
+      readonly Entrypoint: string[];
+      readonly WorkingDir: string;
+      readonly User: string;
+    };
+  };
 }
 
 /** Creates the build context of the base image: glibc, a shell, Node.js and npm. */

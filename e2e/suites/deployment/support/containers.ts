@@ -2,7 +2,7 @@ import type { Socket } from 'node:dgram';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ContainerImage } from './container-image';
-import { eventually } from '../../../harness/deadline';
+import { eventually, within } from '../../../harness/deadline';
 import { serveDns } from './dns-server';
 import { mustRun, runCommand, type CommandResult } from '../../../harness/run-command';
 import { TestProcess } from '../../../harness/test-process';
@@ -18,13 +18,15 @@ export interface ContainerSpec {
   readonly command: readonly string[];
   /** `NAME=value`, where `$(POD_IP)` expands to the container's address. */
   readonly env?: readonly string[];
+  /** Without it, the root is read-only. Changes do not reach the image. */
+  readonly hasWritableRoot?: boolean;
   readonly mounts: readonly { readonly from: string; readonly to: string; readonly writable: boolean }[];
 }
 
 /** Keeps device names (at most 15 characters) unique: an earlier host's devices are removed asynchronously. */
 let hosts = 0;
 
-/** A minimal container runtime on Linux namespaces: read-only root, unprivileged user, private network. Needs root. */
+/** A minimal container runtime on Linux namespaces, with an unprivileged user and a private network. Needs root. */
 export class ContainerHost {
   private readonly bridge = `bq${process.pid}h${++hosts}`;
   private readonly subnet = `10.78.${process.pid % 250}`;
@@ -86,6 +88,19 @@ export class ContainerHost {
     this.running.set(name, new TestProcess(['ip', ...args, script, 'sh', ...inside], { logFile }));
   }
 
+  /** Runs a container to its end, like `docker run --rm`. */
+  async run(spec: ContainerSpec): Promise<{ code: number | null; output: string }> {
+    await this.start(spec);
+    const container = this.running.get(spec.name)!;
+    const code = await within(LIMIT_MS, `${spec.name} ends`, container.exited);
+    return { code, output: container.output };
+  }
+
+  /** Waits until a container's log has a text. */
+  prints(name: string, text: string): Promise<void> {
+    return this.running.get(name)!.prints(text);
+  }
+
   addressOf(name: string): string {
     return this.addresses.get(name) as string;
   }
@@ -94,7 +109,7 @@ export class ContainerHost {
   exec(name: string, command: readonly string[]): Promise<CommandResult> {
     const [uid, gid] = this.image.user.split(':') as [string, string];
     const target = ['--target', String(this.firstProcess(name)), '--all', '--root', '--setuid', uid, '--setgid', gid];
-    const inside = ['/usr/bin/env', '-i', ...this.image.env, ...command];
+    const inside = ['/usr/bin/env', '-i', '-C', this.image.workingDirectory, ...this.image.env, ...command];
     return runCommand('nsenter', [...target, '--', ...inside], { limitMs: LIMIT_MS });
   }
 
@@ -123,19 +138,27 @@ export class ContainerHost {
   }
 
   /** @returns a script that prepares the mounts and runs its arguments, and those arguments */
-  private inImage({ name, command, mounts }: ContainerSpec, ownEnv: readonly string[]): [string, string[]] {
-    const { root, user, workingDirectory, env } = this.image;
+  private inImage(spec: ContainerSpec, ownEnv: readonly string[]): [string, string[]] {
+    const { name, command, mounts, hasWritableRoot } = spec;
+    const { root, user, workingDirectory, env, entrypoint } = this.image;
+    const layer = join(this.directory, `layer-${this.last}`);
+    const mountWritableRoot = [
+      `mkdir ${layer}; mount -t tmpfs -o size=1g tmpfs ${layer}; mkdir -m 755 ${layer}/upper ${layer}/work`,
+      `mount -t overlay -o lowerdir=${root},upperdir=${layer}/upper,workdir=${layer}/work overlay ${root}`,
+    ];
     const script = [
       'set -e; mount --make-rprivate /',
-      `mount --bind ${root} ${root}; mount -t proc proc ${root}/proc; mount --rbind /dev ${root}/dev`,
+      ...(hasWritableRoot ? mountWritableRoot : [`mount --bind ${root} ${root}; mount -o remount,bind,ro ${root}`]),
+      `mount -t proc proc ${root}/proc; mount --rbind /dev ${root}/dev`,
       `mount -t tmpfs tmpfs ${root}/dev/shm`,
       `mount --bind ${this.hostsFile} ${root}/etc/hosts`,
       ...mounts.map(({ from, to }) => `mount --bind ${from} ${root}${to}`),
       ...mounts.filter(({ writable }) => !writable).map(({ to }) => `mount -o remount,bind,ro ${root}${to}`),
-      `mount -o remount,bind,ro ${root}; hostname ${name}`,
+      `hostname ${name}`,
       `exec setpriv --no-new-privs chroot --userspec=${user} ${root} "$@"`,
     ].join('\n');
-    return [script, ['/usr/bin/env', '-i', '-C', workingDirectory, ...env, ...ownEnv, `HOSTNAME=${name}`, ...command]];
+    const variables = [...env, ...ownEnv, `HOSTNAME=${name}`];
+    return [script, ['/usr/bin/env', '-i', '-C', workingDirectory, ...variables, ...entrypoint, ...command]];
   }
 
   private onHost({ command, mounts }: ContainerSpec): [string, string[]] {
@@ -155,7 +178,10 @@ export class ContainerHost {
 
   private firstProcess(name: string): number {
     const pid = this.running.get(name)?.pid as number;
-    return Number(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'));
+    const first = Number(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'));
+    // An empty list reads as 0, and a signal to 0 would reach the whole process group of this test.
+    if (!(first > 1)) throw new Error(`the container ${name} has no process`);
+    return first;
   }
 }
 

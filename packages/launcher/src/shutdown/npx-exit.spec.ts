@@ -16,6 +16,7 @@ it.each([
 
 describe('when the parent process ends', () => {
   const { ppid, channel } = process;
+  const { isTTY } = process.stdout;
   const set = (name: string, value: unknown) => Object.defineProperty(process, name, { value, configurable: true });
   beforeEach(() => {
     jest.useFakeTimers();
@@ -28,6 +29,7 @@ describe('when the parent process ends', () => {
     jest.restoreAllMocks();
     set('channel', channel);
     set('ppid', ppid);
+    process.stdout.isTTY = isTTY;
   });
 
   it.each([
@@ -41,6 +43,23 @@ describe('when the parent process ends', () => {
     expect(stop).not.toHaveBeenCalled();
 
     set('ppid', 1);
+    jest.advanceTimersByTime(10_000);
+    expect(stop).toHaveBeenCalledTimes(times);
+    cancel();
+  });
+
+  it.each([
+    ['under nohup', 0, false],
+    ['in the terminal', 1, true],
+  ])('a hangup of npx %s stops the server %d times', (_where, times, isTerminal) => {
+    jest.replaceProperty(process, 'env', { npm_lifecycle_event: 'npx', npm_lifecycle_script: 'mqbroker' });
+    process.stdout.isTTY = isTerminal;
+    const stop = jest.fn();
+    const cancel = onNpxExit('mqbroker', stop);
+
+    set('ppid', 1);
+    jest.advanceTimersToNextTimer();
+    process.emit('SIGHUP');
     jest.advanceTimersByTime(10_000);
     expect(stop).toHaveBeenCalledTimes(times);
     cancel();

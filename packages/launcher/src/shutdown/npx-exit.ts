@@ -7,7 +7,7 @@ const POLL_MS = 200;
 /**
  * Calls `stop` once if `npx` has started this process as `command`, and has ended. npm runs a command through `sh -c`
  * and forwards signals only to that shell, which may end without passing them on. Does nothing in a process that was
- * started in any other way, which is expected to outlive its parent.
+ * started in any other way, which is expected to outlive its parent, or if a hangup ends `nohup npx`.
  */
 export function onNpxExit(command: string, stop: () => void): Cancel {
   // A process with an IPC channel is a child of one of our own programs, and already ends with it.
@@ -22,12 +22,24 @@ export function onNpxExit(command: string, stop: () => void): Cancel {
   const hasEnded = (): boolean =>
     wasOrphaned || process.ppid !== parent || !exists(parent) || (isUnderShell && hasOtherParent(parent, npm));
 
+  let hadEnded = false;
   const timer = setInterval(() => {
-    if (!hasEnded()) return;
-    clearInterval(timer);
-    stop();
+    // Waiting for one more poll lets a hangup that has ended npm reach its listener below.
+    if (hadEnded) {
+      cancel();
+      stop();
+    }
+    hadEnded = hasEnded();
   }, POLL_MS).unref();
-  return () => clearInterval(timer);
+  const cancel = (): void => clearInterval(timer);
+
+  // Node.js undoes `nohup`, so npm ends when the terminal closes. The same signal reaches this process, and the only
+  // trace of `nohup` is that the output is not the terminal.
+  if (!process.stdout.isTTY) process.on('SIGHUP', cancel);
+  return () => {
+    cancel();
+    process.off('SIGHUP', cancel);
+  };
 }
 
 /**

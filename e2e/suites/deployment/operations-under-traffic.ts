@@ -139,7 +139,7 @@ export function proceduresUnderTraffic(): void {
     const build = [join(E2E_ROOT, '../tools/distribution/build.mjs'), '--out', directory, '--skip-packages'];
     await mustRun(process.execPath, build, { limitMs: 60_000 });
     configure(join(directory, 'batonmq/conf/controller/cluster-3n-independent'));
-    sandbox = await Sandbox.open(join(directory, 'batonmq'));
+    sandbox = await Sandbox.open(join(directory, 'batonmq'), { hasReadOnlyConfiguration: true });
     await run('mkdir -p data; mount -t tmpfs -o size=2g tmpfs data');
     await run(block('Start the practice cluster').replace('mqnamesrv', 'mqnamesrv -c $CONF/namesrv.conf'));
     await run('start mqproxy proxy');

@@ -79,9 +79,9 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
   });
   beforeEach(async () => {
     sent.length = 0;
-    // updateBrokerConfig in an earlier case has rewritten the files.
+    // An earlier case has edited the files.
     cpSync(join(ROOT, 'deploy/conf'), join(directory, 'batonmq/conf'), { recursive: true });
-    sandbox = await Sandbox.open(join(directory, 'batonmq'));
+    sandbox = await Sandbox.open(join(directory, 'batonmq'), { hasReadOnlyConfiguration: true });
     await run('rm -rf backup; mkdir -p data; mount -t tmpfs -o size=2g tmpfs data');
     // Java cannot detect its address if there is only a loopback interface.
     await run("printf 'brokerIP1=127.0.0.1\\nbrokerIP2=127.0.0.1\\n' >>$CONF/broker-n1.conf");
@@ -102,7 +102,7 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
   it('recovers from a full disk and a lost quorum, and retires the group', async () => {
     await run('fallocate -l 100m data/filler; mount -o remount,size=$(($(du -sk data | cut -f1) * 100 / 95))k data');
     await until(DOCTOR, /30911 is 9\d % full/);
-    await follow('Full disk');
+    expect(await follow('Full disk')).toContain('a restart undoes this change');
     // Nothing has expired, so only a larger volume helps.
     await until(`${SEND} rejected`, /code 14/);
     await run('rm data/filler; mount -o remount,size=2g data');

@@ -51,7 +51,7 @@ export class JavaInstallation {
     await mustRun(process.execPath, build, { limitMs: 60_000 });
     const home = join(directory, 'batonmq');
     await writeStartScripts(join(home, 'java'));
-    return new JavaInstallation(await Sandbox.open(home), home);
+    return new JavaInstallation(await Sandbox.open(home, { hasReadOnlyConfiguration: true }), home);
   }
 
   /** Runs commands in the shell of the operations manual, whose functions then refer to `pair`. */

@@ -1,4 +1,11 @@
-import { textOf, type Host, type HostTls, type TlsClientOptions, type TlsServerOptions } from '@batonmq/host';
+import {
+  HostError,
+  textOf,
+  type Host,
+  type HostTls,
+  type TlsClientOptions,
+  type TlsServerOptions,
+} from '@batonmq/host';
 import {
   hasLegacyEncryption,
   certificateExpiryMs,
@@ -43,7 +50,7 @@ export class ConfiguredTls implements HostTls {
 
   /**
    * Checks the keys, and reads the files that they name.
-   * @throws ConfigError CONFIG_INVALID if a file is missing, or verification is requested but cannot be performed
+   * @throws ConfigError CONFIG_INVALID if verification is requested but cannot be performed; HostError FILE_NOT_FOUND
    */
   static load(host: TlsHost, config: NetworkConfig): ConfiguredTls {
     const policy = tlsPolicyOf(config);
@@ -238,6 +245,6 @@ class CertificateFiles {
     if (path === undefined) return undefined;
     const bytes = this.host.files.readAll(path);
     if (bytes !== undefined) return bytes.toString('latin1');
-    throw new ConfigError('CONFIG_INVALID', `${key}: there is no file ${path}`, { key, found: path });
+    throw new HostError('FILE_NOT_FOUND', `${key}: there is no file ${path}`);
   }
 }

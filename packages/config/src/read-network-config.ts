@@ -16,7 +16,7 @@ const SWITCHES = [
 
 /**
  * Parses the {@link networkConfig} keys, merged with those in `tls.config.file`.
- * @throws ConfigError CONFIG_INVALID for conflicting or misspelt TLS keys or a missing file; CONFIG_BAD_VALUE,
+ * @throws ConfigError CONFIG_INVALID for conflicting or misspelt TLS keys; CONFIG_BAD_VALUE, CONFIG_NOT_FOUND,
  * CONFIG_UNREADABLE
  */
 export function readNetworkConfig(
@@ -42,7 +42,7 @@ export function readNetworkConfig(
   const path = main['tls.config.file'];
   if (host.files.stat(path) === undefined) {
     if (path === '' || path === networkConfig.keys['tls.config.file'].fallback) return withClientDefault(main, own);
-    throw new ConfigError('CONFIG_INVALID', `tls.config.file: there is no file ${path}`, {
+    throw new ConfigError('CONFIG_NOT_FOUND', `tls.config.file: there is no file ${path}`, {
       key: 'tls.config.file',
       found: path,
     });

@@ -86,7 +86,6 @@ describe('TLS from configuration keys', () => {
     ['tls.server.mode', 'tls.server.mode=permissive\ntls.config.file=/tls'],
     ['tls.enable', 'useTLS=false\ntls.config.file=/tls'],
     ['tls.enable', 'useTLS=false\ntls.enable=true'],
-    ['tls.config.file', 'tls.config.file=/nowhere'],
     ['tls.server.certPath', 'tls.server.certPath=/cert'],
     ['tls.server.keyPath', 'tls.server.keyPath=/key'],
     ['tls.server.need.client.auth', 'tls.server.need.client.auth=require'],
@@ -126,7 +125,11 @@ describe('TLS from configuration keys', () => {
 
   it('without a certificate there is no TLS; a missing file stops the start', () => {
     expect(setUp('tls.test.mode.enable=false').tls.server().certificate).toBeUndefined();
-    expect(() => setUp(PAIR)).toThrow(expect.objectContaining({ code: 'CONFIG_INVALID', key: 'tls.server.certPath' }));
+    expect(() => setUp(PAIR)).toThrow(expect.objectContaining({ code: 'FILE_NOT_FOUND' }));
+    expect(() => setUp(PAIR)).toThrow('tls.server.certPath: there is no file /cert');
+    expect(() => setUp('tls.config.file=/nowhere')).toThrow(
+      expect.objectContaining({ code: 'CONFIG_NOT_FOUND', key: 'tls.config.file' }),
+    );
   });
 
   it('reloads a key pair once both files have changed, and keeps it if they are deleted', () => {

@@ -1,3 +1,4 @@
+import os from 'node:os';
 import { errorFields } from '@batonmq/host';
 import { isJournal } from './log/journal';
 
@@ -10,19 +11,23 @@ const PERMANENT_CODES = [
   'BAD_OPTION',
   'CONFIG_BAD_VALUE',
   'CONFIG_INVALID',
-  'CONFIG_NOT_FOUND',
   'CONFIG_UNREADABLE',
-  // Node.js also reports a directory that it cannot create on a read-only file system as missing.
-  'FILE_NOT_FOUND',
   'FORMAT_UNKNOWN',
   'PEERS_CHANGED',
   'STORE_UNSUPPORTED',
 ];
-const PERMANENT_SYSTEM_CODES = ['EACCES', 'EROFS'];
+
+/**
+ * A wrong path or owner causes these, but so does a file system that is not mounted yet. They are therefore permanent
+ * only after the machine's boot, when no mount is expected any more.
+ */
+const INACCESSIBLE_CODES = ['CONFIG_NOT_FOUND', 'EACCES', 'EROFS'];
+const BOOT_SECONDS = 300;
 
 /**
  * The exit code after a failed start: 78 for a systemd service whose start can never succeed as it is configured, and
- * otherwise 1. Any failure that is not known to be permanent, such as a port in use or a full disk, is worth a retry.
+ * otherwise 1. Any failure that is not known to be permanent, such as a port in use, a full disk or a certificate that
+ * has not been issued yet, is worth a retry.
  */
 export function failureCode(error: unknown): number {
   const isService = process.env['SYSTEMD_EXEC_PID'] === String(process.pid) || isJournal(2);
@@ -32,5 +37,7 @@ export function failureCode(error: unknown): number {
 function isPermanent(error: unknown): boolean {
   const { code = '', systemCode } = errorFields(error);
   if (code === 'CHILD_FAILED') return isPermanent((error as Error).cause);
-  return systemCode === undefined ? PERMANENT_CODES.includes(code) : PERMANENT_SYSTEM_CODES.includes(systemCode);
+  const reason = systemCode ?? code;
+  if (INACCESSIBLE_CODES.includes(reason)) return os.uptime() > BOOT_SECONDS;
+  return PERMANENT_CODES.includes(reason);
 }

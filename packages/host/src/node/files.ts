@@ -30,6 +30,17 @@ function attempt<T>(what: string, path: string, call: () => T): T {
   }
 }
 
+function makeDirs(path: string): void {
+  try {
+    fs.mkdirSync(path, { recursive: true });
+  } catch (error) {
+    // The recursive call also reports a read-only file system as ENOENT. The plain one gives the real reason.
+    if (codeOf(error) !== 'ENOENT' || dirname(path) === path) throw error;
+    makeDirs(dirname(path));
+    fs.mkdirSync(path);
+  }
+}
+
 function hostError(what: string, path: string, cause: unknown): HostError {
   const code = codeOf(cause);
   if (code === 'ENOSPC' || code === 'EDQUOT') {
@@ -193,7 +204,7 @@ export class NodeFiles implements Files {
   }
 
   makeDirs(path: string): void {
-    attempt('make directory', path, () => fs.mkdirSync(path, { recursive: true }));
+    attempt('make directory', path, () => makeDirs(path));
   }
 
   checkWritable(path: string): void {

@@ -102,12 +102,14 @@ await create(
     prefix,
     gzip: true,
     portable: true,
+    filter: (path) => path === '.' || contents.includes(path.split('/')[1]),
     // Windows has no executable bit to copy.
     onWriteEntry: (entry) => {
-      if (entry.path.startsWith('bin/')) entry.stat.mode |= 0o755;
+      if (entry.path.startsWith('./bin/')) entry.stat.mode |= 0o755;
     },
   },
-  contents,
+  // Without an entry for the directory itself, a strict umask of root would close it to the services' user.
+  ['.'],
 );
 console.log(`${home}\n${tarball}`);
 

@@ -37,7 +37,8 @@ export class ServerProcess {
     readonly port: number,
     readonly directory: string,
     private keys: Keys,
-    private readonly place = LOOPBACK,
+    /** A change takes effect at the next start. */
+    public place = LOOPBACK,
   ) {
     mkdirSync(directory, { recursive: true });
   }

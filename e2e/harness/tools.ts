@@ -11,6 +11,10 @@ export type Tool =
   | 'prometheus'
   | 'buildah'
   | 'systemd'
+  | 'cgroup2'
+  | 'loop'
+  | 'ext4'
+  | 'xfs'
   | 'keepalived'
   | 'haproxy'
   | 'helm'
@@ -33,7 +37,19 @@ const PROBES: Record<
   python: { command: 'python3', args: ['-m', 'venv', '-h'], wanted: 'Python 3 with venv (python3)' },
   prometheus: { command: 'prometheus', args: ['--version'], wanted: 'Prometheus (prometheus)' },
   buildah: { command: 'buildah', args: ['--version'], wanted: 'buildah' },
-  systemd: { command: 'systemd-analyze', args: ['--version'], wanted: 'systemd-analyze' },
+  systemd: { command: 'systemd-nspawn', args: ['--version'], wanted: 'systemd-nspawn (systemd-container)' },
+  cgroup2: {
+    command: 'sh',
+    args: ['-c', 'test -w "$(findmnt -n -f -t cgroup2 -o TARGET)"'],
+    wanted: 'writable cgroup2',
+  },
+  loop: { command: 'sh', args: ['-c', 'test -w "$(losetup --find)"'], wanted: 'right to use a loop device' },
+  ext4: { command: 'mkfs.ext4', args: ['-V'], wanted: 'mkfs.ext4 (e2fsprogs)' },
+  xfs: {
+    command: 'sh',
+    args: ['-c', 'xfs_io -V && { grep -w xfs /proc/filesystems || modinfo xfs; }'],
+    wanted: 'XFS (xfsprogs, and support in the kernel)',
+  },
   keepalived: { command: 'keepalived', args: ['--version'], wanted: 'keepalived' },
   haproxy: { command: 'haproxy', args: ['-v'], wanted: 'HAProxy (haproxy)' },
   helm: { command: 'helm', args: ['version'], wanted: 'Helm (helm; `.ci/install` gets it with micromamba)' },

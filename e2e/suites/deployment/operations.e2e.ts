@@ -103,6 +103,7 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
     await run('fallocate -l 100m data/filler; mount -o remount,size=$(($(du -sk data | cut -f1) * 100 / 95))k data');
     await until(DOCTOR, /30911 is 9\d % full/);
     expect(await follow('Full disk')).toContain('a restart undoes this change');
+    await run('for n in n0 n1; do echo fileReservedTime=24 >>$CONF/broker-$n.conf; done');
     // Nothing has expired, so only a larger volume helps.
     await until(`${SEND} rejected`, /code 14/);
     await run('rm data/filler; mount -o remount,size=2g data');

@@ -107,8 +107,8 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
     // Nothing has expired, so only a larger volume helps.
     await until(`${SEND} rejected`, /code 14/);
     await run('rm data/filler; mount -o remount,size=2g data');
-    // Until a send succeeds, doctor reports the failed ones for a minute, which is as long as its grace period.
-    await sendAndReadAll();
+    // Until sends succeed, doctor reports the failed ones for a minute, which is as long as its grace period.
+    await until(`${DOCTOR} --probe`, /: 0 problems/);
     await followAndCheck('Full disk');
 
     await followAndCheck('Damaged disk');

@@ -96,7 +96,7 @@ interopSuite('the systemd page', ['namespaces', 'systemd', 'cgroup2'], () => {
     const { inSync } = await group();
     replicas = [...inSync].sort((a, b) => a.brokerId - b.brokerId).map(({ brokerAddress }) => machineAt(brokerAddress));
     await operate(replicas.map((machine, index) => `ln -s ${machine} machines/n${index}`).join('\n'));
-    expect(await machines.run('1', 'find /var/lib/batonmq -mindepth 1 ! -empty -perm /o=rwx')).toBe('');
+    expect(await machines.run('1', 'find /var/lib/batonmq -mindepth 1 ! -type l -perm /o=rwx')).toBe('');
     expect(await machines.run('1', 'systemd-analyze verify --man=no /etc/systemd/system/batonmq-*.service')).toBe('');
   });
 

@@ -22,6 +22,10 @@ export const QUESTIONS = {
     'run with docker compose': ['deployment/docker.html'],
     'enable TLS': ['operations/tls.html'],
     'graceful shutdown': ['applications/send-and-consume.html#graceful-shutdown-and-locks'],
+    'how do I read old messages again': ['operations/everyday-tasks.html#reset-offsets'],
+    'how to purge a queue': ['operations/everyday-tasks.html#reset-offsets'],
+    'where are the logs': ['deployment/configuration.html', 'operations/troubleshooting.html#troubleshooting'],
+    'how do I set a password': ['operations/access-control.html'],
     'where is my message': ['operations/troubleshooting.html#where-is-my-message'],
   },
   zh: {
@@ -37,6 +41,8 @@ export const QUESTIONS = {
     如何保证消息顺序: ['zh/applications/send-and-consume.html#顺序消息'],
     消息堆积: ['zh/operations/troubleshooting.html#消息堆积'],
     消息积压: ['zh/operations/troubleshooting.html#消息堆积'],
+    日志在哪里: ['zh/deployment/configuration.html', 'zh/operations/troubleshooting.html#故障排查'],
+    主节点挂了会丢消息吗: ['zh/start/concepts.html#为什么', 'zh/evaluation/durability.html'],
     优雅停机: ['zh/applications/send-and-consume.html#优雅停机与队列锁'],
   },
 };

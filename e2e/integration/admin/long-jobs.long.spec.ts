@@ -1,11 +1,16 @@
 import { Admin } from '@batonmq/admin';
 import { Consumer, Producer, SimpleConsumer } from '@batonmq/client';
+import { codeOf } from '@batonmq/host';
 import { SimulatedCluster } from '@batonmq/testing';
 import { settle } from '../support/traffic';
 
 const topic = 'videos';
 const group = 'encoders';
 const READING_INTERVAL_MS = 10_000;
+
+function ignoreStop(error: unknown): void {
+  if (codeOf(error) !== 'STOPPED') throw error;
+}
 
 /** Starts workers that can run many jobs at once. Each job takes the time that its message names. */
 async function startWorkers(kind: 'pull' | 'pop') {
@@ -24,12 +29,21 @@ async function startWorkers(kind: 'pull' | 'pop') {
     }
   }
 
-  if (kind === 'pull') {
-    await settle(cluster, new Consumer({ ...options, group, topic, concurrency: 64 }, work).start());
-  } else {
-    const consumer = new SimpleConsumer({ ...options, group, topic, invisibleMs: 3_600_000 });
+  async function deploy(): Promise<Consumer | SimpleConsumer> {
+    const consumer =
+      kind === 'pull'
+        ? new Consumer({ ...options, group, topic, concurrency: 64 }, work)
+        : new SimpleConsumer({ ...options, group, topic, invisibleMs: 3_600_000 });
     await settle(cluster, consumer.start());
-    void keepPopping(consumer);
+    if (consumer instanceof SimpleConsumer) void keepPopping(consumer).catch(ignoreStop);
+    return consumer;
+  }
+
+  let deployed = await deploy();
+  async function redeploy(): Promise<void> {
+    await settle(cluster, deployed.stop());
+    await world.run(300_000);
+    deployed = await deploy();
   }
 
   const producer = new Producer(options);
@@ -50,7 +64,7 @@ async function startWorkers(kind: 'pull' | 'pop') {
     ...(await watch(READING_INTERVAL_MS, jobMs)),
     ...(await watch(durationMs)),
   ];
-  return { world, watch, watchOneJob };
+  return { world, watch, watchOneJob, redeploy };
 }
 
 describe.each(['pull', 'pop'] as const)('%s workers that have finished a long job', (kind) => {
@@ -67,6 +81,13 @@ describe.each(['pull', 'pop'] as const)('%s workers that have finished a long jo
     expect(await watchOneJob(600_000)).toEqual(['group-stuck']);
     await world.run(1_800_000);
     expect(await watchOneJob(600_000)).toEqual([]);
+  });
+
+  it('raise nothing after they have been offline', async () => {
+    const { watchOneJob, redeploy } = await startWorkers(kind);
+    await watchOneJob(100_000, 120_000);
+    await redeploy();
+    expect(await watchOneJob(100_000)).toEqual([]);
   });
 
   it('are reported when a job takes far longer', async () => {

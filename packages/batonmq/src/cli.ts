@@ -10,6 +10,9 @@ import { onNpxExit, version } from '@batonmq/launcher';
 import { NAMESRV_PORT } from './development-settings';
 import { Up, type UpOptions } from './up/up';
 
+/** How the user runs `up`, by the npm script that has started the demo. */
+const UP_COMMANDS: Readonly<Record<string, string>> = { demo: 'npm start', npx: 'npx batonmq up' };
+
 interface CommonOptions {
   readonly dir?: string;
   readonly keep?: boolean;
@@ -98,7 +101,7 @@ async function demo(options: CommonOptions & { readonly failovers: number }): Pr
     return isSuccessful(result, failovers) ? 0 : 1;
   };
   const code = await runUntilSignal(work, () => run.stop(), cleanUp);
-  const command = process.env['npm_lifecycle_event'] === 'demo' ? 'npm start' : 'batonmq up';
+  const command = UP_COMMANDS[process.env['npm_lifecycle_event'] ?? ''] ?? 'batonmq up';
   if (code === 0 && !options.json) {
     process.stdout.write(`\nNext: "${command}" keeps a cluster running, with a web console, for your own clients.\n`);
   }

@@ -6,6 +6,8 @@ export interface Flag<T> {
   readonly definition: string;
   readonly description: string;
   readonly required: boolean;
+  /** Whether the values of a repeated option are joined with commas. Otherwise the last one applies. */
+  readonly isList?: boolean;
   /** @param text true for a flag without a value */
   read(text: string | true | undefined): T;
 }
@@ -24,6 +26,15 @@ export const text = (definition: string, description: string): Flag<string | und
   description,
   required: false,
   read: (value) => (value === true ? undefined : value),
+});
+
+/** Names that are separated by commas, semicolons or spaces. The option can be repeated. */
+export const list = (definition: string, description: string): Flag<string[]> => ({
+  definition,
+  description,
+  required: false,
+  isList: true,
+  read: (value) => (typeof value === 'string' ? value.split(/[;,\s]/).filter(Boolean) : []),
 });
 
 export const requiredText = (definition: string, description: string): Flag<string> => ({

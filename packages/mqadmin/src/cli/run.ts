@@ -6,7 +6,7 @@ import type { View } from '../output/view';
 import { accessOf, environmentOf, type Access, type AccessFlags } from '@batonmq/admin-node';
 import { confirm } from './confirmation';
 import { ExitCode, exitCodeOf } from './exit-code';
-import type { Flags } from './flags';
+import type { Flag, Flags } from './flags';
 import type { Context, Subcommand } from './subcommand';
 
 /** Receives standard output and standard error. The text includes its newlines. */
@@ -147,9 +147,9 @@ function parserOf(name: string, description: string, command: Subcommand, stream
       writeErr: (text) => streams.error(text),
       outputError: (text, write) => write(text.replace(/^error: /, 'mqadmin: ')),
     });
-  for (const { definition, description: what, required } of Object.values(command.flags)) {
-    if (isPositional(definition)) program.argument(definition, what);
-    else program.addOption(new Option(definition, what).makeOptionMandatory(required));
+  for (const one of Object.values(command.flags)) {
+    if (isPositional(one.definition)) program.argument(one.definition, one.description);
+    else program.addOption(optionOf(one));
   }
   program
     .option(
@@ -169,6 +169,11 @@ function parserOf(name: string, description: string, command: Subcommand, stream
     program.option('--dry-run', 'only print what would be done').option('-y, --yes', 'skip the confirmation');
   }
   return program;
+}
+
+function optionOf({ definition, description, required, isList }: Flag<unknown>): Option {
+  const option = new Option(definition, description).makeOptionMandatory(required);
+  return isList === true ? option.argParser((value, earlier = '') => `${earlier},${value}`) : option;
 }
 
 const takesArguments = ({ flags }: Subcommand): boolean =>

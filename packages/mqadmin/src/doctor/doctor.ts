@@ -1,5 +1,5 @@
 import type { ClusterReport, DoctorReport, Finding, ReleaseUse } from '@batonmq/admin';
-import { text, integerOr, flag } from '../cli/flags';
+import { text, integerOr, flag, list } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { counted } from '../output/counted';
 import type { View } from '../output/view';
@@ -7,11 +7,11 @@ import type { View } from '../output/view';
 export const doctor = subcommand({
   flags: {
     onlyCluster: text('-c, --cluster <name>', 'the cluster to check (default: each in turn)'),
-    brokerNames: text('-b, --brokerNames <list>', 'replica groups that must exist, comma-separated'),
+    brokerNames: list('-b, --brokerNames <list>', 'replica groups that must exist, comma-separated'),
     controllerAddress: text('-a, --controllerAddress <list>', 'controllers (default: from the broker configuration)'),
-    proxyAddress: text('--proxyAddress <list>', 'remoting ports of the proxies to check, host:port;host:port'),
+    proxyAddress: list('--proxyAddress <list>', 'remoting ports of the proxies to check, host:port;host:port'),
     probe: flag('--probe', 'also send and read a test message for each replica group, directly and through each proxy'),
-    failOn: text('--fail-on <kinds>', 'kinds of warning that count as problems, such as no-consumers,group-stuck'),
+    failOn: list('--fail-on <kinds>', 'kinds of warning that count as problems, such as no-consumers,group-stuck'),
     gracePeriod: integerOr(
       10,
       '--grace-period <seconds>',
@@ -24,10 +24,10 @@ export const doctor = subcommand({
   ): Promise<View> {
     const reports = await admin.doctorByCluster({
       gracePeriodMs: gracePeriod * 1000,
-      brokerNames: listOf(brokerNames),
-      proxies: listOf(proxyAddress),
+      brokerNames,
+      proxies: proxyAddress,
       probe,
-      failOn: listOf(failOn),
+      failOn,
     });
     if (onlyCluster !== undefined && reports[0]?.checked.replicaGroups === 0) {
       printNote(`mqadmin: found no broker of the cluster ${onlyCluster} (mqadmin clusterList shows the clusters)`);
@@ -50,7 +50,7 @@ const entriesOf = ({ findings, warnings, notChecked }: DoctorReport): object[] =
     severity,
     evidence,
   })),
-  ...warnings.map(({ kind, what, why, remedy }) => ({ kind, what, why, remedy, isWarning: true })),
+  ...warnings.map(({ kind, what, why, remedy, commands }) => ({ kind, what, why, remedy, commands, isWarning: true })),
   ...notChecked.map(({ what, why, remedy }) => ({ what, why, remedy, isWarning: true, isNotChecked: true })),
 ];
 
@@ -69,8 +69,6 @@ function reportLines(report: ClusterReport): string[] {
     summaryOf(report),
   ];
 }
-
-const listOf = (list = ''): string[] => list.split(/[;,\s]/).filter(Boolean);
 
 const linesOf = ({ what, why, remedy, section, evidence }: Finding, mark: string, label: string): string[] => [
   `${mark} ${what}`,

@@ -24,6 +24,11 @@ const offsetTable = (moved: readonly (MessageQueue & { offset: number })[]): Vie
     '#offset': ({ offset }) => offset,
   });
 
+function targetText(to: number | 'end'): string {
+  if (to === 'end') return 'the end';
+  return to === 0 ? 'the beginning' : timeText(to);
+}
+
 async function resetAll(
   { admin, confirmAction }: Context,
   selector: BrokerSelector,
@@ -32,9 +37,8 @@ async function resetAll(
   to: number | 'end',
 ): Promise<View> {
   const plan = await admin.offsets.planReset(group, topic, to, selector);
-  const where = to === 'end' ? 'the end' : timeText(to);
   await confirmAction(
-    `reset the offsets of the group ${group} in ${topic} to ${where}; it is ${counted(plan.lag, 'message')} behind now`,
+    `reset the offsets of the group ${group} in ${topic} to ${targetText(to)}; it is ${counted(plan.lag, 'message')} behind now`,
   );
   return offsetTable(await plan.apply());
 }

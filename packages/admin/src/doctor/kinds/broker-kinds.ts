@@ -109,7 +109,7 @@ export const BROKER_KINDS = {
   },
   'settings-differ': {
     severity: 'minor',
-    section: 'other-findings',
+    section: 'losses-and-traps',
     what: 'the replicas of {name} differ in {key}: {settings}',
     why: '{impact}',
     remedy:

@@ -1,5 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { QueueTrend } from '@batonmq/protocol';
+import { LRUCache } from 'lru-cache';
 import type { ClientRegistry } from '../clients/client-registry';
 import type { PopSubscriptions } from '../clients/pop-subscriptions';
 import type { SubscriptionGroups } from '../groups/subscription-groups';
@@ -18,6 +19,8 @@ const STEPS_PER_SAMPLE = 1000;
 const MAX_WAITING_QUEUES = 100_000;
 /** Beyond this many remembered backlogs, further topics get a short history. */
 const MAX_BACKLOGS = 500_000;
+/** The group that has been offline for the longest time makes room. */
+const MAX_OFFLINE_GROUPS = 1000;
 
 /** A pop consumer may work on one batch for its whole invisible time before it asks for the next. */
 const USUAL_POP_WAIT_MS = 30_000;
@@ -67,6 +70,8 @@ export interface ConsumerWaitDeps {
  */
 export class ConsumerWaits {
   private groups = new Map<string, GroupWaits>();
+  /** A worker is as slow as before after its redeployment, and after this broker has been a slave for a while. */
+  private readonly offline = new LRUCache<string, UsualWait>({ maxSize: MAX_OFFLINE_GROUPS, sizeCalculation: () => 1 });
   private round: Iterator<void> | undefined;
   private nowMs = 0;
   /** How many more queues the present round may keep. */
@@ -142,7 +147,7 @@ export class ConsumerWaits {
   }
 
   clear(): void {
-    this.groups.clear();
+    this.replaceGroups(new Map());
     this.round = undefined;
   }
 
@@ -155,12 +160,20 @@ export class ConsumerWaits {
     this.historyRoom = MAX_BACKLOGS;
     for (const group of new Set([...registered, ...popSubscriptions.reportedGroups()])) {
       const before = this.groups.get(group);
-      const waits: GroupWaits = { topics: new Map(), longestMs: 0, usual: before?.usual ?? new UsualWait() };
+      const usual = before?.usual ?? this.offline.get(group) ?? new UsualWait();
+      const waits: GroupWaits = { topics: new Map(), longestMs: 0, usual };
       for (const topic of this.topicsOf(group)) {
         if (this.room > 0) yield* this.visitTopic(group, topic, waits, before?.topics.get(topic));
       }
       groups.set(group, waits);
       yield;
+    }
+    this.replaceGroups(groups);
+  }
+
+  private replaceGroups(groups: Map<string, GroupWaits>): void {
+    for (const [group, { usual }] of this.groups) {
+      if (!groups.has(group) && usual.ms > 0) this.offline.set(group, usual);
     }
     this.groups = groups;
   }

@@ -12,16 +12,18 @@ const PERMANENT_CODES = [
   'CONFIG_BAD_VALUE',
   'CONFIG_INVALID',
   'CONFIG_UNREADABLE',
+  'ENOTDIR',
   'FORMAT_UNKNOWN',
+  'HA_IDENTITY_MISMATCH',
   'PEERS_CHANGED',
   'STORE_UNSUPPORTED',
 ];
 
 /**
- * A wrong path or owner causes these, but so does a file system that is not mounted yet. They are therefore permanent
- * only after the machine's boot, when no mount is expected any more.
+ * A wrong path, owner or file size causes these, but so does a file system that is not mounted yet. They are therefore
+ * permanent only after the machine's boot, when no mount is expected any more.
  */
-const INACCESSIBLE_CODES = ['CONFIG_NOT_FOUND', 'EACCES', 'EROFS'];
+const INACCESSIBLE_CODES = ['CONFIG_NOT_FOUND', 'EACCES', 'EROFS', 'STORE_CORRUPT'];
 const BOOT_SECONDS = 300;
 
 /**

@@ -148,9 +148,9 @@ export async function findBrokers(rpc: AdminRpc, selector: BrokerSelector, topic
     });
   }
   if (selected.length === 0) {
-    const wanted = brokerName === undefined ? `cluster ${cluster ?? ''}` : `broker ${brokerName}`;
+    const wanted = brokerName === undefined ? `cluster ${cluster ?? ''} with a broker` : `broker ${brokerName}`;
     const known = new Set(brokers.map((one) => (brokerName === undefined ? one.cluster : one.brokerName)));
-    throw new ClientError('NOT_FOUND', `there is no ${wanted} with a broker; there are: ${[...known].join(', ')}`);
+    throw new ClientError('NOT_FOUND', `there is no ${wanted}; there are: ${[...known].join(', ')}`);
   }
 
   return selected.sort((a, b) => compare(a.brokerName, b.brokerName) || a.brokerId - b.brokerId);

@@ -1,3 +1,4 @@
+import { ClientError } from '@batonmq/admin';
 import { emptyWithoutBrokers } from '../cli/absence';
 import { text, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
@@ -27,7 +28,10 @@ async function oneGroup(
     connection: _connection,
     ...total
   } = await admin.lag.of(group, { topic, cluster, withOwners: withClients });
-  if (queues.length === 0) printNote(`mqadmin: the group ${group} has no offsets yet, so its lag is unknown`);
+  if (queues.length === 0) {
+    await expectFullAnswer(admin, topic, cluster);
+    printNote(`mqadmin: the group ${group} has no offsets yet, so its lag is unknown`);
+  }
   const rows = withClients ? queues.map((queue) => ({ ...queue, client: queue.client ?? 'N/A' })) : queues;
   type Row = (typeof rows)[number];
   const { lines } = table(rows, {
@@ -51,6 +55,22 @@ async function oneGroup(
       `Consume Inflight Total: ${total.inflight}`,
     ],
   };
+}
+
+/** A monitor must not read a missing topic, or a replica group that is down, as a lag of 0. */
+async function expectFullAnswer(
+  admin: Context['admin'],
+  topic: string | undefined,
+  cluster: string | undefined,
+): Promise<void> {
+  if (topic !== undefined) await admin.topics.route(topic);
+  const clusters = cluster === undefined ? [...(await admin.registeredClusters()).keys()] : [cluster];
+  const coverages = await Promise.all(clusters.map((name) => admin.coverageOf(name)));
+  const missed = coverages.flatMap((one) => one.missed);
+  if (missed.length === 0) return;
+  throw new ClientError('REQUEST_FAILED', `the lag is unknown, because there is no master of ${missed.join(', ')}`, {
+    hint: 'run mqadmin doctor',
+  });
 }
 
 async function allGroups(context: Context, cluster: string | undefined): Promise<View> {

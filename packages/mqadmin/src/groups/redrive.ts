@@ -1,3 +1,4 @@
+import { ClientError } from '@batonmq/admin';
 import { brokerWait } from '../cli/broker-wait';
 import { integer, requiredText, text } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
@@ -17,6 +18,9 @@ export const redriveDeadLetters = subcommand({
     const { admin } = context;
     await brokerWait(context).forRegistration({ topic: `%DLQ%${group}` });
     const redriven = await admin.deadLetters.redrive(group, { max, topic });
+    if (redriven === 0 && !(await admin.groups.exists(group))) {
+      throw new ClientError('NOT_FOUND', `no master has the group ${group}`);
+    }
     return done([
       `redrove ${counted(redriven, 'dead letter')} of the group ${group}; ${await admin.deadLetters.count(group)} remain`,
     ]);

@@ -1,10 +1,11 @@
 import { Admin } from '@batonmq/admin';
-import { LiteConsumer, NonRetryableError, Producer } from '@batonmq/client';
+import { Consumer, LiteConsumer, NonRetryableError, Producer } from '@batonmq/client';
 import { RequestCode } from '@batonmq/remoting';
 import type { SimulatedCluster } from '@batonmq/testing';
 import { TieredGroup } from '../broker-tiered/tiered-group';
 import { clientFixture } from '../support/client-fixture';
 import { PopScenario } from '../support/pop-scenario';
+import { A, B, RelayedCluster } from '../support/relayed-cluster';
 import { settle } from '../support/traffic';
 
 const DRAINED: string[] = [];
@@ -13,7 +14,7 @@ function observer(cluster: SimulatedCluster) {
   const admin = new Admin({ host: cluster.client('observer'), nameServers: cluster.namesrvAddress });
   async function owed(afterMs = 6000, address = cluster.master!.address) {
     await cluster.world.run(afterMs);
-    return settle(cluster, admin.brokers.owedMessages(address));
+    return settle(cluster, admin.owedMessagesOf(address));
   }
   async function waits(afterMs?: number, address?: string): Promise<string[]> {
     const { backlogs, pending } = await owed(afterMs, address);
@@ -95,6 +96,48 @@ describe('groups that pull', () => {
     expect(await waits()).toEqual(['1 billing Orders']);
     expect(await owed()).toMatchObject({ broadcastingGroups: ['caches'], topicsWithoutReaders: [] });
   });
+});
+
+it('owes an offline group a topic that it has read only on another replica group, until it is deleted here', async () => {
+  const relayed = await RelayedCluster.start();
+  const { cluster } = relayed;
+  const a = relayed.master(A).address;
+  const b = relayed.master(B).address;
+  const { waits } = observer(cluster);
+  const client = { host: cluster.client('application'), nameServers: cluster.namesrvAddress };
+  const admin = new Admin(client);
+  const run = <T>(work: Promise<T>) => settle(cluster, work);
+  const topic = { topicName: 'reports', readQueueNums: 1, writeQueueNums: 1, perm: 6 };
+  await run(admin.topics.save(b, topic));
+  const nightly = new Consumer({ ...client, group: 'nightly', topic: 'reports' }, () => {});
+  await run(nightly.start());
+  await cluster.world.run(6000);
+  await run(nightly.stop());
+
+  await run(admin.topics.save(a, topic));
+  await run(new Producer(client).send({ topic: 'reports', body: 'a', brokerName: A, queueId: 0 }));
+  expect(await waits(1000, a)).toEqual(['1 nightly reports']);
+  await run(admin.groups.delete(a, 'nightly', true));
+  expect(await waits(1000, a)).toEqual(DRAINED);
+
+  cluster.kill('broker-b-1');
+  expect(await waits(1000, a)).toEqual([expect.stringContaining(`a master of ${B}`)]);
+});
+
+it('owes the messages of a queue that is written, but not readable', async () => {
+  const { admin, client, run, waits, address } = await caughtUp();
+  await run(admin.topics.save(address, { topicName: 'orders', readQueueNums: 1, writeQueueNums: 2, perm: 6 }));
+  await run(new Producer(client).send({ topic: 'orders', body: 'a', brokerName: A, queueId: 1 }));
+  expect(await waits()).toEqual(['1 billing orders']);
+});
+
+it('names an LMQ that nobody has read', async () => {
+  const { producer, run, owed, catchUp } = await caughtUp({
+    brokerProperties: { enableLmq: 'true', enableMultiDispatch: 'true' },
+  });
+  await run(producer.send({ topic: 'orders', body: 'a', properties: { INNER_MULTI_DISPATCH: '%LMQ%room' } }));
+  await catchUp();
+  expect(await owed()).toMatchObject({ backlogs: [], topicsWithoutReaders: ['%LMQ%room'] });
 });
 
 describe('pending messages', () => {

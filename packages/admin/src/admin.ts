@@ -1,5 +1,6 @@
 import { Session, type ClientOptions, type Delivery } from '@batonmq/client/internals';
 import { Requests } from '@batonmq/protocol';
+import type { OwedMessages } from '@batonmq/protocol';
 import { ResponseCode, type Sign } from '@batonmq/remoting';
 import { AccessAdmin } from './access';
 import { BrokerWait, type Obstacle } from './broker-wait';
@@ -19,6 +20,7 @@ import { LagAdmin } from './lag';
 import { LiteTopicAdmin } from './lite-topics';
 import { MessageAdmin } from './messages';
 import { exportMetadata, type MetadataExport, type MetadataExportOptions } from './metadata-export';
+import { owedMessagesOf } from './owed-messages';
 import { NameServerAdmin } from './name-server-admin';
 import { OffsetAdmin } from './offsets';
 import type { SwitchPlan } from './placement/plan-switches';
@@ -167,6 +169,11 @@ export class Admin {
   /** Finds the replica groups that a change of a whole cluster would miss now. @internal */
   coverageOf(cluster: string): Promise<ClusterCoverage> {
     return coverageOf(this.rpc, cluster);
+  }
+
+  /** What the replica group of a BatonMQ broker still owes to consumers. @internal */
+  owedMessagesOf(address: string): Promise<OwedMessages> {
+    return owedMessagesOf(this.rpc, address);
   }
 
   /** Begins the wait for the brokers of one change. @internal */

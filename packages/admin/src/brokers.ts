@@ -7,7 +7,6 @@ import {
   type EpochCache,
   type HaStatus,
   type MissingFiles,
-  type OwedMessages,
 } from '@batonmq/protocol';
 import { decodeReply, type Reply } from '@batonmq/remoting';
 import { readProperties, type AdminRpc } from './admin-rpc';
@@ -149,11 +148,6 @@ export class BrokerAdmin {
       if (isUnsupported(error)) return { unexpiredFiles: 0, neededFiles: 0, messages: [] };
       throw error;
     }
-  }
-
-  /** What the replica group of a BatonMQ master still owes to consumers. @internal */
-  owedMessages(address: string): Promise<OwedMessages> {
-    return this.rpc.json(address, 'the owed messages', Requests.GetOwedMessages, {}, { timeoutMs: 60_000 });
   }
 
   /** The corrupt ranges that a BatonMQ broker knows in its commit log, and their messages. */

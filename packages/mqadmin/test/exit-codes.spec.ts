@@ -48,6 +48,10 @@ describe('in a healthy cluster', () => {
     ['deleteTopic -c Elsewhere -t gone', 3, /no cluster Elsewhere/],
     ['addWritePerm -b gone', 3, /no name server has a route/],
     ['consumerProgress -g gone', 3, /gone/],
+    ['consumerProgress -g idle -t gone', 3, /topic gone/],
+    ['redriveDeadLetters -g gone', 3, /gone/],
+    ['redriveDeadLetters -g idle', 0, /redrove 0/],
+    ['wipeWritePerm -b gone', 0, /no name server has a route/],
     ['consumerStatus -g idle -i gone', 3, /not an online member/],
   ])('%s exits with %i', exitsAsExpected);
 
@@ -62,7 +66,7 @@ describe('in a healthy cluster', () => {
       expect(await run('isDrained -b {broker}')).toEqual({ code: 1, text: expect.stringMatching(waiting) });
 
       expect(await run('deleteSubGroup -c DefaultCluster -g billing -r true')).toMatchObject({ code: 0 });
-      const drained = /^not checked: orders, .*\nnot checked: broadcasting consumers.*\n.* is drained/;
+      const drained = /^will be lost: the messages of orders, .*\nnot checked: broadcasting consumers.*\n.* is drained/;
       expect(await run('isDrained -b {broker}')).toEqual({ code: 0, text: expect.stringMatching(drained) });
     }),
   );
@@ -90,6 +94,14 @@ describe('in a healthy cluster', () => {
         expect([code, text]).toEqual([1, expect.stringContaining('not applied to broker-b')]);
         expect(text).not.toContain('gone');
       }
+      expect(await run('consumerProgress -g idle')).toEqual({
+        code: 1,
+        text: expect.stringMatching(/no master of broker-b/),
+      });
+      expect(await run('isDrained -b {broker}')).toEqual({
+        code: 1,
+        text: expect.stringMatching(/a master of broker-b/),
+      });
       inventory.mockRestore();
     }),
   );

@@ -40,6 +40,7 @@ export type {
   Damage,
   MissingFiles,
   OwedMessages,
+  TopicReader,
   Election,
   ElectionPreview,
   EpochCache,

@@ -9,7 +9,7 @@ import { counted } from '../output/counted';
 export const isDrained = subcommand({
   flags: { address: requiredText('-b, --brokerAddr <address>', 'the master of the replica group, host:port') },
   async run({ admin }, { address }) {
-    const owed = await admin.brokers.owedMessages(address).catch((cause: unknown) => {
+    const owed = await admin.owedMessagesOf(address).catch((cause: unknown) => {
       if (!isUnsupported(cause)) throw cause;
       throw new ClientError('REQUEST_FAILED', `${address} is not a BatonMQ broker, and cannot tell what it owes`, {
         hint: 'make a BatonMQ replica master, or use brokerConsumeStats, which omits delayed and lite messages',
@@ -52,7 +52,10 @@ function remarksOf(owed: OwedMessages): string[] {
       (topic) =>
         `will be lost: this replica group's values of the compacted topic ${topic}; send the current value of each key again, so that other replica groups store it`,
     ),
-    ...topicsWithoutReaders.map((topic) => `not checked: ${topic}, which has messages, but no known consumer group`),
+    ...topicsWithoutReaders.map(
+      (topic) =>
+        `will be lost: the messages of ${topic}, in which no consumer group has an offset; if it has consumers, start them`,
+    ),
     `not checked: broadcasting consumers, which keep their own offsets${online}`,
     ...(omitted > 0 ? [`${omitted} more are not shown`] : []),
   ];

@@ -217,6 +217,15 @@ export const missingFiles = object({
 
 export type MissingFiles = Decoded<typeof missingFiles>;
 
+const topicReader = object({ group: string, topic: string });
+
+export type TopicReader = Decoded<typeof topicReader>;
+
+export const owedMessagesQuery = object({
+  /** The groups that have offsets in a topic on other replica groups, and therefore expect its messages here too. */
+  readersElsewhere: list(topicReader),
+});
+
 const backlog = object({ group: string, topic: string, count: number });
 
 export const owedMessages = object({
@@ -230,7 +239,7 @@ export const owedMessages = object({
   unsubscribedBacklogs: list(backlog),
   /** The compacted topics that have messages. */
   compactedTopics: list(string),
-  /** The other topics with messages in which no group has a position. */
+  /** The other topics and LMQs with messages in which no group has a position. */
   topicsWithoutReaders: list(string),
   /** The online groups that keep their offsets in the clients. */
   broadcastingGroups: list(string),

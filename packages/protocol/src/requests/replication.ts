@@ -6,6 +6,7 @@ import {
   haStatus,
   missingFiles,
   owedMessages,
+  owedMessagesQuery,
   queueEnds,
   syncStateSet,
 } from '../bodies/replication';
@@ -118,6 +119,7 @@ export const GetMissingFiles = defineRequest({
 /** BatonMQ extension: what consumers would never get if the replica group were removed now. */
 export const GetOwedMessages = defineRequest({
   code: RequestCode.GET_OWED_MESSAGES,
+  body: jsonBody(owedMessagesQuery),
   response: { body: jsonBody(owedMessages) },
   servedBy: 'master',
   retry: 'idempotent',

@@ -1,11 +1,21 @@
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { RETRY_PREFIX } from '@batonmq/message';
-import { isInternalGroup } from '@batonmq/protocol';
+import { isInternalGroup, type TopicReader } from '@batonmq/protocol';
 import type { BrokerCore } from '../core';
 import { MAX_REPORTED_LMQ_PAIRS, type ConsumerOffsets } from './consumer-offsets';
 
 /** Listed for all missing groups of one report together. No table limits their queues, because they have no offsets. */
 const MAX_UNSERVED_QUEUES = 50_000;
+
+interface BacklogOptions {
+  /**
+   * For checks before messages are given up. It lifts the limits on the size of a report, and adds the online groups
+   * that have not committed their first offset in a topic, and the queues that are written but not yet readable.
+   */
+  readonly isExhaustive?: boolean;
+  /** With `isExhaustive`: groups that count like online ones, because they read these topics on other brokers. */
+  readonly readersElsewhere?: readonly TopicReader[];
+}
 
 /**
  * Decides which topics count towards a group's lag, for statistics and metrics alike. Committed offsets alone do not
@@ -21,22 +31,22 @@ export class Backlogs {
   private readonly isExhaustive: boolean;
   private readonly subscribed = new Map<string, ReadonlySet<string>>();
   private readonly popped: ReadonlyMap<string, ReadonlySet<string>>;
+  private readonly readElsewhere = new Map<string, Set<string>>();
   private readonly unread = new Map<string, { queues: [queueId: number, offset: number][]; messages: number }>();
 
-  /**
-   * @param options `isExhaustive` is for checks before messages are given up. It lifts the limits on the size of a
-   * report, and adds the online groups that have not committed their first offset in a topic
-   */
   constructor(
     private readonly core: Pick<
       BrokerCore,
       'clients' | 'groups' | 'offsets' | 'queues' | 'store' | 'topics' | 'popSubscriptions'
     >,
-    { isExhaustive = false } = {},
+    { isExhaustive = false, readersElsewhere = [] }: BacklogOptions = {},
   ) {
     this.isExhaustive = isExhaustive;
     this.unstartedRoom = this.limit(MAX_UNSERVED_QUEUES);
     this.popped = core.popSubscriptions.poppedTopics();
+    for (const { group, topic } of readersElsewhere) {
+      this.readElsewhere.set(group, (this.readElsewhere.get(group) ?? new Set<string>()).add(topic));
+    }
   }
 
   /** False if the group's online members show that they will not advance its offsets in the topic. */
@@ -74,7 +84,8 @@ export class Backlogs {
     }
     let room = this.limit(MAX_UNSERVED_QUEUES);
     const online = Array.from(clients.reportedGroups(), ({ group }) => group);
-    for (const group of new Set([...online, ...popSubscriptions.reportedGroups(), ...this.popped.keys()])) {
+    const popping = [...popSubscriptions.reportedGroups(), ...this.popped.keys()];
+    for (const group of new Set([...online, ...popping, ...this.readElsewhere.keys()])) {
       for (const topic of this.unservedTopics(group)) {
         const { queues, messages } = this.unreadIn(topic);
         if (queues.length > room) {
@@ -91,10 +102,15 @@ export class Backlogs {
     return this.isExhaustive ? Infinity : forReports;
   }
 
+  private queueCount(topic: string): number {
+    const { readQueueNums = 0, writeQueueNums = 0 } = this.core.topics.get(topic) ?? {};
+    return this.isExhaustive ? Math.max(readQueueNums, writeQueueNums) : readQueueNums;
+  }
+
   /** The queues with messages in which a group has no offset, although it has one in other queues of the topic. */
   private unstartedQueues(topic: string, group: string): [queueId: number, offset: number][] {
-    const { offsets, topics } = this.core;
-    const count = topics.get(topic)?.readQueueNums ?? 0;
+    const { offsets } = this.core;
+    const count = this.queueCount(topic);
     if (offsets.width(`${topic}@${group}`) >= count || count > this.unstartedRoom) return [];
     this.unstartedRoom -= count;
     return this.unreadIn(topic).queues.filter(([queueId]) => offsets.query(topic, group, queueId) === undefined);
@@ -102,12 +118,12 @@ export class Backlogs {
 
   /** The queues of a topic that have messages, which are the backlog of every group that this broker lacks. */
   private unreadIn(topic: string): { queues: [queueId: number, offset: number][]; messages: number } {
-    const { store, topics } = this.core;
+    const { store } = this.core;
     let unread = this.unread.get(topic);
     if (unread !== undefined) return unread;
     unread = { queues: [], messages: 0 };
     this.unread.set(topic, unread);
-    for (let id = 0; id < (topics.get(topic)?.readQueueNums ?? 0); id++) {
+    for (let id = 0; id < this.queueCount(topic); id++) {
       const first = this.firstOffset(topic, id);
       const messages = store.maxOffsetInQueue(topic, id) - first;
       if (messages <= 0) continue;
@@ -125,7 +141,8 @@ export class Backlogs {
     const { groups, offsets } = this.core;
     const isMissing = groups.get(group) === undefined;
     if (!isMissing && !this.isExhaustive) return [];
-    const wanted = new Set([...this.subscribedBy(group), ...(this.popped.get(group) ?? [])]);
+    const popped = this.popped.get(group) ?? [];
+    const wanted = new Set([...this.subscribedBy(group), ...popped, ...(this.readElsewhere.get(group) ?? [])]);
     const unserved = [...wanted].filter((topic) => offsets.width(`${topic}@${group}`) === 0);
     return isMissing ? unserved : unserved.filter((topic) => this.willCommit(topic, group));
   }

@@ -1,6 +1,6 @@
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
-import { isInternalGroup } from '@batonmq/protocol';
+import { isInternalGroup, type TopicReader } from '@batonmq/protocol';
 import type { BrokerCore } from '../core';
 import { Backlogs } from './backlogs';
 import type { ReaderPosition } from './consumer-lag';
@@ -8,10 +8,14 @@ import type { ReaderPosition } from './consumer-lag';
 /**
  * How far each group has read each queue whose messages it expects, for checks that must overlook no unread message.
  * It is complete only on a master. Dead letters are in `deadLetterPositions`.
+ * @param readersElsewhere the groups that read a topic on other replica groups
  */
-export function* readerPositions(core: BrokerCore): Generator<ReaderPosition> {
+export function* readerPositions(
+  core: BrokerCore,
+  readersElsewhere: readonly TopicReader[] = [],
+): Generator<ReaderPosition> {
   const topicsWithReaders = new Set<string>();
-  for (const { topic, group, queues } of new Backlogs(core, { isExhaustive: true }).all()) {
+  for (const { topic, group, queues } of new Backlogs(core, { isExhaustive: true, readersElsewhere }).all()) {
     if (topic.startsWith(DLQ_PREFIX)) continue;
     if (topic.startsWith(RETRY_PREFIX)) topicsWithReaders.add(topic);
     for (const [queueId, committed] of queues) {

@@ -1,5 +1,5 @@
-import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
-import { Requests, type OwedMessages } from '@batonmq/protocol';
+import { DLQ_PREFIX, RETRY_PREFIX, parseLiteQueueName } from '@batonmq/message';
+import { Requests, type OwedMessages, type TopicReader } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import type { ReaderPosition } from '../../core/offsets/consumer-lag';
@@ -18,25 +18,30 @@ export function routeOwedMessagesRequest(core: BrokerCore): void {
   const { role } = core;
   core.requests.handle(
     Requests.GetOwedMessages,
-    core.loadWaits.reporting(async ({ reply }) => {
+    core.loadWaits.reporting(async ({ body, reply }) => {
       // Only a master knows the positions of lite groups.
       masterOnly(role);
       const { epoch } = role;
-      const owed = await examine(core);
+      const owed = await examine(core, body.readersElsewhere);
       if (role.isMaster && role.epoch === epoch) return reply({}, owed);
       throw new RequestRejected(ResponseCode.SERVICE_NOT_AVAILABLE, 'the master has changed meanwhile; ask again');
     }),
   );
 }
 
-async function examine(core: BrokerCore): Promise<OwedMessages> {
-  const { read, pending } = await findOwed(core);
+async function examine(core: BrokerCore, readersElsewhere: readonly TopicReader[]): Promise<OwedMessages> {
+  // Deleting a consumer group here is how an operator gives up its messages.
+  const isGivenUp = (group: string): boolean =>
+    core.groups.get(group) === undefined && core.groups.deletedAt(group) !== undefined;
+  const expected = readersElsewhere.filter(({ group }) => !isGivenUp(group));
+  const { read, pending } = await findOwed(core, expected);
   const deadLetters = await countUnread(core, deadLetterPositions(core));
   const unsubscribed = await countUnread(core, unsubscribedPositions(core));
   const { compacted, ordinary } = await topicsWithMessages(core);
+  const lmqs = await lmqsWithoutReaders(core, read.topics);
   const broadcasting = [...core.clients.reportedGroups()].filter(({ messageModel }) => messageModel === 'BROADCASTING');
 
-  let omitted = 0;
+  let { omitted } = lmqs;
   const listed = <T>(all: readonly T[]): T[] => {
     omitted += Math.max(0, all.length - MAX_LISTED);
     return all.slice(0, MAX_LISTED);
@@ -46,7 +51,7 @@ async function examine(core: BrokerCore): Promise<OwedMessages> {
     deadLetters: listed(deadLetters.backlogs),
     unsubscribedBacklogs: listed(unsubscribed.backlogs),
     compactedTopics: listed(compacted),
-    topicsWithoutReaders: listed(ordinary.filter((topic) => !read.topics.has(topic))),
+    topicsWithoutReaders: listed([...ordinary.filter((topic) => !read.topics.has(topic)), ...lmqs.names]),
     broadcastingGroups: listed(broadcasting.map(({ group }) => group)),
   };
   return { ...lists, pending, omitted };
@@ -56,14 +61,17 @@ async function examine(core: BrokerCore): Promise<OwedMessages> {
  * A message that fails moves from a queue to a hold, and later to another queue, while this takes several ticks. The
  * holds are examined last, so a message can escape only by arriving in a queue meanwhile, and that is reported too.
  */
-async function findOwed(core: BrokerCore): Promise<{ read: Unread; pending: string[] }> {
+async function findOwed(
+  core: BrokerCore,
+  expected: readonly TopicReader[],
+): Promise<{ read: Unread; pending: string[] }> {
   const { store, topics } = core;
   let hasArrivals = false;
   const unsubscribe = store.onArrival((topic) => {
     hasArrivals ||= !topics.isSystem(topic);
   });
   try {
-    const read = await countUnread(core, readerPositions(core));
+    const read = await countUnread(core, readerPositions(core, expected));
     const holds = await store.retention.findBelow(Infinity);
     const pending = holds.filter((hold) => hold.isForDelivery).map(({ name }) => name);
     if (hasArrivals || store.dispatchedOffset() < store.log.maxOffset()) pending.push('records that were just written');
@@ -104,10 +112,12 @@ async function countUnread(core: BrokerCore, positions: Iterable<ReaderPosition>
 
 /** The topics of applications that have a message. */
 async function topicsWithMessages(core: BrokerCore): Promise<{ compacted: string[]; ordinary: string[] }> {
-  const { store, queues, topics } = core;
+  const { store, queues, topics, config } = core;
   const compacted: string[] = [];
   const ordinary: string[] = [];
   await store.reads.forEach(topics.all(), ({ topicName: topic, readQueueNums, writeQueueNums }) => {
+    // The topic with the broker's name has the test messages of `doctor --probe`.
+    if (topic === config.brokerName) return;
     if (topics.isSystem(topic) || topic.startsWith(RETRY_PREFIX) || topic.startsWith(DLQ_PREFIX)) return;
     for (let queueId = 0; queueId < Math.max(readQueueNums, writeQueueNums); queueId++) {
       if (queues.maxOffsetInQueue(topic, queueId) <= Math.max(0, queues.minOffsetInQueue(topic, queueId))) continue;
@@ -116,4 +126,20 @@ async function topicsWithMessages(core: BrokerCore): Promise<{ compacted: string
     }
   });
   return { compacted, ordinary };
+}
+
+/** There can be millions, so only the first are named. Those of lite topics have their own positions. */
+async function lmqsWithoutReaders(
+  { store }: BrokerCore,
+  read: ReadonlySet<string>,
+): Promise<{ names: string[]; omitted: number }> {
+  const names: string[] = [];
+  let omitted = 0;
+  await store.reads.forEach(store.lmqs.list(), ({ name }) => {
+    if (read.has(name) || parseLiteQueueName(name) !== undefined) return;
+    if (store.maxOffsetInQueue(name, 0) <= store.minOffsetInQueue(name, 0)) return;
+    if (names.length < MAX_LISTED) names.push(name);
+    else omitted += 1;
+  });
+  return { names, omitted };
 }

@@ -1,0 +1,49 @@
+import { Requests, type OwedMessages, type TopicReader } from '@batonmq/protocol';
+import type { AdminRpc } from './admin-rpc';
+import { BrokerAdmin } from './brokers';
+import { findBrokers } from './cluster';
+import { coverageOf } from './cluster-coverage';
+import { mapLimited } from './concurrency';
+
+const TIMEOUT_MS = 60_000;
+
+/**
+ * Asks a BatonMQ broker what its replica group still owes to consumers. It cannot know a consumer group that is offline
+ * and has read a topic only on other replica groups so far, so their masters are asked for such groups first.
+ */
+export async function owedMessagesOf(rpc: AdminRpc, address: string): Promise<OwedMessages> {
+  const brokers = new BrokerAdmin(rpc);
+  const config = await brokers.config(address);
+  const cluster = config.get('brokerClusterName') ?? '';
+  const isOther = (brokerName: string): boolean => brokerName !== config.get('brokerName');
+
+  const { missed } = await coverageOf(rpc, cluster);
+  const registered = await findBrokers(rpc, { cluster });
+  const masters = registered.filter(({ brokerId, brokerName }) => brokerId === 0 && isOther(brokerName));
+  const found = await mapLimited(masters, (master) => readersAt(brokers, master.address));
+
+  // Leaving out what the broker knows itself keeps the request small.
+  const known = await readersAt(brokers, address);
+  const unknown = new Map(found.flatMap((readers) => [...readers].filter(([key]) => !known.has(key))));
+  const owed = await ask(rpc, address, [...unknown.values()]);
+
+  const unasked = missed.filter(isOther).map((name) => `a master of ${name}, to tell its consumer groups`);
+  return { ...owed, pending: [...owed.pending, ...unasked] };
+}
+
+/** By `topic@group`. Retry topics and LMQs are left out, because the broker examines them anyway. */
+async function readersAt(brokers: BrokerAdmin, address: string): Promise<Map<string, TopicReader>> {
+  const readers = new Map<string, TopicReader>();
+  const { consumeStatsList } = await brokers.consumeStats(address, false, TIMEOUT_MS);
+  for (const [group, stats] of consumeStatsList.flatMap((one) => Object.entries(one))) {
+    for (const { topic } of stats.flatMap(({ offsetTable }) => [...offsetTable.keys()])) {
+      if (!topic.startsWith('%')) readers.set(`${topic}@${group}`, { group, topic });
+    }
+  }
+  return readers;
+}
+
+function ask(rpc: AdminRpc, address: string, readersElsewhere: TopicReader[]): Promise<OwedMessages> {
+  const options = { body: { readersElsewhere }, timeoutMs: TIMEOUT_MS };
+  return rpc.json(address, 'the owed messages', Requests.GetOwedMessages, {}, options);
+}

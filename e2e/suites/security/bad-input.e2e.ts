@@ -80,7 +80,7 @@ describe('bad input produces a one-line error', () => {
       () => ['mqcontroller', ['-c', controller('peer.conf', 'n0-127.0.0.1', 'n0')]],
       /controllerDLegerPeers.*"127\.0\.0\.1" of n0 is not an address/,
     ],
-    ['no peers at all', () => ['mqcontroller', []], /controllerDLegerPeers/],
+    ['no peers at all', () => ['mqcontroller', ['--property', 'controllerDLegerSelfId=n0']], /controllerDLegerPeers/],
     [
       'controller mode without controllers',
       () => ['mqbroker', ['-c', broker('alone', 30911, ['enableControllerMode=true'])]],
@@ -107,6 +107,12 @@ describe('bad input produces a one-line error', () => {
       .split('\n')
       .filter((line) => line !== '' && !line.startsWith('load config properties file OK'));
     expect(complaints).toHaveLength(1);
+  });
+
+  it('no configuration at all: the error, after the advice to pass -c', async () => {
+    const one = start('mqcontroller', []);
+    expect(await within(LIMIT_MS, 'the program ends', one.closed)).toBe(1);
+    expect(one.output).toMatch(/^mqcontroller: .*pass a file with -c.*\nmqcontroller: controllerDLegerPeers .*\n$/);
   });
 
   it('an unknown key: a warning with the nearest known one, and a start', async () => {

@@ -117,7 +117,8 @@ describe('launch', () => {
     expect(out).toContain('ready: hello\n');
   });
 
-  it('does not ask for a file if the command line has the keys', async () => {
+  it('does not ask for a file if it has an empty one, or the command line has the keys', async () => {
+    expect(await run('')).toBe(0);
     expect(await launch(program, ['node', 'greeter', '--property', 'times=2'])).toBe(0);
     expect(err).toBe('');
   });

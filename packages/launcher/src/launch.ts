@@ -126,7 +126,7 @@ async function run(program: Program, flags: Flags, command = program.name): Prom
       return 0;
     }
     // As in RocketMQ, a name server or a broker starts on its defaults, so this is no error.
-    if (properties.map.size === 0 && !isSupervised()) {
+    if (flags.configFile === undefined && properties.map.size === 0 && !isSupervised()) {
       process.stderr.write(`${program.name}: there is no configuration; pass a file with -c <file>\n`);
     }
     surviveHangup();

@@ -119,6 +119,9 @@ it('owes an offline group a topic that it has read only on another replica group
   expect(await waits(1000, a)).toEqual(['1 nightly reports']);
   await run(admin.groups.delete(a, 'nightly', true));
   expect(await waits(1000, a)).toEqual(DRAINED);
+  await run(new Producer(client).send({ topic: 'reports', body: 'later', brokerName: A, queueId: 0 }));
+  expect(await waits(1000, a)).toEqual(['2 nightly reports']);
+  await run(admin.groups.delete(a, 'nightly', true));
 
   cluster.kill('broker-b-1');
   expect(await waits(1000, a)).toEqual([expect.stringContaining(`a master of ${B}`)]);

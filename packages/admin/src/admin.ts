@@ -1,6 +1,5 @@
 import { Session, type ClientOptions, type Delivery } from '@batonmq/client/internals';
 import { Requests } from '@batonmq/protocol';
-import type { OwedMessages } from '@batonmq/protocol';
 import { ResponseCode, type Sign } from '@batonmq/remoting';
 import { AccessAdmin } from './access';
 import { BrokerWait, type Obstacle } from './broker-wait';
@@ -20,7 +19,7 @@ import { LagAdmin } from './lag';
 import { LiteTopicAdmin } from './lite-topics';
 import { MessageAdmin } from './messages';
 import { exportMetadata, type MetadataExport, type MetadataExportOptions } from './metadata-export';
-import { owedMessagesOf } from './owed-messages';
+import { owedMessagesOf, type Owed } from './owed-messages';
 import { NameServerAdmin } from './name-server-admin';
 import { OffsetAdmin } from './offsets';
 import type { SwitchPlan } from './placement/plan-switches';
@@ -172,7 +171,7 @@ export class Admin {
   }
 
   /** What the replica group of a BatonMQ broker still owes to consumers. @internal */
-  owedMessagesOf(address: string): Promise<OwedMessages> {
+  owedMessagesOf(address: string): Promise<Owed> {
     return owedMessagesOf(this.rpc, address);
   }
 

@@ -9,7 +9,6 @@ export type {
   Election,
   Damage,
   HaStatus,
-  OwedMessages,
   SyncStateChange,
 } from '@batonmq/protocol';
 export type { BrokerOverview, BrokerTraffic } from './broker-status';
@@ -22,6 +21,7 @@ export { isDenied, isRejection, isUnsupported } from './errors';
 export type { TopicExpansion } from './expansion/topic-expansion';
 export { isHeldFor } from './held-messages';
 export { incidentsOf } from './incidents';
+export type { Owed } from './owed-messages';
 export type { RoutedQueue } from './messages';
 export type { QueueReset } from './offsets';
 export type { MasterSwitch, PlacedReplica } from './placement/plan-switches';

@@ -7,17 +7,22 @@ import { mapLimited } from './concurrency';
 
 const TIMEOUT_MS = 60_000;
 
+export interface Owed extends OwedMessages {
+  /** Why the controllers could not list the replica groups. One that is entirely down has then not been noticed. */
+  readonly inventoryProblem: string | undefined;
+}
+
 /**
  * Asks a BatonMQ broker what its replica group still owes to consumers. It cannot know a consumer group that is offline
  * and has read a topic only on other replica groups so far, so their masters are asked for such groups first.
  */
-export async function owedMessagesOf(rpc: AdminRpc, address: string): Promise<OwedMessages> {
+export async function owedMessagesOf(rpc: AdminRpc, address: string): Promise<Owed> {
   const brokers = new BrokerAdmin(rpc);
   const config = await brokers.config(address);
   const cluster = config.get('brokerClusterName') ?? '';
   const isOther = (brokerName: string): boolean => brokerName !== config.get('brokerName');
 
-  const { missed } = await coverageOf(rpc, cluster);
+  const { missed, problem } = await coverageOf(rpc, cluster);
   const registered = await findBrokers(rpc, { cluster });
   const masters = registered.filter(({ brokerId, brokerName }) => brokerId === 0 && isOther(brokerName));
   const found = await mapLimited(masters, (master) => readersAt(brokers, master.address));
@@ -27,8 +32,10 @@ export async function owedMessagesOf(rpc: AdminRpc, address: string): Promise<Ow
   const unknown = new Map(found.flatMap((readers) => [...readers].filter(([key]) => !known.has(key))));
   const owed = await ask(rpc, address, [...unknown.values()]);
 
-  const unasked = missed.filter(isOther).map((name) => `a master of ${name}, to tell its consumer groups`);
-  return { ...owed, pending: [...owed.pending, ...unasked] };
+  const unasked = missed
+    .filter(isOther)
+    .map((name) => `a master of ${name}, to name its consumers; start it, or remove it with cleanBrokerMetadata`);
+  return { ...owed, pending: [...owed.pending, ...unasked], inventoryProblem: problem };
 }
 
 /** By `topic@group`. Retry topics and LMQs are left out, because the broker examines them anyway. */

@@ -102,6 +102,11 @@ describe('in a healthy cluster', () => {
         code: 1,
         text: expect.stringMatching(/a master of broker-b/),
       });
+      await run('resetOffsetByTime -b {broker} -q 0 -o 0 -s 0 -g idle -t orders');
+      expect(await run('consumerProgress -g idle')).toEqual({
+        code: 0,
+        text: expect.stringMatching(/lag may be higher.*broker-b/),
+      });
       inventory.mockRestore();
     }),
   );

@@ -1,5 +1,5 @@
 import { ClientError } from '@batonmq/admin';
-import { isUnsupported, type OwedMessages } from '@batonmq/admin/internals';
+import { isUnsupported, type Owed } from '@batonmq/admin/internals';
 import { shellQuoted } from '@batonmq/host/internals';
 import { requiredText } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
@@ -27,7 +27,7 @@ export const isDrained = subcommand({
   },
 });
 
-const waitsOf = ({ backlogs, pending }: OwedMessages): string[] => [
+const waitsOf = ({ backlogs, pending }: Owed): string[] => [
   ...backlogs.map(
     ({ group, topic, count }) => `waiting for: ${counted(count, 'message')} of the group ${group} in ${topic}`,
   ),
@@ -35,10 +35,11 @@ const waitsOf = ({ backlogs, pending }: OwedMessages): string[] => [
 ];
 
 /** What the replica group takes with it even when it is drained, and what this check cannot see. */
-function remarksOf(owed: OwedMessages): string[] {
+function remarksOf(owed: Owed): string[] {
   const { deadLetters, unsubscribedBacklogs, compactedTopics, topicsWithoutReaders, broadcastingGroups, omitted } =
     owed;
   const online = broadcastingGroups.length === 0 ? '' : ` (online: ${broadcastingGroups.join(', ')})`;
+  const problems = owed.inventoryProblem === undefined ? [] : [owed.inventoryProblem];
   return [
     ...deadLetters.map(
       ({ group, topic, count }) =>
@@ -56,6 +57,7 @@ function remarksOf(owed: OwedMessages): string[] {
       (topic) =>
         `will be lost: the messages of ${topic}, in which no consumer group has an offset; if it has consumers, start them`,
     ),
+    ...problems.map((problem) => `not checked: the consumers of replica groups that are entirely down (${problem})`),
     `not checked: broadcasting consumers, which keep their own offsets${online}`,
     ...(omitted > 0 ? [`${omitted} more are not shown`] : []),
   ];

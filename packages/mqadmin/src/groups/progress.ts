@@ -1,4 +1,5 @@
 import { ClientError } from '@batonmq/admin';
+import { isDenied } from '@batonmq/admin/internals';
 import { emptyWithoutBrokers } from '../cli/absence';
 import { text, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
@@ -28,9 +29,16 @@ async function oneGroup(
     connection: _connection,
     ...total
   } = await admin.lag.of(group, { topic, cluster, withOwners: withClients });
+  const missed = await missedGroups(admin, queues, cluster);
   if (queues.length === 0) {
-    await expectFullAnswer(admin, topic, cluster);
+    // A monitor must not read a missing topic, or a replica group that is down, as a lag of 0.
+    if (topic !== undefined) await admin.topics.route(topic);
+    if (missed !== '') {
+      throw new ClientError('REQUEST_FAILED', `the lag is unknown, because there is no master of ${missed}`);
+    }
     printNote(`mqadmin: the group ${group} has no offsets yet, so its lag is unknown`);
+  } else if (missed !== '') {
+    printNote(`warning: the lag may be higher, because there is no master of ${missed}`);
   }
   const rows = withClients ? queues.map((queue) => ({ ...queue, client: queue.client ?? 'N/A' })) : queues;
   type Row = (typeof rows)[number];
@@ -57,20 +65,24 @@ async function oneGroup(
   };
 }
 
-/** A monitor must not read a missing topic, or a replica group that is down, as a lag of 0. */
-async function expectFullAnswer(
+/**
+ * Names the replica groups that were not asked, in the clusters of these queues, or in all if there is no queue.
+ * A user who has rights only on a group and its topics cannot know them.
+ */
+async function missedGroups(
   admin: Context['admin'],
-  topic: string | undefined,
+  queues: readonly { readonly brokerName: string }[],
   cluster: string | undefined,
-): Promise<void> {
-  if (topic !== undefined) await admin.topics.route(topic);
-  const clusters = cluster === undefined ? [...(await admin.registeredClusters()).keys()] : [cluster];
-  const coverages = await Promise.all(clusters.map((name) => admin.coverageOf(name)));
-  const missed = coverages.flatMap((one) => one.missed);
-  if (missed.length === 0) return;
-  throw new ClientError('REQUEST_FAILED', `the lag is unknown, because there is no master of ${missed.join(', ')}`, {
-    hint: 'run mqadmin doctor',
+): Promise<string> {
+  const registered = await admin.registeredClusters().catch((error: unknown) => {
+    if (!isDenied(error)) throw error;
+    return new Map<string, Set<string>>();
   });
+  const concerned = [...registered]
+    .filter(([name]) => cluster === undefined || name === cluster)
+    .filter(([, brokerNames]) => queues.length === 0 || queues.some(({ brokerName }) => brokerNames.has(brokerName)));
+  const coverages = await Promise.all(concerned.map(([name]) => admin.coverageOf(name)));
+  return coverages.flatMap(({ missed }) => missed).join(', ');
 }
 
 async function allGroups(context: Context, cluster: string | undefined): Promise<View> {

@@ -148,7 +148,10 @@ export const deleteSubGroup = clusterChange({
     await admin.groups.deleteTopics(group, which, (topic) =>
       printNote(`warning: if the topic ${topic} exists, it remains, because you have no rights on it`),
     );
-    if (there.length === 0 && missed.length === 0) return absent(`none of these brokers has the group ${group}`);
+    if (there.length === 0 && missed.length === 0) {
+      const rest = removeOffset ? '; any offsets of it are deleted' : '';
+      return absent(`none of these brokers has the group ${group}${rest}`);
+    }
     return done(there.map((address) => `delete subscription group [${group}] from broker [${address}] success.`));
   },
 });

@@ -30,10 +30,10 @@ export function routeOwedMessagesRequest(core: BrokerCore): void {
 }
 
 async function examine(core: BrokerCore, readersElsewhere: readonly TopicReader[]): Promise<OwedMessages> {
-  // Deleting a consumer group here is how an operator gives up its messages.
-  const isGivenUp = (group: string): boolean =>
-    core.groups.get(group) === undefined && core.groups.deletedAt(group) !== undefined;
-  const expected = readersElsewhere.filter(({ group }) => !isGivenUp(group));
+  const expected: TopicReader[] = [];
+  await core.store.reads.forEach(readersElsewhere, (reader) => {
+    if (!isGivenUp(core, reader)) expected.push(reader);
+  });
   const { read, pending } = await findOwed(core, expected);
   const deadLetters = await countUnread(core, deadLetterPositions(core));
   const unsubscribed = await countUnread(core, unsubscribedPositions(core));
@@ -55,6 +55,21 @@ async function examine(core: BrokerCore, readersElsewhere: readonly TopicReader[
     broadcastingGroups: listed(broadcasting.map(({ group }) => group)),
   };
   return { ...lists, pending, omitted };
+}
+
+/**
+ * Deleting a consumer group here is how an operator gives up its messages. That does not cover later messages.
+ * @throws NotCached
+ */
+function isGivenUp({ groups, topics, store }: BrokerCore, { group, topic }: TopicReader): boolean {
+  const deletedAt = groups.deletedAt(group);
+  if (deletedAt === undefined || groups.get(group) !== undefined) return false;
+  const { readQueueNums = 0, writeQueueNums = 0 } = topics.get(topic) ?? {};
+  for (let queueId = 0; queueId < Math.max(readQueueNums, writeQueueNums); queueId++) {
+    const last = store.logOffsetOf(topic, queueId, Math.max(0, store.maxOffsetInQueue(topic, queueId) - 1));
+    if (last !== Infinity && last > deletedAt) return false;
+  }
+  return true;
 }
 
 /**

@@ -49,8 +49,8 @@ export function processTerm(term) {
 const extractField = (section, field) =>
   field === 'keywords' ? KEYWORDS[section.id.slice(BASE.length)] : section[field];
 
-/** These terms are in too many sections to choose one, and only break ties. */
-const boostTerm = (term) => ('messag concept where set 消息 概念 在哪 哪里'.split(' ').includes(term) ? 0.2 : 1);
+/** These stems are in too many sections to choose one, and only break ties. */
+const boostTerm = (term) => ('messag concept wher set 消息 概念 在哪 哪里'.split(' ').includes(term) ? 0.2 : 1);
 
 /** A reader with a question wants a guide before a reference, and a short guide before a long one. */
 function boostDocument(id) {

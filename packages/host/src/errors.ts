@@ -55,6 +55,7 @@ const SYSTEM_ERRORS = Object.entries({
   EROFS: 'Read-only file system',
   EIO: 'Input/output error',
   EACCES: 'Permission denied',
+  ENOTDIR: 'Not a directory',
   ENOTFOUND: 'ENOTFOUND',
 });
 const MAX_CAUSES = 8;

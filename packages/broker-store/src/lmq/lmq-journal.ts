@@ -6,7 +6,6 @@ import { JournalFiles } from './journal-files';
 /** A block starts with its length (u32), the CRC of the rest (u32), and `logEnd` (f64). */
 const HEADER_BYTES = 16;
 const BUFFER_BYTES = 512 << 10;
-const START: JournalRange = { first: 0, replayFrom: 0, syncedEnd: 0 };
 
 export type JournalHost = Pick<Host, 'files' | 'checksums' | 'log'>;
 
@@ -28,8 +27,12 @@ export class LmqJournal {
   buffer: Buffer = Buffer.alloc(0);
   private used = HEADER_BYTES;
   private writtenLogEnd = 0;
-  private saved = START;
-  /** The data after `saved.syncedEnd` may be in the page cache only, in pages that a failed sync has marked clean. */
+  /** What the checkpoint says; undefined until the first sync of a new journal. */
+  private saved: JournalRange | undefined;
+  /**
+   * The data after `saved.syncedEnd` may be in the page cache only, in pages that a failed sync has marked clean. That
+   * sync can be one of an earlier process, unless this process has created the journal.
+   */
   private needsRewrite = true;
   private isInvalid = false;
   private syncing: Promise<void> = Promise.resolve();
@@ -91,8 +94,8 @@ export class LmqJournal {
     this.replayFrom = 0;
     this.writtenEnd = 0;
     this.used = HEADER_BYTES;
-    this.saved = START;
-    this.needsRewrite = true;
+    this.saved = undefined;
+    this.needsRewrite = false;
     this.isInvalid = false;
   }
 
@@ -170,11 +173,12 @@ export class LmqJournal {
     this.flush();
     this.skipExpiredFiles(logStart);
     const range = { first: this.first, replayFrom: this.replayFrom, syncedEnd: this.writtenEnd };
-    const isSaved = Object.entries(range).every(([key, value]) => saved[key as keyof JournalRange] === value);
+    const isSaved = Object.entries(range).every(([key, value]) => saved?.[key as keyof JournalRange] === value);
     if (isSaved && !this.needsRewrite && !this.isInvalid) return;
-    if (this.needsRewrite) this.rewrite(saved.syncedEnd);
+    const unsyncedFrom = saved?.syncedEnd ?? 0;
+    if (this.needsRewrite) this.rewrite(unsyncedFrom);
     this.needsRewrite = true;
-    await files.sync(saved.syncedEnd);
+    await files.sync(unsyncedFrom);
     if (this.isInvalid) {
       this.checkpoint.remove();
       await this.host.files.syncDirs([this.directory]);

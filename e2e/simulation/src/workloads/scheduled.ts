@@ -53,6 +53,8 @@ export const recall: Workload = {
     context.produce(200, async () => {
       const { message, reply } = await sendTimer(topic);
       if (!reply.ok || context.random.chance(0.3)) return reply.ok;
+      // A master whose clock is ahead finds the message due, and delivers it at once without a handle.
+      if (reply.fields['recallHandle'] === undefined) return false;
       message.state = 'unknown';
       const recallHandle = String(reply.fields['recallHandle']);
       // Such a marker would also cancel the other messages with the same key.

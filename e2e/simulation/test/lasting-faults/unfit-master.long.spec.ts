@@ -15,6 +15,10 @@ async function expectWholeBacklog(site: ThreeMachines): Promise<void> {
   expect(await site.unconsumed()).toEqual([]);
 }
 
+function freezeClients({ cluster }: ThreeMachines): void {
+  for (const name of ['direct', 'remoting', 'proxy']) cluster.world.machine(name).freeze(FOREVER_MS);
+}
+
 /** The slaves' connections break, and they cannot open new ones. */
 function closeReplicationPorts(site: ThreeMachines, ...machines: number[]): void {
   for (const machine of machines) site.cluster.world.closePort(`broker-${machine}`, HA_PORT);
@@ -137,11 +141,10 @@ describe('a set that is too small', () => {
 
   it('moves it as soon in an idle group, and only for the firewall', async () => {
     const site = await ThreeMachines.start();
-    const { world } = site.cluster;
-    for (const name of ['direct', 'remoting', 'proxy']) world.machine(name).freeze(FOREVER_MS);
+    freezeClients(site);
     await site.pass(40_000);
     expect(site.epoch).toBe(1);
-    world.blockPort('broker-1', HA_PORT);
+    site.cluster.world.blockPort('broker-1', HA_PORT);
     await site.until('another replica is master', 18_000, () => site.epoch === 2);
   });
 
@@ -163,6 +166,19 @@ describe('a set that is too small', () => {
     if (how === 'killed') for (const node of slaves) node.start();
     await site.pass(15_000);
     expect([site.epoch, site.members]).toEqual([1, [1, 2, 3]]);
+  });
+
+  // In an idle group, the last heartbeat of such a slave shows the whole log, so it seems to be a good successor.
+  it('does not move it to slaves whose connections were reset by their rebooted machines', async () => {
+    const site = await ThreeMachines.start();
+    freezeClients(site);
+    await site.pass(20_000);
+    for (const node of [site.broker(2), site.broker(3)]) {
+      node.crash({ silent: true });
+      node.machine.boot();
+    }
+    await site.pass(30_000);
+    expect(site.epoch).toBe(1);
   });
 
   it('tries no replica twice if all ports are closed', async () => {

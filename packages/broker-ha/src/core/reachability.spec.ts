@@ -15,7 +15,7 @@ function unreachableAt(ackAt: (second: number) => number | undefined, runsFrom =
 }
 
 it('counts from the moment when an eligible replica runs', () => {
-  expect(unreachableAt(() => undefined, 30)).toBe(35);
+  expect(unreachableAt(() => undefined, 30)).toBe(40);
 });
 
 it('waits for a slave that catches up, or that has the log and copies other state', () => {
@@ -23,15 +23,19 @@ it('waits for a slave that catches up, or that has the log and copies other stat
   expect(unreachableAt(() => 100)).toBeUndefined();
 });
 
-it('waits twice as long for a slave that keeps connecting and receives nothing', () => {
+it('does not take it for progress that a slave keeps connecting', () => {
   expect(unreachableAt((second) => [50, undefined, -1][second % 3])).toBe(10);
+});
+
+it('outlasts the time in which the controllers report a slave without power as running', () => {
+  expect(unreachableAt(() => undefined, 0, new Reachability(30_000))).toBe(30);
 });
 
 it('leaves a former master unfit for five minutes, and less preferred until it has had enough members', () => {
   const watch = new Reachability(10_000);
   unreachableAt(() => undefined, 0, watch);
-  watch.observeOtherRole(6000);
-  expect([watch.isUnreachable(305_000), watch.isUnreachable(307_000), watch.wasUnreachable]).toEqual([
+  watch.observeOtherRole(11_000);
+  expect([watch.isUnreachable(310_000), watch.isUnreachable(312_000), watch.wasUnreachable]).toEqual([
     true,
     false,
     true,

@@ -17,9 +17,7 @@ export interface Shortage {
 
 /** How long a master that was unreachable stays unfit after it has lost its role. */
 const PENALTY_MS = { min: 300_000, max: 3_600_000, halfLifeMs: 7_200_000 };
-/** How long a running slave may take to connect. */
-const CONNECT_LIMIT_MS = 5000;
-/** A connected slave may be truncating its log or copying the tables, so it gets longer. */
+/** How long a running slave may take to connect, to truncate its log and to copy the tables. */
 const PROGRESS_LIMIT_MS = 10_000;
 
 /**
@@ -39,7 +37,10 @@ export class Reachability {
   private readonly penaltyMs = new Backoff(PENALTY_MS);
   private unfitUntilMs = -Infinity;
 
-  /** @param heartbeatTimeoutMs for how long the controllers still report a frozen slave as running */
+  /**
+   * @param heartbeatTimeoutMs for how long the controllers still report a slave as running that is frozen or has lost
+   * power. A shorter wait would hand the role to that slave.
+   */
   constructor(private readonly heartbeatTimeoutMs: number) {}
 
   isUnreachable(nowMs: number): boolean {
@@ -59,7 +60,7 @@ export class Reachability {
       wait.highestAcks.set(id, Math.max(ack, highest));
     }
 
-    const limitMs = wait.highestAcks.size > 0 ? Math.max(PROGRESS_LIMIT_MS, this.heartbeatTimeoutMs) : CONNECT_LIMIT_MS;
+    const limitMs = Math.max(PROGRESS_LIMIT_MS, this.heartbeatTimeoutMs);
     this.isOverdue = canHandOver && nowMs - wait.sinceMs >= limitMs;
   }
 

@@ -9,6 +9,7 @@ import type { Mastership } from './mastership';
 const ONE_CHECK_MS = 250;
 const PAST_PATIENCE_MS = 1500;
 const PAST_SLOW_LIMIT_MS = 6000;
+const PAST_PROGRESS_LIMIT_MS = 11_000;
 
 function monitored(slaveIds = [2], changes: Partial<HaOptions> = {}) {
   const master = masterOf(slaveIds, changes);
@@ -198,7 +199,7 @@ describe('a master that needs its slave', () => {
     replicas.standby.mockResolvedValue({ candidateIds, hasSuccessor: true });
 
     disconnect(2);
-    await world.run(PAST_SLOW_LIMIT_MS);
+    await world.run(PAST_PROGRESS_LIMIT_MS);
     expect(handover.run).toHaveBeenCalledTimes(handovers);
 
     loseRole();

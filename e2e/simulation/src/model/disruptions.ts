@@ -114,6 +114,16 @@ export class Disruptions {
     );
   }
 
+  /** Whether this node has lost power during the last `ms`, even if the cluster has recovered since. */
+  lostPowerWithin(ms: number, nodeName: string): boolean {
+    return this.periods.some(
+      (period) =>
+        (period.kind === 'crash' || period.kind === 'crash-all') &&
+        period.fromMs >= this.now() - ms &&
+        affects(period, nodeName),
+    );
+  }
+
   /** Whether a fault of this kind is in effect on a controller. */
   isInEffectOnController(kind: Fault['kind']): boolean {
     return this.periods.some((one) => one.toMs === Infinity && one.kind === kind && one.node?.kind === 'controller');

@@ -78,6 +78,10 @@ export class Environment {
         if (!this.errorLogs.isExpected(line)) this.fail(`error log: ${line}`);
       },
     });
+    // A controller may still listen only to the connection of the broker's former process ("Silent connections").
+    this.errorLogs.expect(/role change failed; retrying .* could not be accepted/, (node) =>
+      this.disruptions.lostPowerWithin(this.timeouts.controllerHeartBeatTimeoutMills, node),
+    );
     this.groups.set(BROKER_NAME, this.cluster.brokers);
     if (this.has('two-groups')) this.groups.set(SECOND_GROUP, this.cluster.addReplicaGroup(SECOND_GROUP, 2));
     if (this.has('cold-store')) useColdStores(this.cluster, plan.cluster.seed, (violation) => this.fail(violation));

@@ -163,6 +163,13 @@ describe('pending messages', () => {
     expect(await waits(1000)).toEqual(['open transactions']);
     expect(await waits(90_000)).toEqual(['1 billing orders']);
   });
+
+  it('are named, but not waited for, once their transaction is discarded', async () => {
+    const { client, run, owed } = await caughtUp({ brokerProperties: { transactionCheckMax: '1' } });
+    const producer = new Producer({ ...client, group: 'shop', checkTransaction: async () => 'unknown' });
+    await run(producer.sendInTransaction({ topic: 'orders', body: 'a' }, async () => 'unknown'));
+    expect(await owed(180_000)).toMatchObject({ backlogs: [], pending: [], discardedTransactions: 1 });
+  });
 });
 
 describe('groups that pop', () => {
@@ -203,7 +210,7 @@ describe('groups that pop', () => {
   });
 });
 
-it('owes a lite topic to the group that reads it, or to any while none does', async () => {
+it('owes a lite topic to the group that reads it, and to any that is offline', async () => {
   const { admin, client, producer, run, waits, address } = await caughtUp();
   const parent = { topicName: 'replies', readQueueNums: 1, writeQueueNums: 1, perm: 6 };
   await run(admin.topics.save(address, { ...parent, attributes: '+message.type=LITE' }));
@@ -216,6 +223,10 @@ it('owes a lite topic to the group that reads it, or to any while none does', as
 
   const consumer = new LiteConsumer({ ...client, group: 'gateway', topic: 'replies' }, () => {});
   await run(consumer.subscribe('session'));
+  expect(await waits()).toEqual(['1 other replies']);
+
+  const other = new LiteConsumer({ ...client, group: 'other', topic: 'replies' }, () => {});
+  await run(other.subscribe('another-session'));
   expect(await waits()).toEqual(DRAINED);
   await run(consumer.stop());
   await send();

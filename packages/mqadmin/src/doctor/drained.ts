@@ -40,10 +40,15 @@ function remarksOf(owed: Owed): string[] {
     owed;
   const online = broadcastingGroups.length === 0 ? '' : ` (online: ${broadcastingGroups.join(', ')})`;
   const problems = owed.inventoryProblem === undefined ? [] : [owed.inventoryProblem];
+  const discarded = owed.discardedTransactions === 0 ? [] : [owed.discardedTransactions];
   return [
     ...deadLetters.map(
       ({ group, topic, count }) =>
         `will be lost: ${counted(count, 'dead letter')} of the group ${group}; deliver them with mqadmin redriveDeadLetters -g ${shellQuoted(group)}, or save them with mqadmin printMsg -t ${shellQuoted(topic)}`,
+    ),
+    ...discarded.map(
+      (count) =>
+        `will be lost: ${counted(count, 'discarded transaction')}; save them with mqadmin printMsg -t TRANS_CHECK_MAX_TIME_TOPIC`,
     ),
     ...unsubscribedBacklogs.map(
       ({ group, topic, count }) =>

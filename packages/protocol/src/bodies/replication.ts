@@ -235,6 +235,8 @@ export const owedMessages = object({
   pending: list(string),
   /** Those that were neither read nor redriven. Like all that follows, they do not go away by waiting. */
   deadLetters: list(backlog),
+  /** How many transactions are in TRANS_CHECK_MAX_TIME_TOPIC, because their producers never decided them. */
+  discardedTransactions: number,
   /** Unread messages in topics to which the group's online members no longer subscribe. */
   unsubscribedBacklogs: list(backlog),
   /** The compacted topics that have messages. */

@@ -96,8 +96,9 @@ export class LagMeter {
   }
 
   /**
-   * Yields the position of each group in each lite topic of its parent. Subscriptions end with their consumers, so a
-   * lite topic that no group has read or subscribes to waits for any of them.
+   * Yields the position of each group in each lite topic of its parent. Subscriptions end with their consumers, so it
+   * is unknown which lite topics an offline group expects, and all of them wait for it. A lite topic that no group has
+   * read or subscribes to also waits for the online groups, whose other members may be offline.
    */
   *positions(groups: readonly BoundGroup[]): Generator<ReaderPosition> {
     for (const group of groups) {
@@ -118,8 +119,9 @@ export class LagMeter {
     const { state } = this;
     const lag = lagOf(state, group, liteTopic);
     if (lag !== undefined) return lag.from;
-    const hasReader = siblings.some((sibling) => lagOf(state, sibling, liteTopic) !== undefined);
-    return hasReader ? undefined : state.catalog.bounds(group.parent, liteTopic).first;
+    const isOnline = (state.sessionOf(group.name)?.clients.size ?? 0) > 0;
+    const isForOthers = isOnline && siblings.some((sibling) => lagOf(state, sibling, liteTopic) !== undefined);
+    return isForOthers ? undefined : state.catalog.bounds(group.parent, liteTopic).first;
   }
 
   private inBackground(group: BoundGroup): GroupLag {

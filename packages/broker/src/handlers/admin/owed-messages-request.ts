@@ -1,4 +1,4 @@
-import { DLQ_PREFIX, RETRY_PREFIX, parseLiteQueueName } from '@batonmq/message';
+import { DLQ_PREFIX, RETRY_PREFIX, TRANS_CHECK_MAX_TIME_TOPIC, parseLiteQueueName } from '@batonmq/message';
 import { Requests, type OwedMessages, type TopicReader } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
@@ -37,6 +37,7 @@ async function examine(core: BrokerCore, readersElsewhere: readonly TopicReader[
   const { read, pending } = await findOwed(core, expected);
   const deadLetters = await countUnread(core, deadLetterPositions(core));
   const unsubscribed = await countUnread(core, unsubscribedPositions(core));
+  const discardedTransactions = await core.store.reads.complete(() => countDiscarded(core));
   const { compacted, ordinary } = await topicsWithMessages(core);
   const lmqs = await lmqsWithoutReaders(core, read.topics);
   const broadcasting = [...core.clients.reportedGroups()].filter(({ messageModel }) => messageModel === 'BROADCASTING');
@@ -54,7 +55,7 @@ async function examine(core: BrokerCore, readersElsewhere: readonly TopicReader[
     topicsWithoutReaders: listed([...ordinary.filter((topic) => !read.topics.has(topic)), ...lmqs.names]),
     broadcastingGroups: listed(broadcasting.map(({ group }) => group)),
   };
-  return { ...lists, pending, omitted };
+  return { ...lists, pending, discardedTransactions, omitted };
 }
 
 /**
@@ -123,6 +124,12 @@ async function countUnread(core: BrokerCore, positions: Iterable<ReaderPosition>
     backlogs.set(key, { group, topic, count: count + (backlogs.get(key)?.count ?? 0) });
   });
   return { backlogs: [...backlogs.values()].sort((a, b) => b.count - a.count), topics };
+}
+
+/** @throws NotCached */
+function countDiscarded({ queues }: BrokerCore): number {
+  const first = Math.max(0, queues.minOffsetInQueue(TRANS_CHECK_MAX_TIME_TOPIC, 0));
+  return Math.max(0, queues.maxOffsetInQueue(TRANS_CHECK_MAX_TIME_TOPIC, 0) - first);
 }
 
 /** The topics of applications that have a message. */

@@ -207,6 +207,15 @@ describe('launch', () => {
     },
   );
 
+  it('does not start if a subcommand follows the options', async () => {
+    const verify = jest.fn(async () => 0);
+    const withSubcommand = { ...program, subcommands: new Map([['verify', verify]]) };
+    expect(await launch(withSubcommand, ['node', 'greeter', '--property', 'times=2', 'verify'])).toBe(1);
+    expect(err).toBe('greeter: verify must be the first argument; run: greeter verify <options>\n');
+    expect(steps).toEqual([]);
+    expect(verify).not.toHaveBeenCalled();
+  });
+
   it('warns about unknown keys', async () => {
     await run('greetin=hi\n');
     expect(err).toMatch(/^greeter: .*greetin.*greeting/);

@@ -99,10 +99,16 @@ export async function launch(program: Program, argv: readonly string[] = process
   if (subcommand !== undefined) return subcommand(argv.slice(3));
   const outcome = readFlags(program.name, program.description, argv, program);
   if (outcome.kind === 'exit') return outcome.code;
-  const problem = forgottenFileFlag(program.name, argv, outcome.flags);
+  const problem = misplacedSubcommand(program, outcome.flags) ?? forgottenFileFlag(program.name, argv, outcome.flags);
   if (problem === undefined) return run(program, outcome.flags);
   printFatal(`${program.name}: ${problem}`);
   return 1;
+}
+
+/** Ignoring such an argument like other stray ones would start the server, perhaps as root on another user's store. */
+function misplacedSubcommand({ name, subcommands }: Program, { strayArguments }: Flags): string | undefined {
+  const word = strayArguments?.find((one) => subcommands?.has(one));
+  return word && `${word} must be the first argument; run: ${name} ${word} <options>`;
 }
 
 /** @param command the name by which the process was started, which a delegate keeps */

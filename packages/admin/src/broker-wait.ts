@@ -1,11 +1,13 @@
-import { responseCodeOf } from '@batonmq/cluster-client';
+import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
 import { codeOf, textOf } from '@batonmq/host';
+import { DEFAULT_TOPIC } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import type { AdminRpc } from './admin-rpc';
-import { findBrokers, routedBrokers } from './cluster';
+import { findBrokers, routedBrokers, type BrokerLocation, type BrokerSelector } from './cluster';
 import { coverageOf, type ClusterCoverage } from './cluster-coverage';
 import { mapLimited } from './concurrency';
+import { isDenied } from './errors';
 
 /** How long one change waits in all. A query that is under way may end later. */
 export const BROKER_WAIT_MS = 15_000;
@@ -64,7 +66,7 @@ export class BrokerWait {
       obstacleTo(brokerName ?? 'a broker', async () => {
         const routed = topic === undefined ? [] : await routedBrokers(rpc, topic);
         const isRouted = routed.some((one) => brokerName === undefined || one.brokerName === brokerName);
-        if (!isRouted) await findBrokers(rpc, { brokerName });
+        if (!isRouted) await this.registered({ brokerName });
         return undefined;
       }),
     );
@@ -81,7 +83,7 @@ export class BrokerWait {
     await this.until(() =>
       obstacleTo(`the cluster ${cluster}`, async () => {
         coverage = undefined;
-        const masters = (await findBrokers(rpc, { cluster }, topic)).filter(({ brokerId }) => brokerId === 0);
+        const masters = (await this.registered({ cluster }, topic)).filter(({ brokerId }) => brokerId === 0);
         const probes = await mapLimited(masters, ({ address }) => this.probe(address, false));
         const silent = probes.find((obstacle) => obstacle !== undefined);
         if (silent !== undefined) return silent;
@@ -92,6 +94,19 @@ export class BrokerWait {
       }),
     );
     return coverage ?? coverageOf(rpc, cluster);
+  }
+
+  /**
+   * A user who may not list the brokers finds them in routes, and is denied as long as there is none. Every user may
+   * read the route of the template topic, so its absence tells that case from wrong credentials.
+   */
+  private async registered(selector: BrokerSelector, topic?: string): Promise<BrokerLocation[]> {
+    try {
+      return await findBrokers(this.rpc, selector, topic);
+    } catch (error) {
+      if (!isDenied(error) || (await routedBrokers(this.rpc, DEFAULT_TOPIC)).length > 0) throw error;
+      throw new ClientError('NOT_FOUND', 'no route that this user may read has a broker');
+    }
   }
 
   private probe(address: string, needsMaster: boolean): Promise<Obstacle | undefined> {

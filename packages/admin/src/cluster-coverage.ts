@@ -3,7 +3,7 @@ import type { AdminRpc } from './admin-rpc';
 import { BrokerAdmin } from './brokers';
 import { findBrokers } from './cluster';
 import { ControllerAdmin } from './controller-admin';
-import { isDenied } from './errors';
+import { isDenied, isRejection } from './errors';
 
 /** So many brokers are asked for their controllers at once, in case some of them hang. */
 const ASKED_BROKERS = 4;
@@ -14,15 +14,13 @@ export interface ClusterCoverage {
   readonly missed: readonly string[];
   /** Why the controllers could not list the groups. Those whose brokers are all down are then not in `missed`. */
   readonly problem: string | undefined;
+  /** Whether `problem` is a fault. It is none if this user may not ask, or if the controllers are RocketMQ's. */
+  readonly isFault: boolean;
 }
 
 /** Name servers forget a group when its brokers stop, so the cluster's controllers are asked too, if it has any. */
 export async function coverageOf(rpc: AdminRpc, cluster: string): Promise<ClusterCoverage> {
-  let problem: string | undefined;
-  const recorded = await recordedGroups(rpc, cluster).catch((error: unknown) => {
-    problem = textOf(error instanceof AggregateError ? error.errors[0] : error);
-    return [];
-  });
+  const { groups: recorded = [], problem, isFault = false } = await recordedGroups(rpc, cluster).catch(unrecorded);
   // The masters are read last, so that the result is as recent as possible when the change begins.
   const brokers = await findBrokers(rpc, { cluster }).catch((error: unknown) => {
     // The change itself reports an unknown cluster, and may need fewer rights.
@@ -31,15 +29,25 @@ export async function coverageOf(rpc: AdminRpc, cluster: string): Promise<Cluste
   });
   const missed = new Set([...recorded, ...brokers.map(({ brokerName }) => brokerName)]);
   for (const { brokerName, brokerId } of brokers) if (brokerId === 0) missed.delete(brokerName);
-  return { missed: [...missed].sort(), problem };
+  return { missed: [...missed].sort(), problem, isFault };
+}
+
+/** The replica groups that the controllers know, or why they have not told. */
+interface Recorded extends Partial<Pick<ClusterCoverage, 'problem' | 'isFault'>> {
+  readonly groups?: readonly string[];
+}
+
+function unrecorded(error: unknown): Recorded {
+  const cause: unknown = error instanceof AggregateError ? error.errors[0] : error;
+  return { problem: textOf(cause), isFault: !isDenied(cause) && !isRejection(cause) };
 }
 
 /** Clusters that share name servers may have different controllers, so their addresses come from this one's brokers. */
-async function recordedGroups(rpc: AdminRpc, cluster: string): Promise<string[]> {
+async function recordedGroups(rpc: AdminRpc, cluster: string): Promise<Recorded> {
   const asked = (await findBrokers(rpc, { cluster })).slice(0, ASKED_BROKERS);
   const config = await Promise.any(asked.map(({ address }) => new BrokerAdmin(rpc).config(address)));
-  if (config.get('enableControllerMode') !== 'true') return [];
+  if (config.get('enableControllerMode') !== 'true') return {};
   const { clusters } = await new ControllerAdmin(rpc, config.get('controllerAddr') ?? '').inventory();
-  if (clusters === undefined) throw new Error("RocketMQ's controllers cannot list their groups");
-  return [...clusters].flatMap(([brokerName, its]) => (its === cluster ? brokerName : []));
+  if (clusters === undefined) return { problem: "RocketMQ's controllers cannot list their groups" };
+  return { groups: [...clusters].flatMap(([brokerName, its]) => (its === cluster ? brokerName : [])) };
 }

@@ -119,6 +119,34 @@ it(
   }),
 );
 
+it(
+  'waits for a user who may not list the brokers',
+  virtual.run(async () => {
+    const accessControl = {
+      authenticationEnabled: 'true',
+      authorizationEnabled: 'true',
+      innerClientAuthenticationCredentials: '{"accessKey":"admin","secretKey":"secret"}',
+    };
+    mq = await startCluster({
+      brokers: 1,
+      brokerProperties: { ...accessControl, initAuthenticationUser: '{"username":"admin","password":"secret"}' },
+      namesrvProperties: accessControl,
+    });
+    const asAdmin = '-c DefaultCluster --accessKey admin --secretKey secret';
+    const asTeam = '--accessKey team --secretKey password';
+    await run(`createUser -u team -p password ${asAdmin}`);
+    await run(`createAcl -s User:team -r Topic:orders -a Create,Update,Get -d Allow ${asAdmin}`);
+    await virtual.sleep(30_000);
+    expect(await run(`clusterList ${asTeam}`)).toMatchObject({ code: 1 });
+
+    await killAndUnregister('broker-1');
+    const starting = virtual.sleep(3000).then(() => mq.restart('broker-1'));
+    const { code, error } = await run(`${UPDATE_TOPIC} ${asTeam}`);
+    await starting;
+    expect([code, error]).toEqual([0, expect.stringMatching(WAITING)]);
+  }),
+);
+
 const READERS =
   /^(get|list|export|query|preview|print|consume|topic|is)|(Status|List|History|RT|Stats|All)$|^(doctor|producer.*|allocateMQ)$/;
 /** They change only name servers or controllers. */

@@ -94,6 +94,10 @@ describe('in a healthy cluster', () => {
         expect([code, text]).toEqual([1, expect.stringContaining('not applied to broker-b')]);
         expect(text).not.toContain('gone');
       }
+      expect(await run('redriveDeadLetters -g idle')).toEqual({
+        code: 1,
+        text: expect.stringMatching(/0 remain on the running brokers[^]*not applied to broker-b/),
+      });
       expect(await run('consumerProgress -g idle')).toEqual({
         code: 1,
         text: expect.stringMatching(/no master of broker-b/),
@@ -107,6 +111,22 @@ describe('in a healthy cluster', () => {
         code: 0,
         text: expect.stringMatching(/lag may be higher.*broker-b/),
       });
+      inventory.mockRestore();
+    }),
+  );
+
+  it.each([
+    ['do not answer', () => Promise.reject(new Error('timeout')), 1, /stopped replica group may have it.*timeout/],
+    ["are RocketMQ's", () => Promise.resolve({ groups: new Map() }), 0, /gone\nnot checked: replica groups/],
+  ])(
+    'the deletion of something absent, with controllers that %s',
+    virtual.run(async (_name, answer, code, text) => {
+      const { controllers } = mq.admin;
+      const inventory = jest.spyOn(Object.getPrototypeOf(controllers) as typeof controllers, 'inventory');
+      inventory.mockImplementation(answer);
+      for (const line of ['deleteTopic -t gone', 'deleteSubGroup -g gone']) {
+        expect(await run(`${line} -c DefaultCluster`)).toEqual({ code, text: expect.stringMatching(text) });
+      }
       inventory.mockRestore();
     }),
   );

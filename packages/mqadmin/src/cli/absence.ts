@@ -3,12 +3,21 @@ import type { View } from '../output/view';
 import { ExitCode, exitCodeOf } from './exit-code';
 import type { Context } from './subcommand';
 
+export interface ChangeView extends View {
+  /** Whether this is the result of a deletion, and says that no server that was asked had the thing. */
+  readonly wasAbsent?: boolean;
+}
+
 /** The result of a deletion that found nothing to delete. It succeeds, but shows a mistyped name. */
-export const absent = (line: string): View => ({ json: { done: [], absent: line }, lines: [line] });
+export const absent = (line: string): ChangeView => ({
+  json: { done: [], absent: line },
+  lines: [line],
+  wasAbsent: true,
+});
 
 /** Adds such a line to the result of a deletion that servers confirm whether or not they had the thing. */
-export const withAbsence = (view: View, wasAbsent: boolean, line: string): View =>
-  wasAbsent && view.failed !== true ? { ...view, lines: [...view.lines, line] } : view;
+export const withAbsence = (view: View, wasAbsent: boolean, line: string): ChangeView =>
+  wasAbsent && view.failed !== true ? { ...view, lines: [...view.lines, line], wasAbsent } : view;
 
 /** Whether a server has answered that it lacks something. Any other failure proves nothing. */
 export const lacks = (has: Promise<boolean>): Promise<boolean> =>

@@ -1,4 +1,5 @@
-import type { View } from '../output/view';
+import { ClientError } from '@batonmq/admin';
+import type { ChangeView } from './absence';
 import { brokerWait } from './broker-wait';
 import type { Flags, ValuesOf } from './flags';
 import type { Context, Subcommand } from './subcommand';
@@ -16,7 +17,7 @@ interface ClusterChange<F extends Flags> extends Omit<Subcommand<F>, 'run'> {
   /** For a command that needs neither `-b` nor `-c`: the clusters that it changes then. */
   defaultClusters?(context: Context, options: ValuesOf<F>): Promise<readonly string[]>;
   /** @param missed the replica groups of the selected cluster that have no registered master */
-  run(context: Context, options: ValuesOf<F>, missed: readonly string[]): Promise<View>;
+  run(context: Context, options: ValuesOf<F>, missed: readonly string[]): Promise<ChangeView>;
 }
 
 /**
@@ -31,14 +32,18 @@ export const clusterChange = <F extends Flags>(command: ClusterChange<F>): Subco
     const coverages = await waitForSelection(command, context, options);
     const missed = coverages.flatMap((one) => one.missed);
     const problem = coverages.find((one) => one.problem !== undefined)?.problem;
+    const fault = coverages.find((one) => one.isFault)?.problem;
     try {
       const view = await command.run(context, options, missed);
+      if (view.wasAbsent === true && fault !== undefined) throw absenceUnknown(fault);
       if (problem !== undefined) {
         context.printNote(
           `warning: a replica group may have been missed, because the controllers could not be asked: ${problem}`,
         );
       }
-      return missed.length === 0 ? view : { ...view, failed: true };
+      if (missed.length > 0) return { ...view, failed: true };
+      if (view.wasAbsent !== true || problem === undefined) return view;
+      return { ...view, lines: [...view.lines, 'not checked: replica groups that are entirely down'] };
     } finally {
       if (missed.length > 0) {
         context.printNote(
@@ -48,6 +53,13 @@ export const clusterChange = <F extends Flags>(command: ClusterChange<F>): Subco
     }
   },
 });
+
+const absenceUnknown = (fault: string): ClientError =>
+  new ClientError(
+    'REQUEST_FAILED',
+    `the running brokers had nothing to delete, but a stopped replica group may have it, and the controllers could not be asked: ${fault}`,
+    { hint: 'repeat the command when the controllers have a leader' },
+  );
 
 /** @returns the coverage of each selected cluster; none if single brokers are selected */
 async function waitForSelection<F extends Flags>(command: ClusterChange<F>, context: Context, options: ValuesOf<F>) {

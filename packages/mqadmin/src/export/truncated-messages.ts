@@ -1,5 +1,5 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { truncatedMessages } from '@batonmq/broker-store';
 import { ClientError, type Delivery } from '@batonmq/admin';
 import { readDeliveries } from '@batonmq/admin/internals';
@@ -11,6 +11,8 @@ import { messageJson } from '../output/message';
 
 /** Protects the terminal and memory from accidentally large output. */
 const MAX_PRINTED = 10_000;
+/** A store has the first, and a partial copy of one may have only the second. */
+const STORE_ENTRIES = ['config', 'cut-tail'];
 
 /**
  * Exports the messages that a broker truncated and saved in `cut-tail` because a new master lacked them. Must run on
@@ -26,7 +28,12 @@ export const exportTruncatedMessages = subcommand({
   async run({ admin }, { store, topic, missing, file }) {
     const host = nodeHost(silentLog);
     const root = resolve(store);
-    if (host.files.stat(root)?.kind !== 'directory') throw new ClientError('NOT_FOUND', `${store} is not a directory`);
+    // In any other directory, an empty result would read as if nothing had been lost.
+    if (!STORE_ENTRIES.some((name) => host.files.stat(join(root, name)) !== undefined)) {
+      throw new ClientError('NOT_FOUND', `there is no store in ${root}`, {
+        hint: "name the broker's storePathRootDir",
+      });
+    }
 
     const out = file === undefined ? undefined : openSync(file, 'w');
     const printed: object[] = [];

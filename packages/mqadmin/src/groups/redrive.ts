@@ -1,11 +1,11 @@
 import { ClientError } from '@batonmq/admin';
-import { brokerWait } from '../cli/broker-wait';
+import { codeOf } from '@batonmq/host';
+import { clusterChange } from '../cli/cluster-change';
 import { integer, requiredText, text } from '../cli/flags';
-import { subcommand } from '../cli/subcommand';
 import { counted } from '../output/counted';
 import { done } from '../output/view';
 
-export const redriveDeadLetters = subcommand({
+export const redriveDeadLetters = clusterChange({
   flags: {
     group: requiredText('-g, --groupName <name>', 'consumer group'),
     max: integer('-m, --max <count>', 'maximum number of messages (default: all)'),
@@ -14,15 +14,22 @@ export const redriveDeadLetters = subcommand({
       "publish to this topic, for all its groups (default: only this group's consumers)",
     ),
   },
-  async run(context, { group, max, topic }) {
-    const { admin } = context;
-    await brokerWait(context).forRegistration({ topic: `%DLQ%${group}` });
+  async defaultClusters({ admin }, { group }) {
+    try {
+      return await admin.topics.clustersOf(`%DLQ%${group}`);
+    } catch (error) {
+      if (codeOf(error) !== 'NO_ROUTE') throw error;
+      // The only dead letters may be on a replica group that is down, in any cluster.
+      return [...new Set((await admin.brokers.find()).map(({ cluster }) => cluster))];
+    }
+  },
+  async run({ admin }, { group, max, topic }, missed) {
     const redriven = await admin.deadLetters.redrive(group, { max, topic });
     if (redriven === 0 && !(await admin.groups.exists(group))) {
       throw new ClientError('NOT_FOUND', `no master has the group ${group}`);
     }
-    return done([
-      `redrove ${counted(redriven, 'dead letter')} of the group ${group}; ${await admin.deadLetters.count(group)} remain`,
-    ]);
+    const remaining = await admin.deadLetters.count(group);
+    const where = missed.length > 0 ? ' on the running brokers' : '';
+    return done([`redrove ${counted(redriven, 'dead letter')} of the group ${group}; ${remaining} remain${where}`]);
   },
 });

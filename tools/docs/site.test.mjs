@@ -32,6 +32,12 @@ test('the protocol notes can be linked to, but are not searched', () => {
   assert.match(staged.get('protocol/broker.md'), /^---\nsearch: false\n/);
 });
 
+test('the home pages keep their own front matter', () => {
+  const home = '---\nlayout: home\n---\n';
+  const staged = stage({ 'tools/site/home/en.md': home, 'tools/site/home/zh.md': home });
+  assert.deepEqual([staged.get('index.md'), staged.get('zh/index.md')], [home, home]);
+});
+
 test('a link to a missing file is an error', () => {
   assert.throws(() => stage({ 'docs/glossary.md': '[a](../gone.ts)' }), /links to \.\.\/gone\.ts/);
 });

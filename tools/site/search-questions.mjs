@@ -26,6 +26,8 @@ export const QUESTIONS = {
     'how to purge a queue': ['operations/everyday-tasks.html#reset-offsets'],
     'where are the logs': ['deployment/configuration.html', 'operations/troubleshooting.html#troubleshooting'],
     'how do I set a password': ['operations/access-control.html'],
+    'what happens when the main server crashes': ['start/concepts.html#controllers', 'evaluation/failover.html'],
+    'how many servers do I need': ['deployment/controller-mode.html', 'evaluation/capacity.html'],
     'where is my message': ['operations/troubleshooting.html#where-is-my-message'],
   },
   zh: {

@@ -10,7 +10,7 @@ const BYTE_ORDER_MARK = '\uFEFF';
 const KEY_TABLES = /<!-- Tables: written by npm run fix -->[^]*<!-- oxfmt-ignore-end -->/;
 /** Material for contributors would outrank the guides, so the search leaves it out. */
 const FOR_CONTRIBUTORS =
-  /^(docs\/(protocol|decisions|internals)\/|e2e\/|tools\/|\.|packages\/[^/]+\/.+\/|CONTRIBUTING|CHANGELOG|CODE_OF)/;
+  /^(docs\/(protocol|decisions|internals)\/|e2e\/|tools\/(?!site\/home\/)|\.|packages\/[^/]+\/.+\/|CONTRIBUTING|CHANGELOG|CODE_OF)/;
 
 /**
  * Converts the repository's Markdown files to the site's input. Links are written for the repository, so they are

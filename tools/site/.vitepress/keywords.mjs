@@ -3,7 +3,7 @@ export const KEYWORDS = {
   'start/first-ten-minutes.html#the-first-ten-minutes': 'getting started quickstart tutorial local',
   'start/concepts.html#topics-queues-and-offsets': 'concepts broker name server producer partition',
   'start/concepts.html#consumer-groups': 'concepts lag',
-  'start/concepts.html#controllers-epochs-and-the-failover': 'concepts master crashes dies election',
+  'start/concepts.html#controllers-epochs-and-the-failover': 'concepts master main server crashes dies election',
   'start/concepts.html#replica-groups-and-the-syncstateset': 'concepts master slave replication',
   'operations/everyday-tasks.html#create-a-topic': 'new add list',
   'operations/everyday-tasks.html#see-who-consumes-and-how-far-behind': 'check consumer lag progress list',
@@ -30,7 +30,8 @@ export const KEYWORDS = {
   'operations/tls.html#enabling-tls': 'SSL encryption',
   'operations/console.html#web-console': 'dashboard UI GUI',
   'operations/upgrade.html#rolling-upgrade-and-rollback': 'new version update',
-  'deployment/controller-mode.html#automatic-masterslave-switching': 'deploy cluster production high availability',
+  'deployment/controller-mode.html#automatic-masterslave-switching':
+    'deploy cluster production high availability number of servers machines needed',
   'deployment/controller-mode.html#prepare-the-machines': 'ports firewall',
   'applications/send-and-consume.html#ordinary-messages': 'publish subscribe example tag filter',
   'applications/send-and-consume.html#ordered-messages': 'FIFO',

@@ -49,7 +49,7 @@ function withNpmCommands(readme, name, packages) {
     packages.flatMap(({ manifest }) => Object.keys(manifest.bin ?? {}).map((command) => [command, manifest.name])),
   );
   const withNpx = (command) => (packageByCommand.has(command) ? `npx ${packageByCommand.get(command)}` : command);
-  const later = readme.slice(readme.indexOf(INSTALL_MARK)).match(/(?<=^|^nohup |`)mq[a-z]+(?= )/gm) ?? [];
+  const later = readme.slice(readme.indexOf(INSTALL_MARK)).match(/(?<=^|^nohup )mq[a-z]+(?= )/gm) ?? [];
   const names = new Set([name, ...later.flatMap((command) => packageByCommand.get(command) ?? [])]);
   const install = `npm install -g ${[...names].join(' ')}`;
   return readme

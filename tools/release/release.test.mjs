@@ -70,6 +70,8 @@ test("an app's page shows npx and a global installation, with every command that
   }
   const broker = pageOf(apps.find(({ shortName }) => shortName === 'mqbroker'));
   assert.match(broker, /^npm install -g .*@batonmq\/mqnamesrv.*@batonmq\/launcher/m);
+  const proxy = pageOf(apps.find(({ shortName }) => shortName === 'mqproxy'));
+  assert.doesNotMatch(proxy, /^npm install -g .*mqbroker/m);
 });
 
 test('a published program cites pages by their address', () => {

@@ -10,6 +10,8 @@ const READ_BYTES = 1 << 20;
 
 /** Finds the oldest commit log file that the pending checkpoints in one queue refer to. Reads each record once. */
 export class CheckpointScanner {
+  /** How many batches were read and checkpoints looked up. No later attempt repeats them. */
+  finishedSteps = 0;
   private position = 0;
   /** A sliding minimum: both members ascend, so there is at most one entry per commit log file. */
   private needs: { readonly writtenAt: number; readonly fileStart: number }[] = [];
@@ -59,6 +61,7 @@ export class CheckpointScanner {
       if (point !== undefined) this.unresolved.push({ writtenAt: message.physicalOffset, point });
     }
     this.position = Math.max(this.position + 1, found.nextBeginOffset);
+    this.finishedSteps++;
   }
 
   private checkpointIn(message: StoredMessage): CheckPoint | undefined {
@@ -73,6 +76,7 @@ export class CheckpointScanner {
       for (let first = unresolved[0]; first !== undefined; first = unresolved[0]) {
         this.add(first.writtenAt, this.neededBy(first.point));
         unresolved.shift();
+        this.finishedSteps++;
       }
     } catch (error) {
       if (error instanceof NotCached) {

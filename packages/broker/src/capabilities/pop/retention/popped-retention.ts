@@ -33,13 +33,16 @@ export class PoppedRetention implements LongLivedState {
     private readonly core: Pick<BrokerCore, 'pendingTimers'>,
   ) {}
 
-  readonly refresh = (): boolean => {
+  readonly refresh = (): boolean | Promise<boolean> => {
+    const stepsBefore = this.finishedSteps();
     try {
       return !this.readSome(this.pendingScanners());
     } catch (error) {
-      if (error instanceof NotCached) throw error;
-      // `neededFrom` meets the same error, and reports it.
-      return false;
+      // `neededFrom` meets any other error too, and reports it.
+      if (!(error instanceof NotCached)) return false;
+      // A reader that keeps passing on this error counts as stuck, and then blocks the event loop until it is done.
+      if (this.finishedSteps() === stepsBefore) throw error;
+      return error.loaded.then(() => true);
     }
   };
 
@@ -66,6 +69,10 @@ export class PoppedRetention implements LongLivedState {
   rewind(): void {
     this.timed = undefined;
     this.delivered = [];
+  }
+
+  private finishedSteps(): number {
+    return this.delivered.reduce((sum, scanner) => sum + scanner.finishedSteps, this.timed?.finishedSteps ?? 0);
   }
 
   /** A checkpoint waits in the timer topic, and then in its revive queue. */

@@ -207,11 +207,11 @@ describe('launch', () => {
     },
   );
 
-  it('does not start if a subcommand follows the options', async () => {
+  it.each(['verify', 'Verify'])('does not start if the subcommand %s follows the options', async (word) => {
     const verify = jest.fn(async () => 0);
     const withSubcommand = { ...program, subcommands: new Map([['verify', verify]]) };
-    expect(await launch(withSubcommand, ['node', 'greeter', '--property', 'times=2', 'verify'])).toBe(1);
-    expect(err).toBe('greeter: verify must be the first argument; run: greeter verify <options>\n');
+    expect(await launch(withSubcommand, ['node', 'greeter', '--property', 'times=2', word])).toBe(1);
+    expect(err).toMatch(/^greeter: verify must be the first argument.*; run: greeter verify <options>\n$/);
     expect(steps).toEqual([]);
     expect(verify).not.toHaveBeenCalled();
   });

@@ -107,8 +107,9 @@ export async function launch(program: Program, argv: readonly string[] = process
 
 /** Ignoring such an argument like other stray ones would start the server, perhaps as root on another user's store. */
 function misplacedSubcommand({ name, subcommands }: Program, { strayArguments }: Flags): string | undefined {
-  const word = strayArguments?.find((one) => subcommands?.has(one));
-  return word && `${word} must be the first argument; run: ${name} ${word} <options>`;
+  const strays = strayArguments?.map((one) => one.toLowerCase()) ?? [];
+  const word = [...(subcommands?.keys() ?? [])].find((one) => strays.includes(one.toLowerCase()));
+  return word && `${word} must be the first argument, and is case-sensitive; run: ${name} ${word} <options>`;
 }
 
 /** @param command the name by which the process was started, which a delegate keeps */

@@ -105,7 +105,9 @@ export class BrokerWait {
       return await findBrokers(this.rpc, selector, topic);
     } catch (error) {
       if (!isDenied(error) || (await routedBrokers(this.rpc, DEFAULT_TOPIC)).length > 0) throw error;
-      throw new ClientError('NOT_FOUND', 'no route that this user may read has a broker');
+      throw new ClientError('NOT_FOUND', 'no route that this user may read has a broker', {
+        hint: 'with autoCreateTopicEnable=false, the user needs Get on Topic:<cluster name>',
+      });
     }
   }
 

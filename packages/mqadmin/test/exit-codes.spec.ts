@@ -116,16 +116,23 @@ describe('in a healthy cluster', () => {
   );
 
   it.each([
-    ['do not answer', () => Promise.reject(new Error('timeout')), 1, /stopped replica group may have it.*timeout/],
-    ["are RocketMQ's", () => Promise.resolve({ groups: new Map() }), 0, /gone\nnot checked: replica groups/],
+    ['do not answer', () => Promise.reject(new Error('timeout')), 1, /not checked: replica groups[^]*timeout/],
+    [
+      "are RocketMQ's",
+      () => Promise.resolve({ groups: new Map(), clusters: undefined }),
+      0,
+      /not checked: replica groups/,
+    ],
   ])(
-    'the deletion of something absent, with controllers that %s',
+    'a statement about all replica groups, with controllers that %s',
     virtual.run(async (_name, answer, code, text) => {
       const { controllers } = mq.admin;
       const inventory = jest.spyOn(Object.getPrototypeOf(controllers) as typeof controllers, 'inventory');
       inventory.mockImplementation(answer);
-      for (const line of ['deleteTopic -t gone', 'deleteSubGroup -g gone']) {
-        expect(await run(`${line} -c DefaultCluster`)).toEqual({ code, text: expect.stringMatching(text) });
+      const deletions = ['deleteTopic -t gone -c DefaultCluster', 'deleteSubGroup -g gone -c DefaultCluster'];
+      for (const line of [...deletions, 'redriveDeadLetters -g idle']) {
+        expect(await run(line)).toEqual({ code, text: expect.stringMatching(text) });
+        expect(await run(`${line} --json`)).toEqual({ code, text: expect.stringContaining('"notChecked"') });
       }
       inventory.mockRestore();
     }),

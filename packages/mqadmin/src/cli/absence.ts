@@ -4,20 +4,20 @@ import { ExitCode, exitCodeOf } from './exit-code';
 import type { Context } from './subcommand';
 
 export interface ChangeView extends View {
-  /** Whether this is the result of a deletion, and says that no server that was asked had the thing. */
-  readonly wasAbsent?: boolean;
+  /** Whether it states something about every replica group, such as that none has a topic. */
+  readonly isAboutAllGroups?: boolean;
 }
 
 /** The result of a deletion that found nothing to delete. It succeeds, but shows a mistyped name. */
 export const absent = (line: string): ChangeView => ({
   json: { done: [], absent: line },
   lines: [line],
-  wasAbsent: true,
+  isAboutAllGroups: true,
 });
 
 /** Adds such a line to the result of a deletion that servers confirm whether or not they had the thing. */
 export const withAbsence = (view: View, wasAbsent: boolean, line: string): ChangeView =>
-  wasAbsent && view.failed !== true ? { ...view, lines: [...view.lines, line], wasAbsent } : view;
+  wasAbsent && view.failed !== true ? { ...view, lines: [...view.lines, line], isAboutAllGroups: true } : view;
 
 /** Whether a server has answered that it lacks something. Any other failure proves nothing. */
 export const lacks = (has: Promise<boolean>): Promise<boolean> =>

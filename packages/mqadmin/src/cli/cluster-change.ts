@@ -1,4 +1,4 @@
-import { ClientError } from '@batonmq/admin';
+import type { View } from '../output/view';
 import type { ChangeView } from './absence';
 import { brokerWait } from './broker-wait';
 import type { Flags, ValuesOf } from './flags';
@@ -8,6 +8,8 @@ import type { Context, Subcommand } from './subcommand';
 type Selection = Partial<
   Record<'cluster' | 'clusterName' | 'clusters' | 'broker' | 'brokerAddr' | 'brokers' | 'topic', string>
 >;
+
+const STOPPED_GROUPS = 'replica groups that are entirely down';
 
 const listOf = (names: string): string[] => names.split(',').map((name) => name.trim());
 
@@ -32,18 +34,16 @@ export const clusterChange = <F extends Flags>(command: ClusterChange<F>): Subco
     const coverages = await waitForSelection(command, context, options);
     const missed = coverages.flatMap((one) => one.missed);
     const problem = coverages.find((one) => one.problem !== undefined)?.problem;
-    const fault = coverages.find((one) => one.isFault)?.problem;
+    const isFault = coverages.some((one) => one.isFault);
     try {
       const view = await command.run(context, options, missed);
-      if (view.wasAbsent === true && fault !== undefined) throw absenceUnknown(fault);
       if (problem !== undefined) {
         context.printNote(
           `warning: a replica group may have been missed, because the controllers could not be asked: ${problem}`,
         );
       }
       if (missed.length > 0) return { ...view, failed: true };
-      if (view.wasAbsent !== true || problem === undefined) return view;
-      return { ...view, lines: [...view.lines, 'not checked: replica groups that are entirely down'] };
+      return view.isAboutAllGroups === true && problem !== undefined ? withoutStoppedGroups(view, isFault) : view;
     } finally {
       if (missed.length > 0) {
         context.printNote(
@@ -54,12 +54,16 @@ export const clusterChange = <F extends Flags>(command: ClusterChange<F>): Subco
   },
 });
 
-const absenceUnknown = (fault: string): ClientError =>
-  new ClientError(
-    'REQUEST_FAILED',
-    `the running brokers had nothing to delete, but a stopped replica group may have it, and the controllers could not be asked: ${fault}`,
-    { hint: 'repeat the command when the controllers have a leader' },
-  );
+/**
+ * Limits a statement about a whole cluster to the running brokers. It fails if the controllers should have named the
+ * other replica groups, because the caller can then learn the truth by repeating the command later.
+ */
+const withoutStoppedGroups = (view: View, isFault: boolean): View => ({
+  // A list of outcomes by broker says nothing about other brokers.
+  json: Array.isArray(view.json) ? view.json : { ...(view.json as object), notChecked: STOPPED_GROUPS },
+  lines: [...view.lines, `not checked: ${STOPPED_GROUPS}`],
+  failed: isFault,
+});
 
 /** @returns the coverage of each selected cluster; none if single brokers are selected */
 async function waitForSelection<F extends Flags>(command: ClusterChange<F>, context: Context, options: ValuesOf<F>) {

@@ -11,8 +11,8 @@ import { messageJson } from '../output/message';
 
 /** Protects the terminal and memory from accidentally large output. */
 const MAX_PRINTED = 10_000;
-/** A store has the first, and a partial copy of one may have only the second. */
-const STORE_ENTRIES = ['config', 'cut-tail'];
+/** The commit log may be in another directory, and a partial copy of a store may have only `cut-tail`. */
+const STORE_ENTRIES = ['commitlog', 'config/topics.json', 'cut-tail'];
 
 /**
  * Exports the messages that a broker truncated and saved in `cut-tail` because a new master lacked them. Must run on

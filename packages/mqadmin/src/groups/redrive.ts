@@ -1,5 +1,6 @@
 import { ClientError } from '@batonmq/admin';
 import { codeOf } from '@batonmq/host';
+import { mayHave } from '../brokers/may-have';
 import { clusterChange } from '../cli/cluster-change';
 import { integer, requiredText, text } from '../cli/flags';
 import { counted } from '../output/counted';
@@ -19,8 +20,10 @@ export const redriveDeadLetters = clusterChange({
       return await admin.topics.clustersOf(`%DLQ%${group}`);
     } catch (error) {
       if (codeOf(error) !== 'NO_ROUTE') throw error;
-      // The only dead letters may be on a replica group that is down, in any cluster.
-      return [...new Set((await admin.brokers.find()).map(({ cluster }) => cluster))];
+      // The only dead letters may be on a replica group that is down.
+      const masters = await admin.brokers.masters({});
+      const holders = await mayHave(masters, (address) => admin.groups.findConfig(address, group));
+      return [...new Set(holders.map(({ cluster }) => cluster))];
     }
   },
   async run({ admin }, { group, max, topic }, missed) {
@@ -30,6 +33,7 @@ export const redriveDeadLetters = clusterChange({
     }
     const remaining = await admin.deadLetters.count(group);
     const where = missed.length > 0 ? ' on the running brokers' : '';
-    return done([`redrove ${counted(redriven, 'dead letter')} of the group ${group}; ${remaining} remain${where}`]);
+    const line = `redrove ${counted(redriven, 'dead letter')} of the group ${group}; ${remaining} remain${where}`;
+    return { ...done([line]), isAboutAllGroups: true };
   },
 });

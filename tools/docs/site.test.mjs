@@ -35,7 +35,7 @@ test('the protocol notes can be linked to, but are not searched', () => {
 test('the home pages keep their own front matter', () => {
   const home = '---\nlayout: home\n---\n';
   const staged = stage({ 'tools/site/home/en.md': home, 'tools/site/home/zh.md': home });
-  assert.deepEqual([staged.get('index.md'), staged.get('zh/index.md')], [home, home]);
+  assert.deepEqual([...staged.values()], [home, home]);
 });
 
 test('a link to a missing file is an error', () => {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Host, nodeHost, silentLog } from '@batonmq/host';
 import { type AcceptedPut, type MessageInput, MessageStore, type PutResult, type StoreOptions } from '../src/index';
+import { KillableHost } from './killable-host';
 
 const roots: string[] = [];
 
@@ -69,6 +70,7 @@ export class Fixture {
   private constructor(
     readonly store: MessageStore,
     readonly root: string,
+    readonly kill: () => Promise<void>,
   ) {}
 
   static async open(
@@ -76,32 +78,12 @@ export class Fixture {
     more: Partial<StoreOptions> = {},
     host: Host = nodeHost(silentLog),
   ): Promise<Fixture> {
-    const locks: { release(): Promise<void> }[] = [];
-    let dead = false;
-    const files = Object.assign(Object.create(host.files) as Host['files'], {
-      lock: async (path: string) => {
-        const lock = await host.files.lock(path);
-        locks.push(lock);
-        return lock;
-      },
-    });
-    const timers: Host['timers'] = {
-      after: (ms, task) => host.timers.after(ms, () => !dead && task()),
-      every: (ms, task, first) => host.timers.every(ms, () => !dead && task(), first),
-      endOfTick: (task) => host.timers.endOfTick(() => !dead && task()),
-    };
-    const store = new MessageStore({ ...host, files, timers }, testOptions(root, more));
-    const fixture = new Fixture(store, root);
-    fixture.kill = async () => {
-      dead = true;
-      for (const lock of locks) await lock.release();
-    };
+    const killable = new KillableHost(host);
+    const store = new MessageStore(killable.host, testOptions(root, more));
     await store.load();
     await store.start();
-    return fixture;
+    return new Fixture(store, root, () => killable.kill());
   }
-
-  kill: () => Promise<void> = async () => {};
 
   /** Puts and waits until it is written and dispatched. */
   async put(...messages: MessageInput[]): Promise<number> {

@@ -16,7 +16,9 @@ class Reads {
 
   host(): Host {
     const plain = nodeHost(silentLog);
-    return { ...plain, files: this.files(plain.files) };
+    // The store forgets loaded pages after some seconds. With a running clock, a pause would repeat their loads.
+    const clock = { monotonicMs: () => 0, wallMs: () => plain.clock.wallMs() };
+    return { ...plain, clock, files: this.files(plain.files) };
   }
 
   private files(files: Files): Files {
@@ -66,8 +68,11 @@ const MiB = 1 << 20;
 const QUEUES = 4;
 const sum = (list: number[]): number => list.reduce((total, each) => total + each, 0);
 
-/** No part of the log is expected in the page cache. */
-const OLD = { accessMessageInMemoryMaxRatio: 0 };
+/**
+ * No part of the log is expected in the page cache. Like a really old log, it is synced. Otherwise its second file
+ * could lose its provisional name during a test, and be loaded again under the new one.
+ */
+const OLD: Partial<StoreOptions> = { accessMessageInMemoryMaxRatio: 0, flushDiskType: 'SYNC_FLUSH' };
 
 const options = (): Partial<StoreOptions> => ({
   mappedFileSizeCommitLog: 4 * MiB,

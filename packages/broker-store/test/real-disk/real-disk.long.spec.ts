@@ -55,7 +55,9 @@ function run(before: string[], root: string, flush: string, commands: string[]):
 function told(command: string, args: string[], input: string): WriterResult[] {
   // One thread for syncs: strace counts calls by thread.
   const env = { ...process.env, UV_THREADPOOL_SIZE: '1' };
-  const { stdout, stderr } = spawnSync(command, args, { input, env, timeout: LIMIT_MS, encoding: 'utf8' });
+  // SIGTERM does not end strace while its child is running, and this call would then never return.
+  const limit = { timeout: LIMIT_MS, killSignal: 'SIGKILL' } as const;
+  const { stdout, stderr } = spawnSync(command, args, { input, env, ...limit, encoding: 'utf8' });
   const lines = stdout.split('\n').filter((line) => line.startsWith('{'));
   if (lines.length === 0) throw new Error(`nothing from ${command}: ${stderr}`);
   return lines.map((line) => JSON.parse(line) as WriterResult);

@@ -15,6 +15,8 @@ const { nodeHost, silentLog } = require('@batonmq/host');
 const { bodiesOf } = require('../check-store.ts');
 const { message, testOptions } = require('../store-fixture.ts');
 
+const MAX_UNSYNCED_BYTES = 16 << 10;
+
 const [root, flushDiskType] = process.argv.slice(2);
 const balloon = `${root}/balloon`;
 const queue = `${root}/consumequeue/T/0/${'0'.repeat(20)}`;
@@ -40,11 +42,22 @@ async function put(body) {
   );
 }
 
+/**
+ * Waits while the syncs lag behind. The tests make a certain sync of the first log file fail, and with ASYNC_FLUSH on a
+ * slow disk that file would be full after fewer syncs.
+ */
+async function keepPaceWithSyncs() {
+  while (store.writable && store.log.maxOffset() - store.status().flushedOffset > MAX_UNSYNCED_BYTES) {
+    await new Promise((resolve) => setTimeout(resolve, 5));
+  }
+}
+
 /** Puts messages until one fails, and reports the successes and the failure. */
 async function fill(count, bytes) {
   for (let n = 0; n < count; n++) {
     const outcome = await put(`${n}:`.padEnd(bytes, 'x'));
     if (outcome !== 'ok') return { acked: n, outcome };
+    await keepPaceWithSyncs();
   }
   return { acked: count, outcome: 'ok' };
 }

@@ -38,6 +38,13 @@ export {
 export { decodeProperties, encodeProperties } from './properties/codec';
 export { PROPERTY } from './properties/names';
 export {
+  FORMER_NAMES,
+  presentNameOf,
+  renamedNumberOf,
+  renamedPropertyOf,
+  withoutRenamedProperty,
+} from './properties/renamed';
+export {
   DLQ_PREFIX,
   RETRY_PREFIX,
   groupNameProblem,

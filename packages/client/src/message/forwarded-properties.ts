@@ -1,6 +1,11 @@
+import { presentNameOf } from '@batonmq/message';
+
 /** Properties that would delay or reroute a copy, or that the broker sets again. */
-export const NOT_COPIED =
+const NOT_COPIED =
   /^(DELAY|TIMER_(DEL|OUT|ENQUEUE|DEQUEUE|ROLL).*|REAL_(TOPIC|QID)|TRAN_MSG|PGROUP|INNER_(MULTI_.*|NUM|BASE)|POP_CK|1ST_POP_TIME|MSG_REGION|TRACE_ON|CLUSTER|RETRY_TOPIC|__(CRC32#|STARTDELIVERTIME)|baton(sendid|failurereason))$/;
+
+/** Whether a retry or a dead letter keeps a property of its original. */
+export const isCopied = (name: string): boolean => !NOT_COPIED.test(presentNameOf(name));
 
 /** The record of earlier deliveries, which a dead letter keeps, but a new message must not inherit. */
 const DELIVERY_HISTORY =
@@ -20,6 +25,6 @@ export function withoutDeliveryState(properties: Properties): Properties {
   // A received message has the offsets beside the names of its LMQs, so names alone come from the application.
   const hasOwnLmqs = properties['INNER_MULTI_QUEUE_OFFSET'] === undefined;
   const isKept = (name: string): boolean =>
-    name === 'INNER_MULTI_DISPATCH' ? hasOwnLmqs : !NOT_COPIED.test(name) && !DELIVERY_HISTORY.test(name);
+    name === 'INNER_MULTI_DISPATCH' ? hasOwnLmqs : isCopied(name) && !DELIVERY_HISTORY.test(presentNameOf(name));
   return Object.fromEntries(Object.entries(properties).filter(([name]) => isKept(name)));
 }

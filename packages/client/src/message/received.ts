@@ -12,6 +12,7 @@ import {
   decompressInSteps,
   decompressStart,
   withoutCompression,
+  FORMER_NAMES,
   type ReceivedMessage,
 } from '@batonmq/message';
 import { ClientError } from '../errors';
@@ -139,7 +140,7 @@ function withBody(message: ReceivedMessage, brokerName: string, body: Buffer | u
     keys: properties.get('KEYS')?.split(' ').filter(Boolean) ?? [],
     brokerName,
     attempt: message.reconsumeTimes + 1,
-    failureReason: properties.get(FAILURE_REASON),
+    failureReason: properties.get(FAILURE_REASON) ?? properties.get(FORMER_NAMES[FAILURE_REASON]),
   };
 }
 

@@ -3,7 +3,7 @@ import { encodeProperties, DEFAULT_TOPIC } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import type { OutgoingRequest } from '@batonmq/remoting';
 import { NEW_TOPIC_QUEUES } from '../session/session';
-import { NOT_COPIED } from './forwarded-properties';
+import { isCopied } from './forwarded-properties';
 import { COMPRESS_FROM_BYTES, encodeBody } from './message';
 import type { Delivery } from './received';
 
@@ -55,7 +55,7 @@ export function copyOf(
   extra: Record<string, string>,
   compression: Host['compression'],
 ): EncodedMessage {
-  const kept = [...message.properties].filter(([name]) => !NOT_COPIED.test(name));
+  const kept = [...message.properties].filter(([name]) => isCopied(name));
   const properties = encodeProperties(new Map([...kept, ...Object.entries(extra), ['WAIT', 'true']]));
   const { body, sysFlag, flag, bornTimestamp } = message;
   // A body that could not be decompressed is sent unchanged.

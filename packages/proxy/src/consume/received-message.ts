@@ -1,5 +1,5 @@
 import type { Checksums } from '@batonmq/host';
-import { PROPERTY, type ReceivedMessage } from '@batonmq/message';
+import { PROPERTY, presentNameOf, type ReceivedMessage } from '@batonmq/message';
 import { SEND_ID_PROPERTY } from '@batonmq/protocol';
 import { MAX_KEY_LENGTH } from '@batonmq/remoting/internals';
 import { DigestType } from '../proto/messaging.gen';
@@ -9,7 +9,7 @@ import { timeOf } from '../time';
 import type { ClientBody } from './client-bodies';
 
 /** The send id is hidden but not reserved: a bridge may send a copy of it, which the broker drops. */
-const isUserProperty = (name: string): boolean => !RESERVED_NAMES.has(name) && name !== SEND_ID_PROPERTY;
+const isUserProperty = (name: string): boolean => !RESERVED_NAMES.has(name) && presentNameOf(name) !== SEND_ID_PROPERTY;
 
 /**
  * Converts a stored message to the gRPC format.

@@ -1,7 +1,14 @@
 import type { MessageInput, MessageStore } from '@batonmq/broker-store';
 import { NotCached, CLOCK_AT_PUT, putTime } from '@batonmq/broker-store/internals';
 import type { Logger } from '@batonmq/host';
-import { numberOf, propertyOf, withoutProperty, SCHEDULE_TOPIC, type StoredMessage } from '@batonmq/message';
+import {
+  numberOf,
+  propertyOf,
+  SCHEDULE_TOPIC,
+  renamedPropertyOf,
+  withoutRenamedProperty,
+  type StoredMessage,
+} from '@batonmq/message';
 import { contentOf } from '../../core/records/content-of';
 import { isForDeletedTopic, withoutDeletedLmqs, type TopicDeletions } from '../../core/records/destination';
 import { Countdown } from '../../state/countdown';
@@ -87,7 +94,7 @@ export class DelayLeader implements Leader<DelayOffsets> {
     const { records, next } = readQueue(store, SCHEDULE_TOPIC, level.queueId, level.offset, READ_MESSAGES);
     if (next <= level.offset) return POLL_MS;
     for (const message of records) {
-      const putMs = putTime(message.storeTimestamp, propertyOf(message.properties, CLOCK_AT_PUT));
+      const putMs = putTime(message.storeTimestamp, renamedPropertyOf(message.properties, CLOCK_AT_PUT));
       const waitMs = level.countdown.remainingMs(putMs, level.delayMs, now);
       if (waitMs > 0 || !this.log.hasBudget) return Math.max(waitMs, 0);
       if (!this.deliver(message)) return POLL_MS;
@@ -109,7 +116,7 @@ export class DelayLeader implements Leader<DelayOffsets> {
       sysFlag: message.sysFlag,
       preparedTransactionOffset: originMarkOf(message),
       // Keep DELAY, REAL_TOPIC and REAL_QID: consumers can read the delay level (broker.md 12.2).
-      properties: withoutProperty(withoutDeletedLmqs(topics, message).properties, CLOCK_AT_PUT),
+      properties: withoutRenamedProperty(withoutDeletedLmqs(topics, message).properties, CLOCK_AT_PUT),
     };
     const outcome = this.log.put(copy);
     if (outcome === 'illegal') {

@@ -1,5 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { numberOf, propertyOf, TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
+import { numberOf, propertyOf, TIMER_TOPIC, renamedNumberOf, type StoredMessage } from '@batonmq/message';
 import { messagesWithKey } from '../../core/records/messages-with-key';
 import { DELETE_BODY_CRC, deleteKeyOf, recalledKeyOf } from '../../core/records/timed-properties';
 import { originMarkOf, originOf } from '../../core/records/record-marks';
@@ -48,7 +48,7 @@ export const deletes = ({ properties }: Pick<StoredMessage, 'properties'>, messa
   ['REAL_TOPIC', 'TIMER_OUT_MS'].every(
     (name) => propertyOf(properties, name) === propertyOf(message.properties, name),
   ) &&
-  (numberOf(properties, DELETE_BODY_CRC) ?? message.bodyCrc) === message.bodyCrc;
+  (renamedNumberOf(properties, DELETE_BODY_CRC) ?? message.bodyCrc) === message.bodyCrc;
 
 /**
  * The records of the timer topic that a delete marker refers to, as far as the key index knows them.

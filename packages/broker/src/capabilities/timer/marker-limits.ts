@@ -1,6 +1,6 @@
 import type { MessageInput } from '@batonmq/broker-store';
 import { declareLimit, type Limits } from '@batonmq/host';
-import { SYS_FLAG, numberOf, propertyOf, TIMER_TOPIC } from '@batonmq/message';
+import { SYS_FLAG, numberOf, propertyOf, TIMER_TOPIC, renamedPropertyOf } from '@batonmq/message';
 import { Pool } from '@batonmq/remoting/internals';
 import { DELETE_BODY_CRC } from '../../core/records/timed-properties';
 
@@ -16,7 +16,7 @@ export function markerProblem({ properties, sysFlag }: MessageInput): string | u
   if (key === undefined) return undefined;
   // Nobody is charged for a commit.
   if ((sysFlag & SYS_FLAG.transactionMask) !== 0) return 'a delete marker cannot be transactional';
-  const length = key.length + (propertyOf(properties, DELETE_BODY_CRC)?.length ?? 0);
+  const length = key.length + (renamedPropertyOf(properties, DELETE_BODY_CRC)?.length ?? 0);
   return length > MAX_KEY_LENGTH
     ? `the key to delete has ${length} characters, at most ${MAX_KEY_LENGTH} are allowed`
     : undefined;

@@ -1,4 +1,4 @@
-import { numberOf, pair, propertyOf, type StoredMessage } from '@batonmq/message';
+import { numberOf, pair, propertyOf, renamedPropertyOf, type StoredMessage } from '@batonmq/message';
 import { DELETE_BODY_CRC, deleteKey, deleteKeyOf } from '../../core/records/timed-properties';
 import type { SlotReader } from './files/slot-reader';
 import { isMarker } from './files/timer-node';
@@ -114,10 +114,10 @@ export class SlotDelivery {
   }
 
   private addMarker(marker: StoredMessage | undefined): void {
-    const own = (name: string): string => propertyOf(marker?.properties ?? '', name) ?? '';
-    if (marker !== undefined) {
-      this.deleteKeys.add(this.ports.digest(pair(own('REAL_TOPIC'), deleteKeyOf(marker)) + own(DELETE_BODY_CRC)));
-    }
+    if (marker === undefined) return;
+    const topic = propertyOf(marker.properties, 'REAL_TOPIC') ?? '';
+    const bodyCrc = renamedPropertyOf(marker.properties, DELETE_BODY_CRC) ?? '';
+    this.deleteKeys.add(this.ports.digest(pair(topic, deleteKeyOf(marker)) + bodyCrc));
   }
 
   private deliver(message: StoredMessage, entry: TimerEntry): boolean {

@@ -1,13 +1,21 @@
 import type { Host } from '@batonmq/host';
-import { pair, propertyOf, withoutProperty, withProperty, appendProperties } from '@batonmq/message';
+import { pair, propertyOf, withoutProperty, withProperty, appendProperties, FORMER_NAMES } from '@batonmq/message';
 import { SEND_ID_PROPERTY } from '@batonmq/protocol';
 import { UniqueKeys } from './unique-keys';
 
 /**
  * A producer that forwards a consumed message sends these along. Its POP_CK would replace the next consumer's handle,
- * and its send id belongs to another request.
+ * and its send id belongs to another request. Only the store may say when a message was put, also under the former name.
  */
-const BROKER_OWNED = ['POP_CK', 'MSG_REGION', 'TRACE_ON', 'CLUSTER', SEND_ID_PROPERTY];
+const BROKER_OWNED = [
+  'POP_CK',
+  'MSG_REGION',
+  'TRACE_ON',
+  'CLUSTER',
+  SEND_ID_PROPERTY,
+  FORMER_NAMES.batonsendid,
+  FORMER_NAMES.batonclockatput,
+];
 const ANY_BROKER_OWNED = new RegExp(BROKER_OWNED.join('|'));
 
 export interface BrokerPropertiesOptions {

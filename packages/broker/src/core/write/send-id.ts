@@ -1,6 +1,6 @@
 import type { MessageInput, MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
-import { pair, propertyOf, appendProperties, type StoredMessage } from '@batonmq/message';
+import { pair, propertyOf, appendProperties, renamedPropertyOf, type StoredMessage } from '@batonmq/message';
 import { sendRequests, ForwardingHeader, SEND_ID_PROPERTY, variantOf } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import { MAX_COPIES, searchByKey } from '../records/messages-with-key';
@@ -48,7 +48,7 @@ export function findEarlierAttempt(
   const { messages, isTruncated } = store.reads.attempt(() => searchByKey(store, placed.topic, key, sinceMs));
   const earlier = messages.find(
     (stored) =>
-      propertyOf(stored.properties, SEND_ID_PROPERTY) === id &&
+      renamedPropertyOf(stored.properties, SEND_ID_PROPERTY) === id &&
       destinationOf(stored) === destinationOf(placed) &&
       stored.body.equals(placed.body),
   );

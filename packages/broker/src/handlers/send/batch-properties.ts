@@ -1,7 +1,7 @@
-import { ClientBatchReader, withoutProperty } from '@batonmq/message';
+import { ClientBatchReader, withoutProperty, FORMER_NAMES } from '@batonmq/message';
 import { SEND_ID_PROPERTY } from '@batonmq/protocol';
 
-const COPIED_STATE = ['POP_CK', SEND_ID_PROPERTY];
+const COPIED_STATE = ['POP_CK', SEND_ID_PROPERTY, FORMER_NAMES.batonsendid];
 const ENCODED_NAMES = COPIED_STATE.map((name) => Buffer.from(`${name}\u0001`));
 /** Size, magic code, CRC, flag and body length. */
 const HEADER_BYTES = 20;

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Files } from '@batonmq/host';
@@ -8,6 +8,13 @@ export type FileSet = Map<string, Buffer>;
 
 /** Larger files are preallocated and almost empty, so they are committed with gzip. */
 const MAX_PLAIN_BYTES = 32 << 10;
+
+const FIXTURES = join(__dirname, 'fixtures');
+
+export const fixtureDirectory = (name: string): string => join(FIXTURES, name);
+
+/** The committed fixtures whose names match. */
+export const fixtureNames = (pattern: RegExp): string[] => readdirSync(FIXTURES).filter((name) => pattern.test(name));
 
 export function readFixture(directory: string): FileSet {
   const set: FileSet = new Map();
@@ -20,8 +27,9 @@ export function readFixture(directory: string): FileSet {
   return set;
 }
 
-export function writeFixture(directory: string, set: FileSet): void {
-  rmSync(directory, { recursive: true, force: true });
+/** Leaves an existing fixture alone, because it may be released. */
+export function writeNewFixture(directory: string, set: FileSet): void {
+  if (existsSync(directory)) return;
   for (const [name, bytes] of set) {
     const path = join(directory, name);
     mkdirSync(dirname(path), { recursive: true });

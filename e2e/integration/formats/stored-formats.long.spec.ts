@@ -3,17 +3,20 @@
 import { join } from 'node:path';
 import { FORMAT_VERSION } from '@batonmq/host/internals';
 import { FEATURES } from './features';
-import { readFixture, writeFixture } from './fixture-files';
+import { fixtureDirectory, fixtureNames, readFixture, writeNewFixture } from './fixture-files';
 import { outlineOf } from './outline';
 import { StoredBroker, type Stored } from './stored-broker';
 
-const directoryOf = (format: number, part: keyof Stored): string =>
-  join(__dirname, 'fixtures', `format-${format}`, part);
+const NEWEST = `format-${FORMAT_VERSION}`;
+const directoryOf = (name: string, part: keyof Stored): string => join(fixtureDirectory(name), part);
 
-const fixtureOf = (format: number): Stored => ({
-  store: readFixture(directoryOf(format, 'store')),
-  bucket: readFixture(directoryOf(format, 'bucket')),
-});
+function fixtureOf(name: string): Stored {
+  const store = readFixture(directoryOf(name, 'store'));
+  // The upgrade step that CHANGELOG.md gives for this build.
+  if (name === 'format-1-2fa818a7')
+    for (const path of store.keys()) if (path.startsWith('checksums/')) store.delete(path);
+  return { store, bucket: readFixture(directoryOf(name, 'bucket')) };
+}
 
 async function writeEveryFormat(): Promise<Stored> {
   const broker = await StoredBroker.start();
@@ -30,19 +33,19 @@ async function writeEveryFormat(): Promise<Stored> {
 it('writes the same files, records and fields as the fixture of its format version', async () => {
   const { store, bucket } = await writeEveryFormat();
   if (process.env['REWRITE'] === '1') {
-    writeFixture(directoryOf(FORMAT_VERSION, 'store'), store);
-    writeFixture(directoryOf(FORMAT_VERSION, 'bucket'), bucket);
+    writeNewFixture(directoryOf(NEWEST, 'store'), store);
+    writeNewFixture(directoryOf(NEWEST, 'bucket'), bucket);
   }
-  const fixture = fixtureOf(FORMAT_VERSION);
+  const fixture = fixtureOf(NEWEST);
   expect(outlineOf(store)).toEqual(outlineOf(fixture.store));
   expect(outlineOf(bucket)).toEqual(outlineOf(fixture.bucket));
 });
 
-describe.each(Array.from({ length: FORMAT_VERSION }, (_, at) => at + 1))('the store of format %i', (format) => {
+describe.each(fixtureNames(/^format-\d+(-[\da-f]{8})?$/))('the store %s', (name) => {
   const features = Object.entries(FEATURES);
   let broker: StoredBroker;
   beforeAll(async () => {
-    broker = await StoredBroker.start(fixtureOf(format));
+    broker = await StoredBroker.start(fixtureOf(name));
   });
 
   // A broker rebuilds many of its files if it cannot read them, so the contents alone would not show a change.
@@ -60,7 +63,7 @@ describe.each(Array.from({ length: FORMAT_VERSION }, (_, at) => at + 1))('the st
   });
 
   it('can be restored from its bucket', async () => {
-    await broker.restoreFrom(fixtureOf(format).bucket);
+    await broker.restoreFrom(fixtureOf(name).bucket);
     expect(await broker.pull('Orders')).toEqual(['one', 'two', 'three']);
     expect(broker.core.offsets.query('Orders', 'billing', 0)).toBe(2);
   });

@@ -15,6 +15,7 @@ export interface GrpcResponse {
   readonly status?: { readonly code: number; readonly message: string };
   readonly message?: {
     readonly body: Buffer;
+    readonly userProperties: Readonly<Record<string, string>>;
     readonly systemProperties: {
       readonly messageId: string;
       readonly receiptHandle: string;

@@ -1,6 +1,6 @@
 // The guard of the records in etcd: docs/decisions/0042-format-version.md. `npx nx fixtures integration` writes the
 // fixture.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FORMAT_VERSION } from '@batonmq/host/internals';
 import { TestGroup } from './test-group';
@@ -25,8 +25,8 @@ it('writes the same keys and fields as the fixture of its format version', async
   await group.commit(...COMMANDS);
   await group.until('a snapshot is saved', () => group.etcd.named('snapshot').length > 0);
   const values = Object.fromEntries(Array.from(group.etcd.keys, ([key, { value }]) => [key, value.toString('latin1')]));
-  if (process.env['REWRITE'] === '1') {
-    mkdirSync(FIXTURES, { recursive: true });
+  // An existing fixture may be released.
+  if (process.env['REWRITE'] === '1' && !existsSync(pathOf(FORMAT_VERSION))) {
     writeFileSync(pathOf(FORMAT_VERSION), `${JSON.stringify(values, undefined, 2)}\n`);
   }
   expect(outlineOf(values)).toEqual(outlineOf(fixtureOf(FORMAT_VERSION)));

@@ -16,7 +16,9 @@ import { CLUSTER, addressOf, checkCodeOf, liveView } from './group-states';
 const RULES_BY_FORMAT: Record<number, number> = { 1: 2 };
 /** The second is the response to an accepted election. */
 const SUCCEEDED: number[] = [ResponseCode.SUCCESS, ResponseCode.CONTROLLER_MASTER_STILL_EXIST];
-const fixtureOf = (format: number): string => join(__dirname, 'fixtures', `format-${format}`);
+const FIXTURES = join(__dirname, 'fixtures');
+const NEWEST = `format-${FORMAT_VERSION}`;
+const fixtureOf = (name: string): string => join(FIXTURES, name);
 
 const directories: string[] = [];
 afterAll(() => directories.forEach((one) => fs.rmSync(one, { recursive: true, force: true })));
@@ -122,30 +124,30 @@ async function writeFixture(fixture: string): Promise<void> {
   const store = newDirectory();
   await run(store, Object.values(commandsOf('in-snapshot')).flat(), 1);
   const { state } = await run(store, Object.values(commandsOf('in-log')).flat(), 10_000);
-  fs.rmSync(fixture, { recursive: true, force: true });
   // LevelDB never reads its diagnostics, and they contain paths of this machine.
   fs.cpSync(store, join(fixture, 'store'), { recursive: true, filter: (path) => !basename(path).startsWith('LOG') });
   fs.writeFileSync(join(fixture, 'state.json'), `${JSON.stringify(state, undefined, 2)}\n`);
 }
 
 beforeAll(async () => {
-  if (process.env['REWRITE'] === '1') await writeFixture(fixtureOf(FORMAT_VERSION));
+  // An existing fixture may be released.
+  if (process.env['REWRITE'] === '1' && !fs.existsSync(fixtureOf(NEWEST))) await writeFixture(fixtureOf(NEWEST));
 });
 
 it('writes the commands of its format version', () => {
   expect(RULES_VERSION).toBe(RULES_BY_FORMAT[FORMAT_VERSION]);
 });
 
-it.each(Array.from({ length: FORMAT_VERSION }, (_, at) => at + 1))(
-  'restores the snapshot and replays the log of format %i',
-  async (format) => {
+it.each([...new Set([...fs.readdirSync(FIXTURES), NEWEST])])(
+  'restores the snapshot and replays the log of %s',
+  async (name) => {
     const store = newDirectory();
-    fs.cpSync(join(fixtureOf(format), 'store'), store, { recursive: true });
-    const saved = JSON.parse(fs.readFileSync(join(fixtureOf(format), 'state.json'), 'utf8')) as object;
+    fs.cpSync(join(fixtureOf(name), 'store'), store, { recursive: true });
+    const saved = JSON.parse(fs.readFileSync(join(fixtureOf(name), 'state.json'), 'utf8')) as object;
     const { state, restores } = await run(store, [], 10_000);
     expect(restores).toBeGreaterThan(0);
     // Only a later format version may add fields.
-    if (format === FORMAT_VERSION) expect(state).toEqual(saved);
+    if (name === NEWEST) expect(state).toEqual(saved);
     else expect(state).toMatchObject(saved);
   },
 );

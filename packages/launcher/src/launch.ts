@@ -10,6 +10,7 @@ import { keepHeapHeadroom } from './heap-headroom';
 import { reportEarlierExits } from './supervisor/earlier-exits';
 import { supervise, type SupervisedProgram } from './supervisor/supervise';
 import { INSTANCE, connectionsFromSupervisor, isSupervised, reportFailure } from './supervisor/supervised';
+import { SupervisorWatch } from './supervisor/supervisor-watch';
 import { monitoringOf, type MonitoringOptions } from './monitoring/monitoring';
 import { markedAs } from './log/journal';
 import { openLog, type ProgramLog } from './log/open-log';
@@ -193,8 +194,14 @@ export function composeProgram(
   const expiry = new CertificateExpiry(host, () => tls.expiries());
   const composition = withExpiry(program.compose({ ...host, network, watchdog }, properties), expiry);
   const worker = currentWorker();
+  // The pool replaces a worker that does not answer its polls, which wait in the same queue as the sockets.
   if (worker !== undefined) return worker.report(host, composition);
-  return { ...composition, components: monitoringOf(host, properties, composition.components, composition.monitoring) };
+  const watch = passedSockets && new SupervisorWatch(host.log);
+  const components = watch === undefined ? composition.components : [watch, ...composition.components];
+  return {
+    ...composition,
+    components: monitoringOf(host, properties, components, composition.monitoring, watch?.problem),
+  };
 }
 
 function withExpiry(composition: Composition, expiry: CertificateExpiry): Composition {

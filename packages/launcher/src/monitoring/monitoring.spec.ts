@@ -19,6 +19,25 @@ const invoke = async (port: number, path: string): Promise<string> => {
 describe('monitoring', () => {
   it('is disabled by default', () => expect(compose('')).toEqual([quiet]));
 
+  it('fails liveness and readiness while the process is not alive', async () => {
+    let problem: string | undefined = 'no connections';
+    const map = parseProperties(
+      'metricsExporterType=PROM\nmetricsPromExporterPort=0\nmetricsPromExporterHost=127.0.0.1',
+    );
+    const parts = monitoringOf(host, { map, source: 'test', machine: anyMachine }, [], undefined, () => problem);
+    const monitored = (parts[1] as OperatorPort)['monitored'];
+    const port = new OperatorPort(host, monitored, { host: '127.0.0.1', port: 0, health: true });
+    const stop = await startAll([...parts, port], silentLog);
+    const checks = () => Promise.all(['/healthz', '/readyz'].map((path) => invoke(port.port, path)));
+    try {
+      expect(await checks()).toEqual(['503 no connections', '503 no connections']);
+      problem = undefined;
+      expect(await checks()).toEqual(['200 alive', '200 yes']);
+    } finally {
+      await stop();
+    }
+  });
+
   it('serves health and metrics endpoints during and after startup', async () => {
     let problem: string | undefined;
     let asked = '';

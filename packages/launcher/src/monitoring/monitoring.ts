@@ -26,6 +26,8 @@ export type HealthCheck = () => string | undefined | Promise<string | undefined>
 /** A program's monitoring options, extended with process-level state. */
 export interface Monitored extends MonitoringOptions {
   readonly hasStarted: () => boolean;
+  /** The liveness check, served at `/healthz`. Its failure also fails readiness. Default: always succeeds. */
+  readonly notAlive?: (() => string | undefined) | undefined;
   /** Cardinality limit per metric. */
   readonly maxSeries: number;
 }
@@ -55,6 +57,7 @@ export function monitoringOf(
   { map, source, machine }: Properties,
   components: readonly Lifecycle[],
   options: MonitoringOptions | undefined,
+  notAlive?: Monitored['notAlive'],
 ): readonly Lifecycle[] {
   const { values: keys } = readConfig(monitoringConfig, map, source, machine);
   const { metricsExporterType: exporter, operatorPort } = keys;
@@ -68,7 +71,8 @@ export function monitoringOf(
   const monitored: Monitored = {
     metrics: { [Symbol.iterator]: () => (options?.extendMetrics?.(metrics) ?? metrics)[Symbol.iterator]() },
     labels: { ...options?.labels, ...Object.fromEntries(readPairs(keys.metricsLabel)) },
-    notReady: () => (health.hasStarted ? options?.notReady() : 'starting'),
+    notAlive,
+    notReady: () => (health.hasStarted ? (notAlive?.() ?? options?.notReady()) : 'starting'),
     checks: options?.checks ?? {},
     hasStarted: () => health.hasStarted,
     maxSeries: keys.metricsOtelCardinalityLimit,

@@ -77,8 +77,11 @@ export class OperatorPort implements Lifecycle {
     if (method !== 'GET' && method !== 'HEAD') return respond(405, 'GET only');
     if (path === '/metrics') return this.metrics(response, respond);
     if (!this.options.health) return respond(404, 'available: /metrics');
-    if (path === '/healthz') return respond(200, 'alive');
-    const { notReady, hasStarted, checks = {} } = this.monitored;
+    const { notAlive, notReady, hasStarted, checks = {} } = this.monitored;
+    if (path === '/healthz') {
+      const problem = notAlive?.();
+      return respond(problem === undefined ? 200 : 503, problem ?? 'alive');
+    }
     const known: Readonly<Record<string, HealthCheck>> = { ...checks, '/readyz': notReady };
     const check = Object.hasOwn(known, path) ? known[path] : undefined;
     if (check === undefined) return respond(404, `available: /healthz, /metrics, ${Object.keys(known).join(', ')}`);

@@ -117,9 +117,10 @@ export class RestartingChild implements Lifecycle {
       serialization: 'advanced',
     });
 
-    const given = new SupervisedConnections(child, alwaysResets);
+    const given = new SupervisedConnections(this.log, child, alwaysResets);
     this.child = child;
     this.given = given;
+    child.once('spawn', () => given.startHeartbeats());
 
     let cause: Error | undefined;
     child.on('message', (message: SupervisorMessage | 'ready') => {

@@ -7,6 +7,9 @@ export const SUPERVISED_PORTS = 'BATONMQ_SUPERVISED_PORTS';
 /** Environment variable with the name that distinguishes a child from its siblings. */
 export const INSTANCE = 'BATONMQ_INSTANCE';
 
+/** Interval of the supervisor's heartbeats. */
+export const HEARTBEAT_MS = 1000;
+
 /** An IPC message between supervisor and child. */
 export interface SupervisorMessage {
   /** The child accepts connections for this port. */
@@ -18,6 +21,8 @@ export interface SupervisorMessage {
   readonly took?: number;
   /** Id of a socket that the child closed. */
   readonly closed?: number;
+  /** Id of the last socket that was sent before this heartbeat. The child returns the message. */
+  readonly heartbeat?: number;
   /** The error with which the child's startup failed. */
   readonly failed?: { readonly code: string; readonly text: string; readonly systemCode?: string | undefined };
 }
@@ -25,8 +30,9 @@ export interface SupervisorMessage {
 /** Whether this process is the child of a supervisor. */
 export const isSupervised = (): boolean => process.env[SUPERVISED_PORTS] !== undefined && process.send !== undefined;
 
+/** A send fails only if the supervisor has exited, which `disconnect` handles. */
 function sendToSupervisor(message: SupervisorMessage): void {
-  if (process.connected) process.send?.(message);
+  if (process.connected) process.send?.(message, () => {});
 }
 
 /** Tells the supervisor, if there is one, why this process is about to exit. */
@@ -42,6 +48,7 @@ export function connectionsFromSupervisor(): PassedSockets | undefined {
   const ports = (process.env[SUPERVISED_PORTS] ?? '').split(',').map(Number);
   const connections = new PassedSockets(ports, (port) => sendToSupervisor({ listening: port }));
   process.on('message', (message: SupervisorMessage, socket: unknown) => {
+    if (message.heartbeat !== undefined) sendToSupervisor(message);
     if (!(socket instanceof Socket)) return;
     const { port, id } = message;
     // Resetting a second copy makes the connection end with RST instead of FIN if both processes are killed. Node.js

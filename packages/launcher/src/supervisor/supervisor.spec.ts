@@ -9,6 +9,7 @@ import { Supervisor } from './supervisor';
 /** A supervised child that writes its process id to each connection and closes it on any input. */
 const CHILD = `
 process.on('message', ({ id }, socket) => {
+  if (socket === undefined) return;
   if (id === undefined) return socket.resetAndDestroy();
   process.send({ took: id });
   socket.on('error', () => {}).on('close', () => process.send({ closed: id })).on('data', () => socket.destroy());

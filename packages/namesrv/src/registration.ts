@@ -18,7 +18,7 @@ export interface Registration {
   readonly delta?: TopicDelta | undefined;
 }
 
-/** Marks an incremental registration: the table has only the changes between two versions (namesrv.md 19). */
+/** Marks an incremental registration: the table has only the changes between two versions (namesrv.md 18). */
 export interface TopicDelta {
   /** The base version; {@link NO_TOPICS} starts a full registration. */
   readonly since: string;

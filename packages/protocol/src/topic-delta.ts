@@ -1,5 +1,5 @@
 /**
- * Header field for incremental registration (BatonMQ extension, namesrv.md 19): the version of the group's topics that
+ * Header field for incremental registration (BatonMQ extension, namesrv.md 18): the version of the group's topics that
  * a delta applies to.
  */
 export const TOPICS_SINCE = 'batonTopicsSince';

@@ -13,7 +13,7 @@ export function logFile(start: number): string {
   return `${LOG}/${String(start).padStart(20, '0')}`;
 }
 
-/** A restartable store on an in-memory disk. Test numbers refer to store-format.md 20. */
+/** A restartable store on an in-memory disk. */
 export class EdgeWorld {
   readonly disk = new MemoryDisk();
   /** What was logged since the last opening, as `level text fields`. */

@@ -18,7 +18,7 @@ async function filled(count: number, options = {}): Promise<{ world: EdgeWorld; 
   return { world, bodies, ends };
 }
 
-describe('20.2 the end of a log file', () => {
+describe('the end of a log file', () => {
   it.each([
     [8, 0],
     [7, LOG_FILE],
@@ -102,7 +102,7 @@ describe('20.2 the end of a log file', () => {
   });
 });
 
-describe('20.3 clean stop and start', () => {
+describe('clean stop and start', () => {
   it('preserves offsets and file sizes, removes abort and dispatches nothing twice', async () => {
     const { world, bodies } = await filled(120, { mappedFileSizeConsumeQueue: 400 });
     expect(world.disk.content('/store/abort')).toBeDefined();
@@ -147,7 +147,7 @@ describe('20.3 clean stop and start', () => {
   });
 });
 
-describe('20.5 a torn last record', () => {
+describe('a torn last record', () => {
   const WRONG: [what: string, at: number, bytes: number[]][] = [
     ['totalSize 0', 0, [0, 0, 0, 0]],
     ['a negative totalSize', 0, [0xff, 0xff, 0xff, 0x00]],
@@ -192,7 +192,7 @@ describe('20.5 a torn last record', () => {
   });
 });
 
-describe('20.6 a checkpoint', () => {
+describe('a checkpoint', () => {
   const future = Buffer.alloc(4096);
   for (const at of [0, 8, 16]) future.writeBigInt64BE(2n ** 60n, at);
   const CHECKPOINTS: [what: string, content: Buffer | undefined][] = [
@@ -221,7 +221,7 @@ describe('20.6 a checkpoint', () => {
   );
 });
 
-describe('20.7 deleted', () => {
+describe('deleted', () => {
   const keyed = (body: string): { properties: string } => ({ properties: `KEYS\u0001key-${body}\u0002` });
 
   async function withKeys(): Promise<{ world: EdgeWorld; bodies: string[]; ends: number[] }> {
@@ -312,7 +312,7 @@ describe('20.7 deleted', () => {
   );
 });
 
-describe('20.9 an exactly full queue file', () => {
+describe('an exactly full queue file', () => {
   it.each(STOP_MODES)('without the next one, or with one of zeros (%s)', async (how) => {
     for (const next of [undefined, Buffer.alloc(200)]) {
       const { world, bodies } = await filled(20, { mappedFileSizeConsumeQueue: 200 });
@@ -329,7 +329,7 @@ describe('20.9 an exactly full queue file', () => {
   });
 });
 
-describe('20.10 truncation', () => {
+describe('truncation', () => {
   const PLACES = ['a record boundary', 'a file boundary', 'the beginning', 'the end'] as const;
   const AFTER: [name: string, how: StopMode, append: boolean][] = [
     ['a stop at once', 'stop', false],
@@ -378,7 +378,7 @@ describe('20.10 truncation', () => {
   });
 });
 
-describe('20.20 unexpected files', () => {
+describe('unexpected files', () => {
   it.each(['.DS_Store', 'lost+found/x', '00000000000000000000.bak', '00000000000000002048/x'])(
     'commitlog/%s is logged and ignored',
     async (name) => {

@@ -9,7 +9,7 @@ const ALL_HOURS = Array.from({ length: 24 }, (_, hour) => hour).join(';');
 const clean = ({ store }: Fixture): Promise<void> =>
   (store['services'] as unknown as { housekeeping: { clean(): Promise<void> } }).housekeeping.clean();
 
-describe('20.11 offsets by time', () => {
+describe('offsets by time', () => {
   it.each(STOP_MODES)(
     'handles equal times across files, times without a message and expired messages (%s)',
     async (how) => {
@@ -53,7 +53,7 @@ describe('20.11 offsets by time', () => {
   );
 });
 
-describe('20.12 pull results', () => {
+describe('pull results', () => {
   const MIB = 1 << 20;
 
   async function filled(count: number, bytes: number, options = {}): Promise<EdgeWorld> {
@@ -157,7 +157,7 @@ describe('20.12 pull results', () => {
   });
 });
 
-describe('20.14 retention', () => {
+describe('retention', () => {
   async function filled(options = {}): Promise<{ world: EdgeWorld; starts(): number[]; now(ms: number): void }> {
     const world = new EdgeWorld(options);
     let now = new Date(2026, 0, 10, 3, 59).getTime();
@@ -298,7 +298,7 @@ class SlowSyncs {
   }
 }
 
-describe('20.15 SYNC_FLUSH', () => {
+describe('SYNC_FLUSH', () => {
   const turns = async (count = 5): Promise<void> => {
     for (let i = 0; i < count; i++) await new Promise((resolve) => setImmediate(resolve));
   };

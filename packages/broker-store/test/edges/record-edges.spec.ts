@@ -15,7 +15,7 @@ const text = (pairs: Record<string, string>): string =>
     .join('');
 const retry = (bytes: number): string => `%RETRY%${'r'.repeat(bytes - 7)}`;
 
-describe('20.1 records', () => {
+describe('records', () => {
   const zipped = deflateSync(Buffer.alloc(5000, 'abc'));
   const KINDS: [what: string, wanted: Partial<MessageInput>, storeHost: string][] = (
     [
@@ -171,7 +171,7 @@ async function replicated(...bytes: Buffer[]): Promise<EdgeWorld> {
   return world;
 }
 
-describe('20.8 a first message of a queue at an offset above 0', () => {
+describe('a first message of a queue at an offset above 0', () => {
   it.each(STOP_MODES)(
     'while the log begins at 0 (B1): minimum, time and reading start there, also after a %s',
     async (how) => {
@@ -205,7 +205,7 @@ describe('20.8 a first message of a queue at an offset above 0', () => {
   });
 });
 
-describe('20.19 and 19: malformed input', () => {
+describe('malformed input (store-format.md 19)', () => {
   it('A8: an unreadable record is rejected by a replica, which can continue with a valid copy', async () => {
     const first = record('T', 0, 0, 'm0');
     const broken = record('T', 1, first.length, 'm1');
@@ -280,7 +280,7 @@ describe('20.19 and 19: malformed input', () => {
   });
 });
 
-describe('20.16 delay levels', () => {
+describe('delay levels', () => {
   const SCHEDULE = 'SCHEDULE_TOPIC_XXXX';
   const codeOf = (world: EdgeWorld, offset: number): number => {
     let seen = NaN;
@@ -324,7 +324,7 @@ describe('20.16 delay levels', () => {
   });
 });
 
-describe('20.13 the index', () => {
+describe('the index', () => {
   const found = (world: EdgeWorld, key: string, begin = 0, end = 2 ** 50): number =>
     world.fixture.store.queryByKey('T', key, 64, begin, end).records.length;
   const keys = (KEYS: string): Partial<MessageInput> => ({ properties: text({ KEYS }) });

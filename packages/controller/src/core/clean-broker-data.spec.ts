@@ -28,7 +28,7 @@ const clean = (
 const memberIds = (group: ReplicaGroupState | undefined) => group && [...group.replicas.keys()];
 const vacant = groupState({ masterBrokerId: undefined });
 
-// group, ids, -l, live brokers, code, remaining brokers: controller.md 4.7 and 16.13.
+// group, ids, -l, live brokers, code, remaining brokers: controller.md 4.7.
 type Row = [string, ReplicaGroupState | undefined, string | undefined, boolean, LiveView, number, number[] | undefined];
 const rows: Row[] = [
   ['1a blank ids, master recorded', groupState(), undefined, false, liveView([]), 2009, [1, 2, 3]],

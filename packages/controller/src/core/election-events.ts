@@ -58,7 +58,7 @@ export function noMasterEvent({ brokerName, masterEpoch }: ReplicaGroupState, be
   return { kind: 'masterElected', brokerName, masterBrokerId: undefined, masterEpoch: masterEpoch + 1, because };
 }
 
-/** After a loss of controller state, brokers have higher epochs and ignore lower ones (controller.md 16.12). */
+/** After a loss of controller state, brokers have higher epochs and ignore lower ones (controller.md 8.5). */
 function highestEpoch(group: ReplicaGroupState, live: LiveView): number {
   const reported = liveBrokers(live, group).map(({ epoch }) => epoch);
   return Math.max(group.masterEpoch, ...reported.filter((epoch) => epoch <= MAX_CREDIBLE_EPOCH));

@@ -48,7 +48,7 @@ export interface LiveBroker extends FitnessReport {
 
 /**
  * The leader's view of one group's liveness when it proposes a command. It is part of the command, so that applying is
- * deterministic (docs/decisions/0003-requests-evaluated-when-applied.md, controller.md 6.3).
+ * deterministic (docs/decisions/0003-requests-evaluated-when-applied.md).
  */
 export interface LiveView {
   readonly alive: readonly LiveBroker[];

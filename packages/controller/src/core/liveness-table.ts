@@ -226,7 +226,7 @@ export class LivenessTable {
   }
 }
 
-/** last + timeout = now is alive (controller.md 16.16). */
+/** last + timeout = now is alive (controller.md 6.1). */
 function isAlive({ heartbeat, lastMs, lostMs }: Entry, nowMs: number): boolean {
   return lostMs === undefined && lastMs + heartbeat.timeoutMs >= nowMs;
 }

@@ -27,7 +27,7 @@ export interface TopicDelta {
   readonly more: boolean;
 }
 
-/** Builds the topic data of registrations (namesrv.md 3.3, 19). */
+/** Builds the topic data of registrations (namesrv.md 3.3, 18). */
 export class RegisteredTopics {
   constructor(
     private readonly timers: Pick<Timers, 'after'>,

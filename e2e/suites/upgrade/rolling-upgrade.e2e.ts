@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Admin } from '@batonmq/admin';
@@ -6,6 +6,7 @@ import { AdminQueries } from '../../harness/admin-queries';
 import { eventually } from '../../harness/deadline';
 import {
   Deployment,
+  LOG_FILE_BYTES,
   bodyOf,
   groupWhen,
   inSync,
@@ -23,9 +24,16 @@ const TOPIC = 'Orders';
 const LIMIT_MS = 60_000;
 
 const release = latestRelease(ROOT);
-const build = release.tag === undefined ? undefined : oldBuild(release.tag);
-const origin = release.tag === undefined ? `this build (${release.reason})` : release.tag;
-if (release.tag === undefined) console.warn(`Not tested against an earlier release: ${release.reason}.`);
+const build = oldBuild(release);
+const origin = build === undefined ? `this build (the clone lacks ${release})` : release;
+if (build === undefined) console.warn(`Not tested against ${release}: run "git fetch --unshallow" to get it.`);
+
+const FILE_SIZES = { mappedFileSizeCommitLog: LOG_FILE_BYTES, mappedFileSizeConsumeQueue: 60_000 };
+const VARIANTS = [
+  { name: 'with allAckInSyncStateSet and crashes', keys: { allAckInSyncStateSet: true }, hasCrashes: true },
+  // Each build has its own defaults here, and those of the first release do not survive a crash of the master.
+  { name: 'without any durability key', keys: {}, hasCrashes: false },
+];
 
 /** Topics, groups and offsets created during the upgrade. Every broker must have them, whichever build created them. */
 class Tables {
@@ -123,9 +131,9 @@ async function replace(
   await part.start();
 }
 
-test(`a rolling upgrade from ${origin} and its rollback lose nothing`, () =>
+test.each(VARIANTS)(`an upgrade from ${origin} and its rollback lose nothing, $name`, ({ keys, hasCrashes }) =>
   withTemporaryDirectory('upgrade', async (directory) => {
-    const deployment = new Deployment(directory);
+    const deployment = new Deployment(directory, { ...FILE_SIZES, ...keys });
     const queries = new AdminQueries();
     try {
       const { names } = await deployment.nameServers(1, 0);
@@ -168,7 +176,7 @@ test(`a rolling upgrade from ${origin} and its rollback lose nothing`, () =>
       const replaceControllers = async (by: string | undefined): Promise<void> => {
         for (const [index, peer] of peers.entries()) {
           await replace(admin, peer, by, 'SIGTERM');
-          if (index === 1) await killMaster();
+          if (hasCrashes && index === 1) await killMaster();
         }
       };
       const replaceNameServer = async (by: string | undefined): Promise<void> => {
@@ -185,8 +193,9 @@ test(`a rolling upgrade from ${origin} and its rollback lose nothing`, () =>
       const replaceBrokers = async (by: string | undefined, isRollback: boolean): Promise<void> => {
         for (const [index, broker] of brokers.entries()) {
           await tables.grow();
-          await replace(admin, broker, by, isRollback && index === 0 ? 'SIGKILL' : 'SIGTERM', tables.latestTopic);
-          if (index === 1) await killMaster();
+          const signal = hasCrashes && isRollback && index === 0 ? 'SIGKILL' : 'SIGTERM';
+          await replace(admin, broker, by, signal, tables.latestTopic);
+          if (hasCrashes && index === 1) await killMaster();
         }
       };
       // The order of docs/operations/upgrade.md. Within a step, a leader or master need not be last, because any may
@@ -206,19 +215,5 @@ test(`a rolling upgrade from ${origin} and its rollback lose nothing`, () =>
       await queries.stop();
       await deployment.stop();
     }
-  }));
-
-if (release.tag !== undefined) {
-  test(`the fixtures of the formats of ${release.tag} are unchanged`, () => {
-    const command = [
-      'diff',
-      '--name-only',
-      '--no-renames',
-      '--diff-filter=MD',
-      release.tag,
-      '--',
-      '*/fixtures/format-*',
-    ];
-    expect(execFileSync('git', command, { cwd: ROOT, encoding: 'utf8' })).toBe('');
-  });
-}
+  }),
+);

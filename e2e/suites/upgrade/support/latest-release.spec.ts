@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { latestRelease } from './latest-release';
+import { FIRST_RELEASE, latestRelease } from './latest-release';
 import { withTemporaryDirectory } from '../../../harness/paths';
 
 const withGit = spawnSync('git', ['--version']).status === 0 ? it : it.skip;
@@ -15,10 +15,10 @@ withGit('takes the highest release before this commit (needs git)', () =>
     };
     git('init');
     commitWith('v0.9.0');
-    expect(latestRelease(cwd)).toEqual({ reason: 'no release tag precedes this commit' });
+    expect(latestRelease(cwd)).toBe(FIRST_RELEASE);
 
     for (const tag of ['v0.10.0', 'v0.11.0-rc.1', 'v0.11.0', 'v0.12.0']) commitWith(tag);
     git('checkout', 'v0.11.0');
-    expect(latestRelease(cwd)).toEqual({ tag: 'v0.10.0' });
+    expect(latestRelease(cwd)).toBe('v0.10.0');
   }),
 );

@@ -18,6 +18,15 @@ export const examples = packaging(
   ].join(' && '),
 );
 
+/** Git's scripts for submodules, which npm always runs, need the other programs. */
+const fromGit = (node) => ({
+  ...packaging(
+    `installation from git on Node.js ${Number.parseInt(node)}`,
+    "node tools/ci/ordinary-user.mjs --programs git,basename,dirname,sed,uname --command 'node tools/publishing/from-git.test.mjs'",
+  ),
+  node,
+});
+
 /** Runs the demo and the given test commands on one version of Node.js. */
 const portability = (node, tests) => ({
   name: `Node.js ${Number.parseInt(node)}`,
@@ -76,6 +85,8 @@ export const listAllSteps = () => [
   { name: 'search', area: 'search', command: 'npx nx search simulation', hungMinutes: 300 },
   packaging('release', 'node --test tools/publishing/rehearsal.test.mjs'),
   packaging('installation', 'node tools/publishing/alone.test.mjs'),
+  fromGit(OLDEST_NODE_VERSION),
+  fromGit(IMAGE_NODE_VERSION),
   examples,
   packaging('site', 'npx nx docs-build tools'),
   onOldestNode({ name: 'simulation', command: 'cd e2e/simulation && npx jest' }),

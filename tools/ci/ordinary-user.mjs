@@ -1,10 +1,11 @@
 // Runs a shell command under the conditions of a new user:
-//   node tools/ci/ordinary-user.mjs [--cache DIR] [--skipped FILE] [--keep] --command 'npm ci && npm test'
+//   node tools/ci/ordinary-user.mjs [options] --command 'npm ci && npm test'
 // The command runs without privileges, in a copy of the sources that has no .git, in a path with a space and Chinese
 // characters, in another time zone and locale, and with little more than Node.js on the PATH. Meanwhile a development
 // cluster holds the default ports, so this clone must be built. Writing to the home directory fails the run.
 //   --cache DIR     starts with a copy of this npm cache, so that the command needs no credentials for a registry
 //   --skipped FILE  appends the specs that skipped a test to this file (see skipped-reporter.cjs)
+//   --programs A,B  also puts these programs on the PATH
 //   --keep          keeps the temporary directory
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -24,6 +25,7 @@ const options = optionsOf(import.meta.url, {
   command: { type: 'string', default: 'npm ci && npm test' },
   cache: { type: 'string' },
   skipped: { type: 'string' },
+  programs: { type: 'string' },
   keep: { type: 'boolean' },
 });
 
@@ -51,7 +53,8 @@ function installPrograms() {
   install(process.execPath, join(bin, 'node'));
   install(join(npmCli, '../..'), join(work, 'npm'));
   for (const name of ['npm', 'npx']) fs.symlinkSync(join(work, `npm/bin/${name}-cli.js`), join(bin, name));
-  for (const name of SYSTEM_PROGRAMS) fs.symlinkSync(findProgram(name), join(bin, name));
+  const programs = [...SYSTEM_PROGRAMS, ...(options.programs?.split(',') ?? [])];
+  for (const name of programs) fs.symlinkSync(findProgram(name), join(bin, name));
 }
 
 /** The variables with which npm reaches the same registry as it does for the caller. */

@@ -1,4 +1,4 @@
-// A released fixture never changes: docs/decisions/0042-format-version.md. Digests also work in a clone without history.
+// A released fixture never changes: docs/decisions/0042-format-version.md. Digests need no git history.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync, readdirSync, statSync } from 'node:fs';

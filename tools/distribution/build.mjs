@@ -1,10 +1,11 @@
 // Builds the distribution from the compiled workspace, without network access:
 //   node tools/distribution/build.mjs [--out <directory>] [--skip-packages]
 import { execSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, posix, relative, resolve } from 'node:path';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join, posix, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { create } from 'tar';
+import { copyPackages } from './runtime-packages.mjs';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const PROGRAMS = [
@@ -18,7 +19,7 @@ const PROGRAMS = [
   'launcher',
   'broker-store',
 ];
-const NOT_AT_RUNTIME = /^node_modules$|\.(tsbuildinfo|map|d\.[cm]?ts)$/;
+const NOT_AT_RUNTIME = /\.(tsbuildinfo|map|d\.[cm]?ts)$/;
 
 const { values: options } = parseArgs({
   options: { out: { type: 'string', default: join(ROOT, 'dist') }, 'skip-packages': { type: 'boolean' } },
@@ -26,44 +27,6 @@ const { values: options } = parseArgs({
 const out = resolve(options.out);
 const home = join(out, 'batonmq');
 const manifestOf = (directory) => JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
-
-/** Finds an installed package as Node.js does, but without resolving workspace links. */
-function locate(name, from) {
-  const path = join(from, 'node_modules', name);
-  if (existsSync(path)) return path;
-  return from === ROOT ? undefined : locate(name, dirname(from));
-}
-
-/** Returns the directories of the packages and all their runtime dependencies, with the optional peers of ours. */
-function withDependencies(directories) {
-  const found = new Set(directories);
-  for (const directory of found) {
-    const manifest = manifestOf(directory);
-    const { dependencies = {}, optionalDependencies = {}, peerDependencies = {}, peerDependenciesMeta } = manifest;
-    const peers = Object.keys(peerDependencies).filter(
-      (name) => manifest.name.startsWith('@batonmq/') || !peerDependenciesMeta?.[name]?.optional,
-    );
-    for (const name of [...Object.keys({ ...dependencies, ...optionalDependencies }), ...peers]) {
-      const path = locate(name, directory);
-      if (path !== undefined) found.add(path);
-      else if (!(name in optionalDependencies)) throw new Error(`${name} is not installed: run npm ci`);
-    }
-  }
-  return found;
-}
-
-function copyPackage(directory) {
-  const { name, files } = manifestOf(directory);
-  const entries = name.startsWith('@batonmq/')
-    ? ['package.json', ...files.filter((entry) => !/^(!|src$)/.test(entry))]
-    : ['.'];
-  for (const entry of entries) {
-    cpSync(join(realpathSync(directory), entry), join(home, 'lib', relative(ROOT, directory), entry), {
-      recursive: true,
-      filter: (path) => !NOT_AT_RUNTIME.test(basename(path)),
-    });
-  }
-}
 
 function writeScripts({ name, bin }) {
   const template = (file) => readFileSync(join(import.meta.dirname, 'templates', file), 'utf8');
@@ -88,7 +51,11 @@ const contents = ['bin', 'lib', ...Object.keys(COPIED)];
 for (const name of contents) rmSync(join(home, name), { recursive: true, force: true });
 mkdirSync(join(home, 'bin'), { recursive: true });
 const programs = PROGRAMS.map((name) => join(ROOT, 'node_modules/@batonmq', name));
-for (const directory of withDependencies(programs)) copyPackage(directory);
+copyPackages(
+  PROGRAMS.map((name) => `@batonmq/${name}`),
+  join(home, 'lib'),
+  NOT_AT_RUNTIME,
+);
 for (const directory of programs) writeScripts(manifestOf(directory));
 for (const [name, source] of Object.entries(COPIED)) cpSync(join(ROOT, source), join(home, name), { recursive: true });
 

@@ -17,6 +17,9 @@ const LOCAL_ONLY = /^(?:npx|npm exec) --no -- /;
 /** The BatonMQ packages that one tarball needs are fetched, unless their tarballs are installed with it. */
 const SINGLE_TARBALL = /batonmq-[^\s*]*\.tgz/;
 
+/** This option of pnpm names a package without fetching it. */
+const PERMISSION = /--allow-build=\S+/g;
+
 /** Splits a page into lines, inline code and shell commands, after joining those that continue on the next line. */
 const fragmentsOf = (page) =>
   page
@@ -28,7 +31,7 @@ const fetchingCommandsOf = (page) =>
   fragmentsOf(page)
     .flatMap((text) => (RUNNER.exec(text) ?? MANAGER.exec(text))?.[0] ?? [])
     .filter((command) => !LOCAL_ONLY.test(command))
-    .filter((command) => OUR_NAME.test(command) || SINGLE_TARBALL.test(command));
+    .filter((command) => OUR_NAME.test(command.replace(PERMISSION, '')) || SINGLE_TARBALL.test(command));
 
 test('no command in a page can fetch a BatonMQ package from a registry', () => {
   const found = sourceFiles()
@@ -55,6 +58,7 @@ test('each way to fetch a package is recognized', () => {
     'npm install ./vendor/batonmq/batonmq-client-0.1.0.tgz',
     'npm exec -- mqadmin clusterList',
     'pnpm add @batonmq/client',
+    'pnpm add --allow-build=batonmq batonmq',
     'pnpm dlx batonmq up',
     'yarn global add batonmq',
     'yarn dlx mqproxy',

@@ -13,8 +13,9 @@ const directoryOf = (name: string, part: keyof Stored): string => join(fixtureDi
 function fixtureOf(name: string): Stored {
   const store = readFixture(directoryOf(name, 'store'));
   // The upgrade step that CHANGELOG.md gives for this build.
-  if (name === 'format-1-2fa818a7')
+  if (name === 'format-1-2fa818a7') {
     for (const path of store.keys()) if (path.startsWith('checksums/')) store.delete(path);
+  }
   return { store, bucket: readFixture(directoryOf(name, 'bucket')) };
 }
 

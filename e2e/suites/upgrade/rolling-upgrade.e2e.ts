@@ -29,7 +29,7 @@ const origin = build === undefined ? `this build (the clone lacks ${release})` :
 if (build === undefined) console.warn(`Not tested against ${release}: run "git fetch --unshallow" to get it.`);
 
 const FILE_SIZES = { mappedFileSizeCommitLog: LOG_FILE_BYTES, mappedFileSizeConsumeQueue: 60_000 };
-const VARIANTS = [
+const VARIANTS: { name: string; keys: Record<string, boolean>; hasCrashes: boolean }[] = [
   { name: 'with allAckInSyncStateSet and crashes', keys: { allAckInSyncStateSet: true }, hasCrashes: true },
   // Each build has its own defaults here, and those of the first release do not survive a crash of the master.
   { name: 'without any durability key', keys: {}, hasCrashes: false },

@@ -10,8 +10,14 @@ import { onNpxExit, version } from '@batonmq/launcher';
 import { NAMESRV_PORT } from './development-settings';
 import { Up, type UpOptions } from './up/up';
 
-/** How the user runs `up`, by the npm script that has started the demo. */
-const UP_COMMANDS: Readonly<Record<string, string>> = { demo: 'npm start', npx: 'npx batonmq up' };
+/**
+ * How the user runs `up`, by the npm script that has started the demo. `npx` may have got a git URL, and with only our
+ * name it would fetch another package.
+ */
+const UP_COMMANDS: Readonly<Record<string, string>> = {
+  demo: '"npm start"',
+  npx: 'the same command with "up" instead of "demo"',
+};
 
 interface CommonOptions {
   readonly dir?: string;
@@ -101,9 +107,9 @@ async function demo(options: CommonOptions & { readonly failovers: number }): Pr
     return isSuccessful(result, failovers) ? 0 : 1;
   };
   const code = await runUntilSignal(work, () => run.stop(), cleanUp);
-  const command = UP_COMMANDS[process.env['npm_lifecycle_event'] ?? ''] ?? 'batonmq up';
+  const command = UP_COMMANDS[process.env['npm_lifecycle_event'] ?? ''] ?? '"batonmq up"';
   if (code === 0 && !options.json) {
-    process.stdout.write(`\nNext: "${command}" keeps a cluster running, with a web console, for your own clients.\n`);
+    process.stdout.write(`\nNext: ${command} keeps a cluster running, with a web console, for your own clients.\n`);
   }
   return code;
 }

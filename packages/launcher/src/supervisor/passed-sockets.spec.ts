@@ -42,7 +42,8 @@ describe.each([
 
   it('are reset and reported if they never arrive, but not while they are on their way', () => {
     const { given, give, flush, error, messages } = setUp(alwaysResets);
-    const [lost, taken] = [give(), give()];
+    const lost = give();
+    const taken = give();
     given.startHeartbeats();
     const heartbeat = messages.at(-1) as SupervisorMessage;
     const later = give();

@@ -5,7 +5,7 @@ import { UniqueKeys } from './unique-keys';
 
 /**
  * A producer that forwards a consumed message sends these along. Its POP_CK would replace the next consumer's handle,
- * and its send id belongs to another request. Only the store may say when a message was put, also under the former name.
+ * and its send id belongs to another request. The store replaces a put time, but not one with the former name.
  */
 const BROKER_OWNED = [
   'POP_CK',

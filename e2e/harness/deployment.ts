@@ -14,9 +14,8 @@ const HOST = LOOPBACK.host;
 const LIMIT_MS = 30_000;
 /** A replica with another size stops replicating at the end of the first file. */
 export const LOG_FILE_BYTES = 4 << 20;
-/** No loss at a failover, and small files. */
+/** Small files. */
 const TEST_BROKER_KEYS: Keys = {
-  allAckInSyncStateSet: true,
   mappedFileSizeCommitLog: LOG_FILE_BYTES,
   mappedFileSizeConsumeQueue: 60_000,
 };

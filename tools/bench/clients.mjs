@@ -44,7 +44,12 @@ async function benchClients(args) {
   };
   const limitMs = (load.seconds + load.warmUpSeconds + 120) * 1000;
   await withTemporaryDirectory('bench-clients', async (directory) => {
-    const cluster = new LocalCluster({ directory: join(directory, 'cluster'), brokers: 1, proxy: true });
+    const cluster = new LocalCluster({
+      directory: join(directory, 'cluster'),
+      brokers: 1,
+      proxy: true,
+      brokerProperties: { flushDiskType: 'ASYNC_FLUSH' },
+    });
     await cluster.start();
     try {
       await cluster.createTopic(TOPIC, 8);

@@ -75,6 +75,8 @@ async function brokerKeys(storePathRootDir) {
     haListenPort: String(listenPort + 1),
     storePathRootDir,
     mappedFileSizeCommitLog: String(fileBytes),
+    flushDiskType: 'ASYNC_FLUSH',
+    cleanFileForciblyEnable: 'true',
     // The default of 40 % of a machine with 4 GiB.
     accessMessageInMemoryMaxRatio: String(Math.min(40, Math.round((40 * 4 * GIB) / totalmem()))),
   };

@@ -10,6 +10,8 @@ const require = createRequire(import.meta.url);
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 /** Small files, so that a disk holds many rounds; RocketMQ's key for it. */
 const SMALL_FILES = { mappedFileSizeCommitLog: String(64 << 20) };
+/** The builds have different defaults for these keys. */
+const DURABILITY = { allAckInSyncStateSet: 'true', flushDiskType: 'ASYNC_FLUSH', cleanFileForciblyEnable: 'true' };
 /** RocketMQ rejects requests queued for 200 ms, which happens under saturation. */
 const LONG_TIMEOUTS = { waitTimeMillsInSendQueue: '60000', osPageCacheBusyTimeOutMills: '60000' };
 
@@ -21,7 +23,7 @@ class Side {
     this.name = name;
     this.Cluster = Cluster;
     this.directory = directory;
-    this.properties = { ...SMALL_FILES, ...properties };
+    this.properties = { ...SMALL_FILES, ...DURABILITY, ...properties };
   }
 
   /** A started cluster of this build, which ends with the side. @param options as LocalCluster has them */

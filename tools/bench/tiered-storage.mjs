@@ -107,7 +107,12 @@ async function stop() {
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void stop().then(() => process.exit(1)));
 try {
   const { names } = await deployment.nameServers(1, 0);
-  const common = { enableControllerMode: false, allAckInSyncStateSet: false, mappedFileSizeCommitLog: FILE_BYTES };
+  const common = {
+    enableControllerMode: false,
+    allAckInSyncStateSet: false,
+    flushDiskType: 'ASYNC_FLUSH',
+    mappedFileSizeCommitLog: FILE_BYTES,
+  };
   const keys = {
     ...common,
     mappedFileSizeConsumeQueue: 6_000_000,

@@ -81,6 +81,7 @@ const cluster = new LocalCluster({
   brokerProperties: {
     ...RETENTION_PROPERTIES,
     ...METRICS_PROPERTIES,
+    flushDiskType: 'ASYNC_FLUSH',
     keepAddress: 'true',
     transactionCheckInterval: '10000',
     recallMessageEnable: 'true',

@@ -20,6 +20,25 @@ tests:
           - exp_labels: { severity: critical, cluster: c, broker_set: a }
             exp_annotations: { summary: 'group a has no master and rejects sends' }
       - { eval_time: 45s, alertname: BatonMQGroupWithoutMaster, exp_alerts: [] }
+  - name: a backlog that holds a filling disk fires an alert with the command that releases it
+    interval: 1m
+    input_series:
+      - series: 'batonmq_storage_held_bytes{instance="1",holder="group",consumer_group="billing",topic="orders",release="mqadmin resetOffsetByTime -g billing -t orders -s now"}'
+        values: '2147483648x5'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: BatonMQDiskHeld
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              instance: '1'
+              holder: group
+              consumer_group: billing
+              topic: orders
+              release: mqadmin resetOffsetByTime -g billing -t orders -s now
+            exp_annotations:
+              summary: '1 is low on space, and keeps 2GiB for group billing orders'
+              description: 'Sends stop when the disk is full. To give those messages up: mqadmin resetOffsetByTime -g billing -t orders -s now'
   - name: a proxy that fails sends of either protocol fires an alert, and a healthy one does not
     interval: 1m
     input_series:

@@ -85,6 +85,13 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations: { summary: '{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left' }
+      - alert: BatonMQDiskHeld
+        expr: batonmq_storage_held_bytes > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} is low on space, and keeps {{ $value | humanize1024 }}B for {{ $labels.holder }} {{ $labels.consumer_group }} {{ $labels.topic }}'
+          description: 'Sends stop when the disk is full. To give those messages up: {{ $labels.release }}'
       - alert: BatonMQUnexpiredFilesDeleted
         expr: increase(batonmq_storage_unexpired_files_deleted_total[1h]) > 0
         labels: { severity: critical }

@@ -83,8 +83,8 @@ it('warns once of settings that can lose messages, also while a replica is down,
   const admin = new Admin({ host: cluster.client('operator'), nameServers: cluster.namesrvAddress });
   const { warnings } = await settle(cluster, admin.doctor({ gracePeriodMs: 0 }));
   const lossy = warnings.filter(({ kind }) => kind === 'failover-can-lose');
-  expect(lossy.map(({ values }) => String(values['settings']).split('; ').sort())).toEqual([
-    ['allAckInSyncStateSet=true (broker-b)', 'allAckInSyncStateSet=true, minInSyncReplicas=2 (broker-c)'],
+  expect(lossy.map(({ values }) => values['settings'])).toEqual([
+    expect.stringMatching(/^allAckInSyncStateSet=true \((broker-b, broker-c|broker-c, broker-b)\)$/),
   ]);
   expect(cluster.world.trace.filter((line) => line.includes('a failover can lose'))).toHaveLength(5);
 });

@@ -99,7 +99,8 @@ describe.each(['pull', 'pop'] as const)('%s workers that have finished a long jo
   it('are watched closely again after they have been fast for a while', async () => {
     const { watch, watchOneJob } = await startWorkers(kind);
     await watchOneJob(300_000, 320_000);
-    await watch(1_000_000, 1);
+    // The broker measures only the jobs that one of its samples meets.
+    await watch(1_000_000, 2000);
     expect(await watchOneJob(3_000_000, 70_000)).toEqual(['group-stuck']);
   });
 });

@@ -3,7 +3,9 @@ import { Group } from '../support/replica-group';
 
 it('a master resumes after a failed write although its log has a tail that only a slave can confirm', async () => {
   allowErrorLogs(/\(simulated\)/);
-  const group = await Group.start({ minInSyncReplicas: '2', slaveTimeout: '50' }, { brokers: 2, pace: 'default' });
+  // A retransmission takes longer than this timeout.
+  const keys = { minInSyncReplicas: '2', slaveTimeout: '50' };
+  const group = await Group.start(keys, { brokers: 2, pace: 'default', network: { lossRate: 0 } });
   const { cluster, master, slave } = group;
   await group.send('Orders');
   slave.machine.freeze(1e6);

@@ -197,6 +197,20 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     },
     checkLater: async (broker) => expect(await broker.pop('workers', 'Jobs', false)).toEqual(['first']),
   },
+  'the mark of a topic whose last group was deleted': {
+    async write(broker) {
+      await fill(broker, 'Abandoned', '', 'unread');
+      await broker.run(broker.admin.groups.save(broker.address, { groupName: 'retired' }));
+      const queue = { consumerGroup: 'retired', topic: 'Abandoned', queueId: '0' };
+      await broker.must(RequestCode.UPDATE_CONSUMER_OFFSET, { ...queue, commitOffset: '0' });
+      await broker.must(RequestCode.DELETE_SUBSCRIPTIONGROUP, { groupName: 'retired', cleanOffset: 'true' });
+    },
+    async check({ core }) {
+      // Format 1 has neither the topic nor the mark.
+      const mark = core.topics.get('Abandoned') && 1;
+      expect(core.offsets.query('Abandoned', 'CID_RMQ_SYS_BATON_GIVEN_UP', 0)).toBe(mark);
+    },
+  },
   'queue locks': {
     write: async (broker) => expect(await broker.lock('in-snapshot', 'holder')).toBe(true),
     writeLast: async (broker) => expect(await broker.lock('in-log', 'holder')).toBe(true),

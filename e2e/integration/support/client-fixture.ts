@@ -28,8 +28,13 @@ export function recordingLog() {
 }
 
 /** A simulated cluster with the topic `orders`, and shortcuts for the group `billing`. */
-export async function clientFixture(options: Partial<SimulatedClusterOptions> = {}, queues = 1) {
-  const cluster = new SimulatedCluster({ seed: 1, brokers: 1, controllers: 1, ...options });
+export async function clientFixture(
+  options: Partial<SimulatedClusterOptions> & { readonly prepare?: (cluster: SimulatedCluster) => void } = {},
+  queues = 1,
+) {
+  const { prepare, ...own } = options;
+  const cluster = new SimulatedCluster({ seed: 1, brokers: 1, controllers: 1, ...own });
+  prepare?.(cluster);
   await cluster.start();
   await cluster.createTopic('orders', queues);
   const client = { host: cluster.client('application'), nameServers: cluster.namesrvAddress };

@@ -27,7 +27,8 @@ export class Group {
   private readonly remoting: RemotingClient;
   private sent = 0;
 
-  private constructor(readonly cluster: SimulatedCluster) {
+  /** @param cluster has been started */
+  constructor(readonly cluster: SimulatedCluster) {
     this.remoting = new RemotingClient(cluster.client('client'));
   }
 

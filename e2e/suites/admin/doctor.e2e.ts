@@ -149,13 +149,13 @@ describe('doctor with what the servers report', () => {
     await slave.kill();
     slave.configure({ brokerClusterName: 'Other' });
     await expect(slave.start()).rejects.toThrow('HA_IDENTITY_MISMATCH');
-    await doctor(/is down\n +evidence: .*brokerClusterName or brokerName is not that of the store/);
+    await doctor(/is down; .* no successor .*\n +evidence: .*brokerClusterName or brokerName is not that of the store/);
 
     rmSync(join(slave.directory, 'store'), { recursive: true });
     await slave.start();
     await doctor(/belongs to cluster DefaultCluster, not Other/, '-c', 'DefaultCluster');
     await slave.kill();
-    await doctor(/is down\n +why it matters/);
+    await doctor(/is down; .* no successor .*\n +why it matters/);
   });
 
   it("names a proxy's descriptor limit", async () => {

@@ -52,7 +52,7 @@ describe('G10: the periods and limits of a broker', () => {
   it(
     'syncBrokerMetadataPeriod: a master that acknowledges alone reads more often, to renew its short lease',
     onGuideDefaults(async (deployment) => {
-      const gap = await gapsOf(deployment, 'CONTROLLER_GET_REPLICA_INFO', {});
+      const gap = await gapsOf(deployment, 'CONTROLLER_GET_REPLICA_INFO', { allAckInSyncStateSet: 'false' });
       await eventually(60_000, 'thirty short periods in a row', async () => {
         for (let i = 0; i < 30; i++) if ((await gap()) > 1250) return false;
         return true;
@@ -62,13 +62,12 @@ describe('G10: the periods and limits of a broker', () => {
 
   // Only a master without the short lease follows the key. It reads four times within its lease, so 5000 ms are 2500.
   it.each([
-    ['syncBrokerMetadataPeriod', 'CONTROLLER_GET_REPLICA_INFO', 2500, 300, { allAckInSyncStateSet: 'true' }],
-    ['syncControllerMetadataPeriod', 'CONTROLLER_GET_METADATA_INFO', 10_000, 1000, {}],
-  ])('%s: follows the default and the configured value', async (key, requestType, byDefaultMs, changedMs, keys) =>
+    ['syncBrokerMetadataPeriod', 'CONTROLLER_GET_REPLICA_INFO', 2500, 300],
+    ['syncControllerMetadataPeriod', 'CONTROLLER_GET_METADATA_INFO', 10_000, 1000],
+  ])('%s: follows the default and the configured value', async (key, requestType, byDefaultMs, changedMs) =>
     onGuideDefaults(async (deployment) => {
-      const usual = await gapsOf(deployment, requestType, { ...keys, brokerName: 'usual' });
+      const usual = await gapsOf(deployment, requestType, { brokerName: 'usual' });
       const changed = await gapsOf(deployment, requestType, {
-        ...keys,
         brokerName: 'changed',
         [key]: String(changedMs),
       });
@@ -80,13 +79,13 @@ describe('G10: the periods and limits of a broker', () => {
     })(),
   );
 
-  it('haMaxTimeSlaveNotCatchup: limits the lag of a required slave', async () => {
+  it('haMaxTimeSlaveNotCatchup: limits the lag of a required slave, which by default is 2 s of a waiting send', async () => {
     const untilItLeaves = async (keys: Keys): Promise<number> => {
       let tookMs = 0;
       await onGuideDefaults(async (deployment) => {
         const shape = { names: 1, embedded: 1, brokers: 2 };
         const { admin, brokers, producer } = await startDeployment(deployment, shape, {
-          broker: { minInSyncReplicas: '2', ...keys },
+          broker: keys,
         });
         const master = await masterOf(admin, brokers);
         brokers.find((one) => one !== master)?.freeze();
@@ -97,23 +96,26 @@ describe('G10: the periods and limits of a broker', () => {
       })();
       return tookMs;
     };
-    const [usual, changed] = await Promise.all([
+    const [unset, usual, changed] = await Promise.all([
       untilItLeaves({}),
+      untilItLeaves({ allAckInSyncStateSet: 'true' }),
       untilItLeaves({ haMaxTimeSlaveNotCatchup: '3000' }),
     ]);
+    expect(unset).toBeGreaterThan(1900);
+    expect(unset).toBeLessThan(usual);
     expect(usual).toBeGreaterThan(14_000);
     expect(changed).toBeGreaterThan(2500);
     expect(changed).toBeLessThan(usual);
   });
 });
 
-test.each(['1', '2'])(
-  'G12: allAckInSyncStateSet: killing any member during sends loses no acknowledged message (minInSyncReplicas=%s)',
-  (minInSyncReplicas) =>
+test.each<Keys>([{}, { allAckInSyncStateSet: 'true' }, { minInSyncReplicas: '2' }])(
+  'G12: allAckInSyncStateSet: killing any member during sends loses no acknowledged message, with %j',
+  (keys) =>
     onGuideDefaults(async (deployment) => {
       const shape = { names: 1, embedded: 1, brokers: 3 };
       const { names, brokers, admin } = await startDeployment(deployment, shape, {
-        broker: { allAckInSyncStateSet: 'true', minInSyncReplicas },
+        broker: keys,
       });
       const traffic = new SteadyTraffic(addresses(names), TOPIC);
       const hasty = deployment.producer(addresses(names), 1000);
@@ -137,7 +139,7 @@ test.each(['1', '2'])(
           await Promise.all(victims.map((one) => one.kill()));
           for (const slave of slaves) slave.thaw();
           // By default the master drops its paused slaves and continues alone. Then no other replica may replace it.
-          if (victim === 'master' && minInSyncReplicas === '1') {
+          if (victim === 'master' && keys['minInSyncReplicas'] === undefined) {
             await groupWhen(admin, 'it is no longer master', (group) => group.masterAddress !== master.address);
           } else {
             await groupWhen(admin, 'the other replicas continue', inSync(3 - victims.length));
@@ -150,6 +152,28 @@ test.each(['1', '2'])(
         await traffic.stop();
       }
     })(),
+);
+
+const DURABILITY_KEYS = ['allAckInSyncStateSet', 'flushDiskType', 'cleanFileForciblyEnable'];
+
+test.each<[Keys, (string | undefined)[], number]>([
+  [{}, ['true', 'SYNC_FLUSH', undefined], 1],
+  [{ allAckInSyncStateSet: 'false', flushDiskType: 'ASYNC_FLUSH' }, ['false', 'ASYNC_FLUSH', undefined], 2],
+  [{ inSyncReplicas: '1', cleanFileForciblyEnable: 'true' }, ['false', 'SYNC_FLUSH', 'true'], 2],
+  [{ haContinueWhenCutOff: 'true' }, ['false', 'SYNC_FLUSH', undefined], 2],
+])('G12: with %j a broker reports %j, and acknowledges beside a frozen slave in a set of %i', (keys, values, members) =>
+  onGuideDefaults(async (deployment) => {
+    const shape = { names: 1, embedded: 1, brokers: 2 };
+    const { admin, brokers, producer } = await startDeployment(deployment, shape, { broker: keys });
+    const master = await masterOf(admin, brokers);
+    const config = await admin.brokers.config(master.address);
+    expect(DURABILITY_KEYS.map((key) => config.get(key))).toEqual(values);
+
+    brokers.find((one) => one !== master)?.freeze();
+    await producer.send({ topic: TOPIC, body: bodyOf('the slave lacks this') });
+    const group = await groupWhen(admin, 'its state', () => true);
+    expect(group.inSync).toHaveLength(members);
+  })(),
 );
 
 test(

@@ -14,7 +14,6 @@ const SENDERS = 4;
 const BODY_BYTES = 4000;
 /** A round fills more than one commit log file. */
 const MESSAGES_PER_ROUND = Math.ceil((1.2 * LOG_FILE_BYTES) / BODY_BYTES);
-const GUIDE_KEYS = { minInSyncReplicas: 2 };
 
 // A power loss can tear the last record. Any other error, such as a report of corruption, fails the test.
 allowErrorLogs(/truncating the log after its last valid record/);
@@ -29,10 +28,10 @@ interopSuite('power losses', ['namespaces', 'loop', 'ext4', 'xfs'], () => {
   let admin: Admin;
   let sequence = 0;
 
-  async function start(fileSystem: FileSystem, flushDiskType: string): Promise<void> {
+  async function start(fileSystem: FileSystem, keys: Record<string, string>): Promise<void> {
     const { names, controllers } = await deployment.nameServers(3, 3);
     nameServers = addresses(names);
-    brokers = await deployment.brokers(3, nameServers, controllers, { ...GUIDE_KEYS, flushDiskType });
+    brokers = await deployment.brokers(3, nameServers, controllers, keys);
     for (const [index, broker] of brokers.entries()) {
       const nameServer = names[index]!;
       const machine = new PoweredMachine(join(directory, `machine-${index}`), [nameServer, broker]);
@@ -102,15 +101,15 @@ interopSuite('power losses', ['namespaces', 'loop', 'ext4', 'xfs'], () => {
   });
 
   describe.each(['ext4', 'xfs'] as const)('on %s', (fileSystem) => {
-    it('lose no acknowledged message with SYNC_FLUSH, even on all machines at once', async () => {
-      await start(fileSystem, 'SYNC_FLUSH');
+    it('lose no acknowledged message with no key set, even on all machines at once', async () => {
+      await start(fileSystem, {});
       const first = await losePower(machines);
       const second = await losePower(machines);
       await expectDelivered([...first, ...second]);
     });
 
     it("lose nothing on the master's machine with ASYNC_FLUSH, and nothing that was synced on all", async () => {
-      await start(fileSystem, 'ASYNC_FLUSH');
+      await start(fileSystem, { flushDiskType: 'ASYNC_FLUSH', minInSyncReplicas: '2' });
       const master = await masterOf(admin, brokers);
       const acknowledged = await losePower(machines.filter(({ servers }) => servers.includes(master)));
       await expectDelivered(acknowledged);

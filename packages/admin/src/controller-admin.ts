@@ -19,6 +19,8 @@ export interface Replica {
   readonly learner?: boolean | undefined;
   /** Why it could not serve as master, such as `disk-full`. Known only among BatonMQ brokers and controllers. */
   readonly unfit?: string | undefined;
+  /** It is outside the SyncStateSet, but may still be elected. Known only among BatonMQ brokers and controllers. */
+  readonly eligible?: boolean | undefined;
 }
 
 /** A replica group as reported by the active controller. Master id and address are undefined without a master. */

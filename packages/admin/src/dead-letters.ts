@@ -11,7 +11,7 @@ import {
 import { ClientError, succeeded, canRead } from '@batonmq/cluster-client';
 import { codeOf } from '@batonmq/host';
 import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
-import { Requests, originalTopic } from '@batonmq/protocol';
+import { Requests, TOOLS_GROUP, originalTopic } from '@batonmq/protocol';
 import { notReadable } from './errors';
 import { filterAccepts } from './filter-accepts';
 import type { GroupAdmin } from './groups';
@@ -27,9 +27,6 @@ export interface RedriveOptions {
 
 type Skipped = Pick<KeySearch, 'except'>;
 
-/** The offsets of this built-in group record which dead letters were redriven. */
-const CURSOR_GROUP = 'TOOLS_CONSUMER';
-
 /** Reads and redrives the dead-letter queue `%DLQ%<group>`. */
 export class DeadLetterAdmin {
   private readonly cursor: BrokerOffsetStore;
@@ -39,7 +36,7 @@ export class DeadLetterAdmin {
     private readonly messages: MessageAdmin,
     private readonly groups: Pick<GroupAdmin, 'connectionAt'>,
   ) {
-    this.cursor = new BrokerOffsetStore(session, CURSOR_GROUP);
+    this.cursor = new BrokerOffsetStore(session, TOOLS_GROUP);
   }
 
   /** The number of dead letters that were not redriven. */

@@ -153,7 +153,7 @@ common(program.command('up'))
   )
   .option(
     '--property <key=value>',
-    'set a key of the brokers, such as flushDiskType=SYNC_FLUSH; repeatable',
+    'set a key of the brokers, such as flushDiskType=ASYNC_FLUSH; repeatable',
     addProperty,
   )
   .addOption(

@@ -341,7 +341,6 @@ export class LocalCluster {
           enableControllerMode: 'true',
           controllerAddr: this.controllers,
           namesrvAddr: this.namesrvAddress,
-          allAckInSyncStateSet: 'true',
           listenPort: String(port),
           ...bindKeys(this.options.bindAddress ?? (host === own ? own : '0.0.0.0')),
           brokerIP1: host,

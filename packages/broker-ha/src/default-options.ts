@@ -1,8 +1,8 @@
-import { brokerConfig, defaultsOf, part, type Options } from '@batonmq/config';
+import { brokerConfig, defaultsOf, effectiveAcks, hasDefaultAcks, part, type Options } from '@batonmq/config';
 import { parseAddress } from '@batonmq/host';
 import type { HaOptions } from './options';
 
-/** The keys of `HaOptions` that have RocketMQ's defaults. */
+/** The keys of `HaOptions` that have the defaults of a broker. */
 export const TUNING_KEYS = [
   'allAckInSyncStateSet',
   'asyncLearner',
@@ -36,14 +36,20 @@ export type ReplicationOptions = Options<HaOptions> &
 export function withDefaults<T extends Options<HaOptions> & Pick<HaOptions, 'haServerAddr'>, D extends object>(
   given: T,
   more: D,
+  enableControllerMode: boolean,
 ): T & D & Pick<HaOptions, (typeof TUNING_KEYS)[number] | 'haBindAddress' | 'haListenPort'> {
+  const ackKeys = { ...given, enableControllerMode };
   const defaults = {
     ...defaultsOf(part(brokerConfig, 'replication', TUNING_KEYS)),
+    ...effectiveAcks(ackKeys),
+    hasDefaultAcks: hasDefaultAcks(ackKeys),
     haBindAddress: '0.0.0.0',
     haListenPort: parseAddress(given.haServerAddr)?.port ?? 0,
     ...more,
   };
-  const missing = Object.entries(defaults).filter(([key]) => given[key as keyof T] === undefined);
+  const missing = Object.entries(defaults).filter(
+    ([key, value]) => value !== undefined && given[key as keyof T] === undefined,
+  );
   const descriptors = {
     ...Object.getOwnPropertyDescriptors(given),
     ...Object.getOwnPropertyDescriptors(Object.fromEntries(missing)),

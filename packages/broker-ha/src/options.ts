@@ -2,7 +2,10 @@ import type { Scope } from '@batonmq/host';
 
 /** RocketMQ's keys that concern HA and the broker's role. Times in ms, sizes in bytes. */
 export interface HaOptions {
-  /** A send is acknowledged when all of the SyncStateSet has it. */
+  /**
+   * A send is acknowledged when all of the SyncStateSet has it. Default: true, unless `inSyncReplicas` or
+   * `haContinueWhenCutOff: true` is given.
+   */
   readonly allAckInSyncStateSet: boolean;
   /** Replicas, master included, that must have a send when `allAckInSyncStateSet` is off. */
   readonly inSyncReplicas: number;
@@ -19,7 +22,14 @@ export interface HaOptions {
   readonly maxHaTransferByteInSecond: number;
   readonly haSendHeartbeatInterval: number;
   readonly haHousekeepingInterval: number;
-  readonly haMaxTimeSlaveNotCatchup: number;
+  /** Default 15,000; see also `hasDefaultAcks`. */
+  readonly haMaxTimeSlaveNotCatchup: number | undefined;
+  /**
+   * Whether `allAckInSyncStateSet` is on only because no key has chosen a rule. Unless `haMaxTimeSlaveNotCatchup` is
+   * set, even the last slave then leaves the SyncStateSet once a send has waited 2 s for it.
+   * @internal
+   */
+  readonly hasDefaultAcks?: boolean | undefined;
   /** How long a send waits for replicas. */
   readonly slaveTimeout: number;
   readonly syncFromLastFile: boolean;

@@ -54,6 +54,8 @@ export interface ReplicaGroup extends Lifecycle {
    * accepted.
    */
   cutOffReason?(): string | undefined;
+  /** Like `cutOffReason`, for the first seconds of that state, in which sends time out. @internal */
+  timeoutReason?(): string | undefined;
   /**
    * Whether replicas that have left the SyncStateSet may still be elected. This master then confirms nothing, not even
    * an administrative record, until its set has `minInSyncReplicas` members.

@@ -40,8 +40,7 @@ const KEYS = [
 /**
  * A broker's keys, as far as they concern replication. Replicas with the same `brokerName` form a group. Each keeps its
  * id and its epochs in its own `storePathRootDir`, and is reached at `brokerIP1`, on `listenPort` and the port after
- * it. The defaults are RocketMQ's, except that `allAckInSyncStateSet` is true unless `inSyncReplicas` is given, so that
- * a failover loses no acknowledged write.
+ * it. The defaults are a broker's, so a failover loses no acknowledged write.
  */
 export type ReplicaOptions = Pick<BrokerConfig, (typeof REQUIRED_KEYS)[number]> &
   Options<Pick<BrokerConfig, (typeof KEYS)[number]> & { bindAddress: string }>;
@@ -213,12 +212,8 @@ function notAppended(result: unknown): HaError {
 }
 
 function readKeys(host: Host, options: ReplicaOptions) {
-  const given = {
-    ...options,
-    allAckInSyncStateSet: options.allAckInSyncStateSet ?? options.inSyncReplicas === undefined,
-  };
   const schemas = [part(brokerConfig, 'replica', KEYS), part(remotingServerConfig, 'server', ['bindAddress'])] as const;
-  const config = readOptions(schemas, given, 'the options of Replica', host.machine);
+  const config = readOptions(schemas, options, 'the options of Replica', host.machine);
   const missing = REQUIRED_KEYS.find((key) => !options[key]);
   if (missing !== undefined) throw new HaError('HA_BAD_OPTION', `expected the option ${missing}, found none`);
   if (config.listenPort === 0) {

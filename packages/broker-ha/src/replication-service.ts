@@ -47,7 +47,7 @@ export class ReplicationService implements ReplicaGroup {
   ) {
     checkLog(log);
     this.roleListeners = new Listeners(host.log, 'role change');
-    const options = withDefaults(given, {}) as HaOptions;
+    const options = withDefaults(given, {}, true) as HaOptions;
     this.parts = new ReplicationParts(host, options, log, remoting, () => this.roleListeners.emit(this.state()));
     this.parts.listener = listener;
     this.replicas = this.parts.replicas;
@@ -203,6 +203,11 @@ export class ReplicationService implements ReplicaGroup {
 
   cutOffReason(): string | undefined {
     return this.mastership?.cutOffReason();
+  }
+
+  /** @internal */
+  timeoutReason(): string | undefined {
+    return this.mastership?.timeoutReason();
   }
 
   hasEligibleReplicas(): boolean {

@@ -66,8 +66,19 @@ it('acknowledges a write once the slave has it, and hands over when it stops', a
   ]);
 });
 
-it('by default does not acknowledge a write that an in-sync slave lacks', async () => {
+it('by default acknowledges a write that the slave lacks only after that slave has left the set, 2 s later', async () => {
   const master = await member(1);
+  await member(2);
+  world.partition(['b1'], ['b2']);
+  const sentAt = world.now();
+  await master.write('one');
+  expect(controller.set).toEqual([1]);
+  expect(world.now() - sentAt).toBeGreaterThanOrEqual(2000);
+  expect(world.now() - sentAt).toBeLessThan(2500);
+});
+
+it('with allAckInSyncStateSet=true keeps the last slave in the set, and does not acknowledge a write that it lacks', async () => {
+  const master = await member(1, { allAckInSyncStateSet: true });
   await member(2);
   world.partition(['b1'], ['b2']);
   await expect(master.write('one')).rejects.toEqual(code('HA_OUTCOME_UNKNOWN'));

@@ -6,18 +6,19 @@ const FILE_BYTES = 4096;
 const OURS_AT = 256;
 const CRC_AT = OURS_AT + 16;
 const SCRUB_AT = CRC_AT + 4;
-const USED_BYTES = SCRUB_AT + 8;
+const CLOCK_AT = SCRUB_AT + 8;
+const USED_BYTES = CLOCK_AT + 8;
 /** Safety margin for recovery: the checkpoint may be slightly ahead of the data on disk. */
 const MARGIN_MS = 3000;
 
 /**
- * Records how far the other store files are synced. RocketMQ's five i64 values and three of ours, zero-padded to
+ * Records how far the other store files are synced. RocketMQ's five i64 values and four of ours, zero-padded to
  * 4096 bytes.
  *
  *     0            8              16            24                    32
  *     | log time   | queues time  | index time  | master's flushed    | confirm offset
- *     256          264            272              276
- *     | log start  | durable end  | CRC-32 of both | scrubbed to
+ *     256          264            272              276           284
+ *     | log start  | durable end  | CRC-32 of both | scrubbed to | clock mark
  *
  * @source StoreCheckpoint
  */
@@ -36,6 +37,8 @@ export class Checkpoint {
   logStart = 0;
   /** Start of the log file at which the scrubber resumes its pass; 0 between passes. Only a hint, so it has no CRC. */
   scrubbedTo = 0;
+  /** See `ExpiryClock.mark`; 0 if there is none. A wrong value delays expiry by an hour at most, so it has no CRC. */
+  clockMark = 0;
   /** Set during `raiseLogStart`, so that a periodic save does not write the old value again. */
   private nextLogStart: number | undefined;
   /** Upper bound of the confirm offset on disk. Unknown after `load`, which may have read only the page cache. */
@@ -66,6 +69,7 @@ export class Checkpoint {
     this.logStart = readInt64(this.saved, OURS_AT);
     this.durableEnd = readInt64(this.saved, OURS_AT + 8);
     this.scrubbedTo = readInt64(this.saved, SCRUB_AT);
+    this.clockMark = readInt64(this.saved, CLOCK_AT);
   }
 
   /** Whether the confirm offset on disk, or in a pending write, may exceed `offset`. */
@@ -162,6 +166,7 @@ export class Checkpoint {
     writeInt64(content, this.nextLogStart ?? this.logStart, OURS_AT);
     writeInt64(content, this.durableEnd, OURS_AT + 8);
     writeInt64(content, this.scrubbedTo, SCRUB_AT);
+    writeInt64(content, this.clockMark, CLOCK_AT);
     content.writeInt32BE(this.crcOf(content), CRC_AT);
   }
 

@@ -1,7 +1,7 @@
 /** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
 export { usedRatio } from './cleaning/clean-policy';
 export { DISCARDED } from './cleaning/discarded-files';
-export { ExpiryClock } from './cleaning/expiry-clock';
+export type { OwedLog } from './cleaning/owed-log';
 export { maskBadSectors } from './damage/bad-sectors';
 export { FileSeries } from './file-series';
 export { BATCH_UNIT_BYTES, BatchUnit, writeBatchUnit } from './format/batch-unit';

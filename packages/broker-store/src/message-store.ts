@@ -1,5 +1,7 @@
 import type { Host, Lifecycle } from '@batonmq/host';
 import type { CleaningResult } from './cleaning/cleaner';
+import type { ExpiryClock } from './cleaning/expiry-clock';
+import type { OwedLog } from './cleaning/owed-log';
 import type { RetentionHolds } from './cleaning/retention-holds';
 import type { StoreDamage } from './damage/store-damage';
 import type { ArrivalListener } from './dispatch/dispatcher';
@@ -194,21 +196,32 @@ export class MessageStore extends StoreReader implements Lifecycle {
    */
   put(message: MessageInput): PutResult {
     this.refreshQueueOffsets();
-    return this.services.putService.put(message, this.options.maxMessageSize);
+    return this.services.putService.put(message, this.options.maxMessageSize, 'new');
+  }
+
+  /**
+   * Like `put`, for a client's message that settles a stored one, such as a retry or a recall. A full disk accepts it
+   * like a derived record.
+   * @internal
+   */
+  putSettling(message: MessageInput): PutResult {
+    this.refreshQueueOffsets();
+    return this.services.putService.put(message, this.options.maxMessageSize, 'derived');
   }
 
   /**
    * Like `put`, for a record that derives from stored messages, such as a retry, a due timer message or a checkpoint.
-   * `maxMessageSize` does not apply, because it may have been lowered since those messages were accepted.
+   * `maxMessageSize` does not apply, because it may have been lowered since those messages were accepted. It may use
+   * most of the space above `diskSpaceWarningLevelRatio`, so that consumers can drain a full disk.
    * @internal
    */
   putDerived(message: MessageInput): PutResult {
     this.refreshQueueOffsets();
-    return this.services.putService.put(message, Infinity);
+    return this.services.putService.put(message, Infinity, 'derived');
   }
 
   /**
-   * Like `putDerived`, but may use the space above `diskSpaceWarningLevelRatio`. For small administrative records.
+   * Like `putDerived`, but may use the last free space. For small administrative records.
    * @internal
    */
   putReserved(message: MessageInput): PutResult {
@@ -217,7 +230,7 @@ export class MessageStore extends StoreReader implements Lifecycle {
 
   /** Records after a topic's deletion may already have queue offsets, which its new queues must continue. */
   private refreshQueueOffsets(): void {
-    if (!this.hasDeletedQueues || !this.writable) return;
+    if (!this.hasDeletedQueues || this.services.state.notWritableReason('reserved') !== undefined) return;
     this.log.rebuildQueueOffsets();
     this.hasDeletedQueues = false;
   }
@@ -298,10 +311,31 @@ export class MessageStore extends StoreReader implements Lifecycle {
 
   // ---- administration ----
 
-  /** Applies new values of {@link DYNAMIC_STORE_OPTIONS}. Omitted options keep their values. */
+  /**
+   * Applies new values of {@link DYNAMIC_STORE_OPTIONS}. Omitted options keep their values.
+   * `cleanFileForciblyEnable: undefined` restores its default.
+   */
   reconfigure(options: Pick<StoreOptions, (typeof DYNAMIC_STORE_OPTIONS)[number]>): void {
     for (const key of DYNAMIC_STORE_OPTIONS) Object.assign(this.options, { [key]: options[key] ?? this.options[key] });
+    if ('cleanFileForciblyEnable' in options) {
+      Object.assign(this.options, { cleanFileForciblyEnable: options.cleanFileForciblyEnable });
+    }
     this.services.readService.refreshLimits();
+  }
+
+  /** Lets a filling disk delete the unexpired files that are owed to nobody. @internal */
+  setOwedLog(owed: OwedLog): void {
+    this.services.deps.cleaner.owed = owed;
+  }
+
+  /** The time by which files expire. @internal */
+  get expiryClock(): Pick<ExpiryClock, 'nowMs'> {
+    return this.services.deps.cleaner.expiryClock;
+  }
+
+  /** Whether the disk is above `diskMaxUsedSpaceRatio`. @internal */
+  get isLowOnSpace(): boolean {
+    return this.services.deps.cleaner.space().isLow;
   }
 
   /**

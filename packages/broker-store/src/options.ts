@@ -1,7 +1,10 @@
 import { parseIp } from '@batonmq/message';
 import { StoreError } from './errors';
 
-/** Store options, with RocketMQ's key names, meanings and defaults (store-format.md 17). Sizes are in bytes. */
+/**
+ * Store options, with RocketMQ's key names and meanings (store-format.md 17). So are the defaults, except those of
+ * `flushDiskType` and `cleanFileForciblyEnable`. Sizes are in bytes.
+ */
 export interface StoreOptions {
   /** The only required option. Created if missing. */
   readonly storePathRootDir: string;
@@ -22,6 +25,7 @@ export interface StoreOptions {
   readonly isBatchTopic?: (topic: string) => boolean;
   /** Whether a topic has the attribute `message.type=LITE`. Called only at startup, if there is no LMQ index. */
   readonly isLiteTopic?: (topic: string) => boolean;
+  /** Default SYNC_FLUSH. */
   readonly flushDiskType?: 'ASYNC_FLUSH' | 'SYNC_FLUSH';
   /** Milliseconds, like all intervals here. */
   readonly flushIntervalCommitLog?: number;
@@ -45,7 +49,11 @@ export interface StoreOptions {
   readonly diskSpaceWarningLevelRatio?: number;
   /** The three ratios do not apply while this many bytes are free. Default 0: they always apply. */
   readonly diskSpaceSufficientBytes?: number;
-  readonly cleanFileForciblyEnable?: boolean;
+  /**
+   * Whether unexpired files are deleted above `diskSpaceCleanForciblyRatio`. Default: only those that a broker knows
+   * to be consumed. A store without a broker knows no readers, and keeps them all.
+   */
+  readonly cleanFileForciblyEnable?: boolean | undefined;
   readonly cleanResourceInterval?: number;
   readonly deleteFileBatchMax?: number;
   readonly maxTransferBytesOnMessageInMemory?: number;
@@ -82,7 +90,7 @@ const DEFAULTS = {
   mapperFileSizeBatchConsumeQueue: 13_800_000,
   isBatchTopic: () => false,
   isLiteTopic: () => false,
-  flushDiskType: 'ASYNC_FLUSH' as const,
+  flushDiskType: 'SYNC_FLUSH' as const,
   flushIntervalCommitLog: 500,
   flushCommitLogThoroughInterval: 10_000,
   flushIntervalConsumeQueue: 1000,
@@ -97,7 +105,7 @@ const DEFAULTS = {
   diskSpaceCleanForciblyRatio: 85,
   diskSpaceWarningLevelRatio: 90,
   diskSpaceSufficientBytes: 0,
-  cleanFileForciblyEnable: true,
+  cleanFileForciblyEnable: undefined,
   cleanResourceInterval: 10_000,
   deleteFileBatchMax: 10,
   maxTransferBytesOnMessageInMemory: 262_144,
@@ -118,7 +126,8 @@ const DEFAULTS = {
 };
 
 /** Store options with all defaults applied. */
-export type ResolvedOptions = Required<StoreOptions>;
+export type ResolvedOptions = Required<Omit<StoreOptions, 'cleanFileForciblyEnable'>> &
+  Pick<StoreOptions, 'cleanFileForciblyEnable'>;
 
 /** The options that `MessageStore.reconfigure` changes while the store runs. */
 export const DYNAMIC_STORE_OPTIONS = [
@@ -164,7 +173,9 @@ function checkValues(options: ResolvedOptions): void {
     throw bad('storePathRootDir', 'a directory');
   }
   for (const key of Object.keys(DEFAULTS) as (keyof typeof DEFAULTS)[]) {
-    if (typeof options[key] !== typeof DEFAULTS[key]) throw bad(key, `a value of type ${typeof DEFAULTS[key]}`);
+    // The only option without a default is a flag.
+    const type = typeof (DEFAULTS[key] ?? false);
+    if (options[key] !== DEFAULTS[key] && typeof options[key] !== type) throw bad(key, `a value of type ${type}`);
   }
   if (!['ASYNC_FLUSH', 'SYNC_FLUSH'].includes(options.flushDiskType)) {
     throw bad('flushDiskType', 'ASYNC_FLUSH or SYNC_FLUSH');

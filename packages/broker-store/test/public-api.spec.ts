@@ -58,7 +58,8 @@ describe('options', () => {
   it('have defaults, except for the directory', () => {
     expect(create({ storePathRootDir: 'store' }).options).toMatchObject({
       storeHost: { host: '127.0.0.1', port: 10911 },
-      flushDiskType: 'ASYNC_FLUSH',
+      flushDiskType: 'SYNC_FLUSH',
+      cleanFileForciblyEnable: undefined,
     });
     expect(() => create({})).toThrow(/storePathRootDir/);
   });

@@ -27,6 +27,9 @@ export function testOptions(root: string, more: Partial<StoreOptions> = {}): Sto
     maxHashSlotNum: 100,
     maxIndexNum: 400,
     diskSpaceWarningLevelRatio: 90,
+    // Most tests need a log whose tail is not synced, and a store without readers that still deletes early.
+    flushDiskType: 'ASYNC_FLUSH',
+    cleanFileForciblyEnable: true,
     storeHost: { host: '192.168.0.10', port: 10911 },
     ...more,
   };

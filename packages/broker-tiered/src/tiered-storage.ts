@@ -1,6 +1,5 @@
 import { BrokerError, type Capability, type LifecycleHooks } from '@batonmq/broker';
 import { standardCapability, type BrokerCore } from '@batonmq/broker/internals';
-import { ExpiryClock } from '@batonmq/broker-store/internals';
 import type { Cancel } from '@batonmq/host';
 import { Bucket } from './bucket';
 import { Catalog } from './catalog';
@@ -62,14 +61,12 @@ function enable(core: Core, settings: TieredSettings, openObjectStore: OpenObjec
   const cache = new ReadCache(settings.tieredReadCacheSize, host.limits);
   const bucket = new Bucket(host, settings, config);
   const reader = new SegmentReader(bucket, cache);
-  const expiryClock = new ExpiryClock(host.clock);
   // Not even a full disk overrides this hold: sends are rejected instead.
   core.store.retention.hold({ name: 'tiered storage', offset: () => catalog.end });
   core.queues.setArchive(new TieredArchive(core, { catalog, reader, health }));
   monitor(core, { bucket, catalog, cache, health });
 
   const probe = (): void => {
-    expiryClock.nowMs(); // notices steps of the wall clock
     checkAccess(bucket, catalog).then(
       () => health.succeeded('probe'),
       (error: unknown) => health.failed('probe', error),
@@ -93,7 +90,7 @@ function enable(core: Core, settings: TieredSettings, openObjectStore: OpenObjec
       cancelProbe = host.timers.every(PROBE_MS, probe, 0);
     },
     lead(epoch, scope) {
-      new Uploader({ core, settings, bucket, catalog, reader, health, expiryClock }, epoch, scope).start();
+      new Uploader({ core, settings, bucket, catalog, reader, health }, epoch, scope).start();
     },
     stop() {
       cancelProbe();

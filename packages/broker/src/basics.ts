@@ -9,6 +9,7 @@ import { transferQueueEnds } from './core/admission/queue-end-transfer';
 import type { BrokerCore } from './core/core';
 import { ReplicatedLocks } from './core/locks/replicated-locks';
 import { brokerMetrics } from './core/metrics/broker-metrics';
+import { DiskSpace } from './core/space/disk-space';
 import { routeConfigRequests } from './handlers/admin/config-requests';
 import { routeDamageRequests } from './handlers/admin/damage-requests';
 import { routeDeliveryFacts } from './handlers/admin/delivery-facts';
@@ -172,4 +173,5 @@ export const basics: readonly Basic[] = [
   clients,
   operators,
   { build: routeDeliveryFacts },
+  { build: (core) => new DiskSpace(core) },
 ];

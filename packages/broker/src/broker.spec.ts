@@ -7,7 +7,7 @@ const host = nodeHost(silentLog);
 describe('the options of a broker', () => {
   it('have defaults', () => {
     const { config } = new Broker(host, { brokerName: 'a', flushDiskType: undefined }, [delayLevels]);
-    expect(config).toMatchObject({ brokerName: 'a', listenPort: 10911, flushDiskType: 'ASYNC_FLUSH' });
+    expect(config).toMatchObject({ brokerName: 'a', listenPort: 10911, flushDiskType: 'SYNC_FLUSH' });
   });
 
   it.each([

@@ -19,10 +19,11 @@ import { catalogOf, checkDependencies, keysOf, type Capability, type LifecycleHo
 import { inBuildOrder } from './capability-order';
 import { buildCore, type BrokerCore } from './core/core';
 import type { ExpiredLog } from './core/storage/open-store';
-import type { BrokerSettings } from './core/settings';
+import type { BrokerSettings, EffectiveSettings } from './core/settings';
 import { checkHooks } from './core/hooks/check-hooks';
 import type { MessageHooks } from './core/hooks/message-hooks';
 import { ClientListeners } from './core/network/client-listeners';
+import { AckSettings } from './core/role/ack-settings';
 import type { BrokerRole } from './core/role/role';
 import { RoleEvents, type RoleChange } from './core/role/role-events';
 import { RoleSwitch } from './core/role/role-switch';
@@ -56,6 +57,7 @@ export class Broker implements Lifecycle {
   /** Set while the parts are being replaced. */
   private restart: Promise<void> | undefined;
   private isStopping = false;
+  private readonly ackSettings: AckSettings;
   private readonly roleEvents: RoleEvents;
   private readonly localPeers = new Set<Peer>();
   private readonly rebuildListeners: (() => void)[] = [];
@@ -81,6 +83,7 @@ export class Broker implements Lifecycle {
     requireAccessControl(settings, capabilities);
     checkDependencies(capabilities);
     checkHooks(options);
+    this.ackSettings = new AckSettings(settings);
     this.roleEvents = new RoleEvents(host.log);
     this.parts = this.build(settings);
   }
@@ -150,7 +153,7 @@ export class Broker implements Lifecycle {
   }
 
   /** The live configuration, including the changes of `mqadmin updateBrokerConfig`. */
-  get config(): Readonly<BrokerSettings> {
+  get config(): Readonly<EffectiveSettings> {
     return this.core.config;
   }
 
@@ -193,8 +196,14 @@ export class Broker implements Lifecycle {
   }
 
   private build(config: BrokerSettings, expiredLog?: ExpiredLog): Parts {
-    const { host, capabilities } = this;
-    const options = { config, catalog: catalogOf(capabilities), extraKeys: keysOf(capabilities), hooks: this.options };
+    const { host, capabilities, ackSettings } = this;
+    const options = {
+      config,
+      ackSettings,
+      catalog: catalogOf(capabilities),
+      extraKeys: keysOf(capabilities),
+      hooks: this.options,
+    };
     const core = buildCore(host, options, expiredLog);
 
     const hooks = [...basics, ...inBuildOrder(capabilities)].map((one) => one.build(core));

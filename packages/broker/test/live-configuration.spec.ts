@@ -77,12 +77,12 @@ describe('the configuration of a running broker (25, 26)', () => {
   });
 
   it('lists the keys that need a restart and reports the values in effect', async () => {
-    expect(await update('flushDiskType=SYNC_FLUSH')).toMatchObject({
+    expect(await update('flushDiskType=ASYNC_FLUSH')).toMatchObject({
       code: 0,
       remark: 'in effect after a restart: flushDiskType',
     });
-    expect(await shown()).toContain('flushDiskType=ASYNC_FLUSH');
-    expect(readFileSync(file, 'utf8')).toContain('flushDiskType=SYNC_FLUSH');
+    expect(await shown()).toContain('flushDiskType=SYNC_FLUSH');
+    expect(readFileSync(file, 'utf8')).toContain('flushDiskType=ASYNC_FLUSH');
   });
 
   it.each([

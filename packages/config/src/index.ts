@@ -37,6 +37,7 @@ export {
   type NetworkConfig,
   type StoreConfig,
 } from './schemas';
+export { ROCKETMQ_NOT_CAUGHT_UP_MS, effectiveAcks, hasDefaultAcks, type AckKeys, type EffectiveAcks } from './ack-keys';
 export { brokerAddresses } from './broker-addresses';
 export { storePaths, controllerRaftPath, controllerStorePath, type StorePaths } from './store-paths';
 export { validateBroker, checkNameServers, brokerWarnings } from './validate-broker';

@@ -152,7 +152,11 @@ export function flag(fallback: Fallback<boolean>, options: KeyOptions): KeySpec<
 
 /** A flag whose default follows from other keys. */
 export function optionalFlag(defaultText: string, options: KeyOptions): KeySpec<boolean | undefined> {
-  const spec = flag(false, options);
+  return optional(defaultText, flag(false, options));
+}
+
+/** Makes a key `undefined` while it is absent or empty, for keys whose absence means something else than any value. */
+export function optional<T>(defaultText: string, spec: KeySpec<T>): KeySpec<T | undefined> {
   return {
     ...spec,
     defaultText,

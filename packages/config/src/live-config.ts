@@ -25,8 +25,21 @@ export interface LiveConfigOptions<T> {
   readonly alsoLive?: readonly (keyof T & string)[];
   /** Receives the values as an update would leave them, and throws a ConfigError to reject it. */
   readonly check?: (values: T) => void;
+  /** For keys whose default follows from other keys. */
+  readonly dependent?: DependentKeys<T>;
   /** Keys that no request may change. */
   readonly blackList: readonly string[];
+}
+
+/** Keys that get their value at the start, so that an update of another key can change them for the next start. */
+export interface DependentKeys<T> {
+  /** The keys as they were given, before the defaults were derived. Saved updates mutate this object in place. */
+  readonly given: Partial<T>;
+  /**
+   * @returns the values that a start with these keys would derive
+   * @throws ConfigError to reject the update
+   */
+  derive(given: Partial<T>): Partial<T>;
 }
 
 /** Maximum length of an update in characters; enough for all broker keys. */
@@ -128,16 +141,30 @@ export class LiveConfig<T extends object> {
     }
 
     this.options.check?.({ ...this.options.values, ...values });
-    const isChanged = (key: string): boolean => values[key] !== (this.values as Record<string, unknown>)[key];
     const changed = [...texts.keys()].filter((key) => this.live.has(key));
-    const afterRestart = [...texts.keys()].filter((key) => !this.live.has(key) && isChanged(key));
+    const nextStart = { ...values, ...this.derivedBy(values) };
+    const isChanged = (key: string): boolean => nextStart[key] !== (this.values as Record<string, unknown>)[key];
+    const differing = Object.keys(nextStart).filter((key) => !this.live.has(key) && isChanged(key));
 
-    const notSaved = yield* this.saving(texts, afterRestart);
+    // A live key takes effect without the file too, and then changes nothing for the next start.
+    const needFile = differing.filter((key) => texts.has(key));
+    const notSaved = yield* this.saving(texts, needFile);
+    const afterRestart = notSaved === undefined ? differing : needFile;
+    if (notSaved === undefined) Object.assign(this.options.dependent?.given ?? {}, values);
     for (const key of changed) (this.options.values as Record<string, unknown>)[key] = values[key];
 
     this.host.log.info({ changed, afterRestart, unknown }, 'configuration updated by request');
     if (warnings.length > 0) this.host.log.warn({ warnings }, 'updated values are probably not what was intended');
     return { changed, afterRestart, unknown, remark: this.remarkOf(notSaved, afterRestart, unknown, warnings) };
+  }
+
+  /** The derived values that an update names, or changes for the next start. @throws ConfigError */
+  private derivedBy(update: Readonly<Record<string, unknown>>): Record<string, unknown> {
+    const { dependent } = this.options;
+    if (dependent === undefined) return {};
+    const before: Record<string, unknown> = dependent.derive(dependent.given);
+    const after = Object.entries(dependent.derive({ ...dependent.given, ...update }));
+    return Object.fromEntries(after.filter(([key, value]) => key in update || value !== before[key]));
   }
 
   /** @returns a remark if the update will not survive a restart */

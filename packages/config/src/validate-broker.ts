@@ -1,5 +1,6 @@
 import type { ConfigWarning, FixedText } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
+import { effectiveAcks } from './ack-keys';
 import { badAddress } from './address-list';
 import { brokerAddresses } from './broker-addresses';
 import { ConfigError } from './config-error';
@@ -20,6 +21,7 @@ export type ValidatedKeys = Pick<
   | 'enableControllerMode'
   | 'enableDLegerCommitLog'
   | 'fetchControllerAddrByDnsLookup'
+  | 'haContinueWhenCutOff'
   | 'haListenPort'
   | 'inSyncReplicas'
   | 'indexFileWriteEnable'
@@ -144,11 +146,13 @@ export function brokerWarnings(config: ValidatedKeys): ConfigWarning[] {
   if (!config.enableControllerMode && config.controllerAddr !== '') {
     add('doubtful', 'controllerAddr has no effect without enableControllerMode=true');
   }
-  if (!config.enableControllerMode && config.allAckInSyncStateSet) {
+
+  const { allAckInSyncStateSet, inSyncReplicas } = effectiveAcks(config);
+  if (!config.enableControllerMode && allAckInSyncStateSet) {
     add('doubtful', 'allAckInSyncStateSet has no effect without enableControllerMode=true');
   }
 
-  if (!config.allAckInSyncStateSet && config.minInSyncReplicas > config.inSyncReplicas) {
+  if (!allAckInSyncStateSet && config.minInSyncReplicas > inSyncReplicas) {
     add(
       'harmless',
       'minInSyncReplicas is above inSyncReplicas: sends need that many members, but do not wait for them',

@@ -25,7 +25,7 @@ describe('README', () => {
     const lines: string[] = [];
     const log = { ...silentLog, warn: (_fields: unknown, line: string) => void lines.push(line) };
     const values = readBroker({ files, machine, log }, join(__dirname, 'data', 'broker.conf'));
-    expect(values).toMatchObject({ brokerName: 'broker-a', listenPort: 30911, flushDiskType: 'ASYNC_FLUSH' });
+    expect(values).toMatchObject({ brokerName: 'broker-a', listenPort: 30911, flushDiskType: 'SYNC_FLUSH' });
     expect(lines).toEqual([]);
   });
 });

@@ -3,7 +3,7 @@
 export const RELEASE = (require('../package.json') as { version: string }).version;
 
 /**
- * The highest format that this release can read. Raise it with any change to what brokers or controllers store that an
- * earlier release would misread or skip (docs/decisions/0042-format-version.md).
+ * The highest format that this release can read. Raise it with any change to what brokers or controllers store
+ * (docs/decisions/0042-format-version.md).
  */
-export const FORMAT_VERSION = 1;
+export const FORMAT_VERSION = 2;

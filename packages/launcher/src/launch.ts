@@ -54,6 +54,8 @@ export interface Program extends OwnFlags {
   readonly stopLimitMs?: number;
   /** Keys that `-m` prints. */
   readonly important?: readonly string[];
+  /** The values that follow from several keys, for printing the configuration. */
+  readonly derivedValues?: (properties: Properties) => object;
   /** The configuration file used without `-c`. Runtime changes are written to it. */
   readonly storedAt?: (machine: Defaults) => string;
   /** Finds a file to use without `-c`. Unlike `storedAt`, a returned file must exist. */
@@ -213,10 +215,12 @@ function withExpiry(composition: Composition, expiry: CertificateExpiry): Compos
   };
 }
 
-function printConfig(program: Program, { map, source, machine }: Properties, all: boolean): void {
-  const { values } = readConfig(schemasOf(program), map, source, machine);
+function printConfig(program: Program, properties: Properties, all: boolean): void {
+  const { map, source, machine } = properties;
+  const read = readConfig(schemasOf(program), map, source, machine);
+  const values = { ...(read.values as object), ...program.derivedValues?.(properties) };
   const specs = new Map(schemasOf(program).flatMap((schema) => Object.entries(schema.keys)));
-  const shown = Object.entries(values as Record<string, unknown>).filter(
+  const shown = Object.entries(values).filter(
     ([key, value]) =>
       value !== undefined && specs.get(key)?.secret !== true && (all || program.important?.includes(key)),
   );

@@ -11,6 +11,7 @@ import { openS3, tieredStorage } from '@batonmq/broker-tiered';
 import {
   brokerAddresses,
   brokerConfig,
+  effectiveAcks,
   flag,
   optionalText,
   readConfig,
@@ -78,6 +79,7 @@ export const brokerProgram = (capabilities: readonly Capability[], hooks: Messag
     'minInSyncReplicas',
     'autoCreateTopicEnable',
   ],
+  derivedValues: (properties) => effectiveAcks(read(properties, capabilities)),
   // A master transfers leadership, then forwards requests until clients have refreshed their routes.
   stopLimitMs: 45_000,
   supervisor: {

@@ -2,7 +2,6 @@
 interface Acknowledgements {
   readonly allAckInSyncStateSet: boolean;
   readonly inSyncReplicas: number;
-  readonly minInSyncReplicas: number;
 }
 
 /**
@@ -11,10 +10,5 @@ interface Acknowledgements {
  * @returns `key=value` for each; empty if nothing is missing
  */
 export function durabilityAdvice(keys: Acknowledgements, replicas: number): string[] {
-  const { allAckInSyncStateSet, inSyncReplicas, minInSyncReplicas } = keys;
-  if (replicas < 2 || (!allAckInSyncStateSet && inSyncReplicas >= 2)) return [];
-  const advice = allAckInSyncStateSet ? [] : ['allAckInSyncStateSet=true'];
-  // With two replicas, this minimum would turn each failure of one into an outage.
-  if (replicas > 2 && minInSyncReplicas < 2) advice.push('minInSyncReplicas=2');
-  return advice;
+  return replicas < 2 || keys.allAckInSyncStateSet || keys.inSyncReplicas >= 2 ? [] : ['allAckInSyncStateSet=true'];
 }

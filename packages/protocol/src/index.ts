@@ -66,10 +66,17 @@ export { auditChanges } from './audit-changes';
 export { isReplicatedChange } from './is-replicated-change';
 export { isFromApplication } from './is-from-application';
 export type { QueueBacklog, QueueTrend } from './bodies/stats';
-export { isInternalGroup } from './internal-groups';
+export { TOOLS_GROUP, isInternalGroup } from './internal-groups';
 export { diagnosticsField, readDiagnostics } from './diagnostics-field';
 export { readSymptoms, symptomsField, type RedeliveryReport, type SlowSendsReport } from './symptom-fields';
 export { validNames, watchRejections } from './watch-rejections';
+export {
+  RELEASE_COMMANDS,
+  SPACE_HOLDER_KEY,
+  decodeSpaceHolder,
+  encodeSpaceHolder,
+  type SpaceHolder,
+} from './space-holder';
 export { durabilityAdvice } from './durability-advice';
 export { OWN_RELEASE } from './own-release';
 export {

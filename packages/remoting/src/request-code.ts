@@ -173,6 +173,8 @@ export const RequestCode = {
   GET_MISSING_FILES: 30031,
   /** BatonMQ extension: what a replica group still owes to consumers. */
   GET_OWED_MESSAGES: 30032,
+  /** Between replicas: how much of the log a slave may delete before it expires. */
+  RELEASE_LOG: 30033,
   /** The corrupt ranges of a broker's commit log. */
   GET_DAMAGE: 30040,
   GIVE_UP_DAMAGE: 30041,

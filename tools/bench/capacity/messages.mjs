@@ -25,7 +25,12 @@ const LOADS = [
 ];
 
 const directory = mkdtempSync(join(tmpdir(), 'batonmq-capacity-'));
-const cluster = new LocalCluster({ directory, brokers: 3, nameServers: 1 });
+const cluster = new LocalCluster({
+  directory,
+  brokers: 3,
+  nameServers: 1,
+  brokerProperties: { flushDiskType: 'ASYNC_FLUSH' },
+});
 try {
   await cluster.start();
   const { masterAddress } = await cluster.groupState();

@@ -27,8 +27,12 @@ export function evict(root) {
 
 /** Writes a store whose messages are spread at random over the queues of the topics `t0` to `t63`. */
 export async function fill(root, bytes, fileBytes) {
-  const options = { storePathRootDir: root, mappedFileSizeCommitLog: fileBytes, scrubBytesPerSecond: 0 };
-  const store = new MessageStore(nodeHost(silentLog), options);
+  const store = new MessageStore(nodeHost(silentLog), {
+    storePathRootDir: root,
+    mappedFileSizeCommitLog: fileBytes,
+    scrubBytesPerSecond: 0,
+    flushDiskType: 'ASYNC_FLUSH',
+  });
   await store.load();
   await store.start();
   for (let count = 1; store.log.maxOffset() < bytes; count++) {

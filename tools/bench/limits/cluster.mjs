@@ -14,7 +14,7 @@ export const [MASTER, PROXY, GRPC] = [10911, 8082, 8081].map((port) => `127.0.0.
 export const MASTER_NODE = 'broker-a/1';
 
 /** The keys of the example that only say where the nodes are. */
-const TOPOLOGY = /^(?:broker|enableController|controller|namesrv|allAck|listenPort|storePath|rocketMQ|remotingAccess)/;
+const TOPOLOGY = /^(?:broker|enableController|controller|namesrv|listenPort|storePath|rocketMQ|remotingAccess)/;
 const PROFILES = {
   defaults: () => false,
   acl: (key) => /^(?:auth|innerClient|initAuth)/.test(key),
@@ -59,7 +59,7 @@ export class Cluster {
       brokers: 2,
       proxy: true,
       namesrvProperties: { ...this.#keysOf('namesrv'), ...keys },
-      brokerProperties: { ...this.#keysOf('broker-n0'), ...keys },
+      brokerProperties: { flushDiskType: 'ASYNC_FLUSH', ...this.#keysOf('broker-n0'), ...keys },
       proxyProperties: { remotingAccessAddr: '127.0.0.1', ...this.#keysOf('proxy'), ...keys },
       credentials: this.target(MASTER, 'admin').credentials,
       adminHost: this.#tls && hostWith(this.#tls),

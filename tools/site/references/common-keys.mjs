@@ -11,9 +11,8 @@ export const COMMON_KEYS = {
   'Fail over without losing messages': {
     enableControllerMode: 'Set it to `true`, so that the controllers elect the master.',
     controllerAddr: 'All controllers, separated by semicolons.',
-    allAckInSyncStateSet: 'Set it to `true`. Otherwise a failover can lose the newest messages.',
     minInSyncReplicas: 'Set it to 2 with three replicas, so that no message has only one copy.',
-    flushDiskType: 'Set `SYNC_FLUSH` if all replicas can lose power together.',
+    flushDiskType: '`ASYNC_FLUSH` is faster, and sound only if the replicas cannot lose power together.',
   },
   'Run a controller': {
     enableControllerInNamesrv: 'Runs a controller inside the name server.',

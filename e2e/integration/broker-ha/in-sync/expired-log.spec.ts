@@ -90,7 +90,7 @@ describe('a replica that was away for longer than the retention', () => {
     'keeps compacted queues and files that are %s until the disk fills up',
     async (_, fileReservedTime, properties) => {
       allowErrorLogs(/disk full/);
-      const group = await Group.start({ fileReservedTime });
+      const group = await Group.start({ fileReservedTime, cleanFileForciblyEnable: 'true' });
       const { cluster, master, slave } = group;
       const fillDisk = (node: BrokerNode): void => {
         const { files } = node.service!.core.host;

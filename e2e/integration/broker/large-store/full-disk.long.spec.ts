@@ -56,7 +56,7 @@ describe('a replica that has deleted unexpired files', () => {
     (await cold.run(cold.admin.doctor({ gracePeriodMs: 0 }))).warnings.filter(({ kind }) => kind === 'missing-files');
 
   beforeEach(async () => {
-    cold = await ColdGroup.start(1, KEYS);
+    cold = await ColdGroup.start(1, { ...KEYS, cleanFileForciblyEnable: 'true' });
     await commit(0);
   });
 
@@ -194,10 +194,8 @@ describe('the files that a slave copies', () => {
     expect(firstFileOf(slave)).toBe(0);
   });
 
-  it.each([
-    { master: 'has deleted', highestUsage: 0.8 },
-    { master: 'still has', highestUsage: 0.89 },
-  ])('do not fill a disk with expired files that the master $master', async ({ master, highestUsage }) => {
+  // The slave does not trust its own clock for an hour, so it deletes them only when it would delete early.
+  it.each(['has deleted', 'still has'])('do not fill a disk with expired files that the master %s', async (master) => {
     const cold = await ColdGroup.start(1, KEYS);
     const { slave } = cold.group;
     const { disk } = slave.machine;
@@ -207,7 +205,11 @@ describe('the files that a slave copies', () => {
     await stop(cold, slave);
     shiftClocks(cold, 73);
     await fill(cold, 30);
-    if (master === 'has deleted') await cold.run(cold.broker.store.deleteExpired());
+    if (master === 'has deleted') {
+      await cold.run(cold.broker.store.deleteExpired());
+    } else {
+      await cold.cluster.until('the expiry', 2 * HOUR_MS, () => cold.broker.store.log.condition().unexpiredStart > 0);
+    }
     disk.capacityBytes = disk.usedBytes() / 0.7;
 
     slave.start();
@@ -216,7 +218,7 @@ describe('the files that a slave copies', () => {
       mostBytes = Math.max(mostBytes, disk.usedBytes());
       return cold.cluster.groupState()?.syncStateSet.length === 2;
     });
-    expect(mostBytes / disk.capacityBytes).toBeLessThan(highestUsage);
+    expect(mostBytes / disk.capacityBytes).toBeLessThan(0.89);
     expect(storeOf(slave).status().unexpiredFilesDeleted).toBe(0);
   });
 });

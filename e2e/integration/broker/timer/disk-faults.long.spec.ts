@@ -15,7 +15,7 @@ const sendTimer = (one: OneBroker, body: string, seconds: number) =>
 it('delivers new messages at the queue offsets of those that a power loss took', async () => {
   let losses = 0;
   for (let seed = 1; seed <= 8; seed++) {
-    const one = await started(seed);
+    const one = await started(seed, { flushDiskType: 'ASYNC_FLUSH' });
     await sendTimer(one, 'flushed', 3600);
     await one.world.run(10_000);
     // After this flush, small records wait ten seconds for the next one.

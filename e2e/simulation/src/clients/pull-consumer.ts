@@ -91,8 +91,10 @@ export function pullQueue(
       // Compaction keeps only the later copy of a message that was sent again.
       const isSuperseded = (at: number, body: string): boolean =>
         isCompacted && !bodies.has(at) && [...bodies].some(([later, one]) => later > at && one === body);
+      // A filling disk may delete the start of a queue once it is consumed.
+      const keptFrom = context.disruptions.since(0, 'crowded-disk') ? (messages[0]?.queueOffset ?? Infinity) : 0;
       for (const [at, { body }] of expected) {
-        if (bodies.get(at) !== body && !isSuperseded(at, body)) {
+        if (at >= keptFrom && bodies.get(at) !== body && !isSuperseded(at, body)) {
           problems.push(`${name} has ${bodies.get(at) ?? 'nothing'} at offset ${at}, where ${body} was consumed`);
         }
       }

@@ -227,6 +227,8 @@ export class FaultRunner {
       case 'full-disk':
         machine.disk.failWrites('DISK_FULL');
         return this.healDiskLater(node, fault.ms);
+      case 'crowded-disk':
+        return this.crowd(node, fault);
       case 'replace-disk':
         return this.replaceDisk(node, fault);
       case 'damage':
@@ -251,6 +253,14 @@ export class FaultRunner {
     if (seenBy !== 'peers') node.machine.resetConnections(peers);
     if (seenBy === 'node') return;
     for (const name of peers) this.cluster.world.machine(name).resetConnections([node.name]);
+  }
+
+  private crowd({ machine: { disk } }: SimulatedNode, { ms, percent }: Extract<Fault, { kind: 'crowded-disk' }>): void {
+    // Usage is rounded up to a whole percent.
+    disk.foreignBytes = (disk.capacityBytes * (percent - 0.5)) / 100;
+    this.later(ms, () => {
+      disk.foreignBytes = 0;
+    });
   }
 
   private impersonate(replica: SimulatedNode, ms: number): void {

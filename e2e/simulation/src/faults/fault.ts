@@ -12,6 +12,7 @@ import { DAMAGES, type Damage } from './damage';
  * - A whole healthy site, with its controllers and name servers, may be stopped, be killed or lose power.
  * - One broker's disk may temporarily fail or fill up, or be replaced by an empty one, under the same rule as power
  *   loss.
+ * - Other programs may fill any number of the brokers' disks for a while, without making a write fail.
  * - One file of one broker may be damaged, once in a run. If it is in the commit log, another member has the same
  *   records.
  * - Without controllers, only slaves may lose data.
@@ -46,6 +47,7 @@ export type Fault =
   | { readonly kind: 'slow-disk'; readonly target: Target; readonly ms: number }
   | { readonly kind: 'bad-disk'; readonly target: Target; readonly ms: number; readonly failure: DiskFailure }
   | { readonly kind: 'full-disk'; readonly target: Target; readonly ms: number }
+  | { readonly kind: 'crowded-disk'; readonly target: Target; readonly ms: number; readonly percent: number }
   | { readonly kind: 'replace-disk'; readonly target: Target; readonly downMs: number; readonly promote: boolean }
   | {
       readonly kind: 'damage';
@@ -101,6 +103,7 @@ export const FAULT_KINDS = Object.keys({
   'slow-disk': 0,
   'bad-disk': 0,
   'full-disk': 0,
+  'crowded-disk': 0,
   'replace-disk': 0,
   switch: 0,
   'lose-store': 0,

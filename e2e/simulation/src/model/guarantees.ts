@@ -31,12 +31,12 @@ const row = (ack: AckRule, flush: Flush, failover: Loss, powerLoss: Loss): Guara
  * acknowledged. The simulation excuses a missing message only by a cell of this table.
  */
 export const GUARANTEES: readonly Guarantee[] = [
-  row('one', 'ASYNC_FLUSH', 'unreplicated', 'unsynced'),
-  row('one', 'SYNC_FLUSH', 'unreplicated', 'unreplicated'),
-  row('several', 'ASYNC_FLUSH', 'nothing', 'unsynced'),
-  row('several', 'SYNC_FLUSH', 'nothing', 'nothing'),
-  row('all', 'ASYNC_FLUSH', 'nothing', 'unsynced'),
   row('all', 'SYNC_FLUSH', 'nothing', 'nothing'),
+  row('all', 'ASYNC_FLUSH', 'nothing', 'unsynced'),
+  row('several', 'SYNC_FLUSH', 'nothing', 'nothing'),
+  row('several', 'ASYNC_FLUSH', 'nothing', 'unsynced'),
+  row('one', 'SYNC_FLUSH', 'unreplicated', 'unreplicated'),
+  row('one', 'ASYNC_FLUSH', 'unreplicated', 'unsynced'),
 ];
 
 /** The broker keys that the guarantees depend on. */

@@ -155,7 +155,7 @@ describe('a recalled message that is delivered', () => {
     const { losses, fail, model, group, deliver } = setUp();
     const message = { topic: 't', body: Buffer.from('m-0'), properties: new Map<string, string>() };
     const all = writers.map((writer) => ({ group: 'a', ...writer, message }) as unknown as WrittenRecord);
-    losses.allow(GUARANTEES[0] as Guarantee, [{ all, takeDiscarded: () => [] }], mayContinueCutOff);
+    losses.allow(GUARANTEES.at(-1) as Guarantee, [{ all, takeDiscarded: () => [] }], mayContinueCutOff);
     const brokers = { former: 'broker-1', elected: 'broker-2', compared: [] };
     losses.elected({ group: 'a', epoch: 2, atMs: ELECTION_MS, kind: 'failover', ...brokers });
 

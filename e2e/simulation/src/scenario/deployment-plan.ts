@@ -13,14 +13,24 @@ import {
 import { failoverAndBack, failoverWithLag, quietFailoverAndBack } from '../faults/sequences';
 import { siteDownMs } from '../faults/site-restart';
 import { workloads } from '../workloads';
+import { withCrowdedDisks } from './crowded-disks';
 import { INCIDENTS, type Incident } from './incidents';
 import { CLASSIC_OUTAGES, OUTAGES, type Outage } from './outages';
 import { planFeatures, withFaults, type Round, type ScenarioPlan } from './scenario-plan';
 import { DAY_MS, DEPLOYMENT_SETTINGS, type Setting } from './settings';
 
-type Properties = Readonly<Record<string, string>>;
+/** `undefined` leaves a key unset. */
+type Properties = Readonly<Record<string, string | undefined>>;
 
-const DEFAULT_ACKS: Properties = { allAckInSyncStateSet: 'false', inSyncReplicas: '1', minInSyncReplicas: '1' };
+const ROCKETMQ_ACKS: Properties = { allAckInSyncStateSet: 'false', inSyncReplicas: '1', minInSyncReplicas: '1' };
+/** No plan sets `cleanFileForciblyEnable`. */
+export const NO_DURABILITY_KEY: Properties = {
+  allAckInSyncStateSet: undefined,
+  inSyncReplicas: undefined,
+  minInSyncReplicas: undefined,
+  haMaxTimeSlaveNotCatchup: undefined,
+  flushDiskType: undefined,
+};
 const TINY_LIMITS: Properties = {
   tailCacheBytes: String(1 << 20),
   mappedFileSizeConsumeQueue: '200',
@@ -35,7 +45,9 @@ const LOSE_LOGS: readonly Setting[] = ['unclean-elections', 'power-loss-of-set',
 const WITHOUT_DAYS: readonly Setting[] = ['classic', 'high-rate', 'hours'];
 const SKIPPED_DAYS = [1, 3, 3, 10, 35];
 /** The other kinds are drawn by steps of their own. */
-const MIXED_KINDS = FAULT_KINDS.filter((kind) => !['reset', 'hung-sync', 'lose-controllers'].includes(kind));
+const MIXED_KINDS = FAULT_KINDS.filter(
+  (kind) => !['reset', 'hung-sync', 'lose-controllers', 'crowded-disk'].includes(kind),
+);
 const SLOW_SLAVE = { target: 'replica', how: 'slow' } as const;
 /** The workloads whose state a replica must have although it has not copied the older files of the log. */
 const WITHOUT_OLD_FILES = ['compaction', 'groups', 'users'];
@@ -65,7 +77,15 @@ export function planScenario(seed: number): ScenarioPlan {
   const complete = plan.settings.includes('site-restart')
     ? withSiteRestart(plan, prng.split('site'))
     : drawOutage(drawSlowDisks(plan, prng.split('slow disks')), prng.split('outage'));
-  return complete.settings.includes('days') ? withDays(complete, prng.split('days')) : complete;
+  const crowded = drawCrowdedDisks(complete, prng.split('crowded disks'));
+  return crowded.settings.includes('days') ? withDays(crowded, prng.split('days')) : crowded;
+}
+
+function drawCrowdedDisks(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
+  const { brokerProperties = {} } = plan.cluster;
+  const hasNoKey = 'flushDiskType' in brokerProperties && brokerProperties['flushDiskType'] === undefined;
+  const isDrawn = hasFaults(plan) && !plan.settings.includes('high-rate') && prng.chance(hasNoKey ? 0.6 : 0.1);
+  return isDrawn ? withCrowdedDisks(plan, prng) : plan;
 }
 
 /** Lets days pass after each round. Then an empty replica joins, and shows as master what it has learned. */
@@ -126,11 +146,12 @@ function drawSlowDisks(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
 }
 
 function drawReplication(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
-  const ack = prng.pick(['one', 'one', 'one', 'several', 'several', 'all', 'all']);
+  const ack = prng.pick(['one', 'unset', 'unset', 'several', 'several', 'all', 'all']);
   const brokers = ack === 'several' ? prng.pick([2, 3, 3, 3, 4]) : (plan.cluster.brokers as number);
   const copies = brokers > 2 && !plan.settings.includes('two-groups') && prng.chance(0.15) ? 3 : 2;
   const acks: Record<string, Properties> = {
-    one: { ...DEFAULT_ACKS, ...(prng.chance(0.1) && { minInSyncReplicas: '2' }) },
+    unset: NO_DURABILITY_KEY,
+    one: { ...ROCKETMQ_ACKS, ...(prng.chance(0.1) && { minInSyncReplicas: '2' }) },
     several: { allAckInSyncStateSet: 'false', inSyncReplicas: String(copies) },
     all: {},
   };
@@ -210,7 +231,7 @@ const APPLY: Record<keyof typeof DEPLOYMENT_SETTINGS, (plan: ScenarioPlan, prng:
     const kept = withFaults(deployed, (faults) => faults.filter(({ fault }) => isClassic(fault)));
     const inSyncReplicas = classic === 'SYNC_MASTER' ? '2' : '1';
     // The classic protocol cannot authenticate a slave.
-    return withProperties(kept, { ...DEFAULT_ACKS, inSyncReplicas, haTrustedAddresses: '10.0.0.0/16' });
+    return withProperties(kept, { ...ROCKETMQ_ACKS, inSyncReplicas, haTrustedAddresses: '10.0.0.0/16' });
   },
   hours: (plan, prng) => {
     const later = (round: Round): Round => ({ ...round, pauseMs: prng.between(1, 1.2) * HOUR_MS });

@@ -1,4 +1,5 @@
 import { capabilities, type Broker } from '@batonmq/broker';
+import { ROCKETMQ_NOT_CAUGHT_UP_MS } from '@batonmq/config';
 import { BROKER_NAME, SimulatedCluster, type SimulatedNode } from '@batonmq/testing';
 import { History } from '../history';
 import { Disruptions } from '../model/disruptions';
@@ -10,7 +11,13 @@ import { inspecting, useColdStores } from './cold-store';
 import { ErrorLogs, awaitsFailedMember } from './error-logs';
 import type { ScenarioPlan } from './scenario-plan';
 import { CLUSTER_USER, RETENTION_HOURS, SECOND_GROUP, type Setting } from './settings';
-import { LATE_SLAVE_RETURNS_MS, recoveryLimitMs, type Timeouts, MAX_BACKOFF_MS } from './time-limits';
+import {
+  LATE_SLAVE_RETURNS_MS,
+  OVERDUE_SLAVE_LEAVES_MS,
+  recoveryLimitMs,
+  type Timeouts,
+  MAX_BACKOFF_MS,
+} from './time-limits';
 
 const POLL_MS = 50;
 
@@ -48,6 +55,7 @@ export class Environment {
   /** For how long the workloads leave work pending that may keep the log from expiring. */
   pendingForMs = 0;
   private brokerConfig: Broker['core']['config'] | undefined;
+  private hasDefaultAcks = false;
   private controllerTimeouts = { scanNotActiveBrokerInterval: 0, jRaftElectionTimeoutMs: 0 };
   /** Clients are silent and no fault is in effect, so checks need not poll as often. */
   isPaused = false;
@@ -87,6 +95,7 @@ export class Environment {
     if (this.has('cold-store')) useColdStores(this.cluster, plan.cluster.seed, (violation) => this.fail(violation));
     this.cluster.brokers[0]?.onCreated(({ core }) => {
       this.brokerConfig = core.config;
+      this.hasDefaultAcks = core.ackSettings.isDefault;
     });
     this.cluster.controllers[0]?.onCreated((controller) => {
       const { configuration } = controller as unknown as { configuration: { current: Timeouts } };
@@ -106,7 +115,14 @@ export class Environment {
 
   /** Known once the nodes have started. Those of controllers are 0 in a classic group. */
   get timeouts(): Timeouts {
-    return { ...(this.brokerConfig as Broker['core']['config']), ...this.controllerTimeouts };
+    const config = this.brokerConfig as Broker['core']['config'];
+    const unsetMs =
+      this.hasDefaultAcks && config.minInSyncReplicas <= 1 ? OVERDUE_SLAVE_LEAVES_MS : ROCKETMQ_NOT_CAUGHT_UP_MS;
+    return {
+      ...config,
+      ...this.controllerTimeouts,
+      haMaxTimeSlaveNotCatchup: config.haMaxTimeSlaveNotCatchup ?? unsetMs,
+    };
   }
 
   /**

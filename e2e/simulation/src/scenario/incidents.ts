@@ -34,14 +34,18 @@ async function connectionReset({ environment, runner, random, master }: Scene): 
 
 /** A slave restarts, so the master must sync before it shrinks its set. */
 async function hungSync({ environment, runner, random, master, slaves }: Scene): Promise<void> {
-  const { config, group } = (master.service as Broker).core;
+  const { config, group, store } = (master.service as Broker).core;
   const { syncStateSetEpoch } = group.state();
   runner.injectNow({ kind: 'hung-sync', target: 'master', ms: HANDOVER_MS + 1000 }, master);
   runner.injectNow({ kind: 'kill', target: 'replica', downMs: 100 }, random.pick(slaves));
-  await environment.sleep(HANDOVER_MS);
+  await environment.sleep(HANDOVER_MS / 2);
+  const writtenMidway = store.log.maxOffset();
+  await environment.sleep(HANDOVER_MS / 2);
   const successor = environment.cluster.master;
   // A master with nothing left to sync changes its set at once, and keeps its role.
-  const hasMovedOn = successor !== master || group.state().syncStateSetEpoch > syncStateSetEpoch;
+  const hasChanged = successor !== master || group.state().syncStateSetEpoch > syncStateSetEpoch;
+  // It needs no change if the slave has returned before the next check of the set.
+  const hasMovedOn = hasChanged || group.state().confirmOffset > writtenMidway;
   const serves = hasMovedOn && successor?.service?.core.group.canAccept() === 'ok';
   if (!serves && survivesLossOfOne(config, slaves.length + 1)) environment.fail('a hung sync has stopped the group');
 }

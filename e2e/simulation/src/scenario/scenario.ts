@@ -22,6 +22,7 @@ import { replication } from '../workloads/replication';
 import type { Workload } from '../workloads/workload';
 import { Availability } from './availability';
 import { inspecting } from './cold-store';
+import { forgetConsumed } from './crowded-disks';
 import { Environment } from './environment';
 import { INCIDENTS, sceneOf } from './incidents';
 import { writeOldStore } from './old-store';
@@ -320,6 +321,9 @@ class Scenario {
     environment.losses.removeFrom(history, replication.name);
     if (master === undefined) {
       return environment.fail(`there is no master at the end: ${JSON.stringify(cluster.groupState())}`);
+    }
+    if (environment.disruptions.since(0, 'crowded-disk')) {
+      forgetConsumed(history, (master.service as Broker).store.log.minOffset());
     }
     const slaves = cluster.brokers.filter((node) => node !== master && node.service !== undefined);
     const final = {

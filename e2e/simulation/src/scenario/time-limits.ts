@@ -22,6 +22,8 @@ export const ROUND_TRIPS_MS = 1500;
 const REQUEST_TIMEOUT_MS = 3000;
 /** Sends wait for a late slave for this long (docs/evaluation/durability.md). */
 const LATE_SLAVE_LEAVES_MS = 5000;
+/** With the default acknowledgements, any slave leaves once a send has waited 2 s, and the next check has run. */
+export const OVERDUE_SLAVE_LEAVES_MS = 2400;
 /** Without messages, a late slave returns after this time (docs/evaluation/failover.md). */
 export const LATE_SLAVE_RETURNS_MS = 30_000;
 

@@ -67,8 +67,10 @@ describe('a full disk', () => {
 });
 
 describe('a forced deletion', () => {
+  const start = () => ThreeMachines.start({ brokerProperties: { cleanFileForciblyEnable: 'true' } });
+
   it('on a slave keeps it from being elected, unless there is no other', async () => {
-    const site = await ThreeMachines.start();
+    const site = await start();
     site.occupy(2, 0.88);
     await site.pass(CLEANED_MS);
     expect(deletedOn(site, 2)).toBeGreaterThan(0);
@@ -84,7 +86,7 @@ describe('a forced deletion', () => {
   });
 
   it('on the master follows a handover to the member with space', async () => {
-    const site = await ThreeMachines.start();
+    const site = await start();
     site.occupy(1, 0.88);
     site.occupy(2, 0.8);
     await site.until('a file is deleted', CLEANED_MS, () => deletedOn(site, 1) !== 0);
@@ -95,7 +97,7 @@ describe('a forced deletion', () => {
   });
 
   it('moves nothing and pauses nothing if no member has space', async () => {
-    const site = await ThreeMachines.start();
+    const site = await start();
     for (const machine of [1, 2, 3]) site.occupy(machine, machine === 1 ? 0.88 : 0.8);
     expect(await site.longestPauseIn(62_000)).toBeLessThan(1200);
     expect(deletedOn(site, 1)).toBeGreaterThan(0);
@@ -103,7 +105,7 @@ describe('a forced deletion', () => {
   });
 
   it('waits at most 10 s for controllers that are down', async () => {
-    const site = await ThreeMachines.start();
+    const site = await start();
     for (const node of site.cluster.controllers) node.kill();
     site.occupy(1, 0.88);
     await site.pass(62_000);

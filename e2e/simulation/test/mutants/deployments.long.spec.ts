@@ -1,4 +1,6 @@
 import { deploymentMutants, runScenario, type ScenarioPlan } from '../../src';
+import { at, isolate, kill, round as roundOf } from '../../src/mutants/script';
+import { NO_DURABILITY_KEY } from '../../src/scenario/deployment-plan';
 import { inBrokers, itDetects } from './it-detects';
 
 type Round = ScenarioPlan['rounds'][number];
@@ -71,6 +73,40 @@ it('detected: an election that no fault calls for', async () => {
     restartMaster();
   });
   expect(violations).toContainEqual(expect.stringMatching(/^needless election/));
+});
+
+const crowd = (target: 'master' | 'replica') => at(1000, { kind: 'crowded-disk', target, ms: 7000, percent: 87 });
+
+itDetects({
+  name: 'a filling disk deletes files although their messages are owed',
+  script: {
+    cluster: {
+      brokerProperties: {
+        ...NO_DURABILITY_KEY,
+        mappedFileSizeCommitLog: String(8 << 10),
+        cleanResourceInterval: '100',
+      },
+    },
+    workloads: ['timers', 'transactions'],
+    rounds: [roundOf(8000, crowd('master'), crowd('replica'))],
+  },
+  mutate: inBrokers(({ store }) => {
+    store.setOwedLog({ releaseBelow: async (offset) => offset, describeHolder: () => '' });
+    Object.assign(store.retention, { below: () => [], findBelow: async () => [] });
+  }),
+  detectedBy: /is lost|never/,
+});
+
+itDetects({
+  name: 'a master without any durability key acknowledges alone',
+  script: {
+    cluster: { brokerProperties: NO_DURABILITY_KEY },
+    rounds: [roundOf(3000, at(100, isolate('master', 'brokers')), at(500, kill('master')))],
+  },
+  mutate: inBrokers(({ replication }) => {
+    if (replication !== undefined) replication.onReplicated = (_endOffset, callback) => callback('ok');
+  }),
+  detectedBy: /is lost$/,
 });
 
 for (const mutant of deploymentMutants) itDetects({ ...mutant, mutate: inBrokers(mutant.mutate) });

@@ -30,6 +30,7 @@ const OUTAGE_SYMPTOMS: readonly Kind[] = [
 ];
 /** The findings that make the requests of clients fail. */
 export const OUTAGES: readonly Kind[] = [...OF_REPLICA_GROUP, ...OF_BROKER, ...OUTAGE_SYMPTOMS];
+const OF_MISSING_SLAVE: readonly Kind[] = ['replica-down', 'replica-cut-off', 'replica-expired', 'replica-behind'];
 const OF_CONSUMER_GROUP: readonly Kind[] = [
   'group-disabled',
   'subscriptions-differ',
@@ -61,6 +62,10 @@ function causeOf(symptom: Finding, findings: readonly Finding[]): Finding | unde
     return kinds.flatMap((kind) => related.filter((one) => one.kind === kind))[0];
   };
   if (symptom.kind === 'group-stuck') return first(OF_CONSUMER_GROUP, 'group');
+  if (symptom.kind === 'no-successor') {
+    const isReplica = (key: string): boolean => key.startsWith(`replica ${String(symptom.values['name'])}/`);
+    return findings.find(({ explains }) => explains.some(isReplica)) ?? first(OF_MISSING_SLAVE, 'name');
+  }
   const rank = OUTAGE_SYMPTOMS.indexOf(symptom.kind);
   if (rank < 0) return undefined;
   return first(OF_REPLICA_GROUP, 'name') ?? first([...OF_BROKER, ...OUTAGE_SYMPTOMS.slice(0, rank)], 'address');

@@ -277,9 +277,12 @@ const faults: [string, (cluster: Snapshot) => Snapshot, RegExp][] = [
   ],
   ['a wrong clock', (cluster) => slave(cluster, { clockAheadMs: 61_000 }), /clock of 10\.0\.0\.2:10911 is 61 s ahead/],
   [
-    'replicas with different ack rules',
-    (cluster) => slave(cluster, { config: new Map([['allAckInSyncStateSet', 'false']]) }),
-    /differ in allAckInSyncStateSet/,
+    'replicas that need different numbers of copies',
+    (cluster) => ({
+      ...cluster,
+      brokers: cluster.brokers.map((one, at) => ({ ...one, config: new Map([['minInSyncReplicas', `${at + 1}`]]) })),
+    }),
+    /differ in minInSyncReplicas/,
   ],
   [
     'a broker that does not respond',
@@ -369,6 +372,30 @@ it.each([
   const epochList = [...master.epochs!.epochList, { epoch: 4, startOffset: 9, endOffset: maxOffset }];
   const brokers = [{ ...master, epochs: { ...master.epochs!, maxOffset, epochList } }, other];
   expect(findingsOf({ ...cluster, brokers })).toHaveLength(problems);
+});
+
+it('only warns of a slave that still has the defaults of an earlier release, and says what the group guarantees', () => {
+  const keysOf = ({ address }: BrokerSnapshot) =>
+    address === MASTER
+      ? { allAckInSyncStateSet: 'true', flushDiskType: 'SYNC_FLUSH' }
+      : { allAckInSyncStateSet: 'false', flushDiskType: 'ASYNC_FLUSH' };
+  const brokers = healthy().brokers.map((one) => ({
+    ...one,
+    config: new Map([...one.config!, ...Object.entries(keysOf(one))]),
+  }));
+  expect(findingsOf({ ...healthy(), brokers })).toEqual([]);
+  expect(warningsOf({ ...healthy(), brokers }).map(({ what }) => what)).toEqual(
+    expect.arrayContaining([
+      expect.stringContaining(`${SLAVE} acknowledge messages that are not on their disks yet`),
+      expect.stringContaining('allAckInSyncStateSet'),
+    ]),
+  );
+});
+
+it('says with the finding about a missing slave that the group has no successor', () => {
+  const [only, ...others] = findingsOf(group(healthy(), { inSync: own, notInSync: replicas(false) }));
+  expect(others).toEqual([]);
+  expect(only).toMatchObject({ kind: 'replica-down', what: expect.stringContaining('has no successor') });
 });
 
 describe('after a restore from an older backup', () => {

@@ -8,7 +8,7 @@ import { deadLetters, groupProblems, groupWarnings, waitingQueues } from './chec
 import { deniedControllers, possiblyDeniedControllers } from './checks/controller-credentials';
 import { appliedCommands, equalStates } from './checks/controller-states';
 import { etcd, oneHistory, oneLeader, quorum, votes } from './checks/controllers';
-import { lossySettings } from './checks/durability';
+import { lossySettings, mixedFlushing } from './checks/durability';
 import { formerlyUnreachable, unfitReplicas } from './checks/fitness';
 import { gaps } from './checks/gaps';
 import { groupSettings } from './checks/group-settings';
@@ -31,6 +31,7 @@ import {
   masters,
   registeredReplicas,
   replicationLag,
+  successors,
   learnersOf,
   type LearnerStatus,
 } from './checks/replicas';
@@ -39,6 +40,7 @@ import { closedReplicationPorts, unknownReplicationPorts } from './checks/replic
 import { configWarnings, recurringErrors, unknownReports } from './checks/reports';
 import { configurations, otherSettings } from './checks/settings';
 import { isAboutHungDisk, slowSends } from './checks/slow-sends';
+import { spaceHolders } from './checks/space-holders';
 import { staleReplicas } from './checks/stale-replicas';
 import { frozenStoreTimes } from './checks/store-times';
 import { failingSends, overdueWork, proxiesUp, rejections, replays } from './checks/symptoms';
@@ -73,6 +75,7 @@ const CHECKS: readonly Check[] = [
   masters,
   reachable,
   disk,
+  spaceHolders,
   corruption,
   tieredStorage,
   enoughInSync,
@@ -83,6 +86,7 @@ const CHECKS: readonly Check[] = [
   proxiesUp,
   unknownFormats,
   inSync,
+  successors,
   classicSlaves,
   replicaUsers,
   registeredReplicas,
@@ -119,6 +123,7 @@ const WARNINGS: readonly Check[] = [
   frozenStoreTimes,
   formerlyUnreachable,
   missingFiles,
+  mixedFlushing,
   otherSettings,
   unwritableTopics,
   duplicateClientIds,

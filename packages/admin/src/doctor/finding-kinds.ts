@@ -7,6 +7,7 @@ import { RELEASE_KINDS } from './kinds/release-kinds';
 import { REPLICA_KINDS } from './kinds/replica-kinds';
 import { REPORT_KINDS } from './kinds/report-kinds';
 import { SIGNAL_KINDS } from './kinds/signal-kinds';
+import { SPACE_KINDS } from './kinds/space-kinds';
 import { SYMPTOM_KINDS } from './kinds/symptom-kinds';
 import { TRAP_KINDS } from './kinds/trap-kinds';
 import { USER_KINDS } from './kinds/user-kinds';
@@ -20,6 +21,7 @@ export const FINDING_KINDS = {
   ...CONTROLLER_KINDS,
   ...REPLICA_KINDS,
   ...BROKER_KINDS,
+  ...SPACE_KINDS,
   ...RELEASE_KINDS,
   ...MIGRATION_KINDS,
   ...CONSUMER_KINDS,

@@ -1,4 +1,5 @@
 import { shellQuoted, shellWord } from '@batonmq/host/internals';
+import { RELEASE_COMMANDS } from '@batonmq/protocol';
 
 /**
  * The `mqadmin` commands that remedies consist of. A remedy's text names one as `{$name}`, so the command that an
@@ -27,6 +28,11 @@ export const REMEDY_COMMANDS = {
   $showDeadLetters: 'printMsg -t %DLQ%{group}',
   $showDiscarded: 'printMsg -t TRANS_CHECK_MAX_TIME_TOPIC',
   $redrive: 'redriveDeadLetters -g {group}',
+  $skipBacklog: RELEASE_COMMANDS.group,
+  $deleteGroup: RELEASE_COMMANDS['lite-group'],
+  $deleteTopic: RELEASE_COMMANDS.topic,
+  $deleteDeadLetters: RELEASE_COMMANDS['dead-letters'],
+  $deleteOldestFiles: RELEASE_COMMANDS.pending,
 } as const;
 
 /** Address lists are always quoted, so that a command still works after the operator has added `;` and an address. */

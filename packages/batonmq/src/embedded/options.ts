@@ -50,7 +50,7 @@ export interface BrokerOptions extends ServerOptions, MessageHooks {
   readonly controllers?: string;
   /** How long to wait for that role. Default 60,000. */
   readonly startTimeoutMs?: number;
-  /** RocketMQ's configuration keys. Unlike in RocketMQ, the defaults are SYNC_FLUSH and `allAckInSyncStateSet`. */
+  /** RocketMQ's configuration keys. Those that are left out have the defaults of `mqbroker`. */
   readonly config?: Partial<BrokerConfig & CommonConfig>;
   /** Which of the standard `capabilities` of `@batonmq/broker` to use. Default: all. `delayLevels` is required. */
   readonly standardCapabilities?: readonly Capability[];

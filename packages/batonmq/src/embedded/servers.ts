@@ -75,11 +75,10 @@ export async function startBroker(options: BrokerOptions): Promise<EmbeddedServe
           ),
         });
 
-  const replica = controllers === undefined ? {} : { allAckInSyncStateSet: true };
   const { standardCapabilities = everyCapability, capabilities = [], sendHooks, consumeHooks } = options;
   const program = brokerProgram([...standardCapabilities, ...capabilities], { sendHooks, consumeHooks });
   const composition = embedProgram(program, host, {
-    defaults: { ...bindKeys(address), brokerIP1: address, brokerIP2: address, flushDiskType: 'SYNC_FLUSH', ...replica },
+    defaults: { ...bindKeys(address), brokerIP1: address, brokerIP2: address },
     config: { ...config, ...options.capabilityConfig },
     derived: {
       brokerName,

@@ -79,7 +79,7 @@ export class ClassicReplication implements ReplicaGroup {
     remoting: Pick<RemotingClient, 'invoke'>,
   ) {
     checkLog(log);
-    const options = withDefaults(given, defaultsOf(part(brokerConfig, 'roles', ROLE_KEYS)));
+    const options = withDefaults(given, defaultsOf(part(brokerConfig, 'roles', ROLE_KEYS)), false);
     this.options = options;
     const { brokerRole, brokerId } = options;
     if (this.isSlave && brokerId <= 0) {

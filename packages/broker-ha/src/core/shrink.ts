@@ -6,6 +6,8 @@ export interface ShrinkRule extends AckRule {
   readonly stalledMs: number;
   /** End of the master's written log. */
   readonly written: number;
+  /** Sends below this offset have waited too long; see `OverdueWrites`. Undefined if there are none, or they may. */
+  readonly overdueOffset?: number | undefined;
   readonly nowMs: number;
 }
 
@@ -33,13 +35,22 @@ export function memberVerdict(member: ReplicaProgress, rule: ShrinkRule): Member
 }
 
 /**
- * The size below which only RocketMQ's rules shrink the set: a closed connection, or haMaxTimeSlaveNotCatchup. Evicting
- * the slave with the second copy any sooner would leave no successor if the master failed next.
+ * The size below which the set shrinks only for a closed connection, haMaxTimeSlaveNotCatchup or an overdue send.
+ * Evicting the slave with the second copy any sooner would leave no successor if the master failed next.
  */
 export const membersToKeep = (rule: AckRule): number => Math.max(2, requiredMembers(rule));
 
 /** Ids of the members that should leave the set. `members` are all but the master. */
 export function membersToDrop(members: readonly ReplicaProgress[], rule: ShrinkRule): number[] {
+  const { overdueOffset = -1 } = rule;
+  const dropped = membersToDropByVerdict(members, rule);
+  const overdue = members.filter(({ id, ack }) => ack < overdueOffset && !dropped.includes(id)).map(({ id }) => id);
+  // If too few members remained, the sends that now wait would be rejected instead.
+  const rest = 1 + members.length - dropped.length - overdue.length;
+  return rest < requiredMembers(rule) ? dropped : [...dropped, ...overdue];
+}
+
+function membersToDropByVerdict(members: readonly ReplicaProgress[], rule: ShrinkRule): number[] {
   const verdicts = members.map((member) => ({ id: member.id, verdict: memberVerdict(member, rule) }));
   const gone = verdicts.filter(({ verdict }) => verdict !== 'stay' && verdict !== 'stalled');
   const stalled = verdicts.filter(({ verdict }) => verdict === 'stalled');

@@ -324,12 +324,13 @@ export class SyncStateSet {
   /**
    * Returns the next proposal, if any, and marks it in flight; the caller must report its outcome. Call after every
    * event and periodically.
+   * @param overdueOffset a member that lacks unconfirmed records below it leaves, even if it is the last slave
    */
-  takeProposal(nowMs: number): Proposal | undefined {
+  takeProposal(nowMs: number, overdueOffset = -1): Proposal | undefined {
     this.considerAll(nowMs);
     if (this.pendingProposal !== undefined || nowMs < this.nextProposalMs) return undefined;
 
-    const ids = this.wanted(nowMs);
+    const ids = this.wanted(nowMs, overdueOffset > this.confirm ? overdueOffset : undefined);
     this.leaving = this.localIds.filter((id) => !ids.includes(id));
     const holds = mayHoldConfirmOffset(this.options, ids.length);
     if (sameIds(ids, this.localIds) && (holds || !this.isHeld)) {
@@ -471,9 +472,9 @@ export class SyncStateSet {
     });
   }
 
-  private wanted(nowMs: number): number[] {
+  private wanted(nowMs: number, overdueOffset: number | undefined): number[] {
     const others = this.localIds.filter((id) => id !== this.start.selfId).map((id) => this.replicaOf(id, nowMs));
-    const dropped = membersToDrop(others, { ...this.options, written: this.writtenEnd, nowMs });
+    const dropped = membersToDrop(others, { ...this.options, written: this.writtenEnd, overdueOffset, nowMs });
     const stay = this.localIds.filter((id) => !dropped.includes(id));
     const joiningId = this.nextToJoin();
     return joiningId === undefined ? stay : ascending([...stay, joiningId]);

@@ -143,7 +143,7 @@ describe('a master that is cut off', () => {
     finishProbe();
     await world.run(500);
     expect(outcome).toHaveBeenCalledWith('ok');
-    expect(mastership.cutOffReason()).toMatch(/reconnect either$/);
+    expect(mastership.cutOffReason()).toMatch(/reconnect either; if the controllers are lost for good, [^;]*$/);
   });
 
   it('stops continuing when a replica shows a later epoch, even if that replica then falls silent', async () => {

@@ -1,8 +1,10 @@
+import { ROCKETMQ_NOT_CAUGHT_UP_MS } from '@batonmq/config';
 import { errorFields, type Host, type Scope } from '@batonmq/host';
 import { requiredMembers } from '../core/ack-rule';
 import { ConfirmBarriers } from '../core/confirm-barriers';
 import { confirmLimit, waitsForDisk } from '../core/confirm-limit';
 import { Lease, LEASE_CHECK_INTERVAL_MS, type Contact } from '../core/lease';
+import { OverdueWrites } from '../core/overdue-writes';
 import { ReplicationWaiters, type ReplicatedCallback, type ReplicationOutcome } from '../core/replication-waiters';
 import {
   SyncStateSet,
@@ -45,6 +47,9 @@ export type Acceptance = 'ok' | 'not-master' | 'not-enough-in-sync';
 const CHECK_INTERVAL_MS = 200;
 const MAX_WAITING = 1 << 20;
 const DEFAULT_STALLED_MS = 600;
+const CUT_OFF =
+  'the master reaches neither a controller nor every member of its SyncStateSet; start or reconnect either; ' +
+  'if the controllers are lost for good, start empty ones at the same addresses, and do not restart the master';
 
 /**
  * One period as master: tracks slaves, proposes SyncStateSet changes, advances the confirm offset and completes sends.
@@ -56,6 +61,9 @@ export class Mastership implements SlaveListener {
   private readonly pauses = new Map<Scope, number>();
   private readonly waiters = new ReplicationWaiters();
   private readonly barriers = new ConfirmBarriers();
+  private readonly overdueWrites = new OverdueWrites(CHECK_INTERVAL_MS);
+  /** See `SyncStateSet.takeProposal`. */
+  private overdueOffset = -1;
   private accepting = false;
   /** A new epoch of this mastership is being accepted. */
   private renewing = false;
@@ -82,7 +90,7 @@ export class Mastership implements SlaveListener {
         return options.minInSyncReplicas;
       },
       get maxNotCaughtUpMs() {
-        return options.haMaxTimeSlaveNotCatchup;
+        return options.haMaxTimeSlaveNotCatchup ?? ROCKETMQ_NOT_CAUGHT_UP_MS;
       },
       stalledMs: options.haStalledSlaveMs ?? DEFAULT_STALLED_MS,
       lateMs: options.haLateSlaveMs ?? 150,
@@ -114,6 +122,7 @@ export class Mastership implements SlaveListener {
     // The unconfirmed tail of a restarted master may contain ranges that were passed to `replicateToAll`.
     if (start.confirm < start.written) this.barriers.add(start.confirm, start.written);
     scope.timers.every(Math.min(CHECK_INTERVAL_MS, this.options.checkSyncStateSetPeriod), () => this.check());
+    if (this.options.hasDefaultAcks === true) scope.timers.every(CHECK_INTERVAL_MS, () => this.checkOverdue());
     scope.timers.every(LEASE_CHECK_INTERVAL_MS, () => this.checkLease());
     const unsubscribe = this.log.onDurable?.(() => this.settle());
     scope.onEnd(() => {
@@ -170,9 +179,14 @@ export class Mastership implements SlaveListener {
   cutOffReason(): string | undefined {
     if (!this.lease.isContinuing && !this.isCutOff()) return undefined;
     if (this.lease.hasSuccessor) return 'the master has been replaced, and reaches no controller';
-    const found = 'the master reaches neither a controller nor every member of its SyncStateSet';
-    if (this.lease.isContinuing || !this.lease.isContinuingPossible) return `${found}; start or reconnect either`;
-    return `${found}; start or reconnect either, or set haContinueWhenCutOff=true on it, which loses the sends if it has been replaced`;
+    if (this.lease.isContinuing || !this.lease.isContinuingPossible) return CUT_OFF;
+    return `${CUT_OFF}; or set haContinueWhenCutOff=true on the master, which loses the sends if it has been replaced`;
+  }
+
+  /** See `ReplicaGroup.timeoutReason`. */
+  timeoutReason(): string | undefined {
+    const isShrinking = this.set.mayHaveShrunk && this.ports.contact.msSinceContact > this.options.slaveTimeout;
+    return isShrinking ? CUT_OFF : undefined;
   }
 
   /** See {@link ConfirmBarriers}. Call in the tick in which the range was appended. */
@@ -348,8 +362,14 @@ export class Mastership implements SlaveListener {
     });
   }
 
+  private checkOverdue(): void {
+    const offset = this.overdueWrites.sample(this.set.written);
+    this.overdueOffset = this.options.haMaxTimeSlaveNotCatchup === undefined ? offset : -1;
+    if (this.overdueOffset > this.set.confirmOffset) this.check();
+  }
+
   private check(): void {
-    const proposal = this.set.takeProposal(this.now());
+    const proposal = this.set.takeProposal(this.now(), this.overdueOffset);
     this.settle();
     if (proposal !== undefined) this.scope.spawn('change the SyncStateSet', () => this.send(proposal));
   }

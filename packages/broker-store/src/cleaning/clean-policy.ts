@@ -46,6 +46,14 @@ export function decideByUse(ratio: number, limits: DiskLimits, diskFull: boolean
   };
 }
 
+/** Above this usage, only the records that free space are written, so that they do not fail for the lack of it. */
+const RESERVE_LIMIT_PERCENT = 98;
+
+/** Whether a disk that rejects new messages is too full even for the records that consuming causes. */
+export function isReserveUsedUp(ratio: number, { diskSpaceWarningLevelRatio }: DiskLimits): boolean {
+  return Math.round(ratio * 100) > Math.max(RESERVE_LIMIT_PERCENT, diskSpaceWarningLevelRatio);
+}
+
 /** Whether `deleteWhen` (for example `04;16`) lists this local hour. */
 export function isDeleteHour(deleteWhen: string, hour: number): boolean {
   return deleteWhen.split(';').some((each) => each.trim() !== '' && Number(each) === hour);

@@ -8,10 +8,11 @@ import { logDirectories, type ResolvedOptions } from '../options';
 import type { BatchQueue } from '../queue/batch-queue';
 import type { ConsumeQueue } from '../queue/consume-queue';
 import type { QueueTable } from '../queue/queue-table';
-import { type CleanDecision, decideByUse, effectiveRatio, isDeleteHour } from './clean-policy';
+import { type CleanDecision, decideByUse, effectiveRatio, isDeleteHour, isReserveUsedUp } from './clean-policy';
 import { nextDiscarded } from './discarded-files';
 import { DiskGauge } from './disk-gauge';
 import { ExpiryClock } from './expiry-clock';
+import type { OwedLog } from './owed-log';
 import { RetentionHolds, type RetentionHold } from './retention-holds';
 import { findUnexpiredStart, storeTimeAt } from './unexpired-start';
 
@@ -55,23 +56,27 @@ export interface CleaningResult {
  * @source CleanCommitLogService
  */
 export class Cleaner {
-  /** Disk usage is above the warning threshold, so writes are rejected. */
+  /** Disk usage is above the warning threshold, so new messages are rejected. */
   diskFull = false;
   /** Disk usage as a fraction; -1 if unknown. */
   usedRatio = -1;
   /** Commit log files that were deleted despite a hold, to keep the disk from filling up. */
   heldFilesDeleted = 0;
-  /** Commit log files that were deleted before they expired, to keep the disk from filling up. */
+  /** Unexpired commit log files that `cleanFileForciblyEnable=true` has deleted, whether or not they were consumed. */
   unexpiredFilesDeleted = 0;
-  /** Awaited once by a pass that is about to delete unexpired files. */
+  /** Awaited once by a pass that is about to delete unexpired files, whether or not they are consumed. */
   beforeForcedDeletion: (() => Promise<void>) | undefined;
+  /** Without it, every unexpired record counts as owed. */
+  owed: OwedLog | undefined;
   readonly holds: RetentionHolds;
+  readonly expiryClock: ExpiryClock;
   private readonly gauge: DiskGauge;
   /** The last result of `findUnexpiredStart`. */
   private expiredBelow = 0;
-  private readonly expiryClock: ExpiryClock;
   /** See `noteCatchUp`. The time is monotonic. */
   private catchUp = { masterStart: 0, lastMs: -Infinity };
+  /** Monotonic: when the last pass ended, unless it has deleted a file and the next one may delete more. */
+  private stuckSinceMs = -Infinity;
   private cleanedMin = 0;
   private emptyBelow = 0;
   /** The start of the log after the last pass. `log.min` moves before a deletion is durable. */
@@ -105,8 +110,25 @@ export class Cleaner {
 
   /** Whether writes are rejected or are about to be, and whether the disk is above `diskMaxUsedSpaceRatio`. */
   space(): { readonly isFull: boolean; readonly isLow: boolean } {
-    const { diskFull, atAnyHour, immediately } = decideByUse(this.gauge.recent(), this.options, this.diskFull);
+    const { diskFull, atAnyHour, immediately } = this.decideBy(this.gauge.recent());
     return { isFull: diskFull || this.diskFull, isLow: atAnyHour || immediately };
+  }
+
+  /** Whether the disk is too full even for the records that consuming causes. */
+  isReserveUsedUp(): boolean {
+    return this.diskFull && isReserveUsedUp(this.gauge.recent(), this.options);
+  }
+
+  /**
+   * Whether a pass should not wait for its interval. If unread messages are kept, the space above the limit for sends
+   * is all that consumers have, so producers must not use it up between two passes.
+   */
+  isPassUrgent(): boolean {
+    const { options, host } = this;
+    if (options.cleanFileForciblyEnable !== undefined) return false;
+    const { diskFull, immediately } = this.decideBy(this.gauge.effective());
+    const mayFindMore = host.clock.monotonicMs() - this.stuckSinceMs >= options.cleanResourceInterval;
+    return diskFull !== this.diskFull || (immediately && mayFindMore && this.removing === undefined);
   }
 
   /** Like `space().isLow`, but measured now. */
@@ -126,7 +148,8 @@ export class Cleaner {
     const isShortened = log.min > 0 && (await reads.complete(() => storeTimeAt(log, log.min))) > expiryMs;
     // The other replica can be a whole pass ahead. That costs little if one more percent forces the same pass here.
     const deletesForSpace =
-      options.cleanFileForciblyEnable && decideByUse(this.gauge.effective() + 0.01, options, false).immediately;
+      options.cleanFileForciblyEnable !== false &&
+      decideByUse(this.gauge.effective() + 0.01, options, false).immediately;
     const toleratedFiles = Math.max(USUAL_DIFFERENCE_FILES, deletesForSpace ? options.deleteFileBatchMax : 0);
     if (isShortened && logStart - log.min <= toleratedFiles * log.fileSize) return undefined;
 
@@ -168,6 +191,8 @@ export class Cleaner {
 
     // Writes are rejected only if the deletions have not made room.
     this.setDiskFull(this.decide().diskFull);
+    this.stuckSinceMs =
+      result.deletedFiles > 0 || !this.decide().immediately ? -Infinity : this.host.clock.monotonicMs();
     this.durableMin = this.log.min;
     await this.dependents.run();
     await this.updateUnexpiredStart(expiryMs);
@@ -190,7 +215,16 @@ export class Cleaner {
 
   private decide(): CleanDecision {
     this.usedRatio = this.gauge.used();
-    return decideByUse(this.gauge.effective(), this.options, this.diskFull);
+    return this.decideBy(this.gauge.effective());
+  }
+
+  /**
+   * RocketMQ accepts writes again only below `diskSpaceCleanForciblyRatio`. That never happens if other programs keep
+   * the disk above it, so by default the limit for rejecting applies in both directions.
+   */
+  private decideBy(ratio: number): CleanDecision {
+    const { options, diskFull } = this;
+    return decideByUse(ratio, options, diskFull && options.cleanFileForciblyEnable !== undefined);
   }
 
   private async updateUnexpiredStart(expiryMs: number): Promise<void> {
@@ -239,18 +273,20 @@ export class Cleaner {
   /** Deletes files oldest first, stopping at the first one to retain. The newest file is always retained. */
   private async removeLogFiles(ports: CleaningPorts, expiryMs: number, cause: CleaningCause): Promise<CleaningResult> {
     const { log, options } = this;
-    const isForced = options.cleanFileForciblyEnable && this.decide().immediately;
+    const deletesEarly = options.cleanFileForciblyEnable !== false && this.decide().immediately;
+    const isForced = deletesEarly && options.cleanFileForciblyEnable === true;
     const { masterStart, lastMs } = this.catchUp;
     const hasJustCopied = this.host.clock.monotonicMs() - lastMs < CATCH_UP_PAUSE_MS;
     const isCatchingUp = cause === 'copy' || (cause === 'periodic' && hasJustCopied);
     let deletedFiles = 0;
-    let announce = this.beforeForcedDeletion;
+    /** Unexpired files may be deleted below this offset. Undefined until the first of them is reached. */
+    let earlyEnd: number | undefined;
     try {
       while (log.series.starts.length > 1) {
         if (this.isStopped) return { deletedFiles, obstacle: STOPPED };
         const hasContent = log.min >= this.emptyBelow;
         const isUnexpired = hasContent && this.oldestFileMs() > expiryMs;
-        if (isUnexpired && !isForced) break;
+        if (isUnexpired && !deletesEarly) break;
         if (deletedFiles >= options.deleteFileBatchMax && (isUnexpired || cause === 'periodic')) break;
         const isKeptForNow = isCatchingUp && hasContent && (isUnexpired || log.min >= masterStart);
         if (isKeptForNow && !this.decide().immediately) break;
@@ -258,16 +294,20 @@ export class Cleaner {
           return { deletedFiles, obstacle: 'its messages are not in synced consume queues yet' };
         }
 
-        if (isUnexpired && announce !== undefined) {
-          // The expired files may have made enough room, and then no replica has to give up its role.
-          if (this.decide().immediately) await announce();
-          if (!this.decide().immediately) break;
-          announce = undefined;
+        if (isUnexpired && earlyEnd === undefined) {
+          earlyEnd = await this.prepareEarlyDeletion(isForced, options.deleteFileBatchMax - deletedFiles);
           continue;
         }
+        if (isUnexpired && log.min + log.fileSize > (earlyEnd ?? 0)) break;
 
         const obstacle = await this.removeUnlessHeld(ports, isUnexpired, isForced);
-        if (obstacle !== undefined) return { deletedFiles, obstacle };
+        if (obstacle !== undefined && deletesEarly && !isForced && earlyEnd === undefined) {
+          // What holds an expired file can perhaps be appended again.
+          earlyEnd = await this.prepareEarlyDeletion(false, options.deleteFileBatchMax);
+          continue;
+        }
+        // An unexpired file is due only if its deletion is forced.
+        if (obstacle !== undefined) return isUnexpired && !isForced ? { deletedFiles } : { deletedFiles, obstacle };
         deletedFiles++;
       }
       return { deletedFiles };
@@ -275,6 +315,20 @@ export class Cleaner {
       if (!this.isStopped) this.host.log.error({ ...errorFields(error) }, 'removing commit log files failed');
       return { deletedFiles, obstacle: textOf(error) };
     }
+  }
+
+  /** @returns the offset below which unexpired files may be deleted now */
+  private async prepareEarlyDeletion(isForced: boolean, maxFiles: number): Promise<number> {
+    const { log } = this;
+    // The expired files may have made enough room, and then no replica has to give up its role.
+    if (!this.decide().immediately) return 0;
+    if (isForced) {
+      await this.beforeForcedDeletion?.();
+      return this.decide().immediately ? Infinity : 0;
+    }
+
+    const wantedOffset = Math.min(log.min + maxFiles * log.fileSize, log.series.starts.at(-1) ?? 0);
+    return (await this.owed?.releaseBelow(wantedOffset)) ?? 0;
   }
 
   /** @returns why the oldest file was kept @throws HostError, StoreError */
@@ -288,14 +342,15 @@ export class Cleaner {
     const end = start + log.fileSize;
     const path = log.series.path(start);
     const isForced = (): boolean =>
-      wasForced || (options.cleanFileForciblyEnable && decideByUse(this.gauge.recent(), options, false).immediately);
+      wasForced ||
+      (options.cleanFileForciblyEnable === true && decideByUse(this.gauge.recent(), options, false).immediately);
 
     const holds = await this.holds.findBelow(end, isForced);
     if (start >= this.emptyBelow && this.isHeld(start, holds, isForced())) {
       return `it is still needed for ${holds.map(({ name }) => name).join(', ')}`;
     }
     if (!(await this.removeOldest(ports, end, holds, isForced))) return 'it came into use meanwhile; try again';
-    this.reportRemoval(path, isUnexpired);
+    this.reportRemoval(path, isUnexpired && wasForced);
     return undefined;
   }
 
@@ -315,8 +370,8 @@ export class Cleaner {
     return Infinity;
   }
 
-  private reportRemoval(path: string, isUnexpired: boolean): void {
-    if (!isUnexpired) return this.host.log.info({ path }, 'commit log file removed');
+  private reportRemoval(path: string, mayBeUnread: boolean): void {
+    if (!mayBeUnread) return this.host.log.info({ path }, 'commit log file removed');
     this.unexpiredFilesDeleted++;
     this.host.log.warn(
       { path, used: this.usedRatio },

@@ -20,8 +20,8 @@ export interface RetentionHold {
    */
   readonly refresh?: ((logOffset: number) => boolean | Promise<boolean>) | undefined;
   /**
-   * Whether forced cleaning overrides the hold just before a full disk would reject writes. Set it if releasing the
-   * hold takes a write to the log: a full disk rejects that write, so the broker could never recover. Default: false.
+   * Whether `cleanFileForciblyEnable=true` overrides the hold just before a full disk would reject writes.
+   * Default: false.
    */
   readonly yieldsToFullDisk?: boolean;
   /**
@@ -35,7 +35,7 @@ export interface RetentionHold {
    * @internal
    */
   readonly isForDelivery?: boolean;
-  /** Whether the hold applies only to `fileReservedTime`, so that any forced cleaning overrides it. Default: false. */
+  /** Whether `cleanFileForciblyEnable=true` overrides the hold, which then only delays expiry. Default: false. */
   readonly yieldsToForcedCleaning?: boolean;
 }
 

@@ -5,7 +5,7 @@ import { formatOfMark } from '../format/system-mark';
 import { LogFlusher } from '../log/log-flusher';
 import { OffsetWaiters } from '../log/offset-waiters';
 import { type StoreComponents, lastTimestamp } from '../store/store-components';
-import type { StoreState } from '../store/store-state';
+import type { SpaceClass, StoreState } from '../store/store-state';
 import type { TickScheduler } from '../store/tick-scheduler';
 import { type BatchInput, type MessageInput, type PutResult, putFailure } from './messages';
 
@@ -43,8 +43,8 @@ export class PutService {
     );
   }
 
-  put(message: MessageInput, maxBodyBytes: number): PutResult {
-    const unavailable = this.state.notWritableReason();
+  put(message: MessageInput, maxBodyBytes: number, space: SpaceClass): PutResult {
+    const unavailable = this.state.notWritableReason(space);
     return this.counted(
       unavailable === undefined ? this.append(message, maxBodyBytes) : putFailure('SERVICE_NOT_AVAILABLE', unavailable),
     );
@@ -52,7 +52,7 @@ export class PutService {
 
   /** Not counted in the message statistics. */
   putReserved(message: MessageInput): PutResult {
-    const unavailable = this.state.notWritableReason(true);
+    const unavailable = this.state.notWritableReason('reserved');
     if (unavailable !== undefined) return putFailure('SERVICE_NOT_AVAILABLE', unavailable);
     if (!this.tickScheduler.pending) this.tickScheduler.schedule();
     return this.append(message, Infinity);

@@ -7,6 +7,7 @@ import { type StoreComponents, lastTimestamp } from './store-components';
 import type { StoreState } from './store-state';
 
 const CHECKPOINT_MS = 1000;
+const WATCH_DISK_MS = 1000;
 const RETRY_DISPATCH_MS = 1000;
 const RECOVERY_RETRY_MS = 1000;
 const TRUNCATION_POLL_MS = 10;
@@ -68,9 +69,12 @@ export class Housekeeping {
 
   /** Starts the timers. The callback runs every second to retry recovery from a log failure. */
   start(tryRecover: () => void): void {
-    const { host, options: o } = this.deps;
+    const { host, options: o, cleaner, checkpoint } = this.deps;
     const { timers, clock } = host;
     this.lastQueueSyncMs = clock.monotonicMs();
+    // RocketMQ saves no mark, but its newest record shows when it ran.
+    cleaner.expiryClock.resumeFrom(checkpoint.clockMark || lastTimestamp(this.deps));
+    checkpoint.clockMark = cleaner.expiryClock.mark();
     this.deps.trash.empty();
     this.timers.push(
       timers.every(o.flushIntervalConsumeQueue, () => this.flushScheduled || this.flushQueues()),
@@ -79,6 +83,7 @@ export class Housekeeping {
       timers.every(RETRY_DISPATCH_MS, () => this.dispatchService.retry()),
       timers.every(RECOVERY_RETRY_MS, tryRecover),
       timers.every(o.cleanResourceInterval, () => void this.clean(), FIRST_CLEAN_MS),
+      timers.every(WATCH_DISK_MS, () => cleaner.isPassUrgent() && void this.clean()),
     );
   }
 
@@ -251,7 +256,8 @@ export class Housekeeping {
   }
 
   private saveCheckpoint(): void {
-    const { checkpoint, index, host } = this.deps;
+    const { checkpoint, cleaner, index, host } = this.deps;
+    checkpoint.clockMark = cleaner.expiryClock.mark();
     checkpoint.confirmOffset = this.dispatchService.confirmOffset();
     if (index !== undefined) checkpoint.indexTimestamp = index.savedTimestamp;
     this.advanceDurableEnd();

@@ -27,7 +27,7 @@ export interface StoreStatus {
   readonly diskUsedRatio: number;
   /** Commit log files that a full disk has deleted although a retention hold needed them. */
   readonly heldFilesDeleted: number;
-  /** Commit log files that a full disk has deleted before they expired. */
+  /** Unexpired commit log files that a full disk has deleted with `cleanFileForciblyEnable: true`. */
   readonly unexpiredFilesDeleted: number;
   /** The error message while the commit log is unwritable. */
   readonly failed: string | undefined;

@@ -1,5 +1,4 @@
 import type { BrokerCore } from '@batonmq/broker/internals';
-import type { ExpiryClock } from '@batonmq/broker-store/internals';
 import type { Scope } from '@batonmq/host';
 import { Backoff } from '@batonmq/host/internals';
 import type { Bucket } from '../bucket';
@@ -24,7 +23,6 @@ export interface UploaderDeps {
   readonly catalog: Catalog;
   readonly reader: SegmentReader;
   readonly health: Health;
-  readonly expiryClock: ExpiryClock;
 }
 
 interface Task {
@@ -135,9 +133,9 @@ export class Uploader {
   }
 
   private async cleanUp(): Promise<number> {
-    const { core, bucket, catalog, reader, settings, expiryClock } = this.deps;
+    const { core, bucket, catalog, reader, settings } = this.deps;
     const { fileSize } = core.store.log;
-    const storedBeforeMs = expiryClock.nowMs() - settings.tieredStoreFileReservedTime * HOUR_MS;
+    const storedBeforeMs = core.store.expiryClock.nowMs() - settings.tieredStoreFileReservedTime * HOUR_MS;
     const localStart = core.store.log.minOffset();
     const expired = expiredSegments(catalog.segments, { storedBeforeMs, localStart, fileSize });
     if (expired.length > 0 && core.host.clock.monotonicMs() >= this.expiresFromMs) {

@@ -11,13 +11,14 @@ import type { BrokerCore } from '../core/core';
 import { subscriptionGroup, type SubscriptionGroup } from '../core/groups/subscription-groups';
 import { MAX_RETRY_QUEUES } from '../core/topics/topic-config';
 import { ifRoom } from '../core/limits/table-limits';
+import { givenUpMarks } from '../core/space/reader-marks';
 import { fullTableResponse } from '../core/sync/replicated-table';
 import { pageResponse } from '../core/sync/table-pages';
 import { masterOnly } from './topic-requests';
 
 export type GroupRequestDeps = Pick<
   BrokerCore,
-  'host' | 'topics' | 'groups' | 'offsetChanges' | 'role' | 'metadataLog' | 'limits' | 'budgets'
+  'host' | 'topics' | 'groups' | 'offsets' | 'store' | 'offsetChanges' | 'role' | 'metadataLog' | 'limits' | 'budgets'
 >;
 
 /** As JSON. A page of 2,000 groups must fit in a frame. */
@@ -103,10 +104,15 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     await budgets.holding(request, async () => {
       for (const slice of limits.deletionSlices(names)) {
         limits.of(request).deletions('groups', slice);
+        const marks = givenUpMarks(deps, slice);
         await metadataLog.commit([
           ...groups.deletion(...slice),
           ...(cleanOffset ? offsetChanges.removal(...slice) : []),
         ]);
+        for (const { topic, group, queueId, offset } of marks) {
+          // The topic may have been deleted meanwhile.
+          if (offset <= deps.store.maxOffsetInQueue(topic, queueId)) deps.offsets.commit(topic, group, queueId, offset);
+        }
       }
     });
     return { code: ResponseCode.SUCCESS };

@@ -2,6 +2,7 @@ import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../core/core';
+import { isMarkGroup } from '../core/space/mark-groups';
 import type { StartOffset } from '../core/offsets/consumer-offsets';
 import { offsetsSince } from '../core/sync/offset-sync';
 import { PageRequest } from '../core/sync/sync-headers';
@@ -142,7 +143,7 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
 
   router.handle(Requests.QueryCorrectionOffset, ({ header: { topic, compareGroup, filterGroups = '' }, reply }) => {
     const excluded = new Set(filterGroups.split(','));
-    const compared = offsets.groupsOf(topic).filter((group) => !excluded.has(group));
+    const compared = offsets.groupsOf(topic).filter((group) => !excluded.has(group) && !isMarkGroup(group));
     const queueCount = topics.get(topic)?.readQueueNums ?? 0;
     if (compared.length * queueCount > MAX_COMPARED) {
       const remark = `${compared.length} groups on ${queueCount} queues, at most ${MAX_COMPARED} offsets; exclude some with filterGroups`;

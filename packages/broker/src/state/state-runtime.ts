@@ -53,6 +53,9 @@ interface StateRuntimeDeps {
 
 type AnyState = DerivedState<unknown, unknown, Leader<unknown>>;
 
+/** What operators read for the name of a state, such as `timer messages`. */
+export const holdNameOf = (stateName: string): string => stateName.replaceAll('-', ' ');
+
 /** Connects all state machines to the store, the broker's role and the replica group. */
 export class StateRuntime implements Lifecycle {
   private readonly states = new Map<string, AnyState>();
@@ -97,14 +100,14 @@ export class StateRuntime implements Lifecycle {
     for (const topic of state.topics) this.listen(topic, () => state.arrived(topic));
     for (const topicName of state.systemTopics) topics.reserve({ topicName, closed: true });
     store.retention.hold({
-      name: name.replaceAll('-', ' '),
+      name: holdNameOf(name),
       offset: () => state.neededFrom(),
       refresh: (logOffset) => state.releaseBelow(logOffset),
       yieldsToFullDisk: true,
       isForDelivery: machine.neededFrom !== undefined,
     });
 
-    admission.addReader(name.replaceAll('-', ' '), () => state.isBehind());
+    admission.addReader(holdNameOf(name), () => state.isBehind());
     checkpointer.add(() => state.save());
     if (java?.importPolled !== undefined) {
       const fromJava = new JavaProgress(store, java, state);
@@ -127,7 +130,7 @@ export class StateRuntime implements Lifecycle {
     this.checkName(state.name);
     this.longLived.set(state.name, state);
 
-    const name = state.name.replaceAll('-', ' ');
+    const name = holdNameOf(state.name);
     const reader = input && new InputReader({ store, log: host.log, timers: host.timers }, input);
     if (input !== undefined) this.listen(input.topic, () => reader?.catchUp());
     if (reader !== undefined) this.readers.push(reader);

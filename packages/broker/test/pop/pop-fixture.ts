@@ -85,6 +85,7 @@ export class PopFixture {
       mappedFileSizeConsumeQueue: 20_000,
       maxHashSlotNum: 100,
       maxIndexNum: 400,
+      flushDiskType: 'ASYNC_FLUSH',
       storeHost: { host: '10.0.0.1', port: 10911 },
     });
     await this.until(this.store.load());

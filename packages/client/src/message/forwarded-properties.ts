@@ -2,7 +2,7 @@ import { presentNameOf } from '@batonmq/message';
 
 /** Properties that would delay or reroute a copy, or that the broker sets again. */
 const NOT_COPIED =
-  /^(DELAY|TIMER_(DEL|OUT|ENQUEUE|DEQUEUE|ROLL).*|REAL_(TOPIC|QID)|TRAN_MSG|PGROUP|INNER_(MULTI_.*|NUM|BASE)|POP_CK|1ST_POP_TIME|MSG_REGION|TRACE_ON|CLUSTER|RETRY_TOPIC|__(CRC32#|STARTDELIVERTIME)|baton(sendid|failurereason))$/;
+  /^(DELAY|TIMER_(DEL|OUT|ENQUEUE|DEQUEUE|ROLL).*|REAL_(TOPIC|QID)|TRAN_MSG|PGROUP|INNER_(MULTI_.*|NUM|BASE)|POP_CK|1ST_POP_TIME|MSG_REGION|TRACE_ON|CLUSTER|RETRY_TOPIC|__(CRC32#|STARTDELIVERTIME)|baton(sendid|failurereason|deadsince))$/;
 
 /** Whether a retry or a dead letter keeps a property of its original. */
 export const isCopied = (name: string): boolean => !NOT_COPIED.test(presentNameOf(name));

@@ -1,5 +1,6 @@
 import { asAddress, asHost } from '../address-keys';
-import { choice, flag, int, long, optionalText } from '../key-spec';
+import { ROCKETMQ_NOT_CAUGHT_UP_MS } from '../ack-keys';
+import { choice, flag, int, long, optional, optionalFlag, optionalText } from '../key-spec';
 import { controllerDecides, noDLedger, unusedInRocketMq } from './no-effect';
 
 /** Replication; part of the store's keys. @source MessageStoreConfig */
@@ -27,12 +28,15 @@ export const haKeys = {
     unit: 'B',
     doc: 'lag below which a slave counts as in sync, outside controller mode',
   }),
-  haMaxTimeSlaveNotCatchup: long(15000, {
-    min: 1,
-    unit: 'ms',
-    live: true,
-    doc: 'how long a slave may lag before it leaves the SyncStateSet',
-  }),
+  haMaxTimeSlaveNotCatchup: optional(
+    `${ROCKETMQ_NOT_CAUGHT_UP_MS}; with the default acknowledgements, a slave also leaves once a send has waited 2 s for it`,
+    long(ROCKETMQ_NOT_CAUGHT_UP_MS, {
+      min: 1,
+      unit: 'ms',
+      live: true,
+      doc: 'how long a slave may lag before it leaves the SyncStateSet',
+    }),
+  ),
   haFlowControlEnable: flag(false, {
     live: true,
     doc: 'limits how fast a slave catches up, unless sends depend on it',
@@ -45,18 +49,26 @@ export const haKeys = {
   }),
   slaveTimeout: int(3000, { min: 0, unit: 'ms', live: true, doc: 'how long a send waits for replicas' }),
   totalReplicas: int(1, { ...controllerDecides, min: 0, unit: 'replicas', doc: 'replicas of a group' }),
-  inSyncReplicas: int(1, {
-    min: 0,
-    unit: 'replicas',
-    doc: 'replicas, master included, that must have a message before it is acknowledged or consumed, without allAckInSyncStateSet',
-  }),
+  inSyncReplicas: optional(
+    '1',
+    int(1, {
+      min: 0,
+      unit: 'replicas',
+      doc: 'replicas, master included, that must have a message before it is acknowledged or consumed, without allAckInSyncStateSet',
+    }),
+  ),
   minInSyncReplicas: int(1, {
     min: 0,
     unit: 'replicas',
     live: true,
     doc: 'minimum SyncStateSet size, or replicas in sync with enableAutoInSyncReplicas; below it, sends are rejected',
   }),
-  allAckInSyncStateSet: flag(false, { doc: 'a send waits for every member of the SyncStateSet' }),
+  allAckInSyncStateSet: optionalFlag(
+    'true in controller mode, unless inSyncReplicas or haContinueWhenCutOff=true is set',
+    {
+      doc: 'a send waits for every member of the SyncStateSet',
+    },
+  ),
   enableAutoInSyncReplicas: flag(false, {
     doc: 'outside controller mode: lowers inSyncReplicas, as far as minInSyncReplicas, while slaves are out of sync',
   }),

@@ -66,7 +66,9 @@ const sizeKeys = {
 };
 
 const flushKeys = {
-  flushDiskType: choice(['ASYNC_FLUSH', 'SYNC_FLUSH'], 'ASYNC_FLUSH', { doc: 'whether a send waits for the disk' }),
+  flushDiskType: choice(['ASYNC_FLUSH', 'SYNC_FLUSH'], 'SYNC_FLUSH', {
+    doc: 'whether a send waits for the disk; RocketMQ has ASYNC_FLUSH',
+  }),
   syncFlushTimeout: int(5000, { min: 1, unit: 'ms', live: true, doc: 'flush timeout of a send with SYNC_FLUSH' }),
   flushIntervalCommitLog: int(500, {
     min: 1,
@@ -189,7 +191,11 @@ const cleaningKeys = {
     95,
   ),
   diskSpaceCleanForciblyRatio: clamped(
-    int(85, { unit: '%', live: true, doc: 'disk usage above which unexpired files are deleted' }),
+    int(85, {
+      unit: '%',
+      live: true,
+      doc: 'disk usage above which unexpired files are deleted; see cleanFileForciblyEnable',
+    }),
     30,
     100,
   ),
@@ -204,7 +210,10 @@ const cleaningKeys = {
     live: true,
     doc: 'free space above which the three disk ratios do not apply, for disks with other data; 0: they always apply',
   }),
-  cleanFileForciblyEnable: flag(true, { live: true, doc: 'allows deletion before expiry' }),
+  cleanFileForciblyEnable: optionalFlag('only files that are owed to nobody', {
+    live: true,
+    doc: 'whether a filling disk deletes unexpired files; true deletes unread messages too, as RocketMQ does by default',
+  }),
   replicasPerDiskPartition: int(1, { ...unsupported, min: 1, unit: 'brokers', doc: 'brokers that share the disk' }),
   logicalDiskSpaceCleanForciblyThreshold: ratio(0.8, {
     ...notConfigurable,
@@ -330,7 +339,7 @@ const ownKeys = {
   }),
   haContinueWhenCutOff: optionalFlag('true if there is only one controller, with Raft', {
     live: true,
-    doc: 'a master that reaches neither a controller nor some member goes on acknowledging sends, which are lost if it has been replaced; only without allAckInSyncStateSet, and with inSyncReplicas and minInSyncReplicas at 1',
+    doc: 'a master that reaches neither a controller nor some member goes on acknowledging sends, which are lost if it has been replaced; only with allAckInSyncStateSet off, which true implies at a start, and with inSyncReplicas and minInSyncReplicas at 1',
   }),
   haTruncateBelowConfirm: flag(false, {
     doc: 'allows truncating confirmed messages that the master lacks after a forced election or a restore',

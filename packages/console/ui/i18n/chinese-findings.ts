@@ -1,9 +1,11 @@
 import type { Finding } from '@batonmq/admin';
+import { chineseDurability } from './chinese-durability';
 import { chineseSignals } from './chinese-signals';
 
 /** The findings of `mqadmin doctor` in Simplified Chinese, with the placeholders of the English texts. */
 export const chineseFindings: Record<Finding['kind'], readonly [what: string, why: string, remedy: string]> = {
   ...chineseSignals,
+  ...chineseDurability,
   'name-server-down': [
     'NameServer {nameServer} 无响应：{problem}',
     '只使用该 NameServer 的客户端拿不到路由，其余客户端失去冗余',
@@ -181,7 +183,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   ],
   'disk-filling': [
     '{address} 的磁盘已使用 {percent} %',
-    '消息会被提前删除；达到 diskSpaceWarningLevelRatio（默认 90 %）时 Broker 拒绝发送',
+    '旧日志文件会被提前删除；达到 diskSpaceWarningLevelRatio（默认 90 %）时 Broker 拒绝发送',
     '扩容磁盘；如果消费者不再需要旧消息，也可缩短 fileReservedTime，再运行 {$deleteExpiredLog}',
   ],
   corruption: [
@@ -412,7 +414,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'sends-rejected': [
     '{name} 的主节点 {address} 拒绝发送：{problem}',
     '生产者会改用其他副本组；没有其他副本组时发送失败',
-    '确认它能连接 Controller 和各从节点：{$haStatus}',
+    '确认它能连接 Controller 和各从节点：{$haStatus}；如果两者都连不上，启动其中任意一个，不要重启主节点',
   ],
   'probe-failed': [
     '发往 {name} 的测试消息失败：{problem}',
@@ -466,7 +468,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   ],
   'failover-can-lose': [
     '按当前配置，{names} 的主从切换可能丢失已确认的消息',
-    '生产者可能已收到存储成功的确认，而只有主节点有这条消息；设置了 allAckInSyncStateSet 时，这只发生在所有从节点都退出 SyncStateSet 之后',
+    '生产者可能已收到存储成功的确认，而只有主节点有这条消息',
     '除非可以接受，否则请设置 {settings}',
   ],
   'proxy-full': [

@@ -1,4 +1,4 @@
-import { ClientError } from '@batonmq/admin';
+import { ClientError, type Admin } from '@batonmq/admin';
 import { clusterChange } from '../cli/cluster-change';
 import { brokerOrCluster, requiredText, brokerSelectorOf, trueOrFalse } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
@@ -41,6 +41,14 @@ export const getBrokerConfig = subcommand({
   },
 });
 
+/** RocketMQ brokers report success for unknown keys. BatonMQ's do not list a key that is unset. */
+async function hasKey({ brokers }: Admin, address: string, key: string): Promise<boolean> {
+  if ((await brokers.config(address)).has(key)) return true;
+  // oxlint-disable-next-line typescript/no-require-imports -- the schemas are slow to load, and rarely needed
+  const { brokerConfig } = require('@batonmq/config') as typeof import('@batonmq/config');
+  return Object.hasOwn(brokerConfig.keys, key) && (await brokers.status(address)).has('batonmqRelease');
+}
+
 export const updateBrokerConfig = clusterChange({
   isPerBroker: true,
   flags: {
@@ -59,8 +67,7 @@ export const updateBrokerConfig = clusterChange({
     return forEachBroker(
       locations,
       async ({ address }) => {
-        // RocketMQ brokers report success for unknown keys.
-        if (!(await admin.brokers.config(address)).has(key)) {
+        if (!(await hasKey(admin, address, key))) {
           throw new ClientError('NOT_FOUND', `the broker ${address} has no key ${key}`);
         }
         return admin.brokers.updateConfig(address, key, value);

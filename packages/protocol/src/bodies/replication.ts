@@ -217,6 +217,13 @@ export const missingFiles = object({
 
 export type MissingFiles = Decoded<typeof missingFiles>;
 
+export const releasedLog = object({
+  /** Nothing below this commit log offset is owed. */
+  owedFrom: number,
+  /** The result of `encodeSpaceHolder`, if something holds the log from there. */
+  holder: maybe(string),
+});
+
 const topicReader = object({ group: string, topic: string });
 
 export type TopicReader = Decoded<typeof topicReader>;

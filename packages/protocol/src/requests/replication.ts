@@ -8,6 +8,7 @@ import {
   owedMessages,
   owedMessagesQuery,
   queueEnds,
+  releasedLog,
   syncStateSet,
 } from '../bodies/replication';
 import { defineRequest } from '../define-request';
@@ -114,6 +115,20 @@ export const GetMissingFiles = defineRequest({
   servedBy: 'broker',
   retry: 'idempotent',
   permissions: [readCluster],
+});
+
+/**
+ * BatonMQ extension: a slave whose disk is filling asks how much of the log below `wantedOffset` is owed to nobody.
+ * The master may first append a few dead letters or timer messages again.
+ */
+export const ReleaseLog = defineRequest({
+  code: RequestCode.RELEASE_LOG,
+  header: { wantedOffset: int64() },
+  response: { body: jsonBody(releasedLog) },
+  servedBy: 'broker',
+  retry: 'never',
+  permissions: [readCluster],
+  nodesOnly: true,
 });
 
 /** BatonMQ extension: what consumers would never get if the replica group were removed now. */

@@ -21,7 +21,11 @@ export interface SimulatedClusterOptions extends WorldOptions {
   /** RocketMQ keys that override the cluster's settings. */
   readonly namesrvProperties?: Readonly<Record<string, string>>;
   readonly controllerProperties?: Readonly<Record<string, string>>;
-  readonly brokerProperties?: Readonly<Record<string, string>>;
+  /**
+   * The cluster sets `allAckInSyncStateSet=true` and `flushDiskType=ASYNC_FLUSH`. A value of `undefined` leaves a key
+   * unset, so that it has the broker's default.
+   */
+  readonly brokerProperties?: Readonly<Record<string, string | undefined>>;
   /** Keys of the broker with this IP address, read at each start. They override `brokerProperties`. */
   readonly brokerPropertiesAt?: (address: string) => Readonly<Record<string, string>>;
   /** Broker capabilities. Default: the standard list, `capabilities` of `@batonmq/broker`. */

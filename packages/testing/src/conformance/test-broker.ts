@@ -111,6 +111,8 @@ export class TestBroker {
         listenPort: String(PORT),
         storePathRootDir: '/store',
         mappedFileSizeCommitLog: String(LOG_FILE_BYTES),
+        // A capability must also survive the loss of an unsynced tail.
+        flushDiskType: 'ASYNC_FLUSH',
         mappedFileSizeConsumeQueue: '6000',
         mappedFileSizeTimerLog: '4096',
         messageIndexEnable: 'false',

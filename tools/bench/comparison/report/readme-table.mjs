@@ -7,6 +7,7 @@ import { METRICS, figure, isClearlyBetter, list, rowsOf, systemsOf } from './res
 
 /** What most applications do. The table has the rates of these rows, whatever the results are. */
 const SHOWN_ROWS = [
+  'sync/send',
   'three/send',
   'three/single',
   'three/library',
@@ -43,7 +44,7 @@ const TITLES = {
   'one/grpc-send': { en: 'Send with gRPC, one replica', zh: 'gRPC 发送，单副本' },
   'one/grpc-consume': { en: 'Send and consume with gRPC, one replica', zh: 'gRPC 发送并消费，单副本' },
   'one/queues': { en: 'Send to 10,000 queues, one replica', zh: '发送到 10,000 个队列，单副本' },
-  'sync/send': { en: 'Send with synchronous flush', zh: '发送，同步刷盘' },
+  'sync/send': { en: 'Send with `SYNC_FLUSH`, the default', zh: '发送，`SYNC_FLUSH`（默认配置）' },
   'distant/send': { en: 'Send with 2 ms between replicas', zh: '发送，副本间往返 2 毫秒' },
 };
 
@@ -82,6 +83,7 @@ const ENGLISH = {
   failed: 'failed',
   caption: (cores) =>
     `Messages per second on ${cores} shared cores, with 1 KB messages and three replicas unless a row says otherwise. ` +
+    "The first row has BatonMQ's default durability, and the others `ASYNC_FLUSH`, on both sides. " +
     'The [benchmarks](docs/evaluation/benchmarks.md) have the method, the rule for ties, and all workloads.',
   onLargeStore: (title) => `${title}, in a separate run on a large store`,
   score: scoreText,
@@ -97,6 +99,7 @@ const CHINESE = {
   failed: '失败',
   caption: (cores) =>
     `表中为每秒消息数，所有进程共用 ${cores} 个 CPU 核心；除另有注明外，消息大小为 1 KB，三副本。` +
+    '第一行采用 BatonMQ 默认的可靠性配置，其余各行双方都使用 `ASYNC_FLUSH`。' +
     '测试方法、持平的判定规则和全部负载见[性能测试](docs/evaluation/benchmarks.md)。',
   onLargeStore: (title) => `${title}，单独测试的大容量存储`,
   score: ({ name, wins, ties, losses, total }) =>

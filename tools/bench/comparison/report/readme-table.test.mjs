@@ -33,9 +33,9 @@ const MIXED = {
   'three/pop': row(FAILED, result(2)),
 };
 
-test('the table has the same eight workloads whatever the results are', () => {
+test('the table has the same nine workloads whatever the results are', () => {
   const titlesOf = (rows) => tableOf(rows).map((line) => line.split('|')[1]);
-  assert.equal(titlesOf({}).length, 8);
+  assert.equal(titlesOf({}).length, 9);
   assert.deepEqual(titlesOf(MIXED), titlesOf({}));
 });
 
@@ -50,7 +50,7 @@ test('a winner is marked only from a difference of a third on, in either directi
     'loss | failed | 400 | –': row(FAILED, result(400)),
   };
   for (const [cells, sends] of Object.entries(cases)) {
-    assert.equal(tableOf({ 'three/send': sends })[0], `| Send, 64 in flight | ${cells} |`);
+    assert.equal(tableOf({ 'three/send': sends })[1], `| Send, 64 in flight | ${cells} |`);
   }
 });
 

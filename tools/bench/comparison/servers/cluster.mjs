@@ -7,7 +7,7 @@ import { adminClient } from './admin.mjs';
 import { expireFiles } from './commit-log.mjs';
 import { goProgram } from './go-programs.mjs';
 import { HOST, Processes, propertiesText } from './processes.mjs';
-import { ACCESS_CONTROL, RETENTION, SUSPENDABLE } from './properties.mjs';
+import { ACCESS_CONTROL, DURABILITY, RETENTION, SUSPENDABLE } from './properties.mjs';
 
 /**
  * A name server and one replica group of BatonMQ or RocketMQ. Three replicas run in controller mode, and one as a plain
@@ -132,6 +132,7 @@ export class Cluster {
       haListenPort: haPort,
       storePathRootDir: store,
       ...RETENTION,
+      ...DURABILITY,
       ...(this.replicas > 1 && replicated),
       ...(proxyFile && this.side.proxyProperties(proxyFile)),
       ...properties,

@@ -17,6 +17,9 @@ export const SUSPENDABLE = {
   },
 };
 
+/** The two systems have different defaults for these keys. A row can override them. */
+export const DURABILITY = { flushDiskType: 'ASYNC_FLUSH', cleanFileForciblyEnable: true };
+
 /** Lets a cluster delete its log between rows. RocketMQ deletes files only at its next check, even on request. */
 export const RETENTION = {
   mappedFileSizeCommitLog: 256 << 20,

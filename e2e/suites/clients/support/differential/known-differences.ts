@@ -128,6 +128,19 @@ const TABLES: readonly KnownDifference[] = [
     tables: { default: ['listenPort', 'haListenPort', 'storePath*', 'controllerStorePath', 'proxyName', 'aclEnable'] },
   },
   {
+    what: 'Safer defaults',
+    reason: 'See [Defaults](#defaults).',
+    tables: {
+      default: [
+        'allAckInSyncStateSet',
+        'inSyncReplicas',
+        'haMaxTimeSlaveNotCatchup',
+        'flushDiskType',
+        'cleanFileForciblyEnable',
+      ],
+    },
+  },
+  {
     what: 'Another default',
     reason: '1 MiB, not 32 KiB: a slave writes its log once per frame.',
     tables: { default: ['haTransferBatchSize'] },

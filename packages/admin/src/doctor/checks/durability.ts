@@ -26,6 +26,20 @@ export const lossySettings: Check = (snapshot) => {
   });
 };
 
+/** Says what a group guarantees whose replicas differ in `flushDiskType`, as they do during an upgrade. */
+export const mixedFlushing: Check = ({ brokers }) => {
+  const flushing = (type: string): BrokerSnapshot[] =>
+    brokers.filter((one) => !isLearner(one) && one.config?.get('flushDiskType') === type);
+  const syncing = new Set(flushing('SYNC_FLUSH').map(({ brokerName }) => brokerName));
+  const lazy = new Map<string, string[]>();
+  for (const { brokerName, address } of flushing('ASYNC_FLUSH')) {
+    if (syncing.has(brokerName)) lazy.set(brokerName, [...(lazy.get(brokerName) ?? []), address]);
+  }
+  return Array.from(lazy, ([name, addresses]) =>
+    finding('flushing-differs', `flushDiskType of ${name}`, { name, addresses: addresses.join(', ') }),
+  );
+};
+
 function adviceFor(
   { replicaGroups, controllers }: Snapshot,
   name: string,
@@ -46,7 +60,6 @@ function adviceFor(
       const keys = {
         allAckInSyncStateSet: config?.get('allAckInSyncStateSet') === 'true',
         inSyncReplicas: Number(config?.get('inSyncReplicas') ?? 1),
-        minInSyncReplicas: Number(config?.get('minInSyncReplicas') ?? 1),
       };
       return durabilityAdvice(keys, electable.size);
     });

@@ -122,6 +122,15 @@ export const inSync: Check = (snapshot) =>
     });
   });
 
+/** Reports groups that have slaves, none of which may be elected if the master fails. */
+export const successors: Check = ({ replicaGroups }) =>
+  [...(replicaGroups ?? [])].flatMap(([name, { masterAddress: address, inSync: members, notInSync }]): Finding[] => {
+    const slaves = notInSync.filter(({ learner, brokerAddress }) => learner !== true && brokerAddress !== address);
+    const isAlone = members.length === 1 && members[0]?.alive === true && address !== undefined;
+    if (!isAlone || slaves.length === 0 || slaves.some(({ eligible }) => eligible)) return [];
+    return [finding('no-successor', `successor in ${name}`, { name, master: address })];
+  });
+
 /** Reports masters that reject sends because their SyncStateSet is too small, even if no known replica is down. */
 export const enoughInSync: Check = ({ replicaGroups, brokers }) =>
   [...(replicaGroups ?? [])].flatMap(

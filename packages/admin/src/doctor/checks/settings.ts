@@ -19,9 +19,7 @@ const MAY_DIFFER = [
 /** A difference in one of these keys is a problem, with this impact. In any other key it may be intended. */
 const IMPACTS: Readonly<Record<string, string>> = {
   brokerClusterName: 'after a failover the group is in another cluster',
-  allAckInSyncStateSet: 'durability guarantees change after a failover',
   minInSyncReplicas: 'durability guarantees change after a failover',
-  flushDiskType: 'durability guarantees change after a failover',
   aclEnable: 'access control changes after a failover',
   authenticationEnabled: 'access control changes after a failover',
   authorizationEnabled: 'access control changes after a failover',
@@ -90,7 +88,8 @@ export const configurations: Check = ({ brokers }) =>
 /** Reports all other differences, in one finding for each group. */
 export const otherSettings: Check = ({ brokers }) =>
   differencesOf(brokers).flatMap(([name, differences]): Finding[] => {
-    const others = differences.filter(({ key }) => IMPACTS[key] === undefined);
+    // `mixedFlushing` says what a difference in `flushDiskType` means.
+    const others = differences.filter(({ key }) => IMPACTS[key] === undefined && key !== 'flushDiskType');
     if (others.length === 0) return [];
     const settings = shortList(others.map((difference) => `${difference.key} (${settingsOf(difference)})`));
     return [finding('other-settings-differ', `settings of ${name}`, { name, settings })];

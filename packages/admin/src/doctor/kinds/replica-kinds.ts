@@ -103,6 +103,13 @@ export const REPLICA_KINDS = {
     why: 'the SyncStateSet of {name} has {count} live {count|member|members} without it',
     remedy: 'start it, and read its output if it exits again; only if it is permanently lost: {$removeReplica}',
   },
+  'no-successor': {
+    severity: 'major',
+    section: 'a-replica-does-not-rejoin',
+    what: '{name} has no successor for its master {master} until a slave rejoins the SyncStateSet',
+    why: 'only the master has the new messages, so the group waits for it if it fails',
+    remedy: 'start or reconnect a slave, and wait until it has caught up',
+  },
   'replica-unregistered': {
     severity: 'major',
     section: 'a-replica-does-not-rejoin',

@@ -12,7 +12,8 @@ export const SYMPTOM_KINDS = {
     section: 'failing-sends',
     what: 'the master {address} of {name} rejects sends: {problem}',
     why: 'producers use other groups, or fail if there are none',
-    remedy: 'check that it reaches the controllers and its slaves: {$haStatus}',
+    remedy:
+      'check that it reaches the controllers and its slaves: {$haStatus}; if it reaches neither, start either one, and do not restart the master',
   },
   'probe-failed': {
     severity: 'critical',

@@ -72,11 +72,18 @@ export const TRAP_KINDS = {
     why: 'elections avoid it, and as master it hands over only if another replica is fit',
     remedy: 'the warning "this broker is unfit to be master" in its log has the details',
   },
+  'flushing-differs': {
+    severity: 'minor',
+    section: 'losses-and-traps',
+    what: 'the replicas of {name} differ in flushDiskType: {addresses} acknowledge messages that are not on their disks yet',
+    why: 'a power loss can lose a message that only replicas with ASYNC_FLUSH have acknowledged, as when the others are out of the SyncStateSet',
+    remedy: 'finish the upgrade, or give all replicas the same flushDiskType',
+  },
   'failover-can-lose': {
     severity: 'minor',
     section: 'losses-and-traps',
     what: 'with the present settings, a failover in {names} can lose acknowledged messages',
-    why: 'a producer can be told that a message is stored although only the master has it; with allAckInSyncStateSet, only after all slaves have left the SyncStateSet',
+    why: 'a producer can be told that a message is stored although only the master has it',
     remedy: 'unless you accept that, set {settings}',
   },
 } as const;

@@ -104,15 +104,17 @@ export class LagMeter {
     for (const group of groups) {
       const prefix = liteQueueName(group.parent, '');
       const siblings = groups.filter(({ parent }) => parent === group.parent);
+      const absence = this.state.absenceOf(group.name);
       for (const { name } of this.core.store.lmqs.list(prefix)) {
         const offset = (): number | undefined => this.firstUnread(group, siblings, name.slice(prefix.length));
-        yield { group: group.name, topic: group.parent, queueName: name, queueId: 0, offset };
+        yield { group: group.name, topic: group.parent, queueName: name, queueId: 0, offset, absence };
       }
     }
   }
 
   forget(group: string): void {
     this.latest.delete(group);
+    this.state.endAbsence(group);
   }
 
   private firstUnread(group: BoundGroup, siblings: readonly BoundGroup[], liteTopic: string): number | undefined {

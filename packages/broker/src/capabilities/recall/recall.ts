@@ -121,7 +121,7 @@ export class Recall {
     };
 
     const payer = this.deps.budgets.payerOf(request);
-    return this.deps.internalProducer.send(marker, { by: 'TIMER_DELIVER_MS', payer }).then((response) => {
+    return this.deps.internalProducer.settle(marker, { by: 'TIMER_DELIVER_MS', payer }).then((response) => {
       // Unlike in RocketMQ, a flush or replication timeout is an error: a failover could still lose the marker.
       if (response.code !== ResponseCode.SUCCESS) {
         throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `recall failed, ${response.remark ?? 'execute error'}`);

@@ -1,6 +1,7 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Logger } from '@batonmq/host';
 import { TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
+import { TIMER_STATE } from '../../core/storage/timer-sources';
 import type { LeaderLog, StateFiles, StateMachine } from '../../state/state-machine';
 import type { TimerSnapshot, TimerStore } from './files/timer-store';
 import { timedRecordOf } from './timer-copy';
@@ -20,7 +21,7 @@ export interface PendingTimersDeps {
 
 /** Links the messages of the timer topic into the wheel, and drops the slots that the master has finished. */
 export class PendingTimers implements StateMachine<TimerProgress, TimerSnapshot, TimerLeader> {
-  readonly name = 'timer-messages';
+  readonly name = TIMER_STATE;
   readonly inputs = [{ topic: TIMER_TOPIC }];
   readonly files: StateFiles<TimerProgress>;
 
@@ -34,8 +35,9 @@ export class PendingTimers implements StateMachine<TimerProgress, TimerSnapshot,
       sync: () => timers.sync(store.log.minOffset()),
       digest: (progress) => timers.digest(progress),
       cleanUp: () => {
+        if (timers.needsTrimming) store.reads.attempt(() => timers.trimSome());
         if (timers.hasDropped) metrics.dropped(store.reads.attempt(() => timers.subtractDropped()));
-        return timers.hasDropped;
+        return timers.hasDropped || timers.needsTrimming;
       },
       close: () => timers.log.close(),
     };
@@ -56,13 +58,15 @@ export class PendingTimers implements StateMachine<TimerProgress, TimerSnapshot,
 
   advance(progress: TimerProgress, previous: TimerProgress | undefined): void {
     this.deps.timers.dropDone(progress, previous);
+    this.deps.timers.noteProgress(progress);
   }
 
   snapshot(): TimerSnapshot {
     return this.deps.timers.snapshot();
   }
 
-  restore(snapshot: TimerSnapshot | undefined): void {
+  restore(snapshot: TimerSnapshot | undefined, progress: TimerProgress | undefined): void {
+    this.deps.timers.noteProgress(progress);
     if (snapshot !== undefined) return this.deps.timers.restore(snapshot);
     this.java.forgetLinks();
     this.deps.timers.reset();

@@ -6,6 +6,7 @@ import { MAX_CLOCK_SKEW_MS } from '../../state/countdown';
 import type { Leader, LeaderLog, Now } from '../../state/state-machine';
 import { isAnyDelivered, targetsOf } from './delivered-copies';
 import { DistantSlots } from './distant-slots';
+import { EarlyRoll } from './early-roll';
 import type { TimedRecord } from './files/timer-store';
 import type { Slot } from './files/timer-wheel';
 import { FutureTimers } from './future-timers';
@@ -57,6 +58,8 @@ export class TimerLeader implements Leader<TimerProgress> {
   private readonly output: TimerOutput;
   private readonly future: FutureTimers;
   private readonly distant: DistantSlots;
+  private readonly readers: readonly EarlyReader[];
+  private earlyRoll: EarlyRoll | undefined;
   private round: Round | undefined;
   private delivery: SlotDelivery | undefined;
   private lastWallMs = 0;
@@ -72,8 +75,8 @@ export class TimerLeader implements Leader<TimerProgress> {
   ) {
     this.output = new TimerOutput(deps, log);
     this.future = new FutureTimers(deps, log, this.output, (record) => this.isPending(record));
-    const readers = [this.future, ...earlyReaders];
-    this.distant = new DistantSlots(deps.timers, this.output, readers, (below) => this.nextSlot(below));
+    this.readers = [this.future, ...earlyReaders];
+    this.distant = new DistantSlots(deps.timers, this.output, this.readers, (below) => this.nextSlot(below));
     this.firstInheritedMs = deps.timers.wheel.slots[0]?.timeMs;
   }
 
@@ -108,6 +111,20 @@ export class TimerLeader implements Leader<TimerProgress> {
     return isComplete ? recent : targetsOf(store, marker);
   }
 
+  /**
+   * Begins to roll what is pending below a commit log offset; see `EarlyRoll`.
+   * @returns the roll in progress, which may be an earlier one; undefined if none can begin now
+   */
+  beginEarlyRoll(below: number, maxBytes: number): EarlyRoll | undefined {
+    const { timers } = this.deps;
+    if (this.earlyRoll?.isOver === false) return this.earlyRoll;
+    const isSwitchedOff = this.switches.timerStopEnqueue || this.switches.timerStopDequeue;
+    const isSettled = doneBelow(this.progress, ALL_SLOTS - 1) <= (timers.wheel.oldest?.firstPhy ?? Infinity);
+    if (isSwitchedOff || !isSettled || this.log.appliedOffset < below) return undefined;
+    this.earlyRoll = new EarlyRoll(timers, this.output, this.readers, below, maxBytes);
+    return this.earlyRoll;
+  }
+
   step(now: Now): number {
     const { timerStopEnqueue, timerStopDequeue } = this.switches;
     this.enqueuedBelow = timerStopEnqueue ? Math.min(this.enqueuedBelow, this.log.appliedOffset) : Infinity;
@@ -119,8 +136,15 @@ export class TimerLeader implements Leader<TimerProgress> {
     if (timerStopDequeue) return POLL_MS;
     const pollMs = this.deps.timers.wheel.slots.length > 0 ? POLL_MS : IDLE_MS;
     return this.deps.store.reads.attempt(() =>
-      Math.min(pollMs, this.deliverDue(now), this.future.run(now) ? 0 : Infinity),
+      Math.min(pollMs, this.deliverDue(now), this.future.run(now) ? 0 : Infinity, this.rollEarly(now)),
     );
+  }
+
+  /** @returns the milliseconds until there may be more to do */
+  private rollEarly(now: Now): number {
+    if (this.earlyRoll?.isOver !== false || this.round !== undefined || this.enqueuedBelow < Infinity) return Infinity;
+    this.earlyRoll.step(this, now);
+    return 0;
   }
 
   private isPending(record: TimedRecord): boolean {

@@ -6,6 +6,7 @@ import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { topicLabel } from '../../core/metrics/topic-label';
 import { TIMED_BY } from '../../core/records/timed-properties';
+import { awaitEarlyRoll } from './await-early-roll';
 import { wheelShape } from './files/slot-assignment';
 import { encodeTimerCheckpoint } from './files/timer-checkpoint';
 import { TimerStore } from './files/timer-store';
@@ -100,6 +101,7 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
   core.pendingTimers.add({
     oldestOffset: () => state.neededFrom(),
     earliestSlotMs: (logEnd) => (state.appliedOffset < logEnd ? undefined : (wheel.slots[0]?.timeMs ?? Infinity)),
+    rollBelow: (logOffset, maxBytes) => awaitEarlyRoll(host, state, wheel, { logOffset, maxBytes }),
   });
   topics.reserve({ topicName: TIMER_TOPIC, queues: 1, closed: true });
   const delays = new TimerDelays();

@@ -61,7 +61,7 @@ export function storeMetrics(core: BrokerCore): Metric[] {
     {
       name: 'batonmq_storage_unexpired_files_deleted_total',
       kind: 'counter',
-      help: 'commit log files that a full disk deleted before they expired',
+      help: 'unexpired commit log files that a full disk deleted with cleanFileForciblyEnable=true',
       read: () => [{ labels: LOCAL, value: store.status().unexpiredFilesDeleted }],
     },
     {

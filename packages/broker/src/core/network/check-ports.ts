@@ -1,7 +1,7 @@
 import { brokerAddresses } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import { probePort } from '@batonmq/host/internals';
-import type { BrokerSettings } from '../settings';
+import type { EffectiveSettings } from '../settings';
 import { haOptions } from '../storage/engine-options';
 
 /**
@@ -9,7 +9,7 @@ import { haOptions } from '../storage/engine-options';
  * which would be too late to leave the store unchanged.
  * @throws HostError ADDRESS_IN_USE, NETWORK
  */
-export async function checkPorts({ network }: Pick<Host, 'network'>, config: BrokerSettings): Promise<void> {
+export async function checkPorts({ network }: Pick<Host, 'network'>, config: EffectiveSettings): Promise<void> {
   const { listenPort, fastPort } = brokerAddresses(config);
   const { haBindAddress, haListenPort } = haOptions(config);
   const addresses = [

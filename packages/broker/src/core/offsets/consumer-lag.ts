@@ -24,6 +24,14 @@ export interface ReaderPosition extends GroupQueue {
   readonly queueName: string;
   /** The first unread queue offset; undefined if the group does not read this queue. @throws NotCached */
   readonly offset: () => number | undefined;
+  /** For a group without consumer offsets, while it is offline. */
+  readonly absence?: Absence | undefined;
+}
+
+/** A period in which a group is offline. Its positions move with retention, so they do not show what it has missed. */
+export interface Absence {
+  /** The lowest commit log offset at which it has been found to have an unread message. */
+  unreadFrom: number;
 }
 
 /** What consumer offsets do not show about unordered pops, which move them at the delivery. Only a master knows it. */

@@ -1,8 +1,6 @@
 import { ClassicReplication, ReplicationService, type ReplicaGroup } from '@batonmq/broker-ha';
-import type { MessageStore } from '@batonmq/broker-store';
-import type { BrokerConfig } from '@batonmq/config';
-import type { Host } from '@batonmq/host';
 import type { RemotingClient } from '@batonmq/remoting';
+import type { WithStorage } from '../steps/storage';
 import { haOptions } from '../storage/engine-options';
 
 /**
@@ -10,13 +8,11 @@ import { haOptions } from '../storage/engine-options';
  * @throws HaError HA_ROLE
  */
 export function replicaGroupOf(
-  host: Host,
-  config: BrokerConfig,
-  store: MessageStore,
+  { host, config, ackSettings, store }: Pick<WithStorage, 'host' | 'config' | 'ackSettings' | 'store'>,
   remoting: RemotingClient,
 ): { readonly group: ReplicaGroup; readonly replication: ReplicationService | undefined } {
   if (config.enableControllerMode) {
-    const replication = new ReplicationService(host, haOptions(config), store.log, remoting);
+    const replication = new ReplicationService(host, haOptions(config, ackSettings.isDefault), store.log, remoting);
     return { group: replication, replication };
   }
   const { brokerRole, brokerId, haMasterAddress, enableAutoInSyncReplicas, haMaxGapNotInSync } = config;

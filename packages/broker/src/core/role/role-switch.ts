@@ -154,10 +154,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     if (this.hasWarnedOfLoss || !config.enableControllerMode || config.asyncLearner) return;
     if (durabilityAdvice(config, knownReplicas).length === 0) return;
     this.hasWarnedOfLoss = true;
-    host.log.warn(
-      {},
-      'a failover can lose acknowledged messages: set allAckInSyncStateSet=true, and with three or more replicas also minInSyncReplicas=2',
-    );
+    host.log.warn({}, 'a failover can lose acknowledged messages: set allAckInSyncStateSet=true');
   }
 
   withdrawnChanged(isWithdrawn: boolean): void {

@@ -10,14 +10,16 @@ import { SendHooks } from '../hooks/send-hooks';
 import { Budgets } from '../limits/budgets';
 import { Tenants } from '../limits/tenants';
 import { RuntimeInfo } from '../metrics/runtime-info';
+import type { AckSettings } from '../role/ack-settings';
 import { BrokerRole } from '../role/role';
-import type { BrokerSettings } from '../settings';
+import type { BrokerSettings, EffectiveSettings } from '../settings';
 import { Rates } from '../traffic/rates';
 import { Traffic } from '../traffic/traffic';
 
 /** What a broker is built from. */
 export interface FoundationOptions {
   readonly config: BrokerSettings;
+  readonly ackSettings: AckSettings;
   readonly catalog: RequestCatalog;
   readonly extraKeys: readonly AnySchema[];
   readonly hooks: MessageHooks;
@@ -27,7 +29,8 @@ export interface FoundationOptions {
 export interface Foundation {
   readonly host: Host;
   /** The live configuration, updated in place. Read values on use. */
-  readonly config: BrokerSettings;
+  readonly config: EffectiveSettings;
+  readonly ackSettings: AckSettings;
   /** The keys that the capabilities add to RocketMQ's. */
   readonly extraKeys: readonly AnySchema[];
   /** Returns a live view of a capability's keys, with defaults for those not configured. */
@@ -51,8 +54,8 @@ export interface Foundation {
 }
 
 export function buildFoundation(given: Host, options: FoundationOptions): Foundation {
-  const { catalog, extraKeys, hooks } = options;
-  const config = { ...options.config };
+  const { ackSettings, catalog, extraKeys, hooks } = options;
+  const config = { ...options.config, ...ackSettings.effective };
   const files = config.enableControllerMode ? maskBadSectors(given.files, given.log) : given.files;
   const host = { ...given, files };
 
@@ -64,6 +67,7 @@ export function buildFoundation(given: Host, options: FoundationOptions): Founda
   return {
     host,
     config,
+    ackSettings,
     extraKeys,
     settings: (keys) => addDefaults(config, defaultsOf(keys, host.machine)),
     role: new BrokerRole(),

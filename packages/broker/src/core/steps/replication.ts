@@ -32,7 +32,7 @@ export function addReplication(earlier: WithStorage): WithReplication {
     requestBudget: clientMemoryOf(host).output,
   });
 
-  const { group, replication } = replicaGroupOf(host, config, store, remoting);
+  const { group, replication } = replicaGroupOf(earlier, remoting);
   const internalAddresses = new InternalAddresses({ config, remoting, role, replication });
   const admission = new Admission({ host, store, remoting });
   const rejoinHold = new RejoinHold(config);

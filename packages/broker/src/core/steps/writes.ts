@@ -21,6 +21,7 @@ export function addWrites(earlier: WithMetadata): WithWrites {
   const acks = new AckWaiter({
     canAccept: () => group.canAccept(),
     cutOffReason: () => group.cutOffReason?.(),
+    timeoutReason: () => group.timeoutReason?.(),
     waitForFlush: (endOffset, done) => waitForFlush(earlier, endOffset, done),
     onReplicated: (endOffset, done) => group.onReplicated(endOffset, done),
   });

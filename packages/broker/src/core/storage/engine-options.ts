@@ -9,6 +9,7 @@ import {
   storePaths,
   liveKeys,
   type BrokerConfig,
+  type EffectiveAcks,
 } from '@batonmq/config';
 
 /** Derives the store options from the broker configuration. `ownIp` replaces a host name until it resolves. */
@@ -20,11 +21,12 @@ export function storeOptions(config: BrokerConfig, ownIp: string): StoreOptions 
 
 const { controllerHeartBeatTimeoutMills: DEFAULT_HEARTBEAT_TIMEOUT_MS } = defaultsOf(brokerConfig, anyMachine);
 
-export function haOptions(config: BrokerConfig): HaOptions {
+export function haOptions(config: BrokerConfig & EffectiveAcks, hasDefaultAcks = false): HaOptions {
   const addresses = brokerAddresses(config);
   const paths = storePaths(config);
   const options: HaOptions = {
     ...config,
+    hasDefaultAcks,
     // Timer progress names slots, so a replica with other slots would take pending messages for delivered.
     sharedSettings: `timerPrecisionMs=${config.timerPrecisionMs}, timerRollWindowSlot=${config.timerRollWindowSlot}`,
     haBindAddress: addresses.haBindAddress,

@@ -5,6 +5,7 @@ import type { ConsumerLag } from '../offsets/consumer-lag';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets';
 import type { Queues } from '../read/queues';
 import type { BrokerRole } from '../role/role';
+import { isMarkGroup } from '../space/mark-groups';
 import type { TopicTable } from '../topics/topic-table';
 
 /** Keeps a tick well below a millisecond. */
@@ -84,6 +85,7 @@ export class ExpiredUnread {
     const { offsets, topics } = this.deps;
     for (const { topic, group, queues } of offsets.all(0)) {
       yield;
+      if (isMarkGroup(group)) continue;
       // Compaction removes only messages that later ones have replaced.
       if (topics.get(topic)?.attributes['cleanup.policy'] === 'COMPACTION') continue;
       for (const [queueId, committed] of queues) {

@@ -38,6 +38,8 @@ export interface AckWaiterPorts {
   readonly canAccept: () => 'ok' | 'not-master' | 'not-enough-in-sync';
   /** See `ReplicaGroup.cutOffReason`. */
   readonly cutOffReason?: () => string | undefined;
+  /** See `ReplicaGroup.timeoutReason`. */
+  readonly timeoutReason?: () => string | undefined;
 }
 
 /**
@@ -72,7 +74,7 @@ export class AckWaiter {
     let disk: 'ok' | 'timeout' | 'failed' | undefined;
     let replicas: 'ok' | 'timeout' | 'not-master' | undefined = waitForReplicas ? undefined : 'ok';
     const settle = (): void => {
-      if (disk !== undefined && replicas !== undefined) done(outcomeOf(disk, replicas));
+      if (disk !== undefined && replicas !== undefined) done(this.explained(outcomeOf(disk, replicas)));
     };
     this.ports.waitForFlush(endOffset, (result) => {
       disk = result;
@@ -83,6 +85,11 @@ export class AckWaiter {
       replicas = result;
       settle();
     });
+  }
+
+  private explained(outcome: SendOutcome): SendOutcome {
+    const reason = outcome === SLAVE_TIMEOUT ? this.ports.timeoutReason?.() : undefined;
+    return reason === undefined ? outcome : { ...outcome, remark: `${outcome.remark}: ${reason}` };
   }
 }
 

@@ -7,7 +7,7 @@ import type { BrokerProperties } from './broker-properties';
 import { rejectionOf } from './put-rejection';
 
 export interface InternalProducerDeps {
-  readonly store: Pick<MessageStore, 'put' | 'putDerived'>;
+  readonly store: Pick<MessageStore, 'put' | 'putSettling' | 'putDerived'>;
   readonly acks: AckWaiter;
   readonly putHooks: PutHooks;
   readonly brokerProperties: BrokerProperties;
@@ -32,6 +32,13 @@ export class InternalProducer {
     const { store, brokerProperties } = this.deps;
     const properties = brokerProperties.add(message.properties);
     return this.store({ ...message, properties }, redirection, (placed) => store.put(placed));
+  }
+
+  /** Like `send`, for a message that cancels a stored one. A disk that is too full for sends still takes it. */
+  settle(message: MessageInput, redirection?: Redirection): Promise<Response> {
+    const { store, brokerProperties } = this.deps;
+    const properties = brokerProperties.add(message.properties);
+    return this.store({ ...message, properties }, redirection, (placed) => store.putSettling(placed));
   }
 
   /** Like `send`, for a copy of a stored message. It has the broker's properties, and may exceed `maxMessageSize`. */

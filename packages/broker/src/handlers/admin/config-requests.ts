@@ -14,7 +14,7 @@ const ADDRESS_KEYS = ['brokerIP1', 'listenPort'] as const;
 
 export type ConfigRequestDeps = Pick<
   BrokerCore,
-  'host' | 'requests' | 'extraKeys' | 'config' | 'topics' | 'registration' | 'role' | 'store'
+  'host' | 'requests' | 'extraKeys' | 'config' | 'ackSettings' | 'topics' | 'registration' | 'role' | 'store'
 >;
 
 /**
@@ -22,7 +22,7 @@ export type ConfigRequestDeps = Pick<
  * @source AdminBrokerProcessor.updateBrokerConfig
  */
 export function routeConfigRequests(deps: ConfigRequestDeps): void {
-  const { host, requests, config, topics, registration, role } = deps;
+  const { host, requests, config, ackSettings, topics, registration, role } = deps;
   const live = new LiveConfig<BrokerSettings>(host, {
     schemas: [brokerConfig, remotingServerConfig, ...deps.extraKeys],
     values: config,
@@ -31,6 +31,7 @@ export function routeConfigRequests(deps: ConfigRequestDeps): void {
     check: (values) => {
       if (values.namesrvAddr !== config.namesrvAddr) checkNameServers(values.namesrvAddr);
     },
+    dependent: ackSettings,
     blackList: ['configBlackList', 'brokerConfigPath', 'rocketmqHome', ...splitItems(config.configBlackList)],
   });
   const version = (): { version: string } => ({ version: writeJson(topics.dataVersion).toString('utf8') });

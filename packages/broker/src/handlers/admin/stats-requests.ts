@@ -3,6 +3,7 @@ import { Requests, originalTopic, type QueueBacklog } from '@batonmq/protocol';
 import type { OwnTrend } from '../../core/symptoms/consumer-waits';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
+import { isMarkGroup } from '../../core/space/mark-groups';
 import { Backlogs } from '../../core/offsets/backlogs';
 
 export type StatsRequestDeps = Pick<
@@ -173,7 +174,8 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
     const proxied = [...popSubscriptions.reportedGroups()].filter((group) =>
       popSubscriptions.reportedTopics(group).includes(topic),
     );
-    return reply({}, { groupList: [...new Set([...online, ...proxied, ...offsets.groupsOf(topic)])] });
+    const committed = offsets.groupsOf(topic).filter((group) => !isMarkGroup(group));
+    return reply({}, { groupList: [...new Set([...online, ...proxied, ...committed])] });
   });
 
   router.handle(Requests.QueryTopicsByConsumer, ({ header: { group }, reply }) => {

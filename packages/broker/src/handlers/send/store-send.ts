@@ -1,7 +1,7 @@
 import { lmqNamesOf } from '@batonmq/auth';
-import type { PutResult } from '@batonmq/broker-store';
+import type { MessageInput, PutResult } from '@batonmq/broker-store';
 import { isImplicitLmq } from '@batonmq/broker-store/internals';
-import { propertyOf, withProperty, countBatch } from '@batonmq/message';
+import { RETRY_PREFIX, propertyOf, withProperty, countBatch } from '@batonmq/message';
 import { ResponseCode, type ExtFields, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { INNER_BATCH_FLAGS } from '../../core/records/client-batch';
@@ -9,6 +9,7 @@ import { offsetIdOf } from '../../core/records/offset-id';
 import { rejectionOf } from '../../core/write/put-rejection';
 import { findEarlierAttempt } from '../../core/write/send-id';
 import type { Placement } from './place-send';
+import type { Target } from './validate-send';
 
 export type StoreDeps = Pick<
   BrokerCore,
@@ -38,7 +39,7 @@ export function storeSend(deps: StoreDeps, request: RemotingCommand, placement: 
   if (deps.config.enableLmq && deps.tenants.hasAccessControl) chargeLmqs(deps, request, placement);
   switch (placement.kind) {
     case 'plain':
-      return completePut(deps, placement, deps.store.put(placement.input));
+      return completePut(deps, placement, putOne(deps, placement.target, placement.input));
     case 'batch':
       return completePut(deps, placement, deps.store.putBatch(placement.input));
     case 'redirected':
@@ -77,9 +78,17 @@ function chargeLmqs({ config, limits }: StoreDeps, request: RemotingCommand, { k
   limits.of(request).lmqs(names, dueInMs);
 }
 
+/** Some consumers send a failed message to their retry topic, and cannot go on until it is stored. */
+function putOne({ store }: StoreDeps, target: Target, input: MessageInput): PutResult {
+  const isRetry = target.deadLetterGroup !== undefined || target.topic.startsWith(RETRY_PREFIX);
+  return isRetry ? store.putSettling(input) : store.put(input);
+}
+
 function storeRedirected(deps: StoreDeps, request: RemotingCommand, placement: Placement): StoredSend | Response {
-  const { putHooks, budgets, store } = deps;
-  const result = putHooks.storeCharged(placement.input, budgets.payerOf(request), (input) => store.put(input));
+  const { putHooks, budgets } = deps;
+  const result = putHooks.storeCharged(placement.input, budgets.payerOf(request), (input) =>
+    putOne(deps, placement.target, input),
+  );
   return completePut(deps, placement, result, putHooks.responseFieldsFor(placement.input));
 }
 

@@ -1,25 +1,31 @@
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
 import { NotCached } from '@batonmq/broker-store/internals';
-import { decodeMessage, propertyOf, TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
+import { decodeMessage, numberOf, propertyOf, TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
 import { recordsOf } from '../read/pop-accumulator';
-import type { CheckPoint } from '../records/check-point';
+import { reviveTime, type CheckPoint } from '../records/check-point';
 import { decodeReviveRecord } from '../records/revive-message';
 
 const READ_RECORDS = 256;
 const READ_BYTES = 1 << 20;
+
+/** When a checkpoint was written, as a commit log offset, and by when it leaves the timer topic, in epoch ms. */
+export interface CheckpointTimes {
+  readonly writtenAt: number;
+  readonly dueMs: number;
+}
 
 /** Finds the oldest commit log file that the pending checkpoints in one queue refer to. Reads each record once. */
 export class CheckpointScanner {
   /** How many batches were read and checkpoints looked up. No later attempt repeats them. */
   finishedSteps = 0;
   private position = 0;
-  /** A sliding minimum: both members ascend, so there is at most one entry per commit log file. */
-  private needs: { readonly writtenAt: number; readonly fileStart: number }[] = [];
+  /** By the start of a commit log file: the latest times of the checkpoints that refer to it. */
+  private readonly needs = new Map<number, CheckpointTimes>();
   /**
    * The checkpoints of the last batch whose messages have not been looked up yet. They are kept when a load interrupts
    * the lookups: a batch that started over each time would never end if the page cache cannot hold all that it needs.
    */
-  private unresolved: { readonly writtenAt: number; readonly point: CheckPoint }[] = [];
+  private unresolved: (CheckpointTimes & { readonly point: CheckPoint })[] = [];
 
   constructor(
     private readonly store: MessageStore,
@@ -30,15 +36,20 @@ export class CheckpointScanner {
 
   /** Commit log offset; Infinity if nothing is needed. Complete once `read` has returned true. */
   get needed(): number {
-    return this.needs[0]?.fileStart ?? Infinity;
+    return [...this.needs.keys()].reduce((a, b) => Math.min(a, b), Infinity);
   }
 
   /** Skips the checkpoints below a commit log offset. */
   skipTo(logOffset: number): void {
     const { store, topic, queueId } = this;
-    this.needs = this.needs.filter(({ writtenAt }) => writtenAt >= logOffset);
+    this.forget(({ writtenAt }) => writtenAt < logOffset);
     this.unresolved = this.unresolved.filter(({ writtenAt }) => writtenAt >= logOffset);
     this.position = Math.max(this.position, store.queueOffsetAt(topic, queueId, logOffset));
+  }
+
+  /** Forgets the files whose checkpoints have all left this queue. */
+  forget(haveLeft: (latest: CheckpointTimes) => boolean): void {
+    for (const [fileStart, latest] of this.needs) if (haveLeft(latest)) this.needs.delete(fileStart);
   }
 
   /** Reads one batch, or continues an interrupted one. @returns whether the end of the queue was reached */
@@ -58,7 +69,10 @@ export class CheckpointScanner {
     );
     for (const message of messages) {
       const point = this.checkpointIn(message);
-      if (point !== undefined) this.unresolved.push({ writtenAt: message.physicalOffset, point });
+      if (point === undefined) continue;
+      const { physicalOffset: writtenAt, storeTimestamp, properties } = message;
+      const dueMs = Math.max(reviveTime(point), storeTimestamp, numberOf(properties, 'TIMER_OUT_MS') ?? 0);
+      this.unresolved.push({ writtenAt, dueMs, point });
     }
     this.position = Math.max(this.position + 1, found.nextBeginOffset);
     this.finishedSteps++;
@@ -74,7 +88,7 @@ export class CheckpointScanner {
     const { unresolved } = this;
     try {
       for (let first = unresolved[0]; first !== undefined; first = unresolved[0]) {
-        this.add(first.writtenAt, this.neededBy(first.point));
+        this.add(first, this.neededBy(first.point));
         unresolved.shift();
         this.finishedSteps++;
       }
@@ -94,11 +108,10 @@ export class CheckpointScanner {
     return first === undefined ? Infinity : store.logOffsetOf(point.topic, point.queueId, first);
   }
 
-  private add(writtenAt: number, logOffset: number): void {
+  private add({ writtenAt, dueMs }: CheckpointTimes, logOffset: number): void {
     const { store, needs } = this;
     if (logOffset === Infinity) return;
     const fileStart = logOffset - (logOffset % store.log.fileSize);
-    while ((needs.at(-1)?.fileStart ?? -1) >= fileStart) needs.pop();
-    needs.push({ writtenAt, fileStart });
+    needs.set(fileStart, { writtenAt, dueMs: Math.max(dueMs, needs.get(fileStart)?.dueMs ?? 0) });
   }
 }

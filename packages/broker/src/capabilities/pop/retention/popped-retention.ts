@@ -9,6 +9,8 @@ import { CheckpointScanner } from './checkpoint-scanner';
 
 /** Batches per queue that are read in one tick. */
 const BATCHES_PER_TICK = 8;
+/** More than the slot of a timer message can lie behind its time. */
+const SLOT_MARGIN_MS = 5000;
 
 /**
  * Keeps popped messages in the commit log until their checkpoint is processed or their FIFO lock is released.
@@ -80,7 +82,12 @@ export class PoppedRetention implements LongLivedState {
     const { store, topics } = this.deps;
     const { reviveTopic } = this.service;
     this.timed ??= new CheckpointScanner(store, TIMER_TOPIC, 0, reviveTopic);
-    this.timed.skipTo(this.core.pendingTimers.oldestOffset());
+    const { pendingTimers } = this.core;
+    this.timed.skipTo(pendingTimers.oldestOffset());
+    // Otherwise one long timer would keep the messages of all later checkpoints, and could not be moved itself.
+    this.timed.forget(
+      ({ writtenAt, dueMs }) => (pendingTimers.earliestSlotMs(writtenAt + 1) ?? -Infinity) > dueMs + SLOT_MARGIN_MS,
+    );
     for (let queueId = this.delivered.length; queueId < (topics.get(reviveTopic)?.readQueueNums ?? 0); queueId++) {
       this.delivered.push(new CheckpointScanner(store, reviveTopic, queueId, reviveTopic));
     }

@@ -6,6 +6,7 @@ import { countedTopic, topicKey, type TopicKey } from '../counted-topic';
 import { ALL_SLOTS, doneBelow, isBegun, type TimerProgress } from '../timer-progress';
 import { assignSlot, isAtWindowEnd, slotTime, type SlotAssignment, type WheelShape } from './slot-assignment';
 import { SlotReader, type SlotPart } from './slot-reader';
+import { SlotTrimming } from './slot-trimming';
 import { TimerLog } from './timer-log';
 import { NODE_BIT, changeOf, hashOf, isMarker, sumOf, type TimerNode } from './timer-node';
 import { TimerWheel, type Slot } from './timer-wheel';
@@ -61,6 +62,9 @@ export class TimerStore {
   readonly counts = new ChurnMap<TopicKey, number>();
   /** The nodes of dropped slots that `counts` still includes. */
   private dropped: SlotPart[] = [];
+  /** All nodes below this commit log offset are done. Only an early roll leaves such nodes in their slots. */
+  private allDoneBelow = 0;
+  private trimming: SlotTrimming | undefined;
   private syncedEnd = 0;
 
   constructor(
@@ -159,6 +163,36 @@ export class TimerStore {
     for (const slot of done) this.wheel.drop(slot);
   }
 
+  /** Call with each progress, also after `restore`. */
+  noteProgress(progress: TimerProgress | undefined): void {
+    this.allDoneBelow = doneBelow(progress, ALL_SLOTS - 1);
+  }
+
+  /** Whether slots have nodes that an early roll has replaced. */
+  get needsTrimming(): boolean {
+    return (this.wheel.oldest?.firstPhy ?? Infinity) < this.allDoneBelow;
+  }
+
+  /**
+   * Does a part of the removal of those nodes. `subtractDropped` then updates the counts.
+   * @throws StoreError STORE_CORRUPT; NotCached
+   */
+  trimSome(): void {
+    const { wheel, allDoneBelow } = this;
+    this.trimming ??= new SlotTrimming(
+      wheel.slots.filter(({ firstPhy }) => firstPhy < allDoneBelow),
+      allDoneBelow,
+      this,
+    );
+    if (!this.trimming.step()) return;
+    for (const { removed } of wheel.cut(this.trimming.cuts)) this.dropped.push(removed);
+    this.trimming = undefined;
+  }
+
+  isLive(slot: Slot): boolean {
+    return this.wheel.slot(slot.timeMs) === slot;
+  }
+
   get hasDropped(): boolean {
     return this.dropped.length > 0;
   }
@@ -247,5 +281,6 @@ export class TimerStore {
     this.wheel.clear();
     this.counts.clear();
     this.dropped = [];
+    this.trimming = undefined;
   }
 }

@@ -1,7 +1,7 @@
 import type { Steps } from '@batonmq/host/internals';
 import { writeInt64 } from '@batonmq/message';
 import type { WheelShape } from './slot-assignment';
-import { changeOf, hashOf, sumOf, type TimerNode } from './timer-node';
+import { changeOf, differenceOf, hashOf, sumOf, type TimerNode } from './timer-node';
 
 /**
  * A slot in the wheel file. `tick` is the slot time divided by the precision; a slot with a different tick is stale.
@@ -17,15 +17,25 @@ export const SLOT_BYTES = 32;
 export interface Slot {
   readonly timeMs: number;
   /** Positions in the timer log. */
-  readonly first: number;
+  first: number;
   last: number;
   /** Commit log offsets of those two nodes. */
-  readonly firstPhy: number;
+  firstPhy: number;
   lastPhy: number;
   /** Messages minus delete markers. */
   count: number;
   /** The sum of `hashOf` over the nodes. */
   hash: number;
+}
+
+/** Removes the oldest nodes of a slot. */
+export interface SlotCut {
+  readonly slot: Slot;
+  readonly removed: Readonly<Pick<Slot, 'timeMs' | 'first' | 'last' | 'hash'>>;
+  /** What the removed nodes have added to the slot's count. */
+  readonly removedCount: number;
+  /** The oldest node that stays; undefined if the slot had no other nodes when it was read. */
+  readonly kept: Readonly<Pick<Slot, 'first' | 'firstPhy'>> | undefined;
 }
 
 const PACKED_BYTES = 56;
@@ -42,7 +52,7 @@ export interface WheelPage {
 /** The slots with pending messages, in memory. Pure. */
 export class TimerWheel {
   /** In the order of `first`. */
-  private readonly live = new Map<number, Slot>();
+  private live = new Map<number, Slot>();
   /** In the order of `timeMs`. */
   private byTime: Slot[] = [];
   /** The numbers of the pages that the wheel file may lack. */
@@ -102,6 +112,28 @@ export class TimerWheel {
 
   drop({ timeMs }: Slot): void {
     if (this.live.delete(timeMs)) this.byTime.splice(this.indexOf(timeMs), 1);
+  }
+
+  /**
+   * Makes all cuts at once, so that `oldest` is right at any time.
+   * @returns those that were made; the slots of the others have changed too much since they were read
+   */
+  cut(cuts: readonly SlotCut[]): SlotCut[] {
+    const valid = cuts.filter(
+      ({ slot, kept, removed }) =>
+        this.live.get(slot.timeMs) === slot && (kept !== undefined || slot.last === removed.last),
+    );
+    for (const { slot, kept, removed, removedCount } of valid) {
+      if (kept === undefined) {
+        this.live.delete(slot.timeMs);
+        continue;
+      }
+      Object.assign(slot, kept, { count: slot.count - removedCount, hash: differenceOf(slot.hash, removed.hash) });
+      this.changed.add(this.pageOf(slot.timeMs));
+    }
+    this.byTime = this.byTime.filter(({ timeMs }) => this.live.has(timeMs));
+    this.live = new Map([...this.live].sort(([, a], [, b]) => a.first - b.first));
+    return valid;
   }
 
   clear(): void {

@@ -1,0 +1,121 @@
+import type { StoredMessage } from '@batonmq/message';
+import type { EarlyReader } from '../../core/storage/timer-sources';
+import type { Now } from '../../state/state-machine';
+import type { SlotReader } from './files/slot-reader';
+import { isMarker } from './files/timer-node';
+import type { TimerStore } from './files/timer-store';
+import type { Slot } from './files/timer-wheel';
+import type { TimerOutput } from './timer-output';
+import { ALL_SLOTS, doneBelow, withRange, type TimerProgress } from './timer-progress';
+
+const NODES_PER_STEP = 2000;
+const MESSAGES_PER_STEP = 64;
+/** They are listed in memory. More are not worth moving. */
+const MAX_MESSAGES = 100_000;
+
+interface PendingNode {
+  readonly phy: number;
+  readonly size: number;
+  readonly slotMs: number;
+  readonly isMarker: boolean;
+}
+
+/**
+ * Rolls the pending messages and delete markers below a commit log offset, so that a filling disk can delete that part
+ * of the log. Their copies wait for the same due time.
+ *
+ * They are rolled in the order of the log, so the progress is a single range for all slots. It must not run while a
+ * slot is being delivered: a copy would miss that round, and its delete marker would not.
+ */
+export class EarlyRoll {
+  state: 'listing' | 'rolling' | 'done' | 'failed' = 'listing';
+  /** The slots that are not listed yet. The last one is being read. */
+  private readonly slots: Slot[];
+  private reader: SlotReader | undefined;
+  /** Newest first, once they are listed. */
+  private readonly nodes: PendingNode[] = [];
+  private bytes = 0;
+
+  /** The wheel must have all records below `below`, and must not need trimming. */
+  constructor(
+    private readonly timers: TimerStore,
+    private readonly output: TimerOutput,
+    private readonly readers: readonly EarlyReader[],
+    private readonly below: number,
+    private readonly maxBytes: number,
+  ) {
+    this.slots = timers.wheel.slots.filter(({ firstPhy }) => firstPhy < below);
+  }
+
+  get isOver(): boolean {
+    return this.state === 'done' || this.state === 'failed';
+  }
+
+  /** @param leader its progress is advanced, also if a load interrupts the step @throws NotCached; StoreError */
+  step(leader: { progress: TimerProgress | undefined }, now: Now): void {
+    if (this.state === 'listing') this.listSome(leader.progress);
+    else this.rollSome(leader, now);
+  }
+
+  private listSome(progress: TimerProgress | undefined): void {
+    const { slots, nodes, timers, below } = this;
+    let budget = NODES_PER_STEP;
+    for (let slot = slots.at(-1); slot !== undefined && budget > 0; slot = slots.at(-1)) {
+      // The list of a slot that has been delivered meanwhile may be deleted.
+      const isLive = timers.isLive(slot);
+      this.reader ??= timers.readSlot(slot);
+      const isListed =
+        !isLive ||
+        this.reader.read((view) => {
+          budget--;
+          const node = { phy: view.phy, size: view.size, slotMs: view.slotMs, isMarker: isMarker(view) };
+          if (node.phy >= below || !isPending(progress, node)) return;
+          nodes.push(node);
+          this.bytes += node.size;
+        }, budget);
+      if (!isListed) break;
+      slots.pop();
+      this.reader = undefined;
+    }
+
+    if (this.bytes > this.maxBytes || nodes.length > MAX_MESSAGES) {
+      this.state = 'failed';
+    } else if (slots.length === 0) {
+      nodes.sort((a, b) => b.phy - a.phy);
+      this.state = 'rolling';
+    }
+  }
+
+  private rollSome(leader: { progress: TimerProgress | undefined }, now: Now): void {
+    const { nodes, output, below } = this;
+    const tests = this.readers.map((reader) => reader.finishedBelow(below, now.wallMs));
+    const isFinished = (message: StoredMessage): boolean => tests.some((test) => test?.(message));
+    if (tests.includes(undefined)) this.state = 'failed';
+
+    for (let count = 0; !this.isOver && count < MESSAGES_PER_STEP && output.hasBudget; count++) {
+      const node = nodes.at(-1);
+      if (node === undefined) {
+        leader.progress = withRange(leader.progress, [ALL_SLOTS, below]);
+        this.state = 'done';
+      } else if (!isPending(leader.progress, node)) {
+        // Its slot has been delivered meanwhile, or it is the second node of a message that is linked twice.
+        nodes.pop();
+      } else if (this.roll(node, isFinished)) {
+        leader.progress = withRange(leader.progress, [ALL_SLOTS, node.phy + 1]);
+        nodes.pop();
+      } else {
+        this.state = 'failed';
+      }
+    }
+  }
+
+  /** @returns false if the message must stay where it is */
+  private roll({ phy, size, slotMs }: PendingNode, isFinished: (message: StoredMessage) => boolean): boolean {
+    const message = this.output.message({ phy, size, roll: true }, slotMs);
+    if (message === 'damaged') return false;
+    return message === undefined || isFinished(message) || this.output.rollEarly(message) === 'stored';
+  }
+}
+
+const isPending = (progress: TimerProgress | undefined, node: PendingNode): boolean =>
+  node.phy >= doneBelow(progress, node.slotMs, node.isMarker);

@@ -1,0 +1,134 @@
+import { yieldToEventLoop } from '@batonmq/host/internals';
+import { numberOf, withProperty, type StoredMessage } from '@batonmq/message';
+import { TOOLS_GROUP } from '@batonmq/protocol';
+import { ResponseCode } from '@batonmq/remoting';
+import { readQueue } from '../../state/log-reader';
+import type { BrokerCore } from '../core';
+import type { ReaderPosition } from '../offsets/consumer-lag';
+import { deadLetterPositions } from '../offsets/reader-positions';
+import { contentOf } from '../records/content-of';
+import { originMarkOf } from '../records/record-marks';
+import { NOTHING_OWED, older, owedTo, type Owed } from './owed';
+
+/** The property of a copy that has the store time of the original letter, so that copies do not outlive it. */
+const FIRST_STORED = 'batondeadsince';
+const HOUR_MS = 3_600_000;
+
+/** The waiting letters of one queue, from queue offset `first` up to, but not including, `end`. */
+interface Letters {
+  readonly position: ReaderPosition;
+  readonly first: number;
+  readonly end: number;
+}
+
+/** Appends waiting dead letters to their queue again, so that the log file with the originals can be deleted. */
+export class DeadLetterMover {
+  /** The last set of letters that was too large, so that it is not read again in each cleaning pass. */
+  private refused = '';
+
+  constructor(private readonly core: BrokerCore) {}
+
+  /** The oldest waiting letter. @throws StoreError STORE_STOPPED; HostError */
+  async findOldest(): Promise<Owed> {
+    const { store, queues } = this.core;
+    let oldest = NOTHING_OWED;
+    if (queues.hasArchive) return oldest;
+    await store.reads.forEach(this.positions(), (position) => {
+      const offset = store.logOffsetOf(position.topic, position.queueId, position.offset() ?? 0);
+      oldest = older(oldest, owedTo(offset, 'dead-letters', position));
+    });
+    return oldest;
+  }
+
+  /**
+   * Moves the waiting letters below a commit log offset, unless they are larger than `maxBytes` together.
+   * @returns whether none is left there
+   * @throws StoreError STORE_STOPPED; HostError
+   */
+  async moveBelow(logOffset: number, maxBytes: number): Promise<boolean> {
+    const { store } = this.core;
+    const all: Letters[] = [];
+    await store.reads.forEach(this.positions(), (position) => {
+      const { topic, queueId } = position;
+      const first = Math.max(position.offset() ?? 0, store.minOffsetInQueue(topic, queueId));
+      const end = store.queueOffsetAt(topic, queueId, logOffset);
+      if (first < end) all.push({ position, first, end });
+    });
+
+    const summary = `${logOffset} ${all.reduce((count, { first, end }) => count + end - first, 0)}`;
+    if (summary === this.refused) return false;
+    if (await this.exceed(all, maxBytes)) {
+      this.refused = summary;
+      return false;
+    }
+    for (const letters of all) if (!(await this.move(letters))) return false;
+    return true;
+  }
+
+  private *positions(): Generator<ReaderPosition> {
+    const { store } = this.core;
+    for (const position of deadLetterPositions(this.core)) {
+      const { topic, queueId } = position;
+      if (store.maxOffsetInQueue(topic, queueId) > store.minOffsetInQueue(topic, queueId)) yield position;
+    }
+  }
+
+  private async exceed(all: readonly Letters[], maxBytes: number): Promise<boolean> {
+    let bytes = 0;
+    for (const letters of all) {
+      for await (const { records } of this.read(letters)) {
+        for (const { totalSize } of records) bytes += totalSize;
+        if (bytes > maxBytes) return true;
+      }
+    }
+    return false;
+  }
+
+  /** A copy is as safe as a send before its original counts as handled, so a failover can only repeat a letter. */
+  private async move(letters: Letters): Promise<boolean> {
+    const { offsets, topics, role } = this.core;
+    const { topic, queueId } = letters.position;
+    const deletedAt = topics.deletedAt(topic);
+    const isSameTopic = (): boolean => topics.get(topic) !== undefined && topics.deletedAt(topic) === deletedAt;
+    let movedBelow = letters.first;
+    for await (const { records, next } of this.read(letters)) {
+      if (!isSameTopic()) return false;
+      const stored = await Promise.all(records.map((letter) => this.append(letter)));
+      if (stored.includes(false) || !isSameTopic() || !role.isMaster) return false;
+      movedBelow = next;
+      offsets.commit(topic, TOOLS_GROUP, queueId, Math.max(next, offsets.query(topic, TOOLS_GROUP, queueId) ?? 0));
+    }
+    return movedBelow >= letters.end;
+  }
+
+  /** @returns whether the letter is stored again, or has expired */
+  private async append(letter: StoredMessage): Promise<boolean> {
+    const { store, config, internalProducer } = this.core;
+    const { topic, queueId, sysFlag, properties, storeTimestamp } = letter;
+    // The client that failed to process the message can have set the property too.
+    const isCopy = letter.preparedTransactionOffset > 0;
+    const firstMs = (isCopy ? numberOf(properties, FIRST_STORED) : undefined) ?? storeTimestamp;
+    if (firstMs < store.expiryClock.nowMs() - config.fileReservedTime * HOUR_MS) return true;
+
+    const copy = { ...contentOf(letter), topic, queueId, sysFlag, preparedTransactionOffset: originMarkOf(letter) };
+    let { code } = await internalProducer.put({ ...copy, properties: withProperty(properties, FIRST_STORED, firstMs) });
+    // The properties may have no room for the time.
+    if (code === ResponseCode.MESSAGE_ILLEGAL) ({ code } = await internalProducer.put(copy));
+    return code === ResponseCode.SUCCESS;
+  }
+
+  /** Ends early at a damaged letter. */
+  private async *read({ position, first, end }: Letters): AsyncGenerator<ReturnType<typeof readQueue>> {
+    const { store, host } = this.core;
+    for (let offset = first; offset < end;) {
+      const from = offset;
+      const found = await store.reads.complete(() =>
+        readQueue(store, position.topic, position.queueId, from, end - from),
+      );
+      if (found.next <= from) return;
+      yield found;
+      offset = found.next;
+      await yieldToEventLoop(host.timers);
+    }
+  }
+}

@@ -1,0 +1,43 @@
+import { brokerAddresses } from '@batonmq/config';
+import { shellWord } from '@batonmq/host/internals';
+import { RELEASE_COMMANDS, type SpaceHolder } from '@batonmq/protocol';
+import type { BrokerSettings } from '../settings';
+
+/** The command that gives up the holder's messages, for a POSIX shell. */
+export function releaseCommand(config: BrokerSettings, holder: SpaceHolder): string {
+  const values: Record<string, string> = { ...holder, cluster: config.brokerClusterName };
+  const fill = (word: string): string => word.replace(/\{(\w+)\}/, (_, name: string) => values[name] ?? '');
+  return ['mqadmin', ...RELEASE_COMMANDS[holder.kind].split(' ').map(fill).map(shellWord)].join(' ');
+}
+
+function describe({ kind, group, topic, work }: SpaceHolder): string {
+  switch (kind) {
+    case 'group':
+    case 'lite-group':
+      return `the group ${group} has not read the oldest messages of ${topic}; let it catch up`;
+    case 'topic':
+      return `no group has read the oldest messages of ${topic}; consume them`;
+    case 'dead-letters':
+      return `the dead letters of the group ${group} hold the oldest file; redrive them`;
+    case 'pending':
+      return `pending ${work} hold the oldest file; wait for them`;
+    default:
+      return kind satisfies never;
+  }
+}
+
+/** Tells a producer why a full disk stays full, and what an operator can do. */
+export function explainFullDisk(config: BrokerSettings, holder: SpaceHolder | undefined): string {
+  if (config.cleanFileForciblyEnable === false) {
+    const { address } = brokerAddresses(config);
+    return `unexpired files are kept; free space, or shorten fileReservedTime and run mqadmin deleteExpiredCommitLog -b ${address}`;
+  }
+  if (holder === undefined) return 'no log file can be deleted now; free space on the volume, and run mqadmin doctor';
+  // The holder may belong to another user.
+  if (config.authorizationEnabled || config.aclEnable) {
+    return 'unconsumed messages hold the oldest file; mqadmin doctor names them, and the command that gives them up';
+  }
+  const givenUp =
+    holder.kind === 'pending' ? 'up the unread messages on all full disks, until you unset that key,' : 'them up';
+  return `${describe(holder)}, free space, or give ${givenUp} with: ${releaseCommand(config, holder)}`;
+}

@@ -1,0 +1,53 @@
+import type { Scope } from '@batonmq/host';
+import { Requests, decodeSpaceHolder } from '@batonmq/protocol';
+import { ResponseCode, decodeReply } from '@batonmq/remoting';
+import type { BrokerCore } from '../core';
+import type { Owed } from './owed';
+
+/** The master examines every backlog, and may move records. */
+const TIMEOUT_MS = 30_000;
+/** Longer than two copies of the offsets take. A slave that needs more is not in sync, and copies them before it is. */
+const OFFSETS_WAIT_MS = 5000;
+
+/** Asks the master what is owed, because only it knows the members of groups and the positions of lite groups. */
+export class SlaveRelease {
+  private offsetsCopied = (): void => {};
+
+  constructor(private readonly core: BrokerCore) {
+    core.metadataSync.onOffsetsCopied(() => this.offsetsCopied());
+  }
+
+  /** @param scope ends the wait for the offsets @throws RemotingError, RequestRejected */
+  async run(master: string, wantedOffset: number, scope: Scope): Promise<Owed> {
+    const { remoting } = this.core;
+    const response = await remoting.invoke(master, Requests.ReleaseLog.request({ wantedOffset }), TIMEOUT_MS);
+    if (response.code === ResponseCode.REQUEST_CODE_NOT_SUPPORTED) return this.keepWhatItHas(master);
+
+    const { owedFrom, holder } = decodeReply(Requests.ReleaseLog, response).body;
+    if (Math.min(owedFrom, wantedOffset) > this.core.store.log.minOffset()) await this.whenOffsetsAreCurrent(scope);
+    return { offset: owedFrom, holder: decodeSpaceHolder(holder) };
+  }
+
+  /** RocketMQ does not tell what is unread, and deletes by its own rule. */
+  private async keepWhatItHas(master: string): Promise<Owed> {
+    const request = Requests.GetBrokerRuntimeInfo.request({});
+    const response = await this.core.remoting.invoke(master, request, TIMEOUT_MS);
+    const { table } = decodeReply(Requests.GetBrokerRuntimeInfo, response).body;
+    return { offset: Number(table['commitLogMinOffset']) || 0 };
+  }
+
+  /**
+   * After a failover, an offset from before the master's response would look as if its group had let messages expire.
+   * A copy also waits for the log, and so for the records that the master has moved. The first may be too early.
+   */
+  private whenOffsetsAreCurrent(scope: Scope): Promise<void> {
+    const waiting = scope.child('waiting for the consumer offsets');
+    let copies = 0;
+    this.offsetsCopied = () => {
+      copies += 1;
+      if (copies === 2) waiting.end();
+    };
+    waiting.timers.after(OFFSETS_WAIT_MS, () => waiting.end());
+    return new Promise((resolve) => void waiting.onEnd(() => resolve()));
+  }
+}

@@ -111,7 +111,7 @@ function reportOf({ specifier, config }) {
 }
 
 const STABLE = stableExports();
-/** Stable only as a value to pass on, so its members may name any type (docs/operations/upgrade.md). */
+/** Stable only as a value to pass on, so its members may name any type (docs/operations/stability.md). */
 const OPAQUE = 'Capability';
 
 /** The reports of a package's entry points, by its directory. A report takes long, so each is made on demand. */
@@ -182,7 +182,7 @@ function fail(message) {
   process.exitCode = 1;
 }
 
-/** Reports what keeps a package from fulfilling the promise of docs/operations/upgrade.md. */
+/** Reports what keeps a package from fulfilling the promise of docs/operations/stability.md. */
 function checkStableExports(directory) {
   const names = STABLE.get(basename(directory));
   if (names === undefined) return;

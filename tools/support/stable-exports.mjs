@@ -3,14 +3,14 @@ import { readFileSync } from 'node:fs';
 const namesIn = (cell) => [...cell.matchAll(/`([\w-]+)`/g)].map(([, name]) => name);
 
 /**
- * Reads the table in docs/operations/upgrade.md, which is the only definition of the stable API.
+ * Reads the table in docs/operations/stability.md, which is the only definition of the stable API.
  * @returns {Map<string, 'all' | string[]>} the stable exports, by the folder of their package
  */
 export function stableExports() {
-  const page = readFileSync(new URL('../../docs/operations/upgrade.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../docs/operations/stability.md', import.meta.url), 'utf8');
   const table = /^\| Packages +\| Stable exports .*(?:\r?\n\|.*)+/m.exec(page);
   if (table === null) {
-    throw new Error('expected a table with the column "Stable exports" in docs/operations/upgrade.md');
+    throw new Error('expected a table with the column "Stable exports" in docs/operations/stability.md');
   }
 
   const stable = new Map();

@@ -45,6 +45,8 @@ export const english = {
       'operations/console': 'Web console',
       'operations/troubleshooting': 'Troubleshooting',
       'operations/upgrade': 'Upgrade and rollback',
+      'operations/stability': 'What is stable',
+      'operations/rocketmq-stores': 'Stores and RocketMQ',
     }),
     group('Evaluate BatonMQ', {
       'evaluation/index': 'Compared with RocketMQ',
@@ -106,6 +108,8 @@ export const chinese = {
       'operations/monitoring': '监控（英文）',
       'zh/operations/troubleshooting': '故障排查',
       'zh/operations/upgrade': '滚动升级与回滚',
+      'zh/operations/stability': '稳定性承诺',
+      'zh/operations/rocketmq-stores': '与 RocketMQ 互换存储',
     }),
     group('选型评估', {
       'zh/evaluation/index': '与 RocketMQ 的对比',

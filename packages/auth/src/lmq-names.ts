@@ -1,6 +1,6 @@
 import { sendRequests, replyRequests, variantOf } from '@batonmq/protocol';
 import type { RemotingCommand } from '@batonmq/remoting';
-import { PROPERTY, RETRY_PREFIX, LMQ_PREFIX } from '@batonmq/message';
+import { PROPERTY, RETRY_PREFIX, LMQ_PREFIX, listedLmqNames } from '@batonmq/message';
 
 const WITH_PROPERTIES = [...sendRequests, ...replyRequests];
 const KEY = `${PROPERTY.lmqNames}\u0001`;
@@ -12,9 +12,5 @@ export function lmqNamesOf(request: RemotingCommand): string[] | undefined {
   const properties = fields.field(request, 'properties');
   // A message sent back for retry still has the property but is not dispatched to the LMQs again.
   if (!properties?.includes(KEY) || fields.field(request, 'topic')?.startsWith(RETRY_PREFIX)) return undefined;
-  // Check every occurrence of the property: immediate delivery uses the first, delayed delivery the last.
-  return properties
-    .split('\u0002')
-    .flatMap((pair) => (pair.startsWith(KEY) ? pair.slice(KEY.length).split(',') : []))
-    .filter((name) => name.startsWith(LMQ_PREFIX));
+  return listedLmqNames(properties).filter((name) => name.startsWith(LMQ_PREFIX));
 }

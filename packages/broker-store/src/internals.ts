@@ -11,7 +11,7 @@ export { messagesIn } from './format/message-count';
 export { CLOCK_AT_PUT, CLOCK_TOLERANCE_MS, putTime } from './format/put-time';
 export { systemMarkOf } from './format/system-mark';
 export type { InheritedDeletion } from './inherited/inheritance';
-export { isImplicitLmq, isLmqTopic } from './lmq/lmq-name';
+export { isImplicitLmq, isLmqName, isLmqTopic } from './lmq/lmq-name';
 export { OpenFiles } from './open-files';
 export type { QueueEnd } from './queue/queue-ends';
 export { TopicDirectories } from './queue/topic-directories';

@@ -26,6 +26,7 @@ import { routeOffsetRequests } from './handlers/offset-requests';
 import { PullProcessor } from './handlers/pull/pull-processor';
 import { routeQueueEndRequests } from './handlers/queue-end-requests';
 import { SendBack } from './handlers/send/send-back';
+import { lmqRejectionOf } from './handlers/send/validate-lmq-names';
 import { SendProcessor } from './handlers/send/send-processor';
 import { routeTopicRequests } from './handlers/topic-requests';
 
@@ -74,6 +75,7 @@ const backpressure: Basic = {
 const sending: Basic = {
   build(core) {
     const { handle } = new SendProcessor(core);
+    if (core.config.enableLmq && core.config.enableMultiDispatch) core.putHooks.addValidator(lmqRejectionOf);
     for (const type of sendRequests) core.requests.handle(type, handle);
     core.requests.handle(Requests.ConsumerSendMsgBack, new SendBack(core).handle);
     return {};

@@ -35,7 +35,7 @@ describe('properties that refer to an unauthorized topic', () => {
   });
 
   it('require Pub permission on every LMQ', async () => {
-    expect(await send('shop', 'orders', 'x', light('%LMQ%shop-1,no-light-queue'))).toBe(0);
+    expect(await send('shop', 'orders', 'x', light('%LMQ%shop-1,%LMQ%shop-2'))).toBe(0);
     expect(await send('shop', 'orders', 'x', light('%LMQ%shop-1,%LMQ%bank'))).toBe(16);
     expect(await send('shop', 'orders', 'x', DELAYED + light('%LMQ%shop-1') + light('%LMQ%bank'))).toBe(16);
     const short = { b: 'orders', i: light('%LMQ%bank'), topic: '%RETRY%readers', properties: 'a' };
@@ -51,14 +51,16 @@ describe('properties that refer to an unauthorized topic', () => {
   it('do not dispatch a retry message to an LMQ', async () => {
     const properties = light('%LMQ%vault');
     const batch = await work.as('shop').send('orders', clientBatch(['of a batch'], properties), { batch: true });
-    await work.pullSome('orders', Number(batch.extFields['queueOffset']));
-    const offset = String(parseOffsetMessageId(String(batch.extFields['msgId'])).physicalOffset);
+    expect([batch.code, batch.remark]).toEqual([13, expect.stringContaining('send them one by one')]);
+    const first = await work.as('admin').send('orders', 'first', { properties });
+    await work.pullSome('orders', Number(first.extFields['queueOffset']));
+    const offset = String(parseOffsetMessageId(String(first.extFields['msgId'])).physicalOffset);
     const back = { offset, group: 'readers', delayLevel: '-1', originTopic: 'orders' };
     expect((await work.invoke(RequestCode.CONSUMER_SEND_MSG_BACK, back)).code).toBe(0);
     expect((await work.send('%RETRY%readers', 'buried', { properties, reconsumeTimes: 99 })).code).toBe(0);
     await send('shop', '%RETRY%readers', 'a half', properties + pair('TRAN_MSG', 'true') + pair('PGROUP', 'p'));
     await send('admin', 'orders', 'last', properties);
-    expect(await work.bodiesBeforeLast('%LMQ%vault')).toEqual([]);
+    expect(await work.bodiesBeforeLast('%LMQ%vault')).toEqual(['first']);
   });
 
   it('cannot be injected through recall fields', async () => {

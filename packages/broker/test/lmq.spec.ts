@@ -16,7 +16,7 @@ describe('a broker with LMQ enabled', () => {
     const suspended = broker.pull('%LMQ%room-2', 0, { group: '%LMQ%guest', suspendMs: 25_000 });
     expect((await broker.send('Rooms', 'hello', { properties: names })).code).toBe(ResponseCode.SUCCESS);
     expect(bodiesOf(await suspended)).toEqual(['hello']);
-    const nonsense = pair('INNER_MULTI_DISPATCH', 'a') + pair('INNER_MULTI_QUEUE_OFFSET', 'x');
+    const nonsense = pair('INNER_MULTI_DISPATCH', '%LMQ%other') + pair('INNER_MULTI_QUEUE_OFFSET', 'x');
     await broker.send('Rooms', 'poison', { properties: nonsense });
     await broker.send('Rooms', 'later', { properties: names + pair('TIMER_DELAY_MS', '1200') });
     expect(bodiesOf(await broker.pull('%LMQ%room-1', 0, { group: '%LMQ%guest', commitOffset: 1 }))).toEqual(['hello']);
@@ -26,6 +26,25 @@ describe('a broker with LMQ enabled', () => {
     const topics = await broker.invoke(RequestCode.GET_ALL_TOPIC_CONFIG);
     expect(String(topics.body)).not.toContain('%LMQ%');
   }, 60_000);
+
+  it.each([
+    ['is too long', '%LMQ%'.padEnd(256, 'a')],
+    ['is too long in UTF-8', `%LMQ%${'间'.repeat(84)}`],
+    ['has a slash', '%LMQ%good,%LMQ%home/lamp'],
+    ['lacks the prefix', 'room-1'],
+    ['is only the prefix', '%LMQ%'],
+  ])('rejects a send that names an LMQ whose name %s', async (_what, names) => {
+    for (const timing of ['', pair('TIMER_DELAY_MS', '1200')]) {
+      const response = await broker.send('Rooms', 'lost', { properties: pair('INNER_MULTI_DISPATCH', names) + timing });
+      expect(response).toMatchObject({ code: ResponseCode.MESSAGE_ILLEGAL, remark: expect.stringContaining('255 B') });
+    }
+  });
+
+  it('accepts the longest name, and a comma at the end of the list', async () => {
+    const name = '%LMQ%'.padEnd(255, 'a');
+    await broker.send('Longest', 'fits', { properties: pair('INNER_MULTI_DISPATCH', `${name},`) });
+    expect(bodiesOf(await broker.pullSome(name, 0))).toEqual(['fits']);
+  });
 
   it('keeps no delay histogram for each LMQ', async () => {
     await broker.send('%LMQ%timed', 'x', { properties: pair('TIMER_DELAY_SEC', '999') });

@@ -33,6 +33,7 @@ export {
   appendProperties,
   isPropertyValue,
   splitLmqNames,
+  listedLmqNames,
   withProperties,
 } from './properties/text';
 export { decodeProperties, encodeProperties } from './properties/codec';

@@ -8,6 +8,7 @@ import {
   SYS_FLAG,
   propertyOf,
   LITE_PREFIX,
+  listedLmqNames,
   liteQueueName,
   liteTopicProblem,
   parseLiteQueueName,
@@ -23,7 +24,6 @@ import type { DeletionLog } from './deletion-log';
 const QUEUES_LIMIT = declareLimit('maxLmqConsumeQueueNum');
 
 const KEY = `${PROPERTY.liteTopic}\u0001`;
-const LMQ_KEY = `${PROPERTY.lmqNames}\u0001`;
 const REDIRECTING = ['TIMER_DELIVER_MS', 'TIMER_DELAY_MS', 'TIMER_DELAY_SEC', '__STARTDELIVERTIME'];
 /** How long a send waits for the deletion of its lite topic, which takes one replication round trip. */
 const HOLD_MS = 1000;
@@ -119,11 +119,7 @@ export class LiteSends {
     // The store ignores the property in these.
     if (this.catalog.isParent(topic) && propertyOf(properties, PROPERTY.liteTopic) !== undefined) return undefined;
     if (holdsCopies(topic)) return undefined;
-    // A delayed message uses the last occurrence of the property, and others the first.
-    const listed = properties
-      .split('\u0002')
-      .flatMap((pair) => (pair.startsWith(LMQ_KEY) ? pair.slice(LMQ_KEY.length).split(',') : []));
-    const owned = [topic, ...listed].find((name) =>
+    const owned = [topic, ...listedLmqNames(properties)].find((name) =>
       this.catalog.isParent(parseLiteQueueName(name)?.parent.split('@')[0] ?? ''),
     );
     return owned === undefined

@@ -1,7 +1,7 @@
 import { decodeMessage, type StoredMessage, type TrustedOffset, type UntrustedOffset } from '@batonmq/message';
 import type { BackgroundReads } from './loading/background-reads';
 import type { NotCached } from './loading/not-loaded';
-import { NO_TRANSFER_LIMITS } from './read/get-messages';
+import { SCAN_LIMITS } from './read/get-messages';
 import type { GetResult, MessageFilter, ReadOptions, ReadResult } from './read/get-result';
 import type { KeyKind, KeyQueryResult } from './read/query-by-key';
 import type { StoreServices } from './store/store-services';
@@ -80,15 +80,7 @@ export class StoreReader {
     maxBytes: number,
     filter?: MessageFilter,
   ): GetResult {
-    return this.services.readService.getMessages(
-      topic,
-      queueId,
-      offset,
-      maxCount,
-      maxBytes,
-      filter,
-      NO_TRANSFER_LIMITS,
-    );
+    return this.services.readService.getMessages(topic, queueId, offset, maxCount, maxBytes, filter, SCAN_LIMITS);
   }
 
   /** Enables or disables read-ahead for sequential reads of cold data. Enabled by default. @internal */
@@ -133,6 +125,11 @@ export class StoreReader {
     const { table } = this.services.deps;
     const queue = table.find(topic, queueId) ?? table.batch.find(topic, queueId);
     return Math.max(queue?.nextOffset ?? 0, this.maxOffsetInQueue(topic, queueId));
+  }
+
+  /** The ids of the topic's ordinary queues that have had messages. @internal */
+  queueIdsOf(topic: string): Iterable<number> {
+    return this.services.deps.table.topics.get(topic)?.queues.keys() ?? [];
   }
 
   /** The number of the topic's queues that have had messages, whatever it is configured to have now. @internal */

@@ -20,6 +20,14 @@ describe('a lite topic', () => {
     expect(received.map(({ queueOffset }) => queueOffset)).toEqual([0, 1, 0]);
   });
 
+  it('does not expire because the clock of its master jumps ahead', async () => {
+    const { cluster, send, ends } = await liteFixture({}, EXPIRING);
+    await send('a', '0', '1');
+    cluster.master!.machine.shiftWallClock(86_400_000);
+    await cluster.world.run(15_000);
+    expect(ends('a')).toEqual([2, 2]);
+  });
+
   it('leaves no counter of a deleted parent', async () => {
     const { cluster, client, send, run } = await liteFixture({}, EXPIRING);
     const metrics = async (): Promise<string> => {

@@ -1,4 +1,4 @@
-import { runGroup, runOneBroker, verdict } from '../../support/timed-runs';
+import { OneBroker, bodies, runGroup, runOneBroker, verdict } from '../../support/timed-runs';
 import { Group } from '../../support/replica-group';
 import { seeds } from '../../support/depth';
 
@@ -40,4 +40,18 @@ it('a new master does not deliver again what the previous one has just delivered
   await group.failOver();
   await group.cluster.world.run(5000);
   expect(group.count('Orders')).toBe(7);
+});
+
+it('the pending messages of a level that was removed wait as long as the highest one', async () => {
+  const keys = { messageDelayLevel: '1s 20s 1h 2h' };
+  const one = new OneBroker(1, keys);
+  await one.start();
+  await one.send('Orders', 'later', 'DELAY\u00014\u0002');
+  await one.stop();
+  keys.messageDelayLevel = '1s 20s';
+  await one.start();
+  await one.world.run(10_000);
+  expect(bodies(one.messages('Orders'))).toEqual([]);
+  await one.world.run(15_000);
+  expect(bodies(one.messages('Orders'))).toEqual(['later']);
 });

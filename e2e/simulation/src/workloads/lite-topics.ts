@@ -183,7 +183,11 @@ export const liteExpiry: Workload = {
         return [`the replicas have different lite topics: ${texts.join(' | ')}`];
       }
       if (context.disruptions.since(0, 'clock')) return [];
-      const overdue = lists.flat().filter(({ lastStoreTimestamp }) => context.wallMs() - lastStoreTimestamp > 65_000);
+      // The days that a scenario skips look like a wrong clock, which expires nothing for an hour.
+      const hasSkipped = context.expiredUntilMs() >= 0;
+      const nowMs =
+        (hasSkipped ? context.cluster.master?.service?.store.expiryClock.nowMs() : undefined) ?? context.wallMs();
+      const overdue = lists.flat().filter(({ lastStoreTimestamp }) => nowMs - lastStoreTimestamp > 65_000);
       return overdue.map(({ name }) => `${name} has not expired`);
     });
   },

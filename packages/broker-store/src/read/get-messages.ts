@@ -23,6 +23,8 @@ export interface TransferLimits {
   readonly maxFilterMessageSize: number;
   /** Records within this distance of the log end are assumed to be in the page cache. */
   readonly memoryBytes: number;
+  /** The reader takes batches of any size, so a read that needs a load returns what it has. Default: false. */
+  readonly acceptsShortBatches?: boolean;
 }
 
 /** Leaves only the caller's count and byte limits. */
@@ -34,6 +36,9 @@ export const NO_TRANSFER_LIMITS: TransferLimits = {
   maxFilterMessageSize: 16_000,
   memoryBytes: Infinity,
 };
+
+/** A scan that repeated its batch after each load would never end if the page cache cannot hold all of it. */
+export const SCAN_LIMITS: TransferLimits = { ...NO_TRANSFER_LIMITS, acceptsShortBatches: true };
 
 /** How a read goes on after a view. */
 type Step = 'more' | 'full' | Extract<Verdict, 'retry' | 'wait'>;
@@ -143,7 +148,8 @@ export class MessageGetter {
       if (!(error instanceof NotCached)) throw error;
       const examined = this.next - offset;
       this.addToLoad(error, maxCount, byteLimit, filter);
-      if (examined < (error.isThrashing ? 1 : MAX_REPEATED_UNITS)) throw error;
+      const isRepeatable = !error.isThrashing && this.limits.acceptsShortBatches !== true;
+      if (examined < (isRepeatable ? MAX_REPEATED_UNITS : 1)) throw error;
     }
 
     return this.result(this.count > 0 ? 'FOUND' : this.skipped, this.next, minOffset, maxOffset);

@@ -24,21 +24,29 @@ type Core = Pick<
 /** Adds delay levels (`messageDelayLevel`), which also provide the backoff for consumer retries (broker.md 12.2). */
 export const delayLevels = standardCapability(declaration, (core: Core, settings) => {
   const { store } = core;
-  const levels = parseDelayLevels(settings.messageDelayLevel);
+  const configured = parseDelayLevels(settings.messageDelayLevel);
+  // The messages of a level that was removed, or that only another replica has, wait as long as the highest one.
+  const levels = (): number[] => {
+    let { length } = configured;
+    for (const queueId of store.queueIdsOf(SCHEDULE_TOPIC)) length = Math.max(length, queueId + 1);
+    return Array.from({ length }, (_, queueId) => configured[queueId] ?? configured.at(-1) ?? 0);
+  };
   const java = new DelayJava(core.host.clock, store, core.importedFile('delayOffset.json'));
   const state: StateHandle<DelayOffsets, unknown> = core.state.add<DelayOffsets>({
     name: 'delayed-messages',
     neededFrom: (offsets) =>
-      Math.min(...levels.map((_, queueId) => store.logOffsetOf(SCHEDULE_TOPIC, queueId, offsets?.[queueId + 1] ?? 0))),
-    lead: (log, offsets) => new DelayLeader(core, levels, log, offsets, () => state.wake()),
+      Math.min(
+        ...levels().map((_, queueId) => store.logOffsetOf(SCHEDULE_TOPIC, queueId, offsets?.[queueId + 1] ?? 0)),
+      ),
+    lead: (log, offsets) => new DelayLeader(core, levels(), log, offsets, () => state.wake()),
     java,
   });
 
-  core.topics.reserve({ topicName: SCHEDULE_TOPIC, queues: levels.length, closed: true });
-  core.putHooks.add(delayHook(levels.length));
+  core.topics.reserve({ topicName: SCHEDULE_TOPIC, queues: configured.length, closed: true });
+  core.putHooks.add(delayHook(configured.length));
 
   const usedLevels = () =>
-    levels.flatMap((_, queueId) => {
+    levels().flatMap((_, queueId) => {
       const max = store.maxOffsetInQueue(SCHEDULE_TOPIC, queueId);
       return max > 0 ? [{ level: queueId + 1, delivered: state.progress?.[queueId + 1] ?? 0, max }] : [];
     });
@@ -54,7 +62,7 @@ export const delayLevels = standardCapability(declaration, (core: Core, settings
     const storedMs = isPending ? store.timeAt(SCHEDULE_TOPIC, queueId, next) : 0;
     return storedMs > 0 ? core.host.clock.wallMs() - storedMs - delayMs : 0;
   };
-  core.symptoms.addMasterWait('delay', () => Math.max(0, ...store.reads.map([...levels.entries()], overdueMs)));
+  core.symptoms.addMasterWait('delay', () => Math.max(0, ...store.reads.map([...levels().entries()], overdueMs)));
 
   core.runtimeInfo.add(() =>
     Object.fromEntries(
@@ -62,7 +70,11 @@ export const delayLevels = standardCapability(declaration, (core: Core, settings
     ),
   );
 
-  const counts = new DelayedCounts(core, [...levels.keys()], (queueId) => state.progress?.[queueId + 1] ?? 0);
+  const counts = new DelayedCounts(
+    core,
+    () => [...levels().keys()],
+    (queueId) => state.progress?.[queueId + 1] ?? 0,
+  );
   core.requests.handle(Requests.CountDelayedMessages, async ({ header, reply }) =>
     reply({}, await counts.count(header.topic)),
   );

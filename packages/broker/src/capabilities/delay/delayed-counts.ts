@@ -24,13 +24,16 @@ export class DelayedCounts {
   /** @param deliveredBelow the offset of the first waiting message in a queue of the schedule topic */
   constructor(
     private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics'>,
-    private readonly queueIds: readonly number[],
+    private readonly queueIds: () => readonly number[],
     private readonly deliveredBelow: (queueId: number) => number,
   ) {}
 
   async count(topic: string): Promise<{ count: number; isComplete: boolean }> {
     const { host, store, topics } = this.core;
-    const levels = this.queueIds.map((queueId) => ({ queueId, end: store.maxOffsetInQueue(SCHEDULE_TOPIC, queueId) }));
+    const levels = this.queueIds().map((queueId) => ({
+      queueId,
+      end: store.maxOffsetInQueue(SCHEDULE_TOPIC, queueId),
+    }));
     let reads = 0;
     let count = 0;
     let isComplete = true;

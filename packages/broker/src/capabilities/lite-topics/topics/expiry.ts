@@ -30,7 +30,7 @@ export class Expiry {
   readonly expiredUnread = new Map<string, number>();
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics'>,
+    private readonly core: Pick<BrokerCore, 'store' | 'topics'>,
     private readonly settings: LiteSettings,
     private readonly catalog: Catalog,
     private readonly deletions: DeletionLog,
@@ -42,7 +42,7 @@ export class Expiry {
    * @throws RequestRejected if the log is not writable; HostError
    */
   *sweep(state: MasterState, byAge: boolean): WaitingSteps<void> {
-    const { host, store } = this.core;
+    const { store } = this.core;
     const { deletions } = this;
     let groups: Map<string, BoundGroup[]> | undefined;
     let doomed: string[] = [];
@@ -68,7 +68,7 @@ export class Expiry {
       if (deletions.hasPending) yield* awaitInSteps(store.whenDispatched(store.log.maxOffset()));
     }
 
-    const nowMs = byAge ? host.clock.wallMs() : -Infinity;
+    const nowMs = byAge ? store.expiryClock.nowMs() : -Infinity;
     const isDoomed = (name: string): boolean => {
       const lmq = store.lmqs.get(name);
       if (lmq === undefined || deletions.isPending(name) || !this.isObsolete(state, lmq, nowMs)) return false;

@@ -19,6 +19,8 @@ export class CheckpointScanner {
   /** How many batches were read and checkpoints looked up. No later attempt repeats them. */
   finishedSteps = 0;
   private position = 0;
+  /** The commit log offset of the last `skipTo`, whose search is not repeated after each load. */
+  private skippedTo = 0;
   /** By the start of a commit log file: the latest times of the checkpoints that refer to it. */
   private readonly needs = new Map<number, CheckpointTimes>();
   /**
@@ -44,7 +46,11 @@ export class CheckpointScanner {
     const { store, topic, queueId } = this;
     this.forget(({ writtenAt }) => writtenAt < logOffset);
     this.unresolved = this.unresolved.filter(({ writtenAt }) => writtenAt >= logOffset);
+    // An offset above the dispatched log, such as Infinity, means the end of the queue, which moves.
+    const target = Math.min(logOffset, store.dispatchedOffset());
+    if (target === this.skippedTo) return;
     this.position = Math.max(this.position, store.queueOffsetAt(topic, queueId, logOffset));
+    this.skippedTo = target;
   }
 
   /** Forgets the files whose checkpoints have all left this queue. */

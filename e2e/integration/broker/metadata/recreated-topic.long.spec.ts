@@ -1,5 +1,5 @@
 import { parseOffsetMessageId } from '@batonmq/message';
-import { RequestCode } from '@batonmq/remoting';
+import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { allowErrorLogs } from '../../support/error-logs';
 import { Group } from '../../support/replica-group';
 import { settle } from '../../support/raw-client';
@@ -72,6 +72,57 @@ it('a consumer of the deleted topic cannot commit its old offset to the new one'
     return (await group.invoke(RequestCode.QUERY_CONSUMER_OFFSET, queue)).extFields['offset']?.toString();
   };
   expect([await commit('5'), await commit('2')]).toEqual(['0', '2']);
+});
+
+describe('a consumer that runs while its topic is deleted and created again', () => {
+  /** A member with one connection, which has read five messages. */
+  async function reading(messageModel: string, subscribes = true) {
+    const group = await Group.start(KEEP);
+    const subscriptionDataSet = subscribes ? [{ topic: 'Orders', subString: '*' }] : [];
+    const consumerDataSet = [
+      { groupName: 'billing', consumeType: 'CONSUME_PASSIVELY', messageModel, subscriptionDataSet },
+    ];
+    await group.send('Orders', 5);
+    for (const { address } of [group.master, group.slave]) {
+      await group.invoke(RequestCode.HEART_BEAT, {}, JSON.stringify({ clientID: 'c', consumerDataSet }), address);
+    }
+    const queue = { topic: 'Orders', consumerGroup: 'billing', queueId: '0' };
+    const commit = (commitOffset: number) =>
+      group.invoke(RequestCode.UPDATE_CONSUMER_OFFSET, { ...queue, commitOffset });
+    const pull = async (queueOffset: number) => {
+      const header = { ...queue, queueOffset, maxMsgNums: 32, sysFlag: 4, subscription: '*', subVersion: 0 };
+      const { code, extFields } = await group.invoke(RequestCode.PULL_MESSAGE, header);
+      return [code, Number(extFields['nextBeginOffset'])];
+    };
+    expect(await pull(0)).toEqual([0, 5]);
+    await commit(5);
+    await deleteTopic(group, 'Orders');
+    const committed = () => group.master.service!.core.offsets.query('Orders', 'billing', 0);
+    return { group, pull, commit, committed };
+  }
+
+  it.each([
+    ['CLUSTERING', true],
+    ['CLUSTERING', false],
+    ['BROADCASTING', true],
+  ])('starts over once, also at a new master (%s, subscribed: %s)', async (model, subscribes) => {
+    const { group, pull } = await reading(model, subscribes);
+    await group.send('Orders', 8);
+    await group.failOver();
+    expect([await pull(5), await pull(0), await pull(5)]).toEqual([
+      [ResponseCode.PULL_OFFSET_MOVED, 0],
+      [0, 8],
+      [0, 8],
+    ]);
+  });
+
+  it('leaves no offset of the deleted topic, and cannot commit one to the new topic', async () => {
+    const { group, commit, committed } = await reading('CLUSTERING');
+    expect(committed()).toBeUndefined();
+    await group.send('Orders', 8);
+    await commit(5);
+    expect(committed()).toBeUndefined();
+  });
 });
 
 it('the next user of a deleted LMQ gets neither its waiting messages nor its old ones', async () => {

@@ -13,6 +13,7 @@ import { fullTableResponse } from '../core/sync/replicated-table';
 import { pageResponse } from '../core/sync/table-pages';
 import type { MetadataChange } from '../core/metadata/metadata-table';
 import { gainsQueues, startAddedQueues } from '../core/offsets/added-queues';
+import { restartsFor, type ReaderDeps } from '../core/offsets/deleted-topic-readers';
 import { readAttributeChanges } from '../core/topics/topic-attributes';
 import {
   MAX_RETRY_QUEUES,
@@ -49,7 +50,7 @@ const MAX_TOPIC_BYTES = 1024;
 const REGISTER_MS = 3000;
 
 /** Creating, changing, deleting and listing topics (broker.md 3.6). @source AdminBrokerProcessor */
-export function routeTopicRequests(router: RequestRouter, deps: TopicRequestDeps): void {
+export function routeTopicRequests(router: RequestRouter, deps: TopicRequestDeps & ReaderDeps): void {
   const { topics } = deps;
   const attributesOf = (topic: string, changes: TopicConfig['attributes']): TopicConfig['attributes'] =>
     attributesFrom(topics.attributes.changed(topic, topics.get(topic)?.attributes, changes));
@@ -114,7 +115,7 @@ export function routeTopicRequests(router: RequestRouter, deps: TopicRequestDeps
 
 /** Deletes none of the topics if one of them may not be deleted. @throws RequestRejected */
 async function deleteTopics(
-  deps: TopicRequestDeps,
+  deps: TopicRequestDeps & ReaderDeps,
   request: RemotingCommand,
   names: readonly string[],
 ): Promise<Response> {
@@ -139,7 +140,7 @@ async function deleteTopics(
       // Another group may have begun to use it in the meantime.
       for (const topic of slice) if (names.includes(topic)) rejectSharedRetryTopic(deps, topic);
       limits.of(request).deletions('topics', slice);
-      await deps.topics.delete(slice);
+      await deps.topics.delete(slice, deps.offsetChanges.restarts(restartsFor(deps, slice)));
     }
   });
   return { code: ResponseCode.SUCCESS };

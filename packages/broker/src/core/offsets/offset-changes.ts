@@ -54,7 +54,9 @@ export class OffsetChanges {
     });
     offsets.resets = this.resets.confirmed;
     this.resets.onChange(({ value, previous }) => {
-      if (value !== undefined && value.logOffset !== previous?.logOffset) offsets.applyReset(value);
+      if (value === undefined || value.logOffset === previous?.logOffset) return;
+      // The reset that comes with a deletion must not leave offsets of a topic that may never exist again.
+      if (value.logOffset !== topics.tombstones.table.confirmed.get(value.topic)) offsets.applyReset(value);
     });
 
     this.starts = metadata.table({
@@ -69,7 +71,7 @@ export class OffsetChanges {
     groups.onDeleted((group, logOffset) => this.dropResets((row) => row.group === group, logOffset));
     topics.onDeleted((topic, logOffset) => {
       offsets.removeTopic(topic);
-      this.dropResets((row) => row.topic === topic, logOffset);
+      this.dropResets((row) => row.topic === topic && row.logOffset !== topics.deletedAt(topic), logOffset);
     });
     metadata.onSave(() => offsets.saveConfirmed());
   }
@@ -106,9 +108,28 @@ export class OffsetChanges {
    * @throws RequestRejected if the change is not confirmed
    */
   reset(targets: readonly Omit<OffsetReset, 'logOffset'>[], isPending: boolean): Promise<void> {
-    const { metadataLog } = this.deps;
-    const rows = targets.map((target) => ({ ...target, logOffset: metadataLog.nextOffset, isPending }));
-    return metadataLog.commit(rows.map((row) => this.resets.change(resetKey(row.topic, row.group, row.queueId), row)));
+    return this.deps.metadataLog.commit(this.resetChanges(targets, isPending));
+  }
+
+  /**
+   * The changes for the record that deletes topics, which make their running consumers start over. They also remove
+   * such resets of the deletions that are forgotten.
+   */
+  restarts(targets: readonly StartOffset[]): MetadataChange[] {
+    const { topics } = this.deps;
+    const isForgotten = (topic: string): boolean =>
+      topics.get(topic) === undefined && topics.deletedAt(topic) === undefined;
+    const removals = [...this.resets.confirmed].flatMap(([key, { topic }]) =>
+      isForgotten(topic) ? [this.resets.change(key, undefined)] : [],
+    );
+    return [...removals, ...this.resetChanges(targets, true)];
+  }
+
+  private resetChanges(targets: readonly StartOffset[], isPending: boolean): MetadataChange[] {
+    const logOffset = this.deps.metadataLog.nextOffset;
+    return targets.map((one) =>
+      this.resets.change(resetKey(one.topic, one.group, one.queueId), { ...one, logOffset, isPending }),
+    );
   }
 
   /**

@@ -223,11 +223,13 @@ export class TopicTable {
 
   /**
    * Deletes topics and their dependents on all replicas.
+   * @param related changes of other tables, which follow the deletions
    * @throws RequestRejected if the change is not confirmed
    */
-  delete(names: readonly string[]): Promise<void> {
+  delete(names: readonly string[], related: readonly MetadataChange[] = []): Promise<void> {
     const { metadataLog } = this.deps;
-    return metadataLog.commit(this.tombstones.changes(this.withDependents(names), metadataLog.nextOffset));
+    const deletions = this.tombstones.changes(this.withDependents(names), metadataLog.nextOffset);
+    return metadataLog.commit([...deletions, ...related]);
   }
 
   /** All topics that `delete` would delete, the dependents first. */

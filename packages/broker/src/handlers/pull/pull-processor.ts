@@ -12,8 +12,9 @@ import {
 import { entryBytes } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
 import type { SubscriptionGroup } from '../../core/groups/subscription-groups';
+import { BroadcastRestarts } from '../../core/offsets/deleted-topic-readers';
 import { ColdPulls } from './cold-pulls';
-import { againFrom, codeOf, damagedRemark, isOutsideLog } from './pull-response';
+import { againFrom, codeOf, damagedRemark, fromStart, isOutsideLog } from './pull-response';
 import { SuspendedPulls, type SuspendedPull } from './suspended-pulls';
 import { suggestedBroker } from './suggested-broker';
 import { filterOf, validatePull, type Pull, type ValidateDeps } from './validate-pull';
@@ -68,9 +69,11 @@ type Stage = 'new' | 'loaded' | 'resumed';
 export class PullProcessor {
   readonly suspended: SuspendedPulls;
   private readonly coldPulls: ColdPulls;
+  private readonly restarts: BroadcastRestarts;
 
   constructor(private readonly deps: PullDeps) {
     this.coldPulls = new ColdPulls(deps.host);
+    this.restarts = new BroadcastRestarts(deps);
     this.suspended = new SuspendedPulls(deps.host, (pull) => this.resume(pull));
     deps.store.onArrival((topic, queueId, maxOffset, tagsCode) =>
       this.suspended.arrived(topic, queueId, maxOffset, tagsCode),
@@ -109,6 +112,9 @@ export class PullProcessor {
 
     const group = validatePull(deps, request, pull);
     const filter = filterOf(deps, pull, group);
+    if (this.restarts.take(peer, pull.topic, pull.consumerGroup, pull.queueId) && pull.queueOffset > 0) {
+      return fromStart(deps.queues.maxOffsetInQueue(pull.topic, pull.queueId));
+    }
 
     if (stage === 'new') {
       // The group's lag must count even if its heartbeats do not name the topic.

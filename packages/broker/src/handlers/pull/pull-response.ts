@@ -43,3 +43,9 @@ export function againFrom(offset: number, remark: string): Response {
   const header = { suggestWhichBrokerId: '0', nextBeginOffset, minOffset: '0', maxOffset: nextBeginOffset };
   return { code: ResponseCode.PULL_RETRY_IMMEDIATELY, remark, header };
 }
+
+/** Tells the client that its offset belongs to a deleted topic of the same name. */
+export function fromStart(maxOffset: number): Response {
+  const header = { suggestWhichBrokerId: '0', nextBeginOffset: '0', minOffset: '0', maxOffset: String(maxOffset) };
+  return { code: ResponseCode.PULL_OFFSET_MOVED, remark: 'the topic was deleted and created again', header };
+}

@@ -20,7 +20,12 @@ const shop = new Producer({
   group: 'shop',
   schema,
   // The broker calls this if a producer crashed between the local transaction and its commit.
-  checkTransaction: async (message) => (database.has((await parseValue(message, schema)).id) ? 'commit' : 'rollback'),
+  async checkTransaction(message) {
+    const order = await parseValue(message, schema);
+    if (database.has(order.id)) return 'commit';
+    // The local transaction may still be running.
+    return Date.now() - message.bornTimestamp < 60_000 ? 'unknown' : 'rollback';
+  },
 });
 
 const billing = new Consumer(

@@ -96,7 +96,7 @@ describe('a tenant cannot stall the event loop', () => {
     const { store, core } = at.cluster.master!.service!;
     const timer = pair('UNIQ_KEY', 'K') + pair('TIMER_DELIVER_MS', String(core.host.clock.wallMs() + 60_000));
     for (let count = 0; count < 10; count++) await hostile.invoke(send('hostile', timer));
-    const query = jest.spyOn(store, 'queryByKey');
+    const query = jest.spyOn(store, 'keyQuery');
     const { code } = await hostile.invoke(send('hostile', timer + pair('TIMER_DEL_UNIQKEY', 'hostile+K')));
     expect([code, query.mock.calls.length]).toEqual([SUCCESS, 2]);
   });

@@ -6,7 +6,7 @@ export { DistantSlots } from './capabilities/timer/distant-slots';
 export { encodeTimerCheckpoint } from './capabilities/timer/files/timer-checkpoint';
 export { TimerStore } from './capabilities/timer/files/timer-store';
 export { TimerLeader } from './capabilities/timer/timer-leader';
-export { EndTransaction } from './capabilities/transaction/end-transaction';
+export { OutcomeSearch } from './capabilities/transaction/outcome-search';
 export { TransactionLeader } from './capabilities/transaction/transaction-leader';
 export { standardCapability } from './capability';
 export type { Archive, ArchivedQueue, KeyQuery } from './core/read/archive';

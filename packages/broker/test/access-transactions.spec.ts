@@ -84,6 +84,18 @@ describe('transactions under access control', () => {
     expect(await end('payer')).toBe(0);
   });
 
+  it('are committed after a rollback only by their sender, whom no other publisher can prevent', async () => {
+    await work.allow('colleague', ['Topic:bills']);
+    const header = await half('late', 'revived');
+    const end = async (user: string, more = {}): Promise<number> =>
+      (await work.as(user).invoke(RequestCode.END_TRANSACTION, { ...header, ...more })).code;
+    expect(await end('colleague', { commitOrRollback: '12' })).toBe(0);
+    expect(await end('colleague')).toBe(16);
+    expect(await end('colleague', { fromTransactionCheck: 'true' })).toBe(16);
+    expect(await end('payer')).toBe(0);
+    expect(await end('payer', { commitOrRollback: '12' })).toBe(604);
+  });
+
   it('cannot be ended with the offsets alone, even by a publisher of the topic', async () => {
     const header = { ...(await half('new', 'unguessed')), topic: 'bills' };
     const end = async (ids: object): Promise<number> =>

@@ -88,8 +88,9 @@ describe('transactions', () => {
 
   it('commits idempotently', async () => {
     const half = await sendHalf('Once', 'a');
-    const responses = await Promise.all([end(half, COMMIT), end(half, COMMIT), end(half, ROLLBACK)]);
+    const responses = await Promise.all([end(half, COMMIT), end(half, COMMIT), end(half, ROLLBACK, GROUP, true)]);
     expect(responses.map(({ code }) => code)).toEqual([0, 0, 0]);
+    expect((await end(half, ROLLBACK)).code).toBe(ResponseCode.ILLEGAL_OPERATION);
     expect((await end(half, COMMIT)).code).toBe(0);
     expect(bodiesOf(await pull('Once'))).toEqual(['a']);
   });
@@ -97,7 +98,7 @@ describe('transactions', () => {
   it('never delivers a rolled-back message', async () => {
     const half = await sendHalf('Never', 'a');
     expect((await end(half, ROLLBACK)).code).toBe(0);
-    expect((await end(half, COMMIT)).code).toBe(0);
+    expect((await end(half, COMMIT)).code).toBe(ResponseCode.ILLEGAL_OPERATION);
     await end(await sendHalf('Never', 'b'), COMMIT);
     expect(bodiesOf(await pull('Never'))).toEqual(['b']);
   });

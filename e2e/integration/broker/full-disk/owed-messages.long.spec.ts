@@ -210,6 +210,25 @@ describe('what holds the log', () => {
     expect(await at.catchUp()).toEqual(['paid']);
   });
 
+  it('no transaction that has long been undecided, which a check can still commit', async () => {
+    const at = await fillingDisk({ brokers: 2, brokerProperties: { transactionCheckInterval: '1000' } });
+    let answer: 'unknown' | 'commit' = 'unknown';
+    const producer = new Producer({ ...at.client, group: 'shop', checkTransaction: async () => answer });
+    await at.run(producer.sendInTransaction({ topic: 'orders', body: 'paid' }, async () => 'unknown'));
+    for (const round of [1, 2]) {
+      await at.sendFiles(3);
+      await at.catchUp();
+      at.fillTo(87);
+      await at.pass();
+      expect([round, at.files()]).toEqual([round, [1, 1]]);
+    }
+
+    answer = 'commit';
+    at.cluster.master!.kill();
+    await at.pass();
+    expect(await at.catchUp()).toEqual(['paid']);
+  });
+
   it('an orphaned transaction on every replica, until the cluster is told to give it up', async () => {
     allowErrorLogs(/deleting a commit log file with pending messages/);
     const at = await fillingDisk({ brokers: 2 });

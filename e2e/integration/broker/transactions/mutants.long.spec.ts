@@ -1,4 +1,4 @@
-import { EndTransaction, TransactionLeader } from '@batonmq/broker/internals';
+import { OutcomeSearch, TransactionLeader } from '@batonmq/broker/internals';
 import { runHalfWrittenCommit, runTransactions, verdictOf } from './transactional-run';
 
 // Mutants: a broker that ignores the previous master's commits in the log, and one that ends a transaction twice.
@@ -10,6 +10,6 @@ it('detects a commit that is applied twice', async () => {
 });
 
 it("detects a new master that repeats the previous master's commit", async () => {
-  jest.spyOn(EndTransaction.prototype as unknown as { isCommitted(): boolean }, 'isCommitted').mockReturnValue(false);
+  jest.spyOn(OutcomeSearch.prototype, 'isCommitted').mockReturnValue(false);
   expect(await runHalfWrittenCommit()).toEqual(['paid', 'paid']);
 });

@@ -38,6 +38,7 @@ const TINY_LIMITS: Properties = {
   maxTransferCountOnMessageInDisk: '2',
   popCkMaxBufferSize: '4',
   maxIndexNum: '64',
+  transactionCheckMax: '2',
 };
 const HOUR_MS = 3_600_000;
 const NEED_CONTROLLERS: readonly Setting[] = ['learner', 'unclean-elections', 'power-loss-of-set', 'site-restart'];

@@ -28,7 +28,7 @@ export const DEPLOYMENT_SETTINGS = {
   'power-loss-of-set': 0.12,
   /** In one more round, all machines go down and return in any order, after seconds or minutes. */
   'site-restart': 0.25,
-  /** The smallest tail cache, short queue and index files, and a few messages per pull. */
+  /** The smallest tail cache, short queue and index files, a few messages per pull, and two checks per transaction. */
   'tiny-limits': 0.15,
   'sync-from-last-file': 0.04,
   /** One workload sends 1,000 to 2,000 messages a second. */

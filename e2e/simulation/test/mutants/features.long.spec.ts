@@ -1,4 +1,12 @@
-import { Countdown, Cursors, DeletionLog, GroupSession, ensureTopic, type BrokerCore } from '@batonmq/broker/internals';
+import {
+  Countdown,
+  Cursors,
+  DeletionLog,
+  GroupSession,
+  OutcomeSearch,
+  ensureTopic,
+  type BrokerCore,
+} from '@batonmq/broker/internals';
 import { decodeMessage, isSystemTopic, propertyOf } from '@batonmq/message';
 import { Requests, ForwardingHeader } from '@batonmq/protocol';
 import { Messaging } from '@batonmq/proxy';
@@ -104,6 +112,30 @@ const mutants: readonly Mutant<BrokerCore>[] = [
         .mockImplementation((start, delay, now) => start + delay - now.wallMs);
     },
     detectedBy: /^transactions: .* never received confirmed message/,
+  },
+  {
+    name: 'a commit after the rollback of a check counts as a repetition',
+    script: { workloads: ['transactions'], rounds: [round(20_000)] },
+    mutate: () => void jest.spyOn(OutcomeSearch.prototype, 'recorded').mockReturnValue('commit'),
+    detectedBy: /^transactions: .* never received confirmed message slow/,
+  },
+  {
+    name: 'a commit after the last check counts as a repetition',
+    script: {
+      cluster: { brokerProperties: { transactionCheckMax: '1' } },
+      settings: ['tiny-limits'],
+      workloads: ['transactions'],
+      rounds: [round(8000)],
+    },
+    mutate: () => {
+      const { recorded } = OutcomeSearch.prototype;
+      if (jest.isMockFunction(recorded)) return;
+      jest.spyOn(OutcomeSearch.prototype, 'recorded').mockImplementation(function (this: OutcomeSearch) {
+        const outcome = recorded.call(this);
+        return outcome === 'discard' ? 'commit' : outcome;
+      });
+    },
+    detectedBy: /^transactions: .* never received confirmed message slow/,
   },
   {
     name: 'an offset reset is confirmed before it is replicated',

@@ -13,6 +13,7 @@ import { addStorage } from './steps/storage';
 import { addWrites } from './steps/writes';
 import { DamagedQueues } from './storage/damaged-queue';
 import type { ExpiredLog } from './storage/open-store';
+import type { Mover } from './space/mover';
 import { TimerSources } from './storage/timer-sources';
 import type { TopicConfig } from './topics/topic-config';
 import type { PopRedrive } from './write/pop-redrive';
@@ -28,6 +29,8 @@ export interface BrokerCore extends WithReporting, Lifecycle {
   readonly filters: MessageFilters;
   /** Which timer messages are still pending, for the features that schedule their own. */
   readonly pendingTimers: TimerSources;
+  /** The pending work that can leave an old log file, by the name of its state machine. */
+  readonly movers: Map<string, Mover>;
   /** The damaged queues outside the store, for operators. */
   readonly damagedQueues: DamagedQueues;
   /** Checks publish permission; undefined if authorization is disabled. */
@@ -64,6 +67,7 @@ export function buildCore(host: Host, options: FoundationOptions, expiredLog?: E
     ...coreLifecycle(components, expiredLog),
     filters: new MessageFilters(),
     pendingTimers: new TimerSources(),
+    movers: new Map(),
     damagedQueues: new DamagedQueues(),
     publishers: undefined,
     popLookup: undefined,

@@ -1,4 +1,4 @@
-import { flag, int, long, optionalFlag } from '../key-spec';
+import { flag, int, long, optional, optionalFlag } from '../key-spec';
 import { metricsKeys } from './metrics-keys';
 import { noOpBatches, noStatistics, notNeeded } from './no-effect';
 
@@ -11,7 +11,10 @@ export const brokerTransactionKeys = {
     live: true,
     doc: 'age at which an open transaction is first checked',
   }),
-  transactionCheckMax: int(15, { min: 0, live: true, doc: 'maximum checks before a transaction is discarded' }),
+  transactionCheckMax: optional(
+    'none; the checks after the 15th become rarer, until the message expires',
+    int(15, { min: 0, live: true, doc: 'maximum checks before a transaction is discarded' }),
+  ),
   transactionCheckInterval: long(30000, { min: 1, unit: 'ms', live: true, doc: 'interval between transaction checks' }),
   transactionMetricFlushInterval: long(10000, {
     ...notNeeded,

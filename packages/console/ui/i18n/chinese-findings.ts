@@ -505,8 +505,8 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   ],
   'transactions-discarded': [
     '{name} 丢弃了 {count} 个回查无法确定结果的事务',
-    '即使本地事务已提交，它们的消息也永远不会投递',
-    '{$showDiscarded}；修复生产者的事务回查；然后重新发送已提交的消息',
+    '只有生产者仍然提交，这些消息才会投递；不会再有回查',
+    '{$showDiscarded}；修复生产者的事务回查；然后重新发送已提交但未到达的消息',
   ],
   'messages-skipped': [
     '消费者组 {group} 跳过了 {topics} 的 {count} 条消息，它们在过去一天内未被读取就已过期',

@@ -45,8 +45,6 @@ export class EndTransaction {
     if (response.code !== ResponseCode.ILLEGAL_OPERATION) {
       throw brokerError(response, `the end of transaction ${half.id}`);
     }
-    throw new StatusError('PRECONDITION_FAILED', `transaction ${half.id} ends too late: ${response.remark ?? ''}`, {
-      hint: 'the broker will resolve it with a transaction check',
-    });
+    throw new StatusError('PRECONDITION_FAILED', `transaction ${half.id} ends too late: ${response.remark ?? ''}`);
   };
 }

@@ -137,6 +137,7 @@ const TABLES: readonly KnownDifference[] = [
         'haMaxTimeSlaveNotCatchup',
         'flushDiskType',
         'cleanFileForciblyEnable',
+        'transactionCheckMax',
       ],
     },
   },
@@ -437,6 +438,14 @@ const BEHAVIOR: readonly KnownDifference[] = [
   {
     what: 'Request 308 leaves the offsets of `filterGroups` in place',
     reason: 'It is a query, and needs only read permission.',
+  },
+  {
+    what: 'A transaction is committed once, and not after its producer’s own rollback; a rollback after a commit fails',
+    reason: 'RocketMQ stores the message for each commit, and reports success for a rollback that has no effect.',
+  },
+  {
+    what: 'With `enableMultiDispatch`, a send that names an impossible LMQ is rejected, and so is a batch that names any',
+    reason: 'The message would be acknowledged, and never reach that LMQ.',
   },
   {
     what: 'Request 323 accepts only a message in `TRANS_CHECK_MAX_TIME_TOPIC`',

@@ -4,8 +4,9 @@ export const TRAP_KINDS = {
     severity: 'minor',
     section: 'losses-and-traps',
     what: '{name} has discarded {count} {count|transaction|transactions} that no check could resolve',
-    why: 'their messages are never delivered, even if the local transaction was committed',
-    remedy: "{$showDiscarded}; fix the producers' transaction check; then send the committed ones again",
+    why: 'such a message is delivered only if its producer still commits it; no check asks for that any more',
+    remedy:
+      "{$showDiscarded}; fix the producers' transaction check; then send again those that were committed but have not arrived",
   },
   'messages-skipped': {
     severity: 'minor',

@@ -8,7 +8,7 @@ const POLL_MS = 20;
 /** A roll that takes longer goes on, and a later cleaning pass finds it done. */
 const MAX_WAIT_MS = 10_000;
 
-/** See `TimerSource.rollBelow`. The wheel forgets the originals only once their copies are confirmed. */
+/** See `Mover.moveBelow`. The wheel forgets the originals only once their copies are confirmed. */
 export async function awaitEarlyRoll(
   { clock, timers }: Pick<Host, 'clock' | 'timers'>,
   state: StateHandle<TimerProgress, TimerLeader>,

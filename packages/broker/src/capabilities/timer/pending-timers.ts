@@ -1,7 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Logger } from '@batonmq/host';
 import { TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
-import { TIMER_STATE } from '../../core/storage/timer-sources';
 import type { LeaderLog, StateFiles, StateMachine } from '../../state/state-machine';
 import type { TimerSnapshot, TimerStore } from './files/timer-store';
 import { timedRecordOf } from './timer-copy';
@@ -10,6 +9,8 @@ import type { TimerLeader } from './timer-leader';
 import type { TimerMetrics } from './timer-metrics';
 import { ALL_SLOTS, doneBelow, type TimerProgress } from './timer-progress';
 import type { TimerCounts } from './timer-status';
+
+export const TIMER_STATE = 'timer-messages';
 
 export interface PendingTimersDeps {
   readonly log: Logger;

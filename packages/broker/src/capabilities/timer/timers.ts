@@ -11,7 +11,7 @@ import { wheelShape } from './files/slot-assignment';
 import { encodeTimerCheckpoint } from './files/timer-checkpoint';
 import { TimerStore } from './files/timer-store';
 import { MarkerLimits } from './marker-limits';
-import { PendingTimers } from './pending-timers';
+import { PendingTimers, TIMER_STATE } from './pending-timers';
 import { TimerAdmission } from './timer-admission';
 import { TimerDelays, timerInstruments } from './timer-instruments';
 import { TimerJava } from './timer-java';
@@ -43,6 +43,7 @@ type Core = Pick<
   | 'topics'
   | 'requests'
   | 'pendingTimers'
+  | 'movers'
   | 'putHooks'
   | 'state'
   | 'metrics'
@@ -101,7 +102,9 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
   core.pendingTimers.add({
     oldestOffset: () => state.neededFrom(),
     earliestSlotMs: (logEnd) => (state.appliedOffset < logEnd ? undefined : (wheel.slots[0]?.timeMs ?? Infinity)),
-    rollBelow: (logOffset, maxBytes) => awaitEarlyRoll(host, state, wheel, { logOffset, maxBytes }),
+  });
+  core.movers.set(TIMER_STATE, {
+    moveBelow: (logOffset, maxBytes) => awaitEarlyRoll(host, state, wheel, { logOffset, maxBytes }),
   });
   topics.reserve({ topicName: TIMER_TOPIC, queues: 1, closed: true });
   const delays = new TimerDelays();

@@ -1,4 +1,3 @@
-import type { MessageInput } from '@batonmq/broker-store';
 import type { Requests } from '@batonmq/protocol';
 import {
   RequestRejected,
@@ -12,11 +11,11 @@ import {
 import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
 import { topicLabel } from '../../core/metrics/topic-label';
-import { messagesWithKey } from '../../core/records/messages-with-key';
-import { originOf } from '../../core/records/record-marks';
 import { sendersMayPublish } from '../../core/access/sent-by';
 import { rejectionOf } from '../../core/write/put-rejection';
-import { halfOf, toReal, type Half } from './half-message';
+import { halfOf, senderOf, toReal, type Half } from './half-message';
+import { decideLate, type FinalOutcome, type Outcome, type Resolution } from './outcome';
+import { OutcomeSearch } from './outcome-search';
 import type { TransactionCounts } from './transaction-metrics';
 import type { TransactionLeader } from './transaction-leader';
 import type { TransactionService } from './transaction-service';
@@ -27,16 +26,49 @@ type End = HeaderOf<typeof Requests.EndTransaction.header>;
 const COMMIT = 8;
 const ROLLBACK = 12;
 
+const CONFLICTS: Record<FinalOutcome, string> = {
+  commit: 'the transaction was committed, and its message is delivered',
+  rollback: 'the producer has rolled the transaction back; send the message again to deliver it',
+  move: 'the half message was moved to free disk space; a transaction check will resolve it',
+};
+
+/** What the attempts of one request share. There is a further one after each load. */
+interface Attempts {
+  readonly arrivedMs: number;
+  search?: OutcomeSearch;
+}
+
+/** A request with the transaction that it names. */
+interface Ending {
+  readonly search: OutcomeSearch;
+  readonly half: Half;
+  readonly message: StoredMessage;
+  readonly wanted: Resolution;
+  /** Whether it comes from the user who sent the message, as far as the broker knows users. */
+  readonly isSender: boolean;
+}
+
 /**
  * Handles END_TRANSACTION (37) idempotently. The real message and the op message are appended together, and a repeated
  * commit succeeds without writing. A commit that a previous master may have applied is first looked up in the log.
+ * `decideLate` has the rules for a transaction that has already ended.
  * @source EndTransactionProcessor
  */
 export class EndTransaction {
   constructor(
     private readonly deps: Pick<
       BrokerCore,
-      'host' | 'publishers' | 'store' | 'queues' | 'role' | 'acks' | 'putHooks' | 'topics' | 'budgets' | 'loadWaits'
+      | 'host'
+      | 'publishers'
+      | 'store'
+      | 'queues'
+      | 'role'
+      | 'acks'
+      | 'putHooks'
+      | 'topics'
+      | 'budgets'
+      | 'loadWaits'
+      | 'tenants'
     >,
     private readonly transactions: TransactionService,
     private readonly counts: TransactionCounts,
@@ -53,13 +85,14 @@ export class EndTransaction {
     // Only the half queue can confirm that the offset is that of a half message.
     await this.deps.queues.untilDispatched(end.commitLogOffset, request);
     if (transactions.leader === undefined) await this.deps.budgets.holding(request, () => transactions.whenReady());
-    return this.deps.loadWaits.writeThrough(incoming, () => this.attempt(incoming, arrivedMs));
+    const attempts: Attempts = { arrivedMs };
+    return this.deps.loadWaits.writeThrough(incoming, () => this.attempt(incoming, attempts));
   };
 
-  /** @throws NotCached before it has changed anything */
+  /** @throws NotLoaded before it has changed anything */
   private attempt(
     { header: end, request, peer }: Incoming<typeof Requests.EndTransaction>,
-    arrivedMs: number,
+    attempts: Attempts,
   ): Response | Promise<Response> {
     const { leader } = this.transactions;
     if (!this.deps.role.isMaster) {
@@ -77,9 +110,13 @@ export class EndTransaction {
 
     const message = this.messageOf(end);
     const half = this.checked(message, end, request, peer);
-    const isLate = half.immunityMs !== undefined && arrivedMs - half.storeTimestamp > half.immunityMs;
-    if (isLate && !end.fromTransactionCheck) {
-      throw new RequestRejected(ResponseCode.ILLEGAL_OPERATION, 'the check immunity time has expired');
+    const isOpen = !leader.hasEnded(half);
+    const isOverdue = half.immunityMs !== undefined && attempts.arrivedMs - half.storeTimestamp > half.immunityMs;
+    if (isOpen && isOverdue && !end.fromTransactionCheck) {
+      throw new RequestRejected(
+        ResponseCode.ILLEGAL_OPERATION,
+        'the check immunity time has expired; a transaction check will resolve it',
+      );
     }
     if (end.commitOrRollback === COMMIT && isForDeletedTopic(this.deps.topics, half.realTopic, half.physicalOffset)) {
       throw new RequestRejected(
@@ -88,9 +125,54 @@ export class EndTransaction {
       );
     }
 
+    const { store, host } = this.deps;
+    const search =
+      attempts.search?.leader === leader ? attempts.search : new OutcomeSearch(store, host.timers, leader, half);
+    attempts.search = search;
+    const isSender = this.isSender(half, request);
+    const rollback = isSender && !end.fromTransactionCheck ? 'rollback' : 'check-rollback';
+    const ending = {
+      search,
+      half,
+      message,
+      isSender,
+      wanted: end.commitOrRollback === COMMIT ? 'commit' : rollback,
+    } as const;
+    return isOpen ? this.end(ending, true) : this.endLate(ending).then(retryIfUnconfirmed);
+  }
+
+  private isSender({ sender }: Half, request: RemotingCommand): boolean {
+    const user = sender === undefined ? undefined : this.deps.tenants.userOf(request);
+    return user === undefined || senderOf(this.deps.host.checksums, user) === sender;
+  }
+
+  /** @throws NotLoaded; RequestRejected. Both are thrown synchronously */
+  private endLate(ending: Ending): Promise<Response> {
+    const { message, wanted, isSender } = ending;
+    const outcome = this.outcomeOf(ending);
+    const verdict = decideLate(outcome, wanted);
     // The first attempt may not be replicated yet.
-    if (leader.hasEnded(half)) return this.whenSafe(this.deps.store.log.maxOffset(), message);
-    return this.end(leader, half, message, end.commitOrRollback === COMMIT);
+    if (verdict === 'repeat') return this.whenSafe(this.deps.store.log.maxOffset(), message);
+    if (verdict === 'conflict') {
+      throw new RequestRejected(ResponseCode.ILLEGAL_OPERATION, CONFLICTS[outcome as FinalOutcome]);
+    }
+    if (!isSender) {
+      throw new RequestRejected(
+        ResponseCode.NO_PERMISSION,
+        'the transaction has ended without a commit; only the user who sent its message can still commit it',
+      );
+    }
+    return Promise.resolve(this.end(ending, false));
+  }
+
+  /** @throws NotLoaded */
+  private outcomeOf({ search, message, wanted }: Ending): Outcome | undefined {
+    // Such a rollback changes nothing, whatever the outcome is.
+    if (wanted === 'check-rollback') return undefined;
+    const recorded = search.recorded();
+    if (recorded !== undefined) return recorded;
+    const placed = this.deps.putHooks.place(toReal(message));
+    return !('code' in placed) && search.isCommitted(placed) ? 'commit' : undefined;
   }
 
   private messageOf({ commitLogOffset }: End): StoredMessage {
@@ -137,40 +219,27 @@ export class EndTransaction {
     }
   }
 
-  private end(
-    leader: TransactionLeader,
-    half: Half,
-    message: StoredMessage,
-    commit: boolean,
-  ): Response | Promise<Response> {
+  private end({ search, half, message, wanted }: Ending, isOpen: boolean): Response | Promise<Response> {
+    const { leader } = search;
     const { store, acks, putHooks } = this.deps;
+    const commit = wanted === 'commit';
     const unready = acks.rejection();
     if (unready !== undefined) return this.deferEnd(leader, half, unready);
     let end = 0;
     if (commit) {
       const placed = putHooks.place(toReal(message));
       if ('code' in placed) return this.deferEnd(leader, half, placed);
-      if (!store.reads.attempt(() => this.isCommitted(leader, message, placed))) {
+      if (!search.isCommitted(placed)) {
         const result = store.putDerived(placed);
         if (result.status !== 'PUT_OK') return this.deferEnd(leader, half, rejectionOf(result.status, result.reason));
         end = result.endOffset;
       }
     }
-    end = this.transactions.ended(half.offset) ?? end;
+    end = this.transactions.ended(half, wanted) ?? end;
     const label = topicLabel(this.deps.topics, half.realTopic);
     if (commit) this.counts.commit(label, this.deps.host.clock.wallMs() - message.bornTimestamp);
-    else this.counts.rollBack(label);
+    else if (isOpen) this.counts.rollBack(label);
     return this.whenSafe(end, message);
-  }
-
-  /** Whether an earlier master stored the real message, but not the op message. */
-  private isCommitted({ log }: TransactionLeader, half: StoredMessage, real: MessageInput): boolean {
-    if (half.physicalOffset >= log.inheritedEnd) return false;
-    if (log.isInherited(real)) return true;
-    // A check can come so much later that another failover has happened since.
-    const key = propertyOf(real.properties, 'UNIQ_KEY');
-    const candidates = key === undefined ? [] : messagesWithKey(this.deps.store, real.topic, key, half.storeTimestamp);
-    return candidates.some((record) => originOf(record) === half.physicalOffset);
   }
 
   private whenSafe(end: number, message: StoredMessage): Promise<Response> {
@@ -189,4 +258,15 @@ export class EndTransaction {
     leader.checksOf(half).count = 0;
     return rejection;
   }
+}
+
+/**
+ * Proxies take a timeout of the disk or the replicas for success, because a check repeats a commit that is lost. No
+ * check follows once a transaction has ended, so the producer must repeat its request.
+ */
+function retryIfUnconfirmed(response: Response): Response {
+  const isUnconfirmed =
+    response.code === ResponseCode.FLUSH_DISK_TIMEOUT || response.code === ResponseCode.FLUSH_SLAVE_TIMEOUT;
+  if (!isUnconfirmed) return response;
+  return { code: ResponseCode.SYSTEM_BUSY, remark: 'the end of the transaction is not confirmed yet; try again' };
 }

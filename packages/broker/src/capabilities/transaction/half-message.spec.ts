@@ -1,7 +1,7 @@
 import type { MessageInput } from '@batonmq/broker-store';
 import { propertyOf, HALF_TOPIC, type StoredMessage } from '@batonmq/message';
 import { isTransactional } from '../../core/records/transactional';
-import { halfOf, offsetsOf, opMessage, toHalf, toReal } from './half-message';
+import { halfOf, offsetsOf, opMessage, toHalf, toReal, type Half } from './half-message';
 
 const pair = (name: string, value: string): string => `${name}\u0001${value}\u0002`;
 
@@ -76,10 +76,10 @@ describe('half messages', () => {
   );
 
   it('op messages are written as Java reads them', () => {
-    const op = opMessage([17, 18], { host: '127.0.0.1', port: 0 }, 5);
+    const op = opMessage({ offset: 17, physicalOffset: 4096 } as Half, 'commit', 5);
     expect([op.topic, String(op.body), propertyOf(op.properties, 'TAGS')]).toEqual([
       'RMQ_SYS_TRANS_OP_HALF_TOPIC',
-      '17,18,',
+      '17,',
       'd',
     ]);
   });

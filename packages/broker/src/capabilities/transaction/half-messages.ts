@@ -1,11 +1,12 @@
 import type { MessageInput, PutResult } from '@batonmq/broker-store';
 import { ResponseCode, type Response } from '@batonmq/remoting';
-import { entryBytes, type Payer } from '@batonmq/remoting/internals';
+import { entryBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
 import { propertyOf, SYS_FLAG, HALF_TOPIC, MAX_PROPERTIES_BYTES } from '@batonmq/message';
 import type { PutHooks, PutMessageHook } from '../../core/write/put-hooks';
 import type { TopicTable } from '../../core/topics/topic-table';
 import { isTransactional } from '../../core/records/transactional';
 import { toHalf } from './half-message';
+import type { TransactionCheck } from './transaction-check';
 import type { TransactionService } from './transaction-service';
 
 /**
@@ -25,7 +26,8 @@ export class HalfMessages implements PutMessageHook {
   readonly triggerProperties = ['TRAN_MSG'];
 
   constructor(
-    private readonly service: Pick<TransactionService, 'requireRoomFor' | 'makeTopics' | 'opened'>,
+    private readonly service: Pick<TransactionService, 'hasRoomFor' | 'requireRoomFor' | 'makeTopics' | 'opened'>,
+    private readonly check: Pick<TransactionCheck, 'displaceOldest'>,
     private readonly rules: HalfMessageRules,
     private readonly putHooks: Pick<PutHooks, 'place'>,
     private readonly topics: Pick<TopicTable, 'isShared'>,
@@ -43,11 +45,23 @@ export class HalfMessages implements PutMessageHook {
 
   charge({ topic, properties }: MessageInput, payer: Payer): ((result: PutResult | undefined) => void) | undefined {
     if (topic !== HALF_TOPIC) return undefined;
-    this.service.requireRoomFor(payer.user);
-    // An open transaction keeps substrings of the properties, and with them the whole text.
-    const reservation = payer.reserve(entryBytes(properties));
+    const reservation = this.reserve(properties, payer);
     return (result) =>
       result?.status === 'PUT_OK' ? this.service.opened(result.queueOffset, reservation) : reservation.release();
+  }
+
+  /** At a limit, transactions that have long been undecided make room. @throws RequestRejected SYSTEM_BUSY */
+  private reserve(properties: string, payer: Payer): Reservation {
+    const { service, check } = this;
+    while (!service.hasRoomFor(payer.user)) if (!check.displaceOldest()) service.requireRoomFor(payer.user);
+
+    // An open transaction keeps substrings of the properties, and with them the whole text.
+    const bytes = entryBytes(properties);
+    const reservation = payer.tryReserve(bytes);
+    if (reservation !== undefined) return reservation;
+    // Only one for each send, because other state may be what fills the memory.
+    check.displaceOldest();
+    return payer.reserve(bytes);
   }
 
   /** Commits are one-way requests, so a producer learns only from its send that the commit would be rejected. */

@@ -3,6 +3,8 @@ import type { BrokerCore } from '../../core/core';
 import type { JavaAdapter, Leader, LeaderLog, StateMachine } from '../../state/state-machine';
 import { TRANSACTION_GROUP, halfOf, offsetsOf, type Half } from './half-message';
 
+export const TRANSACTION_STATE = 'open-transactions';
+
 /** The commit log offset below which all half messages are resolved. It only shortens a rebuild: op messages decide. */
 export type ResolvedBelow = number;
 
@@ -15,7 +17,7 @@ export class OpenTransactions<L extends Leader<ResolvedBelow> = Leader<ResolvedB
   readonly Half[],
   L
 > {
-  readonly name = 'open-transactions';
+  readonly name = TRANSACTION_STATE;
   readonly inputs = [{ topic: HALF_TOPIC }, { topic: OP_TOPIC }];
   /** By half queue offset, oldest first. */
   readonly halves = new Map<number, Half>();

@@ -61,7 +61,7 @@ it.each<[string, number, number[][], string]>([
     store: { reads, recordAtTrustedOffset() {}, log: { minOffset: () => 0 } },
   };
   const options = { transactionCheckMax: 15, transactionCheckInterval: 1 };
-  const service = { leader };
+  const service = { leader, isDisplaced: () => false };
   const after = jest
     .fn(firstAllowed === Infinity ? scope.timers.after : undefined)
     .mockImplementationOnce(scope.timers.after);
@@ -114,7 +114,7 @@ it.each([
     },
     store: { reads, recordAtTrustedOffset: () => record },
   };
-  const service = { leader };
+  const service = { leader, isDisplaced: () => false };
   const after = jest.fn().mockImplementationOnce(leader.log.scope.timers.after);
   new TransactionCheck(deps as never, service as never, { transactionCheckMax: 15 } as never).lead({
     timers: { after },
@@ -155,7 +155,7 @@ it('discards transactions no faster than the copies are confirmed', () => {
       isDispatchBehind: () => false,
     },
   };
-  const service = { leader, ended: jest.fn() };
+  const service = { leader, ended: jest.fn(), isDisplaced: () => false };
   new TransactionCheck(deps as never, service as never, { transactionCheckMax: 15 } as never).lead({
     timers: { after: jest.fn().mockImplementationOnce(timers.after) },
   } as never);

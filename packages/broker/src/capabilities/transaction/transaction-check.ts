@@ -9,7 +9,6 @@ import {
   propertyOf,
   withoutProperty,
   HALF_TOPIC,
-  TRANS_CHECK_MAX_TIME_TOPIC,
   readdressed,
   withEditedProperties,
   withMoreProperties,
@@ -17,11 +16,12 @@ import {
 } from '@batonmq/message';
 import type { ClientConnection } from '../../core/clients/client-registry';
 import type { BrokerCore } from '../../core/core';
-import { ensureTopic } from '../../core/topics/create-topic';
 import type { Now } from '../../state/state-machine';
 import { WriteBacklog } from '../../state/write-backlog';
 import { CheckQueue } from './check-queue';
-import { CHECK_TIMES, toDiscarded, type Half } from './half-message';
+import { FREQUENT_CHECKS, nextStep } from './check-schedule';
+import { discard } from './discard';
+import { CHECK_TIMES, type Half } from './half-message';
 import { ProducerSearch } from './producer-search';
 import type { Checks, TransactionLeader } from './transaction-leader';
 import type { TransactionService } from './transaction-service';
@@ -31,7 +31,7 @@ import { offsetIdOf } from '../../core/records/offset-id';
 export interface TransactionCheckOptions {
   readonly brokerName: string;
   readonly transactionTimeOut: number;
-  readonly transactionCheckMax: number;
+  readonly transactionCheckMax: number | undefined;
   readonly transactionCheckInterval: number;
   /** Hours. */
   readonly fileReservedTime: number;
@@ -53,9 +53,8 @@ const RESEND_MS = 500;
 const CONFIRM_MS = 10_000;
 
 /**
- * Asks producers for the state of unresolved transactions, and discards a transaction after `transactionCheckMax`
- * checks without a decision. Rounds do not count if the check was not sent to a producer or the decision could not be
- * stored.
+ * Asks producers for the state of unresolved transactions. It discards one that expires, reaches `transactionCheckMax`
+ * or must make room. Rounds do not count if the check was not sent to a producer or the decision could not be stored.
  * @source TransactionalMessageServiceImpl.check, AbstractTransactionalMessageCheckListener
  */
 export class TransactionCheck {
@@ -78,6 +77,9 @@ export class TransactionCheck {
    * again.
    */
   private postponed: Half[] = [];
+  private roundNumber = 0;
+  /** Those that had all frequent checks before this round, newest first. */
+  private displaceable: Half[] = [];
 
   constructor(
     private readonly deps: Pick<BrokerCore, 'store' | 'topics' | 'clients' | 'acks' | 'publishers'> & {
@@ -100,6 +102,23 @@ export class TransactionCheck {
     });
   }
 
+  /**
+   * Discards the oldest transaction that has had the frequent checks, unless `transactionCheckMax` promises more. Its
+   * room is free at once.
+   * @returns whether there was one
+   */
+  displaceOldest(): boolean {
+    const { leader } = this.transactions;
+    if (leader === undefined || leader !== this.scanning) return false;
+    for (let half = this.displaceable.pop(); half !== undefined; half = this.displaceable.pop()) {
+      if (leader.hasEnded(half) || this.transactions.isDisplaced(half)) continue;
+      this.transactions.displace(half);
+      this.examineSoon(half);
+      return true;
+    }
+    return false;
+  }
+
   private round(): void {
     const { leader } = this.transactions;
     if (leader === undefined || this.deps.acks.rejection() !== undefined) return;
@@ -115,7 +134,11 @@ export class TransactionCheck {
     this.refusedBytes.clear();
     this.producers.refresh();
     this.unsent = [];
-    this.queue.beginRound(new Set([...this.postponed.splice(0), ...leader.open()]));
+    this.roundNumber++;
+    const open = [...leader.open()];
+    const hasMaximum = this.options.transactionCheckMax !== undefined;
+    this.displaceable = hasMaximum ? [] : open.filter((half) => leader.countOf(half) >= FREQUENT_CHECKS).reverse();
+    this.queue.beginRound(new Set([...this.postponed.splice(0), ...open]));
     this.scan(leader);
   }
 
@@ -166,7 +189,7 @@ export class TransactionCheck {
 
   /** Older than the retention. The time for all checks must have passed too, or a clock step would discard it. */
   private isExpired(half: Half, checks: Checks, now: Now): boolean {
-    const { fileReservedTime, transactionCheckMax, transactionCheckInterval } = this.options;
+    const { fileReservedTime, transactionCheckMax = FREQUENT_CHECKS, transactionCheckInterval } = this.options;
     const observedMs = now.monotonicMs - checks.seenMs;
     return (
       this.hasWaited(half, checks, fileReservedTime * 3_600_000, now) &&
@@ -178,13 +201,15 @@ export class TransactionCheck {
   private examine(half: Half, checks: Checks, now: Now): number {
     const { store, host, clients, topics } = this.deps;
     if (isForDeletedTopic(topics, half.realTopic, half.physicalOffset)) {
-      this.transactions.ended(half.offset);
+      this.transactions.ended(half, 'discard');
       return 1;
     }
 
     const tooOld = this.isExpired(half, checks, now);
     if (!tooOld && !this.hasWaited(half, checks, half.immunityMs ?? this.options.transactionTimeOut, now)) return 0;
-    const shouldDiscard = tooOld || checks.count >= this.options.transactionCheckMax;
+    const step = nextStep(checks.count, this.roundNumber - (checks.lastRound ?? 0), this.options.transactionCheckMax);
+    const shouldDiscard = tooOld || step === 'discard' || this.transactions.isDisplaced(half);
+    if (!shouldDiscard && step === 'wait') return 0;
     const producer = shouldDiscard ? undefined : this.producers.next(half, checks.lastPeerId);
     if (!shouldDiscard && producer === undefined) {
       return clients.producerGroup(half.producerGroup) === undefined ? 0 : 1;
@@ -207,7 +232,7 @@ export class TransactionCheck {
     if (record === undefined) {
       if (!tooOld && half.physicalOffset >= store.log.minOffset()) return 1;
       host.log.error({ offset: half.offset }, 'half message expired from the commit log');
-      this.transactions.ended(half.offset);
+      this.transactions.ended(half, 'discard');
       return 1;
     }
 
@@ -216,7 +241,8 @@ export class TransactionCheck {
     if (producer === undefined) {
       // At half the pace at which their keys are indexed, because all consumers wait behind the copies.
       this.tickBytes += 2 * BYTES_PER_TICK * dispatchTicks(record.length, message.properties.length);
-      this.discard(half, message);
+      const put = discard(this.deps, this.transactions, half, message);
+      if (put.status === 'PUT_OK') this.discards.add(put.physicalOffset, put.endOffset);
       return 1;
     }
 
@@ -232,7 +258,7 @@ export class TransactionCheck {
       this.countIfConfirmed(producer.peer.invoke(request, CONFIRM_MS), half, checks, account, bytes);
     } else if (producer.peer.oneway(request)) {
       addBytes(this.sentBytes, account, bytes);
-      checks.count++;
+      this.count(checks);
     } else {
       this.sendLater(half, account, bytes);
     }
@@ -249,7 +275,7 @@ export class TransactionCheck {
   ): void {
     response.then(
       ({ code }) => {
-        if (code === ResponseCode.SUCCESS) checks.count++;
+        if (code === ResponseCode.SUCCESS) this.count(checks);
       },
       (error: unknown) => {
         // A connection without room refuses at once, so this is still the same round. Other failures wait for the next.
@@ -260,28 +286,20 @@ export class TransactionCheck {
     );
   }
 
-  private sendLater(half: Half, account: string, bytes: number): void {
-    const leader = this.scanning;
-    addBytes(this.refusedBytes, account, bytes);
-    this.unsent.push(half);
-    this.cancelResend ??= leader?.log.scope.timers.after(RESEND_MS, () => this.resend(leader));
+  private count(checks: Checks): void {
+    checks.count++;
+    checks.lastRound = this.roundNumber;
   }
 
-  private discard(half: Half, message: StoredMessage): void {
-    const { store, topics, host } = this.deps;
-    ensureTopic(topics, TRANS_CHECK_MAX_TIME_TOPIC, 1);
-    const put = store.putDerived(toDiscarded(message));
-    const { status } = put;
-    if (status === 'MESSAGE_ILLEGAL' || status === 'PROPERTIES_SIZE_EXCEEDED') {
-      host.log.error({ offset: half.offset, status }, 'dropping illegal half message');
-    } else if (status === 'PUT_OK') {
-      this.discards.add(put.physicalOffset, put.endOffset);
-    } else {
-      return;
-    }
-    this.transactions.ended(half.offset);
-    const transactionId = propertyOf(message.properties, '__transactionId__');
-    host.log.warn({ transactionId, producerGroup: half.producerGroup }, 'discarding unresolved transaction');
+  private sendLater(half: Half, account: string, bytes: number): void {
+    addBytes(this.refusedBytes, account, bytes);
+    this.examineSoon(half);
+  }
+
+  private examineSoon(half: Half): void {
+    const leader = this.scanning;
+    this.unsent.push(half);
+    this.cancelResend ??= leader?.log.scope.timers.after(RESEND_MS, () => this.resend(leader));
   }
 
   /** Whose bytes a check counts against. A proxy, which may publish anywhere, serves the users of many topics. */

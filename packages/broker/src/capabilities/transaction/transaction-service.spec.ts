@@ -25,7 +25,7 @@ it('leaves other users room beside the transactions of an earlier master', () =>
     halves.set(halves.size, half);
   }
   expect([halves.size, hasRoomFor('modest')]).toEqual([99_999, true]);
-  service.ended(99_994);
+  service.ended({ offset: 99_994 } as Half, 'commit');
   halves.delete(99_994);
   expect(hasRoomFor('greedy')).toBe(true);
 });

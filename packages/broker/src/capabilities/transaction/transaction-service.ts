@@ -4,7 +4,9 @@ import { Pool, type Reservation } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';
 import type { StateHandle } from '../../state/derived-state';
+import type { Half } from './half-message';
 import { OpenTransactions, type ResolvedBelow } from './open-transactions';
+import type { Outcome } from './outcome';
 import { TransactionLeader } from './transaction-leader';
 
 /** Maximum number of open transactions. */
@@ -17,6 +19,8 @@ export class TransactionService {
   /** By half queue offset. Inherited transactions have none. */
   private readonly reservations = new Map<number, Reservation>();
   private readonly charged: Pool;
+  /** The half queue offsets of the transactions that have given their room to new ones, in that order. */
+  private readonly displaced = new Set<number>();
   private readonly waiting: (() => void)[] = [];
 
   constructor(private readonly deps: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'offsets' | 'role' | 'state'>) {
@@ -31,6 +35,7 @@ export class TransactionService {
   lead(scope: Scope): void {
     scope.onEnd(() => {
       for (const offset of this.reservations.keys()) this.release(offset);
+      this.displaced.clear();
       this.wakeAll();
     });
   }
@@ -40,10 +45,35 @@ export class TransactionService {
     return this.state.leader;
   }
 
-  /** Inherited transactions are charged to no user, but take room. @throws RequestRejected SYSTEM_BUSY */
+  /** Inherited transactions are charged to no user, but take room. */
+  hasRoomFor(user: string | undefined): boolean {
+    const { charged, displaced, open } = this;
+    for (const offset of displaced) {
+      if (open.halves.has(offset)) break;
+      displaced.delete(offset);
+    }
+    charged.capacity = MAX_OPEN - Math.max(0, open.halves.size - displaced.size - charged.used);
+    return charged.hasRoom(user);
+  }
+
+  /** @throws RequestRejected SYSTEM_BUSY */
   requireRoomFor(user: string | undefined): void {
-    this.charged.capacity = MAX_OPEN - Math.max(0, this.open.halves.size - this.charged.used);
-    this.charged.requireRoom(user);
+    if (!this.hasRoomFor(user)) this.charged.requireRoom(user);
+  }
+
+  /** Frees the room of a transaction at once, because its discard may have to wait for the disk. */
+  displace({ offset }: Half): void {
+    this.release(offset);
+    this.displaced.add(offset);
+  }
+
+  isDisplaced({ offset }: Half): boolean {
+    return this.displaced.has(offset);
+  }
+
+  /** Applies the records that are dispatched, so that the transactions that they end hold no log. */
+  catchUp(): void {
+    this.state.catchUp();
   }
 
   /**
@@ -68,9 +98,9 @@ export class TransactionService {
   }
 
   /** See `TransactionLeader.end`. */
-  ended(offset: number): number | undefined {
-    this.release(offset);
-    return this.leader?.end(offset);
+  ended(half: Half, outcome: Outcome): number | undefined {
+    this.release(half.offset);
+    return this.leader?.end(half, outcome);
   }
 
   private release(offset: number): void {

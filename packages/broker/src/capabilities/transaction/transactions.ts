@@ -4,8 +4,10 @@ import { Requests } from '@batonmq/protocol';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { EndTransaction } from './end-transaction';
-import { SENDER } from './half-message';
+import { SENDER, senderOf } from './half-message';
 import { HalfMessages } from './half-messages';
+import { HalfMover } from './half-mover';
+import { TRANSACTION_STATE } from './open-transactions';
 import { resumeCheck } from './resume-check';
 import { TransactionCheck } from './transaction-check';
 import { TransactionCounts, transactionMetrics } from './transaction-metrics';
@@ -41,6 +43,7 @@ type Core = Pick<
   | 'queues'
   | 'loadWaits'
   | 'state'
+  | 'movers'
   | 'metrics'
 >;
 
@@ -58,12 +61,11 @@ export const transactions = standardCapability(declaration, (core: Core, setting
 
   core.putHooks.addStamp((properties, request) => {
     const user = propertyOf(properties, 'TRAN_MSG') === 'true' ? core.tenants.userOf(request) : undefined;
-    return user === undefined
-      ? properties
-      : withProperty(properties, SENDER, core.host.checksums.crc32(Buffer.from(user)));
+    return user === undefined ? properties : withProperty(properties, SENDER, senderOf(core.host.checksums, user));
   });
 
-  core.putHooks.add(new HalfMessages(service, settings, core.putHooks, core.topics));
+  core.putHooks.add(new HalfMessages(service, check, settings, core.putHooks, core.topics));
+  core.movers.set(TRANSACTION_STATE, new HalfMover(core, service, settings));
   core.requests.handle(Requests.EndTransaction, new EndTransaction(core, service, counts).handle);
   core.requests.handle(Requests.ResumeCheckHalfMessage, (incoming) => resumeCheck(core, incoming));
 

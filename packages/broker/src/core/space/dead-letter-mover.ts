@@ -8,6 +8,7 @@ import type { ReaderPosition } from '../offsets/consumer-lag';
 import { deadLetterPositions } from '../offsets/reader-positions';
 import { contentOf } from '../records/content-of';
 import { originMarkOf } from '../records/record-marks';
+import type { Mover } from './mover';
 import { NOTHING_OWED, older, owedTo, type Owed } from './owed';
 
 /** The property of a copy that has the store time of the original letter, so that copies do not outlive it. */
@@ -22,7 +23,7 @@ interface Letters {
 }
 
 /** Appends waiting dead letters to their queue again, so that the log file with the originals can be deleted. */
-export class DeadLetterMover {
+export class DeadLetterMover implements Mover {
   /** The last set of letters that was too large, so that it is not read again in each cleaning pass. */
   private refused = '';
 

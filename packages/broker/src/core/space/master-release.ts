@@ -1,12 +1,17 @@
 import type { BrokerCore } from '../core';
-import { TIMER_STATE } from '../storage/timer-sources';
 import { holdNameOf } from '../../state/state-runtime';
 import { DeadLetterMover } from './dead-letter-mover';
+import type { Mover } from './mover';
 import { findOldestUnread } from './oldest-unread';
 import { NOTHING_OWED, older, owedTo, type Owed } from './owed';
 
 /** Of a log file. Moving more would write nearly as much as the deletion of the file frees. */
 const MOVABLE_SHARE = 0.25;
+
+interface Movable {
+  readonly owed: Owed;
+  readonly mover: Mover;
+}
 
 /** Finds what a master's log still owes, and moves the few records that alone keep an old file. */
 export class MasterRelease {
@@ -23,7 +28,7 @@ export class MasterRelease {
    * @throws StoreError STORE_STOPPED; HostError
    */
   async run(wantedOffset: number, knowsMembers: boolean): Promise<Owed> {
-    const { store, pendingTimers, config } = this.core;
+    const { store, movers, config } = this.core;
     const { log } = store;
     // The search may miss what is dispatched while it runs.
     const searchedEnd = { offset: store.dispatchedOffset() };
@@ -33,12 +38,12 @@ export class MasterRelease {
     if (wantedOffset <= log.minOffset()) return unread;
 
     const maxBytes = MOVABLE_SHARE * log.fileSize;
-    // Each round moves either the letters or the timers of one file.
-    for (let roundsLeft = 2 * config.deleteFileBatchMax; ; roundsLeft--) {
-      const letters = await this.deadLetters.findOldest();
+    // Each round moves one kind of record out of one file.
+    for (let roundsLeft = (1 + movers.size) * config.deleteFileBatchMax; ; roundsLeft--) {
+      const letters = { owed: await this.deadLetters.findOldest(), mover: this.deadLetters };
       // The holds come last, because a message passes from a queue to a hold when it is popped.
-      const { timers, others } = await this.findHolds(wantedOffset);
-      const movable = older(letters, timers);
+      const { movables, others } = await this.findHolds(wantedOffset);
+      const { owed: movable, mover } = movables.reduce((a, b) => (b.owed.offset < a.owed.offset ? b : a), letters);
       const fileEnd = (Math.floor(movable.offset / log.fileSize) + 1) * log.fileSize;
       if (fileEnd > Math.min(wantedOffset, unread.offset, others.offset) || roundsLeft <= 0) {
         // Files are deleted whole, so what could be moved keeps no more than the fixed holder does.
@@ -46,24 +51,25 @@ export class MasterRelease {
         return roundsLeft > 0 ? fixed : older(fixed, { offset: movable.offset });
       }
 
-      const isMoved = await (movable === letters
-        ? this.deadLetters.moveBelow(fileEnd, maxBytes)
-        : pendingTimers.rollBelow(fileEnd, maxBytes));
-      if (!isMoved) return older(unread, movable);
+      if (!(await mover.moveBelow(fileEnd, maxBytes))) return older(unread, movable);
     }
   }
 
   /** The broker's own pending work below a commit log offset. A slave that catches up may not know it yet. */
-  private async findHolds(logOffset: number): Promise<{ timers: Owed; others: Owed }> {
+  private async findHolds(logOffset: number): Promise<{ movables: Movable[]; others: Owed }> {
     const { retention, reads } = this.core.store;
-    const found = { timers: NOTHING_OWED, others: NOTHING_OWED };
+    const movers = new Map([...this.core.movers].map(([state, mover]) => [holdNameOf(state), mover]));
+    const movables: Movable[] = [];
+    let others = NOTHING_OWED;
     for (const hold of await retention.findBelow(logOffset)) {
       if (hold.isForCopy === true) continue;
       const offset = await reads.complete(() => hold.offset());
       const mayGiveUp = hold.isForDelivery === true || hold.yieldsToForcedCleaning === true;
-      const kind = hold.name === holdNameOf(TIMER_STATE) ? 'timers' : 'others';
-      found[kind] = older(found[kind], mayGiveUp ? owedTo(offset, 'pending', { work: hold.name }) : { offset });
+      const owed = mayGiveUp ? owedTo(offset, 'pending', { work: hold.name }) : { offset };
+      const mover = movers.get(hold.name);
+      if (mover === undefined) others = older(others, owed);
+      else movables.push({ owed, mover });
     }
-    return found;
+    return { movables, others };
   }
 }

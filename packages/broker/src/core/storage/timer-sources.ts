@@ -1,8 +1,5 @@
 import type { StoredMessage } from '@batonmq/message';
 
-/** The name of the state machine that delivers timer messages. */
-export const TIMER_STATE = 'timer-messages';
-
 /** Tells how far the delivery of timer messages has come. */
 export interface TimerSource {
   /** The commit log offset below which all timer messages are durably delivered. */
@@ -12,12 +9,6 @@ export interface TimerSource {
    * none. Undefined until those below the commit log offset `logEnd` are known.
    */
   earliestSlotMs(logEnd: number): number | undefined;
-  /**
-   * On the master, appends the pending timer messages below a commit log offset again, unless they are larger than
-   * `maxBytes` together.
-   * @returns whether none is left there
-   */
-  rollBelow(logOffset: number, maxBytes: number): Promise<boolean>;
 }
 
 /** Handles some of the timer messages that a wrong clock has put far ahead, without waiting for their slot. */
@@ -51,10 +42,5 @@ export class TimerSources implements TimerSource {
   earliestSlotMs(logEnd: number): number | undefined {
     const slots = this.sources.map((source) => source.earliestSlotMs(logEnd));
     return slots.every((slotMs) => slotMs !== undefined) ? Math.min(...slots) : undefined;
-  }
-
-  async rollBelow(logOffset: number, maxBytes: number): Promise<boolean> {
-    const results = await Promise.all(this.sources.map((source) => source.rollBelow(logOffset, maxBytes)));
-    return !results.includes(false);
   }
 }

@@ -7,7 +7,7 @@ it('stores a retried send again only after a complete search', () => {
     findEarlierAttempt(
       {
         store: {
-          queryByKey: () => ({ records: [], isTruncated }),
+          keyQuery: () => () => ({ records: [], isTruncated }),
           queryUnindexed: () => [],
           reads: { attempt: (read: () => unknown) => read() },
         },

@@ -3,7 +3,7 @@ import type { Host } from '@batonmq/host';
 import { pair, propertyOf, appendProperties, renamedPropertyOf, type StoredMessage } from '@batonmq/message';
 import { sendRequests, ForwardingHeader, SEND_ID_PROPERTY, variantOf } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RemotingCommand } from '@batonmq/remoting';
-import { MAX_COPIES, searchByKey } from '../records/messages-with-key';
+import { MAX_COPIES, keySearch } from '../records/messages-with-key';
 
 const VALID_ID = /^[\w-]{1,32}$/;
 /** The id must not push a message over the limit of 32,767 bytes; without it a retry is stored twice. */
@@ -35,7 +35,7 @@ export function canDeduplicate(request: RemotingCommand): boolean {
  * @throws NotCached
  */
 export function findEarlierAttempt(
-  { store, host }: { store: Pick<MessageStore, 'queryByKey' | 'queryUnindexed' | 'reads'>; host: Pick<Host, 'clock'> },
+  { store, host }: { store: Pick<MessageStore, 'keyQuery' | 'queryUnindexed' | 'reads'>; host: Pick<Host, 'clock'> },
   request: RemotingCommand,
   placed: MessageInput,
 ): StoredMessage | undefined {
@@ -45,7 +45,7 @@ export function findEarlierAttempt(
   if (id === undefined || key === undefined) return undefined;
   const destinationOf = ({ topic, properties }: MessageInput): string => propertyOf(properties, 'REAL_TOPIC') ?? topic;
   const sinceMs = host.clock.wallMs() - MAX_AGE_MS;
-  const { messages, isTruncated } = store.reads.attempt(() => searchByKey(store, placed.topic, key, sinceMs));
+  const { messages, isTruncated } = store.reads.attempt(keySearch(store, placed.topic, key, sinceMs));
   const earlier = messages.find(
     (stored) =>
       renamedPropertyOf(stored.properties, SEND_ID_PROPERTY) === id &&

@@ -102,6 +102,13 @@ describe('calls', () => {
     expect(end).not.toHaveBeenCalled();
   });
 
+  it('rejects a transaction with an order key before it sends or runs anything', async () => {
+    const work = jest.fn(async () => 'commit' as const);
+    const sending = producer.sendInTransaction({ topic: 't', body: 'x', orderKey: 'k' }, work);
+    await expect(sending).rejects.toMatchObject(badOption('outbox'));
+    expect([cluster.sends, work.mock.calls.length]).toEqual([0, 0]);
+  });
+
   it('start rejects without permission', async () => {
     cluster.deniesHeartbeats = true;
     const consumer = new Consumer({ nameServers: cluster.address, group: 'g', topic: 't' }, () => {});

@@ -47,6 +47,8 @@ export interface MasterCall<T extends MasterTarget = MasterTarget> {
   isRetryable?(response: RemotingCommand): boolean;
   /** Replaces the rules for a client, which follow from the request's declaration, and `isRetryable`. */
   readonly rules?: RetryRules;
+  /** Called for each response that is retryable. */
+  onRejection?(target: T): void;
   /** Called after each failed attempt or lookup. False ends the call before its deadline. */
   mayRetry?(): boolean;
   /** Whether the caller has disconnected. Checked before and after each attempt. */

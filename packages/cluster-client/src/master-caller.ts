@@ -184,6 +184,7 @@ export class MasterCaller {
           const response = await this.attempt(call, active, target, request, nowMs);
           if (!this.retriesResponse(call, type, response)) return { response, target, attempts };
           rejection = { response, target, attempts };
+          call.onRejection?.(target);
           if (limitOf(response) === undefined) lookup.reportFailure?.(target.address);
         } catch (error) {
           this.checkActive(call);

@@ -42,7 +42,7 @@ export function registerAdminHandlers(
 
   remoting.handle(ResetConsumerClientOffset, ({ body }) => {
     for (const [queue, offset] of body.offsetTable) {
-      assigned.readerOf(queue)?.followMove(offset, 'an operator has reset it');
+      assigned.readerOf(queue)?.followReset(offset);
     }
     return undefined;
   });

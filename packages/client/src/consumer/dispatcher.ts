@@ -1,4 +1,5 @@
 import { ClientError } from '../errors';
+import { ownCopyOf } from '../message/own-copy';
 import type { Delivery } from '../message/received';
 import type { Session } from '../session/session';
 import { parsedEntry, type Entry } from './entry';
@@ -90,8 +91,7 @@ export class Dispatcher {
     try {
       if (first.invalid !== undefined) throw first.invalid;
       if (failure === undefined) {
-        // Copies, so that a handler that assigns to a field does not change the retry, dead letter or commit.
-        const copies = messages.map((message) => ({ ...message }));
+        const copies = messages.map(ownCopyOf);
         await call.run((context) => this.handler(copies, context));
         isConsumed = !call.isAbandoned;
       }

@@ -2,6 +2,7 @@ import { codeOf, textOf } from '@batonmq/host';
 import { DLQ_PREFIX, RETRY_PREFIX, isCompressed } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { ClientError, responseCodeOf, succeeded } from '../errors';
+import { ownCopyOf } from '../message/own-copy';
 import { FAILURE_REASON, unreadableBodyError, type Delivery } from '../message/received';
 import { copyOf, sendRequest } from '../message/send-request';
 import { failureOf } from '../session/events';
@@ -68,7 +69,7 @@ export class FailedMessages {
         if (!(await this.sendCopy(queue, message, { [FAILURE_REASON]: reasonOf(error) }, 0))) {
           await this.sendBack(queue, message, -1);
         }
-        events.emit('deadLetter', { message, error });
+        events.emit('deadLetter', { message: ownCopyOf(message), error });
       }
 
       events.recovered(operation);

@@ -9,8 +9,9 @@ import type { HandlerOptions } from './options';
 /** The second argument of a handler. */
 export interface HandlerContext {
   /**
-   * Fires when the handler should give up. Its `reason` is a ClientError: HANDLER_TIMEOUT, QUEUE_LOST, or STOPPED when
-   * `stopTimeoutMs` has passed. The message then does not count as consumed, even if the handler returns normally.
+   * Fires when the handler should give up. Its `reason` is a ClientError: HANDLER_TIMEOUT, QUEUE_LOST, OFFSET_MOVED
+   * after an offset reset, or STOPPED when `stopTimeoutMs` has passed. The message then does not count as consumed,
+   * even if the handler returns normally.
    */
   readonly signal: AbortSignal;
 }
@@ -25,6 +26,8 @@ export interface CallSettings {
 }
 
 const RECHECK_MS = 10_000;
+/** How long a handler may take to return after an operator has skipped its messages. */
+const SKIP_GRACE_MS = 10_000;
 
 export function callSettingsOf(session: Session, options: HandlerOptions & { readonly group: string }): CallSettings {
   const { group, telemetry, handlerTimeoutMs: timeoutMs = 15 * 60_000 } = options;
@@ -61,6 +64,10 @@ export class HandlerCall {
   /** The result of a handler that has timed out. */
   private lateResult: Promise<unknown> | undefined;
   private cancelTimer: Cancel | undefined;
+  /** Ends `run` although the handler has not returned. */
+  private expire: ((error: ClientError) => void) | undefined;
+  private isGivenUp = false;
+  private endWait: (() => void) | undefined;
 
   /** @param messages at least one */
   constructor(
@@ -96,11 +103,13 @@ export class HandlerCall {
       if (typeof (returned as PromiseLike<R> | undefined)?.then !== 'function') return resolve(returned);
       const result = Promise.resolve(returned).then(resolve, reject);
       void result.then(() => this.cancelTimer?.());
-      this.watch(0, this.settings.slowMs, (error) => {
+      const expire = (error: ClientError): void => {
         this.countUntilReturned(result);
         reject(error);
         this.abort(error);
-      });
+      };
+      this.expire = expire;
+      this.watch(0, this.settings.slowMs, expire);
     });
   }
 
@@ -110,10 +119,31 @@ export class HandlerCall {
     this.controller?.abort(this.abortReason);
   }
 
-  /** After a timeout, waits until the handler has returned, and reports the wait. */
-  async waitForReturn(): Promise<void> {
+  /**
+   * Fires the signal. If the reset skips all messages of the call, a handler that ignores the signal soon loses its
+   * slot and no longer holds up an ordered queue: skipping is the operator's way past a handler that hangs.
+   */
+  followReset(offset: number, reason: ClientError): void {
+    this.abort(reason);
+    if (this.messages.some(({ queueOffset }) => queueOffset >= offset)) return;
     const { session } = this.settings;
-    const returned = Promise.resolve(this.lateResult).then(() => true);
+    void session.pause(SKIP_GRACE_MS).then(() => {
+      if (session.stopped) return;
+      this.isGivenUp = true;
+      this.cancelTimer?.();
+      if (!this.hasTimedOut) this.expire?.(reason);
+      this.endWait?.();
+    });
+  }
+
+  /** After a timeout, waits until the handler has returned or its messages are skipped, and reports the wait. */
+  async waitForReturn(): Promise<void> {
+    if (this.isGivenUp) return;
+    const { session } = this.settings;
+    const returned = new Promise<unknown>((resolve) => {
+      this.endWait = () => resolve(undefined);
+      void Promise.resolve(this.lateResult).then(resolve);
+    });
     const cancel = session.host.timers.every(RECHECK_MS, () =>
       this.warn('has timed out but not returned, and later messages wait for it to keep their order'),
     );

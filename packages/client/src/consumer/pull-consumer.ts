@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { ClientError, checkAborted } from '../errors';
+import { ownCopyOf } from '../message/own-copy';
 import type { Delivery } from '../message/received';
 import { Client } from '../session/client';
 import { validate } from '../validation';
@@ -110,7 +111,7 @@ export class PullConsumer
       this.wantsMessages = this.received.length === 0;
       this.assigned.budget.grant();
       const leftMs = deadlineMs - clock.monotonicMs();
-      if (this.received.length > 0 || leftMs <= 0) return this.received.map(({ message }) => ({ ...message }));
+      if (this.received.length > 0 || leftMs <= 0) return this.received.map(({ message }) => ownCopyOf(message));
 
       const arrival = new Promise<void>((resolve) => {
         this.wake = resolve;
@@ -149,7 +150,8 @@ export class PullConsumer
 
   /**
    * Yields one message at a time. A message counts as processed when the loop requests the next one, so not after
-   * `break` or an exception. Leaving the loop stops the consumer, and `stop` ends the loop.
+   * `break` or an exception. Leaving the loop stops the consumer, and `stop` ends the loop. Do not pass it to
+   * `pipeline` or `Readable.from`: streams request messages ahead of writing them, which would commit unwritten ones.
    * @throws the errors of `receive`, including a failure to start
    */
   async *[Symbol.asyncIterator](): AsyncGenerator<Delivery, void, undefined> {
@@ -159,7 +161,7 @@ export class PullConsumer
         if (this.isStopping) return;
         const { reader } = this.received[0] as Received;
         // The body of a loop has no signal.
-        const iteration = { abort: () => {} };
+        const iteration = { abort: () => {}, followReset: () => {} };
         reader.handlerStarted(iteration);
         try {
           yield message;

@@ -29,6 +29,8 @@ export interface PullResult {
   readonly hasMore: boolean;
   /** The requested offset is outside the queue, or was reset. */
   readonly offsetMoved: boolean;
+  /** The queue has the requested offset, or ends there. Only a reset moves such an offset. */
+  readonly isInRange: boolean;
 }
 
 /** The requests that read one queue. */
@@ -45,9 +47,9 @@ export class PullRequests {
   }
 
   /** Pulls from `nextOffset`, and commits `commitOffset` unless offsets are local. */
-  async pull(address: string, processQueue: ProcessQueue, isLongPoll: boolean): Promise<PullResult> {
+  async pull(address: string, processQueue: ProcessQueue, isLongPoll: boolean, room: number): Promise<PullResult> {
     const { session, options, queue, subscription } = this;
-    const { nextOffset: queueOffset, commitOffset, room } = processQueue;
+    const { nextOffset: queueOffset, commitOffset } = processQueue;
 
     const request = Requests.PullMessage.request({
       consumerGroup: options.group,
@@ -66,12 +68,14 @@ export class PullRequests {
 
     const response = await session.invoke(address, request, SUSPEND_MS * 2);
     if (!NO_MESSAGE_CODES.has(response.code)) succeeded(response, Requests.PullMessage.name);
-    const { nextBeginOffset, maxOffset, offsetDelta = 0 } = Requests.PullMessage.response.header.of(response);
+    const header = Requests.PullMessage.response.header.of(response);
+    const { nextBeginOffset, minOffset, maxOffset, offsetDelta = 0 } = header;
     return {
       messages: this.messagesOf(response.body, queueOffset, offsetDelta),
       nextOffset: nextBeginOffset,
       hasMore: nextBeginOffset < maxOffset,
       offsetMoved: response.code === ResponseCode.PULL_OFFSET_MOVED,
+      isInRange: minOffset <= queueOffset && queueOffset <= maxOffset,
     };
   }
 

@@ -14,6 +14,7 @@ import { ProcessQueue } from './process-queue';
 import { PullRequests, type PullResult } from './pull-requests';
 import { QueueLock } from './queue-lock';
 import { RecreationCheck } from './recreation-check';
+import { ResetCheck } from './reset-check';
 
 const RETRY_MS = 100;
 /** Delay if the queue is locked by another member, or after a permanent error. */
@@ -23,7 +24,7 @@ const OVERDUE_MS = 1000;
 /** How long an aborted handler may take to return before its queue's lock is left to expire. */
 const ABORT_GRACE_MS = 1000;
 
-type RunningHandler = Pick<HandlerCall, 'abort'>;
+type RunningHandler = Pick<HandlerCall, 'abort' | 'followReset'>;
 
 export interface ReaderDeps {
   readonly session: Session;
@@ -49,6 +50,7 @@ export class QueueReader {
   private poll: { readonly address: string; cancel(): void } | undefined;
   private reservation: Reservation | undefined;
   private recreation: RecreationCheck;
+  private readonly resetCheck = new ResetCheck();
   private readonly handlers = new Set<RunningHandler>();
   private closed: Promise<void> | undefined;
   private finishClosing = (): void => {};
@@ -113,13 +115,11 @@ export class QueueReader {
     this.committed = undefined;
   }
 
-  /** Like `seek`, for a move that the application did not ask for. */
-  followMove(offset: number, hint: string): void {
-    const { session, options } = this.deps;
-    const from = this.processQueue?.commitOffset ?? 'its committed value';
-    const text = `the offset of ${options.group} in ${keyOf(this.queue)} was moved from ${from} to ${offset}`;
-    if (from !== offset) session.events.warn(text, new ClientError('OFFSET_MOVED', text, { hint }));
-    this.seek(offset);
+  /** Continues where an operator has said. The messages of running handlers are then either skipped or read again. */
+  followReset(offset: number): void {
+    this.followMove(offset, 'an operator has reset it');
+    const reason = new ClientError('OFFSET_MOVED', `${keyOf(this.queue)}: the offset was reset to ${offset}`);
+    for (const handler of this.handlers) handler.followReset(offset, reason);
   }
 
   /** Stops waiting if the master has changed or the lock was lost. */
@@ -130,13 +130,17 @@ export class QueueReader {
     if (isLockLost || (poll && master && master !== poll.address)) this.interrupt();
   }
 
-  /** Looks for changes that no event announces: memory that other queues have freed, and a recreated queue. */
+  /** Looks for changes that no event announces: memory that other queues have freed, a recreated queue, and a reset. */
   checkQueue(): void {
     const { master, processQueue } = this;
     if (master === undefined || processQueue === undefined) return;
     processQueue.checkCapacity();
     // A failed check is repeated. If the master is unavailable, the pull reports it.
     if (this.recreation.isDue(processQueue.nextOffset)) this.rewindIfRecreated(processQueue, master).catch(() => {});
+
+    const { session, options } = this.deps;
+    const isWaiting = this.poll === undefined && !options.broadcast;
+    if (isWaiting && this.resetCheck.begin(session.host.clock.monotonicMs())) this.lookForReset(master);
   }
 
   /** Commits the offset unless the current master has it. Commits run in turn, so a retry never undoes a later one. */
@@ -193,6 +197,30 @@ export class QueueReader {
     return masterOf(this.deps.session.routes.cached(this.queue.topic), this.queue.brokerName);
   }
 
+  /** Like `seek`, for a move that the application did not ask for. */
+  private followMove(offset: number, hint: string): void {
+    const { session, options } = this.deps;
+    const from = this.processQueue?.commitOffset ?? 'its committed value';
+    const text = `the offset of ${options.group} in ${keyOf(this.queue)} was moved from ${from} to ${offset}`;
+    if (from !== offset) session.events.warn(text, new ClientError('OFFSET_MOVED', text, { hint }));
+    this.seek(offset);
+  }
+
+  /** Takes its turn among the commits, so that none of them changes the stored offset during the comparison. */
+  private lookForReset(master: string): void {
+    const differs = this.commit().then(async () => {
+      const stored = await this.deps.offsets.load(master, this.queue);
+      return stored !== undefined && stored !== this.committed?.offset;
+    });
+    // A failed check is repeated. If the master is unavailable, the regular commit reports it.
+    this.committing = differs
+      .catch(() => false)
+      .then((isSuspected) => {
+        this.resetCheck.end(isSuspected && this.poll === undefined);
+        if (this.resetCheck.isSuspected) this.interrupt();
+      });
+  }
+
   private interrupt(): void {
     this.processQueue?.release();
     this.reservation?.release();
@@ -247,6 +275,8 @@ export class QueueReader {
       return;
     }
 
+    if (this.resetCheck.isSuspected) return this.fetchReset(processQueue, address);
+
     const capacity = processQueue.waitForCapacity();
     if (capacity !== undefined) return capacity;
     if (this.failure !== undefined) await this.rewindIfRecreated(processQueue, address);
@@ -273,6 +303,30 @@ export class QueueReader {
     }
   }
 
+  /** Pulls although there is no room, and so uses only a new offset. A message that it gets is pulled again later. */
+  private async fetchReset(processQueue: ProcessQueue, address: string): Promise<void> {
+    const result = await this.pull(processQueue, address, false, 1);
+    if (result?.offsetMoved === true && this.isReading(processQueue)) this.followReset(result.nextOffset);
+  }
+
+  /** @returns undefined if it was interrupted */
+  private async pull(
+    processQueue: ProcessQueue,
+    address: string,
+    isLongPoll: boolean,
+    room: number,
+  ): Promise<PullResult | undefined> {
+    this.resetCheck.notePull();
+    const result = await new Promise<PullResult | undefined>((resolve, reject) => {
+      this.poll = { address, cancel: () => resolve(undefined) };
+      this.requests.pull(address, processQueue, isLongPoll, room).then(resolve, reject);
+    }).finally(() => {
+      this.poll = undefined;
+    });
+    if (result !== undefined) this.failure = undefined;
+    return result;
+  }
+
   private async pullInto(processQueue: ProcessQueue, address: string): Promise<void> {
     const { session, options, calls, onReady, renew } = this.deps;
     // A long poll would hide the end of a failure, or keep reserved memory from the other queues.
@@ -280,19 +334,12 @@ export class QueueReader {
     const cancelTimer =
       this.reservation && session.host.timers.after(OVERDUE_MS, () => this.reservation?.markOverdue());
 
-    const result = await new Promise<PullResult | undefined>((resolve, reject) => {
-      this.poll = { address, cancel: () => resolve(undefined) };
-      this.requests.pull(address, processQueue, isLongPoll).then(resolve, reject);
-    }).finally(() => {
-      this.poll = undefined;
-      cancelTimer?.();
-    });
-
+    const result = await this.pull(processQueue, address, isLongPoll, processQueue.room).finally(cancelTimer);
     if (result === undefined) return this.closed === undefined ? renew(this.queue) : undefined;
-    this.failure = undefined;
     if (!this.isReading(processQueue)) return;
 
     if (result.offsetMoved) {
+      if (result.isInRange) return this.followReset(result.nextOffset);
       const cause =
         result.nextOffset > processQueue.nextOffset ? 'unread messages have expired' : 'the broker has lost messages';
       return this.followMove(result.nextOffset, `${cause}, or an operator has reset the offset`);

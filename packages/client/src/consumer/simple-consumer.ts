@@ -1,5 +1,4 @@
 import { masterOf } from '@batonmq/cluster-client';
-import { unshared } from '@batonmq/host/internals';
 import { decodeMessages, isCompressed } from '@batonmq/message';
 import {
   Requests,
@@ -16,6 +15,7 @@ import {
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import { ClientError, checkAborted, succeeded } from '../errors';
 import { inBatches } from '../in-batches';
+import { ownCopyOf } from '../message/own-copy';
 import { toDelivery, type Delivery } from '../message/received';
 import { Client } from '../session/client';
 import { isPermanent } from '../session/events';
@@ -215,7 +215,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
       try {
         const messages = this.dropUnreadable(this.dropOtherTags(await this.popOnce(max, deadlineMs, signal)));
         session.events.recovered('receiving');
-        if (messages.length > 0 || leftMs === 0) return messages;
+        if (messages.length > 0 || leftMs === 0) return messages.map(ownCopyOf);
       } catch (error) {
         checkAborted(signal);
         if (leftMs === 0 || isPermanent(error)) throw error;
@@ -281,7 +281,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
 
     const header = Requests.PopMessage.response.header.of(succeeded(response, `popping ${topic}`));
     this.lateAcks.issued(brokerName, header.popTime);
-    const messages = decodeMessages(unshared(Requests.PopMessage.response.body.of(response)));
+    const messages = decodeMessages(Requests.PopMessage.response.body.of(response));
     return withHandles(messages, header, brokerName).map(({ message, handle, reconsumeTimes }) => ({
       ...toDelivery({ ...message, reconsumeTimes }, brokerName, compression),
       handle,

@@ -6,6 +6,7 @@ import type { FailedMessages } from '../consumer/failed-messages';
 import { HandlerCall, type CallSettings } from '../consumer/handler-call';
 import { NonRetryableError } from '../consumer/retry-policy';
 import { ClientError, succeeded } from '../errors';
+import { ownCopyOf } from '../message/own-copy';
 import { sizeOf, toDelivery, unreadableBodyError } from '../message/received';
 import type { Session } from '../session/session';
 import type { LiteDelivery, LiteHandler, SuspendError } from './options';
@@ -98,7 +99,7 @@ export class LiteBatch {
     try {
       if (isCompressed(message)) throw unreadableBodyError();
       if (message.attempt > maxRetries + 1) throw new NonRetryableError('its deliveries were not acknowledged in time');
-      await call.run((context) => handler({ ...message }, context));
+      await call.run((context) => handler(ownCopyOf(message), context));
       if (call.isAbandoned) return this.postpone(0, one).then(() => false);
     } catch (error) {
       if (call.isAbandoned) {

@@ -30,7 +30,10 @@ export interface MessageFields {
    * of a received message, its delay, retry and transaction state is left out.
    */
   readonly properties?: Readonly<Record<string, string>>;
-  /** Messages with the same key are sent sequentially to one queue, so an ordered consumer receives them in order. */
+  /**
+   * Messages with the same key are sent sequentially to one queue, so an ordered consumer receives them in order. A
+   * delayed message joins that order only when it is due. A transaction cannot have a key.
+   */
   readonly orderKey?: string;
   /**
    * The lite topic under `topic`, which must have `message.type=LITE`: up to 64 letters, digits, `_` and `-`. Its
@@ -69,12 +72,20 @@ export const isDelayed = ({ delayMs, deliverAtMs, delayLevel, properties }: Mess
 
 /**
  * @param extra system properties; they override the message's
- * @throws ClientError BAD_OPTION if a property contains a separator, or several delay options are set
+ * @throws ClientError BAD_OPTION if a property contains a separator, or options exclude each other
  */
 export function propertiesOf(message: Message, extra: Readonly<Record<string, string>>): string {
   const { tags, keys, orderKey, delayMs, deliverAtMs, delayLevel } = message;
   if ([delayMs, deliverAtMs, delayLevel].filter((one) => one !== undefined).length > 1) {
     throw new ClientError('BAD_OPTION', 'a message can have only one of delayMs, deliverAtMs and delayLevel');
+  }
+
+  if (orderKey !== undefined && extra['TRAN_MSG'] !== undefined) {
+    const text =
+      'a transaction cannot have an orderKey: its message is queued at the commit, so later ones can overtake it';
+    throw new ClientError('BAD_OPTION', text, {
+      hint: 'for order, save the message in an outbox table in your database transaction, and send it from there with its orderKey; otherwise remove orderKey, and set queueId if you need a fixed queue',
+    });
   }
 
   const properties: Record<string, string> = { ...message.properties };

@@ -1,6 +1,6 @@
 import { nodeCompression } from '@batonmq/host/internals';
 import { RecordEncoder, encodeBatch } from '@batonmq/message';
-import { readDeliveries } from './received';
+import { decodeLazily, readDeliveries } from './received';
 
 const MIB = 1024 * 1024;
 const COMPRESSED = 0x1;
@@ -41,6 +41,6 @@ it.each([-22, -1, 1])('an inner batch with a properties length of %i is delivere
 it('a small message does not keep the whole network read in memory', () => {
   const response = record(0, Buffer.from('paid'));
   const read = Buffer.concat([response], 1 << 16);
-  const [delivery] = readDeliveries(read.subarray(0, response.length), 'broker-a', nodeCompression);
+  const [delivery] = decodeLazily(read.subarray(0, response.length), 'broker-a', nodeCompression);
   expect([delivery?.body.toString(), delivery?.body.buffer.byteLength]).toEqual(['paid', response.length]);
 });

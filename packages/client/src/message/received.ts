@@ -16,8 +16,9 @@ import {
   type ReceivedMessage,
 } from '@batonmq/message';
 import { ClientError } from '../errors';
+import { ownCopyOf } from './own-copy';
 
-/** A received message, with its body decompressed. */
+/** A received message, with its body decompressed. Its receiver owns it, and may change or transfer the body. */
 export interface Delivery extends ReceivedMessage {
   /** The unique id assigned by the producer (UNIQ_KEY). */
   readonly messageId: string;
@@ -46,6 +47,7 @@ const USUAL_MAX_BYTES = 4 * 1024 * 1024;
  * Decodes the messages of a response: splits inner batches, decompresses bodies and restores the original topic of
  * retries. A corrupt compressed body is returned unchanged, with its compression flag set, so that it does not block
  * later messages. So is a body that would expand its record beyond 64 MiB. A malformed inner batch is not split.
+ * The messages share no memory, so application code may get them.
  * @param budgetBytes once the bodies have expanded to this total, the limit per record drops to 4 MiB
  */
 export const readDeliveries = (
@@ -68,7 +70,7 @@ export function* readDeliveriesInSteps(
 ): Steps<Delivery[]> {
   const deliveries: Delivery[] = [];
   for (const delivery of decodeLazily(body, brokerName, compression, budgetBytes, previewBytes)) {
-    if (delivery) deliveries.push(delivery);
+    if (delivery) deliveries.push(ownCopyOf(delivery));
     yield;
   }
   return deliveries;

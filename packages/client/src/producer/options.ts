@@ -13,7 +13,10 @@ export interface ProducerOptions<T = unknown> extends ClientOptions {
   readonly attemptTimeoutMs?: number;
   /** Timeout of a send, including retries, but not the wait for earlier sends with its order key. Default 10,000. */
   readonly sendTimeoutMs?: number;
-  /** Delay after a failed attempt, before the route is refreshed and the send retried. Default 20. */
+  /**
+   * Delay after a failed attempt, before the route is refreshed and the send retried. Default 20. At a master that
+   * keeps rejecting sends, it grows to 1 s.
+   */
   readonly retryPauseMs?: number;
   /** Bodies of at least this size are deflated. Default 4096; Infinity disables compression. */
   readonly compressFromBytes?: number;

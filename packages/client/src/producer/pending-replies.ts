@@ -1,6 +1,7 @@
 import { decodeProperties, decompressBody } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { ClientError } from '../errors';
+import { ownBytes } from '../message/own-copy';
 import { unreadableBodyError } from '../message/received';
 import type { Session } from '../session/session';
 
@@ -38,7 +39,7 @@ export class PendingReplies {
       this.waiting.set(id, (stored) => {
         const body = decompressBody(stored, session.host.compression);
         if (body === undefined) reject(unreadableBodyError());
-        else resolve({ body, properties: stored.properties });
+        else resolve({ body: ownBytes(body), properties: stored.properties });
       });
       send({ CORRELATION_ID: id, REPLY_TO_CLIENT: session.clientId, TTL: String(Math.ceil(timeoutMs)) }).catch(reject);
     });

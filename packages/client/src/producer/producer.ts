@@ -101,7 +101,8 @@ export class Producer<T = unknown> extends Client {
    * is rolled back and the error rethrown. If the producer crashes, the broker calls `checkTransaction` on any producer
    * of the group; see `register`. It also does so if this call rejects after `work` has returned, so do not repeat
    * `work`. A commit also delivers a message that a check has rolled back in the meantime.
-   * @throws ClientError as `send`; BAD_OPTION without `group` or `checkTransaction`, or if `work` returns no resolution
+   * @throws ClientError as `send`; BAD_OPTION without `group` or `checkTransaction`, with an `orderKey`, or if `work`
+   *   returns no resolution
    */
   sendInTransaction(
     message: Message<T>,

@@ -154,7 +154,7 @@ export class Publisher {
         return queue && onBroker(queue.brokerName, queue.queueId)(route);
       }
       return key === undefined
-        ? nextQueue(route, this.nextPosition(message), message)
+        ? nextQueue(route, this.nextPosition(message), message, (address) => this.sender.avoids(message.topic, address))
         : queueOfKey(route, key, message.brokerName);
     };
 
@@ -163,6 +163,7 @@ export class Publisher {
       select,
       (queue) => sendRequest(this.group, encoded, queue),
       options,
+      message.queueId !== undefined,
     );
 
     const { address, brokerName } = target;

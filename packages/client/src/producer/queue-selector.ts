@@ -25,15 +25,22 @@ export interface QueueConstraint {
  * Selects a queue round-robin among the brokers that have a master. Every queue gets the same share. The order is queue
  * 0 of each broker, then queue 1 of each, and so on, so that a retry goes to another broker.
  * @param roundRobin the send counter
+ * @param isAvoided whether the master at an address is chosen only if there is no other
  */
 export function nextQueue(
   route: TopicRoute,
   roundRobin: number,
   { queueId, brokerName }: QueueConstraint,
+  isAvoided?: (address: string) => boolean,
 ): Target | undefined {
   let brokers = route.queues.filter(
     (one) => (brokerName ?? one.brokerName) === one.brokerName && canWrite(one) && masterOf(route, one.brokerName),
   );
+  if (isAvoided !== undefined && brokers.length > 1) {
+    const preferred = brokers.filter((one) => !isAvoided(masterOf(route, one.brokerName) as string));
+    if (preferred.length > 0) brokers = preferred;
+  }
+
   let index = roundRobin % brokers.reduce((sum, one) => sum + one.writeQueueNums, 0);
   // Each pass covers the queue ids that all remaining brokers have. Usually they have the same, and one pass is enough.
   for (let firstId = 0; brokers.length > 0;) {

@@ -187,12 +187,13 @@ export function proceduresUnderTraffic(): void {
     }
   });
 
-  it('adds queues while a consumer group is paused, and warns if they are removed too early', async () => {
+  it('adds queues while a consumer group is paused, and refuses to remove them too early', async () => {
     await run('touch audit.paused');
     await run(forEachTopic(block('Change the number of queues', 0)).join(''));
     await expectShare(({ queueId }) => queueId >= 8, 1 / 3);
-    expect(await run(block('Change the number of queues', 3))).toMatch(/warning: the group audit has \d+ unconsumed/);
-    await run(block('Change the number of queues', 0));
+    await expect(run(block('Change the number of queues', 3))).rejects.toThrow(
+      /\d+ unread messages of the group audit/,
+    );
     await expectNoLoss();
   });
 

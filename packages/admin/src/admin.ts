@@ -14,6 +14,7 @@ import { diagnose, type DoctorOptions, type DoctorReport } from './doctor/doctor
 import { diagnoseEach, type ClusterReport } from './doctor/each-cluster';
 import { electionImpact, type ElectionImpact } from './election-impact';
 import { TopicExpansion } from './expansion/topic-expansion';
+import { QueueResize, type ResizeOptions } from './queue-counts/queue-resize';
 import { GroupAdmin } from './groups';
 import { LagAdmin } from './lag';
 import { LiteTopicAdmin } from './lite-topics';
@@ -163,6 +164,11 @@ export class Admin {
   /** Begins a change of topics that keeps their consumer groups from skipping messages at new brokers. @internal */
   topicExpansion(): TopicExpansion {
     return new TopicExpansion(this, this.rpc);
+  }
+
+  /** Begins a change of queue counts that hides no message. @internal */
+  queueResize(options: ResizeOptions): QueueResize {
+    return new QueueResize(this, this.rpc, options);
   }
 
   /** Finds the replica groups that a change of a whole cluster would miss now. @internal */

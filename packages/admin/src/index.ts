@@ -18,7 +18,7 @@ export type { GroupConfig, TopicConfig } from '@batonmq/protocol';
 export type { DoctorOptions, DoctorReport } from './doctor/doctor';
 export type { Finding } from './doctor/finding';
 export type { GroupLag } from './lag';
-export type { ResetPlan } from './offsets';
+export type { MovePlan, ResetPlan } from './offsets';
 export type { SwitchPlan } from './placement/plan-switches';
 export type { SwitchGoal } from './placement/switch-plan';
 export type { Topology } from './views/topology';

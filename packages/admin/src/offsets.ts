@@ -2,11 +2,12 @@ import type { MessageQueue } from '@batonmq/client/internals';
 import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
 import { ResponseCode } from '@batonmq/remoting';
 import type { AdminApis } from './admin-apis';
-import type { BrokerSelector } from './cluster';
+import type { BrokerLocation, BrokerSelector } from './cluster';
 import { mapLimited } from './concurrency';
 import type { QueueProgress } from './groups';
 import { lagOf } from './lag';
 import { changeEach } from './change-each';
+import { checkResettable, previewAt, type QueueReset, type ResetRequest, type ResetTarget } from './reset-preview';
 
 /** A validated change of offsets, which can be shown for confirmation. Nothing changes until `apply`. */
 export interface ResetPlan<Result> {
@@ -17,9 +18,24 @@ export interface ResetPlan<Result> {
   apply(): Promise<Result>;
 }
 
-/** A queue's offsets, and the consumer offset after a reset. */
-export interface QueueReset extends QueueProgress {
-  readonly resetOffset: number;
+/** A plan that moves the offsets of a group. The numbers are those at the time of planning. */
+export interface MovePlan<Result> extends ResetPlan<Result> {
+  readonly queues: readonly QueueReset[];
+  /** The messages that the group gets again. */
+  readonly replayed: number;
+  /** The stored messages that the group has not consumed, and no longer gets. */
+  readonly skipped: number;
+}
+
+/** Selects the masters of a reset, and optionally one queue at each. */
+export interface ResetSelector extends BrokerSelector {
+  readonly queueId?: number | undefined;
+}
+
+/** What a reset does at one master. */
+interface Step {
+  readonly address: string;
+  readonly queues: readonly QueueReset[];
 }
 
 const planOf = <Result>(queues: readonly QueueProgress[], apply: () => Promise<Result>): ResetPlan<Result> => ({
@@ -27,6 +43,23 @@ const planOf = <Result>(queues: readonly QueueProgress[], apply: () => Promise<R
   queueCount: queues.length,
   apply,
 });
+
+const movePlanOf = <Result>(queues: readonly QueueReset[], apply: () => Promise<Result>): MovePlan<Result> => ({
+  ...planOf(queues, apply),
+  queues,
+  replayed: queues.reduce((sum, { replayed }) => sum + replayed, 0),
+  skipped: queues.reduce((sum, { skipped }) => sum + skipped, 0),
+});
+
+/** A broker takes a negative or missing number for the end of all queues. @throws ClientError BAD_OPTION */
+function checkNumbers(to: ResetTarget, queueId: number | undefined): void {
+  if (typeof to === 'object' && queueId === undefined) throw new ClientError('BAD_OPTION', 'an offset needs a queue');
+  const target = typeof to === 'object' ? { offset: to.offset } : { time: to === 'end' ? 0 : to };
+  for (const [name, value] of Object.entries({ ...target, queue: queueId ?? 0 })) {
+    if (Number.isSafeInteger(value) && value >= 0) continue;
+    throw new ClientError('BAD_OPTION', `expected a whole number from 0 as the ${name}, found ${value}`);
+  }
+}
 
 /**
  * Changes a group's offsets on all masters of a topic. Methods reject with ClientError NO_ROUTE for an unknown topic.
@@ -36,45 +69,58 @@ export class OffsetAdmin {
 
   /**
    * Plans a server-side reset, for an online or offline group. Its result is the new offset of each queue.
-   * @param to a store time in epoch ms, or 'end' to skip the backlog
+   * @param to a store time in epoch ms, 'end' to skip the backlog, or with `queueId` an offset
+   * @throws ClientError BAD_OPTION, NOT_FOUND or REQUEST_FAILED for a reset that one of the masters would reject
    */
   async planReset(
     group: string,
     topic: string,
-    to: number | 'end',
-    selector: BrokerSelector = {},
-  ): Promise<ResetPlan<(MessageQueue & { offset: number })[]>> {
-    const { groups, topics } = this.admin;
-    const masters = await topics.masters(topic, selector);
-    const { queues } = await groups.offsetsIn(group, topic, selector);
-    return planOf(queues, async () =>
-      (await changeEach(masters, ({ address }) => groups.reset(address, group, topic, to))).flat(),
+    to: ResetTarget,
+    { queueId, ...selector }: ResetSelector = {},
+  ): Promise<MovePlan<(MessageQueue & { offset: number })[]>> {
+    const { admin } = this;
+    checkNumbers(to, queueId);
+    const steps = await mapLimited(await admin.topics.masters(topic, selector), async (selected) => {
+      // A slave would forward the reset, but lacks the group's members and its latest offsets.
+      const { brokerId, brokerName } = selected;
+      const [master = selected] = brokerId === 0 ? [] : await admin.topics.masters(topic, { brokerName });
+      return this.stepAt(master, { group, topic, to, queueId });
+    });
+
+    const resetAt = ({ address, queues }: Step): Promise<(MessageQueue & { offset: number })[]> => {
+      const isOneQueue = queueId !== undefined || typeof to === 'object';
+      const [only] = queues as [QueueReset];
+      return admin.groups.reset(
+        address,
+        group,
+        topic,
+        isOneQueue ? { queueId: only.queueId, offset: only.resetOffset } : to,
+      );
+    };
+    return movePlanOf(
+      steps.flatMap(({ queues }) => queues),
+      async () => (await changeEach(steps, resetAt)).flat(),
     );
   }
 
   /** Lists the offset that `planReset` would give each queue now. Changes nothing. */
   async previewReset(group: string, topic: string, to: number | 'end'): Promise<QueueReset[]> {
-    const { groups, messages, topics } = this.admin;
-    await topics.masters(topic);
-    const { queues } = await groups.offsetsIn(group, topic);
-    return mapLimited(queues, async (queue) => ({
-      ...queue,
-      resetOffset: to === 'end' ? queue.brokerOffset : await messages.offsetAt(queue, to),
-    }));
+    return [...(await this.planReset(group, topic, to)).queues];
   }
 
   /**
    * Plans a reset by committing offsets, for brokers without server-side reset.
-   * @param timestamp a store time in epoch ms
+   * @param to a store time in epoch ms, or 'end'
    * @throws ClientError REQUEST_FAILED if a consumer is online
    */
   async planOfflineReset(
     group: string,
     topic: string,
-    timestamp: number,
+    to: number | 'end',
     selector: BrokerSelector = {},
-  ): Promise<ResetPlan<QueueReset[]>> {
-    const { groups, messages, topics } = this.admin;
+  ): Promise<MovePlan<QueueReset[]>> {
+    const { groups, topics } = this.admin;
+    checkNumbers(to, undefined);
     const online = (await groups.connection(group))?.connectionSet.length ?? 0;
     if (online > 0) {
       throw new ClientError(
@@ -86,21 +132,11 @@ export class OffsetAdmin {
       );
     }
 
-    const progress = await groups.progress(group, topic, selector);
-    const queues = progress.queues.filter((queue) => queue.topic === topic);
-    const rows = await Promise.all(
-      queues.map(async (queue) => ({ ...queue, resetOffset: await messages.offsetAt(queue, timestamp) })),
-    );
-
     const masters = await topics.masters(topic, selector);
-    return planOf(queues, async () => {
-      await changeEach(masters, async ({ address, brokerName }) => {
-        for (const row of rows) {
-          if (row.brokerName === brokerName || brokerName === '') {
-            await groups.commit(address, group, row, row.resetOffset);
-          }
-        }
-      });
+    const steps = await mapLimited(masters, (master) => this.stepAt(master, { group, topic, to }));
+    const rows = steps.flatMap(({ queues }) => queues);
+    return movePlanOf(rows, async () => {
+      await changeEach(steps, ({ address, queues }) => this.commitAt(address, group, topic, queues));
       return rows;
     });
   }
@@ -126,5 +162,22 @@ export class OffsetAdmin {
         }
       });
     });
+  }
+
+  private async stepAt(master: BrokerLocation, request: ResetRequest): Promise<Step> {
+    await checkResettable(this.admin, master.address, request.group);
+    return { address: master.address, queues: await previewAt(this.admin, master, request) };
+  }
+
+  /** A broker ignores commits while a server-side reset waits for a consumer. Only another such reset replaces it. */
+  private async commitAt(address: string, group: string, topic: string, queues: readonly QueueReset[]): Promise<void> {
+    const { groups } = this.admin;
+    for (const queue of queues) await groups.commit(address, group, queue, queue.resetOffset);
+
+    const progress = await groups.offsetsAt(address, group, topic);
+    const stored = new Map(progress.queues.map(({ queueId, consumerOffset }) => [queueId, consumerOffset]));
+    for (const { queueId, resetOffset: offset } of queues) {
+      if (stored.get(queueId) !== offset) await groups.reset(address, group, topic, { queueId, offset });
+    }
   }
 }

@@ -14,7 +14,7 @@ const STATUS_CODES = {
   /** The cluster's access control rejected the request. */
   DENIED: 403,
   NOT_FOUND: 404,
-  /** The name is taken, or the cluster has changed since the preview. */
+  /** The name is taken, the cluster has changed since the preview, or the change would hide messages. */
   CONFLICT: 409,
   /** The name servers have several clusters, and the option `cluster` is not set. */
   CLUSTER_REQUIRED: 409,
@@ -47,6 +47,7 @@ function classify(error: unknown): ConsoleErrorCode {
   if (error instanceof BatonError) {
     const code = codeOf(error);
     if (code === 'NO_ROUTE' || code === 'NOT_FOUND') return 'NOT_FOUND';
+    if (code === 'HIDES_MESSAGES') return 'CONFLICT';
     return code === 'BAD_OPTION' ? 'BAD_REQUEST' : 'CLUSTER_ERROR';
   }
   // Fastify's errors have a status code.

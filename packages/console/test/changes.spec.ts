@@ -1,4 +1,6 @@
+import { BatonError } from '@batonmq/host';
 import { actions, queries } from '../src/api';
+import { failureOf } from '../src/errors';
 import type { Workspace } from '../src/workspace/workspace';
 
 const TOPIC = { readQueueNums: 4, writeQueueNums: 4, perm: 6 };
@@ -15,6 +17,8 @@ function cluster(registered = ['a', 'b'], brokerIdOfB = 0) {
   }));
   const change = jest.fn(async (..._: unknown[]) => 1);
   const resizeOrder = jest.fn(async (..._: unknown[]) => {});
+  const resize = { check: jest.fn(async (_: unknown) => {}), verify: jest.fn(async () => {}) };
+  const queueResize = jest.fn((_: unknown) => resize);
   const admin = {
     nameServers: { addresses: ['names:1'], resizeOrder },
     topicExpansion: () => ({
@@ -22,6 +26,7 @@ function cluster(registered = ['a', 'b'], brokerIdOfB = 0) {
       warnings: [],
       apply: (_: unknown, topics: object[], save: (topics: object[]) => unknown) => save(topics),
     }),
+    queueResize,
     brokers: { find: async () => brokers },
     views: { sources: async () => ({ brokers, unreachable: [] }) },
     topics: {
@@ -47,7 +52,7 @@ function cluster(registered = ['a', 'b'], brokerIdOfB = 0) {
   const workspace = { admin, user: 'root', topology: { get: async () => ({ groups }) } } as unknown as Workspace;
   const endpoints = { ...queries, ...actions };
   const run = (name: keyof typeof endpoints, input: object) => endpoints[name].run(workspace, input);
-  return { change, resizeOrder, run };
+  return { change, resizeOrder, resize, queueResize, run };
 }
 
 it.each([
@@ -118,4 +123,25 @@ it('passes a new number of queues on to the order list', async () => {
   const grown = { ...TOPIC, readQueueNums: 8, writeQueueNums: 8 };
   await run('updateTopic', { name: 'orders', ...grown });
   expect(resizeOrder).toHaveBeenCalledWith('orders', new Map([['a', grown]]));
+});
+
+it.each([
+  ['updateTopic', { name: 'orders', ...TOPIC }],
+  ['createTopic', { name: 'orders', cluster: 'main', messageType: 'UNSPECIFIED', ...TOPIC }],
+] as const)('%s changes nothing if that would hide messages, unless it is allowed', async (name, input) => {
+  const { run, change, resize, queueResize } = cluster();
+  resize.check.mockRejectedValueOnce(new BatonError('HIDES_MESSAGES', '3 unread messages'));
+  expect(await run(name, input).catch(failureOf)).toMatchObject({ status: 409, message: '3 unread messages' });
+  expect(resize.check).toHaveBeenCalledWith([expect.objectContaining({ after: expect.objectContaining(TOPIC) })]);
+  expect(change).not.toHaveBeenCalled();
+
+  await run(name, { ...input, allowsUnread: true });
+  expect(queueResize.mock.calls).toMatchObject([[{ allowsUnread: false }], [{ allowsUnread: true }]]);
+});
+
+it('fails if messages arrive in removed queues, and still resizes the order list', async () => {
+  const { run, resize, resizeOrder } = cluster();
+  resize.verify.mockRejectedValue(new Error('new messages'));
+  await expect(run('updateTopic', { name: 'orders', ...TOPIC })).rejects.toThrow('new messages');
+  expect(resizeOrder).toHaveBeenCalled();
 });

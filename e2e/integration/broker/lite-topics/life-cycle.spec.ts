@@ -287,11 +287,12 @@ describe('a lite topic', () => {
 
 it('rejects changes of consumer offsets for a lite group, which would have no effect', async () => {
   const { cluster, admin, run } = await liteFixture();
-  const plan = await run(admin.offsets.planOfflineReset('gateway', PARENT, 0));
-  await expect(run(plan.apply())).rejects.toThrow('gateway is a lite group');
+  await expect(run(admin.offsets.planOfflineReset('gateway', PARENT, 0))).rejects.toThrow('gateway is a lite group');
+  await expect(run(admin.offsets.planReset('gateway', PARENT, 0))).rejects.toThrow('gateway is a lite group');
   const operator = new RemotingClient(cluster.client('operator'));
   for (const request of [
     Requests.InvokeBrokerToResetOffset.request({ topic: PARENT, group: 'gateway', queueId: -1, timestamp: 0 }),
+    Requests.UpdateConsumerOffset.request({ topic: PARENT, consumerGroup: 'gateway', queueId: 0, commitOffset: 0 }),
     Requests.CloneGroupOffset.request({ topic: PARENT, srcGroup: 'other', destGroup: 'gateway' }),
   ]) {
     const { remark } = await run(operator.invoke(cluster.master?.address ?? '', request, 3000));

@@ -22,6 +22,7 @@ export const REMEDY_COMMANDS = {
   $createGroup: 'updateSubGroup -b {address} -g {group}',
   $groupConfig: 'getConsumerConfig -g {group}',
   $rewindQueue: 'resetOffsetByTime -g {group} -t {topic} -b {address} -q {queueId} -s 0',
+  $skipMessage: 'resetOffsetByTime -g {group} -t {topic} -b {brokerName} -q {queueId} -o {nextOffset}',
   $consumerProgress: 'consumerProgress -g {group}',
   $consumerStatus: 'consumerStatus -g {group}',
   $showMessage: 'queryMsgByOffset -t {topic} -b {brokerName} -i {queueId} -o {offset}',

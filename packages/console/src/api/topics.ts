@@ -7,7 +7,13 @@ import { allMasters, applyToEach, hasSettings, mastersOfTopic } from './targets'
 import { NOTHING, topicLags, withLoads } from './topic-loads';
 
 const queueCount = v.pipe(count, v.minValue(1), v.maxValue(1024));
-const settings = { readQueueNums: queueCount, writeQueueNums: queueCount, perm: v.picklist([0, 2, 4, 6]) };
+const settings = {
+  readQueueNums: queueCount,
+  writeQueueNums: queueCount,
+  perm: v.picklist([0, 2, 4, 6]),
+  allowsUnread: v.optional(v.boolean(), false),
+};
+const howToAllow = 'select "Allow unread messages"';
 
 export const topicQueries = {
   topics: endpoint(
@@ -46,7 +52,7 @@ export const topicActions = {
       ...settings,
       messageType: v.picklist(['UNSPECIFIED', 'NORMAL', 'FIFO', 'DELAY', 'TRANSACTION']),
     }),
-    async (workspace, { name, cluster, messageType, ...config }) => {
+    async (workspace, { name, cluster, messageType, allowsUnread, ...config }) => {
       const { admin } = workspace;
       const masters = await allMasters(workspace, cluster);
       const existing = await admin.topics.configsOf(name, { cluster });
@@ -58,6 +64,8 @@ export const topicActions = {
       if (missing.length === 0 || !isSame) throw new ConsoleError('CONFLICT', `the topic ${name} exists already`);
       const attributes = messageType === 'UNSPECIFIED' ? {} : { attributes: `+message.type=${messageType}` };
       const wanted = { topicName: name, ...config, ...attributes };
+      const changes = missing.map((master) => ({ master, before: undefined, after: wanted }));
+      await admin.queueResize({ allowsUnread, howToAllow }).check(changes);
       const expansion = admin.topicExpansion();
       const steps = (): string => [...expansion.remaining, ...expansion.warnings].join('; ');
       await applyToEach(missing, (master) =>
@@ -70,12 +78,24 @@ export const topicActions = {
   ),
 
   /** In every replica group that has the topic. Its other settings are kept. */
-  updateTopic: endpoint(v.strictObject({ name, ...settings }), async (workspace, { name, ...changes }) => {
+  updateTopic: endpoint(v.strictObject({ name, ...settings }), async (workspace, input) => {
     const { admin } = workspace;
-    await applyToEach(await mastersOfTopic(workspace, name), async ({ address, brokerName }) => {
-      const { attributes: _unchanged, ...config } = await admin.topics.config(address, name);
-      await admin.topics.save(address, { ...config, ...changes });
-      await admin.nameServers.resizeOrder(name, new Map([[brokerName, { ...config, ...changes }]]));
+    const { name, allowsUnread, ...given } = input;
+    const changes = await Promise.all(
+      (await mastersOfTopic(workspace, name)).map(async (master) => {
+        const before = await admin.topics.config(master.address, name);
+        const { attributes: _unchanged, ...config } = before;
+        return { address: master.address, master, before, after: { ...config, ...given } };
+      }),
+    );
+    const resize = admin.queueResize({ allowsUnread, howToAllow });
+    await resize.check(changes);
+
+    await applyToEach(changes, async ({ master, after }) => {
+      await admin.topics.save(master.address, after);
+      await resize
+        .verify(master)
+        .finally(() => admin.nameServers.resizeOrder(name, new Map([[master.brokerName, after]])));
     });
   }),
 

@@ -314,7 +314,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'group-stuck': [
     '消费者组 {group} 在线，但在 {queues} 中已有 {seconds} 秒没有进展（成员：{members}）',
     '堆积会增长；通常是处理函数挂起或在某条消息上反复失败，或消费者无法读取该队列',
-    '{$consumerStatus}；查看该消息：{$showMessage}',
+    '{$consumerStatus}；查看该消息：{$showMessage}；跳过它（该消费者组不会再收到它）：{$skipMessage}',
   ],
   'dead-letters': [
     '消费者组 {group} 有 {count} 条消息在死信队列中',

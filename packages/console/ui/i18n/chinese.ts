@@ -311,6 +311,7 @@ export const chinese = {
   'No queues': '没有队列',
   'Write queues': '写队列数',
   'Read queues': '读队列数',
+  'Allow unread messages': '允许消息无人读取（Allow unread messages）',
   'In each replica group': '每个副本组的数量',
   'Another number of queues moves order keys to other queues. Messages beyond the read queues are not delivered.':
     '修改队列数会改变顺序键对应的队列。读队列之外的消息不会被投递。',

@@ -13,9 +13,16 @@ const STOPPED_GROUPS = 'replica groups that are entirely down';
 
 const listOf = (names: string): string[] => names.split(',').map((name) => name.trim());
 
+/** An address has a port. */
+export const isBrokerName = (broker: string): boolean => !broker.includes(':');
+
 interface ClusterChange<F extends Flags> extends Omit<Subcommand<F>, 'run'> {
   /** Whether each broker applies the change by itself, so that `-b` needs no master. Default: false. */
   readonly isPerBroker?: boolean;
+  /** Whether `-b` may also name a replica group. Default: false. */
+  readonly takesBrokerName?: boolean;
+  /** Rejects a wrong combination of options before anything is waited for. */
+  checkOptions?(options: ValuesOf<F>): unknown;
   /** For a command that needs neither `-b` nor `-c`: the clusters that it changes then. */
   defaultClusters?(context: Context, options: ValuesOf<F>): Promise<readonly string[]>;
   /** @param missed the replica groups of the selected cluster that have no registered master */
@@ -30,7 +37,8 @@ interface ClusterChange<F extends Flags> extends Omit<Subcommand<F>, 'run'> {
 export const clusterChange = <F extends Flags>(command: ClusterChange<F>): Subcommand<F> => ({
   ...command,
   async run(context, options) {
-    // This comes first, because the change may revoke the caller's own password.
+    command.checkOptions?.(options);
+    // This precedes the change, which may revoke the caller's own password.
     const coverages = await waitForSelection(command, context, options);
     const missed = coverages.flatMap((one) => one.missed);
     const problem = coverages.find((one) => one.problem !== undefined)?.problem;
@@ -72,6 +80,10 @@ async function waitForSelection<F extends Flags>(command: ClusterChange<F>, cont
   const forClusters = (names: readonly string[]) => Promise.all(names.map((name) => wait.forCluster(name, topic)));
 
   const address = broker ?? brokerAddr;
+  if (address !== undefined && command.takesBrokerName === true && isBrokerName(address)) {
+    await wait.forRegistration({ brokerName: address, topic });
+    return [];
+  }
   if (address !== undefined) {
     await wait.forAddress(address, { needsMaster: command.isPerBroker !== true });
     return [];

@@ -1,4 +1,5 @@
 import { ClientError } from '@batonmq/admin';
+import { TIME_FORMS, parseTime } from './parse-time';
 
 /** A subcommand option and its parser. */
 export interface Flag<T> {
@@ -15,10 +16,11 @@ export interface Flag<T> {
 export type Flags = Readonly<Record<string, Flag<unknown>>>;
 export type ValuesOf<F extends Flags> = { readonly [K in keyof F]: F[K] extends Flag<infer T> ? T : never };
 
-const invalidOption = (definition: string, expected: string, found: unknown): ClientError =>
+const invalidOption = (definition: string, expected: string, found: unknown, hint?: string): ClientError =>
   new ClientError(
     'BAD_OPTION',
     `${definition.replace(/^.*--/, '--')}: expected ${expected}, found ${JSON.stringify(found)}`,
+    { hint },
   );
 
 export const text = (definition: string, description: string): Flag<string | undefined> => ({
@@ -94,30 +96,22 @@ export const requiredInteger = (definition: string, description: string): Flag<n
   read: (value) => parseInteger(definition, value ?? ''),
 });
 
-const TIME = /^(\d{4})-(\d\d)-(\d\d)(?:[#T ](\d\d):(\d\d)(?::(\d\d)(?:[:.,](\d{1,3}))?)?)?$/;
-
-/** `now`, ms since 1970, or `yyyy-MM-dd#HH:mm:ss:SSS` in local time. */
-function readTime(definition: string, value: string, nowMs: number): number {
-  if (value === 'now') return nowMs;
-  if (/^-?\d+$/.test(value)) return parseInteger(definition, value);
-  const [, year, month, day, hour = 0, minute = 0, second = 0, ms = 0] = TIME.exec(value) ?? [];
-  if (year === undefined) throw invalidOption(definition, 'now, ms since 1970, or yyyy-MM-dd#HH:mm:ss:SSS', value);
-  return new Date(+year, Number(month) - 1, Number(day), +hour, +minute, +second, +ms).getTime();
+function readTime(definition: string, value: string): number {
+  const parsed = parseTime(value, Date.now());
+  if ('ms' in parsed) return parsed.ms;
+  throw invalidOption(definition, TIME_FORMS, value, parsed.problem);
 }
 
 export const time = (definition: string, description: string): Flag<number | undefined> => ({
   definition,
-  description,
+  description: `${description}: ${TIME_FORMS}`,
   required: false,
-  read: (value) => (typeof value === 'string' ? readTime(definition, value, Date.now()) : undefined),
+  read: (value) => (typeof value === 'string' ? readTime(definition, value) : undefined),
 });
 
-export const requiredTime = (definition: string, description: string): Flag<number> => ({
-  definition,
-  description,
-  required: true,
-  read: (value) => readTime(definition, String(value), Date.now()),
-});
+/** The time of an offset reset. As in RocketMQ's tool, -1 is the end of the queues. @throws ClientError BAD_OPTION */
+export const readResetTime = (definition: string, value: string): number | 'end' =>
+  value.trim() === '-1' ? 'end' : readTime(definition, value);
 
 /** One broker, or those of a cluster. */
 export const brokerOrCluster = {

@@ -1,6 +1,8 @@
-import { ClientError, type BrokerSelector, type MessageQueue } from '@batonmq/admin';
-import { clusterChange } from '../cli/cluster-change';
-import { flag, requiredText, requiredTime, text, integer, trueOrFalse } from '../cli/flags';
+import { ClientError, type MessageQueue, type MovePlan } from '@batonmq/admin';
+import type { ResetSelector, ResetTarget } from '@batonmq/admin/internals';
+import { clusterChange, isBrokerName } from '../cli/cluster-change';
+import { flag, readResetTime, requiredText, text, integer, trueOrFalse } from '../cli/flags';
+import { TIME_FORMS } from '../cli/parse-time';
 import type { Context } from '../cli/subcommand';
 import { counted } from '../output/counted';
 import { done, table, timeText, type View } from '../output/view';
@@ -24,51 +26,75 @@ const offsetTable = (moved: readonly (MessageQueue & { offset: number })[]): Vie
     '#offset': ({ offset }) => offset,
   });
 
-function targetText(to: number | 'end'): string {
-  if (to === 'end') return 'the end';
+const TIMESTAMP = '-s, --timestamp <time>';
+const TIMESTAMP_FORMS = `${TIME_FORMS}; 0: the beginning; -1: the end`;
+
+function targetText(to: ResetTarget): string {
+  if (typeof to === 'object') return `offset ${to.offset}`;
+  if (to === 'end' || to === Number.MAX_SAFE_INTEGER) return 'the end';
   return to === 0 ? 'the beginning' : timeText(to);
 }
 
-async function resetAll(
+function planText(group: string, topic: string, to: ResetTarget, plan: MovePlan<unknown>): string {
+  const [first] = plan.queues;
+  const isOne = first !== undefined && plan.queueCount === 1;
+  const queues = isOne ? `queue ${first.queueId} at ${first.brokerName}` : counted(plan.queueCount, 'queue');
+  const effect = `replays ${counted(plan.replayed, 'message')} and skips ${plan.skipped}`;
+  return `reset the offsets of the group ${group} in ${topic} (${queues}) to ${targetText(to)}, which ${effect}`;
+}
+
+async function reset(
   { admin, confirmAction }: Context,
-  selector: BrokerSelector,
+  selector: ResetSelector,
   group: string,
   topic: string,
-  to: number | 'end',
+  to: ResetTarget,
 ): Promise<View> {
   const plan = await admin.offsets.planReset(group, topic, to, selector);
-  await confirmAction(
-    `reset the offsets of the group ${group} in ${topic} to ${targetText(to)}; it is ${counted(plan.lag, 'message')} behind now`,
-  );
-  return offsetTable(await plan.apply());
+  await confirmAction(planText(group, topic, to, plan));
+  const moved = await plan.apply();
+  if (selector.queueId === undefined) return offsetTable(moved);
+  return {
+    ...offsetTable(moved),
+    lines: plan.queues.map(({ resetOffset }) => `reset consumer offset to ${resetOffset}`),
+  };
+}
+
+/** RocketMQ's tool demands -s even with -o, so scripts pass any value there. @throws ClientError BAD_OPTION */
+function targetOf(timestamp: string | undefined, offset: number | undefined): ResetTarget {
+  if (offset !== undefined) return { offset };
+  if (timestamp === undefined) throw new ClientError('BAD_OPTION', 'either -s, --timestamp or -o, --offset is needed');
+  return readResetTime(TIMESTAMP, timestamp);
 }
 
 export const resetOffsetByTime = clusterChange({
   destructive: true,
+  takesBrokerName: true,
   flags: {
     ...groupAndTopic,
-    timestamp: requiredTime('-s, --timestamp <time>', 'now, ms since 1970, or yyyy-MM-dd#HH:mm:ss:SSS; -1: the end'),
+    timestamp: text(TIMESTAMP, TIMESTAMP_FORMS),
     force,
     cplus: flag('--cplus', 'ignored (RocketMQ compatibility): works for all client languages'),
-    broker: text('-b, --broker <address>', 'with -q: one broker'),
-    queueId: integer('-q, --queue <id>', 'with -b: one queue'),
-    offset: integer('-o, --offset <offset>', 'with -q: target offset, instead of a time'),
-    cluster: text('-c, --cluster <name>', 'only the brokers of this cluster'),
+    broker: text('-b, --broker <address>', 'only this broker: its address, or its name'),
+    queueId: integer('-q, --queue <id>', 'with -b: only this queue'),
+    offset: integer('-o, --offset <offset>', 'with -q: the next offset to consume; -s is then ignored'),
+    cluster,
   },
   defaultClusters: clustersOfTopic,
-  async run(context, { group, topic, timestamp, broker, queueId, offset, cluster: name }) {
-    if (queueId === undefined) {
-      return resetAll(context, { cluster: name, address: broker }, group, topic, timestamp < 0 ? 'end' : timestamp);
+  checkOptions({ timestamp, broker, queueId, offset }) {
+    if (offset !== undefined && queueId === undefined) {
+      throw new ClientError('BAD_OPTION', '-o, --offset needs -q, --queue and -b, --broker', {
+        hint: 'each queue has its own offsets, which consumerProgress lists',
+      });
     }
-    if (broker === undefined) throw new ClientError('BAD_OPTION', '-q, --queue needs -b, --broker');
-    const [location] = await context.admin.topics.masters(topic, { address: broker });
-    const queue = { topic, brokerName: location?.brokerName ?? '', queueId };
-    const target = offset ?? (await context.admin.messages.offsetAt(queue, timestamp));
-    await context.confirmAction(
-      `reset the group ${group} in queue ${queueId} of ${topic} at ${broker} to offset ${target}`,
-    );
-    const moved = await context.admin.groups.reset(broker, group, topic, { queueId, offset: target });
-    return { ...offsetTable(moved), lines: [`reset consumer offset to ${target}`] };
+    if (queueId !== undefined && broker === undefined) {
+      throw new ClientError('BAD_OPTION', '-q, --queue needs -b, --broker');
+    }
+    targetOf(timestamp, offset);
+  },
+  async run(context, { group, topic, timestamp, broker, queueId, offset, cluster: name }) {
+    const where = broker !== undefined && isBrokerName(broker) ? { brokerName: broker } : { address: broker };
+    return reset(context, { ...where, cluster: name, queueId }, group, topic, targetOf(timestamp, offset));
   },
 });
 
@@ -77,25 +103,20 @@ export const skipAccumulatedMessage = clusterChange({
   flags: { ...groupAndTopic, force, cluster },
   defaultClusters: clustersOfTopic,
   async run(context, { group, topic, cluster: name }) {
-    return resetAll(context, { cluster: name }, group, topic, 'end');
+    return reset(context, { cluster: name }, group, topic, 'end');
   },
 });
 
 /** Computes offsets locally, for brokers without server-side reset. Online consumers would overwrite them. */
 export const resetOffsetByTimeOld = clusterChange({
   destructive: true,
-  flags: {
-    ...groupAndTopic,
-    timestamp: requiredTime('-s, --timestamp <time>', 'ms since 1970, or yyyy-MM-dd#HH:mm:ss:SSS'),
-    force,
-    cluster,
-  },
+  flags: { ...groupAndTopic, timestamp: requiredText(TIMESTAMP, TIMESTAMP_FORMS), force, cluster },
   defaultClusters: clustersOfTopic,
+  checkOptions: ({ timestamp }) => readResetTime(TIMESTAMP, timestamp),
   async run({ admin, confirmAction }, { group, topic, timestamp, cluster: name }) {
-    const plan = await admin.offsets.planOfflineReset(group, topic, timestamp, { cluster: name });
-    await confirmAction(
-      `reset the offsets of the group ${group} in ${counted(plan.queueCount, 'queue')} of ${topic} to ${timeText(timestamp)}`,
-    );
+    const to = readResetTime(TIMESTAMP, timestamp);
+    const plan = await admin.offsets.planOfflineReset(group, topic, to, { cluster: name });
+    await confirmAction(planText(group, topic, to, plan));
     return table(await plan.apply(), {
       '#brokerName': ({ brokerName }) => brokerName,
       '#queueId': ({ queueId }) => queueId,

@@ -9,7 +9,7 @@ const shared = {
   topic: requiredText('-t, --topic <name>', 'topic'),
   charset: text('-c, --charsetName <name>', 'body encoding: UTF-8, GBK, hex, base64'),
   tags: text('-s, --subExpression <tags>', 'only these: TagA || TagB'),
-  begin: time('-b, --beginTimestamp <time>', 'stored since: now, ms since 1970, yyyy-MM-dd#HH:mm:ss:SSS'),
+  begin: time('-b, --beginTimestamp <time>', 'stored since'),
   end: time('-e, --endTimestamp <time>', 'stored until'),
 };
 /** Protects the terminal and memory from accidentally large output. */

@@ -1,9 +1,7 @@
-import type { Admin, BrokerLocation, TopicConfig } from '@batonmq/admin';
-import { lagOf, type TopicExpansion } from '@batonmq/admin/internals';
-import { textOf } from '@batonmq/host';
+import type { Admin } from '@batonmq/admin';
+import type { QueueChange, QueueResize, TopicExpansion } from '@batonmq/admin/internals';
+import { flag } from '../cli/flags';
 import type { Context } from '../cli/subcommand';
-
-type Queues = Pick<TopicConfig, 'topicName' | 'readQueueNums'>;
 
 /** Says what the operator must still do, so that consumer groups read a topic's new queues from their start. */
 export function printRemainingSteps({ printNote }: Context, { remaining, warnings }: TopicExpansion): void {
@@ -11,28 +9,24 @@ export function printRemainingSteps({ printNote }: Context, { remaining, warning
   for (const step of remaining) printNote(`mqadmin: a step remains: ${step}`);
 }
 
-/** Warns of the messages that a change would leave in queues that consumers no longer read. */
-export async function warnOfStrandedBacklog(
+export const allowUnread = flag('--allow-unread', 'accept queue counts that leave messages unread');
+
+/**
+ * Checks the queue counts for all masters before any of them is changed. A master whose settings could not be read is
+ * left out; it fails by itself when the change awaits its plan.
+ * @param plans the changes at each master
+ * @throws BatonError HIDES_MESSAGES
+ */
+export async function checkQueueCounts(
   { admin, printNote }: Context,
-  { address }: BrokerLocation,
-  before: Queues | undefined,
-  { topicName: topic, readQueueNums }: Queues,
-): Promise<void> {
-  if (before === undefined || readQueueNums >= before.readQueueNums) return;
-  const where = `the removed read queues of ${topic} at ${address}`;
-  try {
-    for (const group of await admin.topics.groupsAt(address, topic)) {
-      const { queues } = await admin.groups.progressAt(address, group, topic);
-      const removed = queues.filter((queue) => queue.topic === topic && queue.queueId >= readQueueNums);
-      const unread = lagOf(removed);
-      if (unread === 0) continue;
-      printNote(
-        `warning: the group ${group} has ${unread} unconsumed messages in ${where}; go back to -r ${before.readQueueNums} until it has read them`,
-      );
-    }
-  } catch (error) {
-    printNote(`warning: ${where} may have unconsumed messages, which could not be counted: ${textOf(error)}`);
-  }
+  plans: readonly Promise<QueueChange | readonly QueueChange[]>[],
+  allowsUnread: boolean,
+): Promise<QueueResize> {
+  const resize = admin.queueResize({ allowsUnread, howToAllow: 'pass --allow-unread' });
+  const settled = await Promise.allSettled(plans);
+  await resize.check(settled.flatMap((plan) => (plan.status === 'fulfilled' ? plan.value : [])));
+  for (const warning of resize.warnings) printNote(`warning: ${warning}`);
+  return resize;
 }
 
 /**

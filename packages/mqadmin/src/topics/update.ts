@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { ClientError, type TopicConfig } from '@batonmq/admin';
-import { allocateAveragely, changeEach } from '@batonmq/admin/internals';
+import { ClientError, type Admin, type BrokerLocation, type TopicConfig } from '@batonmq/admin';
+import { allocateAveragely, changeEach, mapLimited, queueCountsOf, type QueueChange } from '@batonmq/admin/internals';
 import {
   brokerOrCluster,
   requiredText,
@@ -17,49 +17,62 @@ import { subcommand } from '../cli/subcommand';
 import { counted } from '../output/counted';
 import { done } from '../output/view';
 import { topicLine } from '../output/settings-lines';
-import { addToOrderList, printRemainingSteps, warnOfStrandedBacklog } from './queue-changes';
+import { addToOrderList, allowUnread, checkQueueCounts, printRemainingSteps } from './queue-changes';
 
 const UNIT = 1;
 const UNIT_SUBSCRIPTION = 2;
+/** The queues of a new topic, as in RocketMQ's tool. */
+const USUAL_QUEUES = 8;
+const USUAL_LISTED_QUEUES = 16;
 
 export const updateTopic = clusterChange({
   flags: {
     topic: requiredText('-t, --topic <name>', 'topic'),
     ...brokerOrCluster,
-    readQueues: integer('-r, --readQueueNums <count>', 'queues to read from (default: unchanged, or 8)'),
+    readQueues: integer('-r, --readQueueNums <count>', 'queues to read from (default: unchanged, or 8; at least -w)'),
     writeQueues: integer('-w, --writeQueueNums <count>', 'queues to write to (default: unchanged, or 8)'),
     perm: integer('-p, --perm <bits>', '2 write, 4 read, 6 both (default: unchanged, or 6)'),
     order: trueOrFalse('-o, --order <true|false>', 'whether its queues stay in the route when a broker is down'),
     unit: trueOrFalse('-u, --unit <true|false>', 'whether it is a unit topic'),
     unitSub: trueOrFalse('-s, --hasUnitSub <true|false>', 'whether units subscribe to it'),
     attributes: text('-a, --attributes <list>', '+a=b,+c=d,-e: sets and removes'),
+    allowUnread,
   },
-  async run(context, { topic, readQueues, writeQueues, perm, order, unit, unitSub, attributes, ...where }, missed) {
+  async run(context, options, missed) {
     const { admin } = context;
+    const { topic, readQueues, writeQueues, perm, order, unit, unitSub, attributes, ...where } = options;
     const masters = await admin.brokers.masters(brokerSelectorOf(where), topic);
     const resized = new Map<string, Omit<TopicConfig, 'attributes'>>();
     const expansion = admin.topicExpansion();
 
+    const given = { readQueueNums: readQueues, writeQueueNums: writeQueues };
+    const steps = masters.map((master) => ({
+      ...master,
+      plan: admin.topics.findConfig(master.address, topic).then((before) => {
+        const after = { topicName: topic, ...queueCountsOf(given, before, USUAL_QUEUES) };
+        return { master, before, after };
+      }),
+    }));
+    const plans = steps.map(({ plan }) => plan);
+    const resize = await checkQueueCounts(context, plans, options.allowUnread);
+
     // The order list follows the masters that have changed, even if others fail.
-    const saved = await changeEach(masters, async (master) => {
-      const { address, brokerName } = master;
-      const now = await admin.topics.findConfig(address, topic);
+    const saved = await changeEach(steps, async ({ address, brokerName, plan }) => {
+      const { master, before: now, after } = await plan;
       const type = now === undefined ? await expansion.messageTypeOf(master, topic) : undefined;
       const flags = now?.topicSysFlag ?? 0;
 
       const config = {
-        topicName: topic,
-        readQueueNums: readQueues ?? now?.readQueueNums ?? 8,
-        writeQueueNums: writeQueues ?? now?.writeQueueNums ?? 8,
+        ...after,
         perm: perm ?? now?.perm ?? 6,
         order: order ?? now?.order ?? false,
         topicSysFlag: bit(bit(flags, UNIT, unit), UNIT_SUBSCRIPTION, unitSub),
         attributes: withMessageType(attributes, type),
       };
 
-      await warnOfStrandedBacklog(context, master, now, config);
       await expansion.apply(master, [config], ([settings = config]) => admin.topics.save(address, settings));
       if (writeQueues !== undefined) resized.set(brokerName, config);
+      await resize.verify(master);
       return { brokerName, config };
     }).finally(() => {
       printRemainingSteps(context, expansion);
@@ -86,6 +99,24 @@ function withMessageType(changes: string | undefined, type: string | undefined):
 const bit = (flags: number, one: number, isSet: boolean | undefined): number =>
   isSet === undefined ? flags : isSet ? flags | one : flags & ~one;
 
+/** Pairs the listed topics with their settings at one master, and completes their queue counts. */
+async function planList(
+  admin: Admin,
+  master: BrokerLocation,
+  topics: readonly TopicConfig[],
+): Promise<(QueueChange & { readonly after: TopicConfig })[]> {
+  const { address } = master;
+  // A user may be allowed to change these topics, but not to list all.
+  const existing = await admin.topics
+    .configs(address)
+    .catch(() => mapLimited(topics, ({ topicName }) => admin.topics.findConfig(address, topicName)));
+  const byName = new Map(existing.map((one) => [one?.topicName, one]));
+  return topics.map((topic) => {
+    const before = byName.get(topic.topicName);
+    return { master, before, after: { ...topic, ...queueCountsOf(topic, before, USUAL_LISTED_QUEUES) } };
+  });
+}
+
 export const updateTopicList = clusterChange({
   flags: {
     file: requiredText(
@@ -93,6 +124,7 @@ export const updateTopicList = clusterChange({
       'JSON: a list of topics as topicStatus --json and exportMetadata print them',
     ),
     ...brokerOrCluster,
+    allowUnread,
   },
   async run(context, { file, ...where }) {
     const { admin } = context;
@@ -100,13 +132,15 @@ export const updateTopicList = clusterChange({
     const masters = await admin.brokers.masters(brokerSelectorOf(where));
     const changed: string[] = [];
     const expansion = admin.topicExpansion();
-    await changeEach(masters, async (master) => {
-      // A user may be allowed to change these topics, but not to list all.
-      const existing = await admin.topics.configs(master.address).catch(() => []);
-      const before = new Map(existing.map((one) => [one.topicName, one]));
-      for (const topic of topics) await warnOfStrandedBacklog(context, master, before.get(topic.topicName), topic);
-      await expansion.apply(master, topics, (settings) => admin.topics.saveAll(master.address, settings));
+    const steps = masters.map((master) => ({ ...master, plan: planList(admin, master, topics) }));
+    const plans = steps.map(({ plan }) => plan);
+    const resize = await checkQueueCounts(context, plans, where.allowUnread);
+
+    await changeEach(steps, async ({ plan, ...master }) => {
+      const wanted = (await plan).map(({ after }) => after);
+      await expansion.apply(master, wanted, (settings) => admin.topics.saveAll(master.address, settings));
       changed.push(master.brokerName);
+      await resize.verify(master);
     }).finally(async () => {
       printRemainingSteps(context, expansion);
       for (const topic of topics.filter(({ writeQueueNums }) => writeQueueNums >= 0)) {

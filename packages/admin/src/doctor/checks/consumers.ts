@@ -143,7 +143,18 @@ function stalled(one: GroupSnapshot): Finding[] {
   const topics = topicsOf(still).join(', ');
   const queues = shortList(still.map(queueKey));
   const members = readersOf(one, still);
-  const values = { group, seconds, topics, queues, members, topic, brokerName, queueId, offset };
+  const values = {
+    group,
+    seconds,
+    topics,
+    queues,
+    members,
+    topic,
+    brokerName,
+    queueId,
+    offset,
+    nextOffset: offset + 1,
+  };
   return [finding('group-stuck', `progress of ${group}`, values), ...causesOfStall(one, still)];
 }
 

@@ -42,7 +42,8 @@ export const CONSUMER_KINDS = {
     section: 'growing-lag',
     what: 'the group {group} is online, but has made no progress for {seconds} s in {queues} (members: {members})',
     why: 'the backlog grows; usually a handler hangs or keeps failing on one message, or the consumers cannot read the queue',
-    remedy: '{$consumerStatus}; the message: {$showMessage}',
+    remedy:
+      '{$consumerStatus}; the message: {$showMessage}; to skip it, so that the group never gets it: {$skipMessage}',
   },
   'dead-letters': {
     severity: 'minor',

@@ -49,8 +49,7 @@ export function ResetForm({ group, topics }: { group: string; topics: readonly s
 }
 
 function Preview({ queues }: { queues: readonly QueueReset[] }) {
-  const moved = (sign: number): string =>
-    formatNumber(queues.reduce((sum, one) => sum + Math.max(0, sign * (one.resetOffset - one.consumerOffset)), 0));
+  const moved = (kind: 'replayed' | 'skipped'): string => formatNumber(queues.reduce((sum, one) => sum + one[kind], 0));
   return (
     <>
       <Table
@@ -76,8 +75,8 @@ function Preview({ queues }: { queues: readonly QueueReset[] }) {
       <Notice
         tone="warning"
         title={t('Messages delivered again: {again}. Messages skipped: {skipped}.', {
-          again: moved(-1),
-          skipped: moved(1),
+          again: moved('replayed'),
+          skipped: moved('skipped'),
         })}
       />
     </>

@@ -1,7 +1,7 @@
 import type { TopicConfig } from '@batonmq/admin';
 import { act } from '../../api';
 import { ActionForm } from '../../components/action';
-import { Field, NameAndCluster, Select, type FormValues } from '../../components/fields';
+import { Check, Field, NameAndCluster, Select, type FormValues } from '../../components/fields';
 import { t } from '../../i18n';
 
 type Settings = Pick<TopicConfig, 'readQueueNums' | 'writeQueueNums' | 'perm'>;
@@ -15,6 +15,7 @@ const settingsOf = (values: FormValues) => ({
   readQueueNums: values.number('readQueueNums'),
   writeQueueNums: values.number('writeQueueNums'),
   perm: values.number<0 | 2 | 4 | 6>('perm'),
+  allowsUnread: values.flag('allowsUnread'),
 });
 
 function SettingFields({ readQueueNums, writeQueueNums, perm }: Settings) {
@@ -25,6 +26,7 @@ function SettingFields({ readQueueNums, writeQueueNums, perm }: Settings) {
         <Field label={t('Write queues')} name="writeQueueNums" defaultValue={writeQueueNums} {...count} />
         <Field label={t('Read queues')} name="readQueueNums" defaultValue={readQueueNums} {...count} />
       </div>
+      <Check label={t('Allow unread messages')} name="allowsUnread" />
       <Select
         label={t('Permission')}
         name="perm"

@@ -1,0 +1,68 @@
+import type { TopicConfig } from '@batonmq/protocol';
+import type { AdminApis } from '../admin-apis';
+import type { BrokerLocation } from '../cluster';
+import { mapLimited } from '../concurrency';
+import { readersOf, type FindGroup, type Reader } from '../expansion/topic-readers';
+import type { QueueProgress } from '../groups';
+import { lagOf } from '../lag';
+
+/** The read queues of a topic at one master, from `firstId` on. */
+export interface RemovedQueues {
+  readonly address: string;
+  readonly config: TopicConfig;
+  readonly firstId: number;
+}
+
+const messages = (count: number, kind: string): string => `${count} ${kind} message${count === 1 ? '' : 's'}`;
+
+/**
+ * Describes the messages that consumers would never get without these queues, such as `3 unread messages of the group
+ * billing`.
+ * @param holders the topic's brokers. A group that is offline may so far have read only at another replica group
+ * @throws the error of any query, because an unknown number is not 0
+ */
+export async function unreadMessagesIn(
+  admin: AdminApis,
+  findGroup: FindGroup,
+  holders: readonly BrokerLocation[],
+  removed: RemovedQueues,
+): Promise<string[]> {
+  const { address, config, firstId } = removed;
+  const { topicName: topic } = config;
+  const found: string[] = [];
+
+  const { queues } = await admin.topics.statusAt(address, topic);
+  const stored = queues
+    .filter(({ queueId }) => queueId >= firstId && queueId < config.readQueueNums)
+    .reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0);
+  if (stored > 0) {
+    const { readers, unreadable, failures } = await readersOf(admin, findGroup, topic, holders);
+    for (const error of [...failures, ...unreadable.values()]) throw error;
+    // Lite consumers do not read through the queues of the parent topic.
+    const awaitsReaders = readers.length === 0 && config.attributes?.['message.type'] !== 'LITE';
+    if (awaitsReaders) found.push(`${messages(stored, 'stored')} that no group has read`);
+    for (const lines of await mapLimited(readers, (reader) => unreadBy(admin, reader, removed))) found.push(...lines);
+  }
+
+  // A broker counts them by topic, and delivers each to the queue for which it was sent.
+  const { count } = await admin.topics.delayedAt(address, topic);
+  if (count > 0) found.push(`up to ${messages(count, 'delayed')}`);
+  return found;
+}
+
+async function unreadBy(
+  { groups }: AdminApis,
+  { config: { groupName, attributes }, needsOffsets }: Reader,
+  { address, config: { topicName: topic }, firstId }: RemovedQueues,
+): Promise<string[]> {
+  if (attributes?.['lite.bind.topic'] === topic) return [];
+  const { queues } = await groups.offsetsAt(address, groupName, topic);
+  const removed = queues.filter((one) => one.queueId >= firstId && one.backlog?.isUnreadable !== true);
+  const count = removed.reduce((sum, queue) => sum + (needsOffsets ? unconsumedIn(queue) : unpulledIn(queue)), 0);
+  return count > 0 ? [`${messages(count, 'unread')} of the group ${groupName}`] : [];
+}
+
+const unconsumedIn = (queue: QueueProgress): number => lagOf([queue]) - (queue.backlog?.expired ?? 0);
+
+/** Broadcasting members commit nothing, so a broker knows only how far they have pulled. */
+const unpulledIn = ({ brokerOffset, pullOffset }: QueueProgress): number => Math.max(0, brokerOffset - pullOffset);

@@ -19,12 +19,12 @@ async function start(keys: Record<string, string> = {}, brokers = 2) {
   const remoting = new RemotingClient(group.cluster.client('shop'));
 
   /** Opens a transaction. @returns a function that sends resolutions together, and gives the highest response code */
-  async function open(properties: ExtFields = {}) {
+  async function open(properties: ExtFields = {}, queueId = 0) {
     const { msgId, queueOffset } = await group.send(
       'Paid',
       1,
       { TRAN_MSG: 'true', PGROUP: 'shop', ...properties },
-      { sysFlag: 4 },
+      { sysFlag: 4, queueId },
     );
     const commitLogOffset = parseOffsetMessageId(String(msgId)).physicalOffset;
     const half = { producerGroup: 'shop', msgId: 'id', tranStateTableOffset: queueOffset, commitLogOffset };
@@ -149,6 +149,14 @@ it('delivers a discarded transaction, but not to a topic that was created again'
   await group.invoke(RequestCode.DELETE_TOPIC_IN_BROKER, { topic: 'Paid' });
   await group.createTopic('Paid');
   expect([await second(COMMIT), await delivered()]).toEqual([ResponseCode.TOPIC_NOT_EXIST, 0]);
+});
+
+it('delivers to a queue that is read if its own was removed', async () => {
+  const { group, open, delivered } = await start({}, 1);
+  await group.createTopic('Paid', '', 4);
+  const end = await open({}, 3);
+  await group.createTopic('Paid', '', 1);
+  expect([await end(COMMIT), await end(COMMIT), await delivered()]).toEqual([SUCCESS, SUCCESS, 1]);
 });
 
 it('does not report a late commit as applied before the replicas have it', async () => {

@@ -43,7 +43,7 @@ describe.each(seeds(1, 5))('forwarding mutants are detected (seed %i)', (seed) =
 
   it('a re-forwarded send is stored twice', async () => {
     const nothing = { records: [] } as unknown as ReturnType<MessageStore['queryByKey']>;
-    jest.spyOn(MessageStore.prototype, 'queryByKey').mockReturnValue(nothing);
+    jest.spyOn(MessageStore.prototype, 'keyQuery').mockReturnValue(() => nothing);
     // The first slave has copied the sends that it forwarded, but their responses wait for the other slave.
     const violations = await violationsAfter(at(100, isolate('replica', 'all'), 'last'), at(600, kill('master')));
     expect(violations).toMatch(/a request is executed once/);

@@ -1,3 +1,4 @@
+import type { MessageInput } from '@batonmq/broker-store';
 import type { Requests } from '@batonmq/protocol';
 import {
   RequestRejected,
@@ -171,7 +172,7 @@ export class EndTransaction {
     if (wanted === 'check-rollback') return undefined;
     const recorded = search.recorded();
     if (recorded !== undefined) return recorded;
-    const placed = this.deps.putHooks.place(toReal(message));
+    const placed = this.placeReal(message);
     return !('code' in placed) && search.isCommitted(placed) ? 'commit' : undefined;
   }
 
@@ -221,13 +222,13 @@ export class EndTransaction {
 
   private end({ search, half, message, wanted }: Ending, isOpen: boolean): Response | Promise<Response> {
     const { leader } = search;
-    const { store, acks, putHooks } = this.deps;
+    const { store, acks } = this.deps;
     const commit = wanted === 'commit';
     const unready = acks.rejection();
     if (unready !== undefined) return this.deferEnd(leader, half, unready);
     let end = 0;
     if (commit) {
-      const placed = putHooks.place(toReal(message));
+      const placed = this.placeReal(message);
       if ('code' in placed) return this.deferEnd(leader, half, placed);
       if (!search.isCommitted(placed)) {
         const result = store.putDerived(placed);
@@ -240,6 +241,14 @@ export class EndTransaction {
     if (commit) this.counts.commit(label, this.deps.host.clock.wallMs() - message.bornTimestamp);
     else if (isOpen) this.counts.rollBack(label);
     return this.whenSafe(end, message);
+  }
+
+  /** The queue that the sender chose may have been removed during the transaction, and would hide the message. */
+  private placeReal(half: StoredMessage): MessageInput | Response {
+    const real = toReal(half);
+    const readQueues = this.deps.topics.get(real.topic)?.readQueueNums ?? 0;
+    const isHidden = readQueues > 0 && real.queueId >= readQueues;
+    return this.deps.putHooks.place(isHidden ? { ...real, queueId: real.queueId % readQueues } : real);
   }
 
   private whenSafe(end: number, message: StoredMessage): Promise<Response> {

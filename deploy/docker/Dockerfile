@@ -14,9 +14,11 @@ LABEL org.opencontainers.image.title="BatonMQ" \
       org.opencontainers.image.description="A RocketMQ-compatible cluster with automatic failover" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.version="0.1.0"
+# Publishing a port is the choice of who may connect, so the servers admit everyone who reaches them.
 ENV ROCKETMQ_HOME=/home/rocketmq/batonmq \
     HOME=/home/rocketmq \
     BATONMQ_LOG_OUTPUT=stderr \
+    BATONMQ_BIND_ADDRESS=0.0.0.0 \
     NODE_ENV=production
 ENV PATH=${ROCKETMQ_HOME}/bin:${PATH}
 COPY --from=build /src/dist/batonmq ${ROCKETMQ_HOME}

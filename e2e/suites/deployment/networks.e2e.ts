@@ -61,6 +61,8 @@ interopSuite('host names, IPv6 and unreachable advertised addresses', ['namespac
       brokerName: 'broker-a',
       brokerIP1: `${machine}.public.test`,
       brokerIP2: `${machine}.internal.test`,
+      // The client has a public address outside of the broker's subnets.
+      bindAddress: '0.0.0.0',
       namesrvAddr: 'control.test:9876',
       fetchNameSrvAddrByDnsLookup: true,
       enableControllerMode: true,

@@ -1,6 +1,7 @@
 import type { ClientOptions } from '@batonmq/admin/internals';
 import type { EnvironmentSettings } from '@batonmq/config';
-import { BatonError, nodeHost, silentLog, type TlsClientOptions } from '@batonmq/host';
+import { nodeHost, silentLog, type TlsClientOptions } from '@batonmq/host';
+import { readToolsFile } from './tools-file';
 
 /** Credentials and TLS options for a secured cluster. */
 export type Access = Pick<ClientOptions, 'credentials' | 'tls'>;
@@ -37,30 +38,46 @@ export async function accessOf(flags: AccessFlags, { machine, keys }: Environmen
   const file = flags.tlsConfig ?? process.env['MQADMIN_TLS_CONFIG'];
   if (file) given.set('tls.config.file', file);
   if (flags.tls === true || file) given.set('tls.enable', 'true');
-  const tls = given.size > 0 ? await tlsOf(given) : undefined;
+  const tls = given.size > 0 ? await tlsOf(given, flags.tls === true) : undefined;
   return { ...(credentials ? { credentials } : {}), ...(tls && { tls }) };
 }
 
 async function readUser(path: string): Promise<AccessFlags> {
-  const text = nodeHost(silentLog).files.readAll(path)?.toString();
-  if (text === undefined) return {};
-  // The failsafe schema keeps a numeric password as text. Parser messages would quote the password.
-  const document = (await import('yaml')).parseDocument(text, { schema: 'failsafe' });
-  if (document.errors.length === 0) return (document.toJS() ?? {}) as AccessFlags;
-  throw new BatonError('BAD_CONFIG', `${path} is not valid YAML`, {
-    hint: 'expected accessKey: ... and secretKey: ...',
-  });
+  const { files } = nodeHost(silentLog);
+  return files.stat(path) === undefined ? {} : readToolsFile(files, path);
 }
 
-async function tlsOf(given: ReadonlyMap<string, string>): Promise<TlsClientOptions | undefined> {
+/** @param isByFlag whether `--tls` asks for it. RocketMQ's `-Dtls.enable=true` alone verifies nothing */
+async function tlsOf(given: ReadonlyMap<string, string>, isByFlag: boolean): Promise<TlsClientOptions | undefined> {
   // Loaded lazily to speed up startup without TLS.
-  const { ConfiguredTls, readNetworkConfig } = await import('@batonmq/config');
+  const { ConfiguredTls, loadNetworkConfig } = await import('@batonmq/config');
   const host = nodeHost(silentLog);
+  const { values, lost } = loadNetworkConfig(host, given, 'the command line or JAVA_OPT');
+  for (const { message, hint } of lost) process.stderr.write(`${message}; ${hint}\n`);
   // The file may be shared with a server whose private key the operator cannot read.
-  return ConfiguredTls.load(host, {
-    ...readNetworkConfig(host, given, 'the command line or JAVA_OPT'),
-    ...NO_SERVER,
-  }).client();
+  const config = { ...values, ...NO_SERVER };
+  const isConfigured =
+    host.files.stat(config['tls.config.file']) !== undefined || TRUST_KEYS.some((key) => given.has(key));
+  if (isConfigured || !isByFlag) return ConfiguredTls.load(host, config).client();
+
+  const options = ConfiguredTls.load(host, { ...config, 'tls.client.authServer': true }).client();
+  const checkHostName = config['tls.client.checkHostName'] || !given.has('tls.client.checkHostName');
+  return { ...options, ...systemAuthorities(), checkHostName, rejectionHint: SELF_SIGNED_HINT };
+}
+
+const TRUST_KEYS = ['tls.client.authServer', 'tls.client.trustCertPath', 'tls.test.mode.enable'];
+
+const SELF_SIGNED_HINT =
+  "--tls verifies the server with the system's authorities. For a self-signed certificate or your own authority, " +
+  'pass --tlsConfig with a file that has tls.client.trustCertPath=<certificate>, or tls.client.authServer=false to accept any';
+
+/** Before Node.js 22.15, only its own list and `NODE_EXTRA_CA_CERTS` are available, which are the default. */
+function systemAuthorities(): Pick<TlsClientOptions, 'ca'> {
+  const { getCACertificates } = process.getBuiltinModule('node:tls') as {
+    getCACertificates?: (type: 'default' | 'system') => string[];
+  };
+  if (getCACertificates === undefined) return {};
+  return { ca: [...getCACertificates('default'), ...getCACertificates('system')].join('\n') };
 }
 
 const NO_SERVER = {

@@ -72,8 +72,11 @@ export class DeadLetterAdmin {
     const release = this.session.host.keepAlive?.();
     try {
       for await (const message of this.read(group)) {
+        const queue = { ...message, topic: DLQ_PREFIX + group };
+        // A user who may send but not record it would deliver the same letter with every attempt.
+        if (redriven === 0) await this.cursor.save(queue, message.queueOffset);
         await (topic === undefined ? this.sendBack(group, message) : this.messages.resend(message, topic));
-        await this.cursor.save({ ...message, topic: DLQ_PREFIX + group }, message.queueOffset + 1);
+        await this.cursor.save(queue, message.queueOffset + 1);
         if (++redriven === max) break;
       }
     } finally {

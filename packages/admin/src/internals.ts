@@ -11,6 +11,7 @@ export type {
   HaStatus,
   SyncStateChange,
 } from '@batonmq/protocol';
+export { GROUP_KEYS, TOPIC_KEYS } from '@batonmq/protocol';
 export type { BrokerOverview, BrokerTraffic } from './broker-status';
 export { BROKER_WAIT_MS, type BrokerWait } from './broker-wait';
 export { changeEach } from './change-each';
@@ -41,3 +42,4 @@ export type { TopicGroup } from './views/topic-groups';
 export { lagOf } from './lag';
 export { isSecretKey } from './secret-keys';
 export { exportUsers, importUsers, type UserExport } from './user-tables/move-users';
+export { withoutIneffectiveEntries } from './user-tables/ineffective-policies';

@@ -1,3 +1,4 @@
+import { readTextFile } from '@batonmq/config';
 import { errorFields, type Cancel, type Files, type Logger, type Timers } from '@batonmq/host';
 import type { Account, Accounts } from './directory';
 import type { TrustedAddresses } from './access-interceptor';
@@ -29,10 +30,12 @@ export function hasAclFiles(files: Files, directory: string): boolean {
 /**
  * Reads the ACL 1.0 files `acl/*.yml` and `plain_acl.yml`. Missing files count as empty.
  * @param directory RocketMQ's `conf` directory
- * @throws AuthError BAD_ACL_FILE
+ * @throws AuthError BAD_ACL_FILE; ConfigError CONFIG_UNREADABLE
  */
 export function readAclFiles(files: Files, directory: string): PlainAcl {
-  return PlainAcl.read(pathsIn(files, directory).map((path) => files.readAll(path)?.toString('utf8') ?? ''));
+  const paths = pathsIn(files, directory);
+  const texts = paths.map((path) => readTextFile(files, path)?.text ?? '');
+  return PlainAcl.read(texts, paths);
 }
 
 /**
@@ -101,6 +104,7 @@ export class AclFiles implements Accounts, TrustedAddresses {
     // Updated before parsing, so that an invalid file is not reported every second.
     this.seen = stamp.join('\n');
     this.acl = readAclFiles(files, this.directory);
+    for (const reason of this.acl.warnings) this.host.log.warn({ reason }, 'a part of an ACL file has no effect');
     return true;
   }
 }

@@ -2,6 +2,7 @@ import { Action, resourceNames, type RequiredPermission } from '@batonmq/protoco
 import { RemotingError, RequestCode, type RemotingCommand } from '@batonmq/remoting';
 import { RETRY_PREFIX } from '@batonmq/message';
 import type { AddressSegments } from './addresses';
+import { deadLetterOwnerOf } from './dead-letter-owner';
 import type { ResourceType } from './resource';
 import type { AclIndex } from './acl-index';
 
@@ -39,8 +40,11 @@ export function findDeniedPermission(
     const denied = checkPermission(context, permission);
     if (denied !== undefined) return denied;
   }
-  return undefined;
+  const owner = deadLetterOwnerOf(context.request);
+  return owner === undefined ? undefined : checkNamedResource(context, CHANGE_GROUP, owner);
 }
+
+const CHANGE_GROUP: RequiredPermission = { on: 'Group', oneOf: Action.Update };
 
 /** The store's limit. It bounds the work for a made-up name. */
 const MAX_TOPIC_LENGTH = 255;

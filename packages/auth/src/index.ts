@@ -32,3 +32,6 @@ export { lmqNamesOf } from './lmq-names';
 export { Audit } from './audit';
 export { nodeSigner } from './node-signer';
 export { checkListedAccount } from './check-listed-account';
+export { readYamlMap } from './read-yaml';
+export { AdmissionGate } from './admission-gate';
+export { admissionScope, choosesClients, type AdmissionKeys, type AdmissionScope } from './admission-scope';

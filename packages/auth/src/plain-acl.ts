@@ -1,5 +1,5 @@
-import { Action } from '@batonmq/protocol';
-import { parse } from 'yaml';
+import { fullWidthHint } from '@batonmq/config';
+import { Action, whyNeverMatches } from '@batonmq/protocol';
 import { RETRY_PREFIX, TRACE_TOPIC } from '@batonmq/message';
 import type { Policies, PolicyEntry } from './acl';
 import { EVERY_ACTION } from './action';
@@ -7,11 +7,11 @@ import { addressOf, isInside, readWhitelist, type AddressRange } from './address
 import { accountOf, type Account, type Accounts } from './directory';
 import { AuthError } from './errors';
 import type { TrustedAddresses } from './access-interceptor';
+import { readYamlMap, type YamlMap as Json } from './read-yaml';
 import type { Resource } from './resource';
+import { ACCOUNT_KEYS, FILE_KEYS, checkAclKeys } from './unknown-acl-keys';
 
-type Json = Readonly<Record<string, unknown>>;
-
-const bad = (what: string): AuthError => new AuthError('BAD_ACL_FILE', what);
+const bad = (what: string, hint?: string): AuthError => new AuthError('BAD_ACL_FILE', what, { hint });
 const MIN_LENGTH = 7;
 /** Get allows reading messages by key, so only SUB includes it. */
 const SUB = Action.Sub | Action.Get;
@@ -29,6 +29,8 @@ const RIGHTS = new Map([
  * @source PlainPermissionManager, PlainAccessResource, Permission
  */
 export class PlainAcl implements Accounts, TrustedAddresses {
+  /** One line for each key, account or rule that has no effect. */
+  readonly warnings: string[] = [];
   private readonly accounts = new Map<string, Account>();
   private readonly addresses = new Map<string, readonly AddressRange[]>();
 
@@ -36,13 +38,18 @@ export class PlainAcl implements Accounts, TrustedAddresses {
 
   /**
    * @param texts YAML file contents; the first definition of an account wins
+   * @param paths their names in messages
    * @throws AuthError BAD_ACL_FILE
    */
-  static read(texts: readonly string[]): PlainAcl {
-    const files = texts.map(readYaml);
+  static read(texts: readonly string[], paths: readonly string[] = []): PlainAcl {
+    const pathOf = (index: number): string => paths[index] ?? 'the ACL file';
+    const files = texts.map((text, index) => readYamlMap(text, pathOf(index)));
     const white = files.flatMap((file) => listOf(file['globalWhiteRemoteAddresses'], 'globalWhiteRemoteAddresses'));
     const acl = new PlainAcl(white.flatMap((one) => whiteAddresses(String(one))));
-    for (const file of files) for (const one of listOf(file['accounts'], 'accounts')) acl.add(one as Json);
+    for (const [index, file] of files.entries()) {
+      acl.warnings.push(...checkAclKeys(file, FILE_KEYS, `in ${pathOf(index)}`));
+      for (const one of listOf(file['accounts'], 'accounts')) acl.add((one ?? {}) as Json, pathOf(index));
+    }
     return acl;
   }
 
@@ -71,13 +78,19 @@ export class PlainAcl implements Accounts, TrustedAddresses {
     return this.globalWhitelist.some(isIn) || (own?.some(isIn) ?? false);
   }
 
-  private add(json: Json): void {
+  private add(json: Json, path: string): void {
     const username = textOf(json, 'accessKey');
     const password = textOf(json, 'secretKey');
     if (username.length < MIN_LENGTH || password.length < MIN_LENGTH) {
       throw bad(`account "${username}": accessKey and secretKey must have at least ${MIN_LENGTH} characters`);
     }
-    if (this.accounts.has(username)) return;
+    const place = `of the account ${username} in ${path}`;
+    this.warnings.push(...checkAclKeys(json, ACCOUNT_KEYS, place));
+    if (this.accounts.has(username)) {
+      this.warnings.push(`the definition ${place} is ignored, because an earlier one has the same accessKey`);
+      return;
+    }
+    this.warnings.push(...ineffectiveRules(json).map((problem) => `a rule ${place} has no effect: ${problem}`));
     const isAdmin = textOf(json, 'admin').toLowerCase() === 'true';
     const user = { username, password, userType: isAdmin ? 'Super' : 'Normal', userStatus: 'enable' } as const;
     const hasRules = ['topicPerms', 'groupPerms'].some((key) => listOf(json[key], key).length > 0);
@@ -87,28 +100,18 @@ export class PlainAcl implements Accounts, TrustedAddresses {
   }
 }
 
-function readYaml(text: string): Json {
-  let json: unknown;
-  try {
-    // Parse all scalars as strings: a secret may consist of digits.
-    json = parse(text, { schema: 'failsafe' });
-  } catch (cause) {
-    // The parser's message quotes the line, which may contain a secret.
-    const { linePos } = cause as { linePos?: { line: number }[] };
-    throw bad(`not YAML${linePos?.[0] ? `, line ${linePos[0].line}` : ''}`);
-  }
-  if (json === null || json === '') return {};
-  if (typeof json !== 'object' || Array.isArray(json)) throw bad('not a YAML map with accounts');
-  return json as Json;
-}
-
 function listOf(value: unknown, name: string): unknown[] {
   if (value === undefined || value === null || value === '') return [];
   if (!Array.isArray(value)) throw bad(`${name} is not a list`);
   return value;
 }
 
-const textOf = (json: Json, name: string): string => String(json[name] ?? '').trim();
+/** A list that is indented too far becomes the value of an empty key before it. */
+function textOf(json: Json, name: string): string {
+  const value = json[name] ?? '';
+  if (typeof value === 'string') return value.trim();
+  throw bad(`${name} is not a single value`, 'check the indentation of the lines after it');
+}
 
 function whiteAddresses(text: string): AddressRange[] {
   const ranges = readWhitelist(text);
@@ -152,13 +155,38 @@ function rulesOf(json: Json): Record<'Topic' | 'Group', Map<string, number>> {
       const [name, right, ...more] = perm.split('=').map((part) => part.trim());
       const topic = key === 'groupPerms' ? RETRY_PREFIX + name : name;
       if (!name || !topic || topic === RETRY_PREFIX || right === undefined || more.length > 0) {
-        throw bad(`invalid permission "${perm}", expected a value such as name=PUB|SUB`);
+        throw bad(`invalid permission "${perm}", expected a value such as name=PUB|SUB`, fullWidthHint(perm));
       }
       if (topic.startsWith(RETRY_PREFIX)) rules.Group.set(topic.slice(RETRY_PREFIX.length), actionsOf(right));
       else rules.Topic.set(topic, actionsOf(right));
     }
   }
   return rules;
+}
+
+/** Describes the rules whose name nothing can have, and those that a later one overrides. */
+function ineffectiveRules(json: Json): string[] {
+  const problems: string[] = [];
+  for (const [key, type] of [
+    ['groupPerms', 'Group'],
+    ['topicPerms', 'Topic'],
+  ] as const) {
+    const rights = new Map<string, string>();
+    for (const perm of listOf(json[key], key)) {
+      const [name = '', right = ''] = String(perm)
+        .split('=')
+        .map((part) => part.trim());
+      const problem = name.includes('*')
+        ? `ACL 1.0 has no wildcards, as in ${name}`
+        : whyNeverMatches({ resource: `${type}:${name}` });
+      if (problem !== undefined) problems.push(problem);
+      if ((rights.get(name) ?? right) !== right) {
+        problems.push(`${name}=${right} overrides ${name}=${rights.get(name)}`);
+      }
+      rights.set(name, right);
+    }
+  }
+  return problems;
 }
 
 function actionsOf(right: string): number {

@@ -1,5 +1,6 @@
 import { RequestCode, readJson, type Response } from '@batonmq/remoting';
 import { request } from '../test/requests';
+import { readPolicies } from './acl-json';
 import { Directory } from './directory';
 import { userRequests } from './user-requests';
 
@@ -36,6 +37,26 @@ describe('requests 3001 to 3010', () => {
     expect(invoke(RequestCode.AUTH_LIST_USER, { filter: 'other' })).toBe('done');
     expect(invoke(RequestCode.AUTH_DELETE_USER, { username })).toBe('done');
     expect(invoke(RequestCode.AUTH_DELETE_USER, { username })).toBe('done');
+  });
+
+  it('refuse a policy that can never match, and still list and delete a stored one', () => {
+    const directory = new Directory();
+    const invoke = responsesOf(directory);
+    const subject = 'User:rocket';
+    const resource = 'Topic:a;Topic:b';
+    const acl = {
+      policies: [{ entries: [entry('Topic:c', 'Pub'), { resource, actions: ['Sub'], decision: 'Deny' }] }],
+    };
+    directory.createUser('rocket', { password: 'secret' });
+    for (const code of [RequestCode.AUTH_CREATE_ACL, RequestCode.AUTH_UPDATE_ACL]) {
+      expect(invoke(code, { subject }, acl)).toMatch(/^29 .*can never match/);
+    }
+    expect(invoke(RequestCode.AUTH_GET_ACL, { subject })).toBe('done');
+
+    directory.addPolicies('rocket', readPolicies(acl));
+    expect(JSON.stringify(invoke(RequestCode.AUTH_GET_ACL, { subject }))).toContain(resource);
+    expect(invoke(RequestCode.AUTH_DELETE_ACL, { subject, resource })).toBe('done');
+    expect(JSON.stringify(invoke(RequestCode.AUTH_GET_ACL, { subject }))).not.toContain(resource);
   });
 
   it('manage policies', () => {

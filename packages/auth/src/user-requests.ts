@@ -1,5 +1,5 @@
 import { codeOf, textOf } from '@batonmq/host';
-import { Requests } from '@batonmq/protocol';
+import { Requests, whyNeverMatches, type ExistingNames } from '@batonmq/protocol';
 import { RequestCode, ResponseCode, writeJson, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { isEmpty, type Policies } from './acl';
 import { policiesJson, readPolicies, readPolicyType } from './acl-json';
@@ -17,13 +17,24 @@ const done: Response = { code: ResponseCode.SUCCESS };
  * Creates the handlers for requests 3001 to 3010, which mqadmin's user and ACL commands send. An AuthError becomes an
  * INVALID_PARAMETER or NO_PERMISSION response.
  * @param isSuper whether a Super user signed the request; only then are passwords returned
+ * @param namesOf the broker's topics and groups, for policies on names that cannot be created any more
  * @returns handlers by request code
  * @source AdminBrokerProcessor, UserInfo, AclInfo
  */
 export function userRequests(
   directory: Directory,
   isSuper: (request: RemotingCommand) => boolean,
+  namesOf?: ExistingNames,
 ): Readonly<Record<number, Handler>> {
+  // Not in `readPolicies`, which also reads the stored ones.
+  const newPolicies = (json: unknown): Policies => {
+    const policies = readPolicies(json);
+    for (const { resource, allow } of [...policies.Custom, ...policies.Default]) {
+      const problem = whyNeverMatches({ resource: resourceKey(resource), decision: allow ? 'Allow' : 'Deny' }, namesOf);
+      if (problem !== undefined) throw new AuthError('BAD_POLICY', problem);
+    }
+    return policies;
+  };
   const userJson = ({ user }: Account, shown: boolean): object => ({
     ...user,
     password: shown ? user.password : undefined,
@@ -53,11 +64,11 @@ export function userRequests(
       return users.length === 0 ? done : { ...done, body: writeJson(users) };
     },
     [RequestCode.AUTH_CREATE_ACL]: (request) => {
-      directory.addPolicies(subjectOf(request), readPolicies(Requests.AuthCreateAcl.body.of(request)));
+      directory.addPolicies(subjectOf(request), newPolicies(Requests.AuthCreateAcl.body.of(request)));
       return done;
     },
     [RequestCode.AUTH_UPDATE_ACL]: (request) => {
-      directory.addPolicies(subjectOf(request), readPolicies(Requests.AuthUpdateAcl.body.of(request)));
+      directory.addPolicies(subjectOf(request), newPolicies(Requests.AuthUpdateAcl.body.of(request)));
       return done;
     },
     [RequestCode.AUTH_DELETE_ACL]: (request) => {

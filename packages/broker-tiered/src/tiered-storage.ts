@@ -1,4 +1,5 @@
 import { BrokerError, type Capability, type LifecycleHooks } from '@batonmq/broker';
+import { defaultsOf, type BrokerConfig } from '@batonmq/config';
 import { standardCapability, type BrokerCore } from '@batonmq/broker/internals';
 import type { Cancel } from '@batonmq/host';
 import { Bucket } from './bucket';
@@ -44,7 +45,7 @@ type Core = Pick<
  * const broker = new Broker(host, config, [...capabilities, tieredStorage(openS3)]);
  */
 export const tieredStorage = (openObjectStore: OpenObjectStore): Capability =>
-  standardCapability(tieredKeys, (core: Core, settings) => {
+  standardCapability({ keys: tieredKeys, check }, (core: Core, settings) => {
     if (settings.tieredStorageLevel !== 'DISABLE') return enable(core, settings, openObjectStore);
     if (settings.objectStoreBucket !== undefined) {
       core.host.log.warn({}, 'objectStoreBucket has no effect without tieredStorageLevel=NOT_IN_DISK');
@@ -109,7 +110,14 @@ async function checkAccess(bucket: Bucket, catalog: Catalog): Promise<void> {
   });
 }
 
-function validate(config: BrokerCore['config'], settings: TieredSettings): void {
+/** For settings that are not in effect yet. A broker passes the keys of its capabilities too. */
+function check(config: BrokerConfig): string[] {
+  const settings = { ...defaultsOf(tieredKeys), ...config };
+  if (settings.tieredStorageLevel !== 'DISABLE') validate(config, settings);
+  return [];
+}
+
+function validate(config: BrokerConfig, settings: TieredSettings): void {
   const { objectStoreBucket, objectStoreEndpoint: endpoint, tieredSnapshotSecret: secret } = settings;
   const fail = (problem: string, hint?: string): never => {
     throw new BrokerError('BAD_CONFIG', problem, { hint });

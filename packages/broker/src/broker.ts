@@ -27,6 +27,7 @@ import { AckSettings } from './core/role/ack-settings';
 import type { BrokerRole } from './core/role/role';
 import { RoleEvents, type RoleChange } from './core/role/role-events';
 import { RoleSwitch } from './core/role/role-switch';
+import { checkNextStart } from './check-next-start';
 import { requireAccessControl } from './core/access/require-access-control';
 
 const START_OVER_RETRY_MS = 5000;
@@ -202,6 +203,7 @@ export class Broker implements Lifecycle {
       ackSettings,
       catalog: catalogOf(capabilities),
       extraKeys: keysOf(capabilities),
+      checkNextStart: (next: BrokerSettings) => checkNextStart(next, config, capabilities, host.files),
       hooks: this.options,
     };
     const core = buildCore(host, options, expiredLog);

@@ -15,12 +15,14 @@ import {
   EXPIRY_WARNING_MS,
 } from '@batonmq/host/internals';
 import { ConfigError } from './config-error';
+import { readPem } from './read-text';
 import { type NetworkConfig } from './schemas';
 import {
   clientAuthWarnings,
   rejectIncompleteKeyPair,
   rejectIneffectiveNameCheck,
   rejectIneffectiveVerification,
+  verifiesServers,
 } from './tls-checks';
 import { tlsPolicyOf } from './tls-policy';
 
@@ -120,8 +122,9 @@ export class ConfiguredTls implements HostTls {
 
   private clientFrom(files: CertificateContent | undefined): TlsClientOptions | undefined {
     if (!this.config['tls.enable']) return undefined;
-    const rejectUnauthorized = this.config['tls.client.authServer'];
-    return { ...files, ...this.policy, rejectUnauthorized, checkHostName: this.config['tls.client.checkHostName'] };
+    const rejectUnauthorized = verifiesServers(this.config);
+    const checkHostName = this.config['tls.client.checkHostName'];
+    return { ...files, ...this.policy, rejectUnauthorized, checkHostName };
   }
 }
 
@@ -243,8 +246,8 @@ class CertificateFiles {
 
   private readFile(key: string, path: string | undefined): string | undefined {
     if (path === undefined) return undefined;
-    const bytes = this.host.files.readAll(path);
-    if (bytes !== undefined) return bytes.toString('latin1');
+    const pem = readPem(this.host.files, path);
+    if (pem !== undefined) return pem;
     throw new HostError('FILE_NOT_FOUND', `${key}: there is no file ${path}`);
   }
 }

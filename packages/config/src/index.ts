@@ -1,6 +1,12 @@
 export { ConfigError, type ConfigErrorCode, type ConfigErrorDetails } from './config-error';
 export { formatProperties, parseProperties } from './properties';
-export { loadConfigFile, loadConfigLines } from './load-config-file';
+export { loadConfigFile, loadConfigLines, type ConfigFormat, type LoadedConfig } from './load-config-file';
+export { invalidTextError, isValidText, readPem, readTextFile, readValidText } from './read-text';
+export { fullWidthHint } from './full-width';
+export { rejectMisreadPaths, type DataPaths } from './misread-paths';
+export { brokerDataPaths, controllerDataPaths, nameServerDataPaths } from './data-paths';
+export { checkControllerKeys, checkMetricsKeys } from './start-checks';
+export { asDelayLevels } from './list-keys';
 export { readEnvironment, type EnvironmentSettings } from './java-options';
 export {
   choice,
@@ -41,11 +47,11 @@ export { ROCKETMQ_NOT_CAUGHT_UP_MS, effectiveAcks, hasDefaultAcks, type AckKeys,
 export { brokerAddresses } from './broker-addresses';
 export { storePaths, controllerRaftPath, controllerStorePath, type StorePaths } from './store-paths';
 export { validateBroker, checkNameServers, brokerWarnings } from './validate-broker';
-export { asAddressList, asHost } from './address-keys';
+export { asAddressList, asHost, isLoopback } from './address-keys';
 export { controllerEtcd, type EtcdSettings } from './controller-etcd';
 export { ConfiguredTls } from './host-tls';
 export { LiveConfig, type LiveUpdate } from './live-config';
 export { nearestKey } from './nearest-key';
 export { controllerPeers, type ControllerPeers, type Peer } from './peers';
-export { readNetworkConfig } from './read-network-config';
+export { loadNetworkConfig, readNetworkConfig } from './read-network-config';
 export { updatedNameServers } from './updated-name-servers';

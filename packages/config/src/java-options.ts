@@ -16,6 +16,8 @@ export interface EnvironmentSettings {
   };
   /** Configuration keys, each with its unparsed value and the variable that sets it. */
   readonly keys: ReadonlyMap<string, Setting>;
+  /** The default of `bindAddress`, from `BATONMQ_BIND_ADDRESS`. The container image sets it. */
+  readonly bindAddress?: string | undefined;
   /** Subdirectory of the log directory, from `-DbrokerLogDir`. */
   readonly logSubdirectory: string;
   /** Names the options that have no effect. Never contains property values. */
@@ -83,7 +85,8 @@ export function readEnvironment(env: Variables): EnvironmentSettings {
   ignored.push(...MISTAKEN_VARIABLES.flatMap((variable) => misplacedOptions(variable, env[variable] ?? '')));
   ignored.push(...UNSUPPORTED_VARIABLES.filter((name) => env[name]));
   const warnings = ignored.length === 0 ? [] : [`these settings have no effect: ${ignored.join(', ')}`];
-  return { machine: Object.fromEntries(machine), keys, logSubdirectory, warnings };
+  const bindAddress = env['BATONMQ_BIND_ADDRESS'] || undefined;
+  return { machine: Object.fromEntries(machine), keys, bindAddress, logSubdirectory, warnings };
 }
 
 function parseOptions(env: Variables): { properties: Map<string, Setting>; ignored: string[] } {

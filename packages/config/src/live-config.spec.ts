@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { HostError, nodeHost, silentLog } from '@batonmq/host';
+import { ConfigError } from './config-error';
 import { LiveConfig } from './live-config';
 import { int, text } from './key-spec';
 import { schema } from './schema';
@@ -18,7 +19,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-function setUp(content?: string) {
+function setUp(content?: string | Buffer, checkStart?: (values: { port: number; timeout: number }) => void) {
   const { files } = nodeHost(silentLog);
   const path = `${directory}/x.conf`;
   if (content !== undefined) writeFileSync(path, content);
@@ -29,12 +30,37 @@ function setUp(content?: string) {
       values: { timeout: 5, port: 1, password: 'secret', directory: '/data' },
       file: path,
       blackList: ['home'],
+      checkStart,
     },
   );
   return { config, files, file: (suffix = '') => files.readAll(path + suffix)?.toString() };
 }
 
 describe('LiveConfig', () => {
+  it('treats a file in UTF-16 as not writable', async () => {
+    const bytes = Buffer.from('\uFEFFtimeout=5\n', 'utf16le');
+    const { config, files } = setUp(bytes);
+    expect((await config.update('timeout=7')).remark).toMatch(/a restart undoes this change.*UTF-8/);
+    await expect(config.update('port=2')).rejects.toMatchObject({ code: 'CONFIG_UNWRITABLE' });
+    expect(files.readAll(`${directory}/x.conf`)).toEqual(bytes);
+  });
+
+  it('refuses what the next start would refuse, together with earlier updates', async () => {
+    const { config, file } = setUp('', ({ port, timeout }) => {
+      if (port === timeout) throw new ConfigError('CONFIG_INVALID', 'they are equal');
+    });
+    await config.update('port=7');
+    await expect(config.update('timeout=7')).rejects.toThrow('the next start would fail: they are equal');
+    await expect(config.update('password=aaclEnable=true')).rejects.toThrow('aclEnable');
+    expect(config.values.timeout).toBe(5);
+    expect(file()).toBe('port=7\n');
+  });
+
+  it('accepts an update although the next start would fail for another reason', async () => {
+    const { config } = setUp('aclEnable=true\naclEnable=false\n');
+    expect(await config.update('timeout=7')).toMatchObject({ changed: ['timeout'], remark: undefined });
+  });
+
   it('applies live keys immediately to the shared values object', async () => {
     const { config, file } = setUp('# ours\ntimeout = 5\nother=1\n');
     const { values } = config;

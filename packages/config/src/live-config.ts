@@ -1,12 +1,15 @@
-import { codeOf, HostError, type Host } from '@batonmq/host';
+import { BatonError, codeOf, HostError, textOf, type Host } from '@batonmq/host';
 import { SyncQueue, type SyncSteps } from '@batonmq/host/internals';
 import { ConfigError } from './config-error';
 import { type KeySpec } from './key-spec';
+import { readConfigText } from './load-config-file';
 import { nearestKey } from './nearest-key';
 import { formatProperties, parseProperties } from './properties';
 import { readValue } from './read-config';
+import { decodeText } from './read-text';
 import { replaceProperties } from './replace-properties';
 import { liveKeys, type AnySchema } from './schema';
+import { accessConfig, networkConfig } from './schemas';
 import { updatingFile } from './update-file';
 
 /** Options of {@link LiveConfig}. */
@@ -25,6 +28,11 @@ export interface LiveConfigOptions<T> {
   readonly alsoLive?: readonly (keyof T & string)[];
   /** Receives the values as an update would leave them, and throws a ConfigError to reject it. */
   readonly check?: (values: T) => void;
+  /**
+   * Makes the checks of a start, and throws a BatonError if they fail. It receives the values and the file's keys as
+   * the next start would find them.
+   */
+  readonly checkStart?: (values: T, file: ReadonlyMap<string, string>) => void;
   /** For keys whose default follows from other keys. */
   readonly dependent?: DependentKeys<T>;
   /** Keys that no request may change. */
@@ -44,6 +52,7 @@ export interface DependentKeys<T> {
 
 /** Maximum length of an update in characters; enough for all broker keys. */
 const MAX_TEXT = 64 * 1024;
+const EMPTY = Buffer.alloc(0);
 /** Maximum number of unknown keys listed in the remark. */
 const MAX_UNKNOWN_KEYS_SHOWN = 10;
 
@@ -67,6 +76,8 @@ export class LiveConfig<T extends object> {
   private readonly blackList: ReadonlySet<string>;
   private readonly live: ReadonlySet<string>;
   private readonly updates: SyncQueue;
+  /** The values that updates have written to the file. */
+  private readonly saved: Record<string, unknown> = {};
 
   constructor(
     private readonly host: Pick<Host, 'files' | 'log'>,
@@ -92,15 +103,15 @@ export class LiveConfig<T extends object> {
   }
 
   /**
-   * Applies an update in properties format atomically. The file is written before the values take effect; its comments
-   * and key order are preserved, and the previous content is saved to `<file>.bak`. Updates take effect in the order
+   * Applies an update in properties format atomically. The file is written before the values take effect; its other
+   * lines are preserved, and the previous content is saved to `<file>.bak`. Updates take effect in the order
    * of the calls. A file that cannot be replaced, such as one that is mounted singly, is overwritten.
    *
    * If the file cannot be written at all, live keys still take effect, as in RocketMQ, and the remark says that a
    * restart undoes them. Operators need such updates during an outage, also with a read-only file or a full disk.
    * @param text at most 65,536 characters
-   * @throws ConfigError CONFIG_FORBIDDEN, CONFIG_BAD_VALUE, CONFIG_UNREADABLE; CONFIG_UNWRITABLE if a key needs a
-   * restart and the file cannot be written
+   * @throws ConfigError CONFIG_FORBIDDEN, CONFIG_BAD_VALUE, CONFIG_UNREADABLE; CONFIG_INVALID if the next start would
+   * fail; CONFIG_UNWRITABLE if a key needs a restart and the file cannot be written
    */
   update(text: string): Promise<LiveUpdate> {
     return this.updates.run(this.updating(text));
@@ -148,7 +159,7 @@ export class LiveConfig<T extends object> {
 
     // A live key takes effect without the file too, and then changes nothing for the next start.
     const needFile = differing.filter((key) => texts.has(key));
-    const notSaved = yield* this.saving(texts, needFile);
+    const notSaved = yield* this.saving(texts, values, needFile);
     const afterRestart = notSaved === undefined ? differing : needFile;
     if (notSaved === undefined) Object.assign(this.options.dependent?.given ?? {}, values);
     for (const key of changed) (this.options.values as Record<string, unknown>)[key] = values[key];
@@ -168,34 +179,71 @@ export class LiveConfig<T extends object> {
   }
 
   /** @returns a remark if the update will not survive a restart */
-  private *saving(texts: ReadonlyMap<string, string>, afterRestart: readonly string[]): SyncSteps<string | undefined> {
+  private *saving(
+    texts: ReadonlyMap<string, string>,
+    values: Readonly<Record<string, unknown>>,
+    afterRestart: readonly string[],
+  ): SyncSteps<string | undefined> {
     const { file } = this.options;
     if (file === undefined) return 'there is no configuration file: changes will be lost on restart';
     if (texts.size === 0) return undefined;
 
     try {
-      yield* updatingFile(this.host, file, (old) => replaceProperties(old, texts));
+      const old = this.host.files.readAll(file);
+      const content = replaceProperties(old ?? EMPTY, texts);
+      if (content === undefined) return this.notSaved(file, 'it is not properties text in UTF-8', afterRestart);
+
+      this.rejectFailingStart(file, old ?? EMPTY, content, values);
+      yield* updatingFile(this.host, file, old, content);
+      Object.assign(this.saved, values);
       return undefined;
     } catch (error) {
       if (!(error instanceof HostError)) throw error;
       // The error's own text advises changing the permissions, but most such files are read-only on purpose.
-      const reason = codeOf(error.cause) ?? error.code;
-      const problem = `the configuration file cannot be written (${reason})`;
-      const edit = `edit ${file} or the source that it is generated from`;
-      if (afterRestart.length > 0) {
-        const keys = afterRestart.join(', ');
-        throw new ConfigError(
-          'CONFIG_UNWRITABLE',
-          `nothing was changed: ${problem}, and ${keys} would need a restart`,
-          {
-            hint: `${edit}, and restart`,
-            cause: error,
-          },
-        );
-      }
-      this.host.log.info({ file, reason }, 'the configuration file cannot be written; a restart undoes the update');
-      return `a restart undoes this change, because ${problem}: to keep it, ${edit}`;
+      return this.notSaved(file, codeOf(error.cause) ?? error.code, afterRestart, error);
     }
+  }
+
+  /** A start that would fail anyway is not the update's fault, and must not keep an operator from making it. */
+  private rejectFailingStart(file: string, old: Buffer, content: Buffer, update: object): void {
+    const cause = this.startFailure(file, content, update);
+    if (cause === undefined || this.startFailure(file, old, {}) !== undefined) return;
+    throw new ConfigError(
+      'CONFIG_INVALID',
+      `nothing was changed, because the next start would fail: ${textOf(cause)}`,
+      { cause },
+    );
+  }
+
+  private startFailure(file: string, bytes: Buffer, update: object): unknown {
+    const { schemas, checkStart } = this.options;
+    try {
+      const { map } = readConfigText({ bytes, text: decodeText(bytes) }, file, [
+        ...schemas,
+        accessConfig,
+        networkConfig,
+      ]);
+      checkStart?.({ ...this.options.values, ...this.saved, ...update }, map);
+      return undefined;
+    } catch (error) {
+      if (error instanceof BatonError) return error;
+      throw error;
+    }
+  }
+
+  /** @throws ConfigError CONFIG_UNWRITABLE if a key needs the file */
+  private notSaved(file: string, reason: string, afterRestart: readonly string[], cause?: unknown): string {
+    const problem = `the configuration file cannot be written (${reason})`;
+    const edit = `edit ${file} or the source that it is generated from`;
+    if (afterRestart.length > 0) {
+      const keys = afterRestart.join(', ');
+      throw new ConfigError('CONFIG_UNWRITABLE', `nothing was changed: ${problem}, and ${keys} would need a restart`, {
+        hint: `${edit}, and restart`,
+        cause,
+      });
+    }
+    this.host.log.info({ file, reason }, 'the configuration file cannot be written; a restart undoes the update');
+    return `a restart undoes this change, because ${problem}: to keep it, ${edit}`;
   }
 
   private remarkOf(

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeHost, silentLog } from '@batonmq/host';
-import { loadConfigFile } from './load-config-file';
+import { loadConfigFile, loadConfigLines, type ConfigFormat } from './load-config-file';
+import { brokerConfig, networkConfig } from './schemas';
 
 describe('loadConfigFile', () => {
   const { files } = nodeHost(silentLog);
@@ -10,12 +11,107 @@ describe('loadConfigFile', () => {
   const path = join(directory, 'x.conf');
   afterAll(() => rmSync(directory, { recursive: true }));
 
+  const GBK = '\xcf\xfb\xcf\xa2';
+  const load = (content: string | Buffer, format?: ConfigFormat) => {
+    writeFileSync(path, content);
+    return loadConfigLines(files, path, [brokerConfig, networkConfig], format);
+  };
+
   it.each([
-    ['UTF-8', Buffer.from('\uFEFFbrokerName = größe', 'utf8')],
-    ['ISO 8859-1', Buffer.from('brokerName = größe', 'latin1')],
+    ['UTF-8', Buffer.from('brokerName = größe')],
+    ['UTF-8 with a byte order mark', Buffer.from('\uFEFFbrokerName = größe')],
+    ['UTF-16LE', Buffer.from('\uFEFFbrokerName = größe\r\n', 'utf16le')],
+    ['UTF-16BE', Buffer.from('\uFEFFbrokerName = größe', 'utf16le').swap16()],
+    [
+      'UTF-8 with a comment in GBK',
+      Buffer.concat([Buffer.from(`# ${GBK}\n`, 'latin1'), Buffer.from('brokerName=größe')]),
+    ],
   ])('reads %s', (_encoding, bytes) => {
-    writeFileSync(path, bytes);
-    expect(loadConfigFile(files, path)).toEqual(new Map([['brokerName', 'größe']]));
+    expect(load(bytes).map).toEqual(new Map([['brokerName', 'größe']]));
+  });
+
+  it("ignores the encoding of another language's comment", () => {
+    expect(load(Buffer.from(`//${GBK}\n; ${GBK}\nbrokerName=a`, 'latin1')).map.get('brokerName')).toBe('a');
+  });
+
+  it('refuses a value that is not UTF-8, and prints the line that keeps its earlier reading', () => {
+    const line = 'storePathRootDir=/data/\\u00cf\\u00fb\\u00cf\\u00a2';
+    const refused = () => load(Buffer.from(`brokerName=a\nstorePathRootDir=/data/${GBK}`, 'latin1'));
+    expect(refused).toThrow(/x\.conf, line 2: .*save the file as UTF-8/);
+    expect(refused).toThrow(line);
+    expect(load(line).map.get('storePathRootDir')).toBe(`/data/${GBK}`);
+  });
+
+  it('does not print a secret that is not UTF-8', () => {
+    expect(() => load(Buffer.from(`tls.server.keyPassword=hunter${GBK}`, 'latin1'))).toThrow(/^(?!.*hunter).*line 1/);
+  });
+
+  it.each(['\u3000', '\u00a0', '\u200b', '\uFEFF', '\u3000 '])('ignores the space %j around a key', (space) => {
+    const { map } = load(`a=1\n${space}aclEnable${space}=${space}true\n${space}# b=2\n${space}\n`);
+    expect(Object.fromEntries(map)).toEqual({ a: '1', aclEnable: 'true' });
+  });
+
+  it.each([
+    ['aclEnable＝true', 'equals sign'],
+    ['flushDiskType ＝ SYNC_FLUSH', 'equals sign'],
+    ['brokerName：a', 'colon'],
+    ['namesrvAddr=a:9876；b:9876', 'semicolon'],
+    ['storePathCommitLog=/a，/b', 'comma'],
+  ])('refuses %s by name', (line, name) => {
+    expect(() => load(`\n${line}`)).toThrow(new RegExp(`line 2: .*full-width ${name}`));
+  });
+
+  it.each(['storePathRootDir=/数据，消息', 'storePathRootDir=/a\\uff0cb', 'tls.server.keyPassword=a；b', '说明：配置'])(
+    'accepts the full-width separator in %s',
+    (line) => expect(load(line).map.size).toBe(1),
+  );
+
+  it('refuses JSON for a server that reads properties', () => {
+    expect(() => load('// ours\n{"brokerName": "a"}')).toThrow(/line 2: expected key=value, found JSON/);
+  });
+
+  describe('lost keys', () => {
+    const ON = 'authenticationEnabled=true';
+
+    it.each([
+      ['repeated', `${ON}\nauthenticationEnabled=false`, 'lines 1 and 2'],
+      ['appended to a line', `brokerName=a${ON}`, 'the value of brokerName'],
+      ['appended to a comment', `# the end${ON}`, 'line 1'],
+      ['after a backslash', `storePathRootDir=/a\\\n${ON}`, 'the value of storePathRootDir'],
+      ['after a literal \\n', `brokerName=a\\n${ON}\\naclEnable=false`, 'the value of brokerName'],
+      ['turned into an escape', 'storePathRootDir=/a\\tls.server.mode=enforcing', 'tls.server.mode'],
+      ['swallowed, and off in another line', `authenticationEnabled=false\nbrokerName=a${ON}`, 'line 2'],
+      ['an authority', 'brokerName=atls.client.trustCertPath=/ca.crt', 'tls.client.trustCertPath'],
+    ])('refuses a security setting that is %s', (_how, text, message) => {
+      expect(() => load(text)).toThrow(
+        expect.objectContaining({ code: 'CONFIG_INVALID', message: expect.stringContaining(message) }),
+      );
+    });
+
+    it('refuses a switch that is repeated in JSON', () => {
+      const text = '{\n"aclEnable": true,\n"aclEnable": false}';
+      expect(() => load(text, 'properties or JSON')).toThrow('lines 2 and 3');
+    });
+
+    it.each([
+      ['fileReservedTime=72\n\nfileReservedTime=1', /fileReservedTime in .* lines 1 and 3/],
+      ['brokerName=aflushDiskType=SYNC_FLUSH', /line 1: flushDiskType has become part of the value of brokerName/],
+      [`authenticationEnabled=false\n${ON}`, /lines 1 and 2/],
+      [`brokerName=a${ON}\n${ON}`, /line 1: authenticationEnabled/],
+      ['tls.server.keyPassword=first\ntls.server.keyPassword=second', /^(?!.*(first|second)).*lines 1 and 2/],
+    ])('warns of %j', (text, message) => {
+      expect(load(text).lost.map((one) => one.message)).toEqual([expect.stringMatching(message)]);
+    });
+
+    it.each([
+      `${ON}\nauthenticationEnabled=TRUE`,
+      `#${ON}`,
+      `# set ${ON} later`,
+      `#开启${ON}`,
+      `// set ${ON}`,
+      '# -Dtls.enable=true',
+      `brokerName=a # or ${ON}`,
+    ])('finds nothing in %j', (text) => expect(load(text).lost).toEqual([]));
   });
 
   it.each([
@@ -32,7 +128,7 @@ describe('loadConfigFile', () => {
     const file = join(directory, 'rmq-proxy.json');
     writeFileSync(file, '{"grpcServerPort": 8081, "proxyMode": "CLUSTER", "useDelayLevel": true}');
     const expected = { grpcServerPort: '8081', proxyMode: 'CLUSTER', useDelayLevel: 'true' };
-    expect(loadConfigFile(files, file)).toEqual(new Map(Object.entries(expected)));
+    expect(loadConfigLines(files, file, [], 'properties or JSON').map).toEqual(new Map(Object.entries(expected)));
   });
 
   it.each([
@@ -41,7 +137,7 @@ describe('loadConfigFile', () => {
   ])('rejects %s as JSON', (text, message) => {
     const file = join(directory, 'rmq-proxy.json');
     writeFileSync(file, text);
-    expect(() => loadConfigFile(files, file)).toThrow(message);
+    expect(() => loadConfigLines(files, file, [], 'properties or JSON')).toThrow(message);
   });
 
   it('reports a missing file', () => {

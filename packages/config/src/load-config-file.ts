@@ -1,97 +1,120 @@
-import { parse as parseJson5 } from 'json5';
-import { type Files, textOf } from '@batonmq/host';
+import type { Files } from '@batonmq/host';
 import { ConfigError } from './config-error';
-import { propertyEntries, type ConfigEntry } from './properties';
-import { type AnySchema } from './schema';
+import { FULL_WIDTH_SEPARATOR, fullWidthHint } from './full-width';
+import { parseJsonLines } from './json-lines';
+import type { KeySpec } from './key-spec';
+import { findLostKeys, rejectLostSecurity, type LostKey } from './lost-keys';
+import { entriesForJava, formatProperties, isMeantAsComment, parseLines, type ConfigEntry } from './properties';
+import { mergedKeys } from './read-config';
+import { invalidTextError, isValidText, readTextFile, type TextFile } from './read-text';
+import type { AnySchema } from './schema';
 
 const JSON_START = /^(?:\s|\/\/[^\n]*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*\{/;
 
+/** RocketMQ's proxy reads JSON, so ours takes both: JSON if the name ends in `.json` or the content starts with `{`. */
+export type ConfigFormat = 'properties' | 'properties or JSON';
+
+/** The content of a configuration file. */
+export interface LoadedConfig {
+  /** Unparsed values by key. */
+  readonly map: ReadonlyMap<string, string>;
+  /** The line of each key, from 1. */
+  readonly lines: ReadonlyMap<string, number>;
+  /** The settings that do not take effect. The caller must report them. */
+  readonly lost: readonly LostKey[];
+  /** The values that RocketMQ reads from the same bytes. */
+  readonly forJava: ReadonlyMap<string, string>;
+}
+
 /**
- * Loads a properties file, or a JSON object (the format of RocketMQ's proxy) if the name ends in `.json` or the content
- * starts with `{` after any comments. Properties that are not valid UTF-8 are decoded as ISO 8859-1, which
- * RocketMQ wrote before 5.x. Like fastjson, the JSON parser accepts comments, single quotes and trailing commas.
- * @param schemas JSON keys are matched to their keys, ignoring case, `_` and `-`
+ * Loads a properties file in UTF-8. Comments may have any encoding.
+ * @param schemas a file in which one of their security settings is lost is refused
  * @returns unparsed values by key
- * @throws ConfigError CONFIG_NOT_FOUND, CONFIG_UNREADABLE
+ * @throws ConfigError CONFIG_NOT_FOUND, CONFIG_UNREADABLE, CONFIG_INVALID
  */
 export function loadConfigFile(
-  files: Pick<Files, 'readAll' | 'stat'>,
+  files: Pick<Files, 'readAll'>,
   path: string,
   schemas: readonly AnySchema[] = [],
 ): Map<string, string> {
-  return loadConfigLines(files, path, schemas).map;
+  return new Map(loadConfigLines(files, path, schemas).map);
 }
 
-/** Like {@link loadConfigFile}, and also returns the line of each key, from 1. */
+/** Like {@link loadConfigFile}, with all that a server must report about the file. */
 export function loadConfigLines(
-  files: Pick<Files, 'readAll' | 'stat'>,
+  files: Pick<Files, 'readAll'>,
   path: string,
   schemas: readonly AnySchema[],
-): { map: Map<string, string>; lines: Map<string, number | undefined> } {
-  const entries = parseFile(readBytes(files, path), path, schemas);
-  return {
-    map: new Map(entries.map(({ key, value }) => [key, value])),
-    lines: new Map(entries.map(({ key, line }) => [key, line])),
-  };
-}
-
-function parseFile(bytes: Buffer, path: string, schemas: readonly AnySchema[]): ConfigEntry[] {
-  if (bytes.includes(0)) {
-    throw new ConfigError('CONFIG_UNREADABLE', `configuration file ${path} is not text: it contains a zero byte`, {
-      hint: 'it must be a properties file in UTF-8',
+  format: ConfigFormat = 'properties',
+): LoadedConfig {
+  const file = readTextFile(files, path);
+  if (file === undefined) {
+    throw new ConfigError('CONFIG_NOT_FOUND', `configuration file ${path} does not exist`, {
+      hint: 'check the path given with -c',
     });
   }
-  const utf8 = bytes.toString('utf8');
-  if (path.endsWith('.json') || JSON_START.test(utf8)) return parseObject(utf8, path, schemas);
-  return propertyEntries(utf8.includes('\uFFFD') ? bytes.toString('latin1') : utf8, path);
+  return readConfigText(file, path, schemas, format);
 }
 
-function readBytes(files: Pick<Files, 'readAll' | 'stat'>, path: string): Buffer {
-  let bytes: Buffer | undefined;
-  try {
-    if (files.stat(path)?.kind === 'directory') throw new Error('it is a directory');
-    bytes = files.readAll(path);
-  } catch (cause) {
-    throw new ConfigError('CONFIG_UNREADABLE', `configuration file ${path} cannot be read: ${textOf(cause)}`, {
-      cause,
+/** Like {@link loadConfigLines}, for a file that is not written yet. */
+export function readConfigText(
+  file: TextFile,
+  path: string,
+  schemas: readonly AnySchema[],
+  format: ConfigFormat = 'properties',
+): LoadedConfig {
+  const known = mergedKeys(schemas);
+  const isJson = format === 'properties or JSON' && (path.endsWith('.json') || JSON_START.test(file.text));
+  const content = isJson ? parseJsonLines(file.text, path, known.keys()) : parseLines(file.text, path);
+  const forJava = isJson ? content.entries : entriesForJava(file.bytes);
+  for (const entry of content.entries) {
+    if (!isMeantAsComment(entry.key)) checkEntry(entry, known.get(entry.key), forJava, path);
+  }
+
+  const lost = findLostKeys(content, known, path);
+  rejectLostSecurity(lost);
+  const lines = new Map(content.entries.map(({ key, line }) => [key, line]));
+  return { map: valuesOf(content.entries), lines, lost, forJava: valuesOf(forJava) };
+}
+
+const valuesOf = (entries: readonly ConfigEntry[]): Map<string, string> =>
+  new Map(entries.map(({ key, value }) => [key, value]));
+
+function checkEntry(
+  entry: ConfigEntry,
+  spec: KeySpec<unknown> | undefined,
+  forJava: readonly ConfigEntry[],
+  path: string,
+): void {
+  const { key, written, line } = entry;
+  if (!isValidText(key + written)) {
+    const earlier = spec?.secret ? undefined : forJava.find((one) => one.line === line && one.key === key);
+    throw invalidTextError(path, line, spec && earlier && earlier !== entry ? keepValueHint(earlier) : undefined);
+  }
+
+  // Otherwise every member would be an unknown key, and the server would start on its defaults.
+  if (key.startsWith('{')) {
+    throw new ConfigError('CONFIG_UNREADABLE', `${path}, line ${line}: expected key=value, found JSON`, {
+      hint: 'only the proxy reads JSON; write each key as a line such as listenPort=10911',
     });
   }
-  if (bytes !== undefined) return bytes;
-  throw new ConfigError('CONFIG_NOT_FOUND', `configuration file ${path} does not exist`, {
-    hint: 'check the path given with -c',
-  });
+
+  const hint = fullWidthHint(mistypedPart(entry, spec));
+  if (hint !== undefined) {
+    const name = /^[\w.-]*/.exec(key)?.[0];
+    throw new ConfigError('CONFIG_UNREADABLE', `${path}, line ${line}: ${name} has a full-width separator`, { hint });
+  }
 }
 
-function parseObject(text: string, path: string, schemas: readonly AnySchema[]): ConfigEntry[] {
-  let value: unknown;
-  try {
-    value = parseJson5(text);
-  } catch (cause) {
-    throw new ConfigError('CONFIG_UNREADABLE', `configuration file ${path} is not JSON: ${textOf(cause)}`, { cause });
-  }
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new ConfigError('CONFIG_UNREADABLE', `configuration file ${path} is not a JSON object`, {
-      hint: '{"namesrvAddr": "host:port"}',
-    });
-  }
-  const known = new Map(schemas.flatMap(({ keys }) => Object.keys(keys).map((key) => [normalized(key), key])));
-  const lines = memberLines(text);
-  return Object.entries(value)
-    .filter(([, one]) => one !== null)
-    .map(([key, one]) => ({
-      key: known.get(normalized(key)) ?? key,
-      value: typeof one === 'string' ? one : JSON.stringify(one),
-      line: lines.get(key),
-    }));
-}
+const keepValueHint = ({ key, value }: ConfigEntry): string =>
+  `to keep the value that RocketMQ and earlier builds have read, write: ${formatProperties([[key, value]]).trim()}`;
 
-/** The parser gives no positions, so this finds the last line in which each name stands before a colon. */
-function memberLines(text: string): Map<string, number> {
-  const lines = new Map<string, number>();
-  for (const [index, line] of text.split('\n').entries()) {
-    for (const [, name = ''] of line.matchAll(/(?:^|[{,])\s*["']?([\w.-]+)["']?\s*:/g)) lines.set(name, index + 1);
-  }
-  return lines;
-}
+const AFTER_KEY = new RegExp(`^[\\w.-]+${FULL_WIDTH_SEPARATOR.source}`);
+const ONLY_ASCII_BETWEEN = new RegExp(`^(?:[\\s -~]|${FULL_WIDTH_SEPARATOR.source})*$`);
 
-const normalized = (key: string): string => key.toLowerCase().replace(/[_-]/g, '');
+/** The part of an entry in which a full-width separator must be a mistake, unlike in Chinese text or a password. */
+function mistypedPart({ key, written }: ConfigEntry, spec: KeySpec<unknown> | undefined): string {
+  if (spec === undefined) return AFTER_KEY.test(key) ? key : '';
+  if (/^[＝：]/.test(written)) return written;
+  return spec.secret !== true && ONLY_ASCII_BETWEEN.test(written) ? written : '';
+}

@@ -1,38 +1,87 @@
+import { Properties, type PropertiesNode } from 'properties-file/parser';
 import { ConfigError } from './config-error';
+import { LINE_END } from './read-text';
 
-const BYTE_ORDER_MARK = '\uFEFF';
-const BLANK = /[ \t\f]/;
-const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', f: '\f' };
 const CONTROLS: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '\f': '\\f' };
+
+/** Spaces that Java does not know, including those without a width. Text from web pages and input methods has them. */
+const UNICODE_SPACE = /[\u00a0\u1680\u2000-\u200d\u202f\u205f\u2060\u3000\ufeff]/g;
+const SPACES = `(?:[ \\t]|${UNICODE_SPACE.source})*`;
+const KEY_WITH_SPACES = new RegExp(`^${SPACES}[\\w.-]*${SPACES}[=:]?${SPACES}`, 'gm');
 
 /**
  * Parses Java properties text: `#` and `!` comments, escapes, continuation lines, and `=`, `:` or whitespace as
- * separator. The last entry of a key wins. Unlike in Java, values are trimmed: RocketMQ silently misreads a number or
- * `true` followed by a space.
+ * separator. The last entry of a key wins. Unlike in Java, Unicode spaces around a key are not part of it, and values
+ * are trimmed: RocketMQ silently misreads a number or `true` followed by a space.
  *
  * @param source name of the input in error messages
  * @throws ConfigError CONFIG_UNREADABLE for a malformed `\uXXXX` escape, which Java also rejects
  * @source java.util.Properties.load
  */
 export function parseProperties(text: string, source = 'properties'): Map<string, string> {
-  return new Map(propertyEntries(text, source).map(({ key, value }) => [key, value]));
+  return new Map(parseLines(text, source).entries.map(({ key, value }) => [key, value]));
 }
 
-/** A setting in a file. `line` counts from 1. */
+/** A setting in a file. Lines count from 1. */
 export interface ConfigEntry {
   readonly key: string;
   readonly value: string;
-  readonly line: number | undefined;
+  /** The value as it stands in the file, with its escapes. */
+  readonly written: string;
+  readonly line: number;
+  readonly lastLine: number;
 }
 
-/** Like {@link parseProperties}, but keeps the lines and repeated keys. */
-export function propertyEntries(text: string, source: string): ConfigEntry[] {
-  return logicalLines(text).map(({ line, text: logical }) => {
-    const end = keyEnd(logical);
-    const key = unescape(logical.slice(0, end), line, source);
-    return { key, value: unescape(logical.slice(valueStart(logical, end)), line, source).trim(), line };
+/** The content of a configuration file in its order, with repeated keys. */
+export interface ConfigLines {
+  readonly entries: readonly ConfigEntry[];
+  readonly comments: readonly { readonly text: string; readonly line: number }[];
+}
+
+/** Like {@link parseProperties}, but keeps the lines, repeated keys and comments. */
+export function parseLines(text: string, source: string): ConfigLines {
+  const spaced = text.replace(KEY_WITH_SPACES, (start) => start.replace(UNICODE_SPACE, ' '));
+  const nodes = nodesOf(spaced);
+  if (nodes !== undefined) return linesOf(nodes);
+
+  const line = spaced.split(LINE_END).findIndex((one) => nodesOf(one) === undefined) + 1;
+  throw new ConfigError('CONFIG_UNREADABLE', `${source}, line ${line}: \\u is not followed by four hex digits`, {
+    hint: 'write a literal backslash as \\\\',
   });
 }
+
+/** The entries that RocketMQ reads from a file: as ISO 8859-1, in which a byte order mark is part of the first key. */
+export const entriesForJava = (bytes: Buffer): readonly ConfigEntry[] =>
+  linesOf(nodesOf(bytes.toString('latin1')) ?? []).entries;
+
+/** @returns undefined for a malformed escape, of which the parser gives no position */
+function nodesOf(text: string): readonly PropertiesNode[] | undefined {
+  try {
+    return new Properties(text).nodes;
+  } catch {
+    return undefined;
+  }
+}
+
+function linesOf(nodes: readonly PropertiesNode[]): ConfigLines {
+  const entries = nodes
+    .filter((node) => node.type === 'property')
+    .map(({ key, value, escapedValue, startingLineNumber, endingLineNumber }) => ({
+      key,
+      value: value.trim(),
+      written: escapedValue,
+      line: startingLineNumber,
+      lastLine: endingLineNumber,
+    }))
+    .filter(({ key, written }) => key !== '' || written !== '');
+  const comments = nodes
+    .filter((node) => node.type === 'comment')
+    .map(({ body, lineNumber }) => ({ text: body, line: lineNumber }));
+  return { entries, comments };
+}
+
+/** Whether an entry is a comment of another language, which Java reads as an unknown key. */
+export const isMeantAsComment = (key: string): boolean => /^(\/\/|;)/.test(key);
 
 /**
  * Formats entries as `key=value` lines sorted by key, readable by {@link parseProperties} and by Java. Non-ASCII
@@ -44,70 +93,6 @@ export function formatProperties(properties: Iterable<readonly [string, unknown]
     .sort(([a], [b]) => (a < b ? -1 : Number(a > b)))
     .map(([key, value]) => `${escaped(key, /[\\ =:#!]/g)}=${escaped(String(value), /\\|^[ #!]/g)}\n`)
     .join('');
-}
-
-interface LogicalLine {
-  /** Number of the first natural line, from 1. */
-  readonly line: number;
-  readonly text: string;
-}
-
-/** Joins continuation lines and leaves out blank lines and comments; a comment cannot be continued. */
-function logicalLines(text: string): LogicalLine[] {
-  const natural = (text.startsWith(BYTE_ORDER_MARK) ? text.slice(1) : text).split(/\r\n|\n|\r/);
-  const found: LogicalLine[] = [];
-  for (let at = 0; at < natural.length; at++) {
-    const line = at + 1;
-    let joined = leftTrimmed(natural[at] ?? '');
-    if (joined === '' || joined.startsWith('#') || joined.startsWith('!')) continue;
-    while (isContinued(joined)) {
-      at++;
-      joined = joined.slice(0, -1) + leftTrimmed(natural[at] ?? '');
-      if (at >= natural.length) break;
-    }
-    if (joined !== '') found.push({ line, text: joined });
-  }
-  return found;
-}
-
-function leftTrimmed(line: string): string {
-  return line.replace(/^[ \t\f]+/, '');
-}
-
-/** Ends in an odd number of backslashes. */
-function isContinued(line: string): boolean {
-  let count = 0;
-  while (line[line.length - 1 - count] === '\\') count++;
-  return count % 2 === 1;
-}
-
-function keyEnd(line: string): number {
-  let at = 0;
-  while (at < line.length) {
-    const char = line[at] as string;
-    if (char === '\\') at += 2;
-    else if (char === '=' || char === ':' || BLANK.test(char)) return at;
-    else at++;
-  }
-  return line.length;
-}
-
-function valueStart(line: string, end: number): number {
-  const separator = /^[ \t\f]*[=:]?[ \t\f]*/.exec(line.slice(end));
-  return end + (separator?.[0].length ?? 0);
-}
-
-function unescape(text: string, line: number, source: string): string {
-  if (!text.includes('\\')) return text;
-  return text.replace(/\\(u[0-9a-fA-F]{4}|[^])/g, (whole, escaped: string) => {
-    if (escaped.length === 5) return String.fromCharCode(parseInt(escaped.slice(1), 16));
-    if (escaped === 'u') {
-      throw new ConfigError('CONFIG_UNREADABLE', `${source}, line ${line}: \\u is not followed by four hex digits`, {
-        hint: 'write a literal backslash as \\\\',
-      });
-    }
-    return ESCAPES[escaped] ?? whole.slice(1);
-  });
 }
 
 function escaped(text: string, special: RegExp): string {

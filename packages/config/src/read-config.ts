@@ -1,8 +1,10 @@
 import type { ConfigWarning } from '@batonmq/host';
 import { ConfigError } from './config-error';
+import { fullWidthHint } from './full-width';
 import { type KeySpec } from './key-spec';
 import { anyMachine, type Defaults } from './machine-defaults';
 import { nearestKey } from './nearest-key';
+import { isMeantAsComment } from './properties';
 import { type AnySchema, type ValuesOf } from './schema';
 import { findSecuritySwitch } from './security-switches';
 
@@ -17,7 +19,11 @@ const MAX_UNKNOWN_KEYS_SHOWN = 5;
 /** Lines that start with anything else, such as `//`, are meant as comments. */
 const SETTING_START = /^([a-z]|-$)/i;
 
+const COMMENT = /\s(#.*)/;
+const QUOTED = /^["'“‘].*["'”’]$/;
+
 const CAPPED_NUMBER = { kind: 'harmless', text: 'a number is read as the largest safe integer' } as const;
+const DOUBTFUL_VALUE = { kind: 'doubtful', text: 'a value is probably not what was intended' } as const;
 const COMMENT_IN_VALUE = { kind: 'doubtful', text: 'a comment has become part of a value' } as const;
 
 /** The result of {@link readConfig}. */
@@ -95,7 +101,7 @@ export function readConfig(
       } else {
         warnings.push(`unknown key ${key} in ${source} is ignored; did you mean ${nearest}?`);
         // Nothing is lost if the key has no effect with its right spelling either, or was commented out.
-        const kind = known.get(nearest)?.accepted !== undefined || /^(\/\/|;)/.test(key) ? 'harmless' : 'misspelt';
+        const kind = known.get(nearest)?.accepted !== undefined || isMeantAsComment(key) ? 'harmless' : 'misspelt';
         reportable.push({ kind, text: 'an unknown key that resembles a known one is ignored', key: nearest, line });
       }
       continue;
@@ -104,7 +110,8 @@ export function readConfig(
     const { value, warning } = readValue(key, spec, text, source);
     if (warning !== undefined) {
       warnings.push(`${key} in ${source}: ${warning}`);
-      reportable.push({ ...(typeof value === 'number' ? CAPPED_NUMBER : COMMENT_IN_VALUE), key, line });
+      const doubt = COMMENT.test(text) ? COMMENT_IN_VALUE : DOUBTFUL_VALUE;
+      reportable.push({ ...(typeof value === 'number' ? CAPPED_NUMBER : doubt), key, line });
     }
     if (spec.accepted !== undefined && value !== values[key]) {
       hints.push(`${key} in ${source} has no effect: ${spec.reason ?? spec.doc}`);
@@ -177,11 +184,8 @@ export function readValue<T>(
   const trimmed = text.trim();
   const reading = spec.read(trimmed);
   if (reading.ok) {
-    const comment = spec.secret === true ? undefined : /\s(#.*)/.exec(trimmed)?.[1];
-    // The value is kept, because existing stores and broker names may contain the comment.
-    return comment === undefined
-      ? reading
-      : { ...reading, warning: `"${comment}" is part of the value; a comment needs its own line` };
+    const warning = spec.secret === true ? undefined : syntaxInValue(trimmed);
+    return warning === undefined ? reading : { ...reading, warning };
   }
   const found = trimmed === '' ? 'nothing' : `"${spec.secret === true ? '***' : trimmed.slice(0, 100)}"`;
   throw new ConfigError('CONFIG_BAD_VALUE', `${key} in ${source}: expected ${reading.expected}, found ${found}`, {
@@ -192,6 +196,13 @@ export function readValue<T>(
   });
 }
 
+/** Such a value is kept, because existing stores and broker names may contain the comment or the quotes. */
+function syntaxInValue(text: string): string | undefined {
+  const comment = COMMENT.exec(text)?.[1];
+  if (comment !== undefined) return `"${comment}" is part of the value; a comment needs its own line`;
+  return QUOTED.test(text) ? 'the quotes are part of the value' : undefined;
+}
+
 function fixFor(key: string, spec: KeySpec<unknown>, text: string): string | undefined {
   if (text === '') return 'leave the key out to keep its default';
   if (spec.secret === true) return undefined;
@@ -199,7 +210,7 @@ function fixFor(key: string, spec: KeySpec<unknown>, text: string): string | und
   if (spec.read(bare).ok) return `a comment needs its own line; write ${key}=${bare}`;
   const unquoted = bare.replace(/^["']|["']?[;,]?$/g, '');
   const guess = [unquoted, nearestKey(unquoted, spec.kind.split(' | '))].find((one) => one && spec.read(one).ok);
-  return guess === undefined ? undefined : `write ${key}=${guess}`;
+  return guess === undefined ? fullWidthHint(text) : `write ${key}=${guess}`;
 }
 
 /** The keys of several schemas. Of two keys with one name, the first counts. */

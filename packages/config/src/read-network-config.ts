@@ -1,6 +1,7 @@
 import { type Host } from '@batonmq/host';
 import { ConfigError } from './config-error';
-import { loadConfigFile } from './load-config-file';
+import { loadConfigLines } from './load-config-file';
+import type { LostKey } from './lost-keys';
 import { type Defaults } from './machine-defaults';
 import { readConfig } from './read-config';
 import { networkConfig, type NetworkConfig } from './schemas';
@@ -25,6 +26,16 @@ export function readNetworkConfig(
   source: string,
   machine?: Defaults,
 ): NetworkConfig {
+  return loadNetworkConfig(host, properties, source, machine).values;
+}
+
+/** Like {@link readNetworkConfig}, with the settings in `tls.config.file` that do not take effect. */
+export function loadNetworkConfig(
+  host: Pick<Host, 'files'>,
+  properties: ReadonlyMap<string, string>,
+  source: string,
+  machine?: Defaults,
+): { values: NetworkConfig; lost: readonly LostKey[] } {
   const own = new Map([...properties].filter(([key]) => key in networkConfig.keys));
   const isEnabled = readConfig(networkConfig, own, source, machine).values['tls.enable'];
   // useTLS is the client-side equivalent; in RocketMQ it defaults to tls.enable.
@@ -41,14 +52,17 @@ export function readNetworkConfig(
 
   const path = main['tls.config.file'];
   if (host.files.stat(path) === undefined) {
-    if (path === '' || path === networkConfig.keys['tls.config.file'].fallback) return withClientDefault(main, own);
+    if (path === '' || path === networkConfig.keys['tls.config.file'].fallback) {
+      return { values: withClientDefault(main, own), lost: [] };
+    }
     throw new ConfigError('CONFIG_NOT_FOUND', `tls.config.file: there is no file ${path}`, {
       key: 'tls.config.file',
       found: path,
     });
   }
 
-  const both = new Map([...own, ...loadConfigFile(host.files, path), ['tls.config.file', path]]);
+  const { map, lost } = loadConfigLines(host.files, path, [networkConfig]);
+  const both = new Map([...own, ...map, ['tls.config.file', path]]);
   const { values, misspelt } = readConfig(networkConfig, both, path, machine);
   if (misspelt !== undefined) throw misspelt;
 
@@ -61,7 +75,8 @@ export function readNetworkConfig(
     });
   }
 
-  return withClientDefault({ ...values, ...Object.fromEntries(named.map(([key]) => [key, main[key]])) }, both);
+  const merged = { ...values, ...Object.fromEntries(named.map(([key]) => [key, main[key]])) };
+  return { values: withClientDefault(merged, both), lost };
 }
 
 /** A process that accepts only TLS also connects with it, unless `tls.enable` is set. @source NettyClientConfig */

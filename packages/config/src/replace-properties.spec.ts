@@ -13,9 +13,20 @@ describe('replaceProperties', () => {
     ['into nothing', '', { b: '3' }, 'b=3\n'],
     ['of duplicates keeps one', 'b=1\nb=2\n', { b: '3' }, 'b=3\n'],
     ['a commented key is a comment', '#b=1\n', { b: '3' }, '#b=1\nb=3\n'],
-    ['CRLF', 'a=1\r\nb=2\r\n', { b: '3' }, 'a=1\nb=3\n'],
-    ['continuation lines', 'a=1\\\n 2\nb=2\n', { b: '3' }, 'a=12\nb=3\n'],
+    ['CRLF', 'a=1\r\nb=2\r\n', { b: '3' }, 'a=1\r\nb=3\r\n'],
+    ['adds with the line ends of the file', 'a=1\r\nc=2', { b: '3' }, 'a=1\r\nc=2\r\nb=3\r\n'],
+    ['keeps continuation lines', '#c\na=1\\\n 2\nb=2\n', { b: '3' }, '#c\na=1\\\n 2\nb=3\n'],
+    ['replaces continuation lines', 'b=1\\\n 2\ra=2', { b: '3' }, 'b=3\ra=2'],
+    ['adds after a final backslash', 'a=1\\', { b: '3' }, 'a=1\\\n\nb=3\n'],
+    ['keeps a comment in GBK', '#\xcf\xfb\nb=2', { b: '3' }, '#\xcf\xfb\nb=3'],
+    ['keeps a byte order mark', '\xef\xbb\xbfb=2\n', { b: '3' }, '\xef\xbb\xbfb=3\n'],
+    ['a key after a full-width space', 'a=1\n\xe3\x80\x80b=2\n', { b: '3' }, 'a=1\nb=3\n'],
   ])('%s', (_name, text, changes, expected) => {
-    expect(replaceProperties(text, new Map(Object.entries(changes)))).toBe(expected);
+    const edited = replaceProperties(Buffer.from(text, 'latin1'), new Map(Object.entries(changes)));
+    expect(edited?.toString('latin1')).toBe(expected);
+  });
+
+  it.each(['a', 'b'])('does not write %s to UTF-16', (key) => {
+    expect(replaceProperties(Buffer.from('\uFEFFa=1\r\n', 'utf16le'), new Map([[key, '3']]))).toBeUndefined();
   });
 });

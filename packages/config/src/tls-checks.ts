@@ -1,6 +1,11 @@
 import { ConfigError } from './config-error';
 import { type NetworkConfig } from './schemas';
 
+/** Naming an authority asks for verification. RocketMQ ignores it without `tls.client.authServer=true`. */
+export const verifiesServers = (config: NetworkConfig): boolean =>
+  config['tls.client.authServer'] ??
+  (config['tls.client.trustCertPath'] !== undefined && config['tls.test.mode.enable'] !== true);
+
 /**
  * Rejects verification settings that would have no effect: clients are not verified without a configured server
  * certificate, and servers are not verified in explicit test mode.
@@ -26,7 +31,7 @@ export function rejectIneffectiveVerification(config: NetworkConfig): void {
  */
 export function rejectIneffectiveNameCheck(config: NetworkConfig): void {
   const key = 'tls.client.checkHostName';
-  if (!config[key] || config['tls.client.authServer']) return;
+  if (!config[key] || verifiesServers(config)) return;
   throw new ConfigError('CONFIG_INVALID', `${key} would have no effect alone`, {
     key,
     hint: 'also set tls.client.authServer=true',

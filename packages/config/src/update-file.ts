@@ -5,17 +5,17 @@ import { parentDirectory, replacing, type SyncSteps } from '@batonmq/host/intern
 const NOT_REPLACEABLE = ['EBUSY', 'EXDEV', 'EACCES', 'EPERM', 'EROFS'];
 
 /**
- * Edits a configuration file, and keeps the previous content in `<path>.bak` if the directory allows that.
+ * Replaces a configuration file, and keeps the previous content in `<path>.bak` if the directory allows that.
+ * @param old undefined if there is no such file yet
  * @throws HostError
  */
 export function* updatingFile(
   { files, log }: Pick<Host, 'files' | 'log'>,
   path: string,
-  edit: (old: string) => string,
+  old: Buffer | undefined,
+  content: Buffer,
 ): SyncSteps {
   files.makeDirs(parentDirectory(path));
-  const old = files.readAll(path);
-  const content = Buffer.from(edit(old?.toString('utf8') ?? ''));
   // The file may contain credentials.
   if (old === undefined) return yield* replacing(files, path, content, { secret: true });
   try {

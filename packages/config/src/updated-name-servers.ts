@@ -1,5 +1,6 @@
 import { errorFields, type Host } from '@batonmq/host';
 import { parseProperties } from './properties';
+import { readTextFile } from './read-text';
 
 /**
  * Follows a broker's `namesrvAddr` from another process, through the file to which the broker writes its updates.
@@ -16,7 +17,7 @@ export function updatedNameServers(
   if (file === undefined) return () => namesrvAddr;
   const read = (): string | undefined => {
     try {
-      return parseProperties(files.readAll(file)?.toString('utf8') ?? '', file).get('namesrvAddr');
+      return parseProperties(readTextFile(files, file)?.text ?? '', file).get('namesrvAddr');
     } catch (error) {
       log.warn({ file, ...errorFields(error) }, 'failed to read namesrvAddr; keeping the last value');
       return undefined;

@@ -4,6 +4,7 @@ import { effectiveAcks } from './ack-keys';
 import { badAddress } from './address-list';
 import { brokerAddresses } from './broker-addresses';
 import { ConfigError } from './config-error';
+import { fullWidthHint } from './full-width';
 import { type BrokerConfig } from './schemas';
 
 const NAME_THE_NAME_SERVERS = 'set namesrvAddr=host:port;host:port, or use -n or NAMESRV_ADDR';
@@ -108,7 +109,12 @@ export function checkNameServers(list = ''): void {
 function checkAddresses(key: string, list: string): void {
   const bad = badAddress(list);
   if (bad === undefined) return;
-  throw invalid(key, `has an entry "${bad}" that is not an address`, 'expected host:port;host:port', bad);
+  throw invalid(
+    key,
+    `has an entry "${bad}" that is not an address`,
+    fullWidthHint(bad) ?? 'expected host:port;host:port',
+    bad,
+  );
 }
 
 function checkPorts(config: ValidatedKeys): void {

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-import { readFileSync } from 'node:fs';
-import { textOf } from '@batonmq/host';
+import { readPem } from '@batonmq/config';
+import { nodeHost, silentLog, textOf } from '@batonmq/host';
 import { ignoreClosedPipes } from '@batonmq/host/internals';
 import { onNpxExit, pinoLog, reportOnQuit, version } from '@batonmq/launcher';
 import { accessOf, environmentOf, type AccessFlags } from '@batonmq/admin-node';
@@ -29,12 +29,18 @@ function port(text: string): number {
   throw new InvalidArgumentError('expected a port from 0 to 65535');
 }
 
-function httpsOf({ httpsCert, httpsKey }: Flags): { cert: Buffer; key: Buffer } | undefined {
+function httpsOf({ httpsCert, httpsKey }: Flags): { cert: string; key: string } | undefined {
   if (httpsCert === undefined && httpsKey === undefined) return undefined;
   if (httpsCert === undefined || httpsKey === undefined) {
     throw new ConsoleError('BAD_OPTION', '--httpsCert and --httpsKey must be given together');
   }
-  return { cert: readFileSync(httpsCert), key: readFileSync(httpsKey) };
+  return { cert: pemOf(httpsCert), key: pemOf(httpsKey) };
+}
+
+function pemOf(path: string): string {
+  const pem = readPem(nodeHost(silentLog).files, path);
+  if (pem !== undefined) return pem;
+  throw new ConsoleError('BAD_OPTION', `there is no file ${path}`);
 }
 
 async function run(flags: Flags): Promise<void> {

@@ -1,4 +1,4 @@
-import type { EtcdSettings } from '@batonmq/config';
+import { readPem, type EtcdSettings } from '@batonmq/config';
 import { HostError, textOf, type Host } from '@batonmq/host';
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { etcdApi, type Compare, type Method, type RequestOp } from './etcd-api';
@@ -98,8 +98,8 @@ export class GrpcEtcdClient implements EtcdClient {
 
   private read(path: string | undefined): Buffer | undefined {
     if (path === undefined) return undefined;
-    const bytes = this.host.files.readAll(path);
-    if (bytes !== undefined) return bytes;
+    const pem = readPem(this.host.files, path);
+    if (pem !== undefined) return Buffer.from(pem);
     throw new HostError('FILE_NOT_FOUND', `${path} does not exist`, { hint: 'check the controllerEtcd*Path keys' });
   }
 }

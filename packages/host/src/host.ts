@@ -131,6 +131,8 @@ export interface Machine {
   readonly bootId: string | undefined;
   /** Resident memory of this process in bytes. */
   residentBytes(): number;
+  /** The present address of each interface with its prefix length, such as `192.0.2.7/24`. @internal */
+  networks?(): readonly string[];
 }
 
 /**
@@ -171,7 +173,7 @@ export interface Files {
   stat(path: string): FileStat | undefined;
   /** Names in a directory, sorted; empty when there is no such directory. */
   list(path: string): string[];
-  /** Creates a directory and its missing parents. It may already exist. */
+  /** Creates a directory and its missing parents, which only the owner and the group can read. It may already exist. */
   makeDirs(path: string): void;
   /**
    * Checks that this process may write to a file, or create files in a directory. For a path that does not exist, it
@@ -331,6 +333,8 @@ export interface ListenAddress {
   readonly plainFrom?: (remote: string) => boolean;
   /** Accepts some connections beyond the limits; see `Network.reservedConnection`. @internal */
   readonly hasReserve?: boolean;
+  /** Also receives the connections that are not admitted, to tell them why; see `Connection.refusal`. @internal */
+  readonly tellsRefusal?: boolean;
 }
 /** Options for `Network.connect`. The timeout includes the TLS handshake. */
 export interface ConnectAddress {
@@ -377,6 +381,8 @@ export interface TlsClientOptions extends TlsPolicy {
   readonly rejectUnauthorized?: boolean;
   /** If false, any certificate signed by `ca` is accepted, regardless of its host name. */
   readonly checkHostName?: boolean;
+  /** What to do if a server's certificate is rejected. @internal */
+  readonly rejectionHint?: string;
 }
 
 /**
@@ -413,6 +419,8 @@ export interface Connection {
   /** `ip:port` of the other end. */
   readonly remote: string;
   readonly local: string;
+  /** Why this peer is not admitted. It must get nothing but this text, and is disconnected soon. @internal */
+  readonly refusal?: string | undefined;
   readonly closed: boolean;
   /** Bytes written but not yet accepted by the kernel. Use it for backpressure. */
   readonly bufferedBytes: number;

@@ -61,3 +61,4 @@ export { WatchdogLoop, TICK_MS } from './watchdog/watchdog-loop';
 export { identifyNode } from './identify-node';
 export { jsonSlices } from './json-slices';
 export { probePort } from './probe-port';
+export { screenPeer, type PeerGate } from './peer-gate';

@@ -1,10 +1,21 @@
-import { formatProperties, readConfig, readEnvironment, type AnySchema, type Defaults } from '@batonmq/config';
+import {
+  formatProperties,
+  readConfig,
+  readEnvironment,
+  rejectMisreadPaths,
+  type AnySchema,
+  type ConfigFormat,
+  type DataPaths,
+  type Defaults,
+  type LoadedConfig,
+} from '@batonmq/config';
 import { codeOf, nodeHost, silentLog, startAll, textOf, type Host, type Lifecycle } from '@batonmq/host';
 import { checkClientTls, ignoreClosedPipes, nodeWatchdog, type PassedSockets } from '@batonmq/host/internals';
 import { CertificateExpiry } from '@batonmq/metrics';
 import { reportOnQuit } from './diagnostic-report';
 import { failureCode } from './failure-code';
 import { forgottenFileFlag } from './forgotten-file-flag';
+import { gateFor } from './gate';
 import { surviveHangup } from './hangup';
 import { keepHeapHeadroom } from './heap-headroom';
 import { reportEarlierExits } from './supervisor/earlier-exits';
@@ -16,7 +27,7 @@ import { markedAs } from './log/journal';
 import { openLog, type ProgramLog } from './log/open-log';
 import { printFatal } from './log/pino-log';
 import { withNativeCrc } from './native-crc';
-import { networkFor, tlsFor, withLimits } from './network';
+import { networkFor, tlsFor, warnOfTlsFile, withLimits } from './network';
 import { readFlags, type Flags, type OwnFlags } from './read-flags';
 import { configWarnings, readProperties, reportableWarnings, schemasOf } from './read-properties';
 import { onNpxExit } from './shutdown/npx-exit';
@@ -34,6 +45,8 @@ export interface Composition {
   readonly monitoring?: MonitoringOptions;
   /** Overrides the program's `stopLimitMs`, if that depends on the configuration. */
   readonly stopLimitMs?: number;
+  /** The addresses that live updates have changed, by key. They decide who may connect. */
+  readonly updatedKeys?: () => ReadonlyMap<string, string>;
 }
 
 /** Describes a server program for `launch`: its flags, configuration schemas and components. */
@@ -42,6 +55,12 @@ export interface Program extends OwnFlags {
   readonly description: string;
   /** The schemas of the configuration file, in order of precedence. */
   readonly schemas: readonly AnySchema[];
+  /** Set by brokers and proxies, which admit only their own machine while their cluster is on it. */
+  readonly servesMessages?: boolean;
+  /** Default: properties. */
+  readonly format?: ConfigFormat;
+  /** Where it keeps its state. It does not start with a new one if such a path may have been misread. */
+  readonly dataPaths?: (machine: Defaults) => DataPaths;
   /** Omit to run as a single process. */
   readonly supervisor?: SupervisedProgram;
   /**
@@ -76,13 +95,15 @@ export interface Program extends OwnFlags {
 /** The raw configuration and the context needed to parse it. */
 export interface Properties {
   readonly map: ReadonlyMap<string, string>;
-  /** The line of each key that is from a file. */
-  readonly lines?: ReadonlyMap<string, number | undefined> | undefined;
+  /** The part of it that is from a file. */
+  readonly loaded?: LoadedConfig | undefined;
   /** The origin of the configuration, for error messages. */
   readonly source: string;
   /** The file in which runtime changes are persisted: the `-c` argument, or else `storedAt`. */
   readonly file?: string | undefined;
   readonly machine: Defaults;
+  /** That of the {@link Program}. */
+  readonly servesMessages?: boolean | undefined;
 }
 
 /** Default timeout for a graceful stop. */
@@ -139,6 +160,8 @@ async function run(program: Program, flags: Flags, command = program.name): Prom
     if (flags.configFile === undefined && properties.map.size === 0 && !isSupervised()) {
       process.stderr.write(`${program.name}: there is no configuration; pass a file with -c <file>\n`);
     }
+    const dataPaths = program.dataPaths?.(properties.machine);
+    if (dataPaths) rejectMisreadPaths(nodeHost(silentLog).files, dataPaths, properties.map, properties.loaded);
     surviveHangup();
     const { supervisor } = program;
     const addresses = isSupervised() ? undefined : supervisor?.addresses(properties, process.channel !== undefined);
@@ -190,11 +213,16 @@ export function composeProgram(
 ): Composition {
   const host = withLimits(base, properties, currentWorker() && program.workers?.(properties)?.count);
   const tls = tlsFor(host, properties);
+  warnOfTlsFile(host, properties);
   checkClientTls(tls.client());
-  const network = networkFor(host, properties, passedSockets, tls);
+  let updatedKeys: Composition['updatedKeys'] = undefined;
+  const gate = gateFor(host, properties, () => updatedKeys?.());
+  gate?.announce();
+  const network = networkFor(host, properties, passedSockets, tls, gate);
   const watchdog = nodeWatchdog(host.log, () => tls.client());
   const expiry = new CertificateExpiry(host, () => tls.expiries());
   const composition = withExpiry(program.compose({ ...host, network, watchdog }, properties), expiry);
+  updatedKeys = composition.updatedKeys;
   const worker = currentWorker();
   // The pool replaces a worker that does not answer its polls, which wait in the same queue as the sockets.
   if (worker !== undefined) return worker.report(host, composition);
@@ -202,7 +230,7 @@ export function composeProgram(
   const components = watch === undefined ? composition.components : [watch, ...composition.components];
   return {
     ...composition,
-    components: monitoringOf(host, properties, components, composition.monitoring, watch?.problem),
+    components: monitoringOf(host, properties, components, composition.monitoring, watch?.problem, gate),
   };
 }
 

@@ -1,11 +1,19 @@
 import { getHeapStatistics } from 'node:v8';
-import { ConfiguredTls, readNetworkConfig } from '@batonmq/config';
+import { ConfiguredTls, loadNetworkConfig, readNetworkConfig } from '@batonmq/config';
 import { Limits, nodeNetwork, type Host, type Network } from '@batonmq/host';
-import { defaultClientMemory, splitAddresses, type PassedSockets } from '@batonmq/host/internals';
+import { defaultClientMemory, splitAddresses, type PassedSockets, type PeerGate } from '@batonmq/host/internals';
+import { gateFor } from './gate';
 import type { Properties } from './launch';
 
 export const tlsFor = (host: Host, { map, source, machine }: Properties): ConfiguredTls =>
   ConfiguredTls.load(host, readNetworkConfig(host, map, source, machine));
+
+/** Logs the settings in `tls.config.file` that do not take effect. */
+export function warnOfTlsFile(host: Host, { map, source, machine }: Properties): void {
+  for (const { message, hint } of loadNetworkConfig(host, map, source, machine).lost) {
+    host.log.warn({ reason: `${message}; ${hint}` }, 'configuration warning');
+  }
+}
 
 /** The configured trusted proxies and connection limits. */
 export function admissionFor(host: Host, { map, source, machine }: Properties) {
@@ -17,13 +25,15 @@ export function admissionFor(host: Host, { map, source, machine }: Properties) {
   };
 }
 
-/** Creates the network with the configured TLS, trusted proxies and connection limits. */
+/** Creates the network with the configured TLS, gate, trusted proxies and connection limits. */
 export const networkFor = (
   host: Host,
   properties: Properties,
   passedSockets: PassedSockets | undefined,
   tls = tlsFor(host, properties),
-): Network => nodeNetwork(host.log, { passedSockets, tls, limits: host.limits, ...admissionFor(host, properties) });
+  gate: PeerGate | undefined = gateFor(host, properties),
+): Network =>
+  nodeNetwork(host.log, { passedSockets, tls, gate, limits: host.limits, ...admissionFor(host, properties) });
 
 /** A host whose limits follow `maxClientMemoryBytes`. @param workers the processes that share that memory */
 export function withLimits(host: Host, { map, source, machine }: Properties, workers = 1): Host {

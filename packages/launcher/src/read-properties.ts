@@ -40,7 +40,7 @@ export function readProperties(
   const isLoaded = file !== undefined && (required !== undefined || host.files.stat(file) !== undefined);
   const source = isLoaded ? file : 'the command line';
 
-  const loaded = isLoaded ? loadConfigLines(host.files, file, schemasOf(program)) : undefined;
+  const loaded = isLoaded ? loadConfigLines(host.files, file, schemasOf(program), program.format) : undefined;
   const map = new Map(loaded?.map);
   // A supervised child shares the output of its supervisor, which has printed this line.
   if (isLoaded && !isSupervised()) process.stdout.write(`load config properties file OK, ${file}\n`);
@@ -63,32 +63,35 @@ export function readProperties(
 
   if (flags.namesrvAddr !== undefined) map.set('namesrvAddr', flags.namesrvAddr);
   for (const [key, value] of flags.keys ?? []) map.set(key, value);
-  return { map, lines: loaded?.lines, source, file: file === undefined ? undefined : resolve(file), machine };
+  if (environment.bindAddress !== undefined && !map.get('bindAddress')) map.set('bindAddress', environment.bindAddress);
+  const { servesMessages } = program;
+  return { map, loaded, source, file: file === undefined ? undefined : resolve(file), machine, servesMessages };
 }
 
 /**
  * Returns one line for each key or argument that has no effect.
  * @throws ConfigError CONFIG_BAD_VALUE; CONFIG_INVALID if one of them is a security setting
  */
-export function configWarnings(program: Program, { map, source, machine }: Properties, flags: Flags): string[] {
+export function configWarnings(program: Program, { map, source, machine, loaded }: Properties, flags: Flags): string[] {
   const { warnings, hints, misspelt } = readConfig(schemasOf(program), map, source, machine);
   if (misspelt !== undefined) throw misspelt;
-  return [...warnings, ...hints, ...(flags.strayArguments ?? []).map((word) => strayWarning(program, word))];
+  const lost = loaded?.lost.map(({ message, hint }) => `${message}; ${hint}`) ?? [];
+  return [...lost, ...warnings, ...hints, ...(flags.strayArguments ?? []).map((word) => strayWarning(program, word))];
 }
 
 /** The warnings about a program's file, arguments and environment, as its status reports them. */
 export function reportableWarnings(
   program: Program,
-  { map, source, machine, lines }: Properties,
+  { map, source, machine, loaded }: Properties,
   { strayArguments = [] }: Flags,
   environment: EnvironmentSettings,
 ): ConfigWarning[] {
-  const warnings: ConfigWarning[] = [];
+  const warnings: ConfigWarning[] = loaded?.lost.map(({ reportable }) => reportable) ?? [];
   if (strayArguments.length > 0) warnings.push({ kind: 'unknown', text: 'a command-line argument is ignored' });
   if (environment.warnings.length > 0) {
     warnings.push({ kind: 'harmless', text: 'a setting in the environment has no effect' });
   }
-  return [...warnings, ...readConfig(schemasOf(program), map, source, machine, lines).reportable];
+  return [...warnings, ...readConfig(schemasOf(program), map, source, machine, loaded?.lines).reportable];
 }
 
 /**

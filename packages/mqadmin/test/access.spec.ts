@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Producer } from '@batonmq/client';
@@ -87,6 +87,30 @@ describe('mqadmin and the client with access control', () => {
         expect((await move('importUsers', '--dry-run')).out).toContain('write kept and delete surplus');
         expect((await move('importUsers')).out).toContain('wrote kept and deleted surplus');
         expect((await move('importUsers')).out).toContain('wrote no user and deleted no user');
+
+        const denying = (resource: string) => ({ resource, actions: ['Sub'], decision: 'Deny' });
+        const exported = JSON.parse(readFileSync(file, 'utf8'));
+        exported.users.find(({ username }: { username: string }) => username === 'kept').policies = [
+          { policyType: 'Custom', entries: [denying('Topic:a;Topic:b'), denying('Topic:c')] },
+        ];
+        writeFileSync(file, JSON.stringify(exported));
+        expect(await move('importUsers')).toMatchObject({ code: 0, error: expect.stringContaining('is left out') });
+        expect((await run('getAcl', '-b', master, '-s', 'User:kept')).out).toContain('Topic:c');
+        const mistyped = await run(
+          'createAcl',
+          '-b',
+          master,
+          '-s',
+          'User:kept',
+          '-r',
+          'Topic:a，Topic:b',
+          '-a',
+          'Sub',
+          '-d',
+          'Deny',
+        );
+        expect(mistyped.error).toContain('can never match');
+        await run('deleteAcl', '-b', master, '-s', 'User:kept');
       } finally {
         rmSync(directory, { recursive: true });
       }

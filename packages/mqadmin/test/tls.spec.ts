@@ -23,7 +23,6 @@ describe('mqadmin against a TLS-only name server', () => {
       `tls.client.certPath=${file('crt', operator.cert)}`,
       `tls.client.keyPath=${file('key', operator.key)}`,
       `tls.client.trustCertPath=${file('authority', authority)}`,
-      'tls.client.authServer=true',
       'tls.server.keyPath=/not/for/operators',
     );
 
@@ -38,14 +37,23 @@ describe('mqadmin against a TLS-only name server', () => {
     rmSync(directory, { recursive: true });
   });
 
-  it('succeeds only with --tls', async () => {
+  const acceptingAny = () => ['--tlsConfig', file('any.properties', 'tls.client.authServer=false')];
+
+  it('succeeds only with TLS', async () => {
     expect((await topics()).out).toBe('');
-    expect((await topics('--tls')).out).toContain('orders');
+    expect((await topics(...acceptingAny())).out).toContain('orders');
+  });
+
+  it('refuses a self-signed certificate with --tls, and says how to accept it', async () => {
+    expect(await topics('--tls')).toMatchObject({
+      out: '',
+      error: expect.stringMatching(/self-signed certificate.*tls\.client\.authServer=false/s),
+    });
   });
 
   it('presents its client certificate and verifies the server', async () => {
     rules = { mode: 'enforcing', certificate: { ...node, ca: operator.cert, requireClientCertificate: true } };
-    expect((await topics('--tls')).out).toBe('');
+    expect((await topics(...acceptingAny())).out).toBe('');
     expect((await topics('--tlsConfig', trusting(node.cert))).out).toContain('orders');
     expect(await topics('--tlsConfig', trusting(operator.cert))).toMatchObject({
       out: '',

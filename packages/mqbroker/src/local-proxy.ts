@@ -1,5 +1,7 @@
+import { choosesClients } from '@batonmq/auth';
 import { readConfig, loadConfigLines } from '@batonmq/config';
 import { BatonError, type Host, type Lifecycle } from '@batonmq/host';
+import { NodeNetwork } from '@batonmq/host/internals';
 import type { Composition, Properties } from '@batonmq/launcher';
 import type { Metric } from '@batonmq/metrics';
 import type { LocalServer } from '@batonmq/remoting';
@@ -37,7 +39,8 @@ export class LocalProxy implements Lifecycle {
   async prepare(): Promise<void> {
     const { composeProxy, defaultProxyFile, proxySchemas } = await import('@batonmq/proxy-node');
     const path = this.broker.proxyConfigPath ?? defaultProxyFile(this.host.files, this.machine);
-    const loaded = path === undefined ? undefined : loadConfigLines(this.host.files, path, proxySchemas);
+    const { files } = this.host;
+    const loaded = path === undefined ? undefined : loadConfigLines(files, path, proxySchemas, 'properties or JSON');
     const file = new Map(loaded?.map);
     const source = path ?? 'the command line';
     const { warnings, hints, reportable, misspelt } = readConfig(
@@ -48,11 +51,16 @@ export class LocalProxy implements Lifecycle {
       loaded?.lines,
     );
     if (misspelt !== undefined) throw misspelt;
-    this.host.diagnostics.addConfigWarnings(reportable);
+    const lost = loaded?.lost ?? [];
+    this.host.diagnostics.addConfigWarnings([...lost.map((one) => one.reportable), ...reportable]);
+    warnings.unshift(...lost.map(({ message, hint }) => `${message}; ${hint}`));
     for (const line of [...warnings, ...hints]) process.stderr.write(`mqbroker: ${line}\n`);
     const map = localProxyKeys(file, { ...this.broker, proxyConfigPath: path });
+    // Its own file can open the proxy's port without opening the broker's.
+    const { network } = this.host;
+    const isOpen = choosesClients(file) && network instanceof NodeNetwork;
     const composition = composeProxy(
-      this.host,
+      isOpen ? { ...this.host, network: network.withoutGate() } : this.host,
       { map, source, machine: this.machine },
       { local: this.server, nameServers: () => this.broker.namesrvAddr },
     );

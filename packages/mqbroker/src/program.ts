@@ -11,6 +11,7 @@ import { openS3, tieredStorage } from '@batonmq/broker-tiered';
 import {
   brokerAddresses,
   brokerConfig,
+  brokerDataPaths,
   effectiveAcks,
   flag,
   optionalText,
@@ -63,6 +64,8 @@ export const brokerProgram = (capabilities: readonly Capability[], hooks: Messag
   ].join('\n'),
   subcommands: new Map([...storeCommands, ['restore', (args) => restoreCommand(args, capabilities)]]),
   defaultFile: defaultBrokerFile,
+  servesMessages: true,
+  dataPaths: brokerDataPaths,
   important: [
     'brokerClusterName',
     'brokerName',
@@ -104,6 +107,8 @@ function defaultBrokerFile(files: Host['files'], machine: Properties['machine'],
   const path = `${machine.proxyHome ?? machine.rocketmqHome ?? '.'}/conf/broker.conf`;
   return flags.keys?.get('enableProxy') === 'true' && files.stat(path) !== undefined ? path : undefined;
 }
+
+const LIVE_ADDRESS_KEYS = ['namesrvAddr', 'brokerIP1'] as const;
 
 const DEFAULT_PORT = '10911';
 
@@ -190,6 +195,10 @@ function compose(
           access: config,
         }),
       },
+    },
+    updatedKeys: () => {
+      const updated = LIVE_ADDRESS_KEYS.filter((key) => broker.config[key] !== config[key]);
+      return new Map(updated.map((key) => [key, broker.config[key] ?? '']));
     },
     ready: () => [
       `The broker[${config.brokerName}, ${address}] boot success. serializeType=JSON${nameServers}`,

@@ -5,7 +5,6 @@ import {
   anyMachine,
   brokerAddresses,
   brokerConfig,
-  loadConfigFile,
   readConfig,
   readEnvironment,
   remotingServerConfig,
@@ -13,6 +12,7 @@ import {
 import { codeOf, consoleLog, nodeHost, textOf } from '@batonmq/host';
 import { shellWord } from '@batonmq/host/internals';
 import { announceStore } from './announce-store';
+import { loadStoreKeys } from './load-store-keys';
 
 const USAGE = `usage: mqbroker restore -c <broker.conf> [--history <name>] [--whole-log]
 
@@ -41,7 +41,7 @@ export async function restoreCommand(args: string[], capabilities: readonly Capa
     const { configFile, history, 'whole-log': wholeLog } = parseArgs({ args, options: OPTIONS }).values;
     if (configFile === undefined) throw new Error(`no configuration file specified\n${USAGE}`);
     const machine = { ...anyMachine, ...host.machine, ...readEnvironment(process.env).machine };
-    const map = new Map(loadConfigFile(host.files, configFile));
+    const map = loadStoreKeys(host.files, machine, configFile);
     const others = keysOf(capabilities.filter(({ keys }) => keys !== tieredKeys));
     const config = readConfig(
       [brokerConfig, remotingServerConfig, tieredKeys, ...others],

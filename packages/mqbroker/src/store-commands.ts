@@ -1,8 +1,9 @@
 import { parseArgs } from 'node:util';
 import { StoppedStore } from '@batonmq/broker';
-import { anyMachine, loadConfigFile, readConfig, readEnvironment, storeConfig } from '@batonmq/config';
+import { anyMachine, readConfig, readEnvironment, storeConfig } from '@batonmq/config';
 import { codeOf, nodeHost, silentLog, textOf } from '@batonmq/host';
 import { announceStore } from './announce-store';
+import { loadStoreKeys } from './load-store-keys';
 
 /** @returns the exit code */
 type Work = (store: StoppedStore) => Promise<number>;
@@ -16,9 +17,8 @@ function storeCommand(name: string, purpose: string, work: Work): [string, (args
       const options = { configFile: { type: 'string', short: 'c' }, store: { type: 'string' } } as const;
       const { configFile, store } = parseArgs({ args, options }).values;
       if (configFile === undefined && store === undefined) throw new Error(`no store specified\n${usage}`);
-      const map = new Map(configFile === undefined ? [] : loadConfigFile(host.files, configFile));
-      if (store !== undefined) map.set('storePathRootDir', store);
       const machine = { ...anyMachine, ...host.machine, ...readEnvironment(process.env).machine };
+      const map = loadStoreKeys(host.files, machine, configFile, store);
       const { values } = readConfig([storeConfig], map, configFile ?? '--store', machine);
       announceStore(values);
       return await work(new StoppedStore(host, { ...values, authConfigPath: map.get('authConfigPath') }));

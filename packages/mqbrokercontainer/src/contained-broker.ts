@@ -157,11 +157,11 @@ const hasAccessControl = (keys: { aclEnable: boolean; authenticationEnabled: boo
   keys.aclEnable || keys.authenticationEnabled;
 
 /** The health and metrics ports that are in use. */
-export const monitoringPorts = (config: MonitoringConfig): Claims['ports'] =>
+export const monitoringPorts = (config: MonitoringConfig & { readonly bindAddress: string }): Claims['ports'] =>
   [
-    { host: config.operatorHost, port: config.operatorPort },
+    { host: config.operatorHost || config.bindAddress, port: config.operatorPort },
     {
-      host: config.metricsPromExporterHost,
+      host: config.metricsPromExporterHost || config.bindAddress,
       port: config.metricsExporterType === 'PROM' ? config.metricsPromExporterPort : 0,
     },
   ].filter(({ port }) => port > 0);

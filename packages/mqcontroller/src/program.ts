@@ -2,6 +2,7 @@ import { controllerAccess } from '@batonmq/auth';
 import {
   accessConfig,
   controllerConfig,
+  controllerDataPaths,
   defaultsOf,
   readConfig,
   remotingClientConfig,
@@ -30,6 +31,7 @@ export const program: Program = {
     'enableElectUncleanMaster',
     'notifyBrokerRoleChanged',
   ],
+  dataPaths: controllerDataPaths,
   storedAt: (machine) => defaultsOf(controllerConfig, machine).configStorePath,
   compose,
 };

@@ -3,6 +3,7 @@ import {
   accessConfig,
   controllerConfig,
   defaultsOf,
+  nameServerDataPaths,
   namesrvConfig,
   readConfig,
   remotingClientConfig,
@@ -38,6 +39,7 @@ export const program: Program = {
     'enableElectUncleanMaster',
     'notifyBrokerRoleChanged',
   ],
+  dataPaths: nameServerDataPaths,
   storedAt: (machine) => defaultsOf(namesrvConfig, machine).configStorePath,
   compose,
 };

@@ -11,6 +11,8 @@ export const program: Program = {
   name: 'mqproxy',
   description: "gRPC proxy for RocketMQ's 5.x clients",
   schemas: proxySchemas,
+  servesMessages: true,
+  format: 'properties or JSON',
   defaultFile: defaultProxyFile,
   delegate: localMode,
   important: ['rocketMQClusterName', 'namesrvAddr', 'grpcServerPort', 'tlsTestModeEnable', 'proxyWorkers'],

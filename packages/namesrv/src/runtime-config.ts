@@ -1,5 +1,8 @@
 import {
+  checkControllerKeys,
+  controllerConfig,
   namesrvConfig,
+  readConfig,
   readOptions,
   remotingServerConfig,
   LiveConfig,
@@ -25,6 +28,9 @@ export function runtimeConfig(
     schemas,
     values,
     file: values.configStorePath,
+    checkStart: ({ enableControllerInNamesrv }, file) => {
+      if (enableControllerInNamesrv) checkControllerKeys(readConfig(controllerConfig, file, 'the file').values);
+    },
     blackList: [
       'configBlackList',
       'configStorePath',

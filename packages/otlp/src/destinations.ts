@@ -1,5 +1,5 @@
-import type { MonitoringConfig } from '@batonmq/config';
-import { BatonError, type Host } from '@batonmq/host';
+import { checkMetricsKeys, type MonitoringConfig } from '@batonmq/config';
+import type { Host } from '@batonmq/host';
 import { readPairs } from '@batonmq/metrics';
 import { Metadata } from '@grpc/grpc-js';
 import { ExportResultCode } from '@opentelemetry/core';
@@ -19,13 +19,8 @@ export interface Destination {
  * @throws BatonError BAD_CONFIG
  */
 export function collector(keys: MonitoringConfig): Destination {
+  checkMetricsKeys({ ...keys, metricsExporterType: 'OTLP_GRPC' });
   const target = keys.metricsGrpcExporterTarget;
-  if (target === '') {
-    throw new BatonError('BAD_CONFIG', 'metricsExporterType=OTLP_GRPC needs metricsGrpcExporterTarget', {
-      hint: 'for example metricsGrpcExporterTarget=http://collector:4317',
-    });
-  }
-
   const metadata = new Metadata();
   for (const [name, value] of readPairs(keys.metricsGrpcExporterHeader)) metadata.set(name, value);
   const exporter = new OTLPMetricExporter({

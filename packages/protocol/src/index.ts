@@ -23,7 +23,14 @@ export type {
   ConsumerRunningInfo,
   HeartbeatData,
 } from './bodies/clients';
-export type { GroupConfig, TopicConfig, AclInfo, UserInfo } from './bodies/metadata';
+export {
+  GROUP_KEYS,
+  TOPIC_KEYS,
+  type GroupConfig,
+  type TopicConfig,
+  type AclInfo,
+  type UserInfo,
+} from './bodies/metadata';
 export { pullRequests, sendRequests, replyRequests, variantOf } from './families';
 export {
   parsePopHandle,
@@ -66,6 +73,7 @@ export { auditChanges } from './audit-changes';
 export { isReplicatedChange } from './is-replicated-change';
 export { isFromApplication } from './is-from-application';
 export type { QueueBacklog, QueueTrend } from './bodies/stats';
+export { whyNeverMatches, type ExistingNames } from './never-matches';
 export { TOOLS_GROUP, isInternalGroup } from './internal-groups';
 export { diagnosticsField, readDiagnostics } from './diagnostics-field';
 export { readSymptoms, symptomsField, type RedeliveryReport, type SlowSendsReport } from './symptom-fields';

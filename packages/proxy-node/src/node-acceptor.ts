@@ -6,7 +6,10 @@ import { NodeNetwork, type InputTurns } from '@batonmq/host/internals';
 /** Accepts connections for the gRPC server and terminates TLS: the sockets that it provides carry plaintext. */
 export interface Acceptor {
   /** Starts listening. Returns the bound port and a `close` that leaves established connections open. */
-  open(address: Pick<ListenAddress, 'host' | 'port'>, onSocket: (socket: Socket) => void): Promise<Listener>;
+  open(
+    address: Pick<ListenAddress, 'host' | 'port'>,
+    onSocket: (socket: Socket, refusal?: string) => void,
+  ): Promise<Listener>;
   /** Wraps a connection that was accepted on another port, or whose input takes turns. */
   socketOf(connection: Connection, turns?: InputTurns): Duplex & Pick<Connection, 'remote'>;
 }

@@ -7,6 +7,7 @@ import {
   schema,
   text,
   asAddressList,
+  asDelayLevels,
   asHost,
   type KeySpec,
   type ValuesOf,
@@ -38,7 +39,9 @@ export const proxyConfig = schema('proxy', {
   proxyClusterName: text('DefaultCluster', { doc: 'value of the metric label cluster' }),
   proxyName: optionalText({ doc: 'value of the metric label node_id; default: the host name' }),
   bindAddress: asHost(
-    text('0.0.0.0', { doc: "interface that both ports listen on; in a broker, the default is the broker's" }),
+    text('0.0.0.0', {
+      doc: "interface that both ports listen on; in a broker, the default is the broker's. If unset, a proxy without access control admits only its surroundings",
+    }),
   ),
   grpcServerPort: int(8081, {
     doc: 'gRPC port for 5.x clients; accepts TLS and plaintext',
@@ -112,7 +115,7 @@ export const proxyConfig = schema('proxy', {
   }),
   enableTopicMessageTypeCheck: flag(true, { doc: 'reject messages that do not match the message.type of their topic' }),
   useDelayLevel: flag(false, { doc: 'also set the delay level, for brokers without timer' }),
-  messageDelayLevel: text(DELAY_LEVELS, { doc: 'delay levels of the brokers, for useDelayLevel' }),
+  messageDelayLevel: asDelayLevels(text(DELAY_LEVELS, { doc: 'delay levels of the brokers, for useDelayLevel' })),
 
   grpcClientProducerMaxAttempts: int(3, { doc: 'maximum send attempts of a producer', min: 1 }),
   grpcClientProducerBackoffInitialMillis: long(10, { doc: 'initial producer backoff after 42900', min: 0, unit: 'ms' }),

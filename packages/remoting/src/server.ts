@@ -13,6 +13,7 @@ import { RemotingError } from './errors';
 import { LargeBodyParser } from './large-body-parser';
 import type { Peer, PeerOptions } from './peer';
 import { RemotingPeer } from './remoting-peer';
+import { ResponseCode } from './response-code';
 import { HELD, RequestRouter, type RequestHandler } from './router';
 
 /** Detects another protocol by a connection's first bytes and takes over the connection. */
@@ -21,6 +22,8 @@ export interface ProtocolDetector {
   matches(firstBytes: Buffer): 'yes' | 'no' | 'need-more';
   /** Takes ownership of the connection. The inspected bytes have been pushed back. */
   take(connection: Connection): void;
+  /** Whether `take` honours `Connection.refusal`. Otherwise it gets no such connection. @internal */
+  readonly tellsRefusal?: boolean;
 }
 
 /** Options of {@link RemotingServer}. */
@@ -55,6 +58,13 @@ export interface RemotingServerOptions extends PeerOptions {
 const DRAIN_TIMEOUT_MS = 1000;
 
 const stopped = (): Error => new RemotingError('CONNECTION_CLOSED', 'this server is stopped');
+
+/** Has none of the server's handlers. */
+function refusingRouter(remark: string): RequestRouter {
+  const router = new RequestRouter();
+  router.handleDefault(() => ({ code: ResponseCode.NO_PERMISSION, remark }));
+  return router;
+}
 
 /** The parts of a `Host` that a server uses. */
 export type ServerHost = Pick<Host, 'network' | 'clock' | 'timers' | 'log' | 'limits'>;
@@ -131,7 +141,7 @@ export class RemotingServer implements Lifecycle {
   async start(): Promise<void> {
     const { host = '0.0.0.0', port = 0, tls = 'host' } = this.options;
     const hasReserve = (this.options.isFromApplication ?? this.options.isServedBeyondLimit) !== undefined;
-    this.listener = await this.host.network.listen({ host, port, tls, hasReserve }, (connection) =>
+    this.listener = await this.host.network.listen({ host, port, tls, hasReserve, tellsRefusal: true }, (connection) =>
       this.accept(connection),
     );
     this.listenerClosed = undefined;
@@ -174,7 +184,8 @@ export class RemotingServer implements Lifecycle {
     peer.open();
   }
 
-  private routerFor({ remote }: Connection): RequestRouter {
+  private routerFor({ remote, refusal }: Connection): RequestRouter {
+    if (refusal !== undefined) return refusingRouter(refusal);
     const reserved = this.host.network.reservedConnection?.(remote);
     if (reserved === undefined) return this.router;
     let isRejected: boolean | undefined;
@@ -197,8 +208,9 @@ export class RemotingServer implements Lifecycle {
         if (verdict === 'need-more') return;
         this.undetected.delete(connection);
         connection.unread(seen);
-        if (verdict === 'yes') protocolDetector.take(connection);
-        else this.serve(connection);
+        if (verdict === 'no') this.serve(connection);
+        else if (connection.refusal === undefined || protocolDetector.tellsRefusal) protocolDetector.take(connection);
+        else connection.destroy();
       },
       close: () => this.undetected.delete(connection),
     });

@@ -89,6 +89,8 @@ securityContext:
 resources: {{ toJson (.values.resources | default dict) }}
 {{- if .conf }}
 env:
+  # Services and network policies decide who may connect.
+  - { name: BATONMQ_BIND_ADDRESS, value: 0.0.0.0 }
   - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
   - { name: NODE_NAME, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
   - { name: ROCKETMQ_ZONE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } } }

@@ -47,6 +47,7 @@ import { failingSends, overdueWork, proxiesUp, rejections, replays } from './che
 import { tieredStorage } from './checks/tiered-storage';
 import { duplicateClientIds, expiringCertificates, unwritableTopics } from './checks/traps';
 import { unlistedBrokers } from './checks/unlisted';
+import { ineffectivePolicies } from './checks/ineffective-policies';
 import { differingUsers } from './checks/users';
 import { writable, writableRoutes } from './checks/write-permissions';
 import { withEvidence, withoutEvidence } from './evidence';
@@ -97,6 +98,7 @@ const CHECKS: readonly Check[] = [
   clocks,
   configurations,
   differingUsers,
+  ineffectivePolicies,
   writable,
   writableRoutes,
   readable,

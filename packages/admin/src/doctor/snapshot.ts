@@ -133,6 +133,7 @@ export interface Snapshot {
   /** By broker name, the name servers whose routes deny writes that the master allows. */
   readonly revokedWrites: ReadonlyMap<string, readonly string[]>;
   readonly groups: readonly GroupSnapshot[];
+  readonly ineffectivePolicies?: readonly IneffectivePolicy[] | undefined;
   readonly userDifferences?: readonly UserDifference[] | undefined;
   readonly discardedTransactions?: readonly DiscardedTransactions[] | undefined;
   readonly displacedMasters?: readonly DisplacedMaster[];
@@ -143,4 +144,12 @@ export interface Snapshot {
   readonly serverReports?: readonly ServerReport[];
   /** Dead-letter message count, by group. */
   readonly deadLetters: ReadonlyMap<string, number>;
+}
+
+/** A stored policy entry that no request can match. */
+export interface IneffectivePolicy {
+  readonly brokerName: string;
+  readonly subject: string;
+  readonly resource: string;
+  readonly reason: string;
 }

@@ -10,6 +10,7 @@ import { findDiscardedTransactions } from './checks/losses';
 import { inspectReplicaUsers } from './checks/replica-users';
 import { tryReplicationPorts } from './checks/replication-ports';
 import { inspectDisplacedMasters } from './checks/two-masters';
+import { findIneffectivePolicies } from './checks/ineffective-policies';
 import { compareUsers } from './checks/users';
 import { findRevokedWrites } from './checks/write-permissions';
 import type { Inventory } from '../controller-admin';
@@ -68,16 +69,18 @@ export async function takeSnapshot(
   const hasLeader = controllers.some(({ metadata }) => metadata?.controllerLeaderAddress);
   const masters = brokers.filter(({ brokerId, status }) => brokerId === 0 && status !== undefined);
   const atMs = clock.wallMs();
-  const [inventory, groups = [], deadLetters, revokedWrites, proxies, userDifferences] = await Promise.all([
-    hasLeader ? attempt('the replica groups', admin.controllers.inventory(known)) : undefined,
-    masters.length > 0
-      ? attempt('the consumer groups', inspectGroups(admin, reach, masters, previous, atMs))
-      : undefined,
-    attempt('the dead-letter queues', countDeadLetters(admin, masters)),
-    attempt('the routes', findRevokedWrites(admin, nameServers, masters)),
-    mapLimited(expected.proxies, (address) => inspectProxy(admin, reach, address)),
-    attempt('the users', compareUsers(admin, masters)),
-  ]);
+  const [inventory, groups = [], deadLetters, revokedWrites, proxies, userDifferences, ineffectivePolicies] =
+    await Promise.all([
+      hasLeader ? attempt('the replica groups', admin.controllers.inventory(known)) : undefined,
+      masters.length > 0
+        ? attempt('the consumer groups', inspectGroups(admin, reach, masters, previous, atMs))
+        : undefined,
+      attempt('the dead-letter queues', countDeadLetters(admin, masters)),
+      attempt('the routes', findRevokedWrites(admin, nameServers, masters)),
+      mapLimited(expected.proxies, (address) => inspectProxy(admin, reach, address)),
+      attempt('the users', compareUsers(admin, masters)),
+      attempt('the policies', findIneffectivePolicies(admin, masters)),
+    ]);
   for (const { address, rejection } of proxies) {
     if (rejection !== undefined) unchecked.set(`the proxy ${address}`, `it is running, but responded: ${rejection}`);
   }
@@ -109,6 +112,7 @@ export async function takeSnapshot(
     revokedWrites: new Map(revokedWrites),
     groups,
     userDifferences,
+    ineffectivePolicies,
     discardedTransactions,
     displacedMasters,
     replicaUserFindings: await inspectReplicaUsers(admin, brokers),

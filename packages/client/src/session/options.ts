@@ -35,6 +35,7 @@ const tlsOptions = optionsOf({
   ca: v.unknown(),
   rejectUnauthorized: v.boolean(),
   checkHostName: v.boolean(),
+  rejectionHint: v.string(),
   ciphers: v.string(),
   minVersion: tlsVersion,
   maxVersion: tlsVersion,

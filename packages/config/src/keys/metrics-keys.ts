@@ -16,7 +16,7 @@ export const metricsKeys = {
   metricGrpcExporterIntervalInMills: long(60000, { min: 1, unit: 'ms', doc: 'interval for OTLP export' }),
   metricLoggingExporterIntervalInMills: long(10000, { min: 1, unit: 'ms', doc: 'interval for export to the log' }),
   metricsPromExporterPort: int(5557, { min: 0, max: 65535, unit: 'port', doc: 'where Prometheus scrapes' }),
-  metricsPromExporterHost: asHost(text('', { doc: 'address Prometheus scrapes; empty: all interfaces' })),
+  metricsPromExporterHost: asHost(text('', { doc: 'address Prometheus scrapes; empty: bindAddress and 127.0.0.1' })),
   metricsLabel: text('', { doc: 'labels added to every series, as name:value,name:value' }),
   metricsOtelCardinalityLimit: int(50000, {
     min: 1,
@@ -35,5 +35,5 @@ export const monitoringKeys = {
     unit: 'port',
     doc: 'HTTP port with /healthz, /readyz, /isSafeToStop and /metrics; 0: none',
   }),
-  operatorHost: asHost(text('0.0.0.0', { doc: 'bind address of operatorPort' })),
+  operatorHost: asHost(text('', { doc: 'bind address of operatorPort; empty: bindAddress and 127.0.0.1' })),
 };

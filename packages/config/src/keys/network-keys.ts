@@ -57,7 +57,7 @@ export const networkKeys = {
     secret: true,
     doc: 'password of the client private key',
   }),
-  'tls.client.authServer': flag(false, {
+  'tls.client.authServer': optionalFlag('true with `tls.client.trustCertPath`, except in test mode', {
     securitySensitive: true,
     doc: 'servers have to be signed by tls.client.trustCertPath',
   }),

@@ -10,7 +10,11 @@ export const remotingServerKeys = {
     unit: 'port',
     doc: 'where to listen; name server 9876, broker 10911; 0: ephemeral port',
   }),
-  bindAddress: asHost(text('0.0.0.0', { doc: 'interface to listen on' })),
+  bindAddress: asHost(
+    text('0.0.0.0', {
+      doc: 'interface to listen on; if unset, a server without access control admits only its surroundings',
+    }),
+  ),
   serverWorkerThreads: int(8, { ...noThreads, doc: 'threads of the Netty pipeline' }),
   serverCallbackExecutorThreads: int(0, { ...noThreads, doc: 'threads of the default executor' }),
   serverSelectorThreads: int(3, { ...noThreads, doc: 'threads that read sockets' }),

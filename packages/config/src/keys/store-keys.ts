@@ -1,4 +1,5 @@
 import { choice, clamped, flag, int, long, optionalFlag, optionalText, ratio, text } from '../key-spec';
+import { asHours } from '../list-keys';
 import { haKeys } from './ha-keys';
 import {
   noFilterBitmaps,
@@ -165,11 +166,13 @@ const dispatchKeys = {
 
 const cleaningKeys = {
   cleanResourceInterval: int(10000, { min: 1, unit: 'ms', doc: 'interval between retention checks' }),
-  deleteWhen: text('04', {
-    unit: 'hours of the day',
-    live: true,
-    doc: 'hours at which expired files are deleted, separated by ;',
-  }),
+  deleteWhen: asHours(
+    text('04', {
+      unit: 'hours of the day',
+      live: true,
+      doc: 'hours at which expired files are deleted, separated by ;',
+    }),
+  ),
   fileReservedTime: int(72, { min: 0, unit: 'h', live: true, doc: 'how long commit log files are kept' }),
   deleteFileBatchMax: int(10, { min: 1, unit: 'files', live: true, doc: 'maximum files deleted per run' }),
   deleteCommitLogFilesInterval: int(100, { ...notNeeded, min: 0, unit: 'ms', doc: 'pause between commit log files' }),

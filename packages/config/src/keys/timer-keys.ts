@@ -1,11 +1,14 @@
 import { flag, int, long, text } from '../key-spec';
+import { asDelayLevels } from '../list-keys';
 import { noRequestQueues, noStatistics, noThreads, notConfigurable, notNeeded, unusedInRocketMq } from './no-effect';
 
 /** Delay levels and the timer wheel; part of the store's keys. @source MessageStoreConfig */
 export const timerKeys = {
-  messageDelayLevel: text('1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h', {
-    doc: 'delay of each level, starting at level 1',
-  }),
+  messageDelayLevel: asDelayLevels(
+    text('1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h', {
+      doc: 'delay of each level, starting at level 1',
+    }),
+  ),
   flushDelayOffsetInterval: long(10000, {
     ...notConfigurable,
     min: 1,

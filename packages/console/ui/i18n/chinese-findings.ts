@@ -286,6 +286,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '已撤销的权限可能仍然生效，已授予的权限也可能被拒绝',
     '用 getAcl 比较，然后对整个集群重新执行最近一次 createAcl、updateAcl 或 deleteAcl',
   ],
+  'policy-ineffective': [
+    '{user} 在 {names} 上的一条策略不起作用：{problem}',
+    '本想拒绝的操作可能被允许，本想允许的操作可能被拒绝',
+    '用 createAcl 添加本来想要的策略，再用 deleteAcl 删除这一条',
+  ],
   'messages-expired': [
     '{topics} 中有 {count} 条消息在消费者组 {group} 读取之前已过期删除',
     '该组再也收不到这些消息；在它越过这些消息之前，它们仍计入堆积',

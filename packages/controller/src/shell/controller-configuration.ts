@@ -1,4 +1,5 @@
 import {
+  checkControllerKeys,
   controllerConfig,
   readOptions,
   remotingServerConfig,
@@ -34,6 +35,7 @@ export class ControllerConfiguration {
       values: { ...config },
       file: config.configStorePath,
       others: file,
+      checkStart: checkControllerKeys,
       blackList: [...ALWAYS_BLACKLISTED, ...splitItems(config.configBlackList)],
     });
   }

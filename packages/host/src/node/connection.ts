@@ -28,6 +28,7 @@ const NO_ROOM = new HostError(
  * drained.
  */
 export class NodeConnection implements Connection {
+  refusal: string | undefined = undefined;
   readonly remote: string;
   readonly local: string;
   /** For an outbound connection: the socket below TLS, or else the socket itself. Only that can send a reset. */

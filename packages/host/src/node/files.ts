@@ -8,6 +8,7 @@ import { lockFile } from './lock';
 import { ReadThreads } from './read-threads';
 import { setImmediate } from './real-timers';
 import { retryWhileBusy } from './retry-while-busy';
+import { DIRECTORY_MODE, FILE_MODE } from './file-modes';
 
 const fs = process.getBuiltinModule('node:fs');
 const { dirname } = process.getBuiltinModule('node:path');
@@ -32,12 +33,12 @@ function attempt<T>(what: string, path: string, call: () => T): T {
 
 function makeDirs(path: string): void {
   try {
-    fs.mkdirSync(path, { recursive: true });
+    fs.mkdirSync(path, { recursive: true, mode: DIRECTORY_MODE });
   } catch (error) {
     // The recursive call also reports a read-only file system as ENOENT. The plain one gives the real reason.
     if (codeOf(error) !== 'ENOENT' || dirname(path) === path) throw error;
     makeDirs(dirname(path));
-    fs.mkdirSync(path);
+    fs.mkdirSync(path, DIRECTORY_MODE);
   }
 }
 
@@ -181,7 +182,7 @@ export class NodeFiles implements Files {
   open(path: string, mode: OpenMode): OpenFile {
     return new NodeFile(
       path,
-      attempt('open', path, () => fs.openSync(path, FLAGS[mode], 0o644)),
+      attempt('open', path, () => fs.openSync(path, FLAGS[mode], FILE_MODE)),
     );
   }
 
@@ -287,7 +288,7 @@ export class NodeFiles implements Files {
 
 function modeInPlaceOf(path: string): number {
   const old = attempt('stat', path, () => fs.statSync(path, { throwIfNoEntry: false }));
-  return old === undefined ? 0o644 : (old.mode & 0o044) | 0o600;
+  return old === undefined ? FILE_MODE : (old.mode & 0o064) | 0o600;
 }
 
 /** Half of Node's default thread pool, leaving capacity for commit log syncs. */

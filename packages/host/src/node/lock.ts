@@ -1,5 +1,6 @@
 import { HostError, codeOf, textOf } from '../errors';
 import type { FileLock } from '../host';
+import { DIRECTORY_MODE, FILE_MODE } from './file-modes';
 
 const fs = process.getBuiltinModule('node:fs');
 const { basename, dirname, join } = process.getBuiltinModule('node:path');
@@ -90,8 +91,8 @@ function levelDb(load: () => unknown): LevelDb {
 /** Creates the file, holder directory and link if missing. @returns the file's `device:inode` */
 function prepare(path: string, holder: string): string {
   try {
-    fs.mkdirSync(holder, { recursive: true });
-    if (!fs.existsSync(path)) fs.closeSync(fs.openSync(path, 'a', 0o644));
+    fs.mkdirSync(holder, { recursive: true, mode: DIRECTORY_MODE });
+    if (!fs.existsSync(path)) fs.closeSync(fs.openSync(path, 'a', FILE_MODE));
     const link = join(holder, 'LOCK');
     if (process.platform !== 'win32' && (!fs.existsSync(link) || identityOf(link) !== identityOf(path))) {
       fs.rmSync(link, { force: true });

@@ -45,6 +45,8 @@ export function nodeMachine(): Machine {
     address: firstAddress(),
     bootId: bootId(),
     residentBytes: () => process.memoryUsage.rss(),
+    networks: () =>
+      Object.values(os.networkInterfaces()).flatMap((list = []) => list.map(({ cidr, address }) => cidr ?? address)),
   };
 }
 

@@ -1,5 +1,5 @@
 import type { AddressInfo, BlockList, OnReadOpts, Server, Socket } from 'node:net';
-import type { SecureContext } from 'node:tls';
+import type { SecureContext, TLSSocket } from 'node:tls';
 import { listenHost } from '../address';
 import { HostError, codeOf, errorFields, textOf } from '../errors';
 import type {
@@ -14,8 +14,9 @@ import type {
   TlsServerOptions,
 } from '../host';
 import type { Limits } from '../limits';
+import { screenPeer, type PeerGate } from '../peer-gate';
 import { Admission, type AdmissionLimits } from './admission';
-import { nodeClock, nodeScheduler } from './clock';
+import { nodeClock, nodeScheduler, nodeTimers } from './clock';
 import { NodeConnection } from './connection';
 import { nodeLimits } from './node-limits';
 import type { PassedSockets } from './passed-sockets';
@@ -42,6 +43,8 @@ export interface NetworkOptions extends AdmissionLimits {
    * which prevents address spoofing.
    */
   readonly trustedProxies?: readonly string[] | undefined;
+  /** Default: everyone may connect. @internal */
+  readonly gate?: PeerGate | undefined;
   /** Ports whose connections another process accepts. @internal */
   readonly passedSockets?: PassedSockets | undefined;
 }
@@ -84,6 +87,11 @@ export class NodeNetwork implements Network {
     return new NodeNetwork(this.log, { ...this.options, tls }, this.admission);
   }
 
+  /** Returns a network that admits everyone, and shares all else with this one. */
+  withoutGate(): NodeNetwork {
+    return new NodeNetwork(this.log, { ...this.options, gate: undefined }, this.admission);
+  }
+
   listen(address: ListenAddress, onConnection: (connection: Connection) => void): Promise<Listener> {
     const accept = (connection: NodeConnection): void => {
       try {
@@ -108,22 +116,25 @@ export class NodeNetwork implements Network {
   /**
    * Listens for raw sockets, as HTTP/2 requires, with the same connection limits, PROXY handling and TLS mode as
    * `listen`.
-   * @param enter receives each socket after the PROXY header and TLS handshake, with the application data unread
+   * @param enter receives each socket after the PROXY header and TLS handshake, with the application data unread,
+   * and its `Connection.refusal`
    * @throws HostError ADDRESS_IN_USE, or NETWORK (including an invalid certificate)
    */
   async listenForSockets(
     address: Pick<ListenAddress, 'host' | 'port'>,
-    enter: (socket: Socket) => void,
+    enter: (socket: Socket, refusal: string | undefined) => void,
   ): Promise<Listener> {
     const deps = this.handshakeDeps(socketTls(this.options.tls));
     const server = net.createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {
       // A supervisor passes sockets with half-open allowed, but HTTP/2 would never close them after a FIN.
       socket.allowHalfOpen = false;
       if (!this.admission.admit(socket, deps.trusts(socket.remoteAddress ?? ''))) return;
-      openSocket(socket, deps, (opened, announced) => {
-        if (announced !== undefined) overrideRemoteAddress(opened, announced);
-        enter(opened);
-      });
+      this.screen(socket, true, (refusal) =>
+        openSocket(socket, deps, (opened, announced) => {
+          if (announced !== undefined) overrideRemoteAddress(opened, announced);
+          enter(opened, refusal);
+        }),
+      );
     });
     return this.open(server, address);
   }
@@ -227,7 +238,8 @@ export class NodeNetwork implements Network {
       const fail = (code: 'CONNECT_FAILED' | 'CONNECT_TIMEOUT', text: string, cause?: unknown): void => {
         clearTimeout(timer);
         socket.destroy();
-        reject(new HostError(code, `cannot connect to ${host}:${port}: ${text}`, { cause }));
+        const hint = (socket as Partial<TLSSocket>).authorizationError ? secure?.rejectionHint : undefined;
+        reject(new HostError(code, `cannot connect to ${host}:${port}: ${text}`, { cause, hint }));
       };
       const timer = setTimeout(() => fail('CONNECT_TIMEOUT', `timed out after ${timeoutMs} ms`), timeoutMs);
       const onError = (cause: Error): void => fail('CONNECT_FAILED', textOf(cause), cause);
@@ -261,12 +273,18 @@ export class NodeNetwork implements Network {
    * @throws HostError NETWORK if the certificate is invalid
    */
   private makeServer(
-    { tls: secure, plainFrom, hasReserve }: ListenAddress,
+    { tls: secure, plainFrom, hasReserve, tellsRefusal }: ListenAddress,
     accept: (connection: NodeConnection) => void,
   ): Server {
-    const deliver = (socket: Socket, announced?: string): void => accept(this.connectionOf(socket, announced));
+    const deliver = (socket: Socket, announced: string | undefined, refusal: string | undefined): void => {
+      const connection = this.connectionOf(socket, announced);
+      connection.refusal = refusal;
+      accept(connection);
+    };
     if (typeof secure === 'object') {
-      const server = makeTlsServer(secure, this.log, deliver);
+      const server = makeTlsServer(secure, this.log, (socket) =>
+        this.screen(socket, tellsRefusal, (refusal) => deliver(socket, undefined, refusal)),
+      );
       return server.prependListener(
         'connection',
         (socket: Socket) => void this.admission.admit(socket, false, hasReserve),
@@ -277,8 +295,23 @@ export class NodeNetwork implements Network {
     const deps = looks ? this.handshakeDeps(tls, plainFrom) : undefined;
     return net.createServer({ pauseOnConnect: true, noDelay: true, allowHalfOpen: true }, (socket) => {
       if (!this.admission.admit(socket, deps?.trusts(socket.remoteAddress ?? ''), hasReserve)) return;
-      if (deps === undefined) deliver(socket);
-      else openSocket(socket, deps, deliver);
+      this.screen(socket, tellsRefusal, (refusal) => {
+        if (deps === undefined) deliver(socket, undefined, refusal);
+        else openSocket(socket, deps, (opened, announced) => deliver(opened, announced, refusal));
+      });
+    });
+  }
+
+  /** Comes before the PROXY header is read, so that nothing a peer sends can decide. */
+  private screen(socket: Socket, canBeTold: boolean | undefined, serve: (refusal: string | undefined) => void): void {
+    const { gate } = this.options;
+    if (gate === undefined) return serve(undefined);
+    const destroy = (): void => void socket.destroy();
+    socket.on('error', destroy);
+    const peer = { remote: `${socket.remoteAddress}:${socket.remotePort}`, canBeTold, destroy };
+    screenPeer(gate, nodeTimers(this.log), peer, (refusal) => {
+      socket.off('error', destroy);
+      if (!socket.destroyed) serve(refusal);
     });
   }
 
@@ -312,7 +345,7 @@ function readOptions(bufferBytes: number | undefined, onData: (bytes: Buffer) =>
 const clientContexts = new WeakMap<object, SecureContext>();
 
 function clientOptions(secure: Exclude<ConnectAddress['tls'], 'host' | undefined>) {
-  const { checkHostName = true, ...options } = secure;
+  const { checkHostName = true, rejectionHint: _hint, ...options } = secure;
   const secureContext = clientContexts.get(secure) ?? tlsModule().createSecureContext(options);
   clientContexts.set(secure, secureContext);
   return { ...options, secureContext, ...(!checkHostName && { checkServerIdentity: () => undefined }) };

@@ -19,6 +19,42 @@ const invoke = async (port: number, path: string): Promise<string> => {
 describe('monitoring', () => {
   it('is disabled by default', () => expect(compose('')).toEqual([quiet]));
 
+  describe('addresses', () => {
+    const EXPORTER = 'metricsExporterType=PROM\nmetricsPromExporterPort=0\n';
+    // Only Linux has loopback addresses besides 127.0.0.1.
+    const itOnLinux = process.platform === 'linux' ? it : it.skip;
+
+    itOnLinux.each([
+      ['bindAddress=127.0.0.1', [true, false, false]],
+      ['bindAddress=127.0.0.2', [true, true, false]],
+      ['bindAddress=127.0.0.2\nmetricsPromExporterHost=127.0.0.3', [false, false, true]],
+    ])('with %j, 127.0.0.1 to 127.0.0.3 are served: %j', async (keys, expected) => {
+      const parts = compose(EXPORTER + keys);
+      const stop = await startAll(parts, silentLog);
+      const { port } = parts[1] as OperatorPort;
+      const isServed = (n: number) =>
+        fetch(`http://127.0.0.${n}:${port}/metrics`).then(
+          ({ ok }) => ok,
+          () => false,
+        );
+      const served = await Promise.all([1, 2, 3].map(isServed));
+      await stop();
+      expect(served).toEqual(expected);
+    });
+
+    it.each([
+      ['bindAddress=127.0.0.1', /^403 set bindAddress$/],
+      ['metricsPromExporterHost=127.0.0.1', /^200 /],
+    ])('with %s and a gate that refuses, responds with %s', async (keys, expected) => {
+      const properties = { map: parseProperties(EXPORTER + keys), source: 'test', machine: anyMachine };
+      const parts = monitoringOf(host, properties, [], undefined, undefined, { refusalOf: () => 'set bindAddress' });
+      const stop = await startAll(parts, silentLog);
+      const response = await invoke((parts[1] as OperatorPort).port, '/metrics');
+      await stop();
+      expect(response).toMatch(expected);
+    });
+  });
+
   it('fails liveness and readiness while the process is not alive', async () => {
     let problem: string | undefined = 'no connections';
     const map = parseProperties(

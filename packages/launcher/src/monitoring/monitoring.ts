@@ -1,7 +1,8 @@
 import { monitoringConfig, readConfig } from '@batonmq/config';
 import type { Host, Lifecycle } from '@batonmq/host';
-import { FORMAT_VERSION, RELEASE, missingPeer } from '@batonmq/host/internals';
+import { FORMAT_VERSION, RELEASE, missingPeer, type PeerGate } from '@batonmq/host/internals';
 import { MetricRegistry, LoopDelay, limitMetrics, readPairs, type Metric, type Labels } from '@batonmq/metrics';
+import { gateFor } from '../gate';
 import type { Properties } from '../launch';
 import { droppedLogLines } from '../log/pino-log';
 import { version } from '../version';
@@ -54,11 +55,13 @@ class Health implements Lifecycle {
  */
 export function monitoringOf(
   host: Host,
-  { map, source, machine }: Properties,
+  properties: Properties,
   components: readonly Lifecycle[],
   options: MonitoringOptions | undefined,
   notAlive?: Monitored['notAlive'],
+  gate: PeerGate | undefined = gateFor(host, properties),
 ): readonly Lifecycle[] {
+  const { map, source, machine } = properties;
   const { values: keys } = readConfig(monitoringConfig, map, source, machine);
   const { metricsExporterType: exporter, operatorPort } = keys;
   if (exporter === 'DISABLE' && operatorPort === 0) return components;
@@ -78,12 +81,19 @@ export function monitoringOf(
     maxSeries: keys.metricsOtelCardinalityLimit,
   };
 
+  const bindAddress = map.get('bindAddress')?.trim() || '0.0.0.0';
+  // An address of its own opens a port to everyone, as bindAddress does.
+  const hostOf = (ownHost: string) =>
+    ownHost === '' ? { host: bindAddress, alsoOnLoopback: true, gate } : { host: ownHost };
+
   const watchers: Lifecycle[] = [own];
   if (operatorPort > 0) {
-    watchers.push(new OperatorPort(host, monitored, { host: keys.operatorHost, port: operatorPort, health: true }));
+    watchers.push(
+      new OperatorPort(host, monitored, { ...hostOf(keys.operatorHost), port: operatorPort, health: true }),
+    );
   }
   if (exporter === 'PROM') {
-    const address = { host: keys.metricsPromExporterHost || '0.0.0.0', port: keys.metricsPromExporterPort };
+    const address = { ...hostOf(keys.metricsPromExporterHost), port: keys.metricsPromExporterPort };
     watchers.push(new OperatorPort(host, monitored, { ...address, health: false }));
   }
 

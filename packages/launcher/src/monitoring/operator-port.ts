@@ -1,7 +1,8 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { once } from 'node:events';
 import { HostError, codeOf, errorFields, textOf, type Host, type Lifecycle } from '@batonmq/host';
-import { listenHost } from '@batonmq/host/internals';
+import { listenHost, type PeerGate } from '@batonmq/host/internals';
 import { prometheusText } from '@batonmq/metrics';
 import { paceHttpInput } from '../pace-http-input';
 import { boundConnections } from './bound-connections';
@@ -14,8 +15,15 @@ const MAX_CONNECTIONS = 64;
 const STALL_MS = 5000;
 const SCRAPE_MS = 60_000;
 
+const LOOPBACK = '127.0.0.1';
+const COVER_LOOPBACK = [LOOPBACK, '0.0.0.0', '::'];
+
 export interface OperatorPortOptions {
   readonly host: string;
+  /** For local probes and agents, if `host` is another interface. */
+  readonly alsoOnLoopback?: boolean;
+  /** Default: everyone is admitted. */
+  readonly gate?: PeerGate | undefined;
   /** 0 picks a free port. */
   readonly port: number;
   /** If false, only `/metrics` is served. */
@@ -24,23 +32,15 @@ export interface OperatorPortOptions {
 
 /** HTTP server for `/metrics`, `/healthz` (liveness) and `/readyz` (readiness). */
 export class OperatorPort implements Lifecycle {
-  private readonly server: Server = createServer((request, response) => {
-    this.handle(request, response).catch((error: unknown) => {
-      this.machine.log.warn({ url: request.url, ...errorFields(error) }, 'monitoring request failed');
-      response.destroy();
-    });
-  });
+  private readonly server = this.newServer();
+  private readonly loopbackServer = this.newServer();
   private scrapes = 0;
 
   constructor(
     private readonly machine: Host,
     private readonly monitored: Monitored,
     private readonly options: OperatorPortOptions,
-  ) {
-    this.server.requestTimeout = 10_000;
-    boundConnections(this.server, MAX_CONNECTIONS);
-    paceHttpInput(this.server);
-  }
+  ) {}
 
   /** The port in use. */
   get port(): number {
@@ -50,10 +50,9 @@ export class OperatorPort implements Lifecycle {
 
   /** @throws HostError ADDRESS_IN_USE, NETWORK */
   async start(): Promise<void> {
-    const { host, port } = this.options;
-    this.server.listen(port, listenHost(host));
+    const { host, port, alsoOnLoopback } = this.options;
     try {
-      await once(this.server, 'listening');
+      await listen(this.server, host, port);
     } catch (cause) {
       const isTaken = codeOf(cause) === 'EADDRINUSE';
       throw new HostError(isTaken ? 'ADDRESS_IN_USE' : 'NETWORK', `port ${port} for monitoring: ${textOf(cause)}`, {
@@ -61,19 +60,44 @@ export class OperatorPort implements Lifecycle {
         hint: 'metricsPromExporterPort defaults to 5557 for broker, controller and proxy: give each its own port',
       });
     }
-    this.server.unref();
+
+    if (!alsoOnLoopback || COVER_LOOPBACK.includes((this.server.address() as AddressInfo).address)) return;
+    // Servers with an address each may share a machine and a port.
+    await listen(this.loopbackServer, LOOPBACK, this.port).catch((error: unknown) =>
+      this.machine.log.warn({ port, ...errorFields(error) }, 'a monitoring port is not available on loopback'),
+    );
   }
 
   async stop(): Promise<void> {
-    this.server.closeAllConnections();
-    await new Promise((resolve) => this.server.close(resolve));
+    for (const server of [this.server, this.loopbackServer]) {
+      server.closeAllConnections();
+      await new Promise((resolve) => server.close(resolve));
+    }
   }
 
-  private async handle({ url = '', method }: IncomingMessage, response: ServerResponse): Promise<void> {
+  private newServer(): Server {
+    const server = createServer((request, response) => {
+      this.handle(request, response).catch((error: unknown) => {
+        this.machine.log.warn({ url: request.url, ...errorFields(error) }, 'monitoring request failed');
+        response.destroy();
+      });
+    });
+    server.requestTimeout = 10_000;
+    boundConnections(server, MAX_CONNECTIONS);
+    paceHttpInput(server);
+    return server;
+  }
+
+  private async handle({ url = '', method, socket }: IncomingMessage, response: ServerResponse): Promise<void> {
     const path = url.replace(/\?.*/, '');
     const respond = (code: number, text: string): void => {
       response.writeHead(code, { 'content-type': 'text/plain; charset=utf-8' }).end(`${text}\n`);
     };
+    const refusal = await this.options.gate?.refusalOf(`${socket.remoteAddress}:${socket.remotePort}`);
+    if (refusal !== undefined) {
+      response.setHeader('connection', 'close');
+      return respond(403, refusal);
+    }
     if (method !== 'GET' && method !== 'HEAD') return respond(405, 'GET only');
     if (path === '/metrics') return this.metrics(response, respond);
     if (!this.options.health) return respond(404, 'available: /metrics');
@@ -110,6 +134,11 @@ export class OperatorPort implements Lifecycle {
       this.scrapes -= 1;
     }
   }
+}
+
+async function listen(server: Server, host: string, port: number): Promise<void> {
+  await once(server.listen(port, listenHost(host)), 'listening');
+  server.unref();
 }
 
 /** Resolves on drain or close. Destroys the socket if the reader stalls. */

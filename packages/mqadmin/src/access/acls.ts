@@ -1,5 +1,5 @@
 import { ClientError, type Acl, type Admin, type BrokerLocation } from '@batonmq/admin';
-import { isDenied, isRejection } from '@batonmq/admin/internals';
+import { isDenied, isRejection, withoutIneffectiveEntries } from '@batonmq/admin/internals';
 import { allLack, lacks, withAbsence } from '../cli/absence';
 import { brokerWait } from '../cli/broker-wait';
 import { brokerOrCluster, requiredText, text, brokerSelectorOf } from '../cli/flags';
@@ -160,10 +160,14 @@ export const copyAcl = subcommand({
     if (missing.length > 0) throw new ClientError('NOT_FOUND', `${from} has no ACL for ${missing.join(', ')}`);
     if (acls.length === 0) return { json: [], lines: [`${from} has no ACLs`] };
     const there = new Set((await admin.access.acls(to)).map((acl) => acl.subject));
-    for (const acl of acls) {
+    const effective = await withoutIneffectiveEntries(admin, to, acls, (acl, reason) =>
+      context.printNote(`a policy of ${acl.subject} is left out: ${reason}`),
+    );
+    const copied = effective.filter(({ policies }) => policies.length > 0);
+    for (const acl of copied) {
       await (there.has(acl.subject) ? admin.access.updateAcl(to, acl) : admin.access.createAcl(to, acl));
     }
-    const lines = acls.map((acl) => `copy acl of ${acl.subject} from ${from} to ${to} success.`);
-    return { json: acls.map((acl) => acl.subject), lines };
+    const lines = copied.map((acl) => `copy acl of ${acl.subject} from ${from} to ${to} success.`);
+    return { json: copied.map((acl) => acl.subject), lines };
   },
 });

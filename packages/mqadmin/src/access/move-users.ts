@@ -1,9 +1,15 @@
-import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, statSync, writeFileSync } from 'node:fs';
 import { ClientError } from '@batonmq/admin';
-import { exportUsers as readUsers, importUsers as writeUsers, type UserExport } from '@batonmq/admin/internals';
+import {
+  exportUsers as readUsers,
+  importUsers as writeUsers,
+  withoutIneffectiveEntries,
+  type UserExport,
+} from '@batonmq/admin/internals';
 import { checkListedAccount } from '@batonmq/auth';
 import { brokerWait } from '../cli/broker-wait';
 import { requiredText } from '../cli/flags';
+import { readFile } from '../cli/read-file';
 import { subcommand } from '../cli/subcommand';
 import { done } from '../output/view';
 
@@ -37,7 +43,10 @@ export const importUsers = subcommand({
     const { admin, confirmAction } = context;
     const content = readExport(file);
     await brokerWait(context).forAddress(address);
-    const result = await writeUsers(admin, address, content, ({ written, deleted }) =>
+    const users = await withoutIneffectiveEntries(admin, address, content.users, ({ username }, reason) =>
+      context.printNote(`a policy of ${username} is left out: ${reason}`),
+    );
+    const result = await writeUsers(admin, address, { ...content, users }, ({ written, deleted }) =>
       confirmAction(`write ${listOf(written)} and delete ${listOf(deleted)} at ${address}`),
     );
     return done([`wrote ${listOf(result.written)} and deleted ${listOf(result.deleted)} at ${address}`], result);
@@ -46,14 +55,12 @@ export const importUsers = subcommand({
 
 /** Any other file must be rejected, because an import deletes the users that it does not find there. */
 function readExport(file: string): UserExport {
+  const text = readFile(file);
   let content: Partial<UserExport> | null = null;
   try {
-    content = JSON.parse(readFileSync(file, 'utf8')) as Partial<UserExport> | null;
-  } catch (cause) {
+    content = JSON.parse(text) as Partial<UserExport> | null;
+  } catch {
     // The text of a syntax error quotes the file, and so could show a password.
-    if (!(cause instanceof SyntaxError)) {
-      throw new ClientError('BAD_OPTION', `${file} cannot be read: ${(cause as Error).message}`, { cause });
-    }
   }
   const { users, hasPolicies } = content ?? {};
   if (Array.isArray(users) && users.every(isComplete) && typeof hasPolicies === 'boolean') {

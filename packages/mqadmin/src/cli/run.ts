@@ -162,7 +162,7 @@ function parserOf(name: string, description: string, command: Subcommand, stream
     .option('--secretKey <key>', 'password (default: MQADMIN_SECRET_KEY)')
     .option(
       '--tls',
-      'use TLS as configured in /etc/rocketmq/tls.properties; without that file any certificate is trusted',
+      "use TLS as configured in /etc/rocketmq/tls.properties; without that file, verify with the system's authorities",
     )
     .option('--tlsConfig <file>', 'use TLS with the tls.client.* keys of this file (default: MQADMIN_TLS_CONFIG)');
   if (command.destructive === true) {

@@ -1,9 +1,9 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { ClientError } from '@batonmq/admin';
+import { writeFileSync } from 'node:fs';
 import { ResponseCode, responseCodeOf } from '@batonmq/admin/internals';
 import { textOf } from '@batonmq/host';
 import { absent } from '../cli/absence';
 import { flag, requiredText } from '../cli/flags';
+import { readFile } from '../cli/read-file';
 import { subcommand, type Context } from '../cli/subcommand';
 import { done } from '../output/view';
 import { areIntended, controllers } from './groups';
@@ -64,12 +64,7 @@ export const restoreControllerState = subcommand({
     overwrite: flag('--overwrite', 'also replace existing groups'),
   },
   async run({ admin, confirmAction }, { file: path, overwrite }) {
-    let state: string;
-    try {
-      state = readFileSync(path, 'utf8');
-    } catch (cause) {
-      throw new ClientError('BAD_OPTION', `${path} cannot be read: ${(cause as Error).message}`, { cause });
-    }
+    const state = readFile(path);
     await confirmAction(
       `restore ${overwrite ? 'all groups' : 'the groups that the controllers do not know'} from ${path}`,
     );

@@ -1,12 +1,12 @@
 import { ClientError, type GroupConfig } from '@batonmq/admin';
-import { changeEach } from '@batonmq/admin/internals';
+import { GROUP_KEYS, changeEach } from '@batonmq/admin/internals';
 import { absent } from '../cli/absence';
 import { brokerOrCluster, requiredText, text, integer, integerOr, brokerSelectorOf, trueOrFalse } from '../cli/flags';
 import { mayHave } from '../brokers/may-have';
 import { clusterChange } from '../cli/cluster-change';
+import { readList } from '../cli/read-file';
 import { subcommand } from '../cli/subcommand';
 import { done, properties, type View } from '../output/view';
-import { readList } from '../topics/update';
 import { groupLine } from '../output/settings-lines';
 
 export const updateSubGroup = clusterChange({
@@ -86,13 +86,17 @@ const attributesOf = (list: string): Record<string, string> =>
     }),
   );
 
+/** What `getConsumerConfig --json` and RocketMQ's exports have besides the settings. */
+const EXPORTED_KEYS = ['cluster', 'brokerName', 'groupSysFlag', 'consumeTimeoutMinute', 'subscriptionDataSet'];
+
 export const updateSubGroupList = clusterChange({
   flags: {
     file: requiredText('-f, --filename <file>', 'JSON: a list of groups as getConsumerConfig --json prints them'),
     ...brokerOrCluster,
   },
-  async run({ admin }, { file, ...where }) {
-    const groups = readList<GroupConfig>(file, 'groupName');
+  async run(context, { file, ...where }) {
+    const { admin } = context;
+    const groups = readList<GroupConfig>(context, file, [...GROUP_KEYS, ...EXPORTED_KEYS]);
     const masters = await admin.brokers.masters(brokerSelectorOf(where));
     await changeEach(masters, ({ address }) => admin.groups.saveAll(address, groups));
     return done(masters.map(({ address }) => `created ${groups.length} groups at ${address}`));

@@ -1,6 +1,12 @@
-import { readFileSync } from 'node:fs';
 import { ClientError, type Admin, type BrokerLocation, type TopicConfig } from '@batonmq/admin';
-import { allocateAveragely, changeEach, mapLimited, queueCountsOf, type QueueChange } from '@batonmq/admin/internals';
+import {
+  TOPIC_KEYS,
+  allocateAveragely,
+  changeEach,
+  mapLimited,
+  queueCountsOf,
+  type QueueChange,
+} from '@batonmq/admin/internals';
 import {
   brokerOrCluster,
   requiredText,
@@ -13,6 +19,7 @@ import {
 import { mayHave } from '../brokers/may-have';
 import { absent, lacks, withAbsence } from '../cli/absence';
 import { clusterChange } from '../cli/cluster-change';
+import { readList } from '../cli/read-file';
 import { subcommand } from '../cli/subcommand';
 import { counted } from '../output/counted';
 import { done } from '../output/view';
@@ -128,7 +135,7 @@ export const updateTopicList = clusterChange({
   },
   async run(context, { file, ...where }) {
     const { admin } = context;
-    const topics = readList<TopicConfig>(file, 'topicName');
+    const topics = readList<TopicConfig>(context, file, TOPIC_KEYS);
     const masters = await admin.brokers.masters(brokerSelectorOf(where));
     const changed: string[] = [];
     const expansion = admin.topicExpansion();
@@ -151,25 +158,6 @@ export const updateTopicList = clusterChange({
     return { ...view, failed: expansion.remaining.length > 0 };
   },
 });
-
-/** @throws ClientError BAD_OPTION */
-export function readList<T>(file: string, name: string): T[] {
-  let value: unknown;
-  try {
-    value = JSON.parse(readFileSync(file, 'utf8'));
-  } catch (cause) {
-    throw new ClientError('BAD_OPTION', `${file} cannot be read as JSON: ${(cause as Error).message}`, { cause });
-  }
-  const items: unknown[] = Array.isArray(value) ? value : [];
-  const odd = items.findIndex((item) => typeof (item as Record<string, unknown> | null)?.[name] !== 'string');
-  if (items.length === 0 || odd >= 0) {
-    throw new ClientError(
-      'BAD_OPTION',
-      `${file}: expected a list of objects with ${name}${odd >= 0 ? `; item ${odd} has none` : ''}`,
-    );
-  }
-  return items as T[];
-}
 
 export const deleteTopic = clusterChange({
   destructive: true,

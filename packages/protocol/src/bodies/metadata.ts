@@ -4,7 +4,7 @@ import { boolean, integer, list, maybe, number, object, or, string, table, unkno
 /** @source DataVersion */
 export const dataVersion = object({ counter: or(number, 0), stateVersion: or(number, 0), timestamp: maybe(number) });
 
-export const topicConfig = object({
+const topicMembers = {
   topicName: or(string, ''),
   readQueueNums: or(integer, 16),
   writeQueueNums: or(integer, 16),
@@ -14,11 +14,14 @@ export const topicConfig = object({
   topicSysFlag: maybe(integer),
   order: maybe(boolean),
   attributes: maybe(table(string)),
-});
+};
+export const topicConfig = object(topicMembers);
+/** The members of a {@link TopicConfig}, its name first. */
+export const TOPIC_KEYS: readonly string[] = Object.keys(topicMembers);
 /** @source TopicConfig */
 export type TopicConfig = Decoded<typeof topicConfig>;
 
-export const groupConfig = object({
+const groupMembers = {
   groupName: or(string, ''),
   consumeEnable: maybe(boolean),
   consumeFromMinEnable: maybe(boolean),
@@ -31,7 +34,10 @@ export const groupConfig = object({
   whichBrokerWhenConsumeSlowly: maybe(integer),
   notifyConsumerIdsChangedEnable: maybe(boolean),
   attributes: maybe(table(string)),
-});
+};
+export const groupConfig = object(groupMembers);
+/** The members of a {@link GroupConfig}, its name first. */
+export const GROUP_KEYS: readonly string[] = Object.keys(groupMembers);
 /** Absent members take the broker's defaults. @source SubscriptionGroupConfig */
 export type GroupConfig = Decoded<typeof groupConfig>;
 

@@ -47,7 +47,8 @@ export class GrpcServer implements GrpcTransport {
 
   async start(): Promise<void> {
     const { bindAddress: host, grpcServerPort: port } = this.config;
-    this.opened = await this.acceptor.open({ host, port }, (socket) => {
+    this.opened = await this.acceptor.open({ host, port }, (socket, refusal) => {
+      if (refusal !== undefined) return void this.serve(socket, refusal);
       // Node.js reads a socket faster by itself, but then parses all that has arrived.
       if (!this.host.network.hasAccessControl || socket.destroyed) return void this.serve(socket);
       // The connection must count towards the limit for as long as its input waits.
@@ -66,13 +67,13 @@ export class GrpcServer implements GrpcTransport {
       lengthOf: (next: Buffer) => frames.advance(next),
     };
     let served: ServerConnection | undefined = undefined;
-    served = this.serve(this.acceptor.socketOf(connection, turns));
+    served = this.serve(this.acceptor.socketOf(connection, turns), connection.refusal);
   }
 
-  private serve(socket: Duplex): ServerConnection | undefined {
+  private serve(socket: Duplex, refusal?: string): ServerConnection | undefined {
     // A TLS handshake can complete after the port has closed.
     if (this.isStopping || socket.destroyed) return void socket.destroy();
-    const connection = new ServerConnection(this.deps, socket);
+    const connection = new ServerConnection(this.deps, socket, refusal);
     this.connections.add(connection);
     void connection.closed.then(() => this.connections.delete(connection));
     return connection;

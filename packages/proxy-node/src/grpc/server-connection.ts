@@ -84,10 +84,14 @@ export class ServerConnection implements CallOwner {
   private idleSinceMs: number;
   private cancelIdleTimer: Cancel = ignore;
 
-  /** @param socket carries plaintext; `remote` is set if it is not a network socket */
+  /**
+   * @param socket carries plaintext; `remote` is set if it is not a network socket
+   * @param refusal the error of every call, if the client is not admitted
+   */
   constructor(
     private readonly deps: ConnectionDeps,
     private readonly socket: Duplex & { readonly remote?: string },
+    private readonly refusal?: string,
   ) {
     const { remoteAddress, remotePort } = socket as Socket;
     this.remote = socket.remote ?? `${remoteAddress}:${remotePort}`;
@@ -220,6 +224,7 @@ export class ServerConnection implements CallOwner {
 
   /** @throws GrpcError */
   private callOf(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, headerBytes: number): ServerCall {
+    if (this.refusal !== undefined) throw new GrpcError('PERMISSION_DENIED', this.refusal);
     const { host, methods } = this.deps;
     const path = headers[':path'] ?? '';
     const method = methods.get(path);

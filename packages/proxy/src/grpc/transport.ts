@@ -5,6 +5,7 @@ export const GrpcStatus = {
   OK: 0,
   INVALID_ARGUMENT: 3,
   DEADLINE_EXCEEDED: 4,
+  PERMISSION_DENIED: 7,
   RESOURCE_EXHAUSTED: 8,
   UNIMPLEMENTED: 12,
   INTERNAL: 13,
@@ -82,7 +83,7 @@ export type GrpcMethods = ReadonlyMap<string, GrpcMethod>;
 export interface GrpcTransport extends Lifecycle {
   /** The TCP port, after `start`. */
   readonly port: number;
-  /** Serves a connection that was accepted on another port. */
+  /** Serves a connection that was accepted on another port. If it has a `refusal`, every call must fail with that. */
   take(connection: Connection): void;
   /** Stops accepting connections. Established ones stay open. */
   close(): Promise<void>;

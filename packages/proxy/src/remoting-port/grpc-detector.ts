@@ -11,4 +11,5 @@ export const grpcDetector = (take: ProtocolDetector['take']): ProtocolDetector =
     return seen < PREFACE.length ? 'need-more' : 'yes';
   },
   take,
+  tellsRefusal: true,
 });

@@ -21,4 +21,11 @@ export const USER_KINDS = {
     why: 'a revoked permission may still apply, or a granted one be denied',
     remedy: 'compare them with getAcl, and repeat the last createAcl, updateAcl or deleteAcl for the whole cluster',
   },
+  'policy-ineffective': {
+    severity: 'major',
+    section: 'other-findings',
+    what: 'a policy of {user} on {names} has no effect: {problem}',
+    why: 'what it was meant to deny may be allowed, and what it was meant to allow denied',
+    remedy: 'add the intended policy with createAcl, and remove this one with deleteAcl',
+  },
 } as const;

@@ -103,7 +103,8 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
   if (access.settings.authorizationEnabled) core.publishers = access.publishers;
   core.remoting.signWith(access.sign);
 
-  routeUserRequests(core, userRequests(users, access.isSuper), table, () => noUsersRemark(access.accounts));
+  const handlers = userRequests(users, access.isSuper, (type) => (type === 'topic' ? core.topics : core.groups).keys());
+  routeUserRequests(core, handlers, table, () => noUsersRemark(access.accounts));
   core.runtimeInfo.add(() => ({ forwardsUserChanges: 'true' }));
   requests.handle(Requests.AuthGetTable, ({ request, reply }) =>
     // The table contains secrets, so it requires a Super user even with access control disabled. Other callers get the
@@ -134,6 +135,7 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
   const readPlainAcl = (): void => {
     const { rocketmqHome } = settings;
     migrated = rocketmqHome === undefined ? undefined : readAclFiles(host.files, `${rocketmqHome}/conf`);
+    for (const reason of migrated?.warnings ?? []) host.log.warn({ reason }, 'a part of an ACL file has no effect');
     if (migrated !== undefined && migrated.size > 0) return;
     host.log.warn(
       { rocketmqHome },

@@ -1,4 +1,4 @@
-import { aclDirectory, hasAclFiles, readAclFiles, readAuthSettings } from '@batonmq/auth';
+import { aclDirectory, hasAclFiles, readAclFiles, readAuthSettings, trustedAddresses } from '@batonmq/auth';
 import type { BrokerConfig } from '@batonmq/config';
 import type { Files } from '@batonmq/host';
 import { BrokerError } from '../../errors';
@@ -13,6 +13,8 @@ import { usersPath } from './users-file';
  */
 export function checkAccess(config: BrokerConfig, files: Files): string[] {
   const { isOn, inner, readsAclFiles, firstUser } = readAuthSettings(config);
+  trustedAddresses(config.haTrustedAddresses);
+  if (config.migrateAuthFromV1Enabled && config.rocketmqHome) readAclFiles(files, aclDirectory(config.rocketmqHome));
   const warnings: string[] = [];
   const isInGroup = config.enableControllerMode || config.brokerRole === 'SLAVE';
 

@@ -22,6 +22,7 @@ export interface FoundationOptions {
   readonly ackSettings: AckSettings;
   readonly catalog: RequestCatalog;
   readonly extraKeys: readonly AnySchema[];
+  readonly checkNextStart: Foundation['checkNextStart'];
   readonly hooks: MessageHooks;
 }
 
@@ -33,6 +34,8 @@ export interface Foundation {
   readonly ackSettings: AckSettings;
   /** The keys that the capabilities add to RocketMQ's. */
   readonly extraKeys: readonly AnySchema[];
+  /** Throws what a start with these settings would throw. */
+  readonly checkNextStart: (next: BrokerSettings) => void;
   /** Returns a live view of a capability's keys, with defaults for those not configured. */
   settings<T>(keys: ConfigSchema<T>): Readonly<T>;
   readonly role: BrokerRole;
@@ -54,7 +57,7 @@ export interface Foundation {
 }
 
 export function buildFoundation(given: Host, options: FoundationOptions): Foundation {
-  const { ackSettings, catalog, extraKeys, hooks } = options;
+  const { ackSettings, catalog, extraKeys, checkNextStart, hooks } = options;
   const config = { ...options.config, ...ackSettings.effective };
   const files = config.enableControllerMode ? maskBadSectors(given.files, given.log) : given.files;
   const host = { ...given, files };
@@ -69,6 +72,7 @@ export function buildFoundation(given: Host, options: FoundationOptions): Founda
     config,
     ackSettings,
     extraKeys,
+    checkNextStart,
     settings: (keys) => addDefaults(config, defaultsOf(keys, host.machine)),
     role: new BrokerRole(),
     catalog,

@@ -14,7 +14,16 @@ const ADDRESS_KEYS = ['brokerIP1', 'listenPort'] as const;
 
 export type ConfigRequestDeps = Pick<
   BrokerCore,
-  'host' | 'requests' | 'extraKeys' | 'config' | 'ackSettings' | 'topics' | 'registration' | 'role' | 'store'
+  | 'host'
+  | 'requests'
+  | 'extraKeys'
+  | 'checkNextStart'
+  | 'config'
+  | 'ackSettings'
+  | 'topics'
+  | 'registration'
+  | 'role'
+  | 'store'
 >;
 
 /**
@@ -31,6 +40,7 @@ export function routeConfigRequests(deps: ConfigRequestDeps): void {
     check: (values) => {
       if (values.namesrvAddr !== config.namesrvAddr) checkNameServers(values.namesrvAddr);
     },
+    checkStart: deps.checkNextStart,
     dependent: ackSettings,
     blackList: ['configBlackList', 'brokerConfigPath', 'rocketmqHome', ...splitItems(config.configBlackList)],
   });

@@ -1,0 +1,93 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { nodeHost, silentLog } from '@batonmq/host';
+import { brokerDataPaths } from './data-paths';
+import { loadConfigLines } from './load-config-file';
+import { anyMachine } from './machine-defaults';
+import { rejectMisreadPaths } from './misread-paths';
+import { brokerConfig } from './schemas';
+
+const { files } = nodeHost(silentLog);
+let home: string;
+beforeEach(() => {
+  home = mkdtempSync(`${tmpdir()}/misread-`).replaceAll('\\', '/');
+});
+afterEach(() => rmSync(home, { recursive: true }));
+
+const makeStore = (name: string) => mkdirSync(`${home}/${name}/commitlog`, { recursive: true });
+
+function start(text: string): void {
+  writeFileSync(`${home}/broker.conf`, text);
+  const loaded = loadConfigLines(files, `${home}/broker.conf`, [brokerConfig]);
+  rejectMisreadPaths(files, brokerDataPaths({ ...anyMachine, homeDir: home }), loaded.map, loaded);
+}
+
+describe.each([
+  ['UTF-8', Buffer.from('消息').toString('latin1')],
+  ['GBK', '\xcf\xfb\xcf\xa2'],
+  ['UTF-8, in a JVM without a locale', '??????'],
+])('a store that was created while the file was %s', (_encoding, garbled) => {
+  beforeEach(() => makeStore(`${garbled}/store`));
+
+  it('is not replaced by a new one, and starts with the line that the refusal prints', () => {
+    let message = '';
+    try {
+      start(`storePathRootDir=${home}/消息/store`);
+    } catch (error) {
+      message = String(error);
+    }
+    expect(message).toContain(`${home}/消息/store`);
+    expect(message).toContain(JSON.stringify(`${home}/${garbled}/store`));
+
+    const [line = ''] = /storePathRootDir=\S+\/store/.exec(message) ?? [];
+    start(line);
+    expect(loadConfigLines(files, `${home}/broker.conf`, []).map.get('storePathRootDir')).toBe(
+      `${home}/${garbled}/store`,
+    );
+  });
+
+  it('is not replaced by an empty directory that the operator has prepared', () => {
+    mkdirSync(`${home}/消息/store`, { recursive: true });
+    expect(() => start(`storePathRootDir=${home}/消息/store`)).toThrow('has no data');
+  });
+
+  it('does not stop a broker that has its own store, or another name', () => {
+    expect(() => start(`storePathRootDir=${home}/消息二/store`)).not.toThrow();
+    makeStore('消息/store');
+    expect(() => start(`storePathRootDir=${home}/消息/store`)).not.toThrow();
+  });
+});
+
+it.each(['\uFEFF', '\u3000'])('finds the default store that was used while %j hid the key', (space) => {
+  const text = `${space}storePathRootDir=${home}/data`;
+  expect(() => start(text)).not.toThrow();
+  makeStore('store');
+  expect(() => start(text)).toThrow(`"${home}/store" exists`);
+  expect(() => start(text.slice(1))).not.toThrow();
+});
+
+it('checks each directory of the commit log', () => {
+  makeStore('caf\xc3\xa9');
+  expect(() => start(`storePathCommitLog=${home}/a,${home}/café`)).toThrow(
+    `storePathCommitLog=${home}/a,${home}/caf\\u00c3`,
+  );
+});
+
+it.each([
+  ['"/data/store"', 'quotes'],
+  ["'/data/store'", 'quotes'],
+  ['~/store', 'a leading ~'],
+  ['/data/${user.name}/store', 'a variable'],
+  ['$HOME/store', 'a variable'],
+  ['D:\\rocketmq\\store', 'a control character'],
+  ['D:\\data\\store', 'no separator after its drive'],
+  ['/data/storefileReservedTime=48', 'the key fileReservedTime'],
+])('creates no store at %s', (path, what) => {
+  expect(() => start(`storePathRootDir=${path}`)).toThrow(`storePathRootDir has ${what}`);
+});
+
+it('starts a store that exists at such a path, and creates one at an unusual but plain path', () => {
+  makeStore('${user.name}');
+  expect(() => start(`storePathRootDir=${home}/\${user.name}`)).not.toThrow();
+  expect(() => start(`storePathRootDir=${home}/o'brien/a~b/c$/my store`)).not.toThrow();
+});

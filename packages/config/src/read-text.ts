@@ -1,0 +1,72 @@
+import { textOf, type Files } from '@batonmq/host';
+import { ConfigError } from './config-error';
+
+/** The byte order marks that select another encoding than UTF-8, in hex. */
+const MARKED_ENCODINGS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
+
+/** Stands in decoded text for bytes that were not valid. */
+const REPLACEMENT = '\uFFFD';
+
+export const LINE_END = /\r\n|\n|\r/;
+
+/** A file that a user has written. */
+export interface TextFile {
+  readonly bytes: Buffer;
+  /** Without its byte order mark. Invalid bytes are replaced, because they are harmless in a comment. */
+  readonly text: string;
+}
+
+/** Decodes UTF-8, or UTF-16 with a byte order mark. Never guesses another encoding. */
+export const decodeText = (bytes: Buffer): string =>
+  new TextDecoder(MARKED_ENCODINGS[bytes.toString('hex', 0, 2)]).decode(bytes);
+
+/**
+ * Reads a text file that a user has written. The caller must reject what it uses of the text if that is not
+ * {@link isValidText}.
+ * @returns undefined if there is no such file
+ * @throws ConfigError CONFIG_UNREADABLE
+ */
+export function readTextFile(files: Pick<Files, 'readAll'>, path: string): TextFile | undefined {
+  let bytes: Buffer | undefined;
+  try {
+    bytes = files.readAll(path);
+  } catch (cause) {
+    throw new ConfigError('CONFIG_UNREADABLE', `${path} cannot be read: ${textOf(cause)}`, { cause });
+  }
+  if (bytes === undefined) return undefined;
+
+  const text = decodeText(bytes);
+  if (!text.includes('\0')) return { bytes, text };
+  throw new ConfigError('CONFIG_UNREADABLE', `${path} is not text: it contains a zero byte`, {
+    hint: 'save it as UTF-8; UTF-16 needs a byte order mark',
+  });
+}
+
+/** Whether a part of a {@link TextFile} was decoded without a loss. */
+export const isValidText = (text: string): boolean => !text.includes(REPLACEMENT);
+
+/** @param hint what to do besides saving the file as UTF-8 */
+export const invalidTextError = (path: string, line: number, hint?: string): ConfigError =>
+  new ConfigError('CONFIG_UNREADABLE', `${path}, line ${line}: a key or value is not valid UTF-8`, {
+    hint: hint === undefined ? 'save the file as UTF-8' : `save the file as UTF-8; ${hint}`,
+  });
+
+/**
+ * Reads a file in a format without comments, such as JSON.
+ * @throws ConfigError CONFIG_NOT_FOUND; CONFIG_UNREADABLE, also if any of it is not valid text
+ */
+export function readValidText(files: Pick<Files, 'readAll'>, path: string): string {
+  const text = readTextFile(files, path)?.text;
+  if (text === undefined) throw new ConfigError('CONFIG_NOT_FOUND', `${path} does not exist`);
+  if (isValidText(text)) return text;
+  throw invalidTextError(path, text.split(LINE_END).findIndex((line) => !isValidText(line)) + 1);
+}
+
+/**
+ * Reads certificates or a key. In a bundle that was joined from several files, each may have had a byte order mark, and
+ * OpenSSL would skip the certificate after it.
+ * @returns undefined if there is no such file
+ * @throws ConfigError CONFIG_UNREADABLE, also for a binary file such as DER
+ */
+export const readPem = (files: Pick<Files, 'readAll'>, path: string): string | undefined =>
+  readTextFile(files, path)?.text.replaceAll('\uFEFF', '').split(LINE_END).join('\n');

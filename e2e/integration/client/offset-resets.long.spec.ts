@@ -1,4 +1,6 @@
 import { BatchConsumer, PullConsumer } from '@batonmq/client';
+import { Requests } from '@batonmq/protocol';
+import { RemotingClient, type OutgoingRequest } from '@batonmq/remoting';
 import { abortCodeOf, clientFixture, never, recordingLog, text } from '../support/client-fixture';
 
 /** The check's interval, and a second for the timer that starts it. */
@@ -37,6 +39,70 @@ it("doctor's command skips the one message on which an ordered consumer keeps fa
   await wait(NOTICED_MS);
   expect(handled).toEqual(['first', 'third', 'fourth']);
   expect(committed()).toBe(4);
+});
+
+it('doctor offers no skip while a handler hangs on a batch, whose first message may be healthy', async () => {
+  const { admin, member, run, quiet, wait } = await start('first', 'poison', 'third');
+  await run(new BatchConsumer({ ...member, ...quiet, ordered: true }, never).start());
+  await wait(30_000);
+  const { findings } = await run(admin.doctor({ gracePeriodMs: 0, failOn: ['group-stuck'] }));
+  expect(findings.map(({ kind, commands }) => [kind, commands.map(([name]) => name)])).toEqual([
+    ['batch-stuck', ['consumerStatus']],
+  ]);
+});
+
+it('a plan counts what a consumer has processed behind a message that hangs', async () => {
+  const { admin, consume, run, quiet, wait } = await start('first', 'poison', 'third', 'fourth');
+  await consume(quiet, (one) => (text(one) === 'poison' ? never() : undefined));
+  await wait(7000);
+  const plan = await run(admin.offsets.planReset('billing', 'orders', { offset: 2 }, { queueId: 0 }));
+  expect(plan).toMatchObject({ replayed: 0, skipped: 1, refetched: 2 });
+});
+
+it('is pushed once to a Java consumer that commits but has stopped pulling', async () => {
+  const { cluster, run, wait, resetTo } = await start('first', 'poison', 'third');
+  const java = new RemotingClient(cluster.client('java'));
+  const pushed: number[][] = [];
+  java.handle(Requests.ResetConsumerClientOffset, ({ body }) => void pushed.push([...body.offsetTable.values()]));
+  const invoke = (request: OutgoingRequest) => run(java.invoke(cluster.master!.address, request, 3000));
+  const consumerDataSet = [
+    { groupName: 'billing', messageModel: 'CLUSTERING', subscriptionDataSet: [{ topic: 'orders' }] },
+  ];
+  await invoke(Requests.Heartbeat.request({}, { clientID: 'java', consumerDataSet }));
+  const { clients } = cluster.master!.service!.core;
+  for (const member of clients.consumerGroup('billing')!.connections.values()) {
+    Object.assign(member, { language: 'JAVA' });
+  }
+
+  await resetTo(2);
+  const counts: number[] = [];
+  for (let round = 0; round < 4; round++) {
+    await invoke(
+      Requests.UpdateConsumerOffset.request({ consumerGroup: 'billing', topic: 'orders', queueId: 0, commitOffset: 1 }),
+    );
+    await wait(5000);
+    counts.push(pushed.length);
+  }
+  expect([counts, pushed]).toEqual([[0, 1, 1, 1], [[2]]]);
+});
+
+it('an idle ordered consumer gets the messages of a topic that was created again in order, and once', async () => {
+  const { admin, cluster, consume, run, quiet, send, wait } = await start(...numbers(5));
+  const handled: string[] = [];
+  await consume({ ...quiet, ordered: true }, (one) => void handled.push(text(one)));
+  await wait(3000);
+  const { address } = cluster.master!;
+  await run(
+    new RemotingClient(cluster.client('operator')).invoke(
+      address,
+      Requests.DeleteTopicInBroker.request({ topic: 'orders' }),
+      3000,
+    ),
+  );
+  await run(admin.createTopic(address, 'orders', 1));
+  await send(...numbers(10));
+  await wait(NOTICED_MS);
+  expect(handled).toEqual([...numbers(5), ...numbers(10)]);
 });
 
 it('reaches an ordered batch consumer', async () => {

@@ -23,6 +23,8 @@ export interface MovePlan<Result> extends ResetPlan<Result> {
   readonly queues: readonly QueueReset[];
   /** The messages that the group gets again. */
   readonly replayed: number;
+  /** See {@link QueueReset.refetched}. */
+  readonly refetched: number;
   /** The stored messages that the group has not consumed, and no longer gets. */
   readonly skipped: number;
 }
@@ -48,6 +50,7 @@ const movePlanOf = <Result>(queues: readonly QueueReset[], apply: () => Promise<
   ...planOf(queues, apply),
   queues,
   replayed: queues.reduce((sum, { replayed }) => sum + replayed, 0),
+  refetched: queues.reduce((sum, { refetched }) => sum + refetched, 0),
   skipped: queues.reduce((sum, { skipped }) => sum + skipped, 0),
 });
 

@@ -13,6 +13,8 @@ export interface QueueReset extends QueueProgress {
   readonly resetOffset: number;
   /** The messages that the group gets again. */
   readonly replayed: number;
+  /** Further ones that a consumer has fetched, and may have processed behind a message that holds back its commits. */
+  readonly refetched: number;
   /** The stored messages that the group has not consumed, and no longer gets. */
   readonly skipped: number;
 }
@@ -80,6 +82,7 @@ export async function previewAt(
     const resetOffset = typeof to === 'number' ? await messages.offsetAt(queue, to) : fixed;
     // Expired messages are neither replayed nor skipped.
     const moved = resetOffset - Math.min(Math.max(consumerOffset, minOffset), brokerOffset);
-    return { ...queue, resetOffset, replayed: Math.max(0, -moved), skipped: Math.max(0, moved) };
+    const refetched = Math.max(0, Math.min(queue.pullOffset, brokerOffset) - Math.max(consumerOffset, resetOffset));
+    return { ...queue, resetOffset, refetched, replayed: Math.max(0, -moved), skipped: Math.max(0, moved) };
   });
 }

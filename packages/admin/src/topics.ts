@@ -109,6 +109,12 @@ export class TopicAdmin {
     return (await this.rpc.json(address, `the groups of ${topic}`, type, { topic })).groupList;
   }
 
+  /** Whether a broadcasting group has read the topic at one broker; undefined if that does not tell. @internal */
+  async isBroadcastAt(address: string, topic: string): Promise<boolean | undefined> {
+    const type = Requests.QueryTopicConsumeByWho;
+    return (await this.rpc.json(address, `the groups of ${topic}`, type, { topic, withBroadcast: true })).isBroadcast;
+  }
+
   /** The settings at one broker. @throws ClientError REQUEST_FAILED with code 17 when it does not know the topic */
   async config(address: string, topic: string): Promise<TopicConfig> {
     const request = this.rpc.json(address, `the settings of ${topic}`, Requests.GetTopicConfig, { topic, lo: true });

@@ -118,6 +118,40 @@ it.each([{}, { group: 'caches', broadcast: true }])(
 );
 
 it(
+  'refuses while a broadcasting member has pulled a message but not handled it, and while it is offline',
+  virtual.run(async () => {
+    await update('');
+    await send(7);
+    const clustering = await consume();
+    let finish = (): void => {};
+    const handled = new Promise<void>((resolve) => {
+      finish = resolve;
+    });
+    const member = new Consumer(
+      { nameServers: mq.nameServers, group: 'mirrors', topic, broadcast: true, from: 'first' },
+      () => handled,
+    );
+    await member.start();
+    await virtual.sleep(7000);
+    expect(await update('-r 4 -w 4')).toEqual(refusal('1 unread message of the group mirrors'));
+
+    finish();
+    await member.stop();
+    expect(await update('-r 4 -w 4')).toEqual(refusal('1 stored message of a broadcasting group that is offline'));
+    await clustering.stop();
+  }),
+);
+
+it(
+  'refuses if the delayed messages cannot be counted',
+  virtual.run(async () => {
+    await update('');
+    jest.spyOn(topicAdmin(), 'delayedAt').mockResolvedValue({ count: 0, isComplete: false });
+    expect(await update('-r 4 -w 4')).toEqual(refusal('an unknown number of delayed messages'));
+  }),
+);
+
+it(
   'refuses while delayed messages wait',
   virtual.run(async () => {
     await update('');

@@ -86,6 +86,7 @@ it.each([
   ['-g billing -b {broker} -q 2 -o 1', 2, 'no queue 2'],
   ['-g billing -b {broker} -q 0 -o 11', 2, '0 to 10, not 11'],
   ['-g billing -s 1769846400', 2, 'seconds'],
+  ['-g billing -s 2207-01-05', 2, 'in the future'],
   ['-g billing -s -3600000', 2, 'negative'],
   ['-g billing -b broker-z -q 0 -o 1', 3, 'no broker broker-z'],
   ['-g biling -s 0', 3, 'the group biling does not exist'],

@@ -55,3 +55,12 @@ it('the pending messages of a level that was removed wait as long as the highest
   await one.world.run(15_000);
   expect(bodies(one.messages('Orders'))).toEqual(['later']);
 });
+
+it('delayed and timer messages go to a queue that is read if their own was removed', async () => {
+  const group = await Group.start({ messageDelayLevel: '5s', fileReservedTime: '72' }, { brokers: 1 });
+  await group.createTopic('Orders', '', 4);
+  for (const delay of [{ DELAY: '1' }, { TIMER_DELAY_SEC: '5' }]) await group.send('Orders', 1, delay, { queueId: 3 });
+  await group.createTopic('Orders', '', 1);
+  await group.cluster.world.run(8000);
+  expect(group.count('Orders')).toBe(2);
+});

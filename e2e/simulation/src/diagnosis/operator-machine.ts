@@ -11,7 +11,14 @@ const WITH_LOCAL_USERS = ['users', 'hostile-tenant'];
 /** The sections of the warnings about what applications suffer. */
 const SIGNALS = ['rejected-requests', 'slow-sends', 'repeated-messages'];
 const LAG = ['group-behind', 'offsets-beyond'];
-const STALLS = ['group-stuck', 'group-disabled', 'subscriptions-differ', 'queues-unowned', 'topics-dropped'];
+const STALLS = [
+  'group-stuck',
+  'batch-stuck',
+  'group-disabled',
+  'subscriptions-differ',
+  'queues-unowned',
+  'topics-dropped',
+];
 
 /** One group withholds an ack on purpose. After a long outage, the warning of that outlasts the wait for it to end. */
 const isProvoked = ({ kind, values }: Finding): boolean =>

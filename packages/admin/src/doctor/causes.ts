@@ -36,6 +36,7 @@ const OF_CONSUMER_GROUP: readonly Kind[] = [
   'subscriptions-differ',
   'queues-unowned',
   'topics-dropped',
+  'batch-stuck',
 ];
 
 /**

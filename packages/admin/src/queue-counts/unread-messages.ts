@@ -5,6 +5,7 @@ import { mapLimited } from '../concurrency';
 import { readersOf, type FindGroup, type Reader } from '../expansion/topic-readers';
 import type { QueueProgress } from '../groups';
 import { lagOf } from '../lag';
+import { queueKey } from '../queue-waits';
 
 /** The read queues of a topic at one master, from `firstId` on. */
 export interface RemovedQueues {
@@ -40,13 +41,21 @@ export async function unreadMessagesIn(
     for (const error of [...failures, ...unreadable.values()]) throw error;
     // Lite consumers do not read through the queues of the parent topic.
     const awaitsReaders = readers.length === 0 && config.attributes?.['message.type'] !== 'LITE';
-    if (awaitsReaders) found.push(`${messages(stored, 'stored')} that no group has read`);
+    if (awaitsReaders) {
+      found.push(`${messages(stored, 'stored')} that no group has read`);
+    } else if (
+      readers.every(({ needsOffsets }) => needsOffsets) &&
+      (await admin.topics.isBroadcastAt(address, topic))
+    ) {
+      found.push(`up to ${messages(stored, 'stored')} of a broadcasting group that is offline`);
+    }
     for (const lines of await mapLimited(readers, (reader) => unreadBy(admin, reader, removed))) found.push(...lines);
   }
 
-  // A broker counts them by topic, and delivers each to the queue for which it was sent.
-  const { count } = await admin.topics.delayedAt(address, topic);
-  if (count > 0) found.push(`up to ${messages(count, 'delayed')}`);
+  // A broker counts them by topic, and RocketMQ delivers each to the queue for which it was sent.
+  const { count, isComplete } = await admin.topics.delayedAt(address, topic);
+  if (!isComplete) found.push('an unknown number of delayed messages');
+  else if (count > 0) found.push(`up to ${messages(count, 'delayed')}`);
   return found;
 }
 
@@ -58,11 +67,28 @@ async function unreadBy(
   if (attributes?.['lite.bind.topic'] === topic) return [];
   const { queues } = await groups.offsetsAt(address, groupName, topic);
   const removed = queues.filter((one) => one.queueId >= firstId && one.backlog?.isUnreadable !== true);
-  const count = removed.reduce((sum, queue) => sum + (needsOffsets ? unconsumedIn(queue) : unpulledIn(queue)), 0);
+  const unreadIn = needsOffsets ? unconsumedIn : await broadcastLagOf(groups, address, groupName, topic);
+  const count = removed.reduce((sum, queue) => sum + unreadIn(queue), 0);
   return count > 0 ? [`${messages(count, 'unread')} of the group ${groupName}`] : [];
 }
 
 const unconsumedIn = (queue: QueueProgress): number => lagOf([queue]) - (queue.backlog?.expired ?? 0);
 
-/** Broadcasting members commit nothing, so a broker knows only how far they have pulled. */
-const unpulledIn = ({ brokerOffset, pullOffset }: QueueProgress): number => Math.max(0, brokerOffset - pullOffset);
+/** Broadcasting members commit nothing, and drop what they have pulled with its queue. So each one is asked. */
+async function broadcastLagOf(
+  groups: AdminApis['groups'],
+  address: string,
+  group: string,
+  topic: string,
+): Promise<(queue: QueueProgress) => number> {
+  const connection = await groups.connectionAt(address, group);
+  const byClient = await groups.clientOffsets(address, group, topic);
+  const members = [...(connection?.connectionSet ?? [])].map(
+    ({ clientId }) => new Map(byClient[clientId]?.map((queue) => [queueKey(queue), queue.offset])),
+  );
+  return (queue) => {
+    // A member that has not reported an offset may have read nothing.
+    const lags = members.map((offsets) => queue.brokerOffset - Math.max(0, offsets.get(queueKey(queue)) ?? 0));
+    return lags.reduce((a, b) => Math.max(a, b), 0);
+  };
+}

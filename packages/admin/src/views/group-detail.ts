@@ -27,6 +27,8 @@ export interface GroupMember extends ClientConnection {
   /** The same by topic, in a form that is equal for equivalent filters. */
   readonly filters: Readonly<Record<string, string>>;
   readonly queues: readonly MessageQueue[];
+  /** Those of its queues whose handler may be running with several messages. */
+  readonly batchQueues?: readonly MessageQueue[];
   /** Why it reported nothing. */
   readonly problem: string | undefined;
 }
@@ -142,7 +144,15 @@ async function readMember(
     const info = await reach.promptly(groups.runningInfo(address, group, client.clientId, false));
     const subscriptions = info.subscriptionSet.map(({ topic, subString }) => `${topic}: ${subString}`).sort();
     const filters = Object.fromEntries(info.subscriptionSet.map((one) => [one.topic, canonicalFilter(one)]));
-    return { ...client, subscriptions, filters, queues: [...info.mqTable.keys()], problem: undefined };
+    const queues = [...info.mqTable.keys()];
+    // Our client names the queues. Java's reports only its settings.
+    const properties = (info.properties ?? {}) as Record<string, unknown>;
+    const named = new Set(String(properties['PROP_QUEUES_IN_BATCH']).split(','));
+    const takesBatches = Number(properties['consumeMessageBatchMaxSize']) > 1;
+    const batchQueues = queues.filter(
+      (one) => takesBatches || named.has(`${one.topic}@${one.brokerName}@${one.queueId}`),
+    );
+    return { ...client, subscriptions, filters, queues, batchQueues, problem: undefined };
   } catch (error) {
     return { ...client, subscriptions: [], filters: {}, queues: [], problem: textOf(error) };
   }

@@ -4,6 +4,7 @@ import { readDeliveries, type Delivery } from '../message/received';
 import type { Session } from '../session/session';
 import type { AssignedQueues } from './assigned-queues';
 import { reasonOf } from './failed-messages';
+import { keyOf } from './message-queue';
 
 const { ConsumeMessageDirectly, GetConsumerRunningInfo, GetConsumerStatusFromClient, ResetConsumerClientOffset } =
   Requests;
@@ -28,9 +29,18 @@ export function registerAdminHandlers(
 
   remoting.handle(GetConsumerRunningInfo, () => {
     const mqTable = new Map(assigned.readers.map((reader) => [reader.queue, reader.state()]));
+    // If one of these queues stalls, the message at its offset need not be the cause.
+    const inBatch = assigned.readers.filter(({ isInBatch }) => isInBatch).map(({ queue }) => keyOf(queue));
+    const batches = inBatch.length > 0 ? { PROP_QUEUES_IN_BATCH: inBatch.join(',') } : undefined;
     return GetConsumerRunningInfo.reply(
       {},
-      { properties, subscriptionSet: assigned.data.subscriptionDataSet, mqTable, mqPopTable: {}, statusTable: {} },
+      {
+        properties: { ...properties, ...batches },
+        subscriptionSet: assigned.data.subscriptionDataSet,
+        mqTable,
+        mqPopTable: {},
+        statusTable: {},
+      },
     );
   });
 

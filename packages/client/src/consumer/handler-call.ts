@@ -72,7 +72,7 @@ export class HandlerCall {
   /** @param messages at least one */
   constructor(
     private readonly settings: CallSettings,
-    private readonly messages: readonly Delivery[],
+    readonly messages: readonly Delivery[],
   ) {}
 
   get hasTimedOut(): boolean {

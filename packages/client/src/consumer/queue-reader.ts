@@ -24,7 +24,7 @@ const OVERDUE_MS = 1000;
 /** How long an aborted handler may take to return before its queue's lock is left to expire. */
 const ABORT_GRACE_MS = 1000;
 
-type RunningHandler = Pick<HandlerCall, 'abort' | 'followReset'>;
+type RunningHandler = Pick<HandlerCall, 'abort' | 'followReset'> & Partial<Pick<HandlerCall, 'messages'>>;
 
 export interface ReaderDeps {
   readonly session: Session;
@@ -78,6 +78,11 @@ export class QueueReader {
   }
 
   /** `close` waits for the matching `handlerEnded`. */
+  /** Whether a running handler has several messages. */
+  get isInBatch(): boolean {
+    return [...this.handlers].some(({ messages = [] }) => messages.length > 1);
+  }
+
   handlerStarted(handler: RunningHandler): void {
     this.handlers.add(handler);
   }

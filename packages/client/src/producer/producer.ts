@@ -99,8 +99,10 @@ export class Producer<T = unknown> extends Client {
   /**
    * Sends a half message, runs `work`, and commits or rolls back according to its result. If `work` throws, the message
    * is rolled back and the error rethrown. If the producer crashes, the broker calls `checkTransaction` on any producer
-   * of the group; see `register`. It also does so if this call rejects after `work` has returned, so do not repeat
-   * `work`. A commit also delivers a message that a check has rolled back in the meantime.
+   * of the group; see `register`. A commit also delivers a message that a check has rolled back in the meantime.
+   *
+   * If this call rejects after `work` has returned, do not repeat `work`. A check then decides, unless one has already
+   * rolled the message back. So `checkTransaction` must answer `unknown` for as long as `work` can run.
    * @throws ClientError as `send`; BAD_OPTION without `group` or `checkTransaction`, with an `orderKey`, or if `work`
    *   returns no resolution
    */

@@ -1,7 +1,8 @@
+import { codeOf, textOf } from '@batonmq/host';
 import { isCompressed } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import type { Incoming } from '@batonmq/remoting';
-import { ClientError } from '../errors';
+import { ClientError, responseCodeOf } from '../errors';
 import { readDeliveries, unreadableBodyError } from '../message/received';
 import { failureOf } from '../session/events';
 import type { Session } from '../session/session';
@@ -36,7 +37,7 @@ export class Transactions {
     });
   }
 
-  /** @throws ClientError SEND_FAILED, BAD_OPTION; the broker then checks back later */
+  /** @throws ClientError SEND_FAILED, BAD_OPTION; the broker then checks back later, unless a check has decided */
   async end(topic: string, receipt: SendReceipt, resolution: TransactionResolution): Promise<void> {
     if (resolution === 'unknown') return;
     const { messageId: msgId, offsetMessageId, queueOffset, brokerName: bname } = receipt;
@@ -47,7 +48,17 @@ export class Transactions {
       false,
     );
     // The half message has the same offsets on every replica, so the request is valid for a new master.
-    await this.sender.untilAcknowledged(topic, onBroker(bname), () => request);
+    try {
+      await this.sender.untilAcknowledged(topic, onBroker(bname), () => request);
+    } catch (error) {
+      // No check follows one that has rolled the message back, so only the application can still deliver it.
+      if (resolution !== 'commit' || codeOf(error) !== 'SEND_FAILED') throw error;
+      throw new ClientError('SEND_FAILED', `the commit of message ${msgId} is not confirmed: ${textOf(error)}`, {
+        cause: error,
+        responseCode: responseCodeOf(error),
+        hint: "the next transaction check decides; if one may have answered 'rollback' already, send the message again",
+      });
+    }
   }
 
   /** Responds on the same connection: RocketMQ 4 omits the broker name, and a replaced master needs no response. */

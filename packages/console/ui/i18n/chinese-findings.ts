@@ -319,7 +319,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'group-stuck': [
     '消费者组 {group} 在线，但在 {queues} 中已有 {seconds} 秒没有进展（成员：{members}）',
     '堆积会增长；通常是处理函数挂起或在某条消息上反复失败，或消费者无法读取该队列',
-    '{$consumerStatus}；查看该消息：{$showMessage}；跳过它（该消费者组不会再收到它）：{$skipMessage}',
+    '{$consumerStatus}；查看该消息：{$showMessage}；跳过它（该消费者组不会再收到它）：{$skipMessage}；如果下一条消息也停滞，请先重启该成员，不要继续跳过',
   ],
   'dead-letters': [
     '消费者组 {group} 有 {count} 条消息在死信队列中',
@@ -572,6 +572,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '消费者组 {group} 的成员对 {topics} 的订阅关系不一致',
     '它们可能跳过彼此的消息，或留下无人消费的队列',
     '让所有成员订阅相同的主题和过滤条件，或为每种订阅使用单独的组；{$consumerStatus} 可列出各成员',
+  ],
+  'batch-stuck': [
+    '消费者组 {group} 的处理函数尚未完成一批消息，该批消息始于 {brokerName} 上 {topic} 的队列 {queueId} 的位点 {offset}',
+    '这批消息中的任何一条都可能是原因，跳过第一条可能会丢掉正常的消息',
+    '把批大小改为 1 后重启该成员，doctor 就能指出是哪条消息；{$consumerStatus}',
   ],
   'queues-unowned': [
     '消费者组 {group} 中没有成员消费 {queues}',

@@ -96,6 +96,8 @@ export const requiredInteger = (definition: string, description: string): Flag<n
   read: (value) => parseInteger(definition, value ?? ''),
 });
 
+const DAY_MS = 86_400_000;
+
 function readTime(definition: string, value: string): number {
   const parsed = parseTime(value, Date.now());
   if ('ms' in parsed) return parsed.ms;
@@ -110,8 +112,13 @@ export const time = (definition: string, description: string): Flag<number | und
 });
 
 /** The time of an offset reset. As in RocketMQ's tool, -1 is the end of the queues. @throws ClientError BAD_OPTION */
-export const readResetTime = (definition: string, value: string): number | 'end' =>
-  value.trim() === '-1' ? 'end' : readTime(definition, value);
+export function readResetTime(definition: string, value: string): number | 'end' {
+  if (value.trim() === '-1') return 'end';
+  const ms = readTime(definition, value);
+  // A slip in the year would skip the whole backlog. A day allows for any time zone.
+  if (ms <= Date.now() + DAY_MS || ms === Number.MAX_SAFE_INTEGER) return ms;
+  throw invalidOption(definition, TIME_FORMS, value, 'it is in the future; to skip the backlog, write now or -1');
+}
 
 /** One broker, or those of a cluster. */
 export const brokerOrCluster = {

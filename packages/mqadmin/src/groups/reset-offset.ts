@@ -39,7 +39,8 @@ function planText(group: string, topic: string, to: ResetTarget, plan: MovePlan<
   const [first] = plan.queues;
   const isOne = first !== undefined && plan.queueCount === 1;
   const queues = isOne ? `queue ${first.queueId} at ${first.brokerName}` : counted(plan.queueCount, 'queue');
-  const effect = `replays ${counted(plan.replayed, 'message')} and skips ${plan.skipped}`;
+  const more = plan.refetched > 0 ? `, and may repeat up to ${plan.refetched} that consumers have already fetched` : '';
+  const effect = `replays ${counted(plan.replayed, 'message')} and skips ${plan.skipped}${more}`;
   return `reset the offsets of the group ${group} in ${topic} (${queues}) to ${targetText(to)}, which ${effect}`;
 }
 

@@ -53,8 +53,20 @@ export const QueryConsumeTimeSpan = defineRequest({
 
 export const QueryTopicConsumeByWho = defineRequest({
   code: RequestCode.QUERY_TOPIC_CONSUME_BY_WHO,
-  header: { topic: text() },
-  response: { body: jsonBody(object({ groupList: list(string) })) },
+  header: {
+    topic: text(),
+    /** BatonMQ extension: asks for `isBroadcast`. */
+    withBroadcast: optional(flag(false)),
+  },
+  response: {
+    body: jsonBody(
+      object({
+        groupList: list(string),
+        /** Whether a broadcasting group has ever read the topic. Such a group is listed only while it is online. */
+        isBroadcast: maybe(boolean),
+      }),
+    ),
+  },
   servedBy: 'broker',
   retry: 'idempotent',
   permissions: [onTopic('topic', 'Get')],

@@ -155,7 +155,11 @@ function stalled(one: GroupSnapshot): Finding[] {
     offset,
     nextOffset: offset + 1,
   };
-  return [finding('group-stuck', `progress of ${group}`, values), ...causesOfStall(one, still)];
+  const isInBatch = one.members?.some(({ batchQueues }) => batchQueues?.map(queueKey).includes(queueKey(longest)));
+  const batch = isInBatch
+    ? [finding('batch-stuck', `batch of ${group}`, { group, topic, brokerName, queueId, offset })]
+    : [];
+  return [finding('group-stuck', `progress of ${group}`, values), ...causesOfStall(one, still), ...batch];
 }
 
 function causesOfStall({ group, connection, members = [] }: GroupSnapshot, still: readonly QueueProgress[]): Finding[] {

@@ -43,7 +43,7 @@ export const CONSUMER_KINDS = {
     what: 'the group {group} is online, but has made no progress for {seconds} s in {queues} (members: {members})',
     why: 'the backlog grows; usually a handler hangs or keeps failing on one message, or the consumers cannot read the queue',
     remedy:
-      '{$consumerStatus}; the message: {$showMessage}; to skip it, so that the group never gets it: {$skipMessage}',
+      '{$consumerStatus}; the message: {$showMessage}; to skip it, so that the group never gets it: {$skipMessage}; if the next message stalls too, restart the member before you skip more',
   },
   'dead-letters': {
     severity: 'minor',
@@ -67,6 +67,13 @@ export const CONSUMER_KINDS = {
     why: "they may skip each other's messages, or leave queues unread",
     remedy:
       'give all members the same topics and filters, or use one group for each subscription; {$consumerStatus} lists them',
+  },
+  'batch-stuck': {
+    severity: 'major',
+    section: 'growing-lag',
+    what: 'a handler of the group {group} has not finished a batch that begins at offset {offset} of queue {queueId} of {topic} at {brokerName}',
+    why: 'any message of the batch can be the cause, so skipping the first may drop a healthy one',
+    remedy: 'restart that member with a batch size of 1, so that doctor can name the message; {$consumerStatus}',
   },
   'queues-unowned': {
     severity: 'major',

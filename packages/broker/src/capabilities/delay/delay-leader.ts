@@ -10,7 +10,12 @@ import {
   type StoredMessage,
 } from '@batonmq/message';
 import { contentOf } from '../../core/records/content-of';
-import { isForDeletedTopic, withoutDeletedLmqs, type TopicDeletions } from '../../core/records/destination';
+import {
+  inReadQueue,
+  isForDeletedTopic,
+  withoutDeletedLmqs,
+  type TopicDeletions,
+} from '../../core/records/destination';
 import { Countdown } from '../../state/countdown';
 import { readQueue } from '../../state/log-reader';
 import type { Leader, LeaderLog, Now } from '../../state/state-machine';
@@ -118,7 +123,7 @@ export class DelayLeader implements Leader<DelayOffsets> {
       // Keep DELAY, REAL_TOPIC and REAL_QID: consumers can read the delay level (broker.md 12.2).
       properties: withoutRenamedProperty(withoutDeletedLmqs(topics, message).properties, CLOCK_AT_PUT),
     };
-    const outcome = this.log.put(copy);
+    const outcome = this.log.put(inReadQueue(topics, copy));
     if (outcome === 'illegal') {
       host.log.error({ topic, queueOffset: message.queueOffset }, 'dropping illegal delayed message');
     }

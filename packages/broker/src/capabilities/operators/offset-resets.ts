@@ -10,6 +10,7 @@ import {
   type Response,
 } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
+import { BlockedMembers } from './blocked-members';
 
 /** The offset of each can take a binary search by time, whose loads depend on one another. */
 const QUEUES_AT_ONCE = 32;
@@ -20,6 +21,8 @@ const QUEUES_AT_ONCE = 32;
  * @source useServerSideResetOffset
  */
 export class OffsetResets {
+  private readonly blocked: BlockedMembers;
+
   constructor(
     private readonly core: Pick<
       BrokerCore,
@@ -35,7 +38,9 @@ export class OffsetResets {
       | 'limits'
       | 'budgets'
     >,
-  ) {}
+  ) {
+    this.blocked = new BlockedMembers(core);
+  }
 
   /** INVOKE_BROKER_TO_RESET_OFFSET (222) */
   readonly reset = (incoming: Incoming<typeof Requests.InvokeBrokerToResetOffset>): Promise<Response> =>
@@ -106,7 +111,10 @@ export class OffsetResets {
       return undefined;
     }
     if (isPull) return () => this.deliver(topic, consumerGroup, queueId);
-    return () => ({ code: ResponseCode.SUCCESS, remark: 'offset reset in progress; commit ignored' });
+    return (_request, peer) => {
+      this.blocked.committed(peer, topic, consumerGroup, queueId);
+      return { code: ResponseCode.SUCCESS, remark: 'offset reset in progress; commit ignored' };
+    };
   };
 
   private deliver(topic: string, consumerGroup: string, queueId: number): Response {

@@ -1,7 +1,12 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
 import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
-import { isForDeletedTopic, withoutDeletedLmqs, type TopicDeletions } from '../../core/records/destination';
+import {
+  inReadQueue,
+  isForDeletedTopic,
+  withoutDeletedLmqs,
+  type TopicDeletions,
+} from '../../core/records/destination';
 import type { LeaderLog, PutOutcome } from '../../state/state-machine';
 import { isDelivered } from './delivered-copies';
 import { slotTime } from './files/slot-assignment';
@@ -128,8 +133,8 @@ export class TimerOutput implements SlotPorts {
     const message = withoutDeletedLmqs(topics, stored);
     const copy = copyOf(message, roll, enqueueMs, this.log.now().wallMs);
     if (this.mayHaveJavaCopy(message) && isDelivered(store, message, copy.topic, roll)) return 'stored';
-    let outcome = this.log.put(copy);
-    if (outcome === 'illegal') outcome = this.log.put(bareCopyOf(message, roll));
+    let outcome = this.log.put(inReadQueue(topics, copy));
+    if (outcome === 'illegal') outcome = this.log.put(inReadQueue(topics, bareCopyOf(message, roll)));
     if (outcome === 'stored') counts[roll ? 'rolled' : 'delivered']++;
     return outcome;
   }

@@ -20,7 +20,7 @@ import { OutcomeSearch } from './outcome-search';
 import type { TransactionCounts } from './transaction-metrics';
 import type { TransactionLeader } from './transaction-leader';
 import type { TransactionService } from './transaction-service';
-import { isForDeletedTopic, withoutDeletedLmqs } from '../../core/records/destination';
+import { inReadQueue, isForDeletedTopic, withoutDeletedLmqs } from '../../core/records/destination';
 
 type End = HeaderOf<typeof Requests.EndTransaction.header>;
 
@@ -243,12 +243,8 @@ export class EndTransaction {
     return this.whenSafe(end, message);
   }
 
-  /** The queue that the sender chose may have been removed during the transaction, and would hide the message. */
   private placeReal(half: StoredMessage): MessageInput | Response {
-    const real = toReal(half);
-    const readQueues = this.deps.topics.get(real.topic)?.readQueueNums ?? 0;
-    const isHidden = readQueues > 0 && real.queueId >= readQueues;
-    return this.deps.putHooks.place(isHidden ? { ...real, queueId: real.queueId % readQueues } : real);
+    return this.deps.putHooks.place(inReadQueue(this.deps.topics, toReal(half)));
   }
 
   private whenSafe(end: number, message: StoredMessage): Promise<Response> {

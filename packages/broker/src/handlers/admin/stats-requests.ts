@@ -4,6 +4,7 @@ import type { OwnTrend } from '../../core/symptoms/consumer-waits';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { isMarkGroup } from '../../core/space/mark-groups';
+import { isBroadcastTopic } from '../../core/space/reader-marks';
 import { Backlogs } from '../../core/offsets/backlogs';
 
 export type StatsRequestDeps = Pick<
@@ -166,7 +167,7 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
     reply({}, { group, subscriptionData: clients.consumerGroup(group)?.subscriptions.get(topic), topic }),
   );
 
-  router.handle(Requests.QueryTopicConsumeByWho, ({ header: { topic }, reply }) => {
+  router.handle(Requests.QueryTopicConsumeByWho, ({ header: { topic, withBroadcast }, reply }) => {
     const online = [...clients.consumerGroups()]
       .filter((state) => state.subscriptions.has(topic))
       .map((state) => state.group);
@@ -175,7 +176,8 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
       popSubscriptions.reportedTopics(group).includes(topic),
     );
     const committed = offsets.groupsOf(topic).filter((group) => !isMarkGroup(group));
-    return reply({}, { groupList: [...new Set([...online, ...proxied, ...committed])] });
+    const groupList = [...new Set([...online, ...proxied, ...committed])];
+    return reply({}, withBroadcast ? { groupList, isBroadcast: isBroadcastTopic(deps, topic) } : { groupList });
   });
 
   router.handle(Requests.QueryTopicsByConsumer, ({ header: { group }, reply }) => {

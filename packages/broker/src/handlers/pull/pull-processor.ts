@@ -78,6 +78,7 @@ export class PullProcessor {
     deps.store.onArrival((topic, queueId, maxOffset, tagsCode) =>
       this.suspended.arrived(topic, queueId, maxOffset, tagsCode),
     );
+    deps.offsets.onReset(({ topic, queueId }) => this.suspended.wakeQueue(topic, queueId));
   }
 
   readonly handle = (incoming: Incoming<typeof Requests.PullMessage>) => {
@@ -114,6 +115,15 @@ export class PullProcessor {
     const filter = filterOf(deps, pull, group);
     if (this.restarts.take(peer, pull.topic, pull.consumerGroup, pull.queueId) && pull.queueOffset > 0) {
       return fromStart(deps.queues.maxOffsetInQueue(pull.topic, pull.queueId));
+    }
+
+    // Only a new pull is told of a reset. One that has waited would first deliver messages from the old offset.
+    if (
+      stage !== 'new' &&
+      deps.role.isMaster &&
+      deps.offsetChanges.isPending(pull.topic, pull.consumerGroup, pull.queueId)
+    ) {
+      return againFrom(pull.queueOffset, 'the consumer offset was reset');
     }
 
     if (stage === 'new') {

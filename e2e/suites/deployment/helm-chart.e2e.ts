@@ -1,4 +1,5 @@
-import { readFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseProperties } from '@batonmq/config';
 import { parse } from 'yaml';
@@ -342,6 +343,34 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     const all = await renderChart({ networkPolicy: { clients: [], monitoring: [], trusted } });
     const ports: unknown = expect.arrayContaining([{ port: 9877 }, { port: 10912 }]);
     expect(find(all, 'NetworkPolicy', 'ingress').spec).toMatchObject({ ingress: [{}, { from: trusted, ports }] });
+  });
+
+  it('writes each key once if the existing Secret overrides it', async () => {
+    const properties = { fileReservedTime: 1, deleteWhen: '05', aclEnable: true, brokerPermission: 4 };
+    const all = await renderChart({ existingSecret: 'own', brokers: { properties } });
+    const root = mkdtempSync(join(tmpdir(), 'chart-'));
+    try {
+      for (const name of ['conf', 'conf-secret']) mkdirSync(join(root, name));
+      writeFileSync(join(root, 'conf/server.conf'), find(all, 'Secret', 'broker-a').stringData!['server.conf']!);
+      writeFileSync(join(root, 'conf-secret/a.conf'), '#deleteWhen=06\nbrokerPermissionX=2\nfileReservedTime=5');
+      writeFileSync(join(root, 'conf-secret/b.conf'), '\uFEFFaclEnable : false\r\n');
+      const [script = ''] =
+        /set -e;.*?(?=; exec )/.exec(
+          podsIn([find(all, 'StatefulSet', 'broker-a')])[0]!.containers[0]!.command!.join(' '),
+        ) ?? [];
+      const inRoot = script.replace(/\/dev\/shm\/conf|(?<=[ <])\/conf/g, (path) => root + path);
+      await mustRun('sh', ['-c', `${inRoot}; chmod -R u+w ${root}`], { limitMs: 30_000 });
+
+      const merged = readFileSync(join(root, 'dev/shm/conf/server.conf'), 'utf8');
+      expect(merged.match(/fileReservedTime|aclEnable/g)).toHaveLength(2);
+      expect(Object.fromEntries(parseProperties(merged))).toMatchObject({
+        ...keysOf(all, 'broker-a'),
+        fileReservedTime: '5',
+        aclEnable: 'false',
+      });
+    } finally {
+      rmSync(root, { recursive: true });
+    }
   });
 
   it('admits no client if the list of clients is empty', async () => {

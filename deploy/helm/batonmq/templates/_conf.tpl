@@ -54,11 +54,13 @@ stringData:
 The command of a server: (list part "mqbroker" "--property ..."). The existing Secret is appended in /dev/shm, which is
 memory that every pod has. An emptyDir would make `kubectl drain` refuse the node. The copy is read-only like its
 sources, so that a server reports that a restart undoes an update. It survives a restart of the container.
+The chart's lines for the keys of the Secret are left out, because a server reports a key that has two values.
 */}}
 {{- define "batonmq.command" -}}
 {{- $script := printf "exec %s -c /conf/server.conf %s" (index . 1) (index . 2) -}}
 {{- if include "batonmq.existingSecret" (index . 0) -}}
-{{- $append := `set -e; (umask 077; mkdir -p /dev/shm/conf; chmod -R u+w /dev/shm/conf; for file in /conf/server.conf /conf-secret/*; do cat "$file"; echo; done >/dev/shm/conf/server.conf; chmod -R a-w /dev/shm/conf)` -}}
+{{- $own := `while IFS= read -r line; do found=0; LC_ALL=C sed -n "/^[^#!/;[:alnum:]]*${line%%=*}[^[:alnum:]._-]/q9" /conf-secret/* || found=$?; [ $found = 9 ] || printf '%s\n' "$line"; done </conf/server.conf` -}}
+{{- $append := printf `set -e; (umask 077; mkdir -p /dev/shm/conf; chmod -R u+w /dev/shm/conf; { %s; for file in /conf-secret/*; do cat "$file"; echo; done; } >/dev/shm/conf/server.conf; chmod -R a-w /dev/shm/conf)` $own -}}
 {{- $script = printf "%s; exec %s -c /dev/shm/conf/server.conf %s" $append (index . 1) (index . 2) -}}
 {{- end -}}
 command: [sh, -c, {{ trim $script | quote }}]

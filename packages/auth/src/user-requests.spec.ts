@@ -59,6 +59,14 @@ describe('requests 3001 to 3010', () => {
     expect(JSON.stringify(invoke(RequestCode.AUTH_GET_ACL, { subject }))).not.toContain(resource);
   });
 
+  it('refuse a Deny of actions that no request needs on a cluster', () => {
+    const directory = new Directory();
+    directory.createUser('rocket', { password: 'secret' });
+    const acl = { policies: [{ entries: [{ resource: 'Cluster:a', actions: ['Pub', 'Sub'], decision: 'Deny' }] }] };
+    const response = responsesOf(directory)(RequestCode.AUTH_CREATE_ACL, { subject: 'User:rocket' }, acl);
+    expect(response).toMatch(/^29 .*can never match with these actions/);
+  });
+
   it('manage policies', () => {
     const directory = new Directory();
     const invoke = responsesOf(directory);

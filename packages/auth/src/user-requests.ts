@@ -17,7 +17,7 @@ const done: Response = { code: ResponseCode.SUCCESS };
  * Creates the handlers for requests 3001 to 3010, which mqadmin's user and ACL commands send. An AuthError becomes an
  * INVALID_PARAMETER or NO_PERMISSION response.
  * @param isSuper whether a Super user signed the request; only then are passwords returned
- * @param namesOf the broker's topics and groups, for policies on names that cannot be created any more
+ * @param namesOf the broker's cluster, topics and groups, for policies on names that cannot be created any more
  * @returns handlers by request code
  * @source AdminBrokerProcessor, UserInfo, AclInfo
  */
@@ -29,8 +29,11 @@ export function userRequests(
   // Not in `readPolicies`, which also reads the stored ones.
   const newPolicies = (json: unknown): Policies => {
     const policies = readPolicies(json);
-    for (const { resource, allow } of [...policies.Custom, ...policies.Default]) {
-      const problem = whyNeverMatches({ resource: resourceKey(resource), decision: allow ? 'Allow' : 'Deny' }, namesOf);
+    for (const { resource, actions, allow } of [...policies.Custom, ...policies.Default]) {
+      const problem = whyNeverMatches(
+        { resource: resourceKey(resource), actions, decision: allow ? 'Allow' : 'Deny' },
+        namesOf,
+      );
       if (problem !== undefined) throw new AuthError('BAD_POLICY', problem);
     }
     return policies;

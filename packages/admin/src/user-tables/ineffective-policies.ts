@@ -1,7 +1,7 @@
 import { whyNeverMatches, type AclInfo } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
 
-type Apis = Pick<AdminApis, 'topics' | 'groups'>;
+type Apis = Pick<AdminApis, 'brokers' | 'topics' | 'groups'>;
 type Holder = Pick<AclInfo, 'policies'>;
 type Entry = AclInfo['policies'][number]['entries'][number];
 
@@ -9,7 +9,7 @@ const entriesIn = ({ policies }: Holder): Entry[] => policies.flatMap(({ entries
 
 /** Finds the entries that no request at this broker can match, with the reason. */
 export async function findIneffectiveEntries(
-  { topics, groups }: Apis,
+  { brokers, topics, groups }: Apis,
   address: string,
   holders: readonly Holder[],
 ): Promise<Map<Entry, string>> {
@@ -18,6 +18,7 @@ export async function findIneffectiveEntries(
   if (suspects.length === 0) return found;
 
   const names = {
+    cluster: [(await brokers.config(address)).get('brokerClusterName') ?? ''],
     topic: (await topics.configs(address)).map(({ topicName }) => topicName),
     group: (await groups.configs(address)).map(({ groupName }) => groupName),
   };

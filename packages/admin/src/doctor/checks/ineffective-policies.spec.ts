@@ -1,12 +1,13 @@
 import { findIneffectivePolicies, ineffectivePolicies } from './ineffective-policies';
 
 it('names the stored policies that can never match, once for all masters', async () => {
-  const entries = ['Topic:orders', 'Topic:a;Topic:b', 'Group:old.group'].map((resource) => ({
+  const entries = ['Topic:orders', 'Topic:a;Topic:b', 'Group:old.group', 'Cluster:old;cluster'].map((resource) => ({
     resource,
     decision: 'Deny',
   }));
   const admin = {
     access: { acls: async () => [{ subject: 'User:shop', policies: [{ entries }] }] },
+    brokers: { config: async () => new Map([['brokerClusterName', 'old;cluster']]) },
     topics: { configs: async () => [] },
     groups: { configs: async () => [{ groupName: 'old.group' }] },
   };

@@ -61,6 +61,7 @@ export class Broker implements Lifecycle {
   private readonly ackSettings: AckSettings;
   private readonly roleEvents: RoleEvents;
   private readonly localPeers = new Set<Peer>();
+  private readonly updatedKeys = new Set<string>();
   private readonly rebuildListeners: (() => void)[] = [];
 
   /**
@@ -204,6 +205,7 @@ export class Broker implements Lifecycle {
       catalog: catalogOf(capabilities),
       extraKeys: keysOf(capabilities),
       checkNextStart: (next: BrokerSettings) => checkNextStart(next, config, capabilities, host.files),
+      updatedKeys: this.updatedKeys,
       hooks: this.options,
     };
     const core = buildCore(host, options, expiredLog);

@@ -197,7 +197,7 @@ function compose(
       },
     },
     updatedKeys: () => {
-      const updated = LIVE_ADDRESS_KEYS.filter((key) => broker.config[key] !== config[key]);
+      const updated = LIVE_ADDRESS_KEYS.filter((key) => broker.core.updatedKeys.has(key));
       return new Map(updated.map((key) => [key, broker.config[key] ?? '']));
     },
     ready: () => [

@@ -23,6 +23,7 @@ export interface FoundationOptions {
   readonly catalog: RequestCatalog;
   readonly extraKeys: readonly AnySchema[];
   readonly checkNextStart: Foundation['checkNextStart'];
+  readonly updatedKeys: Set<string>;
   readonly hooks: MessageHooks;
 }
 
@@ -36,6 +37,8 @@ export interface Foundation {
   readonly extraKeys: readonly AnySchema[];
   /** Throws what a start with these settings would throw. */
   readonly checkNextStart: (next: BrokerSettings) => void;
+  /** The keys that live updates have set, even to the value that they had. */
+  readonly updatedKeys: Set<string>;
   /** Returns a live view of a capability's keys, with defaults for those not configured. */
   settings<T>(keys: ConfigSchema<T>): Readonly<T>;
   readonly role: BrokerRole;
@@ -57,7 +60,7 @@ export interface Foundation {
 }
 
 export function buildFoundation(given: Host, options: FoundationOptions): Foundation {
-  const { ackSettings, catalog, extraKeys, checkNextStart, hooks } = options;
+  const { ackSettings, catalog, extraKeys, checkNextStart, updatedKeys, hooks } = options;
   const config = { ...options.config, ...ackSettings.effective };
   const files = config.enableControllerMode ? maskBadSectors(given.files, given.log) : given.files;
   const host = { ...given, files };
@@ -73,6 +76,7 @@ export function buildFoundation(given: Host, options: FoundationOptions): Founda
     ackSettings,
     extraKeys,
     checkNextStart,
+    updatedKeys,
     settings: (keys) => addDefaults(config, defaultsOf(keys, host.machine)),
     role: new BrokerRole(),
     catalog,

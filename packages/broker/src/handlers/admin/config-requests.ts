@@ -18,6 +18,7 @@ export type ConfigRequestDeps = Pick<
   | 'requests'
   | 'extraKeys'
   | 'checkNextStart'
+  | 'updatedKeys'
   | 'config'
   | 'ackSettings'
   | 'topics'
@@ -49,6 +50,7 @@ export function routeConfigRequests(deps: ConfigRequestDeps): void {
   requests.handle(Requests.UpdateBrokerConfig, async ({ body }) => {
     if (body === '') return { code: ResponseCode.SUCCESS, header: version() };
     const { changed, remark } = await update(live, body);
+    for (const key of changed) deps.updatedKeys.add(key);
     deps.store.reconfigure(config);
     if (changed.includes('namesrvAddr')) registration.setNameServers(config.namesrvAddr ?? '');
     if (ADDRESS_KEYS.some((key) => changed.includes(key))) registration.registerAnew();

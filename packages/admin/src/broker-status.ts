@@ -45,6 +45,8 @@ export interface BrokerOverview extends BrokerLocation {
   readonly status: ReadonlyMap<string, string> | undefined;
   /** Whether `status` is missing because the broker has denied the request. */
   readonly isDenied: boolean;
+  /** Why `status` is missing. */
+  readonly reason?: string;
   readonly summary: BrokerSummary;
 }
 

@@ -1,5 +1,5 @@
 import { ClientError } from '@batonmq/cluster-client';
-import type { DiagnosticsReport } from '@batonmq/host';
+import { textOf, type DiagnosticsReport } from '@batonmq/host';
 import {
   Requests,
   readDiagnostics,
@@ -53,7 +53,13 @@ export class BrokerAdmin {
         const status = await this.status(location.address);
         return { ...location, status, isDenied: false, summary: summarize(status) };
       } catch (error) {
-        return { ...location, status: undefined, isDenied: isDenied(error), summary: summarize(undefined) };
+        return {
+          ...location,
+          status: undefined,
+          isDenied: isDenied(error),
+          reason: textOf(error),
+          summary: summarize(undefined),
+        };
       }
     });
   }

@@ -188,7 +188,8 @@ describe('with access control', () => {
     [`deleteAcl -c DefaultCluster -s gone ${ADMIN}`, 1, /invalid subject/],
     ['deleteTopic -c DefaultCluster -t gone', 1, /not signed/],
     ['deleteAcl -c DefaultCluster -s User:gone', 1, /not signed/],
-    ['clusterList', 1, /DENIED|not signed/],
+    ['clusterList', 1, /not signed/],
+    ['clusterList', 1, /DENIED( +-)+$/m],
     ['isDrained -b {broker}', 1, /not signed/],
   ])('%s exits with %i', exitsAsExpected);
 });

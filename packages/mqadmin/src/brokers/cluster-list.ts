@@ -10,8 +10,14 @@ const hoursSince = (ms: number | undefined): string =>
 
 const markOf = ({ isDenied }: BrokerOverview): string => (isDenied ? 'DENIED' : 'UNREACHABLE');
 
+/** A broker that has not answered gets no zeros. */
+const ifKnown =
+  (cell: (summary: BrokerOverview['summary']) => string | number) =>
+  ({ status, summary }: BrokerOverview): string | number | undefined =>
+    status === undefined ? undefined : cell(summary);
+
 function jsonOf(row: BrokerOverview): object {
-  const { summary: _summary, isDenied: _isDenied, ...fields } = row;
+  const { summary: _summary, isDenied: _isDenied, reason: _reason, ...fields } = row;
   return row.status === undefined ? { ...fields, problem: markOf(row) } : fields;
 }
 
@@ -24,6 +30,9 @@ export const clusterList = subcommand({
   },
   async run(context, { more, cluster }): Promise<View> {
     const rows = await emptyWithoutBrokers(context, cluster, context.admin.brokers.overview({ cluster }));
+    for (const { address, isDenied, reason } of rows) {
+      if (isDenied) context.printNote(`${address}: ${reason}`);
+    }
     const view = more ? totals(rows) : overview(rows);
     return {
       lines: view.lines,
@@ -40,13 +49,13 @@ const overview = (rows: readonly BrokerOverview[]): View =>
     '#BID': ({ brokerId }) => brokerId,
     '#Addr': ({ address }) => address,
     '#Version': (row) => row.summary.version ?? markOf(row),
-    '#InTPS(LOAD)': ({ summary }) => load(summary.incoming),
-    '#OutTPS(LOAD)': ({ summary }) => load(summary.outgoing),
-    '#Timer(Progress)': ({ summary }) => `${summary.timerLagSeconds}-${summary.pendingTimers}`,
+    '#InTPS(LOAD)': ifKnown((summary) => load(summary.incoming)),
+    '#OutTPS(LOAD)': ifKnown((summary) => load(summary.outgoing)),
+    '#Timer(Progress)': ifKnown((summary) => `${summary.timerLagSeconds}-${summary.pendingTimers}`),
     '#PCWait(ms)': ({ summary }) => summary.pageCacheWaitMs,
     '#Hour': ({ summary }) => hoursSince(summary.oldestMessageMs),
     '#SPACE': ({ summary }) => summary.diskRatio?.toFixed(4),
-    '#ACTIVATED': ({ summary }) => String(summary.isActive),
+    '#ACTIVATED': ifKnown((summary) => String(summary.isActive)),
   });
 
 const totals = (rows: readonly BrokerOverview[]): View =>
@@ -55,7 +64,7 @@ const totals = (rows: readonly BrokerOverview[]): View =>
     '#Broker Name': ({ brokerName }) => brokerName,
     '#BID': ({ brokerId }) => brokerId,
     '#InTotalYest': (row) => (row.status === undefined ? markOf(row) : row.summary.incoming.yesterday),
-    '#OutTotalYest': ({ summary }) => summary.outgoing.yesterday,
-    '#InTotalToday': ({ summary }) => summary.incoming.today,
-    '#OutTotalToday': ({ summary }) => summary.outgoing.today,
+    '#OutTotalYest': ifKnown((summary) => summary.outgoing.yesterday),
+    '#InTotalToday': ifKnown((summary) => summary.incoming.today),
+    '#OutTotalToday': ifKnown((summary) => summary.outgoing.today),
   });

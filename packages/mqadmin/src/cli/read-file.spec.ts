@@ -24,3 +24,11 @@ it('reports an unknown key once', () => {
 it('refuses a misspelt key, whose setting would get its default', () => {
   expect(() => read('[{"topicName":"a","WriteQueueNums":4}]')).toThrow('did you mean writeQueueNums?');
 });
+
+it.each(['null', '"n/a"', '""', '1.5'])('refuses the queue count %s', (count) => {
+  expect(() => read(`[{"topicName":"a","readQueueNums":${count}}]`)).toThrow(`expected an integer, found ${count}`);
+});
+
+it('accepts a queue count in quotes', () => {
+  expect(read('[{"topicName":"a","readQueueNums":"4","writeQueueNums":4}]').topics).toHaveLength(1);
+});

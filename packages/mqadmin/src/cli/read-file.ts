@@ -39,7 +39,23 @@ export function readList<T>({ printNote }: Pick<Context, 'printNote'>, file: str
     if (nearest !== undefined) throw new ClientError('BAD_OPTION', problem, { hint: `did you mean ${nearest}?` });
     printNote(`${problem} is ignored`);
   }
+  for (const item of items) checkCounts(item as Record<string, unknown>, name, file);
   return items as T[];
+}
+
+/** A broker would replace `null` by its default, and the checks of queue counts would compute with other text. */
+function checkCounts(item: Readonly<Record<string, unknown>>, name: string, file: string): void {
+  for (const key of ['readQueueNums', 'writeQueueNums', 'perm']) {
+    const found = JSON.stringify(item[key]);
+    if (!(key in item) || /^"?-?\d+"?$/.test(found)) continue;
+    throw new ClientError(
+      'BAD_OPTION',
+      `${file}: ${key} of ${String(item[name])}: expected an integer, found ${found}`,
+      {
+        hint: 'write a number, or leave the key out',
+      },
+    );
+  }
 }
 
 function parseJson(text: string, file: string): unknown {

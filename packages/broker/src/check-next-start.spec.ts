@@ -14,6 +14,15 @@ it.each([
   [{ aclEnable: true, rocketmqHome: '/opt' }, 'every client would be rejected'],
   [{ haTrustedAddresses: 'everyone' }, 'not an address'],
   [{ metricsExporterType: 'OTLP_GRPC' }, 'needs metricsGrpcExporterTarget'],
+  [{ metricsExporterType: 'OTLP_GRPC', metricsGrpcExporterTarget: 'collector:4317x' }, 'not a URL'],
+  [
+    {
+      metricsExporterType: 'OTLP_GRPC',
+      metricsGrpcExporterTarget: 'c:4317',
+      metricsGrpcExporterHeader: 'a:b,Bad Name:x',
+    },
+    'header 2',
+  ],
   [{ mappedFileSizeCommitLog: 1 << 20 }, 'the files of this store'],
 ])('refuses the update %j', (update, message) => expect(check(update)).toThrow(message));
 

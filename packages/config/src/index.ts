@@ -5,7 +5,8 @@ export { invalidTextError, isValidText, readPem, readTextFile, readValidText } f
 export { fullWidthHint } from './full-width';
 export { rejectMisreadPaths, type DataPaths } from './misread-paths';
 export { brokerDataPaths, controllerDataPaths, nameServerDataPaths } from './data-paths';
-export { checkControllerKeys, checkMetricsKeys } from './start-checks';
+export { checkControllerKeys, checkMetricsKeys, collectorUrl } from './start-checks';
+export { readPairs } from './pairs';
 export { asDelayLevels } from './list-keys';
 export { readEnvironment, type EnvironmentSettings } from './java-options';
 export {

@@ -2,14 +2,15 @@ import { BatonError, codeOf, HostError, textOf, type Host } from '@batonmq/host'
 import { SyncQueue, type SyncSteps } from '@batonmq/host/internals';
 import { ConfigError } from './config-error';
 import { type KeySpec } from './key-spec';
+import { listenersOf, rejectForeignHosts, rejectSharedPorts, type Listener } from './listeners';
 import { readConfigText } from './load-config-file';
 import { nearestKey } from './nearest-key';
 import { formatProperties, parseProperties } from './properties';
-import { readValue } from './read-config';
+import { readConfig, readValue } from './read-config';
 import { decodeText } from './read-text';
 import { replaceProperties } from './replace-properties';
 import { liveKeys, type AnySchema } from './schema';
-import { accessConfig, networkConfig } from './schemas';
+import { accessConfig, monitoringConfig, networkConfig } from './schemas';
 import { updatingFile } from './update-file';
 
 /** Options of {@link LiveConfig}. */
@@ -80,7 +81,7 @@ export class LiveConfig<T extends object> {
   private readonly saved: Record<string, unknown> = {};
 
   constructor(
-    private readonly host: Pick<Host, 'files' | 'log'>,
+    private readonly host: Pick<Host, 'files' | 'log'> & Partial<Pick<Host, 'machine'>>,
     private readonly options: LiveConfigOptions<T>,
   ) {
     this.keys = Object.assign({}, ...[...options.schemas].reverse().map(({ keys }) => keys)) as typeof this.keys;
@@ -224,11 +225,26 @@ export class LiveConfig<T extends object> {
         networkConfig,
       ]);
       checkStart?.({ ...this.options.values, ...this.saved, ...update }, map);
+
+      const listeners = this.listenersWith(map, update);
+      rejectSharedPorts(listeners);
+      // The addresses in use have worked, even if no interface has them.
+      const inUse = this.listenersWith(map, {}).map(({ host }) => host);
+      rejectForeignHosts(
+        listeners.filter(({ host }) => !inUse.includes(host)),
+        this.host.machine,
+      );
       return undefined;
     } catch (error) {
       if (error instanceof BatonError) return error;
       throw error;
     }
+  }
+
+  private listenersWith(file: ReadonlyMap<string, string>, update: object): Listener[] {
+    const monitoring = new Map([...file].filter(([key]) => Object.hasOwn(monitoringConfig.keys, key)));
+    const { values } = readConfig(monitoringConfig, monitoring, 'the file');
+    return listenersOf({ ...values, ...this.options.values, ...this.saved, ...update });
   }
 
   /** @throws ConfigError CONFIG_UNWRITABLE if a key needs the file */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { loadConfigFile, loadConfigLines, type ConfigFormat } from './load-config-file';
-import { brokerConfig, networkConfig } from './schemas';
+import { brokerConfig, networkConfig, remotingServerConfig } from './schemas';
 
 describe('loadConfigFile', () => {
   const { files } = nodeHost(silentLog);
@@ -14,7 +14,7 @@ describe('loadConfigFile', () => {
   const GBK = '\xcf\xfb\xcf\xa2';
   const load = (content: string | Buffer, format?: ConfigFormat) => {
     writeFileSync(path, content);
-    return loadConfigLines(files, path, [brokerConfig, networkConfig], format);
+    return loadConfigLines(files, path, [brokerConfig, networkConfig, remotingServerConfig], format);
   };
 
   it.each([
@@ -81,6 +81,18 @@ describe('loadConfigFile', () => {
       ['after a literal \\n', `brokerName=a\\n${ON}\\naclEnable=false`, 'the value of brokerName'],
       ['turned into an escape', 'storePathRootDir=/a\\tls.server.mode=enforcing', 'tls.server.mode'],
       ['swallowed, and off in another line', `authenticationEnabled=false\nbrokerName=a${ON}`, 'line 2'],
+      ['appended to a disabled path', `#storePathRootDir=/data/store/${ON}`, 'line 1'],
+      ['appended to a disabled key', `#brokerIP1=${ON}`, 'line 1'],
+      ['appended to an unknown key', `owner=/a/${ON}`, 'line 1'],
+      ['appended with a colon', 'brokerName=aauthenticationEnabled:true', 'the value of brokerName'],
+      ['appended with tabs', 'brokerName=aauthenticationEnabled\t=\ttrue', 'the value of brokerName'],
+      ['appended with a space', 'brokerName=aauthenticationEnabled true', 'the value of brokerName'],
+      ['after a backslash, with a colon', 'brokerName=a\\\nauthenticationEnabled:true', 'the value of brokerName'],
+      ['after a backslash, with a space', 'brokerName=\\\nauthenticationEnabled true', 'the value of brokerName'],
+      ['appended under another name', 'brokerName=aenableACL=true', 'enableACL'],
+      ['an emptied authority', 'tls.client.trustCertPath=/ca\ntls.client.trustCertPath=', 'lines 1 and 2'],
+      ['a swallowed interface', 'brokerName=abindAddress=127.0.0.1', 'bindAddress'],
+      ['an emptied interface', 'bindAddress=127.0.0.1\nbindAddress=', 'lines 1 and 2'],
       ['an authority', 'brokerName=atls.client.trustCertPath=/ca.crt', 'tls.client.trustCertPath'],
     ])('refuses a security setting that is %s', (_how, text, message) => {
       expect(() => load(text)).toThrow(
@@ -98,19 +110,42 @@ describe('loadConfigFile', () => {
       ['brokerName=aflushDiskType=SYNC_FLUSH', /line 1: flushDiskType has become part of the value of brokerName/],
       [`authenticationEnabled=false\n${ON}`, /lines 1 and 2/],
       [`brokerName=a${ON}\n${ON}`, /line 1: authenticationEnabled/],
+      ['bindAddress=127.0.0.1\nbindAddress=0.0.0.0', /lines 1 and 2/],
+      ['brokerName=abindAddress=0.0.0.0', /line 1: bindAddress/],
+      ['brokerName=aflushDiskType:SYNC_FLUSH', /line 1: flushDiskType/],
+      ['#刷盘方式flushDiskType=ASYNC_FLUSH', /line 1: flushDiskType is at the end of a comment/],
       ['tls.server.keyPassword=first\ntls.server.keyPassword=second', /^(?!.*(first|second)).*lines 1 and 2/],
     ])('warns of %j', (text, message) => {
       expect(load(text).lost.map((one) => one.message)).toEqual([expect.stringMatching(message)]);
     });
 
     it.each([
+      '#开启权限控制',
+      '# End of the settings.',
+      '#########',
+      '# (see wiki)',
+      '# the end ',
+      '// set ',
+      'brokerName=a # or ',
+    ])('warns of a switch after %j, which may be a comment on purpose', (comment) => {
+      expect(load(comment + ON).lost.map((one) => one.message)).toEqual([
+        expect.stringMatching(/line 1: authenticationEnabled is at the end of a comment/),
+      ]);
+    });
+
+    it.each([
       `${ON}\nauthenticationEnabled=TRUE`,
       `#${ON}`,
       `# set ${ON} later`,
-      `#开启${ON}`,
-      `// set ${ON}`,
+      `# ${ON}`,
+      `##${ON}`,
+      `// ${ON}`,
+      `# 设置${ON}开启认证`,
+      `#开启${ON}\n${ON}`,
+      '# enableACL=true',
+      '# or use flushDiskType=ASYNC_FLUSH',
+      'metricsLabel=brokerName:a,zoneName:b',
       '# -Dtls.enable=true',
-      `brokerName=a # or ${ON}`,
     ])('finds nothing in %j', (text) => expect(load(text).lost).toEqual([]));
   });
 
@@ -138,6 +173,10 @@ describe('loadConfigFile', () => {
     const file = join(directory, 'rmq-proxy.json');
     writeFileSync(file, text);
     expect(() => loadConfigLines(files, file, [], 'properties or JSON')).toThrow(message);
+  });
+
+  it('reports a directory', () => {
+    expect(() => loadConfigFile(files, directory)).toThrow(/^configuration file .* cannot be read: it is a directory/);
   });
 
   it('reports a missing file', () => {

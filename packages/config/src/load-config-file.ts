@@ -47,7 +47,7 @@ export function loadConfigLines(
   schemas: readonly AnySchema[],
   format: ConfigFormat = 'properties',
 ): LoadedConfig {
-  const file = readTextFile(files, path);
+  const file = readTextFile(files, path, `configuration file ${path}`);
   if (file === undefined) {
     throw new ConfigError('CONFIG_NOT_FOUND', `configuration file ${path} does not exist`, {
       hint: 'check the path given with -c',

@@ -1,13 +1,10 @@
 import type { ConfigWarning } from '@batonmq/host';
+import { isWildcard } from './address-keys';
 import { ConfigError } from './config-error';
+import { embeddedSettings, type KnownKeys } from './embedded-settings';
 import type { KeySpec } from './key-spec';
-import type { ConfigEntry, ConfigLines } from './properties';
+import { isMeantAsComment, type ConfigEntry, type ConfigLines } from './properties';
 import { turnsOnSecurity } from './security-switches';
-
-type KnownKeys = ReadonlyMap<string, KeySpec<unknown>>;
-
-/** No key is longer. It bounds the search before each separator. */
-const MAX_KEY_LENGTH = 80;
 
 /** A setting that stands in a file, but does not take effect. */
 export interface LostKey {
@@ -15,6 +12,10 @@ export interface LostKey {
   readonly line: number;
   /** The known key whose value has swallowed it. */
   readonly swallowedBy?: string | undefined;
+  /** Its own value, if it is inside another line. It may be a secret. */
+  readonly swallowedValue?: string;
+  /** The line may be a comment on purpose. */
+  readonly mayBeComment?: boolean;
   /** Names the lines, but no value, which may be a secret. */
   readonly message: string;
   readonly hint: string;
@@ -56,7 +57,8 @@ function* overridden(
       message: `${key} in ${source} has different values in lines ${line} and ${last.line}, and the last line wins`,
       hint: 'remove one of the two',
       reportable: { kind: 'doubtful', text: 'a later line overrides a key with another value', key, line },
-      weakensSecurity: turnsOnSecurity(key, value) && !turnsOnSecurity(key, last.value),
+      // A later `bindAddress=0.0.0.0` is the documented way to open a server.
+      weakensSecurity: turnsOnSecurity(key, value) && !turnsOnSecurity(key, last.value) && !isWildcard(last.value),
     };
   }
 }
@@ -68,43 +70,41 @@ function* swallowed(
   source: string,
 ): Generator<LostKey> {
   const texts = [
-    ...entries.map(({ key, written, line }) => ({ owner: known.has(key) ? key : undefined, text: written, line })),
+    ...entries.map(({ key, written, line }) => ({
+      owner: known.has(key) ? key : undefined,
+      // The value of an unknown key is read like that of a disabled one, because the line may be prose.
+      text: known.has(key) ? written : `${isMeantAsComment(key) ? '' : 'key='}${written}`,
+      line,
+    })),
     ...comments.map(({ text, line }) => ({ owner: undefined, text, line })),
   ];
   for (const { owner, text, line } of texts) {
     const commentStart = owner === undefined ? 0 : text.search(/\s#|$/);
-    for (const { key, value, at } of settingsIn(text, known)) {
-      // A comment may well mention a setting, but not in the middle of a word. `-D` starts a Java option.
-      if (at >= commentStart && !/[a-z\d](?<!-D)$/i.test(text.slice(Math.max(0, at - 2), at))) continue;
-      const spec = known.get(key) as KeySpec<unknown>;
+    for (const { key, value, rest, isProtecting, mayBeComment } of embeddedSettings(text, commentStart, known)) {
+      const spec = known.get(key);
       const inEffect = effective.get(key)?.value;
-      const isUnset = inEffect === undefined && meaningOf(spec, value) !== spec.fallback;
+      const isSame =
+        spec !== undefined &&
+        meaningOf(spec, value) === (inEffect === undefined ? spec.fallback : meaningOf(spec, inEffect));
+      if (mayBeComment && isSame) continue;
+
+      const weakens = isProtecting
+        ? !turnsOnSecurity(key, inEffect)
+        : spec?.securitySensitive === true && inEffect === undefined && !isSame;
+      const place = owner ? `the value of ${owner}` : 'the text before it';
       yield {
         key,
         line,
         swallowedBy: owner,
-        message: `${source}, line ${line}: ${key} has become part of ${owner ? `the value of ${owner}` : 'the text before it'}`,
-        hint: `start a new line with ${key}; a backslash at the end of a line joins it with the next`,
+        swallowedValue: rest,
+        mayBeComment,
+        message: `${source}, line ${line}: ${key} ${mayBeComment ? 'is at the end of a comment, and has no effect' : `has become part of ${place}`}`,
+        hint: mayBeComment
+          ? `start a new line with ${key}, or with #${key} if it is meant as a comment`
+          : `start a new line with ${key}; a backslash at the end of a line joins it with the next`,
         reportable: { kind: 'doubtful', text: 'a key has become part of the line before it', key, line },
-        weakensSecurity: turnsOnSecurity(key, value)
-          ? !turnsOnSecurity(key, inEffect)
-          : spec.securitySensitive === true && isUnset,
+        weakensSecurity: weakens && !mayBeComment,
       };
-    }
-  }
-}
-
-/** Each known key in `text` that a separator follows, with its position and the first word of its value. */
-function* settingsIn(text: string, known: KnownKeys): Generator<{ key: string; value: string; at: number }> {
-  for (const { index, 0: separator } of text.matchAll(/ {0,8}(?:=|: ) {0,8}/g)) {
-    for (let at = Math.max(0, index - MAX_KEY_LENGTH); at < index; at++) {
-      const key = text.slice(at, index);
-      if (!known.has(key)) continue;
-      const rest = text.slice(index + separator.length, index + separator.length + MAX_KEY_LENGTH);
-      // Further keys may follow without a line break.
-      const value = /^(?:true|false|enforcing|require|[^\s\\"]*)/i.exec(rest)?.[0] ?? '';
-      yield { key, value, at };
-      break;
     }
   }
 }

@@ -63,6 +63,7 @@ it.each(['\uFEFF', '\u3000'])('finds the default store that was used while %j hi
   expect(() => start(text)).not.toThrow();
   makeStore('store');
   expect(() => start(text)).toThrow(`"${home}/store" exists`);
+  expect(() => start(text)).toThrow('remove the byte order mark');
   expect(() => start(text.slice(1))).not.toThrow();
 });
 
@@ -76,6 +77,9 @@ it('checks each directory of the commit log', () => {
 it.each([
   ['"/data/store"', 'quotes'],
   ["'/data/store'", 'quotes'],
+  ['/data/store\u200b', 'an invisible character'],
+  ['\u202a/data/store', 'an invisible character'],
+  ['/data/store # the store', 'a comment'],
   ['~/store', 'a leading ~'],
   ['/data/${user.name}/store', 'a variable'],
   ['$HOME/store', 'a variable'],
@@ -90,4 +94,25 @@ it('starts a store that exists at such a path, and creates one at an unusual but
   makeStore('${user.name}');
   expect(() => start(`storePathRootDir=${home}/\${user.name}`)).not.toThrow();
   expect(() => start(`storePathRootDir=${home}/o'brien/a~b/c$/my store`)).not.toThrow();
+});
+
+it('finds the store whose name ends in a no-break space for RocketMQ', () => {
+  makeStore('n\xc2\xa0');
+  expect(() => start(`storePathRootDir=${home}/n\u00a0`)).toThrow('/n\\u00c2\\u00a0/');
+  expect(() => start(`storePathRootDir=${home}/n\\u00c2\\u00a0/`)).not.toThrow();
+});
+
+it('creates no default store for a path that another value has swallowed, but starts one that exists', () => {
+  const text = `deleteWhen=04storePathRootDir=${home}/real`;
+  expect(() => start(text)).toThrow(`"${home}/store", which has no data, would be used instead of "${home}/real"`);
+  makeStore('store');
+  expect(() => start(text)).not.toThrow();
+});
+
+it('refuses a path at the end of a comment only if the data is there', () => {
+  const text = `#存储路径storePathRootDir=${home}/real`;
+  expect(() => start(text)).not.toThrow();
+  makeStore('real');
+  expect(() => start(text)).toThrow(`instead of "${home}/real"`);
+  expect(() => start(`#storePathRootDir=${home}/real`)).not.toThrow();
 });

@@ -1,6 +1,7 @@
 import type { Files } from '@batonmq/host';
 import { ConfigError } from './config-error';
 import type { LoadedConfig } from './load-config-file';
+import type { LostKey } from './lost-keys';
 import { formatProperties } from './properties';
 
 type Disk = Pick<Files, 'stat' | 'list'>;
@@ -11,9 +12,11 @@ export type DataPaths = (map: ReadonlyMap<string, string>) => Readonly<Record<st
 /** What a shell or a template would have replaced, or what escapes have made of a Windows path. */
 const UNINTENDED: readonly (readonly [RegExp, what: string, hint: string])[] = [
   [/^['‘’]|['‘’]$|["“”]/, 'quotes', 'remove them'],
+  [/\s#/, 'a comment', 'a comment needs its own line'],
   [/^~/, 'a leading ~', 'write the full path'],
   [/\$\{|(^|\/)\$[a-z_]|^%\w+%/i, 'a variable', 'variables are not expanded; write the full path'],
   [/\p{Cc}/u, 'a control character', 'a backslash starts an escape; write / or \\\\'],
+  [/\p{Cf}/u, 'an invisible character', 'type the line again instead of pasting it'],
   [/^[a-z]:[^\\/]/i, 'no separator after its drive', 'a backslash starts an escape; write / or \\\\'],
 ];
 
@@ -33,19 +36,51 @@ export function rejectMisreadPaths(
   file?: LoadedConfig,
 ): void {
   const overrides = [...map].filter(([key, value]) => file?.map.get(key) !== value);
-  const forJava = pathsOf(new Map([...(file?.forJava ?? []), ...overrides]));
+  const javaValues = [...(file?.forJava ?? [])].map(([key, value]) => [key, untrimmable(value)] as const);
+  const forJava = pathsOf(new Map([...javaValues, ...overrides]));
 
   for (const [key, paths] of Object.entries(pathsOf(map))) {
+    const isFromFile = file?.map.get(key) === map.get(key);
+    for (const lost of isFromFile ? (file?.lost ?? []) : []) {
+      if (lost.key === key) rejectSwallowed(files, pathsOf, map, lost);
+    }
+
     if (!map.has(key)) continue;
     for (const [index, path] of paths.entries()) {
       const own = contentOf(files, path);
       if (own === Content.Data) continue;
       const others = [forJava[key]?.[index] ?? path, ...garbledForms(files, path)];
       const earlier = others.find((other) => contentOf(files, other) > own);
-      if (earlier !== undefined) throw otherReadingError(key, path, earlier, paths.with(index, earlier).join(','));
+      if (earlier !== undefined) {
+        const isKeyHidden = file?.map.has(key) === true && !file.forJava.has(key);
+        throw otherReadingError(key, path, earlier, paths.with(index, earlier).join(','), isKeyHidden);
+      }
       rejectUnintended(key, path, file?.lost.find(({ swallowedBy }) => swallowedBy === key)?.key);
     }
   }
+}
+
+/** Values are trimmed of Unicode spaces, but the name of a directory may end in one. */
+const untrimmable = (path: string): string => path.replace(/\s$/, '$&/');
+
+/** A line that may be a comment on purpose stops the start only if the data is where it says. */
+function rejectSwallowed(files: Disk, pathsOf: DataPaths, map: ReadonlyMap<string, string>, lost: LostKey): void {
+  const { key, swallowedValue, message, hint } = lost;
+  if (!swallowedValue) return;
+  const hasData = (path: string): boolean => contentOf(files, path) === Content.Data;
+  const used = pathsOf(map)[key] ?? [];
+  if (used.some(hasData)) return;
+
+  const meant = pathsOf(new Map([...map, [key, swallowedValue]]))[key] ?? [];
+  const isOnlyLine = !lost.mayBeComment && !map.has(key);
+  if (!isOnlyLine && !meant.some(hasData)) return;
+  const found = used.join(',');
+  const expected = meant.join(',');
+  throw new ConfigError(
+    'CONFIG_INVALID',
+    `${message}, so ${JSON.stringify(found)}, which has no data, would be used instead of ${JSON.stringify(expected)}`,
+    { key, found, hint },
+  );
 }
 
 /** An empty directory counts for less than a store, because the operator may have created it for the server. */
@@ -97,7 +132,13 @@ function isGarbled(found: string, name: string): boolean {
   return EARLIER_ENCODINGS.some((encoding) => new TextDecoder(encoding).decode(bytes) === name);
 }
 
-const otherReadingError = (key: string, path: string, earlier: string, value: string): ConfigError =>
+const otherReadingError = (
+  key: string,
+  path: string,
+  earlier: string,
+  value: string,
+  isKeyHidden: boolean,
+): ConfigError =>
   new ConfigError(
     'CONFIG_INVALID',
     `${key} is ${JSON.stringify(path)}, which has no data, but ${JSON.stringify(earlier)} exists. RocketMQ or an ` +
@@ -105,7 +146,7 @@ const otherReadingError = (key: string, path: string, earlier: string, value: st
     {
       key,
       found: path,
-      hint: `move the data to the first path, or save the file as UTF-8 without a byte order mark, with this line: ${formatProperties([[key, value]]).trim()}`,
+      hint: `${isKeyHidden ? 'if that data belongs to another server, remove the byte order mark or the invisible character next to the key; otherwise ' : ''}move the data to the first path, or save the file as UTF-8 without a byte order mark, with this line: ${formatProperties([[key, untrimmable(value)]]).trim()}`,
     },
   );
 

@@ -42,7 +42,7 @@ export interface ConfigLines {
 export function parseLines(text: string, source: string): ConfigLines {
   const spaced = text.replace(KEY_WITH_SPACES, (start) => start.replace(UNICODE_SPACE, ' '));
   const nodes = nodesOf(spaced);
-  if (nodes !== undefined) return linesOf(nodes);
+  if (nodes !== undefined) return linesOf(nodes, (value) => value.trim());
 
   const line = spaced.split(LINE_END).findIndex((one) => nodesOf(one) === undefined) + 1;
   throw new ConfigError('CONFIG_UNREADABLE', `${source}, line ${line}: \\u is not followed by four hex digits`, {
@@ -52,7 +52,13 @@ export function parseLines(text: string, source: string): ConfigLines {
 
 /** The entries that RocketMQ reads from a file: as ISO 8859-1, in which a byte order mark is part of the first key. */
 export const entriesForJava = (bytes: Buffer): readonly ConfigEntry[] =>
-  linesOf(nodesOf(bytes.toString('latin1')) ?? []).entries;
+  linesOf(nodesOf(bytes.toString('latin1')) ?? [], trimAsJava).entries;
+
+/** Removes only ASCII spaces and controls. In ISO 8859-1, the last byte of a character may be a no-break space. */
+function trimAsJava(value: string): string {
+  const isKept = value.split('').map((char) => char > ' ');
+  return value.slice(isKept.indexOf(true), isKept.lastIndexOf(true) + 1);
+}
 
 /** @returns undefined for a malformed escape, of which the parser gives no position */
 function nodesOf(text: string): readonly PropertiesNode[] | undefined {
@@ -63,12 +69,12 @@ function nodesOf(text: string): readonly PropertiesNode[] | undefined {
   }
 }
 
-function linesOf(nodes: readonly PropertiesNode[]): ConfigLines {
+function linesOf(nodes: readonly PropertiesNode[], trim: (value: string) => string): ConfigLines {
   const entries = nodes
     .filter((node) => node.type === 'property')
     .map(({ key, value, escapedValue, startingLineNumber, endingLineNumber }) => ({
       key,
-      value: value.trim(),
+      value: trim(value),
       written: escapedValue,
       line: startingLineNumber,
       lastLine: endingLineNumber,

@@ -1,4 +1,4 @@
-import { textOf, type Files } from '@batonmq/host';
+import { codeOf, textOf, type Files } from '@batonmq/host';
 import { ConfigError } from './config-error';
 
 /** The byte order marks that select another encoding than UTF-8, in hex. */
@@ -23,15 +23,18 @@ export const decodeText = (bytes: Buffer): string =>
 /**
  * Reads a text file that a user has written. The caller must reject what it uses of the text if that is not
  * {@link isValidText}.
+ * @param name the file in the message if it cannot be read
  * @returns undefined if there is no such file
  * @throws ConfigError CONFIG_UNREADABLE
  */
-export function readTextFile(files: Pick<Files, 'readAll'>, path: string): TextFile | undefined {
+export function readTextFile(files: Pick<Files, 'readAll'>, path: string, name = path): TextFile | undefined {
   let bytes: Buffer | undefined;
   try {
     bytes = files.readAll(path);
   } catch (cause) {
-    throw new ConfigError('CONFIG_UNREADABLE', `${path} cannot be read: ${textOf(cause)}`, { cause });
+    const isDirectory = [cause, (cause as Error).cause].some((one) => codeOf(one) === 'EISDIR');
+    const reason = isDirectory ? 'it is a directory' : textOf(cause);
+    throw new ConfigError('CONFIG_UNREADABLE', `${name} cannot be read: ${reason}`, { cause });
   }
   if (bytes === undefined) return undefined;
 

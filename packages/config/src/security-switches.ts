@@ -1,3 +1,5 @@
+import { isWildcard } from './address-keys';
+
 /**
  * Includes the names of other releases and common variants. `enableACL` is the proxy's switch in early 5.x releases.
  */
@@ -11,6 +13,11 @@ const TURNED_ON = new RegExp(`(${SWITCH.source})\\W+(?:true|enforcing)\\b`, 'i')
  * @example findSecuritySwitch('export aclEnable=true'); // 'aclEnable'
  */
 export const findSecuritySwitch = (text: string): string | undefined => TURNED_ON.exec(text)?.[1];
+
+const AT_END = new RegExp(`(?:${SWITCH.source})$`, 'i');
+
+/** The name of a switch with which `text` ends, as written. */
+export const switchAtEnd = (text: string): string | undefined => AT_END.exec(text)?.[0];
 
 /** The value with which each switch protects, in lower case. */
 const PROTECTING_VALUES: ReadonlyMap<string, string> = new Map([
@@ -28,6 +35,19 @@ const PROTECTING_VALUES: ReadonlyMap<string, string> = new Map([
   ['tlsTestModeEnable', 'false'],
 ]);
 
-/** Whether this value of a key turns on access control, TLS or verification. */
-export const turnsOnSecurity = (key: string, value: string | undefined): boolean =>
-  value !== undefined && PROTECTING_VALUES.get(key) === value.trim().toLowerCase();
+/** The keys that narrow whom a server trusts or where it listens, unless they are empty or name all interfaces. */
+const RESTRICTING_KEYS: ReadonlySet<string> = new Set([
+  'tls.client.trustCertPath',
+  'tls.server.trustCertPath',
+  'bindAddress',
+  'haBindAddress',
+  'operatorHost',
+  'metricsPromExporterHost',
+]);
+
+/** Whether this value of a key turns on access control, TLS or verification, or restricts the interfaces. */
+export function turnsOnSecurity(key: string, value = ''): boolean {
+  const text = value.trim();
+  if (RESTRICTING_KEYS.has(key)) return text !== '' && !isWildcard(text);
+  return PROTECTING_VALUES.get(key) === text.toLowerCase();
+}

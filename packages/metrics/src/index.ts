@@ -12,7 +12,6 @@ export {
 export { prometheusText, labelText, prometheusName, type PrometheusOptions } from './prometheus';
 export { HistogramRecorder } from './histogram-recorder';
 export { LoopDelay } from './loop-delay';
-export { readPairs } from './pairs';
 export { COLLECTION_SLICE_MS, histogramSeries, scalarSeries } from './series';
 export { limitMetrics } from './limit-metrics';
 export { CertificateExpiry } from './certificate-expiry';

@@ -1,6 +1,5 @@
-import { checkMetricsKeys, type MonitoringConfig } from '@batonmq/config';
+import { checkMetricsKeys, collectorUrl, readPairs, type MonitoringConfig } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
-import { readPairs } from '@batonmq/metrics';
 import { Metadata } from '@grpc/grpc-js';
 import { ExportResultCode } from '@opentelemetry/core';
 import { OTLPMetricExporter } from '@opentelemetry/exporter-metrics-otlp-grpc';
@@ -24,7 +23,7 @@ export function collector(keys: MonitoringConfig): Destination {
   const metadata = new Metadata();
   for (const [name, value] of readPairs(keys.metricsGrpcExporterHeader)) metadata.set(name, value);
   const exporter = new OTLPMetricExporter({
-    url: target.startsWith('http') ? target : `https://${target}`,
+    url: collectorUrl(target),
     metadata,
     timeoutMillis: keys.metricGrpcExporterTimeOutInMills,
   });

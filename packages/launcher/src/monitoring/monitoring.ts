@@ -1,7 +1,7 @@
-import { monitoringConfig, readConfig } from '@batonmq/config';
+import { monitoringConfig, readConfig, readPairs } from '@batonmq/config';
 import type { Host, Lifecycle } from '@batonmq/host';
 import { FORMAT_VERSION, RELEASE, missingPeer, type PeerGate } from '@batonmq/host/internals';
-import { MetricRegistry, LoopDelay, limitMetrics, readPairs, type Metric, type Labels } from '@batonmq/metrics';
+import { MetricRegistry, LoopDelay, limitMetrics, type Metric, type Labels } from '@batonmq/metrics';
 import { gateFor } from '../gate';
 import type { Properties } from '../launch';
 import { droppedLogLines } from '../log/pino-log';

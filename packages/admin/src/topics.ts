@@ -109,10 +109,13 @@ export class TopicAdmin {
     return (await this.rpc.json(address, `the groups of ${topic}`, type, { topic })).groupList;
   }
 
-  /** Whether a broadcasting group has read the topic at one broker; undefined if that does not tell. @internal */
-  async isBroadcastAt(address: string, topic: string): Promise<boolean | undefined> {
+  /** What one broker tells about removing queues of a topic. RocketMQ tells neither. @internal */
+  resizeFactsAt(
+    address: string,
+    topic: string,
+  ): Promise<{ isBroadcast?: boolean | undefined; movesDelayed?: boolean | undefined }> {
     const type = Requests.QueryTopicConsumeByWho;
-    return (await this.rpc.json(address, `the groups of ${topic}`, type, { topic, withBroadcast: true })).isBroadcast;
+    return this.rpc.json(address, `the groups of ${topic}`, type, { topic, forResize: true });
   }
 
   /** The settings at one broker. @throws ClientError REQUEST_FAILED with code 17 when it does not know the topic */

@@ -143,21 +143,24 @@ it(
 );
 
 it(
-  'refuses if the delayed messages cannot be counted',
+  'refuses if the delayed messages of a broker that would hide them cannot be counted',
   virtual.run(async () => {
     await update('');
+    jest.spyOn(topicAdmin(), 'resizeFactsAt').mockResolvedValue({});
     jest.spyOn(topicAdmin(), 'delayedAt').mockResolvedValue({ count: 0, isComplete: false });
     expect(await update('-r 4 -w 4')).toEqual(refusal('an unknown number of delayed messages'));
   }),
 );
 
 it(
-  'refuses while delayed messages wait',
+  'refuses while delayed messages wait, unless the broker moves them to a queue that remains',
   virtual.run(async () => {
     await update('');
     await send(7, { delayMs: 3_600_000 });
     await virtual.sleep(2000);
+    jest.spyOn(topicAdmin(), 'resizeFactsAt').mockResolvedValueOnce({});
     expect(await update('-r 4 -w 4')).toEqual(refusal('up to 1 delayed message'));
+    expect(await update('-r 4 -w 4')).toMatchObject({ code: 0 });
   }),
 );
 

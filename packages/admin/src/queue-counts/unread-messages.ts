@@ -33,6 +33,7 @@ export async function unreadMessagesIn(
   const found: string[] = [];
 
   const { queues } = await admin.topics.statusAt(address, topic);
+  const { isBroadcast, movesDelayed } = await admin.topics.resizeFactsAt(address, topic);
   const stored = queues
     .filter(({ queueId }) => queueId >= firstId && queueId < config.readQueueNums)
     .reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0);
@@ -43,14 +44,13 @@ export async function unreadMessagesIn(
     const awaitsReaders = readers.length === 0 && config.attributes?.['message.type'] !== 'LITE';
     if (awaitsReaders) {
       found.push(`${messages(stored, 'stored')} that no group has read`);
-    } else if (
-      readers.every(({ needsOffsets }) => needsOffsets) &&
-      (await admin.topics.isBroadcastAt(address, topic))
-    ) {
+    } else if (readers.every(({ needsOffsets }) => needsOffsets) && isBroadcast === true) {
       found.push(`up to ${messages(stored, 'stored')} of a broadcasting group that is offline`);
     }
     for (const lines of await mapLimited(readers, (reader) => unreadBy(admin, reader, removed))) found.push(...lines);
   }
+
+  if (movesDelayed === true) return found;
 
   // A broker counts them by topic, and RocketMQ delivers each to the queue for which it was sent.
   const { count, isComplete } = await admin.topics.delayedAt(address, topic);

@@ -77,12 +77,12 @@ export class QueueReader {
     return this.closed === undefined && processQueue === this.processQueue;
   }
 
-  /** `close` waits for the matching `handlerEnded`. */
   /** Whether a running handler has several messages. */
   get isInBatch(): boolean {
     return [...this.handlers].some(({ messages = [] }) => messages.length > 1);
   }
 
+  /** `close` waits for the matching `handlerEnded`. */
   handlerStarted(handler: RunningHandler): void {
     this.handlers.add(handler);
   }

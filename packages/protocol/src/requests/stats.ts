@@ -55,8 +55,8 @@ export const QueryTopicConsumeByWho = defineRequest({
   code: RequestCode.QUERY_TOPIC_CONSUME_BY_WHO,
   header: {
     topic: text(),
-    /** BatonMQ extension: asks for `isBroadcast`. */
-    withBroadcast: optional(flag(false)),
+    /** BatonMQ extension: asks for `isBroadcast` and `movesDelayed`. */
+    forResize: optional(flag(false)),
   },
   response: {
     body: jsonBody(
@@ -64,6 +64,8 @@ export const QueryTopicConsumeByWho = defineRequest({
         groupList: list(string),
         /** Whether a broadcasting group has ever read the topic. Such a group is listed only while it is online. */
         isBroadcast: maybe(boolean),
+        /** Whether the delayed messages of a removed queue are delivered to one that remains. */
+        movesDelayed: maybe(boolean),
       }),
     ),
   },

@@ -167,7 +167,7 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
     reply({}, { group, subscriptionData: clients.consumerGroup(group)?.subscriptions.get(topic), topic }),
   );
 
-  router.handle(Requests.QueryTopicConsumeByWho, ({ header: { topic, withBroadcast }, reply }) => {
+  router.handle(Requests.QueryTopicConsumeByWho, ({ header: { topic, forResize }, reply }) => {
     const online = [...clients.consumerGroups()]
       .filter((state) => state.subscriptions.has(topic))
       .map((state) => state.group);
@@ -177,7 +177,10 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
     );
     const committed = offsets.groupsOf(topic).filter((group) => !isMarkGroup(group));
     const groupList = [...new Set([...online, ...proxied, ...committed])];
-    return reply({}, withBroadcast ? { groupList, isBroadcast: isBroadcastTopic(deps, topic) } : { groupList });
+    return reply(
+      {},
+      forResize ? { groupList, isBroadcast: isBroadcastTopic(deps, topic), movesDelayed: true } : { groupList },
+    );
   });
 
   router.handle(Requests.QueryTopicsByConsumer, ({ header: { group }, reply }) => {

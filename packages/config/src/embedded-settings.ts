@@ -4,6 +4,9 @@ import { findSecuritySwitch, switchAtEnd, turnsOnSecurity } from './security-swi
 /** The keys of a server, by name. */
 export type KnownKeys = ReadonlyMap<string, KeySpec<unknown>>;
 
+/** Stands for an unknown key before its value. */
+export const UNKNOWN_KEY = 'unknownKey';
+
 /** No key is longer. It bounds the search before each separator. */
 const MAX_KEY_LENGTH = 80;
 /** All that Java accepts between a key and its value. */
@@ -36,10 +39,13 @@ interface Candidate extends Omit<EmbeddedSetting, 'mayBeComment'> {
 export function* embeddedSettings(text: string, commentStart: number, known: KnownKeys): Generator<EmbeddedSetting> {
   const comment = text.slice(commentStart);
   const firstWord = commentStart + comment.search(/[^\s#!/;=]|$/);
-  const disabledEnd = commentStart + (/^[\s#!]*[\w.-]+[ \t]*=[ \t]*[^\s,;]*/.exec(comment)?.[0].length ?? 0);
+  // Chinese prose follows a value without a space, so the value ends with the ASCII text.
+  const [disabled = '', disabledKey = ''] = /^[\s#!]*([\w.-]+)[ \t]*=[ \t]*[^\s,;\P{ASCII}]*/u.exec(comment) ?? [];
+  const isSetting = known.has(disabledKey) || disabledKey === UNKNOWN_KEY;
+  const disabledEnd = commentStart + (isSetting ? disabled.length : 0);
 
   for (const candidate of candidatesIn(text, known)) {
-    const { at, isLoose, isProtecting, endsText } = candidate;
+    const { key, at, isLoose, isProtecting, endsText } = candidate;
     const before = text.slice(Math.max(0, at - 2), at);
     const found = (mayBeComment: boolean): EmbeddedSetting => ({ ...candidate, mayBeComment });
 
@@ -51,8 +57,8 @@ export function* embeddedSettings(text: string, commentStart: number, known: Kno
     } else if (at === firstWord) {
       // One or two marks disable a setting. More may be a dividing line.
       if (before === '##' && endsText) yield found(true);
-    } else if (/[a-z\d]$/i.test(before) || (at < disabledEnd && endsText)) {
-      // No comment has a key in the middle of a word, or as the value of a disabled setting.
+    } else if ((/[a-z\d]$/i.test(before) && !/^[A-Z]/.test(key)) || (at < disabledEnd && endsText)) {
+      // No comment has a key in the middle of a word, except in camel case, or as the value of a disabled setting.
       yield found(false);
     } else if (endsText && (/\S$/.test(before) || (isProtecting && !isLoose))) {
       yield found(true);

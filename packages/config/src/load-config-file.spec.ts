@@ -119,6 +119,10 @@ describe('loadConfigFile', () => {
       expect(load(text).lost.map((one) => one.message)).toEqual([expect.stringMatching(message)]);
     });
 
+    it('starts with a disabled key that only ends like a switch', () => {
+      expect(load('#brokerAclEnable=true').map.size).toBe(0);
+    });
+
     it.each([
       '#开启权限控制',
       '# End of the settings.',
@@ -127,6 +131,10 @@ describe('loadConfigFile', () => {
       '# the end ',
       '// set ',
       'brokerName=a # or ',
+      '#authorizationEnabled=true需要',
+      '#rocketmq.',
+      '#BROKER_',
+      '# default=',
     ])('warns of a switch after %j, which may be a comment on purpose', (comment) => {
       expect(load(comment + ON).lost.map((one) => one.message)).toEqual([
         expect.stringMatching(/line 1: authenticationEnabled is at the end of a comment/),

@@ -1,7 +1,7 @@
 import type { ConfigWarning } from '@batonmq/host';
 import { isWildcard } from './address-keys';
 import { ConfigError } from './config-error';
-import { embeddedSettings, type KnownKeys } from './embedded-settings';
+import { UNKNOWN_KEY, embeddedSettings, type KnownKeys } from './embedded-settings';
 import type { KeySpec } from './key-spec';
 import { isMeantAsComment, type ConfigEntry, type ConfigLines } from './properties';
 import { turnsOnSecurity } from './security-switches';
@@ -73,7 +73,7 @@ function* swallowed(
     ...entries.map(({ key, written, line }) => ({
       owner: known.has(key) ? key : undefined,
       // The value of an unknown key is read like that of a disabled one, because the line may be prose.
-      text: known.has(key) ? written : `${isMeantAsComment(key) ? '' : 'key='}${written}`,
+      text: known.has(key) ? written : `${isMeantAsComment(key) ? '' : `${UNKNOWN_KEY}=`}${written}`,
       line,
     })),
     ...comments.map(({ text, line }) => ({ owner: undefined, text, line })),

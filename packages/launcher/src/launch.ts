@@ -151,17 +151,21 @@ async function run(program: Program, flags: Flags, command = program.name): Prom
     if (!isSupervised()) {
       for (const line of warnings) process.stderr.write(`${markedAs('warning', `${program.name}: ${line}`)}\n`);
     }
+    const checkPaths = (): void => {
+      const dataPaths = program.dataPaths?.(properties.machine);
+      if (dataPaths) rejectMisreadPaths(nodeHost(silentLog).files, dataPaths, properties.map, properties.loaded);
+    };
     if (flags.printConfigItem || flags.printImportantConfig) {
       printConfig(program, properties, flags.printConfigItem === true);
       program.validate?.(properties);
+      checkPaths();
       return 0;
     }
     // As in RocketMQ, a name server or a broker starts on its defaults, so this is no error.
     if (flags.configFile === undefined && properties.map.size === 0 && !isSupervised()) {
       process.stderr.write(`${program.name}: there is no configuration; pass a file with -c <file>\n`);
     }
-    const dataPaths = program.dataPaths?.(properties.machine);
-    if (dataPaths) rejectMisreadPaths(nodeHost(silentLog).files, dataPaths, properties.map, properties.loaded);
+    checkPaths();
     surviveHangup();
     const { supervisor } = program;
     const addresses = isSupervised() ? undefined : supervisor?.addresses(properties, process.channel !== undefined);

@@ -251,8 +251,9 @@ describe('a request that waits for the object store', () => {
     tiered.bucket.fault = 'slow';
     const pulled = client.invoke(RequestCode.PULL_MESSAGE, { ...PULL, sysFlag: '5', commitOffset: '30' });
     const reset = client.invoke(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, { ...RESET, timestamp: '0' });
-    expect(await settle(tiered.cluster, Promise.all([pulled, reset]))).toMatchObject([{ code: 0 }, { code: 0 }]);
-    expect((await tiered.pull('Orders', 31)).extFields).toMatchObject({ nextBeginOffset: '0' });
+    // The pull is told to come again, because its messages are from before the reset.
+    expect(await settle(tiered.cluster, Promise.all([pulled, reset]))).toMatchObject([{ code: 20 }, { code: 0 }]);
+    expect((await tiered.pull('Orders', 30)).extFields).toMatchObject({ nextBeginOffset: '0' });
     expect((await group.invoke(RequestCode.QUERY_CONSUMER_OFFSET, QUEUE)).extFields).toMatchObject({ offset: '0' });
   });
 

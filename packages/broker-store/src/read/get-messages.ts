@@ -28,7 +28,7 @@ export interface TransferLimits {
 }
 
 /** Leaves only the caller's count and byte limits. */
-export const NO_TRANSFER_LIMITS: TransferLimits = {
+const NO_TRANSFER_LIMITS: TransferLimits = {
   maxTransferBytesOnMessageInMemory: Infinity,
   maxTransferCountOnMessageInMemory: Infinity,
   maxTransferBytesOnMessageInDisk: Infinity,

@@ -7,17 +7,27 @@ import { anyMachine } from './machine-defaults';
 import { rejectMisreadPaths } from './misread-paths';
 import { brokerConfig } from './schemas';
 
-const { files } = nodeHost(silentLog);
-let home: string;
+const disk = nodeHost(silentLog).files;
+const home = '/home';
+/** Stands for the root directory, because the name of the temporary directory need not be ASCII. */
+let root: string;
 beforeEach(() => {
-  home = mkdtempSync(`${tmpdir()}/misread-`).replaceAll('\\', '/');
+  root = mkdtempSync(`${tmpdir()}/misread-`).replaceAll('\\', '/');
+  mkdirSync(root + home);
 });
-afterEach(() => rmSync(home, { recursive: true }));
+afterEach(() => rmSync(root, { recursive: true }));
 
-const makeStore = (name: string) => mkdirSync(`${home}/${name}/commitlog`, { recursive: true });
+const onDisk = (path: string) => `${root}/${path}`;
+const files = {
+  readAll: (path: string) => disk.readAll(onDisk(path)),
+  stat: (path: string) => disk.stat(onDisk(path)),
+  list: (path: string) => disk.list(onDisk(path)),
+};
+
+const makeStore = (name: string) => mkdirSync(onDisk(`${home}/${name}/commitlog`), { recursive: true });
 
 function start(text: string): void {
-  writeFileSync(`${home}/broker.conf`, text);
+  writeFileSync(onDisk(`${home}/broker.conf`), text);
   const loaded = loadConfigLines(files, `${home}/broker.conf`, [brokerConfig]);
   rejectMisreadPaths(files, brokerDataPaths({ ...anyMachine, homeDir: home }), loaded.map, loaded);
 }
@@ -47,7 +57,7 @@ describe.each([
   });
 
   it('is not replaced by an empty directory that the operator has prepared', () => {
-    mkdirSync(`${home}/消息/store`, { recursive: true });
+    mkdirSync(onDisk(`${home}/消息/store`), { recursive: true });
     expect(() => start(`storePathRootDir=${home}/消息/store`)).toThrow('has no data');
   });
 

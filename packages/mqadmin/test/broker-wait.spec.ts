@@ -161,10 +161,11 @@ it('precedes every change at a broker', async () => {
   const without: string[] = [];
   for (const entry of checked) {
     const brokerWait = jest.fn();
+    const options = entry.name.startsWith('resetOffset') ? { timestamp: 'now' } : { identity: 'Shop:a:1', offset: 0 };
     // The change itself fails, because this client has no other methods.
     await entry
       .load()
-      .run({ admin: { brokerWait } } as never, { identity: 'Shop:a:1', offset: 0 })
+      .run({ admin: { brokerWait } } as never, options)
       .catch(() => {});
     if (brokerWait.mock.calls.length === 0) without.push(entry.name);
   }

@@ -38,7 +38,7 @@ it('is used by every command that can change a cluster', async () => {
     const printNote = jest.fn();
     const context = { admin: adminWith({ missed: ['broker-b'] }), printNote };
     // The change itself fails, because this client has no other methods.
-    await command.run(context as never, { [option]: 'Shop' }).catch(() => {});
+    await command.run(context as never, { [option]: 'Shop', timestamp: 'now' }).catch(() => {});
     if (!printNote.mock.calls.join().includes('not applied to broker-b')) silent.push(entry.name);
   }
   expect(silent.sort()).toEqual(FOR_ONE_GROUP.toSorted());

@@ -113,7 +113,7 @@ export class TopicAdmin {
   resizeFactsAt(
     address: string,
     topic: string,
-  ): Promise<{ isBroadcast?: boolean | undefined; movesDelayed?: boolean | undefined }> {
+  ): Promise<{ offlineBroadcasters?: readonly string[] | undefined; movesDelayed?: boolean | undefined }> {
     const type = Requests.QueryTopicConsumeByWho;
     return this.rpc.json(address, `the groups of ${topic}`, type, { topic, forResize: true });
   }

@@ -137,8 +137,25 @@ it(
 
     finish();
     await member.stop();
-    expect(await update('-r 4 -w 4')).toEqual(refusal('1 stored message of a broadcasting group that is offline'));
+    expect(await update('-r 4 -w 4')).toEqual(refusal(/1 stored message of an offline group .*mirrors/));
     await clustering.stop();
+    await run('deleteSubGroup -c DefaultCluster -g mirrors --yes');
+  }),
+);
+
+it(
+  'refuses for an offline broadcasting group while another is online, until it is deleted',
+  virtual.run(async () => {
+    await update('');
+    const online = await consume({ group: 'caches', broadcast: true });
+    await (await consume({ group: 'displays', broadcast: true })).stop();
+    await send(7);
+    await virtual.sleep(7000);
+    expect(await update('-r 4 -w 4')).toEqual(refusal(/1 stored message of an offline group .*\(displays\)/));
+
+    await run('deleteSubGroup -c DefaultCluster -g displays --yes');
+    expect(await update('-r 4 -w 4')).toMatchObject({ code: 0 });
+    await online.stop();
   }),
 );
 

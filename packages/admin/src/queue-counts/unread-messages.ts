@@ -3,7 +3,7 @@ import type { AdminApis } from '../admin-apis';
 import type { BrokerLocation } from '../cluster';
 import { mapLimited } from '../concurrency';
 import { readersOf, type FindGroup, type Reader } from '../expansion/topic-readers';
-import type { QueueProgress } from '../groups';
+import { isBuiltInGroup, type QueueProgress } from '../groups';
 import { lagOf } from '../lag';
 import { queueKey } from '../queue-waits';
 
@@ -13,6 +13,8 @@ export interface RemovedQueues {
   readonly config: TopicConfig;
   readonly firstId: number;
 }
+
+const MAX_NAMED = 5;
 
 const messages = (count: number, kind: string): string => `${count} ${kind} message${count === 1 ? '' : 's'}`;
 
@@ -33,7 +35,7 @@ export async function unreadMessagesIn(
   const found: string[] = [];
 
   const { queues } = await admin.topics.statusAt(address, topic);
-  const { isBroadcast, movesDelayed } = await admin.topics.resizeFactsAt(address, topic);
+  const { offlineBroadcasters = [], movesDelayed } = await admin.topics.resizeFactsAt(address, topic);
   const stored = queues
     .filter(({ queueId }) => queueId >= firstId && queueId < config.readQueueNums)
     .reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0);
@@ -42,10 +44,12 @@ export async function unreadMessagesIn(
     for (const error of [...failures, ...unreadable.values()]) throw error;
     // Lite consumers do not read through the queues of the parent topic.
     const awaitsReaders = readers.length === 0 && config.attributes?.['message.type'] !== 'LITE';
-    if (awaitsReaders) {
+    const offline = offlineBroadcasters.filter((group) => !isBuiltInGroup(group));
+    if (offline.length > 0) {
+      const names = offline.slice(0, MAX_NAMED).join(', ') + (offline.length > MAX_NAMED ? ', ...' : '');
+      found.push(`up to ${messages(stored, 'stored')} of an offline group that may broadcast (${names})`);
+    } else if (awaitsReaders) {
       found.push(`${messages(stored, 'stored')} that no group has read`);
-    } else if (readers.every(({ needsOffsets }) => needsOffsets) && isBroadcast === true) {
-      found.push(`up to ${messages(stored, 'stored')} of a broadcasting group that is offline`);
     }
     for (const lines of await mapLimited(readers, (reader) => unreadBy(admin, reader, removed))) found.push(...lines);
   }

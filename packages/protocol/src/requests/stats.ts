@@ -55,15 +55,15 @@ export const QueryTopicConsumeByWho = defineRequest({
   code: RequestCode.QUERY_TOPIC_CONSUME_BY_WHO,
   header: {
     topic: text(),
-    /** BatonMQ extension: asks for `isBroadcast` and `movesDelayed`. */
+    /** BatonMQ extension: asks for `offlineBroadcasters` and `movesDelayed`. */
     forResize: optional(flag(false)),
   },
   response: {
     body: jsonBody(
       object({
         groupList: list(string),
-        /** Whether a broadcasting group has ever read the topic. Such a group is listed only while it is online. */
-        isBroadcast: maybe(boolean),
+        /** The groups that may read the topic by broadcast. `groupList` has those only while they are online. */
+        offlineBroadcasters: maybe(list(string)),
         /** Whether the delayed messages of a removed queue are delivered to one that remains. */
         movesDelayed: maybe(boolean),
       }),

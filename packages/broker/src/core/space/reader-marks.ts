@@ -7,6 +7,24 @@ import { BROADCAST, GIVEN_UP } from './mark-groups';
 export const isBroadcastTopic = ({ offsets }: Pick<BrokerCore, 'offsets'>, topic: string): boolean =>
   offsets.query(topic, BROADCAST, 0) !== undefined;
 
+/**
+ * The offline groups that may read a topic by broadcast. The mark does not name them, but unlike other groups that have
+ * consumed, they have no offset in any topic.
+ */
+export function offlineBroadcasters(
+  core: Pick<BrokerCore, 'offsets' | 'groups' | 'clients' | 'popSubscriptions'>,
+  topic: string,
+): string[] {
+  const { offsets, groups, clients, popSubscriptions } = core;
+  if (!isBroadcastTopic(core, topic)) return [];
+  return [...groups.keys()].filter((group) => {
+    const config = groups.get(group);
+    if (config?.consumeBroadcastEnable !== true || liteGroupOf(config.attributes) !== undefined) return false;
+    const isOnline = clients.reportedGroup(group) !== undefined || popSubscriptions.reportedMembers(group).length > 0;
+    return !isOnline && offsets.topicsOf(group).length === 0;
+  });
+}
+
 /** Call for each consumer of a heartbeat that has been accepted. */
 export function markBroadcastTopics(
   core: Pick<BrokerCore, 'offsets' | 'topics' | 'role'>,

@@ -4,7 +4,7 @@ import type { OwnTrend } from '../../core/symptoms/consumer-waits';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { isMarkGroup } from '../../core/space/mark-groups';
-import { isBroadcastTopic } from '../../core/space/reader-marks';
+import { offlineBroadcasters } from '../../core/space/reader-marks';
 import { Backlogs } from '../../core/offsets/backlogs';
 
 export type StatsRequestDeps = Pick<
@@ -177,10 +177,8 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
     );
     const committed = offsets.groupsOf(topic).filter((group) => !isMarkGroup(group));
     const groupList = [...new Set([...online, ...proxied, ...committed])];
-    return reply(
-      {},
-      forResize ? { groupList, isBroadcast: isBroadcastTopic(deps, topic), movesDelayed: true } : { groupList },
-    );
+    if (!forResize) return reply({}, { groupList });
+    return reply({}, { groupList, offlineBroadcasters: offlineBroadcasters(deps, topic), movesDelayed: true });
   });
 
   router.handle(Requests.QueryTopicsByConsumer, ({ header: { group }, reply }) => {

@@ -1,5 +1,5 @@
 import { inBatches, type MessageQueue } from '@batonmq/client/internals';
-import { responseCodeOf } from '@batonmq/cluster-client';
+import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
 import { textOf } from '@batonmq/host';
 import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
 import {
@@ -11,7 +11,13 @@ import {
   type QueueBacklog,
   type QueueTrend,
 } from '@batonmq/protocol';
-import { ResponseCode, type Reply, type RequestType, type RequestHeader } from '@batonmq/remoting';
+import {
+  ResponseCode,
+  type OutgoingRequest,
+  type Reply,
+  type RequestType,
+  type RequestHeader,
+} from '@batonmq/remoting';
 import type { AdminRpc } from './admin-rpc';
 import { mastersOf, type BrokerSelector } from './cluster';
 import { mapLimited } from './concurrency';
@@ -304,6 +310,26 @@ export class GroupAdmin {
       header,
     );
     return queuesOfTable([...offsetTable].map(([queue, offset]) => [queue, { offset }] as const));
+  }
+
+  /**
+   * Asks a broker whether this user may make a change, without making it.
+   * @param what the change, for the error message
+   * @throws ClientError REQUEST_FAILED with the code of a denial
+   * @internal
+   */
+  async checkPermitted(address: string, what: string, { code, header = {} }: OutgoingRequest): Promise<void> {
+    const fields = Object.fromEntries(Object.entries(header).map(([name, value]) => [name, String(value)]));
+    const options = { body: { code, header: fields } };
+    const answer = await this.rpc.json(address, what, Requests.CheckPermission, {}, options).catch((error: unknown) => {
+      // RocketMQ and earlier releases cannot tell. With access control, they may also deny the question itself.
+      if (responseCodeOf(error) === undefined) throw error;
+    });
+    if (answer?.isAllowed !== false) return;
+    throw new ClientError('REQUEST_FAILED', `this user has no permission for ${what} at ${address}`, {
+      responseCode: ResponseCode.NO_PERMISSION,
+      hint: 'grant Update on the topic and on the group',
+    });
   }
 
   /** Sets the next offset that the group consumes in one queue. */

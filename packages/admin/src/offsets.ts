@@ -1,6 +1,7 @@
 import type { MessageQueue } from '@batonmq/client/internals';
 import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
-import { ResponseCode } from '@batonmq/remoting';
+import { Requests } from '@batonmq/protocol';
+import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
 import type { AdminApis } from './admin-apis';
 import type { BrokerLocation, BrokerSelector } from './cluster';
 import { mapLimited } from './concurrency';
@@ -83,11 +84,12 @@ export class OffsetAdmin {
   ): Promise<MovePlan<(MessageQueue & { offset: number })[]>> {
     const { admin } = this;
     checkNumbers(to, queueId);
+    const change = Requests.InvokeBrokerToResetOffset.request({ group, topic, queueId: -1, timestamp: -1 });
     const steps = await mapLimited(await admin.topics.masters(topic, selector), async (selected) => {
       // A slave would forward the reset, but lacks the group's members and its latest offsets.
       const { brokerId, brokerName } = selected;
       const [master = selected] = brokerId === 0 ? [] : await admin.topics.masters(topic, { brokerName });
-      return this.stepAt(master, { group, topic, to, queueId });
+      return this.stepAt(master, { group, topic, to, queueId }, change);
     });
 
     const resetAt = ({ address, queues }: Step): Promise<(MessageQueue & { offset: number })[]> => {
@@ -136,7 +138,8 @@ export class OffsetAdmin {
     }
 
     const masters = await topics.masters(topic, selector);
-    const steps = await mapLimited(masters, (master) => this.stepAt(master, { group, topic, to }));
+    const change = Requests.UpdateConsumerOffset.request({ consumerGroup: group, topic, queueId: 0, commitOffset: 0 });
+    const steps = await mapLimited(masters, (master) => this.stepAt(master, { group, topic, to }, change));
     const rows = steps.flatMap(({ queues }) => queues);
     return movePlanOf(rows, async () => {
       await changeEach(steps, ({ address, queues }) => this.commitAt(address, group, topic, queues));
@@ -153,6 +156,8 @@ export class OffsetAdmin {
     const { queues } = await groups.offsetsIn(from, topic);
     if (queues.length === 0) throw new ClientError('NOT_FOUND', `the group ${from} has no offsets in ${topic}`);
     const masters = await topics.masters(topic);
+    const change = Requests.CloneGroupOffset.request({ srcGroup: from, destGroup: to, topic });
+    await mapLimited(masters, ({ address }) => groups.checkPermitted(address, `cloning offsets to ${to}`, change));
     return planOf(queues, async () => {
       await changeEach(masters, async ({ address, brokerName }) => {
         try {
@@ -167,7 +172,9 @@ export class OffsetAdmin {
     });
   }
 
-  private async stepAt(master: BrokerLocation, request: ResetRequest): Promise<Step> {
+  /** @param change needs the same permissions as the requests that would apply the step */
+  private async stepAt(master: BrokerLocation, request: ResetRequest, change: OutgoingRequest): Promise<Step> {
+    await this.admin.groups.checkPermitted(master.address, `resetting the offsets of ${request.group}`, change);
     await checkResettable(this.admin, master.address, request.group);
     return { address: master.address, queues: await previewAt(this.admin, master, request) };
   }

@@ -15,6 +15,7 @@ import { routeDamageRequests } from './handlers/admin/damage-requests';
 import { routeDeliveryFacts } from './handlers/admin/delivery-facts';
 import { routeMissingFilesRequest } from './handlers/admin/missing-files-request';
 import { routeOwedMessagesRequest } from './handlers/admin/owed-messages-request';
+import { routePermissionRequest } from './handlers/admin/permission-request';
 import { routeQueryRequests } from './handlers/admin/query-requests';
 import { routeRateRequests } from './handlers/admin/rate-requests';
 import { routeReplicationRequests } from './handlers/admin/replication-requests';
@@ -152,6 +153,7 @@ const operators: Basic = {
     routeDamageRequests(requests, core);
     routeMissingFilesRequest(core);
     routeOwedMessagesRequest(core);
+    routePermissionRequest(core);
     routeStatsRequests(requests, core);
     routeRateRequests(core);
     routeConfigRequests(core);

@@ -14,6 +14,12 @@ const GUIDE = readFileSync(`${__dirname}/../../../docs/operations/access-control
 const RECIPE = GUIDE.match(/(?<=^mqadmin )\w+Acl .*User:team .*/gm) ?? [];
 const ADMIN = '--accessKey admin --secretKey secret';
 const TEAM = '--accessKey team --secretKey password';
+const VIEWER = '--accessKey viewer --secretKey password';
+const RESETS = [
+  'resetOffsetByTime -g billing -t orders -s 0',
+  'resetOffsetByTimeOld -g billing -t orders -s 0',
+  'cloneGroupOffset -s billing -d billing-copy -t orders',
+];
 const ACCESS_CONTROL = {
   authenticationEnabled: 'true',
   authorizationEnabled: 'true',
@@ -25,7 +31,7 @@ async function until(condition: () => boolean): Promise<void> {
 }
 
 it(
-  'a team with the documented rights redrives its dead letters',
+  'a team with the documented rights redrives its dead letters, and previews only the resets that it may run',
   virtual.run(async () => {
     const mq = await startCluster({
       brokers: 1,
@@ -58,6 +64,22 @@ it(
 
       await run(`redriveDeadLetters -g billing ${TEAM}`);
       await until(() => attempts === 2);
+
+      await consumer.stop();
+      await run(`createUser -c DefaultCluster -u viewer -p password ${ADMIN}`);
+      await run(
+        `createAcl -c DefaultCluster -s User:viewer -r Topic:*,Group:*,Cluster:* -a Get,List -d Allow ${ADMIN}`,
+      );
+      await run(`updateSubGroup -c DefaultCluster -g billing-copy ${ADMIN}`);
+      await virtual.sleep(30_000);
+      await run(`resetOffsetByTime -g billing -t orders -s 0 --dry-run ${TEAM}`);
+      for (const line of RESETS) {
+        await run(`${line} --dry-run ${ADMIN}`);
+        for (const mode of ['--dry-run', '--yes']) {
+          const { code, error } = await mqadmin(...`${line} ${mode} ${VIEWER} -n ${mq.nameServers}`.split(' '));
+          expect([line, mode, code, error]).toEqual([line, mode, 1, expect.stringContaining('no permission')]);
+        }
+      }
     } finally {
       await consumer.stop();
       await producer.stop();

@@ -187,6 +187,8 @@ export const RequestCode = {
   /** For tools: what offsets do not tell about a message, and the messages that wait for a delay level. */
   GET_DELIVERY_FACTS: 30070,
   COUNT_DELAYED_MESSAGES: 30071,
+  /** For previews: whether the sender may send another request. */
+  CHECK_PERMISSION: 30072,
   POP_MESSAGE: 200050,
   ACK_MESSAGE: 200051,
   PEEK_MESSAGE: 200052,

@@ -1,7 +1,7 @@
 import { RequestCode, optional, orElse, text } from '@batonmq/remoting';
 import { jsonBody } from '../bodies/codecs';
 import { aclInfo, userInfo, type AclInfo, type UserInfo } from '../bodies/metadata';
-import { list, maybe, object, unknown } from '../bodies/schemas';
+import { boolean, list, maybe, number, object, string, table, unknown } from '../bodies/schemas';
 import { defineRequest } from '../define-request';
 import { readCluster, updateCluster } from '../permissions';
 
@@ -119,4 +119,14 @@ export const AuthGetTable = defineRequest({
   // The response contains all passwords.
   permissions: 'super',
   nodesOnly: true,
+});
+
+/** BatonMQ extension, for previews: whether the sender may send the request with this code and header. */
+export const CheckPermission = defineRequest({
+  code: RequestCode.CHECK_PERMISSION,
+  body: jsonBody(object({ code: number, header: table(string) })),
+  response: { body: jsonBody(object({ isAllowed: boolean })) },
+  servedBy: 'broker',
+  retry: 'idempotent',
+  permissions: 'authenticated',
 });

@@ -93,7 +93,7 @@ async function allGroups(context: Context, cluster: string | undefined): Promise
       group,
       online,
       connection && online > 0
-        ? versionText(Math.max(...connection.connectionSet.map(({ version }) => version)))
+        ? versionText(connection.connectionSet.reduce((newest, { version }) => Math.max(newest, version), 0))
         : 'OFFLINE',
       connection?.consumeType,
       connection?.messageModel,

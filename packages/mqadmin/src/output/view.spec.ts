@@ -26,6 +26,11 @@ describe('a table', () => {
     ]);
   });
 
+  it('can have more rows than a call can have arguments', () => {
+    const many = Array.from({ length: 140_000 }, (_, index) => [index]);
+    expect(alignedLines(['#QID'], many, 80).slice(-2)).toEqual(['139998', '139999']);
+  });
+
   it('without rows is its header', () => {
     expect(alignedLines(header, [], 13)).toEqual(['#Broker Name  #QID  #Offset']);
   });

@@ -26,7 +26,9 @@ export function alignedLines(
   width = process.stdout.columns ?? Infinity,
 ): string[] {
   const cells = rows.map((row) => row.map(cellOf));
-  const widths = header.map((title, column) => Math.max(title.length, ...cells.map((row) => row[column]?.length ?? 0)));
+  const widths = header.map((title, column) =>
+    cells.reduce((widest, row) => Math.max(widest, row[column]?.length ?? 0), title.length),
+  );
   const toTheRight = header.map((_, column) => cells.length > 0 && cells.every((row) => isNumber(row[column] ?? '')));
   const line = (row: readonly string[]): string =>
     row

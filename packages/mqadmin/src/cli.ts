@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 // Must be imported first, so that the other modules are cached.
 import './cli/compile-cache';
+import { once } from 'node:events';
 import { main } from './main';
 
 // The reader may close the pipe early: mqadmin topicList | head
@@ -12,6 +13,9 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 void main(process.argv.slice(2), {
   out: (text) => void process.stdout.write(text),
   error: (text) => void process.stderr.write(text),
+  drained: async () => {
+    if (process.stdout.writableNeedDrain) await once(process.stdout, 'drain');
+  },
   isTerminal: process.stdout.isTTY,
 }).then((code) => {
   process.exitCode = code;

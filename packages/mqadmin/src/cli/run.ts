@@ -2,7 +2,7 @@ import { Command, CommanderError, Option } from 'commander';
 import { Admin } from '@batonmq/admin';
 import { codeOf, textOf } from '@batonmq/host';
 import { printable } from '../output/printable';
-import type { View } from '../output/view';
+import { printView } from '../output/print-view';
 import { accessOf, environmentOf, type Access, type AccessFlags } from '@batonmq/admin-node';
 import { confirm } from './confirmation';
 import { ExitCode, exitCodeOf } from './exit-code';
@@ -13,6 +13,8 @@ import type { Context, Subcommand } from './subcommand';
 export interface Streams {
   out(text: string): void;
   error(text: string): void;
+  /** Resolves when `out` has room for more text. Long output waits for it. Default: it always has. */
+  drained?(): Promise<void>;
   /** Whether `out` is a terminal. Control characters in message bodies are escaped only then. Default: false. */
   readonly isTerminal?: boolean;
 }
@@ -70,6 +72,8 @@ async function repeat(
   const interval = options['interval'];
   const seconds = typeof interval === 'number' ? interval : Number(common.watch ?? 0) || 0;
   const everyMs = 1000 * (common.watch === true ? DEFAULT_WATCH_S : seconds);
+  const asJson = common.json === true;
+  const isTerminal = streams.isTerminal === true;
   const environment = await environmentOf();
   const access = await accessOf(common, environment);
   const nameServers =
@@ -79,8 +83,8 @@ async function repeat(
     const context = contextOf(admin, nameServers, access, common, streams);
     for (;;) {
       const view = await command.run(context, options);
-      if (everyMs > 0 && common.json !== true && streams.isTerminal === true) streams.out(CLEAR);
-      print(view, common.json === true, everyMs > 0, streams);
+      if (everyMs > 0 && !asJson && isTerminal) streams.out(CLEAR);
+      await printView(view, { asJson, isCompact: everyMs > 0, isTerminal }, streams);
       if (everyMs <= 0) return view.failed === true ? ExitCode.FAILED : ExitCode.DONE;
       await new Promise((resolve) => setTimeout(resolve, everyMs));
     }
@@ -88,24 +92,6 @@ async function repeat(
     await admin.stop();
   }
 }
-
-function print({ json, lines }: View, asJson: boolean, isRepeated: boolean, streams: Streams): void {
-  const shown = asJson ? JSON.stringify(json ?? null, plain, isRepeated ? undefined : 2).split('\n') : lines;
-  if (shown.length > 0) streams.out(shown.map((line) => `${printable(line, streams.isTerminal === true)}\n`).join(''));
-}
-
-/** JSON replacer that writes Maps as objects and Buffers as UTF-8 text. */
-const plain = (_key: string, value: unknown): unknown => {
-  if (value instanceof Map) {
-    return Object.fromEntries(
-      [...value].map(([key, item]) => [typeof key === 'object' ? JSON.stringify(key) : key, item]),
-    );
-  }
-  const buffer = value as { type?: unknown; data?: unknown } | null;
-  return buffer !== null && typeof buffer === 'object' && buffer.type === 'Buffer' && Array.isArray(buffer.data)
-    ? Buffer.from(buffer.data as number[]).toString('utf8')
-    : value;
-};
 
 function openAdmin(options: Record<string, unknown>, nameServers: string, access: Access): Admin {
   const controllers = options['controllerAddress'];

@@ -1,5 +1,5 @@
 import type { Admin } from '@batonmq/admin';
-import type { View } from '../output/view';
+import type { StreamedView, View } from '../output/view';
 import type { Access } from '@batonmq/admin-node';
 import type { Flags, ValuesOf } from './flags';
 
@@ -27,7 +27,7 @@ export interface Subcommand<F extends Flags = Flags> {
   readonly flags: F;
   /** Makes irreversible changes. Adds --dry-run and --yes. */
   readonly destructive?: boolean;
-  run(context: Context, options: ValuesOf<F>): Promise<View>;
+  run(context: Context, options: ValuesOf<F>): Promise<View | StreamedView>;
 }
 
 export const subcommand = <F extends Flags>(command: Subcommand<F>): Subcommand<F> => command;

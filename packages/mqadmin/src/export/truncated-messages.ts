@@ -8,9 +8,8 @@ import { flag, requiredText, text } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import { counted } from '../output/counted';
 import { messageJson } from '../output/message';
+import { streamed } from '../output/view';
 
-/** Protects the terminal and memory from accidentally large output. */
-const MAX_PRINTED = 10_000;
 /** The commit log may be in another directory, and a partial copy of a store may have only `cut-tail`. */
 const STORE_ENTRIES = ['commitlog', 'config/topics.json', 'cut-tail'];
 
@@ -35,32 +34,27 @@ export const exportTruncatedMessages = subcommand({
       });
     }
 
-    const out = file === undefined ? undefined : openSync(file, 'w');
-    const printed: object[] = [];
-    let count = 0;
-    try {
+    async function* selected(): AsyncGenerator<object> {
       for (const record of truncatedMessages(host, root)) {
         for (const message of readDeliveries(record, '', host.compression)) {
           if (topic !== undefined && !isOf(topic, message)) continue;
-          if (missing && (await isThere(admin, message))) continue;
-
-          count++;
-          if (out !== undefined) {
-            writeSync(out, `${JSON.stringify(messageJson(message))}\n`);
-          } else if (printed.push(messageJson(message)) > MAX_PRINTED) {
-            throw new ClientError('BAD_OPTION', `more than ${MAX_PRINTED} messages`, {
-              hint: 'write them to a file: -f',
-            });
-          }
+          if (!missing || !(await isThere(admin, message))) yield messageJson(message);
         }
       }
-    } finally {
-      if (out !== undefined) closeSync(out);
     }
+    if (file === undefined) return streamed(selected(), (json) => json, JSON.stringify);
 
-    return file === undefined
-      ? { json: printed, lines: printed.map((one) => JSON.stringify(one)) }
-      : { json: { file, count }, lines: [`${counted(count, 'message')} written to ${file}`] };
+    const out = openSync(file, 'w');
+    let count = 0;
+    try {
+      for await (const json of selected()) {
+        writeSync(out, `${JSON.stringify(json)}\n`);
+        count++;
+      }
+    } finally {
+      closeSync(out);
+    }
+    return { json: { file, count }, lines: [`${counted(count, 'message')} written to ${file}`] };
   },
 });
 

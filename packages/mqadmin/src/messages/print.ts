@@ -1,9 +1,9 @@
 import { ClientError, type Delivery } from '@batonmq/admin';
-import type { RoutedQueue } from '@batonmq/admin/internals';
 import { requiredText, requiredInteger, text, time, integer, integerOr, trueOrFalse } from '../cli/flags';
-import { subcommand, type Context } from '../cli/subcommand';
+import { subcommand } from '../cli/subcommand';
 import { bodyText, messageJson } from '../output/message';
-import { table, type View } from '../output/view';
+import { streamed, table, type Line, type StreamedView } from '../output/view';
+import { readSpans, spanOf, spansOf } from './queue-spans';
 
 const shared = {
   topic: requiredText('-t, --topic <name>', 'topic'),
@@ -12,35 +12,16 @@ const shared = {
   begin: time('-b, --beginTimestamp <time>', 'stored since'),
   end: time('-e, --endTimestamp <time>', 'stored until'),
 };
-/** Protects the terminal and memory from accidentally large output. */
-const MAX_MESSAGES = 10_000;
 
-async function collect(
-  { admin }: Context,
-  queue: RoutedQueue,
-  { begin, end, tags }: { begin: number | undefined; end: number | undefined; tags?: string | undefined },
-  into: Delivery[],
-): Promise<void> {
-  const { minOffset, maxOffset } = await admin.messages.range(queue);
-  const from = begin === undefined ? minOffset : await admin.messages.offsetAt(queue, begin);
-  const to = end === undefined ? maxOffset : Math.min(maxOffset, await admin.messages.offsetAt(queue, end + 1));
-  for await (const message of admin.messages.read(queue, from, to, tags)) {
-    if (into.length >= MAX_MESSAGES) {
-      throw new ClientError('BAD_OPTION', `more than ${MAX_MESSAGES} messages`, {
-        hint: 'narrow it with -b, -e or -s',
-      });
-    }
-    into.push(message);
-  }
-}
-
-function print(messages: readonly Delivery[], charset: string | undefined, withBody: boolean): View {
-  const lines = messages.map(({ messageId, brokerName, queueId, queueOffset, tags, keys, body }) => ({
-    prefix: `MSGID: ${messageId} ${brokerName}/${queueId}/${queueOffset} TAGS: ${tags ?? ''} KEYS: ${keys.join(' ')} BODY: `,
-    body: withBody ? bodyText(body, charset) : 'NOT PRINT BODY',
-  }));
-  return { json: messages.map((message) => messageJson(message, withBody)), lines };
-}
+const print = (messages: AsyncIterable<Delivery>, charset: string | undefined, withBody: boolean): StreamedView =>
+  streamed(
+    messages,
+    (message) => messageJson(message, withBody),
+    ({ messageId, brokerName, queueId, queueOffset, tags, keys, body }) => ({
+      prefix: `MSGID: ${messageId} ${brokerName}/${queueId}/${queueOffset} TAGS: ${tags ?? ''} KEYS: ${keys.join(' ')} BODY: `,
+      body: withBody ? bodyText(body, charset) : 'NOT PRINT BODY',
+    }),
+  );
 
 export const printMsg = subcommand({
   flags: {
@@ -48,15 +29,9 @@ export const printMsg = subcommand({
     withBody: trueOrFalse('-d, --printBody <true|false>', 'with their bodies (default: true)'),
     parent: text('-l, --lmqParentTopic <name>', 'for an LMQ: the parent topic that provides its route'),
   },
-  async run(context, { topic, charset, withBody = true, parent, ...range }) {
-    const messages: Delivery[] = [];
-    await context.admin.messages.requireReadable(parent ?? topic);
-    const queues = await context.admin.messages.queues(parent ?? topic);
-    // An LMQ has one queue on each broker.
-    for (const queue of queues.filter(({ queueId }) => parent === undefined || queueId === 0)) {
-      await collect(context, { ...queue, topic, routeTopic: parent }, range, messages);
-    }
-    return print(messages, charset, withBody);
+  async run({ admin }, { topic, charset, withBody = true, parent, tags, ...period }) {
+    const spans = await spansOf(admin, topic, period, parent);
+    return print(readSpans(admin, spans, tags), charset, withBody);
   },
 });
 
@@ -69,16 +44,21 @@ export const printMsgByQueue = subcommand({
     withBody: trueOrFalse('-d, --printBody <true|false>', 'with their bodies (default: true)'),
     byTag: trueOrFalse('-f, --calculate <true|false>', 'count them by tag'),
   },
-  async run(context, { topic, charset, brokerName, queueId, withMessages, withBody = true, byTag = false, ...range }) {
-    const messages: Delivery[] = [];
-    await collect(context, { topic, brokerName, queueId }, range, messages);
-    const printed = print(messages, charset, withBody);
-    if (!byTag) return printed;
+  async run({ admin }, { topic, brokerName, queueId, charset, withMessages, withBody = true, byTag, ...selection }) {
+    const span = await spanOf(admin, { topic, brokerName, queueId }, selection);
+    const read = (): AsyncIterable<Delivery> => readSpans(admin, [span], selection.tags);
+    const printed = print(read(), charset, withBody);
+    if (byTag !== true) return printed;
+
+    // The counts come first, so the messages are read a second time instead of being kept.
     const counts = new Map<string, number>();
-    for (const { tags = '' } of messages) counts.set(tags, (counts.get(tags) ?? 0) + 1);
+    for await (const { tags = '' } of read()) counts.set(tags, (counts.get(tags) ?? 0) + 1);
     const tags = [...counts].map(([tag, count]) => ({ tag, count })).sort((a, b) => b.count - a.count);
-    const lines = tags.map(({ tag, count }) => `Tag: ${tag.padEnd(30)} Count: ${count}`);
-    return { json: { tags }, lines: withMessages === true ? [...lines, ...printed.lines] : lines };
+    async function* lines(): AsyncGenerator<Line> {
+      for (const { tag, count } of tags) yield `Tag: ${tag.padEnd(30)} Count: ${count}`;
+      if (withMessages === true) yield* printed.lines;
+    }
+    return { json: { tags }, lines: lines() };
   },
 });
 
@@ -103,13 +83,13 @@ export const consumeMessage = subcommand({
     if (queues.length === 0) {
       throw new ClientError('NOT_FOUND', `${topic} has no queue ${brokerName ?? ''}/${queueId ?? '*'}`);
     }
-    const messages: Delivery[] = [];
+    const spans = [];
     for (const queue of queues) {
       const from = offset ?? (begin === undefined ? queue.minOffset : await admin.messages.offsetAt(queue, begin));
       const to = end === undefined ? queue.maxOffset : await admin.messages.offsetAt(queue, end + 1);
-      for await (const message of admin.messages.read(queue, from, Math.min(to, from + count))) messages.push(message);
+      spans.push({ queue, from, to: Math.min(to, from + count) });
     }
-    return print(messages, undefined, true);
+    return print(readSpans(admin, spans), undefined, true);
   },
 });
 

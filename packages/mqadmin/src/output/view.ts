@@ -10,6 +10,24 @@ export interface View<L extends Line = Line> {
   readonly failed?: boolean;
 }
 
+/** A result of any size, which is read while it is printed. Only one of `json` and `lines` is read. */
+export interface StreamedView extends Omit<View, 'lines'> {
+  /** An async iterable is printed as an array. */
+  readonly json: unknown;
+  readonly lines: AsyncIterable<Line>;
+}
+
+/** One line, or one element of a JSON array, for each item. */
+export const streamed = <T>(
+  items: AsyncIterable<T> | Iterable<T>,
+  jsonOf: (item: T) => unknown,
+  lineOf: (item: T) => Line,
+): StreamedView => ({ json: mapped(items, jsonOf), lines: mapped(items, lineOf) });
+
+async function* mapped<T, R>(items: AsyncIterable<T> | Iterable<T>, convert: (item: T) => R): AsyncGenerator<R> {
+  for await (const item of items) yield convert(item);
+}
+
 type Cell = string | number | undefined;
 export type Columns<T> = Readonly<Record<string, (item: T) => Cell>>;
 

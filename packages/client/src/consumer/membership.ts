@@ -1,5 +1,6 @@
 import { masterOf, mastersOf, readableQueues, type TopicRoute } from '@batonmq/cluster-client';
 import type { Cancel } from '@batonmq/host';
+import { SharedTask } from '@batonmq/host/internals';
 import { RETRY_PREFIX } from '@batonmq/message';
 import { Requests, type ConsumerData } from '@batonmq/protocol';
 import { ClientError } from '../errors';
@@ -22,9 +23,8 @@ export class Membership {
   private stopped = false;
   private verified = false;
   private queues = '';
-  private rebalances = 0;
-  /** By topic, the latest rebalance that was applied. Responses of different brokers can arrive out of order. */
-  private readonly applied = new Map<string, number>();
+  /** Each member that joins or leaves causes a notification, and each rebalance fetches the list of all members. */
+  private readonly rebalances = new SharedTask(() => this.rebalance());
 
   constructor(
     private readonly session: Session,
@@ -36,7 +36,7 @@ export class Membership {
     this.heartbeats = new HeartbeatSender(session, { consumer: data });
     this.subscriptions = new SubscriptionCheck(session, data);
     this.topics = data.subscriptionDataSet.map(({ topic }) => topic);
-    session.remoting.handle(Requests.NotifyConsumerIdsChanged, () => void (this.verified && this.rebalance()));
+    session.remoting.handle(Requests.NotifyConsumerIdsChanged, () => void (this.verified && this.rebalances.run()));
   }
 
   /**
@@ -91,7 +91,7 @@ export class Membership {
     if (!force && queues === this.queues) return;
     this.queues = queues;
     await this.sendHeartbeats();
-    await this.rebalance();
+    await this.rebalances.run();
   }
 
   private sendHeartbeats(): Promise<void> {
@@ -101,7 +101,6 @@ export class Membership {
 
   private async rebalance(): Promise<void> {
     const { routes, events, clientId } = this.session;
-    const sequence = ++this.rebalances;
     for (const topic of this.topics) {
       const operation = `rebalancing ${topic}`;
       if (this.stopped) return;
@@ -109,8 +108,7 @@ export class Membership {
         const route = await routes.of(topic);
         const queues = readableQueues(topic, route);
         const members = this.data.messageModel === 'BROADCASTING' ? [clientId] : await this.members(topic, route);
-        if (this.stopped || sequence < (this.applied.get(topic) ?? 0)) continue;
-        this.applied.set(topic, sequence);
+        if (this.stopped) return;
         this.assign(topic, allocateAveragely(clientId, members, queues));
         if (queues.length === 0) throw new ClientError('NO_ROUTE', 'the topic has no readable queue');
         events.recovered(operation);

@@ -1,4 +1,4 @@
-import type { Host } from '@batonmq/host';
+import type { Cancel, Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { FanOutQueue } from '../limits/fan-out-queue';
 import type { ConsumerGroupState } from './client-registry';
@@ -9,15 +9,37 @@ interface NotifyDeps {
   readonly groups: { get(name: string): { readonly notifyConsumerIdsChangedEnable: boolean } | undefined };
 }
 
-/** When all members leave at once, each is told of every other. Changes that have to wait share one notification. */
+/** Each notified member fetches the list of all members, so the pause after a notification grows with the group. */
+const PAUSE_PER_MEMBER_MS = 2;
+const MAX_PAUSE_MS = 2000;
+
+interface Pause {
+  readonly untilMs: number;
+  /** Set while a notification waits for the end of the pause. */
+  cancel?: Cancel;
+}
+
+/** Notifies a group of a change at once. The changes during the pause that follows share one notification. */
 export function groupNotifier(
   host: Pick<Host, 'clock' | 'timers'>,
   deps: NotifyDeps,
 ): (group: ConsumerGroupState) => void {
   const fanOut = new FanOutQueue(host);
+  const pauses = new WeakMap<ConsumerGroupState, Pause>();
+  const notify = (group: ConsumerGroupState): void => {
+    const pauseMs = Math.min(MAX_PAUSE_MS, PAUSE_PER_MEMBER_MS * group.connections.size);
+    pauses.set(group, { untilMs: host.clock.monotonicMs() + pauseMs });
+    notifyGroup(deps, group);
+  };
+
   return (group) => {
     const [member] = group.connections.values();
-    if (member !== undefined) fanOut.run(member.peer.user, () => notifyGroup(deps, group), group.group);
+    const pause = pauses.get(group);
+    if (member === undefined) return pause?.cancel?.();
+    if (pause?.cancel !== undefined) return;
+    const leftMs = (pause?.untilMs ?? -Infinity) - host.clock.monotonicMs();
+    if (pause !== undefined && leftMs > 0) pause.cancel = fanOut.after(member.peer.user, leftMs, () => notify(group));
+    else fanOut.run(member.peer.user, () => notify(group), group.group);
   };
 }
 

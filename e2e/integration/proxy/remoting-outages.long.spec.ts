@@ -7,7 +7,7 @@ import { A, B, RelayedCluster, consumerGroup, heartbeat, pull, send, topic } fro
 const PROMPT_MS = 100;
 
 describe('a remoting client behind a proxy, while one of two groups is out', () => {
-  it('sees that a group has no master, is rejected at once, and consumes from the slave', async () => {
+  it('sees that a group has no master once an election is overdue, is rejected at once, and consumes from the slave', async () => {
     const run = await RelayedCluster.start({ replicas: 2 });
     const { cluster } = run;
     await run.call(heartbeat());
@@ -19,11 +19,18 @@ describe('a remoting client behind a proxy, while one of two groups is out', () 
     await run.call(send(A));
     await cluster.until('the slave is out of sync', 30_000, () => cluster.groupState()?.syncStateSet.length === 1);
     cluster.kill(master.name);
-    await cluster.world.run(6000);
 
     const type = Requests.GetRouteInfoByTopic;
-    const { brokerDatas } = type.response.body.of(await run.call(type.request({ topic })));
-    expect(Object.fromEntries(brokerDatas.map((one) => [one.brokerName, one.brokerAddrs]))).toEqual({
+    const routed = async () => {
+      const { brokerDatas } = type.response.body.of(await run.call(type.request({ topic })));
+      return Object.fromEntries(brokerDatas.map((one) => [one.brokerName, one.brokerAddrs]));
+    };
+    for (let elapsedMs = 0; elapsedMs < 12_000; elapsedMs += 200) {
+      expect(await routed()).toMatchObject({ [A]: { 0: run.proxy.nameServer } });
+      await cluster.world.run(200);
+    }
+    await cluster.world.run(6000);
+    expect(await routed()).toEqual({
       [A]: { [cluster.brokerIdOf(slave) ?? 0]: run.proxy.nameServer },
       [B]: { 0: run.proxy.nameServer },
     });

@@ -19,13 +19,15 @@ interface AdvertisedRoutesDeps {
   diagnostics(): Promise<DiagnosticsReport>;
   grpcPort(): number;
   brokerNames(): Promise<readonly string[]>;
+  /** See `ReplicaGroups.isOutageRecent`. */
+  isOutageRecent(brokerName: string): boolean;
   /** Whether 5.x consumers of this group are connected. */
   hasConsumers(group: string): Promise<boolean>;
 }
 
 /**
- * Answers name server requests with each broker address replaced by the proxy's. Everything else is kept, above all the
- * broker ids: producers avoid a group that has no id 0.
+ * Answers name server requests with each broker address replaced by the proxy's. The broker ids are kept, because
+ * producers avoid a group that has no id 0. Only during an election does a route have an id 0 that is not listed.
  */
 export class AdvertisedRoutes {
   constructor(private readonly deps: AdvertisedRoutesDeps) {}
@@ -36,7 +38,7 @@ export class AdvertisedRoutes {
     const header = type.header.of(request);
     const { response, route } = await this.deps.nameServers.routeResponse(header);
     if (route !== undefined) {
-      return success({ ...route, brokerDatas: route.brokerDatas.map((one) => this.here(one)) });
+      return success({ ...route, brokerDatas: route.brokerDatas.map((one) => this.here(this.throughElection(one))) });
     }
     const group = header.topic.startsWith(RETRY_PREFIX) ? header.topic.slice(RETRY_PREFIX.length) : '';
     if (group === '' || !(await this.deps.hasConsumers(group))) return relayedResponse(response);
@@ -76,6 +78,11 @@ export class AdvertisedRoutes {
     if (!topic || topic.length > MAX_ROUTED_LENGTH) return undefined;
     const answer = await this.deps.nameServers.routeResponse({ topic }).catch(() => undefined);
     return answer?.route?.brokerDatas.map(({ brokerName }) => brokerName);
+  }
+
+  private throughElection(broker: BrokerData): BrokerData {
+    if (broker.brokerAddrs[0] !== undefined || !this.deps.isOutageRecent(broker.brokerName)) return broker;
+    return { ...broker, brokerAddrs: { ...broker.brokerAddrs, 0: this.deps.address() } };
   }
 
   private here(broker: BrokerData): BrokerData {

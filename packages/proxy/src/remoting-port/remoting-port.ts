@@ -92,6 +92,7 @@ export class RemotingPort implements Lifecycle {
       diagnostics: async () => this.siblings?.diagnostics() ?? host.diagnostics.report(),
       grpcPort: deps.grpcPort,
       brokerNames: () => deps.brokers.names(),
+      isOutageRecent: (brokerName) => this.groups.isOutageRecent(brokerName),
       hasConsumers: async (group) =>
         deps.sessions.hasConsumers(group) || (await this.siblings?.haveConsumers(group)) === true,
     });

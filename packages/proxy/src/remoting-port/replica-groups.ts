@@ -3,6 +3,11 @@ import type { Cancel, Host } from '@batonmq/host';
 
 /** How long requests wait for a group to recover, from the start of its outage. An election ends well within it. */
 const OUTAGE_WAIT_MS = 3000;
+/**
+ * How long routes still show a master. It covers an election that first needs a new controller, because a client that
+ * is shown no master avoids the group until its next refresh, which Java does every 30 s.
+ */
+const ROUTED_OUTAGE_MS = 15_000;
 /** Failures that are further apart belong to different outages. */
 const OUTAGE_GAP_MS = 30_000;
 /** By then, no client has a route to a group that the name servers have stopped listing. */
@@ -117,12 +122,21 @@ export class ReplicaGroups {
     if (outages?.size) outages.delete(keyOf(code, user));
   }
 
+  /** Whether a group for which a name server has just listed no master may be about to get one. */
+  isOutageRecent(name: string): boolean {
+    return this.masterlessMs(name) < ROUTED_OUTAGE_MS;
+  }
+
   private expectsElection(name: string): boolean {
+    return this.masterlessMs(name) < OUTAGE_WAIT_MS;
+  }
+
+  private masterlessMs(name: string): number {
     const nowMs = this.host.clock.monotonicMs();
     const group = this.groups.get(name);
-    if (group === undefined) return nowMs - this.watchedSinceMs < OUTAGE_WAIT_MS;
+    if (group === undefined) return nowMs - this.watchedSinceMs;
     group.masterlessSinceMs ??= nowMs;
-    return nowMs - group.masterlessSinceMs < OUTAGE_WAIT_MS;
+    return nowMs - group.masterlessSinceMs;
   }
 
   private poll(): void {

@@ -21,7 +21,7 @@ export function readPolicies(json: unknown): Policies {
     const type = readPolicyType(policy['policyType']);
     const entries = objectsOf(policy['entries']);
     if (entries.length === 0) throw bad('The policy entries is empty.');
-    policies[type].push(...entries.map(readEntry));
+    for (const entry of entries) policies[type].push(readEntry(entry));
   }
   if (policies.Custom.length + policies.Default.length === 0) throw bad('The policies is empty.');
   return policies;

@@ -47,7 +47,7 @@ export class PlainAcl implements Accounts, TrustedAddresses {
     const white = files.flatMap((file) => listOf(file['globalWhiteRemoteAddresses'], 'globalWhiteRemoteAddresses'));
     const acl = new PlainAcl(white.flatMap((one) => whiteAddresses(String(one))));
     for (const [index, file] of files.entries()) {
-      acl.warnings.push(...checkAclKeys(file, FILE_KEYS, `in ${pathOf(index)}`));
+      for (const warning of checkAclKeys(file, FILE_KEYS, `in ${pathOf(index)}`)) acl.warnings.push(warning);
       for (const one of listOf(file['accounts'], 'accounts')) acl.add((one ?? {}) as Json, pathOf(index));
     }
     return acl;
@@ -85,12 +85,12 @@ export class PlainAcl implements Accounts, TrustedAddresses {
       throw bad(`account "${username}": accessKey and secretKey must have at least ${MIN_LENGTH} characters`);
     }
     const place = `of the account ${username} in ${path}`;
-    this.warnings.push(...checkAclKeys(json, ACCOUNT_KEYS, place));
+    for (const warning of checkAclKeys(json, ACCOUNT_KEYS, place)) this.warnings.push(warning);
     if (this.accounts.has(username)) {
       this.warnings.push(`the definition ${place} is ignored, because an earlier one has the same accessKey`);
       return;
     }
-    this.warnings.push(...ineffectiveRules(json).map((problem) => `a rule ${place} has no effect: ${problem}`));
+    for (const problem of ineffectiveRules(json)) this.warnings.push(`a rule ${place} has no effect: ${problem}`);
     const isAdmin = textOf(json, 'admin').toLowerCase() === 'true';
     const user = { username, password, userType: isAdmin ? 'Super' : 'Normal', userStatus: 'enable' } as const;
     const hasRules = ['topicPerms', 'groupPerms'].some((key) => listOf(json[key], key).length > 0);

@@ -275,7 +275,7 @@ export class LiveConfig<T extends object> {
     if (unknown.length > MAX_UNKNOWN_KEYS_SHOWN) {
       remarks.push(`${unknown.length - MAX_UNKNOWN_KEYS_SHOWN} more unknown keys are ignored`);
     }
-    remarks.push(...warnings);
+    for (const warning of warnings) remarks.push(warning);
     if (afterRestart.length > 0) remarks.unshift(`in effect after a restart: ${afterRestart.join(', ')}`);
     if (notSaved !== undefined) remarks.unshift(notSaved);
     return remarks.length === 0 ? undefined : remarks.join('; ');

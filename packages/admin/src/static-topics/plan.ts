@@ -60,7 +60,7 @@ export function assignLeaders(count: number, leaders: ReadonlyMap<number, string
     const share = Math.floor(count / brokers.length) + (at < count % brokers.length ? 1 : 0);
     const kept = heldBy(broker).slice(0, share);
     for (const queueId of kept) wanted.set(queueId, broker);
-    freeSlots.push(...new Array<string>(share - kept.length).fill(broker));
+    for (let slot = kept.length; slot < share; slot++) freeSlots.push(broker);
   });
   for (let queueId = 0; queueId < count; queueId++) {
     if (!wanted.has(queueId)) wanted.set(queueId, freeSlots.shift() as string);

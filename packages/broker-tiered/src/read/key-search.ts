@@ -39,7 +39,7 @@ export async function findByKey(
         chunk = location.chunk;
         const block = await reader.block(segment, location);
         await reader.nextTick();
-        found.push(...matchesIn(block, query, budget));
+        for (const match of matchesIn(block, query, budget)) found.push(match);
         found = found.sort((a, b) => logOffsetOf(a) - logOffsetOf(b)).slice(-maxNum);
       }
     }

@@ -20,7 +20,7 @@ export const SAMPLE_INTERVAL_MS = 5000;
 export const MAX_SAMPLES = 720;
 
 const sum = (values: readonly number[]): number => values.reduce((all, one) => all + one, 0);
-const max = (values: readonly number[]): number => Math.max(...values);
+const max = (values: readonly number[]): number => values.reduce((a, b) => Math.max(a, b), -Infinity);
 
 export function sampleOf(
   atMs: number,

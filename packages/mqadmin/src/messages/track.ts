@@ -42,7 +42,8 @@ export async function trackedView(
     const track = await admin.track(own, message).catch((error: unknown) => ({ problem: textOf(error) }));
     json.push({ ...messageJson(message), track });
     lines.push('', ...messagesView([message], format).lines, '');
-    lines.push(...('problem' in track ? [`Its consumption is unknown: ${track.problem}`] : trackLines(track)));
+    if ('problem' in track) lines.push(`Its consumption is unknown: ${track.problem}`);
+    else for (const line of trackLines(track)) lines.push(line);
   }
   return { json, lines: lines.slice(1) };
 }

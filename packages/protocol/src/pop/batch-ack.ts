@@ -138,7 +138,8 @@ const recordOf = (value: unknown): Record<string, unknown> =>
 
 function bitSet(bits: readonly number[]): string {
   const valid = bits.filter((bit) => bit >= 0 && bit < MAX_DISTANCE);
-  const bytes = Buffer.alloc(((Math.max(-1, ...valid) + 8) / 8) | 0);
+  const highest = valid.reduce((a, b) => Math.max(a, b), -1);
+  const bytes = Buffer.alloc(((highest + 8) / 8) | 0);
   for (const bit of valid) bytes[bit >> 3] = (bytes[bit >> 3] as number) | (1 << (bit & 7));
   return bytes.toString('base64');
 }

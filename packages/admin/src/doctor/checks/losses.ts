@@ -21,7 +21,7 @@ export async function findDiscardedTransactions(
     const { queues } = await admin.topics.statusAt(address, TRANS_CHECK_MAX_TIME_TOPIC);
     const count = queues.reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0);
     const times = await Promise.all(queues.map((queue) => lastDiscardMs(admin, queue, nowMs)));
-    return { brokerName, count, lastMs: Math.max(0, ...times) };
+    return { brokerName, count, lastMs: times.reduce((a, b) => Math.max(a, b), 0) };
   });
   return found.filter(({ count }) => count > 0);
 }

@@ -52,7 +52,7 @@ export class MissingFiles {
       for (let page = 0, more = true; more; page++) {
         const header = { logStart, page, forRepair: true };
         const { body } = await call(remoting, address, Requests.GetQueueEnds, header, undefined, TIMEOUT_MS);
-        ends.push(...body.ends);
+        for (const end of body.ends) ends.push(end);
         ({ more } = body);
       }
     } catch (error) {

@@ -19,7 +19,7 @@ export function scansOf(root: Expression, text: string): number {
       const what = `at most ${MAX_SCANS} property names and CONTAINS terms (one per ${CHARS_PER_SCAN} characters)`;
       throw new SqlError('TOO_LARGE', what, text, node.at);
     }
-    if ('parts' in node) nodes.push(...node.parts);
+    if ('parts' in node) for (const part of node.parts) nodes.push(part);
     if ('of' in node) nodes.push(node.of);
     if (node.kind === 'compare') nodes.push(node.left, node.right);
     if (node.kind === 'between') nodes.push(node.low, node.high);

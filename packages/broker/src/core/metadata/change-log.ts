@@ -88,7 +88,7 @@ export class ChangeLog {
     let reached = position;
     for (let weight = 0; at < this.batches.length && weight < limit; at += 1) {
       const batch = this.batches[at] as Batch;
-      keys.push(...batch.keys);
+      for (const key of batch.keys) keys.push(key);
       weight += batch.keys.size * batch.weight;
       reached = batch.number;
     }

@@ -86,7 +86,7 @@ export class TableJournal {
       const [head] = entries;
       if (entries.some((entry) => entry.whole)) counted = [];
       else if (head === undefined || (counted.length > 0 && head.after !== this.last)) continue;
-      counted.push(...entries);
+      for (const entry of entries) counted.push(entry);
       this.last = last;
     }
     return counted;

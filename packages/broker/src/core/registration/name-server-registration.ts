@@ -273,7 +273,7 @@ export class NameServerRegistration {
     }
 
     // The newest changes are sent last, so waiters must wait for the final page.
-    if (more && this.active) server.waiting.push(...waiting);
+    if (more && this.active) for (const done of waiting) server.waiting.push(done);
     else for (const done of waiting) done();
     if ((more || server.again) && this.active) void this.register(server);
   }

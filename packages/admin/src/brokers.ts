@@ -6,6 +6,7 @@ import {
   type Damage,
   type EpochCache,
   type HaStatus,
+  type LagSum,
   type MissingFiles,
 } from '@batonmq/protocol';
 import { decodeReply, type Reply } from '@batonmq/remoting';
@@ -14,6 +15,9 @@ import { mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from
 import { summarize, type BrokerOverview } from './broker-status';
 import { mapLimited } from './concurrency';
 import { isDenied, isUnsupported } from './errors';
+import { lagOf } from './lag';
+import { pagesOf } from './pages';
+import { queuesOfTable } from './topics';
 
 /**
  * Statistics for one period: total, rate per second, and average per call.
@@ -23,6 +27,24 @@ export interface Rate {
   readonly sum: number;
   readonly tps: number;
   readonly avgpt: number;
+}
+
+type ConsumeStats = Reply<typeof Requests.GetBrokerConsumeStats>['body'];
+
+const REPORT_TIMEOUT_MS = 30_000;
+
+/** For RocketMQ, which sends no sums, but one table of queues for each group and topic. */
+function sumsOf({ consumeStatsList }: ConsumeStats): LagSum[] {
+  return consumeStatsList
+    .flatMap((one) => Object.entries(one))
+    .flatMap(([group, tables]) =>
+      tables.flatMap(({ offsetTable }) => {
+        const queues = queuesOfTable(offsetTable);
+        const topic = queues[0]?.topic;
+        const committed = queues.reduce((sum, { consumerOffset }) => sum + consumerOffset, 0);
+        return topic === undefined ? [] : { group, topic, lag: lagOf(queues), committed, queues: queues.length };
+      }),
+    );
 }
 
 /** Status and configuration of individual brokers. */
@@ -106,14 +128,36 @@ export class BrokerAdmin {
     return this.rpc.json(address, `the rate ${name} of ${key}`, Requests.ViewBrokerStatsData, header);
   }
 
-  /** Lag of all groups of a broker. */
-  consumeStats(
+  /** Lag of all groups of a broker, queue by queue. @param timeoutMs for each page of the report */
+  async consumeStats(address: string, isOrder: boolean, timeoutMs = REPORT_TIMEOUT_MS): Promise<ConsumeStats> {
+    const pages: ConsumeStats[] = [];
+    for await (const page of this.consumeStatsPages(address, { isOrder }, timeoutMs)) pages.push(page);
+    return {
+      consumeStatsList: pages.flatMap((page) => page.consumeStatsList),
+      brokerAddr: pages[0]?.brokerAddr,
+      totalDiff: pages.reduce((sum, page) => sum + page.totalDiff, 0),
+      totalInflightDiff: pages.reduce((sum, page) => sum + page.totalInflightDiff, 0),
+    };
+  }
+
+  /** Like `consumeStats`, with one row for each group and topic. @internal */
+  async lagSums(address: string, timeoutMs = REPORT_TIMEOUT_MS): Promise<LagSum[]> {
+    const pages: (readonly LagSum[])[] = [];
+    for await (const page of this.consumeStatsPages(address, { isOrder: false, asSums: true }, timeoutMs)) {
+      pages.push(page.sums ?? sumsOf(page));
+    }
+    return pages.flat();
+  }
+
+  private consumeStatsPages(
     address: string,
-    isOrder: boolean,
-    timeoutMs = 30_000,
-  ): Promise<Reply<typeof Requests.GetBrokerConsumeStats>['body']> {
-    const header = { isOrder, withBacklog: true };
-    return this.rpc.json(address, 'the lag of all groups', Requests.GetBrokerConsumeStats, header, { timeoutMs });
+    wanted: { isOrder: boolean; asSums?: true },
+    timeoutMs: number,
+  ): AsyncGenerator<ConsumeStats> {
+    return pagesOf((paging) => {
+      const header = { ...wanted, ...paging, withBacklog: true };
+      return this.rpc.json(address, 'the lag of all groups', Requests.GetBrokerConsumeStats, header, { timeoutMs });
+    });
   }
 
   /** Lists the producers connected to a broker, by group. */

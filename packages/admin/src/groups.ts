@@ -3,6 +3,7 @@ import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
 import { textOf } from '@batonmq/host';
 import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
 import {
+  PAGE_ROWS,
   Requests,
   type GroupConfig,
   type ClientConnection,
@@ -21,6 +22,7 @@ import {
 import type { AdminRpc } from './admin-rpc';
 import { mastersOf, type BrokerSelector } from './cluster';
 import { mapLimited } from './concurrency';
+import { pagesOf, type Paging } from './pages';
 import { TopicAdmin, queuesOfTable } from './topics';
 import { isDenied } from './errors';
 
@@ -257,19 +259,27 @@ export class GroupAdmin {
     address: string,
     header: RequestHeader<typeof Requests.GetConsumeStats>,
   ): Promise<ConsumeProgress> {
-    const { offsetTable, consumeTps = 0 } = await this.rpc.json(
-      address,
-      `the progress of ${header.consumerGroup}`,
-      Requests.GetConsumeStats,
-      { ...header, withBacklog: true },
-    );
-    // For a static topic, brokers report -1 where the group has committed nothing.
-    const queues = queuesOfTable(offsetTable).map((queue) => ({
-      ...queue,
-      consumerOffset: Math.max(0, queue.consumerOffset),
-      pullOffset: Math.max(0, queue.pullOffset),
-    }));
-    return { queues, consumeTps };
+    const ask = (paging?: Paging): Promise<Reply<typeof Requests.GetConsumeStats>['body']> =>
+      this.rpc.json(address, `the progress of ${header.consumerGroup}`, Requests.GetConsumeStats, {
+        ...header,
+        ...paging,
+        withBacklog: true,
+      });
+
+    const pages: ConsumeProgress[] = [];
+    for await (const page of pagesOf(ask)) {
+      // A proxy that merges the responses of several brokers drops the mark of a further page.
+      const mayBeCut = page.nextPage === undefined && page.offsetTable.size >= PAGE_ROWS;
+      const { offsetTable, consumeTps = 0 } = mayBeCut ? await ask() : page;
+      // For a static topic, brokers report -1 where the group has committed nothing.
+      const queues = queuesOfTable(offsetTable).map((queue) => ({
+        ...queue,
+        consumerOffset: Math.max(0, queue.consumerOffset),
+        pullOffset: Math.max(0, queue.pullOffset),
+      }));
+      pages.push({ queues, consumeTps });
+    }
+    return merged(pages);
   }
 
   /** Age in ms of the oldest message that the group has not consumed, by queue id, at one broker. */

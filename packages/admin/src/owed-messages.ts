@@ -6,6 +6,8 @@ import { coverageOf } from './cluster-coverage';
 import { mapLimited } from './concurrency';
 
 const TIMEOUT_MS = 60_000;
+/** A broker parses a request in one step. */
+const READERS_PER_REQUEST = 20_000;
 
 export interface Owed extends OwedMessages {
   /** Why the controllers could not list the replica groups. One that is entirely down has then not been noticed. */
@@ -41,16 +43,21 @@ export async function owedMessagesOf(rpc: AdminRpc, address: string): Promise<Ow
 /** By `topic@group`. Retry topics and LMQs are left out, because the broker examines them anyway. */
 async function readersAt(brokers: BrokerAdmin, address: string): Promise<Map<string, TopicReader>> {
   const readers = new Map<string, TopicReader>();
-  const { consumeStatsList } = await brokers.consumeStats(address, false, TIMEOUT_MS);
-  for (const [group, stats] of consumeStatsList.flatMap((one) => Object.entries(one))) {
-    for (const { topic } of stats.flatMap(({ offsetTable }) => [...offsetTable.keys()])) {
-      if (!topic.startsWith('%')) readers.set(`${topic}@${group}`, { group, topic });
-    }
+  for (const { group, topic } of await brokers.lagSums(address, TIMEOUT_MS)) {
+    if (!topic.startsWith('%')) readers.set(`${topic}@${group}`, { group, topic });
   }
   return readers;
 }
 
-function ask(rpc: AdminRpc, address: string, readersElsewhere: TopicReader[]): Promise<OwedMessages> {
-  const options = { body: { readersElsewhere }, timeoutMs: TIMEOUT_MS };
-  return rpc.json(address, 'the owed messages', Requests.GetOwedMessages, {}, options);
+/** Once one part of the readers is owed something, the replica group is not drained whatever the others are owed. */
+async function ask(rpc: AdminRpc, address: string, readers: readonly TopicReader[]): Promise<OwedMessages> {
+  const options = { body: { readersElsewhere: readers.slice(0, READERS_PER_REQUEST) }, timeoutMs: TIMEOUT_MS };
+  const owed = await rpc.json(address, 'the owed messages', Requests.GetOwedMessages, {}, options);
+  const rest = readers.slice(READERS_PER_REQUEST);
+  if (rest.length === 0) return owed;
+  if (owed.backlogs.length === 0 && owed.pending.length === 0) return ask(rpc, address, rest);
+  return {
+    ...owed,
+    pending: [...owed.pending, `a check of ${rest.length} more subscriptions, once these are drained`],
+  };
 }

@@ -1,5 +1,6 @@
 import type { AdminApis } from './admin-apis';
 import type { Rate } from './brokers';
+import { mapLimited } from './concurrency';
 import { lagOf } from './lag';
 
 /** Messages per second in the last minute, and messages in the last 24 hours. */
@@ -49,17 +50,21 @@ export async function trafficOf(admin: AdminApis, { topic, active }: TrafficOpti
       found.reduce((all, one) => all + (one === undefined ? 0 : read(one)), 0);
     return { tps: sum(({ statsMinute }) => statsMinute.tps), today: sum(countToday) };
   };
-  const rows = [];
-  for (const name of topic === undefined ? await admin.topics.list() : [topic]) {
-    if (/^%(RETRY|DLQ)%/.test(name)) continue;
+  const rowsOf = async (name: string): Promise<TopicTraffic[]> => {
     const sent = await rate('TOPIC_PUT_NUMS', name);
     const groups = await admin.topics.groupsOf(name);
+    const holders = groups.length === 0 ? [] : await admin.brokers.masters({}, name);
+    const rows: TopicTraffic[] = [];
     for (const group of groups.length === 0 ? [undefined] : groups) {
       const got = group === undefined ? undefined : await rate('GROUP_GET_NUMS', `${name}@${group}`);
-      const progress = group === undefined ? undefined : await admin.groups.progress(group, name);
+      const header = group === undefined ? undefined : { consumerGroup: group, topic: name };
+      const progress = header && (await admin.groups.progressAmong(holders, header));
       const lag = lagOf(progress?.queues ?? []);
       if (!active || sent.today > 0 || (got?.today ?? 0) > 0) rows.push({ topic: name, group, lag, sent, got });
     }
-  }
-  return rows;
+    return rows;
+  };
+  const names = topic === undefined ? await admin.topics.list() : [topic];
+  const listed = names.filter((name) => !/^%(RETRY|DLQ)%/.test(name));
+  return (await mapLimited(listed, rowsOf)).flat();
 }

@@ -72,7 +72,7 @@ export { canonicalFilter } from './canonical-filter';
 export { auditChanges } from './audit-changes';
 export { isReplicatedChange } from './is-replicated-change';
 export { isFromApplication } from './is-from-application';
-export type { QueueBacklog, QueueTrend } from './bodies/stats';
+export { PAGE_ROWS, type LagSum, type QueueBacklog, type QueueTrend } from './bodies/stats';
 export { whyNeverMatches, type ExistingNames } from './never-matches';
 export { TOOLS_GROUP, isInternalGroup } from './internal-groups';
 export { diagnosticsField, readDiagnostics } from './diagnostics-field';

@@ -1,9 +1,8 @@
 import { DLQ_PREFIX, RETRY_PREFIX, isSystemTopic } from '@batonmq/message';
-import type { GroupConfig, TopicConfig } from '@batonmq/protocol';
+import type { GroupConfig, LagSum, TopicConfig } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
 import type { BrokerLocation } from '../cluster';
 import { isBuiltInGroup } from '../groups';
-import { lagOf } from '../lag';
 import { collect, type PartialList, type Sources } from './reachability';
 
 /** Who created a topic: an application, or a broker for one of three purposes. */
@@ -67,32 +66,29 @@ export async function listTopics({ topics }: AdminApis, sources: Sources): Promi
   return { items: [...entries.values()].sort(byName), unreachable };
 }
 
-/** Two requests per replica group, however many consumer groups there are. */
+/** The requests per replica group grow only with the pages of its report. */
 export async function listGroups({ groups, brokers }: AdminApis, sources: Sources): Promise<PartialList<GroupEntry>> {
   const { items, unreachable } = await collect(sources, async ({ address }) => {
-    const [configs, stats] = await Promise.all([groups.configs(address), brokers.consumeStats(address, false)]);
-    const progress = new Map(stats.consumeStatsList.flatMap((one) => Object.entries(one)));
-    return configs.map((config) => ({
-      config,
-      queues: (progress.get(config.groupName) ?? []).flatMap(({ offsetTable }) =>
-        [...offsetTable].map(([queue, offsets]) => ({ ...queue, ...offsets })),
-      ),
-    }));
+    const [configs, sums] = await Promise.all([groups.configs(address), brokers.lagSums(address)]);
+    const byGroup = new Map(configs.map((config) => [config.groupName, { config, sums: [] as LagSum[] }]));
+    for (const sum of sums) byGroup.get(sum.group)?.sums.push(sum);
+    return [...byGroup.values()];
   });
   const entries = new Map<string, GroupEntry>();
-  for (const { config, queues } of items) {
+  for (const { config, sums } of items) {
     const name = config.groupName;
     const known = entries.get(name);
-    const topics = queues.map(({ topic }) => topic).filter((topic) => !topic.startsWith(RETRY_PREFIX));
+    const total = (key: 'lag' | 'committed' | 'queues'): number =>
+      sums.reduce((all, sum) => all + sum[key], known?.[key] ?? 0);
     const topicLags = new Map(known?.topicLags);
-    for (const queue of queues) topicLags.set(queue.topic, (topicLags.get(queue.topic) ?? 0) + lagOf([queue]));
+    for (const { topic, lag } of sums) topicLags.set(topic, (topicLags.get(topic) ?? 0) + lag);
     entries.set(name, {
       ...(known ?? { name, isBuiltIn: isBuiltInGroup(name), config }),
-      lag: (known?.lag ?? 0) + lagOf(queues),
+      lag: total('lag'),
       topicLags: [...topicLags],
-      committed: queues.reduce((sum, { consumerOffset }) => sum + consumerOffset, known?.committed ?? 0),
-      queues: (known?.queues ?? 0) + queues.length,
-      topics: [...new Set([...(known?.topics ?? []), ...topics])].sort(),
+      committed: total('committed'),
+      queues: total('queues'),
+      topics: [...topicLags.keys()].filter((topic) => !topic.startsWith(RETRY_PREFIX)).sort(),
     });
   }
   return { items: [...entries.values()].sort(byName), unreachable };

@@ -1,3 +1,4 @@
+import { mapLimited } from '@batonmq/admin/internals';
 import { flag, requiredText, text } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { alignedLines, jsonLines, table, timeText } from '../output/view';
@@ -7,14 +8,11 @@ export const topicList = subcommand({
   async run({ admin }, { withClusters }) {
     const topics = await admin.topics.list();
     if (!withClusters) return { json: topics, lines: topics };
-    const rows = await Promise.all(
-      topics
-        .filter((topic) => !/^%(RETRY|DLQ)%/.test(topic))
-        .map(async (topic) => {
-          const [clusters, groups] = await Promise.all([admin.topics.clustersOf(topic), admin.topics.groupsOf(topic)]);
-          return { topic, clusters, groups };
-        }),
-    );
+    const listed = topics.filter((topic) => !/^%(RETRY|DLQ)%/.test(topic));
+    const rows = await mapLimited(listed, async (topic) => {
+      const [clusters, groups] = await Promise.all([admin.topics.clustersOf(topic), admin.topics.groupsOf(topic)]);
+      return { topic, clusters, groups };
+    });
     return table(rows, {
       '#Cluster Name': ({ clusters }) => clusters.join(','),
       '#Topic': ({ topic }) => topic,

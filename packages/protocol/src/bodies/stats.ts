@@ -42,6 +42,12 @@ const queueTrend = object({
 /** How an online group's backlog in one queue has developed, for up to 15 minutes. */
 export type QueueTrend = Decoded<typeof queueTrend>;
 
+/** A page of a report on offsets ends with the topic that fills it. Encoding it takes some 20 ms. */
+export const PAGE_ROWS = 4096;
+
+/** Empty on the last page of a report. Absent if the server has not understood `isPaged`. */
+export const nextPage = maybe(string);
+
 /** @source ConsumeStats */
 export const consumeStats = object({
   consumeTps: count,
@@ -62,7 +68,20 @@ export const consumeStats = object({
       backlog: maybe(queueBacklog),
     }),
   ),
+  nextPage,
 });
+
+export const lagSum = object({
+  group: string,
+  topic: string,
+  /** In messages. */
+  lag: count,
+  /** The sum of the consumer offsets, and the number of queues in it. */
+  committed: count,
+  queues: count,
+});
+/** A group's progress in all queues of a topic at one broker. */
+export type LagSum = Decoded<typeof lagSum>;
 
 /** Store times in ms since the epoch; -1 where there is no such message. @source QueueTimeSpan */
 export const queueTimeSpan = object({

@@ -3,11 +3,27 @@ import * as v from 'valibot';
 import { jsonBody } from '../bodies/codecs';
 import { topicList } from '../bodies/routes';
 import { boolean, list, maybe, object, string, table } from '../bodies/schemas';
-import { consumeStats, count, keyValues, queueTimeSpan, statsItem, topicStats } from '../bodies/stats';
+import {
+  consumeStats,
+  count,
+  keyValues,
+  lagSum,
+  nextPage,
+  queueTimeSpan,
+  statsItem,
+  topicStats,
+} from '../bodies/stats';
 import { defineRequest } from '../define-request';
 import { ifNamed, onGroup, onTopic, readCluster } from '../permissions';
 
 // Statistics for mqadmin, the dashboard and the exporter.
+
+/** BatonMQ extension, for reports that can be larger than a response. RocketMQ ignores it, and sends all. */
+const paging = {
+  isPaged: optional(flag(false)),
+  /** The `nextPage` of the previous response. */
+  page: optional(text()),
+};
 
 export const GetTopicStatsInfo = defineRequest({
   code: RequestCode.GET_TOPIC_STATS_INFO,
@@ -31,6 +47,7 @@ export const GetConsumeStats = defineRequest({
      * retry queues for `topic`.
      */
     withBacklog: optional(flag(false)),
+    ...paging,
   },
   response: { body: jsonBody(consumeStats) },
   servedBy: 'broker',
@@ -106,6 +123,9 @@ export const GetBrokerConsumeStats = defineRequest({
     isOrder: flag(false),
     /** BatonMQ extension: also returns `backlog`. */
     withBacklog: optional(flag(false)),
+    /** BatonMQ extension: returns `sums` instead of a row for each queue. */
+    asSums: optional(flag(false)),
+    ...paging,
   },
   response: {
     body: jsonBody(
@@ -114,6 +134,8 @@ export const GetBrokerConsumeStats = defineRequest({
         brokerAddr: maybe(string),
         totalDiff: count,
         totalInflightDiff: count,
+        sums: maybe(list(lagSum)),
+        nextPage,
       }),
     ),
   },

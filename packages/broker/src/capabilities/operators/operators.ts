@@ -2,6 +2,7 @@ import { brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
+import { brokerConsumeStats } from './broker-consume-stats';
 import { clientCalls } from './client-calls';
 import { cleaning } from './cleaning';
 import { OffsetResets } from './offset-resets';
@@ -57,5 +58,6 @@ export const operators = standardCapability(declaration, (core: Core) => {
   core.requests.handle(Requests.InvokeBrokerToResetOffset, resets.reset);
   clientCalls(core.requests, core);
   overviews(core.requests, core);
+  brokerConsumeStats(core.requests, core);
   cleaning(core.requests, core);
 });

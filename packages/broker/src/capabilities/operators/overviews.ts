@@ -1,29 +1,12 @@
-import { brokerAddresses } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import { groupNameProblem, propertyOf, javaHash } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
-import { Backlogs } from '../../core/offsets/backlogs';
 import type { StartOffset } from '../../core/offsets/consumer-offsets';
 
 type Deps = Pick<
   BrokerCore,
-  | 'host'
-  | 'config'
-  | 'store'
-  | 'queues'
-  | 'loadWaits'
-  | 'lag'
-  | 'topics'
-  | 'offsets'
-  | 'offsetChanges'
-  | 'clients'
-  | 'popSubscriptions'
-  | 'role'
-  | 'traffic'
-  | 'rates'
-  | 'groups'
-  | 'limits'
+  'host' | 'store' | 'loadWaits' | 'topics' | 'offsets' | 'offsetChanges' | 'clients' | 'role' | 'groups' | 'limits'
 >;
 
 /** Maximum number of queue entries per response. Each requires a commit log read. */
@@ -32,12 +15,11 @@ const MAX_ENTRIES = 1000;
 const MAX_CLONED_QUEUES = 131_072;
 
 /**
- * Handlers that list producers, consumer lag and queue entries (broker.md 11).
+ * Handlers that list producers and queue entries (broker.md 11).
  * @source AdminBrokerProcessor
  */
 export function overviews(router: RequestRouter, core: Deps): void {
-  const { host, config, store, topics, offsets, clients, loadWaits } = core;
-  const { brokerName } = config;
+  const { host, store, topics, offsets, clients, loadWaits } = core;
   router.handle(Requests.GetAllProducerInfo, ({ reply }) => {
     const bootMs = host.clock.wallMs() - host.clock.monotonicMs();
     const data = [...clients.producerGroups()].map(([group, members]) => [
@@ -49,52 +31,6 @@ export function overviews(router: RequestRouter, core: Deps): void {
     ]);
     return reply({}, { data: Object.fromEntries(data) });
   });
-
-  router.handle(
-    Requests.GetBrokerConsumeStats,
-    loadWaits.reporting(async ({ header: { isOrder: onlyOrdered, withBacklog }, reply }) => {
-      const byGroup = new Map<string, object[]>();
-      const timeReads: (() => void)[] = [];
-      let totalDiff = 0;
-      let totalInflightDiff = 0;
-
-      const backlogs = new Backlogs(core);
-      for (const { topic, group, queues } of backlogs.all()) {
-        const settings = topics.get(topic);
-        if (settings === undefined || (onlyOrdered && !settings.order)) continue;
-
-        const offsetTable = new Map<object, object>();
-        for (const [queueId, consumerOffset] of queues) {
-          const brokerOffset = store.maxOffsetInQueue(topic, queueId);
-          const backlog = core.lag.of({ topic, group, queueId }, consumerOffset);
-          totalDiff += backlog.lag;
-          totalInflightDiff += backlog.inflight;
-
-          const row = {
-            brokerOffset,
-            consumerOffset,
-            lastTimestamp: 0,
-            pullOffset: consumerOffset,
-            backlog: withBacklog ? backlog : undefined,
-          };
-          offsetTable.set({ brokerName, queueId, topic }, row);
-          timeReads.push(() => {
-            if (consumerOffset > 0) row.lastTimestamp = store.timeAt(topic, queueId, consumerOffset - 1);
-          });
-        }
-
-        const consumeTps = core.rates.perSecond(core.traffic.given.get(topic, group));
-        if (!byGroup.has(group)) byGroup.set(group, []);
-        byGroup.get(group)?.push({ consumeTps, offsetTable });
-      }
-
-      if (!onlyOrdered) totalDiff += backlogs.unlistedMessages;
-      await store.reads.forEach(timeReads, (read) => read());
-      const consumeStatsList = [...byGroup].map(([group, stats]) => ({ [group]: stats }));
-      const brokerAddr = brokerAddresses(config).address;
-      return reply({}, { consumeStatsList, brokerAddr, totalDiff, totalInflightDiff });
-    }),
-  );
 
   router.handle(
     Requests.QueryConsumeQueue,

@@ -132,7 +132,7 @@ describe('ConsumerOffsets', () => {
     const keys = jest.spyOn(OffsetTable.prototype, 'keys');
     const has = jest.spyOn(OffsetTable.prototype, 'has');
     offsets.removeTopic('t-7');
-    expect([keys.mock.calls.length, has.mock.calls.length]).toEqual([0, 1]);
+    expect([keys.mock.calls.length, has.mock.calls.length]).toEqual([0, 0]);
     jest.restoreAllMocks();
     expect([offsets.query('t-7', 'g', 0), offsets.query('t-8', 'g', 0)]).toEqual([undefined, 1]);
   });

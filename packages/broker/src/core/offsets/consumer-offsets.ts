@@ -26,12 +26,13 @@
  */
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
-import { ChurnMap, ChurnSet, copyString } from '@batonmq/host/internals';
+import { copyString } from '@batonmq/host/internals';
 import type { JsonContent } from '@batonmq/remoting/internals';
-import { type DataVersion, LITE_PREFIX, nextVersion, NO_VERSION, toVersion, splitTopicGroup } from '@batonmq/message';
+import { type DataVersion, nextVersion, NO_VERSION, toVersion, splitTopicGroup } from '@batonmq/message';
 import { LRUCache } from 'lru-cache';
 import type { Pages } from '../metadata/change-log';
 import { tableOf } from '../metadata/patch';
+import { KeyIndex } from './key-index';
 import { OffsetSyncState } from './offset-sync-state';
 import type { TableFile } from '../metadata/tables';
 import { OffsetCheck, type MaxOffset } from './offset-check';
@@ -81,10 +82,8 @@ export class ConsumerOffsets {
   /** The sum of {@link offsetRowBytes}. */
   bytes = 0;
   private readonly table = new OffsetTable();
-  /** Key count per group, so that a topic's groups are found without scanning all keys. */
-  private readonly groups = new ChurnMap<string, number>();
-  /** The groups of each lite topic that has offsets. Lite topics expire by the thousand, too many for that search. */
-  private readonly liteGroups = new ChurnMap<string, Set<string>>();
+  private readonly byGroup = new KeyIndex();
+  private readonly byTopic = new KeyIndex();
   /** Where groups have begun that did not ask for the first message, by {@link resetKey}. Only for operators. */
   private readonly starts = new LRUCache<string, number>({ maxSize: MAX_REMEMBERED_STARTS, sizeCalculation: () => 1 });
   private readonly check: OffsetCheck;
@@ -194,7 +193,7 @@ export class ConsumerOffsets {
 
   private set(key: string, queueId: number, offset: number, isCopied: boolean): void {
     const width = this.table.width(key);
-    if (width === 0) this.count(key, 1);
+    if (width === 0) this.index(key, 'add');
     if (width >= MAX_ROW_QUEUES && this.table.get(key, queueId) === undefined) return;
     const old = isCopied ? this.table.get(key, queueId) : undefined;
     if (old !== undefined && old !== offset) {
@@ -205,18 +204,10 @@ export class ConsumerOffsets {
     this.share.changed(key, true, isCopied, Math.ceil((width + 1) / QUEUES_PER_KEY));
   }
 
-  private count(key: string, more: number): void {
-    const { group } = splitTopicGroup(key);
-    const keys = (this.groups.get(group) ?? 0) + more;
-    if (keys > 0) this.groups.set(group, keys);
-    else this.groups.delete(group);
-    if (!key.startsWith(LITE_PREFIX)) return;
-    const topic = key.slice(0, -group.length - 1);
-    const groups = this.liteGroups.get(topic) ?? new ChurnSet<string>();
-    if (more > 0) groups.add(group);
-    else groups.delete(group);
-    if (groups.size > 0) this.liteGroups.set(topic, groups);
-    else this.liteGroups.delete(topic);
+  private index(key: string, change: 'add' | 'delete'): void {
+    const { topic, group } = splitTopicGroup(key);
+    this.byGroup[change](group, key);
+    this.byTopic[change](topic, key);
   }
 
   /**
@@ -236,14 +227,11 @@ export class ConsumerOffsets {
 
   /** Topics a group has offsets for. */
   topicsOf(group: string): string[] {
-    if (!this.groups.has(group)) return [];
-    const candidates = [...this.table.keys()].filter((key) => key.endsWith(group)).map(splitTopicGroup);
-    return candidates.filter((one) => one.group === group).map(({ topic }) => topic);
+    return Array.from(this.byGroup.of(group), (key) => key.slice(0, -group.length - 1));
   }
 
   groupsOf(topic: string): string[] {
-    if (topic.startsWith(LITE_PREFIX)) return [...(this.liteGroups.get(topic) ?? [])];
-    return [...this.groups.keys()].filter((group) => this.table.has(`${topic}@${group}`));
+    return Array.from(this.byTopic.of(topic), (key) => key.slice(topic.length + 1));
   }
 
   removeTopic(topic: string): void {
@@ -263,7 +251,7 @@ export class ConsumerOffsets {
 
   private remove(key: string, isCopied: boolean): void {
     this.bytes -= offsetRowBytes(key, this.table.width(key));
-    if (this.table.delete(key)) this.count(key, -1);
+    if (this.table.delete(key)) this.index(key, 'delete');
     // Record synced deletions of unknown keys too: a replica that still has them may later sync from this one.
     else if (!isCopied) return;
     if (!isCopied) this.confirmed.add(key);

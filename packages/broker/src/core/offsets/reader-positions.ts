@@ -35,10 +35,14 @@ export function* readerPositions(
   for (const positions of core.lag.otherReaders) yield* positions();
 }
 
-/** The offsets that `readerPositions` leaves out, because the group's online members will not advance them. */
-export function* unsubscribedPositions(core: BrokerCore): Generator<ReaderPosition> {
+/**
+ * The offsets that `readerPositions` leaves out, because the group's online members will not advance them. There are
+ * usually none among many, so it also yields undefined for each row, where its caller can give way to other work.
+ */
+export function* unsubscribedPositions(core: BrokerCore): Generator<ReaderPosition | undefined> {
   const backlogs = new Backlogs(core);
   for (const { topic, group, queues } of core.offsets.all()) {
+    yield undefined;
     if (isInternalGroup(group) || backlogs.counts(topic, group)) continue;
     if (core.clients.reportedGroup(group)?.messageModel === 'BROADCASTING') continue;
     for (const [queueId, committed] of queues) {
@@ -53,7 +57,7 @@ export function* deadLetterPositions({ topics, offsets }: BrokerCore): Generator
     if (!topic.startsWith(DLQ_PREFIX)) continue;
     for (let queueId = 0; queueId < readQueueNums; queueId++) {
       const offset = (): number =>
-        Math.max(0, ...offsets.groupsOf(topic).map((reader) => offsets.query(topic, reader, queueId) ?? 0));
+        offsets.groupsOf(topic).reduce((most, reader) => Math.max(most, offsets.query(topic, reader, queueId) ?? 0), 0);
       yield { group: topic.slice(DLQ_PREFIX.length), topic, queueName: topic, queueId, offset };
     }
   }

@@ -41,7 +41,7 @@ export async function findOldestUnread(core: BrokerCore, knowsMembers: boolean):
   await core.store.reads.forEach(readerPositions(core), (position) => examine(position, false));
   // A rollback of an application can drop a subscription for a while.
   await core.store.reads.forEach(unsubscribedPositions(core), (position) => {
-    if (!position.topic.startsWith(DLQ_PREFIX)) examine(position, true);
+    if (position !== undefined && !position.topic.startsWith(DLQ_PREFIX)) examine(position, true);
   });
 
   let oldest = await findOldestWithoutReader(core, readTopics);

@@ -104,11 +104,12 @@ interface Unread {
   readonly topics: ReadonlySet<string>;
 }
 
-async function countUnread(core: BrokerCore, positions: Iterable<ReaderPosition>): Promise<Unread> {
+async function countUnread(core: BrokerCore, positions: Iterable<ReaderPosition | undefined>): Promise<Unread> {
   const { store, queues, lag } = core;
   const backlogs = new Map<string, Backlog>();
   const topics = new Set<string>();
   await store.reads.forEach(positions, (position) => {
+    if (position === undefined) return;
     const { group, topic, queueName, queueId } = position;
     const next = position.offset();
     if (next === undefined) return;

@@ -1,11 +1,12 @@
 import { brokerAddresses } from '@batonmq/config';
-import { Requests, originalTopic, type QueueBacklog } from '@batonmq/protocol';
+import { PAGE_ROWS, Requests, originalTopic, type QueueBacklog } from '@batonmq/protocol';
 import type { OwnTrend } from '../../core/symptoms/consumer-waits';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { isMarkGroup } from '../../core/space/mark-groups';
 import { offlineBroadcasters } from '../../core/space/reader-marks';
 import { Backlogs } from '../../core/offsets/backlogs';
+import { ReportSize } from '../../core/offsets/report-size';
 
 export type StatsRequestDeps = Pick<
   BrokerCore,
@@ -40,8 +41,8 @@ interface ConsumeRow {
   trend?: OwnTrend | undefined;
 }
 
-/** More cannot fit in a frame, and would only take memory. */
-const MAX_REPORTED_QUEUES = 150_000;
+/** Each page sorts them. Only a group that reads LMQs can have more. */
+const MAX_PAGED_TOPICS = 150_000;
 
 /**
  * Registers the handlers for topic and consumer group statistics (broker.md 11).
@@ -94,17 +95,10 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
       const unread = isHealthCheck ? symptoms.consumers.unreadBy(header.consumerGroup) : undefined;
       for (const topic of unread?.keys() ?? []) wanted.add(topic);
 
-      const queues = [...wanted].reduce((sum, topic) => sum + (topics.get(topic)?.readQueueNums ?? 0), 0);
-      if (queues > MAX_REPORTED_QUEUES) {
-        throw new RequestRejected(
-          ResponseCode.INVALID_PARAMETER,
-          `${queues} queues do not fit in a response: name fewer topics`,
-        );
-      }
-
+      const { page, nextPage } = pageOf(deps, wanted, header);
       const offsetTable = new Map<Queue, ConsumeRow>();
       let consumeTps = 0;
-      for (const topic of wanted) {
+      for (const topic of page) {
         const given = traffic.given.get(topic, header.consumerGroup);
         const pulled = given?.next;
         consumeTps += rates.perSecond(given);
@@ -134,7 +128,7 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
         row.lastTimestamp = timeBefore(topic, queueId, row.consumerOffset);
         if (header.withWaits) row.trend = symptoms.consumers.trendOf(header.consumerGroup, topic, queueId);
       });
-      return reply({}, { consumeTps, offsetTable });
+      return reply({}, { consumeTps, offsetTable, nextPage });
     }),
   );
 
@@ -184,6 +178,29 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
   router.handle(Requests.QueryTopicsByConsumer, ({ header: { group }, reply }) => {
     return reply({}, { brokerAddr: brokerAddresses(deps.config).address, topicList: offsets.topicsOf(group) });
   });
+}
+
+/**
+ * Selects the topics of one response. Pages follow the order of the names, so the broker keeps nothing between them.
+ * @throws RequestRejected if they do not fit
+ */
+function pageOf(
+  { topics, config }: StatsRequestDeps,
+  wanted: ReadonlySet<string>,
+  { isPaged, page: after = '' }: { isPaged?: boolean | undefined; page?: string | undefined },
+): { page: string[]; nextPage: string | undefined } {
+  const usesPages = isPaged === true && wanted.size <= MAX_PAGED_TOPICS;
+  const size = new ReportSize(config.brokerName, 'name fewer topics');
+  const page: string[] = [];
+  let rows = 0;
+  for (const topic of usesPages ? [...wanted].filter((name) => name > after).sort() : wanted) {
+    if (usesPages && rows >= PAGE_ROWS) return { page, nextPage: page.at(-1) };
+    const queues = topics.get(topic)?.readQueueNums ?? 0;
+    size.addQueues(topic, queues);
+    rows += queues;
+    page.push(topic);
+  }
+  return { page, nextPage: isPaged ? '' : undefined };
 }
 
 /** Where the messages of a topic wait that a group has popped, but not acknowledged in time. */

@@ -75,6 +75,26 @@ it('keeps the lock when a worker thread is rejected it', async () => {
   await lock.release();
 });
 
+it.each([
+  ['CURRENT', 'empty'],
+  ['threads/CURRENT', 'empty'],
+  ['threads/MANIFEST-000002', 'missing'],
+  ['LOCK', 'a directory'],
+  ['', 'empty'],
+])('names the directory to delete if its "%s" is %s', async (name, damage) => {
+  await (await files.lock(path)).release();
+  const holder = join(directory, '.lock.holder');
+  const damaged = join(holder, name);
+  fs.rmSync(damaged, { recursive: true });
+  if (damage === 'empty') fs.writeFileSync(damaged, '');
+  if (damage === 'a directory') fs.mkdirSync(damaged);
+
+  const hint = expect.stringContaining(`delete ${holder} `);
+  await expect(files.lock(path)).rejects.toMatchObject({ code: 'FILE_IO', hint });
+  fs.rmSync(holder, { recursive: true });
+  await (await files.lock(path)).release();
+});
+
 it('reports why a lock cannot be acquired', async () => {
   fs.writeFileSync(join(directory, 'file'), '');
   await expect(files.lock(join(directory, 'file', 'lock'))).rejects.toMatchObject({ code: 'FILE_IO' });

@@ -35,8 +35,8 @@ export async function lockFile(path: string, loadLevelDb: () => unknown = loadPe
   try {
     // `held` is per thread. LevelDB's table of locked paths is per process, but LevelDB opens and closes the LOCK file
     // even when the table rejects it. Other threads must therefore fail on a database whose LOCK does not matter.
-    opened.unshift(await open(level, join(fs.realpathSync(holder), 'threads'), path));
-    opened.unshift(await open(level, holder, path));
+    opened.unshift(await open(level, join(fs.realpathSync(holder), 'threads'), path, holder));
+    opened.unshift(await open(level, holder, path, holder));
   } catch (error) {
     await close();
     throw error;
@@ -57,7 +57,7 @@ interface Database {
   close(): Promise<void>;
 }
 
-async function open(level: LevelDb, directory: string, path: string): Promise<Database> {
+async function open(level: LevelDb, directory: string, path: string, holder: string): Promise<Database> {
   const database = new level.ClassicLevel(directory);
   try {
     await database.open();
@@ -67,7 +67,7 @@ async function open(level: LevelDb, directory: string, path: string): Promise<Da
     if (codeOf(inner) === 'LEVEL_LOCKED') {
       throw lockedError(path, textOf(inner).includes('already held') ? 'this process' : 'another process', cause);
     }
-    throw new HostError('FILE_IO', `cannot lock ${path}: ${textOf(inner)}`, { cause });
+    throw new HostError('FILE_IO', `cannot lock ${path}: ${textOf(inner)}`, { cause, hint: damageHint(holder) });
   }
 }
 
@@ -100,9 +100,14 @@ function prepare(path: string, holder: string): string {
     }
     return identityOf(path);
   } catch (cause) {
-    throw new HostError('FILE_IO', `cannot prepare the lock ${path}: ${textOf(cause)}`, { cause });
+    const hint = fs.existsSync(holder) ? damageHint(holder) : undefined;
+    throw new HostError('FILE_IO', `cannot prepare the lock ${path}: ${textOf(cause)}`, { cause, hint });
   }
 }
+
+/** LevelDB reports a missing file like any other I/O error, so damage cannot be told from a full or read-only disk. */
+const damageHint = (holder: string): string =>
+  `if the disk has space and is writable, delete ${holder} and start again; it holds no data`;
 
 function identityOf(path: string): string {
   const { dev, ino } = fs.statSync(path, { bigint: true });

@@ -28,6 +28,7 @@ export { Admission } from './node/admission';
 export { nodeCipher } from './node/cipher';
 export { nodeScheduler } from './node/clock';
 export { ignoreClosedPipes } from './node/closed-pipes';
+export { withoutIpServerName } from './node/grpc-credentials';
 export { withChildLoggers } from './node/log';
 export { nodeChecksums, nodeCompression } from './node/machine';
 export { NodeNetwork } from './node/network';

@@ -39,14 +39,19 @@ export function certificateExpiryMs(pem: string): number | undefined {
 /**
  * Generates a self-signed PEM certificate for `localhost`, valid for `days`. It protects against passive eavesdropping
  * but does not authenticate the server.
+ * @param addresses IP addresses for which it is valid too
  * @source RFC 5280, 4.1
  */
-export function selfSigned({ privateKey, publicKey } = newKeyPair(), days = 3650): TlsServerOptions {
+export function selfSigned(
+  { privateKey, publicKey } = newKeyPair(),
+  days = 3650,
+  addresses: readonly string[] = [],
+): TlsServerOptions {
   // Loaded lazily: most processes never need the ASN.1 library.
   // oxlint-disable-next-line typescript/no-require-imports
   const { signCertificate } = require('./sign-certificate') as typeof import('./sign-certificate');
   return {
-    cert: signCertificate(privateKey, publicKey, days),
+    cert: signCertificate(privateKey, publicKey, days, addresses),
     key: String(privateKey.export({ type: 'pkcs8', format: 'pem' })),
   };
 }

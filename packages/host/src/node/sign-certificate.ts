@@ -1,7 +1,7 @@
 // These are the ASN.1 packages underneath @peculiar/x509, whose own generator is asynchronous and needs a global
 // Reflect polyfill in every program that embeds the host.
 import type { KeyObject } from 'node:crypto';
-import { AsnConvert } from '@peculiar/asn1-schema';
+import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
 import * as x509 from '@peculiar/asn1-x509';
 import { cryptoModule } from './lazy-modules';
 import { wallMs } from './real-timers';
@@ -14,7 +14,12 @@ const DAY_MS = 24 * 3600_000;
  * Returns a self-signed PEM certificate for `localhost` from an ECDSA key pair, valid from yesterday until `days` from
  * now.
  */
-export function signCertificate(privateKey: KeyObject, publicKey: KeyObject, days: number): string {
+export function signCertificate(
+  privateKey: KeyObject,
+  publicKey: KeyObject,
+  days: number,
+  addresses: readonly string[],
+): string {
   const { X509Certificate, randomBytes, sign } = cryptoModule();
   const value = new x509.AttributeValue({ utf8String: 'localhost' });
   const name = new x509.Name([
@@ -35,6 +40,7 @@ export function signCertificate(privateKey: KeyObject, publicKey: KeyObject, day
       publicKey.export({ type: 'spki', format: 'der' }),
       x509.SubjectPublicKeyInfo,
     ),
+    ...(addresses.length > 0 && { extensions: alternativeNames(addresses) }),
   });
 
   const signature = sign('sha256', Buffer.from(AsnConvert.serialize(tbsCertificate)), privateKey);
@@ -44,4 +50,10 @@ export function signCertificate(privateKey: KeyObject, publicKey: KeyObject, day
     signatureValue: Uint8Array.from(signature).buffer,
   });
   return new X509Certificate(Buffer.from(AsnConvert.serialize(certificate))).toString();
+}
+
+function alternativeNames(addresses: readonly string[]): x509.Extensions {
+  const names = new x509.SubjectAlternativeName(addresses.map((iPAddress) => new x509.GeneralName({ iPAddress })));
+  const extnValue = new OctetString(AsnConvert.serialize(names));
+  return new x509.Extensions([new x509.Extension({ extnID: x509.id_ce_subjectAltName, extnValue })]);
 }

@@ -69,6 +69,8 @@ interface LeaseResponse {
 /** A gRPC method with one request and one response. */
 export interface Method<Request, Response> {
   readonly path: string;
+  /** Whether etcd declares it as a stream in both directions. */
+  readonly isStream?: boolean;
   readonly encode: (request: Request) => Buffer;
   readonly decode: (bytes: Buffer) => Response;
 }
@@ -90,8 +92,10 @@ function method<Request extends object, Response>(
 export const etcdApi = {
   txn: method<TxnRequest, TxnResponse>('KV/Txn', 'TxnRequest', 'TxnResponse'),
   grant: method<{ ttl: number }, LeaseResponse>('Lease/LeaseGrant', 'GrantRequest', 'LeaseResponse'),
-  // A stream in both directions. With one message each way, it is the same on the wire as the other methods.
-  keepAlive: method<{ id: Int64 }, LeaseResponse>('Lease/LeaseKeepAlive', 'LeaseRequest', 'LeaseResponse'),
+  keepAlive: {
+    ...method<{ id: Int64 }, LeaseResponse>('Lease/LeaseKeepAlive', 'LeaseRequest', 'LeaseResponse'),
+    isStream: true,
+  },
   revoke: method<{ id: Int64 }, object>('Lease/LeaseRevoke', 'LeaseRequest', 'Empty'),
   authenticate: method<{ name: string; password: string }, { token: string }>(
     'Auth/Authenticate',

@@ -1,13 +1,9 @@
 import type { EtcdSettings } from '@batonmq/config';
 import type { Clock } from '@batonmq/host';
-import { Client, Metadata, status, type ChannelCredentials, type ServiceError } from '@grpc/grpc-js';
+import { Metadata, status, type ChannelCredentials } from '@grpc/grpc-js';
 import { etcdApi, type Method } from './etcd-api';
+import { EtcdChannel, statusOf } from './etcd-channel';
 
-const CHANNEL_OPTIONS = {
-  'grpc.max_receive_message_length': 64 << 20,
-  'grpc.max_reconnect_backoff_ms': 1000,
-  'grpc.use_local_subchannel_pool': 1,
-};
 /** etcd hashes the password, which takes far longer than other requests. */
 const AUTHENTICATION_TIMEOUT_MS = 10_000;
 /**
@@ -21,11 +17,9 @@ const WRONG_PASSWORD_MS = 5000;
  */
 const STALE_TOKEN: readonly status[] = [status.UNAUTHENTICATED, status.INVALID_ARGUMENT, status.UNKNOWN];
 
-const statusOf = (error: unknown): status => (error as ServiceError).code;
-
 /** The gRPC channel to one etcd member, and its authentication token. Connects on the first call. */
 export class EtcdMember {
-  private readonly client: Client;
+  private readonly channel: EtcdChannel;
   private token: Promise<string> | undefined;
   /** When to discard a rejected `token`, on the monotonic clock. */
   private retryAtMs = Infinity;
@@ -36,7 +30,7 @@ export class EtcdMember {
     credentials: ChannelCredentials,
     private readonly user: EtcdSettings['user'],
   ) {
-    this.client = new Client(endpoint, credentials, CHANNEL_OPTIONS);
+    this.channel = new EtcdChannel(clock, endpoint, credentials);
   }
 
   /**
@@ -65,7 +59,7 @@ export class EtcdMember {
   }
 
   close(): void {
-    this.client.close();
+    this.channel.close();
   }
 
   private tokenOf(user: NonNullable<EtcdSettings['user']>): Promise<string> {
@@ -90,17 +84,13 @@ export class EtcdMember {
   }
 
   private send<Request, Response>(
-    { path, encode, decode }: Method<Request, Response>,
+    method: Method<Request, Response>,
     request: Request,
     deadline: number,
     token?: string,
   ): Promise<Response> {
     const metadata = new Metadata();
     if (token !== undefined) metadata.set('token', token);
-    return new Promise((resolve, reject) => {
-      this.client.makeUnaryRequest(path, encode, decode, request, metadata, { deadline }, (error, response) =>
-        error ? reject(error) : resolve(response as Response),
-      );
-    });
+    return this.channel.send(method, request, metadata, deadline);
   }
 }

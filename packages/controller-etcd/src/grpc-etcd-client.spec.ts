@@ -1,5 +1,13 @@
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createSecureServer } from 'node:http2';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { TLSSocket } from 'node:tls';
 import { nodeHost, silentLog } from '@batonmq/host';
-import { Server, ServerCredentials, status, type handleUnaryCall } from '@grpc/grpc-js';
+import { newKeyPair, selfSigned } from '@batonmq/host/internals';
+import { Server, ServerCredentials, status, type handleBidiStreamingCall, type handleUnaryCall } from '@grpc/grpc-js';
 import { etcdApi } from './etcd-api';
 import { GrpcEtcdClient } from './grpc-etcd-client';
 
@@ -18,7 +26,21 @@ async function scripted(responses: Script, logins: Script = [tokenResponse('a'),
   const received: { token: string; hex: string }[] = [];
   const server = new Server();
   const same = (bytes: Buffer): Buffer => bytes;
-  for (const { path } of Object.values(etcdApi)) {
+  // Like etcd's gRPC proxy, it gives no response once the client has ended the stream.
+  const keepAlive: handleBidiStreamingCall<Buffer, Buffer> = (stream) => {
+    stream.on('end', () => stream.end());
+    stream.on('data', (request: Buffer) => {
+      received.push({ token: String(stream.metadata.get('token')), hex: request.toString('hex') });
+      const next = responses.shift() ?? status.INTERNAL;
+      setImmediate(() => {
+        if (stream.writableEnded || next === status.OK) stream.end();
+        else if (typeof next === 'number') stream.emit('error', { code: next, details: 'reworded' });
+        else stream.write(next);
+      });
+    });
+  };
+  server.register(etcdApi.keepAlive.path, keepAlive, same, same, 'bidi');
+  for (const { path } of [etcdApi.txn, etcdApi.grant, etcdApi.authenticate]) {
     const isLogin = path === etcdApi.authenticate.path;
     const handle: handleUnaryCall<Buffer, Buffer> = ({ request, metadata }, respond) => {
       if (!isLogin) received.push({ token: String(metadata.get('token')), hex: request.toString('hex') });
@@ -101,4 +123,44 @@ it('keeps all 63 bits of a lease id', async () => {
   expect(lease).toEqual({ id: String(2n ** 63n - 1n), ttlMs: 3000 });
   expect(await client.renewLease(lease.id)).toBe(false);
   expect(received.map(({ hex }) => hex)).toEqual(['0803', `08${id}`]);
+});
+
+it('keeps the stream of a renewal open until the response, also after a stale token', async () => {
+  const { client, tokens } = await scripted([status.UNAUTHENTICATED, Buffer.from('1803', 'hex'), status.OK]);
+  expect(await client.renewLease('1')).toBe(true);
+  expect(tokens()).toEqual(['a', 'b']);
+  await expect(client.renewLease('1')).rejects.toThrow('ended without a response');
+});
+
+it.each([
+  ['127.0.0.1', '127.0.0.1', /UNIMPLEMENTED/, [false]],
+  ['127.0.0.1', '127.0.0.2', /IP: 127.0.0.1 is not in the cert's list/, []],
+  ['localhost', '127.0.0.2', /UNIMPLEMENTED/, ['localhost']],
+])('with TLS to %s, verifies a certificate for localhost and %s', async (host, certified, outcome, serverNames) => {
+  const identity = selfSigned(newKeyPair(), 1, [certified]);
+  const directory = mkdtempSync(join(tmpdir(), 'etcd-tls-'));
+  const trustCertPath = join(directory, 'ca.crt');
+  writeFileSync(trustCertPath, identity.cert);
+  // Node.js 26 refuses to send an IP address as the server name.
+  const received: unknown[] = [];
+  const server = createSecureServer(identity, (request, response) => {
+    received.push((request.socket as TLSSocket).servername);
+    response.writeHead(404).end();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+
+  const client = new GrpcEtcdClient(nodeHost(silentLog), {
+    endpoints: [`${host}:${(server.address() as AddressInfo).port}`],
+    tls: { trustCertPath, certPath: undefined, keyPath: undefined },
+    user: undefined,
+    requestTimeoutMs: 60_000,
+  });
+  await client.start();
+  cleanups.push(
+    () => client.stop(),
+    () => server.close(),
+    () => rmSync(directory, { recursive: true }),
+  );
+  await expect(client.transact(WRITE)).rejects.toThrow(outcome);
+  expect(received).toEqual(serverNames);
 });

@@ -1,5 +1,6 @@
 import { readPem, type EtcdSettings } from '@batonmq/config';
 import { HostError, textOf, type Host } from '@batonmq/host';
+import { withoutIpServerName } from '@batonmq/host/internals';
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { etcdApi, type Compare, type Method, type RequestOp } from './etcd-api';
 import type { Condition, EtcdClient, Lease, Operation, Transaction, TransactionResult } from './etcd-client';
@@ -23,7 +24,7 @@ export class GrpcEtcdClient implements EtcdClient {
   /** Does not connect. @throws HostError FILE_NOT_FOUND if a PEM file is missing; Error if one is invalid */
   async start(): Promise<void> {
     const { endpoints, user } = this.settings;
-    const secured = this.credentials();
+    const secured = withoutIpServerName(this.credentials());
     this.members = endpoints.map((endpoint) => new EtcdMember(this.host.clock, endpoint, secured, user));
   }
 

@@ -9,7 +9,8 @@ export {
   type ScalarMetric,
   type Unit,
 } from './metric';
-export { prometheusText, labelText, prometheusName, type PrometheusOptions } from './prometheus';
+export { labelText } from './label-text';
+export { prometheusText, prometheusName, type PrometheusOptions } from './prometheus';
 export { HistogramRecorder } from './histogram-recorder';
 export { LoopDelay } from './loop-delay';
 export { COLLECTION_SLICE_MS, histogramSeries, scalarSeries } from './series';

@@ -30,6 +30,32 @@ async function textOf(
   return text;
 }
 
+describe('the labels of every series', () => {
+  const gauge: Metric = {
+    name: 'g',
+    kind: 'gauge',
+    help: 'h',
+    read: () => [{ labels: { topic: 'own', group: undefined }, value: 1 }],
+  };
+
+  it.each([
+    [{ 'instance-id': 'a', 'k8s.pod': 'b' }, 'instance_id="a",k8s_pod="b",topic="own"'],
+    [{ '1st': 'a', __name__: 'b', 'x"} 1': 'c' }, '_1st="a",_name__="b",x___1="c",topic="own"'],
+    [{ 'a-b': '1', a_b: '2', 机房: '3', 区域: '4' }, 'a_b="1;2",_="3;4",topic="own"'],
+    [{ topic: 'a', group: 'b', constructor: 'c' }, 'group="b",constructor="c",topic="own"'],
+  ])('get valid and distinct names: %j', async (labels, expected) => {
+    expect(await textOf([gauge], { labels })).toContain(`\ng{${expected}} 1\n`);
+  });
+
+  it("give way to a histogram's own labels and to its bounds", async () => {
+    const sizes = new HistogramRecorder([], { topic: 'own' });
+    const histogram: Metric = { name: 'h', kind: 'histogram', help: 'h', bounds: [], read: () => [sizes] };
+    expect(await textOf([histogram], { labels: { le: 'a', topic: 'b', zone: 'c' } })).toContain(
+      'h_bucket{zone="c",topic="own",le="+Inf"} 0\nh_sum{zone="c",topic="own"} 0\n',
+    );
+  });
+});
+
 describe('prometheusText', () => {
   it('formats metrics as RocketMQ does', async () => {
     const sizes = new HistogramRecorder([1024, 4096], { topic: 'a' });

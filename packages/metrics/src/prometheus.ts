@@ -1,11 +1,12 @@
 import type { Clock, Timers } from '@batonmq/host';
 import { TimeSlice } from '@batonmq/host/internals';
+import { CommonLabels } from './label-text';
 import type { Distribution, Metric, Labels } from './metric';
 import { COLLECTION_SLICE_MS, histogramSeries, scalarSeries } from './series';
 
 /** Options for {@link prometheusText}. */
 export interface PrometheusOptions {
-  /** Labels added to every series. */
+  /** Labels added to every series that has none of the same name. Invalid characters in a name become `_`. */
   readonly labels?: Labels;
   /**
    * Maximum series per metric (metricsOtelCardinalityLimit); default 50,000. The rest are summed into one series with
@@ -38,12 +39,14 @@ export async function* prometheusText(
   const slice = new TimeSlice(host, COLLECTION_SLICE_MS);
   // Yield first: handling the request may already have taken milliseconds, especially with cold code.
   await slice.next();
-  const common = labelText(options.labels);
+  const scalarLabels = new CommonLabels(options.labels);
+  const histogramLabels = new CommonLabels(options.labels, 'le');
   let text = '';
   for (const metric of metrics) {
     if (metric.prepare !== undefined) await metric.prepare();
     const name = prometheusName(metric);
     text += `# HELP ${name} ${escapeHelp(metric.help)}\n# TYPE ${name} ${metric.kind}\n`;
+    const common = metric.kind === 'histogram' ? histogramLabels : scalarLabels;
     for (const line of linesOf(metric, name, common, options.maxSeries ?? MAX_SERIES)) {
       text += line;
       if (!slice.isUsedUp() && text.length < CHUNK_CHARACTERS) continue;
@@ -55,7 +58,7 @@ export async function* prometheusText(
   if (text !== '') yield text;
 }
 
-function* linesOf(metric: Metric, name: string, common: string, maxSeries: number): Generator<string, void> {
+function* linesOf(metric: Metric, name: string, common: CommonLabels, maxSeries: number): Generator<string, void> {
   if (metric.kind === 'histogram') {
     for (const one of histogramSeries(metric, maxSeries)) {
       yield one === undefined ? '' : histogramText(one, metric.bounds, name, common);
@@ -63,13 +66,12 @@ function* linesOf(metric: Metric, name: string, common: string, maxSeries: numbe
     return;
   }
   for (const one of scalarSeries(metric, maxSeries)) {
-    yield one === undefined ? '' : `${name}${braces(common, one.labels)} ${numberText(one.value)}\n`;
+    yield one === undefined ? '' : `${name}${braces(common.with(one.labels))} ${numberText(one.value)}\n`;
   }
 }
 
-function histogramText(point: Distribution, bounds: readonly number[], name: string, common: string): string {
-  const labels = labelText(point.labels);
-  const base = common && labels ? `${common},${labels}` : common || labels;
+function histogramText(point: Distribution, bounds: readonly number[], name: string, common: CommonLabels): string {
+  const base = common.with(point.labels);
   const before = base === '' ? '' : `${base},`;
   let total = 0;
   let text = '';
@@ -78,29 +80,12 @@ function histogramText(point: Distribution, bounds: readonly number[], name: str
     const bound = bounds[index];
     text += `${name}_bucket{${before}le="${bound === undefined ? '+Inf' : numberText(bound)}"} ${total}\n`;
   }
-  const end = base === '' ? '' : `{${base}}`;
+  const end = braces(base);
   return `${text}${name}_sum${end} ${numberText(point.sum)}\n${name}_count${end} ${total}\n`;
 }
 
-function braces(common: string, labels: Labels | undefined): string {
-  const own = labelText(labels);
-  if (common === '' && own === '') return '';
-  return common === '' || own === '' ? `{${common}${own}}` : `{${common},${own}}`;
-}
+const braces = (labels: string): string => (labels === '' ? '' : `{${labels}}`);
 
-/** Formats labels as `a="1",b="2"`, with Prometheus escaping and without braces. */
-export function labelText(labels: Labels | undefined): string {
-  let text = '';
-  for (const name in labels) {
-    const value = labels[name];
-    if (value !== undefined) text += `${text === '' ? '' : ','}${name}="${escapeValue(String(value))}"`;
-  }
-  return text;
-}
-
-const PLAIN = /^[^\\"\n]*$/;
-const escapeValue = (text: string): string =>
-  PLAIN.test(text) ? text : text.replace(/\\/g, '\\\\').replace(/"/g, '\\"').replace(/\n/g, '\\n');
 const escapeHelp = (text: string): string => text.replace(/\\/g, '\\\\').replace(/\n/g, '\\n');
 
 const numberText = (value: number): string =>

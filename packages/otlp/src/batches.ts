@@ -8,7 +8,7 @@ import {
   type Metric,
   type Labels,
 } from '@batonmq/metrics';
-import { emptyResource } from '@opentelemetry/resources';
+import type { Resource } from '@opentelemetry/resources';
 import {
   AggregationTemporality,
   DataPointType,
@@ -16,6 +16,7 @@ import {
   type ResourceMetrics,
 } from '@opentelemetry/sdk-metrics';
 import { DeltaTracker, type Reading } from './delta-tracker';
+import { resourceOf } from './resource';
 
 /** The metrics to export. */
 export interface MetricSource {
@@ -28,7 +29,6 @@ export interface MetricSource {
 
 /** Series per export request. The SDK serializes a request synchronously, blocking the event loop. */
 const BATCH = 500;
-const RESOURCE = emptyResource();
 const SCOPE = { name: 'batonmq' };
 
 /** One export request in the SDK's data model. */
@@ -45,9 +45,9 @@ export class Batch {
     return this.size === 0;
   }
 
-  /** Like RocketMQ, uses an empty resource and puts all labels on the series. */
-  get content(): ResourceMetrics {
-    return { resource: RESOURCE, scopeMetrics: [{ scope: SCOPE, metrics: [...this.metrics.values()] }] };
+  /** Like RocketMQ, puts all labels on the series. */
+  content(resource: Resource): ResourceMetrics {
+    return { resource, scopeMetrics: [{ scope: SCOPE, metrics: [...this.metrics.values()] }] };
   }
 
   add(metric: Metric, temporality: AggregationTemporality, point: object): void {
@@ -72,14 +72,16 @@ function emptyMetric({ name, help, unit, kind }: Metric, aggregationTemporality:
 /** Collects metrics in batches for OpenTelemetry exporters. */
 export class Batches {
   private readonly startMs: number;
+  private readonly resource: Resource;
   private readonly deltas: DeltaTracker | undefined;
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers'>,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'machine' | 'random' | 'log'>,
     private readonly source: MetricSource,
     inDelta: boolean,
   ) {
     this.startMs = host.clock.wallMs();
+    this.resource = resourceOf(host, source.labels);
     if (inDelta) this.deltas = new DeltaTracker(this.startMs);
   }
 
@@ -87,7 +89,7 @@ export class Batches {
   async deliver(send: (metrics: ResourceMetrics) => Promise<void>): Promise<void> {
     const atMs = this.host.clock.wallMs();
     for await (const batch of this.read(atMs)) {
-      await send(batch.content);
+      await send(batch.content(this.resource));
       for (const [series, reading] of batch.exported) this.deltas?.markExported(series, reading);
     }
     this.deltas?.evictBefore(atMs);

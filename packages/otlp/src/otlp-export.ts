@@ -17,6 +17,8 @@ export class OtlpExport implements Lifecycle {
   private isBusy = false;
   /** Consecutive failed exports. */
   private failed = 0;
+  /** How the collector took the last complete export. */
+  private outcome: 'accepted' | 'warned' | 'partly rejected' = 'accepted';
 
   /** @throws BatonError BAD_CONFIG if OTLP_GRPC is selected without `metricsGrpcExporterTarget` */
   constructor(
@@ -44,7 +46,14 @@ export class OtlpExport implements Lifecycle {
     if (this.isBusy || !this.program.hasStarted()) return;
     this.isBusy = true;
     try {
-      await this.batches.deliver((metrics) => this.destination.send(metrics));
+      let rejected = 0;
+      let reason = '';
+      await this.batches.deliver(async (metrics) => {
+        const partial = await this.destination.send(metrics);
+        rejected += partial?.rejectedDataPoints ?? 0;
+        reason ||= partial?.errorMessage ?? '';
+      });
+      this.reportOutcome(rejected, reason);
       if (this.failed > 0) this.host.log.info({ failed: this.failed }, 'metrics export recovered');
       this.failed = 0;
     } catch (error) {
@@ -53,5 +62,16 @@ export class OtlpExport implements Lifecycle {
     } finally {
       this.isBusy = false;
     }
+  }
+
+  /** Logs only a change, because the same series are rejected every time. OTLP forbids sending them again. */
+  private reportOutcome(rejected: number, reason: string): void {
+    const { log } = this.host;
+    const outcome = rejected > 0 ? 'partly rejected' : reason === '' ? 'accepted' : 'warned';
+    if (outcome === this.outcome) return;
+    this.outcome = outcome;
+    if (outcome === 'partly rejected') log.warn({ rejected, reason }, 'the collector rejected some of the metrics');
+    else if (outcome === 'warned') log.warn({ reason }, 'the collector accepted the metrics with a warning');
+    else log.info({}, 'the collector accepts all metrics again');
   }
 }

@@ -1,6 +1,11 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { monitoringConfig, readConfig } from '@batonmq/config';
 import { nodeHost, silentLog, type Fields, type Host } from '@batonmq/host';
+import { newKeyPair, selfSigned } from '@batonmq/host/internals';
 import { MetricRegistry, HistogramRecorder } from '@batonmq/metrics';
+import { ServerCredentials } from '@grpc/grpc-js';
 import { OtlpExport } from '../src';
 import { Batches } from '../src/batches';
 import { Collector, type Received } from './collector';
@@ -151,6 +156,93 @@ describe('metricsExporterType=OTLP_GRPC', () => {
   it('needs a target', () => {
     const keys = keysOf({ metricsExporterType: 'OTLP_GRPC' });
     expect(() => new OtlpExport(rounds.host, shop().program, keys)).toThrow('needs metricsGrpcExporterTarget');
+  });
+});
+
+describe('an export to a collector', () => {
+  const cleanups: (() => unknown)[] = [];
+  afterEach(async () => {
+    for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
+    jest.restoreAllMocks();
+  });
+
+  async function exporting(variables: Record<string, string> = {}, credentials?: ServerCredentials) {
+    jest.replaceProperty(process, 'env', { ...process.env, ...variables });
+    const collector = new Collector();
+    await collector.start(credentials);
+    const rounds = new Rounds();
+    const metricsGrpcExporterTarget = `${credentials === undefined ? 'http://' : ''}127.0.0.1:${collector.port}`;
+    const keys = {
+      metricsExporterType: 'OTLP_GRPC',
+      metricsGrpcExporterTarget,
+      metricGrpcExporterTimeOutInMills: '60000',
+    };
+    const part = new OtlpExport(rounds.host, shop().program, keysOf(keys));
+    await part.start();
+    cleanups.push(
+      () => collector.stop(),
+      () => part.stop(),
+    );
+    await rounds.run();
+    return { collector, rounds };
+  }
+
+  it('has a resource of its own, although another has the same labels', async () => {
+    const first = (await exporting()).collector.resource;
+    const second = (await exporting()).collector.resource;
+    expect(first).toMatchObject({ 'service.name': 'batonmq-broker', 'process.pid': process.pid });
+    expect(first['service.instance.id']).not.toBe(second['service.instance.id']);
+  });
+
+  it("obeys OpenTelemetry's variables", async () => {
+    const { collector, rounds } = await exporting({
+      OTEL_SERVICE_NAME: 'orders',
+      OTEL_RESOURCE_ATTRIBUTES: 'service.name=other, service.instance.id=b1,team=a%2Cb',
+      OTEL_EXPORTER_OTLP_HEADERS: 'tenant=shop',
+    });
+    expect(collector.resource).toMatchObject({ 'service.name': 'orders', 'service.instance.id': 'b1', team: 'a,b' });
+    expect(collector.headers[0]?.get('tenant')).toEqual(['shop']);
+    expect(rounds.lines).toEqual([]);
+  });
+
+  it('warns of malformed resource attributes, and still exports', async () => {
+    const { collector, rounds } = await exporting({ OTEL_RESOURCE_ATTRIBUTES: 'team:a' });
+    expect(rounds.lines).toMatchObject([{ text: expect.stringContaining('OTEL_RESOURCE_ATTRIBUTES') }]);
+    expect(collector.resource).toHaveProperty(['service.instance.id']);
+  });
+
+  it('logs when a partial rejection or a warning begins and ends', async () => {
+    const { collector, rounds } = await exporting();
+    const rejection = { rejected: 3, message: 'too many series' };
+    for (collector.partial of [{}, rejection, rejection, { message: 'old unit' }, undefined]) await rounds.run();
+    expect(rounds.lines).toEqual([
+      // Each round has two requests.
+      { text: 'the collector rejected some of the metrics', fields: { rejected: 6, reason: 'too many series' } },
+      { text: 'the collector accepted the metrics with a warning', fields: { reason: 'old unit' } },
+      { text: 'the collector accepts all metrics again', fields: {} },
+    ]);
+  });
+
+  it.each([
+    ['127.0.0.1', 602, []],
+    ['127.0.0.2', 0, [{ fields: { error: expect.stringContaining("IP: 127.0.0.1 is not in the cert's list") } }]],
+  ])('with TLS to 127.0.0.1, verifies a certificate for %s', async (certified, series, lines) => {
+    const { cert, key } = selfSigned(newKeyPair(), 1, [certified]);
+    const directory = mkdtempSync(join(tmpdir(), 'otlp-tls-'));
+    cleanups.push(() => rmSync(directory, { recursive: true }));
+    const trusted = join(directory, 'ca.crt');
+    writeFileSync(trusted, cert);
+    const connect = jest.spyOn(process.getBuiltinModule('node:tls'), 'connect');
+
+    const secured = ServerCredentials.createSsl(null, [
+      { cert_chain: Buffer.from(cert), private_key: Buffer.from(key) },
+    ]);
+    const { collector, rounds } = await exporting({ OTEL_EXPORTER_OTLP_CERTIFICATE: trusted }, secured);
+    expect(rounds.lines).toMatchObject(lines);
+    expect(collector.series).toHaveLength(series);
+    // Node.js 26 refuses to send an IP address as the server name.
+    expect(connect).toHaveBeenCalled();
+    expect(connect.mock.calls[0]?.[0]).not.toHaveProperty('servername');
   });
 });
 

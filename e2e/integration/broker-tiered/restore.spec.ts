@@ -1,3 +1,4 @@
+import { TieredError, type OpenObjectStore } from '@batonmq/broker-tiered';
 import { PROPERTY } from '@batonmq/message';
 import { RequestCode } from '@batonmq/remoting';
 import { COMPACTED, type BrokerNode } from '../support/replica-group';
@@ -209,5 +210,51 @@ describe('a group that lost all its disks', () => {
     await restore({ history });
     await startFrom(tiered, node);
     expect(bodies(await tiered.readAll('Orders'))).toEqual(numbered(5));
+  });
+});
+
+describe('a restore from an object store that fails', () => {
+  it('repeats each listing and download, and tells of each retry', async () => {
+    const { tiered, node } = await archived();
+    const failed = new Set<string>();
+    const failOnce = (request: string): void => {
+      if (failed.has(request)) return;
+      failed.add(request);
+      throw new TieredError('TIERED_UNAVAILABLE', request);
+    };
+    const openObjectStore: OpenObjectStore = async (settings, host) => {
+      const store = await tiered.bucket.open(settings, host);
+      return {
+        ...store,
+        get(key, extent, signal) {
+          failOnce(`GET ${key} ${extent}`);
+          return store.get(key, extent, signal);
+        },
+        list(folder, page, signal) {
+          failOnce(`LIST ${folder} ${page}`);
+          return store.list(folder, page, signal);
+        },
+      };
+    };
+
+    const retried: string[] = [];
+    await tiered.loseDisks(node)({ openObjectStore, wholeLog: true, onRetry: ({ message }) => retried.push(message) });
+    expect(retried).toEqual([...failed]);
+    await startFrom(tiered, node);
+    expect(bodies(await tiered.readAll('Orders'))).toEqual(numbered(5));
+  });
+
+  it('gives up on a silent store after five minutes, and at once if it is denied', async () => {
+    const { tiered, cluster, node } = await archived();
+    const restore = tiered.loseDisks(node);
+    const onRetry = jest.fn();
+    tiered.bucket.fault = 'denied';
+    await expect(restore({ onRetry })).rejects.toMatchObject({ code: 'TIERED_DENIED' });
+    expect(onRetry).not.toHaveBeenCalled();
+
+    tiered.bucket.fault = 'hung';
+    const startMs = cluster.world.now();
+    await expect(restore({ onRetry })).rejects.toThrow('still failing after 5 minutes: no response');
+    expect(Math.floor((cluster.world.now() - startMs) / 60_000)).toBe(5);
   });
 });

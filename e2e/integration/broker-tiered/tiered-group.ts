@@ -81,7 +81,7 @@ export class TieredGroup {
         capabilities,
         openObjectStore: bucket.open,
       };
-      return settle(this.cluster, restoreGroup(node.machine.boot(), { ...all, ...options }));
+      return settle(this.cluster, restoreGroup(node.machine.boot(), { ...all, ...options }), 600_000);
     };
   }
 }

@@ -18,12 +18,12 @@ export async function startOrders(more: Record<string, string> = {}): Promise<Si
 }
 
 /** Advances simulated time until `work` settles. */
-export async function settle<T>(cluster: SimulatedCluster, work: Promise<T>): Promise<T> {
+export async function settle<T>(cluster: SimulatedCluster, work: Promise<T>, limitMs = 2 * TIMEOUT_MS): Promise<T> {
   let isSettled = false;
   void Promise.allSettled([work]).then(() => {
     isSettled = true;
   });
-  await cluster.until('a response', 2 * TIMEOUT_MS, () => isSettled);
+  await cluster.until('a response', limitMs, () => isSettled);
   return work;
 }
 

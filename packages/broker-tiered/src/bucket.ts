@@ -15,7 +15,7 @@ export class Bucket {
   private runner: JobRunner | undefined;
 
   constructor(
-    private readonly host: Host,
+    protected readonly host: Host,
     private readonly settings: TieredSettings,
     group: { readonly brokerClusterName: string; readonly brokerName: string },
   ) {
@@ -97,7 +97,7 @@ export class Bucket {
     this.runner = undefined;
   }
 
-  private async request<Name extends JobName>(
+  protected async request<Name extends JobName>(
     what: string,
     job: Name,
     input: JobInput<Name>,

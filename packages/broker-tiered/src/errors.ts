@@ -2,7 +2,7 @@ import { BatonError } from '@batonmq/host';
 
 /**
  * - TIERED_UNAVAILABLE: the object store did not respond in time, or reported a temporary failure
- * - TIERED_DENIED: it rejected the credentials, or the bucket does not exist
+ * - TIERED_DENIED: it rejected the credentials or the form of the request, or the bucket does not exist
  * - TIERED_CORRUPT: an object is missing, or differs from what was uploaded
  * - TIERED_LOCAL_CORRUPT: the local commit log has an invalid record, so its segment cannot be uploaded
  * - TIERED_BUSY: the read cache is taken up by downloads in progress

@@ -57,7 +57,15 @@ export async function restoreCommand(args: string[], capabilities: readonly Capa
       if (percent > shown) print(`${percent} %: ${mebibytes(done)} of ${mebibytes(total)} MiB`);
       shown = percent;
     };
-    const options = { config, capabilities, openObjectStore: openS3, history, wholeLog, onProgress };
+    const options = {
+      config,
+      capabilities,
+      openObjectStore: openS3,
+      history,
+      wholeLog,
+      onProgress,
+      onRetry: printRetry,
+    };
     const report = await restoreGroup(host, options);
     printReport(report);
     if (report.lacksUsers) printUserRecovery(shellWord(brokerAddresses(config).address));
@@ -69,6 +77,10 @@ export async function restoreCommand(args: string[], capabilities: readonly Capa
   } finally {
     release?.();
   }
+}
+
+function printRetry(error: Error, delayMs: number): void {
+  print(`Retrying in ${(delayMs / 1000).toFixed(1)} s: ${textOf(error)}`);
 }
 
 function printReport({ history, remoteStart, localStart, end, metadataMs, missing }: RestoreReport): void {

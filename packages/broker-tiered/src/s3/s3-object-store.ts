@@ -12,6 +12,9 @@ import { TieredError } from '../errors';
 import type { TieredSettings } from '../keys';
 import type { Extent, ObjectListing, ObjectStore } from '../object-store';
 
+const BUCKET_HINT = 'check objectStoreBucket and objectStoreRegion';
+const CREDENTIALS_HINT = 'check objectStoreAccessKey, objectStoreSecretKey and their permissions';
+
 /** An {@link ObjectStore} on the S3 API. It needs PutObject, GetObject, DeleteObject and ListBucket. */
 export class S3ObjectStore implements ObjectStore {
   private readonly client: S3Client;
@@ -93,14 +96,28 @@ export class S3ObjectStore implements ObjectStore {
   private fail(method: string, key: string, cause: unknown): never {
     const { name, $metadata } = cause as Partial<S3ServiceException>;
     const message = `${method} ${key} in ${this.place} failed: ${name}: ${textOf(cause)}`;
-    const status = $metadata?.httpStatusCode ?? 0;
-    if (name === 'NoSuchBucket' || status === 301) {
-      throw new TieredError('TIERED_DENIED', message, { cause, hint: 'check objectStoreBucket and objectStoreRegion' });
-    }
-    if (name === 'CredentialsProviderError' || status === 401 || status === 403) {
-      const hint = 'check objectStoreAccessKey, objectStoreSecretKey and their permissions';
-      throw new TieredError('TIERED_DENIED', message, { cause, hint });
-    }
-    throw new TieredError('TIERED_UNAVAILABLE', message, { cause });
+    const hint = hintFor(name, $metadata?.httpStatusCode);
+    throw new TieredError(hint === undefined ? 'TIERED_UNAVAILABLE' : 'TIERED_DENIED', message, { cause, hint });
+  }
+}
+
+/** What the operator must change. Undefined for a failure that may pass by itself, which includes any unknown one. */
+function hintFor(name: string | undefined, status: number | undefined): string | undefined {
+  switch (name) {
+    // Alibaba OSS and Tencent COS send these with status 403.
+    case 'SecondLevelDomainForbidden':
+    case 'PathStyleDomainForbidden':
+      return 'set objectStorePathStyle=false: this object store needs the bucket in the host name';
+    case 'NoSuchBucket':
+    case 'InvalidBucketName':
+    case 'AuthorizationHeaderMalformed':
+      return BUCKET_HINT;
+    case 'InvalidRequest':
+      return 'check the settings of the bucket; Object Lock is not supported';
+    case 'CredentialsProviderError':
+      return CREDENTIALS_HINT;
+    default:
+      if (status === 301) return BUCKET_HINT;
+      return status === 401 || status === 403 ? CREDENTIALS_HINT : undefined;
   }
 }

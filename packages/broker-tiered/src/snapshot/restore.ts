@@ -5,7 +5,7 @@ import { storePaths } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import { runToCompletion } from '@batonmq/host/internals';
 import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message';
-import { Bucket } from '../bucket';
+import type { Bucket } from '../bucket';
 import { TABLES, type CatalogState, type RemoteSegment } from '../catalog';
 import { TieredError } from '../errors';
 import { logOffsetOf } from '../format/block';
@@ -23,6 +23,7 @@ import {
   type LoadSnapshot,
   type RestorePoint,
 } from './restore-plan';
+import { RetryingBucket, type OnRetry } from './retrying-bucket';
 import { decodeSnapshot, type Snapshot } from './snapshot';
 import { USERS_TABLE } from './user-tables';
 
@@ -38,6 +39,8 @@ export interface RestoreOptions {
   /** Download the whole log, so that compacted topics are rebuilt. By default old segments stay in the bucket. */
   readonly wholeLog?: boolean | undefined;
   readonly onProgress?: (doneBytes: number, totalBytes: number) => void;
+  /** A request that fails temporarily is repeated for five minutes. */
+  readonly onRetry?: OnRetry;
 }
 
 /** What {@link restoreGroup} has restored. Offsets are commit log offsets. */
@@ -75,7 +78,7 @@ export async function restoreGroup(host: Host, options: RestoreOptions): Promise
   if (used !== undefined) {
     throw new TieredError('TIERED_RESTORE', `${used} is not empty`, { hint: 'restore into an empty store directory' });
   }
-  const bucket = new Bucket(host, config, config);
+  const bucket = new RetryingBucket(host, config, config, options.onRetry);
   await bucket.open(options.openObjectStore);
   try {
     return await restore(core, bucket, options);

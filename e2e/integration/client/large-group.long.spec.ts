@@ -40,9 +40,9 @@ it('a member merges the notifications that arrive during a rebalance', async () 
   await consume({}, () => {});
   await cluster.world.run(1000);
   const lists = jest.spyOn(Requests.GetConsumerListByGroup.response.body, 'encode');
-  const [{ peer }] = cluster.master!.service!.core.clients.consumerGroup('billing')!.connections.values();
+  const [member] = cluster.master!.service!.core.clients.consumerGroup('billing')!.connections.values();
   for (let sent = 0; sent < 50; sent++) {
-    peer.oneway(Requests.NotifyConsumerIdsChanged.request({ consumerGroup: 'billing' }));
+    member!.peer.oneway(Requests.NotifyConsumerIdsChanged.request({ consumerGroup: 'billing' }));
   }
   await cluster.world.run(1000);
   // The notifications do not all arrive during the first rebalance.

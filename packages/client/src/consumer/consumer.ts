@@ -8,7 +8,14 @@ import { registerAdminHandlers } from './admin-handlers';
 import { AssignedQueues } from './assigned-queues';
 import { Dispatcher } from './dispatcher';
 import type { HandlerContext } from './handler-call';
-import { batchOptions, consumerDataOf, pushOptions, type BatchConsumerOptions, type ConsumerOptions } from './options';
+import {
+  DEFAULT_BATCH_SIZE,
+  batchOptions,
+  consumerDataOf,
+  pushOptions,
+  type BatchConsumerOptions,
+  type ConsumerOptions,
+} from './options';
 
 /** A received message. `value` is its JSON payload if the consumer has a `schema`. */
 export type TypedDelivery<T> = Delivery & { readonly value: T };
@@ -129,7 +136,7 @@ export class Consumer<T = undefined> extends PushConsumer<T> {
 export class BatchConsumer<T = undefined> extends PushConsumer<T> {
   /** @throws ClientError BAD_OPTION, NO_NAME_SERVER */
   constructor(options: BatchConsumerOptions<T>, handler: BatchHandler<T>) {
-    super(options, batchOptions, options?.batchSize ?? 32, handler);
+    super(options, batchOptions, options?.batchSize ?? DEFAULT_BATCH_SIZE, handler);
     validate('handler', v.function(), handler);
   }
 }

@@ -59,7 +59,7 @@ export class Dispatcher {
       this.ready.delete(reader);
       const processQueue = reader.available;
       if (processQueue?.head === undefined || this.isPaused(reader.queue.topic, processQueue.head.topic)) continue;
-      if (this.storingCountOf(reader) >= this.concurrency) continue;
+      if (this.storingCountOf(reader) >= this.concurrency || reader.waitsToFill(this.batchSize)) continue;
       this.ready.add(reader);
       void this.run(reader, processQueue, processQueue.take(this.batchSize));
     }

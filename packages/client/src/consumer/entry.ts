@@ -15,6 +15,8 @@ export interface Entry {
   readonly failure?: Failure;
   /** Never part of a batch. */
   readonly alone?: boolean;
+  /** Until this monotonic time, it may wait for a fuller batch. */
+  readonly dueMs?: number;
 }
 
 export const plainEntry = (message: Delivery): Entry =>

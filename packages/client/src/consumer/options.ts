@@ -82,10 +82,16 @@ export interface ConsumerOptions<T = undefined> extends GroupOptions, HandlerOpt
 /** Options of `BatchConsumer`. */
 export interface BatchConsumerOptions<T = undefined> extends ConsumerOptions<T> {
   /**
-   * Maximum messages per handler call. Default 32. The consumer does not wait to fill a batch, so for larger ones also
-   * raise `pullBatchSize` and the broker's `maxTransferCountOnMessageInMemory`.
+   * Maximum messages per handler call. Default 32. For larger batches, also set `batchWaitMs`, or raise `pullBatchSize`
+   * and the broker's `maxTransferCountOnMessageInMemory`.
    */
   readonly batchSize?: number;
+  /**
+   * How long a received message may wait for others of its queue to fill a batch. The wait ends early if the queue's
+   * share of `maxBufferedBytes` allows no more. A stop or a rebalance leaves waiting messages to the next owner.
+   * Default 0: the handler gets the messages that have arrived.
+   */
+  readonly batchWaitMs?: number;
 }
 
 /** Options of `SimpleConsumer`. */
@@ -117,6 +123,7 @@ const subscription = v.union([
 ]);
 const position = v.picklist(['first', 'last']);
 export const DEFAULT_BUFFERED_BYTES = 64 * 1024 * 1024;
+export const DEFAULT_BATCH_SIZE = 32;
 export const byteLimit = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
 export const handlerOptions = { handlerTimeoutMs: positiveMs, slowHandlerMs: positiveMs, telemetry: openTelemetryApi };
 const pull = {
@@ -149,7 +156,10 @@ const push = {
 };
 export const pullOptions = optionsOf(pull, { group: groupName });
 export const pushOptions = optionsOf(push, { group: groupName });
-export const batchOptions = optionsOf({ ...push, batchSize: count }, { group: groupName });
+export const batchOptions = optionsOf(
+  { ...push, batchSize: count, batchWaitMs: v.pipe(durationMs, v.maxValue(2 ** 31 - 1)) },
+  { group: groupName },
+);
 export const simpleOptions = optionsOf(
   { ...clientOptions, subscription, from: position, invisibleMs: count },
   { group: groupName, topic: topicName },

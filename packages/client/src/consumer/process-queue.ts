@@ -2,8 +2,19 @@ import { unshared } from '@batonmq/host/internals';
 import { sizeOf, type Delivery } from '../message/received';
 import type { Entry } from './entry';
 import type { MemoryBudget } from './memory-budget';
+import { DEFAULT_BATCH_SIZE, type BatchConsumerOptions } from './options';
 
 const MAX_MESSAGES = 1000;
+
+/** The number of unprocessed messages at which a queue stops pulling. A batch that waits to fill must fit. */
+export function maxMessagesOf(options: BatchConsumerOptions<unknown>): number {
+  const { ordered, batchWaitMs, batchSize = DEFAULT_BATCH_SIZE } = options;
+  // Each pull commits, so an ordered consumer that pulls only when it is idle repeats little after a failover.
+  return Math.max(ordered ? 1 : MAX_MESSAGES, batchWaitMs ? batchSize : 1);
+}
+
+const canJoin = (first: Entry, other: Entry | undefined): boolean =>
+  !first.alone && !other?.alone && other?.message.topic === first.message.topic;
 
 /** Buffers a queue's pulled messages and tracks the offset that is safe to commit. */
 export class ProcessQueue {
@@ -96,11 +107,20 @@ export class ProcessQueue {
     const first = this.waiting.shift();
     if (first === undefined) return [];
     const taken = [first];
-    while (taken.length < max && !first.alone && !this.waiting[0]?.alone && this.head?.topic === first.message.topic) {
+    while (taken.length < max && canJoin(first, this.waiting[0])) {
       taken.push(this.waiting.shift() as Entry);
     }
     this.checkCapacity();
     return taken;
+  }
+
+  /** Until when the next batch may wait for more messages; undefined if it must not wait, or cannot grow. */
+  fillsUntilMs(batchSize: number): number | undefined {
+    const first = this.waiting[0];
+    if (first?.dueMs === undefined || this.waiting.length >= batchSize) return undefined;
+    // While handlers run, their end makes room.
+    if (this.open.size === this.waiting.length && this.isFull()) return undefined;
+    return canJoin(first, this.waiting.at(-1)) ? first.dueMs : undefined;
   }
 
   /** Returns taken messages to the front, for a retry. */

@@ -1,4 +1,5 @@
 import { masterOf } from '@batonmq/cluster-client';
+import type { Cancel } from '@batonmq/host';
 import type { SubscriptionData } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { ClientError, responseCodeOf } from '../errors';
@@ -9,8 +10,8 @@ import type { CallSettings, HandlerCall } from './handler-call';
 import type { MemoryBudget, Reservation } from './memory-budget';
 import { keyOf, type MessageQueue } from './message-queue';
 import type { OffsetStore } from './offset-store';
-import type { ConsumerOptions } from './options';
-import { ProcessQueue } from './process-queue';
+import type { BatchConsumerOptions } from './options';
+import { ProcessQueue, maxMessagesOf } from './process-queue';
 import { PullRequests, type PullResult } from './pull-requests';
 import { QueueLock } from './queue-lock';
 import { RecreationCheck } from './recreation-check';
@@ -28,11 +29,11 @@ type RunningHandler = Pick<HandlerCall, 'abort' | 'followReset'> & Partial<Pick<
 
 export interface ReaderDeps {
   readonly session: Session;
-  readonly options: ConsumerOptions<unknown>;
+  readonly options: BatchConsumerOptions<unknown>;
   readonly offsets: OffsetStore;
   readonly budget: MemoryBudget;
   readonly calls: CallSettings;
-  /** Called when messages were added to the reader's process queue. */
+  /** Called when messages were added to the reader's process queue, or a batch should no longer wait. */
   onReady(reader: QueueReader): void;
   /** Refreshes the route and heartbeat after a failed pull. */
   renew(queue: MessageQueue): Promise<void>;
@@ -49,6 +50,7 @@ export class QueueReader {
   private committing: Promise<unknown> = Promise.resolve();
   private poll: { readonly address: string; cancel(): void } | undefined;
   private reservation: Reservation | undefined;
+  private cancelFillTimer: Cancel | undefined;
   private recreation: RecreationCheck;
   private readonly resetCheck = new ResetCheck();
   private readonly handlers = new Set<RunningHandler>();
@@ -82,6 +84,19 @@ export class QueueReader {
     return [...this.handlers].some(({ messages = [] }) => messages.length > 1);
   }
 
+  /** Whether the next batch should wait for more messages. If so, `onReady` is called when its time is up. */
+  waitsToFill(batchSize: number): boolean {
+    this.cancelFillTimer?.();
+    const untilMs = this.processQueue?.fillsUntilMs(batchSize);
+    if (untilMs === undefined) return false;
+
+    const { clock, timers } = this.deps.session.host;
+    const remainingMs = Math.ceil(untilMs - clock.monotonicMs());
+    if (remainingMs <= 0) return false;
+    this.cancelFillTimer = timers.after(remainingMs, () => this.deps.onReady(this));
+    return true;
+  }
+
   /** `close` waits for the matching `handlerEnded`. */
   handlerStarted(handler: RunningHandler): void {
     this.handlers.add(handler);
@@ -112,11 +127,8 @@ export class QueueReader {
     this.interrupt();
     this.processQueue?.discard();
     if (offset === 0) this.recreation = new RecreationCheck(this.deps.session, this.queue);
-    // Each pull commits, so an ordered consumer that pulls only when it is idle repeats little after a failover.
     this.processQueue =
-      offset === undefined
-        ? undefined
-        : new ProcessQueue(offset, this.deps.budget, this.deps.options.ordered ? 1 : undefined);
+      offset === undefined ? undefined : new ProcessQueue(offset, this.deps.budget, maxMessagesOf(this.deps.options));
     this.committed = undefined;
   }
 
@@ -171,6 +183,7 @@ export class QueueReader {
   /** Stops pulling, waits up to `timeoutMs` for running handlers and commits. A second call can shorten the wait. */
   close(timeoutMs: number): Promise<void> {
     this.interrupt();
+    this.cancelFillTimer?.();
     this.processQueue?.discard();
     this.closed ??= new Promise<void>((resolve) => {
       this.finishClosing = resolve;
@@ -353,7 +366,11 @@ export class QueueReader {
     this.reservation?.use();
     const messages = processQueue.admit(result);
     const last = messages.at(-1);
-    if (last === undefined) return;
+    if (last === undefined) {
+      // The next message may be too large to join a batch that waits for it.
+      if (options.batchWaitMs) onReady(this);
+      return;
+    }
     this.recreation.notePulled(last.storeTimestamp);
 
     const { schema } = options;
@@ -363,7 +380,8 @@ export class QueueReader {
         : await Promise.all(messages.map((message) => parsedEntry(message, schema, calls)));
 
     if (!this.isReading(processQueue)) return;
-    processQueue.add(entries);
+    const dueMs = options.batchWaitMs ? session.host.clock.monotonicMs() + options.batchWaitMs : undefined;
+    processQueue.add(dueMs === undefined ? entries : entries.map((entry) => ({ ...entry, dueMs })));
     onReady(this);
   }
 }

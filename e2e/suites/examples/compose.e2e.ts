@@ -1,24 +1,23 @@
 // Runs the programs of docs/applications/composing.md as its reader does: as separate processes, through their ports
 // and their output.
 import { join } from 'node:path';
-import { buildSync } from 'esbuild';
-import { eventually } from '../../harness/deadline';
+import { Producer, PullConsumer } from '@batonmq/client';
+import { TIMEOUT_FACTOR, eventually } from '../../harness/deadline';
 import { freePorts } from '../../harness/free-ports';
-import { E2E_ROOT, cacheDirectory, removeTemporaryDirectory, temporaryDirectory } from '../../harness/paths';
+import { removeTemporaryDirectory, temporaryDirectory } from '../../harness/paths';
 import { TestProcess } from '../../harness/test-process';
 import { interopSuite } from '../../harness/jest/interop-suite';
+import { buildExamples } from './build-examples';
 
 const LIMIT_MS = 60_000;
 
 interopSuite('the guide to composing a deployment', [], () => {
-  const built = cacheDirectory('compose');
   const running: TestProcess[] = [];
+  let built: string;
   let directory: string;
 
   beforeAll(() => {
-    const entryPoints = [join(E2E_ROOT, '..', 'examples', 'compose', '*.ts')];
-    const output = { outdir: built, format: 'esm', outExtension: { '.js': '.mjs' } } as const;
-    buildSync({ entryPoints, bundle: true, packages: 'external', platform: 'node', ...output });
+    built = buildExamples('compose');
   });
   beforeEach(async () => {
     directory = await temporaryDirectory('compose');
@@ -76,6 +75,48 @@ interopSuite('the guide to composing a deployment', [], () => {
       0,
       expect.stringMatching(/an order needs a key.*\ndelivering to billing\nreceived a book\n$/),
     ]);
+  });
+
+  it('runs all three servers in three processes, and keeps every message when the master is killed or stopped', async () => {
+    const first = await freePorts(18);
+    const ports = [first, first + 6, first + 12];
+    const nameServers = ports.map((port) => `127.0.0.1:${port}`).join(';');
+    const node = (at: number) => run('cluster-node', [`node${at}`, at, ports.join()]);
+    const nodes = [0, 1, 2].map(node);
+    const isInSync = async () => {
+      const state = await mqadmin('getSyncStateSet', '-a', `127.0.0.1:${first + 1}`, '-b', 'broker-a');
+      return state.match(/(?<!Not)InSyncReplica:/g)?.length === 3;
+    };
+    const isMaster = (one: TestProcess) => /master in epoch \d+\n$/.test(one.stdout);
+    const master = () => eventually(LIMIT_MS, 'a master', () => nodes.find((one) => one.running && isMaster(one)));
+
+    const producer = new Producer({ nameServers, sendTimeoutMs: LIMIT_MS * TIMEOUT_FACTOR });
+    const sent: string[] = [];
+    async function send(body: string): Promise<void> {
+      await producer.send({ topic: 'orders', body });
+      sent.push(body);
+    }
+
+    for (const signal of ['SIGKILL', 'SIGINT'] as const) {
+      await eventually(LIMIT_MS, 'all replicas are in sync', isInSync);
+      await send(`before ${signal}`);
+      const failed = await master();
+      expect(await failed.kill(signal)).toBe(signal === 'SIGINT' ? 0 : null);
+      await send(`after ${signal}`);
+      await master();
+      const at = nodes.indexOf(failed);
+      nodes[at] = node(at);
+      await nodes[at].prints('slave in epoch');
+    }
+    await producer.stop();
+
+    const received = new Set<string>();
+    const consumer = new PullConsumer({ nameServers, group: 'billing', topic: 'orders' });
+    await eventually(LIMIT_MS, 'every message', async () => {
+      for (const { body } of await consumer.receive({ timeoutMs: 1000 })) received.add(String(body));
+      return received.size >= sent.length;
+    }).finally(() => consumer.stop());
+    expect(received).toEqual(new Set(sent));
   });
 
   it("replicates a text file, and fails over to the policy's choice", async () => {

@@ -26,6 +26,7 @@ export type Tool =
   | 'zsh'
   | 'fish'
   | 'chromium'
+  | 'postgres'
   | 'weed';
 
 const PROBES: Record<
@@ -62,6 +63,11 @@ const PROBES: Record<
   fish: { command: 'fish', args: ['--version'], wanted: 'fish' },
   chromium: { command: 'chromium', args: ['--version'], wanted: 'Chromium (chromium)' },
   weed: { command: 'weed', args: ['version'], wanted: 'SeaweedFS (weed; `.ci/install` gets it with micromamba)' },
+  postgres: {
+    command: 'sh',
+    args: ['-c', 'setpriv --version && "$(pg_config --bindir)/postgres" --version'],
+    wanted: 'PostgreSQL server (postgresql) with setpriv (util-linux)',
+  },
   go: { command: 'go', args: ['version'], wanted: 'Go (go)' },
 };
 

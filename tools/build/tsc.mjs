@@ -26,5 +26,7 @@ process.exitCode = tsc('--build', ...configs);
 entryPoints().forEach(makeExportsPlain);
 // These import the packages' build output, so they are checked once it is complete.
 if (mode === 'typecheck' && named.length === 0) {
-  for (const project of ['tools', 'examples/compose']) process.exitCode ||= tsc('--project', project);
+  for (const project of ['tools', 'examples/compose', 'examples/outbox']) {
+    process.exitCode ||= tsc('--project', project);
+  }
 }

@@ -36,6 +36,11 @@ test('an edited example is noticed in each language', () => {
   assert.equal(untestedBlocksOf(edited).length, 3);
 });
 
+test('the outbox guide quotes a tested program', () => {
+  const [, code] = /^```ts\n([^]*?)^```/m.exec(read('docs/applications/outbox.md'));
+  assert.ok(read('examples/outbox/place-order.ts').includes(code));
+});
+
 test('every program of the composing guide is a tested file', () => {
   const programs = readdirSync(new URL('../../examples/compose', import.meta.url))
     .filter((file) => /(?<!\.test)\.ts$/.test(file))

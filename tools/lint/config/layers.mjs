@@ -22,6 +22,7 @@ const boundaryOptions = (more) => ({
     '@opentelemetry/core',
     '@opentelemetry/sdk-trace',
     'yaml',
+    'pg',
   ],
   // mqbroker and batonmq load these on demand, but others always need them.
   checkDynamicDependenciesExceptions: ['@batonmq/proxy-node', '@batonmq/console'],

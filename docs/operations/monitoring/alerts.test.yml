@@ -206,3 +206,16 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: '1' }
             exp_annotations: { summary: '1 has deleted unexpired messages, because its disk is full' }
+  - name: dead letters fire an alert until those of every replica group are handled
+    interval: 1m
+    input_series:
+      - { series: 'batonmq_dead_letters_waiting{consumer_group="g",instance="1"}', values: '2x6 0x3' }
+      - { series: 'batonmq_dead_letters_waiting{consumer_group="g",instance="2"}', values: '1x7 0x2' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: BatonMQDeadLettersWaiting, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: BatonMQDeadLettersWaiting
+        exp_alerts:
+          - exp_labels: { severity: warning, consumer_group: g }
+            exp_annotations: { summary: 'dead letters of g are waiting: 3' }
+      - { eval_time: 9m, alertname: BatonMQDeadLettersWaiting, exp_alerts: [] }

@@ -75,6 +75,11 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: 'the members of {{ $labels.consumer_group }} have different subscriptions' }
+      - alert: BatonMQDeadLettersWaiting
+        expr: sum by (cluster, consumer_group) (batonmq_dead_letters_waiting) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: 'dead letters of {{ $labels.consumer_group }} are waiting: {{ $value }}' }
       - alert: BatonMQConsumersLate
         expr: max by (cluster, consumer_group, topic) (rocketmq_consumer_lag_latency_milliseconds{is_system="false"}) > 600000
         for: 5m

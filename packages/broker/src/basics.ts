@@ -19,6 +19,7 @@ import { routePermissionRequest } from './handlers/admin/permission-request';
 import { routeQueryRequests } from './handlers/admin/query-requests';
 import { routeRateRequests } from './handlers/admin/rate-requests';
 import { routeReplicationRequests } from './handlers/admin/replication-requests';
+import { routeRequeueDeadLetters } from './handlers/admin/requeue-dead-letters';
 import { routeRuntimeInfo } from './handlers/admin/runtime-info';
 import { routeStatsRequests } from './handlers/admin/stats-requests';
 import { routeClientRequests } from './handlers/client-requests';
@@ -154,6 +155,7 @@ const operators: Basic = {
     routeMissingFilesRequest(core);
     routeOwedMessagesRequest(core);
     routePermissionRequest(core);
+    routeRequeueDeadLetters(core);
     routeStatsRequests(requests, core);
     routeRateRequests(core);
     routeConfigRequests(core);

@@ -37,7 +37,7 @@ export {
   withProperties,
 } from './properties/text';
 export { decodeProperties, encodeProperties } from './properties/codec';
-export { PROPERTY } from './properties/names';
+export { DEAD_SINCE, PROPERTY } from './properties/names';
 export {
   FORMER_NAMES,
   presentNameOf,

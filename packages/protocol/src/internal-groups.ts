@@ -4,5 +4,5 @@
  */
 export const isInternalGroup = (group: string): boolean => group.startsWith('CID_RMQ_SYS_') || group === TOOLS_GROUP;
 
-/** The group as which tools read. Its offsets in a dead-letter topic record which letters were redriven. */
+/** The group as which tools read. Its offsets in a dead-letter topic record what was redriven or discarded. */
 export const TOOLS_GROUP = 'TOOLS_CONSUMER';

@@ -10,3 +10,6 @@ export const PROPERTY = {
   liteTopic: '__LITE_TOPIC',
   priority: '_SYS_MSG_PRIORITY_',
 } as const;
+
+/** On a dead letter that has been appended to its queue again: the store time of the original, in epoch ms. */
+export const DEAD_SINCE = 'batondeadsince';

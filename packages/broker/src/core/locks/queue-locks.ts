@@ -120,6 +120,11 @@ export class QueueLocks {
     if (locks.size === 0) this.groups.delete(group);
   }
 
+  isHeld(group: string, queue: MessageQueue): boolean {
+    const lock = this.groups.get(group)?.get(keyOf(queue));
+    return lock !== undefined && !isExpired(lock, this.clock.monotonicMs());
+  }
+
   /** Whether the group holds any unexpired lock. */
   anyHeld(group: string): boolean {
     const nowMs = this.clock.monotonicMs();

@@ -1,6 +1,6 @@
-import { RETRY_PREFIX } from '@batonmq/message';
+import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
 import type { Metric, Labels } from '@batonmq/metrics';
-import type { QueueBacklog } from '@batonmq/protocol';
+import { TOOLS_GROUP, type QueueBacklog } from '@batonmq/protocol';
 import type { BrokerCore } from '../core';
 import { Backlogs } from '../offsets/backlogs';
 import { isSystemPair, pairLabels } from './names';
@@ -69,5 +69,30 @@ export function lagMetrics(core: BrokerCore): Metric[] {
         }
       },
     },
+    {
+      name: 'batonmq_dead_letters_waiting',
+      kind: 'gauge',
+      help: 'dead letters that were neither redriven nor discarded',
+      read: () => waitingDeadLetters(core),
+    },
   ];
+}
+
+/** Only a master reports them, because a slave learns late which letters were handled. */
+function* waitingDeadLetters({
+  role,
+  topics,
+  offsets,
+  queues,
+}: BrokerCore): Generator<{ labels: Labels; value: number }> {
+  if (!role.isMaster) return;
+  for (const { topicName: topic, readQueueNums, writeQueueNums } of topics.all()) {
+    if (!topic.startsWith(DLQ_PREFIX)) continue;
+    let value = 0;
+    for (let queueId = 0; queueId < Math.max(readQueueNums, writeQueueNums); queueId++) {
+      const first = Math.max(queues.minOffsetInQueue(topic, queueId), offsets.query(topic, TOOLS_GROUP, queueId) ?? 0);
+      value += Math.max(0, queues.maxOffsetInQueue(topic, queueId) - first);
+    }
+    yield { labels: { consumer_group: topic.slice(DLQ_PREFIX.length) }, value };
+  }
 }

@@ -1,18 +1,15 @@
 import { yieldToEventLoop } from '@batonmq/host/internals';
-import { numberOf, withProperty, type StoredMessage } from '@batonmq/message';
+import type { StoredMessage } from '@batonmq/message';
 import { TOOLS_GROUP } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { readQueue } from '../../state/log-reader';
 import type { BrokerCore } from '../core';
 import type { ReaderPosition } from '../offsets/consumer-lag';
 import { deadLetterPositions } from '../offsets/reader-positions';
-import { contentOf } from '../records/content-of';
-import { originMarkOf } from '../records/record-marks';
+import { appendAgain, deadSinceMsOf } from '../records/dead-letter-copy';
 import type { Mover } from './mover';
 import { NOTHING_OWED, older, owedTo, type Owed } from './owed';
 
-/** The property of a copy that has the store time of the original letter, so that copies do not outlive it. */
-const FIRST_STORED = 'batondeadsince';
 const HOUR_MS = 3_600_000;
 
 /** The waiting letters of one queue, from queue offset `first` up to, but not including, `end`. */
@@ -87,13 +84,15 @@ export class DeadLetterMover implements Mover {
 
   /** A copy is as safe as a send before its original counts as handled, so a failover can only repeat a letter. */
   private async move(letters: Letters): Promise<boolean> {
-    const { offsets, topics, role } = this.core;
+    const { offsets, topics, role, locks, config } = this.core;
     const { topic, queueId } = letters.position;
     const deletedAt = topics.deletedAt(topic);
     const isSameTopic = (): boolean => topics.get(topic) !== undefined && topics.deletedAt(topic) === deletedAt;
     let movedBelow = letters.first;
     for await (const { records, next } of this.read(letters)) {
-      if (!isSameTopic()) return false;
+      // A copy would bring back a letter that an operator is redriving or discarding now, or has since the search.
+      const isInUse = locks.isHeld(TOOLS_GROUP, { topic, brokerName: config.brokerName, queueId });
+      if (isInUse || (letters.position.offset() ?? 0) > movedBelow || !isSameTopic()) return false;
       const stored = await Promise.all(records.map((letter) => this.append(letter)));
       if (stored.includes(false) || !isSameTopic() || !role.isMaster) return false;
       movedBelow = next;
@@ -105,17 +104,8 @@ export class DeadLetterMover implements Mover {
   /** @returns whether the letter is stored again, or has expired */
   private async append(letter: StoredMessage): Promise<boolean> {
     const { store, config, internalProducer } = this.core;
-    const { topic, queueId, sysFlag, properties, storeTimestamp } = letter;
-    // The client that failed to process the message can have set the property too.
-    const isCopy = letter.preparedTransactionOffset > 0;
-    const firstMs = (isCopy ? numberOf(properties, FIRST_STORED) : undefined) ?? storeTimestamp;
-    if (firstMs < store.expiryClock.nowMs() - config.fileReservedTime * HOUR_MS) return true;
-
-    const copy = { ...contentOf(letter), topic, queueId, sysFlag, preparedTransactionOffset: originMarkOf(letter) };
-    let { code } = await internalProducer.put({ ...copy, properties: withProperty(properties, FIRST_STORED, firstMs) });
-    // The properties may have no room for the time.
-    if (code === ResponseCode.MESSAGE_ILLEGAL) ({ code } = await internalProducer.put(copy));
-    return code === ResponseCode.SUCCESS;
+    if (deadSinceMsOf(letter) < store.expiryClock.nowMs() - config.fileReservedTime * HOUR_MS) return true;
+    return (await appendAgain(internalProducer, letter)).code === ResponseCode.SUCCESS;
   }
 
   /** Ends early at a damaged letter. */

@@ -4,6 +4,7 @@ import type { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type Incoming, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { Payer } from '@batonmq/remoting/internals';
 import {
+  DEAD_SINCE,
   decodeMessage,
   decodeMessages,
   DLQ_PREFIX,
@@ -157,6 +158,8 @@ export class SendBack {
       properties.set('ORIGIN_MESSAGE_ID', offsetIdOf(bornHost(original.storeHost), original.physicalOffset));
     }
 
+    // A redriven letter that fails again is a new dead letter.
+    properties.delete(DEAD_SINCE);
     properties.delete('DELAY');
     if (!dead) properties.delete(FIRST_POP_TIME);
     if (!dead) {

@@ -1,4 +1,4 @@
-import { DLQ_PREFIX, withoutProperty } from '@batonmq/message';
+import { DEAD_SINCE, DLQ_PREFIX, withoutProperty } from '@batonmq/message';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../../core/core';
 import { ensureTopic } from '../../../core/topics/create-topic';
@@ -19,7 +19,7 @@ export function popRedrive(
     if (offsets.width(`${topic}@${group}`) === 0) throw rejected(`the group ${group} does not read ${topic} here`);
     const [retryTopic] = retryTopics.of(topic, group);
     ensureTopic(topics, retryTopic, 1, charges);
-    const properties = withoutProperty(letter.properties, 'POP_CK');
+    const properties = withoutProperty(withoutProperty(letter.properties, 'POP_CK'), DEAD_SINCE);
     const delivery = { group, popTime: host.clock.wallMs(), suspend: true };
     return toRetryMessage({ ...letter, properties }, retryTopic, 0, delivery);
   };

@@ -67,7 +67,7 @@ it('keeps a letter that no present consumer would get', async () => {
   const { join, redrive, makeOrdered, count } = await withDeadLetter();
   await expect(redrive()).rejects.toThrow('no push consumer or gRPC consumer');
   await join('refunded');
-  await expect(redrive()).rejects.toThrow(/no gRPC consumer of billing subscribes.*-m 1 -t/s);
+  await expect(redrive()).rejects.toThrow(/no gRPC consumer of billing subscribes.*-i id -t/s);
   await makeOrdered();
   await join('*');
   await expect(redrive()).rejects.toThrow('is ordered');

@@ -1,7 +1,7 @@
 import type { AccessAdmin } from './access';
 import type { BrokerAdmin } from './brokers';
 import type { ControllerAdmin } from './controller-admin';
-import type { DeadLetterAdmin } from './dead-letters';
+import type { DeadLetterAdmin } from './dead-letters/dead-letters';
 import type { GroupAdmin } from './groups';
 import type { MessageAdmin } from './messages';
 import type { NameServerAdmin } from './name-server-admin';

@@ -9,7 +9,7 @@ import { clusterInfo, type BrokerSelector, type ClusterInfo } from './cluster';
 import { ContainerAdmin } from './containers';
 import { ControllerAdmin, type ReplicaGroup } from './controller-admin';
 import { coverageOf, type ClusterCoverage } from './cluster-coverage';
-import { DeadLetterAdmin } from './dead-letters';
+import { DeadLetterAdmin } from './dead-letters/dead-letters';
 import { diagnose, type DoctorOptions, type DoctorReport } from './doctor/doctor';
 import { diagnoseEach, type ClusterReport } from './doctor/each-cluster';
 import { electionImpact, type ElectionImpact } from './election-impact';

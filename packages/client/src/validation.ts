@@ -14,6 +14,7 @@ const name = (problemOf: (text: string) => string | undefined) =>
 export const topicName = name(topicNameProblem);
 export const groupName = name(groupNameProblem);
 export const liteTopicName = name(liteTopicProblem);
+export const anything = v.unknown();
 export const durationMs = v.pipe(v.number(), v.minValue(0));
 export const positiveMs = v.pipe(v.number(), v.minValue(1));
 export const count = v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(2 ** 31 - 1));

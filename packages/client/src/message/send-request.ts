@@ -46,7 +46,7 @@ export function sendRequest(
   return type.request(header, message.body);
 }
 
-const COMPRESSION_BITS = 0x701;
+export const COMPRESSION_BITS = 0x701;
 
 /** A copy of a received message for another topic, with the same id, keys, tags and user properties. */
 export function copyOf(

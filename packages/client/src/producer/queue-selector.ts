@@ -59,10 +59,15 @@ export function nextQueue(
  * @returns undefined while its broker has no master: another queue would break the order
  */
 export function queueOfKey(route: TopicRoute, key: string, brokerName?: string): Target | undefined {
+  const queue = writableQueueOfKey(route, key, brokerName);
+  return queue && onBroker(queue.brokerName, queue.queueId)(route);
+}
+
+/** The queue for an order key, whether or not its broker has a master now. */
+export function writableQueueOfKey(route: TopicRoute, key: string, brokerName?: string): WritableQueue | undefined {
   const all = route.orderTopicConf ? listedQueues(route) : writableQueues(route);
   const queues = brokerName === undefined ? all : all.filter((one) => one.brokerName === brokerName);
-  const queue = queues[Math.abs(javaHash(key) % queues.length)];
-  return queue && onBroker(queue.brokerName, queue.queueId)(route);
+  return queues[Math.abs(javaHash(key) % queues.length)];
 }
 
 /** Selects the current master of one replica group. */

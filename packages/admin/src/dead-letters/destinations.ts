@@ -1,0 +1,104 @@
+import { BrokerOffsetStore, type MessageQueue, type Session } from '@batonmq/client/internals';
+import { ClientError, succeeded } from '@batonmq/cluster-client';
+import { shellWord } from '@batonmq/host/internals';
+import { RETRY_PREFIX } from '@batonmq/message';
+import { Requests, originalTopic, type ConsumerConnection } from '@batonmq/protocol';
+import { mapLimited } from '../concurrency';
+import { filterAccepts } from '../filter-accepts';
+import type { GroupAdmin } from '../groups';
+import type { MessageAdmin } from '../messages';
+import { inKeyOrder } from './in-key-order';
+import type { DeadLetter } from './selection';
+
+/** How some letters of one queue leave it. */
+export interface Departure {
+  /** The first letter that would not arrive, and why. */
+  readonly refusal?: { readonly letter: DeadLetter; readonly error: ClientError } | undefined;
+  /** @param letters those before the refused one */
+  send(letters: readonly DeadLetter[]): Promise<void>;
+}
+
+/** Where selected letters go. It changes nothing before `send`. */
+export type Destination = (queue: MessageQueue, letters: readonly DeadLetter[]) => Promise<Departure>;
+
+export const nowhere: Destination = () => Promise.resolve({ send: () => Promise.resolve() });
+
+/** Every group of the topic receives them. */
+export const toTopic =
+  (session: Session, messages: MessageAdmin, topic: string): Destination =>
+  async () => {
+    await session.routes.of(topic);
+    return { send: (letters) => inKeyOrder(letters, (letter) => messages.resend(letter, topic)) };
+  };
+
+/**
+ * Only the group receives them, in the way in which the members that are online now get retries. Offsets do not tell
+ * that way, because they outlast a change of the client.
+ */
+export const toGroup =
+  (session: Session, messages: MessageAdmin, groups: Pick<GroupAdmin, 'connectionAt'>, group: string): Destination =>
+  async (queue, letters) => {
+    const { topic, brokerName } = queue;
+    const address = await session.routes.masterOf(topic, brokerName);
+    const members = await groups.connectionAt(address, group, true);
+    const poppedTopics = members?.poppedTopics;
+    const topicOf = (letter: DeadLetter): string =>
+      originalTopic(letter.properties.get('RETRY_TOPIC') ?? letter.topic, group);
+    const send: Departure['send'] = (accepted) =>
+      inKeyOrder(accepted, (letter) => sendBack(session, group, queue, letter, poppedTopics && topicOf(letter)));
+
+    if (poppedTopics === undefined) {
+      const retryQueue = { topic: RETRY_PREFIX + group, brokerName, queueId: 0 };
+      const isRead =
+        isPush(members) && (await new BrokerOffsetStore(session, group).load(address, retryQueue)) !== undefined;
+      const problem = `no push consumer or gRPC consumer of ${group} reads its retries on ${brokerName}`;
+      return { send, refusal: isRead ? undefined : refusalOf(letters[0], () => problem) };
+    }
+
+    // Pops filter their retries too.
+    const accepted = await mapLimited(letters, async (letter) => {
+      const own = topicOf(letter);
+      const subscription = poppedTopics.includes(own) ? members?.subscriptionTable[own] : undefined;
+      return subscription !== undefined && filterAccepts(messages, subscription, letter, topic);
+    });
+    const refusal = refusalOf(
+      letters[accepted.indexOf(false)],
+      (letter) => `no gRPC consumer of ${group} subscribes to message ${letter.messageId} of ${topicOf(letter)}`,
+    );
+    return { send, refusal };
+  };
+
+const isPush = (members: ConsumerConnection | undefined): boolean =>
+  members?.consumeType === 'CONSUME_PASSIVELY' && members.messageModel !== 'BROADCASTING';
+
+function refusalOf(letter: DeadLetter | undefined, problemOf: (letter: DeadLetter) => string): Departure['refusal'] {
+  if (letter === undefined) return undefined;
+  const selection = letter.messageId === '' ? '-m 1' : `-i ${shellWord(letter.messageId)}`;
+  const hint = `start one, or name a topic to publish to; in mqadmin, ${selection} -t <topic> publishes only this letter`;
+  return { letter, error: new ClientError('BAD_OPTION', problemOf(letter), { hint }) };
+}
+
+/**
+ * A send to the retry topic would not do: brokers dead-letter it again while an ordered consumer holds a lock.
+ * @param popTopic the topic with which gRPC members pop the message; undefined if push consumers pull it
+ */
+async function sendBack(
+  session: Session,
+  group: string,
+  queue: MessageQueue,
+  { physicalOffset: offset, messageId }: DeadLetter,
+  popTopic: string | undefined,
+): Promise<void> {
+  const request = Requests.ConsumerSendMsgBack.request({
+    offset,
+    group,
+    delayLevel: 1,
+    originMsgId: messageId,
+    originTopic: queue.topic,
+    unitMode: false,
+    maxReconsumeTimes: 2 ** 31 - 1,
+    bname: queue.brokerName,
+    popTopic,
+  });
+  succeeded(await session.invokeMaster(queue, request), `redriving message ${messageId}`);
+}

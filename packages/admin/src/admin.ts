@@ -10,6 +10,7 @@ import { ContainerAdmin } from './containers';
 import { ControllerAdmin, type ReplicaGroup } from './controller-admin';
 import { coverageOf, type ClusterCoverage } from './cluster-coverage';
 import { DeadLetterAdmin } from './dead-letters/dead-letters';
+import { TopicImporter } from './message-files/topic-importer';
 import { diagnose, type DoctorOptions, type DoctorReport } from './doctor/doctor';
 import { diagnoseEach, type ClusterReport } from './doctor/each-cluster';
 import { electionImpact, type ElectionImpact } from './election-impact';
@@ -111,6 +112,11 @@ export class Admin {
       deadLetters: new DeadLetterAdmin(this.session, previews, this.groups),
     };
     this.stopping = new StopAdmin(this.rpc, this.controllers);
+  }
+
+  /** Prepares to send the lines of an export to a topic. @throws ClientError NO_ROUTE @internal */
+  importerFor(topic: string): Promise<TopicImporter> {
+    return TopicImporter.open(this.session, topic);
   }
 
   /** Calls `stop` at the end of an `await using` block. */

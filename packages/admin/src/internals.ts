@@ -1,6 +1,7 @@
 /** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
 export { allocateAveragely, readDeliveries, type ClientOptions } from '@batonmq/client/internals';
 export { responseCodeOf } from '@batonmq/cluster-client';
+export { isSystemTopic } from '@batonmq/message';
 export { ResponseCode } from '@batonmq/remoting';
 export type {
   ClientConnection,
@@ -23,6 +24,9 @@ export { isDenied, isRejection, isUnsupported } from './errors';
 export type { TopicExpansion } from './expansion/topic-expansion';
 export { isHeldFor } from './held-messages';
 export { incidentsOf } from './incidents';
+export { hasCondition } from './dead-letters/selection';
+export { exactText, formatMessageLine, messageJson, parseMessageLine } from './message-files/message-line';
+export type { ImportedMessage, TopicImporter } from './message-files/topic-importer';
 export type { Owed } from './owed-messages';
 export type { RoutedQueue } from './messages';
 export { queueCountsOf } from './queue-counts/queue-counts';

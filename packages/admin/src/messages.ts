@@ -26,7 +26,7 @@ import {
   lmqOffsetOf,
 } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
-import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
+import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import { textOf } from '@batonmq/host';
 import type { AdminRpc } from './admin-rpc';
 import { clusterInfo, locationsOf } from './cluster';
@@ -69,6 +69,12 @@ export interface RoutedQueue extends MessageQueue {
 const TOOLS_GROUP = 'TOOLS_CONSUMER';
 const SUBSCRIPTION = 4;
 const MAX_PER_PULL = 32;
+const PULL_ANSWERS: readonly number[] = [
+  ResponseCode.SUCCESS,
+  ResponseCode.PULL_NOT_FOUND,
+  ResponseCode.PULL_RETRY_IMMEDIATELY,
+  ResponseCode.PULL_OFFSET_MOVED,
+];
 /** Decompression budget of a response with many messages: the console lists bodies that any producer has written. */
 const LIST_BUDGET_BYTES = 64 * 1024 * 1024;
 const OFFSET_ID = /^(?:[0-9a-f]{32}|[0-9a-f]{56})$/i;
@@ -206,6 +212,7 @@ export class MessageAdmin {
   /**
    * Reads a queue lazily, in offset order.
    * @param to exclusive; default: the current end
+   * @param maxPerPull two responses of so many messages are in memory
    */
   async *read(
     queue: RoutedQueue,
@@ -213,38 +220,27 @@ export class MessageAdmin {
     to?: number,
     subscription = '*',
     expressionType = 'TAG',
+    maxPerPull = MAX_PER_PULL,
   ): AsyncGenerator<Delivery, void, undefined> {
     const end = to ?? (await this.range(queue)).maxOffset;
-    for (let next = from; next < end;) {
-      const request = Requests.PullMessage.request({
-        consumerGroup: TOOLS_GROUP,
-        topic: queue.topic,
-        queueId: queue.queueId,
-        queueOffset: next,
-        maxMsgNums: Math.min(MAX_PER_PULL, end - next),
-        sysFlag: SUBSCRIPTION,
-        commitOffset: 0,
-        suspendTimeoutMillis: 0,
-        subscription,
-        subVersion: 0,
-        expressionType,
-      });
-      const { session } = this.rpc;
-      const response = await session.invoke(await this.addressOf(queue), request, 10_000);
+    const pull = (offset: number): Promise<RemotingCommand> =>
+      this.pull(queue, offset, Math.min(maxPerPull, end - offset), subscription, expressionType);
+    let next = from;
+    let pending = next < end ? pull(next) : undefined;
+    while (pending !== undefined) {
+      const response: RemotingCommand = await pending;
       if (response.code === ResponseCode.PULL_NOT_FOUND) return;
-      const moved = [ResponseCode.PULL_RETRY_IMMEDIATELY, ResponseCode.PULL_OFFSET_MOVED] as readonly number[];
-      if (response.code !== ResponseCode.SUCCESS && !moved.includes(response.code)) {
-        const text = `reading ${queue.topic} failed with code ${response.code}: ${response.remark ?? ''}`;
-        throw new ClientError('REQUEST_FAILED', text, { responseCode: response.code });
-      }
-      for (const message of await this.decode(response.body, queue.topic, queue.brokerName)) {
-        // In an LMQ, the record's own offset is that of the parent topic.
-        const queueOffset = lmqOffsetOf(encodeProperties(message.properties), queue.topic) ?? message.queueOffset;
-        if (queueOffset < end) yield { ...message, queueOffset };
-      }
       const { nextBeginOffset } = Requests.PullMessage.response.header.of(response);
-      if (nextBeginOffset <= next) return;
+      // The broker reads on while this response is processed.
+      pending = nextBeginOffset > next && nextBeginOffset < end ? pull(nextBeginOffset) : undefined;
+      // Its failure is thrown in the next round, unless the caller has stopped reading.
+      pending?.catch(() => {});
       next = nextBeginOffset;
+
+      for (const message of await this.decode(response.body, queue.topic, queue.brokerName)) {
+        const located = message.properties.has(PROPERTY.lmqNames) ? withOffsetIn(queue.topic, message) : message;
+        if (located.queueOffset < end) yield located;
+      }
     }
   }
 
@@ -287,6 +283,32 @@ export class MessageAdmin {
     };
     const address = await this.addressOf(queue);
     return this.rpc.json(address, 'the consume queue', Requests.QueryConsumeQueue, header);
+  }
+
+  private async pull(
+    queue: RoutedQueue,
+    queueOffset: number,
+    maxMsgNums: number,
+    subscription: string,
+    expressionType: string,
+  ): Promise<RemotingCommand> {
+    const request = Requests.PullMessage.request({
+      consumerGroup: TOOLS_GROUP,
+      topic: queue.topic,
+      queueId: queue.queueId,
+      queueOffset,
+      maxMsgNums,
+      sysFlag: SUBSCRIPTION,
+      commitOffset: 0,
+      suspendTimeoutMillis: 0,
+      subscription,
+      subVersion: 0,
+      expressionType,
+    });
+    const response = await this.rpc.session.invoke(await this.addressOf(queue), request, 10_000);
+    if (PULL_ANSWERS.includes(response.code)) return response;
+    const text = `reading ${queue.topic} failed with code ${response.code}: ${response.remark ?? ''}`;
+    throw new ClientError('REQUEST_FAILED', text, { responseCode: response.code });
   }
 
   private decode(body: Buffer | undefined, topic: string, brokerName: string): Promise<Delivery[]> {
@@ -386,6 +408,12 @@ export class MessageAdmin {
     throw new ClientError('NOT_FOUND', `the topic ${topic} has no broker ${brokerName}`);
   }
 }
+
+/** In an LMQ, the record's own offset is that of the parent topic. */
+const withOffsetIn = (topic: string, message: Delivery): Delivery => ({
+  ...message,
+  queueOffset: lmqOffsetOf(encodeProperties(message.properties), topic) ?? message.queueOffset,
+});
 
 /** The queue that a producer would select. */
 function queueFor({ properties, queueOffset }: Delivery, route: TopicRoute) {

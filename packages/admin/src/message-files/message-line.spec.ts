@@ -1,0 +1,60 @@
+import { formatMessageLine, parseMessageLine } from './message-line';
+
+const parse = (json: unknown) => parseMessageLine(JSON.stringify(json));
+
+it.each([[''], ['订单\n\u0000\u2028'], ['\uFEFFa'], ['\uFFFD'], [[0xff, 0xfe, 0]], [[0xed, 0xa0, 0x80]]])(
+  'keeps the body %j',
+  (content) => {
+    const body = Buffer.from(content as string);
+    const properties = new Map([
+      ['__SHARDINGKEY', 'ann'],
+      ['__proto__', 'x'],
+    ]);
+    const message = { topic: 'orders', messageId: 'A1', keys: ['k'], tags: 'new', body };
+    const line = parseMessageLine(formatMessageLine({ ...message, properties } as never));
+    expect(line).toMatchObject({ ...message, orderKey: 'ann' });
+    expect(Object.entries(line.properties)).toEqual([...properties]);
+  },
+);
+
+describe('a line of an earlier release', () => {
+  it('from the console', () => {
+    const line =
+      '{"topic":"%DLQ%billing","isHeld":false,"brokerName":"broker-a","queueId":0,"queueOffset":3,"messageId":"A1","keys":["k"],"storeTimestamp":5,"attempt":2,"failureReason":"declined","bytes":2,"encoding":"base64","body":"//4=","isTruncated":false,"bornTimestamp":4,"bornHost":"10.0.0.9:1","storeHost":"10.0.0.1:10911","properties":{"RETRY_TOPIC":"orders","__SHARDINGKEY":"ann"}}';
+    expect(parseMessageLine(line)).toMatchObject({ topic: 'orders', orderKey: 'ann', body: Buffer.from([255, 254]) });
+  });
+
+  it('from exportTruncatedMessages', () => {
+    const line =
+      '{"queueId":0,"queueOffset":1,"flag":0,"topic":"rmq_sys_wheel_timer","sysFlag":0,"messageId":"A1","keys":[],"brokerName":"","attempt":1,"properties":{"REAL_TOPIC":"orders","TIMER_OUT_MS":"7000"},"bodyHex":"fffe"}';
+    expect(parseMessageLine(line)).toMatchObject({ topic: 'orders', deliverAtMs: 7000, body: Buffer.from([255, 254]) });
+  });
+});
+
+it.each([
+  ['RMQ_SYS_TRANS_HALF_TOPIC', {}],
+  ['rmq_sys_wheel_timer', { TIMER_DEL_UNIQKEY: 'A1' }],
+])('does not take a record of %s %j for a message of its destination', (topic, more) => {
+  expect(parse({ topic, body: '', properties: { REAL_TOPIC: 'orders', ...more } }).topic).toBe(topic);
+});
+
+it.each([
+  [[{ body: 'a' }], /one JSON object on each line/],
+  [{}, /body: expected a text.*found none/],
+  [{ body: { id: 1 } }, /body: expected a text/],
+  [{ body: 'a', bodyHex: '61' }, /either body or bodyHex/],
+  [{ bodyHex: 'abc' }, /bodyHex: expected hex/],
+  [{ bodyHex: '61zz' }, /bodyHex: expected hex/],
+  [{ body: 'a b!', encoding: 'base64' }, /expected base64/],
+  [{ body: 'caf\udce9' }, /body: expected Unicode text/],
+  [{ body: 'a', encoding: 'gbk' }, /encoding/],
+  [{ body: 'a', isTruncated: true }, /a whole body/],
+  [{ body: 'a', keys: 'k' }, /keys: expected a list/],
+  [{ body: 'a', properties: { cents: 5 } }, /properties: expected/],
+])('refuses %j', (json, problem) => {
+  expect(() => parse(json)).toThrow(problem);
+});
+
+it('says how to convert a JSON array', () => {
+  expect(() => parseMessageLine('[')).toThrow('jq -c');
+});

@@ -1,0 +1,172 @@
+import {
+  COMPRESSION_BITS,
+  COMPRESS_FROM_BYTES,
+  Sender,
+  UniqueIds,
+  encodeBody,
+  onBroker,
+  propertiesOf,
+  sendRequest,
+  withoutDeliveryState,
+  writableQueueOfKey,
+  type Session,
+} from '@batonmq/client/internals';
+import {
+  ClientError,
+  queueOfHash,
+  responseCodeOf,
+  writableQueues,
+  type TopicRoute,
+  type WritableQueue,
+} from '@batonmq/cluster-client';
+import { PROPERTY, encodeBatch, javaHash } from '@batonmq/message';
+import { Requests, TOOLS_GROUP } from '@batonmq/protocol';
+import { ResponseCode } from '@batonmq/remoting';
+import { mapLimited } from '../concurrency';
+import type { MessageLine } from './message-line';
+
+/** A line that is ready to be sent. */
+export interface ImportedMessage {
+  readonly lineNumber: number;
+  readonly queue: WritableQueue;
+  readonly body: Buffer;
+  readonly properties: string;
+  readonly flag: number;
+  /** Not 0 if the body is compressed already. */
+  readonly sysFlag: number;
+  /** A batch cannot have it. */
+  readonly isAlone: boolean;
+}
+
+/** The first line that was not acknowledged. Later lines may be stored in other queues. */
+export interface ImportFailure {
+  readonly lineNumber: number;
+  readonly error: unknown;
+}
+
+const BATCH_BYTES = 1 << 20;
+/** A batch is not compressed, so larger bodies are sent alone. */
+const MAX_BATCHED_BYTES = 32 * 1024;
+const CONCURRENT_QUEUES = 64;
+/** Outlasts a failover. */
+const SEND_TIMEOUT_MS = 30_000;
+/** The broker has stored nothing, and may take the messages one by one, as with a low `maxMessageSize`. */
+const BATCH_REJECTIONS: readonly unknown[] = [ResponseCode.MESSAGE_ILLEGAL, ResponseCode.INVALID_PARAMETER];
+
+/** Sends the lines of an export to a topic. Each queue has one request in flight, so its messages keep their order. */
+export class TopicImporter {
+  private readonly sender: Sender;
+  private readonly ids: UniqueIds;
+  /** The index of each broker's queue 0 among the writable queues. */
+  private readonly firstQueues = new Map<string, number>();
+
+  /** @param route it stays fixed, so that a key keeps its queue while a broker is away */
+  private constructor(
+    private readonly session: Session,
+    private readonly topic: string,
+    private readonly route: TopicRoute,
+  ) {
+    this.sender = new Sender(session, { sendTimeoutMs: SEND_TIMEOUT_MS, attemptTimeoutMs: SEND_TIMEOUT_MS / 3 });
+    this.ids = new UniqueIds(session.host);
+    for (const [index, { brokerName, queueId }] of writableQueues(route).entries()) {
+      if (queueId === 0) this.firstQueues.set(brokerName, index);
+    }
+  }
+
+  /** @throws ClientError NO_ROUTE for an unknown topic, which a send would create */
+  static async open(session: Session, topic: string): Promise<TopicImporter> {
+    return new TopicImporter(session, topic, await session.routes.refresh(topic));
+  }
+
+  /** @throws ClientError BAD_OPTION if no broker could store the message */
+  prepare(line: MessageLine, lineNumber: number): ImportedMessage {
+    const { topic, session } = this;
+    const { body, keys, tags, orderKey, flag, delayLevel } = line;
+    const deliverAtMs = (line.deliverAtMs ?? 0) > session.host.clock.wallMs() ? line.deliverAtMs : undefined;
+    const own = withoutDeliveryState(line.properties);
+    const properties = propertiesOf(
+      { topic, body, keys, tags, orderKey, deliverAtMs, delayLevel, properties: own },
+      { UNIQ_KEY: line.messageId ?? this.ids.next(), WAIT: 'true' },
+    );
+    const sysFlag = line.sysFlag & 1 ? line.sysFlag & COMPRESSION_BITS : 0;
+    const isRouted = (deliverAtMs ?? delayLevel ?? own[PROPERTY.liteTopic] ?? own[PROPERTY.lmqNames]) !== undefined;
+    const isAlone = isRouted || PROPERTY.priority in own || (flag | sysFlag) !== 0 || body.length > MAX_BATCHED_BYTES;
+    return { lineNumber, queue: this.queueOf(line, lineNumber), body, properties, flag, sysFlag, isAlone };
+  }
+
+  /** Resolves when no request is in flight any more. A queue gets nothing after a message that has failed. */
+  async send(messages: readonly ImportedMessage[]): Promise<ImportFailure | undefined> {
+    const byQueue = new Map<string, ImportedMessage[]>();
+    for (const message of messages) {
+      const key = `${message.queue.queueId}@${message.queue.brokerName}`;
+      const ofQueue = byQueue.get(key);
+      if (ofQueue === undefined) byQueue.set(key, [message]);
+      else ofQueue.push(message);
+    }
+    const failures = await mapLimited(byQueue.values(), (all) => this.sendInOrder(batchesOf(all)), CONCURRENT_QUEUES);
+    return failures.filter((one) => one !== undefined).sort((a, b) => a.lineNumber - b.lineNumber)[0];
+  }
+
+  /**
+   * The queue that a producer would select for the key. Other messages of one source queue stay together, because a
+   * Java producer's selector leaves no key.
+   */
+  private queueOf({ orderKey, properties, brokerName = '', queueId }: MessageLine, lineNumber: number): WritableQueue {
+    const { route } = this;
+    const liteTopic = properties[PROPERTY.liteTopic];
+    const queues = writableQueues(route);
+    const first = this.firstQueues.get(brokerName) ?? Math.abs(javaHash(brokerName));
+    let queue = queues[(first + (queueId ?? lineNumber)) % queues.length];
+    if (liteTopic !== undefined) queue = queueOfHash(route, liteTopic);
+    else if (orderKey !== undefined) queue = writableQueueOfKey(route, orderKey);
+    if (queue !== undefined) return queue;
+    throw new ClientError('BAD_OPTION', `the topic ${this.topic} has no writable queue`);
+  }
+
+  private async sendInOrder(batches: Iterable<readonly ImportedMessage[]>): Promise<ImportFailure | undefined> {
+    for (const batch of batches) {
+      try {
+        await this.sendBatch(batch);
+      } catch (error) {
+        const isDivisible = batch.length > 1 && BATCH_REJECTIONS.includes(responseCodeOf(error));
+        if (!isDivisible) return { lineNumber: (batch[0] as ImportedMessage).lineNumber, error };
+        const failure = await this.sendInOrder(batch.map((message) => [message]));
+        if (failure !== undefined) return failure;
+      }
+    }
+    return undefined;
+  }
+
+  private async sendBatch(batch: readonly ImportedMessage[]): Promise<void> {
+    const { topic } = this;
+    const { clock, compression } = this.session.host;
+    const { queue, body, properties, flag, sysFlag } = batch[0] as ImportedMessage;
+    const content =
+      batch.length > 1
+        ? { body: encodeBatch(batch), sysFlag: 0, properties: 'WAIT\u0001true\u0002', type: Requests.SendBatchMessage }
+        : {
+            ...(sysFlag === 0 ? encodeBody(body, COMPRESS_FROM_BYTES, compression) : { body, sysFlag }),
+            properties,
+            flag,
+          };
+    const message = { topic, bornTimestamp: clock.wallMs(), ...content };
+    await this.sender.untilAcknowledged(topic, onBroker(queue.brokerName, queue.queueId), (target) =>
+      sendRequest(TOOLS_GROUP, message, target),
+    );
+  }
+}
+
+function* batchesOf(messages: readonly ImportedMessage[]): Generator<ImportedMessage[]> {
+  let batch: ImportedMessage[] = [];
+  let bytes = 0;
+  for (const message of messages) {
+    if (batch.length > 0 && (message.isAlone || batch[0]?.isAlone === true || bytes >= BATCH_BYTES)) {
+      yield batch;
+      batch = [];
+      bytes = 0;
+    }
+    batch.push(message);
+    bytes += message.body.length + message.properties.length;
+  }
+  if (batch.length > 0) yield batch;
+}
